@@ -60,7 +60,7 @@ const project = (name: string, include: string[], exclude: string[] = []) => ({
     hookTimeout: 180_000,
     expect: { poll: { timeout: 30_000, interval: 10 } },
     pool: 'forks' as const,
-    setupFiles: ['test/support/seed.ts', 'test/support/cpu-time.ts'],
+    setupFiles: ['test/support/seed.ts', 'test/support/cpu-time.ts', 'test/support/host-setting.ts'],
     // The cells of the matrix mostly wait for elections and timeouts.
     ...(name === 'matrix' && { maxConcurrency: 6 }),
     // A node with Kubernetes keeps two cores busy, so these files run one after the other.

@@ -126,7 +126,7 @@ const otherEntries = [
   // Files that `get` and other short commands do not need.
   '^src/base/(as-user|exposition|file-lock|go-number|go-url|member-ids|member-urls|peer-urls|rough-duration|search-domains|suggest)\\.ts$',
   '^src/base/(background-writer|crc32c|early-sync|go-unquote|parse-json)\\.ts$',
-  '^src/client/(certificate-contents|discovery|foreign-pem|pages|proxies|tls|watch/gaps|concurrency/index|inspect/index)\\.ts$',
+  '^src/client/(certificate-contents|discovery|foreign-pem|pages|proxies|tls|watch/gaps|concurrency/index|inspect/index|v2/index)\\.ts$',
   '^src/(base/(garbage|list|spool|spooled-list)|client/(range-windows|read-ahead|round-trip)|offline/snapshot/read/key-groups)\\.ts$',
   '^src/operations/[^/]+/index\\.ts$',
   '^src/node/(examine|facts)/index\\.ts$',
@@ -166,6 +166,7 @@ const cliLayers = [
   'command-parts',
   'browser',
   'commands',
+  'v2',
 ];
 
 const cliRules = cliLayers.map((layer, index) => ({
@@ -269,6 +270,13 @@ module.exports = {
       to: { path: '^src/node/supervisors/index\\.ts$' },
     },
     ...cliRules,
+    {
+      name: 'v2-stays-apart',
+      comment: 'Only src/cli/dispatch.ts loads the v2 command line, and only that command line uses the v2 client',
+      severity: 'error',
+      from: { pathNot: '^src/((cli|client)/v2/|cli/dispatch\\.ts$)' },
+      to: { path: '^src/(cli|client)/v2/' },
+    },
     {
       name: 'cli-folders-are-layers',
       comment: 'Give the new folder of src/cli its place in cliLayers',

@@ -70,6 +70,7 @@ export {
   etcdctl,
   etcdctlAt,
   etcdutl,
+  flagsForV3,
   isConnectedThroughKubectl,
   kubectl,
   kubectlScriptRunner,
@@ -78,6 +79,7 @@ export {
   redirectCommands,
   setPrintedConnection,
   setPrintedLauncher,
+  setPrintedV2Test,
   systemCommand,
   systemScript,
 } from './printed-command.ts';

@@ -68,6 +68,21 @@ export function setPrintedLauncher(words: readonly string[] = []): void {
   launcherInEffect = words;
 }
 
+type V2Test = (words: readonly string[]) => boolean;
+
+let getsV2: V2Test | undefined;
+
+/** Sets the test for commands that this host would send to the v2 API. Only the CLI calls this. */
+export function setPrintedV2Test(test?: V2Test): void {
+  getsV2 = test;
+}
+
+/**
+ * Returns a flag without effect that only v3 has, if the words after `etcdctl` need it to get v3. A variable before the
+ * command would not pass through `sudo` or `kubectl exec`.
+ */
+export const flagsForV3 = (words: readonly string[]): string[] => (getsV2?.(words) ? ['-w', 'simple'] : []);
+
 const etcdctlProgram = (): string[] => [...launcherInEffect, ...(inEffect.program ?? ['etcdctl'])];
 
 /** Builds a command that works on the node's files or services, such as `mv` or `systemctl`. */
@@ -94,7 +109,9 @@ export const etcdctlAt =
   (literals, ...values) => {
     const own = tokensOf(literals, values);
     const added = isAmong(OFFLINE_COMMANDS, literals[0]) ? [] : flagTokens(connection);
-    return format(etcdctlProgram(), [...own, ...added.filter((flag) => !isReplaced(flag, own))]);
+    const tokens = [...own, ...added.filter((flag) => !isReplaced(flag, own))];
+    const forV3 = flagsForV3(tokens.map(({ text, isOperand }) => (isOperand ? 'operand' : text)));
+    return format([...etcdctlProgram(), ...forV3], tokens);
   };
 
 export const etcdutl: CommandTag = (literals, ...values) =>

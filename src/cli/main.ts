@@ -2,6 +2,7 @@ import { setPrintedConnection, setPrintedLauncher } from '../base/index.ts';
 import type { AnyCommand } from './program/command.ts';
 import type { CommandNode } from './program/command-node.ts';
 import { defaultSettings, formatOf, readEnvironment, type Settings, variableName } from './connection/index.ts';
+import { withChoiceOfApi } from './dispatch.ts';
 import { ExitCode } from './errors/exit-codes.ts';
 import { FlagError, UnknownCommandError } from './flags/index.ts';
 import type { Io } from './io/io.ts';
@@ -40,7 +41,9 @@ const nameOf = (path: readonly CommandNode[]): string =>
  * @param openClient replaces the real client in tests
  * @returns the exit code
  */
-export async function main(
+export const main = withChoiceOfApi(runV3);
+
+async function runV3(
   tool: CommandNode,
   argv: readonly string[],
   processIo: Io,
@@ -74,7 +77,7 @@ export async function main(
 async function reportFailure(io: Io, error: unknown, command: TreeCommand, argv: readonly string[]): Promise<number> {
   const explained =
     error instanceof FlagError || error instanceof UnknownCommandError
-      ? (await import('./program/usage-hint.ts')).withUsageHint(error, command, argv, io.env)
+      ? (await import('./program/usage-hint.ts')).withUsageHint(error, command, argv)
       : error;
   const { exitCode, showUsage } = await reportError(io, explained, argv);
   if (showUsage) (await import('./program/help.ts')).printUsage(io, command);

@@ -1,19 +1,22 @@
 import { bool } from '../flags/index.ts';
+import type { Io } from '../io/io.ts';
 import type { AnyCommand } from '../program/command.ts';
 import { defineCommand } from '../program/command.ts';
 import { apiVersion, commit, release, version } from '../version.ts';
 
 /** The version follows etcd's, so many builds share it. These details identify the exact build. */
-function describeBuild() {
+function describeBuild({ replaces }: Io) {
   const { bun, node } = process.versions;
   const runtime = `${bun === undefined ? `Node.js ${node}` : `Bun ${bun}`} (${process.platform}-${process.arch})`;
   const changes = commit?.isModified ? ' (with uncommitted changes)' : '';
+  const setting = replaces === undefined ? '' : `Replaces: ${replaces.version} (from ${replaces.origin})\n`;
   return {
-    text: `Release: ${release}\nCommit: ${commit?.id ?? 'unknown'}${changes}\nCommit date: ${commit?.date ?? 'unknown'}\nRuntime: ${runtime}\n`,
+    text: `Release: ${release}\nCommit: ${commit?.id ?? 'unknown'}${changes}\nCommit date: ${commit?.date ?? 'unknown'}\nRuntime: ${runtime}\n${setting}`,
     fields: {
       release,
       ...(commit && { commit: commit.id, commitDate: commit.date, modified: commit.isModified }),
       runtime,
+      ...(replaces && { replaces: replaces.version, replacesOrigin: replaces.origin }),
     },
   };
 }
@@ -27,8 +30,9 @@ export const versionCommand = (tool: string): AnyCommand =>
     prints: () => ['outcome'],
     options: ({ build }) => ({ build }),
     run: async (context, { build }) => {
-      const details = build ? describeBuild() : undefined;
-      const text = `${tool} version: ${version}\nAPI version: ${apiVersion}\n${details?.text ?? ''}`;
-      context.print.outcome(text, { version, api_version: apiVersion, ...details?.fields });
+      const details = build ? describeBuild(context.io) : undefined;
+      const shown = context.io.replaces ?? { version, series: apiVersion };
+      const text = `${tool} version: ${shown.version}\nAPI version: ${shown.series}\n${details?.text ?? ''}`;
+      context.print.outcome(text, { version: shown.version, api_version: shown.series, ...details?.fields });
     },
   });

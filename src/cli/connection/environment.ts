@@ -8,8 +8,6 @@ export interface EnvironmentReading {
   readonly values: ReadonlyMap<string, unknown>;
   /** Warnings for stderr. */
   readonly warnings: readonly string[];
-  /** Set to an error message if a variable prevents the command from running. */
-  readonly fatal?: string;
 }
 
 const prefix = 'ETCDCTL_';
@@ -54,9 +52,10 @@ export function readEnvironment(
     if (!variable.startsWith(prefix) || text === undefined || silent.includes(variable)) continue;
     if (variable === 'ETCDCTL_RUNTIME') continue; // has no effect, but scripts may set it
     if (variable === 'ETCDCTL_LAYOUT') continue; // read by the printers
+    if (variable === 'ETCDCTL_REPLACES') continue; // read before the command line is parsed
     if (variable === 'ETCDCTL_API') {
-      if (text === '2') return { values, warnings, fatal: apiTwo };
-      if (text !== '3' && text !== '') warnings.push(`ETCDCTL_API=${text} is ignored: there is only the v3 API`);
+      if (text === '2') warnings.push('ETCDCTL_API=2 is ignored: only the v3 API has this command with these flags');
+      else if (text !== '3' && text !== '') warnings.push(`ETCDCTL_API=${text} is ignored: it must be 2 or 3`);
       continue;
     }
     known ??= new Map(Object.keys(specs).map((flag) => [variableName(flag), flag]));
@@ -86,8 +85,6 @@ export function readEnvironment(
   }
   return { values, warnings };
 }
-
-export const apiTwo = 'ETCDCTL_API=2 is not supported: etcd 3.6 removed the v2 API (unset ETCDCTL_API or set it to 3)';
 
 /** Returns the user's home directory, or an empty string. On Windows, only shells such as Git Bash set HOME. */
 export const homeDirectory = (env: Readonly<Record<string, string | undefined>>): string =>

@@ -19,7 +19,7 @@ export {
 } from './contexts/connection.ts';
 export { readCredentials } from './credentials.ts';
 export { addedUp, distinctEndpoints, type EndpointList, narrowed, onlyEndpoints } from './endpoint-lists.ts';
-export { apiTwo, expandHome, homeDirectory, readEnvironment, variableName } from './environment.ts';
+export { expandHome, homeDirectory, readEnvironment, variableName } from './environment.ts';
 export { clusterFlag, connectionSpecs, globalFlags, type GlobalValues, localSpecs } from './globals.ts';
 export { hostsOf, includesEndpoint, tcpAddressOf } from './hosts.ts';
 export { printedConnection } from './printed-connection.ts';

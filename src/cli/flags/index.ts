@@ -14,6 +14,7 @@ export {
   parseFlags,
   type ParseOptions,
   scanFlags,
+  valuesOf,
 } from './parse.ts';
 export {
   bool,

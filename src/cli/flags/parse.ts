@@ -205,8 +205,9 @@ class Scanner {
   }
 }
 
-function valuesOf<Specs extends FlagSpecs>(specs: Specs, given: ReadonlyMap<string, unknown>): FlagValues<Specs>;
-function valuesOf(specs: FlagSpecs, given: ReadonlyMap<string, unknown>): Readonly<Record<string, unknown>> {
+/** Returns the value of every flag: the given value, or the default. */
+export function valuesOf<Specs extends FlagSpecs>(specs: Specs, given: ReadonlyMap<string, unknown>): FlagValues<Specs>;
+export function valuesOf(specs: FlagSpecs, given: ReadonlyMap<string, unknown>): Readonly<Record<string, unknown>> {
   const withDefaults = Object.entries(specs).map(([key, spec]) => [
     key,
     given.has(key) ? given.get(key) : spec.default,

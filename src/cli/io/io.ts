@@ -47,6 +47,15 @@ export interface ChildOptions {
   readonly signal?: AbortSignal;
 }
 
+export interface ReplacedRelease {
+  /** Such as `3.3`. */
+  readonly series: string;
+  /** Such as `3.3.15`. */
+  readonly version: string;
+  /** The variable or the file. */
+  readonly origin: string;
+}
+
 /** A command's access to its process. Commands use it instead of `process`. */
 export interface Io {
   readonly stdin: Input;
@@ -71,6 +80,10 @@ export interface Io {
   readonly endsWithCommand?: boolean;
   /** The folder in which a command without `--local` may look for this node's member; empty for `/`. */
   readonly nodeRoot?: string;
+  /** The file in which the host names the release that we replace. Only the real process has it. */
+  readonly replacesFile?: string;
+  /** The release of Go's etcdctl that we stand in for, from ETCDCTL_REPLACES or `replacesFile`. */
+  readonly replaces?: ReplacedRelease;
   /** The program was started under the name `kubectl-etcdctl`. */
   readonly isKubectlPlugin?: boolean;
 }

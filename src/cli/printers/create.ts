@@ -19,7 +19,7 @@ export interface FormatPrinter {
  * @throws {CliError} exit code 4 if the format does not support one of `wanted`
  */
 export async function createPrinter(
-  io: Pick<Io, 'stdout' | 'stderr' | 'env'>,
+  io: Pick<Io, 'stdout' | 'stderr' | 'env' | 'replaces'>,
   settings: { readonly format: Format; readonly hex: boolean },
   wanted: readonly PrinterMethod[],
   isOwn = false,
@@ -28,7 +28,7 @@ export async function createPrinter(
   const hasOwnText = isOwn || wanted.some((method) => method.startsWith('decoded') || method === 'endpointColumns');
   const isColouredText = wanted.some((method) => coloured.includes(method));
   const escapes = (format === 'json' || (format === 'simple' && hasOwnText && !isColouredText)) && io.stdout.isTty;
-  const layout = layoutOf(io.env);
+  const layout = layoutOf(io);
   const options: PrinterOptions = {
     isOldLayout: layout !== '3.7',
     isLayout33: layout === '3.3',

@@ -1,3 +1,5 @@
+import type { Io } from '../io/io.ts';
+
 /** The options of a format's printer. */
 export interface PrinterOptions {
   readonly out: Writer;
@@ -30,7 +32,8 @@ export interface Writer {
 }
 
 /**
- * Returns the etcdctl release whose output layout the user asked for with ETCDCTL_LAYOUT. The printers validate the
- * value.
+ * Returns the etcdctl release whose output layout the user asked for, with ETCDCTL_LAYOUT or as the release that we
+ * replace. 3.6 has the layout of 3.7. The printers validate the value.
  */
-export const layoutOf = (env: Readonly<Record<string, string | undefined>>): string => env['ETCDCTL_LAYOUT'] || '3.7';
+export const layoutOf = ({ env, replaces }: Pick<Io, 'env' | 'replaces'>): string =>
+  env['ETCDCTL_LAYOUT'] || (replaces !== undefined && replaces.series !== '3.6' ? replaces.series : '3.7');

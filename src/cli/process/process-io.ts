@@ -2,6 +2,7 @@ import { fstatSync, write, writeSync } from 'node:fs';
 import { builtins, childController, fileError } from '../../base/index.ts';
 import { interruptExitCodes } from '../errors/exit-codes.ts';
 import type { ChildExit, ChildOptions, Input, Interrupt, Io, Output } from '../io/io.ts';
+import { REPLACES_FILE } from '../io/replaced-release.ts';
 import { isOwnShellJob } from './shell-job.ts';
 
 const pipeClosedExitCode = 141; // 128 + SIGPIPE: what a shell reports for a Go program that writes to a closed pipe
@@ -28,6 +29,8 @@ export function processIo(env: Io['env'] = process.env): Io {
     isShellJob: isOwnShellJob,
     endsWithCommand: true,
     nodeRoot: '',
+    // On Windows, every user may create the folder \etc.
+    ...(!IS_WINDOWS && { replacesFile: REPLACES_FILE }),
     isKubectlPlugin: [process.argv0, process.argv[1] ?? ''].some((path) =>
       /(^|[/\\])kubectl-etcdctl(\.\w+)?$/.test(path),
     ),

@@ -3,6 +3,7 @@
  * commander, which writes the text.
  */
 import type { Help, Option } from 'commander';
+import { flagsForV3 } from '../../base/index.ts';
 import type { AnyCommand } from './command.ts';
 import type { CommandNode } from './command-node.ts';
 import type { FlagSpecs } from '../flags/index.ts';
@@ -144,8 +145,13 @@ function firstStepsBlock({ firstSteps }: CommandNode, width: Width): string {
   return howToConnect + examplesBlock(examples, width);
 }
 
+const forV3 = (example: string): string =>
+  example.replace(/\betcdctl(?= ([^|;&)\n]*))/g, (tool, rest: string) =>
+    [tool, ...flagsForV3(rest.split(' '))].join(' '),
+  );
+
 function examplesBlock(examples: readonly string[], width: Width): string {
-  const lines = indented(examples.join('\n')).split('\n');
+  const lines = indented(examples.map(forV3).join('\n')).split('\n');
   return `\nExamples:\n${lines.flatMap((line) => fitCommand(line, width ?? Infinity)).join('\n')}\n`;
 }
 

@@ -9,7 +9,6 @@ import {
   type Settings,
   variableName,
 } from '../connection/index.ts';
-import { CliError } from '../errors/errors.ts';
 import { ExitCode } from '../errors/exit-codes.ts';
 import type { Printer } from '../printers/printer.ts';
 import type { AnyCommand } from './command.ts';
@@ -58,7 +57,6 @@ async function readCommandLine(
   const reading = readEnvironment(io.env, inheritedFlags(path), typed, [...(command.variables ?? []), ...replaced]);
   const merged = { ...values, ...Object.fromEntries(reading.values) };
   const options = await command.options(merged, invocation);
-  if (reading.fatal !== undefined) throw new CliError(ExitCode.Error, reading.fatal);
   for (const warning of reading.warnings) notices.add(`Warning: ${warning}`);
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the global flags are among what every command inherits
   const flags = merged as unknown as GlobalValues;

@@ -1,15 +1,13 @@
 import { quote } from '../../base/index.ts';
 import { CliError } from '../errors/errors.ts';
 import { ExitCode } from '../errors/exit-codes.ts';
-import { apiTwo } from '../connection/index.ts';
 import { type FlagError, flagName, UnknownCommandError } from '../flags/index.ts';
 import { secondsHint } from '../flags/seconds-hint.ts';
-import type { Io } from '../io/io.ts';
 import type { CommandNode } from './command-node.ts';
 import type { TreeCommand } from './program.ts';
 import { conditionFlagHint, recipeFor, timeFlagHint } from './recipes.ts';
 import { suggestCommands, suggestFlag } from './suggestions.ts';
-import { v2Hints } from './v2-hints.ts';
+import { HOW_TO_GET_V2, v2Hints } from './v2-hints.ts';
 
 /**
  * Builds cobra's error for an unknown command or flag. Adds a suggestion, or the v3 form of a v2 command or flag.
@@ -19,16 +17,15 @@ export function withUsageHint(
   error: FlagError | UnknownCommandError,
   command: TreeCommand,
   argv: readonly string[],
-  env: Io['env'],
 ): Error {
-  if (error instanceof UnknownCommandError) return unknownCommand(error, command, argv, env);
+  if (error instanceof UnknownCommandError) return unknownCommand(error, command, argv);
   if (error.fault === 'argument-invalid') return usageError(error, valueHint(error, command));
   if (!error.fault.startsWith('unknown')) return error;
   const hints = v2HintsFor(command, [], argv);
   // `-o` and `--output` exist in both etcdctl v2 and kubectl. If the command line has no other v2 flag, the user
   // probably knows them from kubectl.
   const isKubectlHabit = ['o', 'output'].includes(error.flag) && hints.length === 1;
-  if (hints.length > 0 && !isKubectlHabit) return usageError(error, hints);
+  if (hints.length > 0 && !isKubectlHabit) return usageError(error, withHowTo(hints));
   const typed = error.fault === 'unknown-flag' ? error.flag : nameWithOneDash(error, command.words);
   const details = [timeFlagHint, conditionFlagHint].flatMap((hint) =>
     hint(typed ?? '', command.definition?.flags ?? {}),
@@ -74,16 +71,9 @@ function dashesHint({ fault, flag }: FlagError, { definition }: TreeCommand): st
   return runsCommand ? ['hint: if the flag is for the command to run, write -- before that command'] : [];
 }
 
-function unknownCommand(
-  cause: UnknownCommandError,
-  command: TreeCommand,
-  argv: readonly string[],
-  env: Io['env'],
-): CliError {
+function unknownCommand(cause: UnknownCommandError, command: TreeCommand, argv: readonly string[]): CliError {
   const { path } = command;
-  const details = v2HintsFor(command, [cause.typed], argv);
-  if (path[0]?.readsVariables === true && env['ETCDCTL_API'] === '2')
-    return new CliError(ExitCode.Error, apiTwo, { details, cause });
+  const details = withHowTo(v2HintsFor(command, [cause.typed], argv));
   const parent = path.map(({ name }) => name).join(' ');
   const message = `unknown command ${quote(cause.typed)} for ${quote(parent)}`;
   if (details.length > 0) return new CliError(ExitCode.Error, message, { details, cause });
@@ -101,7 +91,7 @@ export function unknownTopic(topic: string, path: readonly CommandNode[], typed:
   const message = `unknown help topic: ${topic}`;
   const name = [...path.slice(1).map((node) => node.name), typed].join(' ');
   const details = [
-    ...(path[0]?.readsVariables === true ? v2Hints(name, [], () => true) : []),
+    ...(path[0]?.readsVariables === true ? withHowTo(v2Hints(name, [], () => true)) : []),
     ...recipeAt(path, typed),
   ];
   if (details.length > 0) return new CliError(ExitCode.Error, message, { details });
@@ -115,6 +105,8 @@ const recipeAt = (path: readonly CommandNode[], typed: string): readonly string[
 /** cobra's list of suggestions, to follow a message. It is empty if there are none. */
 const didYouMean = (commands: readonly string[]): string =>
   commands.length === 0 ? '' : `\n\nDid you mean this?\n${commands.map((name) => `\t${name}\n`).join('')}`;
+
+const withHowTo = (hints: readonly string[]): string[] => (hints.length === 0 ? [] : [...hints, ...HOW_TO_GET_V2]);
 
 /** @param unknown the word after the command's path, if it is not a subcommand */
 function v2HintsFor({ path, flags }: TreeCommand, unknown: readonly string[], argv: readonly string[]): string[] {

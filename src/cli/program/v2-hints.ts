@@ -1,12 +1,17 @@
-/** The v3 equivalents of the v2 commands and flags. etcdctl 3.3 uses the v2 API unless ETCDCTL_API=3 is set. */
+/** Hints for the commands and flags of v2 in a command line that went to v3: their v3 equivalents, and how to get v2. */
 import { etcdctl } from '../../base/index.ts';
+import { REPLACES_FILE } from '../io/replaced-release.ts';
+
+/** Follows the hints of `v2Hints`. */
+export const HOW_TO_GET_V2 = [
+  'the two APIs have separate keys. For v2, set ETCDCTL_API=2, and give no command or flag of v3',
+  `to make v2 the default, as in etcdctl 3.3, set ETCDCTL_REPLACES=3.3, or write 3.3 into ${REPLACES_FILE}`,
+];
 
 const NO_DIRECTORIES = 'there are no directories: a key may have any prefix';
 
 /** The v3 equivalent of each v2 command. */
 const commands = (): Readonly<Record<string, string>> => ({
-  'cluster-health': etcdctl`endpoint health --cluster`,
-  backup: etcdctl`snapshot save FILE`,
   set: etcdctl`put KEY VALUE`,
   mk: etcdctl`put KEY VALUE --if-absent`,
   update: etcdctl`put KEY VALUE --if-mod-rev=REVISION`,
@@ -37,7 +42,7 @@ const GLOBAL_FLAGS: Readonly<Record<string, string>> = {
 const commandFlags = (): Readonly<Record<string, Readonly<Record<string, string>>>> => {
   const ttl = { '--ttl': 'put has the same flag' };
   const watch = {
-    '--forever -f': 'omit it: watch runs until it is stopped, unless --once is given',
+    '--forever -f': 'omit it: watch runs until it is stopped',
     '--recursive -r': '--prefix',
     '--after-index': '--rev=REVISION, which is the first revision to show',
   };
@@ -58,7 +63,6 @@ const commandFlags = (): Readonly<Record<string, Readonly<Record<string, string>
     update: ttl,
     rm,
     del: rm,
-    'cluster-health': { '--forever -f': '--wait=DURATION, which checks until the cluster is healthy' },
     user: { '--roles': `\`${etcdctl`user grant-role USER ROLE`}\` or \`${etcdctl`user revoke-role USER ROLE`}\`` },
     role: {
       '--path': `\`${etcdctl`role grant-permission ROLE readwrite KEY`}\` or \`${etcdctl`role revoke-permission ROLE KEY`}\``,
@@ -86,6 +90,6 @@ export function v2Hints(command: string, argv: readonly string[], isKnown: (flag
     return form === undefined ? [] : [`${flag} is a flag of the v2 API; in v3: ${form}`];
   });
   const form = forms.get(name);
-  if (form === undefined) return hints;
-  return [`${name} is a command of the v2 API; in v3: ${form}`, ...hints, 'keys of the v2 API are not visible in v3'];
+  if (form !== undefined) hints.unshift(`${name} is a command of the v2 API; in v3: ${form}`);
+  return hints;
 }

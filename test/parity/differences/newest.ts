@@ -14,11 +14,11 @@ export const besideNewest: readonly DeliberateDifference[] = [
   {
     id: 'api-2',
     row: '`ETCDCTL_API=3`',
-    reason: 'who asks for the v2 API gets a clear error instead of the v3 API',
+    reason: 'who asks for the v2 API gets it, or an error if the server lacks it',
     cases: ['ETCDCTL_API=2 etcdctl get foo'],
     aspects: ['exitCode', 'stdout', 'messages'],
     peers: ['3.7'],
-    ours: { exitCode: 1, stdout: '', messages: /^Error: ETCDCTL_API=2 is not supported/ },
+    ours: { exitCode: 4, stdout: '', messages: /^Error: +client: response is invalid json/ },
   },
   {
     id: 'snapshot-permission',

@@ -77,7 +77,8 @@ describe('global flags and variables', () => {
     [[], { ETCDCTL_BOGUS: 'secret' }, 'unrecognized environment variable ETCDCTL_BOGUS'],
     [[], { ETCDCTL_PREFIX: 'true' }, 'unrecognized environment variable ETCDCTL_PREFIX'],
     [[], { ETCDCTL_WATCH_KEY: 'k' }, 'unrecognized environment variable ETCDCTL_WATCH_KEY'],
-    [[], { ETCDCTL_API: '4' }, 'ETCDCTL_API=4 is ignored: there is only the v3 API'],
+    [[], { ETCDCTL_API: '4' }, 'ETCDCTL_API=4 is ignored: it must be 2 or 3'],
+    [['--prefix'], { ETCDCTL_API: '2' }, 'ETCDCTL_API=2 is ignored: only the v3 API has this command with these flags'],
     [[], { ETCDCTL_COMMAND_TIMEOUT: '5' }, 'ETCDCTL_COMMAND_TIMEOUT is ignored: time: missing unit in duration "5"'],
   ])('the flags %j with the variables %j give a warning, and the command continues', async (argv, env, warning) => {
     expect(await get(argv, { env, tty: true })).toMatchObject({ code: 0, err: `Warning: ${warning}\n` });
@@ -102,14 +103,6 @@ describe('global flags and variables', () => {
     expect(await get(argv, { env, tty: true })).toMatchObject({ code: 0, err: '' });
   });
 
-  it.each([['get'], ['ls'], ['set']])(
-    'the command %s fails with ETCDCTL_API=2, because the user may mean the v2 command of the same name',
-    async (command) => {
-      const { code, err } = await runCli([command, 'k'], fakeClient({}), { env: { ETCDCTL_API: '2' } });
-      expect({ code, err }).toEqual({ code: 1, err: expect.stringContaining('(unset ETCDCTL_API or set it to 3)\n') });
-    },
-  );
-
   it('ETCDCTL_API=3 and empty variables give no warning', async () => {
     expect(await get([], { env: { ETCDCTL_API: '3', ETCDCTL_CACERT: '', OTHER: 'x' } })).toMatchObject({
       code: 0,
@@ -118,12 +111,6 @@ describe('global flags and variables', () => {
   });
 
   it.each([
-    [
-      [],
-      { ETCDCTL_API: '2' },
-      1,
-      'ETCDCTL_API=2 is not supported: etcd 3.6 removed the v2 API (unset ETCDCTL_API or set it to 3)',
-    ],
     [['--cert='], {}, 128, 'empty string is passed to --cert option'],
     [['--key='], {}, 128, 'empty string is passed to --key option'],
     [['--cacert='], {}, 128, 'empty string is passed to --cacert option'],
@@ -208,7 +195,7 @@ describe('help', () => {
     },
   );
 
-  it.each(['copy', 'grep', 'diff', 'mkdir', 'backup', 'user password'])(
+  it.each(['copy', 'grep', 'diff', 'mkdir', 'user password'])(
     '`help %s` gives the same hints as the unknown command itself',
     async (words) => {
       const hintsOf = async (line: string): Promise<string[]> =>

@@ -20,10 +20,9 @@ export const sources = ['alias', 'context', 'flags', 'local', ...distributions] 
 
 /** Returns the connection that the ETCDCTL_* variables describe. */
 export function connectionOfVariables({ env }: Context['io']): Connection {
-  const { values, fatal } = readEnvironment(env, globalFlags, new Map());
+  const { values } = readEnvironment(env, globalFlags, new Map());
   const invalid = connectionFlags.find((flag) => env[variableName(flag)] && !values.has(flag));
-  if (invalid !== undefined)
-    throw new CliError(ExitCode.Error, fatal ?? `${variableName(invalid)} has an invalid value`);
+  if (invalid !== undefined) throw new CliError(ExitCode.Error, `${variableName(invalid)} has an invalid value`);
   return Object.fromEntries([...values].filter(([name]) => connectionFlags.some((flag) => flag === name)));
 }
 

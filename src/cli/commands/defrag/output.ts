@@ -44,7 +44,7 @@ export function defragDependencies(
       show();
       timer = setInterval(show, 1000).unref();
     } else if (event.kind === 'defragmented') {
-      const took = layoutOf(io.env) === '3.3' ? '' : `. took ${formatMs(tookMs)}`;
+      const took = layoutOf(io) === '3.3' ? '' : `. took ${formatMs(tookMs)}`;
       say(`Finished defragmenting etcd member[${printable(endpoint)}]${took}`);
     } else if (showsRemarks(io)) context.note(`  ${name}: ${formatSize(sizeBefore)} -> ${formatSize(sizeAfter)}`);
   };
@@ -92,7 +92,7 @@ function reportMember(context: Context, { outcome, cause }: MemberFailure, summa
     result === 'busy'
       ? [`${name} is still defragmenting and cannot serve requests`, ...summary, hint]
       : [...cause.lines(), ...summary];
-  const took = layoutOf(context.io.env) === '3.3' ? '' : `. took ${formatMs(tookMs)}.`;
+  const took = layoutOf(context.io) === '3.3' ? '' : `. took ${formatMs(tookMs)}.`;
   context.note(`Failed to defragment etcd member[${endpoint}]${took} (${cause.message})`);
   for (const line of lines) context.note(`  ${line}`);
 }

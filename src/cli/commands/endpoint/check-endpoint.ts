@@ -15,6 +15,8 @@ export interface Finding extends EndpointHealth {
   /** The error of the request that failed, if any. */
   readonly failure?: ClientError;
   readonly hasAlarm?: boolean;
+  /** Whether the read has succeeded, so that only the alarms can have made the endpoint unhealthy. */
+  readonly hasQuorum?: boolean;
   /** The response header, which identifies the member that answered. */
   readonly header?: ResponseHeader | undefined;
 }
@@ -47,7 +49,7 @@ export async function checkEndpoint(
   const tookNs = BigInt(Math.round((performance.now() - startMs) * 1e6));
   // "Permission denied" also proves a quorum, because the server checks permissions after the linearizable read.
   if (read instanceof ClientError && !failedWith(read, 'permission-denied')) return failed(endpoint, read, tookNs);
-  const finding = { endpoint, tookNs, details: [], ...(await alarmsOf(client, bounds, send)) };
+  const finding = { endpoint, tookNs, details: [], hasQuorum: true, ...(await alarmsOf(client, bounds, send)) };
   if (!finding.health) return finding;
   if (!(read instanceof ClientError)) return { ...finding, header: read.header ?? finding.header };
   if (finding.header !== undefined) return finding;

@@ -9,6 +9,7 @@ import { ExitCode } from '../../errors/exit-codes.ts';
 import { bool, duration } from '../../flags/index.ts';
 import { clusterFlag } from '../../connection/index.ts';
 import { checkEndpoint, type Clients, type Finding } from './check-endpoint.ts';
+import { asReplacedRelease } from './old-verdict.ts';
 import { repeatRounds, type Round } from './rounds.ts';
 import { clusterMembers, findTargets } from '../../command-parts/endpoint-targets.ts';
 
@@ -67,7 +68,9 @@ function limitedAccess(context: Context, end: Deadline): ClusterAccess {
 async function checkAll(context: Context, access: ClusterAccess, clients: Clients, options: Options): Promise<Round> {
   const findings: Finding[] = []; // in order of completion, as etcdctl prints them
   const check = async (endpoint: string): Promise<void> =>
-    void findings.push(await checkEndpoint(access, clients, endpoint, access.freshBounds()));
+    void findings.push(
+      asReplacedRelease(context, await checkEndpoint(access, clients, endpoint, access.freshBounds()), options),
+    );
   if (options.needsQuorum) {
     const { checkQuorum } = await import('./quorum.ts');
     return checkQuorum(access, await clusterMembers(access), clients);

@@ -62,7 +62,7 @@ async function run(context: Context, { wholeCluster, columns }: Options): Promis
  * metrics.
  */
 function usualExtras({ io, settings }: Context): readonly StatusColumn[] {
-  const layout = layoutOf(io.env);
+  const layout = layoutOf(io);
   if (!['simple', 'table', 'fields'].includes(settings.format) || layout === '3.3') return [];
   return layout === '3.7' ? ['in-use', 'errors'] : ['errors'];
 }

@@ -163,7 +163,7 @@ describe.each(servers)('users of etcdctl, on $name', ({ backend, release }) => {
 
   it('12. ETCDCTL_API=3 gives no warning, and ETCDCTL_API=2 gives a clear error', async () => {
     expect(await ok('ETCDCTL_API=3 etcdctl put api 3')).toBe('OK\n');
-    expect((await fails('ETCDCTL_API=2 etcdctl ls', 1)).err).toContain('unset ETCDCTL_API or set it to 3');
+    expect((await fails('ETCDCTL_API=2 etcdctl ls', 4)).err).toContain('the server has no v2 API');
   });
 
   it('13. snapshot save writes to a pipe, and shows its progress on a terminal', async () => {

@@ -40,7 +40,7 @@ describe('a usage error', () => {
     expect((await runCli(['get', '/app', '--prefx'], undefined)).err).toContain('Usage:\n  etcdctl get [options]');
   });
 
-  it.each(['get k --quorum --sort', 'cluster-health --forever', 'mk k v --ttl=5'])(
+  it.each(['get k --quorum --sort', 'watch k --forever', 'mk k v --ttl=5'])(
     'the hints for the usage error in %s fit 80 columns',
     async (line) => {
       const { err } = await runCli(line.split(' '), undefined, terminal);

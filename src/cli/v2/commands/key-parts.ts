@@ -1,0 +1,37 @@
+/** What the commands for keys and the watches share: their first argument, their errors and their output. */
+import { formatJson } from '../../../base/index.ts';
+import { type KeyEvent, type V2Client, V2Error } from '../../../client/v2/index.ts';
+import { type Call, missingArgument } from '../command.ts';
+import { serverError } from '../failures.ts';
+
+export function keyOf({ io, args: [key] }: Call): string {
+  if (key === undefined) throw missingArgument(io, 'key');
+  return key;
+}
+
+export const withKeys = (call: Call, changes: boolean, use: (client: V2Client) => Promise<void>): Promise<void> =>
+  call.connect({ changes }, use).catch((error: unknown) => {
+    throw error instanceof V2Error ? serverError(error) : error;
+  });
+
+export function printEvent({ io, globals, print }: Call, { action, node, prevNode, index }: KeyEvent): void {
+  const previous = `PrevNode.Value: ${prevNode?.value ?? ''}`;
+  switch (globals.output) {
+    case 'simple':
+      return print(action === 'delete' ? previous : node.value);
+    case 'extended':
+      return print(
+        `Key: ${node.key}`,
+        `Created-Index: ${node.createdIndex}`,
+        `Modified-Index: ${node.modifiedIndex}`,
+        ...(prevNode ? [previous] : []),
+        `TTL: ${node.ttl ?? 0}`,
+        `Index: ${index}`,
+        ...(action === 'delete' ? [] : ['', node.value]),
+      );
+    case 'json':
+      return print(formatJson({ action, node, prevNode }));
+    default:
+      return io.stderr.write(`Unsupported output format: ${globals.output}\n`);
+  }
+}

@@ -1,0 +1,82 @@
+/** Opens the v2 client inside the steps of a v3 command, which choose the cluster and guard it. */
+import { readTls } from '../../client/tls.ts';
+import { membersApi, Unavailable, V2Client, V2Error } from '../../client/v2/index.ts';
+import { globalFlags, type Settings } from '../connection/index.ts';
+import { CliError } from '../errors/errors.ts';
+import { valuesOf } from '../flags/index.ts';
+import { defineCommand } from '../program/command.ts';
+import type { CommandNode } from '../program/command-node.ts';
+import type { Context } from '../program/context.ts';
+import { runOnline } from '../program/run-online.ts';
+import { withChosenEndpoints } from '../program/target/chosen-endpoints.ts';
+import type { Run } from '../program/target/target.ts';
+import { type Call, ERROR_PREFIX, V2Exit } from './command.ts';
+import { serverError } from './failures.ts';
+import { type Globals, limitMs, v2Globals } from './globals.ts';
+import type { Typed } from './parse.ts';
+import { asV3Settings } from './v3-settings.ts';
+
+const DEFAULT_ENDPOINTS = ['http://127.0.0.1:2379', 'http://127.0.0.1:4001'];
+
+export const connector =
+  (run: Run, tool: CommandNode, typed: Typed, takesV3Flags: boolean): Call['connect'] =>
+  async ({ changes, syncs = true }, use) => {
+    const globals = valuesOf(v2Globals, typed);
+    const { flags, env } = asV3Settings(typed, run.io.env, takesV3Flags);
+    const io = { ...run.io, env };
+    const command = defineCommand({
+      usage: '',
+      examples: [],
+      flags: {},
+      mutatesCluster: changes,
+      options: (_, { given }) => given.has('onlyEndpoints'),
+      async run(context, isNarrowed) {
+        const client = await openClient(context, globals);
+        if (syncs && !globals.noSync && !isNarrowed && !hasOwnRoute(context.settings)) await sync(client);
+        if (globals.debug) context.note(`Cluster-Endpoints: ${client.endpoints.join(', ')}`);
+        await use(client, context);
+      },
+    });
+    // An alias that has only the certificates of v3 means the default endpoint of v3, with TLS.
+    const hasV3Tls = takesV3Flags && (typed.has('cacert') || typed.has('cert') || run.io.env['ETCDCTL_CACERT']);
+    const values = valuesOf(globalFlags, hasV3Tls ? flags : new Map([['endpoints', DEFAULT_ENDPOINTS], ...flags]));
+    const parsed = {
+      values,
+      invocation: { args: [], argsBeforeDash: undefined, given: new Set(flags.keys()) },
+      lists: (key: string) => (flags.has(key) ? [key === 'endpoints' ? values.endpoints : values.onlyEndpoints] : []),
+    };
+    await runOnline({ ...run, io }, [tool], command, withChosenEndpoints(io, command, true, parsed));
+  };
+
+/** A context may lead through a tunnel. The advertised URLs could then belong to another cluster, which no guard has seen. */
+const hasOwnRoute = ({ context, route, local }: Settings): boolean => (context ?? route ?? local) !== undefined;
+
+async function openClient(context: Context, { timeout, totalTimeout, debug }: Globals): Promise<V2Client> {
+  const { client } = context.settings;
+  // Go reports an unusable file before any request.
+  if (client.tls && client.endpoints.some((url) => !url.startsWith('http://'))) await readTls(client.tls);
+  return new V2Client(client, {
+    headerTimeoutMs: limitMs(timeout),
+    totalTimeoutMs: limitMs(totalTimeout),
+    debug: debug ? (line) => context.note(line) : undefined,
+  });
+}
+
+/** Replaces the endpoints with the members' client URLs. Most failures are left to the command's own request. */
+async function sync(client: V2Client): Promise<void> {
+  let urls: string[];
+  try {
+    urls = (await membersApi(client).list()).flatMap(({ clientUrls }) => clientUrls);
+  } catch (error) {
+    if (!(error instanceof V2Error)) throw error;
+    if (error instanceof Unavailable && error.isUnreachable) throw serverError(error, V2Exit.BadConnection);
+    return;
+  }
+  if (urls.length > 0) return client.useEndpoints(urls);
+  const lines = [
+    'etcd cluster has no published client endpoints.',
+    `Try '--no-sync' if you want to access non-published client endpoints(${client.endpoints.join(',')}).`,
+    `${ERROR_PREFIX}client: no endpoints available`,
+  ];
+  throw new CliError(V2Exit.ServerError, lines.join('\n'));
+}

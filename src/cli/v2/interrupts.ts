@@ -1,0 +1,14 @@
+import { SilentExit } from '../errors/errors.ts';
+import { interruptExitCode } from '../errors/exit-codes.ts';
+import type { Io } from '../io/io.ts';
+
+/** Runs work that ends when its signal fires. As in Go, the command then succeeds after Ctrl-C, but not after SIGTERM. */
+export async function untilInterrupted(io: Io, work: (signal: AbortSignal) => Promise<void>): Promise<void> {
+  const signal = io.interrupts();
+  try {
+    await work(signal);
+  } catch (error) {
+    if (!signal.aborted) throw error;
+  }
+  if (signal.reason === 'SIGTERM') throw new SilentExit(interruptExitCode(signal));
+}

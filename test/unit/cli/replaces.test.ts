@@ -1,0 +1,56 @@
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, describe, expect, it } from 'vitest';
+import { etcdctl } from '../../../src/base/index.ts';
+import { withChoiceOfApi } from '../../../src/cli/dispatch.ts';
+import { etcdctlTree } from '../../../src/cli/etcdctl-tree.ts';
+import { runCli } from '../../support/cli.ts';
+import { fakeIo } from '../../support/fake-io.ts';
+import { Home } from '../../support/home.ts';
+
+const home = new Home();
+const replacesFile = join(home.path, 'replaces');
+afterAll(() => home.remove());
+
+function onHost(content: string | Buffer, line: string, env = {}) {
+  writeFileSync(replacesFile, content);
+  return runCli(line.split(' '), undefined, { io: { ...fakeIo({ env }), replacesFile } });
+}
+
+describe('the release that we replace', () => {
+  it.each(['3.3', 'v3.3.15\r\n', '\ufeff# managed\n3.3 \n', Buffer.from('\ufeff3.3\r\n', 'utf16le')])(
+    'the file %j sets the version, and version --build names the file',
+    async (content) => {
+      const { out } = await onHost(content, 'version --build');
+      expect(out).toContain('etcdctl version: 3.3.15\nAPI version: 3.3\n');
+      expect(out).toContain(`Replaces: 3.3.15 (from ${replacesFile})\n`);
+    },
+  );
+
+  it.each([
+    ['3.4.3', 'Replaces: 3.4.3 (from ETCDCTL_REPLACES)'],
+    ['', 'etcdctl version: 3.7'],
+  ])('the variable %j overrides the file', async (value, text) => {
+    expect((await onHost('3.3', 'version --build', { ETCDCTL_REPLACES: value })).out).toContain(text);
+  });
+
+  it.each(['3.2', '3,3', '3.3\n3.4', Buffer.of(0xc3, 0x28)])('the file %j stops a get', async (content) => {
+    expect(await onHost(content, 'get k')).toMatchObject({ code: 4, err: expect.stringContaining(replacesFile) });
+  });
+
+  it('an invalid file does not silence cluster-health', async () => {
+    expect((await onHost('x', '-C http://127.0.0.1:1 cluster-health')).out).toContain('unhealthy');
+  });
+
+  it.each([
+    ['3.3', 'etcdctl -w simple'],
+    ['3.4', 'etcdctl'],
+  ])('where we replace %s, a printed command that both APIs have begins with "%s"', async (release, start) => {
+    const env = { ETCDCTL_REPLACES: release, ETCDCTL_API: '3' };
+    const printed: string[] = [];
+    const print = async () => printed.push(etcdctl`member list`, etcdctl`get ${'-k'}`, etcdctl`get k --raw`);
+    await withChoiceOfApi(print)(etcdctlTree, ['doctor'], fakeIo({ env }));
+    expect(printed).toEqual([`${start} member list`, `${start} get -- -k`, 'etcdctl get k --raw']);
+    expect((await onHost('', 'user list --help', env)).out).toContain(`  ${start} user list\n`);
+  });
+});

@@ -1,0 +1,139 @@
+import type { ServerResponse } from 'node:http';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { runCli } from '../../../support/cli.ts';
+import { Home } from '../../../support/home.ts';
+import { serveHttp } from '../../../support/http-server.ts';
+
+const KEY = {
+  status: 200,
+  body: '{"action":"set","node":{"key":"/k","value":"v","modifiedIndex":18446744073709551615}}',
+};
+
+const WRITES = [
+  ...['set k v', 'mk k v', 'update k v', 'rm k', 'mkdir d', 'setdir d', 'updatedir d', 'rmdir d'],
+  ...['member add m http://127.0.0.1:1', 'member remove 1', 'member update 1 http://127.0.0.1:1'],
+  ...['user add u:p', 'user remove u', 'user passwd u', 'user grant u --roles r', 'user revoke u --roles r'],
+  ...['role add r', 'role remove r', 'role grant r --path /k --rw', 'role revoke r --path /k --rw'],
+  ...['auth enable', 'auth disable'],
+];
+const READS = ['get k', 'ls', 'watch k', 'member list', 'user list', 'role get r', 'cluster-health'];
+
+const v2 = (line: string, env = {}) =>
+  runCli(`--timeout=0 --total-timeout=0 ${line}`.split(' '), undefined, { env, secrets: ['p'] });
+const at = (urls: string, line: string) => v2(`--no-sync -C ${urls} ${line}`);
+
+function cutOff(_: unknown, response: ServerResponse): undefined {
+  response.writeHead(200).write('{"action":', () => response.destroy());
+}
+
+describe('answers that are not from the v2 API', () => {
+  it.each([...READS, ...WRITES])('%s fails on a web page with status 200', async (line) => {
+    const { url } = await serveHttp(() => ({ status: 200, body: '<html>Sign in' }));
+    const { code, err } = await at(url, line);
+    expect(code).not.toBe(0);
+    expect(err).toContain(`the answer is not etcd's: it has status 200, and begins with "<html>Sign in"`);
+  });
+
+  it.each(['get k', 'member list', 'auth enable'])('%s says that the server has no v2 API', async (line) => {
+    const { url } = await serveHttp(() => ({ status: 404, body: '404 page not found\n' }));
+    expect((await v2(`-C ${url} ${line}`)).err).toContain('the server has no v2 API');
+  });
+
+  it.each(['', 'null', '{"node":null,"action":"get"}', '{"action":"get","node":{'])(
+    'get fails on the body %j',
+    async (body) => {
+      const { url } = await serveHttp(() => ({ status: 200, body }));
+      expect(await at(url, 'get k')).toMatchObject({ code: 4, out: '' });
+    },
+  );
+
+  it('get names a cut-off answer', async () => {
+    const { url } = await serveHttp(cutOff);
+    expect(await at(url, 'get k')).toMatchObject({ code: 4, err: expect.stringContaining('cut off') });
+  });
+
+  it('a cluster without members is not healthy', async () => {
+    const { url } = await serveHttp(() => ({ status: 200, body: '{"members":[]}' }));
+    expect(await at(url, 'cluster-health')).toMatchObject({ code: 5, out: 'cluster is unavailable\n' });
+  });
+});
+
+describe('the requests of v2', () => {
+  it.each([
+    ['a cut-off answer', cutOff],
+    ['a server error', () => ({ status: 504, body: '' })],
+  ])('after %s, a read goes to the next endpoint, and a write does not', async (_, fail) => {
+    const [bad, good] = [await serveHttp(fail), await serveHttp(() => KEY)];
+    const urls = `${bad.url},${good.url}`;
+    expect(await at(urls, 'set k v')).toMatchObject({ code: 4, err: expect.stringContaining('may have been applied') });
+    expect([bad.seen.length, good.seen.length]).toEqual([1, 0]);
+    expect(await at(urls, 'get k')).toMatchObject({ code: 0, out: 'v\n' });
+  });
+
+  it('a watch asks again after an empty answer, and keeps all digits of an index', async () => {
+    const replies = [{ status: 200, body: '' }, KEY];
+    const { url } = await serveHttp(() => replies.shift());
+    expect((await at(url, '-o extended watch k')).out).toContain('Modified-Index: 18446744073709551615\n');
+  });
+
+  it.each([
+    ['set k --ttl 5 v', '/v2/keys/k', 'ttl=5&value=v'],
+    ['set --ttl 5 k v --swap-with-value old', '/v2/keys/k?prevValue=old', 'ttl=5&value=v'],
+    ['set k -- -1', '/v2/keys/k', 'value=-1'],
+  ])('%s does what it says', async (line, path, body) => {
+    const { url, seen } = await serveHttp(() => KEY);
+    await at(url, line);
+    expect(seen).toMatchObject([{ path, body }]);
+  });
+
+  it('a key cannot name a member', async () => {
+    const { url, seen } = await serveHttp(() => KEY);
+    expect([(await at(url, 'rm ../members/1')).code, seen]).toEqual([4, []]);
+  });
+
+  it('a redirect to another host does not get the password', async () => {
+    const other = await serveHttp(() => KEY);
+    const location = other.url.replace('127.0.0.1', 'localhost');
+    const { url } = await serveHttp(() => ({ status: 307, body: '', headers: { location } }));
+    expect((await at(url, '-u u:p get k')).out).toBe('v\n');
+    expect(other.seen.map(({ headers }) => headers)).toEqual([{}]);
+  });
+
+  it('--debug prints no password', async () => {
+    const { url } = await serveHttp(() => ({ status: 201, body: '{"user":"u"}' }));
+    const { err } = await at(url.replace('//', '//a:secret@'), '--debug -u root:secret user add u:"secret');
+    expect(err).toContain('curl -X PUT');
+    expect(err).not.toContain('secret');
+  });
+});
+
+describe('a protected context and v2', () => {
+  async function protectedCluster() {
+    const { url, seen } = await serveHttp(() => KEY);
+    const home = new Home();
+    onTestFinished(() => home.remove());
+    home.write('prod', { version: 1, endpoints: [url], protected: true });
+    home.use('prod');
+    return { env: home.env, seen };
+  }
+
+  it.each(WRITES)('%s sends nothing to a protected context', async (line) => {
+    const { env, seen } = await protectedCluster();
+    expect(await v2(line, env)).toMatchObject({ code: 1, err: expect.stringContaining('prod is protected') });
+    expect(seen).toEqual([]);
+  });
+
+  it.each(['get k', 'set k v --yes'])("%s goes straight to the protected context's endpoint", async (line) => {
+    const { env, seen } = await protectedCluster();
+    expect([(await v2(line, env)).out, seen.length]).toEqual(['v\n', 1]);
+  });
+
+  it("on a host that replaces 3.3, a script's ETCDCTL_PEERS overrides the current context", async () => {
+    const { env, seen } = await protectedCluster();
+    const { url } = await serveHttp(() => KEY);
+    const { out } = await runCli(['get', 'k'], undefined, {
+      env: { ...env, ETCDCTL_REPLACES: '3.3', ETCDCTL_PEERS: url },
+    });
+    expect([out, seen]).toEqual(['v\n', []]);
+  });
+});
