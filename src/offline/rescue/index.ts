@@ -7,6 +7,7 @@
  * keys and positions are held in memory.
  */
 export { type DataDirPaths, dataDirPaths } from '../../storage/schema/index.ts';
+export { backUpDataDir } from './backup/backup.ts';
 export { compact, type Compacted, type CompactOptions } from './compact/compact.ts';
 export { findDatabaseGap } from './database-gap.ts';
 export { type Inspection, inspectDataDirs, type Inspections } from './inspect/inspect.ts';
@@ -17,5 +18,4 @@ export { salvage } from './salvage/salvage.ts';
 export { readStoredIdentity, readStoredMembers } from './stored-member.ts';
 export { readStoredState } from './upgrade/stored-state.ts';
 export { findCustomV2Content } from './upgrade/v2-content.ts';
-export { backUpDataDir } from './v2-backup.ts';
 export type { RescueDependencies } from './workspace.ts';

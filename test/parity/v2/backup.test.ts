@@ -50,7 +50,16 @@ async function contentOf({ options: { release }, directory }: EtcdCluster, name:
     `--listen-peer-urls=unix://${name}:1`,
     ...more,
   ];
-  const member = new EtcdMember({ binary: release.etcd, name, directory, dataDir: join(directory, name), flags });
+  // With this variable, etcd 3.5 checks that the log, the v2 store and the database agree.
+  const launcher = name.startsWith('go') ? [] : ['env', 'ETCD_VERIFY=all'];
+  const member = new EtcdMember({
+    launcher,
+    binary: release.etcd,
+    name,
+    directory,
+    dataDir: join(directory, name),
+    flags,
+  });
   const ctl = (api: '2' | '3', line: string) => output(api, release.etcdctl, `--endpoints=${url}`, ...line.split(' '));
   member.start();
   onTestFinished(() => member.kill());

@@ -5,7 +5,7 @@
 import { randomBytes } from 'node:crypto';
 import { dirname, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { lockFile } from '../../base/file-lock.ts';
+import { lockFile } from '../../../base/file-lock.ts';
 import {
   discardTree,
   encodeUint64,
@@ -13,20 +13,23 @@ import {
   type FileSystem,
   makeDirectoriesDurably,
   quote,
-} from '../../base/index.ts';
-import { OperationError } from '../../base/operation-error.ts';
-import { EntryType } from '../../protocol/wire/disk.ts';
-import { BulkWriter, copyCompacted, Database, openDatabase, runSteps, update } from '../../storage/bbolt/index.ts';
+} from '../../../base/index.ts';
+import { formatId } from '../../../base/member-ids.ts';
+import { OperationError } from '../../../base/operation-error.ts';
+import { EntryType } from '../../../protocol/wire/disk.ts';
+import { BulkWriter, copyCompacted, Database, openDatabase, runSteps, update } from '../../../storage/bbolt/index.ts';
 import {
   CLUSTER_BUCKET,
   type DataDirPaths,
   decodeUint64,
+  encodeMemberRecord,
   isOccupied,
+  type MemberRecord,
   MEMBERS_BUCKET,
   MEMBERS_REMOVED_BUCKET,
   META,
   META_BUCKET,
-} from '../../storage/schema/index.ts';
+} from '../../../storage/schema/index.ts';
 import {
   EMPTY_HARD_STATE,
   EMPTY_SNAPSHOT,
@@ -40,8 +43,9 @@ import {
   type Snapshot,
   WalError,
   writeSnapFile,
-} from '../../storage/wal/index.ts';
-import { decodeLogEntry } from './log/requests.ts';
+} from '../../../storage/wal/index.ts';
+import { decodeLogEntry } from '../log/requests.ts';
+import { soleMember, withSoleMember } from './sole-member.ts';
 
 interface BackupOptions {
   readonly files: FileSystem;
@@ -55,6 +59,8 @@ interface BackupOptions {
 
 /** The v2 store is the newest raft snapshot together with the entries after it. */
 interface History {
+  /** The member of the copy. Without a snapshot, the copy does not list it, and `--force-new-cluster` adds it. */
+  readonly member: MemberRecord;
   readonly snapshot: Snapshot | undefined;
   readonly entries: readonly Entry[];
   readonly hardState: HardState;
@@ -64,6 +70,8 @@ const READ_ATTEMPTS = 5;
 const READ_PAUSE_MS = 50;
 const ENTRIES_PER_WRITE = 4096;
 const NO_DATA = new Uint8Array(0);
+
+const newId = (): bigint => randomBytes(8).readBigUInt64BE();
 
 /**
  * Writes the copy under temporary names, and renames it when it is complete and durable.
@@ -128,7 +136,8 @@ function readHistory({ files, source, withV3 }: BackupOptions): History {
       data: isKept(entry, withV3) ? new Uint8Array(entry.data) : NO_DATA,
     });
   });
-  return { snapshot, entries, hardState };
+  const member = soleMember(newId());
+  return { member, snapshot: snapshot && withSoleMember(snapshot, member), entries, hardState };
 }
 
 function isKept(entry: Entry, withV3: boolean): boolean {
@@ -140,7 +149,7 @@ function isKept(entry: Entry, withV3: boolean): boolean {
 /** Writes the database without the old members. Returns the index of the last entry that is known to be committed. */
 async function writeDatabase(options: BackupOptions, history: History, path: string): Promise<bigint> {
   const { files, source, withV3, signal } = options;
-  const { snapshot = EMPTY_SNAPSHOT, entries, hardState } = history;
+  const { member, snapshot = EMPTY_SNAPSHOT, entries, hardState } = history;
   const file = files.open(path, 'create');
   try {
     let applied = hardState.commit;
@@ -158,6 +167,7 @@ async function writeDatabase(options: BackupOptions, history: History, path: str
     update(file, (root) => {
       for (const name of [MEMBERS_BUCKET, MEMBERS_REMOVED_BUCKET, CLUSTER_BUCKET])
         if (root.bucket(name)) root.deleteBucket(name);
+      if (history.snapshot) root.createBucket(MEMBERS_BUCKET).put(formatId(member.id), encodeMemberRecord(member));
       root.bucketOrCreate(META_BUCKET).put(META.consistentIndex, encodeUint64(last.index));
     });
     return last.index > hardState.commit ? last.index : hardState.commit;
@@ -167,16 +177,12 @@ async function writeDatabase(options: BackupOptions, history: History, path: str
 }
 
 async function writeHistory(files: FileSystem, history: History, snapDir: string, walDir: string): Promise<void> {
-  const { snapshot, entries, hardState } = history;
-  const newId = (): bigint => randomBytes(8).readBigUInt64BE();
-  const writer = LogWriter.create(files, walDir, encodeMemberIds({ memberId: newId(), clusterId: newId() }));
+  const { member, snapshot, entries, hardState } = history;
+  const writer = LogWriter.create(files, walDir, encodeMemberIds({ memberId: member.id, clusterId: newId() }));
   try {
     if (snapshot !== undefined) {
-      // --force-new-cluster removes only the voters, so the learners are listed as voters too.
-      const { voters, learners } = snapshot.confState;
-      const confState = { ...snapshot.confState, voters: [...voters, ...learners], learners: [] };
-      writeSnapFile(files, snapDir, { ...snapshot, confState });
-      await writer.saveSnapshot({ index: snapshot.index, term: snapshot.term, confState });
+      writeSnapFile(files, snapDir, snapshot);
+      await writer.saveSnapshot(snapshot);
     }
     for (let at = 0; at < entries.length; at += ENTRIES_PER_WRITE)
       await writer.save(EMPTY_HARD_STATE, entries.slice(at, at + ENTRIES_PER_WRITE));

@@ -1,0 +1,31 @@
+/** Replaces the members in a raft snapshot with the one member of a backup. */
+import { formatJson, utf8Decode, utf8Encode } from '../../../base/index.ts';
+import { formatId } from '../../../base/member-ids.ts';
+import { type JsonObject, type JsonValue, parseJson } from '../../../base/parse-json.ts';
+import { type MemberRecord, v2Node } from '../../../storage/schema/index.ts';
+import { type Snapshot, WalError } from '../../../storage/wal/index.ts';
+
+/** It has the peer URL that `--force-new-cluster` gives to a member that the data does not name. */
+export const soleMember = (id: bigint): MemberRecord => ({
+  id,
+  name: '',
+  peerUrls: ['http://localhost:2380'],
+  clientUrls: [],
+  isLearner: false,
+});
+
+function objectOf(json: JsonValue | undefined): JsonObject {
+  if (typeof json === 'object' && json !== null && !Array.isArray(json)) return json;
+  throw new WalError('corrupt', 'snap: the newest .snap file holds no v2 store');
+}
+
+export function withSoleMember(snapshot: Snapshot, { id, peerUrls }: MemberRecord): Snapshot {
+  const store = objectOf(parseJson(utf8Decode(snapshot.data)));
+  const cluster = ['Root', 'Children', '0', 'Children'].reduce((node, name) => objectOf(node[name]), store);
+  const path = `/0/members/${formatId(id)}`;
+  const raftAttributes = v2Node(`${path}/raftAttributes`, 1, formatJson({ peerURLs: peerUrls }), null);
+  const members = v2Node('/0/members', 1, '', { [formatId(id)]: v2Node(path, 1, '', { raftAttributes }) });
+  Object.assign(cluster, { members, removed_members: undefined });
+  const confState = { voters: [id], learners: [], voters_outgoing: [], learners_next: [] };
+  return { ...snapshot, confState, data: utf8Encode(formatJson(store)) };
+}
