@@ -48,6 +48,7 @@ interface FindingGroup {
   readonly members: readonly string[];
   readonly text: string;
   readonly fix?: string | undefined;
+  readonly fixLines?: Finding['fixLines'];
   /** The number of findings that the group stands for. */
   readonly count: number;
   /** Whether a healthy cluster gets this line too. */
@@ -71,9 +72,19 @@ export function findingGroups({ findings, results }: DoctorReport): FindingGroup
   const remarks: Remark[] = [...findings, ...skips];
   const alike = groupBy(remarks, ({ check, level, text, fix }) => JSON.stringify([check, level, text, fix]));
   const groups = [...alike.values()].map((group): FindingGroup => {
-    const [{ check, level, code, text, fix, isAdvice: isRoutine = false }] = group;
+    const [{ check, level, code, text, fix, fixLines, isAdvice: isRoutine = false }] = group;
     const members = [...new Set(group.flatMap(({ member }) => member ?? []).map(printable))].toSorted();
-    return { check, level, code, members, text: printable(text), fix: fix && printable(fix), count: 1, isRoutine };
+    return {
+      check,
+      level,
+      code,
+      members,
+      text: printable(text),
+      fix: fix && printable(fix),
+      fixLines,
+      count: 1,
+      isRoutine,
+    };
   });
   return summarised(groups);
 }
@@ -90,7 +101,9 @@ function summarised(groups: readonly FindingGroup[]): FindingGroup[] {
     const count = ofKind.length - MAX_SHOWN;
     if (count <= 1 || ofKind.slice(0, MAX_SHOWN).includes(group)) return group;
     const text = `${count} more findings have the code ${group.code}; --write-out=json lists all of them`;
-    return group === ofKind[MAX_SHOWN] ? { ...group, members: [], text, fix: undefined, count } : [];
+    return group === ofKind[MAX_SHOWN]
+      ? { ...group, members: [], text, fix: undefined, fixLines: undefined, count }
+      : [];
   });
 }
 
@@ -196,6 +209,7 @@ function* terminalLines(report: DoctorReport, view: View, options: TerminalOptio
       text: `${group.check}: ${sentenceOf(group)}`,
       consequences: consequences?.(group),
       fix: group.fix,
+      fixLines: group.fixLines,
     })),
     ...notes.map((note) => ({ mark: markOf(note.level, view), text: `${note.check}: ${noteText(note)}` })),
     ...(good.length === 0 ? [] : [{ mark: markOf('ok', view), text: good.join(', ') }]),

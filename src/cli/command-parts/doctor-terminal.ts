@@ -2,11 +2,10 @@
 import { stripVTControlCharacters } from 'node:util';
 import { formatSize, printable } from '../../base/index.ts';
 import { roughDuration } from '../../base/rough-duration.ts';
-import { partsOfFix } from '../../operations/doctor/edit-list.ts';
-import type { ClientNeeds, Overview } from '../../operations/doctor/report.ts';
+import type { ClientNeeds, FixLine, Overview } from '../../operations/doctor/report.ts';
 import { alignColumns } from '../printers/report.ts';
 import { displayWidth } from '../printers/table/width.ts';
-import { wrapAdvice, wrapWords } from '../printers/wrap-advice.ts';
+import { wrapAdvice, wrapCommand, wrapWords } from '../printers/wrap-advice.ts';
 
 /** A finding, or the list of the checks that have passed. */
 export interface Paragraph {
@@ -16,10 +15,12 @@ export interface Paragraph {
   /** The symptoms that follow from the finding, and that get no paragraphs of their own. */
   readonly consequences?: string | undefined;
   readonly fix?: string | undefined;
+  readonly fixLines?: readonly FixLine[] | undefined;
 }
 
 const HEAD = ['MEMBER', 'ID', 'ROLE', 'VERSION', 'DB SIZE', 'UPTIME'];
 const INDENT = ' '.repeat(6);
+const LABEL_WIDTH = 5;
 /** On a narrower terminal, long lines are easier to read than a column of single words. */
 const MIN_COLUMNS = 40;
 /** The height of the smallest usual terminal, without the line of the shell's next prompt. */
@@ -79,26 +80,24 @@ export function* paragraphLines(
 ): Generator<string> {
   const width = Math.max(columns, MIN_COLUMNS) - INDENT.length;
   const printed = new Set(printedFixes);
-  const labelled = (label: string, text: string): string[] =>
-    wrapAdvice(text, width - label.length).map(
-      (line, at) => INDENT + (at === 0 ? label : '').padEnd(label.length) + line,
-    );
-  for (const { mark, text, consequences, fix } of paragraphs) {
+  const labelled = (label: string, lines: readonly string[]): string[] =>
+    lines.map((line, at) => INDENT + (at === 0 ? label : '').padEnd(LABEL_WIDTH) + line);
+  for (const { mark, text, consequences, fix, fixLines } of paragraphs) {
     yield* wrapWords(text, width).map((line, at) => (at === 0 ? `${mark}  ${line}` : INDENT + line));
-    if (consequences !== undefined) yield* labelled('so:  ', consequences);
+    if (consequences !== undefined) yield* labelled('so:', wrapAdvice(consequences, width - LABEL_WIDTH));
     if (fix === undefined || printed.has(fix)) continue;
     printed.add(fix);
-    const [first = '', ...rest] = partsOfFix(fix);
-    yield* labelled('fix: ', first);
-    for (const part of rest) {
-      const [line = '', ...more] = labelled('     ', part);
-      // A long setting stays beside the number of its edit.
-      yield* more.length === 1 && !/\S /.test(more[0] ?? '') && part.startsWith('(')
-        ? [`${line} ${more[0]?.trim()}`]
-        : [line, ...more];
-    }
+    yield* labelled('fix:', wrapFix({ fix, fixLines }, width - LABEL_WIDTH));
   }
 }
+
+export const wrapFix = ({ fix, fixLines }: Pick<Paragraph, 'fix' | 'fixLines'>, width: number): string[] =>
+  (fixLines ?? (fix === undefined ? [] : [{ kind: 'text', text: fix }])).flatMap(({ kind, text }) => {
+    if (kind === 'command') return wrapCommand(printable(text), width).map((line) => `  ${line}`);
+    const lines = wrapAdvice(printable(text), width);
+    // A long setting stays beside the number of its edit.
+    return kind === 'edit' && lines.length === 2 && !lines[1]?.includes(' ') ? lines.join(' ') : lines;
+  });
 
 /**
  * Keeps the order of the paragraphs, unless the conclusion would then scroll off the screen. In that case it comes last.

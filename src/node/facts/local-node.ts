@@ -111,16 +111,31 @@ export interface NodeNetwork {
   acceptsConnections(url: string): Promise<boolean>;
 }
 
+/** A step of a fix that stops or starts etcd. */
+export interface ControlStep {
+  readonly kind: 'stop' | 'start' | 'restart';
+  readonly text: string;
+}
+
+/** A step of a fix that edits the member's definition. */
+export interface EditStep {
+  readonly kind: 'edit';
+  readonly edits: Edits;
+  /** The instruction, or the heading of `list`. It is empty if nothing changes. */
+  readonly text: string;
+  /** The instructions for the single edits, if there are several. */
+  readonly list?: readonly string[];
+}
+
 /**
  * Instructions for the user that fit the way in which the member is configured and started, such as by kubeadm or
  * systemd.
  */
 export interface NodeAdvice {
-  /** Returns the instructions for changing flags, or an empty text if nothing changes. */
-  change(edits: Edits): string;
-  readonly stop: string;
-  readonly start: string;
-  readonly restart: string;
+  change(edits: Edits): EditStep;
+  readonly stop: ControlStep;
+  readonly start: ControlStep;
+  readonly restart: ControlStep;
   /** The step that makes the supervisor read an edited definition, if it needs such a step. */
   readonly reload?: string;
   /** The member's distribution and data directory, for the advice on renewing certificates. */

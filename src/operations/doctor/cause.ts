@@ -4,6 +4,7 @@ import type { Evidence, Facts } from './evidence/facts.ts';
 import type { Subject } from './evidence/subject.ts';
 import { flatMapAsync } from './lists.ts';
 import type { CheckName, Level, Values } from './report.ts';
+import type { Fix } from './fix.ts';
 
 /** One occurrence of a cause. */
 export interface Detection {
@@ -12,7 +13,7 @@ export interface Detection {
   /** The default is the level of the cause. */
   readonly level?: Level | undefined;
   readonly text: string;
-  readonly fix?: string | undefined;
+  readonly fix?: Fix | undefined;
   readonly values?: Values | undefined;
   /** The detection is left out if another check reports a failure with one of these codes in the same subject. */
   readonly coveredBy?: readonly FindingCode[] | undefined;

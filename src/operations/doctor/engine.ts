@@ -21,7 +21,8 @@ import {
   type Overview,
   type Skip,
 } from './report.ts';
-import { trialOf } from './trial.ts';
+import { tried } from './trial.ts';
+import { type Fix, fixLines, fixText } from './fix.ts';
 
 export interface DoctorOptions {
   /**
@@ -130,8 +131,7 @@ const leftOut = (check: CheckName): CheckRun => ({
 });
 
 /** If a detector throws, its check is `unknown`, and the other detectors are not affected. */
-async function run(given: Facts, check: CheckName): Promise<CheckRun> {
-  const { facts, ...trial } = await trialOf(given);
+async function run(facts: Facts, check: CheckName): Promise<CheckRun> {
   const errors: Observation[] = [];
   const orError = <Item>(get: () => Promise<readonly Item[]>): Promise<readonly Item[]> =>
     get().catch((error: unknown) => {
@@ -145,7 +145,7 @@ async function run(given: Facts, check: CheckName): Promise<CheckRun> {
         orError(async () =>
           Promise.all(
             listed(await detect(facts)).map((each) =>
-              trial.tried({ ...each, check, cause, code: cause.code, level: each.level ?? cause.level }),
+              tried(facts, { ...each, check, cause, code: cause.code, level: each.level ?? cause.level }),
             ),
           ),
         ),
@@ -187,12 +187,17 @@ function combine(runs: readonly CheckRun[]): Examination {
 
 const named = (subject: Subject | undefined): { member?: string } => (subject ? { member: memberName(subject) } : {});
 
+function rendered(fix: Fix): Pick<Finding, 'fix' | 'fixLines'> {
+  const lines = fixLines(fix);
+  return { fix: fixText(fix), ...(lines.length > 1 && { fixLines: lines }) };
+}
+
 const findingOf = ({ level, code, subject, text, fix, edits, values, cause }: Found): Finding => ({
   level,
   code,
   ...named(subject),
   text,
-  ...(fix !== undefined && { fix }),
+  ...(fix !== undefined && rendered(fix)),
   ...(edits && { edits }),
   ...(values && { values }),
   ...(cause?.isAdvice && { isAdvice: true }),

@@ -9,7 +9,6 @@ export {
   reportWithoutEvidence,
   runDoctor,
 } from './engine.ts';
-export { editList } from './edit-list.ts';
 export { readClientNeeds } from './evidence/client-needs.ts';
 export { type DoctorDependencies, type Facts, gatherFacts } from './evidence/facts.ts';
 export { loadEncryptionConfig } from './load-encryption-config.ts';

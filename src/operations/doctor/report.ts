@@ -54,6 +54,12 @@ export interface Edit {
   readonly value?: string;
 }
 
+/** A part of a fix that begins a line on a terminal. */
+export interface FixLine {
+  readonly kind: 'text' | 'command' | 'edit';
+  readonly text: string;
+}
+
 /** Something that needs attention, found by one check. */
 export interface Finding {
   readonly level: Level;
@@ -63,6 +69,8 @@ export interface Finding {
   readonly text: string;
   /** The command or the action that fixes the problem. */
   readonly fix?: string;
+  /** The same fix in parts, if it has commands or a list of edits between its words. */
+  readonly fixLines?: readonly FixLine[];
   /** The edits that the fix includes. */
   readonly edits?: readonly Edit[];
   readonly values?: Values;

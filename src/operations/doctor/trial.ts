@@ -14,48 +14,28 @@ import {
 import { catalogue } from './catalogue.ts';
 import { listed } from './cause.ts';
 import type { FindingCode } from './codes.ts';
-import { derived, type Facts } from './evidence/facts.ts';
+import type { Facts } from './evidence/facts.ts';
 import { situations } from './evidence/node/situation.ts';
 import { flatMapAsync } from './lists.ts';
 import type { Found } from './ranking.ts';
+import { editsOf } from './fix.ts';
 
 /** The causes that a definition alone can have, and with which etcd does not start. */
 const OBSTACLES: readonly FindingCode[] = ['setting-refused', 'address-not-on-node', 'initial-cluster-differs'];
 /** A value in capitals, such as FILE, is for the user to fill in. */
 const PLACEHOLDER = /^[A-Z]+$|\/\/ADDRESS:/;
 
-export interface Trial {
-  /** The facts for the detectors. They note every edit that a detector asks the node's advice to describe. */
-  readonly facts: Facts;
-  /** Adds the list of edits to a finding, or replaces a fix whose edits do not pass. */
-  tried(found: Found): Promise<Found>;
-}
-
-export const trialOf = derived(async (facts): Promise<Trial> => {
-  const { node } = facts;
-  if (node === undefined) return { facts, tried: async (found) => found };
-  const proposals = new Map<string, Edits>();
-  const change = (edits: Edits): string => {
-    const text = node.advice.change(edits);
-    if (text !== '') proposals.set(text, edits);
-    return text;
+/** Adds the list of edits to a finding, or replaces a fix whose edits do not pass. */
+export async function tried(facts: Facts, found: Found): Promise<Found> {
+  const edits = editsOf(found.fix);
+  if (facts.node === undefined || Object.keys(edits).length === 0) return found;
+  const objection = await objectionTo(edits, found.code, facts);
+  if (objection !== undefined) return { ...found, fix: withoutEdits(facts.node, edits, objection) };
+  return {
+    ...found,
+    edits: Object.entries(edits).map(([flag, value]) => ({ flag, ...(value !== undefined && { value }) })),
   };
-  const watched = { ...facts, node: { ...node, advice: { ...node.advice, change } } };
-  async function tried(found: Found): Promise<Found> {
-    const inFix = [...proposals].filter(([text]) => found.fix?.includes(text));
-    // The instruction for one edit can be a part of the instruction for other edits.
-    const own = inFix.filter(([text]) => !inFix.some(([other]) => other !== text && other.includes(text)));
-    if (own.length === 0) return found;
-    const edits: Edits = Object.fromEntries(own.flatMap(([, each]) => Object.entries(each)));
-    const objection = await objectionTo(edits, found.code, watched);
-    if (objection !== undefined) return { ...found, fix: withoutEdits(watched.node, edits, objection) };
-    return {
-      ...found,
-      edits: Object.entries(edits).map(([flag, value]) => ({ flag, ...(value !== undefined && { value }) })),
-    };
-  }
-  return { facts: watched, tried };
-});
+}
 
 const withoutEdits = ({ settings }: LocalNode, edits: Edits, objection: string): string =>
   `correct ${Object.keys(edits)

@@ -114,8 +114,8 @@ it.each([
   const local = findLocalMember({ env: {}, userId: undefined }, { root: (await node(layout)).path, member: '' });
   const advice = local.definition && local.advice && nodeAdvice(local, local.definition, local.advice);
   expect(advice).toMatchObject({
-    stop: expect.stringMatching(stop),
-    restart: expect.stringMatching(restart),
+    stop: { text: expect.stringMatching(stop) },
+    restart: { text: expect.stringMatching(restart) },
     installation: { distribution: layout },
   });
 });

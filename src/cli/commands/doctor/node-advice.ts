@@ -4,8 +4,7 @@ import { systemCommand } from '../../../base/index.ts';
 import { recordOf } from '../../../distributions/index.ts';
 import type { ClientConfig } from '../../../client/index.ts';
 import { localNode } from '../../../node/examine/index.ts';
-import type { Edits, LocalNode, NodeAdvice } from '../../../node/facts/index.ts';
-import { editList } from '../../../operations/doctor/index.ts';
+import type { Edits, EditStep, LocalNode, NodeAdvice } from '../../../node/facts/index.ts';
 import type { DefinitionAdvice } from '../../../upgrade/index.ts';
 import {
   type Command,
@@ -25,8 +24,12 @@ export function advisedNode(local: LocalMember, config: ClientConfig, requestTim
 
 export function nodeAdvice(local: LocalMember, definition: MemberDefinition, advice: DefinitionAdvice): NodeAdvice {
   const { title, managesMembers, settings } = recordOf(local.distribution);
+  const texts = recordOf(local.distribution).controls ?? controls(local, definition);
   return {
-    ...(recordOf(local.distribution).controls ?? controls(local, definition)),
+    ...texts,
+    stop: { kind: 'stop', text: texts.stop },
+    start: { kind: 'start', text: texts.start },
+    restart: { kind: 'restart', text: texts.restart },
     installation: { distribution: local.distribution, dataDir: valueOf(definition, 'data-dir') },
     change(flags) {
       // If a tool such as kubeadm generates the member's settings, a permanent change must also be made in that tool,
@@ -46,23 +49,19 @@ export function nodeAdvice(local: LocalMember, definition: MemberDefinition, adv
 }
 
 /** Several edits are a list, which names their place once. */
-function instructionsFor(edits: Edits, advice: DefinitionAdvice, remark: string): string {
+function instructionsFor(edits: Edits, advice: DefinitionAdvice, remark: string): EditStep {
   const entries = Object.entries(edits);
   const whole = entries.map(([flag, value]) =>
     value === undefined ? advice.setFlag(flag, undefined) : advice.setFlagOnce(flag, value),
   );
-  if (whole.length < 2) return `${whole.join('')}${remark}`;
+  if (whole.length < 2) return { kind: 'edit', edits, text: `${whole.join('')}${remark}` };
   const parts = entries.flatMap(([flag, value]) =>
     value === undefined ? [] : (advice.listedEdit?.(flag, value) ?? []),
   );
   const [{ place } = { place: '' }] = parts;
   const haveOnePlace = parts.length === whole.length && parts.every((each) => each.place === place);
-  return haveOnePlace
-    ? editList(
-        place + remark,
-        parts.map(({ text }) => text),
-      )
-    : editList(remark.trimStart(), whole);
+  const text = `make these edits${haveOnePlace ? ` ${place}` : ''}${remark}:`;
+  return { kind: 'edit', edits, text, list: haveOnePlace ? parts.map((part) => part.text) : whole };
 }
 
 const quoted = (command: Command): string => `\`${systemCommand(...command)}\``;

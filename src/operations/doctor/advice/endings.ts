@@ -2,7 +2,7 @@
 import { etcdctlAt, systemCommand } from '../../../base/index.ts';
 import type { History } from '../evidence/histories.ts';
 import type { End } from '../evidence/past-runs.ts';
-import { inTurn } from './restart.ts';
+import { type Fix, inTurn } from '../fix.ts';
 
 /** Returns the rest of a sentence whose subject is a run. */
 export function endText(end: End): string {
@@ -74,10 +74,7 @@ function signalFix({ supervisor, ended }: History): string {
 }
 
 /** Adds the step that starts etcd, unless etcd runs or its supervisor starts it by itself. */
-export function thenStart(
-  { current, situation, supervisor }: History,
-  ...steps: readonly (string | undefined)[]
-): string {
+export function thenStart({ current, situation, supervisor }: History, ...steps: readonly (Fix | undefined)[]): Fix {
   if (current !== undefined || supervisor?.willStart) return inTurn(...steps);
   return inTurn(...steps, supervisor?.advice.beforeStart, situation?.node.advice.start ?? 'start etcd');
 }

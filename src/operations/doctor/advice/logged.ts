@@ -11,6 +11,7 @@ import { atTime } from '../times.ts';
 import { thenStart } from './endings.ts';
 import { wordings } from './log-wording/index.ts';
 import { ALONE_FIX } from './reach.ts';
+import { phrase } from '../fix.ts';
 
 const LARGE_RESPONSE_BYTES = 5_000_000;
 
@@ -60,7 +61,7 @@ function describe(problem: LoggedProblem): Detection {
     return {
       ...found,
       text: `${text}. doctor does not find this problem now`,
-      fix: `${thenStart(member) || 'wait for its next start'}. If it exits again, ${fix}`,
+      fix: phrase`${thenStart(member) || 'wait for its next start'}. If it exits again, ${fix}`,
     };
   const reload = event.code === 'setting-refused' ? member.situation?.node.advice.reload : undefined;
   return { ...found, text, fix: examines ? fix : thenStart(member, fix, reload) };

@@ -10,7 +10,7 @@ import { hasStarted } from '../evidence/node/identity.ts';
 import { initialCluster, listOf, valueOf } from '../../../node/facts/index.ts';
 import { endpointsOf, hasQuorum, type OtherCluster, type Situation } from '../evidence/node/situation.ts';
 import { haveSameItems, isLocalhost } from '../evidence/urls.ts';
-import { inTurn } from './restart.ts';
+import { command, type Fix, inTurn, phrase } from '../fix.ts';
 
 /**
  * The entries of `--initial-cluster` for some members. etcd compares only the other members' URLs, not their names. So a
@@ -120,7 +120,7 @@ export function stepsBeforeAdding(other: OtherCluster, ownUrls: readonly string[
  * Returns the instructions to change the settings of the node's member, if necessary, and to start the member.
  * @param entry the member's entry in the member list, or undefined if it has not been added yet
  */
-export function startJoining({ node }: Situation, { members }: OtherCluster, entry: Member | undefined): string {
+export function startJoining({ node }: Situation, { members }: OtherCluster, entry: Member | undefined): Fix {
   const { settings, advice } = node;
   const ownUrls = entry?.peerURLs ?? listOf(settings, 'initial-advertise-peer-urls');
   const wanted = [
@@ -139,7 +139,7 @@ export function startJoining({ node }: Situation, { members }: OtherCluster, ent
  * Returns the instructions to move the member's data aside, or undefined if it has no data. The data directory itself
  * stays, because it may be a mount point.
  */
-function setDataAside({ node, stored, now }: Situation): string | undefined {
+function setDataAside({ node, stored, now }: Situation): Fix | undefined {
   if (node.data === undefined || stored?.kind === 'empty') return undefined;
   const { path, walDir } = node.data;
   const member = join(path, 'member');
@@ -147,14 +147,14 @@ function setDataAside({ node, stored, now }: Situation): string | undefined {
   const moves = [member, ...(isLogApart ? [walDir] : [])].map((from) =>
     systemCommand('mv', from, `${from}.old-${timeInName(now)}`),
   );
-  return inTurn(node.advice.stop, `set its data aside with \`${chain(...moves)}\``);
+  return inTurn(node.advice.stop, phrase`set its data aside with ${command(chain(...moves), 'data')}`);
 }
 
 /**
  * Returns the steps that make the node's member join again without its current data.
  * @param entry the entry of the member list that has the member's peer URL
  */
-export function rejoinHere(situation: Situation, other: OtherCluster, entry: Member | undefined): string {
+export function rejoinHere(situation: Situation, other: OtherCluster, entry: Member | undefined): Fix {
   const { advice, settings } = situation.node;
   // Only a member that has served can give the data back.
   if (!hasFormed(other) && !holdsNoData(situation))
@@ -170,17 +170,21 @@ export function rejoinHere(situation: Situation, other: OtherCluster, entry: Mem
   if (before.length > 0) return inTurn(...before, 'run doctor here again, which then prints the steps for joining');
   const peerUrls = ownUrls.join(',') || 'URL';
   const endpoints = endpointsOf(other);
-  const command =
+  const change =
     entry === undefined
       ? etcdctl`member add ${valueOf(settings, 'name') ?? 'NAME'} --peer-urls=${peerUrls} --only-endpoints=${endpoints}`
       : replaceCommand({ ...entry, peerURLs: [peerUrls] }, endpoints);
   if (entry === undefined)
-    return inTurn(aside, `add it with \`${command}\``, startJoining(situation, other, undefined));
+    return inTurn(
+      aside,
+      phrase`add it with ${command(change, 'membership')}`,
+      startJoining(situation, other, undefined),
+    );
   const rest = { ...other, members: other.members.filter((member) => member !== entry) };
   return inTurn(
     aside,
-    `run \`${command}\``,
-    `once that command has printed the settings of the new member, and while it waits, ${startJoining(situation, rest, undefined)}`,
+    phrase`run ${command(change, 'membership')}`,
+    phrase`once that command has printed the settings of the new member, and while it waits, ${startJoining(situation, rest, undefined)}`,
   );
 }
 

@@ -1,11 +1,10 @@
 /** How to start the node's member, and what to do about settings that its release may refuse. */
 import { type RefusedSetting, TARGETS } from '../../../upgrade/index.ts';
 import type { Situation } from '../evidence/node/situation.ts';
-
-export const inTurn = (...steps: readonly (string | undefined)[]): string => steps.filter(Boolean).join('; then ');
+import { type Fix, inTurn, phrase } from '../fix.ts';
 
 /** Adds the step that starts the node's member, unless it runs. */
-export const andStart = ({ node, isRunning }: Situation, fix: string): string =>
+export const andStart = ({ node, isRunning }: Situation, fix: Fix): Fix =>
   inTurn(fix, isRunning ? undefined : node.advice.start);
 
 /**
@@ -26,7 +25,7 @@ export const stepsAhead = ({ since }: RefusedSetting, series: string): number =>
  * Returns the instructions for starting a stopped member in which no definite fault was found. They also cover the
  * faults that would occur only with certain etcd releases.
  */
-export function startFix(situation: Situation): string {
+export function startFix(situation: Situation): Fix {
   const { node } = situation;
   const series = storedSeries(situation);
   const possible = node.isGenerated
@@ -35,5 +34,5 @@ export function startFix(situation: Situation): string {
   const changes = possible.map(({ since, fix }) => `if its program is etcd ${since} or later, ${fix}`);
   const older =
     series === undefined ? '' : `; if it logs "cannot be downgraded", install etcd ${series}, which its data needs`;
-  return `${inTurn(...changes, node.advice.start)}${older}`;
+  return phrase`${inTurn(...changes, node.advice.start)}${older}`;
 }

@@ -14,10 +14,11 @@ import {
   settingOf,
   valueOf,
 } from '../../../node/facts/index.ts';
+import type { Fix } from '../fix.ts';
 
 export interface Refusal {
   readonly text: string;
-  readonly fix: string;
+  readonly fix: Fix;
 }
 
 export function renameFix({ kind, name, file }: Setting, meant: string): string {

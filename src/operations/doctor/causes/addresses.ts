@@ -15,9 +15,10 @@ import type { Situation } from '../evidence/node/situation.ts';
 import { peerUrlFaults } from '../evidence/peers.ts';
 import { addressOf, isLocalhost, withHost } from '../evidence/urls.ts';
 import { flatMapAsync } from '../lists.ts';
+import { type Fix, phrase } from '../fix.ts';
 
 /** Returns the fix that replaces an old address in all URLs of the settings. */
-function moveFix({ node: { settings, advice }, isRunning, stored }: Situation, { host, candidates }: Move): string {
+function moveFix({ node: { settings, advice }, isRunning, stored }: Situation, { host, candidates }: Move): Fix {
   const [only] = candidates.length === 1 ? candidates : [];
   const written = only === undefined ? 'ADDRESS' : only.includes(':') ? `[${only}]` : only;
   const moved = (url: string): string =>
@@ -32,7 +33,7 @@ function moveFix({ node: { settings, advice }, isRunning, stored }: Situation, {
   const edits = advice.change({ ...Object.fromEntries(changes), ...list });
   const same = isListed && entries.length > 1 ? `; ${SAME_LIST}` : '';
   const choice = candidates.length > 1 ? `with one of ${candidates.join(', ')} as ADDRESS, ` : '';
-  return `give the node its address ${host} back, or else: ${choice}${edits}${same}; then ${isRunning ? advice.restart : advice.start}; then run doctor again, to check the member list and the certificates`;
+  return phrase`give the node its address ${host} back, or else: ${choice}${edits}${same}; then ${isRunning ? advice.restart : advice.start}; then run doctor again, to check the member list and the certificates`;
 }
 
 const isForOtherHosts = (url: string): boolean => !isLoopback(hostOf(url)) && !isWildcard(hostOf(url));
@@ -58,8 +59,8 @@ export const addressNotOnNode = failure('address-not-on-node', {
       // hosts.
       const agree =
         flag === 'advertise-client-urls' && isLoopback(hostOf(url)) && reachable !== ''
-          ? `${advice.change({ [flag]: reachable })}; then ${advice.restart}`
-          : `make the flags agree, or make etcd listen at that URL too: ${advice.change({ [listenFlag]: `${listened},${bindable}` })}; then ${advice.restart}`;
+          ? phrase`${advice.change({ [flag]: reachable })}; then ${advice.restart}`
+          : phrase`make the flags agree, or make etcd listen at that URL too: ${advice.change({ [listenFlag]: `${listened},${bindable}` })}; then ${advice.restart}`;
       const text = `its --${flag} has ${url}, where nothing answers; the member listens at ${listened}`;
       return { level: 'warn', text, fix: move ? moveFix(fault, move) : agree, values: { host: hostOf(url) } };
     }),
@@ -71,7 +72,7 @@ export const portInUse = failure('port-in-use', {
   explains: ['member-stopped'],
   node: when(addressFaults, 'port-taken', ({ node, url }) => ({
     text: `another program listens at ${url}, so etcd fails to start with "address already in use"`,
-    fix: `stop the program that \`${systemCommand('ss')} -ltnp sport = :${addressOf(url)?.port}\` shows; then ${node.advice.start}`,
+    fix: phrase`stop the program that \`${systemCommand('ss')} -ltnp sport = :${addressOf(url)?.port}\` shows; then ${node.advice.start}`,
   })),
 });
 

@@ -3,7 +3,6 @@ import { etcdctlAt, flagWord } from '../../../base/index.ts';
 import { addressOf, hostOf, isLoopback, isWildcard, urlOf, withoutScheme } from '../../../base/member-urls.ts';
 import { ClientError } from '../../../client/index.ts';
 import { isSet, listOf } from '../../../node/facts/index.ts';
-import { inTurn } from '../advice/restart.ts';
 import { type Detections, failure, forEach, warning } from '../cause.ts';
 import { ownServers } from '../evidence/certificates/roles.ts';
 import { answeringStates, type Facts } from '../evidence/facts.ts';
@@ -11,6 +10,7 @@ import { situations } from '../evidence/node/situation.ts';
 import { idOf, isSameSubject } from '../evidence/subject.ts';
 import { isLocalhost, withHost } from '../evidence/urls.ts';
 import { filterAsync } from '../lists.ts';
+import { inTurn, phrase } from '../fix.ts';
 
 const isUnspecified = (url: string): boolean => addressOf(url) !== undefined && isWildcard(hostOf(url));
 
@@ -42,7 +42,7 @@ export const clientUrlLocal = warning('client-url-local', {
     return {
       text: `${outside === undefined ? '' : `answers at ${outside}, but `}advertises ${isOnlyLocal ? 'only ' : ''}${wrong.join(',')}, so clients that take their endpoints from the member list connect to their own host instead of this member`,
       fix: advice
-        ? `advertise an address that its clients can reach: ${inTurn(advice.change({ 'advertise-client-urls': value }), advice.restart)}`
+        ? phrase`advertise an address that its clients can reach: ${inTurn(advice.change({ 'advertise-client-urls': value }), advice.restart)}`
         : `restart it with an address that its clients can reach, such as ${flagWord('advertise-client-urls', value)}`,
       values: idOf(member),
     };
@@ -75,7 +75,7 @@ export const clientPortLocal = failure('client-port-local', {
       // A proxy in the same pod may pass connections on.
       level: published === undefined ? 'warn' : 'fail',
       text: `it listens for clients only at ${urls.join(',')} inside its own network, so no connection to ${way} reaches it`,
-      fix: `if everybody who can reach that port may use etcd: ${node.advice.change(edits)}`,
+      fix: phrase`if everybody who can reach that port may use etcd: ${node.advice.change(edits)}`,
     };
   }),
 });

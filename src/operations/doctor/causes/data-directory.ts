@@ -1,7 +1,7 @@
 /** The node's data directory, and the file system that it is on. */
 import { chain, etcdctl, etcdutl, formatSize, printable, systemCommand, timeInName } from '../../../base/index.ts';
 import { rejoinHere } from '../advice/rejoin.ts';
-import { andStart, inTurn } from '../advice/restart.ts';
+import { andStart } from '../advice/restart.ts';
 import { createFolderCommand } from '../advice/settings.ts';
 import { type Detection, failure, forEach, warning, when } from '../cause.ts';
 import { ownServers } from '../evidence/certificates/roles.ts';
@@ -9,6 +9,7 @@ import type { SpaceUser, Volume } from '../../../node/facts/index.ts';
 import { hasQuorum, type Situation, situations } from '../evidence/node/situation.ts';
 import { SEGMENT_BYTES, USUAL_WAL_BYTES, volumes } from '../evidence/node/volumes.ts';
 import { timeText } from '../times.ts';
+import { command, type Fix, inTurn, oneOf, phrase } from '../fix.ts';
 
 export const dataNotWritable = failure('data-not-writable', {
   summary:
@@ -17,17 +18,17 @@ export const dataNotWritable = failure('data-not-writable', {
   node: forEach(situations, ({ node, isRunning }) => {
     const problem = node.writeProblem();
     if (problem === undefined) return false;
-    const [text, command] =
+    const [text, repair] =
       'missingDir' in problem
         ? [
             `user ${problem.user} cannot create ${problem.missingDir}`,
             createFolderCommand(problem.missingDir, problem.user),
           ]
         : [problem.message, problem.command];
-    if (isRunning) return { text: `${text}, so its next start fails`, fix: command };
+    if (isRunning) return { text: `${text}, so its next start fails`, fix: repair };
     return {
       text: `${text}, so etcd fails to start with "permission denied"`,
-      fix: `run \`${command}\`; then ${node.advice.start}`,
+      fix: inTurn(phrase`run ${command(repair)}`, node.advice.start),
     };
   }),
 });
@@ -98,7 +99,7 @@ export const dataInMemory = warning('data-in-memory', {
       fix: inTurn(
         save,
         advice.stop,
-        `copy its files to a disk with \`${copy}\`, and change etcd's definition to use ${changes}`,
+        phrase`copy its files to a disk with ${command(copy, 'data')}, and change etcd's definition to use ${changes}`,
         advice.start,
       ),
       values: { path },
@@ -131,14 +132,14 @@ function stepFor({ kind, path, bytes }: SpaceUser): string {
 }
 
 /** The fix names the largest files that can be removed. `defrag` is not suggested, because it needs free space itself. */
-function lowSpace({ node, volume }: Situation & { volume: Volume }, effect: string): Detection & { fix: string } {
+function lowSpace({ node, volume }: Situation & { volume: Volume }, effect: string): Detection & { fix: Fix } {
   const { path, freeBytes, totalBytes, walBytes } = volume;
-  const steps = volume.spaceUsers().slice(0, 3).map(stepFor);
+  const steps: Fix[] = volume.spaceUsers().slice(0, 3).map(stepFor);
   if (walBytes > USUAL_WAL_BYTES)
     steps.push(
-      `its write-ahead log takes ${formatSize(walBytes)}, but its files must never be deleted by hand; to make etcd delete the log files sooner, ${node.advice.change({ 'snapshot-count': '5000' })}`,
+      phrase`its write-ahead log takes ${formatSize(walBytes)}, but its files must never be deleted by hand; to make etcd delete the log files sooner, ${node.advice.change({ 'snapshot-count': '5000' })}`,
     );
-  const fix = [...steps, 'enlarge the file system, or free space on it outside the "member" directory'].join('; or ');
+  const fix = oneOf(...steps, 'enlarge the file system, or free space on it outside the "member" directory');
   const text = `the file system of ${path} has ${formatSize(freeBytes)} of ${formatSize(totalBytes)} free${effect}`;
   return { text, fix };
 }

@@ -2,13 +2,14 @@
 import { systemCommand } from '../../../base/index.ts';
 import { differenceText, isOn, isSet, type SettingMistake, settingOf } from '../../../node/facts/index.ts';
 import { fromLog } from '../advice/logged.ts';
-import { andStart, inTurn, stepsAhead, storedSeries } from '../advice/restart.ts';
+import { andStart, stepsAhead, storedSeries } from '../advice/restart.ts';
 import { type Refusal, refusalOf, refusedCombinations, refusedListeners, renameFix } from '../advice/settings.ts';
 import { advisory, type Detections, failure, forEach, listed, warning } from '../cause.ts';
 import type { Facts } from '../evidence/facts.ts';
 import { loggedProblems } from '../evidence/logged.ts';
 import { GATEWAY_FLAG, isOffByDefault } from '../evidence/node/gateway.ts';
 import { type Situation, situations } from '../evidence/node/situation.ts';
+import { inTurn, phrase } from '../fix.ts';
 
 function refusals({ node, isRunning }: Situation, refused: readonly Refusal[], suffix = ''): Detections {
   const text = `${isRunning ? 'its next start fails: ' : ''}${refused.map((each) => each.text).join('; ')}${suffix}`;
@@ -97,7 +98,9 @@ export const forceNewCluster = failure('force-new-cluster', {
       level: size > 1 ? 'fail' : 'warn',
       text: `${node.settings.source} has --force-new-cluster, so ${effect}`,
       fix:
-        own === undefined ? `unless you are recovering from a lost quorum now, ${andStart(situation, remove)}` : remove,
+        own === undefined
+          ? phrase`unless you are recovering from a lost quorum now, ${andStart(situation, remove)}`
+          : remove,
     };
   }),
 });
@@ -112,7 +115,7 @@ export const definitionDiffers = warning('definition-differs', {
         text: `it runs, but its definition cannot be read: ${definitionError}`,
         fix: 'correct that file before the next start',
       };
-    const fix = `if the definition is right, ${advice.restart}; otherwise change the definition back`;
+    const fix = phrase`if the definition is right, ${advice.restart}; otherwise change the definition back`;
     return differences.map((each) => ({ text: differenceText(each), fix }));
   }),
 });
@@ -135,7 +138,7 @@ export const gatewayOff = advisory('gateway-off', {
     if (own === undefined || !isOffByDefault(settings, own.status.version)) return false;
     return {
       text: `etcd 3.4 turns its JSON gateway off because ${settings.configFile} does not set ${GATEWAY_FLAG}, so HTTP requests to /v3/ get "404 page not found"`,
-      fix: `if a client uses the gateway, ${inTurn(advice.change({ [GATEWAY_FLAG]: 'true' }), advice.restart)}`,
+      fix: phrase`if a client uses the gateway, ${inTurn(advice.change({ [GATEWAY_FLAG]: 'true' }), advice.restart)}`,
     };
   }),
 });

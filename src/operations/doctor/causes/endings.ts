@@ -30,6 +30,7 @@ import {
   unitStartProblem,
 } from '../../../node/facts/index.ts';
 import { isUnderPresentSettings, type RestartLoop } from '../evidence/restart-loop.ts';
+import { type Fix, phrase } from '../fix.ts';
 
 const HOUR_MS = 3600_000;
 const GIB = 2 ** 30;
@@ -64,7 +65,7 @@ function describeLoop(history: History, loop: RestartLoop, clockMs: number): Det
   return {
     level: isPast || mayBePlanned ? 'warn' : 'fail',
     text: `${isPast ? 'was' : 'is'} in a restart loop: ${ends}${state} ${reasonText(history, loop)}`,
-    fix: fix && `${thenStart(history, fix)}${over}`,
+    fix: fix && phrase`${thenStart(history, fix)}${over}`,
     values: { count, reason: last.end.kind, ...(periodMs !== undefined && { period_ms: Math.round(periodMs) }) },
   };
 }
@@ -105,7 +106,7 @@ function describeMemoryKills(history: History): Detections {
   return {
     level: isAcute ? 'fail' : 'warn',
     text: `etcd ${killed}: ${limit.setting} is ${formatSize(limit.bytes)}${database}`,
-    fix: thenStart(history, ...(supervisor?.advice.raiseLimit(limit, suggestedGib) ?? [])) + elsewhere,
+    fix: phrase`${thenStart(history, ...(supervisor?.advice.raiseLimit(limit, suggestedGib) ?? []))}${elsewhere}`,
     values: { limit_bytes: limit.bytes, kills: kills.length, ...(databaseBytes && { db_size: databaseBytes }) },
   };
 }
@@ -192,7 +193,7 @@ function failingProbe(history: History): Detections {
 function describeMismatch(history: History, probing: Probing, probe: Probe, mismatch: ProbeMismatch): Detections {
   const { name, scheme, host, port, path } = probe;
   const url = urlOf(scheme === 'tcp' ? 'http' : scheme, host ?? 'POD_ADDRESS', String(port));
-  const finding = (problem: string, fix: string): Detections => ({
+  const finding = (problem: string, fix: Fix): Detections => ({
     text: `its ${name} asks ${url}${path}, ${problem}, so the kubelet ends etcd after each start`,
     fix,
     values: { probe: name, port },

@@ -5,7 +5,6 @@ import { supports } from '../../../protocol/wire/releases.ts';
 import { followsLeader, majorityOf, memberName } from '../../cluster/index.ts';
 import { ownEntryRepair } from '../advice/own-entry.ts';
 import { rejoinHere, startJoining } from '../advice/rejoin.ts';
-import { inTurn } from '../advice/restart.ts';
 import { restoreOneFile, unlessRestoring } from '../advice/restore.ts';
 import { type Detection, failure, when } from '../cause.ts';
 import { type Facts, voterStates } from '../evidence/facts.ts';
@@ -16,6 +15,7 @@ import type { OtherCluster, Situation } from '../evidence/node/situation.ts';
 import { type SilentCondition, silentConditions } from '../evidence/silent-cluster.ts';
 import { haveSameItems } from '../evidence/urls.ts';
 import { timeText } from '../times.ts';
+import { type Fix, inTurn, phrase } from '../fix.ts';
 
 const explains = ['member-stopped', 'member-not-serving', 'wrong-cluster'] as const;
 
@@ -39,13 +39,13 @@ function saveFirst(situation: Situation, facts: Facts): string {
 }
 
 /** A member can be replaced only if the other members have the data and a quorum. */
-async function withoutDirectoryFix(situation: Situation, facts: Facts): Promise<string> {
+async function withoutDirectoryFix(situation: Situation, facts: Facts): Promise<Fix> {
   const others = (await voterStates(facts)).filter(({ member }) => member.ID !== situation.own?.member.ID);
   if (others.filter(followsLeader).length >= majorityOf(others.length + 1)) return 'replace the member';
   if (canSnapshot(situation)) return `restore that snapshot: ${etcdctl`help recovery`}`;
   return others.length > 0
     ? `restore a backup, as \`${etcdctl`help recovery`}\` describes, and import the saved keys`
-    : `${situation.node.advice.restart}, which leaves it empty, and import the keys: ${etcdctl`import ${'running.jsonl'}`}`;
+    : phrase`${situation.node.advice.restart}, which leaves it empty, and import the keys: ${etcdctl`import ${'running.jsonl'}`}`;
 }
 
 export const foreignData = failure('foreign-data', {
@@ -56,7 +56,7 @@ export const foreignData = failure('foreign-data', {
       const { node, own, stored } = fault;
       return {
         text: `it runs as ${idsText(own.member.ID, own.cluster.clusterId)}, but ${node.data?.path} has the data of ${idsText(stored.memberId, stored.clusterId)}`,
-        fix: `${saveFirst(fault, facts)}. If the directory has the data that you want, ${node.advice.restart}`,
+        fix: phrase`${saveFirst(fault, facts)}. If the directory has the data that you want, ${node.advice.restart}`,
       };
     }),
     when(membershipFaults, 'foreign', (fault) => {
@@ -67,7 +67,7 @@ export const foreignData = failure('foreign-data', {
       const text = mismatch(fault) + restored;
       const rejoin = rejoinHere(fault, fault.other, fault.entry);
       if (!hasFormed(fault.other)) return { text, fix: restoredAt ? restoreOneFile() : unlessRestoring(rejoin) };
-      return { text, fix: unlessRestoring(`if that cluster is the right one, ${rejoin}`) };
+      return { text, fix: unlessRestoring(phrase`if that cluster is the right one, ${rejoin}`) };
     }),
   ],
 });
@@ -78,16 +78,16 @@ export const dataLost = failure('data-lost', {
   node: [
     when(membershipFaults, 'data-gone', async (fault, facts) => ({
       text: `it is running, but ${fault.node.data?.path} has no log any more, so it will have no data at its next start`,
-      fix: `${saveFirst(fault, facts)}. Then put the directory back, or ${await withoutDirectoryFix(fault, facts)}`,
+      fix: phrase`${saveFirst(fault, facts)}. Then put the directory back, or ${await withoutDirectoryFix(fault, facts)}`,
     })),
     when(membershipFaults, 'reverted', (fault) => ({
       text: `its log ends at entry ${fault.lastIndex}, but it has acknowledged entry ${fault.acknowledged} to the leader. Its disk was reverted to an earlier state or has lost writes, so starting it again fails with "tocommit is out of range"`,
-      fix: `if the disk with its latest data still exists, mount that disk. Otherwise ${rejoinHere(fault, fault.other, fault.entry)}`,
+      fix: phrase`if the disk with its latest data still exists, mount that disk. Otherwise ${rejoinHere(fault, fault.other, fault.entry)}`,
       values: { last_index: String(fault.lastIndex), acknowledged_index: String(fault.acknowledged) },
     })),
     when(membershipFaults, 'data-lost', (fault) => ({
       text: `${fault.node.data?.path} has lost the data of member ${formatId(fault.entry.ID)}. That member is still in the member list, but etcd cannot start again as that member`,
-      fix: `first check that its disk is mounted. If the disk is mounted, ${rejoinHere(fault, fault.other, fault.entry)}`,
+      fix: phrase`first check that its disk is mounted. If the disk is mounted, ${rejoinHere(fault, fault.other, fault.entry)}`,
     })),
   ],
 });

@@ -32,6 +32,7 @@ import { hearsNoPeer, situations } from '../evidence/node/situation.ts';
 import { silentConditions } from '../evidence/silent-cluster.ts';
 import { idOf } from '../evidence/subject.ts';
 import { atTime } from '../times.ts';
+import { phrase } from '../fix.ts';
 
 export const memberStopped = failure('member-stopped', {
   summary: 'etcd does not run on this node, or is down at the end of its log, and no cause was found.',
@@ -42,13 +43,13 @@ export const memberStopped = failure('member-stopped', {
     if (isRunning || hearsNoPeer(situation)) return false;
     const text = node.isStopped ? 'etcd does not run on this node' : 'etcd does not answer on this node';
     if (stored?.kind === 'empty' && other === undefined) {
-      const fix = `if it has had data, check that its disk is mounted, and run \`${etcdctl`doctor --only-endpoints=${'URL'}`}\` with another member's URL; otherwise ${startFix(situation)}`;
+      const fix = phrase`if it has had data, check that its disk is mounted, and run \`${etcdctl`doctor --only-endpoints=${'URL'}`}\` with another member's URL; otherwise ${startFix(situation)}`;
       return { text: `${text}, and ${node.data?.path} has no data`, fix };
     }
     const { path, walDir } = stored?.kind === 'member' ? (node.data ?? {}) : {};
     const inspect = path === undefined ? '' : `; if it exits again: ${etcdutl`inspect ${path} ${{ walDir }}`}`;
     const [stop] = (await histories(facts)).flatMap((history) => stopOf(history) ?? []);
-    return { text: stop === undefined ? text : `${text}. ${stop}`, fix: `${startFix(situation)}${inspect}` };
+    return { text: stop === undefined ? text : `${text}. ${stop}`, fix: phrase`${startFix(situation)}${inspect}` };
   }),
   log: forEach(histories, downWithoutCause),
 });

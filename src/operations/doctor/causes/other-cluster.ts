@@ -6,7 +6,6 @@ import type { Member } from '../../../protocol/wire/index.ts';
 import { followsLeader, memberName } from '../../cluster/index.ts';
 import { quoted } from '../advice/logged.ts';
 import { awaitQuorum, rejoinHere, rejoinThere, stepsBeforeAdding } from '../advice/rejoin.ts';
-import { inTurn } from '../advice/restart.ts';
 import { PARTIAL_RESTORE, unlessRestoring } from '../advice/restore.ts';
 import { type Detection, type Detections, failure, forEach, when } from '../cause.ts';
 import { type ClusterGroup, clusterIdOf } from '../evidence/clusters.ts';
@@ -20,6 +19,7 @@ import { endpointsOf, hasQuorum, type OtherCluster } from '../evidence/node/situ
 import { type SilentCondition, silentConditions } from '../evidence/silent-cluster.ts';
 import { haveSameItems } from '../evidence/urls.ts';
 import { listSome } from '../lists.ts';
+import { type Fix, inTurn, phrase } from '../fix.ts';
 
 const peerUrls = (members: readonly Member[] = []): string[] => members.flatMap(({ peerURLs }) => peerURLs);
 
@@ -93,7 +93,7 @@ export const separateClusters = failure('separate-clusters', {
     const { strangers, own, other, entry } = fault;
     const text = `it is a cluster of its own, with its own data: ${strangers.join(' and ')} of its --initial-cluster ${strangers.length > 1 ? 'are' : 'is'} not in its member list`;
     if (entry !== undefined) {
-      const fix = `if the other members have the data that you want, ${rejoinHere(fault, other, entry)}`;
+      const fix = phrase`if the other members have the data that you want, ${rejoinHere(fault, other, entry)}`;
       return { text: `${text}, although their member list includes it`, fix };
     }
     const fix = `save a snapshot of the member whose data you want, and restore it on every node with the same --initial-cluster: ${etcdctl`help recovery`}`;
@@ -146,7 +146,7 @@ function otherClusterAnswers(found: MemberCondition, facts: Facts): Detection {
   };
 }
 
-const addThere = (other: OtherCluster, url: string): string =>
+const addThere = (other: OtherCluster, url: string): Fix =>
   inTurn(
     ...stepsBeforeAdding(other, [url]),
     `stop etcd there, and move its data directory away. Then run this command, and start etcd with the settings that it prints: ${etcdctl`member add NAME --peer-urls=${url} --only-endpoints=${endpointsOf(other)}`}`,

@@ -5,7 +5,7 @@ import type { Member } from '../../../protocol/wire/index.ts';
 import { followsLeader } from '../../cluster/index.ts';
 import { startOthersFix, withFailure } from '../advice/reach.ts';
 import { updateCommand } from '../advice/rejoin.ts';
-import { andStart, inTurn } from '../advice/restart.ts';
+import { andStart } from '../advice/restart.ts';
 import { failure, forEach, warning, when } from '../cause.ts';
 import { listAccess } from '../evidence/list-change.ts';
 import { addressFaults } from '../evidence/node/addresses.ts';
@@ -17,6 +17,7 @@ import { idOf, memberName } from '../evidence/subject.ts';
 import { isLocalhost, withOtherScheme } from '../evidence/urls.ts';
 import { filterAsync } from '../lists.ts';
 import { hostOf } from '../../../base/member-urls.ts';
+import { command, type Fix, inTurn, phrase } from '../fix.ts';
 
 /** The largest accepted difference between the members' clocks. etcd itself warns above this value. */
 const MAX_CLOCK_DIFFERENCE_MS = 1000;
@@ -32,18 +33,18 @@ function fixWithoutQuorum(entry: Member, urls: string): string {
 }
 
 /** @param endpoints the endpoints of the member's own cluster, if the current connection may lead elsewhere */
-function fixOnNode(situation: Situation, entry: Member, size: number, urls: string, endpoints?: string): string {
+function fixOnNode(situation: Situation, entry: Member, size: number, urls: string, endpoints?: string): Fix {
   const { own, other, node, isRunning } = situation;
   if (own !== undefined && followsLeader(own)) return updateCommand(entry, urls, endpoints);
   if (other !== undefined && hasQuorum(other)) {
     const update = updateCommand(entry, urls, endpointsOf(other));
-    return isRunning ? update : andStart(situation, `run \`${update}\``);
+    return isRunning ? update : andStart(situation, phrase`run ${command(update)}`);
   }
-  return size === 1 ? `${node.advice.start}; then: ${updateCommand(entry, urls)}` : fixWithoutQuorum(entry, urls);
+  return size === 1 ? phrase`${node.advice.start}; then: ${updateCommand(entry, urls)}` : fixWithoutQuorum(entry, urls);
 }
 
 /** @param size the number of members in the list */
-function listedElsewhere(entry: Member, size: number, urls: string, fix: string) {
+function listedElsewhere(entry: Member, size: number, urls: string, fix: Fix) {
   const effect = size > 1 ? 'the other members cannot connect to it' : 'no other member can join';
   const origin = entry.peerURLs.every(isLocalhost)
     ? 'This happens after a restore or a first start without --initial-advertise-peer-urls'

@@ -1,5 +1,6 @@
 import { forEach, warning } from '../cause.ts';
 import { situations } from '../evidence/node/situation.ts';
+import { phrase } from '../fix.ts';
 
 export const programReplaced = warning('program-replaced', {
   summary: "etcd's program was replaced on disk, as by a package upgrade, and the old program still runs.",
@@ -9,7 +10,7 @@ export const programReplaced = warning('program-replaced', {
     const version = own === undefined ? '' : ` (${own.status.version})`;
     return {
       text: `${path} has been replaced since etcd started, so the old program${version} still runs`,
-      fix: `no further installation is needed. While the other members are healthy, ${advice.restart}`,
+      fix: phrase`no further installation is needed. While the other members are healthy, ${advice.restart}`,
       values: { path },
     };
   }),

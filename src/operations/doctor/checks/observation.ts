@@ -44,7 +44,11 @@ export const SKIPS = {
 /** A measurement's `load` says how close the measured value is to its threshold. */
 export type Observation =
   | (Detection & { readonly level: 'unknown' | 'fail'; readonly code: keyof typeof GAPS })
-  | (Omit<Detection, 'level'> & { readonly level: 'skipped'; readonly code: keyof typeof SKIPS })
+  | (Omit<Detection, 'level' | 'fix'> & {
+      readonly fix?: string | undefined;
+      readonly level: 'skipped';
+      readonly code: keyof typeof SKIPS;
+    })
   | { readonly level: 'ok'; readonly subject?: Subject | undefined; readonly values: Values; readonly load: number }
   | { readonly level: 'past'; readonly subject: Subject | undefined; readonly past: PastEvent };
 

@@ -70,13 +70,16 @@ export const nodeOf = (
   apiServer: undefined,
   toolPairs: [],
   advice: {
-    change: (flags) =>
-      Object.entries(flags)
+    change: (edits) => ({
+      kind: 'edit',
+      edits,
+      text: Object.entries(edits)
         .map(([flag, value]) => (value === undefined ? `remove --${flag}` : `set --${flag}=${value}`))
         .join(', '),
-    stop: 'stop',
-    start: 'start',
-    restart: 'restart',
+    }),
+    stop: { kind: 'stop', text: 'stop' },
+    start: { kind: 'start', text: 'start' },
+    restart: { kind: 'restart', text: 'restart' },
     rejoin: undefined,
   },
   readFile(path) {

@@ -20,6 +20,9 @@ export function nodeWithUnit(args: string, directives = '', files: Record<string
   return {
     settings: settingsOf(definition, () => undefined),
     mistakes: () => settingMistakes(definition),
-    advice: { ...nodeOf().advice, change: (flags) => edits(flags).join(', and ') },
+    advice: {
+      ...nodeOf().advice,
+      change: (flags) => ({ kind: 'edit', edits: flags, text: edits(flags).join(', and ') }),
+    },
   };
 }

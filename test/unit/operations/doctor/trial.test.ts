@@ -2,11 +2,11 @@
 import { describe, expect, it } from 'vitest';
 import type { Edits } from '../../../../src/node/facts/index.ts';
 import type { FindingCode } from '../../../../src/operations/doctor/codes.ts';
-import { editList, partsOfFix } from '../../../../src/operations/doctor/edit-list.ts';
 import { examine } from '../../../../src/operations/doctor/engine.ts';
-import { trialOf } from '../../../../src/operations/doctor/trial.ts';
+import { tried } from '../../../../src/operations/doctor/trial.ts';
 import { emptyData, noPeerAnswers, peerUrl, stoppedNode } from './causes/scenes.ts';
 import { type Flags, settingsOf } from './node-facts.ts';
+import { command, fixLines, fixText, inTurn, phrase } from '../../../../src/operations/doctor/fix.ts';
 
 const newMember = (flags: Flags) => stoppedNode({ settings: settingsOf(flags), data: emptyData, ...noPeerAnswers })();
 const listOf = (...names: string[]): string => names.map((name, at) => `${name}=${peerUrl(at + 1)}`).join(',');
@@ -14,9 +14,8 @@ const CLONED = { name: 'db', 'initial-cluster': listOf('db', 'db', 'db') };
 
 /** Returns the fix that is printed if a cause proposes these edits. */
 async function proposing(flags: Flags, code: FindingCode, edits: Edits): Promise<string | undefined> {
-  const trial = await trialOf(newMember(flags));
-  const fix = trial.facts.node?.advice.change(edits);
-  return (await trial.tried({ check: 'node', level: 'fail', code, text: '', fix })).fix;
+  const fix = phrase`set ${{ kind: 'edit', edits, text: '--something, in any words' }}`;
+  return fixText((await tried(newMember(flags), { check: 'node', level: 'fail', code, text: '', fix })).fix ?? '');
 }
 
 describe('the trial of a fix', () => {
@@ -83,13 +82,16 @@ describe("the fixes of a new member's own entry", () => {
   });
 });
 
-it('a list of edits is split from the steps around it, and any other fix stays whole', () => {
-  const list = editList('in etcd.yaml', ['set --a=1', 'set --b=2']);
-  expect(partsOfFix(`or else: ${list}; then start; then look`)).toEqual([
-    'or else: make these edits in etcd.yaml:',
-    '(1) set --a=1',
+it('a fix is one line in a pipe, and its commands and listed edits begin lines of their own on a terminal', () => {
+  const list = { kind: 'edit', edits: {}, text: 'edit:', list: ['set --a=1; 2', 'set --b=2'] } as const;
+  const fix = inTurn(phrase`run ${command('mv a b')}`, undefined, list, 'start', 'look');
+  expect(fixText(fix)).toBe('run `mv a b`; then edit: (1) set --a=1; 2 (2) set --b=2; then start; then look');
+  expect(fixLines(fix).map(({ text }) => text)).toEqual([
+    'run',
+    'mv a b',
+    'then edit:',
+    '(1) set --a=1; 2',
     '(2) set --b=2',
     'then start; then look',
   ]);
-  expect(partsOfFix('start m2 (1) again; then look')).toEqual(['start m2 (1) again; then look']);
 });

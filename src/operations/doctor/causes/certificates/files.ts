@@ -11,6 +11,7 @@ import { currentSettings } from '../../evidence/node/identity.ts';
 import { timeText } from '../../times.ts';
 import { fileTitle, unloadedTitle } from './titles.ts';
 import { isSet } from '../../../../node/facts/index.ts';
+import { phrase } from '../../fix.ts';
 
 export const certificateInvalid = failure('certificate-invalid', {
   summary: "A certificate or key file is missing, is not in PEM format, or cannot be read by etcd's user.",
@@ -50,7 +51,7 @@ export const certificateNotInUse = failure('certificate-not-in-use', {
     when(certificateFiles, 'authority-not-loaded', ({ path, startedAt, isRefusing, node }) => ({
       level: isRefusing ? 'fail' : 'warn',
       text: `the authority's file ${path} was changed after etcd started at ${timeText(startedAt)}. etcd reads that file only when it starts, so it ${isRefusing ? 'refuses' : 'may refuse'} the certificates of the new authority`,
-      fix: `${node.advice.restart}. If other members need a restart too, restart one at a time`,
+      fix: phrase`${node.advice.restart}. If other members need a restart too, restart one at a time`,
     })),
     when(certificateFiles, 'refused-by-member', ({ role, caFile, node }) => {
       const limits = ['client-crl-file', 'client-cert-allowed-hostname'].filter((flag) =>
@@ -58,7 +59,7 @@ export const certificateNotInUse = failure('certificate-not-in-use', {
       );
       return {
         text: `the running member refuses ${fileTitle(role)}, although the authority in ${caFile} has signed it; etcd reads that file only when it starts`,
-        fix: node.advice.restart + limits.map((flag) => `; if that does not help, check --${flag}`).join(''),
+        fix: phrase`${node.advice.restart}${limits.map((flag) => `; if that does not help, check --${flag}`).join('')}`,
         values: { path: caFile },
       };
     }),
