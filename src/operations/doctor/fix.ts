@@ -9,7 +9,14 @@ interface CommandStep {
   readonly changes: 'data' | 'membership' | undefined;
 }
 
-export type Step = ControlStep | EditStep | CommandStep;
+/** A change of a member's data or membership that is told in words, or whose command ends the sentence. */
+interface ChangeStep {
+  readonly kind: 'change';
+  readonly text: string;
+  readonly changes: 'data' | 'membership';
+}
+
+export type Step = ControlStep | EditStep | CommandStep | ChangeStep;
 
 /** The strings are the words around the steps. */
 type Part = string | Step;
@@ -41,6 +48,11 @@ export const inTurn = (...fixes: readonly (Fix | undefined)[]): Fix => joined(';
 export const oneOf = (...fixes: readonly Fix[]): Fix => joined('; or ', fixes);
 
 export const command = (text: string, changes?: CommandStep['changes']): Step => ({ kind: 'command', text, changes });
+
+export const change = (text: string, changes: ChangeStep['changes']): Step => ({ kind: 'change', text, changes });
+
+/** Stops etcd on a host whose supervisor is unknown. */
+export const stop = (text: string = 'stop etcd'): Step => ({ kind: 'stop', text });
 
 export const stepsOf = (fix: Fix | undefined): Step[] =>
   partsOf(fix).flatMap((part) => (typeof part === 'string' ? [] : part));

@@ -1,5 +1,6 @@
 /** How to make a member's name and peer URL agree with its `--initial-cluster`, without losing another member's entry. */
 import { type Edits, initialCluster, listOf, type MemberSettings } from '../../../node/facts/index.ts';
+import type { OwnEntry } from '../evidence/node/membership.ts';
 
 export const SAME_LIST = 'give the other members the same --initial-cluster';
 
@@ -7,15 +8,15 @@ type Entries = ReturnType<typeof initialCluster>;
 
 export interface Repair {
   readonly text: string;
-  readonly edits: Edits;
+  /** Undefined if nothing shows which of the settings is wrong. */
+  readonly edits: Edits | undefined;
   /** The step on the other members, if they need one. */
   readonly elsewhere?: string | undefined;
 }
 
 const written = (entries: Entries): string => entries.map(({ name, url }) => `${name}=${url}`).join(',');
 
-/** @param ownUrls the URLs that `--initial-cluster` has for the member's name */
-export function ownEntryRepair(settings: MemberSettings, name: string, ownUrls: readonly string[]): Repair {
+export function ownEntryRepair(settings: MemberSettings, { name, ownUrls, confirmed }: OwnEntry): Repair {
   const entries = initialCluster(settings);
   const advertised = listOf(settings, 'initial-advertise-peer-urls');
   const isOwn = ({ url }: Entries[number]): boolean => advertised.includes(url);
@@ -24,6 +25,11 @@ export function ownEntryRepair(settings: MemberSettings, name: string, ownUrls: 
     ownUrls.length === 0
       ? `its --initial-cluster lacks its name ${name}`
       : `its --initial-cluster has ${ownUrls.join(',')} for this member, but its --initial-advertise-peer-urls is ${advertised.join(',')}`;
+  if (listedAs !== name && confirmed === 'initial-cluster')
+    return { text, edits: { 'initial-advertise-peer-urls': ownUrls.join(',') } };
+  // An entry with the advertised URL confirms that URL, unless the member's name leads to another entry.
+  const isUndisputed = listedAs === name || (listedAs !== undefined && ownUrls.length === 0);
+  if (confirmed === undefined && !isUndisputed) return { text, edits: undefined };
   // The name was copied from another member, whose entry has to stay.
   if (ownUrls.length > 0 && listedAs !== undefined && listedAs !== name) return { text, edits: { name: listedAs } };
   const further = listedAs === name ? ownUrls.filter((url) => !advertised.includes(url)) : [];

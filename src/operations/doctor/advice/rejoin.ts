@@ -10,7 +10,7 @@ import { hasStarted } from '../evidence/node/identity.ts';
 import { initialCluster, listOf, valueOf } from '../../../node/facts/index.ts';
 import { endpointsOf, hasQuorum, type OtherCluster, type Situation } from '../evidence/node/situation.ts';
 import { haveSameItems, isLocalhost } from '../evidence/urls.ts';
-import { command, type Fix, inTurn, phrase } from '../fix.ts';
+import { change, command, type Fix, inTurn, phrase, stop } from '../fix.ts';
 
 /**
  * The entries of `--initial-cluster` for some members. etcd compares only the other members' URLs, not their names. So a
@@ -35,9 +35,14 @@ export const removeCommand = ({ ID }: Member, endpoints?: string): string =>
 export const updateCommand = ({ ID }: Member, urls: string, endpoints?: string): string =>
   etcdctl`member update ${formatId(ID)} --peer-urls=${urls} ${{ endpoints }}`;
 
+export const MOVE_DATA = change('move its data directory away', 'data');
+
+export const joinStep = (listCommand: string): Fix =>
+  phrase`run this command, and start etcd with the settings that it prints: ${change(listCommand, 'membership')}`;
+
 /** The step that replaces a stopped member. It ends with a command. */
-export const replaceStep = (member: Member, endpoints: string | undefined): string =>
-  `run this command, and start etcd with the settings that it prints: ${replaceCommand(member, endpoints)}`;
+export const replaceStep = (member: Member, endpoints: string | undefined): Fix =>
+  joinStep(replaceCommand(member, endpoints));
 
 /** The way back to a quorum, if a member that counts for it cannot run. */
 function withoutNewMember(members: readonly Member[]): string {
@@ -73,7 +78,7 @@ export function startOrRemove({ members }: Facts, member: Member, access: ListAc
  * Returns the steps that make a member on another host join again without its current data. A member that has run
  * before must be replaced, because it cannot come back under its old ID without its log.
  */
-export function rejoinThere({ node }: Facts, members: readonly Member[], member: Member, access: ListAccess): string {
+export function rejoinThere({ node }: Facts, members: readonly Member[], member: Member, access: ListAccess): Fix {
   if (hasStarted(member) && !access.hasQuorum)
     return `start it with its own data directory, or start the other members. If the quorum is still missing: ${etcdctl`help recovery`}`;
   if (node?.advice.rejoin !== undefined)
@@ -81,9 +86,9 @@ export function rejoinThere({ node }: Facts, members: readonly Member[], member:
   // Of separate clusters, the operator may keep the cluster in which this member runs.
   const condition =
     access.endpoints === undefined ? '' : `only if you keep the cluster at ${printable(access.endpoints)}: `;
-  const clear = `${condition}on its host, stop etcd and move its data directory away`;
-  if (!hasStarted(member)) return `${clear}. Then start etcd with ${joinFlags(members, member)}`;
-  return `${clear}. Then ${replaceStep(member, access.endpoints)}`;
+  const clear = phrase`${condition}on its host, ${stop()} and ${MOVE_DATA}`;
+  if (!hasStarted(member)) return phrase`${clear}. Then start etcd with ${joinFlags(members, member)}`;
+  return phrase`${clear}. Then ${replaceStep(member, access.endpoints)}`;
 }
 
 const missingVoters = ({ members, answering }: OtherCluster, except?: Member): Member[] =>
@@ -170,20 +175,22 @@ export function rejoinHere(situation: Situation, other: OtherCluster, entry: Mem
   if (before.length > 0) return inTurn(...before, 'run doctor here again, which then prints the steps for joining');
   const peerUrls = ownUrls.join(',') || 'URL';
   const endpoints = endpointsOf(other);
-  const change =
+  const enrol =
     entry === undefined
       ? etcdctl`member add ${valueOf(settings, 'name') ?? 'NAME'} --peer-urls=${peerUrls} --only-endpoints=${endpoints}`
       : replaceCommand({ ...entry, peerURLs: [peerUrls] }, endpoints);
+  // A supervisor that starts etcd between these steps would write new data under the wrong member ID.
+  const cleared = aside ?? advice.stop;
   if (entry === undefined)
     return inTurn(
-      aside,
-      phrase`add it with ${command(change, 'membership')}`,
+      cleared,
+      phrase`add it with ${command(enrol, 'membership')}`,
       startJoining(situation, other, undefined),
     );
   const rest = { ...other, members: other.members.filter((member) => member !== entry) };
   return inTurn(
-    aside,
-    phrase`run ${command(change, 'membership')}`,
+    cleared,
+    phrase`run ${command(enrol, 'membership')}`,
     phrase`once that command has printed the settings of the new member, and while it waits, ${startJoining(situation, rest, undefined)}`,
   );
 }

@@ -15,7 +15,8 @@ import type { Situation } from '../evidence/node/situation.ts';
 import { peerUrlFaults } from '../evidence/peers.ts';
 import { addressOf, isLocalhost, withHost } from '../evidence/urls.ts';
 import { flatMapAsync } from '../lists.ts';
-import { type Fix, phrase } from '../fix.ts';
+import { type Fix, phrase, stop } from '../fix.ts';
+import { joinStep, MOVE_DATA } from '../advice/rejoin.ts';
 
 /** Returns the fix that replaces an old address in all URLs of the settings. */
 function moveFix({ node: { settings, advice }, isRunning, stored }: Situation, { host, candidates }: Move): Fix {
@@ -85,7 +86,7 @@ export const wrongMember = failure('wrong-member', {
   })),
 });
 
-async function unlistedFix(facts: Facts): Promise<string> {
+async function unlistedFix(facts: Facts): Promise<Fix> {
   // A new member has no client URL in the member list until it has started, so its endpoint looks wrong although it may
   // be right.
   if (!facts.members.every(hasStarted)) return 'start the new member if this is its address, or correct --endpoints';
@@ -93,7 +94,7 @@ async function unlistedFix(facts: Facts): Promise<string> {
   const { hasQuorum, endpoints } = await listAccess(facts);
   if (!hasQuorum || !(await areAllVotersWell(facts)) || (await peerUrlFaults(facts)).length > 0)
     return `${correct}. If it belongs to a member that was removed, follow the other findings first, and run doctor again`;
-  return `${correct}. A member that was removed ("permanently removed") can come back. Move its data directory away, run this command, and start etcd with the settings that it prints: ${etcdctl`member add NAME --peer-urls=PEER-URL ${{ endpoints }}`}`;
+  return phrase`${correct}. A member that was removed ("permanently removed") can come back. ${stop('Stop etcd there')}, ${MOVE_DATA}, ${joinStep(etcdctl`member add NAME --peer-urls=PEER-URL ${{ endpoints }}`)}`;
 }
 
 export const endpointUnreachable = failure('endpoint-unreachable', {

@@ -15,7 +15,7 @@ import type { OtherCluster, Situation } from '../evidence/node/situation.ts';
 import { type SilentCondition, silentConditions } from '../evidence/silent-cluster.ts';
 import { haveSameItems } from '../evidence/urls.ts';
 import { timeText } from '../times.ts';
-import { type Fix, inTurn, phrase } from '../fix.ts';
+import { change, type Fix, inTurn, phrase, stop } from '../fix.ts';
 
 const explains = ['member-stopped', 'member-not-serving', 'wrong-cluster'] as const;
 
@@ -147,9 +147,11 @@ export const initialClusterDiffers = failure('initial-cluster-differs', {
       const text = `its --initial-cluster differs from the member list: ${differences.join(', ')}`;
       return { text, fix: startJoining(fault, fault.other, fault.entry) };
     }),
-    when(membershipFaults, 'own-entry-differs', ({ node: { settings, advice }, name, ownUrls }) => {
-      const { text, edits, elsewhere } = ownEntryRepair(settings, name, ownUrls);
-      return { text, fix: inTurn(advice.change(edits), elsewhere, advice.start) };
+    when(membershipFaults, 'own-entry-differs', (fault) => {
+      const { settings, advice } = fault.node;
+      const { text, edits, elsewhere } = ownEntryRepair(settings, fault);
+      const byHand = `nothing shows which setting is wrong. In ${settings.source}, give --initial-advertise-peer-urls and the entry for its --name the URL at which the other members reach it`;
+      return { text, fix: inTurn(edits ? advice.change(edits) : byHand, elsewhere, advice.start) };
     }),
   ],
   members: when(silentConditions, 'never-formed', neverFormed),
@@ -167,6 +169,6 @@ function neverFormed(
     return { text: `${ids}. They were not restored from the same snapshot file`, fix: restoreOneFile() };
   return {
     text: `${ids}. They were restored from different snapshot files, or first started with different values of --initial-cluster or --initial-cluster-token`,
-    fix: `if they were restored, ${restoreOneFile()}. Only if the cluster is new and has never had data: stop all members, move their data directories away, and start them with the same --initial-cluster and --initial-cluster-token`,
+    fix: phrase`if they were restored, ${restoreOneFile()}. Only if the cluster is new and has never had data: ${stop('stop all members')}, ${change('move their data directories away', 'data')}, and start them with the same --initial-cluster and --initial-cluster-token`,
   };
 }

@@ -32,7 +32,7 @@ import { hearsNoPeer, situations } from '../evidence/node/situation.ts';
 import { silentConditions } from '../evidence/silent-cluster.ts';
 import { idOf } from '../evidence/subject.ts';
 import { atTime } from '../times.ts';
-import { phrase } from '../fix.ts';
+import { phrase, stop as stopEtcd } from '../fix.ts';
 
 export const memberStopped = failure('member-stopped', {
   summary: 'etcd does not run on this node, or is down at the end of its log, and no cause was found.',
@@ -95,11 +95,11 @@ function silent(member: MemberCondition): Detection {
     ? 'check the disk and the memory of its host, and restart etcd there'
     : `start etcd there; ${findOutWhyDown()}`;
   const ifLost = hasQuorum
-    ? `${hangs ? '' : `${remove}. `}If its data is lost, ${replaceStep(subject, endpoints)}`
+    ? phrase`${hangs ? '' : `${remove}. `}If its data is lost, ${stopEtcd('stop etcd there')}, ${replaceStep(subject, endpoints)}`
     : `If too few members can be started for a quorum: ${etcdctl`help recovery`}`;
   return {
     text: `${noAnswer(member)}${hangs ? '; its peer port also accepts connections without answering, so the process hangs' : ''}`,
-    fix: `${start}. ${ifLost}`,
+    fix: phrase`${start}. ${ifLost}`,
   };
 }
 

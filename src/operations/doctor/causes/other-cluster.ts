@@ -5,7 +5,7 @@ import type { ClusterList } from '../../../node/facts/index.ts';
 import type { Member } from '../../../protocol/wire/index.ts';
 import { followsLeader, memberName } from '../../cluster/index.ts';
 import { quoted } from '../advice/logged.ts';
-import { awaitQuorum, rejoinHere, rejoinThere, stepsBeforeAdding } from '../advice/rejoin.ts';
+import { awaitQuorum, joinStep, MOVE_DATA, rejoinHere, rejoinThere, stepsBeforeAdding } from '../advice/rejoin.ts';
 import { PARTIAL_RESTORE, unlessRestoring } from '../advice/restore.ts';
 import { type Detection, type Detections, failure, forEach, when } from '../cause.ts';
 import { type ClusterGroup, clusterIdOf } from '../evidence/clusters.ts';
@@ -19,7 +19,7 @@ import { endpointsOf, hasQuorum, type OtherCluster } from '../evidence/node/situ
 import { type SilentCondition, silentConditions } from '../evidence/silent-cluster.ts';
 import { haveSameItems } from '../evidence/urls.ts';
 import { listSome } from '../lists.ts';
-import { type Fix, inTurn, phrase } from '../fix.ts';
+import { change, type Fix, inTurn, phrase, stop } from '../fix.ts';
 
 const peerUrls = (members: readonly Member[] = []): string[] => members.flatMap(({ peerURLs }) => peerURLs);
 
@@ -31,7 +31,7 @@ function describeGroup(group: ClusterGroup): string {
 }
 
 /** The operator chooses the cluster to keep, so the commands have placeholders. */
-async function joinSteps(facts: Facts, groups: readonly ClusterGroup[]): Promise<string> {
+async function joinSteps(facts: Facts, groups: readonly ClusterGroup[]): Promise<Fix> {
   const leaderless = groups.filter((group) => group.every(({ status }) => status.leader === 0n));
   const needsQuorum = `${leaderless.map(endpointsIn).join(' and ')} can add no member without a quorum, so to keep that data, follow \`${etcdctl`help recovery`}\` instead`;
   const wrong = await wronglyListed(facts, groups);
@@ -42,12 +42,12 @@ async function joinSteps(facts: Facts, groups: readonly ClusterGroup[]): Promise
     ? 'First'
     : `If you keep ${places.join(' or ')}, first`;
   const add = etcdctl`member add NAME --peer-urls=PEER-URL --only-endpoints=KEPT-ENDPOINT`;
-  return [
+  const choice = [
     'keep the cluster that has the right data',
     ...(leaderless.length === 0 ? [] : [needsQuorum]),
     ...(wrong.length === 0 ? [] : [`${when} correct its listed peer URL, or adding a member stops it: \`${update}\``]),
-    `On each other host, save a snapshot, stop etcd and move its data directory away. Then add and start one host at a time: ${add}`,
   ].join('. ');
+  return phrase`${choice}. On each other host, save a snapshot, ${stop()} and ${MOVE_DATA}. Then add and start one host at a time: ${change(add, 'membership')}`;
 }
 
 async function fromEndpoints(facts: Facts): Promise<Detections> {
@@ -62,7 +62,7 @@ async function fromEndpoints(facts: Facts): Promise<Detections> {
   const join = await joinSteps(facts, groups);
   const otherwise = mayBeRestore
     ? unlessRestoring(join)
-    : `correct --endpoints if these clusters are meant to be separate. Otherwise ${join}`;
+    : phrase`correct --endpoints if these clusters are meant to be separate. Otherwise ${join}`;
   return {
     text: `the endpoints belong to ${groups.length} separate clusters, which share no writes: ${groups.map(describeGroup).join('; ')}. ${cause}`,
     fix: haveOneId ? join : otherwise,
@@ -141,7 +141,7 @@ function otherClusterAnswers(found: MemberCondition, facts: Facts): Detection {
   return {
     text: `does not answer at ${endpoint}: ${error.summary()}`,
     fix: found.hasQuorum
-      ? `${check}. If this member's data is lost, ${rejoinThere(facts, facts.members, subject, found)}`
+      ? phrase`${check}. If this member's data is lost, ${rejoinThere(facts, facts.members, subject, found)}`
       : check,
   };
 }
@@ -149,7 +149,7 @@ function otherClusterAnswers(found: MemberCondition, facts: Facts): Detection {
 const addThere = (other: OtherCluster, url: string): Fix =>
   inTurn(
     ...stepsBeforeAdding(other, [url]),
-    `stop etcd there, and move its data directory away. Then run this command, and start etcd with the settings that it prints: ${etcdctl`member add NAME --peer-urls=${url} --only-endpoints=${endpointsOf(other)}`}`,
+    phrase`${stop('stop etcd there')}, and ${MOVE_DATA}. Then ${joinStep(etcdctl`member add NAME --peer-urls=${url} --only-endpoints=${endpointsOf(other)}`)}`,
   );
 
 function withoutClients(

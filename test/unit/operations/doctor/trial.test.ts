@@ -78,7 +78,30 @@ describe("the fixes of a new member's own entry", () => {
 
   it('doctor suggests no edit if it cannot tell which of three entries with one name is its own', async () => {
     const found = await firstFinding({ ...CLONED, 'initial-advertise-peer-urls': peerUrl(7) });
-    expect([found?.edits, found?.fix]).toEqual([undefined, expect.stringContaining('would split the cluster')]);
+    expect([found?.edits, found?.fix]).toEqual([undefined, expect.stringContaining('nothing shows which')]);
+  });
+
+  it.each([
+    ['has no host', 'https://:2380'],
+    ['was forgotten', undefined],
+    ['has the client port', 'https://10.0.0.1:2379'],
+    ["is another member's", peerUrl(2)],
+  ])('the listener confirms --initial-cluster against an advertised URL that %s', async (_, url) => {
+    const found = await firstFinding({ 'initial-advertise-peer-urls': url });
+    expect(found?.edits).toEqual([{ flag: 'initial-advertise-peer-urls', value: peerUrl(1) }]);
+  });
+
+  it.each([
+    ['both peer flags were forgotten', undefined, undefined],
+    ['both peer flags have localhost', 'https://localhost:2380', 'https://localhost:2380'],
+    ['the member listens at both URLs', `${peerUrl(1)},https://10.0.0.1:2390`, 'https://10.0.0.1:2390'],
+    ['the member listens at neither URL', 'https://10.0.0.1:2391', 'https://10.0.0.1:2390'],
+  ])('doctor shows both peer URLs and prints no edit if %s', async (_, listened, advertised) => {
+    const found = await firstFinding({ 'listen-peer-urls': listened, 'initial-advertise-peer-urls': advertised });
+    expect([found?.edits, found?.text]).toEqual([
+      undefined,
+      expect.stringContaining(`${peerUrl(1)} for this member, but`),
+    ]);
   });
 });
 

@@ -4,4 +4,4 @@ export const WHY_DOWN =
 
 /** The fix for a voter that is down while the other members have a quorum. */
 export const downFix = (id: string, peerUrl: string): string =>
-  `start etcd there; ${WHY_DOWN}. If its host is gone for good, remove it with \`etcdctl member remove ${id}\`. If its data is lost, run this command, and start etcd with the settings that it prints: etcdctl member replace ${id} --peer-urls=${peerUrl}`;
+  `start etcd there; ${WHY_DOWN}. If its host is gone for good, remove it with \`etcdctl member remove ${id}\`. If its data is lost, stop etcd there, run this command, and start etcd with the settings that it prints: etcdctl member replace ${id} --peer-urls=${peerUrl}`;

@@ -70,7 +70,11 @@ async function takenPorts({ node, isRunning }: Situation, network: NodeNetwork):
 }
 
 /** Whether the member listens at a URL. Undefined if its host cannot be resolved here. */
-async function leadsHere(url: string, listened: readonly string[], network: NodeNetwork): Promise<boolean | undefined> {
+export async function leadsHere(
+  url: string,
+  listened: readonly string[],
+  network: NodeNetwork,
+): Promise<boolean | undefined> {
   const address = addressOf(url);
   const targets = address === undefined ? [] : await network.resolve(address.host);
   if (targets.length === 0 || listened.length === 0) return undefined;

@@ -1,7 +1,7 @@
 /** Decides why a member does not join, by comparing its data directory, its configured flags and the member list. */
 import type { Member } from '../../../../protocol/wire/index.ts';
 import { classified, type Facts } from '../facts.ts';
-import { haveSameItems } from '../urls.ts';
+import { haveSameItems, isLocalhost } from '../urls.ts';
 import { claimedEntry, hasStarted } from './identity.ts';
 import {
   initialCluster,
@@ -13,6 +13,8 @@ import {
   valueOf,
 } from '../../../../node/facts/index.ts';
 import { isDataHidden, type OtherCluster, type Situation, situations } from './situation.ts';
+import { leadsHere } from './addresses.ts';
+import { hostOf, isWildcard } from '../../../../base/member-urls.ts';
 
 /** `entry` is the entry of the other members' list that the member's settings refer to. */
 interface Compared {
@@ -36,8 +38,15 @@ type Fault =
   | ({ readonly kind: 'reverted'; readonly lastIndex: bigint; readonly acknowledged: bigint } & Listed)
   | ({ readonly kind: 'not-added' | 'would-found-anew' } & Compared)
   | ({ readonly kind: 'list-differs' } & ListDifferences & Compared)
-  /** `ownUrls` are the URLs that `--initial-cluster` has for the member's name. */
-  | { readonly kind: 'own-entry-differs'; readonly name: string; readonly ownUrls: readonly string[] };
+  | ({ readonly kind: 'own-entry-differs' } & OwnEntry);
+
+export interface OwnEntry {
+  readonly name: string;
+  /** The URLs that `--initial-cluster` has for the member's name. */
+  readonly ownUrls: readonly string[];
+  /** The setting whose peer URL a third source confirms. Undefined if nothing decides between the two. */
+  readonly confirmed: 'initial-cluster' | 'initial-advertise-peer-urls' | undefined;
+}
 
 export const membershipFaults = classified(situations, classify);
 
@@ -137,7 +146,11 @@ const hasDiscovery = (member: MemberSettings): boolean =>
  * Checks the member's own entry in `--initial-cluster`. etcd refuses to start if the flag lacks the member's name. It
  * also refuses to start a new cluster if the entry's URLs differ from the member's advertised peer URLs.
  */
-function ownEntry({ node: { settings }, isRunning }: Situation): Fault[] {
+async function ownEntry(situation: Situation): Promise<Fault[]> {
+  const {
+    node: { settings },
+    isRunning,
+  } = situation;
   const entries = initialCluster(settings);
   const name = valueOf(settings, 'name');
   const advertised = listOf(settings, 'initial-advertise-peer-urls');
@@ -145,5 +158,31 @@ function ownEntry({ node: { settings }, isRunning }: Situation): Fault[] {
   const ownUrls = entries.flatMap((each) => (each.name === name ? each.url : []));
   const isNew = valueOf(settings, 'initial-cluster-state') === 'new';
   const isRight = ownUrls.length > 0 && (!isNew || haveSameItems(ownUrls, advertised));
-  return isRight ? [] : [{ kind: 'own-entry-differs', name, ownUrls }];
+  return isRight
+    ? []
+    : [{ kind: 'own-entry-differs', name, ownUrls, confirmed: await confirmedSetting(situation, ownUrls, advertised) }];
+}
+
+/** The other members' list decides first, and then the addresses at which the member is told to listen. */
+async function confirmedSetting(
+  { node: { settings, network }, other }: Situation,
+  ownUrls: readonly string[],
+  advertised: readonly string[],
+): Promise<OwnEntry['confirmed']> {
+  const listened = isSet(settings, 'listen-peer-urls') ? listOf(settings, 'listen-peer-urls') : [];
+  const isOneHost = initialCluster(settings).every(({ url }) => isLocalhost(url));
+  const isListed = (url: string): boolean => other?.members.some(({ peerURLs }) => peerURLs.includes(url)) === true;
+  const isConfirmed = async (url: string): Promise<boolean> => {
+    if (hostOf(url) === '' || isWildcard(hostOf(url)) || (isLocalhost(url) && !isOneHost)) return false;
+    // If the member list has both URLs, it does not tell which of them is this member's.
+    if (ownUrls.every(isListed) !== advertised.every(isListed) && ownUrls.length > 0) return isListed(url);
+    return network === undefined ? listened.includes(url) : (await leadsHere(url, listened, network)) === true;
+  };
+  const [isListRight, isAdvertisedRight] = await Promise.all(
+    [ownUrls, advertised].map(
+      async (urls) => urls.length > 0 && (await Promise.all(urls.map(isConfirmed))).every(Boolean),
+    ),
+  );
+  if (isListRight === isAdvertisedRight) return undefined;
+  return isListRight ? 'initial-cluster' : 'initial-advertise-peer-urls';
 }

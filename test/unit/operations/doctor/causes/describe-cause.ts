@@ -4,6 +4,7 @@ import type { FindingCode } from '../../../../../src/operations/doctor/codes.ts'
 import { examine } from '../../../../../src/operations/doctor/engine.ts';
 import type { Facts } from '../../../../../src/operations/doctor/evidence/facts.ts';
 import { type CheckName, checkNames, type Finding } from '../../../../../src/operations/doctor/report.ts';
+import { faultsInOrder } from '../fix-order.ts';
 
 type Scene = () => Facts | Promise<Facts>;
 
@@ -33,7 +34,9 @@ export function describeCause(code: FindingCode, { checks = checksOf(code), repo
   describe(code, () => {
     it.each(Object.entries(reports))(`doctor reports ${code} for %s`, async (_, given) => {
       const [scene, fields] = typeof given === 'function' ? [given, {}] : given;
-      const findings = await findingsIn(scene);
+      const facts = await scene();
+      const { findings } = await examine(facts, checks);
+      expect(await faultsInOrder(facts, checks)).toEqual([]);
       expect(
         findings.find((finding) => finding.code === code),
         JSON.stringify(findings),
