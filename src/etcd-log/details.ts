@@ -38,6 +38,10 @@ export const callerOf = (entry: Entry): string | undefined =>
     ?.slice(0, 60)
     .replace(/:\d+$/, '');
 
+/** Returns Go's word for the signal that etcd has received. */
+export const signalNamedIn = (entry: Entry): string | undefined =>
+  safe(find(entry, ['signal'], /^received (\w+) signal/)?.slice(0, 20));
+
 export function detailsOf(entry: Entry): Details {
   const flag = /(?:not defined:|an argument:|for flag|for) -{1,2}([\w.-]+)/.exec(entry.text)?.[1];
   const details = {
@@ -109,4 +113,12 @@ export function identityOf(entry: Entry): Identity {
     dataDirectory: safe(find(entry, ['data-dir'], /^data dir = (\S+)/)),
     quotaBytes: typeof quota === 'number' ? quota || DEFAULT_QUOTA_BYTES : undefined,
   };
+}
+
+/** The first line that gives a part of the identity decides. */
+export function completeIdentity(known: Identity, found: Identity): void {
+  known.version ??= found.version;
+  known.name ??= found.name;
+  known.dataDirectory ??= found.dataDirectory;
+  known.quotaBytes ??= found.quotaBytes;
 }

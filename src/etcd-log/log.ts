@@ -70,6 +70,12 @@ export interface Run {
   readonly settledPeers: ReadonlySet<string>;
   /** The last warnings and errors that match no rule. Those of a start that succeeded are left out. */
   readonly unknownLines: readonly UnknownLine[];
+  /** The first and the latest kinds of warnings and errors, in the order of their first lines. */
+  readonly errors: readonly ErrorLine[];
+  /** The settings that etcd has logged, by the names of their flags. */
+  readonly settings: ReadonlyMap<string, string>;
+  /** The URLs or addresses at which etcd listens. */
+  readonly listeners: { readonly client: readonly string[]; readonly peer: readonly string[] };
   /** The last lines that etcd wrote. Routine warnings are left out, unless the run has no other lines. */
   readonly lastLines: readonly LogLine[];
 }
@@ -146,6 +152,15 @@ export interface Clock {
 export interface LogLine extends Position {
   /** The message and its error, without prefixes and other fields. */
   readonly text: string;
+}
+
+/** The first of several lines that are alike. */
+export interface ErrorLine extends LogLine {
+  /** The fields that say what the line is about, each as `name=value`. */
+  readonly fields: readonly string[];
+  readonly rule: RuleName | undefined;
+  readonly count: number;
+  readonly last: Position;
 }
 
 export interface UnknownLine extends LogLine {

@@ -1,6 +1,7 @@
 import { completionsOf } from './cut-lines.ts';
 import type { Entry } from './entry.ts';
 import { type Marker, type Rule, type RuleName, rules } from './rules.ts';
+import { PROBE_NAME } from '../base/probe-name.ts';
 
 export type Match =
   | { readonly name: RuleName; readonly rule: Rule; readonly marker?: undefined; readonly isCut?: true }
@@ -32,11 +33,15 @@ function matchOfText(text: string): Match | undefined {
   return isBetter && match?.rule !== undefined ? { ...match, isCut: true } : table[row]?.match;
 }
 
+const isOwnProbe = ({ text, fields }: Entry): boolean =>
+  fields['server-name'] === PROBE_NAME || text.includes(`ServerName "${PROBE_NAME}"`);
+
 /** Returns the first row of the table that matches the entry. */
 export function matchOf(entry: Entry): Match | undefined {
   const { text, writer, level } = entry;
   if (writer === 'other' && level !== 'fatal') return wrapperTable.find(({ pattern }) => pattern.test(text))?.match;
   const match = recentMatchOf(entry);
+  if (match?.rule?.per === 'caller' && isOwnProbe(entry)) return { name: 'port-check', marker: rules['port-check'] };
   return match?.rule?.needsError && (level === 'info' || level === 'warn') ? undefined : match;
 }
 

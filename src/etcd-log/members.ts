@@ -57,7 +57,13 @@ export class MemberRuns {
     if (runs.length > MAX_RUNS && oldest !== undefined && next !== undefined) runs.splice(0, 2, heirOf(oldest, next));
     const old = runs.at(-MAX_DETAILED_RUNS - 1);
     if (old !== undefined)
-      runs[runs.length - MAX_DETAILED_RUNS - 1] = { ...old, events: alarmsOf(old), unknownLines: [] };
+      runs[runs.length - MAX_DETAILED_RUNS - 1] = {
+        ...old,
+        events: alarmsOf(old),
+        unknownLines: [],
+        errors: [],
+        settings: new Map(),
+      };
   }
 
   #groupOf(stream: string, run: Run): Group | undefined {

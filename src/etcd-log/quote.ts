@@ -25,3 +25,7 @@ export function quoteLine(text: string, maxLength: number = MAX_QUOTE_LENGTH): s
   // The copy lets the engine free the large string that this text was cut from.
   return Buffer.from(safe).toString();
 }
+
+/** Like `quoteLine`, for the value of one of etcd's settings. */
+export const quoteValue = (flag: string, value: string): string =>
+  /password|passwd|secret|token|credential|user/i.test(flag) ? HIDDEN : quoteLine(value.slice(0, 4000));

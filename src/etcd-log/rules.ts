@@ -10,7 +10,17 @@
 /** A line that tells how far a run has come. */
 export interface Marker {
   readonly pattern: RegExp;
-  readonly marks: 'start' | 'identity' | 'ready' | 'serving' | 'signal' | 'closing' | 'closed' | 'progress' | 'noise';
+  readonly marks:
+    | 'start'
+    | 'identity'
+    | 'ready'
+    | 'serving'
+    | 'signal'
+    | 'closing'
+    | 'closed'
+    | 'gives-up'
+    | 'progress'
+    | 'noise';
   /** The place of a line within a start. A step that is not higher than the last step begins a new run. */
   readonly step?: number;
   /** The problems that are over when this line appears. If the line names a peer, only that peer's problems are. */
@@ -257,11 +267,12 @@ export const rules = {
     needsError: true,
   },
   'discovery-token-used': {
-    pattern:
-      /failed to bootstrap(?: the cluster|; discovery token)|registered with discovery service|^member with duplicated name/,
+    pattern: /registered with discovery service|^member with duplicated name/,
     code: 'setting-refused',
     effect: 'stops',
   },
+  // etcd writes this advice after every failed start with a discovery URL.
+  'closing-advice': { pattern: /failed to bootstrap(?: the cluster|; discovery token)/, marks: 'gives-up' },
   'name-not-in-initial-cluster': {
     pattern:
       /couldn't find local name|but missing from --initial-|--initial-cluster (?:must include|has )|--initial-advertise-peer-urls has |initial cluster \S+ has duplicate url|failed to resolve \S+ to match/,

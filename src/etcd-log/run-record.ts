@@ -1,6 +1,7 @@
 /** Collects what the entries of one run say, in bounded memory. */
 import {
   callerOf,
+  completeIdentity,
   detailsOf,
   durationMsOf,
   type Identity,
@@ -10,14 +11,18 @@ import {
   peerOf,
   reachesQuota,
   responseBytesOf,
+  signalNamedIn,
 } from './details.ts';
 import type { Entry } from './entry.ts';
 import { EPISODE_PAUSE_MS, isIncident, mergedEvents, msBetween, type Mutable, newEvent } from './events.ts';
-import type { Ending, Exit, LogEvent, LogLine, Position, Run, UnknownLine } from './log.ts';
+import type { Ending, Exit, LogEvent, LogLine, Position, Run } from './log.ts';
 import type { Match } from './match.ts';
 import { PeerChanges } from './peer-changes.ts';
 import { quoteLine } from './quote.ts';
 import { crash, type Marker, type Problem, type Rule, type RuleName, rules, temporaryData } from './rules.ts';
+import { isProblem, RunErrors } from './run-errors.ts';
+import { RunSettings } from './run-settings.ts';
+import { UnknownLines } from './unknown-lines.ts';
 
 interface Episode {
   readonly event: Mutable<LogEvent>;
@@ -25,7 +30,6 @@ interface Episode {
 }
 
 const MAX_EVENTS = 64;
-const MAX_UNKNOWN_LINES = 5;
 const MAX_UNIT_NAMES = 4;
 const MAX_LAST_LINES = 3;
 const MAX_ENDING_LINES = 3;
@@ -59,8 +63,10 @@ export class RunRecord {
   /** The incidents among the episodes that have been replaced by later episodes. */
   #incidents: LogEvent[] = [];
   readonly #endedProblems = new Set<Problem>();
-  readonly #unknown = new Map<string, UnknownLine>();
+  readonly #unknown = new UnknownLines();
   readonly #peers = new PeerChanges();
+  readonly #errors = new RunErrors();
+  readonly #settings = new RunSettings();
   #lastEntries: { text: string; position: Position }[] = [];
   #lastRoutine: { text: string; position: Position } | undefined;
   #endsWithAnswer = false;
@@ -129,6 +135,9 @@ export class RunRecord {
     if (match?.rule?.needsFullDatabase && isFarBelowQuota(entry, this.identity.quotaBytes))
       this.#defragmented = position;
     if (match?.rule?.needsFullDatabase && !reachesQuota(entry, this.identity.quotaBytes)) return;
+    if (entry.writer !== 'other' && match?.rule === undefined) this.#settings.add(entry);
+    // A shutdown breaks connections and requests, but etcd also closes its listeners before it says why it cannot start.
+    if (!this.hasEnded || (this.ending.kind === 'closed' && !this.wasReady)) this.#errors.add(entry, match, position);
     if (match?.rule?.implies !== undefined) this.#count(match.rule.implies, entry, position);
     const event = match?.rule === undefined ? undefined : this.#count(match.name, entry, position, match.isCut);
     // A fault of a peer or a caller never ends the process.
@@ -136,6 +145,8 @@ export class RunRecord {
     this.#lastWords = entry.level === undefined && canEnd ? event : undefined;
     if (crash.start.test(entry.text)) this.#fail('panic', entry, position, event);
     else if (entry.level === 'fatal' || match?.rule?.effect === 'stops') this.#fail('error', entry, position, event);
+    else if (match?.marker?.marks === 'gives-up' && !this.hasFailed)
+      this.#fail('error', { ...entry, text: this.#errors.reasonBefore(entry) }, position, undefined);
     else if (match?.marker !== undefined) this.#mark(match.marker, entry, position);
     else if (match === undefined) this.addUnknown(entry, position);
   }
@@ -193,7 +204,11 @@ export class RunRecord {
         this.isQuiet = step === rules['first-warning'].step;
       this.startStep = step;
     }
-    if (['start', 'identity', 'closing', 'closed'].includes(marks)) this.#identify(entry);
+    if (['start', 'identity', 'closing', 'closed'].includes(marks)) {
+      const found = identityOf(entry);
+      completeIdentity(this.identity, found);
+      this.isTemporary ||= temporaryData.test(found.dataDirectory ?? '');
+    }
     if (marks === 'serving' && this.#isStarting) return;
     if (marks === 'ready' || marks === 'serving') this.#becomeReady();
     if (marks === 'signal' || marks === 'closing' || marks === 'closed') this.#shutDown(marks, entry, position);
@@ -210,18 +225,10 @@ export class RunRecord {
     this.#peers.noteAddition(peer, lineOf(entry.text, position));
   }
 
-  #identify(entry: Entry): void {
-    const { version, name, dataDirectory, quotaBytes } = identityOf(entry);
-    this.identity.version ??= version;
-    this.identity.name ??= name;
-    this.identity.dataDirectory ??= dataDirectory;
-    this.identity.quotaBytes ??= quotaBytes;
-    this.isTemporary ||= temporaryData.test(dataDirectory ?? '');
-  }
-
   #becomeReady(): void {
     if (this.wasReady) return;
     if (this.startStep !== undefined) this.#unknown.clear();
+    if (this.startStep !== undefined) this.#errors.dropUnknown();
     this.wasReady = true;
     this.#endProblems(rules.ready.ends, undefined, this.#last);
   }
@@ -229,9 +236,7 @@ export class RunRecord {
   #shutDown(marks: 'signal' | 'closing' | 'closed', entry: Entry, position: Position): void {
     const lines = [lineOf(entry.text, position)];
     if (marks === 'signal' && !this.hasFailed) {
-      const named = entry.fields['signal'] ?? /^received (\w+) signal/.exec(entry.text)?.[1];
-      const signal = typeof named === 'string' ? quoteLine(named, 20) : undefined;
-      this.ending = { kind: 'signal', lines, signal, isComplete: false };
+      this.ending = { kind: 'signal', lines, signal: signalNamedIn(entry), isComplete: false };
     }
     if (this.ending.kind === 'open') this.ending = { kind: 'closed', lines, isComplete: false };
     if (marks === 'closed' && 'isComplete' in this.ending) this.ending = { ...this.ending, isComplete: true };
@@ -278,17 +283,8 @@ export class RunRecord {
   }
 
   addUnknown({ text, level, writer }: Entry, position: Position): void {
-    if (writer !== 'etcd' || this.hasEnded) return;
-    // The journal's text has no levels, so the words have to tell.
-    const isProblem = level === undefined ? /\b(?:error|failed|cannot|invalid|unable)\b/i.test(text) : level !== 'info';
-    if (!isProblem) return;
-    const kind = Buffer.from(text.slice(0, 40).replace(/[\da-f]*\d[\da-f]*/g, '')).toString();
-    const known = this.#unknown.get(kind);
-    this.#unknown.delete(kind);
-    const line = known ?? { ...lineOf(text, position), isError: level === 'error', count: 0 };
-    this.#unknown.set(kind, { ...line, ...position, count: line.count + 1 });
-    const [oldest] = this.#unknown.keys();
-    if (this.#unknown.size > MAX_UNKNOWN_LINES && oldest !== undefined) this.#unknown.delete(oldest);
+    if (writer !== 'etcd' || this.hasEnded || !isProblem({ level, text })) return;
+    this.#unknown.add(text, level === 'error', position);
   }
 
   toRun(): Run {
@@ -324,7 +320,10 @@ export class RunRecord {
       filled: this.#filled,
       addedPeers: this.#peers.added,
       settledPeers: this.#peers.settled,
-      unknownLines: [...this.#unknown.values()],
+      unknownLines: this.#unknown.lines,
+      errors: this.#errors.lines,
+      settings: this.#settings.values,
+      listeners: this.#settings.listeners,
       lastLines: lastLines.length > 0 || routine === undefined ? lastLines : [lineOf(routine.text, routine.position)],
     };
   }

@@ -1,7 +1,6 @@
 import { groupBy, printable } from '../../base/index.ts';
-import { counted, listSome } from '../../operations/doctor/lists.ts';
+import { listSome } from '../../operations/doctor/lists.ts';
 import {
-  type CheckResult,
   type ClientNeeds,
   type DoctorReport,
   type Finding,
@@ -10,7 +9,6 @@ import {
 } from '../../operations/doctor/report.ts';
 import type { Paint } from '../printers/options.ts';
 import type { Report, View } from '../printers/report.ts';
-import { jsonObject, type Shape, type Struct, structOf } from '../printers/shapes/struct.ts';
 import type { Listing } from '../printers/table/draw.ts';
 import { doctorMetrics } from './doctor-metrics.ts';
 import {
@@ -18,9 +16,12 @@ import {
   overviewLines,
   type Paragraph,
   paragraphLines,
+  rowsOf,
+  SCREEN_ROWS,
   withConclusionInView,
 } from './doctor-terminal.ts';
-import type { CheckEntry, DoctorJson, Measured, PastEventEntry } from '../printers/documents/doctor.ts';
+import { evidenceLines, incidentLines, isGap, verdictOf } from './doctor-screen.ts';
+import { doctorShape } from './doctor-json.ts';
 
 /** These options change only the text on a terminal. */
 export interface TerminalOptions {
@@ -197,6 +198,27 @@ function* pipeLines(report: DoctorReport, view: View): Generator<string> {
 
 function* terminalLines(report: DoctorReport, view: View, options: TerminalOptions): Generator<string> {
   const { columns = 0 } = view;
+  const { showsAll = false, linesAfter = 0 } = options;
+  const incident = showsAll ? undefined : incidentLines(report, columns, linesAfter + 1);
+  if (report.overview !== undefined && (incident === undefined || report.overview.members.length > 0))
+    yield* overviewLines(report.overview);
+  if (incident !== undefined) {
+    const counts = summary(findingGroups(report).filter(({ level, code }) => level !== 'skipped' && !isGap({ code })));
+    yield* [...incident, `${counts && `${counts}; `}--verbose shows all`];
+    return;
+  }
+  const evidence = evidenceLines(report, columns, showsAll);
+  yield* findingLines(report, view, options, [verdictOf(report), ...(evidence.length === 0 ? [] : [...evidence, ''])]);
+}
+
+/** @param head the verdict and the evidence */
+function* findingLines(
+  report: DoctorReport,
+  view: View,
+  options: TerminalOptions,
+  head: readonly string[],
+): Generator<string> {
+  const { columns = 0 } = view;
   const { hasOnlyEndpoints, showsAll, clientNeeds, linesAfter = 0 } = options;
   const findings = report.findings.filter(({ causeIndex }) => showsAll || causeIndex === undefined);
   const groups = joinUnknown(findingGroups({ ...report, findings }));
@@ -216,11 +238,13 @@ function* terminalLines(report: DoctorReport, view: View, options: TerminalOptio
     ...(hasOnlyEndpoints ? [NOT_EXAMINED] : []),
     ...(clientNeeds === undefined ? [] : [{ mark: 'note', text: clientNeedsText(clientNeeds) }]),
   ];
-  if (report.overview !== undefined) yield* overviewLines(report.overview);
+
   const first = groups.findIndex(({ level, fix, isRoutine }) => fix !== undefined && level !== 'skipped' && !isRoutine);
-  yield* showsAll || first < 0
-    ? paragraphLines(paragraphs, columns)
-    : withConclusionInView(paragraphs, first, columns, linesAfter + 1);
+  if (showsAll || first < 0) {
+    const lines = [...head, ...paragraphLines(paragraphs, columns)];
+    // A long list of notes must not push the verdict off the screen.
+    yield* rowsOf(lines, columns) + linesAfter < SCREEN_ROWS ? lines : [...lines, verdictOf(report)];
+  } else yield* withConclusionInView(paragraphs, first, columns, linesAfter + 1, head);
   // A report without problems needs no count.
   if (groups.every(({ isRoutine }) => isRoutine)) return;
   const more = findings.length < report.findings.length ? '; --verbose shows all' : '';
@@ -239,12 +263,11 @@ function consequencesOf({ findings }: DoctorReport): (group: FindingGroup) => st
   });
   return (group) => {
     const all = byCause.get(keyOf(group));
-    return all && consequenceText(all);
+    return (all && consequenceText(all)) || undefined;
   };
 }
 
 function consequenceText(all: readonly ReportedFinding[]): string {
-  const isGap = ({ code }: ReportedFinding): boolean => code === 'no-answer' || code === 'not-checked';
   const symptoms = groupBy(
     all.filter((finding) => !isGap(finding)),
     ({ code }) => code,
@@ -254,12 +277,8 @@ function consequenceText(all: readonly ReportedFinding[]): string {
     return code.replaceAll('-', ' ') + (members.length === 0 ? '' : ` (${listSome(members)})`);
   });
   const isSilent = all.some((finding) => isGap(finding) && finding.level === 'fail');
-  const gaps = new Set(all.filter(isGap).map(({ check }) => check)).size;
-  return [
-    ...named,
-    ...(isSilent ? ['no endpoint answers'] : []),
-    ...(gaps === 0 ? [] : [counted(gaps, 'incomplete check')]),
-  ].join(', ');
+
+  return [...named, ...(isSilent ? ['no endpoint answers'] : [])].join(', ');
 }
 
 export const sentenceOf = (group: FindingGroup): string =>
@@ -290,51 +309,4 @@ function summary(groups: readonly FindingGroup[]): string {
     ...count('unknown', 'unknown', 'unknown'),
     ...count('skipped', 'skipped', 'skipped'),
   ].join(', ');
-}
-
-/** One entry for each check that has passed, for each finding and for each skip. */
-function doctorShape(report: DoctorReport): Shape {
-  const { isOk, results, tookMs, overview } = report;
-  const firstFix = report.findings.find(({ fix }) => fix !== undefined)?.fix;
-  const history = results
-    .flatMap((result) => result.history ?? [])
-    .map(({ member, kind, count, text, firstTime, lastTime }) =>
-      jsonObject<PastEventEntry>({ member, kind, count, text, first_time: firstTime, last_time: lastTime }),
-    );
-  return jsonObject<DoctorJson>({
-    ok: isOk,
-    checks: results.flatMap(entriesOf),
-    history: history.length === 0 ? undefined : history,
-    time: overview?.time,
-    cluster_id: overview?.clusterId,
-    members: overview?.members.map(({ name, id, role, version, dbSize, uptimeMs }) =>
-      jsonObject({ name, id, role, version, db_size: dbSize, uptime_ms: uptimeMs }),
-    ),
-    first_fix: firstFix && printable(firstFix),
-    took_ms: Math.round(tookMs),
-  });
-}
-
-function entriesOf(result: CheckResult): Struct<CheckEntry>[] {
-  const { check, measured, findings, skipped } = result;
-  const all: Omit<Remark, 'check'>[] = [
-    ...findings,
-    ...skipped.map((skip) => ({ ...skip, level: 'skipped' as const })),
-  ];
-  const remarks = all.map(({ member, level, code, text, fix, edits, values }) =>
-    jsonObject<CheckEntry>({
-      check,
-      member,
-      level,
-      code,
-      text,
-      fix,
-      edits: edits?.map(({ flag, value }) => jsonObject({ flag, value })),
-      values: values && structOf(values),
-    }),
-  );
-  if (!hasPassed(result)) return remarks;
-  const each = measured.map(({ member, values }) => jsonObject<Measured>({ member, values: structOf(values) }));
-  const values = measured[0] && structOf(measured[0].values);
-  return [jsonObject({ check, level: 'ok', code: 'ok', values, measured: values && each }), ...remarks];
 }

@@ -22,9 +22,16 @@ const HEAD = ['MEMBER', 'ID', 'ROLE', 'VERSION', 'DB SIZE', 'UPTIME'];
 const INDENT = ' '.repeat(6);
 const LABEL_WIDTH = 5;
 /** On a narrower terminal, long lines are easier to read than a column of single words. */
-const MIN_COLUMNS = 40;
+export const MIN_COLUMNS = 40;
 /** The height of the smallest usual terminal, without the line of the shell's next prompt. */
-const SCREEN_ROWS = 23;
+export const SCREEN_ROWS = 23;
+
+/** The terminal itself breaks a line with a long command or path. */
+export const rowsOf = (lines: readonly string[], columns: number): number =>
+  lines.reduce(
+    (sum, line) => sum + Math.max(1, Math.ceil(displayWidth(stripVTControlCharacters(line)) / Math.max(columns, 1))),
+    0,
+  );
 
 export function* overviewLines({ time, clusterId, members }: Overview): Generator<string> {
   const when = time.replace('T', ' ').replace(/\.\d+Z$/, ' UTC');
@@ -103,24 +110,23 @@ export const wrapFix = ({ fix, fixLines }: Pick<Paragraph, 'fix' | 'fixLines'>, 
  * Keeps the order of the paragraphs, unless the conclusion would then scroll off the screen. In that case it comes last.
  * @param at the index of the conclusion, which is the finding with the first fix
  * @param linesAfter the number of lines that follow the paragraphs
+ * @param head the verdict and the evidence, which stay above the conclusion
  */
 export function withConclusionInView(
   paragraphs: readonly Paragraph[],
   at: number,
   columns: number,
   linesAfter: number,
+  head: readonly string[],
 ): string[] {
-  // The terminal itself breaks a line with a long command or path.
-  const rows = [...paragraphLines(paragraphs.slice(at), columns)].reduce(
-    (sum, line) => sum + Math.ceil(displayWidth(stripVTControlCharacters(line)) / Math.max(columns, 1)),
-    linesAfter,
-  );
+  const rows = rowsOf([...head, ...paragraphLines(paragraphs, columns)], columns) + linesAfter;
   const conclusion = paragraphs[at];
   if (rows <= SCREEN_ROWS || conclusion === undefined || paragraphs.length === 1)
-    return [...paragraphLines(paragraphs, columns)];
+    return [...head, ...paragraphLines(paragraphs, columns)];
   return [
     ...paragraphLines(paragraphs.toSpliced(at, 1), columns, [conclusion.fix]),
     '',
+    ...head,
     'Start with this:',
     ...paragraphLines([conclusion], columns),
   ];

@@ -49,14 +49,14 @@ export async function withSocket<T>(
 /** The TLS settings with which gRPC connects to the endpoint. */
 export async function tlsOptionsOf(
   { serverName }: Endpoint,
-  { tls, variables = {}, trustsRuntime }: Reach,
+  { tls, variables = {}, trustsRuntime, defaultSni }: Reach,
 ): Promise<TlsOptions> {
   const systemAuthorities = {
     file: variables['SSL_CERT_FILE'],
     directories: variables['SSL_CERT_DIR'],
     withRuntime: trustsRuntime,
   };
-  return { serverName, systemAuthorities, ...(tls && (await readTls(tls)).options) };
+  return { serverName, systemAuthorities, defaultSni, ...(tls && (await readTls(tls)).options) };
 }
 
 export const handshake = (

@@ -24,6 +24,8 @@ export interface MemberDefinition extends MemberSettings {
    * `pathOf`.
    */
   readonly requiredFolder?: string | undefined;
+  /** The image of a container, or the program of a unit. */
+  readonly program?: string | undefined;
   /** The command of a unit that starts etcd through another program. */
   readonly starter?: readonly string[] | undefined;
   /** All environment variables, including ETCDCTL_* variables. They may hold secrets. */
@@ -67,6 +69,7 @@ export interface Launch {
   /** The keys that a script writes into the configuration file before etcd starts. It creates the file if need be. */
   readonly writtenKeys?: readonly MemberSetting[];
   readonly starter?: readonly string[] | undefined;
+  readonly program?: string | undefined;
   readonly placeOf?: MemberDefinition['placeOf'];
   /** Translates an absolute path from the member's view of the file system to this process's view. */
   pathOf(path: string): string;
@@ -144,6 +147,7 @@ function assembled(launch: Launch, settings: MemberSetting[], configFile: string
       .flatMap((path) => path ?? [])
       .filter((path) => launch.isFromNode?.(posix.resolve(cwd ?? '/', path)) === false),
     starter: launch.starter,
+    program: launch.program,
     placeOf: launch.placeOf,
     warnings: launch.warnings,
     requiredFolder: launch.requiredFolder,

@@ -8,17 +8,21 @@ import { apiServerLaunch } from '../pods/manifests.ts';
 import { NamedFiles } from '../files/named-files.ts';
 import { below, linkTarget, statOf } from '../files/node-root.ts';
 
-type Start = Pick<Launch, 'source' | 'args' | 'files' | 'pathOf'>;
+type Start = Pick<Launch, 'source' | 'args' | 'files' | 'pathOf'> & { readonly hidesFiles?: boolean };
+
+const FILE_FLAGS = ['etcd-certfile', 'etcd-keyfile', 'etcd-cafile'];
 
 /** @returns `files` reads the files that the API server names */
-export function findApiServer(root: string): (ApiServer & { readonly files: NamedFiles }) | undefined {
+export function findApiServer(
+  root: string,
+): (ApiServer & { readonly files: NamedFiles; readonly areFilesKnown: boolean }) | undefined {
   const process = runningApiServer(root);
   const ofManifest = ifReadable(() => apiServerLaunch(root));
-  const start = ofManifest ?? (process === undefined ? undefined : processStart(process, root));
+  const start: Start | undefined = ofManifest ?? (process === undefined ? undefined : processStart(process, root));
   if (start === undefined) return undefined;
   const settings = flagSettings(start);
   const valueOf = (flag: string): string | undefined => settings.findLast((each) => each.flag === flag)?.value;
-  const [cert, key, caFile] = ['etcd-certfile', 'etcd-keyfile', 'etcd-cafile'].map((flag) => {
+  const [cert, key, caFile] = FILE_FLAGS.map((flag) => {
     const path = valueOf(flag);
     return path?.startsWith('/') ? start.pathOf(path) : undefined;
   });
@@ -29,6 +33,9 @@ export function findApiServer(root: string): (ApiServer & { readonly files: Name
     caFile,
     startedAt: startMs === undefined ? undefined : new Date(startMs),
     files: start.files,
+    areFilesKnown:
+      !start.hidesFiles &&
+      settings.every(({ flag, value }) => !FILE_FLAGS.includes(flag) || value === '' || value?.startsWith('/')),
   };
 }
 
@@ -56,6 +63,7 @@ function processStart(folder: string, root: string): Start {
   return {
     source: folder,
     args: isOfRoot && !isInContainer ? args : args.filter((arg) => arg.startsWith('--etcd-servers=')),
+    hidesFiles: !isOfRoot || isInContainer,
     files: new NamedFiles(root),
     pathOf: (path) => below(root, posix.normalize(path)),
   };

@@ -1,19 +1,28 @@
 /** Reads the member's data directory, and the free space of the file systems that hold it. */
 import { lstatSync, readdirSync, readFileSync, type Stats, statfsSync, statSync } from 'node:fs';
-import { basename, dirname, join } from 'node:path';
-import { attempt, FileError, messageOf, nodeFiles } from '../../base/index.ts';
+import { basename, dirname, join, relative } from 'node:path';
+import { attempt, FileError, groupBy, messageOf, nodeFiles } from '../../base/index.ts';
 import { distributions, recordOf } from '../../distributions/index.ts';
 import {
-  type DataDirPaths,
   dataDirPaths,
+  type DataDirPaths,
   findDatabaseGap,
+  readStoredAlarms,
   readStoredIdentity,
   readStoredMembers,
   readStoredState,
 } from '../../offline/rescue/index.ts';
-import { type DataDirectory, type SpaceUser, type UnreadData, valueOf, type Volume } from '../facts/index.ts';
+import {
+  type DataContents,
+  type DataDirectory,
+  type SpaceUser,
+  type UnreadData,
+  valueOf,
+  type Volume,
+} from '../facts/index.ts';
 import type { MemberDefinition } from '../definition/definition.ts';
 import { below, isDenied, isSameFile } from '../files/node-root.ts';
+import { userWithId } from '../files/users.ts';
 
 /** A temporary file newer than this may belong to a defragmentation or snapshot that is still running. */
 const LEFTOVER_AGE_MS = 60 * 60 * 1000;
@@ -23,7 +32,12 @@ const MIN_NAMED_BYTES = 1_000_000;
 /** The numbers by which statfs(2) names tmpfs and ramfs. */
 const MEMORY_TYPES = [0x01_02_19_94, 0x85_84_58_f6];
 
-export function dataDirectoryOf(view: MemberDefinition, root: string): DataDirectory | undefined {
+/** @param isMember whether a process that was not found with the member is the member too, as after a restart */
+export function dataDirectoryOf(
+  view: MemberDefinition,
+  root: string,
+  isMember: (pid: string) => boolean = () => false,
+): DataDirectory | undefined {
   const { dataDir, walDir } = view;
   if (dataDir === undefined) return undefined;
   const paths = dataDirPaths(dataDir, walDir);
@@ -62,7 +76,12 @@ export function dataDirectoryOf(view: MemberDefinition, root: string): DataDirec
       const state = attempt(() => permitted(() => readStoredState(nodeFiles, dataDir, walDir)));
       return state === undefined || 'error' in state ? undefined : state.clusterVersion;
     },
-    lockHolder: () => attempt(() => lockHolderOf(paths.database, below(root, '/proc'), view.source)),
+    lockHolder() {
+      const holder = attempt(() => lockHolderOf(paths.database, below(root, '/proc'), view.source));
+      return holder && !isMember(String(holder.pid)) ? holder : undefined;
+    },
+    contents: () => attempt(() => permitted(() => contentsOf(paths, root))),
+    alarms: () => attempt(() => permitted(() => readStoredAlarms(nodeFiles, paths))),
     volumes: () => volumesOf(view, paths, root),
   };
 }
@@ -95,6 +114,31 @@ function bytesOf(path: string, depth = 4): number {
   const stats = attempt(() => lstatSync(path));
   if (stats?.isDirectory() !== true) return (stats?.blocks ?? 0) * 512;
   return depth === 0 ? 0 : pathsIn(path).reduce((sum, each) => sum + bytesOf(each, depth - 1), 0);
+}
+
+function contentsOf({ dataDir, memberDir, snapDir, walDir }: DataDirPaths, root: string): DataContents | 'missing' {
+  const stats = statSync(dataDir, { throwIfNoEntry: false });
+  if (stats === undefined) return 'missing';
+  // This throws for a directory that the user may not list, which must not look empty.
+  const top = readdirSync(dataDir).map((name) => join(dataDir, name));
+  const all = new Set([...top, ...pathsIn(memberDir), ...pathsIn(snapDir), ...[walDir].filter(tryStat)]);
+  const nameOf = (path: string): string => {
+    const kind = dirname(path) === snapDir ? join(snapDir, basename(path).replace(/[\da-f-]{16,}|\d{3,}/, '*')) : path;
+    return kind.startsWith(`${dataDir}/`) ? relative(dataDir, kind) : kind;
+  };
+  const groups = groupBy(
+    [...all].filter((path) => path !== memberDir && path !== snapDir),
+    nameOf,
+  );
+  const parts = [...groups].map(([path, files]) => ({
+    path,
+    bytes: files.reduce((sum, file) => sum + bytesOf(file), 0),
+  }));
+  return {
+    parts: parts.toSorted((a, b) => b.bytes - a.bytes),
+    owner: userWithId(root, stats.uid).name ?? String(stats.uid),
+    mode: (stats.mode & 0o777).toString(8),
+  };
 }
 
 function volumesOf(view: MemberDefinition, paths: DataDirPaths, root: string): Volume[] {

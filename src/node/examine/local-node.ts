@@ -22,6 +22,8 @@ import { nodeNetwork } from './network.ts';
 import { proxyVariable } from './proxy-variable.ts';
 import { isMisplaced, settingMistakes } from './setting-mistakes.ts';
 import { throttlingOf } from './throttling.ts';
+import { isOwnOrGone, portHolders } from './ports.ts';
+import { PROBE_NAME } from '../../base/probe-name.ts';
 
 /**
  * The timeout is short, because an outdated address in `--initial-cluster` may never answer and would delay the report.
@@ -52,7 +54,7 @@ export function localNode(
   }
   const readFile = (path: string): Buffer => (readers.get(path) ?? definition.files).read(path);
   const load = ({ cert, key }: PairFiles) => ({ cert: standardChain(readFile(cert)), key: standardKey(readFile(key)) });
-  const reach = { variables: config.variables, redirects: config.redirects };
+  const reach = { variables: config.variables, redirects: config.redirects, defaultSni: PROBE_NAME };
   return {
     settings,
     process,
@@ -71,7 +73,10 @@ export function localNode(
     unmountedData: unmountedData(local),
     replacedProgram: ifReadable(() => replacedProgram(local)),
     duplicates: local.manifestCopies,
-    data: dataDirectoryOf(definition, root),
+    data: dataDirectoryOf(definition, root, (pid) => isOwnOrGone(local, pid)),
+    portHolders: (ports) => attempt(() => portHolders(local, ports)),
+    program: next.program,
+    user: local.user && (local.user.name ?? String(local.user.uid)),
     network: sharesNetwork(local) ? nodeNetwork(timeoutMs) : undefined,
     isIsolated: local.isIsolated,
     isPublished: (port) => (local.container?.record?.network()?.published(port).length ?? 0) > 0,

@@ -96,6 +96,37 @@ export interface DataDirectory {
   lockHolder(): { readonly pid: number; readonly name: string } | undefined;
   /** The file systems of the data. The list is empty if they cannot be examined. */
   volumes(): readonly Volume[];
+  /** Undefined if the directory cannot be examined. */
+  contents?(): DataContents | 'missing' | undefined;
+  /** The alarms in the database, such as `NOSPACE`. Undefined if the database cannot be read. */
+  alarms?(): readonly string[] | undefined;
+}
+
+/** A socket that listens at one of the member's ports. */
+export interface PortHolder {
+  readonly host: string;
+  readonly port: string;
+  /** Undefined if this user cannot see the process. */
+  readonly process:
+    | {
+        readonly pid: number;
+        readonly name: string;
+        readonly service: string | undefined;
+        /** Whether the process runs the member, even if somebody has started it by hand. */
+        readonly isMember: boolean;
+        /** Whether the member's supervisor has started the process. */
+        readonly isSupervised: boolean;
+      }
+    | undefined;
+}
+
+export interface DataContents {
+  /** The largest part first. Files of one kind count together, as `member/snap/tmp*`. */
+  readonly parts: readonly { readonly path: string; readonly bytes: number }[];
+  /** The name or the ID of the directory's owner. */
+  readonly owner: string;
+  /** In octal digits. */
+  readonly mode: string;
 }
 
 /** The network as the member sees it. */
@@ -229,6 +260,12 @@ export interface LocalNode {
   /** The open file descriptors of the process, and their limit. Undefined if they cannot be seen. */
   openFiles(): { readonly open: number; readonly limit: number } | undefined;
   throttling?(): readonly Throttling[];
+  /** Undefined if the sockets of the member's network cannot be seen. */
+  portHolders?(ports: readonly string[]): readonly PortHolder[] | undefined;
+  /** The image or the program that the definition runs. */
+  readonly program?: string | undefined;
+  /** The name or the ID of the user that runs etcd. */
+  readonly user?: string | undefined;
   /** Returns the name of the variable that makes the member's process reach a peer URL through a proxy. */
   proxyVariable(url: string): string | undefined;
   /** @throws FileError */

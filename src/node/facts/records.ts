@@ -2,7 +2,7 @@
  * What etcd and its supervisor have written down about a member's runs. It is read on the node, or through
  * kubectl. Texts that come from a log or a supervisor have passed `quoteLine`.
  */
-import type { EtcdLog, SupervisedEnd } from '../../etcd-log/index.ts';
+import type { EtcdLog, LogLine, SupervisedEnd } from '../../etcd-log/index.ts';
 
 export type { SupervisedEnd };
 
@@ -15,6 +15,8 @@ export interface MemberRecords {
   readonly isRunning: boolean | undefined;
   /** Undefined if no place has a line of etcd. */
   readonly log: EtcdLog | undefined;
+  /** If no place has a line of etcd, the errors that other programs have written there. */
+  readonly otherErrors?: readonly LogLine[];
   /** The places from which `log` was read. */
   readonly sources: readonly string[];
   readonly unread: readonly UnreadPlace[];
@@ -49,6 +51,8 @@ export interface SupervisorRecords {
   /** Whether the supervisor will start a stopped etcd without being asked. */
   readonly willStart: boolean;
   readonly memoryLimit: MemoryLimit | undefined;
+  /** The name of the member's unit, if it has failed and has not been started successfully since. */
+  readonly failedUnit?: string | undefined;
   /** Set if the supervisor ends etcd when a probe fails. */
   readonly probing?: Probing | undefined;
   /** Why the supervisor last ended etcd, if it says so. */
@@ -92,6 +96,8 @@ export interface Probing {
   readonly place: string;
   /** Empty if another container could answer them. */
   readonly probes: readonly Probe[];
+  /** All probes that can end etcd, including those that run a command. */
+  readonly deadlines?: readonly ProbeDeadline[] | undefined;
   /** The URLs at which etcd answers HTTP requests. Undefined if its settings are not completely known. */
   readonly listeners: Listeners | undefined;
 }
@@ -132,6 +138,15 @@ export interface Probe {
   readonly path: string;
   /** The longest time for which the kubelet lets a container run whose probe never succeeds. */
   readonly patienceMs: number;
+}
+
+/** How long a run lasts if a probe never succeeds. */
+export interface ProbeDeadline {
+  readonly name: Probe['name'];
+  /** The command, the URL or the port of the probe. */
+  readonly action: string;
+  readonly minMs: number;
+  readonly maxMs: number;
 }
 
 export interface Listeners {

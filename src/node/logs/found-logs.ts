@@ -37,11 +37,16 @@ export class FoundLogs {
     this.#unread.push(isMissing ? { place } : { place, error: messageOf(error), isDenied: isDenied(error) });
   }
 
-  async read(): Promise<Pick<MemberRecords, 'log' | 'sources' | 'unread'>> {
+  async read(): Promise<Pick<MemberRecords, 'log' | 'otherErrors' | 'sources' | 'unread'>> {
     const log = await (this.#reading ??= readLog(this.#found.map(({ bytes }) => Readable.from([bytes]))));
     const places = this.#found.map(({ place }) => place);
     if (log.etcdLineCount > 0) return { log, sources: places, unread: this.#unread };
-    return { log: undefined, sources: [], unread: [...places.map((place) => ({ place })), ...this.#unread] };
+    return {
+      log: undefined,
+      otherErrors: log.otherErrors,
+      sources: [],
+      unread: [...places.map((place) => ({ place })), ...this.#unread],
+    };
   }
 }
 

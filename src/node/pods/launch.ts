@@ -16,6 +16,7 @@ function launchOf(container: Container, manifest: Mapping, file: string, root: s
     user: uid === '' ? undefined : userNamed(root, uid),
     files: new NamedFiles(root).withDefinitionFiles(file),
     source: file,
+    program: textOf(spec['image']),
     args: words,
     env,
     gaps: spec['envFrom'] ? [`${file} takes variables from other objects (envFrom)`] : [],

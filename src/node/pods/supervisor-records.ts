@@ -32,7 +32,7 @@ export function recordsOfPod(pod: PodState): SupervisorRecords {
     restarts,
     willStart: true,
     memoryLimit,
-    probing: { place: definition, probes, listeners },
+    probing: { place: definition, probes, listeners, deadlines: pod.deadlines },
     stopReason,
     differingDrivers,
     advice: {

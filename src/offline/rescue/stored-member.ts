@@ -4,13 +4,15 @@
  */
 import { join } from 'node:path';
 import type { FileSystem } from '../../base/index.ts';
-import type { Member } from '../../protocol/wire/index.ts';
+import { AlarmType, type Member } from '../../protocol/wire/index.ts';
 import { toInfo } from '../../server/member/offline.ts';
 import { type DataDirPaths, isSnapFileName } from '../../storage/schema/index.ts';
 import { logExists, type MemberIds, readMemberIds } from '../../storage/wal/index.ts';
 import { max } from './ranges.ts';
 import { readBuckets } from './upgrade/stored-state.ts';
 import { readV2Content } from './upgrade/v2-content.ts';
+import { Database } from '../../storage/bbolt/index.ts';
+import { AlarmMember } from '../../protocol/wire/disk.ts';
 
 /** The first leader of a cluster has term 2, so only `snapshot restore` writes a .snap file of term 1. */
 const RESTORED_TERM = '0000000000000001-';
@@ -65,4 +67,19 @@ export function readStoredMembers(files: FileSystem, paths: DataDirPaths, member
     // The database alone does not show this, because etcd commits it later than the log.
     isBlank: hasDatabase && max(index, logged.lastIndex) <= BigInt(members.length) && !own?.clientUrls.length,
   };
+}
+
+/** Returns the names of the alarms in the database. @throws Error if the database is damaged or cannot be read */
+export function readStoredAlarms(files: FileSystem, paths: DataDirPaths): string[] {
+  const file = files.open(paths.database, 'read');
+  try {
+    const cursor = new Database(file).bucket('alarm')?.cursor();
+    if (cursor === undefined) return [];
+    const raised: number[] = [];
+    for (let isValid = cursor.first(); isValid; isValid = cursor.next())
+      raised.push(AlarmMember.decode(cursor.key).alarm);
+    return (['NOSPACE', 'CORRUPT'] as const).filter((name) => raised.includes(AlarmType[name]));
+  } finally {
+    file.close();
+  }
 }

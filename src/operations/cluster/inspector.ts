@@ -1,6 +1,7 @@
 import type { X509Certificate } from 'node:crypto';
-import type { ClientConfig } from '../../client/index.ts';
+import type { ClientConfig, Reach } from '../../client/index.ts';
 import type { ClockOffset, MetricsUrls, PeerAnswer, Sample, ServedCertificate } from '../../client/inspect/index.ts';
+import { PROBE_NAME } from '../../base/probe-name.ts';
 
 /** A certificate from one of the files that this client is configured with. */
 export interface FileCertificate {
@@ -30,6 +31,8 @@ export interface Inspector {
 
 const load = () => import('../../client/inspect/index.ts');
 
+const asProbe = (config: ClientConfig): Reach => ({ ...config, defaultSni: PROBE_NAME });
+
 export const createInspector = (config: ClientConfig): Inspector => ({
   metricsUrls: config.metricsUrls ?? [],
   localRetention: config.localMember?.compactionRetention,
@@ -39,11 +42,15 @@ export const createInspector = (config: ClientConfig): Inspector => ({
   // Our client certificate is not sent to peer URLs. It is not meant for them, and a peer presents its own certificate
   // anyway.
   certificate: async (url, use, timeoutMs) =>
-    (await load()).readServedCertificate(url, use === 'client' ? config : { ...config, tls: undefined }, timeoutMs),
-  peer: async (url, timeoutMs) => (await load()).askPeer(url, config, timeoutMs),
-  peerClock: async (url, timeoutMs) => (await load()).readPeerClock(url, config, timeoutMs),
+    (await load()).readServedCertificate(
+      url,
+      use === 'client' ? config : { ...asProbe(config), tls: undefined },
+      timeoutMs,
+    ),
+  peer: async (url, timeoutMs) => (await load()).askPeer(url, asProbe(config), timeoutMs),
+  peerClock: async (url, timeoutMs) => (await load()).readPeerClock(url, asProbe(config), timeoutMs),
   requiresCertificate: async (url, timeoutMs) =>
-    ['refused', 'closed'].includes(await (await load()).tryCertificate(url, undefined, config, timeoutMs)),
+    ['refused', 'closed'].includes(await (await load()).tryCertificate(url, undefined, asProbe(config), timeoutMs)),
   certificateFiles: async () => {
     const { readCertificateFile } = await load();
     const { certFile = '', caFile = '' } = config.tls ?? {};

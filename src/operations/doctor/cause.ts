@@ -3,7 +3,7 @@ import type { FindingCode } from './codes.ts';
 import type { Evidence, Facts } from './evidence/facts.ts';
 import type { Subject } from './evidence/subject.ts';
 import { flatMapAsync } from './lists.ts';
-import type { CheckName, Level, Values } from './report.ts';
+import type { Brief, CheckName, Level, Values } from './report.ts';
 import type { Fix } from './fix.ts';
 
 /** One occurrence of a cause. */
@@ -15,6 +15,9 @@ export interface Detection {
   readonly text: string;
   readonly fix?: Fix | undefined;
   readonly values?: Values | undefined;
+  readonly brief?: Brief | undefined;
+  /** Whether the detection explains the line with which etcd has ended. It then comes before mere inferences. */
+  readonly explainsEnd?: boolean | undefined;
   /** The detection is left out if another check reports a failure with one of these codes in the same subject. */
   readonly coveredBy?: readonly FindingCode[] | undefined;
 }

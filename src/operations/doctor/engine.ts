@@ -4,7 +4,7 @@ import { formatId } from '../../base/member-ids.ts';
 import { ClientError } from '../../client/index.ts';
 import { followsLeader, hasNoLeader, type MemberState, metricValue } from '../cluster/index.ts';
 import { catalogue } from './catalogue.ts';
-import { listed } from './cause.ts';
+import { type Cause, listed } from './cause.ts';
 import { checks as definitions, observe } from './checks/index.ts';
 import { type Observation, withoutMemberList } from './checks/observation.ts';
 import { type DoctorDependencies, type Facts, factsWithoutCluster, gatherFacts } from './evidence/facts.ts';
@@ -23,6 +23,7 @@ import {
 } from './report.ts';
 import { tried } from './trial.ts';
 import { type Fix, fixLines, fixText } from './fix.ts';
+import { evidenceOf } from './exhibits/index.ts';
 
 export interface DoctorOptions {
   /**
@@ -38,6 +39,8 @@ export interface DoctorOptions {
   readonly skip?: readonly OptionalCheckName[] | undefined;
   /** Whether warnings, and checks that the cluster's setup prevents, count as failures. */
   readonly isStrict?: boolean | undefined;
+  /** The causes to look for. The default is the whole catalogue. */
+  readonly causes?: readonly Cause[] | undefined;
 }
 
 /** @throws ClientError if no endpoint returns the list of members */
@@ -55,9 +58,21 @@ export const connectionFailure = ({ listError }: Facts): Error | undefined =>
 
 /** @param startMs when the run began, according to `performance.now` */
 export async function diagnose(facts: Facts, options: DoctorOptions, startMs: number): Promise<DoctorReport> {
-  const examined = await examine(facts, selectChecks(options, facts), options.skip);
+  const checks = selectChecks(options, facts);
+  const examined = await examine(facts, checks, options.skip, options.causes);
+  const readsMember = (['node', 'log'] as const).some(
+    (check) => checks.includes(check) && !options.skip?.includes(check),
+  );
+  // Those checks read the same sources, so they have reported the error already.
+  const evidence = readsMember ? await evidenceOf(facts).catch(() => []) : [];
   const isOk = facts.listError === undefined && examined.results.every((result) => passes(result, options.isStrict));
-  return { ...examined, isOk, overview: await overviewOf(facts), tookMs: performance.now() - startMs };
+  return {
+    ...examined,
+    ...(evidence.length > 0 && { evidence }),
+    isOk,
+    overview: await overviewOf(facts),
+    tookMs: performance.now() - startMs,
+  };
 }
 
 /** Judges only the logs of `deps.records`, and contacts no cluster. The report has no overview. */
@@ -121,8 +136,11 @@ export const examine = async (
   facts: Facts,
   checks: readonly CheckName[],
   skip: readonly CheckName[] = [],
+  causes: readonly Cause[] = catalogue,
 ): Promise<Examination> =>
-  combine(await Promise.all(checks.map(async (check) => (skip.includes(check) ? leftOut(check) : run(facts, check)))));
+  combine(
+    await Promise.all(checks.map(async (check) => (skip.includes(check) ? leftOut(check) : run(facts, check, causes)))),
+  );
 
 const leftOut = (check: CheckName): CheckRun => ({
   check,
@@ -131,14 +149,14 @@ const leftOut = (check: CheckName): CheckRun => ({
 });
 
 /** If a detector throws, its check is `unknown`, and the other detectors are not affected. */
-async function run(facts: Facts, check: CheckName): Promise<CheckRun> {
+async function run(facts: Facts, check: CheckName, causes: readonly Cause[] = catalogue): Promise<CheckRun> {
   const errors: Observation[] = [];
   const orError = <Item>(get: () => Promise<readonly Item[]>): Promise<readonly Item[]> =>
     get().catch((error: unknown) => {
       errors.push({ level: 'unknown', code: 'not-checked', text: messageOf(error) });
       return [];
     });
-  const detecting = catalogue.flatMap((cause) =>
+  const detecting = causes.flatMap((cause) =>
     [cause.detect[check] ?? []]
       .flat()
       .map((detect) =>
@@ -192,11 +210,12 @@ function rendered(fix: Fix): Pick<Finding, 'fix' | 'fixLines'> {
   return { fix: fixText(fix), ...(lines.length > 1 && { fixLines: lines }) };
 }
 
-const findingOf = ({ level, code, subject, text, fix, edits, values, cause }: Found): Finding => ({
+const findingOf = ({ level, code, subject, text, brief, fix, edits, values, cause }: Found): Finding => ({
   level,
   code,
   ...named(subject),
   text,
+  ...(brief && { brief }),
   ...(fix !== undefined && rendered(fix)),
   ...(edits && { edits }),
   ...(values && { values }),

@@ -64,12 +64,19 @@ export function merge(detected: readonly Found[]): Found[] {
     found.cause?.isLastResort === true &&
     found.check !== 'log' &&
     ofNode.some((each) => isSameSubject(each.subject, found.subject) && explains(each, found));
-  return kept.filter((found) => !isNeedless(found) && !isCovered(found));
+  const endings = detected.filter(({ explainsEnd }) => explainsEnd);
+  // A finding that takes the place of the log's finding explains the same line.
+  const explainsEnd = ({ code, subject }: Found): boolean =>
+    endings.some((each) => (each.code === code || each.coveredBy?.includes(code)) && overlaps(each.subject, subject));
+  return kept
+    .filter((found) => !isNeedless(found) && !isCovered(found))
+    .map((found) => ({ ...found, explainsEnd: explainsEnd(found) }));
 }
 
 const sortKey = (found: Found): number[] => [
   REPORT_ORDER.indexOf(found.level),
   Number(found.cause?.comesFirst !== true),
+  Number(found.explainsEnd !== true),
   Number(found.cause?.comesLast === true),
   Number(found.cause?.isAdvice === true),
   ancestryOf(found.code).depth,

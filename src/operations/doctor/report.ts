@@ -1,5 +1,6 @@
 /** The types of `doctor`'s report. The library publishes this file and the printers load it, so it loads no other code. */
 import type { FindingCode, SkipCode } from './codes.ts';
+import type { MemberEvidence } from './member-evidence.ts';
 
 /** The checks, in the order in which they are reported. */
 export const checkNames = [
@@ -60,6 +61,13 @@ export interface FixLine {
   readonly text: string;
 }
 
+/** A shorter text for a finding, for a reader who sees the evidence too. */
+export interface Brief {
+  readonly text: string;
+  /** The lines of the log that the full text quotes. */
+  readonly quotes: readonly string[];
+}
+
 /** Something that needs attention, found by one check. */
 export interface Finding {
   readonly level: Level;
@@ -67,6 +75,8 @@ export interface Finding {
   /** The name of the affected member. Absent if the finding concerns the whole cluster or this client. */
   readonly member?: string;
   readonly text: string;
+  readonly brief?: Brief;
+
   /** The command or the action that fixes the problem. */
   readonly fix?: string;
   /** The same fix in parts, if it has commands or a list of edits between its words. */
@@ -159,6 +169,8 @@ export interface ClientNeeds {
 
 export interface DoctorReport {
   readonly overview?: Overview;
+  /** An item for each member whose log or node was read. */
+  readonly evidence?: readonly MemberEvidence[];
   /** True if no check failed and no result is unknown. */
   readonly isOk: boolean;
   readonly results: readonly CheckResult[];

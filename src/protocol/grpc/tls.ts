@@ -74,7 +74,7 @@ export function connectTls(
     ALPNProtocols: ['h2'],
     ...target,
     secureContext,
-    servername: sniOf(host),
+    servername: sniOf(host) || (options.defaultSni ?? ''),
     rejectUnauthorized: false,
     checkServerIdentity: () => undefined,
   });

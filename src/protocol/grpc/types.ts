@@ -25,6 +25,8 @@ export interface TlsOptions {
   readonly key?: string | Uint8Array;
   /** Name to verify the server's certificate against and to send as SNI. Default: the host of the address. */
   readonly serverName?: string;
+  /** The SNI to send if the server's name is an IP address. It has no effect on the verification. */
+  readonly defaultSni?: string | undefined;
   /** Accept any server certificate. */
   readonly skipVerify?: boolean;
   /** Where to find the system's trusted CA certificates, if not in the default locations. */

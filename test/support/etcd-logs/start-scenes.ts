@@ -67,7 +67,7 @@ const settings: Record<string, Scene> = {
     const key = (await lab.peerTls(other))['peer-key-file'] ?? '';
     return member.start({ ...(await lab.peerTls(member)), 'peer-key-file': key }).exits();
   },
-  'discovery-token-used': async (lab, release) => {
+  'discovery-fails': async (lab, release) => {
     const programs = lab.releases.get('3.3');
     if (programs === undefined || release === '3.7') return undefined;
     const service = await lab.member().start({}, { programs }).logs(READY);

@@ -12,6 +12,11 @@ const NOT_RECORDED: Partial<Record<RuleName, { reason: string; level: string; ms
     level: 'error',
     msg: 'Refusing to run etcd on unsupported architecture since ETCD_UNSUPPORTED_ARCH is not set',
   },
+  'discovery-token-used': {
+    reason: 'it needs a discovery service with a token that a member has used',
+    level: 'warn',
+    msg: 'member has been registered with discovery service',
+  },
   'directory-mode': {
     reason: 'only a few patch releases of 3.3 and 3.4 stop for the mode, and they are not among the recorded releases',
     level: 'fatal',

@@ -45,7 +45,7 @@ const flags = {
   only: stringSlice([], `run these checks only: ${checkNames.join(', ')}`, { values: checkNames }),
   skip: stringSlice([], 'skip these checks (leader and alarms cannot be skipped)', { values: optionalChecks }),
   log: stringSlice([], 'explain this log of etcd, or stdin for -; without --local, no cluster is contacted'),
-  verbose: bool(false, 'on a terminal, also print each consequence of a cause in full, with its own fix'),
+  verbose: bool(false, 'on a terminal, print all evidence, and each finding in full with its own fix'),
   upgradeTo: upgradeToFlag,
 } as const;
 
@@ -128,7 +128,7 @@ async function run(context: Context, options: Options): Promise<number> {
     access,
     inspector: createInspector(client),
     node: local && (await import('./node-advice.ts')).advisedNode(local, client, access.requestTimeoutMs),
-    apiServer: local && (await import('./without-member.ts')).apiServerTargets(local.root),
+    apiServer: local && (await import('./api-server.ts')).apiServerTargets(local.root),
     records: await withGivenLog(context, options),
     encryption: options.encryptionConfig === '' ? undefined : await readEncryption(options.encryptionConfig),
   };
@@ -138,7 +138,7 @@ async function run(context: Context, options: Options): Promise<number> {
   if (failure)
     progress.show('no client request succeeds, so doctor is checking the peer ports, the metrics and the files');
   const diagnosed = await diagnose(facts, options, startMs).finally(() => progress.clear());
-  if (failure) throw reportFailure(context, diagnosed, options, failure);
+  if (failure) return reportFailure(context, diagnosed, options, failure);
   const request = await upgradeRequestOf(context, options);
   const { report, upgrade } = request ? await checkUpgrade(deps, facts, diagnosed, request) : { report: diagnosed };
   const clientNeeds = showsClientNeeds(context, options, report)
@@ -162,22 +162,29 @@ const showsClientNeeds = (
   target === undefined &&
   findings.every(({ level }) => level !== 'fail');
 
-/** Prints the report of a cluster in which no endpoint serves clients, and returns the error to end with. */
-function reportFailure(context: Context, report: DoctorReport, options: Options, failure: Error): Error {
+/** Prints the report of a cluster in which no endpoint serves clients, and returns the exit code. @throws the connection's error, unless the screen explains it */
+function reportFailure(context: Context, report: DoctorReport, options: Options, failure: Error): number {
   // If no finding has a fix, the report would add nothing to the error message.
   const hasDiagnosis = report.findings.some(({ fix }) => fix !== undefined);
   const { stdout, stderr } = context.io;
   const isOnOneScreen = stdout.isTty && stderr.isTty && context.settings.format === 'simple' && !options.showsAll;
-  const error = connectionError(report, failure, hasDiagnosis && isOnOneScreen);
+  const isExplained =
+    report.findings.some(({ level, fix }) => level === 'fail' && fix !== undefined) ||
+    report.evidence?.some(({ state }) => state === 'down');
+  // Below the cause, gRPC's "context deadline exceeded" would read as a second fault.
+  if (isOnOneScreen && isExplained && failure instanceof ClientError && failure.kind !== 'config') {
+    context.print.report(failureReport(report, options, terminalOptions(context, options, 0)));
+    return ExitCode.BadConnection;
+  }
+  const error = connectionError(report, failure);
   const errorLines = [`Error: ${error.message}`, ...(error instanceof CliError ? error.details : [])];
   const linesAfter = errorLines.reduce((sum, line) => sum + Math.ceil((line.length + 2) / (stderr.columns ?? 80)), 0);
   if (hasDiagnosis || isDocument(context.settings.format))
     context.print.report(failureReport(report, options, terminalOptions(context, options, linesAfter)));
-  return error;
+  throw error;
 }
 
-/** @param followsReport whether the error appears right below the report, and need not repeat it */
-function connectionError({ findings }: DoctorReport, failure: Error, followsReport: boolean): Error {
+function connectionError({ findings }: DoctorReport, failure: Error): Error {
   if (!(failure instanceof ClientError) || failure.kind === 'config') return failure;
   // The general hints about --endpoints would distract from the cause that the report names.
   const isNamed = findings.some(({ level, fix }) => level === 'fail' && fix !== undefined);
@@ -187,7 +194,7 @@ function connectionError({ findings }: DoctorReport, failure: Error, followsRepo
   }));
   const ifStopped = failure.obstacle === 'connection' ? [`hint: if etcd has stopped: ${findOutWhyDown()}`] : [];
   const unnamed = [...failure.lines(), ...ifStopped];
-  const details = isNamed ? (followsReport ? [] : explanationLines(causes)) : unnamed;
+  const details = isNamed ? explanationLines(causes) : unnamed;
   // gRPC's message alone, such as "context deadline exceeded", would read as if doctor itself had failed.
   const meaning = isNamed
     ? 'the report above says why no endpoint answers'

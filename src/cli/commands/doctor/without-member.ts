@@ -1,27 +1,16 @@
 /** What `doctor --local` can tell if the node has no member, or a member that cannot be reached from the node. */
 import { attempt, etcdctlAt } from '../../../base/index.ts';
 import { OperationError } from '../../../base/operation-error.ts';
-import { acceptsConnections } from '../../../client/inspect/index.ts';
-import { findApiServer, isInNodeNetwork } from '../../../node/examine/index.ts';
+import { findApiServer } from '../../../node/examine/index.ts';
 import { createInspector } from '../../../operations/cluster/index.ts';
-import {
-  type DoctorDependencies,
-  type DoctorOptions,
-  type DoctorReport,
-  diagnoseNode,
-} from '../../../operations/doctor/index.ts';
+import { type DoctorOptions, type DoctorReport, diagnoseNode } from '../../../operations/doctor/index.ts';
 import { clusterAccess } from '../../command-parts/cluster-access.ts';
 import { localMemberOf, rootOf } from '../../connection/local/index.ts';
 import type { Context } from '../../program/context.ts';
 import { advisedNode } from './node-advice.ts';
+import { apiServerTargets } from './api-server.ts';
 
 const CONNECT_TIMEOUT_MS = 1500;
-
-/** Returns undefined if the node has no API server, or if this process is in another network than the API server. */
-export function apiServerTargets(root: string): DoctorDependencies['apiServer'] {
-  const servers = attempt(() => (isInNodeNetwork(root) ? findApiServer(root)?.servers : undefined));
-  return servers && { servers, acceptsConnections: (url) => acceptsConnections(url, CONNECT_TIMEOUT_MS) };
-}
 
 /** Returns undefined if nothing on the node explains why no member can be reached. */
 export async function examineWithoutMember(

@@ -7,6 +7,8 @@ export interface DoctorJson {
   readonly checks: readonly CheckEntry[];
   /** An entry for each kind of [earlier event](logs.md#what-happened-earlier) that the check `log` has found. */
   readonly history?: readonly PastEventEntry[];
+  /** [The evidence](doctor-screen.md) about each member whose log or node was read. */
+  readonly evidence?: readonly EvidenceEntry[];
   /** The time of the report. */
   readonly time?: string;
   /** The cluster's ID. Absent if no endpoint has returned the member list. */
@@ -77,6 +79,124 @@ export interface PastEventEntry {
   readonly first_time?: string;
   /** The time of the last event, likewise. */
   readonly last_time?: string;
+}
+
+export interface EvidenceEntry {
+  /** The name of the member. */
+  readonly member?: string;
+  /** The member's state now, or at the end of the given log. */
+  readonly state: 'down' | 'stopping' | 'starting' | 'serving' | 'unknown';
+  /** The release of etcd. */
+  readonly version?: string;
+  /** The image or the program that the definition runs. */
+  readonly program?: string;
+  /** The user that runs etcd. */
+  readonly user?: string;
+  /** How often etcd has ended in a row without being asked to. */
+  readonly end_count: number;
+  /** How the last run that is over has ended. */
+  readonly last_end?: RunEndEntry;
+  /** The run that has written `lines`. */
+  readonly run: 'ended' | 'present';
+  /** The first and the latest errors of that run, without passwords. */
+  readonly lines: readonly QuotedLineEntry[];
+  /** The settings whose names or values these lines contain. */
+  readonly settings: readonly MentionedSettingEntry[];
+  /** The host names in these settings. */
+  readonly names: readonly ResolvedNameEntry[];
+  /** The probes of the pod, if a signal has ended that run. */
+  readonly probes: readonly string[];
+  /** Where the run listens for clients, according to its log. */
+  readonly client_listeners?: readonly string[];
+  /** Where the run listens for peers, according to its log. */
+  readonly peer_listeners?: readonly string[];
+  /** With `--local`, who listens at the member's ports. */
+  readonly ports: readonly PortEntry[];
+  /** With `--local`, the data directory. */
+  readonly data?: DataDirectoryEntry;
+}
+
+export interface RunEndEntry {
+  /** `planned`, or one of the kinds of ends in `history`. */
+  readonly kind: string;
+  /** The description of the end. */
+  readonly text: string;
+  /** The exit code, if the supervisor has recorded an error. */
+  readonly exit_code?: number;
+  /** The name of the signal, such as `SIGSEGV`. */
+  readonly signal?: string;
+  /** The time since the end. Absent for a given log. */
+  readonly ago_ms?: number;
+  /** How long the run has lasted. */
+  readonly lasted_ms?: number;
+}
+
+export interface QuotedLineEntry {
+  /** `last` is the last line of a run without errors, and `other` is another program's error. */
+  readonly kind: 'fatal' | 'error' | 'last' | 'other';
+  /** The message with its error. */
+  readonly text: string;
+  /** The line's paths, addresses and figures, each as `name=value`. */
+  readonly fields: readonly string[];
+  /** The number of lines that are alike. */
+  readonly count: number;
+}
+
+export interface MentionedSettingEntry {
+  /** The flag, variable or key as it is written. */
+  readonly name: string;
+  /** The value. A secret is hidden. */
+  readonly value: string;
+  /** Where the value is from. */
+  readonly origin: 'definition' | 'default' | 'log';
+  /** The file that has the setting. */
+  readonly file?: string;
+}
+
+export interface ResolvedNameEntry {
+  /** The host name. */
+  readonly name: string;
+  /** The addresses that the node finds for the name. */
+  readonly addresses: readonly string[];
+}
+
+export interface PortEntry {
+  /** The number of the port. */
+  readonly port: number;
+  /** Who listens at the port. */
+  readonly holder: 'nobody' | 'member' | 'other' | 'unknown';
+  /** The address of the listening socket. */
+  readonly host?: string;
+  /** The ID of the listening process. */
+  readonly pid?: number;
+  /** The name of that process. */
+  readonly program?: string;
+  /** The systemd unit of that process. */
+  readonly service?: string;
+}
+
+export interface DataDirectoryEntry {
+  /** The path on the node. */
+  readonly path: string;
+  /** Whether the directory could be listed. */
+  readonly state: 'missing' | 'unreadable' | 'present';
+  /** The owner of the directory. */
+  readonly owner?: string;
+  /** The mode of the directory, in octal digits. */
+  readonly mode?: string;
+  /** The largest parts of the directory. */
+  readonly parts: readonly DataPartEntry[];
+  /** The free space on its file system. */
+  readonly free_size?: number;
+  /** The stored alarms. Absent if they cannot be read. */
+  readonly alarms?: readonly string[];
+}
+
+export interface DataPartEntry {
+  /** The path within the directory. A star stands for the numbers in the names of similar files. */
+  readonly path: string;
+  /** The space that the part takes on the disk. */
+  readonly size: number;
 }
 
 export interface MemberEntry {

@@ -92,6 +92,7 @@ function definitionOfContainer(
     kind: 'container',
     source,
     user,
+    program: textOf(runSettingsOf(container)['Image']),
     cwd: textOf(runSettingsOf(container)['WorkingDir']) || '/',
     files: new NamedFiles(root, controllers, (path) => files.locate(path)),
     isFromNode: (path) => files.isLasting(path),

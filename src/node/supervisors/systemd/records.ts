@@ -27,6 +27,7 @@ export function runsOfUnit(entries: readonly JournalEntry[]): SupervisedRun[] {
 const RUN_PROPERTIES = [
   'NRestarts',
   'SubState',
+  'ActiveState',
   'Result',
   'ExecMainCode',
   'ExecMainStatus',
@@ -39,6 +40,13 @@ function restartsOf(properties: ReadonlyMap<string, string>, sinceMs: number | u
   const count = Number(properties.get('NRestarts'));
   if (!Number.isInteger(count)) return undefined;
   return { count, sinceMs, isBackingOff: properties.get('SubState')?.startsWith('auto-restart') === true };
+}
+
+/** A unit that systemd starts again and again never reaches the state `failed`. */
+function hasFailed(properties: ReadonlyMap<string, string>): boolean {
+  const { count = 0, isBackingOff = false } = restartsOf(properties, undefined) ?? {};
+  const state = properties.get('ActiveState');
+  return state === 'failed' || (state === 'activating' && (isBackingOff || count > 0));
 }
 
 /** systemd itself knows the latest run, even if the journal is empty or cannot be read. */
@@ -101,10 +109,14 @@ export async function readUnit(
     changedMs: changes.length === 0 ? undefined : Math.max(...changes),
     memoryLimit: memoryLimitOf(unit, properties, unitFiles),
     restarts: restartsOf(properties, initStartMs),
+    failedUnit: hasFailed(properties) ? unit : undefined,
   });
 }
 
-export type UnitState = Pick<SupervisorRecords, 'runs' | 'sinceMs' | 'changedMs' | 'memoryLimit' | 'restarts'>;
+export type UnitState = Pick<
+  SupervisorRecords,
+  'runs' | 'sinceMs' | 'changedMs' | 'memoryLimit' | 'restarts' | 'failedUnit'
+>;
 
 export function recordsOfUnit(unit: string, state: UnitState): SupervisorRecords {
   const reload = runSystemctl('daemon-reload');

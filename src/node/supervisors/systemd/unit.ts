@@ -82,6 +82,7 @@ export function unitLaunch(
     ...(call ?? { args: [], env }),
     gaps: call ? gaps : [...gaps, `${start.file} starts etcd through another program`],
     starter: call ? undefined : words,
+    program: words[0],
     warnings,
     argFiles,
     cwd: directives.get('WorkingDirectory')?.at(-1)?.value.replace(/^-/, '') ?? '/',

@@ -1,7 +1,7 @@
 /** Says how a run of etcd ended, and where to look for the reason. */
 import { etcdctlAt, systemCommand } from '../../../base/index.ts';
 import type { History } from '../evidence/histories.ts';
-import type { End } from '../evidence/past-runs.ts';
+import { type End, signalOf } from '../evidence/past-runs.ts';
 import { type Fix, inTurn } from '../fix.ts';
 
 /** Returns the rest of a sentence whose subject is a run. */
@@ -24,13 +24,18 @@ export function endText(end: End): string {
     case 'never-started':
       return `could not be started: ${end.error}`;
     case 'error':
-      return end.line === undefined ? `exited with status ${end.status}` : `ended with an error: ${end.line}`;
+      return end.line === undefined ? statusText(end.status) : `ended with an error: ${end.line}`;
     case 'panic':
       return `crashed: ${end.line}`;
     case 'unknown':
       break;
   }
   return 'has left no record of its end';
+}
+
+function statusText(status: number | undefined): string {
+  const signal = signalOf(status);
+  return `exited with status ${status}${signal === undefined ? '' : ` (${signal})`}`;
 }
 
 type Shortage = (End & { readonly kind: 'out-of-memory' })['shortage'];
@@ -60,6 +65,9 @@ export function endFix(history: History, end: End): string | undefined {
     return `find out what kills etcd, and stop it. If \`${systemCommand('journalctl', '--dmesg', '--priority=err')}\` on its node shows kills for lack of memory, ${FREE_MEMORY}. Otherwise look for a watchdog, a security agent or a script`;
   if (end.kind === 'start-timeout')
     return "etcd is ready only when it has a quorum, so start the other members at the same time. If it needs long to open its database, raise the unit's TimeoutStartSec";
+  const hasWritten = history.ended.at(-1)?.logged?.etcdLineCount;
+  if (end.kind === 'error' && signalOf(end.status) !== undefined && !hasWritten)
+    return 'run the same program or image by hand with --version. If that fails too, replace it with one that works on this node';
   return end.kind === 'signal' ? signalFix(history) : undefined;
 }
 

@@ -8,6 +8,7 @@ import type { EndedRun } from '../evidence/restart-loop.ts';
 import { atTime } from '../times.ts';
 import { endText } from './endings.ts';
 import { longestOf, quoted } from './logged.ts';
+import { mayBeOwnProbe } from '../evidence/logged.ts';
 
 interface Told {
   readonly kind: string;
@@ -26,7 +27,7 @@ export function historyOf(member: History, events: readonly LogEvent[], reported
   const { subject, records } = member;
   const isReported = ({ code, rule, line }: LogEvent): boolean =>
     reported.some((event) => event.code === code && (event.rule !== rule || event.line.timeMs === line.timeMs));
-  const incidents = events.filter((event) => !isReported(event) && (records.isGiven || !mayBeOwnVisit(event)));
+  const incidents = events.filter((event) => !isReported(event) && !mayBeOwnProbe(event, records));
   const callers = incidents.filter((event) => ruleOf(event).per === 'caller');
   const shown = incidents.filter((event) => callers.indexOf(event) < MAX_CALLERS);
   return [...endsOf(member), ...shown.map(toldEvent)]
@@ -37,10 +38,6 @@ export function historyOf(member: History, events: readonly LogEvent[], reported
       past: { kind, count, text, ...isoTime('firstTime', first), ...isoTime('lastTime', last) },
     }));
 }
-
-/** doctor's own visits to a peer port are rejected too. Older releases do not say which port was called. */
-const mayBeOwnVisit = ({ rule, details: { listener } }: LogEvent): boolean =>
-  listener === 'peer' || (listener === undefined && rule === 'caller-without-certificate');
 
 /** A time without a zone or a year cannot be given to a program. */
 const isoTime = (name: string, { timeMs, clock }: Partial<Position> = {}): Record<string, string> =>

@@ -37,7 +37,12 @@ function describe(problem: LoggedProblem): Detection {
   const members = member.situation?.own?.cluster.members ?? member.situation?.storedList?.members;
   const fix = event.code === 'no-leader' && members?.length === 1 ? ALONE_FIX : wording.fix;
   const values = { rule, count, ...(member.records.isGiven && { line: line.number }) };
-  const found = { level, coveredBy, values };
+  const meaning = `${says}${symptom ? '. This is only a symptom' : ''}${isGoneNow ? '. doctor does not find this problem now' : ''}${cutNote(event)}${largeResponseOf(event)}${caveatOf(problem)}`;
+  const brief = {
+    text: meaning,
+    quotes: [line, ...(reason ? [reason.line] : []), ...(symptom?.notUnderstood ?? [])].map(({ text }) => text),
+  };
+  const found = { level, coveredBy, values, brief, explainsEnd: isEnding && !isGoneNow };
   if (symptom !== undefined) {
     const { hasCause, notUnderstood } = symptom;
     const lines =
@@ -82,14 +87,16 @@ export const longestOf = ({ count, longestMs }: LogEvent): string =>
 const cutNote = ({ isCut }: LogEvent): string =>
   isCut ? '. The line is cut, so doctor has judged it by its beginning' : '';
 
+const largeResponseOf = ({ largestResponseBytes = 0 }: LogEvent): string =>
+  largestResponseBytes < LARGE_RESPONSE_BYTES
+    ? ''
+    : `. One response had ${formatSize(largestResponseBytes)}, which points to a client that reads very many keys`;
+
 function evidenceOf(event: LogEvent): string {
-  const { line, last, count, largestResponseBytes = 0 } = event;
+  const { line, last, count } = event;
   const times = count === 1 ? atTime(last) : ` ${count} times${atTime(last).replace(' at', ', last at')}`;
-  const large =
-    largestResponseBytes < LARGE_RESPONSE_BYTES
-      ? ''
-      : `. One response had ${formatSize(largestResponseBytes)}, which points to a client that reads very many keys`;
-  return `Its log says${times}${longestOf(event)}: ${quoted([line])}${cutNote(event)}${large}`;
+
+  return `Its log says${times}${longestOf(event)}: ${quoted([line])}${cutNote(event)}${largeResponseOf(event)}`;
 }
 
 /** Describes the end of a member that is down because it was told to stop. */

@@ -24,8 +24,9 @@ export const stepsAhead = ({ since }: RefusedSetting, series: string): number =>
 /**
  * Returns the instructions for starting a stopped member in which no definite fault was found. They also cover the
  * faults that would occur only with certain etcd releases.
+ * @param readsLog whether doctor reads the member's log, so that its next run would quote etcd's refusal
  */
-export function startFix(situation: Situation): Fix {
+export function startFix(situation: Situation, readsLog: boolean = false): Fix {
   const { node } = situation;
   const series = storedSeries(situation);
   const possible = node.isGenerated
@@ -33,6 +34,8 @@ export function startFix(situation: Situation): Fix {
     : node.refusedSettings.filter((each) => series === undefined || stepsAhead(each, series) === 1);
   const changes = possible.map(({ since, fix }) => `if its program is etcd ${since} or later, ${fix}`);
   const older =
-    series === undefined ? '' : `; if it logs "cannot be downgraded", install etcd ${series}, which its data needs`;
+    series === undefined || readsLog
+      ? ''
+      : `; if it logs "cannot be downgraded", install etcd ${series}, which its data needs`;
   return phrase`${inTurn(...changes, node.advice.start)}${older}`;
 }

@@ -2,7 +2,6 @@
 import { isIP } from 'node:net';
 import { systemCommand } from '../../../base/index.ts';
 import { addressOf, isWildcard } from '../../../base/member-urls.ts';
-import { LISTEN_FLAGS } from '../evidence/node/addresses.ts';
 import type { Setting } from '../../../upgrade/index.ts';
 import {
   isComplete,
@@ -15,6 +14,7 @@ import {
   valueOf,
 } from '../../../node/facts/index.ts';
 import type { Fix } from '../fix.ts';
+import { LISTEN_FLAGS } from '../evidence/node/ports.ts';
 
 export interface Refusal {
   readonly text: string;

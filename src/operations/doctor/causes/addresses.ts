@@ -10,7 +10,7 @@ import { listAccess } from '../evidence/list-change.ts';
 import { areAllVotersWell, voterConditions } from '../evidence/member-conditions.ts';
 import { addressFaults, hostsOf, type Move, URL_FLAGS } from '../evidence/node/addresses.ts';
 import { hasStarted } from '../evidence/node/identity.ts';
-import { initialCluster, listOf } from '../../../node/facts/index.ts';
+import { initialCluster, listOf, type PortHolder } from '../../../node/facts/index.ts';
 import type { Situation } from '../evidence/node/situation.ts';
 import { peerUrlFaults } from '../evidence/peers.ts';
 import { addressOf, isLocalhost, withHost } from '../evidence/urls.ts';
@@ -68,12 +68,20 @@ export const addressNotOnNode = failure('address-not-on-node', {
   ],
 });
 
+function freePort(url: string, holder: PortHolder['process']): string {
+  if (holder === undefined)
+    return `stop the program that \`${systemCommand('ss')} -ltnp sport = :${addressOf(url)?.port}\` shows`;
+  const care = holder.name === 'etcd' ? ', and keep its data if clients have written to it' : '';
+  return `unless process ${holder.pid} (${holder.name}) should have that port, stop it${care}`;
+}
+
 export const portInUse = failure('port-in-use', {
-  summary: "Another program uses one of etcd's ports.",
+  summary:
+    "Another program uses one of etcd's ports. That includes an etcd that was started by hand while the unit has failed.",
   explains: ['member-stopped'],
-  node: when(addressFaults, 'port-taken', ({ node, url }) => ({
+  node: when(addressFaults, 'port-taken', ({ node, url, holder }) => ({
     text: `another program listens at ${url}, so etcd fails to start with "address already in use"`,
-    fix: phrase`stop the program that \`${systemCommand('ss')} -ltnp sport = :${addressOf(url)?.port}\` shows; then ${node.advice.start}`,
+    fix: phrase`${freePort(url, holder)}; then ${node.advice.start}`,
   })),
 });
 

@@ -11,6 +11,7 @@ import { idOf, isSameSubject } from '../evidence/subject.ts';
 import { isLocalhost, withHost } from '../evidence/urls.ts';
 import { filterAsync } from '../lists.ts';
 import { inTurn, phrase } from '../fix.ts';
+import { CERTIFICATES } from '../advice/log-wording/wording.ts';
 
 const isUnspecified = (url: string): boolean => addressOf(url) !== undefined && isWildcard(hostOf(url));
 
@@ -82,10 +83,28 @@ export const clientPortLocal = failure('client-port-local', {
 
 export const apiServerWithoutEtcd = failure('api-server-without-etcd', {
   summary:
-    "No URL in `--etcd-servers` of the node's API server accepts connections. It is a warning if only some of the URLs do not, and no member advertises them.",
+    "No URL in `--etcd-servers` of the node's API server accepts connections with that server's own scheme and certificate files. It is a warning if only some of the URLs do not, and no member advertises them.",
   explains: ['no-answer'],
   members: unansweredServers,
 });
+
+/** @param urls the API server's URLs at which something listens */
+async function refusingServers({ apiServer }: Facts, urls: readonly string[]): Promise<Detections> {
+  const refusals: string[] = [];
+  for (const url of urls) {
+    const reason = await apiServer?.refusal?.(url);
+    if (reason === undefined) return false;
+    refusals.push(`${url}: ${reason}`);
+  }
+  return (
+    urls.length > 0 && {
+      text: `the API server of this node cannot connect to etcd with its own URL and files, so it cannot work: ${refusals.join('; ')}`,
+      fix: "make --etcd-servers, --etcd-cafile, --etcd-certfile and --etcd-keyfile in the API server's manifest or unit fit etcd's client URL and authority. If they do, run doctor on the host of that etcd",
+      values: { servers: urls.join(',') },
+      coveredBy: CERTIFICATES,
+    }
+  );
+}
 
 async function unansweredServers(facts: Facts): Promise<Detections> {
   const { apiServer } = facts;
@@ -100,7 +119,11 @@ async function unansweredServers(facts: Facts): Promise<Detections> {
   const listed = facts.members.flatMap(({ clientURLs }) => clientURLs);
   const isCutOff = dead.length === servers.length;
   const named = isCutOff ? dead : dead.filter((url) => !listed.map(withoutScheme).includes(withoutScheme(url)));
-  if (named.length === 0) return false;
+  const refused = await refusingServers(
+    facts,
+    servers.filter((url) => !dead.includes(url)),
+  );
+  if (refused || named.length === 0) return refused;
   const where = `--etcd-servers in the API server's manifest or unit`;
   return {
     level: isCutOff ? 'fail' : 'warn',

@@ -42,7 +42,7 @@ async function refusedByLoggedRelease(facts: Facts): Promise<Detections> {
   if (situation === undefined || since === undefined) return undefined;
   const refused = all.filter((each) => stepsAhead(each, since) <= 0);
   const found = refusals({ ...situation, isRunning: false }, refused);
-  return listed(found).map((each) => ({ ...each, subject: situation.subject }));
+  return listed(found).map((each) => ({ ...each, subject: situation.subject, explainsEnd: true }));
 }
 
 export const settingRefused = failure('setting-refused', {

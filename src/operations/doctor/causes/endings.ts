@@ -29,7 +29,7 @@ import {
   type StopReason,
   unitStartProblem,
 } from '../../../node/facts/index.ts';
-import { isUnderPresentSettings, type RestartLoop } from '../evidence/restart-loop.ts';
+import { isSeriesOfProbes, isUnderPresentSettings, type RestartLoop } from '../evidence/restart-loop.ts';
 import { type Fix, phrase } from '../fix.ts';
 
 const HOUR_MS = 3600_000;
@@ -37,7 +37,7 @@ const GIB = 2 ** 30;
 
 export const restartLoop = failure('restart-loop', {
   summary:
-    "etcd ends and is started again and again, even if it runs at this moment. It has ended three times, with at most 30 minutes between two ends, or was shut down by a signal five times. Reboots and planned restarts never count. It is a warning if the records leave a doubt, for example because they do not show when the restarts in the supervisor's counter happened.",
+    "etcd ends and is started again and again, even if it runs at this moment. It has ended three times, with at most 30 minutes between two ends, or was shut down by a signal five times. If a probe of its pod has caused the signals, three are enough. Reboots and planned restarts never count. It is a warning if the records leave a doubt, for example because they do not show when the restarts in the supervisor's counter happened.",
   explains: ['member-stopped', 'frequent-elections'],
   log: forEach(histories, (history, { now }) => [
     history.loop && describeLoop(history, history.loop, now.getTime()),
@@ -65,6 +65,14 @@ function describeLoop(history: History, loop: RestartLoop, clockMs: number): Det
   return {
     level: isPast || mayBePlanned ? 'warn' : 'fail',
     text: `${isPast ? 'was' : 'is'} in a restart loop: ${ends}${state} ${reasonText(history, loop)}`,
+    brief: isPast
+      ? undefined
+      : {
+          text: isSeriesOfProbes(loop.runs, history.supervisor)
+            ? 'the kubelet keeps ending etcd, probably because a probe fails'
+            : 'it is in a restart loop, whose reason only the evidence above can tell',
+          quotes: [],
+        },
     fix: fix && phrase`${thenStart(history, fix)}${over}`,
     values: { count, reason: last.end.kind, ...(periodMs !== undefined && { period_ms: Math.round(periodMs) }) },
   };
@@ -76,6 +84,8 @@ function loopFix(history: History, end: RestartLoop['last']['end']): string | un
   const { supervisor, loop } = history;
   if (supervisor?.removesRuns && end.kind === 'unknown' && loop?.last.logged === undefined)
     return `${supervisor.title} no longer has the last run's log, so run doctor again if etcd ends once more`;
+  if (loop?.last.logged?.wasReady !== false && isSeriesOfProbes(loop?.runs ?? [], supervisor))
+    return `a probe in ${supervisor?.probing?.place} probably fails: try it by hand while etcd runs, and correct the probe or the fault that it reports`;
   const isLogSilent = end.kind === 'unknown' || (end.kind === 'error' && end.line === undefined);
   const isOwnError = history.current !== undefined && (end.kind === 'error' || end.kind === 'panic');
   return endFix(history, end) ?? (isLogSilent || isOwnError ? readLog(history) : undefined);

@@ -51,6 +51,10 @@ function unexplainedEnd(member: LoggedMember): Detections {
   const lines = ending.lines.length === 0 ? '' : `. Its last lines are: ${quoted([...before, ...ending.lines])}`;
   return {
     text: `etcd has ${how}${atTime(last)} for a reason that doctor does not understand${lines}`,
+    brief: {
+      text: "doctor knows no cause for etcd's last error",
+      quotes: ending.lines.slice(0, 1).map(({ text }) => text),
+    },
     fix: `${SEARCH}. To rule out damaged files: ${inspectCommand(member)}`,
   };
 }

@@ -2,7 +2,7 @@
 import { etcdctl, etcdutl, flagWord } from '../../../base/index.ts';
 import { formatId } from '../../../base/member-ids.ts';
 import { majorityOf, votersOf } from '../../cluster/index.ts';
-import { endText } from '../advice/endings.ts';
+import { endFix, endText, thenStart } from '../advice/endings.ts';
 import { stopOf } from '../advice/logged.ts';
 import {
   ALONE_FIX,
@@ -33,6 +33,8 @@ import { silentConditions } from '../evidence/silent-cluster.ts';
 import { idOf } from '../evidence/subject.ts';
 import { atTime } from '../times.ts';
 import { phrase, stop as stopEtcd } from '../fix.ts';
+import { readLog } from '../advice/restart-loop.ts';
+import { isUnderPresentSettings } from '../evidence/restart-loop.ts';
 
 export const memberStopped = failure('member-stopped', {
   summary: 'etcd does not run on this node, or is down at the end of its log, and no cause was found.',
@@ -42,14 +44,28 @@ export const memberStopped = failure('member-stopped', {
     const { node, other, stored, isRunning } = situation;
     if (isRunning || hearsNoPeer(situation)) return false;
     const text = node.isStopped ? 'etcd does not run on this node' : 'etcd does not answer on this node';
+    const [history] = await histories(facts);
+    const end =
+      history?.stopped && isUnderPresentSettings(history.stopped, history.supervisor) ? history.stopped.end : undefined;
+    // An exit that is on record says more than a guess about the data.
+    if (history !== undefined && end?.kind === 'error' && end.line === undefined)
+      return {
+        text: `${text}. Its last run ${endText(end)}`,
+        brief: { text: 'doctor knows no cause for this end', quotes: [] },
+        fix: thenStart(history, endFix(history, end) ?? readLog(history)),
+      };
     if (stored?.kind === 'empty' && other === undefined) {
       const fix = phrase`if it has had data, check that its disk is mounted, and run \`${etcdctl`doctor --only-endpoints=${'URL'}`}\` with another member's URL; otherwise ${startFix(situation)}`;
       return { text: `${text}, and ${node.data?.path} has no data`, fix };
     }
     const { path, walDir } = stored?.kind === 'member' ? (node.data ?? {}) : {};
     const inspect = path === undefined ? '' : `; if it exits again: ${etcdutl`inspect ${path} ${{ walDir }}`}`;
-    const [stop] = (await histories(facts)).flatMap((history) => stopOf(history) ?? []);
-    return { text: stop === undefined ? text : `${text}. ${stop}`, fix: phrase`${startFix(situation)}${inspect}` };
+    const stop = history && stopOf(history);
+    return {
+      text: stop === undefined ? text : `${text}. ${stop}`,
+      fix: phrase`${startFix(situation, history?.member !== undefined)}${inspect}`,
+      brief: stop === undefined ? undefined : { text: 'etcd was stopped, and did not fail by itself', quotes: [] },
+    };
   }),
   log: forEach(histories, downWithoutCause),
 });
@@ -64,7 +80,7 @@ function downWithoutCause(history: History): Detections {
     ? `down${stopped.mayBeStopping ? ' or shutting down' : ''} at the end of its log`
     : 'down';
   const text = `etcd is ${state}. ${stop ?? `Its last run ${endText(stopped.end)}`}`;
-  if (situation !== undefined) return { text, fix: startFix(situation) };
+  if (situation !== undefined) return { text, fix: startFix(situation, history.member !== undefined) };
   if (stopped.end.kind !== 'signal') return { text, fix: `start etcd again. If it does not start, ${onItsHost()}` };
   const fix = `if that stop was planned, start etcd again. Otherwise, find the sender. A kubelet stops etcd if a probe fails, if the manifest changes, or if its cgroup driver differs from the container runtime's. systemd stops a start that takes too long. To tell these apart, ${onItsHost()}`;
   return { text, fix };

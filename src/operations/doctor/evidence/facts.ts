@@ -48,6 +48,8 @@ const PEER_TIMEOUT_MS = 1000;
 export interface ApiServerTargets {
   readonly servers: readonly string[];
   acceptsConnections(url: string): Promise<boolean>;
+  /** Says why no connection with the API server's own files succeeds. Undefined if it succeeds, or cannot be tried. */
+  refusal?(url: string): Promise<string | undefined>;
 }
 
 export interface DoctorDependencies {

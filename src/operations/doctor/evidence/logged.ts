@@ -66,7 +66,10 @@ export const loggedMembers = derived(async (facts): Promise<LoggedMember[]> => {
     if (member === undefined) return [];
     if (records.isGiven) return { ...history, ...assess(member, undefined, facts.now.getTime()), state: undefined };
     const assessment = assess(member, facts.now.getTime());
-    const state = states.find((each) => isSameSubject(each.member, subject));
+    // Another etcd may answer under the member's name and ID.
+    const state = history.situation?.isDisplaced
+      ? undefined
+      : states.find((each) => isSameSubject(each.member, subject));
     const isPast = assessment.failed !== undefined && isHistory(assessment.failed, history, state);
     return { ...history, ...assessment, ...(isPast && { failed: undefined }), state };
   });
@@ -112,6 +115,17 @@ export const unjoinedPeers = derived(async (facts) =>
     });
   }),
 );
+
+/**
+ * A peer port rejects doctor's probes, and a probe of a host name cannot be marked as such. Older releases do not say
+ * which port was called. A log that the user has given may come from a cluster that doctor has never probed.
+ */
+export function mayBeOwnProbe({ rule, details: { listener } }: LogEvent, { isGiven }: History['records']): boolean {
+  const lacksCertificate = rule === 'caller-without-certificate';
+  return isGiven
+    ? listener === 'peer' && lacksCertificate
+    : listener === 'peer' || (listener === undefined && lacksCertificate);
+}
 
 const isSymptom = ({ topic }: LogEvent): boolean => topic === 'absence' || topic === 'slowness';
 

@@ -36,6 +36,18 @@ type CombinedRun = PastRun & { readonly hasEndTime: boolean };
 const START_DELAY_MS = 50;
 const TERMINATED_STATUS = 128 + 15;
 
+/** Linux's signals from 1 on. The numbers of this host do not apply, because a log may come from elsewhere. */
+const SIGNALS =
+  'HUP INT QUIT ILL TRAP ABRT BUS FPE KILL USR1 SEGV USR2 PIPE ALRM TERM STKFLT CHLD CONT STOP TSTP TTIN TTOU URG XCPU XFSZ VTALRM PROF WINCH IO PWR SYS'.split(
+    ' ',
+  );
+
+/** Returns the name of the signal that an exit status above 128 stands for. */
+export function signalOf(status: number = 0): string | undefined {
+  const name = SIGNALS[status - 129];
+  return name && `SIG${name}`;
+}
+
 /** Returns the runs, the oldest first. */
 export function pastRuns(logged: readonly Run[], supervisor: SupervisorRecords | undefined): PastRun[] {
   const supervised = supervisor?.runs ?? [];

@@ -5,6 +5,7 @@
 import { type Run, ruleOf } from '../../../etcd-log/index.ts';
 import type { RestartCounter, SupervisorRecords } from '../../../node/facts/index.ts';
 import type { End, PastRun } from './past-runs.ts';
+import { isEndedByProbe } from './probe-kills.ts';
 
 export type EndedRun = PastRun & { readonly end: End };
 
@@ -52,7 +53,13 @@ const OVER_AFTER = { periods: 3, recent: 4, minMs: 60_000 };
 /** If the log does not show whether etcd became ready, an error within this time is taken for an error of the start. */
 const START_MS = 10_000;
 
-const minCount = ({ end }: EndedRun): number => (end.kind === 'signal' ? MIN_SIGNALS : MIN_FAILURES);
+/** The kubelet keeps only the last logs, so the earlier runs of a series may have no end on record. */
+export const isSeriesOfProbes = (series: readonly EndedRun[], supervisor: SupervisorRecords | undefined): boolean =>
+  series.at(-1)?.end.kind === 'signal' &&
+  series.slice(-MIN_FAILURES).every((run) => run.end.kind === 'unknown' || isEndedByProbe(run, supervisor));
+
+const minCount = (series: readonly EndedRun[], supervisor: SupervisorRecords | undefined): number =>
+  series.at(-1)?.end.kind === 'signal' && !isSeriesOfProbes(series, supervisor) ? MIN_SIGNALS : MIN_FAILURES;
 
 const overAfterMs = (periodsMs: readonly number[]): number =>
   Math.max(OVER_AFTER.minMs, ...periodsMs.slice(-OVER_AFTER.recent).map((each) => OVER_AFTER.periods * each));
@@ -115,13 +122,14 @@ const countedEnds = ({ counter, current }: Runs): number =>
   counter === undefined ? 0 : counter.count + (current === undefined ? 1 : 0);
 
 /** Returns the latest runs that ended in quick succession, that nobody had asked to end, and that were not cured. */
-function lastSeries(runs: Runs): EndedRun[] {
+export function lastSeries(runs: Runs): EndedRun[] {
   const { ended, current, supervisor } = runs;
   let series: EndedRun[] = [];
   for (const [at, run] of ended.entries()) {
     const isApart = endMsOf(run) - endMsOf(series.at(-1)) > MAX_PERIOD_MS;
     const lastedMs = durationMsOf(run);
-    const hasOutlasted = lastedMs > OVER_AFTER.minMs && lastedMs > (loopOfSeries(series)?.overAfterMs ?? Number.NaN);
+    const hasOutlasted =
+      lastedMs > OVER_AFTER.minMs && lastedMs > (loopOfSeries(series, supervisor)?.overAfterMs ?? Number.NaN);
     if (isApart || hasOutlasted) series = [];
     else if (mayHaveServed(run)) series = afterGoodStart(series);
     series = endsSeries(run, supervisor, ended.length - at <= countedEnds(runs)) ? [] : [...series, run];
@@ -129,14 +137,14 @@ function lastSeries(runs: Runs): EndedRun[] {
   return current?.mayHaveServed ? afterGoodStart(series) : series;
 }
 
-function loopOfSeries(series: readonly EndedRun[]): RestartLoop | undefined {
+function loopOfSeries(series: readonly EndedRun[], supervisor: SupervisorRecords | undefined): RestartLoop | undefined {
   const last = series.at(-1);
   if (last === undefined) return undefined;
   // A signal may be a planned stop, so signals and crashes do not add up.
   const isAlike = ({ end }: EndedRun): boolean =>
     end.kind === 'unknown' || (end.kind === 'signal') === (last.end.kind === 'signal');
   const runs = series.filter(isAlike);
-  if (runs.length < minCount(last)) return undefined;
+  if (runs.length < minCount(series, supervisor)) return undefined;
   const endsMs = runs.map(endMsOf).filter((endMs) => !Number.isNaN(endMs));
   const periodsMs = endsMs.slice(1).map((endMs, at) => endMs - (endsMs[at] ?? endMs));
   const periodMs = periodsMs.toSorted((a, b) => a - b)[Math.floor(periodsMs.length / 2)];
@@ -149,7 +157,7 @@ function loopOfSeries(series: readonly EndedRun[]): RestartLoop | undefined {
  * loop only together with the time in which it was reached, or with the supervisor's delay.
  */
 function loopOfCount(runs: Runs, series: readonly EndedRun[]): RestartLoop | undefined {
-  const { counter, ended, current } = runs;
+  const { counter, ended, current, supervisor } = runs;
   const count = countedEnds(runs);
   const last = series.at(-1);
   if (counter === undefined || last === undefined || ended.length >= count) return undefined;
@@ -159,10 +167,10 @@ function loopOfCount(runs: Runs, series: readonly EndedRun[]): RestartLoop | und
   const spanMs = endMsOf(last) - (counter.sinceMs ?? 0);
   const periodMs = spanMs / count;
   const found = { count, runs: series, last, isDated: true, spanMs: undefined, periodMs: undefined };
-  if (count >= minCount(last) && periodMs <= MAX_PERIOD_MS)
+  if (count >= minCount(series, supervisor) && periodMs <= MAX_PERIOD_MS)
     return { ...found, spanMs, periodMs, overAfterMs: overAfterMs([periodMs, ...durationsMs]) };
   if (count >= MIN_FAILURES && counter.isBackingOff) return { ...found, overAfterMs: overAfterMs(durationsMs) };
-  if (count < minCount(last) || current === undefined) return undefined;
+  if (count < minCount(series, supervisor) || current === undefined) return undefined;
   return { ...found, isDated: false, overAfterMs: durationsMs.length > 0 ? overAfterMs(durationsMs) : MAX_PERIOD_MS };
 }
 
@@ -184,7 +192,7 @@ function withCountedEnd(runs: Runs): Runs {
 export function restartLoopOf(recorded: Runs): RestartLoop | undefined {
   const runs = withCountedEnd(recorded);
   const series = lastSeries(runs);
-  const [listed, counted] = [loopOfSeries(series), loopOfCount(runs, series)];
+  const [listed, counted] = [loopOfSeries(series, runs.supervisor), loopOfCount(runs, series)];
   // Ends that are on record give the true period. The counter gives only an average since it began.
   const loop =
     listed === undefined

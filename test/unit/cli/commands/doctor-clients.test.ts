@@ -6,6 +6,7 @@ import { runCli } from '../../../support/cli.ts';
 import { DockerHost } from '../../../support/docker-host.ts';
 import { manifest } from '../../../support/node-layouts.ts';
 import { NodeRoot } from '../../../support/node-root.ts';
+import { startCluster } from '../../../../src/embed/index.ts';
 
 async function doctor(root: NodeRoot) {
   const { code, out, err } = await runCli(['doctor', '--local', `--local-root=${root.path}`, '-w=json'], undefined);
@@ -20,12 +21,28 @@ async function withExternalEtcd() {
   await once(server.listen(0, '127.0.0.1'), 'listening');
   const address = server.address();
   const url = `http://127.0.0.1:${typeof address === 'object' ? address?.port : ''}`;
+  return { root: withApiServer(url), url, end: () => once(server.close(), 'close') };
+}
+
+function withApiServer(url: string): NodeRoot {
   const pod = manifest('kube-apiserver', [
     { name: 'kube-apiserver', command: ['kube-apiserver', `--etcd-servers=${url}`] },
   ]);
-  const root = new NodeRoot({ '/etc/kubernetes/manifests/kube-apiserver.yaml': pod });
-  return { root, url, end: () => once(server.close(), 'close') };
+  return new NodeRoot({ '/etc/kubernetes/manifests/kube-apiserver.yaml': pod });
 }
+
+async function urlOfEtcd(): Promise<string> {
+  const cluster = await startCluster();
+  onTestFinished(() => cluster.stop());
+  return cluster.endpoints[0]!;
+}
+
+it("doctor fails if the API server's URL has another scheme than the etcd that listens there", async () => {
+  const { withFix } = await doctor(withApiServer((await urlOfEtcd()).replace('http:', 'https:')));
+  expect(withFix).toMatchObject([
+    { level: 'fail', code: 'api-server-without-etcd', text: expect.stringContaining('TLS') },
+  ]);
+});
 
 it("on a node without a member, doctor fails if the API server's external etcd is gone", async () => {
   const { root, url, end } = await withExternalEtcd();
@@ -38,8 +55,8 @@ it("on a node without a member, doctor fails if the API server's external etcd i
 });
 
 it("on a node without a member, doctor says how to examine the API server's external etcd if it is there", async () => {
-  const { root, url } = await withExternalEtcd();
-  expect(await doctor(root)).toMatchObject({
+  const url = await urlOfEtcd();
+  expect(await doctor(withApiServer(url))).toMatchObject({
     code: 1,
     withFix: [],
     err: expect.stringContaining(`doctor --only-endpoints=${url}`),

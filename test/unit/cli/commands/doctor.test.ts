@@ -213,6 +213,7 @@ describe('doctor', () => {
       'm2      2   follower  3.7.1    10 B     -',
       'm3      3   follower  3.7.1    10 B     -',
       '',
+      'the checks that ran found no failure',
       'skip  disk, files: m1, m2, m3: its metrics are not served at',
       '      its client URL, and were not found elsewhere',
       "      fix: add --metrics-urls=URL with the member's",

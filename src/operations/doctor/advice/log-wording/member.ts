@@ -4,7 +4,7 @@ import { CERTIFICATES, certificate, MEMBERSHIP, type Wording, type Wordings, typ
 
 const askOthers = (): string =>
   `run \`${etcdctl`doctor --only-endpoints=${'URL'}`}\` with the URL of a member that works. It shows whether the other members have a quorum, and how this member can join them again`;
-const setting = (says: string, fix: string): Wording => ({ says, fix, coveredBy: ['initial-cluster-differs'] });
+const setting = (says: string, fix: string): Wording => ({ says, fix });
 const membership = (says: string, fix: string): Wording => ({ says, fix, examines: true, coveredBy: MEMBERSHIP });
 const damage = (says: string, { inspect }: Words): Wording => ({
   says,
@@ -35,7 +35,10 @@ export const memberWordings = {
   'variable-and-flag': (words) =>
     setting(`${words.setting} is set both as a variable and as a flag`, "remove one of the two from etcd's definition"),
   'name-in-listen-url': () =>
-    setting('a URL at which it should listen has a host name', 'use an IP address or 0.0.0.0 in the --listen-* flags'),
+    setting(
+      'a URL at which it should listen has a host name or no host',
+      'use an IP address or 0.0.0.0 in the --listen-* flags',
+    ),
   'invalid-settings': () => setting('etcd refuses its settings', 'correct the setting that the line names'),
   'tls-without-certificate': () =>
     setting(
@@ -49,13 +52,13 @@ export const memberWordings = {
     ),
   'discovery-token-used': () =>
     setting(
-      'the discovery service has not accepted it. The token is wrong, or it was used before',
+      'the discovery service has not accepted it. A member with its name or ID has used that token before',
       'if the member has run before, check that --data-dir leads to its data. For a new cluster, use a new token',
     ),
   'name-not-in-initial-cluster': () => ({
     says: 'its own name or peer URL does not match its entry in --initial-cluster',
     fix: 'make --initial-cluster contain NAME=URL with exactly the values of --name and --initial-advertise-peer-urls',
-    coveredBy: ['setting-refused', ...MEMBERSHIP],
+    coveredBy: MEMBERSHIP,
   }),
   'forced-new-cluster': () => ({
     says: 'it was started with --force-new-cluster, which removes all other members at each start',

@@ -3,17 +3,12 @@ import { isIP } from 'node:net';
 import { hostOf, isLoopback, isWildcard } from '../../../../base/member-urls.ts';
 import type { Member } from '../../../../protocol/wire/index.ts';
 import { filterAsync } from '../../lists.ts';
-import { classified } from '../facts.ts';
+import { classified, type Facts } from '../facts.ts';
 import { addressOf, haveSameItems, withOtherScheme } from '../urls.ts';
-import { isSet, listOf, type MemberSettings, type NodeNetwork } from '../../../../node/facts/index.ts';
+import { isSet, listOf, type MemberSettings, type NodeNetwork, type PortHolder } from '../../../../node/facts/index.ts';
 import { type Situation, situations } from './situation.ts';
+import { blocks, LISTEN_FLAGS, listenUrls, portHolders, rivalsOfFailedUnit } from './ports.ts';
 
-export const LISTEN_FLAGS = [
-  'listen-peer-urls',
-  'listen-client-urls',
-  'listen-client-http-urls',
-  'listen-metrics-urls',
-];
 const ADVERTISE_FLAGS = [
   { flag: 'initial-advertise-peer-urls', listenFlag: 'listen-peer-urls' },
   { flag: 'advertise-client-urls', listenFlag: 'listen-client-urls' },
@@ -29,14 +24,14 @@ export interface Move {
 
 type Fault =
   | ({ readonly kind: 'cannot-listen' } & Move)
-  | { readonly kind: 'port-taken'; readonly url: string }
+  | { readonly kind: 'port-taken'; readonly url: string; readonly holder: PortHolder['process'] }
   | ({ readonly kind: 'advertised-dead'; readonly url: string; readonly move: Move | undefined } & UrlFlags)
   /** `size` is the number of members in the list. */
   | { readonly kind: 'listed-elsewhere'; readonly entry: Member; readonly size: number };
 
 export const addressFaults = classified(situations, classify);
 
-async function classify(situation: Situation): Promise<Fault[]> {
+async function classify(situation: Situation, facts: Facts): Promise<Fault[]> {
   const { network, settings } = situation.node;
   if (network === undefined) return listedElsewhere(situation);
   const hosts = hostsOf(settings, LISTEN_FLAGS).filter((host) => isIP(host) !== 0 && !isWildcard(host));
@@ -47,7 +42,7 @@ async function classify(situation: Situation): Promise<Fault[]> {
     return Promise.all(
       missing.map(async (host) => ({ kind: 'cannot-listen', ...(await moveOf(settings, network, host)) })),
     );
-  const found = [takenPorts(situation, network), listedElsewhere(situation), deadUrls(situation, network)];
+  const found = [takenPorts(situation, network, facts), listedElsewhere(situation), deadUrls(situation, network)];
   return (await Promise.all(found)).flat();
 }
 
@@ -62,11 +57,14 @@ async function moveOf(settings: MemberSettings, network: NodeNetwork, host: stri
   return { host, candidates: given.length > 0 ? given : network.addresses().filter(isCandidate) };
 }
 
-async function takenPorts({ node, isRunning }: Situation, network: NodeNetwork): Promise<Fault[]> {
-  if (isRunning || !node.isStopped) return [];
-  const urls = LISTEN_FLAGS.flatMap((flag) => listOf(node.settings, flag)).filter((url) => addressOf(url));
-  const taken = await filterAsync(urls, (url) => network.acceptsConnections(url));
-  return taken.map((url) => ({ kind: 'port-taken', url }));
+async function takenPorts({ node, isRunning }: Situation, network: NodeNetwork, facts: Facts): Promise<Fault[]> {
+  const rivals = await rivalsOfFailedUnit(facts);
+  if (rivals.length === 0 && (isRunning || !node.isStopped)) return [];
+  const holders = rivals.length > 0 ? rivals : (await portHolders(facts))?.filter(({ process }) => !process?.isMember);
+  // A connection alone could reach a process that the member's supervisor has just started.
+  const urls = listenUrls(node.settings).filter((url) => holders?.some((holder) => blocks(holder, url)) ?? true);
+  const taken = rivals.length > 0 ? urls : await filterAsync(urls, (url) => network.acceptsConnections(url));
+  return taken.map((url) => ({ kind: 'port-taken', url, holder: holders?.find((each) => blocks(each, url))?.process }));
 }
 
 /** Whether the member listens at a URL. Undefined if its host cannot be resolved here. */

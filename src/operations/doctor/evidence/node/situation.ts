@@ -20,6 +20,7 @@ import {
   type UnreadData,
 } from '../../../../node/facts/index.ts';
 import { hostOf } from '../../../../base/member-urls.ts';
+import { rivalsOfFailedUnit } from './ports.ts';
 
 /** The cluster as the other members know it. */
 export interface OtherCluster extends ClusterList {
@@ -44,6 +45,8 @@ export interface Situation {
   /** The member's own answer, if it serves clients. */
   readonly own: (AnsweringMember & { readonly cluster: ClusterList }) | undefined;
   readonly isRunning: boolean;
+  /** Whether the member is down, and another process has its ports. Clusters with default settings all have the same IDs. */
+  readonly isDisplaced: boolean;
   /** The peer URLs of other members that were asked. */
   readonly asked: readonly string[];
   /**
@@ -76,7 +79,9 @@ async function surveyNode(facts: Facts, node: LocalNode): Promise<Situation> {
   const stored = node.data?.read();
   const advertised = listOf(settings, 'initial-advertise-peer-urls');
   const self = { node, stored, advertised };
-  const answering = (await facts.states()).filter(isAnswering);
+  const [states, rivals] = await Promise.all([facts.states(), rivalsOfFailedUnit(facts)]);
+  const isDisplaced = rivals.some(({ process }) => !process?.isMember);
+  const answering = isDisplaced ? [] : states.filter(isAnswering);
   const cluster = { clusterId, members };
   const ownState = answering.find((state) => isOwn(self, state, cluster));
   const own = ownState && { ...ownState, cluster };
@@ -92,14 +97,28 @@ async function surveyNode(facts: Facts, node: LocalNode): Promise<Situation> {
   const isSettled = own !== undefined && followsLeader(own) && known.length > 1;
   const [{ asked, failures, accounts }, isRunning] = await Promise.all([
     askPeers(node, isSettled ? [] : named, ownUrls),
-    own !== undefined || node.process !== undefined || answersAsPeer(self),
+    own !== undefined || node.process !== undefined || (!isDisplaced && answersAsPeer(self)),
   ]);
   // With --endpoints, the other checks have already queried other members, so reuse their answers.
   const given = own ? [] : answering.map(({ member }) => ({ url: member.peerURLs[0] ?? '', list: cluster }));
   const related = given.filter(({ list }) => rankOf(self, list) > 0 || stored?.kind === 'empty');
   const other = chooseCluster(self, [...accounts, ...related]);
   const subject = localSubject(facts, node);
-  return { subject, node, now, settings, stored, storedList, unread, own, isRunning, asked, failures, other };
+  return {
+    subject,
+    node,
+    now,
+    settings,
+    stored,
+    storedList,
+    unread,
+    own,
+    isRunning,
+    isDisplaced,
+    asked,
+    failures,
+    other,
+  };
 }
 
 function isOwn(self: Self, { member, endpoint }: AnsweringMember, cluster: ClusterList): boolean {

@@ -62,7 +62,7 @@ function expectOnScreen(screen: string, { check, code, member = '', text = '', f
     return expect(lettersOf(screen), screen).toMatch(new RegExp(`WARNload.*${lettersOf(fix)}`));
   const start = lettersOf(text).slice(0, COMPARED_LETTERS);
   const [fixStart, fixEnd] = [lettersOf(fix).slice(0, COMPARED_LETTERS), lettersOf(fix).slice(-COMPARED_LETTERS)];
-  const cause = `(FAIL|WARN)${check}${member && '.*?'}${start}`;
+  const cause = `((FAIL|WARN)${check}|likely)${member && '.*?'}${start}`;
   expect(lettersOf(screen), screen).toMatch(new RegExp(`${cause}.*fix(?=${fixStart}).*${fixEnd}`));
 }
 
