@@ -1,10 +1,11 @@
 /** Connects to etcd as the node's API server does: at its URLs, and with its certificate files. */
 import { attempt, Deadline } from '../../../base/index.ts';
-import { ClientError, openClient, type TlsFiles } from '../../../client/index.ts';
+import { type ClientConfig, ClientError, openClient, type TlsFiles } from '../../../client/index.ts';
 import { acceptsConnections } from '../../../client/inspect/index.ts';
 import { findApiServer, isInNodeNetwork } from '../../../node/examine/index.ts';
 import type { DoctorDependencies } from '../../../operations/doctor/index.ts';
 import { standardChain, standardKey } from '../../../protocol/grpc/index.ts';
+import { PROBE_NAME } from '../../../base/probe-name.ts';
 
 const CONNECT_TIMEOUT_MS = 1500;
 /** The second attempt is longer, so that a busy machine gets no false alarm. */
@@ -26,9 +27,10 @@ export function apiServerTargets(root: string): DoctorDependencies['apiServer'] 
 }
 
 /** @throws FileError */
-function tlsOf({ pair, caFile, files }: ApiServer): { tls?: TlsFiles } {
-  if (pair === undefined && caFile === undefined) return {};
+function tlsOf({ pair, caFile, files }: ApiServer, url: string): { tls?: TlsFiles } {
+  if (pair === undefined && caFile === undefined && !url.startsWith('https:')) return {};
   const loaded = {
+    defaultSni: PROBE_NAME,
     ...(pair && { cert: standardChain(files.read(pair.cert)), key: standardKey(files.read(pair.key)) }),
     ...(caFile !== undefined && { ca: standardChain(files.read(caFile)) }),
   };
@@ -46,21 +48,37 @@ function tlsOf({ pair, caFile, files }: ApiServer): { tls?: TlsFiles } {
 
 async function refusalAt(url: string, apiServer: ApiServer): Promise<string | undefined> {
   // Without the API server's files, a failure would say nothing about the API server.
-  const files = url.startsWith('http:') ? {} : apiServer.areFilesKnown && attempt(() => tlsOf(apiServer));
+  const files = url.startsWith('http:') ? {} : apiServer.areFilesKnown && attempt(() => tlsOf(apiServer, url));
   if (!files) return undefined;
   let refusal: string | undefined;
   for (const timeoutMs of ATTEMPTS_MS) {
-    const client = await openClient({ ...DEFAULT_LIMITS, ...files, endpoints: [url], dialTimeoutMs: timeoutMs });
-    try {
-      await client.cluster.memberList({ linearizable: false }, { deadline: Deadline.after(timeoutMs) });
-      return undefined;
-    } catch (error) {
-      // Any answer shows that the connection works.
-      if (!(error instanceof ClientError) || error.obstacle === undefined) return undefined;
-      refusal = error.explanations[0]?.cause ?? error.message;
-    } finally {
-      client.close();
-    }
+    refusal = await tryOnce({ ...DEFAULT_LIMITS, ...files, endpoints: [url], dialTimeoutMs: timeoutMs });
+    if (refusal === undefined) break;
   }
   return refusal;
+}
+
+/** Stops at the first connection that fails, because etcd logs each of them. */
+async function tryOnce(config: ClientConfig): Promise<string | undefined> {
+  const failed = new AbortController();
+  let refusal: string | undefined;
+  const client = await openClient(config, {
+    onRetry([first]) {
+      refusal = first?.cause;
+      failed.abort();
+    },
+  });
+  try {
+    await client.cluster.memberList(
+      { linearizable: false },
+      { deadline: Deadline.after(config.dialTimeoutMs), signal: failed.signal },
+    );
+    return undefined;
+  } catch (error) {
+    // Any answer shows that the connection works.
+    if (!(error instanceof ClientError) || error.obstacle === undefined) return undefined;
+    return refusal ?? error.explanations[0]?.cause ?? error.message;
+  } finally {
+    client.close();
+  }
 }

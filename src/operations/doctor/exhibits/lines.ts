@@ -67,6 +67,8 @@ export function linesOf(history: History, run: PastRun | undefined): QuotedLine[
   ];
   if (fatal.length > 0 || (run?.end === undefined && (wasReady || history.condition === 'serving'))) return lines;
   const last =
-    lines.length === 0 && !('lines' in ending) ? lastLines.slice(-1).map((line) => quoted('last', line)) : [];
+    lines.length === 0 && !wasReady && !('lines' in ending)
+      ? lastLines.slice(-1).map((line) => quoted('last', line))
+      : [];
   return [...lines, ...last, ...otherErrors(history, run)];
 }
