@@ -74,12 +74,14 @@ function evidenceShape(evidence: MemberEvidence): Struct<EvidenceEntry> {
       }),
     run: evidence.isOfEndedRun ? 'ended' : 'present',
     lines: evidence.lines.map(({ kind, text, fields, count }) => jsonObject({ kind, text, fields, count })),
-    settings: evidence.settings.map((setting) => jsonObject({ ...setting })),
-    names: evidence.names.map((name) => jsonObject({ ...name })),
+    settings: evidence.settings.map(({ name, value, origin, file }) => jsonObject({ name, value, origin, file })),
+    names: evidence.names.map(({ name, addresses }) => jsonObject({ name, addresses })),
     probes,
     client_listeners: listens?.client,
     peer_listeners: listens?.peer,
-    ports: evidence.ports.map((port) => jsonObject({ ...port })),
+    ports: evidence.ports.map(({ port, holder, host, pid, program: name, service }) =>
+      jsonObject({ port, holder, host, pid, program: name, service }),
+    ),
     data:
       data &&
       jsonObject({
