@@ -11,6 +11,7 @@ import type { Route } from './routes.ts';
 import { embedded, type StartServers } from './servers.ts';
 import { type State, type StateName, states } from './states.ts';
 import { APP_USER, type Keys, ROOT } from './store.ts';
+import { checkUndo } from './undo.ts';
 import { World } from './world.ts';
 
 const SHORT_TIMEOUT_MS = 1500;
@@ -49,8 +50,8 @@ function columnOf(name: StateName, start: StartServers, route?: Route): Column {
 type NamedRow = Row & { readonly name: string };
 type Prepared = NamedRow & Job;
 
-const lineOf = ({ name, args = '' }: Prepared, { timeoutMs }: World): string =>
-  `${name.replace('TIMEOUT', `${timeoutMs}ms`)} ${args}`.trimEnd();
+const lineOf = ({ name, args = '' }: Prepared, { timeoutMs, directory }: World): string =>
+  `${name.replace('TIMEOUT', `${timeoutMs}ms`).replaceAll('HOME', directory)} ${args}`.trimEnd();
 
 async function inWorld<T>(
   rows: readonly NamedRow[],
@@ -115,7 +116,10 @@ async function runJob(world: World, job: Prepared, state: Column, step: number):
   const env = lacks.includes('agreement') && !job.choosesMember ? world.envFor([0, 1]) : world.env;
   const interruptMs = job.waits && lacks.includes('endpoints') ? 3 * world.timeoutMs : undefined;
   const line = lineOf(job, world);
-  const results = run ? await run(world, line, step) : [await runInProcess(line, env, interruptMs)];
+  const isUndone = job.changes === 'keys' && !job.printsNoUndo && !run;
+  const results = run
+    ? await run(world, line, step)
+    : [await runInProcess(line, env, { interruptMs, isWatched: isUndone })];
   try {
     const after = await world.store.keys();
     const others = (keys: Keys) => Object.entries(keys).filter(([key]) => !job.writes || !key.startsWith(job.writes));
@@ -129,6 +133,7 @@ async function runJob(world: World, job: Prepared, state: Column, step: number):
       await job.safety?.(outcome);
       if (claimsSuccess(job, result)) await job.goal(outcome);
       else if (result.code !== 130) expect(text, 'a failure names its cause').not.toBe('');
+      if (isUndone && result.code === 0) await checkUndo(world, env, outcome, line.includes('--save-first'));
     }
     return results;
   } catch (error) {
@@ -191,7 +196,8 @@ export function testCells(
   const rows = Object.entries(table).map(([name, row]) => ({ ...row, name }));
   const applies = (row: NamedRow, state: StateName) =>
     (!row.isOffline || 'isLocal' in states[state]) &&
-    (DEPTH !== 'gate' || row.isOffline || GATE_STATES.has(state)) &&
+    (DEPTH !== 'gate' || row.isOffline || (row.isVariant ? state === 'healthy' : GATE_STATES.has(state))) &&
+    (start !== embedded || !('needsRealEtcd' in states[state])) &&
     isSelected(row, state);
   const started = new Map<string, ReturnType<typeof runRows>>();
   for (const row of rows) {

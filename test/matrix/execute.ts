@@ -18,9 +18,19 @@ export interface Result {
 /** A command that takes longer than this counts as hanging. */
 const MAX_RUN_MS = 90_000;
 
-/** @param interruptMs sends SIGINT after this time, for commands that wait for a cluster by design */
-export async function runInProcess(line: string, env: Record<string, string>, interruptMs?: number): Promise<Result> {
-  const [tool, ...args] = line.split(' ');
+interface RunOptions {
+  /** Sends SIGINT after this time, for commands that wait for a cluster by design. */
+  readonly interruptMs?: number | undefined;
+  /** A person at a shell reads stderr, and so gets hints. Nobody answers a prompt. */
+  readonly isWatched?: boolean;
+}
+
+export async function runInProcess(
+  line: string | readonly string[],
+  env: Record<string, string>,
+  { interruptMs, isWatched }: RunOptions = {},
+): Promise<Result> {
+  const [tool, ...args] = typeof line === 'string' ? line.split(' ') : line;
   const io = fakeIo({
     env,
     runChild: async ([, ...text]) => {
@@ -28,9 +38,10 @@ export async function runInProcess(line: string, env: Record<string, string>, in
       return { code: 0 };
     },
   });
+  if (isWatched) Object.assign(io, { stderr: { ...io.stderr, isTty: true }, isShellJob: () => true });
   let timer: NodeJS.Timeout | undefined;
   const timeout = new Promise<number>((resolve, reject) => {
-    const fail = () => reject(new Error(`${line} does not end\n${io.err()}`));
+    const fail = () => reject(new Error(`${tool} ${args.join(' ')} does not end\n${io.err()}`));
     const interrupt = () => {
       timer = setTimeout(fail, MAX_RUN_MS);
       if (io.takesSignals()) io.interrupt('SIGINT');

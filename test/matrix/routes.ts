@@ -1,5 +1,5 @@
 /** A dimension of the matrix: how a command reaches the members. Without a route, each member has its own endpoint. */
-import { byConnection, byRequest, type StartBalancer } from '../support/balancers.ts';
+import { byConnection, byRequest, grpcProxy, type StartBalancer } from '../support/balancers.ts';
 import type { ServerOptions } from './servers.ts';
 import type { Condition } from './states.ts';
 
@@ -15,6 +15,13 @@ export const onlyThrough = (balancer: StartBalancer): Route => ({
   lacks: ['addresses'],
   servers: { advertises: 'unreachable' },
   balancer,
+});
+
+/** @param etcd the path of a real etcd */
+export const namespaceProxy = (etcd: string): Route => ({
+  lacks: ['addresses', 'names'],
+  servers: { advertises: 'unreachable', namespace: '/team' },
+  balancer: grpcProxy(etcd, '--namespace=/team'),
 });
 
 export const routes = {

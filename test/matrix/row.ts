@@ -23,7 +23,8 @@ export interface Job {
 }
 
 /**
- * A row of the matrix. Its name is the start of its command line, in which `TIMEOUT` is replaced by the cell's timeout.
+ * A row of the matrix. Its name is the start of its command line, in which `TIMEOUT` is replaced by the cell's timeout,
+ * and `HOME` by the cell's directory. Only the flags in the name count as covered.
  */
 export interface Row {
   /** The command must succeed in every state that meets all of these conditions. In other states it may fail. */
@@ -47,6 +48,10 @@ export interface Row {
    * If the command prints this warning, exit code 0 does not claim the goal, and the run does not count as a success.
    */
   readonly disclaimer?: RegExp;
+  /** The command changes keys as Go's `put` does, and so prints no command that undoes the change. */
+  readonly printsNoUndo?: boolean;
+  /** The row only adds flags to another row, so the gate runs it in a healthy cluster alone. */
+  readonly isVariant?: boolean;
   readonly isOffline?: boolean;
   readonly readsDataDirs?: boolean;
   /** Runs while the cluster is still healthy. */

@@ -23,6 +23,8 @@ export interface ServerOptions {
    * cheaper.
    */
   readonly isOnDisk?: boolean;
+  /** The keys of the test are stored below this prefix, which a proxy hides from the commands. */
+  readonly namespace?: string;
 }
 
 export interface Server {
@@ -69,7 +71,10 @@ function nextHost(): string {
     : '127.0.0.1';
 }
 
-export const embedded: StartServers = async (directory, { advertises, isGrpcOnly, isOnDisk, ...options }) => {
+export const embedded: StartServers = async (
+  directory,
+  { advertises, isGrpcOnly, isOnDisk, namespace: _, ...options },
+) => {
   const listen = { host: nextHost(), port: 0 };
   const ownUrls: string[] = [];
   const filters = await Promise.all(

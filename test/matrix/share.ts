@@ -15,5 +15,6 @@ export const share =
   (row: Row & { readonly name: string }, state: StateName): boolean => {
     if (impossible.includes(state)) return false;
     if (DEPTH === 'soak') return true;
+    if (row.changes && row.isVariant) return false;
     return (row.changes ? (changes[row.name.split(' ')[1]!] ?? []) : reads).includes(state);
   };

@@ -2,6 +2,7 @@
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { base64 } from '../support/gateway.ts';
+import { lastingPorts } from '../support/ports.ts';
 import { eventually } from '../support/until.ts';
 import { type Result, runProcess, stepVariables } from './execute.ts';
 import type { ServerOptions } from './servers.ts';
@@ -16,6 +17,10 @@ import type { World } from './world.ts';
  * - `endpoints`: no endpoint accepts a request and then fails it, since a write is never retried elsewhere
  * - `history`: earlier revisions and keys are still there
  * - `agreement`: all members have the same data
+ * - `answers`: something listens at every given endpoint that is not a member's
+ * - `transactions`: transactions without a put are accepted, which etcd 3.3 refuses once its file has passed the quota
+ * - `second prefix`: the user may write under `/shop/` too
+ * - `names`: a snapshot has the keys under the names that the endpoint shows
  * - `solitude`: nothing else changes the cluster or the files meanwhile
  */
 export type Condition =
@@ -28,6 +33,10 @@ export type Condition =
   | 'root'
   | 'history'
   | 'agreement'
+  | 'answers'
+  | 'transactions'
+  | 'second prefix'
+  | 'names'
   | 'solitude'
   | 'disk';
 
@@ -38,10 +47,14 @@ export interface State {
   readonly replacesData?: boolean;
   /** The state concerns the command's own process, so it also applies to commands without a cluster. */
   readonly isLocal?: boolean;
+  /** The state depends on how etcd's file grows. */
+  readonly needsRealEtcd?: boolean;
   readonly enter?: (world: World) => Promise<unknown>;
   /** Runs the command as a process. `midway` is the number of a step in the middle of its work. */
   readonly run?: (world: World, line: string, midway: number) => Promise<Result[]>;
 }
+
+const QUOTA_BYTES = 245 * 4096;
 
 /** Makes a write that the last member misses. */
 const writeLate = ({ store }: World) => store.put({ '/app/late': 'late' });
@@ -56,8 +69,8 @@ async function killLast(world: World): Promise<void> {
   await writeLate(world);
 }
 
-async function signIn(world: World, user: typeof ROOT): Promise<void> {
-  await world.store.enableAuth();
+async function signIn(world: World, user: typeof ROOT, folders = ['/app']): Promise<void> {
+  await world.store.enableAuth(folders);
   world.user = user;
 }
 
@@ -71,6 +84,23 @@ async function fill({ store }: World): Promise<void> {
     return 'alarms' in (await store.call('maintenance/alarm'));
   });
   for (const member of [1, 2]) await store.sync(member);
+}
+
+/** etcd admits a write by the size of its file at the last commit, so writes that just fit take the file past the quota. */
+async function overfill(world: World): Promise<void> {
+  const { store } = world;
+  await eventually(async () => {
+    const sizes = await Promise.all([0, 1, 2].map(async (member) => Number((await store.status(member)).dbSize)));
+    const smallest = Math.min(...sizes);
+    if (smallest >= QUOTA_BYTES) return true;
+    const { alarms = [] } = await store.call<{ alarms?: object[] }>('maintenance/alarm');
+    for (const alarm of alarms) await store.call('maintenance/alarm', { ...alarm, action: 'DEACTIVATE' });
+    const request = { key: base64('/other/fill'), value: base64('f'.repeat(QUOTA_BYTES - smallest - 1000)) };
+    await Promise.allSettled([1, 2].map(() => store.callOnce('kv/put', request, sizes.indexOf(smallest))));
+    return false;
+  });
+  await fill(world);
+  await store.delete('/other/fill');
 }
 
 async function changeLeader({ store }: World): Promise<void> {
@@ -95,6 +125,11 @@ async function pauseAt(world: World, line: string, step: number, act: (pid: numb
 export const states = {
   healthy: { lacks: [], isLocal: true },
   'member down': { lacks: ['members'], enter: killLast },
+  // An alias still lists a member that was removed. In 'member down', the first endpoint is down too.
+  'first endpoint down': {
+    lacks: ['answers'],
+    enter: async (world) => (world.deadEndpoints = [`http://127.0.0.1:${(await lastingPorts(1))[0]}`]),
+  },
   'member frozen': {
     lacks: ['members', 'endpoints'],
     enter(world) {
@@ -142,7 +177,13 @@ export const states = {
       await untilLeaderless(world, 0);
     },
   },
-  NOSPACE: { lacks: ['space'], servers: { quotaBytes: 1_000_000 }, enter: fill },
+  NOSPACE: { lacks: ['space', 'transactions'], servers: { quotaBytes: QUOTA_BYTES }, enter: fill },
+  'past the quota': {
+    lacks: ['space', 'transactions'],
+    servers: { quotaBytes: QUOTA_BYTES },
+    needsRealEtcd: true,
+    enter: overfill,
+  },
   restored: {
     lacks: ['history'],
     replacesData: true,
@@ -159,7 +200,8 @@ export const states = {
   wiped: { replacesData: true, lacks: ['history'], enter: (world) => world.restart([undefined, undefined, undefined]) },
   password: { lacks: [], enter: (world) => signIn(world, ROOT) },
   'password, member down': { lacks: ['members'], enter: (world) => signIn(world, ROOT).then(() => killLast(world)) },
-  'non-root user': { lacks: ['root'], enter: (world) => signIn(world, APP_USER) },
+  'non-root user': { lacks: ['root', 'second prefix'], enter: (world) => signIn(world, APP_USER) },
+  'user with two prefixes': { lacks: ['root'], enter: (world) => signIn(world, APP_USER, ['/app', '/shop']) },
   'low server limits': { lacks: [], servers: { maxTxnOps: 8, maxRequestBytes: 6000 } },
   'compaction midway': {
     lacks: ['solitude', 'history'],

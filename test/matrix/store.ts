@@ -1,7 +1,7 @@
 /** Prepares and reads a cluster through etcd's JSON gateway, so that the client under test does not check itself. */
 import { base64, Gateway, type GatewayUser, type Header } from '../support/gateway.ts';
 import { eventually } from '../support/until.ts';
-import type { Servers } from './servers.ts';
+import type { ServerOptions, Servers } from './servers.ts';
 
 export type Keys = Record<string, string>;
 
@@ -33,11 +33,13 @@ export class Store {
   /** A cache of the keys at each revision. It must be cleared when the history is replaced. */
   readonly keysAt = new Map<string, Keys>();
   readonly #maxTxnOps: number;
+  readonly #namespace: string;
   #user: GatewayUser | undefined;
   /** The token for each member. A login for every call would slow down the logins of the commands under test. */
   readonly #tokens = new Map<number, Promise<string>>();
 
-  constructor(servers: Servers, maxTxnOps = 128) {
+  constructor(servers: Servers, { maxTxnOps = 128, namespace = '' }: Partial<ServerOptions>) {
+    this.#namespace = namespace;
     this.servers = servers;
     this.#maxTxnOps = maxTxnOps;
   }
@@ -76,21 +78,29 @@ export class Store {
 
   async put(keys: Keys): Promise<void> {
     const puts = Object.entries(keys).map(([key, value]) => ({
-      request_put: { key: base64(key), value: base64(value) },
+      request_put: { key: base64(this.#namespace + key), value: base64(value) },
     }));
     while (puts.length > 0) await this.call('kv/txn', { success: puts.splice(0, this.#maxTxnOps) });
   }
 
+  async delete(key: string): Promise<void> {
+    await this.call('kv/deleterange', { key: base64(this.#namespace + key) });
+  }
+
+  /** Returns the keys by the names that the commands see. */
   async keys(): Promise<Keys> {
     const revision = await this.sync();
     if (!this.keysAt.has(revision)) {
       const request = { key: 'AA==', range_end: 'AA==', serializable: true };
-      this.keysAt.set(revision, keysOf((await this.call<{ kvs?: [] }>('kv/range', request)).kvs));
+      const stored = Object.entries(keysOf((await this.call<{ kvs?: [] }>('kv/range', request)).kvs));
+      const nameOf = (key: string) =>
+        key.startsWith(this.#namespace) ? key.slice(this.#namespace.length) : `hidden ${key}`;
+      this.keysAt.set(revision, Object.fromEntries(stored.map(([key, value]) => [nameOf(key), value])));
     }
     return this.keysAt.get(revision)!;
   }
 
-  status(member = 0): Promise<{ header: Header; leader?: string }> {
+  status(member = 0): Promise<{ header: Header; leader?: string; dbSize: string }> {
     return this.call('maintenance/status', {}, member);
   }
 
@@ -122,14 +132,17 @@ export class Store {
     });
   }
 
-  async enableAuth(): Promise<void> {
+  /** @param folders the folders whose keys `APP_USER` may read and write */
+  async enableAuth(folders: readonly string[]): Promise<void> {
     for (const user of [ROOT, APP_USER]) {
       await this.#add('auth/user/add', user);
       await this.#add('auth/role/add', { name: user.name });
       await this.call('auth/user/grant', { user: user.name, role: user.name });
     }
-    const perm = { permType: 'READWRITE', key: base64('/app/'), range_end: base64('/app0') };
-    await this.call('auth/role/grant', { name: APP_USER.name, perm });
+    for (const folder of folders) {
+      const perm = { permType: 'READWRITE', key: base64(`${folder}/`), range_end: base64(`${folder}0`) };
+      await this.call('auth/role/grant', { name: APP_USER.name, perm });
+    }
     // If only the answer was lost, the next request is refused for the lack of a user.
     await eventually(() => this.callOnce('auth/enable').catch(unless(/user name is empty/)));
     this.#user = ROOT;

@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Balancer, StartBalancer } from '../support/balancers.ts';
-import { base64, type GatewayUser } from '../support/gateway.ts';
+import type { GatewayUser } from '../support/gateway.ts';
 import { eventually } from '../support/until.ts';
 import { type Result, runInProcess } from './execute.ts';
 import { embedded, type ServerOptions, type StartServers } from './servers.ts';
@@ -29,6 +29,8 @@ export class World {
   /** The revision and the keys before the last changes of `/app/`. */
   past = { revision: '0', keys: {} as Keys };
   user: GatewayUser | undefined;
+  /** Endpoints where nothing listens. Commands get them before the others. */
+  deadEndpoints: readonly string[] = [];
   timeoutMs = 20_000;
   #balancer: Balancer | undefined;
   readonly #start: StartServers;
@@ -58,7 +60,7 @@ export class World {
     if (savesPast) await this.save('past.db');
     await store.put({ ...numberedKeys('/app/a/', keyCount / 2, 'new'), ...numberedKeys('/app/b/', 10, 'new') });
     await store.put({ '/app/key': 'second', '/other/large': 'L'.repeat(3000), '/app/large': 'L'.repeat(2000) });
-    await store.call('kv/deleterange', { key: base64('/app/gone') });
+    await store.delete('/app/gone');
   }
 
   /** From now on, commands get the balancer as their only endpoint. */
@@ -69,7 +71,7 @@ export class World {
   async startStore(size: number): Promise<Store> {
     const directory = this.path(`cluster-${this.#stores.length}`);
     mkdirSync(directory);
-    const store = new Store(await this.#start(directory, { ...this.#options, size }), this.#options.maxTxnOps);
+    const store = new Store(await this.#start(directory, { ...this.#options, size }), this.#options);
     this.#stores.push(store);
     for (const member of store.servers.members.keys()) await store.sync(member);
     return store;
@@ -89,7 +91,9 @@ export class World {
     return {
       HOME: this.directory,
       TMPDIR: this.directory,
-      ETCDCTL_ENDPOINTS: this.#balancer?.url ?? urls.toReversed().join(','),
+      ETCDCTL_ENDPOINTS: [...this.deadEndpoints, ...(this.#balancer ? [this.#balancer.url] : urls.toReversed())].join(
+        ',',
+      ),
       ETCDCTL_COMMAND_TIMEOUT: `${this.timeoutMs}ms`,
       ETCDCTL_DIAL_TIMEOUT: `${this.timeoutMs}ms`,
       ...(this.user && { ETCDCTL_USER: `${this.user.name}:${this.user.password}` }),

@@ -174,7 +174,7 @@ export const haproxy: StartBalancer = (urls) =>
 
 /** @param etcd the path of a real etcd */
 export const grpcProxy =
-  (etcd: string): StartBalancer =>
+  (etcd: string, ...flags: string[]): StartBalancer =>
   (urls) =>
     startProgram((address) => [
       etcd,
@@ -183,4 +183,5 @@ export const grpcProxy =
       `--endpoints=${urls.join(',')}`,
       `--listen-addr=${address}`,
       `--advertise-client-url=${address}`,
+      ...flags,
     ]);

@@ -10,7 +10,7 @@ import type { World } from '../world.ts';
 
 /** A command whose exit code 0 claims that the cluster meets all conditions in `claims`. */
 const verdict = (claims: readonly Condition[], alsoNeeds: readonly Condition[] = []): Row => ({
-  needs: [...claims, ...alsoNeeds, 'solitude'],
+  needs: [...claims, ...alsoNeeds, 'answers', 'solitude'],
   choosesMember: true,
   prepare: () => ({ goal: ({ lacks }) => expect(lacks.filter((lack) => claims.includes(lack))).toEqual([]) }),
 });
@@ -48,6 +48,30 @@ const defragmentation = (expected: number): Row => ({
   },
 });
 
+/** Like Go's command, it defragments every member that it can reach, even if it then fails. */
+const defragmentationOfEndpoints: Row = {
+  needs: ['quorum', 'endpoints', 'root', 'solitude', 'members', 'answers', 'voters'],
+  changes: 'state',
+  isVariant: true,
+  readsDataDirs: true,
+  prepare(world) {
+    let before: string[] = [];
+    const count = () => databaseFiles(world).filter((file, at) => file !== before[at]).length;
+    return {
+      beforeRun: () => (before = databaseFiles(world)),
+      goal({ lacks }) {
+        expect(lacks).not.toContain('answers');
+        expect(count()).toBeGreaterThanOrEqual(lacks.includes('addresses') ? 1 : lacks.includes('agreement') ? 2 : 3);
+      },
+      safety({ state, lacks, err }) {
+        if (lacks.includes('addresses') || err.includes('is still defragmenting')) return;
+        if (state === 'first endpoint down') expect(count()).toBe(3);
+        if (state === 'member down') expect(count()).toBe(2);
+      },
+    };
+  },
+};
+
 const seriesOf = (version: string): string => version.split('.', 2).join('.');
 
 async function versionsAt({ gatewayUrl }: Server): Promise<{ server: string; cluster: string }> {
@@ -72,7 +96,7 @@ function upgradeCheck(): Row {
         releases = versions.map(({ server }) => server).sort();
         return versions.every(({ cluster }) => cluster === releases[0]);
       });
-      return { ...(await row.prepare(world)), args: `--upgrade-to=${[...releases, '3.4'].sort().at(-1)}` };
+      return { ...(await row.prepare(world)), args: [...releases, '3.4'].sort().at(-1)! };
     },
   };
 }
@@ -94,7 +118,7 @@ export const clusterRows: Rows = {
     ['root', 'voters', 'addresses'],
   ),
   // With --upgrade-to, the health checks affect the verdict even though --only leaves them out.
-  'etcdctl doctor --only=transport': upgradeCheck(),
+  'etcdctl doctor --only=transport --upgrade-to': upgradeCheck(),
   'etcdctl endpoint health --quorum --exit-codes': verdict(['quorum', 'space'], ['root', 'members']),
   'etcdctl endpoint health --cluster --wait=TIMEOUT': {
     ...verdict(['quorum', 'members', 'space'], ['root', 'voters', 'addresses']),
@@ -104,6 +128,9 @@ export const clusterRows: Rows = {
   'etcdctl endpoint hashkv --cluster': { ...answerOfEach, succeedsIn: 'healthy' },
   'etcdctl defrag --cluster': { ...defragmentation(3), changes: 'state' },
   'etcdctl defrag --cluster --dry-run': defragmentation(0),
+  'etcdctl defrag --cluster --min-free=1GiB': { ...defragmentation(0), changes: 'state', isVariant: true },
+  'etcdctl defrag --wait-between=1ms': defragmentationOfEndpoints,
+  'etcdctl alarm resolve --dry-run': { ...defragmentation(0), isVariant: true },
   'etcdctl alarm resolve --yes': {
     changes: 'state',
     needs: [...ADMIN, 'members', 'addresses'],

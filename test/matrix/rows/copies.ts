@@ -39,7 +39,7 @@ export const copyRows: Rows = {
       };
     },
   },
-  'etcdctl snapshot save --keep-last=1': {
+  'etcdctl snapshot save --keep-last=1 --dir': {
     needs: ['quorum', 'root', 'disk', 'history'],
     disclaimer,
     choosesMember: true,
@@ -54,7 +54,7 @@ export const copyRows: Rows = {
           readdirSync(directory).flatMap((name) => (name.endsWith('.db') ? [world.keysIn(join(directory, name))] : [])),
         );
       return {
-        args: `--dir=${directory}`,
+        args: directory,
         async goal({ before, state }) {
           expect(await backups()).toContainEqual(before);
           if (state === 'healthy') expect(await backups()).toHaveLength(1);
@@ -64,15 +64,15 @@ export const copyRows: Rows = {
       };
     },
   },
-  'etcdctl make-mirror --once --prefix=/app/': {
+  'etcdctl make-mirror --once --prefix=/app/ --checkpoint': {
     needs: ['quorum', 'endpoints', 'history', 'disk', 'agreement'],
     choosesMember: true,
     waits: true,
     async prepare(world) {
       const copy = await world.startStore(1);
       await copy.put({ '/own': 'of the destination' });
-      const args = `--checkpoint=${world.path('checkpoint')} ${copy.servers.members[0]!.clientUrl}`;
-      await eventually(() => world.must(`etcdctl make-mirror --once --prefix=/app/ ${args}`));
+      const args = `${world.path('checkpoint')} ${copy.servers.members[0]!.clientUrl}`;
+      await eventually(() => world.must(`etcdctl make-mirror --once --prefix=/app/ --checkpoint ${args}`));
       const copied = await copy.keys();
       for (const key of ['/app/new/1', '/app/new/2', '/app/new/3']) await world.store.put({ [key]: 'since the copy' });
       return {

@@ -136,8 +136,8 @@ export const fileRows: Rows = {
     goal: ({ out }) => expect(out).toContain('will start'),
     safety: async () => expect(await world.keysIn(dataDir)).toEqual(keys),
   })),
-  'etcdutl check v2store': onFiles(({ dataDir }) => ({
-    args: `--data-dir=${dataDir}`,
+  'etcdutl check v2store --data-dir': onFiles(({ dataDir }) => ({
+    args: dataDir,
     goal: ({ out }) => expect(out).toContain('No custom content'),
   })),
   'etcdutl wal --key=/app/key': onFiles(({ world }) => ({

@@ -1,0 +1,92 @@
+/** The flags that Go lacks and that no row has, by the reason why they need no row. */
+
+/** Returns each flag for each command, such as `du --depth`. Commands are separated by commas. */
+const of = (commands: string, flags: string): string[] =>
+  commands.split(', ').flatMap((command) => flags.split(' ').map((flag) => `${command} --${flag}`.trim()));
+
+export const FLAGS_WITHOUT_ROW: Readonly<Record<string, readonly string[]>> = {
+  'chooses the connection before the command begins; test/integration/cli has its faults': [
+    ...of('', 'context only-endpoints kube-pod kube-context kubeconfig metrics-urls local local-member local-root'),
+  ],
+  'changes only how the data is decoded, grouped or printed': [
+    ...of('du, snapshot du', 'by delimiter all depth'),
+    ...of('ls, snapshot ls', 'by delimiter tree depth'),
+    ...of('top', 'by group-by depth delimiter'),
+    ...of('get, snapshot get', 'manifest field-managers raw'),
+    ...of('history, snapshot history', 'diff keys-only managers'),
+    ...of('export, get, history, watch, snapshot diff, snapshot get, snapshot history', 'decode encryption-config'),
+    ...of('doctor, put, rollback, top', 'encryption-config'),
+    ...of('doctor', 'verbose'),
+    ...of('endpoint status', 'columns'),
+    ...of('version', 'build'),
+  ],
+  'selects other keys or revisions for the requests that a row already sends': [
+    ...of('du, export, ls, top', 'prefix rev consistency'),
+    ...of('du, get, history, top', 'namespace kind'),
+    ...of('history', 'limit rev'),
+    ...of('rollback, watch', 'from-key'),
+    ...of('compaction, alarm resolve', 'keep'),
+  ],
+  'reads as the rows of export, history and watch do, and changes nothing': [
+    ...of('export', 'compare-context compare-endpoints'),
+    ...of('du', 'history'),
+    ...of('top', 'for'),
+    ...of('doctor', 'objects'),
+  ],
+  'decides by the content of the keys, in any state; test/integration/scenarios/write-back-guards.test.ts has the guards':
+    [
+      ...of('import, rollback', 'expired-leases include-locks'),
+      ...of('rollback', 'allow-volume-deletion allow-terminating'),
+    ],
+  'leaves out steps of a row, or moves a threshold': [
+    ...of('alarm resolve, defrag', 'max-usage'),
+    ...of('doctor', 'strict skip'),
+    ...of('member replace', 'dry-run'),
+    ...of('lock', 'no-wait'),
+    ...of('snapshot save', 'keep-daily keep-weekly min-free skip-existing'),
+    ...of('du, history, ls', 'timeout'),
+  ],
+  'is the default of the row with --cluster': of('defrag', 'move-leader'),
+  'removes keys of the destination on purpose, which the row forbids; test/unit/operations/mirror has its faults': of(
+    'make-mirror',
+    'resync',
+  ),
+  'is among the arguments that its row computes': of('salvage', 'output to-rev'),
+  'belongs to a command that has a reason to have no row': [
+    ...of('browse', 'delimiter prefix rev encryption-config'),
+    ...of('edit', 'dry-run'),
+  ],
+  'concerns only local files, so no state of a cluster affects it': [
+    ...of('import', 'flatten'),
+    ...of('rollback', 'skip-hash-check'),
+    ...of('top', 'snapshot'),
+    ...of('doctor', 'log'),
+    ...of('defrag', 'data-dir'),
+    ...of('snapshot browse, snapshot du, snapshot history, snapshot ls', 'prefix rev timeout'),
+    ...of('snapshot browse', 'delimiter encryption-config'),
+    ...of('snapshot diff', 'prefix exit-code timeout'),
+    ...of('snapshot du', 'consistency history namespace kind'),
+    ...of('snapshot get', 'order sort-by limit from-key rev keys-only count-only print-value-only glob must-exist'),
+    ...of('snapshot get', 'min-create-rev max-create-rev min-mod-rev max-mod-rev namespace kind timeout'),
+    ...of('snapshot history', 'limit namespace kind'),
+    ...of('snapshot ls', 'consistency glob'),
+    ...of('snapshot restore', 'peer yes'),
+    ...of('snapshot verify', 'accept-encrypted strict timeout'),
+    ...of('check v2store, compact, inspect, salvage, wal', 'wal-dir'),
+    ...of('compact', 'dry-run quota-backend-bytes force timeout'),
+    ...of('inspect', 'upgrade-to definition timeout'),
+    ...of('salvage', 'base all-entries disable-auth timeout'),
+    ...of('wal', 'prefix from-index to-index'),
+  ],
+  'is a setting of a context; test/integration/cli/contexts has its faults': [
+    ...of('context add', 'insecure-transport insecure-discovery insecure-skip-tls-verify cert key cacert'),
+    ...of('context add', 'auth-jwt-token user password discovery-srv discovery-srv-name metrics-urls'),
+    ...of('context add', 'kube-pod kube-context kubeconfig local local-member local-root'),
+    ...of('context add', 'from direct discover fetch-certificates fetch-image protected'),
+    ...of('context show', 'context'),
+  ],
+  'configures a new cluster of its own': [
+    ...of('sandbox', 'size port data-dir auth tls client-cert-auth'),
+    ...of('sandbox', 'tls-ca tls-cert tls-key tls-client-cert tls-client-key'),
+  ],
+};
