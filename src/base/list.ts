@@ -1,3 +1,5 @@
+import { assert } from './assert.ts';
+
 /** A read-only list that creates each item when it is read, so that a million items do not need a million objects. */
 export class List<Item> implements Iterable<Item> {
   readonly length: number;
@@ -9,6 +11,14 @@ export class List<Item> implements Iterable<Item> {
     this.#read = read;
     this.#positions = typeof positions === 'number' ? undefined : positions;
     this.length = typeof positions === 'number' ? positions : positions.length;
+  }
+
+  static of<Item>(items: readonly Item[]): List<Item> {
+    return new List((at) => {
+      const item = items[at];
+      assert(item !== undefined, 'the list has the item');
+      return item;
+    }, items.length);
   }
 
   at(index: number): Item | undefined {

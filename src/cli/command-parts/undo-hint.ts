@@ -1,29 +1,57 @@
+/** Shows a person the commands that revert a change. */
 import { etcdctl, rawText } from '../../base/index.ts';
-import { formatRevisions, revisionsOf } from '../../operations/rollback/index.ts';
+import { formatRevisions, revisionsOf, undoScopes } from '../../operations/rollback/index.ts';
+import type { Connection } from '../../operations/writer/index.ts';
 import { showsRemarks } from '../io/audience.ts';
 import type { Context } from '../program/context.ts';
 
-/** Keys, or the beginnings of keys, that cover everything that a command has changed. */
-interface Scope {
-  readonly keys: readonly Uint8Array[];
-  readonly isPrefix: boolean;
+/** A range of keys, as a command line names it. */
+export interface RangeWords {
+  readonly args: readonly string[];
+  readonly prefix: boolean;
+  readonly fromKey: boolean;
 }
 
-/**
- * Shows a person the command that reverts some revisions. The command names the keys as narrowly as one argument can,
- * because the user may have no permission for other keys.
- */
-export function showUndo(context: Context, revisions: readonly bigint[], { keys, isPrefix }: Scope): void {
+export const wordsFor = (key: Uint8Array, isPrefix: boolean): RangeWords => ({
+  args: key.length > 0 ? [rawText(key)] : [],
+  prefix: isPrefix && key.length > 0,
+  fromKey: false,
+});
+
+export function showUndo(context: Context, revisions: readonly bigint[], { args, prefix, fromKey }: RangeWords): void {
   if (revisions.length === 0 || !showsRemarks(context.io)) return;
-  const prefix = isPrefix || keys.length > 1;
-  const shared = commonPrefix(keys.map(rawText));
-  const scope = shared === '' ? [] : [shared];
   const undone = formatRevisions(revisionsOf(revisions));
-  context.note(`to undo: ${etcdctl`rollback --undo-rev ${undone} ${{ prefix: prefix && shared !== '' }} ${scope}`}`);
+  context.note(`to undo: ${etcdctl`rollback --undo-rev ${undone} ${{ prefix, fromKey }} ${args}`}`);
 }
 
-function commonPrefix([first = '', ...others]: readonly string[]): string {
-  const characters = Array.from(first);
-  while (!others.every((other) => other.startsWith(characters.join('')))) characters.pop();
-  return characters.join('');
+/** Shows the way back that needs no history. Unlike the undo, it also reverts later changes of the range. */
+export function showSavedState(context: Context, from: string, { args, prefix, fromKey }: RangeWords): void {
+  if (!showsRemarks(context.io)) return;
+  const command = etcdctl`rollback ${{ from, prefix, fromKey }} ${args}`;
+  context.note(`after a compaction, to return the whole range to the saved state: ${command}`);
+}
+
+interface ChangedKeys {
+  /** Keys or prefixes that cover every change, in the order in which they have to be reverted. */
+  readonly keys: Iterable<Uint8Array>;
+  readonly isPrefix: boolean;
+  /** Another command that reverts the change. It is shown if one rollback cannot do so. */
+  readonly reversal?: string | undefined;
+}
+
+/** Like `showUndo`, for keys that may lie in separate ranges of the user's permissions. */
+export async function showUndoOfKeys(
+  context: Context,
+  store: Connection,
+  revisions: readonly bigint[],
+  { keys, isPrefix, reversal }: ChangedKeys,
+): Promise<void> {
+  if (revisions.length === 0 || !showsRemarks(context.io)) return;
+  const scopes = await undoScopes(store, keys, isPrefix);
+  if (scopes.length > 1 && reversal !== undefined) return context.note(`to undo: ${reversal}`);
+  if (scopes.length > 1)
+    context.note(
+      `with your permissions, the undo takes ${scopes.length} commands. Run them in order, and stop if one fails`,
+    );
+  for (const scope of scopes) showUndo(context, revisions, wordsFor(scope.key, scope.isPrefix));
 }

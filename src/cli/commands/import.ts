@@ -18,11 +18,13 @@ import type { Context } from '../program/context.ts';
 import { badArgs } from '../errors/errors.ts';
 import { bool, string } from '../flags/index.ts';
 import { chunksOf } from '../process/pipes.ts';
+import { isPersonAtShell } from '../io/audience.ts';
 import { progressBar } from '../io/progress.ts';
 import { spoolOptions } from '../io/spooled-output.ts';
 import { writingAccess } from '../command-parts/writing-access.ts';
 import { confirmFolders, warnOfFolders } from '../command-parts/folder-doubt.ts';
-import { orInterrupted } from '../command-parts/interruptible.ts';
+import { stopError } from '../command-parts/outcome.ts';
+import { showUndoOfKeys } from '../command-parts/undo-hint.ts';
 import { keyBytes } from '../command-parts/ranges.ts';
 import type { ImportJson } from '../printers/documents/keys.ts';
 
@@ -56,16 +58,12 @@ async function importWith(context: Context, spool: Spool, options: Options): Pro
   const { maxRequestBytes } = context.settings.client;
   const input = readInput(source, { maxRequestBytes, fileName: options.path, flatten: options.flatten, onWarning });
   const bars = { comparing: progressBar(context.io, 'comparing'), writing: progressBar(context.io, 'writing') };
-  let written = '0';
   const dependencies = {
     access: writingAccess(context),
     inspector: createInspector(context.settings.client),
     spool,
     onWarning,
-    onProgress: (step: keyof typeof bars, done: number, total: number) => {
-      bars[step].update(done, total);
-      if (step === 'writing') written = `${done} of ${total}`;
-    },
+    onProgress: (step: keyof typeof bars, done: number, total: number) => bars[step].update(done, total),
   };
   const plan = await planImport(dependencies, input, options).finally(() => bars.comparing.clear());
   const doubt = plan.renaming.doubt(['--from-prefix', '--to-prefix']);
@@ -75,18 +73,26 @@ async function importWith(context: Context, spool: Spool, options: Options): Pro
     for (const line of previewOf(plan, options)) context.note(line);
     context.print.report(report);
   }
-  await checkImport(dependencies, plan);
+  await checkImport(dependencies, plan, options.dryRun);
   if (!options.dryRun) {
     await confirmFolders(context, doubt);
     // Until here, a signal may end the process at once, because nothing has been written.
     const signal = context.io.interrupts();
-    try {
-      await orInterrupted(signal, () => applyImport(dependencies, plan, signal)).finally(() => bars.writing.clear());
-    } catch (error) {
-      context.note(`${written} keys were imported; to continue, run the same command with --resume`);
-      throw error;
+    const { revisions, written, stop } = await applyImport(dependencies, plan, signal);
+    bars.writing.clear();
+    if (stop === undefined) context.print.report(report);
+    // Scripts that run import on a terminal may read stderr with its output.
+    if (isPersonAtShell(context.io))
+      await showUndoOfKeys(context, plan.store, revisions, {
+        keys: plan.changes.map(({ key }) => key),
+        isPrefix: false,
+      });
+    if (stop !== undefined) {
+      context.note(
+        `${written} of ${plan.changes.length} keys were imported; to continue, run the same command with --resume`,
+      );
+      throw stopError(stop, { progress: 'import stopped', signal });
     }
-    context.print.report(report);
   }
   if (plan.incompleteness !== undefined) throw plan.incompleteness;
 }

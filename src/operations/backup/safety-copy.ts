@@ -63,18 +63,20 @@ async function* listing(kvs: readonly KeyValue[]): AsyncGenerator<KeyValue> {
 }
 
 /**
- * Requires that the snapshot has the present value of every key in a range.
+ * Yields the keys of a range, and requires that the snapshot has the present value of each.
  * @throws OperationError `unfit-snapshot`, `not-current`; ClientError
  */
-export async function requireKeys(deps: Dependencies, database: Database, range: KeyRange): Promise<void> {
+export async function* savedKeys(deps: Dependencies, database: Database, range: KeyRange): AsyncGenerator<KeyValue> {
   const { liveKeys } = await import('../../offline/snapshot/index.ts');
   const { pages } = await readPages((await openReader(deps)).range, range);
   for await (const [live, saved] of joinKeys(eachKey(pages), liveKeys(database, { range, signal: deps.signal }))) {
-    if (live !== undefined && !(saved?.modRevision === live.mod_revision && equalBytes(saved.peek().value, live.value)))
+    if (live === undefined) continue;
+    if (!(saved?.modRevision === live.mod_revision && equalBytes(saved.peek().value, live.value)))
       throw unfit(
         database,
         'lacks the present value of a key',
         `${printable(live.key)} was written after the snapshot`,
       );
+    yield live;
   }
 }

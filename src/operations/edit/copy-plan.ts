@@ -6,10 +6,9 @@ import { type Packing, SpooledList } from '../../base/spooled-list.ts';
 import { eachKey, keyAfter, readPages } from '../../client/pages.ts';
 import type { KeyValue } from '../../protocol/wire/index.ts';
 import { type KeyReader, openKeyReader, type ReadDependencies, Renaming } from '../keys/index.ts';
-import { type GuardedChange, isApplied, isLockKey, latin1 } from '../transfer/index.ts';
+import { isLockKey, latin1 } from '../transfer/index.ts';
+import { type GuardedChange, isApiServerObject, isApplied, isInRegistry, Tally } from '../writer/index.ts';
 import { type CopyOptions, folderKeyWarning, missingSource, requireSeparate } from './copy-names.ts';
-import { isApiServerObject, isInRegistry } from './objects.ts';
-import { Tally } from './outcome.ts';
 
 export type Copy = GuardedChange & Required<Pick<GuardedChange, 'source'>> & Pick<KeyValue, 'value' | 'lease'>;
 

@@ -1,34 +1,33 @@
 /** Checks and writes the plan of a copy or a move. */
 import { printable } from '../../base/index.ts';
-import { List } from '../../base/list.ts';
 import { OperationError } from '../../base/operation-error.ts';
-import type { Inspector } from '../cluster/index.ts';
 import {
-  checkComparable,
-  checkManyPuts,
-  checkSpace,
-  checkWritable,
-  type GuardedChange,
-  GuardedRun,
+  type Connection,
   isUnmodified,
   MAX_TXN_OPS,
-  NoSpaceError,
+  openStore,
+  type Outcome,
+  preflight,
+  type PreflightDependencies,
   readKeys,
-  type RunStore,
-  writesOf,
-} from '../transfer/index.ts';
+  Tally,
+  writeChanges,
+  type WriteStore,
+} from '../writer/index.ts';
 import { belongsToLock, type Copy, type CopyPlan, copyOf, sourceRange } from './copy-plan.ts';
-import { openStore, type Outcome, type StoreDependencies, Tally, writeAll } from './outcome.ts';
+import { retrying } from './retry.ts';
 
 /** A plan that has passed the checks. */
 interface CheckedCopy {
   readonly plan: CopyPlan;
-  readonly store: RunStore;
+  readonly store: WriteStore;
   /** The bytes that are left under the quota. */
   readonly roomBytes: number;
 }
 
 export interface CopyResult extends Outcome {
+  /** The keys that were left alone because other clients changed them meanwhile. */
+  readonly contended: Tally;
   readonly added: number;
   readonly replaced: number;
   /** After a move that ran to its end, the number of keys that are still under the source. Otherwise 0. */
@@ -47,23 +46,14 @@ const keysPerTxn = ({ options, copies }: CopyPlan): number =>
  * them. Changes no key.
  * @throws ClientError; OperationError `exists`, `no-space`
  */
-export async function checkCopy(
-  dependencies: StoreDependencies & { readonly inspector: Inspector },
-  plan: CopyPlan,
-): Promise<CheckedCopy> {
+export async function checkCopy(dependencies: PreflightDependencies, plan: CopyPlan): Promise<CheckedCopy> {
   const { options, copies, existing } = plan;
   if (options.ifExists === 'fail' && existing.count > 0) throw existsError(plan);
   const store = await openStore(dependencies, sourceRange(options).key, plan.revision);
-  // Check the space first, because etcd raises NOSPACE even for a request that would write nothing.
-  const { roomBytes, warnings } = await checkSpace(dependencies, store, recordsOf(plan)).catch((error: unknown) => {
-    if (!(error instanceof NoSpaceError)) throw error;
-    throw new OperationError('no-space', 'the database has no space for the keys: nothing was changed', {
-      details: [...error.details, 'hint: raise --quota-backend-bytes=BYTES, or compact and defragment the database'],
-    });
+  const { roomBytes } = await preflight(dependencies, store, copies, {
+    isDryRun: options.dryRun,
+    isAlwaysCompared: true,
   });
-  warnings.forEach((warning) => dependencies.onWarning(warning));
-  await (copies.length > MAX_TXN_OPS ? checkManyPuts(store, copies) : checkWritable(store, copies));
-  await checkComparable(store, copies);
   return { plan, store, roomBytes };
 }
 
@@ -72,16 +62,6 @@ function existsError({ existing: { count, first } }: CopyPlan): OperationError {
   return new OperationError('exists', `${what}${count === 1 ? ' exists' : ', exist'}: nothing was changed`, {
     details: ['hint: --if-exists=skip leaves existing targets as they are, --if-exists=replace replaces them'],
   });
-}
-
-/** Returns every write of a plan, because a deletion takes space in the database too. */
-function recordsOf({ copies, options }: CopyPlan): List<GuardedChange> {
-  if (!options.isMove) return copies;
-  const none = { key: new Uint8Array(0), value: undefined, modRevision: 0n };
-  return new List((at) => {
-    const copy = copies.at(at >> 1);
-    return (copy && writesOf([copy])[at & 1]) ?? none;
-  }, 2 * copies.length);
 }
 
 interface ApplyOptions {
@@ -104,14 +84,12 @@ export async function applyCopy(
     for (const { modRevision } of batch) counts[modRevision === 0n ? 'added' : 'replaced']++;
     onProgress?.(counts.added + counts.replaced);
   };
-  const limits = { maxItems: keysPerTxn(plan), isAlwaysCompared: true };
-  const run = new GuardedRun(store, { signal, roomBytes, limits, onWritten });
   const contended = new Tally();
-  const renew = async (batch: readonly Copy[]): Promise<Copy[]> => {
-    const targets = await readKeys(run.store, batch);
+  const renew = async (current: Connection, batch: readonly Copy[]): Promise<Copy[]> => {
+    const targets = await readKeys(current, batch);
     // The sources are read last, which leaves a busy source the least time to change again.
     const sources = await readKeys(
-      run.store,
+      current,
       batch.map(({ source }) => source),
     );
     return batch.flatMap((copy, at) => {
@@ -123,13 +101,16 @@ export async function applyCopy(
       return [];
     });
   };
-  const outcome = await writeAll(run, plan.copies, renew, contended);
-  const result = { ...outcome, ...counts, remaining: 0 };
+  const run = { signal, roomBytes, maxItems: keysPerTxn(plan), isAlwaysCompared: true, onWritten };
+  const outcome = await writeChanges(store, plan.copies, { ...run, recover: retrying(renew, contended) });
+  const result = { ...outcome, ...counts, contended, remaining: 0 };
   if (!options.isMove || outcome.stop !== undefined) return result;
   try {
-    const { count } = await run.store.client.kv.range({ ...sourceRange(options), count_only: true }, store.bounds());
+    // After a lost answer, the member may be down.
+    const client = outcome.hasLostAnswer ? await store.reconnect() : store.client;
+    const { count } = await client.kv.range({ ...sourceRange(options), count_only: true }, store.bounds());
     return { ...result, remaining: Number(count) };
   } catch (error) {
-    return { ...result, stop: { error, isUncertain: false } };
+    return { ...result, stop: { error, uncertain: [] } };
   }
 }

@@ -1,7 +1,18 @@
 import type { List } from '../../base/list.ts';
 import type { Packing } from '../../base/spooled-list.ts';
-import { checkWritable, type GuardedChange, GuardedRun, isUnmodified, readKeys } from '../transfer/index.ts';
-import { openStore, type Outcome, type StoreDependencies, Tally, writeAll } from './outcome.ts';
+import {
+  type Connection,
+  type GuardedChange,
+  isUnmodified,
+  openStore,
+  type Outcome,
+  preflight,
+  type PreflightDependencies,
+  readKeys,
+  Tally,
+  writeChanges,
+} from '../writer/index.ts';
+import { retrying } from './retry.ts';
 
 export type Deletion = Pick<GuardedChange, 'key' | 'modRevision'> & { readonly value: undefined };
 
@@ -23,21 +34,27 @@ interface DeleteOptions {
  * @throws ClientError before the first deletion, if the user may not delete all of the keys
  */
 export async function deleteUnchanged(
-  dependencies: StoreDependencies,
+  dependencies: PreflightDependencies,
   deletions: List<Deletion>,
   { revision, start, onDeleted }: DeleteOptions,
-): Promise<Outcome> {
+): Promise<Outcome & { readonly contended: Tally }> {
   const contended = new Tally();
   const [first] = deletions;
-  if (first === undefined) return { revisions: [], contended };
+  if (first === undefined) return { revisions: [], hasLostAnswer: false, contended };
   const store = await openStore(dependencies, first.key, revision);
-  await checkWritable(store, deletions);
-  const run = new GuardedRun(store, { signal: start(), limits: { isAlwaysCompared: true }, onWritten: onDeleted });
-  const renew = async (batch: readonly Deletion[]): Promise<Deletion[]> => {
-    const found = await readKeys(run.store, batch);
+  const { roomBytes } = await preflight(dependencies, store, deletions);
+  const renew = async (current: Connection, batch: readonly Deletion[]): Promise<Deletion[]> => {
+    const found = await readKeys(current, batch);
     for (const [at, deletion] of batch.entries())
       if (found[at] !== undefined && !isUnmodified(deletion, found[at])) contended.add(deletion.key);
     return batch.filter((deletion, at) => isUnmodified(deletion, found[at]));
   };
-  return writeAll(run, deletions, renew, contended);
+  const run = {
+    signal: start(),
+    roomBytes,
+    isUnordered: true,
+    onWritten: onDeleted,
+    recover: retrying(renew, contended),
+  };
+  return { ...(await writeChanges(store, deletions, run)), contended };
 }

@@ -7,6 +7,5 @@ export { applyCopy, checkCopy, type CopyResult } from './copy.ts';
 export { asFolders, copyCommand, type CopyOptions, targetInFolder } from './copy-names.ts';
 export { type CopyPlan, planCopy } from './copy-plan.ts';
 export { deleteUnchanged, deletionPacking, type Deletion } from './delete.ts';
-export { isApiServerObject } from './objects.ts';
-export { type Outcome, type Tally } from './outcome.ts';
+export { deleteSaved } from './delete-saved.ts';
 export { readKey, writeKey } from './single-key.ts';

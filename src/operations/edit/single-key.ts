@@ -1,9 +1,10 @@
-import { etcdctl, messageOf, printable } from '../../base/index.ts';
+import { etcdctl, printable } from '../../base/index.ts';
+import { List } from '../../base/list.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import { ClientError } from '../../client/index.ts';
 import type { KeyValue, ResponseHeader } from '../../protocol/wire/index.ts';
 import type { ClusterAccess } from '../cluster-access.ts';
-import { ConflictError, type GuardedChange, GuardedRun, listOf } from '../transfer/index.ts';
+import { ConflictError, type GuardedChange, writeChanges } from '../writer/index.ts';
 
 export interface ReadKey {
   readonly header: ResponseHeader | undefined;
@@ -43,14 +44,11 @@ export async function writeKey(
     revision: header?.revision ?? 0n,
     reconnect: () => access.connect({}),
   };
-  const run = new GuardedRun(store, { limits: { isAlwaysCompared: true } });
-  try {
-    await run.write(listOf([{ ...change, modRevision: kv?.mod_revision ?? 0n }]));
-  } catch (error) {
-    if (error instanceof ConflictError) return undefined;
-    if (run.uncertain.length === 0) throw error;
-    const causes = error instanceof ClientError ? error.lines() : [];
-    throw unknownOutcome(change.key, [`the write got no answer: ${messageOf(error)}`, ...causes], error);
-  }
-  return { revision: run.revision, hasLostAnswer: run.hasLostAnswer };
+  const changes = List.of([{ ...change, modRevision: kv?.mod_revision ?? 0n, currentLease: kv?.lease }]);
+  const { revisions, hasLostAnswer, stop } = await writeChanges(store, changes, { isAlwaysCompared: true });
+  if (stop === undefined) return { revision: revisions[0] ?? 0n, hasLostAnswer };
+  const { error, uncertain } = stop;
+  if (error instanceof ConflictError) return undefined;
+  if (uncertain.length === 0 || !(error instanceof ClientError)) throw error;
+  throw unknownOutcome(change.key, [`the write got no answer: ${error.message}`, ...error.lines()], error);
 }

@@ -1,7 +1,7 @@
 /** Checks that a copy fits under the destination's quota, because a write beyond it would stop all clients there. */
 import { OperationError } from '../../base/operation-error.ts';
-import { MAX_TXN_BYTES, MAX_TXN_OPS } from '../transfer/batches.ts';
-import { checkDemand, Demand, NoSpaceError, type Space } from '../transfer/space.ts';
+import { MAX_TXN_BYTES, MAX_TXN_OPS } from '../writer/batches.ts';
+import { checkDemand, Demand, NoSpaceError, type Space } from '../writer/space.ts';
 import type { Change } from './align.ts';
 import { isSourceCompacted } from './compaction.ts';
 import { optionalStatusOf } from './position.ts';
@@ -51,7 +51,7 @@ const spaceFor = ({ destination, quota }: Mirror, demand: Omit<Demand, 'add'>): 
     ),
   );
 
-function noSpaceError({ details, hasAlarm }: NoSpaceError): OperationError {
+function noSpaceError({ causeLine, hasAlarm }: NoSpaceError): OperationError {
   const free = `compact and defragment its database${hasAlarm ? '; then disarm the alarm' : ''}`;
   return new OperationError(
     'no-space',
@@ -59,7 +59,7 @@ function noSpaceError({ details, hasAlarm }: NoSpaceError): OperationError {
     {
       details: [
         'the error comes from the destination',
-        ...details,
+        causeLine,
         `hint: raise --quota-backend-bytes=BYTES on the members of the destination, or ${free}`,
       ],
     },

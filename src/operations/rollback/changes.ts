@@ -62,10 +62,6 @@ export const nameOf = (key: Uint8Array): string =>
 export const isSame = (a: Content | undefined, b: Content | undefined): boolean =>
   a && b ? a.lease === b.lease && equalBytes(a.value, b.value) : a === b;
 
-/** Whether the key that was read already has the value and lease that the change would give it. */
-export const isDone = ({ value, lease }: Change, found: Version | undefined): boolean =>
-  isSame(value && { value, lease }, found);
-
 interface Keyed {
   readonly key: Uint8Array;
 }

@@ -1,12 +1,12 @@
 /**
- * rollback/: brings a range of keys back to an earlier state with ordinary writes. `planRollback` only reads, and
- * `checkRollback` changes no key. `applyRollback` writes a key only if it is unchanged since the plan. A new plan
+ * rollback/: brings a range of keys back to an earlier state with ordinary writes. `planRollback` only reads.
+ * `applyRollback` writes a key only if it is unchanged since the plan. A new plan
  * continues an interrupted rollback.
  */
-export { applyRollback, checkRollback, type RollbackResult } from './apply.ts';
+export { applyRollback, type RollbackResult } from './apply.ts';
 export { type Change, changeKind } from './changes.ts';
 export { planRollback, type RollbackOptions, type RollbackPlan } from './plan.ts';
 export { formatRevisions, joinRevisions, parseRevisions, type Revisions, revisionsOf, spanOf } from './revisions.ts';
-export { checkSpace, isNoSpace, NoSpaceError } from '../transfer/index.ts';
+export { commonScope, undoScopes } from './undo-scopes.ts';
 export type { Past, RollbackTarget } from './targets.ts';
 export { type DeletedObject, type Deletions, TerminatingError } from './terminating.ts';

@@ -1,10 +1,9 @@
 /** Warnings about an import that is carried out, but may not do what the user intends. */
-import { hasPrefix, quote } from '../../base/index.ts';
+import { quote } from '../../base/index.ts';
 import { isKubernetes } from '../../kubernetes/index.ts';
+import { isInRegistry } from '../writer/index.ts';
 import type { Entry } from './format.ts';
 import { latin1 } from './leases.ts';
-
-const REGISTRY = Buffer.from('/registry/');
 
 /**
  * Locks and elections name their keys after a lease ID, in hex or decimal. An export has no ID for a lease with a TTL,
@@ -30,7 +29,7 @@ export function lockWarning(changes: Iterable<Entry>): string | undefined {
 }
 
 /** Other programs use `/registry/` too, and a manifest can be stored under any key. So both have to match. */
-export const isKubernetesObject = ({ key, value }: Entry): boolean => hasPrefix(key, REGISTRY) && isKubernetes(value);
+export const isKubernetesObject = ({ key, value }: Entry): boolean => isKubernetes(value) && isInRegistry(key);
 
 export function kubernetesWarning(changes: Iterable<Entry>): string | undefined {
   let count = 0;

@@ -2,24 +2,28 @@ import { assert, hasPrefix, prefixRange, quote } from '../../base/index.ts';
 import { List } from '../../base/list.ts';
 import type { Spool } from '../../base/spool.ts';
 import { type Packing, SpooledList } from '../../base/spooled-list.ts';
-import type { Client } from '../../client/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
-import { connectToCurrent, Renaming } from '../keys/index.ts';
-import { MAX_TXN_OPS } from './batches.ts';
+import { Renaming } from '../keys/index.ts';
+import {
+  type GuardedChange,
+  openStore,
+  type Outcome,
+  preflight,
+  type PreflightDependencies,
+  writeChanges,
+  type WriteStore,
+} from '../writer/index.ts';
 import type { Entry } from './format.ts';
 import { isKubernetesObject, kubernetesWarning, lockWarning, looksLikeLock } from './import-warnings.ts';
 import { guardLeases, type LeaseOptions } from './leases.ts';
 import { type Finding, preview } from './preview.ts';
-import { checkSpace, NoSpaceError, type SpaceDependencies } from './space.ts';
 import { requireUniqueKeys } from './unique-keys.ts';
-import { checkManyPuts, checkWritable, type GuardedChange, writeGuarded } from './write.ts';
 
 const MAX_EXAMPLES = 3;
 
-interface ImportDependencies extends SpaceDependencies {
+interface ImportDependencies extends PreflightDependencies {
   /** Holds the keys of the input until they are written. */
   readonly spool: Spool;
-  readonly onWarning: (text: string) => void;
   readonly onProgress: (step: 'comparing' | 'writing', done: number, total: number) => void;
 }
 
@@ -58,7 +62,7 @@ export interface ImportPlan {
   readonly refusal: OperationError | undefined;
   /** Set if the import has to fail after it has written the other keys. */
   readonly incompleteness: OperationError | undefined;
-  readonly client: Client;
+  readonly store: WriteStore;
   readonly changes: List<GuardedChange>;
 }
 
@@ -84,12 +88,11 @@ export async function planImport(
 ): Promise<ImportPlan> {
   const { all, hasLocks, hasLeaseIds, hasObjects, nested, renaming } = await collect(input, spool, options);
   const [first = prefixRange(options.toPrefix)] = all;
-  const client = await connectToCurrent(access, first.key, onWarning);
-  const bounds = () => access.freshBounds();
+  const store = await openStore({ access, onWarning }, first.key);
   const { entries, expired, warnings } = hasLeaseIds
-    ? await guardLeases({ client, bounds }, all, options)
+    ? await guardLeases(store, all, options)
     : { entries: all, expired: 0, warnings: [] };
-  const findings = await preview(client, bounds, entries, (done) => onProgress('comparing', done, entries.length));
+  const findings = await preview(store, entries, (done) => onProgress('comparing', done, entries.length));
   const report = reportOf(findings, options);
   const changes = changesOf(entries, findings, options);
   const refusal = refusalOf(report, options);
@@ -102,7 +105,7 @@ export async function planImport(
   const incompleteness = expired > 0 && options.expiredLeases === 'fail' ? expiredError(expired) : undefined;
   const firstKeys = Array.from(entries.slice(0, MAX_EXAMPLES), ({ key }) => Buffer.from(key));
   const leftOut = all.length - entries.length;
-  return { report, leftOut, renaming, firstKeys, nested, refusal, incompleteness, client, changes };
+  return { report, leftOut, renaming, firstKeys, nested, refusal, incompleteness, store, changes };
 }
 
 /** Stores the keys under their new names, and notes which checks they need. */
@@ -141,7 +144,7 @@ function changesOf(
     const [entry, finding] = [entries.at(at), findings[at]];
     assert(entry !== undefined && finding !== undefined && finding.kind !== 'equal', 'the key is written');
     const { key, value, ttl, lease = finding.lease } = entry;
-    return { key, value, ttl, modRevision: finding.modRevision, lease };
+    return { key, value, ttl, modRevision: finding.modRevision, lease, currentLease: finding.lease };
   });
 }
 
@@ -160,45 +163,27 @@ const expiredError = (count: number): OperationError =>
  */
 export async function checkImport(
   dependencies: ImportDependencies,
-  { refusal, client, changes }: ImportPlan,
+  { refusal, store, changes }: ImportPlan,
+  isDryRun = false,
 ): Promise<void> {
   if (refusal !== undefined) throw refusal;
-  const store = { client, bounds: () => dependencies.access.freshBounds() };
-  // Check the space first, because etcd raises NOSPACE even for a request that would write nothing.
-  const { warnings } = await checkSpace(dependencies, store, changes).catch((error: unknown) => {
-    throw error instanceof NoSpaceError ? noSpaceError(error) : error;
-  });
-  for (const warning of warnings) dependencies.onWarning(warning);
-  await (changes.length > MAX_TXN_OPS ? checkManyPuts(store, changes) : checkWritable(store, changes));
-}
-
-function noSpaceError({ details, hasAlarm }: NoSpaceError): OperationError {
-  const free = `compact and defragment the database${hasAlarm ? '; then disarm the alarm' : ''}`;
-  return new OperationError('no-space', 'the database has no space for the keys: nothing was imported', {
-    details: [...details, `hint: raise --quota-backend-bytes=BYTES on the members, or ${free}`],
-  });
+  await preflight(dependencies, store, changes, { isDryRun });
 }
 
 /**
- * Writes the keys of a plan that `checkImport` has accepted.
+ * Writes the keys of a plan that `checkImport` has accepted, and stops at the first conflict.
  * @param signal stops the import between two transactions, so that the reported progress is exact
- * @throws OperationError `conflict`, `history-changed`; the signal's reason
  */
 export async function applyImport(
-  { access, onProgress }: ImportDependencies,
-  { client, changes }: ImportPlan,
+  { onProgress }: ImportDependencies,
+  { store, changes }: ImportPlan,
   signal?: AbortSignal,
-): Promise<void> {
-  let done = 0;
-  const onWritten = (count: number): void => onProgress('writing', (done += count), changes.length);
-  const onSending = (): void => signal?.throwIfAborted();
-  onWritten(0);
-  try {
-    await writeGuarded({ client, bounds: () => access.freshBounds(), onSending, onWritten }, changes);
-  } catch (error) {
-    if (!(error instanceof OperationError)) throw error;
-    throw new OperationError(String(error.reason), `import stopped: ${error.message}`, { details: error.details });
-  }
+): Promise<Outcome & { readonly written: number }> {
+  let written = 0;
+  const onWritten = (batch: readonly GuardedChange[]): void =>
+    onProgress('writing', (written += batch.length), changes.length);
+  onWritten([]);
+  return { ...(await writeChanges(store, changes, { signal, onWritten })), written };
 }
 
 /** Yields the keys with the prefix to import, under their new names. */

@@ -1,12 +1,10 @@
 /** The guards for keys that are written back with the ID of the lease that they once had. */
-import { printable } from '../../base/index.ts';
 import type { List } from '../../base/list.ts';
 import { forEachParallel } from '../keys/index.ts';
 import type { Entry } from './format.ts';
-import type { WriteDependencies } from './write.ts';
+import { type Connection, Tally } from '../writer/index.ts';
 
 const LEASE_REQUESTS_IN_FLIGHT = 64;
-const MAX_NAMED_KEYS = 10;
 
 /**
  * Whether a key is an entry in the queue of a lock or an election. Such a key is named `NAME/LEASE` after its own
@@ -20,7 +18,7 @@ export const latin1 = (key: Uint8Array): string =>
 
 /** Returns the IDs of the leases that the cluster does not have. */
 export async function expiredLeases(
-  { client, bounds }: Pick<WriteDependencies, 'client' | 'bounds'>,
+  { client, bounds }: Connection,
   ...lists: readonly Iterable<{ readonly lease?: bigint | undefined }>[]
 ): Promise<Set<bigint>> {
   const ids = new Set<bigint>();
@@ -49,11 +47,7 @@ interface GuardedEntries {
 }
 
 /** Leaves out the keys of locks and the keys whose lease is gone, unless the options allow them. */
-export async function guardLeases(
-  store: Pick<WriteDependencies, 'client' | 'bounds'>,
-  all: List<Entry>,
-  options: LeaseOptions,
-): Promise<GuardedEntries> {
+export async function guardLeases(store: Connection, all: List<Entry>, options: LeaseOptions): Promise<GuardedEntries> {
   const isLock = ({ key, lease = 0n }: Entry): boolean => !options.includeLocks && isLockKey(key, lease);
   const others = all.filter((entry) => !isLock(entry));
   const gone = await expiredLeases(store, others);
@@ -73,8 +67,5 @@ export async function guardLeases(
 }
 
 function listed(heading: string, entries: List<Entry>): string[] {
-  if (entries.length === 0) return [];
-  const named = Array.from(entries.slice(0, MAX_NAMED_KEYS), ({ key }) => printable(key));
-  const more = entries.length > named.length ? [`and ${entries.length - named.length} more`] : [];
-  return [[`${heading}: ${entries.length}`, ...named, ...more].join('\n  ')];
+  return entries.length === 0 ? [] : [new Tally(entries.map(({ key }) => key)).lines(heading).join('\n')];
 }

@@ -2,7 +2,7 @@ import { compareBytes, equalBytes } from '../../base/index.ts';
 import type { List } from '../../base/list.ts';
 import type { CallBounds, Client } from '../../client/index.ts';
 import type { KeyValue } from '../../protocol/wire/index.ts';
-import { MAX_TXN_OPS, sendInBatches } from './batches.ts';
+import { type Connection, isNoSpace, MAX_TXN_OPS, readKeys, sendInBatches } from '../writer/index.ts';
 import type { Entry } from './format.ts';
 import { EXPIRED_TTL, LeaseTtls } from './lease-ttls.ts';
 
@@ -13,7 +13,7 @@ export type Finding =
       readonly kind: 'new' | 'differs';
       readonly modRevision: bigint;
       /**
-       * The key's existing lease, if that lease has the TTL in the export. The import keeps the lease, because its
+       * The key's existing lease, if that lease has the TTL in the export, or the input names a lease. The import keeps the lease, because its
        * owner may be renewing it.
        */
       readonly lease?: bigint;
@@ -25,11 +25,12 @@ const isEqual: Finding = { kind: 'equal' };
 
 /** Compares all keys with the store. Returns a finding for each, in the order of the export. */
 export async function preview(
-  { kv, lease }: Client,
-  bounds: () => CallBounds,
+  store: Connection,
   entries: List<Entry>,
   onCompared: (done: number) => void,
 ): Promise<Finding[]> {
+  const { bounds } = store;
+  const { kv, lease } = store.client;
   if (entries.length > MAX_TXN_OPS && (await isRangeEmpty(kv, bounds, entries))) {
     onCompared(entries.length);
     return Array.from({ length: entries.length }, () => isNew);
@@ -39,8 +40,11 @@ export async function preview(
   await sendInBatches(entries, {
     sizeOf: ({ key, value }) => key.length + value.length,
     send: async (batch) => {
-      const { responses } = await kv.txn({ success: batch.map(({ key }) => ({ request_range: { key } })) }, bounds());
-      const stored = responses.map((response) => response.response_range?.kvs[0]);
+      const stored = await kv.txn({ success: batch.map(({ key }) => ({ request_range: { key } })) }, bounds()).then(
+        ({ responses }) => responses.map((response) => response.response_range?.kvs[0]),
+        // A full etcd 3.3 refuses even a transaction that only reads.
+        (error: unknown) => (isNoSpace(error) ? readKeys(store, batch) : Promise.reject(error)),
+      );
       await ttls.load(stored.map((pair) => pair?.lease ?? 0n));
       findings.push(...batch.map((entry, at) => findingOf(entry, stored[at], ttls)));
       onCompared(findings.length);
@@ -72,7 +76,7 @@ function findingOf({ value, ttl, lease: wanted }: Entry, stored: KeyValue | unde
   if (stored === undefined) return isNew;
   const { lease, mod_revision: modRevision } = stored;
   if (wanted !== undefined)
-    return lease === wanted && equalBytes(stored.value, value) ? isEqual : { kind: 'differs', modRevision };
+    return lease === wanted && equalBytes(stored.value, value) ? isEqual : { kind: 'differs', modRevision, lease };
   // A key whose lease expired during the export has EXPIRED_TTL, which matches any lease. No real lease has so short a
   // TTL, because the server raises short TTLs to its minimum.
   const hasSameTtl = lease === 0n ? ttl === undefined : ttl === EXPIRED_TTL || ttl === (ttls.of(lease) ?? 0n);

@@ -14,8 +14,8 @@ import {
 } from '../../../operations/edit/index.ts';
 import { confirmFolders, warnOfFolders } from '../../command-parts/folder-doubt.ts';
 import { readWithProgress } from '../../command-parts/key-reading.ts';
-import { keyCount, stopError, tallyLines } from '../../command-parts/outcome.ts';
-import { showUndo } from '../../command-parts/undo-hint.ts';
+import { keyCount, stopError } from '../../command-parts/outcome.ts';
+import { showUndoOfKeys } from '../../command-parts/undo-hint.ts';
 import { writingAccess } from '../../command-parts/writing-access.ts';
 import { CliError } from '../../errors/errors.ts';
 import { ExitCode } from '../../errors/exit-codes.ts';
@@ -60,11 +60,20 @@ async function copyWith(context: Context, spool: Spool, typed: CopyOptions): Pro
   bar.clear();
   const { revisions, stop } = result;
   if (stop === undefined) print.report(copyReport(countsOf(plan, result), { isMove, newKey, revisions }));
-  showUndo(context, revisions, { keys: isMove ? [source, target] : [target], isPrefix });
+  const back = { ...options, source: target, target: source, ifExists: 'fail' } as const;
+  const isReversible =
+    isMove && plan.copies.at(0)?.isInEmptyRange && result.contended.count === 0 && !targetInFolder(back);
+  const reversal = isReversible ? copyCommand(back) : undefined;
+  // The sources come first, so that they are back before their copies are deleted.
+  await showUndoOfKeys(context, checked.store, revisions, {
+    keys: isMove ? [source, target] : [target],
+    isPrefix,
+    reversal,
+  });
   if (stop === undefined) return requireComplete(plan, result);
   const written = result.added + result.replaced;
   const progress = `${isMove ? 'mv' : 'cp'} stopped after ${written} of ${keyCount(plan.copies.length)}`;
-  throw stopError(stop, { progress, hint: `to continue: ${continuation(options)}`, signal });
+  throw stopError(stop, { progress, hints: [`hint: to continue: ${continuation(options)}`], signal });
 }
 
 const countsOf = (plan: CopyPlan, { added, replaced }: Pick<CopyResult, 'added' | 'replaced'>): CopyCounts => ({
@@ -81,7 +90,7 @@ const continuation = (options: CopyOptions): string =>
 
 function warningsOf({ locks, objects, changesRegistry }: CopyPlan): string[] {
   const warnings: string[] = [];
-  if (locks.count > 0) warnings.push(tallyLines('keys of locks or elections are left alone', locks).join('\n'));
+  if (locks.count > 0) warnings.push(locks.lines('keys of locks or elections are left alone').join('\n'));
   if (objects.count > 0) {
     const facts = 'An object has its name inside its value, and encryption binds it to its key';
     const effect = changesRegistry
@@ -112,14 +121,12 @@ type Ending = Pick<CopyResult, 'added' | 'replaced' | 'remaining'> & Partial<Pic
 /** Fails if a move has left keys under its source, if a copy has given up a key, or if there was nothing to copy. */
 function requireComplete({ options, existing, locks, equal }: CopyPlan, ending: Ending): void {
   const { added, replaced, remaining, contended } = ending;
-  const contendedLines = contended
-    ? tallyLines('keys whose source or target other clients are writing', contended)
-    : [];
+  const contendedLines = contended ? contended.lines('keys whose source or target other clients are writing') : [];
   if (remaining > 0) {
     const newKeys = remaining - existing.count - locks.count - (contended?.count ?? 0);
     const mayContinue = newKeys > 0 || contendedLines.length > 0;
     fail(`${keyCount(remaining)} ${remaining === 1 ? 'stays' : 'stay'} at the source ${printable(options.source)}`, [
-      ...tallyLines('targets that exist', existing),
+      ...existing.lines('targets that exist'),
       ...(locks.count > 0 ? [`keys of locks or elections: ${locks.count}`] : []),
       ...contendedLines,
       ...(newKeys > 0 ? [`keys that other clients have created meanwhile: ${newKeys}`] : []),

@@ -1,7 +1,11 @@
+import { etcdctl, messageOf } from '../../../base/index.ts';
+import { failedWith } from '../../../client/index.ts';
 import { type Condition, requireCondition, writeIf } from '../../../operations/edit/index.ts';
 import { clusterAccess } from '../../command-parts/cluster-access.ts';
 import { orConditionFalse } from '../../command-parts/conditions.ts';
-import { showUndo } from '../../command-parts/undo-hint.ts';
+import { showUndo, wordsFor } from '../../command-parts/undo-hint.ts';
+import { CliError } from '../../errors/errors.ts';
+import { ExitCode } from '../../errors/exit-codes.ts';
 import type { Context } from '../../program/context.ts';
 
 interface Options {
@@ -18,8 +22,18 @@ export async function deleteIf(context: Context, condition: Condition, options: 
     dryRun
       ? requireCondition(access, key, condition)
       : writeIf(access, { key, contentFor: () => undefined }, condition),
-  );
+  ).catch((error: unknown) => {
+    if (!failedWith(error, 'no-space')) throw error;
+    throw new CliError(ExitCode.Error, messageOf(error), {
+      details: [
+        'cause: a condition needs a transaction, and a full etcd 3.3 refuses all transactions. Nothing was deleted',
+        `hint: the condition was true just now. To delete the key without it: ${etcdctl`del ${key}`}`,
+        `hint: or first free the space of the history: ${etcdctl`alarm resolve`}`,
+      ],
+      cause: error,
+    });
+  });
   context.print.del({ header, deleted: kv ? 1n : 0n, prev_kvs: kv && prevKv ? [kv] : [] });
   if (dryRun) context.inform('nothing was deleted (--dry-run)');
-  else if (kv && header) showUndo(context, [header.revision], { keys: [key], isPrefix: false });
+  else if (kv && header) showUndo(context, [header.revision], wordsFor(key, false));
 }

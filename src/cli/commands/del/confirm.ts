@@ -1,6 +1,5 @@
 import { equalBytes, type KeyRange, prefixRange, quote } from '../../../base/index.ts';
-import { ClientError } from '../../../client/index.ts';
-import { StatusCode } from '../../../protocol/grpc/index.ts';
+import { failedWith } from '../../../client/index.ts';
 import { confirm } from '../../io/confirm.ts';
 import type { Context } from '../../program/context.ts';
 import { hostsOf } from '../../connection/index.ts';
@@ -29,7 +28,7 @@ async function countKeys(context: Context, range: KeyRange): Promise<bigint | un
   try {
     return (await kv.range({ ...range, count_only: true }, context.freshBounds())).count;
   } catch (error) {
-    if (error instanceof ClientError && error.code === StatusCode.PermissionDenied) return undefined;
+    if (failedWith(error, 'permission-denied')) return undefined;
     throw error;
   }
 }

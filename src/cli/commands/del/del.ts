@@ -10,6 +10,7 @@ import { bool, type FlagValues, string } from '../../flags/index.ts';
 import { conditionFlags, conditionOf } from '../../command-parts/conditions.ts';
 import { globFlag, patternOf } from '../../command-parts/glob.ts';
 import { keyRange } from '../../command-parts/ranges.ts';
+import type { RangeWords } from '../../command-parts/undo-hint.ts';
 import { showsRemarks } from '../../io/audience.ts';
 
 export const delFlags = {
@@ -92,16 +93,21 @@ async function run(context: Context, options: Options): Promise<void> {
   // Scripts for Go's etcdctl also run on terminals, so only a protected context prompts for confirmation.
   if (context.settings.context?.isProtected !== true || !canAsk(context.io)) await warnOfRange(context, options);
   else if (!options.isAnnounced) await (await import('./confirm.ts')).confirmRange(context, request);
-  const response =
+  const words = { ...options.flags, args: options.invocation.args };
+  const deleted =
     options.saveFirst === ''
-      ? await kv.deleteRange(request, context.freshBounds())
-      : await (await import('./save-first.ts')).deleteAfterSave(context, request, options.saveFirst);
+      ? await deleteRange(context, request, words)
+      : await (await import('./save-first.ts')).deleteAfterSave(context, request, options.saveFirst, words);
+  if (deleted === 0n) await hintAtMeaning(context, request);
+}
+
+async function deleteRange(context: Context, request: DelOptions['request'], words: RangeWords): Promise<bigint> {
+  const response = await (await context.client()).kv.deleteRange(request, context.freshBounds());
+  const { deleted, header } = response;
   context.print.del(response);
-  if (response.deleted === 0n) await hintAtMeaning(context, request);
-  if (request.range_end.length > 0 && response.deleted > 0n && response.header && showsRemarks(context.io)) {
-    const { showUndoHint } = await import('./undo-hint.ts');
-    showUndoHint(context, options.flags, options.invocation, response.header.revision);
-  }
+  if (request.range_end.length > 0 && deleted > 0n && header && showsRemarks(context.io))
+    (await import('../../command-parts/undo-hint.ts')).showUndo(context, [header.revision], words);
+  return deleted;
 }
 
 async function hintAtMeaning(context: Context, range: KeyRange): Promise<void> {

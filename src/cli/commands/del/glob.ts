@@ -1,14 +1,14 @@
-import { etcdctl, quote, rawText } from '../../../base/index.ts';
+import { compareBytes, etcdctl, quote, rawText } from '../../../base/index.ts';
 import { Spool } from '../../../base/spool.ts';
 import { SpooledList } from '../../../base/spooled-list.ts';
+import { createInspector } from '../../../operations/cluster/index.ts';
 import { type Deletion, deleteUnchanged, deletionPacking } from '../../../operations/edit/index.ts';
 import { parseGlob, readMatches } from '../../../operations/glob/index.ts';
 import { openKeyReader } from '../../../operations/keys/index.ts';
 import type { KeyValue } from '../../../protocol/wire/index.ts';
-import { clusterAccess } from '../../command-parts/cluster-access.ts';
 import { readDependencies } from '../../command-parts/key-reading.ts';
-import { keyCount, stopError, tallyLines } from '../../command-parts/outcome.ts';
-import { showUndo } from '../../command-parts/undo-hint.ts';
+import { keyCount, stopError } from '../../command-parts/outcome.ts';
+import { showUndo, wordsFor } from '../../command-parts/undo-hint.ts';
 import { CliError } from '../../errors/errors.ts';
 import { ExitCode } from '../../errors/exit-codes.ts';
 import { confirm } from '../../io/confirm.ts';
@@ -54,22 +54,20 @@ async function deleteWith(context: Context, spool: Spool, pattern: string, optio
     deleted += batch.length;
     previous.push(...batch.flatMap(({ key }) => pairs.get(rawText(key)) ?? []));
   };
-  const writing = { access: clusterAccess(context), onWarning: reading.onWarning };
+  const writing = { ...reading, inspector: createInspector(settings.client) };
   const run = { revision: header?.revision ?? 0n, start: () => io.interrupts(), onDeleted };
   const { revisions, contended, stop } = await deleteUnchanged(writing, matched.items(), run);
+  previous.sort((a, b) => compareBytes(a.key, b.key));
   const revision = revisions.at(-1) ?? run.revision;
   print.del({ header: header && { ...header, revision }, deleted: BigInt(deleted), prev_kvs: previous });
-  showUndo(context, revisions, { keys: [glob.prefix], isPrefix: glob.range.range_end.length > 0 });
+  showUndo(context, revisions, wordsFor(glob.prefix, glob.range.range_end.length > 0));
   const again = etcdctl`del ${pattern} --glob`;
   if (stop !== undefined) {
     const progress = `del stopped after ${deleted} of ${keyCount(matched.length)}`;
-    throw stopError(stop, { progress, hint: `to continue: ${again}`, signal: io.interrupts() });
+    throw stopError(stop, { progress, hints: [`hint: to continue: ${again}`], signal: io.interrupts() });
   }
   if (contended.count === 0) return;
   throw new CliError(ExitCode.Error, 'some keys were not deleted', {
-    details: [
-      ...tallyLines('keys that other clients wrote meanwhile', contended),
-      `hint: to delete them too: ${again}`,
-    ],
+    details: [...contended.lines('keys that other clients wrote meanwhile'), `hint: to delete them too: ${again}`],
   });
 }

@@ -1,67 +1,48 @@
 /** `del --save-first`: deletes only the values that a verified snapshot has. */
-import type { KeyRange } from '../../../base/index.ts';
-import { type Client, failedWith } from '../../../client/index.ts';
-import { requireKeys } from '../../../operations/backup/index.ts';
-import {
-  Compare_CompareResult,
-  Compare_CompareTarget,
-  type DeleteRangeResponse,
-} from '../../../protocol/wire/index.ts';
-import { clusterAccess } from '../../command-parts/cluster-access.ts';
+import { savedKeys } from '../../../operations/backup/index.ts';
+import { deleteSaved } from '../../../operations/edit/index.ts';
+import { formatRevisions, revisionsOf } from '../../../operations/rollback/index.ts';
+import { ConflictError } from '../../../operations/writer/index.ts';
+import { readDependencies } from '../../command-parts/key-reading.ts';
+import { keyCount, stopError } from '../../command-parts/outcome.ts';
+import { type RangeWords, showSavedState, showUndo } from '../../command-parts/undo-hint.ts';
 import { CliError } from '../../errors/errors.ts';
 import { ExitCode } from '../../errors/exit-codes.ts';
 import type { Context } from '../../program/context.ts';
 import { withSavedFirst } from '../snapshot/save-first.ts';
-
-type Request = KeyRange & { readonly prev_kv: boolean };
+import type { KeyRange } from '../../../base/index.ts';
 
 /**
- * Deletes a range unless one of its keys was written after a revision. Returns undefined in that case.
- * @param requireSaved compares the keys with the snapshot, if etcd cannot compare them
+ * Returns the number of deleted keys.
+ * @throws {CliError} if the snapshot cannot be saved, or lacks the present value of a key
  */
-async function deleteUnlessNewer(
+export async function deleteAfterSave(
   context: Context,
-  { kv }: Client,
-  request: Request,
-  revision: bigint,
-  requireSaved: () => Promise<void>,
-): Promise<DeleteRangeResponse | undefined> {
-  const { key, range_end } = request;
-  const isSaved = {
-    key,
-    range_end,
-    target: Compare_CompareTarget.MOD,
-    result: Compare_CompareResult.LESS,
-    mod_revision: revision + 1n,
-  };
-  try {
-    const txn = { compare: [isSaved], success: [{ request_delete_range: request }] };
-    const { header, responses } = await kv.txn(txn, context.freshBounds());
-    const response = responses.at(0)?.response_delete_range;
-    return response && { ...response, header };
-  } catch (error) {
-    if (!failedWith(error, 'no-space')) throw error;
-    // When etcd 3.3 is full, it refuses every transaction. From now on no other client can write a key either, but the
-    // write that filled the database may have come after the first comparison.
-    await requireSaved();
-    return kv.deleteRange(request, context.freshBounds());
-  }
-}
-
-/** @throws {CliError} if the snapshot cannot be saved, or lacks the present value of a key */
-export function deleteAfterSave(context: Context, request: Request, path: string): Promise<DeleteRangeResponse> {
+  request: KeyRange & { readonly prev_kv: boolean },
+  path: string,
+  words: RangeWords,
+): Promise<bigint> {
+  const { prev_kv: prevKv, ...range } = request;
   const signal = context.io.interrupts();
-  return withSavedFirst(context, path, signal, async (database, revision) => {
-    const { key, range_end } = request;
-    const requireSaved = async (): Promise<void> => {
-      await requireKeys({ access: clusterAccess(context), signal }, database, { key, range_end });
-      signal.throwIfAborted();
-    };
-    await requireSaved();
-    const response = await deleteUnlessNewer(context, await context.client(), request, revision, requireSaved);
-    if (response !== undefined) return response;
-    throw new CliError(ExitCode.Error, 'a key was written after the snapshot: nothing was deleted', {
-      details: ['hint: stop the writers of these keys, and give --save-first=NEW_FILE'],
-    });
-  });
+  const deps = { ...readDependencies(context), signal };
+  const { response, revisions, stop } = await withSavedFirst(context, path, signal, (database, revision) =>
+    deleteSaved(deps, { range, revision, prevKv, keys: savedKeys(deps, database, range) }),
+  );
+  const { deleted } = response;
+  if (stop === undefined || deleted > 0n) context.print.del(response);
+  if (revisions.length > 1)
+    context.note(`the range was deleted in steps, at the revisions ${formatRevisions(revisionsOf(revisions))}`);
+  showUndo(context, revisions, words);
+  if (deleted > 0n) showSavedState(context, path, words);
+  if (stop === undefined) return deleted;
+  const progress = `del stopped after ${keyCount(deleted)}`;
+  if (!(stop.error instanceof ConflictError))
+    throw stopError(stop, { progress, hints: ['hint: to continue, run the same command again'], signal });
+  throw new CliError(
+    ExitCode.Error,
+    `a key was written after the snapshot: ${deleted > 0n ? progress : 'nothing was deleted'}`,
+    {
+      details: ['hint: stop the writers of these keys, keep that file, and give --save-first=NEW_FILE'],
+    },
+  );
 }

@@ -1,13 +1,14 @@
 import { atLeast, equalBytes, etcdctl, inputLimits, messageOf, printable, shellWord } from '../../../base/index.ts';
 import { OperationError } from '../../../base/operation-error.ts';
 import { ClientError } from '../../../client/index.ts';
-import { isApiServerObject, readKey, writeKey } from '../../../operations/edit/index.ts';
+import { readKey, writeKey } from '../../../operations/edit/index.ts';
 import type { ClusterAccess } from '../../../operations/index.ts';
+import { isApiServerObject } from '../../../operations/writer/index.ts';
 import type { KeyValue } from '../../../protocol/wire/index.ts';
 import { only } from '../../command-parts/arguments.ts';
 import { temporaryDirectory } from '../../command-parts/interruptible.ts';
 import { keyBytes } from '../../command-parts/ranges.ts';
-import { showUndo } from '../../command-parts/undo-hint.ts';
+import { showUndo, wordsFor } from '../../command-parts/undo-hint.ts';
 import { writingAccess } from '../../command-parts/writing-access.ts';
 import { badArgs, CliError } from '../../errors/errors.ts';
 import { ExitCode, interruptExitCode } from '../../errors/exit-codes.ts';
@@ -60,7 +61,7 @@ async function run(context: Context, { key, dryRun }: Options): Promise<void> {
   }
   draft.remove();
   print.report(editReport(revision === undefined ? { changed: false } : { changed: true, revision }));
-  if (revision !== undefined) showUndo(context, [revision], { keys: [key], isPrefix: false });
+  if (revision !== undefined) showUndo(context, [revision], wordsFor(key, false));
 }
 
 function editable(key: Uint8Array, kv: KeyValue | undefined): KeyValue {

@@ -2,7 +2,7 @@ import { type Condition, requireCondition, writeIf } from '../../../operations/e
 import type { Init, KeyValue, PutRequest, PutResponse } from '../../../protocol/wire/index.ts';
 import { clusterAccess } from '../../command-parts/cluster-access.ts';
 import { orConditionFalse } from '../../command-parts/conditions.ts';
-import { showUndo } from '../../command-parts/undo-hint.ts';
+import { showUndo, wordsFor } from '../../command-parts/undo-hint.ts';
 import { CliError } from '../../errors/errors.ts';
 import { ExitCode } from '../../errors/exit-codes.ts';
 import type { Context } from '../../program/context.ts';
@@ -49,5 +49,5 @@ export async function putAfterReading(context: Context, request: Init<PutRequest
   };
   const response = await (ttlSeconds > 0 ? putWithTtl(context, ttlSeconds, put) : put());
   if (ttlSeconds === 0) context.print.put(response);
-  if (response.header) showUndo(context, [response.header.revision], { keys: [key], isPrefix: false });
+  if (response.header) showUndo(context, [response.header.revision], wordsFor(key, false));
 }

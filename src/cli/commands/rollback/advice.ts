@@ -1,23 +1,22 @@
 /**
  * Builds the messages for a rollback that is refused, stops early or is incomplete, including the command to run next.
  */
-import { etcdctl, etcdutl, messageOf, printable, timeInName } from '../../../base/index.ts';
+import { etcdctl, etcdutl, printable, timeInName } from '../../../base/index.ts';
 import { ClientError, hasReason } from '../../../client/index.ts';
 import { OperationError } from '../../../base/operation-error.ts';
 import {
-  type Change,
   formatRevisions,
-  isNoSpace,
   joinRevisions,
-  NoSpaceError,
   type RollbackPlan,
   type RollbackResult,
   spanOf,
   TerminatingError,
 } from '../../../operations/rollback/index.ts';
+import { type GuardedChange, isNoSpace, NoSpaceError } from '../../../operations/writer/index.ts';
+import { stopError } from '../../command-parts/outcome.ts';
 import type { Context } from '../../program/context.ts';
 import { CliError } from '../../errors/errors.ts';
-import { ExitCode, interruptExitCode } from '../../errors/exit-codes.ts';
+import { ExitCode } from '../../errors/exit-codes.ts';
 import { rollbackCommand } from './commands.ts';
 import { deletionLines } from './deleted-objects.ts';
 import type { Options } from './options.ts';
@@ -43,7 +42,11 @@ export function checkPrefix(context: Context, options: Options, { keysUnderPrefi
 
 /** Adds hints to an error that occurred before the first write. */
 export function explainRefusal(error: unknown, options: Options): unknown {
-  if (error instanceof NoSpaceError) return failure(error.message, [...error.details, ...spaceHints(options, error)]);
+  if (error instanceof NoSpaceError)
+    return failure('the database has no space for the rollback: nothing was changed', [
+      error.causeLine,
+      ...spaceHints(options, error),
+    ]);
   if (error instanceof TerminatingError) {
     const force = 'hint: --allow-terminating writes the stored versions anyway';
     return failure(error.message, [...deletionLines(options, error.deletions), force]);
@@ -105,23 +108,23 @@ function spaceHints(options: Options, { fitsDefragmented = false, hasAlarm = fal
 }
 
 /** Builds the error for a rollback that stopped after it had begun to write. */
-export function stopError(
+export function explainStop(
   options: Options,
   plan: RollbackPlan,
   written: number,
-  { error, uncertain }: NonNullable<RollbackResult['stop']>,
+  stop: NonNullable<RollbackResult['stop']>,
   signal: AbortSignal,
 ): CliError {
-  const isInterrupt = signal.aborted && error === signal.reason;
-  const cause = isInterrupt ? 'interrupted' : messageOf(error);
-  return new CliError(
-    isInterrupt ? interruptExitCode(signal) : ExitCode.Error,
-    `rollback stopped after ${written} of ${plan.changes.length} keys: ${cause}`,
-    { details: [...uncertainLines(uncertain), ...stopHints(options, error)], cause: error },
-  );
+  const progress = `rollback stopped after ${written} of ${plan.changes.length} keys`;
+  return stopError(stop, {
+    progress,
+    explanation: uncertainLines(stop.uncertain),
+    hints: stopHints(options, stop.error),
+    signal,
+  });
 }
 
-function uncertainLines(batch: readonly Change[]): string[] {
+function uncertainLines(batch: readonly GuardedChange[]): string[] {
   if (batch.length === 0) return [];
   return [
     'one more transaction may have been applied, and no undo command reverts it. Its keys:',

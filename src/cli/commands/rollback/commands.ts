@@ -1,7 +1,7 @@
 /** The rollback commands that a rollback suggests. */
-import { etcdctl, utf8Decode } from '../../../base/index.ts';
-import type { List } from '../../../base/list.ts';
-import { type Change, formatRevisions, revisionsOf, type RollbackResult } from '../../../operations/rollback/index.ts';
+import { etcdctl } from '../../../base/index.ts';
+import { commonScope, formatRevisions, revisionsOf, type RollbackResult } from '../../../operations/rollback/index.ts';
+import { type RangeWords, wordsFor } from '../../command-parts/undo-hint.ts';
 import type { Options } from './options.ts';
 
 /**
@@ -35,13 +35,10 @@ export function rollbackCommand(options: Options, changes: Partial<Options> = {}
 }
 
 /** Returns the command that reverts exactly the transactions that this rollback wrote. */
-export function undoCommand(options: Options, { revisions, written }: RollbackResult): string {
-  // Restrict the undo command to the common prefix of the written keys. It reverts the same changes, but needs no
-  // permission to read other keys.
-  const shared = options.args.length > 0 ? undefined : commonPrefix(written);
+export function undoCommand(options: Options, result: RollbackResult): string {
   return rollbackCommand(options, {
-    ...(shared !== undefined && { args: shared ? [shared] : [], prefix: shared !== '', fromKey: false }),
-    undoRev: revisionsOf(revisions),
+    ...writtenRange(options, result),
+    undoRev: revisionsOf(result.revisions),
     from: '',
     saveFirst: '',
     freeSpace: false,
@@ -53,12 +50,6 @@ export function undoCommand(options: Options, { revisions, written }: RollbackRe
   });
 }
 
-/** Returns the common prefix of the keys, cut before the first byte that is not printable ASCII. */
-function commonPrefix(changes: List<Change>): string {
-  let prefix = changes.at(0)?.key ?? new Uint8Array(0);
-  for (const { key } of changes) {
-    const end = prefix.findIndex((byte, at) => byte !== key[at]);
-    if (end >= 0) prefix = prefix.subarray(0, end);
-  }
-  return /^[ -~]*/.exec(utf8Decode(prefix))?.[0] ?? '';
-}
+/** Returns the user's range, or else the common prefix of the written keys, which needs no permission to read other keys. */
+export const writtenRange = ({ args, prefix, fromKey }: Options, { written }: RollbackResult): RangeWords =>
+  args.length > 0 ? { args, prefix, fromKey } : wordsFor(commonScope(written.map(({ key }) => key)).key, true);

@@ -1,8 +1,8 @@
 /** `--free-space`: makes room for a rollback, and removes only the history that `--save-first` has saved. */
 import { type Database, liveKeys } from '../../../offline/snapshot/index.ts';
 import { type ResolveEvent, resolveAlarms } from '../../../operations/alarms/index.ts';
-import { checkRollback, type RollbackPlan } from '../../../operations/rollback/index.ts';
-import { type Space, storedBytes } from '../../../operations/transfer/index.ts';
+import type { RollbackPlan } from '../../../operations/rollback/index.ts';
+import { preflight, type Space, storedBytes } from '../../../operations/writer/index.ts';
 import { clusterMembers } from '../../command-parts/endpoint-targets.ts';
 import type { Context } from '../../program/context.ts';
 import { defragDependencies, explainFailure } from '../defrag/output.ts';
@@ -41,7 +41,10 @@ export async function freeSpace(context: Context, plan: RollbackPlan, saved: Sav
   const options = { keep: 0n, maxUsage: 100, isDryRun: false, room };
   const { report, failure } = await resolveAlarms({ ...deps, onProgress }, await clusterMembers(deps.access), options);
   deps.clear();
-  const space = report.ok ? await checkRollback(deps, plan).catch((error: unknown) => ({ error })) : undefined;
+  const checking = { ...deps, onWarning: (text: string) => context.note(`Warning: ${text}`) };
+  const space = report.ok
+    ? await preflight(checking, plan.store, plan.changes).catch((error: unknown) => ({ error }))
+    : undefined;
   if (space !== undefined && !('error' in space)) return space;
   if (saved !== undefined && report.compactedRevision !== undefined)
     context.note(

@@ -5,14 +5,13 @@ import { Spool } from '../../../base/spool.ts';
 import { createInspector } from '../../../operations/cluster/index.ts';
 import {
   applyRollback,
-  checkRollback,
-  checkSpace,
-  NoSpaceError,
   type Past,
   planRollback,
   type RollbackPlan,
   type RollbackResult,
 } from '../../../operations/rollback/index.ts';
+import { checkSpace, NoSpaceError, preflight } from '../../../operations/writer/index.ts';
+import { showSavedState } from '../../command-parts/undo-hint.ts';
 import { clusterAccess } from '../../command-parts/cluster-access.ts';
 import { defineCommand } from '../../program/command.ts';
 import { canAsk, confirm } from '../../io/confirm.ts';
@@ -21,8 +20,8 @@ import { CliError } from '../../errors/errors.ts';
 import { ExitCode } from '../../errors/exit-codes.ts';
 import { exceptionLines, planLines, rollbackReport } from './report.ts';
 import { progressBar } from '../../io/progress.ts';
-import { checkPrefix, explainRefusal, requireComplete, stopError } from './advice.ts';
-import { undoCommand } from './commands.ts';
+import { checkPrefix, explainRefusal, explainStop, requireComplete } from './advice.ts';
+import { undoCommand, writtenRange } from './commands.ts';
 import type { Saved } from './free-space.ts';
 import { deletionLines } from './deleted-objects.ts';
 import { printLines } from '../../command-parts/print-lines.ts';
@@ -83,9 +82,10 @@ async function prepare(
       details: ['hint: without a terminal, add --yes'],
     });
   }
-  const space = await checkRollback(deps, plan).catch((error: unknown) => remediable(error, options));
+  const space = await preflight({ ...deps, onWarning: (text) => warn([text]) }, plan.store, plan.changes).catch(
+    (error: unknown) => remediable(error, options),
+  );
   const isFull = space instanceof NoSpaceError;
-  if (!isFull) warn(space.warnings);
   signal.throwIfAborted();
   const text = [lines, ...(isFull ? [remedyText(space)] : []), 'Apply these changes?'].join('\n');
   await Promise.race([confirm(io, settings.yes, { text }), once(signal, 'abort')]);
@@ -155,8 +155,16 @@ function conclude(context: Context, options: Options, plan: RollbackPlan, result
     const count = transactions === 1 ? 'one transaction' : `${transactions} transactions`;
     print.line(undo ? `rolled back in ${count}, now at revision ${revision}\nto undo: ${undo}` : 'nothing was changed');
   } else if (undo) context.note(`to undo: ${undo}`);
+  if (undo && options.saveFirst !== '') {
+    const range = writtenRange(options, result);
+    showSavedState(
+      context,
+      options.saveFirst,
+      range.args.length > 0 ? range : { ...range, args: ['PREFIX'], prefix: true },
+    );
+  }
   print.report(rollbackReport({ changes: written, skipped, permanent, transactions, revision, undo }));
-  if (stop !== undefined) throw stopError(options, plan, written.length, stop, context.io.interrupts());
+  if (stop !== undefined) throw explainStop(options, plan, written.length, stop, context.io.interrupts());
   requireComplete(options, { ...plan, skipped });
 }
 

@@ -1,7 +1,8 @@
+import { Readable } from 'node:stream';
 import { describe, expect, it } from 'vitest';
 import { prefixRange } from '../../../../src/base/index.ts';
 import { type Database, withDatabase } from '../../../../src/offline/snapshot/index.ts';
-import { requireKeys, requireSameHistory } from '../../../../src/operations/backup/index.ts';
+import { requireSameHistory, savedKeys } from '../../../../src/operations/backup/index.ts';
 import { fakeClient } from '../../../support/fake-client.ts';
 import { bytes, KeyStore, refusalOf } from '../../../support/key-store.ts';
 import { History } from '../../offline/snapshot/history.ts';
@@ -90,8 +91,10 @@ describe('an existing snapshot and the history of the cluster', () => {
 
 describe('a snapshot and the keys that are to be deleted', () => {
   const SAVED = { 'app/a': '1', 'app/b': '2', other: '3' };
-  const check = (store: KeyStore): Promise<void> =>
-    withSnapshot(SAVED, [], (database) => requireKeys(dependenciesOf(store), database, prefixRange(bytes('app/'))));
+  const check = (store: KeyStore): Promise<unknown[]> =>
+    withSnapshot(SAVED, [], (database) =>
+      Readable.from(savedKeys(dependenciesOf(store), database, prefixRange(bytes('app/')))).toArray(),
+    );
   const lacking = (key: string): string[] => [
     'unfit-snapshot',
     '/s.db lacks the present value of a key: nothing was changed',
@@ -103,7 +106,7 @@ describe('a snapshot and the keys that are to be deleted', () => {
     const store = new KeyStore(SAVED);
     store.del('app/a');
     store.put({ other: 'changed' });
-    await expect(check(store)).resolves.toBeUndefined();
+    await expect(check(store)).resolves.toHaveLength(1);
   });
 
   it.each([

@@ -3,10 +3,10 @@ import { expect, it } from 'vitest';
 import { defaultSettings } from '../../../../src/cli/connection/settings.ts';
 import { ClientError } from '../../../../src/client/index.ts';
 import { createInspector } from '../../../../src/operations/cluster/index.ts';
-import { applyRollback, changeKind, checkRollback } from '../../../../src/operations/rollback/index.ts';
+import { applyRollback, changeKind } from '../../../../src/operations/rollback/index.ts';
 import { fakeClient } from '../../../support/fake-client.ts';
 import { text } from '../history/fake-store.ts';
-import { key, plan, to, undo } from './plans.ts';
+import { checkRollback, key, plan, to, undo } from './plans.ts';
 import { WatchedStore } from './store.ts';
 
 it('the result of a rollback tells the kind of each change, and keeps no values', async () => {
@@ -46,7 +46,7 @@ it('rollback finds a NOSPACE alarm before the first write', async () => {
   await expect(checkRollback(deps, await plan(store, to(2n)))).rejects.toMatchObject({
     reason: 'no-space',
     hasAlarm: true,
-    details: ['cause: the cluster has a NOSPACE alarm'],
+    causeLine: 'cause: the cluster has a NOSPACE alarm',
   });
 });
 

@@ -4,6 +4,7 @@ import {
   type RollbackOptions,
   type RollbackTarget,
 } from '../../../../src/operations/rollback/index.ts';
+import { preflight, type PreflightDependencies } from '../../../../src/operations/writer/index.ts';
 import { ALL } from '../history/fake-store.ts';
 import type { WatchedStore } from './store.ts';
 
@@ -16,3 +17,8 @@ export const defaults = { range: ALL, dropExpiredLeases: false, allowVolumeDelet
 export const plan = (store: WatchedStore, target: RollbackTarget, more: Partial<RollbackOptions> = {}) =>
   planRollback({ access: store.access() }, { ...defaults, target, ...more });
 export const key = (name: string) => Buffer.from(name);
+
+export const checkRollback = (
+  deps: Omit<PreflightDependencies, 'onWarning'>,
+  { store, changes }: Awaited<ReturnType<typeof planRollback>>,
+) => preflight({ ...deps, onWarning: () => undefined }, store, changes);

@@ -5,7 +5,6 @@ import { defaultSettings } from '../../../../src/cli/connection/settings.ts';
 import {
   applyRollback,
   changeKind,
-  checkRollback,
   formatRevisions,
   parseRevisions,
   planRollback,
@@ -13,7 +12,7 @@ import {
 import { OperationError } from '../../../../src/base/operation-error.ts';
 import { fakeClient } from '../../../support/fake-client.ts';
 import { text } from '../history/fake-store.ts';
-import { defaults, key, plan, to, undo } from './plans.ts';
+import { defaults, key, plan, to, undo, checkRollback } from './plans.ts';
 import { WatchedStore } from './store.ts';
 
 const keyList = (name: string) =>

@@ -35,7 +35,8 @@ export async function importInto(
     },
   );
   await checkImport(all, plan);
-  await applyImport(all, plan);
+  const { stop } = await applyImport(all, plan);
+  if (stop !== undefined) throw stop.error;
   if (plan.incompleteness !== undefined) throw plan.incompleteness;
   return Object.values(plan.report);
 }

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
-import { ConflictError, type ImportOptions } from '../../../../src/operations/transfer/index.ts';
+import { ConflictError } from '../../../../src/operations/writer/index.ts';
+import type { ImportOptions } from '../../../../src/operations/transfer/index.ts';
 import { bytes, KeyStore, refusalOf } from '../../../support/key-store.ts';
 import { importInto } from './importing.ts';
 

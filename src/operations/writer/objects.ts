@@ -1,9 +1,9 @@
+import { rawText } from '../../base/index.ts';
 import { isKubernetes, rootOf } from '../../kubernetes/index.ts';
-import { latin1 } from '../transfer/index.ts';
 
 const OPENING_BRACE = 0x7b;
 
-export const isInRegistry = (key: Uint8Array): boolean => rootOf(latin1(key)) !== undefined;
+export const isInRegistry = (key: Uint8Array): boolean => rootOf(rawText(key)) !== undefined;
 
 /**
  * Whether a value is an object that Kubernetes' API server has stored under this key. Only the API server writes the

@@ -1,5 +1,5 @@
 /**
- * Checks in advance that a rollback, an import or a mirror's writes fit under the quota. A write that exceeds the quota
+ * Checks in advance that writes fit under the quota. A write that exceeds the quota
  * raises NOSPACE, which stops all clients. The usual cure is a compaction, but that removes the history from which a
  * rollback takes its values.
  */
@@ -20,10 +20,10 @@ import type { ClusterAccess } from '../cluster-access.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import { MAX_TXN_BYTES, MAX_TXN_OPS } from './batches.ts';
 import { storedBytes } from './stored-bytes.ts';
-import type { GuardedChange, WriteDependencies } from './write.ts';
+import type { GuardedChange } from './change.ts';
+import type { Connection } from './store.ts';
 
 type Change = Pick<GuardedChange, 'key' | 'value'>;
-type Store = Pick<WriteDependencies, 'client' | 'bounds'>;
 
 /** The bytes that etcd's quota check adds for each put. */
 const PUT_OVERHEAD_BYTES = 256;
@@ -44,17 +44,28 @@ export class NoSpaceError extends OperationError<'no-space'> {
   /** Whether the changes would fit after a defragmentation, which keeps the history. */
   readonly fitsDefragmented: boolean;
   readonly hasAlarm: boolean;
+  /** The details without the hint, for a caller that knows a better way out. */
+  readonly causeLine: string;
   /** Whether this connection is known to reach every member, which a defragmentation requires. */
   readonly reachesAll: boolean;
 
   constructor(cause: string, { fitsDefragmented = false, hasAlarm = false, reachesAll = false }) {
-    super('no-space', 'the database has no space for the rollback: nothing was changed', {
-      details: [`cause: ${cause}`],
+    const free = `compact and defragment the database${hasAlarm ? '; then disarm the alarm' : ''}`;
+    super('no-space', 'the database has no space for the keys: nothing was changed', {
+      details: [`cause: ${cause}`, `hint: raise --quota-backend-bytes=BYTES on the members, or ${free}`],
     });
+    this.causeLine = `cause: ${cause}`;
     this.fitsDefragmented = fitsDefragmented;
     this.hasAlarm = hasAlarm;
     this.reachesAll = reachesAll;
   }
+}
+
+export const alarmError = (): NoSpaceError => new NoSpaceError('the cluster has a NOSPACE alarm', { hasAlarm: true });
+
+async function isAlarmed({ client, bounds }: Connection, status: MemberStatus): Promise<boolean> {
+  const { alarms = [] } = await withAlarms({ client, status }, bounds());
+  return alarms.some(({ alarm }) => alarm === 'NOSPACE');
 }
 
 export const isNoSpace = (error: unknown): boolean => failedWith(error, 'no-space');
@@ -62,7 +73,7 @@ export const isNoSpace = (error: unknown): boolean => failedWith(error, 'no-spac
 const costOf = ({ key, value }: Change): number => (value ? PUT_OVERHEAD_BYTES + key.length + value.length : 0);
 
 /** The bytes that etcd's quota check charges for these changes in one transaction. */
-export const totalCost = (changes: List<Change>): number => Demand.of(changes).cost;
+export const totalCost = (changes: Iterable<Change>): number => Demand.of(changes).cost;
 
 /** The space that some changes need. A caller that streams its changes adds them one by one. */
 export class Demand {
@@ -93,20 +104,24 @@ export interface SpaceDependencies {
 }
 
 /** @throws NoSpaceError */
-export const checkSpace = (deps: SpaceDependencies, store: Store, changes: List<Change>): Promise<Space> =>
+export const checkSpace = (deps: SpaceDependencies, store: Connection, changes: List<Change>): Promise<Space> =>
   checkDemand(deps, store, Demand.of(changes));
 
-/** @throws NoSpaceError */
+/**
+ * @param isOnlyCheck no put follows that would meet the quota or an alarm, so both are read even for small changes
+ * @throws NoSpaceError
+ */
 export async function checkDemand(
   deps: SpaceDependencies,
-  store: Store,
+  store: Connection,
   { count, cost, stored, largest }: Omit<Demand, 'add'>,
+  isOnlyCheck = false,
 ): Promise<Space> {
   // etcd accepts deletions even when the database is full.
   if (cost === 0) return { roomBytes: Infinity, warnings: [] };
   const overhead = Math.min(count, MAX_TXN_OPS) * PUT_OVERHEAD_BYTES;
   const batchCost = Math.min(cost, MAX_TXN_OPS * largest, Math.max(largest, MAX_TXN_BYTES + overhead));
-  const { statuses, reachesAll } = await readStatuses(deps, store, cost >= SMALL_BYTES);
+  const { statuses, reachesAll } = await readStatuses(deps, store, isOnlyCheck || cost >= SMALL_BYTES);
   let roomBytes = Infinity;
   const full: { readonly status: MemberStatus; readonly text: string; readonly fitsDefragmented: boolean }[] = [];
   for (const status of statuses) {
@@ -121,14 +136,13 @@ export async function checkDemand(
   }
   const [first] = full;
   if (first !== undefined) {
-    const { alarms = [] } = await withAlarms({ client: store.client, status: first.status }, store.bounds());
-    const hasAlarm = alarms.some(({ alarm }) => alarm === 'NOSPACE');
     throw new NoSpaceError(first.text, {
-      hasAlarm,
+      hasAlarm: await isAlarmed(store, first.status),
       reachesAll,
       fitsDefragmented: full.every((each) => each.fitsDefragmented),
     });
   }
+  if (isOnlyCheck && statuses[0] && (await isAlarmed(store, statuses[0]))) throw alarmError();
   const isKnown = statuses.length > 0 && statuses.every(({ dbSizeQuota }) => dbSizeQuota !== undefined);
   const warning = `the quota could not be read, so it is unknown whether the database has room for ${formatSize(Math.ceil(stored))}`;
   return { roomBytes, warnings: isKnown || cost < SMALL_BYTES ? [] : [warning] };
@@ -139,7 +153,7 @@ export async function checkDemand(
  */
 async function readStatuses(
   deps: SpaceDependencies,
-  store: Store,
+  store: Connection,
   isThorough: boolean,
 ): Promise<{ statuses: MemberStatus[]; reachesAll: boolean }> {
   const status = await readStatus(store.client, store.bounds()).catch(requestFailure);

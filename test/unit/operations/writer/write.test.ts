@@ -1,10 +1,35 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
-import { sendInBatches } from '../../../../src/operations/transfer/batches.ts';
-import { checkWritable, writeGuarded } from '../../../../src/operations/transfer/write.ts';
+import { sendInBatches } from '../../../../src/operations/writer/batches.ts';
+import { List } from '../../../../src/base/list.ts';
+import { defaultSettings } from '../../../../src/cli/connection/settings.ts';
+import { createInspector } from '../../../../src/operations/cluster/index.ts';
+import { type GuardedChange, preflight, writeChanges } from '../../../../src/operations/writer/index.ts';
 import { bytes, denied, KeyStore, refusalOf, rpcError } from '../../../support/key-store.ts';
 
-const writing = ({ client }: KeyStore) => ({ client, bounds: () => ({}) });
+const storeOf = ({ client, revision }: KeyStore) => ({
+  client,
+  revision,
+  bounds: () => ({}),
+  reconnect: async () => client,
+});
+
+const probe = (store: KeyStore, changes: GuardedChange[]) =>
+  preflight(
+    { ...store.reading(), inspector: createInspector(defaultSettings.client) },
+    storeOf(store),
+    List.of(changes),
+  );
+
+async function write(
+  store: KeyStore,
+  changes: GuardedChange[],
+  options?: Parameters<typeof writeChanges>[2],
+): Promise<void> {
+  const { stop } = await writeChanges(storeOf(store), List.of(changes), options);
+  if (stop !== undefined) throw stop.error;
+}
+
 const change = (key: string, value?: string, modRevision = 0n) => ({
   key: bytes(key),
   value: value === undefined ? undefined : bytes(value),
@@ -62,9 +87,9 @@ describe('sendInBatches', () => {
 });
 
 describe('guarded writes', () => {
-  it('checkWritable probes with transactions that write nothing: first all keys with empty values, then the largest size', async () => {
+  it('the preflight probes with transactions that write nothing: first all keys with empty values, then the largest size', async () => {
     const store = new KeyStore({ b: '' });
-    await checkWritable(writing(store), [change('a', 'v'.repeat(12)), change('b')]);
+    await probe(store, [change('a', 'v'.repeat(12)), change('b')]);
     expect(store.client.requests('kv.txn')).toMatchObject([
       {
         failure: [
@@ -77,17 +102,17 @@ describe('guarded writes', () => {
     expect(store.keys()).toEqual({ b: '' });
   });
 
-  it('writeGuarded grants one lease for each TTL in each transaction', async () => {
+  it('a run grants one lease for each TTL in each transaction', async () => {
     const store = new KeyStore({ d: '' });
     const leased = ['a', 'b', 'c'].map((key) => ({ ...change(key, 'v'), ttl: 9n }));
-    await writeGuarded(writing(store), [...leased, change('d', undefined, 2n)], { maxBytes: 106 });
+    await write(store, [...leased, change('d', undefined, 2n)], { maxItems: 2 });
     expect([store.keys(), store.ttls.size, store.revision]).toEqual([{ a: 'v@9', b: 'v@9', c: 'v@9' }, 2, 4n]);
   });
 
-  it('writeGuarded stops if the cluster is wiped midway', async () => {
+  it('a run stops if the cluster is wiped midway', async () => {
     const store = new KeyStore({ x: '' });
-    const dependencies = { ...writing(store), onWritten: () => store.replace() };
-    expect(await refusalOf(writeGuarded(dependencies, [change('a', ''), change('b', '')], { maxItems: 1 }))).toEqual([
+    const options = { maxItems: 1, onWritten: () => store.replace() };
+    expect(await refusalOf(write(store, [change('a', ''), change('b', '')], options))).toEqual([
       'history-changed',
       'the revision went back from 3 to 2',
       'the cluster was restored or wiped, and may have lost keys that were already written',
@@ -99,27 +124,25 @@ describe('a key that leaves no room for a compare', () => {
   const large = 'v'.repeat(95);
   const limits = { maxRequestBytes: 100 };
 
-  it('writeGuarded can write and delete a key that is too large for a transaction', async () => {
+  it('a run can write and delete a key that is too large for a transaction', async () => {
     const store = Object.assign(new KeyStore({ [large]: '' }), limits);
-    await checkWritable(writing(store), [change('a', large)]);
-    await writeGuarded(writing(store), [change('a', large), change(large, undefined, 2n)]);
+    await probe(store, [change('a', large)]);
+    await write(store, [change('a', large), change(large, undefined, 2n)]);
     expect(store.keys()).toEqual({ a: large });
   });
 
-  it('if writeGuarded deletes an oversized key outside a transaction just after another client changed it, writeGuarded restores the key', async () => {
+  it('if a run deletes an oversized key outside a transaction just after another client changed it, a run restores the key', async () => {
     const store = Object.assign(new KeyStore({ [large]: '' }), limits);
     store.before = (method) => {
       if (method === 'del') Object.assign(store, { maxRequestBytes: 1000 }).put({ [large]: 'theirs' });
     };
-    expect(await refusalOf(writeGuarded(writing(store), [change(large, undefined, 2n)]))).toEqual(
-      conflict(`modified: ${large}`),
-    );
+    expect(await refusalOf(write(store, [change(large, undefined, 2n)]))).toEqual(conflict(`modified: ${large}`));
     expect(store.keys()).toEqual({ [large]: 'theirs' });
   });
 
-  it("writeGuarded does not overwrite another client's change, even if the new value is too large for a transaction", async () => {
+  it("a run does not overwrite another client's change, even if the new value is too large for a transaction", async () => {
     const store = Object.assign(new KeyStore({ a: 'theirs' }), limits);
-    expect(await refusalOf(writeGuarded(writing(store), [change('a', large)]))).toEqual(conflict('modified: a'));
+    expect(await refusalOf(write(store, [change('a', large)]))).toEqual(conflict('modified: a'));
     expect(store.revision).toBe(2n);
   });
 
@@ -127,11 +150,11 @@ describe('a key that leaves no room for a compare', () => {
     [(store) => store.del('a'), {}],
     [(store) => store.put({ a: 'theirs' }, store.grant(9n)), { a: 'theirs@9' }],
   ])(
-    "if a put that is too large for a transaction overwrites another client's change, writeGuarded restores that change (%#)",
+    "if a put that is too large for a transaction overwrites another client's change, a run restores that change (%#)",
     async (meddle, keys) => {
       const store = Object.assign(new KeyStore({ a: 'old' }), limits);
       store.before = (method) => (method === 'put' ? meddle(store) : undefined);
-      expect(await refusalOf(writeGuarded(writing(store), [change('a', large, 2n)]))).toEqual(conflict('modified: a'));
+      expect(await refusalOf(write(store, [change('a', large, 2n)]))).toEqual(conflict('modified: a'));
       expect(store.keys()).toEqual(keys);
     },
   );
@@ -140,14 +163,14 @@ describe('a key that leaves no room for a compare', () => {
     [denied, 'that client\'s change of "a" was overwritten; to see it: etcdctl get --rev=2 a', large],
     [(store) => store.put({ a: 'later' }), 'modified: a', 'later'],
   ])(
-    "writeGuarded reports a conflict if it overwrote another client's change and cannot restore it (%#)",
+    "a run reports a conflict if it overwrote another client's change and cannot restore it (%#)",
     async (atUndo, detail, a) => {
       const store = Object.assign(new KeyStore(), limits);
       store.before = (method) => {
         if (method === 'put') store.put({ a: 'theirs' });
         return method === 'txn' && store.revision > 1n ? atUndo(store) : undefined;
       };
-      expect(await refusalOf(writeGuarded(writing(store), [change('a', large)]))).toEqual(conflict(detail));
+      expect(await refusalOf(write(store, [change('a', large)]))).toEqual(conflict(detail));
       expect(store.keys()).toEqual({ a });
     },
   );

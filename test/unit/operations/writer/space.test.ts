@@ -3,7 +3,7 @@ import { List } from '../../../../src/base/list.ts';
 import { defaultSettings } from '../../../../src/cli/connection/settings.ts';
 import type { ClientError } from '../../../../src/client/index.ts';
 import { createInspector } from '../../../../src/operations/cluster/index.ts';
-import { checkSpace, NoSpaceError, totalCost } from '../../../../src/operations/transfer/index.ts';
+import { checkSpace, NoSpaceError, totalCost } from '../../../../src/operations/writer/space.ts';
 import type { Init, StatusResponse } from '../../../../src/protocol/wire/index.ts';
 import { fakeClient } from '../../../support/fake-client.ts';
 import { denied, KeyStore, refusalOf, unavailable } from '../../../support/key-store.ts';

@@ -2,7 +2,8 @@
  * A transaction can be applied although its call fails: after a timeout, after a lost connection, or when it exceeds
  * the quota. This module then finds its revision in the history, because undoing the change needs that revision.
  */
-import { type GuardedChange, isApplied, isUnmodified, readKeys, type WriteDependencies, writesOf } from './write.ts';
+import { type GuardedChange, isApplied, isUnmodified, spanOf, writesOf } from './change.ts';
+import { type Connection, readKeys } from './store.ts';
 
 /**
  * Returns the revision at which a batch was written, or undefined if it has not been. The history does not name the
@@ -11,7 +12,7 @@ import { type GuardedChange, isApplied, isUnmodified, readKeys, type WriteDepend
  * @throws ClientError
  */
 export async function findWrite(
-  store: WriteDependencies,
+  store: Connection,
   batch: readonly GuardedChange[],
   since: bigint,
 ): Promise<bigint | undefined> {
@@ -30,6 +31,9 @@ export async function findWrite(
     if (isUnmodified(witness, found)) unchanged = middle;
     else changed = middle;
   }
+  const span = spanOf(batch);
+  const left = span && { key: span.key, range_end: span.range_end, revision: changed, count_only: true };
+  if (left && (await store.client.kv.range(left, store.bounds())).count > 0n) return undefined;
   const [before, after] = [await readKeys(store, writes, unchanged), await readKeys(store, writes, changed)];
   return writes.every((change, at) => isUnmodified(change, before[at]) && isApplied(change, after[at]))
     ? changed

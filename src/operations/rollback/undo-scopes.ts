@@ -1,0 +1,50 @@
+/** Chooses the keys that a suggested undo names. A rollback reads one range, and the user needs a permission for all of it. */
+import { hasPrefix, prefixRange } from '../../base/index.ts';
+import { failedWith } from '../../client/index.ts';
+import type { Connection } from '../writer/index.ts';
+
+interface Scope {
+  readonly key: Uint8Array;
+  readonly isPrefix: boolean;
+}
+
+const isInsideCharacter = (byte = 0): boolean => (byte & 0xc0) === 0x80;
+
+/** Returns the narrowest scope that covers all keys. It does not end inside a character of UTF-8. */
+export function commonScope(keys: Iterable<Uint8Array>): Scope {
+  const [first = new Uint8Array(0), second] = keys;
+  let { length } = first;
+  for (const key of keys) {
+    let at = 0;
+    while (at < length && key[at] === first[at]) at++;
+    length = at;
+  }
+  while (length > 0 && isInsideCharacter(first[length])) length--;
+  return { key: first.subarray(0, length), isPrefix: second !== undefined };
+}
+
+/** The read is in the branch that does not run, so etcd only checks the permission. */
+const isForbidden = ({ client, bounds }: Connection, prefix: Uint8Array): Promise<boolean> =>
+  client.kv.txn({ failure: [{ request_range: prefixRange(prefix) }] }, bounds()).then(
+    () => false,
+    (error: unknown) => failedWith(error, 'permission-denied'),
+  );
+
+/** Returns as few scopes as the user's permissions allow, in the order of the keys. `keys` is iterated several times. */
+export async function undoScopes(
+  store: Connection,
+  keys: Iterable<Uint8Array>,
+  arePrefixes: boolean,
+): Promise<Scope[]> {
+  const common = commonScope(keys);
+  if (!common.isPrefix) return [{ key: common.key, isPrefix: arePrefixes }];
+  if (!(await isForbidden(store, common.key))) return [common];
+  const scopes: Scope[] = [];
+  for (const key of keys) {
+    if (scopes.some((scope) => scope.isPrefix && hasPrefix(key, scope.key))) continue;
+    let length = common.key.length + 1;
+    while (length <= key.length && (await isForbidden(store, key.subarray(0, length)))) length++;
+    scopes.push({ key: key.subarray(0, length), isPrefix: arePrefixes || length <= key.length });
+  }
+  return scopes;
+}

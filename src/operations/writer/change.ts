@@ -1,0 +1,104 @@
+/** A change with the state that it expects, and the transaction that writes it only in that state. */
+import { equalBytes, type KeyRange } from '../../base/index.ts';
+import { keyAfter } from '../../client/pages.ts';
+import {
+  type Compare,
+  Compare_CompareResult,
+  Compare_CompareTarget,
+  type Init,
+  type KeyValue,
+  type RequestOp,
+  type TxnRequest,
+} from '../../protocol/wire/index.ts';
+
+export interface GuardedChange {
+  readonly key: Uint8Array;
+  /** Undefined deletes the key. */
+  readonly value: Uint8Array | undefined;
+  /** The mod revision that the key must still have; 0 if it must not exist. */
+  readonly modRevision: bigint;
+  /** An existing lease for the key. */
+  readonly lease?: bigint | undefined;
+  /** The lease that the key has at `modRevision`, if that is known. */
+  readonly currentLease?: bigint | undefined;
+  /** The TTL of a new lease to grant for the key. It is used only if `lease` is not set. */
+  readonly ttl?: bigint | undefined;
+  /** The key that the value is copied from. It is compared in the same transaction, and a move deletes it there. */
+  readonly source?: { readonly key: Uint8Array; readonly modRevision: bigint; readonly isMoved: boolean };
+  /**
+   * The key is to be created in a range that was empty. Such changes must be in ascending order. A transaction then
+   * needs only one comparison for all of them.
+   */
+  readonly isInEmptyRange?: boolean;
+  /**
+   * Deletes this range around `key`, unless a key in it is newer than `revision`. If one change of a run has a span, all
+   * must have a span that begins where the previous span ends.
+   */
+  readonly span?: { readonly range: KeyRange; readonly revision: bigint; readonly prevKv: boolean };
+}
+
+export type Guard = Pick<GuardedChange, 'key' | 'modRevision'>;
+
+/** The protobuf overhead of one compare and one put: tags, lengths and numbers. */
+const OP_OVERHEAD_BYTES = 50;
+
+export const sizeOf = ({ key, value, source }: GuardedChange): number =>
+  2 * key.length + (value?.length ?? 0) + OP_OVERHEAD_BYTES + (source ? 2 * source.key.length + OP_OVERHEAD_BYTES : 0);
+
+/** Returns the keys that a transaction compares: the keys of its changes, and then their sources. */
+export const guardsOf = (batch: readonly GuardedChange[]): Guard[] => [
+  ...batch,
+  ...batch.map(({ source }) => source).filter((source) => source !== undefined),
+];
+
+/** Returns the puts and deletions of a transaction. */
+export function writesOf(batch: readonly GuardedChange[]): GuardedChange[] {
+  const writes = [...batch];
+  for (const { source } of batch)
+    if (source?.isMoved) writes.push({ key: source.key, modRevision: source.modRevision, value: undefined });
+  return writes;
+}
+
+function compareOf({ key, modRevision, span }: Guard & Pick<GuardedChange, 'span'>): Init<Compare> {
+  const target = Compare_CompareTarget.MOD;
+  return span
+    ? { ...span.range, target, result: Compare_CompareResult.LESS, mod_revision: span.revision + 1n }
+    : { key, target, result: Compare_CompareResult.EQUAL, mod_revision: modRevision };
+}
+
+export function requestOf({ key, value, lease = 0n, currentLease }: GuardedChange): Init<RequestOp> {
+  if (value === undefined) return { request_delete_range: { key } };
+  // In recent releases, a put that names a lease needs the permission to write every key of that lease.
+  return {
+    request_put: lease !== 0n && lease === currentLease ? { key, value, ignore_lease: true } : { key, value, lease },
+  };
+}
+
+/** Returns the one deletion that covers the spans of a batch, if it has spans. */
+export function spanOf(batch: readonly GuardedChange[]): (KeyRange & { readonly prev_kv: boolean }) | undefined {
+  const [first, last] = [batch[0]?.span, batch.at(-1)?.span];
+  return first && last && { key: first.range.key, range_end: last.range.range_end, prev_kv: first.prevKv };
+}
+
+function comparesOf(batch: readonly GuardedChange[]): Init<Compare>[] {
+  const [first, last] = [batch[0], batch.at(-1)];
+  const guards = guardsOf(batch);
+  if (!first || !last || first === last || !batch.every(({ isInEmptyRange }) => isInEmptyRange))
+    return guards.map(compareOf);
+  return [{ ...compareOf(first), range_end: keyAfter(last.key) }, ...guards.slice(batch.length).map(compareOf)];
+}
+
+export function txnOf(batch: readonly GuardedChange[]): Init<TxnRequest> {
+  const span = spanOf(batch);
+  return {
+    compare: comparesOf(batch),
+    success: span ? [{ request_delete_range: span }] : writesOf(batch).map(requestOf),
+  };
+}
+
+export const isUnmodified = ({ modRevision }: Guard, found: KeyValue | undefined): boolean =>
+  (found?.mod_revision ?? 0n) === modRevision;
+
+/** Whether the key that was read already has the value and lease that the change would give it. */
+export const isApplied = ({ value, lease = 0n }: GuardedChange, found: KeyValue | undefined): boolean =>
+  value && found ? lease === found.lease && equalBytes(value, found.value) : value === found;

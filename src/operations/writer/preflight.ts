@@ -1,0 +1,96 @@
+/**
+ * Finds out before the first write whether all changes can be written. Its probes are transactions whose writes are in
+ * the branch that does not run. The server still checks that branch for permissions, size and the quota.
+ */
+import type { List } from '../../base/list.ts';
+import { Compare_CompareTarget, type Init, type TxnRequest } from '../../protocol/wire/index.ts';
+import { MAX_TXN_OPS, sendInBatches } from './batches.ts';
+import { type GuardedChange, requestOf, sizeOf, txnOf, writesOf } from './change.ts';
+import { alarmError, checkDemand, Demand, isNoSpace, type Space, type SpaceDependencies } from './space.ts';
+import type { Connection } from './store.ts';
+
+export interface PreflightDependencies extends SpaceDependencies {
+  readonly onWarning: (text: string) => void;
+}
+
+interface PreflightOptions {
+  /** Sends no put, because etcd raises NOSPACE for a put that does not fit even if its branch does not run. */
+  readonly isDryRun?: boolean;
+  /** Each change has to fit in a request together with its comparisons. */
+  readonly isAlwaysCompared?: boolean;
+}
+
+/** The maximum number of bytes that a put gains when it is wrapped in a transaction without comparisons. */
+const TXN_OVERHEAD_BYTES = 10;
+/** The approximate bytes of a comparison without its key and value. */
+const COMPARE_OVERHEAD_BYTES = 16;
+/** No key has this mod revision. */
+const NEVER = -1n;
+const EMPTY = new Uint8Array(0);
+
+/**
+ * Checks that the changes fit under the quota and in a request, and that the user may write them. Changes no key.
+ * @throws NoSpaceError, ClientError
+ */
+export async function preflight(
+  deps: PreflightDependencies,
+  store: Connection,
+  changes: List<GuardedChange>,
+  options: PreflightOptions = {},
+): Promise<Space> {
+  const demand = new Demand();
+  let largest: GuardedChange | undefined;
+  for (const change of changes) {
+    for (const write of writesOf([change])) demand.add(write);
+    if (largest === undefined || sizeOf(change) > sizeOf(largest)) largest = change;
+  }
+  // The space comes first, because the probes could raise the alarm.
+  const space = await checkDemand(deps, store, demand, options.isDryRun);
+  for (const warning of space.warnings) deps.onWarning(warning);
+  try {
+    if (changes.length <= MAX_TXN_OPS || !(await isUnrestricted(store)))
+      await probePermissions(store, changes, options);
+    if (largest !== undefined) await store.client.kv.txn(sizeProbe(largest, options), store.bounds());
+  } catch (error) {
+    if (!isNoSpace(error)) throw error;
+    // A full etcd 3.3 refuses even a probe of deletions, which the run can write without a transaction.
+    if (demand.cost > 0) throw alarmError();
+  }
+  return space;
+}
+
+/** etcd lists the roles only if authentication is disabled or the user has the role root. */
+const isUnrestricted = ({ client, bounds }: Connection): Promise<boolean> =>
+  client.auth.roleList(bounds()).then(
+    () => true,
+    () => false,
+  );
+
+function probePermissions(
+  { client, bounds }: Connection,
+  changes: List<GuardedChange>,
+  { isDryRun }: PreflightOptions,
+): Promise<void> {
+  const send = async (batch: readonly GuardedChange[]): Promise<void> => {
+    // A deletion needs the same permission for its key as a put.
+    const failure = writesOf(batch).map((write) =>
+      requestOf({ ...write, value: isDryRun ? undefined : write.value && EMPTY }),
+    );
+    await client.kv.txn({ failure }, bounds());
+  };
+  return sendInBatches(changes, { sizeOf, send });
+}
+
+/** Returns a probe with the size of the smallest request that can write the change. */
+function sizeProbe(change: GuardedChange, { isDryRun, isAlwaysCompared }: PreflightOptions): Init<TxnRequest> {
+  const { key, value } = change;
+  if (isDryRun) {
+    // A comparison carries the value, less the bytes of the comparisons that the real request lacks.
+    const surplus = (isAlwaysCompared ? 1 : 2) * (key.length + COMPARE_OVERHEAD_BYTES);
+    const padding = { key, target: Compare_CompareTarget.VALUE, value: (value ?? EMPTY).subarray(surplus) };
+    const probe = txnOf([{ ...change, modRevision: NEVER, value: undefined }]);
+    return { ...probe, compare: [...(probe.compare ?? []), padding] };
+  }
+  if (isAlwaysCompared) return txnOf([{ ...change, modRevision: NEVER }]);
+  return { failure: [requestOf({ ...change, value: value?.subarray(TXN_OVERHEAD_BYTES) })] };
+}
