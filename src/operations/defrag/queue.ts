@@ -1,5 +1,6 @@
 import { assert } from '../../base/index.ts';
 import { type Client, ClientError } from '../../client/index.ts';
+import { isLate } from '../../client/pages.ts';
 import type { Member } from '../../protocol/wire/index.ts';
 import {
   areFromSeveral,
@@ -27,7 +28,7 @@ import { isLeader } from './leader.ts';
 import type { DefragLock } from './lock.ts';
 import { type DefragMember, ELSEWHERE, freeBytes, memberLabel } from './report.ts';
 import { elsewhereError, type Scope, votersElsewhere } from './scope.ts';
-import { MemberFailure, type Target } from './target.ts';
+import { MemberFailure, type Target, UnreachedMember } from './target.ts';
 
 /** The number of status requests that is enough to detect a balancer that picks members at random. */
 const BALANCER_SAMPLES = 6;
@@ -114,7 +115,9 @@ export function endpointQueue(deps: DefragDependencies, endpoints: readonly stri
       if (error.kind === 'construction' && isDenied(error)) throw error;
       waiting.shift();
       const tookMs = performance.now() - startMs;
-      throw new MemberFailure({ id: 0n, name: '', endpoint, result: 'failed', tookMs }, error);
+      // A member that takes the request and gives no answer may still be defragmenting for an earlier run.
+      const Failure = isLate(error) || deps.signal.aborted ? MemberFailure : UnreachedMember;
+      throw new Failure({ id: 0n, name: '', endpoint, result: 'failed', tookMs }, error);
     }
   };
   const postponed = new Set<string>();

@@ -8,7 +8,7 @@ import type { DefragLock } from './lock.ts';
 import { defragmentMember } from './member.ts';
 import type { Queue } from './queue.ts';
 import { type DefragMember, type DefragReport, ELSEWHERE, freeText, memberLabel } from './report.ts';
-import { describeTarget, MemberFailure, type Target } from './target.ts';
+import { describeTarget, MemberFailure, type Target, UnreachedMember } from './target.ts';
 import { hasMinFree, isSkipped, type Thresholds } from './thresholds.ts';
 
 export interface DefragOptions {
@@ -21,13 +21,16 @@ export interface DefragOptions {
 
 export interface DefragRun {
   readonly report: DefragReport;
-  /** The error that ended the run early, if any. The report has what was done until then. */
+  /** The error that made the run fail, if any. The report has what was done until then. */
   readonly failure: unknown;
+  /** The endpoints that could not be reached before that failure, and after which the run continued. */
+  readonly unreached?: readonly MemberFailure[];
 }
 
 /**
- * Defragments one member at a time, because a member serves no requests while it defragments. The first failure ends
- * the run, because that member may still be busy and two members must not be out of service at once.
+ * Defragments one member at a time, because a member serves no requests while it defragments. A failure ends the run,
+ * because that member may still be busy and two members must not be out of service at once. The exception is an endpoint
+ * that cannot be reached.
  */
 export async function defragment(deps: DefragDependencies, queue: Queue, options: DefragOptions): Promise<DefragRun> {
   const { isDryRun, thresholds } = options;
@@ -62,19 +65,25 @@ export async function defragment(deps: DefragDependencies, queue: Queue, options
     members.push(isDryRun ? { ...member, result: 'planned' } : await defragmentMember(deps, target));
   };
   for (const learner of queue.learners) skip(learner, 'it is a learner', 'warning');
+  const unreached: MemberFailure[] = [];
   let failure: unknown;
   try {
     while (queue.waiting.length > 0) {
       if (members.at(-1)?.result === 'done') await sleep(options.waitBetweenMs, deps.signal);
       deps.signal.throwIfAborted();
-      const lock = isDryRun ? undefined : await queue.lock();
+      let lock: DefragLock | undefined;
       try {
+        lock = isDryRun ? undefined : await queue.lock();
         await take(await queue.next(), lock);
+      } catch (error) {
+        if (!(error instanceof UnreachedMember)) throw error;
+        unreached.push(error);
+        members.push(error.outcome);
       } finally {
         await lock?.release();
       }
     }
-    if (!isDryRun) failure = queue.elsewhere?.error();
+    failure = unreached.pop() ?? (isDryRun ? undefined : queue.elsewhere?.error());
   } catch (error) {
     failure = error;
     if (error instanceof MemberFailure) members.push(error.outcome);
@@ -82,7 +91,11 @@ export async function defragment(deps: DefragDependencies, queue: Queue, options
   for (const member of queue.waiting) members.push({ ...member, result: 'not_started' });
   for (const member of queue.elsewhere?.members ?? [])
     members.push({ ...member, result: isDryRun ? 'left_out' : 'not_started', reason: `it ${ELSEWHERE}` });
-  return { report: { members, ...(leaderMoved && { leaderMoved }), isDryRun, ok: failure === undefined }, failure };
+  return {
+    report: { members, ...(leaderMoved && { leaderMoved }), isDryRun, ok: failure === undefined },
+    failure,
+    unreached,
+  };
 }
 
 /** Returns a function that warns once for each release whose defragmentation is known to be able to damage data. */

@@ -31,6 +31,9 @@ export class MemberFailure extends Error {
   }
 }
 
+/** An endpoint could not be reached. Nothing suggests that its member is defragmenting, so the run can continue. */
+export class UnreachedMember extends MemberFailure {}
+
 /** Behind a balancer, only the endpoint is known. */
 export const describeTarget = ({ name, endpoint, status, isBalanced }: Target): Omit<DefragMember, 'result'> =>
   isBalanced

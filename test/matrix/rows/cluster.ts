@@ -66,7 +66,7 @@ const defragmentationOfEndpoints: Row = {
       safety({ state, lacks, err }) {
         if (lacks.includes('addresses') || err.includes('is still defragmenting')) return;
         if (state === 'first endpoint down') expect(count()).toBe(3);
-        if (state === 'member down') expect(count()).toBe(2);
+        if (state.endsWith('member down')) expect(count()).toBe(2);
       },
     };
   },

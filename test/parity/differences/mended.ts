@@ -59,14 +59,6 @@ export const mended: readonly DeliberateDifference[] = [
     ours: { exitCode: 1, messages: /^Error: context deadline exceeded$/m },
   },
   {
-    id: 'defrag-ends-with-a-failure',
-    row: 'a `defrag` that fails at one member',
-    reason: 'a member that did not answer in time may still be busy; a second one must not be out of service with it',
-    cases: ['etcdctl defrag --endpoints=$DEAD,$EP --command-timeout=4s'],
-    aspects: ['stdout'],
-    ours: { exitCode: 1, stdout: '', messages: /^Failed to defragment etcd member/ },
-  },
-  {
     id: 'address-in-brackets',
     row: '`--endpoints=https://[127.0.0.1]:2379`',
     reason: 'an IPv4 address in brackets, as runbooks have it, is that address',

@@ -62,7 +62,12 @@ export function defragDependencies(
  * Prints why the run stopped, and which members were and were not defragmented. Returns the error for the command to
  * throw.
  */
-export function explainFailure(context: Context, { report, failure }: DefragRun, signal: AbortSignal): unknown {
+export function explainFailure(
+  context: Context,
+  { report, failure, unreached = [] }: DefragRun,
+  signal: AbortSignal,
+): unknown {
+  for (const member of unreached) reportMember(context, member, []);
   const named = (title: string, wanted: DefragResult): string[] => {
     const members = report.members.filter(({ result }) => result === wanted);
     return members.length === 0 ? [] : [`${title}: ${members.map(memberLabel).join(', ')}`];

@@ -226,7 +226,15 @@ describe('defrag of endpoints', () => {
     expect(err).toContain('Warning: m1 is the leader');
   });
 
-  it('defrag stops at the first endpoint that fails', async () => {
+  it('defrag continues after each endpoint that it cannot reach, names them all, and exits with 1', async () => {
+    const cluster = ModelCluster.of(3);
+    for (const name of ['m2', 'm3']) cluster.member(name).isDown = true;
+    const { code, err } = await run(cluster, '--endpoints=http://m2:1,http://m1:1,http://m3:1');
+    expect({ code, events: cluster.events }).toEqual({ code: 1, events: ['defragment m1'] });
+    expect(err).toMatch(/Failed to defragment .*m2:1[^]*Failed to defragment .*m3:1[^]*done: m1/);
+  });
+
+  it('defrag stops at an endpoint that takes a request without answering', async () => {
     const cluster = ModelCluster.of(2);
     cluster.member('m2').isDown = true;
     const { code, out, err } = await run(cluster, two);
