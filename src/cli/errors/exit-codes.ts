@@ -26,8 +26,8 @@ export const ExitCode = {
 export type ExitCode = (typeof ExitCode)[keyof typeof ExitCode];
 
 /** The exit codes that a shell reports for a process killed by a signal: 128 plus the signal number. */
-export const interruptExitCodes = { SIGINT: 130, SIGTERM: 143 } as const;
+export const interruptExitCodes = { SIGHUP: 129, SIGINT: 130, SIGTERM: 143 } as const;
 
 /** The exit code of a command that stopped because `interrupted` was aborted (see Io.interrupts). */
 export const interruptExitCode = ({ reason }: AbortSignal): number =>
-  interruptExitCodes[reason === 'SIGTERM' ? 'SIGTERM' : 'SIGINT'];
+  interruptExitCodes[(['SIGHUP', 'SIGTERM'] as const).find((name) => name === reason) ?? 'SIGINT'];

@@ -39,6 +39,11 @@ export interface ChildOptions {
   readonly env: Readonly<Record<string, string | undefined>>;
   /** The child inherits stdin. */
   readonly stdin?: 'inherit';
+  /**
+   * The child is an editor, which has its own use for Ctrl-C. SIGINT is ignored while it runs. From its start on, SIGHUP
+   * aborts `Io.interrupts`, so that the command can clean up when its terminal is closed.
+   */
+  readonly isEditor?: boolean;
   /** The child finds etcdctl and etcdutl on PATH even if they are not installed. */
   readonly withTools?: boolean;
   /** Sends SIGTERM to the child when aborted, and lets it finish on its own. */

@@ -1,5 +1,5 @@
 import { fstatSync, write, writeSync } from 'node:fs';
-import { builtins, childController, fileError } from '../../base/index.ts';
+import { builtins, childController, fileError, ignoresHangup } from '../../base/index.ts';
 import { interruptExitCodes } from '../errors/exit-codes.ts';
 import type { ChildExit, ChildOptions, Input, Interrupt, Io, Output } from '../io/io.ts';
 import { REPLACES_FILE } from '../io/replaced-release.ts';
@@ -149,21 +149,25 @@ function interrupts(): AbortSignal {
       if (controller.signal.aborted && runningChildren === 0) process.exit(interruptExitCodes[signal]);
       controller.abort(signal);
     };
-    process.on('SIGINT', () => onSignal('SIGINT'));
+    process.on('SIGINT', () => isEditing || onSignal('SIGINT'));
     process.on('SIGTERM', () => onSignal('SIGTERM'));
   }
   return interruption.signal;
 }
 
 let runningChildren = 0;
+let isEditing = false;
 
 async function runChild(command: readonly string[], options: ChildOptions): Promise<ChildExit> {
   runningChildren += 1;
+  isEditing = options.isEditor === true;
+  if (isEditing && !ignoresHangup()) process.on('SIGHUP', () => interruption?.abort('SIGHUP'));
   try {
     if (options.withTools !== true) return await (await import('./child.ts')).childExit(command, options);
     const { childExitWithTools } = await import('./own-tools.ts');
     return await childExitWithTools(command, options, (text) => descriptorOutput(2).write(`${text}\n`));
   } finally {
     runningChildren -= 1;
+    isEditing = false;
   }
 }

@@ -95,7 +95,7 @@ async function askForValue(
 ): Promise<Uint8Array | undefined> {
   const ending = await runEditor(context.io, editors, draft.path);
   const signal = context.io.interrupts();
-  if (signal.aborted) throw interruption(signal);
+  if (signal.aborted || ending.kind === 'interrupted') throw interruption(signal);
   if (ending.kind === 'missing') throw noEditor(kv, `cannot run ${editors.map(printable).join(' or ')}`);
   if (ending.kind === 'failed') throw failure(`${ending.cause}: nothing was written`);
   const saved = draft.read();

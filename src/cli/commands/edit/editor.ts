@@ -1,6 +1,6 @@
 /** Finds and runs the user's editor. */
 import { sep } from 'node:path';
-import { childController } from '../../../base/index.ts';
+import { interruptExitCodes } from '../../errors/exit-codes.ts';
 import type { ChildExit, Io } from '../../io/io.ts';
 
 const IS_WINDOWS = sep === '\\';
@@ -21,25 +21,26 @@ function commandOf(editor: string, path: string): string[] {
   if (IS_WINDOWS) return [...Array.from(editor.matchAll(/"([^"]*)"|\S+/g), ([word, quoted]) => quoted ?? word), path];
   // A container may have an editor but no shell.
   if (/^[\w./+-]+( +[\w./+=-]+)*$/.test(editor)) return [...editor.split(/ +/), path];
-  return ['sh', '-c', `${editor} "$@"`, 'sh', path];
+  // Without the trap, Ctrl-C would end the shell even if the editor survives it.
+  return ['sh', '-c', `trap : INT; ${editor} "$@"`, 'sh', path];
 }
 
 type Ending =
   | { readonly kind: 'saved' }
+  /** Ctrl-C has ended the editor. As in git, a Ctrl-C that the editor survives does not count. */
+  | { readonly kind: 'interrupted' }
   /** No editor could be started. */
   | { readonly kind: 'missing' }
   | { readonly kind: 'failed'; readonly cause: string };
 
 /** Runs the first editor that exists, and waits for it. */
 export async function runEditor(io: Io, editors: readonly string[], path: string): Promise<Ending> {
-  // Ctrl-C reaches the editor through the terminal, so only SIGTERM is passed on.
-  const [interrupted, terminated] = [io.interrupts(), childController()];
-  interrupted.addEventListener('abort', () => interrupted.reason === 'SIGTERM' && terminated.abort());
   for (const editor of editors) {
     const exit = await io.runChild(commandOf(editor, path), {
       env: {},
       stdin: 'inherit',
-      terminate: terminated.signal,
+      isEditor: true,
+      terminate: io.interrupts(),
     });
     if (exit.startError === undefined && exit.code !== NOT_FOUND) return endingOf(exit);
   }
@@ -47,6 +48,7 @@ export async function runEditor(io: Io, editors: readonly string[], path: string
 }
 
 function endingOf({ code, signal }: ChildExit): Ending {
+  if (signal === 'interrupt' || code === interruptExitCodes.SIGINT) return { kind: 'interrupted' };
   if (signal !== undefined) return { kind: 'failed', cause: `the editor ended by a signal (${signal})` };
   return code === 0 ? { kind: 'saved' } : { kind: 'failed', cause: `the editor failed with exit code ${code}` };
 }

@@ -1,5 +1,6 @@
 /** Decisions about a value as the text of a file. */
 import { rawText, utf8DecodeStrict } from '../../../base/index.ts';
+import { parseJson } from '../../../base/parse-json.ts';
 
 /** Control characters that text files do not have. Tabs, line breaks, form feeds and escapes occur in text. */
 // oxlint-disable-next-line no-control-regex -- the control characters are what is searched for
@@ -17,11 +18,18 @@ export function jsonProblem(value: Uint8Array): string | undefined {
   try {
     JSON.parse(withoutBom(value));
     return undefined;
+  } catch {
+    return `the value is no longer valid JSON${faultyLine(withoutBom(value))}`;
+  }
+}
+
+/** The message of JSON.parse may quote a secret, and has no position in the standalone build. So our parser finds the line. */
+function faultyLine(text: string): string {
+  try {
+    parseJson(text);
+    return '';
   } catch (error) {
-    // The message of JSON.parse may quote the value, which may be a secret.
-    const position = /position (\d+)/.exec(String(error))?.[1];
-    const line = position && withoutBom(value).slice(0, Number(position)).split('\n').length;
-    return `the value is no longer valid JSON${line ? ` (line ${line})` : ''}`;
+    return ` (line ${/in line (\d+)/.exec(String(error))?.[1] ?? 1})`;
   }
 }
 

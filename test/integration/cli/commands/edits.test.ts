@@ -72,6 +72,24 @@ describe.each(releases)('changes of keys by a user of one prefix, on etcd $versi
     expect(await stored('app/1/')).toBe('');
   });
 
+  it('a Ctrl-C that the editor survives does not cancel the edit', async () => {
+    await go('put', 'app/interrupted', 'old');
+    const result = await aliased(
+      `export EDITOR='kill -INT $PPID $$; sleep 1; sed -i s/old/new/'`,
+      'etcdctl edit app/interrupted',
+    );
+    expect([result.code, await stored('app/interrupted')]).toEqual([0, 'app/interrupted new ']);
+  });
+
+  it('edit removes an unchanged file if its terminal is closed', async () => {
+    await go('put', 'app/secret', 'old');
+    const result = await aliased(
+      `export TMPDIR=$(mktemp -d) EDITOR='kill -HUP $PPID; exec sleep 60; :'`,
+      'etcdctl edit app/secret; echo "code $?"; find "$TMPDIR" -name "etcd-secret*"',
+    );
+    expect(result.out).toBe('code 129\n');
+  });
+
   it('a move out of the permitted prefix changes nothing', async () => {
     await go('put', 'app/2/a', '1');
     expect(await aliased('etcdctl mv app/2/ other/ --prefix')).toMatchObject({

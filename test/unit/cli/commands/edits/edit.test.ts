@@ -144,7 +144,7 @@ describe('JSON that is no longer valid', () => {
       expect(run).toMatchObject({
         code,
         kept,
-        err: expect.stringMatching(/^Warning: the value is no longer valid JSON\. Write it anyway\? /),
+        err: expect.stringMatching(/^Warning: the value is no longer valid JSON \(line 1\)\. Write it anyway\? /),
       });
       expect(run.err).not.toContain('secret');
     },
@@ -209,22 +209,21 @@ describe('a write that does not happen', () => {
     expect(cluster.writes).toEqual([]);
   });
 
-  it.each([
-    ['SIGINT', 130, false],
-    ['SIGTERM', 143, true],
-  ] as const)(
-    '%s during the edit exits with %i, and is passed on to the editor: %s',
-    async (signal, code, isPassedOn) => {
-      const cluster = new Cluster({ k: 'old' });
-      let child: ChildOptions | undefined;
-      const editor: Editor = (path, io, options) => (
-        writeFileSync(path, 'mine'), io.interrupt(signal), void (child = options)
-      );
-      const err = expect.stringContaining('interrupted: nothing was written');
-      expect(await edit(cluster, editor)).toMatchObject({ code, err, kept: 'mine' });
-      expect([child?.terminate?.aborted, child?.stdin, cluster.writes]).toEqual([isPassedOn, 'inherit', []]);
-    },
-  );
+  it('an editor that Ctrl-C has ended gives the exit code 130', async () => {
+    const ended = await edit(new Cluster({ k: 'old' }), () => ({ code: -1, signal: 'interrupt' }));
+    expect(ended).toMatchObject({ code: 130, kept: undefined });
+  });
+
+  it('SIGTERM during the edit exits with 143, and is passed on to the editor', async () => {
+    const cluster = new Cluster({ k: 'old' });
+    let child: ChildOptions | undefined;
+    const editor: Editor = (path, io, options) => (
+      writeFileSync(path, 'mine'), io.interrupt('SIGTERM'), void (child = options)
+    );
+    const err = expect.stringContaining('interrupted: nothing was written');
+    expect(await edit(cluster, editor)).toMatchObject({ code: 143, err, kept: 'mine' });
+    expect([child?.terminate?.aborted, child?.stdin, cluster.writes]).toEqual([true, 'inherit', []]);
+  });
 });
 
 const byHand = `  hint: save the value: etcdctl get k --raw >FILE
@@ -234,8 +233,8 @@ describe('the editor', () => {
   it.each([
     [{ VISUAL: 'code  --wait -n', EDITOR: 'vi' }, ['code', '--wait', '-n']],
     [{ VISUAL: ' ', EDITOR: ' /usr/bin/vi ' }, ['/usr/bin/vi']],
-    [{ EDITOR: '"my editor" -w' }, ['sh', '-c', '"my editor" -w "$@"', 'sh']],
-    [{ EDITOR: 'vi -c "set nu"' }, ['sh', '-c', 'vi -c "set nu" "$@"', 'sh']],
+    [{ EDITOR: '"my editor" -w' }, ['sh', '-c', 'trap : INT; "my editor" -w "$@"', 'sh']],
+    [{ EDITOR: 'vi -c "set nu"' }, ['sh', '-c', 'trap : INT; vi -c "set nu" "$@"', 'sh']],
   ])('the variables %j run %j', async (env, command) => {
     expect((await edit(new Cluster({ k: 'old' }), () => undefined, 'edit k', { env })).commands).toEqual([command]);
   });
