@@ -20,13 +20,13 @@ export {
   type MissingMetrics,
   readMetricsOf,
 } from './member-metrics.ts';
-export { isProxy, listMembers, type MemberDirectory, memberName, votersOf } from './members.ts';
+export { isBehindProxy, isProxy, listMembers, type MemberDirectory, memberName, votersOf } from './members.ts';
 export { observePeers, peersIn, type Witness } from './peers.ts';
 export { readLinearizable } from './probe.ts';
 export { limitToWait, promoteMember } from './promote.ts';
 export { findRemoteMembers, majorityOf, provesQuorum, servingVoters } from './quorum.ts';
 export { withResends } from './resend.ts';
-export { type ClusterIdentity, identifyCluster, mayBeOneCluster } from './same-cluster.ts';
+export { type ClusterIdentity, identifyCluster, mayBeOneCluster, shareAddress } from './same-cluster.ts';
 export { sleep } from './sleep.ts';
 export { type MemberStatus, memberStatus, quotaOf, readStatus, withAlarms, withMetrics, withSizes } from './status.ts';
 export { corruptIds, formerMemberFix } from './status-alarms.ts';

@@ -1,11 +1,11 @@
 import { printable } from '../../base/index.ts';
 import { formatId } from '../../base/member-ids.ts';
-import type { CallBounds } from '../../client/index.ts';
+import { type CallBounds, type Client, ClientError } from '../../client/index.ts';
 import type { Member } from '../../protocol/wire/index.ts';
 import { supports } from '../../protocol/wire/releases.ts';
 import type { ClusterAccess } from '../cluster-access.ts';
 import { connectToAny } from './connections.ts';
-import { lacksQuorum, requestFailure } from './failures.ts';
+import { isTransient, lacksQuorum, requestFailure } from './failures.ts';
 import { ELECTION_MS, readLinearizable } from './probe.ts';
 import { sleep } from './sleep.ts';
 
@@ -26,6 +26,14 @@ export const votersOf = ({ members }: Pick<MemberDirectory, 'members'>): Member[
 /** `etcd grpc-proxy` answers a member list request with a single entry for itself, which has no ID. */
 export const isProxy = ({ members }: Pick<MemberDirectory, 'members'>): boolean =>
   members.length > 0 && members.every(({ ID }) => ID === 0n);
+
+/** The proxy never refuses the member list, so a refusal comes from a member. */
+export async function isBehindProxy({ cluster }: Client, bounds: CallBounds): Promise<boolean> {
+  const list = await cluster.memberList({}, bounds).catch(requestFailure);
+  if (!(list instanceof ClientError)) return isProxy(list);
+  if (isTransient(list)) throw list;
+  return false;
+}
 
 /**
  * Lists the members with a linearizable read. If there is no quorum, returns the list as one member knows it.

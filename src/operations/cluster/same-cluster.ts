@@ -3,9 +3,14 @@
  * that were started with the same peer URLs and token, such as containers with default settings, have the same ID.
  */
 import { type CallBounds, type Client, ClientError } from '../../client/index.ts';
+import { requestFailure } from './failures.ts';
+import { isProxy } from './members.ts';
 
 export interface ClusterIdentity {
   readonly client: Client;
+  /** Whether the endpoint is etcd's gRPC proxy, which hides the members. */
+  readonly isProxy: boolean;
+  /** 0 if it is unknown. */
   readonly clusterId: bigint;
   /** The member that has answered, and its advertised client URLs. */
   readonly memberId: bigint;
@@ -17,14 +22,20 @@ export interface ClusterIdentity {
 /** @throws ClientError */
 export async function identifyCluster(client: Client, bounds: CallBounds): Promise<ClusterIdentity> {
   const { header, members } = await client.cluster.memberList({}, bounds);
+  // The proxy answers the member list itself and without a header, but it passes a status request on.
+  const status = isProxy({ members }) ? await client.maintenance.status(bounds).catch(requestFailure) : { header };
   return {
     client,
-    clusterId: header?.cluster_id ?? 0n,
+    isProxy: isProxy({ members }),
+    clusterId: status instanceof ClientError ? 0n : (status.header?.cluster_id ?? 0n),
     memberId: header?.member_id ?? 0n,
     ownUrls: members.find(({ ID }) => ID === header?.member_id)?.clientURLs ?? [],
     allUrls: members.flatMap(({ clientURLs }) => clientURLs),
   };
 }
+
+export const shareAddress = (a: ClusterIdentity, b: ClusterIdentity): boolean =>
+  a.allUrls.some((url) => b.allUrls.includes(url));
 
 /** Returns false only if the clusters are certain to differ. */
 export async function mayBeOneCluster(
@@ -32,7 +43,8 @@ export async function mayBeOneCluster(
   b: ClusterIdentity,
   freshBounds: () => CallBounds,
 ): Promise<boolean> {
-  if (a.clusterId !== b.clusterId || !a.allUrls.some((url) => b.allUrls.includes(url))) return false;
+  if (a.isProxy || b.isProxy) return a.clusterId === b.clusterId || a.clusterId === 0n || b.clusterId === 0n;
+  if (a.clusterId !== b.clusterId || !shareAddress(a, b)) return false;
   if (a.memberId !== b.memberId) return true;
   try {
     // The log of one member never shrinks, whichever connection asks for its length.

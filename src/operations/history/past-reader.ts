@@ -265,7 +265,8 @@ export class PastReader {
     const { signal } = this.#dependencies;
     const mayWatch = (start: bigint): Promise<boolean> => this.isGentleToWatch({ range, start });
     try {
-      return await snapshotOf({ store: this.store, snapshots, signal, mayWatch });
+      const snapshot = await snapshotOf({ store: this.store, snapshots, signal, mayWatch });
+      return snapshot ?? { kind: 'refused', message: 'the gRPC proxy may show other keys than its snapshot has' };
     } catch (error) {
       if (error instanceof NoRoomError)
         return { kind: 'no-room', directory: error.directory, neededBytes: error.neededBytes };

@@ -4,7 +4,7 @@ import { OperationError } from '../../base/operation-error.ts';
 import { isCompacted } from '../../client/pages.ts';
 import type { Database } from '../../offline/snapshot/index.ts';
 import type { KeyValue } from '../../protocol/wire/index.ts';
-import { isTransient } from '../cluster/index.ts';
+import { isBehindProxy, isTransient } from '../cluster/index.ts';
 import { DELETE, PUT } from './collector.ts';
 import { replay } from './replay.ts';
 import { compactedRoute, isCut, type Question, type Route, watchedOf } from './route.ts';
@@ -27,9 +27,11 @@ interface Dependencies {
 /**
  * Returns a snapshot that holds the store's history, except perhaps for its last few revisions. Behind a proxy, a
  * download may come from a member that is behind, or from another cluster. The cluster may also have been restored.
+ * Returns undefined if etcd's gRPC proxy sends a snapshot that is not proved to fit, because with `--namespace` the proxy
+ * renames the keys everywhere except in snapshots.
  * @throws the errors of a download; OperationError `stale-answer`
  */
-export async function snapshotOf(dependencies: Dependencies): Promise<Database> {
+export async function snapshotOf(dependencies: Dependencies): Promise<Database | undefined> {
   const { store, snapshots, signal } = dependencies;
   const { latest } = snapshots;
   if (latest !== undefined && (await holdsHistory(dependencies, latest))) return latest;
@@ -39,6 +41,7 @@ export async function snapshotOf(dependencies: Dependencies): Promise<Database> 
       const database = await snapshots.download({ client, stallMs: store.requestTimeoutMs, signal });
       if (await holdsHistory(dependencies, database)) return database;
       snapshots.discard(database);
+      if (await isBehindProxy(client, store.bounds())) return undefined;
     } catch (error) {
       // If the member has gone down, another member can send the snapshot.
       const isBroken = isTransient(error) || (error instanceof OperationError && error.reason === 'stalled');
@@ -62,16 +65,21 @@ async function holdsHistory({ store, mayWatch }: Dependencies, database: Databas
   if (isBehind && !(await mayWatch(last + 1n))) return false;
   const revision = isBehind ? last : store.revision;
   const change = changeAt(database, revision);
+  const fitsUnproved = async (): Promise<boolean> => !(await isBehindProxy(store.client, store.bounds()));
+  const readAt = async (at: bigint) =>
+    (await store.range({ key: change?.key ?? Uint8Array.of(0), revision: at })).kvs.at(0);
   try {
     // Also without a change to compare, this read fails if the cluster's revision has gone back.
-    const kv = (await store.range({ key: change?.key ?? Uint8Array.of(0), revision })).kvs.at(0);
-    if (change === undefined) return true;
-    if (kv === undefined) return change.version === 0n;
+    const kv = await readAt(revision);
+    if (change === undefined) return await fitsUnproved();
+    // A key is also absent if the endpoint has never shown it.
+    if (kv === undefined)
+      return change.version === 0n && ((await fitsUnproved()) || (await readAt(revision - 1n)) !== undefined);
     return kv.mod_revision === revision && kv.version === change.version && equalBytes(kv.value, change.value);
   } catch (error) {
     if (!isCompacted(error)) throw error;
     // The history is then read from this snapshot alone, and is not mixed with the cluster's history.
-    return !isBehind;
+    return !isBehind && fitsUnproved();
   }
 }
 

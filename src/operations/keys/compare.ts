@@ -3,7 +3,7 @@ import { equalBytes, type KeyRange } from '../../base/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import { eachKey, readPages } from '../../client/pages.ts';
 import type { KeyValue } from '../../protocol/wire/index.ts';
-import { identifyCluster, mayBeOneCluster } from '../cluster/index.ts';
+import { identifyCluster, mayBeOneCluster, shareAddress } from '../cluster/index.ts';
 import { joinKeys } from './join.ts';
 import { type KeyReader, openKeyReader, type ReadDependencies } from './reader.ts';
 
@@ -26,7 +26,9 @@ export async function compareClusters(
   const bounds = () => first.access.freshBounds();
   // The connections that are read from are asked, because a list of endpoints may lead to several clusters.
   const identify = ({ source }: KeyReader) => identifyCluster(source.client, bounds());
-  if (await mayBeOneCluster(await identify(ours), await identify(theirs), bounds)) {
+  const sides = [await identify(ours), await identify(theirs)] as const;
+  // Proxies with different addresses may show different namespaces of one cluster, which are worth comparing.
+  if (shareAddress(...sides) && (await mayBeOneCluster(...sides, bounds))) {
     throw new OperationError('same-cluster', 'both sides seem to be the same cluster: nothing was compared', {
       details: [`cause: ${ours.source.endpoint} and ${theirs.source.endpoint} report the same cluster ID and members`],
     });
