@@ -58,11 +58,27 @@ export class List<Item> implements Iterable<Item> {
     );
   }
 
-  /** Sorts in ascending order. Items with equal ranks keep their order. */
+  /** Sorts in ascending order. Items with equal ranks keep their order. A rank must have one character for each byte. */
   sortedByText(rankOf: (item: Item) => string): List<Item> {
     if (this.#isSortedBy(rankOf)) return this;
-    const ranks = Array.from(this, rankOf);
-    return this.#sorted((a, b) => compare(ranks[a] ?? '', ranks[b] ?? ''));
+    // The ranks share one buffer, because a million strings would take several times as much memory.
+    const starts = new Float64Array(this.length + 1);
+    for (let index = 0, end = 0; index < this.length; index++)
+      starts[index + 1] = end += rankOf(this.#item(index)).length;
+    const ranks = Buffer.allocUnsafe(starts[this.length] ?? 0);
+    for (let index = 0; index < this.length; index++)
+      ranks.write(rankOf(this.#item(index)), starts[index] ?? 0, 'latin1');
+    return this.#sorted((a, b) => {
+      const endA = starts[a + 1] ?? 0;
+      const endB = starts[b + 1] ?? 0;
+      let atA = starts[a] ?? 0;
+      let atB = starts[b] ?? 0;
+      while (atA < endA && atB < endB) {
+        const difference = (ranks[atA++] ?? 0) - (ranks[atB++] ?? 0);
+        if (difference !== 0) return difference;
+      }
+      return endA - atA - (endB - atB);
+    });
   }
 
   /** Like `sortedByText`, for ranks that are signed 64-bit integers. */
@@ -103,5 +119,3 @@ export class List<Item> implements Iterable<Item> {
     return this.#read(this.#position(index));
   }
 }
-
-const compare = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);
