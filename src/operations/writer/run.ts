@@ -205,7 +205,7 @@ class Run<Change extends GuardedChange> {
     try {
       const answer = await send(this.store);
       if (answer.revision >= since) return answer.succeeded ? answer : undefined;
-      if (answer.succeeded) this.uncertain.push(...batch);
+      this.uncertain.push(...batch);
       throw new OperationError('history-changed', `the revision went back from ${since} to ${answer.revision}`, {
         details: ['the cluster was restored or wiped, and may have lost keys that were already written'],
       });

@@ -31,7 +31,7 @@ export async function openStore(
 ): Promise<WriteStore> {
   const reconnect = () => connectToCurrent(access, key, onWarning);
   const [client, bounds] = [await reconnect(), () => access.freshBounds()];
-  const revision = planned ?? (await client.kv.range({ key, count_only: true }, bounds())).header?.revision ?? 0n;
+  const revision = planned ?? (await client.kv.range({ key, keys_only: true }, bounds())).header?.revision ?? 0n;
   return { client, bounds, revision, reconnect };
 }
 

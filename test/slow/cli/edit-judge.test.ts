@@ -1,5 +1,5 @@
 /**
- * Judges cp, mv, edit, del --glob and the conditions of put and del on three real members. Other clients write, delete,
+ * Judges cp, mv, edit, import, del --glob and the conditions on three real members. Other clients write, delete,
  * and renew and revoke leases meanwhile, and a model then checks each revision and each exit code.
  */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -68,6 +68,7 @@ const WRONG: readonly (readonly [string, Job['command'], Subject, RegExp])[] = [
   ['a mv that copies and then deletes loses a key', 'mv', copyThenDelete, /left without reaching its target/],
   ['an edit without a comparison loses a write', 'edit', editWithoutGuards, /acknowledged write .* is lost/],
   ['an edit drops the lease', 'edit', editWithoutGuards, /lacks its value or its lease/],
+  ['an import does not count a transaction whose answer was lost', 'import', guessing(1), /it reports \d+ of/],
   ['a put calls a lost answer a false condition', 'put', guessing(8), /calls its own write a false condition/],
   ['a put calls a lost answer a success', 'put', guessing(0), /exit code 0 without a write/],
 ];

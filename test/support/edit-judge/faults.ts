@@ -73,16 +73,16 @@ export class Interference {
       async (...args: Args): Promise<Answer> => {
         await this.pause(0.1);
         const answer = await read(...args);
-        for (const { key, mod_revision } of answer.kvs) {
-          const name = Buffer.from(key).toString();
-          if (!this.firstSeen.has(name)) this.firstSeen.set(name, Number(mod_revision));
-        }
+        this.#see(answer.kvs);
         return answer;
       };
     const txn: typeof kv.txn = async (request, bounds) => {
       await this.pause(canWrite(request) ? 1 : 0.1);
       const send = () => kv.txn(request, bounds);
-      return canWrite(request) ? this.#write(request, send, () => direct.kv.txn(request)) : send();
+      if (canWrite(request)) return this.#write(request, send, () => direct.kv.txn(request));
+      const answer = await send();
+      this.#see(answer.responses.flatMap((response) => response.response_range?.kvs ?? []));
+      return answer;
     };
     const leaseGrant: typeof lease.leaseGrant = async (...args) => {
       const granted = await lease.leaseGrant(...args);
@@ -118,6 +118,13 @@ export class Interference {
     const late = this.#late;
     this.#late = undefined;
     await this.#inTurn(async () => late?.().catch(() => undefined));
+  }
+
+  #see(kvs: Iterable<KeyValue>): void {
+    for (const { key, mod_revision } of kvs) {
+      const name = Buffer.from(key).toString();
+      if (!this.firstSeen.has(name)) this.firstSeen.set(name, Number(mod_revision));
+    }
   }
 
   #inTurn(act: () => Promise<unknown>): Promise<unknown> {

@@ -18,6 +18,13 @@ export type Job =
   | { readonly command: 'put'; readonly key: string; readonly condition: Condition; readonly hasTtl: boolean }
   | { readonly command: 'del'; readonly key: string; readonly condition: Condition }
   | { readonly command: 'edit'; readonly key: string }
+  | {
+      readonly command: 'import';
+      /** The keys of the file, which all have the value `NEW_TEXT`. */
+      readonly keys: readonly string[];
+      readonly hasTtl: boolean;
+      readonly ifExists: 'skip' | 'replace';
+    }
   /** Deletes `a/k*DIGIT`. */
   | { readonly command: 'del --glob'; readonly digit: number };
 
@@ -187,10 +194,37 @@ function judgeGlob(seen: Observed, { digit }: JobOf<'del --glob'>): Findings {
   ];
 }
 
+function judgeImport(seen: Observed, { keys, hasTtl, ifExists }: JobOf<'import'>): Findings {
+  const [own, states] = [ownSteps(seen), statesOf(seen)];
+  const isImported = (version?: Version): boolean => version?.value === NEW_TEXT && (version.lease !== '0') === hasTtl;
+  const findings = own.flatMap((step) =>
+    step.changed.flatMap((name) => [
+      !(keys.includes(name) && isImported(step.after.get(name))) && `${name} lacks its value or its lease`,
+      step.before.has(name) && ifExists === 'skip' && `${name} was replaced`,
+      destroysUnseen(seen, step, name),
+    ]),
+  );
+  const written = own.flatMap(({ changed }) => changed).length;
+  const counts: { added: number; replaced: number } | undefined = seen.code === 0 ? JSON.parse(seen.out) : undefined;
+  const reported = counts ? counts.added + counts.replaced : Number(/(\d+) of \d+ keys were/.exec(seen.err)?.[1] ?? 0);
+  const isDone = (name: string): boolean =>
+    states.some((state) => (ifExists === 'skip' ? state.has(name) : isImported(state.get(name))));
+  return [
+    ...findings,
+    seen.code !== undefined &&
+      !saysUnknown(seen) &&
+      reported !== written &&
+      `it reports ${reported} of ${written} keys`,
+    seen.code === 0 && !keys.every(isDone) && 'exit code 0, but keys are left',
+    seen.isQuiet && seen.code !== 0 && `exit code ${seen.code} although nothing interfered`,
+  ];
+}
+
 export const saysUnknown = ({ err }: Observed): boolean => err.includes('it is unknown whether');
 
 function findingsOf(seen: Observed): Findings {
   const { job } = seen;
+  if (job.command === 'import') return judgeImport(seen, job);
   if (job.command === 'edit') return judgeEdit(seen, job);
   if (job.command === 'del --glob') return judgeGlob(seen, job);
   return job.command === 'put' || job.command === 'del' ? judgeConditional(seen, job) : judgeCopy(seen, job);

@@ -15,7 +15,7 @@ import { OtherClients, type State } from './others.ts';
 
 /** With so low a limit, a move of more than eight keys takes several steps. */
 const MAX_TXN_OPS = 16;
-const COMMANDS = ['mv', 'mv', 'mv', 'cp', 'put', 'put', 'del', 'edit', 'del --glob'] as const;
+const COMMANDS = ['mv', 'mv', 'mv', 'cp', 'put', 'put', 'del', 'edit', 'del --glob', 'import'] as const;
 
 export interface Invocation {
   readonly job: Job;
@@ -35,7 +35,14 @@ function conditionFlags({ revision, value }: Condition, mayBeAbsent: boolean): s
   return [revision === 0 && mayBeAbsent ? '--if-absent' : `--if-mod-rev=${revision}`];
 }
 
+function stdinOf(job: Job, root: string): string {
+  if (job.command !== 'import') return '';
+  const entries = job.keys.map((name) => ({ key: root + name, value: NEW_TEXT, ttl: job.hasTtl ? 900 : undefined }));
+  return [{ etcdctl: 1 }, ...entries, { end: entries.length }].map((line) => JSON.stringify(line)).join('\n');
+}
+
 function argvOf(job: Job, root: string): string[] {
+  if (job.command === 'import') return ['import', `--if-exists=${job.ifExists}`];
   if (job.command === 'edit') return ['edit', root + job.key];
   if (job.command === 'del --glob') return ['del', '--glob', `${root}a/k*${job.digit}`];
   if (job.command === 'del') return ['del', root + job.key, ...conditionFlags(job.condition, false)];
@@ -144,6 +151,10 @@ class Trial {
     const [random, key] = [this.#random, this.#busyKey];
     if (command === 'edit') return { command, key };
     if (command === 'del --glob') return { command, digit: Number(key.at(-1)) };
+    if (command === 'import') {
+      const keys = Array.from({ length: this.#size }, (_, at) => [`a/k${at}`, `b/k${at}`]).flat();
+      return { command, keys, hasTtl: random.next() < 0.5, ifExists: random.pick(['skip', 'replace'] as const) };
+    }
     if (command === 'cp' || command === 'mv') {
       const isPrefix = this.#size > 1;
       const [source, target] = isPrefix ? ['a/', 'b/'] : [key, key.replace('a/', 'b/')];
@@ -174,10 +185,11 @@ class Trial {
   /** Another client cannot know a lease that the command has just granted, so it writes the key without that lease. */
   async #imitate({ success: [op] = [] }: Init<TxnRequest>): Promise<void> {
     const { key = op?.request_delete_range?.key, value, lease = 0n } = op?.request_put ?? {};
-    const known = this.#leases.find((each) => each === String(lease)) ?? '0';
     const name = Buffer.from(key ?? [])
       .toString()
       .slice(this.#others.root.length);
+    const wanted = op?.request_put?.ignore_lease ? (await this.#others.stateAt()).get(name)?.lease : String(lease);
+    const known = this.#leases.find((each) => each === wanted) ?? '0';
     await this.#others.write({ [name]: value && { value: Buffer.from(value).toString(), lease: known } });
   }
 
@@ -206,7 +218,7 @@ class Trial {
       root,
       argv: [...argvOf(job, root), ...flags],
       open: async (...args) => interference.wrap(await openClient(...args), direct),
-      io: { env: { EDITOR: 'editor', TMPDIR: folder }, runChild },
+      io: { env: { EDITOR: 'editor', TMPDIR: folder }, runChild, stdin: stdinOf(job, root) },
     });
     await interference.finish();
     const steps = await others.stepsBetween(first, await others.write({}));

@@ -121,7 +121,9 @@ describe('import', () => {
     expect(await runCli(['import'], store.client, { io })).toMatchObject({
       code: 130,
       out: '',
-      err: expect.stringMatching(/128 of 300 keys were imported; to continue, run the same command with --resume\n$/),
+      err: expect.stringMatching(
+        /128 of 300 keys were imported; to continue, run the same command with --resume\n.*interrupted\n$/,
+      ),
     });
     expect(await runCli(['import', '--resume'], store.client, { stdin })).toMatchObject({ out: '+ 172 ~ 0 = 128\n' });
   });

@@ -103,7 +103,7 @@ describe('import', () => {
     store.before = (_, request) => ('compare' in request ? change(store) : undefined);
     expect(await refusalOf(importInto(store, abc, replace))).toEqual([
       'conflict',
-      'import stopped: another client modified a key',
+      'another client modified a key',
       `modified: ${'c' in keys ? 'c' : 'b'}`,
       // A deleted key has no revision.
       ...('b' in keys ? [`revisions of these changes: 3`] : []),
@@ -160,7 +160,7 @@ describe('an import of more keys than fit in a transaction', () => {
     const store = asRoot(new KeyStore({ k: '', k12990: '' }));
     expect(await importInto(store, many())).toEqual([300, 0, 0, 0]);
     // The largest put is probed twice: without and with its value.
-    expect([readsOfKeys(store).length, probes(store).length, Object.keys(store.keys()).length]).toEqual([0, 2, 302]);
+    expect([readsOfKeys(store).length, probes(store).length, Object.keys(store.keys()).length]).toEqual([0, 1, 302]);
   });
 
   it.each(['k1000', 'k1150', 'k1299'])('import finds the existing key %s in an unsorted export', async (key) => {

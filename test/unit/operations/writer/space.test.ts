@@ -7,7 +7,7 @@ import { checkSpace, NoSpaceError, totalCost } from '../../../../src/operations/
 import type { Init, StatusResponse } from '../../../../src/protocol/wire/index.ts';
 import { fakeClient } from '../../../support/fake-client.ts';
 import { denied, KeyStore, refusalOf, unavailable } from '../../../support/key-store.ts';
-import { importInto } from './importing.ts';
+import { importInto } from '../transfer/importing.ts';
 
 const QUOTA = 10_000_000;
 type Status = Init<StatusResponse> | ClientError;
@@ -82,7 +82,7 @@ describe('the room that changes need', () => {
   });
 
   it('a database may not reach its quota exactly', async () => {
-    await expect(check(SMALL, [fragmented(357)])).rejects.toThrow('no space for the rollback: nothing was changed');
+    await expect(check(SMALL, [fragmented(357)])).rejects.toThrow('no space for the keys: nothing was changed');
   });
 
   it('deletions need no room', async () => {
@@ -98,7 +98,7 @@ describe('a cluster of several members', () => {
   it('the fullest member decides', async () => {
     expect(await check(LARGE, [withRoom(9e6), withRoom(2e6), withRoom(3e6)])).toMatchObject({ roomBytes: 2e6 });
     await expect(check(LARGE, [withRoom(9e6), withRoom(0)])).rejects.toMatchObject({
-      details: ['cause: it needs about 100 kB, and the database has 10 MB of its quota of 10 MB'],
+      causeLine: 'cause: it needs about 100 kB, and the database has 10 MB of its quota of 10 MB',
       reachesAll: true,
     });
   });
@@ -150,7 +150,7 @@ it.each([
   const access = { ...store.access, client: async () => ({ ...store.client, maintenance }) };
   expect(await refusalOf(importInto(store, 'a: 1', {}, { ...store.reading(), access }))).toEqual([
     'no-space',
-    'the database has no space for the keys: nothing was imported',
+    'the database has no space for the keys: nothing was changed',
     expect.stringMatching(/^cause: it needs about /),
     `hint: raise --quota-backend-bytes=BYTES on the members, or ${cure}`,
   ]);

@@ -14,7 +14,7 @@ export const numbered = (prefix: string, count: number): Record<string, string> 
 
 /** The checks before the first write are transactions too, but they cannot write. */
 const canWrite = ({ compare = [], success = [] }: Init<TxnRequest>): boolean =>
-  success.length > 0 && compare.every((each) => each.mod_revision !== -1n);
+  success.some((op) => !op.request_range) && compare.every((each) => each.mod_revision !== -1n);
 
 export class Cluster extends KeyStore {
   /** The transactions that could write, and that were within the limit on operations. */
@@ -43,7 +43,7 @@ export class Cluster extends KeyStore {
     return (await this.client.kv.range({ key: bytes(key) })).kvs[0]?.lease;
   }
 
-  run(line: string | readonly string[], options: Parameters<typeof runCli>[2] = {}): Promise<CliRun> {
+  connect(): Client {
     const { kv, maintenance, auth } = this.client;
     const txn: Client['kv']['txn'] = async (request) => {
       if (Math.max(request.compare?.length ?? 0, request.success?.length ?? 0) > this.maxTxnOps)
@@ -51,15 +51,18 @@ export class Cluster extends KeyStore {
       return canWrite(request) ? this.onWrite(() => kv.txn(request), this.writes.push(request)) : kv.txn(request);
     };
     const roleList = () => (this.isRoot ? Promise.resolve({ header: undefined, roles: [] }) : Promise.reject(denied()));
-    const client: Client = {
+    return {
       ...this.client,
       kv: replacing(kv, { txn }),
       maintenance: replacing(maintenance, { alarm: async () => ({ header: undefined, alarms: [] }) }),
       auth: replacing(auth, { roleList }),
     };
+  }
+
+  run(line: string | readonly string[], options: Parameters<typeof runCli>[2] = {}): Promise<CliRun> {
     const { tty, env } = options;
     const argv = typeof line === 'string' ? line.split(' ') : line;
-    return runCli(argv, client, { ...options, ...(tty && { env: { NO_COLOR: '1', ...env } }) });
+    return runCli(argv, this.connect(), { ...options, ...(tty && { env: { NO_COLOR: '1', ...env } }) });
   }
 }
 
