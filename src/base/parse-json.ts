@@ -94,7 +94,9 @@ class JsonParser {
   }
 
   #fault(problem: string): TextError {
-    const line = this.#text.slice(0, this.#at).split('\n').length;
+    // The fault is in the line of the next token.
+    const gap = Math.max(0, this.#text.slice(this.#at).search(/\S/));
+    const line = this.#text.slice(0, this.#at + gap).split('\n').length;
     return new TextError(`invalid JSON ${line > 1 ? `in line ${line}` : `at offset ${this.#at}`}: ${problem}`);
   }
 }

@@ -24,7 +24,10 @@ async function checkKeysReturn(
   const mayFail = UNDO_NEEDS.some((need) => lacks.includes(need));
   for (const command of commands) {
     const line = ['etcdctl', '--yes', ...printedArguments(command).filter((word) => !CONNECTION.test(word))];
-    const { code, err } = await runInProcess(line, mayFail ? env : { ...env, ...PATIENT });
+    const first = await runInProcess(line, env);
+    // As for the command itself, a busy machine may need a longer timeout.
+    const isLate = first.code !== 0 && !mayFail && /timed out|deadline exceeded|leader/.test(first.err);
+    const { code, err } = isLate ? await runInProcess(line, { ...env, ...PATIENT }) : first;
     if (code !== 0 && mayFail) return false;
     expect(code, `the undo fails: ${command}\n${err}`).toBe(0);
   }

@@ -236,7 +236,7 @@ describe('defrag of endpoints', () => {
 
   it('defrag stops at an endpoint that takes a request without answering', async () => {
     const cluster = ModelCluster.of(2);
-    cluster.member('m2').isDown = true;
+    cluster.member('m2').isBusy = true;
     const { code, out, err } = await run(cluster, two);
     expect({ code, out, events: cluster.events }).toEqual({ code: 1, out: '', events: [] });
     expect(err).toMatch(

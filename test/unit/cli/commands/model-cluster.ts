@@ -13,6 +13,8 @@ export interface ModelMember {
   readonly isLearner?: boolean;
   /** If true, the member answers no request. */
   isDown?: boolean;
+  /** The member takes status requests without answering, as during a defragmentation. */
+  isBusy?: boolean;
   /** The database size in MB. Half of it is free space. */
   size?: number;
   /** The number of entries that are committed but not yet applied. */
@@ -27,6 +29,7 @@ export const timeout = new ClientError('rpc', 'context deadline exceeded', {
   code: StatusCode.DeadlineExceeded,
   obstacle: 'connection',
 });
+const unanswered = new ClientError('rpc', timeout.message, { code: StatusCode.DeadlineExceeded });
 export const connectionLost = new ClientError('rpc', 'transport is closing', { code: StatusCode.Unavailable });
 
 const alreadyCompacted = new ClientError('rpc', 'etcdserver: mvcc: required revision has been compacted', {
@@ -94,7 +97,7 @@ export class ModelCluster {
           this.alarms = this.alarms.filter((each) => each.memberID !== memberID || each.alarm !== alarm);
           return {};
         },
-        status: () => (member.isDown === true ? timeout : this.#status(member)),
+        status: () => (member.isDown === true ? timeout : member.isBusy ? unanswered : this.#status(member)),
         defragment: () => {
           this.events.push(`defragment m${member.id}`);
           if (member.defragment !== undefined) return member.defragment();
