@@ -57,6 +57,7 @@ export const FLAGS_WITHOUT_ROW: Readonly<Record<string, readonly string[]>> = {
     ...of('edit', 'dry-run'),
   ],
   'concerns only local files, so no state of a cluster affects it': [
+    ...of('backup', 'backup-dir backup-wal-dir data-dir timeout wal-dir with-v3'),
     ...of('import', 'flatten'),
     ...of('rollback', 'skip-hash-check'),
     ...of('top', 'snapshot'),
