@@ -171,7 +171,7 @@ describe('an import of more keys than fit in a transaction', () => {
 
   it('import reads each key if the user may not read the whole range', async () => {
     const store = new KeyStore({ k1200: 'v' });
-    store.before = (method) => (method === 'range' ? denied() : undefined);
+    store.before = (_, request) => ('range_end' in request ? denied() : undefined);
     expect(await importInto(store, many(), { resume: true })).toEqual([299, 0, 1, 0]);
   });
 
