@@ -91,3 +91,4 @@ export { messageOf, TextError } from './text-error.ts';
 export { timeInName } from './time-in-name.ts';
 export { utf8Decode, utf8DecodeStrict, utf8Encode } from './utf8.ts';
 export { hasRawBytes, rawText, rawTextBytes } from './raw-text.ts';
+export { PROBE_NAME } from './probe-name.ts';

@@ -2,7 +2,7 @@
 import { formatSize, groupBy } from '../../base/index.ts';
 import { roughDuration } from '../../base/rough-duration.ts';
 import { counted } from '../../operations/doctor/lists.ts';
-import type { DataEvidence, MemberEvidence, PortUse, QuotedLine } from '../../operations/doctor/member-evidence.ts';
+import type { DataEvidence, MemberEvidence, PortUse, QuotedLine } from '../../operations/doctor/report.ts';
 
 /** If the screen is too small, the rows with the highest numbers are left out first. */
 export const NEED = { always: 0, high: 1, medium: 2, low: 3, verbose: 4 } as const;

@@ -1,8 +1,7 @@
 /** The screen of `doctor`: the verdict, the evidence, and then the likely cause with its fix. */
 import { printable } from '../../base/index.ts';
 import { counted } from '../../operations/doctor/lists.ts';
-import type { MemberEvidence } from '../../operations/doctor/member-evidence.ts';
-import { type DoctorReport, hasPassed, requiredChecks } from '../../operations/doctor/report.ts';
+import { type DoctorReport, hasPassed, type MemberEvidence, requiredChecks } from '../../operations/doctor/report.ts';
 import { wrapWords } from '../printers/wrap-advice.ts';
 import { endsText, evidenceRows, NEED, type Row } from './doctor-evidence.ts';
 import { MIN_COLUMNS, rowsOf, SCREEN_ROWS, wrapFix } from './doctor-terminal.ts';

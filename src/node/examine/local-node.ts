@@ -1,7 +1,7 @@
 /** Collects the facts about this node that `doctor` checks. Loaded only with `--local`. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join, posix } from 'node:path';
-import { attempt, ifReadable } from '../../base/index.ts';
+import { attempt, ifReadable, PROBE_NAME } from '../../base/index.ts';
 import type { ClientConfig } from '../../client/index.ts';
 import { askPeer, tryCertificate } from '../../client/inspect/index.ts';
 import { recordOf } from '../../distributions/index.ts';
@@ -23,7 +23,6 @@ import { proxyVariable } from './proxy-variable.ts';
 import { isMisplaced, settingMistakes } from './setting-mistakes.ts';
 import { throttlingOf } from './throttling.ts';
 import { isOwnOrGone, portHolders } from './ports.ts';
-import { PROBE_NAME } from '../../base/probe-name.ts';
 
 /**
  * The timeout is short, because an outdated address in `--initial-cluster` may never answer and would delay the report.

@@ -1,7 +1,7 @@
 import type { X509Certificate } from 'node:crypto';
 import type { ClientConfig, Reach } from '../../client/index.ts';
 import type { ClockOffset, MetricsUrls, PeerAnswer, Sample, ServedCertificate } from '../../client/inspect/index.ts';
-import { PROBE_NAME } from '../../base/probe-name.ts';
+import { PROBE_NAME } from '../../base/index.ts';
 
 /** A certificate from one of the files that this client is configured with. */
 export interface FileCertificate {

@@ -2,6 +2,8 @@
 import type { FindingCode, SkipCode } from './codes.ts';
 import type { MemberEvidence } from './member-evidence.ts';
 
+export type { DataEvidence, MemberEvidence, PortUse, QuotedLine } from './member-evidence.ts';
+
 /** The checks, in the order in which they are reported. */
 export const checkNames = [
   'members',

@@ -1,11 +1,10 @@
 /** Connects to etcd as the node's API server does: at its URLs, and with its certificate files. */
-import { attempt, Deadline } from '../../../base/index.ts';
+import { attempt, Deadline, PROBE_NAME } from '../../../base/index.ts';
 import { type ClientConfig, ClientError, openClient, type TlsFiles } from '../../../client/index.ts';
 import { acceptsConnections } from '../../../client/inspect/index.ts';
 import { findApiServer, isInNodeNetwork } from '../../../node/examine/index.ts';
 import type { DoctorDependencies } from '../../../operations/doctor/index.ts';
 import { standardChain, standardKey } from '../../../protocol/grpc/index.ts';
-import { PROBE_NAME } from '../../../base/probe-name.ts';
 
 const CONNECT_TIMEOUT_MS = 1500;
 /** The second attempt is longer, so that a busy machine gets no false alarm. */
