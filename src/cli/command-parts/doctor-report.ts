@@ -20,7 +20,7 @@ import {
   SCREEN_ROWS,
   withConclusionInView,
 } from './doctor-terminal.ts';
-import { evidenceLines, incidentLines, isGap, verdictOf } from './doctor-screen.ts';
+import { connectionText, evidenceLines, incidentLines, isGap, verdictOf } from './doctor-screen.ts';
 import { doctorShape } from './doctor-json.ts';
 
 /** These options change only the text on a terminal. */
@@ -276,9 +276,9 @@ function consequenceText(all: readonly ReportedFinding[]): string {
     const members = [...new Set(ofCode.flatMap(({ member }) => member ?? []).map(printable))];
     return code.replaceAll('-', ' ') + (members.length === 0 ? '' : ` (${listSome(members)})`);
   });
-  const isSilent = all.some((finding) => isGap(finding) && finding.level === 'fail');
-
-  return [...named, ...(isSilent ? ['no endpoint answers'] : [])].join(', ');
+  // The error of the connection is a fact, which the finding only interprets.
+  const silence = all.find((finding) => isGap(finding) && finding.level === 'fail');
+  return [...named, ...(silence ? [connectionText(silence)] : [])].join(', ');
 }
 
 export const sentenceOf = (group: FindingGroup): string =>

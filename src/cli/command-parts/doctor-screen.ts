@@ -93,6 +93,9 @@ function badVerdict(report: DoctorReport): string {
 /** Whether a finding only says that something could not be examined. */
 export const isGap = ({ code }: { readonly code: string }): boolean => code === 'no-answer' || code === 'not-checked';
 
+/** Leaves out gRPC's message, which is the same for every reason, if the reason follows it. */
+export const connectionText = ({ text }: Finding): string => printable(text.replace('context deadline exceeded: ', ''));
+
 /** The finding with the first fix, unless that fix is only for a warning that explains no failure. */
 function conclusionOf({ findings }: DoctorReport): Finding | undefined {
   const roots = findings.filter((each) => each.causeIndex === undefined && !each.isAdvice && !isGap(each));
@@ -176,7 +179,13 @@ export function incidentLines(report: DoctorReport, columns: number, linesAfter:
   const [evidence, conclusion] = [mainEvidence(report), conclusionOf(report)];
   if (report.isOk || evidence === undefined || (conclusion === undefined && evidence.state !== 'down'))
     return undefined;
-  const rows = evidenceRows(evidence, false);
+  const silence = report.findings.find((finding) => isGap(finding) && finding.level === 'fail');
+  // It is no news that a member which is down or starting does not answer.
+  const mayServe = evidence.state === 'serving' || evidence.state === 'unknown';
+  const rows = [
+    ...evidenceRows(evidence, false),
+    ...(silence && mayServe ? [{ label: 'connection', text: connectionText(silence), need: NEED.high }] : []),
+  ];
   const quoting = (quote: string): Row | undefined => rows.find(({ text }) => text.startsWith(quote));
   const isBrief = (finding: Finding): boolean =>
     finding.member === evidence.member && finding.brief?.quotes.every(quoting) === true;

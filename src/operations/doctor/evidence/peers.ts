@@ -6,7 +6,7 @@ import { type AnsweringMember, followsLeader, isAnswering } from '../../cluster/
 import { flatMapAsync } from '../lists.ts';
 import { answeringStates, classified, type Facts } from './facts.ts';
 import type { MemberMetrics } from './metrics.ts';
-import { addressOf, isLocalhost, usualPeerUrls, withBothSchemes } from './urls.ts';
+import { addressOf, isLocalhost, usualPeerUrls, withBothSchemes, withOtherScheme } from './urls.ts';
 import { hostOf } from '../../../base/member-urls.ts';
 
 /** The kinds of answer, the most informative first. */
@@ -16,7 +16,14 @@ export type AnswerAt = PeerAnswer & { readonly url: string };
 
 /** Asks several URLs, and returns the most informative answer. */
 export async function askPeerUrls(facts: Facts, urls: readonly string[]): Promise<AnswerAt> {
-  const answers = await Promise.all(urls.map(async (url) => ({ ...(await facts.peer(url)), url })));
+  const ask = async (url: string): Promise<AnswerAt> => {
+    // A TLS port logs a request in plaintext as a rejected client, and such a request cannot be marked as a probe.
+    const secure = url.startsWith('http:') && urls.includes(withOtherScheme(url)) && (await ask(withOtherScheme(url)));
+    return secure && (secure.kind === 'etcd' || secure.kind === 'locked')
+      ? secure
+      : { ...(await facts.peer(url)), url };
+  };
+  const answers = await Promise.all(urls.map(ask));
   const [best] = answers.toSorted((a, b) => KINDS.indexOf(a.kind) - KINDS.indexOf(b.kind));
   return best ?? { kind: 'unknown', error: 'it cannot be asked from here', url: '' };
 }

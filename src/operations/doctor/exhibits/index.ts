@@ -6,7 +6,7 @@ import { activeAlarms } from '../evidence/databases.ts';
 import type { Facts } from '../evidence/facts.ts';
 import { histories, type History } from '../evidence/histories.ts';
 import { loggedMembers } from '../evidence/logged.ts';
-import { portHolders, portsOf, rivalsOfFailedUnit } from '../evidence/node/ports.ts';
+import { blocks, listenUrls, portHolders, portsOf, rivalsOfFailedUnit } from '../evidence/node/ports.ts';
 import { type Situation, situations } from '../evidence/node/situation.ts';
 import { type EndedRun, isUnderPresentSettings } from '../evidence/restart-loop.ts';
 import { memberName } from '../evidence/subject.ts';
@@ -100,8 +100,11 @@ async function portUses(facts: Facts, { node, settings }: Situation): Promise<Po
       process === undefined ? 'unknown' : process.isMember && !rivals.includes(socket) ? 'member' : 'other';
     return { port: Number(port), holder, host, pid: process?.pid, program: process?.name, service: process?.service };
   };
+  // Another member of the same host may use the same port at its own address.
+  const urls = [node.settings, settings].flatMap(listenUrls);
+  const relevant = holders.filter((each) => each.process?.isMember || urls.some((url) => blocks(each, url)));
   return portsOf(node.settings, settings).flatMap((port) => {
-    const uses = holders.filter((each) => each.port === port).map(useOf);
+    const uses = relevant.filter((each) => each.port === port).map(useOf);
     return uses.length > 0 ? uses : [{ port: Number(port), holder: 'nobody' }];
   });
 }

@@ -20,7 +20,7 @@ import {
   UNBOUND,
   unit,
 } from '../../operations/doctor/causes/past-runs.ts';
-import { emptyData } from '../../operations/doctor/causes/scenes.ts';
+import { clientUrl, closed, emptyData, etcdOf, failedWith, peerUrl } from '../../operations/doctor/causes/scenes.ts';
 import { withoutList } from '../../operations/doctor/facts.ts';
 import { dataOf, networkOf, nodeOf, settingsOf } from '../../operations/doctor/node-facts.ts';
 
@@ -250,4 +250,27 @@ it.each([
 ])('in a log of etcd %s, doctor reports a rejected client, but not its own probe', async (_, logWith) => {
   expect(await screenOf(await given(logWith(''))(), {}, true)).toContain('rejected');
   expect(await screenOf(await given(logWith(PROBE_NAME))(), {}, true)).not.toContain('rejected');
+});
+
+it('the evidence leaves out a process that has the same port at another address', async () => {
+  const portHolders = () => [{ host: '10.0.0.2', port: '2379', process: undefined }];
+  expect(await screenOf(await stoppedWith('', { portHolders }))).toContain('2379, 2380 free');
+});
+
+it("if only the peer port answers, the screen has the client's error, and that TLS port gets no plaintext", async () => {
+  const asked: string[] = [];
+  const peer = async (url: string) => {
+    asked.push(url);
+    return /^https:.*80$/.test(url) ? etcdOf(0n) : closed;
+  };
+  const facts = withoutList({
+    endpoints: [clientUrl(1)],
+    listError: failedWith('the server answered in plaintext'),
+    peer,
+  });
+  expect(await screenOf(facts, { checks: ['members'] })).toContain(
+    'so: no endpoint answers: the server answered in plaintext',
+  );
+  expect(asked).toContain(peerUrl(1));
+  expect(asked.filter((url) => url.startsWith('http:'))).toEqual([]);
 });
