@@ -18,14 +18,15 @@ const writingIn =
 const releases = findReleases(process.env, ['3.3']);
 if (releases.length === 0) skipped('the commands that write, on etcd 3.3', 'needs real etcd 3.3');
 
+// The groups run in turn, because so many real members at once would starve each other.
 describe.each(releases)('etcd $version', (release) => {
   const start = processes(release);
-  describe.concurrent('directly', () => {
+  describe('directly', () => {
     testCells(onlineRows, start, writingIn('first endpoint down', 'user with two prefixes', 'past the quota'));
     testCells(onlineRows, start, ({ changes }, state) => changes === undefined && state === 'past the quota');
   });
-  describe.concurrent('behind grpc-proxy', () =>
+  describe('behind grpc-proxy', () =>
     testCells(onlineRows, start, writingIn('healthy'), onlyThrough(grpcProxy(release.etcd))));
-  describe.concurrent('behind grpc-proxy --namespace', () =>
+  describe('behind grpc-proxy --namespace', () =>
     testCells(onlineRows, start, writingIn('healthy'), namespaceProxy(release.etcd)));
 });

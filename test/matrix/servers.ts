@@ -73,7 +73,7 @@ function nextHost(): string {
 
 export const embedded: StartServers = async (
   directory,
-  { advertises, isGrpcOnly, isOnDisk, namespace: _, ...options },
+  { advertises, isGrpcOnly, isOnDisk, namespace: _namespace, ...options },
 ) => {
   const listen = { host: nextHost(), port: 0 };
   const ownUrls: string[] = [];

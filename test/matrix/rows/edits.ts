@@ -31,7 +31,7 @@ const writing = (
 const variant: typeof writing = (...args) => ({ ...writing(...args), isVariant: true });
 
 /** The cell checks that no key has changed. */
-const dryRun = (output: RegExp, argsOf = (_: World) => ''): Row => ({
+const dryRun = (output: RegExp, argsOf: (world: World) => string = () => ''): Row => ({
   needs: [...PUTS, 'history', 'solitude', 'disk'],
   isVariant: true,
   prepare: (world) => ({ args: argsOf(world), goal: ({ out }) => expect(out).toMatch(output) }),
