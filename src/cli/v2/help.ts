@@ -19,6 +19,6 @@ export function helpText(commands: V2Commands, name: string): string {
     section('COMMANDS', listed.map(([each, { summary }]) => `   ${each.padEnd(16)}${summary}\n`).join('')),
     options('OPTIONS', command?.flags ?? {}),
     name === '' ? options('GLOBAL OPTIONS', v2Globals) : '',
-    command ? '' : `These are the commands of the v2 API. For all other commands, run: ${etcdctl`help`}\n`,
+    `This is the help of the v2 API. For the commands of v3, run: ${etcdctl`help`}\n`,
   ].join('');
 }
