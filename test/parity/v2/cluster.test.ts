@@ -3,7 +3,7 @@ import { findReleases } from '../../support/binaries.ts';
 import { describeReleases } from '../../support/describe-etcd.ts';
 import { eventually } from '../../support/until.ts';
 import { AUTH, MEMBER_DOWN, MEMBERS, NEW_MEMBER, NO_QUORUM } from './lines.ts';
-import { Pair } from './pair.ts';
+import { expectSame, Pair } from './pair.ts';
 
 const MEMBER_EFFECT = '$GO --no-sync --endpoints $FIRST member list | cut -d" " -f2-4 | sort';
 
@@ -11,26 +11,29 @@ describeReleases(findReleases(process.env, ['3.3']), 'the v2 members and users, 
   it("users, roles and passwords equal Go's", async () => {
     const pair = await Pair.start({ release });
     pair.effect = 'for c in "ls -r" "user list" "user get ann" "role get app"; do $GO -u root:secret $c; done 2>&1';
-    await pair.expectSame(AUTH);
+    await expectSame(pair, AUTH);
   });
 
   it("a member is listed, added, changed and removed as by Go's etcdctl", async () => {
     const pair = await Pair.start({ release, members: 3 });
     pair.effect = MEMBER_EFFECT;
-    await pair.expectSame(MEMBERS);
+    await expectSame(pair, MEMBERS);
     // The ID of a new member depends on the time.
     pair.mask = (text) => text.replaceAll(/\b[\da-f]{12,16}\b/g, 'ID');
-    await pair.expectSame(NEW_MEMBER.map((line) => line.replace('etcdctl', 'etcdctl --no-sync --endpoints $FIRST')));
+    await expectSame(
+      pair,
+      NEW_MEMBER.map((line) => line.replace('etcdctl', 'etcdctl --no-sync --endpoints $FIRST')),
+    );
   });
 
   it("a member that is down, and a lost quorum, give Go's results", async () => {
     const pair = await Pair.start({ release, members: 3 });
     pair.effect = 'echo value; $GO --no-sync --endpoints $FIRST get /a';
     for (const { members } of pair.clusters) await members[2]!.kill();
-    await pair.expectSame(MEMBER_DOWN);
+    await expectSame(pair, MEMBER_DOWN);
     for (const { members } of pair.clusters) await members[1]!.kill();
     for (const cluster of pair.clusters)
       await eventually(async () => (await pair.shell(cluster, '$GO member list')).exitCode !== 0);
-    await pair.expectSame(NO_QUORUM);
+    await expectSame(pair, NO_QUORUM);
   });
 });

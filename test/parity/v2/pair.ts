@@ -29,21 +29,6 @@ export class Pair {
     return new Pair(await Promise.all([startFor(options.release.etcdctl), startFor(subject('etcdctl'))]));
   }
 
-  /** Compares stdout, the first line of stderr, the exit code and the effect of each line. */
-  async expectSame(lines: readonly string[], steps?: readonly Step[]): Promise<void> {
-    for (const line of lines) {
-      const [go, ours] = await Promise.all(
-        this.clusters.map(async (cluster) => ({
-          line,
-          ...(await this.shell(cluster, line, steps)),
-          effect: (await this.shell(cluster, this.effect)).stdout,
-        })),
-      );
-      expect(go).toMatchObject({ hasEnded: true, effect: expect.stringMatching(/./) });
-      expect.soft(ours).toEqual(go);
-    }
-  }
-
   async shell(cluster: EtcdCluster, line: string, steps?: readonly Step[]) {
     const { directory, endpoints, credentials, options } = cluster;
     const urls = endpoints.map((endpoint) => `${credentials ? 'https' : 'http'}://${endpoint}`);
@@ -73,5 +58,20 @@ export class Pair {
       exitCode: result.exitCode,
       hasEnded: !result.timedOut && result.stepFailure === undefined,
     };
+  }
+}
+
+/** Compares stdout, the first line of stderr, the exit code and the effect of each line. */
+export async function expectSame(pair: Pair, lines: readonly string[], steps?: readonly Step[]): Promise<void> {
+  for (const line of lines) {
+    const [go, ours] = await Promise.all(
+      pair.clusters.map(async (cluster) => ({
+        line,
+        ...(await pair.shell(cluster, line, steps)),
+        effect: (await pair.shell(cluster, pair.effect)).stdout,
+      })),
+    );
+    expect(go).toMatchObject({ hasEnded: true, effect: expect.stringMatching(/./) });
+    expect.soft(ours).toEqual(go);
   }
 }

@@ -10,12 +10,12 @@ const KEY = {
 };
 
 const WRITES = [
-  ...['set k v', 'mk k v', 'update k v', 'rm k', 'mkdir d', 'setdir d', 'updatedir d', 'rmdir d'],
-  ...['member add m http://127.0.0.1:1', 'member remove 1', 'member update 1 http://127.0.0.1:1'],
-  ...['user add u:p', 'user remove u', 'user passwd u', 'user grant u --roles r', 'user revoke u --roles r'],
-  ...['role add r', 'role remove r', 'role grant r --path /k --rw', 'role revoke r --path /k --rw'],
-  ...['auth enable', 'auth disable'],
-];
+  ['set k v', 'mk k v', 'update k v', 'rm k', 'mkdir d', 'setdir d', 'updatedir d', 'rmdir d'],
+  ['member add m http://127.0.0.1:1', 'member remove 1', 'member update 1 http://127.0.0.1:1'],
+  ['user add u:p', 'user remove u', 'user passwd u', 'user grant u --roles r', 'user revoke u --roles r'],
+  ['role add r', 'role remove r', 'role grant r --path /k --rw', 'role revoke r --path /k --rw'],
+  ['auth enable', 'auth disable'],
+].flat();
 const READS = ['get k', 'ls', 'watch k', 'member list', 'user list', 'role get r', 'cluster-health'];
 
 const v2 = (line: string, env = {}) =>
