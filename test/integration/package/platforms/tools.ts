@@ -23,7 +23,7 @@ export function commandOf(tool: Tool): string[] {
 }
 
 const inherited = Object.entries(process.env).filter(([name]) => !/^(ETCD|XDG_CONFIG|HOME$|SHELL$|npm_)/i.test(name));
-const env = { ...Object.fromEntries(inherited), [isWindows ? 'USERPROFILE' : 'HOME']: directory };
+const env = { ...Object.fromEntries(inherited), ETCDCTL_REPLACES: '', [isWindows ? 'USERPROFILE' : 'HOME']: directory };
 
 export interface Result {
   readonly status: number | null;
