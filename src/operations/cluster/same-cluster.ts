@@ -24,11 +24,12 @@ export async function identifyCluster(client: Client, bounds: CallBounds): Promi
   const { header, members } = await client.cluster.memberList({}, bounds);
   // The proxy answers the member list itself and without a header, but it passes a status request on.
   const status = isProxy({ members }) ? await client.maintenance.status(bounds).catch(requestFailure) : { header };
+  const ids = status instanceof ClientError ? undefined : status.header;
   return {
     client,
     isProxy: isProxy({ members }),
-    clusterId: status instanceof ClientError ? 0n : (status.header?.cluster_id ?? 0n),
-    memberId: header?.member_id ?? 0n,
+    clusterId: ids?.cluster_id ?? 0n,
+    memberId: ids?.member_id ?? 0n,
     ownUrls: members.find(({ ID }) => ID === header?.member_id)?.clientURLs ?? [],
     allUrls: members.flatMap(({ clientURLs }) => clientURLs),
   };
@@ -43,8 +44,8 @@ export async function mayBeOneCluster(
   b: ClusterIdentity,
   freshBounds: () => CallBounds,
 ): Promise<boolean> {
-  if (a.isProxy || b.isProxy) return a.clusterId === b.clusterId || a.clusterId === 0n || b.clusterId === 0n;
-  if (a.clusterId !== b.clusterId || !shareAddress(a, b)) return false;
+  if ([a, b].some((side) => side.isProxy && side.clusterId === 0n)) return true;
+  if (a.clusterId !== b.clusterId || !(a.isProxy || b.isProxy || shareAddress(a, b))) return false;
   if (a.memberId !== b.memberId) return true;
   try {
     // The log of one member never shrinks, whichever connection asks for its length.

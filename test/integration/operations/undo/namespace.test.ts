@@ -52,7 +52,7 @@ describeNewestEtcd('behind grpc-proxy --namespace', (release) => {
 
   it('the proxy and a member of its cluster are not taken for different clusters', async () => {
     const [{ url, proxied }, other] = [await setUp(), await setUp()];
-    expect(await proxied(`put k v --endpoints=${url}`)).toMatchObject({ code: 0 });
-    expect((await proxied(`put k v --endpoints=${other.url}`)).err).toContain('different clusters');
+    expect(await proxied(`put k v --if-absent --endpoints=${url}`)).toMatchObject({ code: 0 });
+    expect((await proxied(`put k v --if-absent --endpoints=${other.url}`)).err).toContain('different clusters');
   });
 });
