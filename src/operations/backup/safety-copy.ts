@@ -4,7 +4,7 @@
  */
 import { allKeys, equalBytes, type KeyRange, printable } from '../../base/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
-import { eachKey, keyAfter, readPages } from '../../client/pages.ts';
+import { eachKey, keyAfter, readPages, usualSize } from '../../client/pages.ts';
 import type { Database } from '../../offline/snapshot/index.ts';
 import type { KeyValue } from '../../protocol/wire/index.ts';
 import type { ClusterAccess } from '../cluster-access.ts';
@@ -13,7 +13,8 @@ import { joinKeys, type KeyReader, openKeyReader } from '../keys/index.ts';
 import { requireSameNames } from './proxy-names.ts';
 
 /** How many of the cluster's first keys are looked up in the snapshot. */
-const SAMPLED_KEYS = 200n;
+const SAMPLED_KEYS = 200;
+const SAMPLE_PAGE_KEYS = 20;
 
 const unfit = (database: Database, problem: string, cause: string): OperationError =>
   new OperationError('unfit-snapshot', `${printable(database.file.path)} ${problem}: nothing was changed`, {
@@ -51,7 +52,11 @@ export async function requireSameHistory(deps: Dependencies, database: Database)
   const { raftIndex } = await client.maintenance.status(reader.bounds());
   if (reader.revision < revision || raftIndex - index < reader.revision - revision)
     throw foreign(database, 'the cluster was restored or emptied since it was saved');
-  const sample = [...(await reader.range({ ...allKeys(), limit: SAMPLED_KEYS, keys_only: true })).kvs];
+  // etcd loads the values of a page even if it sends only the keys. With the values, the pages adapt to their size.
+  const { pages } = await readPages(reader.range, allKeys(), { ...usualSize, keys: SAMPLE_PAGE_KEYS });
+  const sample: KeyValue[] = [];
+  for await (const kv of eachKey(pages))
+    if (sample.push({ ...kv, key: Buffer.from(kv.key), value: new Uint8Array(0) }) === SAMPLED_KEYS) break;
   const last = sample.at(-1);
   if (last === undefined) return revision;
   const range = { key: allKeys().key, range_end: keyAfter(last.key) };

@@ -32,7 +32,9 @@ async function deleteWith(context: Context, spool: Spool, pattern: string, optio
   const { io, print, settings } = context;
   const glob = parseGlob(pattern);
   const reading = readDependencies(context);
-  const { header, pages } = await readMatches((await openKeyReader(reading, glob.range.key)).range, glob);
+  const reader = await openKeyReader(reading, glob.range.key);
+  // Older releases load the values of a page even if they send only the keys. With the values, pages adapt to their size.
+  const { header, pages } = await readMatches((request) => reader.range({ ...request, keys_only: false }), glob);
   const matched = new SpooledList(deletionPacking, spool);
   const pairs = new Map<string, KeyValue>();
   for await (const { keys, withValues } of pages) {

@@ -64,6 +64,15 @@ describe('an existing snapshot and the history of the cluster', () => {
     expect(await check(new KeyStore(KEYS), KEYS, memberIds)).toBe(3n);
   });
 
+  it('the keys are sampled in small pages, because etcd loads their values', async () => {
+    const keys = Object.fromEntries(Array.from({ length: 250 }, (_, at) => [`k${at}`, 'v']));
+    const store = new KeyStore(keys);
+    const limits: number[] = [];
+    store.before = (_, { limit = 0n }: { limit?: bigint }) => void limits.push(Number(limit));
+    await check(store, keys);
+    expect(Math.max(...limits)).toBe(20);
+  });
+
   it('a snapshot with other members is refused', async () => {
     expect(await refusalOf(check(new KeyStore(KEYS), KEYS, ['ef']))).toEqual(foreign('it has other members'));
   });

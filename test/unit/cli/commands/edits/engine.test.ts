@@ -160,3 +160,12 @@ describe('the deletion of a saved range', () => {
     expect(result).toMatchObject({ deleted: 0, isStopped: true });
   });
 });
+
+it('del --glob reads large values in small pages', async () => {
+  const cluster = new Cluster(
+    Object.fromEntries(Object.keys(numbered('/a/', 12)).map((key) => [key, 'v'.repeat(200_000)])),
+  );
+  const limits: number[] = [];
+  cluster.before = (_, { limit = 0n }: { limit?: bigint }) => void limits.push(Number(limit));
+  expect([(await cluster.run('del /a/* --glob')).out, Math.max(...limits)]).toEqual(['12\n', 8]);
+});
