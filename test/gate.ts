@@ -31,7 +31,7 @@ export const GATE = [
     'releases/etcd-3.3',
   ),
   ...inFolder('integration/operations/undo', 'save-first'),
-  ...inFolder('integration/cli', 'aliases/aliases'),
+  ...inFolder('integration/cli', 'aliases/aliases', 'targets/first-day', 'targets/named', 'targets/pairs'),
   ...inFolder('slow/cli', 'edit-judge'),
 
   // The incidents that are marked `isInGate`.

@@ -8,6 +8,8 @@ import type { Explanation } from './errors.ts';
 export interface ClientConfig {
   /** As the user wrote them: with or without scheme, `:2379`, `[::1]:2379`, `unix://path`. */
   readonly endpoints: readonly string[];
+  /** The endpoint that is tried first, if it is among `endpoints`. By default, the first endpoint is chosen at random. */
+  readonly preferredEndpoint?: string;
   readonly dialTimeoutMs: number;
   readonly keepAliveTimeMs: number;
   readonly keepAliveTimeoutMs: number;

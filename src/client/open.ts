@@ -79,7 +79,7 @@ export async function openClient(config: ClientConfig, deps: ClientDeps = {}): P
   const notify = deps.onRetry && new WaitingNotice(situation, deps.onRetry);
   const prepared = await config.tunnel?.prepare(nodes.map(({ endpoint }) => endpoint.address));
   const { onLongWait } = deps;
-  const balancer: Balancer = new Balancer(nodes, prepared ?? firstOf(nodes, deps.random ?? Math.random), {
+  const balancer: Balancer = new Balancer(nodes, prepared ?? firstOf(nodes, config, deps.random ?? Math.random), {
     roundFailed: () => void notify?.update(),
     connected: () => notify?.reset(),
     longWait: onLongWait && (() => void new WaitingNotice(situation, onLongWait).update()),
@@ -146,7 +146,10 @@ function endpointsApi(
 const ifInTime = <T>(work: Promise<T>, bounds: CallBounds): Promise<T | undefined> =>
   within(work, bounds).catch(() => undefined);
 
-const firstOf = (nodes: readonly Node[], random: () => number): number => Math.floor(random() * nodes.length);
+function firstOf(nodes: readonly Node[], { preferredEndpoint }: ClientConfig, random: () => number): number {
+  const preferred = nodes.findIndex(({ endpoint }) => endpoint.text === preferredEndpoint);
+  return preferred < 0 ? Math.floor(random() * nodes.length) : preferred;
+}
 
 async function authenticate(
   caller: Caller,

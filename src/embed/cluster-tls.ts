@@ -1,5 +1,5 @@
 import { createPrivateKey, X509Certificate } from 'node:crypto';
-import { messageOf } from '../base/index.ts';
+import { messageOf, withoutKeyText } from '../base/index.ts';
 import { readTlsFile } from '../client/tls-file.ts';
 import type { EtcdPki } from '../server/pki/index.ts';
 import type { ServerTls } from '../server/api/index.ts';
@@ -61,7 +61,7 @@ function readPem(name: string, pem: string | Uint8Array | undefined): string {
   if (pem === undefined) throw new StartError(`${name} is missing: certificates of your own need ca, cert and key`);
   const isPath = typeof pem === 'string' && !pem.includes('-----BEGIN ');
   try {
-    const text = Buffer.from(isPath ? readTlsFile(pem) : pem).toString();
+    const text = Buffer.from(isPath ? readTlsFile(withoutKeyText(pem)) : pem).toString();
     if (text.includes('-----BEGIN ')) return text;
   } catch (error) {
     throw new StartError(`${name} is neither PEM nor a file that can be read: ${messageOf(error)}`);

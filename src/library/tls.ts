@@ -1,4 +1,4 @@
-import { inputLimits, messageOf, readLimitedFile } from '../base/index.ts';
+import { inputLimits, messageOf, readLimitedFile, withoutKeyText } from '../base/index.ts';
 import { readForeignPem } from '../client/foreign-pem.ts';
 import type { TlsFiles } from '../client/index.ts';
 import { materialOf, renewalOf } from '../client/tls.ts';
@@ -55,7 +55,7 @@ const isPem = (pem: Pem): boolean => typeof pem !== 'string' || pem.includes('--
 
 function read(name: string, pem: Pem | undefined, kind: 'authorities' | 'certificate' | 'key'): Buffer | undefined {
   if (pem === undefined) return undefined;
-  const bytes = isPem(pem) ? Buffer.from(pem) : readFile(name, String(pem));
+  const bytes = isPem(pem) ? Buffer.from(pem) : readFile(name, withoutKeyText(String(pem)));
   const found = readForeignPem(bytes, kind);
   if (found === undefined || found instanceof Uint8Array) return Buffer.from(found ?? bytes);
   throw unusable(`${name} is ${found.name}, not PEM; \`${found.command}\` converts it`);

@@ -14,6 +14,11 @@ export interface TourContext {
   readonly say: (text: string) => void;
 }
 
+/** The user's own settings could send a step to a real cluster, or change its output. */
+const inherited = Object.fromEntries(
+  Object.entries(process.env).filter(([name]) => !/^(ETCDCTL|SANDBOX_ETCD)_/i.test(name)),
+);
+
 /**
  * Runs one step, and prints its command line and output.
  * @returns whether exit code and output are as expected
@@ -28,7 +33,7 @@ export async function runStep({ bin, env, words, say }: TourContext, step: Step)
   const own =
     args.includes('--endpoints') || endpoints === undefined ? rest : { ...rest, ETCDCTL_ENDPOINTS: endpoints };
   const child = spawn(process.execPath, [join(bin, `${tool}.js`), ...args], {
-    env: { ...process.env, ...own },
+    env: { ...inherited, ETCDCTL_API: '3', ETCDCTL_CONTEXT: '', ETCDCTL_REPLACES: '', ...own },
     stdio: ['pipe', 'pipe', 'inherit'],
   });
   child.stdin.end(step.stdin ?? '');

@@ -2,7 +2,9 @@
 import type { Glob } from '../../operations/glob/index.ts';
 import { badArgs } from '../errors/errors.ts';
 import { bool, flagName } from '../flags/index.ts';
+import { isPersonAtShell } from '../io/audience.ts';
 import type { Invocation } from '../program/command.ts';
+import type { Context } from '../program/context.ts';
 
 export const globFlag = {
   glob: bool(false, 'take the key as a pattern: * and ? match within a level, and ** across levels'),
@@ -20,6 +22,14 @@ export function patternOf({ args, given }: Pick<Invocation, 'args' | 'given'>, c
   if (pattern === '' || more.length > 0)
     throw badArgs('--glob needs one pattern', ['hint: quote the pattern, so that the shell does not expand it']);
   return pattern;
+}
+
+/** People expect the patterns of their shell, or a star that also matches slashes. Call this if no key has matched. */
+export function hintAtGlobSyntax(context: Context): void {
+  if (!isPersonAtShell(context.io)) return;
+  context.note(
+    'hint: no key matches. * and ? stop at a slash, and ** matches across levels. [ and { are ordinary characters',
+  );
 }
 
 /** The matcher is loaded only by the command lines that have a pattern. */

@@ -6,8 +6,8 @@ import { type AnyCommand, defineCommand } from '../program/command.ts';
 import type { Context } from '../program/context.ts';
 import { badArgs, CliError } from '../errors/errors.ts';
 import { ExitCode } from '../errors/exit-codes.ts';
-import { bool, type FlagValues, int, string } from '../flags/index.ts';
-import type { ChildExit, Io } from '../io/io.ts';
+import { bool, credentialFile, type FlagValues, int, string } from '../flags/index.ts';
+import type { ChildExit, ChildOptions, Io } from '../io/io.ts';
 import { prepareShell } from './sandbox-shell.ts';
 
 const flags = {
@@ -16,11 +16,11 @@ const flags = {
   dataDir: string('', 'directory to keep the data in (default: in memory)'),
   tls: bool(false, 'use TLS, with certificates like those of kubeadm'),
   clientCertAuth: bool(true, 'with --tls: require a certificate of every client'),
-  tlsCa: string('', 'use TLS with your own certificates; this is their CA file'),
-  tlsCert: string('', "with --tls-ca: the members' certificate"),
-  tlsKey: string('', "with --tls-ca: the members' key"),
-  tlsClientCert: string('', 'with --tls-ca: require client certificates, and put this certificate in ETCDCTL_CERT'),
-  tlsClientKey: string('', 'the key of --tls-client-cert'),
+  tlsCa: credentialFile('use TLS with your own certificates; this is their CA file'),
+  tlsCert: credentialFile("with --tls-ca: the members' certificate"),
+  tlsKey: credentialFile("with --tls-ca: the members' key"),
+  tlsClientCert: credentialFile('with --tls-ca: require client certificates, and put this certificate in ETCDCTL_CERT'),
+  tlsClientKey: credentialFile('the key of --tls-client-cert'),
   auth: bool(false, 'enable authentication, with a user root'),
 } as const;
 
@@ -54,7 +54,7 @@ async function run(
     if (exec.length === 0) context.note(text);
     else context.inform(text);
     if (interrupted.aborted) return ExitCode.Success;
-    if (exec.length > 0) return exitCodeOf(await runInside(io, exec, sandbox.env, interrupted));
+    if (exec.length > 0) return exitCodeOf(await runInside(io, exec, { env: sandbox.env }, interrupted));
     await new Promise((resolve) => interrupted.addEventListener('abort', resolve));
     return ExitCode.Success;
   } finally {
@@ -65,21 +65,21 @@ async function run(
 async function runShell(
   context: Pick<Context, 'io' | 'inform'>,
   { size, dataDir }: SandboxOptions,
-  { endpoints, env, envFile }: RunningSandbox,
+  sandbox: RunningSandbox,
   interrupted: AbortSignal,
 ): Promise<number> {
+  if (interrupted.aborted) return ExitCode.Success;
+  const shell = prepareShell(context.io.env, sandbox);
   const data = dataDir === undefined ? 'in memory' : `in ${dataDir}`;
   const lines = [
     `sandbox: a temporary cluster of ${size === 1 ? '1 member' : `${size} members`}, with its data ${data}`,
-    ...endpoints.map((url) => `  endpoint: ${url}`),
-    '  This is a new shell, in which etcdctl uses the sandbox.',
-    '  Type exit to leave the shell and stop the cluster.',
+    ...sandbox.endpoints.map((url) => `  endpoint: ${url}`),
+    ...shell.banner.map((line) => `  ${line}`),
   ];
   context.inform(lines.join('\n'));
-  if (interrupted.aborted) return ExitCode.Success;
-  const shell = prepareShell(context.io.env, envFile);
+  const options = { env: { ...sandbox.env, ...shell.env }, prefersOwnTools: true };
   try {
-    const code = exitCodeOf(await runInside(context.io, shell.command, { ...env, ...shell.env }, interrupted));
+    const code = exitCodeOf(await runInside(context.io, shell.command, options, interrupted));
     context.inform(`You have left the sandbox. Its data ${dataDir === undefined ? 'is gone' : `stays in ${dataDir}`}.`);
     return code;
   } finally {
@@ -105,7 +105,7 @@ async function started(options: SandboxOptions, start: StartSandbox): Promise<Ru
 function runInside(
   io: Io,
   command: readonly string[],
-  env: RunningSandbox['env'],
+  options: Pick<ChildOptions, 'env' | 'prefersOwnTools'>,
   interrupted: AbortSignal,
 ): Promise<ChildExit> {
   const terminate = new AbortController();
@@ -113,7 +113,7 @@ function runInside(
   interrupted.addEventListener('abort', () => {
     if (interrupted.reason === 'SIGTERM') terminate.abort();
   });
-  return io.runChild(command, { env, stdin: 'inherit', withTools: true, terminate: terminate.signal });
+  return io.runChild(command, { ...options, stdin: 'inherit', withTools: true, terminate: terminate.signal });
 }
 
 const SIGNAL_EXIT = 128;
@@ -170,7 +170,8 @@ export const sandboxCommand = (start: StartSandbox): AnyCommand =>
 
 All members run in one process, so the cluster is only for tests and experiments on one machine.
 Without a command, a terminal gets a shell; elsewhere the cluster runs until SIGINT or SIGTERM.
-The command finds etcdctl and etcdutl even if they are not installed; installed versions take precedence.`,
+The command finds etcdctl and etcdutl even if they are not installed; installed versions take precedence.
+The shell sets aside any alias, function or program named etcdctl, and asks before a change goes to another cluster.`,
     flags,
     offline: true,
     options: ({ size, port, dataDir, auth, ...tls }, { args, argsBeforeDash }): Options => {

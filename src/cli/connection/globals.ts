@@ -1,4 +1,13 @@
-import { bool, duration, type FlagSpec, type FlagValues, int, string, stringSlice } from '../flags/index.ts';
+import {
+  bool,
+  credentialFile,
+  duration,
+  type FlagSpec,
+  type FlagValues,
+  int,
+  string,
+  stringSlice,
+} from '../flags/index.ts';
 
 /** The global flags that say which cluster is meant and how to connect to it. A context holds values for them. */
 export const connectionSpecs = {
@@ -6,9 +15,9 @@ export const connectionSpecs = {
   insecureTransport: bool(true, 'use plaintext for endpoints without a scheme; false uses TLS'),
   insecureDiscovery: bool(true, 'accept insecure SRV records describing cluster endpoints'),
   insecureSkipTlsVerify: bool(false, 'skip server certificate verification (insecure: only for tests)'),
-  cert: string('', 'identify secure client using this TLS certificate file'),
-  key: string('', 'identify secure client using this TLS key file'),
-  cacert: string('', 'verify certificates of TLS-enabled secure servers using this CA bundle'),
+  cert: credentialFile('identify secure client using this TLS certificate file'),
+  key: credentialFile('identify secure client using this TLS key file'),
+  cacert: credentialFile('verify certificates of TLS-enabled secure servers using this CA bundle'),
   authJwtToken: string('', 'JWT token used for authentication (--user and --password are then ignored)'),
   user: string('', 'username[:password] for authentication (prompt if password is not supplied)'),
   password: string('', 'password for authentication (--user is then only the name)'),
@@ -16,7 +25,7 @@ export const connectionSpecs = {
   discoverySrvName: string('', 'service name to query when using DNS discovery'),
   kubePod: string('', 'connect through kubectl to this etcd pod: [NAMESPACE/]POD, or [NAMESPACE/]auto to find it'),
   kubeContext: string('', "kubectl's context for --kube-pod"),
-  kubeconfig: string('', "kubectl's configuration file for --kube-pod"),
+  kubeconfig: credentialFile("kubectl's configuration file for --kube-pod"),
   metricsUrls: stringSlice([], 'URLs at which the members serve /metrics, if not at their client URLs'),
 } as const;
 

@@ -21,7 +21,7 @@ export { readCredentials } from './credentials.ts';
 export { addedUp, distinctEndpoints, type EndpointList, narrowed, onlyEndpoints } from './endpoint-lists.ts';
 export { expandHome, homeDirectory, readEnvironment, variableName } from './environment.ts';
 export { clusterFlag, connectionSpecs, globalFlags, type GlobalValues, localSpecs } from './globals.ts';
-export { hostsOf, includesEndpoint, tcpAddressOf } from './hosts.ts';
+export { hostsOf, includesEndpoint, shownEndpoint, tcpAddressOf } from './hosts.ts';
 export { printedConnection } from './printed-connection.ts';
 export {
   defaultSettings,
@@ -29,9 +29,9 @@ export {
   isDocument,
   type Settings,
   type SettingsSource,
-  type TargetTraits,
   UNSUPPORTED_FORMAT,
 } from './settings.ts';
+export type { TargetTraits } from './target-traits.ts';
 
 /** Loads the code that merges the sources into `Settings`. Offline commands do not need it. */
 export const loadResolver = (): Promise<typeof import('./resolve-settings.ts')> => import('./resolve-settings.ts');

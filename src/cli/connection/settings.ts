@@ -7,26 +7,6 @@ import type { LocalMember } from '../../node/index.ts';
 import type { Route } from './kubectl/route.ts';
 import { type Format, formats, METRICS_FORMAT } from '../printers/printer.ts';
 
-/** How a command uses its cluster. Commands declare this, so that the code that connects them need not know their names. */
-export interface TargetTraits {
-  /**
-   * What several endpoints mean. By default, any of them may serve the command.
-   * - `each`: the command reports on each endpoint separately, so the endpoints may belong to different clusters.
-   * - `compared`: the command examines all endpoints, and reports itself if they belong to different clusters.
-   * - `one`: the command copies the data of one member.
-   */
-  readonly endpointUse?: 'each' | 'compared' | 'one';
-  /**
-   * The command checks whether the members respond in time. With `--kube-pod`, all port-forwards are opened first, so
-   * that kubectl's start-up is not counted.
-   */
-  readonly surveysMembers?: boolean;
-  /** The command prints the member list, so `--kube-pod` must leave the advertised URLs unchanged. */
-  readonly printsMemberUrls?: boolean;
-  /** The command also runs if the pod of `--kube-pod` is not running. */
-  readonly examinesStoppedPod?: boolean;
-}
-
 /** The input for the settings: the global flags merged with the environment, and the names of those that were set. */
 export interface SettingsSource {
   readonly flags: GlobalValues;

@@ -18,6 +18,7 @@ export {
 } from './parse.ts';
 export {
   bool,
+  credentialFile,
   duration,
   type FlagSpec,
   type FlagSpecs,

@@ -1,4 +1,12 @@
-import { formatDuration, parseBool, parseDuration, parseInt64, parseUint64, quote } from '../../base/index.ts';
+import {
+  formatDuration,
+  parseBool,
+  parseDuration,
+  parseInt64,
+  parseUint64,
+  quote,
+  withoutKeyText,
+} from '../../base/index.ts';
 import { formatCsvLine, parseCsvLine } from './csv.ts';
 
 /**
@@ -59,6 +67,9 @@ export const bool = (value: boolean, usage: string, extra?: Extra): FlagSpec<boo
 
 export const string = (value: string, usage: string, extra?: Extra): FlagSpec<string> =>
   spec('string', value, value === '' ? '' : quote(value), usage, (text) => text, extra);
+
+/** The path of a file that may hold a private key. */
+export const credentialFile = (usage: string): FlagSpec<string> => spec('string', '', '', usage, withoutKeyText);
 
 /** Go's int. Values outside the safe integer range of JavaScript are clamped. */
 export const int = (value: number, usage: string, extra?: Extra): FlagSpec<number> =>

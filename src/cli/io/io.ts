@@ -46,6 +46,11 @@ export interface ChildOptions {
   readonly isEditor?: boolean;
   /** The child finds etcdctl and etcdutl on PATH even if they are not installed. */
   readonly withTools?: boolean;
+  /**
+   * With `withTools`, our tools come before the installed ones. SANDBOX_ETCD_TOOLS then names their folder, and
+   * SANDBOX_ETCD_PROGRAM the file of the running etcdctl.
+   */
+  readonly prefersOwnTools?: boolean;
   /** Sends SIGTERM to the child when aborted, and lets it finish on its own. */
   readonly terminate?: AbortSignal;
   /** Kills the child when aborted. */
@@ -79,7 +84,7 @@ export interface Io {
   runChild(command: readonly string[], options: ChildOptions): Promise<ChildExit>;
   /** True if an interactive shell started the process. False for a script, `ssh -t` or `kubectl exec`. */
   isShellJob?(): boolean;
-  /** True if Go's tool accepts the running command line too. Only audience.ts asks this and `isShellJob`. */
+  /** True if Go's tool accepts the running command line too. For hints, ask audience.ts instead. */
   isGoCommandLine?(): boolean;
   /** The process exits as soon as the command ends, so connections need not be closed first. */
   readonly endsWithCommand?: boolean;

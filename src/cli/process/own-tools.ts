@@ -20,7 +20,7 @@ const DEFAULT_PATH = IS_WINDOWS ? '' : '/usr/bin:/bin';
 
 /**
  * Runs a program that may need etcdctl and etcdutl. Missing tools are put into a temporary directory at the end of
- * PATH, so an installed tool, such as Go's etcdctl, takes precedence.
+ * PATH, so an installed tool, such as Go's etcdctl, takes precedence, unless `prefersOwnTools` is set.
  * @param warn is called if the tools cannot be provided. The program still runs, since it may not need them
  */
 export async function childExitWithTools(
@@ -31,7 +31,7 @@ export async function childExitWithTools(
   // Windows calls the variable `Path`, and adding `PATH` would hide it.
   const pathName = (IS_WINDOWS && Object.keys(process.env).find((name) => name.toUpperCase() === 'PATH')) || 'PATH';
   const path = process.env[pathName] || DEFAULT_PATH;
-  const missing = TOOLS.filter((tool) => !isInstalled(tool, path));
+  const missing = TOOLS.filter((tool) => options.prefersOwnTools || !isInstalled(tool, path));
   if (missing.length === 0) return childExit(command, options);
 
   const env = { ...options.env };
@@ -49,7 +49,11 @@ export async function childExitWithTools(
         if (command[0] === tool) words = [...program, ...command.slice(1)];
       }
     }
-    env[pathName] = `${path}${delimiter}${directory}`;
+    env[pathName] = (options.prefersOwnTools ? [directory, path] : [path, directory]).join(delimiter);
+    if (options.prefersOwnTools) {
+      env['SANDBOX_ETCD_TOOLS'] = directory;
+      env['SANDBOX_ETCD_PROGRAM'] = launcherOf('etcdctl')?.at(-1) ?? process.execPath;
+    }
   } catch (error) {
     warn(`Warning: cannot put ${missing.join(' and ')} on PATH: ${messageOf(error)}`);
   }

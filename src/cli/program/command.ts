@@ -11,6 +11,8 @@ export interface Invocation {
   readonly argsBeforeDash: number | undefined;
   /** The flags on the command line, by their names in the `FlagSpecs` record. */
   readonly given: ReadonlySet<string>;
+  /** The texts of `--endpoints` or `--only-endpoints` as they were typed, if one of these flags decides the endpoints. */
+  readonly endpointTexts?: readonly string[];
   /** Set if `--endpoints` was repeated with lists that differ, and that add up. */
   readonly endpointLists?:
     | { readonly lists: readonly (readonly string[])[]; readonly mustBeOneCluster: boolean }
@@ -30,6 +32,12 @@ export interface MetricsSpec {
   readonly prefix: string;
   /** A label for what is checked. It must be the same whether the check passes or fails, and must hold no secret. */
   readonly target: string;
+}
+
+/** Why a command line with `--local` does not lead to the cluster of this node's member, and what to do instead. */
+export interface OtherCluster {
+  readonly text: string;
+  readonly fix: string;
 }
 
 /** The names that shell completion reads from the cluster. */
@@ -73,6 +81,10 @@ interface CommandBase<Specs extends FlagSpecs, Options> extends TargetTraits {
     options: Options,
     search: { readonly localRoot: string; readonly localMember: string },
   ) => Promise<boolean>;
+  /** If `--local` is given with the endpoints of another cluster, prints a report on that before the error. */
+  readonly reportsOtherCluster?: (context: Context, options: Options, finding: OtherCluster) => void;
+  /** The command is a health check, so it must not pass in silence if it leaves out an endpoint that the user has named. */
+  readonly checksHealth?: (options: Options) => { readonly usesArguments: boolean };
   /** The first argument is a key or a prefix. If etcd denies the request, the error lists the keys that the user may use. */
   readonly takesKey?: boolean;
   /** With these options, the command contacts no cluster, so contexts, kubectl and TLS files are not consulted. */

@@ -18,6 +18,7 @@ import { ExitCode } from '../errors/exit-codes.ts';
 import { flagName } from '../flags/index.ts';
 import { ContextStore, readAnyEntry } from '../connection/contexts/index.ts';
 import { showsRemarks } from '../io/audience.ts';
+import { guardSandbox } from './target/sandbox-guard.ts';
 
 interface Guarded {
   readonly mutation: Mutation;
@@ -27,7 +28,8 @@ interface Guarded {
 }
 
 /**
- * Runs a command while a context is selected. Warns if the target is not the selected context's cluster: before a read
+ * Runs a command in a sandbox, or while a context is selected.
+ * Warns if the target is not the selected context's cluster: before a read
  * only if the user has named that context. Requires confirmation before a write to a protected cluster.
  * @throws {CliError} exit code 1 without confirmation
  */
@@ -36,6 +38,7 @@ export async function runGuarded<Result>(
   { mutation, given, bypassed }: Guarded,
   run: () => Promise<Result>,
 ): Promise<Result> {
+  await guardSandbox(context, mutation, given);
   const used = context.settings.context;
   const action = mutation === true ? 'writing to' : 'reading from';
   if (bypassed !== undefined) await guardBypassed(context, bypassed, given, action);

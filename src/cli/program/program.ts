@@ -14,7 +14,6 @@ import {
   type FlagSpecs,
   flagValue,
   type FlagValues,
-  parseCsvLine,
   scanFlags,
   UnknownCommandError,
 } from '../flags/index.ts';
@@ -23,8 +22,8 @@ import {
 export interface Parsed {
   readonly values: FlagValues<FlagSpecs>;
   readonly invocation: Invocation;
-  /** Returns the list of each occurrence of a flag that takes a comma-separated list. */
-  readonly lists: (key: string) => (readonly string[])[];
+  /** Returns the text of each occurrence of a flag. */
+  readonly texts: (key: string) => string[];
 }
 
 /** The flags on the command line, with their values. */
@@ -203,7 +202,7 @@ export class TreeCommand extends Commander {
     return {
       values: { ...defaults, ...this.opts() },
       invocation: { ...this.#positional, given },
-      lists: (wanted) => this.#assignments.filter(({ key }) => key === wanted).map(({ text }) => parseCsvLine(text)),
+      texts: (wanted) => this.#assignments.filter(({ key }) => key === wanted).map(({ text }) => text),
     };
   }
 }

@@ -1,22 +1,14 @@
 /** Runs a command that contacts a cluster, in three steps: resolve its target, check the target, and run. */
-import {
-  bypassedContext,
-  defaultSettings,
-  formatOf,
-  type GlobalValues,
-  isDocument,
-  readEnvironment,
-  type Settings,
-  variableName,
-} from '../connection/index.ts';
+import { bypassedContext, defaultSettings, formatOf, isDocument, type Settings } from '../connection/index.ts';
 import { ExitCode } from '../errors/exit-codes.ts';
 import type { Printer } from '../printers/printer.ts';
 import type { AnyCommand } from './command.ts';
 import type { CommandNode } from './command-node.ts';
 import type { Context } from './context.ts';
 import { LiveContext } from './live-context.ts';
-import { inheritedFlags, type Parsed, typedFlags } from './program.ts';
-import { checkTarget, type CommandLine, resolveTarget, type Run } from './target/target.ts';
+import type { Parsed } from './program.ts';
+import { type CommandLine, readCommandLine } from './target/command-line.ts';
+import { checkTarget, resolveTarget, type Run } from './target/target.ts';
 
 export async function runOnline(
   run: Run,
@@ -24,7 +16,7 @@ export async function runOnline(
   command: AnyCommand,
   parsed: Parsed,
 ): Promise<number> {
-  const line = await readCommandLine(run, path, command, parsed);
+  const line = await readCommandLine(run.io, run.notices, path, command, parsed);
   const { options } = line;
   if (command.needsNoCluster?.(options))
     return (await command.run(await contextWithoutCluster(run, line), options)) ?? ExitCode.Success;
@@ -42,25 +34,6 @@ export async function runOnline(
   } finally {
     if (run.io.endsWithCommand !== true) context.close();
   }
-}
-
-/** Merges the flags with their variables, and lets the command validate them. */
-async function readCommandLine(
-  { io, notices }: Run,
-  path: readonly CommandNode[],
-  command: AnyCommand,
-  parsed: Parsed,
-): Promise<CommandLine> {
-  const { values, invocation } = parsed;
-  const typed = typedFlags(parsed);
-  const replaced = typed.has('onlyEndpoints') ? [variableName('endpoints')] : [];
-  const reading = readEnvironment(io.env, inheritedFlags(path), typed, [...(command.variables ?? []), ...replaced]);
-  const merged = { ...values, ...Object.fromEntries(reading.values) };
-  const options = await command.options(merged, invocation);
-  for (const warning of reading.warnings) notices.add(`Warning: ${warning}`);
-  // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the global flags are among what every command inherits
-  const flags = merged as unknown as GlobalValues;
-  return { command, options, invocation, flags, typed, set: new Set([...invocation.given, ...reading.values.keys()]) };
 }
 
 async function printerFor(
@@ -92,16 +65,15 @@ async function failWithoutTarget(run: Run, line: CommandLine, error: unknown, st
 
 async function runOnTarget(
   context: Context,
-  { command, options, invocation: { given } }: CommandLine,
+  { command, options, mutation, invocation: { given } }: CommandLine,
 ): Promise<number> {
   const { io, settings } = context;
-  const mutation =
-    typeof command.mutatesCluster === 'function' ? command.mutatesCluster(options) : command.mutatesCluster === true;
   const mayBeBypassed = !settings.context && (mutation === true || Boolean(io.env['ETCDCTL_CONTEXT']));
   const bypassed = mayBeBypassed ? bypassedContext(io, given) : undefined;
   const run = async (): Promise<number> => (await command.run(context, options)) ?? ExitCode.Success;
   try {
-    if (!settings.context && !bypassed && typeof mutation === 'boolean') return await run();
+    const mayLeaveSandbox = mutation !== false && Boolean(io.env['SANDBOX_ETCD_ENDPOINTS']);
+    if (!settings.context && !bypassed && !mayLeaveSandbox && typeof mutation === 'boolean') return await run();
     return await (await import('./guard.ts')).runGuarded(context, { mutation, given, bypassed }, run);
   } catch (error) {
     if (!command.takesKey || (settings.client.user ?? settings.client.tls) === undefined) throw error;

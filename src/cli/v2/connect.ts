@@ -3,7 +3,7 @@ import { readTls } from '../../client/tls.ts';
 import { membersApi, Unavailable, V2Client, V2Error } from '../../client/v2/index.ts';
 import { globalFlags, type Settings } from '../connection/index.ts';
 import { CliError } from '../errors/errors.ts';
-import { valuesOf } from '../flags/index.ts';
+import { formatCsvLine, valuesOf } from '../flags/index.ts';
 import { defineCommand } from '../program/command.ts';
 import type { CommandNode } from '../program/command-node.ts';
 import type { Context } from '../program/context.ts';
@@ -43,7 +43,8 @@ export const connector =
     const parsed = {
       values,
       invocation: { args: [], argsBeforeDash: undefined, given: new Set(flags.keys()) },
-      lists: (key: string) => (flags.has(key) ? [key === 'endpoints' ? values.endpoints : values.onlyEndpoints] : []),
+      texts: (key: string) =>
+        flags.has(key) ? [formatCsvLine(key === 'endpoints' ? values.endpoints : values.onlyEndpoints)] : [],
     };
     await runOnline({ ...run, io }, [tool], command, withChosenEndpoints(io, command, true, parsed));
   };

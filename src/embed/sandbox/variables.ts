@@ -28,6 +28,11 @@ export function variablesOf({ endpoints, tls, credentials }: Connection): Client
     // Without this variable, an installed etcdctl 3.3 uses the v2 API.
     ETCDCTL_API: '3',
     ETCDCTL_CONTEXT: '',
+    // With these two variables, etcdctl asks a person before it changes another cluster. Their names lack the usual
+    // prefix, because Go's etcdctl warns about each such variable that it does not know.
+    SANDBOX_ETCD_ENDPOINTS: endpoints.join(','),
+    SANDBOX_ETCD_SHELL: undefined,
+    ETCDCTL_ONLY_ENDPOINTS: undefined,
     ETCDCTL_PASSWORD: undefined,
     ETCDCTL_AUTH_JWT_TOKEN: undefined,
     ETCDCTL_DISCOVERY_SRV: undefined,
@@ -42,6 +47,13 @@ export function variablesOf({ endpoints, tls, credentials }: Connection): Client
     ETCDCTL_INSECURE_DISCOVERY: undefined,
     ETCDCTL_INSECURE_TRANSPORT: undefined,
     ETCDCTL_INSECURE_SKIP_TLS_VERIFY: undefined,
+    // The variables of the v2 API.
+    ETCDCTL_ENDPOINT: undefined,
+    ETCDCTL_PEERS: undefined,
+    ETCDCTL_CA_FILE: undefined,
+    ETCDCTL_CERT_FILE: undefined,
+    ETCDCTL_KEY_FILE: undefined,
+    ETCDCTL_USERNAME: undefined,
   };
 }
 

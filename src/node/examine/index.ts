@@ -5,5 +5,6 @@ export { limitsOf, listenersOf } from '../pods/pod-spec.ts';
 export { recordsOfPod } from '../pods/supervisor-records.ts';
 export { isInNodeNetwork } from '../member/reach.ts';
 export { findApiServer } from './api-server.ts';
+export { dataDirectoryOf } from './data-directory.ts';
 export { localNode } from './local-node.ts';
 export { nodeRecords } from './records.ts';

@@ -10,8 +10,6 @@ import { asUtf8 } from './saved-lines.ts';
 export interface InputOptions extends MappingOptions {
   /** Raises the limit of one key, so that a value of this size fits. */
   readonly maxRequestBytes: number;
-  /** Its extension tells JSON from YAML where the content could be either. */
-  readonly fileName?: string;
 }
 
 /** The length of an escape such as `\u0001`, which stands for one byte. */

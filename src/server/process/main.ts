@@ -9,6 +9,7 @@ import {
   messageOf,
   readLimitedFile,
   systemClock,
+  withoutKeyText,
 } from '../../base/index.ts';
 import { MemberRemovedError, MemberStartError, SERVER_VERSION } from '../member/index.ts';
 import { SettingsError } from './check-settings.ts';
@@ -118,7 +119,10 @@ function print(text: string): undefined {
   return exit(0);
 }
 
-const withoutSecret = (word: string): string => word.replace(/^(--?discovery-(?:password|user)=).*/, '$1******');
+const withoutSecret = (word: string): string =>
+  word
+    .replace(/^(--?discovery-(?:password|user)=).*/, '$1******')
+    .replace(/^(--?\w[\w-]*=|)(.*)/s, (_, flag: string, value: string) => flag + withoutKeyText(value));
 
 function exit(code: number): undefined {
   process.exitCode = code;

@@ -4,6 +4,8 @@ import { exactly } from '../../command-parts/arguments.ts';
 export const command = defineCommand({
   usage: '',
   examples: ['etcdctl alarm list'],
+  savesOrJudges: true,
+  checksHealth: () => ({ usesArguments: false }),
   mutatesCluster: false,
   flags: {},
   prints: () => ['alarm'],

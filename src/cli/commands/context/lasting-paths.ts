@@ -1,6 +1,6 @@
 import { statSync } from 'node:fs';
 import { delimiter } from 'node:path';
-import { printable } from '../../../base/index.ts';
+import { HIDDEN_CONTENT, printable } from '../../../base/index.ts';
 import { type Connection, fileFlags } from '../../connection/index.ts';
 import { CliError } from '../../errors/errors.ts';
 import { ExitCode } from '../../errors/exit-codes.ts';
@@ -27,6 +27,8 @@ function isPipe(path: string): boolean {
  */
 export function requireLastingPaths(connection: Connection): void {
   for (const flag of [...fileFlags, 'kubeconfig'] as const) {
+    if (connection[flag]?.endsWith(HIDDEN_CONTENT))
+      throw new CliError(ExitCode.BadArgs, `cannot store --${flag}: a path is expected, not the content of the file`);
     const paths = flag === 'kubeconfig' ? connection[flag]?.split(delimiter) : [connection[flag] ?? ''];
     const path = paths?.find((each) => SHORT_LIVED.test(each) || isPipe(each));
     if (path === undefined) continue;

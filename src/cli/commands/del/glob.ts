@@ -6,6 +6,7 @@ import { type Deletion, deleteUnchanged, deletionPacking } from '../../../operat
 import { parseGlob, readMatches } from '../../../operations/glob/index.ts';
 import { openKeyReader } from '../../../operations/keys/index.ts';
 import type { KeyValue } from '../../../protocol/wire/index.ts';
+import { hintAtGlobSyntax } from '../../command-parts/glob.ts';
 import { readDependencies } from '../../command-parts/key-reading.ts';
 import { keyCount, stopError } from '../../command-parts/outcome.ts';
 import { showUndo, wordsFor } from '../../command-parts/undo-hint.ts';
@@ -43,6 +44,7 @@ async function deleteWith(context: Context, spool: Spool, pattern: string, optio
   }
   if (options.dryRun || matched.length === 0) {
     print.del({ header, deleted: BigInt(matched.length), prev_kvs: [...pairs.values()] });
+    if (matched.length === 0) hintAtGlobSyntax(context);
     if (options.dryRun) context.inform('nothing was deleted (--dry-run)');
     return;
   }

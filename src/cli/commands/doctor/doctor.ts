@@ -241,6 +241,8 @@ export const command = defineCommand<typeof flags, Options>({
   ],
   endpointUse: 'compared',
   surveysMembers: true,
+  savesOrJudges: true,
+  checksHealth: ({ logs }) => ({ usesArguments: logs.length > 0 }),
   mutatesCluster: false,
   needsNoCluster: ({ isLogOnly }) => isLogOnly,
   examinesStoppedPod: true,
@@ -271,6 +273,11 @@ Exit codes: 0 no failure, 1 a failure or something that could not be checked, 2 
     const report = await (await import('./without-member.ts')).examineWithoutMember(context, options, search);
     if (report !== undefined) context.print.report(failureReport(report, options));
     return report !== undefined;
+  },
+  reportsOtherCluster(context, options, finding) {
+    const found = { check: 'members', code: 'endpoint-not-a-member', level: 'fail', ...finding } as const;
+    const reason = new Error("the endpoints are not those of this node's cluster");
+    context.print.report(failureReport(reportWithoutEvidence(reason, options, performance.now(), [found]), options));
   },
   printsFailure: async (print, options, error, startMs) =>
     print.report(failureReport(reportWithoutEvidence(error, options, startMs), options)),

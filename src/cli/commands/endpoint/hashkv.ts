@@ -45,6 +45,8 @@ export const command = defineCommand({
   examples: ['etcdctl endpoint hashkv --cluster'],
   endpointUse: 'each',
   surveysMembers: true,
+  savesOrJudges: true,
+  checksHealth: () => ({ usesArguments: false }),
   mutatesCluster: false,
   flags,
   prints: () => ['endpointHashKv'],

@@ -7,11 +7,11 @@ import type { Context } from '../../program/context.ts';
 import { CliError } from '../../errors/errors.ts';
 import { ExitCode } from '../../errors/exit-codes.ts';
 import { bool, duration } from '../../flags/index.ts';
-import { clusterFlag } from '../../connection/index.ts';
+import { clusterFlag, includesEndpoint, shownEndpoint } from '../../connection/index.ts';
 import { checkEndpoint, type Clients, type Finding } from './check-endpoint.ts';
 import { asReplacedRelease } from './old-verdict.ts';
 import { repeatRounds, type Round } from './rounds.ts';
-import { clusterMembers, findTargets } from '../../command-parts/endpoint-targets.ts';
+import { clusterMembers, findTargets, givenEndpoints } from '../../command-parts/endpoint-targets.ts';
 
 const flags = {
   ...clusterFlag,
@@ -42,7 +42,7 @@ async function run(context: Context, options: Options): Promise<void> {
     });
     context.print.endpointHealth(round.findings);
     for (const text of round.missed) context.note(`Warning: ${text}`);
-    if (round.isHealthy) return;
+    if (round.isHealthy) return await noteUnlistedEndpoints(context, round.findings);
     const code = options.hasExitCodes
       ? await (await import('./health-codes.ts')).healthCode(round.findings, clients)
       : ExitCode.Error;
@@ -51,6 +51,27 @@ async function run(context: Context, options: Options): Promise<void> {
     if (!options.hasExitCodes || !(error instanceof ClientError) || error.kind === 'config') throw error;
     const { failureCode } = await import('./health-codes.ts');
     throw new CliError(await failureCode(error), error.message, { details: error.lines(), cause: error });
+  }
+}
+
+/**
+ * `--cluster` and `--quorum` use the given endpoints only to find the members, and check the members' own URLs. A given
+ * endpoint that leads to no healthy member is named, but says nothing against the cluster.
+ */
+async function noteUnlistedEndpoints(context: Context, findings: readonly Finding[]): Promise<void> {
+  const given = givenEndpoints(context);
+  if (given.length < 2) return; // The only endpoint has returned the member list.
+  const checked = findings.map(({ endpoint }) => endpoint);
+  const unlisted = given.filter((endpoint) => !includesEndpoint(checked, endpoint));
+  const answers = unlisted.map((endpoint) =>
+    checkEndpoint(clusterAccess(context), new Map(), endpoint, context.freshBounds()),
+  );
+  const clusterId = findings.find(({ header }) => header !== undefined)?.header?.cluster_id;
+  for (const { endpoint, error, header } of await Promise.all(answers)) {
+    const isOfOtherCluster = header !== undefined && clusterId !== undefined && header.cluster_id !== clusterId;
+    const problem = isOfOtherCluster ? 'belongs to another cluster' : error && `is unhealthy: ${error}`;
+    if (problem)
+      context.note(`Warning: the given endpoint ${shownEndpoint(endpoint)} is not in the member list, and ${problem}`);
   }
 }
 
@@ -98,6 +119,8 @@ export const command = defineCommand<typeof flags, Options>({
   examples: ['etcdctl endpoint health --cluster --wait=2m', 'etcdctl endpoint health --quorum --exit-codes'],
   endpointUse: 'each',
   surveysMembers: true,
+  savesOrJudges: true,
+  checksHealth: () => ({ usesArguments: false }),
   mutatesCluster: false,
   flags,
   prints: () => ['endpointHealth'],

@@ -89,6 +89,8 @@ export const command = defineCommand<typeof flags, Options>({
   examples: ['etcdctl endpoint status --cluster -w table'],
   endpointUse: 'each',
   surveysMembers: true,
+  savesOrJudges: true,
+  checksHealth: () => ({ usesArguments: false }),
   mutatesCluster: false,
   flags,
   prints: ({ columns }) => [columns.length === 0 ? 'endpointStatus' : 'endpointColumns'],

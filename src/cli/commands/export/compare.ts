@@ -1,5 +1,5 @@
 /** `export --compare-context` and `--compare-endpoints`: lists the keys in which another cluster differs. */
-import { prefixRange } from '../../../base/index.ts';
+import { prefixRange, quote } from '../../../base/index.ts';
 import type { KeyChange, LiveKey } from '../../../offline/snapshot/index.ts';
 import { type Comparison, compareClusters } from '../../../operations/keys/index.ts';
 import type { KeyValue } from '../../../protocol/wire/index.ts';
@@ -47,5 +47,9 @@ export async function compareWith(context: Context, other: OtherCluster, prefix:
   const [here, there] = comparison.revisions;
   const revisions = `revision ${here} here, and ${there} in the other cluster`;
   if (differing > 0) throw new CliError(ExitCode.Error, `keys that differ: ${differing} (${revisions})`);
+  if (comparison.count === 0n) {
+    const where = prefix.length === 0 ? '' : ` with the prefix ${quote(prefix)}`;
+    context.note(`Warning: nothing was compared, because neither cluster has a key${where}`);
+  }
   print.line(`both clusters have the same keys and values: ${comparison.count} (${revisions})`);
 }

@@ -1,6 +1,7 @@
 import type { ReadRange } from '../../../client/pages.ts';
 import { parseGlob, readMatches } from '../../../operations/glob/index.ts';
 import type { Init, KeyValue, RangeRequest, RangeResponse } from '../../../protocol/wire/index.ts';
+import { hintAtGlobSyntax } from '../../command-parts/glob.ts';
 import { pageLimits } from '../../command-parts/page-limits.ts';
 import type { Context } from '../../program/context.ts';
 import { pageReader } from './pages.ts';
@@ -24,5 +25,6 @@ export async function getMatches(
     const missing = wanted - kvs.length;
     for (const kv of request.keys_only ? keys.slice(0, missing) : await withValues(missing)) kvs.push(kv);
   }
+  if (count === 0) hintAtGlobSyntax(context);
   return { header, kvs, more: !request.count_only && count > kvs.length, count: BigInt(count) };
 }

@@ -2,7 +2,7 @@ import { etcdctl } from '../../../base/index.ts';
 import { hintAtSnapshot, hintAtWildcard } from '../../command-parts/argument-hints.ts';
 import type { ListEntry } from '../../../operations/list/index.ts';
 import type { KeySource, ListRequest } from '../../../operations/source/index.ts';
-import { globFlag, loadGlob, patternOf } from '../../command-parts/glob.ts';
+import { globFlag, hintAtGlobSyntax, loadGlob, patternOf } from '../../command-parts/glob.ts';
 import type { Context } from '../../program/context.ts';
 import { badArgs } from '../../errors/errors.ts';
 import { bool, uint } from '../../flags/index.ts';
@@ -50,6 +50,7 @@ function run(context: Context, options: Options & Origin): Promise<void> {
       const levels = () => (options.tree ? source.tree(request) : source.list(request));
       const entries = pattern === undefined ? levels() : matchesIn(source, pattern);
       const count = await printInBatches(entries, format, (batch) => print.report(entriesReport(batch)));
+      if (count === 0 && pattern !== undefined) hintAtGlobSyntax(context);
       if (count === 0 && options.path === undefined && pattern === undefined) hintAtWildcard(context, options.prefix);
     };
     // Output from a cluster is spooled, because the revision could be compacted while a slow reader blocks stdout. A

@@ -5,7 +5,7 @@ import { type ClientConfig, ClientError, type TlsFiles } from '../../../client/i
 import { createInspector, type Inspector, sleep } from '../../../operations/cluster/index.ts';
 import { type MirrorOptions, runMirror, SideError } from '../../../operations/mirror/index.ts';
 import { badArgs } from '../../errors/errors.ts';
-import { bool, type FlagValues, int64, string, uint } from '../../flags/index.ts';
+import { bool, credentialFile, type FlagValues, int64, string, uint } from '../../flags/index.ts';
 import type { Io } from '../../io/io.ts';
 import { spoolOptions } from '../../io/spooled-output.ts';
 import { defineCommand } from '../../program/command.ts';
@@ -56,9 +56,9 @@ function destinationWording({ endpoints = [], tls, user }: ConfigChanges): (text
 
 /** The flags for the destination's client. It does not inherit the corresponding flags of the source. */
 const destinationFlags = {
-  destCert: string('', 'identify secure client using this TLS certificate file for the destination cluster'),
-  destKey: string('', 'identify secure client using this TLS key file for the destination cluster'),
-  destCacert: string('', 'verify certificates of the destination cluster using this CA bundle'),
+  destCert: credentialFile('identify secure client using this TLS certificate file for the destination cluster'),
+  destKey: credentialFile('identify secure client using this TLS key file for the destination cluster'),
+  destCacert: credentialFile('verify certificates of the destination cluster using this CA bundle'),
   destInsecureTransport: bool(true, 'use plaintext for a destination without a scheme; false uses TLS'),
   destUser: string('', 'destination username[:password] for authentication (prompt if password is not supplied)'),
   destPassword: string('', 'destination password for authentication (--dest-user is then only the name)'),

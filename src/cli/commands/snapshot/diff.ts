@@ -98,12 +98,13 @@ async function run(context: Context, { paths, range, exitCode, timeout, values }
       const diff = (keys: KeyRange | undefined) => diffKeys(before, after, { ...(keys && { range: keys }), signal });
       try {
         const count = await printInBatches(diff(range), context.settings.format, print);
-        const isMissingKey =
-          count === 0 && range?.range_end.length === 0 && (await liveKeys(before, { range, signal }).next()).done;
-        if (isMissingKey && !(await diff(prefixRange(range.key)).next()).done)
-          context.note(
-            `neither snapshot has ${printable(range.key)}, but keys that begin with it differ: add --prefix`,
-          );
+        if (count > 0 || range === undefined || !(await liveKeys(before, { range, signal }).next()).done) return count;
+        const hasDifferencesBelow = range.range_end.length === 0 && !(await diff(prefixRange(range.key)).next()).done;
+        context.note(
+          hasDifferencesBelow
+            ? `neither snapshot has ${printable(range.key)}, but keys that begin with it differ: add --prefix`
+            : `Warning: nothing was compared, because neither snapshot has a key that matches ${printable(range.key)}`,
+        );
         return count;
       } catch (error) {
         return blameEither(error, [first, second]);

@@ -7,7 +7,7 @@ import type { Context } from '../../program/context.ts';
 import { badArgs } from '../../errors/errors.ts';
 import type { FlagValues } from '../../flags/index.ts';
 import { getFlags, type GetOptions, getOptions, globConflicts, mustExist, noSuchKey } from '../get/get.ts';
-import { globFlag, loadGlob, matching, patternOf } from '../../command-parts/glob.ts';
+import { globFlag, hintAtGlobSyntax, loadGlob, matching, patternOf } from '../../command-parts/glob.ts';
 import { keyRange } from '../../command-parts/ranges.ts';
 import {
   objectFlags,
@@ -75,7 +75,9 @@ async function run(context: Context, options: Options): Promise<void> {
   }
   const printRange = await rangePrinter(context, options.values, options);
   const isStreamed = format === 'simple' && options.values.form !== 'raw';
-  await withKeys(context, options, (database, signal) => print(database, options, { printRange, isStreamed }, signal));
+  await withKeys(context, options, (database, signal) =>
+    print(context, database, options, { printRange, isStreamed }, signal),
+  );
 }
 
 async function getObjects(context: Context, database: Database, options: Options, signal: AbortSignal): Promise<void> {
@@ -92,7 +94,7 @@ async function getObjects(context: Context, database: Database, options: Options
     versions: snapshotVersions(database, signal),
     command: (form: PrintedFlags) => etcdutl`snapshot get ${options.typed.args} ${{ ...options.typed.flags, ...form }}`,
     header: () => header,
-    readRange: (printRange: PrintRange) => print(database, options, { printRange, isStreamed: false }, signal),
+    readRange: (printRange: PrintRange) => print(context, database, options, { printRange, isStreamed: false }, signal),
   };
   const found = await printObjects(context, source, options);
   if (options.mustExist && !found) throw noSuchKey();
@@ -112,6 +114,7 @@ const batchBytes = 1 << 20;
  * values, so it can print them in parts.
  */
 async function print(
+  context: Context,
   database: Database,
   options: Options,
   { printRange, isStreamed }: Target,
@@ -139,6 +142,7 @@ async function print(
     if (isStreamed && held >= batchBytes) await flush();
   }
   await flush();
+  if (glob && !isFound && totals.count === 0n) hintAtGlobSyntax(context);
   if (options.mustExist && !(options.countOnly ? totals.count > 0n : isFound)) throw noSuchKey();
 }
 

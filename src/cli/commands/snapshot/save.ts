@@ -225,6 +225,7 @@ function backupOptions(values: FlagValues<typeof flags>, given: ReadonlySet<stri
 export const command = defineCommand({
   usage: '[options] <filename>',
   endpointUse: 'one',
+  savesOrJudges: true,
   mutatesCluster: false,
   long: `Save a snapshot of one member to a file, or with - to stdout (its hash is verified while it is written).
 With --dir it is taken from an up-to-date member, verified, and named by cluster, time and revision. Only then are older

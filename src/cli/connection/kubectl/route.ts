@@ -4,7 +4,7 @@ import type { Client, ClientConfig } from '../../../client/index.ts';
 import type { Member } from '../../../protocol/wire/index.ts';
 import type { Connection } from '../contexts/connection.ts';
 import { tcpAddressOf } from '../hosts.ts';
-import type { TargetTraits } from '../settings.ts';
+import type { TargetTraits } from '../target-traits.ts';
 import type { Io } from '../../io/io.ts';
 import { readCertificates, readSource, suggestedFiles } from './certificates.ts';
 import { KubectlError, routeError } from './errors.ts';

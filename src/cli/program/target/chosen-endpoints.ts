@@ -1,5 +1,6 @@
 /** Decides which of the endpoints on a command line a command uses. */
 import { addedUp, narrowed, onlyEndpoints, type TargetTraits, variableName } from '../../connection/index.ts';
+import { parseCsvLine } from '../../flags/index.ts';
 import type { Io } from '../../io/io.ts';
 import type { Parsed } from '../program.ts';
 
@@ -12,16 +13,26 @@ const addsUp = ({ endpointUse }: TargetTraits, isGo: boolean): boolean =>
  * @param isGo whether Go's etcdctl accepts the command line
  */
 export function withChosenEndpoints(io: Io, command: TargetTraits, isGo: boolean, parsed: Parsed): Parsed {
-  const { values, invocation, lists } = parsed;
+  const { values, invocation, texts } = parsed;
+  const lists = (key: string): string[][] => texts(key).map(parseCsvLine);
   if (!('onlyEndpoints' in values)) return parsed;
   const only = onlyEndpoints(lists('onlyEndpoints').at(-1), io.env[variableName('onlyEndpoints')]);
   if (only !== undefined) {
     const given = new Set([...invocation.given, 'endpoints', 'onlyEndpoints']);
+    const endpointTexts = [texts('onlyEndpoints').at(-1) ?? io.env[variableName('onlyEndpoints')] ?? ''];
     const { endpoints } = narrowed([only]);
-    return { ...parsed, values: { ...values, endpoints, onlyEndpoints: only }, invocation: { ...invocation, given } };
+    return {
+      ...parsed,
+      values: { ...values, endpoints, onlyEndpoints: only },
+      invocation: { ...invocation, given, endpointTexts },
+    };
   }
   if (!invocation.given.has('endpoints')) return parsed;
   const { endpoints, added } = (addsUp(command, isGo) ? addedUp : narrowed)(lists('endpoints'));
   const endpointLists = added.length === 0 ? undefined : { lists: added, mustBeOneCluster: !addsUp(command, isGo) };
-  return { ...parsed, values: { ...values, endpoints }, invocation: { ...invocation, endpointLists } };
+  return {
+    ...parsed,
+    values: { ...values, endpoints },
+    invocation: { ...invocation, endpointLists, endpointTexts: texts('endpoints') },
+  };
 }

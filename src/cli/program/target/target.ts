@@ -2,12 +2,12 @@
  * target/: finds out which cluster and which endpoints a command line means, and checks that its sources agree. Every
  * command that contacts a cluster gets its connection here.
  */
-import { type GlobalValues, loadResolver, type Settings } from '../../connection/index.ts';
+import { loadResolver, type Settings } from '../../connection/index.ts';
 import type { Io } from '../../io/io.ts';
 import type { Notices } from '../../io/notices.ts';
 import type { Printer } from '../../printers/printer.ts';
-import type { AnyCommand, Invocation } from '../command.ts';
 import { LiveContext, type OpenClient, openRealClient } from '../live-context.ts';
+import type { CommandLine } from './command-line.ts';
 
 /** The dependencies that all steps of running a command share. */
 export interface Run {
@@ -16,19 +16,6 @@ export interface Run {
   readonly openClient: OpenClient | undefined;
   /** With `-w prometheus`, takes the place of the printer that the settings would select. */
   readonly metricsPrinter?: Printer;
-}
-
-/** A valid command line of a command that contacts a cluster. */
-export interface CommandLine {
-  readonly command: AnyCommand;
-  readonly options: unknown;
-  readonly invocation: Invocation;
-  /** The global flags, merged with their variables. */
-  readonly flags: GlobalValues;
-  /** The names of the flags that the command line or a variable has set. */
-  readonly set: ReadonlySet<string>;
-  /** The flags on the command line, with their values. */
-  readonly typed: ReadonlyMap<string, unknown>;
 }
 
 export interface Target {
@@ -50,6 +37,11 @@ export async function resolveTarget(
     hasMetrics: command.metrics !== undefined,
   };
   const settings = await (await loadResolver()).resolveSettings(io, notices, source, typed);
+  const check = command.checksHealth?.(line.options);
+  if (check !== undefined) {
+    const { reportUncheckedEndpoints } = await import('./unchecked-endpoints.ts');
+    reportUncheckedEndpoints(io, line, settings, check.usesArguments ? [] : invocation.args);
+  }
   return { settings, openClient: (await settings.route?.clientsFor(command, openClient)) ?? openClient };
 }
 
@@ -60,10 +52,14 @@ export async function resolveTarget(
  */
 export async function checkTarget(run: Run, line: CommandLine, target: Target, print: Printer): Promise<Settings> {
   const { endpointLists } = line.invocation;
-  if (endpointLists === undefined || line.flags.discoverySrv !== '') return target.settings;
-  const probe = new LiveContext(run.io, target.settings, print, target.openClient, false, run.notices);
+  let { settings } = target;
+  const probe = new LiveContext(run.io, settings, print, target.openClient, false, run.notices);
   try {
-    return await (await import('./one-cluster.ts')).checkEndpointLists(probe, line.command, endpointLists);
+    if (endpointLists !== undefined && line.flags.discoverySrv === '')
+      settings = await (await import('./one-cluster.ts')).checkEndpointLists(probe, line.command, endpointLists);
+    if (settings.local !== undefined && line.typed.has('endpoints'))
+      settings = await (await import('./local-cluster.ts')).checkLocalCluster(probe, line, settings, settings.local);
+    return settings;
   } finally {
     probe.close();
   }

@@ -1,9 +1,10 @@
 /** Makes keys and values of the parts of a document. */
-import { checkLimit, hasRawBytes, type InputLimit } from '../../../base/index.ts';
+import { checkLimit, hasRawBytes, type InputLimit, printable } from '../../../base/index.ts';
 import type { Entry } from '../format.ts';
 import { loneSurrogate, MappingError, type Part, type Scalar, type Start } from './parts.ts';
 
 const MAX_DEPTH = 500;
+const MAX_NAMED = 20;
 /** Each leaf repeats the names of its parents, so the keys can be much larger than the file. */
 const FLAT_KEYS: InputLimit = { name: 'the text of the flattened keys', maxBytes: 2 ** 30 };
 /** A string that grows piece by piece takes many times its length in memory, so pieces are joined in groups. */
@@ -69,6 +70,8 @@ export class MemberKeys implements KeyMaker {
  * from 0. An empty map or list is a leaf too, so that it is not lost.
  */
 export class LeafKeys implements KeyMaker {
+  /** The empty maps and lists, with the first of them in the form `KEY = {}`. */
+  readonly empty: { count: number; readonly examples: string[] } = { count: 0, examples: [] };
   readonly #enclosing: Open[] = [];
   #keyBytes = 0;
 
@@ -76,7 +79,9 @@ export class LeafKeys implements KeyMaker {
     if (part.kind === 'end') {
       const closed = this.#enclosing.pop();
       if (closed === undefined || closed.members > 0 || this.#enclosing.length === 0) return undefined;
-      return this.#leaf(closed.key, BRACKETS[closed.start.kind], closed.start);
+      const brackets = BRACKETS[closed.start.kind];
+      if (this.empty.count++ < MAX_NAMED) this.empty.examples.push(`${printable(closed.key)} = ${brackets}`);
+      return this.#leaf(closed.key, brackets, closed.start);
     }
     const parent = this.#enclosing.at(-1);
     const key = parent === undefined ? '' : childKey(parent.key, part.name ?? String(parent.members));

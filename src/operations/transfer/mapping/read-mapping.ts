@@ -11,6 +11,8 @@ export type Syntax = 'JSON' | 'YAML';
 export interface MappingOptions {
   /** Makes a key of each leaf, instead of one value of each nested map or list. */
   readonly flatten?: boolean | undefined;
+  /** Its extension tells JSON from YAML where the content could be either. */
+  readonly fileName?: string;
   /** Told about a value that is stored as the file says, but probably not as its author meant it. */
   readonly onWarning?: (text: string) => void;
 }
@@ -26,7 +28,7 @@ const BATCH_KEYS = 1000;
 export async function* readMapping(
   input: AsyncIterable<Uint8Array>,
   syntax: Syntax,
-  { flatten = false, onWarning = () => {} }: MappingOptions,
+  { flatten = false, fileName = '', onWarning = () => {} }: MappingOptions,
 ): AsyncGenerator<readonly Entry[], undefined> {
   const text = await readText(input);
   const doubts = new Set<string>();
@@ -35,9 +37,9 @@ export async function* readMapping(
     doubts.add(doubt);
   };
   try {
-    const parts = syntax === 'JSON' ? jsonParts(text) : (await import('./yaml.ts')).yamlParts(text, warn);
+    const parts = syntax === 'JSON' ? jsonParts(text, warn) : (await import('./yaml.ts')).yamlParts(text, warn);
     const keys: KeyMaker = flatten ? new LeafKeys() : new MemberKeys();
-    const lookalikes = new Lookalikes();
+    const lookalikes = new Lookalikes(syntax === 'JSON' ? 'JSON' : /\.ya?ml$/i.test(fileName) ? 'YAML file' : 'text');
     let batch: Entry[] = [];
     for (const part of parts) {
       lookalikes.push(part);
@@ -48,6 +50,7 @@ export async function* readMapping(
       yield batch;
       batch = [];
     }
+    if (keys instanceof LeafKeys && keys.empty.count > 0) onWarning(emptyLeavesWarning(keys));
     yield batch;
   } catch (error) {
     if (!(error instanceof MappingError)) throw error;
@@ -55,6 +58,13 @@ export async function* readMapping(
     throw invalidInput(`cannot read the input as ${syntax}: ${error.message}`, hint);
   }
 }
+
+const emptyLeavesWarning = ({ empty: { count, examples } }: LeafKeys): string =>
+  [
+    `empty maps and lists are stored as text: ${count}`,
+    ...examples,
+    'hint: a program may read that text as "off". For Traefik, write tls: true in place of tls: {}',
+  ].join('\n  ');
 
 const AS_YAML = 'correct that line. If the file is meant as YAML, name it *.yaml, or pipe it with a first line ---';
 

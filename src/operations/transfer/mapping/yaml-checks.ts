@@ -40,6 +40,9 @@ const BROKEN_JSON = new RegExp(String.raw`":|^[^"]*"[^"]*$|^\/\/|^${JSON_WORD}(?
 const JSON_START = /[\s[]*\{\s*"|\s*\[\s*"/y;
 const JSON_MEMBER_END = new RegExp(String.raw`^${JSON_WORD}\s*[,}]$`);
 
+/** A line that could be a key with its value, an item of a list or a comment. */
+const ENTRY = /^(?:#|-\s|.*:\s)/;
+
 const LINE_BEFORE = /(?<=^(.*))/my;
 const LINE_BEFORE_DASH = /(?<=^([ ?:-]*)-(?:\s+#.*)*\s+)/my;
 
@@ -128,7 +131,10 @@ export class YamlChecks {
     if (hasRawBytes(text)) throw loneSurrogate(this.#lineOf(position - 1));
     if (tag === '?') return this.#checkPlain(frame, text);
     if (!this.#matches(/[ \t]*["']/y, start)) return;
-    for (const [, spaces = ''] of this.#text.slice(start, position).matchAll(/[\r\n]( *)\S/g)) {
+    const lines = [...this.#text.slice(start, position).matchAll(/[\r\n]( *)(\S.*)/g)];
+    // A quote that was left open ends by accident, within a later entry. Other text, such as PEM or JSON, is one value.
+    if (!ENTRY.test(lines.at(-1)?.[2] ?? '') || /^\s*[[{].*[\]}]\s*$/s.test(text)) return;
+    for (const [, spaces = ''] of lines) {
       frame.continuation = lowerOf(frame.continuation, { indent: spaces.length, start });
     }
   }

@@ -1,4 +1,4 @@
-import { type LogEvent, quote, TextError } from '../../../base/index.ts';
+import { type LogEvent, quote, TextError, withoutKeyText } from '../../../base/index.ts';
 import { checkValue } from './check-value.ts';
 import { environmentName, everyFlag } from './table.ts';
 
@@ -21,7 +21,7 @@ export interface EnvironmentValues {
 
 /** Variables whose values are secret and must not be logged. */
 const SECRET = new Set(['ETCD_DISCOVERY_PASSWORD', 'ETCD_DISCOVERY_USER']);
-const shown = (name: string, value: string): string => (SECRET.has(name) ? '******' : value);
+const shown = (name: string, value: string): string => (SECRET.has(name) ? '******' : withoutKeyText(value));
 
 /**
  * Reads the `ETCD_*` environment variables. Like etcd, it fails if a setting is given both as a variable and as a flag,

@@ -1,4 +1,4 @@
-import { assert, parseBool, parseDuration, parseInt64, parseUint64 } from '../../../base/index.ts';
+import { assert, parseBool, parseDuration, parseInt64, parseUint64, withoutKeyText } from '../../../base/index.ts';
 import { parsePeerUrls } from '../../../base/peer-urls.ts';
 import { type GateValues, parseGates } from './gates.ts';
 import { replacementFor, withPresentNames } from './former.ts';
@@ -24,7 +24,8 @@ export class FlagValues {
   text(name: string): string {
     const flag = findFlag(name);
     assert(flag !== undefined, `there is no flag ${name}`);
-    return this.#given.get(name) ?? flag.initial;
+    const text = this.#given.get(name) ?? flag.initial;
+    return name.endsWith('-file') ? withoutKeyText(text) : text;
   }
 
   switch(name: string): boolean {

@@ -1,10 +1,12 @@
 /**
- * Damages valid files in small ways. import must refuse each file, or read it as an independent parser does: V8's for
- * JSON, and the package `yaml` for YAML.
+ * Damages valid files in small ways. import must refuse each file, or read it as an independent parser does: the package
+ * `json5` for JSON, and the package `yaml` for YAML and for the bare words and `#` comments that JSON5 lacks.
  */
 import * as fc from 'fast-check';
+import JSON5 from 'json5';
 import { expect, it } from 'vitest';
 import { type Document, isAlias, isMap, isScalar, isSeq, parseAllDocuments, stringify, type YAMLMap } from 'yaml';
+import { attempt } from '../../../../src/base/index.ts';
 import { OperationError } from '../../../../src/base/operation-error.ts';
 import { byDepth } from '../../../support/depth.ts';
 import { pairsOf } from './importing.ts';
@@ -71,7 +73,9 @@ const orRefused = (reading: Promise<Pairs>): Promise<Pairs | undefined> =>
 
 function checkJson(file: string, pairs: Pairs): void {
   // A line --- before or after the object is YAML's mark of a document.
-  const expected: Record<string, unknown> = JSON.parse(file.replace(/^---\n|\n---\n$/, ''));
+  const expected = attempt(() => JSON5.parse<Record<string, unknown>>(file.replace(/^---\n|\n---\n$/, '')));
+  // Numbers that JSON lacks, such as .5 and 0x80, keep their text, as they do in YAML.
+  if (expected === undefined || /: (\.\d|0x|\d+\.\D)/.test(file)) return checkYaml(file, pairs);
   const read = pairs.map(([key, value]) => [key, typeof expected[key] === 'string' ? value : JSON.parse(value)]);
   expect(Object.fromEntries(read)).toEqual(expected);
 }
@@ -112,7 +116,7 @@ function jsonOf(node: unknown, document: Document): string {
 
 /**
  * Go's and Python's parsers accept three things that YAML forbids, and so does import: a comment without a space before
- * it, a second `<<` in a map, and lines within brackets that are not indented.
+ * it, a second `<<` in a map, and lines within brackets or quotes that are not indented.
  */
 function documentsOf(file: string): Document[] {
   const documents = [
@@ -125,6 +129,9 @@ function documentsOf(file: string): Document[] {
   if (first !== undefined && /^Flow .* must be sufficiently indented/.test(first.message) && file.length < 2000) {
     return documentsOf(`${file.slice(0, first.pos[0])}        ${file.slice(first.pos[0])}`);
   }
+  const lineEnd = first?.message.startsWith('Missing closing') ? file.indexOf('\n', first.pos[0]) + 1 : 0;
+  if (lineEnd > 0 && file.length < 2000)
+    return documentsOf(file.slice(0, lineEnd) + file.slice(lineEnd).replace(/^\n*/, '$&        '));
   expect(errors.map(({ message }) => message)).toEqual([]);
   return documents;
 }

@@ -40,7 +40,7 @@ describe('the values of a mapping', () => {
 
   it('the name of the file decides whether text in braces is JSON or YAML', async () => {
     expect(await valueOf('{"k": 1, b: 2}', 'a.yml')).toBe('1');
-    await expect(valueOf('{k: 1}', 'a.json')).rejects.toThrow('as JSON: line 1: expected a key in double quotes');
+    expect(await valueOf('{k:1}', 'a.json')).toBe('1');
     expect(await valueOf('k: 1', 'a.json')).toBe('1');
   });
 
@@ -61,15 +61,46 @@ describe('the values of a mapping', () => {
   });
 });
 
+describe('a mapping that is written by hand, and has only one meaning', () => {
+  it.each([
+    ['{"k": [1, 2,],\n}', '[1,2]'],
+    ['// keys: 1\n{"k": 80 /* port */, // "k": 2\r\n # "k": 3\n"b": 1}', '80'],
+    ['{"k": "http://a/#b /* c */"}', 'http://a/#b /* c */'],
+    [`{"a": 1, 'k': {/b/c: 'x', d:1.10, e: True}}`, '{"/b/c":"x","d":1.10,"e":true}'],
+    [
+      '{"k": {"mode": 0640, "url": http://db1:80/a, "hosts": [a, b]}}',
+      '{"mode":"0640","url":"http://db1:80/a","hosts":["a","b"]}',
+    ],
+    ['{"k": "a\tb"}', 'a\tb'],
+    ['k: "one\ntwo"\nb: 1', 'one two'],
+    [`k: '{\n"a": 1,\n"b": 2}'\nb: 1`, '{ "a": 1, "b": 2}'],
+  ])('import reads %j', async (file, value) => {
+    expect(await valueOf(file)).toBe(value);
+  });
+
+  it.each([
+    ['health: /healthz', '-'],
+    ['code: 404\nmessage: not found', '-'],
+    ['name: shop\nprefix: /shop\nkeys: 3', '-'],
+    ['error: /error.html', 'site.yaml'],
+    ['User: u\nRoles: r', 'site.yml'],
+    ['Name: a\nLabels: b\nAnnotations: c\nClient Version: 2', 'site.yaml'],
+  ])('import reads the YAML %j from %s, although another program prints these names', async (file, fileName) => {
+    expect((await pairsOf(file, { fileName })).map((pair) => pair.join(': ')).join('\n')).toBe(file);
+  });
+});
+
 describe('a mapping that would not be stored as it is written', () => {
   it.each([
-    ['{\n"a": "secret",\n// "b": 1,\n"c": 2\n}', 'JSON: line 3: JSON has no comments'],
-    ['{\r\n"a": 80 /* secret */\r\n}', 'JSON: line 2: JSON has no comments'],
-    ['// keys: 1\n{"a": 1}', 'JSON: line 1: JSON has no comments'],
+    ['{\n/* a\nb */ "a":1 // secret\n"b":2}', 'JSON: line 4: expected a comma or "}"'],
     ['{\n"a":1\n"b":"secret"\n}', 'JSON: line 3: expected a comma or "}"'],
-    ['{"a": 1,\n}', 'JSON: line 1: JSON allows no comma after the last member'],
-    ['{"a": secret}', 'JSON: line 1: expected a string in double quotes'],
-    ['{"a": {"mode": 0640}}', 'JSON: line 1: expected a string in double quotes'],
+    ['{"a": 1, b: secret\nc: 2}', 'JSON: line 2: expected a comma or "}"'],
+    [`{"a": ['secret''b']}`, 'JSON: line 1: expected a comma or "]"'],
+    ['{"a": 1,,}', 'JSON: line 1: expected a key in double quotes'],
+    ['{"a": 1 /* secret}', 'JSON: line 1: a comment is not closed'],
+    ['{"a": [truefalse]}', 'JSON: line 1: expected a string in double quotes'],
+    ['{"a": undefined}', 'JSON: line 1: expected a string in double quotes'],
+    [`{"a": 'secret\\n'}`, 'JSON: line 1: expected a string in double quotes'],
     ['{a": 1}', 'JSON: line 1: expected a key in double quotes'],
     ['{“a”: “secret”}', 'JSON: line 1: expected a key in double quotes'],
     ['{"a": "secret\n", "b": 1}', 'JSON: line 1: a string is not closed in its line'],
@@ -179,6 +210,13 @@ describe('flattening', () => {
       ['/up/list/2', '[]'],
       ['/up/map', '{}'],
     ]);
+  });
+
+  it('flattening names the empty maps and lists that it stores', async () => {
+    const onWarning = vi.fn<(text: string) => void>();
+    await pairsOf('a: "{}"', { flatten: true, onWarning });
+    await pairsOf('shop:\n  tls: {}\n  hosts: []\n', { flatten: true, onWarning });
+    expect(onWarning.mock.calls).toEqual([[expect.stringContaining(': 2\n  /shop/tls = {}\n  /shop/hosts = []\n')]]);
   });
 
   it('an export cannot be flattened', async () => {

@@ -1,0 +1,50 @@
+import { type GlobalValues, readEnvironment, variableName } from '../../connection/index.ts';
+import type { Io } from '../../io/io.ts';
+import type { Notices } from '../../io/notices.ts';
+import type { AnyCommand, Invocation, Mutation } from '../command.ts';
+import type { CommandNode } from '../command-node.ts';
+import { inheritedFlags, type Parsed, typedFlags } from '../program.ts';
+
+/** A valid command line of a command that contacts a cluster. */
+export interface CommandLine {
+  readonly command: AnyCommand;
+  readonly options: unknown;
+  readonly mutation: Mutation;
+  readonly invocation: Invocation;
+  /** The global flags, merged with their variables. */
+  readonly flags: GlobalValues;
+  /** The names of the flags that the command line or a variable has set. */
+  readonly set: ReadonlySet<string>;
+  /** The flags on the command line, with their values. */
+  readonly typed: ReadonlyMap<string, unknown>;
+}
+
+/** Merges the flags with their variables, and lets the command validate them. */
+export async function readCommandLine(
+  io: Io,
+  notices: Notices,
+  path: readonly CommandNode[],
+  command: AnyCommand,
+  parsed: Parsed,
+): Promise<CommandLine> {
+  const { values, invocation } = parsed;
+  const typed = typedFlags(parsed);
+  const replaced = typed.has('onlyEndpoints') ? [variableName('endpoints')] : [];
+  const reading = readEnvironment(io.env, inheritedFlags(path), typed, [...(command.variables ?? []), ...replaced]);
+  const merged = { ...values, ...Object.fromEntries(reading.values) };
+  const options = await command.options(merged, invocation);
+  for (const warning of reading.warnings) notices.add(`Warning: ${warning}`);
+  // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the global flags are among what every command inherits
+  const flags = merged as unknown as GlobalValues;
+  const mutation =
+    typeof command.mutatesCluster === 'function' ? command.mutatesCluster(options) : command.mutatesCluster === true;
+  return {
+    command,
+    options,
+    mutation,
+    invocation,
+    flags,
+    typed,
+    set: new Set([...invocation.given, ...reading.values.keys()]),
+  };
+}

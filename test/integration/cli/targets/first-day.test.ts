@@ -1,0 +1,147 @@
+/** A user whose start-up file leads etcdctl to a real cluster follows README, in a real shell on a terminal. */
+import { spawnSync } from 'node:child_process';
+import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { findRelease } from '../../../support/binaries.ts';
+import { byDepth } from '../../../support/depth.ts';
+import { type EtcdCluster, startCluster } from '../../../support/etcd-server.ts';
+import { Home } from '../../../support/home.ts';
+import { Screen } from '../../../support/screen.ts';
+import { needs, skipped } from '../../../support/skipped.ts';
+import { subject } from '../../../support/subject.ts';
+import { ALIASES, put, SHELLS } from '../aliases/desk.ts';
+
+const readme = readFileSync('README.md', 'utf8');
+const START = /`((?:command )?etcdctl sandbox)`/.exec(readme)![1]!;
+/** The commands of the example that deletes keys, each with the first line of its output. */
+const EXAMPLE = [
+  ...readme
+    .split('```')
+    .find((block) => block.includes('$ etcdctl rollback'))!
+    .matchAll(/^\$ (.*)\n(.*)/gm),
+];
+
+const release = findRelease('3.3');
+const program = byDepth({ gate: resolve('dist/standalone/etcdctl'), full: subject('etcdctl') });
+let real: EtcdCluster;
+
+const revision = async () =>
+  (await real.gateway.call<{ header: { revision: string } }>('kv/range', { key: 'AA==' })).header.revision;
+
+function flags(): string {
+  const { caFile, client } = real.credentials!;
+  return `--key=${client.key} --cert=${client.cert} --cacert=${caFile} --endpoints=https://${real.endpoints[0]}`;
+}
+
+/** Each start-up file, with what the banner must say about it. */
+const START_UPS = {
+  'an alias with a semicolon': [() => `alias etcdctl="${ALIASES.semicolon} ${flags()}"`, 'your alias etcdctl'],
+  'an alias for kubectl exec': [() => `alias etcdctl="${ALIASES.exec} ${flags()}"`, 'your alias etcdctl'],
+  'a function': [() => `etcdctl() { command etcdctl ${flags()} "$@"; }`, 'your function etcdctl'],
+  'a wrapper on PATH': [() => 'PATH=$HOME/wrapper:$PATH', 'wrapper/etcdctl'],
+  variables: [
+    () =>
+      `export ${flags()
+        .replace('endpoints', 'only_endpoints')
+        .replaceAll(/--(\w+)=/g, (_, name) => `ETCDCTL_${name.toUpperCase()}=`)}`,
+    'the variable ETCDCTL_ONLY_ENDPOINTS',
+  ],
+  'a context': [
+    () => `{ etcdctl context add prod ${flags()}; etcdctl context use prod; } >/dev/null 2>&1`,
+    'the context prod',
+  ],
+} as const;
+
+async function openShell(shell: keyof typeof SHELLS, startUp: string) {
+  const home = new Home();
+  for (const folder of ['bin', 'wrapper']) mkdirSync(`${home.path}/${folder}`);
+  symlinkSync(program, `${home.path}/bin/etcdctl`);
+  symlinkSync(resolve('test/integration/cli/aliases/kubectl.sh'), `${home.path}/bin/kubectl`);
+  writeFileSync(`${home.path}/wrapper/etcdctl`, `#!/bin/sh\nexec ${program} ${flags()} "$@"\n`, { mode: 0o755 });
+  writeFileSync(`${home.path}/.${shell}rc`, `PS1='ready> '\n${startUp}\n`);
+  // The project's own start script, but without its build, which would replace the files that other tests run.
+  const { start } = JSON.parse(readFileSync('package.json', 'utf8')).scripts;
+  writeFileSync(`${home.path}/package.json`, JSON.stringify({ scripts: { start, build: 'true' } }));
+  symlinkSync(resolve('dist'), `${home.path}/dist`);
+  const env = {
+    ...home.env,
+    SHELL: SHELLS[shell],
+    PATH: `${home.path}/bin:${process.env['PATH']}`,
+    // The pod has Go's etcdctl.
+    POD: home.path,
+    POD_PATH: `${resolve(release!.etcdctl, '..')}:${process.env['PATH']}`,
+    ETCDCTL_API: '3',
+    ETCDCTL_COMMAND_TIMEOUT: '30s',
+    npm_config_update_notifier: 'false',
+  };
+  const screen = new Screen([SHELLS[shell], '-i'], env, 200, 60);
+  onTestFinished(() => screen.close().then(() => home.remove()));
+  await screen.shows('ready>');
+  /** Types a line, and returns the screen at the next prompt or question. */
+  const enter = async (line: string): Promise<string> => {
+    screen.terminal.clear();
+    await screen.type(`${line}\n`, '');
+    await expect.poll(() => screen.text, { timeout: 170_000, interval: 50 }).toMatch(/\n.*(ready>|\[y\/N\])\s*$/);
+    return screen.text;
+  };
+  return enter;
+}
+
+if (release === undefined) skipped('README under an alias', 'needs a real etcd 3.3');
+else
+  describe('README under an alias', () => {
+    needs("util-linux's script");
+    beforeAll(async () => {
+      real = await startCluster({ release, transport: 'mtls' });
+      await put(real, '/app/orders', 'precious');
+    });
+    afterAll(() => real.stop());
+
+    for (const shell of byDepth<(keyof typeof SHELLS)[]>({ gate: ['bash'], full: ['bash', 'zsh'] })) {
+      if (spawnSync(SHELLS[shell], ['-c', 'true']).status !== 0) {
+        skipped(`README in ${shell}`, `needs ${shell}`);
+        continue;
+      }
+
+      it.each(Object.entries(START_UPS))(
+        `in ${shell} with %s, the example changes only the sandbox`,
+        async (_, [startUp, named]) => {
+          const before = await revision();
+          const enter = await openShell(shell, startUp());
+          expect(await enter('etcdctl get /app/orders')).toContain('precious');
+          expect(await enter(START)).toMatch(new RegExp(`Set aside in this shell: .*${named}`));
+          expect(EXAMPLE.length).toBeGreaterThan(2);
+          for (const [, line, output] of EXAMPLE) expect(await enter(line!)).toContain(`\n${output}\n`);
+          await enter('exit');
+          expect(await revision()).toBe(before);
+        },
+      );
+
+      it(`in the sandbox's ${shell}, an alias of another name and a wrapper script cannot change the real cluster unasked`, async () => {
+        const before = await revision();
+        const enter = await openShell(shell, `alias e="etcdctl ${flags()}" etcdctl="etcdctl ${flags()}"`);
+        await enter('etcdctl sandbox');
+        for (const command of ['e', '~/wrapper/etcdctl']) {
+          expect(await enter(`${command} del /app/ --prefix`)).toContain('which is not the sandbox. Go on?');
+          expect(await enter('n')).toContain('nothing was done');
+        }
+        expect(await enter('echo 1 | e put a')).toContain('nothing was done');
+        expect(await enter(`. ~/.${shell}rc`)).toContain('your alias etcdctl');
+        expect(await enter('etcdctl put a 1')).toContain('OK');
+        await enter('exit');
+        expect(await revision()).toBe(before);
+      });
+
+      const aliases = ['an alias with a semicolon', 'an alias for kubectl exec'] as const;
+      it.each(aliases.slice(0, byDepth({ gate: 1, full: 2 })))(
+        `in ${shell} with variables and %s, npm start leaves the real cluster alone`,
+        async (name) => {
+          const before = await revision();
+          const enter = await openShell(shell, `${START_UPS.variables[0]()}\n${START_UPS[name][0]()}`);
+          expect(await enter('cd && npm start')).toContain('every command did what it should');
+          expect(await revision()).toBe(before);
+        },
+      );
+    }
+  });
