@@ -218,6 +218,7 @@ describe('variables', () => {
       ETCDCTL_ENDPOINTS: expect.any(String),
       ETCDCTL_API: '3',
       ETCDCTL_CONTEXT: '',
+      SANDBOX_ETCD_ENDPOINTS: 'http://127.0.0.1:1,http://127.0.0.1:2',
     });
     expect(Object.keys(variables)).toEqual(
       expect.arrayContaining(Object.keys({ ...connectionSpecs, ...localSpecs }).map(variableName)),

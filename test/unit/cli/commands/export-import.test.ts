@@ -170,7 +170,7 @@ describe('import', () => {
 
   it('import reads a file that is named *.json as JSON', async () => {
     const path = join(directory, 'seed.json');
-    writeFileSync(path, '{a: 1}');
+    writeFileSync(path, '{a: 1 2}');
     const run = await runCli(['import', path], new KeyStore().client);
     expect([run.code, run.err]).toEqual([1, expect.stringContaining('cannot read the input as JSON: line 1')]);
   });

@@ -30,8 +30,9 @@ describe('get and ls', () => {
     [`ls ${PORTS}`, '/s/a/port\n/s/b/port\n/s/c/port\n'],
     ['ls /? --glob --rev=2 -w json', '{"name":"L3I=","prefix":false,"keys":1,"modRevision":2}\n'],
     ['ls /s/* --glob', ''],
-  ])('%s prints the matches, and no hint', async (line, out) => {
-    expect(await new Cluster(services).run(line, { tty: true })).toMatchObject({ code: 0, out, err: '' });
+  ])('%s prints the matches, and a hint only if there are none', async (line, out) => {
+    const err = expect.stringMatching(out === '' ? /^hint: no key matches.*\n$/ : /^$/);
+    expect(await new Cluster(services).run(line, { tty: true })).toMatchObject({ code: 0, out, err });
   });
 
   it.each([
@@ -96,7 +97,7 @@ describe('del', () => {
   it.each([
     [`del ${PORTS} --dry-run`, '3\n', 'nothing was deleted (--dry-run)\n'],
     ['del /s/a/h* --glob --dry-run --prev-kv', '1\n/s/a/host\n1\n', 'nothing was deleted (--dry-run)\n'],
-    ['del /x* --glob', '0\n', ''],
+    ['del /x* --glob', '0\n', expect.stringContaining('hint: no key matches')],
   ])('%s deletes nothing', async (line, out, err) => {
     const cluster = new Cluster(services);
     expect(await cluster.run(line, { tty: true })).toMatchObject({ code: 0, out, err });

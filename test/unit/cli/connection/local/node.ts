@@ -33,7 +33,9 @@ export async function connect(root: NodeRoot, line = '--local', env: Record<stri
     },
     { env: { ETCDCTL_LOCAL_ROOT: root.path, ...env } },
   );
-  return { code, out, err, printed, config: configs[0], endpoint: configs[0]?.endpoints.join() };
+  // The earlier connections only check the target.
+  const config = configs.at(-1);
+  return { code, out, err, printed, config, endpoint: config?.endpoints.join() };
 }
 
 export const edit = (root: NodeRoot, path: string, from: string | RegExp, to: string): string =>
