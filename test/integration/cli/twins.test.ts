@@ -92,7 +92,7 @@ describe.each([
 
 it.each([
   ['/app', 'neither snapshot has /app, but keys that begin with it differ: add --prefix\n'],
-  ['/none', ''],
+  ['/none', 'Warning: nothing was compared, because neither snapshot has a key that matches /none\n'],
 ])('snapshot diff of the key %s prints the note %j', async (key, err) => {
   const result = await runCli(['snapshot', 'diff', join(directory, 'empty.db'), file, key], undefined);
   expect(result).toMatchObject({ code: 0, out: '', err });
