@@ -124,7 +124,7 @@ describe('a cluster begins with the keys', () => {
     ['an empty file', '', /^data: cannot read ".*data": it is empty$/],
     ['a text', 'hello', /line 1 is neither .* nor "key: value"/],
     ['a key twice', 'a: 1\na: 2', /duplicated mapping key/],
-    ['JSON with a comment', '{"a": 1,\n// "b": 2,\n"c": 3}', /line 2: JSON has no comments/],
+    ['JSON that lacks a comma', '{"a": 1\n// "b": 2,\n"c": 3}', /line 3: expected a comma/],
     ['a manifest', 'apiVersion: v1\nkind: Secret', /seems to be a manifest of Kubernetes/],
     ['an empty key', '"": 1', /a key is empty/],
     ['zeros', new Uint8Array(5000), /^data: cannot read ".*data": invalid database/],
