@@ -211,11 +211,13 @@ describe('defragment with endpoints', () => {
     ]);
   });
 
-  it('defrag stops at a dead endpoint, even with a password', async () => {
+  it('defrag goes on after a dead endpoint, even with a password', async () => {
     const cluster = new SimulatedCluster().with({ hasPassword: true }).set({ state: 'down' }, 2);
     expect(await defrag(cluster, { endpoints: ['c2', 'c1'] })).toEqual([
-      'no change',
-      'not ok, c2 failed, 1 left',
+      'defragment m1',
+      'not ok, c2 failed, m1 done, 0 left',
+      'notice: Warning: no answer from m2, and m1 will not answer either until it is defragmented',
+      'notice: Warning: m1 is the leader: no lease is renewed until it is done, unless --move-leader is given',
       'context deadline exceeded',
       'connection refused',
     ]);
@@ -291,6 +293,6 @@ it('defrag reports the members whose defragmentation was not started', async () 
   });
   expect((await finish(start(cluster, { endpoints: ['c2', 'c1'] }))).report.members).toEqual([
     { id: 0n, name: '', endpoint: 'c2', result: 'failed', reason: 'context deadline exceeded', tookMs: 5000 },
-    { id: 0n, name: '', endpoint: 'c1', result: 'not_started' },
+    expect.objectContaining({ name: 'm1', endpoint: 'c1', result: 'done' }),
   ]);
 });
