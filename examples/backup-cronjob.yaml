@@ -1,4 +1,4 @@
-# Hourly backups of a kubeadm cluster's etcd to a control plane node. See docs/backups.md.
+# Hourly backups of a kubeadm cluster's etcd to a control plane node. See docs/guides/backup.md.
 apiVersion: batch/v1
 kind: CronJob
 metadata:

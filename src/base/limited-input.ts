@@ -1,4 +1,4 @@
-/** Reads input from users up to a limit, which is checked while reading. docs/limits.md lists the limits. */
+/** Reads input from users up to a limit, which is checked while reading. docs/reference/limits.md lists the limits. */
 import { closeSync, openSync, readSync } from 'node:fs';
 import { concatBytes } from './bytes.ts';
 

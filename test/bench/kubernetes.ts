@@ -24,7 +24,7 @@ export async function kubernetesBench(report: Report, release: EtcdRelease): Pro
   const program = process.env['KUBERNETES_STORAGE_TESTS'];
   if (!program) {
     report.note(
-      'Left out: `KUBERNETES_STORAGE_TESTS` does not name [the program with the tests](internals/testing.md#variables).',
+      'Left out: `KUBERNETES_STORAGE_TESTS` does not name [the program with the tests](../internals/testing.md#variables).',
     );
     return;
   }

@@ -1,6 +1,6 @@
 /**
  * bench/: benchmarks whole processes against comparable tools. `npm run bench -- [PART...]` measures the given parts,
- * or all parts, and stores the results in testdata/results.json. `page` writes docs/benchmarks.md and the README's
+ * or all parts, and stores the results in testdata/results.json. `page` writes docs/reference/benchmarks.md and the README's
  * figures from that file, and `show` prints all results. The benchmarks never pass or fail.
  */
 import { readFileSync, writeFileSync } from 'node:fs';
@@ -99,5 +99,8 @@ if (names.includes('show')) {
     console.log([`# ${name}: ${date}, ${machine}\n`, ...sections.map(sectionText)].join('\n'));
   }
 }
-writeFileSync('docs/benchmarks.md', withFigures(readFileSync('docs/benchmarks.md', 'utf8'), pageFigures(results)));
+writeFileSync(
+  'docs/reference/benchmarks.md',
+  withFigures(readFileSync('docs/reference/benchmarks.md', 'utf8'), pageFigures(results)),
+);
 writeFileSync('README.md', withFigures(readFileSync('README.md', 'utf8'), readmeFigures(results)));

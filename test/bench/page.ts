@@ -1,4 +1,4 @@
-/** Selects the figures for docs/benchmarks.md and the README. */
+/** Selects the figures for docs/reference/benchmarks.md and the README. */
 import { groupBy } from '../../src/base/index.ts';
 import { PAST_COMMANDS, pastSection, SERVER_FIGURES } from './history.ts';
 import { amount, isOurs, type Results, type Run } from './results.ts';

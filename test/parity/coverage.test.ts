@@ -76,8 +76,8 @@ describe('the deliberate differences', () => {
     expect(differences.filter((difference) => !claims.flat().includes(difference))).toEqual([]);
   });
 
-  it('every deliberate difference from Go is documented in docs/differences.md', () => {
-    const page = readFileSync('docs/differences.md', 'utf8');
+  it('every deliberate difference from Go is documented in docs/reference/differences.md', () => {
+    const page = readFileSync('docs/reference/differences.md', 'utf8');
     const rows = new Set([...page.matchAll(/^\| (.*?) \| .* \| .* \|$/gm)].map(([, what]) => what));
     expect(rows.size).toBeGreaterThan(30);
     expect(differences.filter(({ row }) => !rows.has(row)).map(({ id, row }) => `${id}: ${row}`)).toEqual([]);

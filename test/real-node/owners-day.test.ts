@@ -76,7 +76,7 @@ describeOnNode("the owner's day", { kind: 'kubeadm', etcd: findRelease('3.3') },
   });
 
   it("the manual's kubectl debug recipe examines the node", async () => {
-    const [command = ''] = recipe('docs/contexts.md', 'kubectl debug');
+    const [command = ''] = recipe('docs/guides/contexts.md', 'kubectl debug');
     const { out, err } = await type(`${command.replace('node/NAME', 'node/control-plane-1')} ${UNTIMED}`);
     const pod = /node-debugger-\S+/.exec(out + err)?.[0];
     await node.until(`kubectl get pod ${pod} -o jsonpath={.status.phase} | grep -E 'Succeeded|Failed'`);
@@ -96,7 +96,7 @@ describeOnNode("the owner's day", { kind: 'kubeadm', etcd: findRelease('3.3') },
   });
 
   it('the CronJob of the examples saves a backup that has the objects', async () => {
-    const [, ...commands] = recipe('docs/backups.md', 'backup-cronjob.yaml');
+    const [, ...commands] = recipe('docs/guides/backup.md', 'backup-cronjob.yaml');
     await node.until('kubectl get --raw /readyz');
     await must(commands.join('\n'));
     await must('kubectl -n kube-system wait --for=condition=Complete --timeout=5m job/first-backup');

@@ -54,6 +54,6 @@ export type SkipCode =${union(Object.keys(SKIPS))};
 
 /** The paths from the project's root, each with its content. */
 export const doctorFiles = (): [string, string][] => [
-  ['docs/doctor-codes.md', page()],
+  ['docs/reference/doctor-codes.md', page()],
   ['src/operations/doctor/codes.ts', types()],
 ];

@@ -1,5 +1,5 @@
 /**
- * Makes the tables of docs/json.md from the interfaces in src/cli/printers/documents. The page's other text is written
+ * Makes the tables of docs/reference/json.md from the interfaces in src/cli/printers/documents. The page's other text is written
  * by hand. The interfaces use no types from elsewhere, so their syntax is enough, and no type checker has to be loaded.
  */
 import { readdirSync, readFileSync } from 'node:fs';
@@ -39,7 +39,7 @@ export function withJsonTables(page: string): string {
   const missing = [...documents.interfaces.keys()].filter(
     (name) => name.endsWith('Json') && !documents.headings.has(name),
   );
-  if (missing.length > 0) throw new Error(`docs/json.md needs a table for ${missing.join(', ')}`);
+  if (missing.length > 0) throw new Error(`docs/reference/json.md needs a table for ${missing.join(', ')}`);
   return page.replaceAll(
     TABLE,
     (_, begin: string, name: string, end: string) => `${begin}\n${TABLE_HEAD}${rowsOf(name, '', documents)}\n${end}`,

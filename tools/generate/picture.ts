@@ -1,4 +1,4 @@
-// `npm run picture`: runs the built browser on an embedded cluster with sample keys, and saves two screens as docs/browse.svg.
+// `npm run picture`: runs the built browser on an embedded cluster with sample keys, and saves two screens as docs/guides/browse.svg.
 import { execFile } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -70,7 +70,7 @@ try {
     ...draw(screen.terminal, ROWS),
     '</svg>\n',
   ];
-  writeFileSync(`${root}docs/browse.svg`, svg.join('\n'));
+  writeFileSync(`${root}docs/guides/browse.svg`, svg.join('\n'));
 } finally {
   await screen.close();
   await cluster.stop();

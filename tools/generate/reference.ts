@@ -1,6 +1,6 @@
 /**
- * Makes docs/reference.md and the kinds of commands from the command trees, the lists of doctor's codes, and the tables
- * of docs/json.md: `npm run generate:reference`.
+ * Makes docs/reference/commands.md and the kinds of commands from the command trees, the lists of doctor's codes, and the tables
+ * of docs/reference/json.md: `npm run generate:reference`.
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -89,9 +89,9 @@ function flagList(flags: FlagSpecs, inGo: readonly string[] | undefined): string
 const code = (text: string): string => `\`${text}\``;
 
 if (process.argv[1] === fileURLToPath(import.meta.url)) {
-  writeFileSync(join(root, 'docs', 'reference.md'), await referenceText());
+  writeFileSync(join(root, 'docs', 'reference', 'commands.md'), await referenceText());
   writeFileSync(join(root, COMMAND_KINDS_FILE), await commandKindsText());
   for (const [path, text] of doctorFiles()) writeFileSync(join(root, path), text);
-  const jsonPage = join(root, 'docs', 'json.md');
+  const jsonPage = join(root, 'docs', 'reference', 'json.md');
   writeFileSync(jsonPage, withJsonTables(readFileSync(jsonPage, 'utf8')));
 }

@@ -1,4 +1,4 @@
-/** The release of Go's etcdctl that this program stands in for (docs/switching.md). */
+/** The release of Go's etcdctl that this program stands in for (docs/start/switching.md). */
 import { existsSync } from 'node:fs';
 import { decodeSavedText, inputLimits, messageOf, quote, readLimitedFile } from '../../base/index.ts';
 import { CliError } from '../errors/errors.ts';

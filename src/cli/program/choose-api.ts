@@ -53,7 +53,7 @@ export interface Surroundings {
   readonly hasContext: () => boolean;
 }
 
-/** The first rule that fits decides. docs/switching.md has them as a table. */
+/** The first rule that fits decides. docs/start/switching.md has them as a table. */
 export function chooseApi(argv: readonly string[], { api, replaces, hasContext }: Surroundings): 2 | 3 {
   const { globals, rest } = splitAtCommand(argv);
   const words = rest[0] === 'help' || rest[0] === 'h' ? rest.slice(1) : rest;

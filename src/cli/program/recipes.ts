@@ -1,4 +1,4 @@
-/** Jobs that users try as a command or a flag of their own, and how each job is done. docs/etcdctl.md has the recipes. */
+/** Jobs that users try as a command or a flag of their own, and how each job is done. docs/guides/keys.md has the recipes. */
 import { etcdctl, pipeline } from '../../base/index.ts';
 import type { FlagSpecs } from '../flags/index.ts';
 

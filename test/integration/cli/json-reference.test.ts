@@ -1,4 +1,4 @@
-/** Compares what our own commands print with the tables of docs/json.md, as a reader of that page would. */
+/** Compares what our own commands print with the tables of docs/reference/json.md, as a reader of that page would. */
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -13,7 +13,7 @@ interface Row {
   readonly isRequired: boolean;
 }
 
-const page = readFileSync('docs/json.md', 'utf8');
+const page = readFileSync('docs/reference/json.md', 'utf8');
 
 /** Returns a table's rows by their paths, together with the rows of the tables that it links to. */
 function rowsOf(table: string, parent = ''): [string, Row][] {

@@ -3,7 +3,7 @@ import type { Aspect } from '../harness/view.ts';
 
 export interface DeliberateDifference {
   readonly id: string;
-  /** Its row in docs/differences.md: the first cell. */
+  /** Its row in docs/reference/differences.md: the first cell. */
   readonly row: string;
   readonly reason: string;
   /** Names of the cases in which it shows, or patterns of them; it must show in each. */

@@ -23,7 +23,7 @@ const QUIET = '--skip=disk,load,network';
 
 /** Returns the cron command, the alert rules and the Nagios command of a page of the manual. */
 function readPage(name: string) {
-  const page = readFileSync(new URL(`../../../docs/${name}`, import.meta.url), 'utf8');
+  const page = readFileSync(new URL(`../../../docs/guides/${name}`, import.meta.url), 'utf8');
   const find = (pattern: RegExp): string => {
     const text = pattern.exec(page)?.[1];
     if (text === undefined) throw new Error(`${name} has nothing like ${pattern}`);
@@ -36,7 +36,7 @@ function readPage(name: string) {
   };
 }
 
-const [backups, health] = [readPage('backups.md'), readPage('health.md')];
+const [backups, health] = [readPage('backup.md'), readPage('health.md')];
 
 /** A host with node_exporter, on which the manual's commands run. */
 async function monitoredHost(release: EtcdRelease) {

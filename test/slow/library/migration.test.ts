@@ -1,4 +1,4 @@
-/** Runs each feature of etcd3 and each recipe of docs/from-etcd3.md with both clients, and compares the effects. */
+/** Runs each feature of etcd3 and each recipe of docs/reference/from-etcd3.md with both clients, and compares the effects. */
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
@@ -10,7 +10,7 @@ import { all, open, setUp } from '../../unit/library/support.ts';
 import { until } from '../../support/until.ts';
 import { features, variants } from './etcd3-features.ts';
 
-const page = readFileSync('docs/from-etcd3.md', 'utf8');
+const page = readFileSync('docs/reference/from-etcd3.md', 'utf8');
 const recipes = [...page.matchAll(/^```js\n\/\/ etcd3\n([^]*?)^\/\/ here\n([^]*?)^```$/gm)].map(
   ([, old = '', ours = '']) => [ours, old] as const,
 );
@@ -129,8 +129,8 @@ async function runRecipe(code: string) {
   return { printed: printed.slice(0, 1), before, after: before };
 }
 
-describe('the recipes of docs/from-etcd3.md', () => {
-  it('the test finds every recipe in docs/from-etcd3.md', () => {
+describe('the recipes of docs/reference/from-etcd3.md', () => {
+  it('the test finds every recipe in docs/reference/from-etcd3.md', () => {
     expect(recipes).toHaveLength(page.match(/^```js$/gm)!.length);
   });
 

@@ -1,4 +1,4 @@
-/** Tests the boundaries of the limits in docs/limits.md that are too large for test/integration/cli/limits. */
+/** Tests the boundaries of the limits in docs/reference/limits.md that are too large for test/integration/cli/limits. */
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { type InputLimit, inputLimits, limited } from '../../../src/base/index.ts';
 import { firstKeys } from '../../../src/embed/data/first-keys.ts';

@@ -8,8 +8,8 @@ import type { Results } from '../../bench/results.ts';
 const kept: Results = JSON.parse(readFileSync('test/bench/testdata/results.json', 'utf8'));
 
 describe('what `npm run bench` writes', () => {
-  it('the figures in docs/benchmarks.md match the stored results', () => {
-    const page = readFileSync('docs/benchmarks.md', 'utf8');
+  it('the figures in docs/reference/benchmarks.md match the stored results', () => {
+    const page = readFileSync('docs/reference/benchmarks.md', 'utf8');
     expect(withFigures(page, pageFigures(kept))).toBe(page);
     const readme = readFileSync('README.md', 'utf8');
     expect(withFigures(readme, readmeFigures(kept))).toBe(readme);

@@ -91,8 +91,8 @@ describe('a live command and its snapshot twin', () => {
   );
 });
 
-it('docs/json.md describes each of our commands that prints JSON', () => {
-  const page = readFileSync('docs/json.md', 'utf8');
+it('docs/reference/json.md describes each of our commands that prints JSON', () => {
+  const page = readFileSync('docs/reference/json.md', 'utf8');
   // `outcome` is a plain line of text, as Go prints for commands without a response.
   const withJson = ownCommands.filter(
     ([, { prints }]) => prints !== undefined && !/\[["']outcome["']\]$/.test(String(prints)),
@@ -103,14 +103,14 @@ it('docs/json.md describes each of our commands that prints JSON', () => {
   expect(names.filter((name) => !isDescribed(name))).toEqual([]);
 });
 
-describe('docs/reference.md', () => {
-  const page = readFileSync('docs/reference.md', 'utf8');
+describe('docs/reference/commands.md', () => {
+  const page = readFileSync('docs/reference/commands.md', 'utf8');
 
-  it('docs/reference.md matches the command tree', async () => {
+  it('docs/reference/commands.md matches the command tree', async () => {
     expect(page, 'run `npm run generate:reference`').toBe(await referenceText());
   });
 
-  it('docs/reference.md marks the commands and flags that Go lacks', () => {
+  it('docs/reference/commands.md marks the commands and flags that Go lacks', () => {
     expect(page).toMatch(/^\| \*\*`doctor`\*\* /m);
     expect(page).toMatch(/^\| `del .* \*\*`--dry-run`\*\* `--from-key` /m);
   });

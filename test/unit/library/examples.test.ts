@@ -1,4 +1,4 @@
-/** Runs the examples of docs/library.md, each with a client of its own. */
+/** Runs the examples of docs/guides/library.md, each with a client of its own. */
 import { EventEmitter } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -14,9 +14,9 @@ const AsyncFunction: new (...words: string[]) => (...values: unknown[]) => Promi
   async () => undefined,
 ).constructor;
 
-const examples = [...readFileSync('docs/library.md', 'utf8').matchAll(/^## (.*)$|^```js\n([^]*?)^```$/gm)].reduce<
-  { readonly heading: string; readonly code: string }[]
->(
+const examples = [
+  ...readFileSync('docs/guides/library.md', 'utf8').matchAll(/^## (.*)$|^```js\n([^]*?)^```$/gm),
+].reduce<{ readonly heading: string; readonly code: string }[]>(
   (found, [, heading, code = '']) => [...found, { heading: heading ?? found.at(-1)?.heading ?? 'the first', code }],
   [],
 );
@@ -30,9 +30,9 @@ beforeAll(async () => {
 });
 afterAll(() => cluster.stop());
 
-describe('the examples of docs/library.md', () => {
+describe('the examples of docs/guides/library.md', () => {
   it.each(examples.flatMap(({ heading, code }) => (code === '' ? [] : [[heading, code]])))(
-    'the example "%s" in docs/library.md runs',
+    'the example "%s" in docs/guides/library.md runs',
     async (_, code) => {
       const log: unknown[][] = [];
       const config = new Map<string, string>();

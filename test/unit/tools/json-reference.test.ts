@@ -1,4 +1,4 @@
-/** docs/json.md and its generator. test/integration/cli/json-reference.test.ts compares the page with real output. */
+/** docs/reference/json.md and its generator. test/integration/cli/json-reference.test.ts compares the page with real output. */
 import { readFileSync } from 'node:fs';
 import ts from 'typescript';
 import { expect, it } from 'vitest';
@@ -7,9 +7,9 @@ import { flagName } from '../../../src/cli/flags/index.ts';
 import { withJsonTables } from '../../../tools/generate/json-reference.ts';
 import { placeOf, sourceNodes } from '../../support/source-nodes.ts';
 
-const page = readFileSync('docs/json.md', 'utf8');
+const page = readFileSync('docs/reference/json.md', 'utf8');
 
-it('the tables of docs/json.md match the types of the documents', () => {
+it('the tables of docs/reference/json.md match the types of the documents', () => {
   expect(page, 'run `npm run generate:reference`').toBe(withJsonTables(page));
 });
 
@@ -23,7 +23,7 @@ it('the generator refuses a page that lacks the table of a document', () => {
   expect(() => withJsonTables(page.replace('<!-- fields of WalJson -->', ''))).toThrow('needs a table for WalJson');
 });
 
-it('docs/json.md lists each setting of a context', () => {
+it('docs/reference/json.md lists each setting of a context', () => {
   const names = connectionFlags.map((flag) => flagName(flag).replaceAll('-', '_'));
   const table = /<!-- fields of ContextJson -->.*?<!-- end -->/s.exec(page)?.[0] ?? '';
   expect(names.filter((name) => !table.includes(`| \`${name}\` |`))).toEqual([]);

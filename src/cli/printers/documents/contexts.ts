@@ -1,11 +1,11 @@
-/** The JSON of `context show` and `context ls`. docs/json.md is generated from these types and comments. */
+/** The JSON of `context show` and `context ls`. docs/reference/json.md is generated from these types and comments. */
 
 export interface ContextJson {
   /** The context's name. */
   readonly name: string;
   /** Whether it is the current context. */
   readonly current: boolean;
-  /** Whether it is [protected](contexts.md#protected-contexts). */
+  /** Whether it is [protected](../guides/contexts.md#protected-contexts). */
   readonly protected: boolean;
   /** The value of `--endpoints`. */
   readonly endpoints?: readonly string[];

@@ -1,4 +1,4 @@
-/** The JSON of `--decode`. docs/json.md is generated from these types and comments. */
+/** The JSON of `--decode`. docs/reference/json.md is generated from these types and comments. */
 
 export interface DecodedPairJson {
   /** The key as text. */
@@ -61,7 +61,7 @@ export interface DecodedEvent extends DecodedPairJson {
   readonly type: 'PUT' | 'DELETE';
   /** The key before the event, if it was asked for. */
   readonly prev_kv?: DecodedPairJson;
-  /** In `history`, the [field manager](undo.md#history) that changed a Kubernetes object. */
+  /** In `history`, the [field manager](../guides/undo.md#history) that changed a Kubernetes object. */
   readonly manager?: string;
 }
 

@@ -1,11 +1,11 @@
-/** The JSON of `doctor`, and of `--upgrade-to`. docs/json.md is generated from these types and comments. */
+/** The JSON of `doctor`, and of `--upgrade-to`. docs/reference/json.md is generated from these types and comments. */
 
 export interface DoctorJson {
   /** True if no check failed and no result is unknown. */
   readonly ok: boolean;
   /** An entry for each finding, each skip and each check that passed. */
   readonly checks: readonly CheckEntry[];
-  /** An entry for each kind of [earlier event](logs.md#what-happened-earlier) that the check `log` has found. */
+  /** An entry for each kind of [earlier event](../guides/logs.md#what-happened-earlier) that the check `log` has found. */
   readonly history?: readonly PastEventEntry[];
   /** [The evidence](doctor-screen.md) about each member whose log or node was read. */
   readonly evidence?: readonly EvidenceEntry[];
@@ -261,7 +261,7 @@ export interface ObstacleJson {
   readonly before?: string;
   /** The severity, as in `doctor`. */
   readonly level: 'fail' | 'warn' | 'unknown' | 'skipped';
-  /** One of [the codes of obstacles](upgrade.md#what-is-checked). */
+  /** One of [the codes of obstacles](../guides/upgrade.md#what-is-checked). */
   readonly code: string;
   /** The affected member. */
   readonly member?: string;

@@ -1,6 +1,6 @@
 /**
  * The JSON of the commands that list, measure, compare and copy keys.
- * docs/json.md is generated from these types and comments.
+ * docs/reference/json.md is generated from these types and comments.
  */
 
 export interface LsJson {
@@ -86,7 +86,7 @@ export interface WrittenCounts {
 }
 
 export interface ImportJson extends WrittenCounts {
-  /** The number of [keys with a lease](import.md#keys-with-a-lease) that were not imported. Absent instead of 0. */
+  /** The number of [keys with a lease](../guides/import.md#keys-with-a-lease) that were not imported. Absent instead of 0. */
   readonly left_out?: number;
   /** Present for a dry run. */
   readonly dry_run?: true;

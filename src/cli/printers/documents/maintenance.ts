@@ -1,6 +1,6 @@
 /**
  * The JSON of `defrag`, `member replace` and `alarm resolve`.
- * docs/json.md is generated from these types and comments.
+ * docs/reference/json.md is generated from these types and comments.
  */
 
 export interface DefragJson {

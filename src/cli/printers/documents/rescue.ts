@@ -1,6 +1,6 @@
 /**
  * The JSON of etcdutl's `inspect`, `wal`, `salvage` and `compact`.
- * docs/json.md is generated from these types and comments.
+ * docs/reference/json.md is generated from these types and comments.
  */
 import type { UpgradeJson } from './doctor.ts';
 
@@ -105,7 +105,7 @@ export interface WalJson {
 }
 
 export interface SalvageJson {
-  /** How far [the result can be trusted](rescue.md#salvage). */
+  /** How far [the result can be trusted](../guides/rescue.md#salvage). */
   readonly verdict: 'exact' | 'unverified' | 'doubtful';
   /** The snapshot that was written. */
   readonly output: string;

@@ -1,6 +1,6 @@
 /**
  * The JSON of the commands that save, list, verify and restore snapshots.
- * docs/json.md is generated from these types and comments.
+ * docs/reference/json.md is generated from these types and comments.
  */
 
 export interface SavedJson {

@@ -96,7 +96,7 @@ function family() {
 export const of = (make: (certificates: ReturnType<typeof family>) => SetUp): SetUp => make(family());
 
 /**
- * For each build that cannot accept the set-up, a part of its error message. docs/certificates.md lists these limits.
+ * For each build that cannot accept the set-up, a part of its error message. docs/reference/certificates.md lists these limits.
  */
 type Limits = { readonly standalone?: string };
 export type Accepted = readonly [name: string, SetUp, Limits?];

@@ -1,4 +1,4 @@
-/** Each limit of docs/limits.md on the built programs: at the limit, just above it, and with endless input. */
+/** Each limit of docs/reference/limits.md on the built programs: at the limit, just above it, and with endless input. */
 import { mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';

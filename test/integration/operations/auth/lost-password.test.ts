@@ -1,11 +1,12 @@
-/** The recipes of docs/recovery.md for a lost root password, on real etcd. The commands are read from that page. */
+/** The recipes of docs/guides/recovery.md for a lost root password, on real etcd. The commands are read from that page. */
 import { readFileSync } from 'node:fs';
 import { expect, it, onTestFinished } from 'vitest';
 import { type EtcdRelease, findRelease, findReleases, lastOrEach } from '../../../support/binaries.ts';
 import { describeReleases } from '../../../support/describe-etcd.ts';
 import { eventually, type Host, Scene } from '../doctor/incidents/scene.ts';
 
-const section = /^## The root password is lost\n([^]*?)^## /m.exec(readFileSync('docs/recovery.md', 'utf8'))?.[1] ?? '';
+const section =
+  /^## The root password is lost\n([^]*?)^## /m.exec(readFileSync('docs/guides/recovery.md', 'utf8'))?.[1] ?? '';
 const [makeCertificate = '', flags = '', setPassword = ''] = [...section.matchAll(/```sh\n(.*)\n```/g)].map(
   ([, line]) => line,
 );

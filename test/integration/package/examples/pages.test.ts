@@ -6,9 +6,10 @@ import { checkPage } from './pages/check.ts';
 import { outsideSandbox } from './pages/command-lines.ts';
 import { isShown } from './pages/shown-output.ts';
 
-const pages = ['README.md', ...readdirSync('docs').map((name) => `docs/${name}`)].filter((path) =>
-  path.endsWith('.md'),
-);
+const pages = [
+  'README.md',
+  ...readdirSync('docs', { recursive: true, encoding: 'utf8' }).map((name) => `docs/${name}`),
+].filter((path) => path.endsWith('.md') && !path.startsWith('docs/internals/'));
 
 it.concurrent.for(pages)('the examples in %s work as shown', { timeout: 180_000 }, async (path, context) => {
   context.expect((await checkPage(readFileSync(path, 'utf8'))).join('\n\n')).toBe('');

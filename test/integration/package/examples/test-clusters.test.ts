@@ -1,11 +1,11 @@
-/** Runs the programs in docs/test-clusters.md. The program with `useCluster` is covered by use-cluster.test.ts. */
+/** Runs the programs in docs/guides/test-clusters.md. The program with `useCluster` is covered by use-cluster.test.ts. */
 import { readFileSync } from 'node:fs';
 import { inspect } from 'node:util';
 import { runInThisContext } from 'node:vm';
 import { expect, it, onTestFinished } from 'vitest';
 import { type Cluster, type ClusterOptions, startCluster } from '../../../../src/embed/index.ts';
 
-const programs = [...readFileSync('docs/test-clusters.md', 'utf8').matchAll(/^```js\n([^]*?)^```$/gm)]
+const programs = [...readFileSync('docs/guides/test-clusters.md', 'utf8').matchAll(/^```js\n([^]*?)^```$/gm)]
   .map(([, code = '']) => code.replace(/^import .*\n\n/, ''))
   .filter((code) => code.includes('startCluster'));
 
@@ -15,7 +15,7 @@ async function start(options: ClusterOptions): Promise<Cluster> {
   return cluster;
 }
 
-it.each(programs)('program %$ of docs/test-clusters.md prints what its comments say', async (code) => {
+it.each(programs)('program %$ of docs/guides/test-clusters.md prints what its comments say', async (code) => {
   const printed: string[] = [];
   const log = (value: unknown): void => void printed.push(inspect(value));
   await runInThisContext(`async (startCluster, console) => { ${code} }`)(start, { log });

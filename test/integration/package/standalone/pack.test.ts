@@ -1,4 +1,4 @@
-/** Installs the packed executable with the command from docs/install.md. */
+/** Installs the packed executable with the command from docs/start/install.md. */
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -28,7 +28,7 @@ it.skipIf(missing.length > 0)(
     const copy = mkdtempSync(join(directory, 'copy-'));
     await run({ argv: ['cp', '-a', builtFile(), builtFile('etcdutl'), builtFile('etcd'), copy] });
     pack(copy, archive, undefined, 0);
-    const [line = ''] = /^curl .*tar .*$/m.exec(readFileSync('docs/install.md', 'utf8')) ?? [];
+    const [line = ''] = /^curl .*tar .*$/m.exec(readFileSync('docs/start/install.md', 'utf8')) ?? [];
     const here = line.replace('https://HOST', `file://${directory}`).replace('/usr/local/bin', bin);
     const installed = await run({ argv: ['sh', '-c', here], timeoutMs: LIMIT_MS });
     expect([installed.exitCode, installed.stderr.toString()]).toEqual([0, '']);

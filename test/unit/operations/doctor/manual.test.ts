@@ -5,7 +5,9 @@ import { checkNames } from '../../../../src/operations/doctor/index.ts';
 import { doctorFiles } from '../../../../tools/generate/doctor-codes.ts';
 
 it("every check of doctor has a row in the manual's table of checks", () => {
-  const rows = [...readFileSync('docs/doctor-checks.md', 'utf8').matchAll(/^\| \[?(\w+)/gm)].map(([, name]) => name);
+  const rows = [...readFileSync('docs/reference/doctor-checks.md', 'utf8').matchAll(/^\| \[?(\w+)/gm)].map(
+    ([, name]) => name,
+  );
   expect(checkNames.filter((name) => !rows.includes(name))).toEqual([]);
 });
 

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { GATES } from '../../../../src/server/process/flags/gates.ts';
 import { FLAGS } from '../../../../src/server/process/flags/table.ts';
 
-const page = readFileSync('docs/server.md', 'utf8');
+const page = readFileSync('docs/reference/server.md', 'utf8');
 
 /** Returns the backquoted names in the first column of the table under a heading. */
 function namesUnder(heading: string): string[] {
@@ -12,14 +12,14 @@ function namesUnder(heading: string): string[] {
   return cells.flatMap((cell) => [...cell.matchAll(/`([^`]+)`/g)].map(([, name]) => name ?? ''));
 }
 
-describe('docs/server.md', () => {
-  it('docs/server.md lists exactly the unsupported flags', () => {
+describe('docs/reference/server.md', () => {
+  it('docs/reference/server.md lists exactly the unsupported flags', () => {
     const refused = FLAGS.filter(({ support }) => typeof support !== 'string' && 'refused' in support);
     expect(refused.length).toBeGreaterThan(0);
     expect(namesUnder('Refused flags').sort()).toEqual(refused.map(({ name }) => `--${name}`).sort());
   });
 
-  it('docs/server.md lists exactly the feature gates that have no effect', () => {
+  it('docs/reference/server.md lists exactly the feature gates that have no effect', () => {
     const idle = Object.entries(GATES).filter(([, gate]) => 'noEffect' in gate);
     expect(idle.length).toBeGreaterThan(0);
     expect(Object.keys(GATES).filter((name) => page.includes(name))).toEqual(idle.map(([name]) => name));
