@@ -72,7 +72,7 @@ export class Recovery {
   }
 
   /**
-   * Whether an error is permanent, so that retrying is pointless (docs/guides/library.md lists these errors). Once the same
+   * Whether an error is permanent, so that retrying is pointless (docs/reference/library-errors.md lists these errors). Once the same
    * requests have succeeded, only an invalid option is permanent. Any other error then comes from a change in the
    * cluster, which may be reverted.
    */

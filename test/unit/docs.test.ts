@@ -1,9 +1,10 @@
 /** What the documentation says of this repository: links, paths, modules and variables that exist. */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
-import { basename, dirname, join } from 'node:path';
+import { basename, dirname, join, relative } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { version } from '../../tools/project.ts';
+import { anchorOf } from '../../tools/site/anchors.ts';
 
 const pages = [
   'README.md',
@@ -15,14 +16,8 @@ const pages = [
   .map((path) => ({ path, text: readFileSync(path, 'utf8') }));
 const textOf = (path: string): string => pages.find((page) => page.path === path)?.text ?? '';
 
-/** As GitHub makes them of headings. */
 const anchors = (text: string): string[] =>
-  [...text.matchAll(/^#+ (.*)$/gm)].map(([, heading = '']) =>
-    heading
-      .toLowerCase()
-      .replaceAll(/[^\w -]/g, '')
-      .replaceAll(' ', '-'),
-  );
+  [...text.matchAll(/^#+ (.*)$/gm)].map(([, heading = '']) => anchorOf(heading));
 
 describe.each(pages)('$path', ({ path, text }) => {
   it('a documentation page links only to files and headings that exist', () => {
@@ -49,11 +44,16 @@ it('the changelog begins with the release number of package.json, and its headin
   expect(headings).toEqual([...new Set(headings)].sort((a, b) => b.localeCompare(a, 'en', { numeric: true })));
 });
 
-it('README.md links to every page', () => {
-  const readme = textOf('README.md');
-  expect(pages.map(({ path }) => path).filter((path) => path !== 'README.md' && !readme.includes(`(${path})`))).toEqual(
-    [],
-  );
+it('the index lists every page, except the pages that the list of commands links to', () => {
+  const isListed = (path: string): boolean =>
+    textOf('docs/README.md').includes(`](${relative('docs', path)})`) ||
+    textOf('docs/reference/commands.md').includes(`](${relative('docs/reference', path)}`);
+  expect(pages.map(({ path }) => path).filter((path) => /^docs\/(?!README)/.test(path) && !isListed(path))).toEqual([]);
+});
+
+it.each(pages.filter(({ path }) => path.startsWith('docs/guides/')))('$path begins with an example', ({ text }) => {
+  const [introduction = ''] = text.replaceAll(/<!--[^]*?-->/g, '').split(/^```|^!\[/m);
+  expect(introduction.split(/\s+/).length).toBeLessThan(75);
 });
 
 it('docs/internals/architecture.md lists each module with the modules that it may import', () => {

@@ -1,55 +1,40 @@
 /** Makes a man page for each command of etcdctl and etcdutl, from the trees that their help comes from. */
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { CommandNode } from '../../src/cli/program/command-node.ts';
-import { etcdutlTree } from '../../src/cli/etcdutl-tree.ts';
-import { etcdctlTree } from '../../src/cli/etcdctl-tree.ts';
 import { flagName, type FlagSpecs } from '../../src/cli/flags/index.ts';
-import { examplesOf } from '../../src/cli/program/help.ts';
-import { helpFlag, inheritedFlags } from '../../src/cli/program/program.ts';
+import { helpFlag } from '../../src/cli/program/program.ts';
+import { type CommandDoc, toolDocs, withDescendants } from '../command-docs.ts';
 import { version } from '../project.ts';
-
-type Path = readonly CommandNode[];
 
 /** Writes `etcdctl.1`, `etcdctl-member-add.1` and so on, and returns their file names. */
 export async function writeManPages(directory: string): Promise<string[]> {
   await mkdir(directory, { recursive: true });
-  const paths = [etcdctlTree, etcdutlTree].flatMap((tool) => withDescendants([tool]));
-  for (const path of paths) await writeFile(join(directory, `${title(path)}.1`), await page(path));
-  return paths.map((path) => `${title(path)}.1`);
+  const docs = (await toolDocs()).flatMap(withDescendants);
+  for (const doc of docs) await writeFile(join(directory, `${title(doc.names)}.1`), page(doc));
+  return docs.map(({ names }) => `${title(names)}.1`);
 }
 
-const children = (path: Path): Path[] => (path.at(-1)?.children ?? []).map((child) => [...path, child]);
-const withDescendants = (path: Path): Path[] => [path, ...children(path).flatMap(withDescendants)];
-const title = (path: Path): string => path.map(({ name }) => name).join('-');
-const summary = (path: Path): string => path.at(-1)?.summary ?? '';
-const link = (path: Path): string => `.BR ${escape(title(path))} (1)`;
+const title = (names: readonly string[]): string => names.join('-');
+const link = (names: readonly string[]): string => `.BR ${escape(title(names))} (1)`;
 
-async function page(path: Path): Promise<string> {
-  const command = await path.at(-1)?.load?.();
-  const names = path.map(({ name }) => name);
-  const isRoot = path.length === 1;
-  const flags = {
-    ...inheritedFlags(isRoot ? path : path.slice(1)),
-    ...command?.flags,
-    ...helpFlag(names.at(-1) ?? ''),
-  };
+function page({ node, names, usage, description, flags, examples, children }: CommandDoc): string {
+  const isRoot = names.length === 1;
   const sections = {
-    NAME: [escape(`${title(path)} - ${summary(path)}`)],
-    SYNOPSIS: [`.B ${escape(names.join(' '))}`, escape(`${command?.usage ?? '<command>'} [flags]`.trim())],
-    DESCRIPTION: paragraphs(command?.long ?? summary(path)),
-    COMMANDS: children(path).flatMap((child) => ['.TP', link(child), escape(summary(child))]),
+    NAME: [escape(`${title(names)} - ${node.summary}`)],
+    SYNOPSIS: [`.B ${escape(names.join(' '))}`, escape(`${usage} [flags]`.trim())],
+    DESCRIPTION: paragraphs(description),
+    COMMANDS: children.flatMap((child) => ['.TP', link(child.names), escape(child.node.summary)]),
     OPTIONS: [
-      ...options(flags),
-      ...(isRoot ? [] : ['.PP', 'Global options are listed in', `${link(path.slice(0, 1))}.`]),
+      ...options({ ...flags, ...helpFlag(node.name) }),
+      ...(isRoot ? [] : ['.PP', 'Global options are listed in', `${link(names.slice(0, 1))}.`]),
     ],
-    ENVIRONMENT: path.at(-1)?.readsVariables ? paragraphs(environment) : [],
-    EXAMPLES: command ? ['.nf', escape(examplesOf(path, command).join('\n')), '.fi'] : [],
-    'SEE ALSO': isRoot ? [] : [link(path.slice(0, -1))],
+    ENVIRONMENT: node.readsVariables ? paragraphs(environment) : [],
+    EXAMPLES: examples.length > 0 ? ['.nf', escape(examples.join('\n')), '.fi'] : [],
+    'SEE ALSO': isRoot ? [] : [link(names.slice(0, -1))],
   };
   const body = Object.entries(sections).flatMap(([name, lines]) => (lines.length > 0 ? [`.SH ${name}`, ...lines] : []));
   // Without a date, the same source gives the same pages.
-  const header = `.TH ${title(path).toUpperCase()} 1 "" "${names[0]} ${version}" "User Commands"`;
+  const header = `.TH ${title(names).toUpperCase()} 1 "" "${names[0]} ${version}" "User Commands"`;
   return [header, '.nh', '.ad l', ...body, ''].join('\n');
 }
 

@@ -24,7 +24,7 @@ const ERRORS = [
   ...UNLISTED.map((message) => ({ code: StatusCode.Unknown, message })),
 ];
 
-/** The list from docs/guides/library.md: these errors may end a helper until etcd has accepted its first write or load. */
+/** The list from docs/reference/library-errors.md: these errors may end a helper until etcd has accepted its first write or load. */
 const FINAL_AT_START: readonly string[] = [
   etcdErrors.permissionDenied(),
   etcdErrors.authFailed(),

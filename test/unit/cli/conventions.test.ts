@@ -7,7 +7,6 @@ import { flagName } from '../../../src/cli/flags/index.ts';
 import type { CommandNode } from '../../../src/cli/program/command-node.ts';
 import { findCommand, FlagOption } from '../../../src/cli/program/program.ts';
 import { flagsInGo } from '../../../src/cli/program/go-commands.ts';
-import { referenceText } from '../../../tools/generate/reference.ts';
 import { allCommands } from '../../support/command-tree.ts';
 
 const tools = [etcdctlTree, etcdutlTree];
@@ -101,17 +100,4 @@ it('docs/reference/json.md describes each of our commands that prints JSON', () 
   expect(names).toEqual(expect.arrayContaining(['du', 'doctor', 'salvage', 'context ls']));
   const isDescribed = (name: string): boolean => new RegExp(`(^#+ |\`)(etcd[cu]tl )?${name}( -|\`|$)`, 'm').test(page);
   expect(names.filter((name) => !isDescribed(name))).toEqual([]);
-});
-
-describe('docs/reference/commands.md', () => {
-  const page = readFileSync('docs/reference/commands.md', 'utf8');
-
-  it('docs/reference/commands.md matches the command tree', async () => {
-    expect(page, 'run `npm run generate:reference`').toBe(await referenceText());
-  });
-
-  it('docs/reference/commands.md marks the commands and flags that Go lacks', () => {
-    expect(page).toMatch(/^\| \*\*`doctor`\*\* /m);
-    expect(page).toMatch(/^\| `del .* \*\*`--dry-run`\*\* `--from-key` /m);
-  });
 });

@@ -5,7 +5,7 @@ export interface DoctorJson {
   readonly ok: boolean;
   /** An entry for each finding, each skip and each check that passed. */
   readonly checks: readonly CheckEntry[];
-  /** An entry for each kind of [earlier event](../guides/logs.md#what-happened-earlier) that the check `log` has found. */
+  /** An entry for each kind of [earlier event](log-check.md#what-happened-earlier) that the check `log` has found. */
   readonly history?: readonly PastEventEntry[];
   /** [The evidence](doctor-screen.md) about each member whose log or node was read. */
   readonly evidence?: readonly EvidenceEntry[];
@@ -261,7 +261,7 @@ export interface ObstacleJson {
   readonly before?: string;
   /** The severity, as in `doctor`. */
   readonly level: 'fail' | 'warn' | 'unknown' | 'skipped';
-  /** One of [the codes of obstacles](../guides/upgrade.md#what-is-checked). */
+  /** One of [the codes of obstacles](upgrade-checks.md). */
   readonly code: string;
   /** The affected member. */
   readonly member?: string;

@@ -32,7 +32,7 @@ export interface ListedSnapshot {
   readonly path: string;
   /** The ID of the snapshot's cluster. */
   readonly cluster_id: string;
-  /** The number of its [series of backups](snapshots.md#save-every-night), from 1. */
+  /** The number of its [series of backups](snapshots.md#rotation), from 1. */
   readonly history: number;
   /** The time at which it was saved. */
   readonly saved_at: string;

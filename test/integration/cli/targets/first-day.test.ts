@@ -14,13 +14,8 @@ import { ALIASES, put, SHELLS } from '../aliases/desk.ts';
 
 const readme = readFileSync('README.md', 'utf8');
 const START = /`((?:command )?etcdctl sandbox)`/.exec(readme)![1]!;
-/** The commands of the example that deletes keys, each with the first line of its output. */
-const EXAMPLE = [
-  ...readme
-    .split('```')
-    .find((block) => block.includes('$ etcdctl rollback'))!
-    .matchAll(/^\$ (.*)\n(.*)/gm),
-];
+/** The commands that write, delete and restore keys, each with the first line of its output. */
+const EXAMPLE = [...readme.matchAll(/^\$ (etcdctl (?:put|del|history|rollback) .*)\n(.*)/gm)];
 
 const release = findRelease('3.3');
 const program = byDepth({ gate: resolve('dist/standalone/etcdctl'), full: subject('etcdctl') });

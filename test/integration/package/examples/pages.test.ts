@@ -1,4 +1,4 @@
-/** Runs the shell examples of the README and the manual. docs/internals/testing.md describes how to write them. */
+/** Runs the shell examples of the README and the manual. docs/internals/manual.md describes how to write them. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { blocksOf } from './pages/blocks.ts';
@@ -30,6 +30,15 @@ describe('the check of a page', () => {
     expect(commands).toEqual(['$ false', '$ echo 1', `$ true ${code}`, '$ test a = b', '$ echo Error:']);
   });
 
+  it("the checker for the manual's examples interrupts a command at ^C, and compares what it has printed", async () => {
+    const page = [
+      block('console', '$ echo a >file', '$ tail -f file', 'a', '^C'),
+      block('console', '$ tail -f ./file', 'b', '^C', '$ true', 'a', '^C'),
+    ];
+    const commands = (await checkPage(page.join(''))).map((problem) => problem.split('\n')[0]);
+    expect(commands).toEqual(['$ tail -f ./file', '$ true']);
+  });
+
   it.each([
     'etcdctl member evict m1',
     'etcdctl frobnicate',
@@ -54,6 +63,7 @@ describe('the check of a page', () => {
 
   it.each([
     'sudo true',
+    'etcdctl member add m4 --peer-urls=http://other:22380',
     'etcdctl --endpoints=other get a',
     'etcdctl make-mirror other:2379',
     'etcdctl --endpoints=127.0.0.1:2379,127.0.0.1:2380 get a',

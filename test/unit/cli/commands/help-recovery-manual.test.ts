@@ -24,8 +24,8 @@ function actionsIn(text: string): string[] {
   return found.map(({ action, step }) => `${step} ${action}`);
 }
 
-it('docs/guides/recovery.md restores a cluster in the same numbered steps as help recovery, and stops Kubernetes first', async () => {
-  const page = /^### Restore the cluster\n([^]*?)^##/m.exec(readFileSync('docs/guides/recovery.md', 'utf8'))?.[1] ?? '';
+it('docs/guides/restore.md restores a cluster in the same numbered steps as help recovery, and stops Kubernetes first', async () => {
+  const page = /^## Restore the cluster\n([^]*?)^##/m.exec(readFileSync('docs/guides/restore.md', 'utf8'))?.[1] ?? '';
   const inHelp = actionsIn((await runOffline('etcdutl', ['help', 'recovery'])).out);
   expect(actionsIn(page)).toEqual(inHelp);
   expect(inHelp).toEqual([

@@ -1,4 +1,4 @@
-/** Reads the shell examples of a Markdown page. docs/internals/testing.md describes how to write them. */
+/** Reads the shell examples of a Markdown page. docs/internals/manual.md describes how to write them. */
 
 export interface Step {
   readonly command: string;

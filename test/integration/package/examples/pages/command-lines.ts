@@ -58,6 +58,8 @@ export function outsideSandbox(script: string): string[] {
   const programs = commandLines(parse(script)).flatMap(([program]) => program ?? []);
   const others = script
     .replaceAll(new RegExp(`(--(only-)?endpoints[= ]|ENDPOINTS=)?(https?://)?${DEFAULT_ADDRESS}\\b`, 'g'), '')
+    // The members of a sandbox talk within one process, so a peer URL is never dialled.
+    .replaceAll(/(?<=^etcdctl member .*[ =])(?<!endpoints[ =])http:\/\/127\.0\.0\.1:\d2380\b/g, '')
     .match(
       /\w+:\/\/\S+|[\w.-]*[a-z.][\w.-]*:\d{4,5}\b|--(?:(?:only-|compare-)?endpoints|kube-\w+|discovery-srv)\S*|ENDPOINTS=\S*|(?<![\w./~-])\/(?:etc|var|usr|tmp|opt|mnt|srv|home|root|backups?)\b\S*/g,
     );

@@ -14,6 +14,19 @@ export interface Outcome extends Step {
 
 const TIMEOUT_MS = 150_000;
 
+/**
+ * Runs the command $1 until the file $2 has $3 lines, and then presses Ctrl-C. Without job control, a background job
+ * would ignore that signal. A command that has ended by itself gets no `^C`.
+ */
+const INTERRUPT = `interrupt() {
+  set -m; eval "$1" >>"$2" 2>&1 & set +m
+  for _ in $(seq 600); do
+    lines=$(wc -l <"$2"); sleep 0.1
+    kill -0 $! && [ $lines -lt $3 ] || break
+  done
+  kill -INT -- -$! && { wait $!; echo ^C >>"$2"; }
+} 2>/dev/null`;
+
 /** The steps run in `directory/home`, so a later session in the same directory finds their files. */
 export async function runSession(directory: string, flags: string, steps: readonly Step[]): Promise<Outcome[]> {
   const home = join(directory, 'home');
@@ -22,7 +35,9 @@ export async function runSession(directory: string, flags: string, steps: readon
   for (const tool of ['etcdctl', 'etcdutl'] as const) symlinkSync(subject(tool), join(own, tool));
   const lines = steps.map(({ command, shown }, at) => {
     const path = shellQuote(join(own, String(at)));
-    const evaluate = `eval ${shellQuote(command).replaceAll(DEFAULT_ADDRESS, `'"$first"'`)}`;
+    const text = shellQuote(command).replaceAll(DEFAULT_ADDRESS, `'"$first"'`);
+    const linesBeforeCtrlC = shown?.split('\n').indexOf('^C') ?? -1;
+    const evaluate = linesBeforeCtrlC < 0 ? `eval ${text}` : `interrupt ${text} ${path}.out ${linesBeforeCtrlC}`;
     // A step without expected output may contain several commands, and each of them must succeed.
     const onError = shown === undefined ? `trap 'failed=$?' ERR` : 'trap - ERR';
     return `failed=; ${onError}; ${evaluate} >${path}.out 2>&1; echo \${failed:-$?} >${path}.code`;
@@ -30,7 +45,7 @@ export async function runSession(directory: string, flags: string, steps: readon
   const first = 'first=${ETCDCTL_ENDPOINTS%%,*}; first=${first#*://}';
   // The examples have to work under the semicolon of this common alias.
   const alias = "shopt -s expand_aliases; alias etcdctl='export ETCDCTL_API=3; etcdctl'";
-  const script = [alias, first, ...lines, 'kill $(jobs -p) 2>/dev/null; wait'];
+  const script = [alias, first, INTERRUPT, ...lines, 'kill $(jobs -p) 2>/dev/null; wait'];
   writeFileSync(join(own, 'script'), script.join('\n'));
   const { stderr } = await run({
     argv: [subject('etcdctl'), 'sandbox', ...flags.split(' ').filter(Boolean), '--', 'bash', join(own, 'script')],

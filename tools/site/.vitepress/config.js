@@ -1,0 +1,53 @@
+// This file is JavaScript, because VitePress and its types are installed only by `npm run docs`.
+import { readFileSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
+import { anchorOf } from '../anchors.ts';
+import { siteLink } from '../links.ts';
+import { sidebarOf } from '../sidebar.ts';
+
+const path = (relative) => fileURLToPath(new URL(relative, import.meta.url));
+
+/** Renders a page as GitHub would. */
+function plainMarkdown(markdown) {
+  markdown.core.ruler.push('plain-markdown', ({ tokens, env }) => {
+    for (const token of tokens.flatMap(({ children }) => children ?? [])) {
+      // Vue would evaluate `{{ name }}`.
+      if (token.type === 'code_inline') token.attrSet('v-pre', '');
+      if (token.type === 'link_open') token.attrSet('href', siteLink(env.relativePath, token.attrGet('href')).href);
+    }
+  });
+}
+
+export default {
+  title: 'etcdctl for Node.js',
+  description: 'The manual of etcdctl and etcdutl for Node.js',
+  srcDir: path('../../../docs'),
+  outDir: path('../../../site'),
+  cacheDir: path('../node_modules/.cache/vitepress'),
+  rewrites: { 'README.md': 'index.md' },
+  // Without an icon, browsers ask for a favicon.ico that does not exist.
+  head: [['link', { rel: 'icon', href: 'data:,' }]],
+  markdown: { anchor: { slugify: anchorOf }, attrs: { disable: true }, linkify: false, config: plainMarkdown },
+  themeConfig: {
+    nav: [
+      { text: 'Tutorial', link: '/start/tutorial' },
+      { text: 'Commands', link: '/reference/commands', activeMatch: '/reference/(commands|etcd[cu]tl/)' },
+    ],
+    sidebar: sidebarOf(readFileSync(path('../../../docs/README.md'), 'utf8')),
+    outline: [2, 3],
+    search: {
+      provider: 'local',
+      options: {
+        miniSearch: {
+          // Most searches are for a job, so the guides come before the reference.
+          searchOptions: { combineWith: 'AND', boostDocument: (id) => (/\/(guides|start)\//.test(id) ? 3 : 1) },
+        },
+      },
+    },
+  },
+  vite: {
+    publicDir: path('../node_modules/.cache/public'),
+    // The compiled pages import Vue, which is not installed above docs.
+    resolve: { alias: { vue: path('../node_modules/vue') } },
+  },
+};
