@@ -6,6 +6,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { type EtcdRelease, findReleases } from '../support/binaries.ts';
+import '../support/host-setting.ts';
 import { bulkBench, objectsBench, rangeBench } from './bulk.ts';
 import { distanceBench } from './distance.ts';
 import { embedBench } from './embed.ts';

@@ -1,6 +1,7 @@
 /**
- * Keeps the host's ETCDCTL_REPLACES away from the tests. Many tests start programs with an environment of their own, in
- * which the host's file would apply. So on such a host, each environment gets the empty variable that turns it off.
+ * Keeps the host's ETCDCTL_REPLACES away from tests and benchmarks. Many of them start programs with an environment of
+ * their own, in which the host's file would apply. So on such a host, each environment gets the empty variable that
+ * turns it off.
  */
 import childProcess from 'node:child_process';
 import { existsSync } from 'node:fs';
