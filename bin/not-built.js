@@ -3,7 +3,7 @@
 const { existsSync } = require('node:fs');
 const path = require('node:path');
 
-const PACKED = '"./$(npm pack --silent GIT_URL)"';
+const PACKED = '"./$(npm pack --silent --allow-git=all GIT_URL)"';
 
 function cause() {
   const root = path.dirname(__dirname);

@@ -6,7 +6,7 @@ import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, statSync } fro
 import { basename } from 'node:path';
 import process from 'node:process';
 import { installPrograms } from '../install-programs.ts';
-import { npm } from '../npm.ts';
+import { npm, packedName } from '../npm.ts';
 import lock from '../package-lock.json' with { type: 'json' };
 import { root } from '../project.ts';
 
@@ -68,7 +68,7 @@ function download(name: (typeof PACKAGES)[Target], file: string): string {
   mkdirSync(directory, { recursive: true });
   const pack = ['pack', `${name}@${bunVersion}`, '--json', '--prefer-offline', '--pack-destination', directory];
   // Without `--force`, npm refuses packages for other machines.
-  const [{ filename }] = JSON.parse(npm([...pack, '--force'], { cwd: directory }));
+  const filename = packedName(npm([...pack, '--force'], { cwd: directory }));
   const archive = `${directory}/${filename.replace('/', '-')}`;
   const wanted = lock.packages[`node_modules/${name}`].integrity;
   const integrity = `sha512-${createHash('sha512').update(readFileSync(archive)).digest('base64')}`;

@@ -3,6 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import process from 'node:process';
+import { packedName } from '../../../../tools/npm.ts';
 
 export interface Run {
   readonly status: number | null;
@@ -56,6 +57,5 @@ export function pack(directory: string): string {
     { encoding: 'utf8' },
   );
   if (status !== 0) throw new Error(`npm pack: ${stderr}`);
-  const [packed]: { filename: string }[] = JSON.parse(stdout);
-  return join(directory, packed?.filename ?? '');
+  return join(directory, packedName(stdout));
 }
