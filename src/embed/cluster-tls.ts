@@ -69,6 +69,9 @@ function readPem(name: string, pem: string | Uint8Array | undefined): string {
   throw new StartError(`${name} is not PEM`);
 }
 
+export const coversLocalhost = (pem: string | Uint8Array): boolean =>
+  new X509Certificate(pem).checkHost('localhost', { subject: 'never' }) !== undefined;
+
 /** Returns a server name that clients can verify, if the certificate does not cover both localhost and 127.0.0.1. */
 function otherName(certificate: X509Certificate): string | undefined {
   if (certificate.checkHost('localhost', { subject: 'never' }) && certificate.checkIP('127.0.0.1')) return undefined;

@@ -6,6 +6,7 @@ import { type Listener, serveMember, type Served, type ServeOptions, type Server
 import type { ClientFaults } from './client-faults.ts';
 import { methodsAfter, SERIES } from './emulation.ts';
 import { MemberGate } from './gate.ts';
+import { coversLocalhost } from './cluster-tls.ts';
 import { MemberClock } from './member-clock.ts';
 import type { MemberNetwork } from './network/index.ts';
 import type { ListenSettings, Settings } from './settings.ts';
@@ -89,9 +90,12 @@ export class MemberProcess {
   get clientUrl(): string | undefined {
     const [address] = this.served.addresses;
     if (address?.kind !== 'tcp') return undefined;
-    if (this.#setup.tls === undefined) return `http://${address.host}:${address.port}`;
-    // Use localhost, because Node prints a warning when a TLS client connects to an IP address.
-    return `https://${this.#setup.listen?.isForOthers === true ? address.host : 'localhost'}:${address.port}`;
+    const { tls, listen } = this.#setup;
+    if (tls === undefined) return `http://${address.host}:${address.port}`;
+    // Prefer localhost, because etcd3 gives the host to Node.js as the TLS server name, and Node.js 26 refuses an IP
+    // address there. Other processes verify the host, so for them the certificate has to have that name.
+    const needsAddress = listen?.isForOthers === true && (listen.isHostChosen || !coversLocalhost(tls.cert));
+    return `https://${needsAddress ? address.host : 'localhost'}:${address.port}`;
   }
 
   get port(): number | undefined {

@@ -31,6 +31,8 @@ export interface ListenSettings {
   readonly port: number;
   /** True if the user chose the address, which means that other processes will connect to the cluster. */
   readonly isForOthers: boolean;
+  /** True if the user chose the host, which the endpoints then have as it was written. */
+  readonly isHostChosen: boolean;
 }
 
 /** Options that are passed to the members unchanged. */
@@ -122,11 +124,11 @@ function rootPasswordOf(auth: NonNullable<ClusterOptions['auth']>): string | und
 
 function listenOf(listen: NonNullable<ClusterOptions['listen']>, size: number): Settings['listen'] {
   if (listen === false) return undefined;
-  const { host = '127.0.0.1', port = 0 } = listen === true ? {} : listen;
+  const { host, port = 0 } = listen === true ? {} : listen;
   if (!Number.isInteger(port) || port < 0 || (port > 0 && port + size - 1 > LARGEST_PORT)) {
     throw new StartError(`invalid listen.port ${port}: must be 0 to ${LARGEST_PORT - size + 1}`);
   }
-  return { host, port, isForOthers: listen !== true };
+  return { host: host ?? '127.0.0.1', port, isForOthers: listen !== true, isHostChosen: host !== undefined };
 }
 
 const LIMIT_NAMES = [

@@ -1,9 +1,10 @@
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { afterAll, describe, expect, it } from 'vitest';
+import { afterAll, describe, expect, it, onTestFinished } from 'vitest';
 import { startSandbox } from '../../../src/embed/sandbox/index.ts';
 import { StartError } from '../../../src/embed/index.ts';
+import { issueAuthority, writePair } from '../../support/pki.ts';
 
 const scratch = mkdtempSync(join(tmpdir(), 'sandbox-test-'));
 afterAll(() => rmSync(scratch, { recursive: true, force: true }));
@@ -17,9 +18,25 @@ describe('a sandbox', () => {
     expect([ca, key, sandbox.envFile].map((path) => statSync(path).mode & 0o777)).toEqual([0o600, 0o600, 0o600]);
     expect(statSync(dirname(sandbox.envFile)).mode & 0o777).toBe(0o700);
     expect(readFileSync(sandbox.envFile, 'utf8')).toContain(`export ETCDCTL_CACERT=${ca}\n`);
-    expect(sandbox.endpoints.every((endpoint) => endpoint.startsWith('https://127.0.0.1:'))).toBe(true);
     await sandbox.stop();
     expect(readdirSync(scratch)).toEqual([]);
+  });
+
+  it('a sandbox with TLS is at localhost, because etcd3 on Node.js 26 cannot use TLS with an IP address', async () => {
+    const sandbox = await startSandbox({ ...options, tls: true });
+    await sandbox.stop();
+    expect(sandbox.env['ETCDCTL_ENDPOINTS']).toMatch(/^https:\/\/localhost:\d+$/);
+  });
+
+  it.each(['localhost', '127.0.0.1'])('a sandbox whose own certificate is only for %s has that host', async (host) => {
+    const folder = mkdtempSync(join(scratch, 'pki-'));
+    onTestFinished(() => rmSync(folder, { recursive: true }));
+    const authority = await issueAuthority('ca');
+    const { cert: ca } = await writePair(folder, 'ca', authority);
+    const { cert, key } = await writePair(folder, 'm', await authority.issue({ commonName: 'm', hosts: [host] }));
+    const sandbox = await startSandbox({ ...options, tls: true, certificates: { ca, cert, key } });
+    await sandbox.stop();
+    expect(sandbox.env['ETCDCTL_ENDPOINTS']).toContain(`https://${host}:`);
   });
 
   it('a sandbox restarted with the same data directory keeps its data, certificates and password', async () => {
