@@ -21,7 +21,7 @@ export type {
 } from './api.ts';
 export type { Etcd3 } from 'etcd3';
 export { startCluster } from './start-cluster.ts';
-export { type TestHooks, useCluster } from './use-cluster.ts';
+export { type NodeTestHooks, type TestHooks, useCluster } from './use-cluster.ts';
 export { startMember } from './start-member.ts';
 export {
   type ClusterOptions,

@@ -23,6 +23,13 @@ export interface TestHooks {
   readonly afterAll: Hook;
 }
 
+/** The same functions, under the names that node:test has for them. */
+export interface NodeTestHooks {
+  readonly before: Hook;
+  readonly afterEach: Hook;
+  readonly after: Hook;
+}
+
 /**
  * The timeout of the hooks that start, reset and stop the cluster. It is generous, because the default timeouts of test
  * runners are too short on a busy machine.
@@ -36,14 +43,15 @@ const HOOK_TIMEOUT_MS = 60_000;
  * @param hooks the hooks of the test runner; default: the globals of jest, or of vitest with `globals: true`
  * @returns a function that returns the cluster, for use in tests and hooks
  */
-export function useCluster(options: ClusterOptions = {}, hooks: TestHooks = globalHooks()): () => Cluster {
+export function useCluster(options: ClusterOptions = {}, hooks?: TestHooks | NodeTestHooks): () => Cluster {
+  const { beforeAll, afterEach, afterAll } = hooksOf(hooks);
   let cluster: EmbeddedCluster | undefined;
-  hooks.beforeAll(async () => {
+  beforeAll(async () => {
     const openEtcd3 = await loadEtcd3();
     cluster = await launch(options, { openEtcd3 });
   }, HOOK_TIMEOUT_MS);
   // The default value makes the function's `length` 0. Otherwise jest would treat the parameter as a `done` callback.
-  hooks.afterEach(async (context = {}) => {
+  afterEach(async (context = {}) => {
     const { task, passed }: TestContext = context;
     if (task?.result?.state === 'fail' || passed === false || hasFailedInJest()) {
       // oxlint-disable-next-line no-console -- the runner shows it beside the test
@@ -51,7 +59,7 @@ export function useCluster(options: ClusterOptions = {}, hooks: TestHooks = glob
     }
     await cluster?.renew();
   }, HOOK_TIMEOUT_MS);
-  hooks.afterAll(async () => cluster?.stop(), HOOK_TIMEOUT_MS);
+  afterAll(async () => cluster?.stop(), HOOK_TIMEOUT_MS);
   return () => {
     if (cluster === undefined)
       throw new StartError('the cluster starts before the first test: use it only inside tests and hooks');
@@ -59,14 +67,17 @@ export function useCluster(options: ClusterOptions = {}, hooks: TestHooks = glob
   };
 }
 
-function globalHooks(): TestHooks {
-  const { beforeAll, afterEach, afterAll }: Partial<TestHooks> = Object(globalThis);
+function hooksOf(given: Partial<TestHooks & NodeTestHooks> | undefined): TestHooks {
+  const source: Partial<TestHooks> = given ?? Object(globalThis);
+  const { beforeAll = given?.before, afterEach, afterAll = given?.after } = source;
   if (beforeAll === undefined || afterEach === undefined || afterAll === undefined) {
+    const problem = given ? 'needs three hooks' : 'cannot find the globals beforeAll, afterEach and afterAll';
     throw new StartError(
-      'useCluster cannot find the globals beforeAll, afterEach and afterAll: pass them as the second argument',
+      `useCluster ${problem}: pass them as the second argument, ` +
+        'which is { beforeAll, afterEach, afterAll } for vitest and jest, and { before, afterEach, after } for node:test',
     );
   }
-  return { beforeAll, afterEach, afterAll };
+  return { beforeAll: beforeAll.bind(source), afterEach: afterEach.bind(source), afterAll: afterAll.bind(source) };
 }
 
 /**

@@ -31,6 +31,8 @@ interface Options {
   readonly cluster: SandboxOptions;
   /** The command to run. If empty: a shell if stdin is a terminal, otherwise none. */
   readonly exec: readonly string[];
+  /** Whether the command line ends with `--`. */
+  readonly lacksCommand: boolean;
 }
 
 /** Starts the embedded cluster. Tests replace it with a fake. */
@@ -41,10 +43,17 @@ const startReal: StartSandbox = async (options) => (await import('../../embed/sa
 
 async function run(
   context: Pick<Context, 'io' | 'note' | 'inform'>,
-  { cluster, exec }: Options,
+  { cluster, exec, lacksCommand }: Options,
   start: StartSandbox,
 ): Promise<number> {
   const { io } = context;
+  // In CI, the cluster would otherwise wait until the job's time limit, and then exit with 0 although no test has run.
+  if (exec[0] === '' || (lacksCommand && !io.stdin.isTty)) {
+    throw badArgs('the command after -- is missing', [
+      'hint: if the command comes from a variable, check that the variable is set',
+      'hint: to keep a cluster running without a command, leave out --',
+    ]);
+  }
   const interrupted = io.interrupts();
   const sandbox = await started(cluster, start);
   try {
@@ -54,7 +63,8 @@ async function run(
     if (exec.length === 0) context.note(text);
     else context.inform(text);
     if (interrupted.aborted) return ExitCode.Success;
-    if (exec.length > 0) return exitCodeOf(await runInside(io, exec, { env: sandbox.env }, interrupted));
+    if (exec.length > 0)
+      return exitCodeOf(await runInside(io, exec, { env: sandbox.env }, interrupted), shellHint(exec));
     await new Promise((resolve) => interrupted.addEventListener('abort', resolve));
     return ExitCode.Success;
   } finally {
@@ -120,10 +130,20 @@ const SIGNAL_EXIT = 128;
 const NOT_FOUND = 127;
 const NOT_EXECUTABLE = 126;
 
-/** Returns the exit code that a shell would return. */
-function exitCodeOf({ code, signalNumber, startError }: ChildExit): number {
+/** Returns a hint if the program's name looks like a line for a shell. The hint does not repeat the line's secrets. */
+function shellHint([program = '']: readonly string[]): string[] {
+  if (!/[\s;&|<>$]|^\w+=|^(cd|export|source)$/.test(program)) return [];
+  const shell = isPowerShell() ? 'cmd /c' : 'sh -c';
+  return [`hint: the command runs without a shell. For a shell's syntax, write ${shell} 'COMMANDS' after --`];
+}
+
+/**
+ * Returns the exit code that a shell would return.
+ * @param details the hints for a command that could not start
+ */
+function exitCodeOf({ code, signalNumber, startError }: ChildExit, details: readonly string[] = []): number {
   if (startError !== undefined) {
-    throw new CliError(startError.includes('permission denied') ? NOT_EXECUTABLE : NOT_FOUND, startError);
+    throw new CliError(startError.includes('permission denied') ? NOT_EXECUTABLE : NOT_FOUND, startError, { details });
   }
   return signalNumber === undefined ? code : SIGNAL_EXIT + signalNumber;
 }
@@ -185,6 +205,7 @@ The shell sets aside any alias, function or program named etcdctl, and asks befo
       return {
         cluster: { size, port, dataDir: dataDir || undefined, ...tlsOf(tls), auth, tmpDir: tmpdir() },
         exec: args,
+        lacksCommand: argsBeforeDash === 0 && args.length === 0,
       };
     },
     run: (context, options) => run(context, options, start),

@@ -1,11 +1,10 @@
-import { formatMs, setPrintedConnection } from '../../base/index.ts';
+import { setPrintedConnection } from '../../base/index.ts';
 import type { ClientConfig, TlsFiles } from '../../client/index.ts';
 import { chooseContext, localFlagsOf } from './contexts/choose.ts';
 import { accessFlags, kubeFlags, targetFlags } from './contexts/connection.ts';
 import { readCredentials } from './credentials.ts';
-import { variableName } from './environment.ts';
 import { badArgs } from '../errors/errors.ts';
-import { globalFlags, type GlobalValues, localSpecs } from './globals.ts';
+import type { GlobalValues } from './globals.ts';
 import type { Io } from '../io/io.ts';
 import type { Notices } from '../io/notices.ts';
 import { printedConnection } from './printed-connection.ts';
@@ -56,7 +55,7 @@ export async function resolveSettings(
     setPrintedConnection(printedConnection(io, { ...source, ...found }, ''));
     return settings;
   }
-  return { ...settings, ...localSuggestion(io, source) };
+  return { ...settings, suggestion: async () => (await import('./unreached-hint.ts')).unreachedHint(io, source) };
 }
 
 /**
@@ -78,18 +77,6 @@ function usesLocal(io: Io, notices: Notices, { flags, set }: SettingsSource, typ
 }
 
 /**
- * Suggests `--local` if the user may have meant this node's member. The node is searched only after a connection has
- * failed.
- */
-function localSuggestion({ nodeRoot }: Io, { flags, set }: SettingsSource): Pick<Settings, 'suggestion'> {
-  const root = flags.localRoot || nodeRoot;
-  const endpoints = set.has('endpoints') ? flags.endpoints : undefined;
-  const isOwn = endpoints?.every((url) => /^(https?:\/\/)?(localhost|127\.0\.0\.1|\[::1\]):(2379|4001)$/.test(url));
-  if (root === undefined || isOwn === false || flags.discoverySrv !== '' || (isOwn && flags.cert !== '')) return {};
-  return { suggestion: async () => (await import('./local/suggestion.ts')).suggestLocal(root, endpoints) };
-}
-
-/**
  * Validates the flags. Prompts for a password if only a user name was given. Contacts no etcd server;
  * with --discovery-srv it sends DNS queries, and with --kube-pod it runs kubectl.
  * @param contextName the context that has exactly this connection, if any
@@ -103,7 +90,7 @@ export async function settingsOf(
   const { flags, set } = source;
   if (flags.debug) {
     notices.release();
-    printEffective(io, flags);
+    (await import('./print-effective.ts')).printEffective(io, flags);
   }
   const found = await endpoints(notices, flags);
   const tls = tlsFiles(flags, set);
@@ -188,31 +175,3 @@ async function endpoints(notices: Pick<Notices, 'add'>, flags: GlobalValues): Pr
   }
   return flags.endpoints.map((endpoint) => endpoint.trim());
 }
-
-/** Flags that Go's etcdctl lacks. --debug shows them only if they are set. */
-const ownFlags: readonly string[] = [
-  ...kubeFlags,
-  ...Object.keys(localSpecs),
-  'onlyEndpoints',
-  'metricsUrls',
-  'context',
-  'yes',
-];
-
-/** Prints the settings that --debug shows first: one line per variable name, with secrets masked. */
-function printEffective(io: Io, flags: GlobalValues): void {
-  const settings: Readonly<Record<string, unknown>> = flags;
-  for (const [name, { typeName }] of Object.entries(globalFlags).sort(([a], [b]) => (a < b ? -1 : 1))) {
-    if (ownFlags.includes(name) && ['', 'false'].includes(String(settings[name]))) continue;
-    const shown = isSecret(name) && settings[name] !== '' ? '***' : valueText(settings[name], typeName);
-    io.stderr.write(`${variableName(name)}=${shown}\n`);
-  }
-}
-
-/** Formats a value as Go does: a list in brackets, a duration such as `5s`. */
-function valueText(value: unknown, typeName: string): string {
-  if (Array.isArray(value)) return `[${value.join(' ')}]`;
-  return typeName === 'duration' ? formatMs(Number(value)) : String(value);
-}
-
-const isSecret = (name: string): boolean => name === 'password' || name === 'authJwtToken' || name === 'user';

@@ -43,3 +43,14 @@ export function conditionFlagHint(typed: string, own: FlagSpecs): string[] {
   const absent = 'ifAbsent' in own ? '; --if-absent writes it only if it does not exist' : '';
   return [`hint: --if-mod-rev=N and --if-value=V change the key only if it is unchanged${absent}`];
 }
+
+const WAIT_FLAG = /^(timeout|deadline|(max-)?(retry|retries|attempts)|max-(time|wait)|(wait|retry)-.+)$/;
+
+/** Returns hints if an unknown flag asks for patience, as the flags of kubectl and curl do, and the command can wait. */
+export function waitFlagHint(typed: string, own: FlagSpecs): string[] {
+  if (!WAIT_FLAG.test(typed) || own['wait']?.typeName !== 'duration') return [];
+  return [
+    'hint: --wait=DURATION keeps trying for that long, as in --wait=30s',
+    'hint: --command-timeout=DURATION limits a single attempt',
+  ];
+}

@@ -5,7 +5,7 @@ import { type FlagError, flagName, UnknownCommandError } from '../flags/index.ts
 import { secondsHint } from '../flags/seconds-hint.ts';
 import type { CommandNode } from './command-node.ts';
 import type { TreeCommand } from './program.ts';
-import { conditionFlagHint, recipeFor, timeFlagHint } from './recipes.ts';
+import { conditionFlagHint, recipeFor, timeFlagHint, waitFlagHint } from './recipes.ts';
 import { suggestCommands, suggestFlag } from './suggestions.ts';
 import { HOW_TO_GET_V2, v2Hints } from './v2-hints.ts';
 
@@ -21,6 +21,9 @@ export function withUsageHint(
   if (error instanceof UnknownCommandError) return unknownCommand(error, command, argv);
   if (error.fault === 'argument-invalid') return usageError(error, valueHint(error, command));
   if (!error.fault.startsWith('unknown')) return error;
+  const waiting = waitFlagHint(error.flag, command.definition?.flags ?? {});
+  // v2 has a --timeout too, but none of the commands that can wait.
+  if (waiting.length > 0) return usageError(error, waiting);
   const hints = v2HintsFor(command, [], argv);
   // `-o` and `--output` exist in both etcdctl v2 and kubectl. If the command line has no other v2 flag, the user
   // probably knows them from kubectl.

@@ -60,7 +60,7 @@ const files = {
   'failing.spec.mjs': `import { useCluster } from 'etcdctl';\n${fails()}`,
   'failing.cjs': `const { after, afterEach, before, test } = require('node:test');
     const { useCluster } = require('etcdctl');
-    ${fails('{ beforeAll: before, afterEach, afterAll: after }')}`,
+    ${fails('{ before, afterEach, after }')}`,
   'commands.cjs': `${requires}
     const execFile = require('node:util').promisify(require('node:child_process').execFile);
     const run = (tool, ...args) => execFile(process.execPath, ['node_modules/etcdctl/bin/' + tool + '.js', ...args]);

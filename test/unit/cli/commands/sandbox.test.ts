@@ -194,3 +194,26 @@ describe('a cluster that does not start', () => {
     );
   });
 });
+
+describe('mistakes in CI', () => {
+  it.each([[['--']], [['--', '']]])('sandbox %j fails at once, instead of waiting without a command', async (argv) => {
+    const { code, io, events } = await runSandbox(argv);
+    expect([code, events]).toEqual([128, []]);
+    expect(io.err()).toContain('Error: the command after -- is missing');
+  });
+
+  it('on a terminal, `sandbox --` opens a shell', async () => {
+    expect(await runSandbox(['--'], { tty: true })).toMatchObject({ code: 0, events: ['start', 'child', 'stop'] });
+  });
+
+  it.each([
+    ['a && b', true],
+    ['npm test', true],
+    ['CI=1', true],
+    ['cd', true],
+    ['missing', false],
+  ])('if the program "%s" is not found, the hint to use a shell is shown: %s', async (program, isShown) => {
+    const { code, io } = await runSandbox(['--', program], { exit: { code: -1, startError: 'not found' } });
+    expect([code, io.err().includes("sh -c 'COMMANDS' after --")]).toEqual([127, isShown]);
+  });
+});

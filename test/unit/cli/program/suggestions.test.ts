@@ -70,6 +70,18 @@ describe('an unknown flag', () => {
     expect((await run(line)).err.split('\n')[1]).toEqual(second);
   });
 
+  it.each([
+    ['endpoint health --timeout 30s', true],
+    ['--timeout=30s endpoint health', true],
+    ['endpoint health --retries=3', true],
+    ['member promote 1 --timeout=1m', true],
+    ['get k --timeout=1s', false],
+  ])('the error for %s names --wait if the command can wait', async (line, canWait) => {
+    const { code, err } = await run(`etcdctl ${line}`);
+    expect(err).toMatch(/^Error: unknown flag: --\w+\n/);
+    expect([code, err.includes('hint: --wait=DURATION')]).toEqual([1, canWait]);
+  });
+
   it.each(['etcdctl get k --bogus', 'etcdctl put k -xyz'])(
     'the unknown flag in %s gets no suggestion, because no flag is close',
     async (line) => {

@@ -1,0 +1,35 @@
+import { expect, it } from 'vitest';
+import { etcdctlTree } from '../../../../src/cli/etcdctl-tree.ts';
+import { main } from '../../../../src/cli/main.ts';
+import { fakeIo } from '../../../support/fake-io.ts';
+
+/** Returns the hint that the client would add if it reached no endpoint. */
+async function hintFor(env: Record<string, string>, ...flags: string[]): Promise<string | undefined> {
+  let hint: string | undefined = 'no client was opened';
+  await main(etcdctlTree, ['get', 'a', ...flags], fakeIo({ env }), async (_, { suggestion }) => {
+    hint = await suggestion?.('connection');
+    throw new Error('not reached');
+  });
+  return hint;
+}
+
+it.each(['ETCD_ENDPOINTS', 'ETCD_HOST', 'ETCD_URL'])(
+  'a failure at the default endpoint says that %s is not read',
+  async (name) => {
+    expect(await hintFor({ [name]: 'http://a:secret@127.0.0.1:1' })).toBe(
+      `this is the default endpoint, because etcdctl reads ETCDCTL_ENDPOINTS and not ${name}`,
+    );
+  },
+);
+
+it('a failure at the default endpoint says that ETCDCTL_ENDPOINTS is empty', async () => {
+  expect(await hintFor({ ETCDCTL_ENDPOINTS: '' })).toContain('because ETCDCTL_ENDPOINTS is empty');
+});
+
+it('no variable is blamed if the user has chosen an endpoint, or if the variable is for the server', async () => {
+  const env = { ETCD_ENDPOINTS: '127.0.0.1:1' };
+  expect(await hintFor(env, '--endpoints=127.0.0.1:2')).toBeUndefined();
+  expect(await hintFor(env, '--only-endpoints=127.0.0.1:2')).toBeUndefined();
+  expect(await hintFor({ ...env, ETCDCTL_ENDPOINTS: '127.0.0.1:2' })).toBeUndefined();
+  expect(await hintFor({ ETCD_LISTEN_CLIENT_URLS: 'http://127.0.0.1:1' })).toBeUndefined();
+});
