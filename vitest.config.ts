@@ -87,6 +87,13 @@ export default defineConfig({
     globalSetup: ['test/support/global-setup.ts'],
     // Most suites wait for servers and children more than they compute.
     maxWorkers: 3,
+    // Mutation testing keeps its report in coverage/ too, and vitest empties its own folder before each run.
+    coverage: {
+      include: ['src/**/*.ts'],
+      exclude: ['**/gen/**'],
+      reporter: ['text-summary', 'html'],
+      reportsDirectory: 'coverage/unit',
+    },
     reporters: ['default'],
     // Keeps compiled modules between runs, by their content: `npx vitest --clearCache` removes them.
     experimental: { fsModuleCache: true },
