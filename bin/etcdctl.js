@@ -29,7 +29,11 @@ function launch(tool) {
 
 function run(tool) {
   const filename = path.join(dist, `${tool}.cjs`);
-  let table = tableOf(tool);
+  // This only chooses between two builds of the same code, so a wrong guess costs nothing but time.
+  const isDebug = [...process.argv, `--debug=${process.env.ETCDCTL_DEBUG}`].some((word) =>
+    /^--?debug($|=[1tT])/.test(word),
+  );
+  let table = isDebug ? debugTable() : tableOf(tool);
   const load = (name) => {
     let found = loaded.get(name);
     if (found === undefined) {
@@ -42,12 +46,24 @@ function run(tool) {
     return found.exports;
   };
   load.resolve = require.resolve;
-  load(`./${tool}.js`);
+  if (isDebug) load('./debug.js')[tool]();
+  else load(`./${tool}.js`);
+}
+
+/** Returns the build whose stack traces have the names, files and lines of the source. */
+function debugTable() {
+  process.setSourceMapsEnabled(true);
+  Error.stackTraceLimit = 30;
+  return require(scriptOf('debug'));
 }
 
 function tableOf(name) {
+  return requireTable(scriptOf(name), () => loaded.keys());
+}
+
+function scriptOf(name) {
   const filename = path.join(dist, `${name}.cjs`);
-  if (existsSync(filename)) return requireTable(filename, () => loaded.keys());
+  if (existsSync(filename)) return filename;
   process.stderr.write(`Error: ${require('./not-built.js')(filename)}\n`);
   return process.exit(1);
 }

@@ -6,7 +6,6 @@ import { readReplacedRelease } from './io/replaced-release.ts';
 import { chooseApi } from './program/choose-api.ts';
 import type { CommandNode } from './program/command-node.ts';
 import type { OpenClient } from './program/live-context.ts';
-import { reportError } from './program/report-error.ts';
 
 /** Like the connection variables of v3, these variables turn the current context off. */
 const V2_CONNECTION = ['ENDPOINT', 'PEERS', 'CA_FILE', 'CERT_FILE', 'KEY_FILE', 'USERNAME'];
@@ -32,6 +31,7 @@ export const withChoiceOfApi =
       const run = isV2(io) ? (await import('./v2/main.ts')).runV2 : runV3;
       return await run(tool, argv, io, openClient);
     } catch (error) {
+      const { reportError } = await import('./program/report-error.ts');
       return (await reportError(processIo, error, argv)).exitCode;
     } finally {
       setPrintedV2Test();

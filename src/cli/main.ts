@@ -10,7 +10,6 @@ import { LiveContext, type OpenClient } from './program/live-context.ts';
 import { Notices } from './io/notices.ts';
 import { formats, METRICS_FORMAT, type PrinterMethod } from './printers/printer.ts';
 import { inheritedFlags, type Parsed, TreeCommand, typedFlags } from './program/program.ts';
-import { reportError } from './program/report-error.ts';
 import { isGoCommandLine } from './program/go-commands.ts';
 import { withChosenEndpoints } from './program/target/chosen-endpoints.ts';
 import type { Run } from './program/target/target.ts';
@@ -79,6 +78,7 @@ async function reportFailure(io: Io, error: unknown, command: TreeCommand, argv:
     error instanceof FlagError || error instanceof UnknownCommandError
       ? (await import('./program/usage-hint.ts')).withUsageHint(error, command, argv)
       : error;
+  const { reportError } = await import('./program/report-error.ts');
   const { exitCode, showUsage } = await reportError(io, explained, argv);
   if (showUsage) (await import('./program/help.ts')).printUsage(io, command);
   return exitCode;

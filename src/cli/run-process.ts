@@ -1,20 +1,42 @@
 import { failUnlessFinished, keepIgnoringHangup } from '../base/index.ts';
+import { ExitCode } from './errors/exit-codes.ts';
 import { originalArguments, originalEnvironment } from './process/arguments.ts';
 import type { CommandNode } from './program/command-node.ts';
 import { main } from './main.ts';
 import { processIo } from './process/process-io.ts';
-import { reportError } from './program/report-error.ts';
 
 /** Runs the command line of this process. Exits explicitly, because an open connection would keep it running. */
 export const runProcess = (tool: CommandNode): Promise<void> => failUnlessFinished(() => runAndExit(tool));
 
 async function runAndExit(tool: CommandNode): Promise<never> {
   keepIgnoringHangup();
+  process.on('uncaughtException', onCrash);
+  // Unlike Node.js, Bun does not turn an unhandled rejection into an uncaught exception.
+  process.on('unhandledRejection', onCrash);
   let exitCode: number;
   try {
     exitCode = await main(tool, originalArguments(process.argv.slice(2)), processIo(originalEnvironment(process.env)));
   } catch (error) {
-    ({ exitCode } = await reportError(processIo(), error));
+    const { reportError } = await import('./program/report-error.ts');
+    ({ exitCode } = await reportError(processIo(), error, process.argv.slice(2)));
   }
-  return process.exit(exitCode);
+  return crash ?? process.exit(exitCode);
+}
+
+/** Set while the report of a crash is loaded. A command that ends meanwhile must not exit with its own code. */
+let crash: Promise<never> | undefined;
+
+function onCrash(error: unknown): void {
+  crash ??= exitAfterCrash(error);
+}
+
+async function exitAfterCrash(error: unknown): Promise<never> {
+  try {
+    const { crashReport } = await import('./program/report-error.ts');
+    const io = processIo();
+    // The report comes after the other listeners, one of which may have to leave the browser's screen.
+    process.once('exit', () => io.stderr.write(crashReport(io, error, process.argv.slice(2))));
+  } finally {
+    process.exit(ExitCode.Error);
+  }
 }

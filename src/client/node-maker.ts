@@ -14,27 +14,28 @@ const SHORTEST_KEEP_ALIVE_MS = 10_000;
 /** Creates a Node for each endpoint without connecting it. Skips endpoints that could not be parsed. */
 export type MakeNodes = (endpoints: readonly (Endpoint | BadEndpoint)[]) => Promise<Node[]>;
 
+interface Hooks extends Pick<ChannelOptions, 'connect' | 'onConnectivity'> {
+  readonly trace?: ((text: string) => void) | undefined;
+}
+
 type ProxyOf = (endpoint: Endpoint) => ChannelOptions['proxy'];
 
 /**
  * Returns a function that creates nodes with the settings of a client. It rejects with ClientError when there is no
  * usable endpoint, or the message size limits contradict each other.
  */
-export function nodeMaker(
-  config: ClientConfig,
-  tls: TlsOptions,
-  hooks: Pick<ChannelOptions, 'connect' | 'onConnectivity'>,
-): MakeNodes {
+export function nodeMaker(config: ClientConfig, tls: TlsOptions, { trace, ...hooks }: Hooks): MakeNodes {
   return async (endpoints) => {
     const usable = endpoints.filter(isUsable);
     if (usable.length === 0) throw noEndpoints(endpoints);
     const common = { ...commonOptions(config), ...hooks };
     const { SSL_CERT_FILE: file, SSL_CERT_DIR: directories } = config.variables ?? {};
     const proxyOf = await chooseProxy(usable, config);
-    const makeLink = (endpoint: Endpoint): Channel => {
+    const makeLink = (endpoint: Endpoint, onConnectivity = hooks.onConnectivity): Channel => {
       const { address, secure, serverName, authority } = endpoint;
       return new Channel(address, {
         ...common,
+        onConnectivity,
         proxy: proxyOf?.(endpoint),
         ...(authority !== undefined && { authority }),
         ...(secure && {
@@ -42,7 +43,8 @@ export function nodeMaker(
         }),
       });
     };
-    return usable.map((endpoint) => new Node(endpoint, makeLink));
+    const traced = trace && (await import('./traced-link.ts')).tracing(makeLink, hooks.onConnectivity, trace);
+    return usable.map((endpoint) => new Node(endpoint, traced ?? makeLink));
   };
 }
 

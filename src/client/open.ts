@@ -27,6 +27,8 @@ export interface ClientDeps extends StreamSettings {
   readonly learnerAttempts?: number;
   /** Called for each failed attempt of a call. */
   readonly debug?: (text: string) => void;
+  /** Called when a connection, a call or a stream begins or ends. The text contains no secret. */
+  readonly trace?: (text: string) => void;
   /**
    * Called with the reasons when no endpoint can be reached and a call keeps waiting. Called again only when the
    * reasons change, or after a connection was established in between.
@@ -61,6 +63,7 @@ export async function openClient(config: ClientConfig, deps: ClientDeps = {}): P
   const endpoints = readEndpoints(config.endpoints, config.tls !== undefined);
   const makeNodes = nodeMaker(config, tls?.options ?? {}, {
     ...(deps.connect && { connect: deps.connect }),
+    trace: deps.trace,
     onConnectivity() {
       if (balancer.nodes.some(({ isConnected }) => isConnected)) balancer.noteConnection();
       deps.onConnectivity?.();

@@ -5,6 +5,9 @@ import { BUILD_CONSTANTS } from './commit.ts';
 
 export const FOR_NODE = { platform: 'node', target: 'node20', minify: true } as const;
 
+/** Keep names and limit line length, because Node.js prints the source line and function names of an uncaught error. */
+export const READABLE = { minify: false, minifyWhitespace: true, minifySyntax: true, lineLimit: 120 };
+
 /** Our launchers and Jest run modules as scripts, in which `require` works and `import()` does not. */
 export const AS_SCRIPT = { format: 'cjs', supported: { 'dynamic-import': false } } as const;
 

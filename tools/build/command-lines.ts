@@ -3,7 +3,7 @@
 import { writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { type Metafile, type OutputFile, transform } from 'esbuild';
-import { AS_SCRIPT, bundle, external, FOR_NODE, replace } from './bundle.ts';
+import { AS_SCRIPT, bundle, external, FOR_NODE, READABLE, replace } from './bundle.ts';
 
 /** The files that `etcdctl get` and `etcdutl version` import lazily. test/integration/package/start-up.test.ts checks them. */
 const SHORT_COMMANDS = {
@@ -37,6 +37,25 @@ export async function buildCommandLines(dist: string): Promise<void> {
     writeFileSync(join(dist, `${tool}.cjs`), await scriptOf(outputFiles.filter(isFirst)));
     writeFileSync(join(dist, `${tool}-more.cjs`), await scriptOf(outputFiles.filter((file) => !isFirst(file))));
   }
+}
+
+/**
+ * Bundles both tools once more for --debug, with their names and a source map. Names in the usual scripts would slow
+ * every start.
+ */
+export async function buildForDebugging(dist: string): Promise<void> {
+  await bundle({
+    ...READABLE,
+    ...AS_SCRIPT,
+    entryPoints: ['tools/build/debug-entry.ts'],
+    outfile: join(dist, 'debug.cjs'),
+    plugins: [protobuf],
+    sourcemap: true,
+    sourcesContent: false,
+    // A table with one module, so that the launcher can supply its `require`.
+    banner: { js: 'module.exports={"./debug.js":function(exports,require,module,__filename,__dirname){' },
+    footer: { js: '}}' },
+  });
 }
 
 /** Returns the names of the chunks that are loaded when these source files are imported. */

@@ -1,14 +1,11 @@
 import { join } from 'node:path';
 import { root } from '../project.ts';
-import { AS_SCRIPT, bundle, COMMON_JS, external, replace } from './bundle.ts';
+import { AS_SCRIPT, bundle, COMMON_JS, external, READABLE, replace } from './bundle.ts';
 import { writeDeclarations } from './declarations.ts';
 
 /** The source of each file in dist/library. `exports` in package.json leads to them through a file in bin/. */
 const CLIENTS = { client: 'src/library/index.ts', operations: 'src/library/operations/index.ts' };
 const ENTRY_POINTS = { index: 'src/embed/index.ts', ...CLIENTS };
-
-/** Keep names and limit line length, because Node.js prints the source line and function names of an uncaught error. */
-const READABLE = { minify: false, minifyWhitespace: true, minifySyntax: true, lineLimit: 120 };
 
 /**
  * The build for the export condition `module`. A bundler can convert an ES module to either format, but cannot convert

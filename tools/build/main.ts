@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, renameSync, rmSync } from 'node:fs';
 import process from 'node:process';
 import { root } from '../project.ts';
 import { bundle, COMMON_JS } from './bundle.ts';
-import { buildCommandLines } from './command-lines.ts';
+import { buildCommandLines, buildForDebugging } from './command-lines.ts';
 import { buildLibrary } from './library.ts';
 
 // The files in dist/ may be running, so the directory is replaced only when the new one is complete.
@@ -26,6 +26,7 @@ await bundle({
   },
 });
 await buildCommandLines(partial);
+await buildForDebugging(partial);
 
 if (existsSync(dist)) renameSync(dist, previous);
 renameSync(partial, dist);

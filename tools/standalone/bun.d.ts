@@ -17,7 +17,7 @@ declare module 'bun' {
     target: 'bun' | 'node';
     format: 'esm' | 'cjs';
     splitting?: boolean;
-    minify?: boolean;
+    minify?: { whitespace: boolean; syntax: boolean; identifiers: boolean };
     bytecode?: boolean;
     define?: Record<string, string>;
     plugins: BunPlugin[];

@@ -59,7 +59,8 @@ const result = await build({
   target: 'bun',
   format: 'esm',
   splitting: true,
-  minify: true,
+  // Stack traces need the names. The option `keepNames` would set them at run time, which slows the start.
+  minify: { whitespace: true, syntax: true, identifiers: false },
   bytecode: isBytecode,
   define: {
     ...BUILD_CONSTANTS,

@@ -17,6 +17,8 @@ export interface ClientNotices {
   warnOfGap?(text: string): void;
   /** Only set with --debug. */
   debug?(text: string): void;
+  /** Only set with --debug. */
+  trace?(text: string): void;
   /** Only set for commands that retry while the server is unreachable. Called again whenever the causes change. */
   onRetry?(explanations: readonly Explanation[]): void;
   readonly suggestion?: NonNullable<ClientDeps['suggestion']>;
@@ -86,7 +88,7 @@ export class LiveContext implements Context {
       warn: (text) => this.inform(reword(`Warning: ${text}`)),
       // A watch never ends, so a warning that is held back for a failure would never reach its script.
       warnOfGap: (text) => this.note(reword(`Warning: ${text}`)),
-      ...(this.settings.debug && { debug: (text: string) => this.note(text) }),
+      ...(this.settings.debug && (await import('./debug-log.ts')).debugLog(this)),
       ...(this.#waits && {
         onRetry: (explanations) => void this.#reportRetry(explanations, notices, isOneOfSeveral, reword),
       }),

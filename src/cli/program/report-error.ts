@@ -6,6 +6,8 @@ import { FlagError, UnknownCommandError } from '../flags/index.ts';
 import type { Io } from '../io/io.ts';
 import { styles, wantsColor } from '../io/colors.ts';
 import { safeFor } from '../io/terminal-text.ts';
+import { bugLines, isBug, stackLines, wantsStack } from './bug-report.ts';
+import { secretMask } from './mask-secrets.ts';
 
 /** What the caller needs after an error has been reported: the exit code, and whether to print the usage. */
 export interface Reported {
@@ -19,14 +21,25 @@ export interface Reported {
  */
 export async function reportError(io: Io, error: unknown, argv: readonly string[] = []): Promise<Reported> {
   if (error instanceof SilentExit) return { exitCode: error.exitCode, showUsage: false };
-  const failure = await asCliError(error);
-  const mask = (await import('./mask-secrets.ts')).secretMask(argv);
+  const known = await asCliError(error);
+  const failure = known ?? (await otherFailure(error));
+  const mask = secretMask(argv);
   const shown = (text: string): string => safeFor(io.stderr, mask(text));
   // Colour the whole line at once, so that no escape code interrupts `Error: …` when a script searches terminal output.
   const paint = await errorPaint(io);
   io.stderr.write(`${paint(`Error: ${shown(failure.message)}`)}\n`);
   for (const line of await fitted(io, failure, failure.details.map(shown))) io.stderr.write(`  ${line}\n`);
+  const hasStack = wantsStack(argv, io.env);
+  // An error of no known class may be a bug too, although it is not called one.
+  const lines = isBug(error) ? bugLines(error, hasStack) : hasStack && !known ? stackLines(error) : [];
+  for (const line of lines) io.stderr.write(`  ${shown(line)}\n`);
   return { exitCode: failure.exitCode, showUsage: failure.showUsage };
+}
+
+/** Returns the report of an error that no code has caught, such as an error in a timer's callback. */
+export function crashReport(io: Io, error: unknown, argv: readonly string[]): string {
+  const lines = [`Error: ${messageOf(error)}`, ...bugLines(error, wantsStack(argv, io.env))];
+  return safeFor(io.stderr, secretMask(argv)(`${lines.join('\n  ')}\n`));
 }
 
 /** Wraps the hints of a usage error on a terminal. */
@@ -38,7 +51,7 @@ async function fitted({ stderr }: Io, failure: CliError, details: readonly strin
 }
 
 /** The only place that maps errors to exit codes. */
-async function asCliError(error: unknown): Promise<CliError> {
+async function asCliError(error: unknown): Promise<CliError | undefined> {
   if (error instanceof CliError) return error;
   if (error instanceof FlagError) return new CliError(ExitCode.Error, error.message, { showUsage: true, cause: error });
   const { ClientError } = await import('../../client/index.ts');
@@ -48,6 +61,10 @@ async function asCliError(error: unknown): Promise<CliError> {
   if (error instanceof OperationError) {
     return new CliError(ExitCode.Error, error.message, { details: error.details, cause: error });
   }
+  return undefined;
+}
+
+async function otherFailure(error: unknown): Promise<CliError> {
   const { offlineHints } = await import('./offline-hints.ts');
   return new CliError(ExitCode.Error, messageOf(error), {
     details: offlineHints(error),

@@ -6,6 +6,7 @@ import { Unavailable, V2Error } from '../../client/v2/index.ts';
 import { CliError, SilentExit } from '../errors/errors.ts';
 import type { Io } from '../io/io.ts';
 import { safeFor } from '../io/terminal-text.ts';
+import { bugLines, isBug, wantsStack } from '../program/bug-report.ts';
 import { secretMask } from '../program/mask-secrets.ts';
 import { ERROR_PREFIX, V2Exit } from './command.ts';
 
@@ -24,20 +25,24 @@ export function detailsOf(error: unknown): readonly string[] {
 /** Returns the error as Go prints it for keys and for `cluster-health`. */
 export function serverError(error: unknown, exitCode: number = V2Exit.ServerError): CliError {
   const repeated = error instanceof Unavailable ? `\n${error.detail}` : '';
-  return new CliError(exitCode, ERROR_PREFIX + messageOf(error) + repeated, { details: detailsOf(error) });
+  return new CliError(exitCode, ERROR_PREFIX + messageOf(error) + repeated, {
+    details: detailsOf(error),
+    cause: error,
+  });
 }
 
 /** Returns a handler that throws an error again, with a text before its message. */
 export const failWith =
   (lead: string) =>
   (error: unknown): never => {
-    throw new CliError(V2Exit.Failure, lead + messageOf(error), { details: detailsOf(error) });
+    throw new CliError(V2Exit.Failure, lead + messageOf(error), { details: detailsOf(error), cause: error });
   };
 
 /** Prints an error, and returns the exit code. */
-export function reportFailure({ stderr }: Io, error: unknown, argv: readonly string[]): number {
+export function reportFailure({ stderr, env }: Io, error: unknown, argv: readonly string[]): number {
   if (error instanceof SilentExit) return error.exitCode;
-  const lines = [messageOf(error), ...detailsOf(error).map((line) => `  ${line}`)];
+  const details = [...detailsOf(error), ...(isBug(error) ? bugLines(error, wantsStack(argv, env)) : [])];
+  const lines = [messageOf(error), ...details.map((line) => `  ${line}`)];
   stderr.write(safeFor(stderr, secretMask(argv)(`${lines.join('\n')}\n`)));
   return error instanceof CliError ? error.exitCode : V2Exit.Failure;
 }

@@ -78,7 +78,7 @@ describe('connect', () => {
     const loud = await makeContext({ debug: true });
     await loud.context.connect({});
     loud.opened[0]!.notices.debug?.('attempt 1');
-    expect(loud.io.err()).toBe('attempt 1\n');
+    expect(loud.io.err()).toMatch(/^INFO: \d{4}\/\d\d\/\d\d [\d:.]+Z attempt 1\n$/);
     const quiet = await makeContext();
     await quiet.context.connect({});
     expect(quiet.opened[0]!.notices).not.toHaveProperty('debug');
