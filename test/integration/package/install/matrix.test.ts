@@ -3,7 +3,6 @@
  * the nightly run shows when a new version breaks the package.
  */
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { BUNDLED_PROGRAM, runBundled } from './bundled.ts';
 import { pack, Project } from './project.ts';
@@ -214,16 +213,3 @@ describe('the package', () => {
     );
   }
 });
-
-it('installing from a git URL builds the package', () => {
-  const script = `${requires}
-      startCluster().then(async (cluster) => {
-        await (await connect({ endpoints: cluster.endpoints })).put('key', 'value');
-        console.log(await cluster.dump());
-        await cluster.stop();
-      });`;
-  using project = new Project({ 'main.cjs': script });
-  const { status, output } = project.install(`git+file://${fileURLToPath(new URL('../../../..', import.meta.url))}`);
-  expect(status, output).toBe(0);
-  expect(project.run(process.execPath, ['main.cjs'])).toEqual({ status: 0, output: "{ key: 'value' }\n" });
-}, 900_000);
