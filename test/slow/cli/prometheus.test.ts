@@ -38,6 +38,11 @@ function readPage(name: string) {
 
 const [backups, health] = [readPage('backup.md'), readPage('health.md')];
 
+interface Series {
+  readonly series: string;
+  readonly values: string;
+}
+
 /** A host with node_exporter, on which the manual's commands run. */
 async function monitoredHost(release: EtcdRelease) {
   const scene = new Scene(release);
@@ -64,11 +69,13 @@ async function monitoredHost(release: EtcdRelease) {
     return String(stdout);
   };
 
+  const metricsPage = async (): Promise<string> => (await fetch(`${exporter.url}/metrics`)).text();
+
   /** Returns our samples as node_exporter serves them. @throws if a file has a fault, or a sample was dropped */
   async function scrape(): Promise<string[]> {
     const files = readdirSync(textfiles).map((name) => readFileSync(join(textfiles, name), 'utf8'));
     for (const file of files) await promtool(['check', 'metrics'], file);
-    const page = await (await fetch(`${exporter.url}/metrics`)).text();
+    const page = await metricsPage();
     expect(page).toContain('\nnode_textfile_scrape_error 0\n');
     const samplesOf = (text: string): string[] => text.match(/^etcdctl_.*/gm) ?? [];
     expect(samplesOf(page), 'served samples').toHaveLength(files.flatMap(samplesOf).length);
@@ -78,10 +85,17 @@ async function monitoredHost(release: EtcdRelease) {
   /**
    * Checks that exactly these alerts fire if the files stay as they are now for some minutes. promtool's clock starts
    * at 0, so the time of the run is moved there.
+   * @param others the series of other hosts
    */
-  async function expectAlerts(rules: string, minutes: number, names: readonly string[]): Promise<void> {
+  async function expectAlerts(
+    rules: string,
+    minutes: number,
+    names: readonly string[],
+    others: readonly Series[] = [],
+  ): Promise<void> {
     const nowSeconds = Math.ceil(Date.now() / 1000);
-    const series = (await scrape()).map((line) => {
+    const files = (await metricsPage()).match(/^node_textfile_mtime_seconds.*/gm) ?? [];
+    const series = [...(await scrape()), ...files].map((line) => {
       const at = line.lastIndexOf(' ');
       const value = Number(line.slice(at)) - (/^\w+_timestamp_seconds/.test(line) ? nowSeconds : 0);
       return { series: line.slice(0, at), values: `${value}+0x${minutes}` };
@@ -91,7 +105,7 @@ async function monitoredHost(release: EtcdRelease) {
       eval_time: `${minutes}m`,
       exp_samples: names.map((name) => ({ labels: `{alertname="${name}"}`, value: 1 })),
     };
-    const tests = [{ interval: '1m', input_series: series, promql_expr_test: [firing] }];
+    const tests = [{ interval: '1m', input_series: [...series, ...others], promql_expr_test: [firing] }];
     writeFileSync(join(directory, 'rules.yml'), here(rules));
     writeFileSync(join(directory, 'test.yml'), JSON.stringify({ rule_files: ['rules.yml'], tests }));
     await promtool(['check', 'rules', 'rules.yml']);
@@ -147,6 +161,22 @@ function defineTests(release: EtcdRelease): void {
     await hosts[0].stop();
     await doctor(health.cron);
     await expectAlerts(health.rules, 10, ['EtcdDoctorFailed']);
+  });
+
+  it.each([
+    ['EtcdBackupCheckStopped', backups, 'etcdctl_backup_check_timestamp_seconds'],
+    ['EtcdDoctorStopped', health, 'etcdctl_doctor_timestamp_seconds'],
+  ])('%s fires if one node of three vanishes, or has never had the program', async (alert, page, metric) => {
+    const { folder, shell, expectAlerts } = await monitoredHost(release);
+    const reports = (instance: string, minutes: number): Series => ({
+      series: `${metric}{instance="${instance}",target="${page === backups ? folder : 'prod'}"}`,
+      values: `0+60x${minutes}`,
+    });
+    const two = [reports('b', 300), reports('c', 300)];
+    await expectAlerts(page.rules, 300, [], [reports('a', 300), ...two]);
+    await expectAlerts(page.rules, 300, [alert], [reports('a', 60), ...two]);
+    await shell(`missing-${page.cron}`);
+    await expectAlerts(page.rules, 20, [alert], two);
   });
 
   it('node_exporter serves the files of several checks together, also of failed checks and odd names', async () => {
