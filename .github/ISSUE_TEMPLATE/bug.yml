@@ -13,7 +13,9 @@ body:
     id: command
     attributes:
       label: Command and output
-      description: The command line, its output and its exit code. If `etcdctl` is an alias or a wrapper, add its definition.
+      description: >-
+        The command line, its output and its exit code. If `etcdctl` is an alias or a wrapper, add its definition. If it is safe
+        to repeat the command, add `--debug` for a trace.
       render: text
     validations:
       required: true
