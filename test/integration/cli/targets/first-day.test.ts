@@ -54,7 +54,8 @@ async function openShell(shell: keyof typeof SHELLS, startUp: string) {
   symlinkSync(program, `${home.path}/bin/etcdctl`);
   symlinkSync(resolve('test/integration/cli/aliases/kubectl.sh'), `${home.path}/bin/kubectl`);
   writeFileSync(`${home.path}/wrapper/etcdctl`, `#!/bin/sh\nexec ${program} ${flags()} "$@"\n`, { mode: 0o755 });
-  writeFileSync(`${home.path}/.${shell}rc`, `PS1='ready> '\n${startUp}\n`);
+  // A shell that loses its terminal would write its history into the home directory while that is being removed.
+  writeFileSync(`${home.path}/.${shell}rc`, `PS1='ready> '\nunset HISTFILE\n${startUp}\n`);
   // The project's own start script, but without its build, which would replace the files that other tests run.
   const { start } = JSON.parse(readFileSync('package.json', 'utf8')).scripts;
   writeFileSync(`${home.path}/package.json`, JSON.stringify({ scripts: { start, build: 'true' } }));
