@@ -167,6 +167,13 @@ export interface WatchOptions extends CallBounds {
   readonly packsEvents?: boolean;
   /** Set `isFromMember` in the updates. The option has no effect if the client's watches share one stream. */
   readonly detectsMember?: boolean;
+  /**
+   * Request progress regularly from members that report it reliably, so that a quiet watch can resume after a
+   * compaction. The responses are not yielded. Watches that share one stream do this without the option.
+   */
+  readonly tracksProgress?: boolean;
+  /** Called when the server has confirmed that all events up to this revision have been yielded. */
+  readonly onProgress?: (revision: bigint) => void;
 }
 
 export interface WatchApi {

@@ -90,6 +90,7 @@ export class LastingStreams {
       read,
       keepsDeletions: async (memberId: bigint) =>
         (await this.#memberSupports(memberId, 'deletionsAtCompaction')) === true,
+      isProgressOrdered: (memberId: bigint) => this.#isProgressOrdered(memberId),
       warn: this.#settings.warnOfGap ?? this.#settings.warn,
       hasUser: this.#caller.hasUser,
       creations: this.#creations,

@@ -11,7 +11,7 @@ import { keyBytes, type WireRange } from './keys.ts';
 import { lossOf, reportLoss } from './losses.ts';
 import type { CallOptions, LeadOptions } from './options.ts';
 import { rangeRequest, read } from './reads.ts';
-import { Replica } from './replica.ts';
+import { LiveReplica } from './replica.ts';
 import type { Scope } from './scope.ts';
 import { type Claims, acquire, hold, recoveryOf, TURN } from './lock-queue.ts';
 
@@ -155,7 +155,7 @@ export function observe(
   options: CallOptions,
 ): AsyncIterableIterator<Entry | undefined> {
   async function* leaders(limits: CallOptions) {
-    const replica = new Replica(scope.connection, candidatesOf(scope, name));
+    const replica = new LiveReplica(scope.connection, candidatesOf(scope, name));
     let shown: { readonly kv: KeyValue | undefined } | undefined;
     for await (const _ of replica.follow(limits)) {
       const kv = oldest(replica.stored.values());

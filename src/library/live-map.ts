@@ -1,5 +1,6 @@
 import { childController } from '../base/index.ts';
 import { pause } from '../client/index.ts';
+import type { KeyEvent } from '../client/watch/replica.ts';
 import type { KeyValue } from '../protocol/wire/index.ts';
 import { BOOLEAN, CALL, check, checkFields, FUNCTION, int64, REVISION } from './check.ts';
 import type { Change, KeyRange } from './data.ts';
@@ -7,9 +8,9 @@ import { EtcdError, invalid, isOutage, reportError, runCallback } from './errors
 import type { OpenedLiveMap, LiveMapOptions } from './handles.ts';
 import type { WireRange } from './keys.ts';
 import type { CallOptions } from './options.ts';
-import { Replica } from './replica.ts';
+import { LiveReplica } from './replica.ts';
 import type { Scope } from './scope.ts';
-import { changeOf, type KeyEvent } from './watch.ts';
+import { changeOf } from './watch.ts';
 
 /** How long `waitForRevision` waits for the watch before it asks the server. The delay doubles after each check. */
 const FIRST_CHECK_MS = 100;
@@ -36,7 +37,7 @@ export async function openLiveMap<Value>(
 
 class ReplicatedMap<Value> extends Map<string, Value> implements OpenedLiveMap<Value> {
   readonly #scope: Scope<Value>;
-  readonly #replica: Replica;
+  readonly #replica: LiveReplica;
   readonly #options: LiveMapOptions<Value>;
   readonly #stop: AbortController;
   /**
@@ -51,7 +52,7 @@ class ReplicatedMap<Value> extends Map<string, Value> implements OpenedLiveMap<V
   constructor(scope: Scope<Value>, range: WireRange, options: LiveMapOptions<Value>) {
     super();
     this.#scope = scope;
-    this.#replica = new Replica(scope.connection, range, () => this.#reportCurrent());
+    this.#replica = new LiveReplica(scope.connection, range, () => this.#reportCurrent());
     this.#options = options;
     this.#stop = childController(options.signal, scope.connection.closed);
   }

@@ -1,11 +1,7 @@
 import { childController, rawText } from '../base/index.ts';
 import type { WatchOptions as StreamOptions, WatchSpec, WatchUpdate } from '../client/index.ts';
-import {
-  type Event,
-  Event_EventType,
-  type KeyValue,
-  WatchCreateRequest_FilterType as Filter,
-} from '../protocol/wire/index.ts';
+import { type KeyEvent, putEvent } from '../client/watch/replica.ts';
+import { Event_EventType, WatchCreateRequest_FilterType as Filter } from '../protocol/wire/index.ts';
 import { BOOLEAN, CALL, checkFields, int64, oneOf, REVISION } from './check.ts';
 import type { Connection } from './connection.ts';
 import type { Change, KeyRange, Progress } from './data.ts';
@@ -17,7 +13,6 @@ import { type Pages, pagesOf, prefetched } from './reads.ts';
 import type { Scope } from './scope.ts';
 import { publish } from './tracing.ts';
 
-export type KeyEvent = Event & { readonly kv: KeyValue };
 /** Yields batches of events, and progress markers that say up to which revision all events have been yielded. */
 type Events = AsyncGenerator<readonly KeyEvent[] | readonly [Progress], undefined, undefined>;
 
@@ -86,8 +81,6 @@ async function* allEvents(
     stop.abort();
   }
 }
-
-export const putEvent = (kv: KeyValue): KeyEvent => ({ type: Event_EventType.PUT, kv, prev_kv: undefined });
 
 export function changeOf<Value>(scope: Scope<Value>, { type, kv, prev_kv }: KeyEvent): Change<Value> {
   const revision = kv.mod_revision;

@@ -32,6 +32,8 @@ export interface ChildExit {
   readonly signalNumber?: number;
   /** Set if the child could not be started. Uses Go's error text, e.g. `fork/exec /x: no such file or directory`. */
   readonly startError?: string;
+  /** The child could not be started because its arguments or its environment exceed a limit of the system. */
+  readonly isTooLarge?: boolean;
 }
 
 export interface ChildOptions {

@@ -18,7 +18,7 @@ export async function childExit(command: readonly string[], options: ChildOption
   if (command.some(hasRawBytes)) return { code: -1, startError: `fork/exec ${file}: an argument is not valid UTF-8` };
   // On Windows, Node starts only .exe files. npm and most scripts are .cmd files, which need cmd.exe and its quoting.
   const start = IS_WINDOWS ? (await import('cross-spawn')).default : spawn;
-  return new Promise((resolve) => {
+  return new Promise<ChildExit>((resolve) => {
     const env = { ...process.env, ...options.env };
     const child = start(...inheritingHangup(file, args, env['PATH']), {
       stdio: [options.stdin ?? emptyInput(), 'inherit', 'inherit'],
@@ -36,6 +36,10 @@ export async function childExit(command: readonly string[], options: ChildOption
         ...(signal && { signal: signalText(signal), signalNumber: constants.signals[signal] }),
       });
     });
+  }).catch((error: unknown) => {
+    // Node throws this error instead of emitting it.
+    if (!(error instanceof Error && 'code' in error && error.code === 'E2BIG')) throw error;
+    return { code: -1, startError: `fork/exec ${file}: argument list too long`, isTooLarge: true };
   });
 }
 

@@ -5,7 +5,7 @@ import { isUnfinished } from '../watch/gaps.ts';
 import { UnsentWatchError } from '../watch/watcher.ts';
 import { SharedStream } from './shared-stream.ts';
 import type { Substream } from './substream.ts';
-import { type IsProgressOrdered, WatchProgress } from './watch-progress.ts';
+import { type IsProgressOrdered, WatchProgress } from '../watch/progress.ts';
 
 type Watch = Substream<Init<WatchRequest>, WatchResponse>;
 

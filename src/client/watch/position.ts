@@ -5,6 +5,8 @@ export class Position {
   #next: bigint;
   /** Events up to this revision have been delivered. */
   #delivered = 0n;
+  /** The latest progress that the server has reported. */
+  #reported = 0n;
   #isResumed = false;
 
   /** @param startRevision the first revision to watch; 0: only changes after the watch is created */
@@ -14,7 +16,7 @@ export class Position {
 
   /** The start revision for the next stream. */
   get startRevision(): bigint {
-    return this.#next;
+    return this.#reported > 0n && this.#reported >= this.#next ? this.#reported + 1n : this.#next;
   }
 
   /**
@@ -50,7 +52,14 @@ export class Position {
    * compacted.
    */
   progress(revision: bigint): void {
-    if (revision >= this.#next) this.#next = revision + 1n;
+    if (revision > this.#reported) this.#reported = revision;
+  }
+
+  /** Goes back to the revision after the last event. Returns whether that changes the start revision. */
+  forgetProgress(): boolean {
+    const before = this.startRevision;
+    this.#reported = 0n;
+    return this.startRevision !== before;
   }
 }
 

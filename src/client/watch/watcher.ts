@@ -14,6 +14,7 @@ import { isCompactedRevision } from './compacted-start.ts';
 import type { CreationQueue } from './creation-queue.ts';
 import { History, type Read } from './history.ts';
 import { Position } from './position.ts';
+import { type IsProgressOrdered, WatchProgress } from './progress.ts';
 import { ended, endedAtCompaction, isProgress, updateOf } from './update.ts';
 
 /** Joins the fragments of a watch response, in case a server or proxy sends the response in parts. */
@@ -59,6 +60,7 @@ export interface WatchSource extends StreamSource<WatchStream> {
   readonly read?: Read;
   /** Whether a member is known to keep the deletions of the revision at which it compacts. */
   readonly keepsDeletions?: (memberId: bigint) => Promise<boolean>;
+  readonly isProgressOrdered?: IsProgressOrdered;
   readonly warn?: ((text: string) => void) | undefined;
   /** Whether the client can request a new token. */
   readonly hasUser?: boolean;
@@ -74,6 +76,10 @@ export class Watcher {
   /** The current stream, once the server has created the watch on it. */
   #live: WatchStream | undefined;
   #isProgressWanted = false;
+  /** The number of the caller's progress requests that the current stream has not answered. */
+  #wantedAnswers = 0;
+  /** The regular progress requests on the current stream, with `tracksProgress`. */
+  #tracking: WatchProgress<this> | undefined;
   #isCreated = false;
   #wasDenied = false;
   #history: History;
@@ -89,7 +95,9 @@ export class Watcher {
   /** Sends a progress request, at once or as soon as the server has created the watch. */
   requestProgress(): void {
     this.#isProgressWanted = this.#live === undefined;
-    if (this.#live !== undefined) send(this.#live, { progress_request: {} });
+    if (this.#live === undefined) return;
+    this.#wantedAnswers += 1;
+    send(this.#live, { progress_request: {} });
   }
 
   async *updates(): AsyncGenerator<WatchUpdate, undefined, undefined> {
@@ -154,6 +162,9 @@ export class Watcher {
       endTurn?.();
       responded?.();
       stream.cancel();
+      this.#tracking?.remove(this);
+      this.#tracking = undefined;
+      this.#wantedAnswers = 0;
       if (this.#live !== undefined) this.#options.onConnection?.(false);
       this.#live = undefined;
     }
@@ -175,7 +186,7 @@ export class Watcher {
         // Always request progress notifications: they advance the revision to resume from, so that it is not compacted
         // while there are no events.
         progress_notify: true,
-        ...(this.#options.detectsMember && { watch_id: CHOSEN_WATCH_ID }),
+        ...((this.#options.detectsMember || this.#options.tracksProgress) && { watch_id: CHOSEN_WATCH_ID }),
       },
     };
   }
@@ -191,8 +202,11 @@ export class Watcher {
     if (difference === undefined) return undefined;
     const reason = `the cluster was restored or replaced: ${difference}`;
     if (this.#options.endOnRestore) return { ...ended(reason), isRestored: true };
+    // The progress was reported by the old cluster, and would make a quiet watch skip changes of the restored cluster.
+    const startsEarlier = this.#position.forgetProgress();
     warn?.(`${reason}; this watch misses all changes before revision ${this.#position.startRevision}`);
     this.#history = new History();
+    if (startsEarlier) throw new GrpcError(StatusCode.Unavailable, reason);
     return undefined;
   }
 
@@ -251,18 +265,40 @@ export class Watcher {
     this.#live = stream;
     this.#wasDenied = false;
     this.#options.onConnection?.(true);
+    this.#trackProgress(response, stream);
     if (this.#isProgressWanted) this.requestProgress();
     const isFirst = !this.#isCreated;
     this.#isCreated = true;
     return (isFirst ? this.#options.yieldCreated : this.#options.yieldResumed) ? updateOf(response, []) : undefined;
   }
 
+  #trackProgress({ header, watch_id }: WatchResponse, stream: WatchStream): void {
+    const { isProgressOrdered } = this.#source;
+    // Only a member is asked. Before etcd 3.5, a progress request crashes the gRPC proxy.
+    if (!this.#options.tracksProgress || isProgressOrdered === undefined || watch_id !== CHOSEN_WATCH_ID) return;
+    this.#tracking = new WatchProgress(isProgressOrdered, () => send(stream, { progress_request: {} }));
+    this.#tracking.add(this, header);
+  }
+
   #takeProgress(response: WatchResponse): WatchUpdate | undefined {
-    const isAnswer = response.watch_id === ALL_WATCHES;
-    // Advance the resume revision only for the server's periodic notifications. Older etcd releases may answer a
-    // progress request before they have sent all earlier events, so resuming from that answer could skip events.
-    if (!isAnswer) this.#position.progress(response.header?.revision ?? 0n);
-    return isAnswer || this.#spec.progressNotify ? updateOf(response, []) : undefined;
+    const revision = response.header?.revision ?? 0n;
+    if (response.watch_id !== ALL_WATCHES) {
+      this.#advance(revision);
+      return this.#spec.progressNotify ? updateOf(response, []) : undefined;
+    }
+    if (this.#wantedAnswers === 0 && this.#tracking?.isAsking) {
+      if (this.#tracking.take(revision).length > 0) this.#advance(revision);
+      return undefined;
+    }
+    // The caller may ask any release. Older releases may answer before they have sent all earlier events, so resuming
+    // from that answer could skip events.
+    this.#wantedAnswers = Math.max(0, this.#wantedAnswers - 1);
+    return updateOf(response, []);
+  }
+
+  #advance(revision: bigint): void {
+    this.#position.progress(revision);
+    this.#options.onProgress?.(revision);
   }
 }
 

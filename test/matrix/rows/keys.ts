@@ -28,6 +28,12 @@ export const keyRows: Rows = {
     ...reading(({ before }) => expect(before).not.toHaveProperty(['/app/late'])),
     succeedsIn: 'healthy',
   },
+  'etcdctl watch /app/ --prefix --initial --until=exists --timeout=TIMEOUT': {
+    ...reading(({ out, before }) => {
+      for (const key of Object.keys(before)) expect(out.includes(`PUT\n${key}\n`)).toBe(key.startsWith('/app/'));
+    }),
+    succeedsIn: 'healthy',
+  },
   'etcdctl lock /app/lock --ttl=5 --timeout=60s -- echo held': {
     needs: ['quorum', 'endpoints', 'space', 'solitude'],
     changes: 'state',

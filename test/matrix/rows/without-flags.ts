@@ -16,6 +16,7 @@ export const FLAGS_WITHOUT_ROW: Readonly<Record<string, readonly string[]>> = {
     ...of('history, snapshot history', 'diff keys-only managers'),
     ...of('export, get, history, watch, snapshot diff, snapshot get, snapshot history', 'decode encryption-config'),
     ...of('doctor, put, rollback, top', 'encryption-config'),
+    ...of('watch', 'only debounce'),
     ...of('doctor', 'verbose'),
     ...of('endpoint status', 'columns'),
     ...of('version', 'build'),

@@ -1,34 +1,85 @@
-import { quote } from '../../../base/index.ts';
-import type { WatchApi, WatchUpdate } from '../../../client/index.ts';
-import type { Event } from '../../../protocol/wire/index.ts';
+import type { WatchApi, WatchSpec, WatchUpdate } from '../../../client/index.ts';
+import { type Event, Event_EventType } from '../../../protocol/wire/index.ts';
 import type { Context } from '../../program/context.ts';
-import { SilentExit } from '../../errors/errors.ts';
+import { CliError } from '../../errors/errors.ts';
 import { ExitCode } from '../../errors/exit-codes.ts';
 import { showsRemarks } from '../../io/audience.ts';
 import type { UpdatePrinter } from '../../command-parts/values/print.ts';
-import type { WatchOrder } from './request.ts';
+import { Debouncer, runCommand } from './exec.ts';
 
-/**
- * Prints the updates of a watch and runs the command for each event, until the server cancels the
- * watch or `isLast` returns true.
- * @throws {SilentExit} exit code 1 if the command fails
- */
-export async function follow(
+/** An update of the watch, or events that a read of the range has given. */
+export interface Batch extends WatchUpdate {
+  readonly read?: {
+    readonly isFirst: boolean;
+    /** The number of keys in the range. It is set only in the last batch of a read. */
+    readonly keys: number | undefined;
+  };
+  /** There is no event to print, but the command must run, and gets this event. */
+  readonly standIn?: Event;
+}
+
+/** What is done with the events. */
+export interface Handling {
+  readonly printer: UpdatePrinter;
+  /** Empty if there is no command. */
+  readonly exec: readonly string[];
+  readonly only?: string;
+  readonly debounce?: number;
+}
+
+export const canceledByServer = (): CliError => new CliError(ExitCode.Interrupted, 'watch is canceled by the server');
+
+export const specFor = (spec: WatchSpec, { needsPrevious }: UpdatePrinter): WatchSpec =>
+  needsPrevious ? { ...spec, prevKv: true } : spec;
+
+/** Yields the updates of a watch until the server cancels it. */
+export const watchedBatches = (
   context: Context,
   watch: WatchApi,
-  { spec, exec }: WatchOrder,
-  { print, needsPrevious }: UpdatePrinter,
-  isLast: (update: WatchUpdate) => boolean = () => false,
-  options?: Parameters<WatchApi['watch']>[1],
-): Promise<void> {
+  spec: WatchSpec,
+  tracksProgress = true,
+): AsyncIterable<Batch> =>
   // A script that starts at the compacted revision gets no line that Go's etcdctl does not print.
-  const checked = { checksStart: showsRemarks(context.io), ...options };
-  for await (const update of watch.watch(needsPrevious ? { ...spec, prevKv: true } : spec, checked)) {
-    if (update.canceled) noteCancellation(context, update);
-    if (update.isProgressNotify) context.print.outcome(`progress notify: ${update.header?.revision ?? 0n}\n`);
-    await print(update);
-    if (exec.length > 0) await runForEach(context, exec, update);
-    if (isLast(update)) return;
+  watch.watch(spec, { checksStart: showsRemarks(context.io), tracksProgress });
+
+/** Applies --only. The server could filter too, but --initial and --until need all events to know the keys. */
+export function selected(events: readonly Event[], only = ''): readonly Event[] {
+  if (only === '') return events;
+  return events.filter(({ type }) => (type === Event_EventType.PUT) === (only === 'put'));
+}
+
+/**
+ * Prints the batches, and runs the command for their events.
+ * @throws {SilentExit} exit code 1 if the command fails
+ */
+export function follow(context: Context, batches: AsyncIterable<Batch>, handling: Handling): Promise<void> {
+  const { debounce = 0 } = handling;
+  if (debounce === 0) return handle(context, batches, handling, (run) => run());
+  return new Promise((resolve, reject) => {
+    const debouncer = new Debouncer(debounce, reject);
+    handle(context, batches, handling, (run) => debouncer.schedule(run))
+      .finally(() => debouncer.flush())
+      .then(resolve, reject);
+  });
+}
+
+async function handle(
+  context: Context,
+  batches: AsyncIterable<Batch>,
+  { printer, exec, only, debounce = 0 }: Handling,
+  start: (run: () => Promise<void>) => void | Promise<void>,
+): Promise<void> {
+  for await (const batch of batches) {
+    const { canceled, isProgressNotify, standIn } = batch;
+    const revision = batch.header?.revision ?? 0n;
+    const events = selected(batch.events, only);
+    if (canceled) noteCancellation(context, batch);
+    if (isProgressNotify) context.print.outcome(`progress notify: ${revision}\n`);
+    if (events.length > 0 || canceled || isProgressNotify) await printer.print({ ...batch, events });
+    if (exec.length === 0) continue;
+    const causes = standIn === undefined ? events : selected([standIn], only);
+    for (const event of debounce > 0 ? causes.slice(-1) : causes)
+      await start(() => runCommand(context, exec, revision, event));
   }
 }
 
@@ -36,24 +87,3 @@ function noteCancellation(context: Context, { cancelReason, error }: WatchUpdate
   context.note(`watch was canceled (${cancelReason})`);
   for (const line of error?.lines() ?? []) context.note(`  ${line}`);
 }
-
-async function runForEach(context: Context, exec: readonly string[], update: WatchUpdate): Promise<void> {
-  for (const event of update.events) {
-    const { code, signal, startError } = await context.io.runChild(exec, { env: eventEnvironment(update, event) });
-    if (code === 0) continue;
-    const reason = startError ?? (signal === undefined ? `exit status ${code}` : `signal: ${signal}`);
-    context.note(`command [${exec.map((word) => quote(word)).join(' ')}] error (${reason})`);
-    throw new SilentExit(ExitCode.Error);
-  }
-}
-
-const typeNames = ['PUT', 'DELETE'] as const;
-const nothing = new Uint8Array();
-
-/** The environment of the command. Values are quoted like Go's %q, because keys and values can contain any bytes. */
-const eventEnvironment = (update: WatchUpdate, { type, kv }: Event): Record<string, string> => ({
-  ETCD_WATCH_REVISION: String(update.header?.revision ?? 0n),
-  ETCD_WATCH_EVENT_TYPE: quote(typeNames[type]),
-  ETCD_WATCH_KEY: quote(kv?.key ?? nothing),
-  ETCD_WATCH_VALUE: quote(kv?.value ?? nothing),
-});

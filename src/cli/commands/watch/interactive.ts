@@ -9,10 +9,12 @@ import { LineReader } from '../../io/input.ts';
 import { versionWithout } from '../../command-parts/server-version.ts';
 import { splitShellArgs } from '../../command-parts/split-shell-args.ts';
 import type { UpdatePrinter } from '../../command-parts/values/print.ts';
-import { follow } from './follow.ts';
+import { follow, specFor, watchedBatches } from './follow.ts';
 import { InvalidRange, watchFlags, type WatchOrder, watchOrder } from './request.ts';
 
 const MAX_WATCHES = 10_000;
+/** Each watch that tracks its progress costs the member one request per second. */
+const MAX_TRACKED_WATCHES = 100;
 const MS_PER_PROGRESS_REQUEST = 1;
 /**
  * Progress requests may run ahead of their rate limit by this many milliseconds before reading stdin pauses. A short
@@ -43,8 +45,9 @@ export function watchInteractively(context: Context, watch: WatchApi, printer: U
         if (order === 'progress') await requestProgress(watches);
         if (order === 'progress' || order === undefined) continue;
         if (++watches > MAX_WATCHES) throw invalidInput(`the input has more than ${MAX_WATCHES} watch requests`);
+        const batches = watchedBatches(context, watch, specFor(order.spec, printer), watches <= MAX_TRACKED_WATCHES);
         // A watch that the server cancelled does not end the session.
-        follow(context, watch, order, printer).catch(fail);
+        follow(context, batches, { printer, exec: order.exec }).catch(fail);
       }
     };
     read().catch(fail);

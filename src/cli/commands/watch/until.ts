@@ -1,83 +1,113 @@
 import { assert, formatMs, systemClock } from '../../../base/index.ts';
-import type { Event } from '../../../protocol/wire/index.ts';
+import type { WatchSpec } from '../../../client/index.ts';
+import { putEvent } from '../../../client/watch/replica.ts';
+import { type Event, Event_EventType } from '../../../protocol/wire/index.ts';
 import type { Context } from '../../program/context.ts';
-import { badArgs, badFeature, CliError } from '../../errors/errors.ts';
+import { CliError } from '../../errors/errors.ts';
 import { ExitCode } from '../../errors/exit-codes.ts';
-import { duration, type FlagValues, string } from '../../flags/index.ts';
-import type { UpdatePrinter } from '../../command-parts/values/print.ts';
-import { follow } from './follow.ts';
-import type { WatchOrder } from './request.ts';
+import { type Batch, canceledByServer, follow, type Handling, selected, watchedBatches } from './follow.ts';
+import { awaitsState, type OwnFlags } from './own-flags.ts';
+import { absenceOf, batchOf, keyRangeOf, replicatedBatches } from './replicated.ts';
 
-export const untilFlags = {
-  until: string(
-    '',
-    'exit once the key exists (exists) or is gone (delete); for a range, once any key exists or all keys are gone',
-    {
-      values: ['exists', 'delete'],
-    },
-  ),
-  timeout: duration('0s', 'how long to wait with --until (0: no limit)'),
-} as const;
-
-type UntilFlags = FlagValues<typeof untilFlags>;
-
-/** @throws {CliError} exit code 4 for an unknown state, 128 for a flag that would have no effect */
-export function checkUntilFlags(flags: UntilFlags & { readonly interactive: boolean; readonly rev: bigint }): void {
-  const { until, timeout, interactive, rev } = flags;
-  if (timeout < 0) throw badArgs('--timeout must not be negative');
-  if (until === '' && timeout > 0) throw badArgs('--timeout requires --until');
-  if (until === '') return;
-  if (until !== 'exists' && until !== 'delete') throw badFeature(`--until must be exists or delete, not "${until}"`);
-  if (interactive || rev !== 0n) throw badArgs('--until cannot be combined with --interactive or --rev');
-}
+const UNMET: Readonly<Record<string, string>> = {
+  exists: 'there is no such key',
+  delete: 'the key is still there',
+  change: 'no change was seen',
+};
 
 /**
- * Watches until the range has a key (`exists`) or is empty (`delete`). Returns at once if that is already true.
+ * Watches until the range has a key (`exists`), is empty (`delete`) or has changed (`change`). A state that holds at the
+ * start prints nothing, but runs the command as the event would have that leads to that state.
  * @throws {CliError} exit code 1 after `--timeout`, which includes connecting and logging in
  */
-export async function watchUntil(
-  context: Context,
-  order: WatchOrder,
-  printer: UpdatePrinter,
-  { until, timeout }: UntilFlags,
-): Promise<void> {
-  let state = 'the cluster has not answered';
-  const wait = async (): Promise<void> => {
-    const { kv, watch } = await context.client();
-    const { key, rangeEnd = new Uint8Array() } = order.spec;
-    const { header, count } = await kv.range({ key, range_end: rangeEnd, count_only: true }, context.explicitBounds);
-    assert(header !== undefined, 'a response has a header');
-    let keys = count;
-    const isReached = (): boolean => (until === 'exists' ? keys > 0n : keys === 0n);
-    if (isReached()) return;
-    state = until === 'exists' ? 'there is no such key' : 'the key is still there';
-    const spec = { ...order.spec, startRevision: header.revision + 1n };
-    await follow(
-      context,
-      watch,
-      { ...order, spec },
-      printer,
-      ({ events }) =>
-        events.some((event, index) => {
-          keys += changeOf(event);
-          // Check only after the last event of a transaction, because clients never see the state between its events.
-          return events[index + 1]?.kv?.mod_revision !== event.kv?.mod_revision && isReached();
-        }),
-      // End the watch if the cluster is restored from a snapshot. The running count of keys would then be wrong, and
-      // the cluster may never reach the watched revision.
-      { endOnRestore: true, checksStart: true, readAt: header },
-    );
-    if (!isReached()) throw new CliError(ExitCode.Interrupted, 'watch is canceled by the server');
-  };
-  if (timeout === 0) return wait();
+export function watchUntil(context: Context, spec: WatchSpec, flags: OwnFlags, handling: Handling): Promise<void> {
+  const { until, timeout } = flags;
+  let hasAnswered = false;
+  let cancelTimer: (() => void) | undefined;
+
+  async function* batches(): AsyncGenerator<Batch, undefined> {
+    const source = await open(context, spec, flags);
+    hasAnswered = true;
+    const goal = new Goal(flags);
+    for await (const batch of source) {
+      const events = goal.reachedBy(batch);
+      if (events === undefined) {
+        yield batch;
+        continue;
+      }
+      // The timeout limits the wait, and not the command that the wait was for.
+      cancelTimer?.();
+      const wasGone = until === 'delete' && events.length === 0;
+      yield { ...batch, events, ...(wasGone && { standIn: absenceOf(spec, batch.header) }) };
+      return;
+    }
+    throw canceledByServer();
+  }
+
   return new Promise((resolve, reject) => {
-    const expire = (): void => reject(new CliError(ExitCode.Error, `${state} after ${formatMs(timeout)}`));
-    wait().finally(systemClock.after(timeout, expire)).then(resolve, reject);
+    const expire = (): void => {
+      const state = hasAnswered ? UNMET[until] : 'the cluster has not answered';
+      reject(new CliError(ExitCode.Error, `${state} after ${formatMs(timeout)}`));
+    };
+    if (timeout > 0) cancelTimer = systemClock.after(timeout, expire);
+    follow(context, batches(), handling).finally(cancelTimer).then(resolve, reject);
   });
 }
 
+/** Reads one key, which proves that the cluster answers, and often makes a watch unnecessary. */
+async function open(
+  context: Context,
+  spec: WatchSpec,
+  flags: OwnFlags,
+): Promise<Iterable<Batch> | AsyncIterable<Batch>> {
+  const { kv, watch } = await context.client();
+  const { header, kvs } = await kv.range({ ...keyRangeOf(spec), limit: 1n }, context.explicitBounds);
+  assert(header !== undefined, 'a response has a header');
+  if (flags.initial) return replicatedBatches(context, spec, flags, header.revision);
+  if (!awaitsState(flags))
+    return watchedBatches(context, watch, { ...spec, startRevision: spec.startRevision || header.revision + 1n });
+  const read = { isFirst: true, keys: kvs.length };
+  const first = { ...batchOf(header, []), read, ...(kvs[0] && { standIn: putEvent(kvs[0]) }) };
+  return new Goal(flags).reachedBy(first) ? [first] : replicatedBatches(context, spec, flags, header.revision);
+}
+
+/** The condition of --until. */
+class Goal {
+  readonly #flags: OwnFlags;
+  #keys = 0;
+  #hasChanged = false;
+
+  constructor(flags: OwnFlags) {
+    this.#flags = flags;
+  }
+
+  /** If this batch reaches the goal, returns its events up to that point. */
+  reachedBy({ events, read }: Batch): readonly Event[] | undefined {
+    const { only } = this.#flags;
+    if (read !== undefined) {
+      this.#hasChanged ||= !read.isFirst && selected(events, only).length > 0;
+      this.#keys = read.keys ?? this.#keys;
+      return read.keys !== undefined && this.#isReached ? events : undefined;
+    }
+    for (const [index, event] of events.entries()) {
+      this.#keys += changeOf(event);
+      this.#hasChanged ||= selected([event], only).length > 0;
+      // Check only after the last event of a transaction, because clients never see the state between its events.
+      const endsRevision = events[index + 1]?.kv?.mod_revision !== event.kv?.mod_revision;
+      if (endsRevision && this.#isReached) return events.slice(0, index + 1);
+    }
+    return undefined;
+  }
+
+  get #isReached(): boolean {
+    const { until } = this.#flags;
+    if (until === 'change') return this.#hasChanged;
+    return until === 'exists' ? this.#keys > 0 : this.#keys === 0;
+  }
+}
+
 /** By how much an event changes the number of keys. */
-function changeOf({ type, kv }: Event): bigint {
-  if (type === 1) return -1n;
-  return kv?.version === 1n ? 1n : 0n;
+function changeOf({ type, kv }: Event): number {
+  if (type === Event_EventType.DELETE) return -1;
+  return kv?.version === 1n ? 1 : 0;
 }

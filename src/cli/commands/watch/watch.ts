@@ -1,18 +1,16 @@
 import { defineCommand, type Invocation } from '../../program/command.ts';
 import type { Context } from '../../program/context.ts';
-import { CliError } from '../../errors/errors.ts';
-import { ExitCode } from '../../errors/exit-codes.ts';
 import { bool, type FlagValues } from '../../flags/index.ts';
 import { valueFlags, valueOptions, type ValueOptions } from '../../command-parts/values/flags.ts';
 import { updatePrinter, watchMethod } from '../../command-parts/values/printer.ts';
-import { follow } from './follow.ts';
+import { canceledByServer, follow, specFor, watchedBatches } from './follow.ts';
+import { checkFlags, ownFlags } from './own-flags.ts';
 import { checkEnvironment, watchFlags, watchOrder } from './request.ts';
-import { checkUntilFlags, untilFlags, watchUntil } from './until.ts';
 
 const flags = {
   interactive: bool(false, 'read watch requests from stdin', { short: 'i' }),
   ...watchFlags,
-  ...untilFlags,
+  ...ownFlags,
   ...valueFlags,
 } as const;
 
@@ -30,16 +28,28 @@ async function run(context: Context, { flags, invocation, values }: Options): Pr
     return watchInteractively(context, (await context.client()).watch, printer);
   }
   const order = watchOrder(flags, invocation, context.io.env);
-  if (flags.until !== '') return watchUntil(context, order, printer, flags);
-  await follow(context, (await context.client()).watch, order, printer);
-  throw new CliError(ExitCode.Interrupted, 'watch is canceled by the server');
+  const spec = specFor(order.spec, printer);
+  const handling = { printer, exec: order.exec, only: flags.only, debounce: flags.debounce };
+  if (flags.until !== '') return (await import('./until.ts')).watchUntil(context, spec, flags, handling);
+  const batches = flags.initial
+    ? (await import('./replicated.ts')).replicatedBatches(context, spec, flags)
+    : watchedBatches(context, (await context.client()).watch, spec);
+  await follow(context, batches, handling);
+  throw canceledByServer();
 }
 
 export const command = defineCommand({
   usage: '[options] [key or prefix] [range_end] [--] [exec-command arg1 arg2 ...]',
+  long: [
+    'Print changes to keys or prefixes as they happen.',
+    'A command after -- runs for each event, with the variables ETCD_WATCH_EVENT_TYPE, ETCD_WATCH_KEY and ETCD_WATCH_VALUE in double quotes, and ETCD_WATCH_REVISION.',
+    'That revision belongs to the whole batch of events and may be ahead of the event, so do not resume from it: use --initial.',
+    'With --debounce, the variables describe the last event of the burst.',
+  ].join(' '),
   examples: [
     'etcdctl watch /app/ --prefix',
     'etcdctl watch /app/config -- systemctl reload app',
+    'etcdctl watch /app/ --prefix --initial --debounce=1s -- systemctl reload app',
     'etcdctl watch /app/migrated --until=exists --timeout=1m',
   ],
   completions: 'keys',
@@ -50,7 +60,7 @@ export const command = defineCommand({
   variables: ['ETCDCTL_WATCH_KEY', 'ETCDCTL_WATCH_RANGE_END'],
   prints: ({ values }) => [watchMethod(values)],
   options: (flags, invocation): Options => {
-    checkUntilFlags(flags);
+    checkFlags(flags, invocation.argsBeforeDash !== undefined);
     return { flags, invocation, values: valueOptions(flags, invocation.given) };
   },
   run,

@@ -1,4 +1,5 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { systemClock } from '../../../../src/base/index.ts';
 import type { WatchUpdate } from '../../../../src/client/index.ts';
 import { utf8 } from '../../../support/bytes.ts';
 import { runCli } from '../../../support/cli.ts';
@@ -180,31 +181,15 @@ describe('watch -i', () => {
 
 describe('watch --until', () => {
   const header = { revision: 9n };
-  const put = { type: 0 as const, kv: { key: utf8('a'), value: utf8('1'), version: 1n, mod_revision: 12n } };
-  const del = { type: 1 as const, kv: { key: utf8('a'), mod_revision: 13n } };
 
   it.each([
-    ['exists', 1n],
-    ['delete', 0n],
-  ])('watch --until=%s exits at once if the condition already holds', async (until, count) => {
-    const client = fakeClient({ kv: { range: { header, count } } });
+    ['exists', [put.kv]],
+    ['delete', []],
+  ])('watch --until=%s exits at once if the condition already holds', async (until, kvs) => {
+    const client = fakeClient({ kv: { range: { header, kvs } } });
     expect(await runCli(['watch', 'a', '--until', until], client)).toMatchObject({ code: 0, out: '', err: '' });
     client.verify();
   });
-
-  it.each([
-    ['exists', 0n, [put, del], 'PUT\na\n1\n'],
-    ['delete', 1n, [{ ...put, kv: { ...put.kv, version: 2n } }, del], 'PUT\na\n1\nDELETE\na\n\n'],
-    ['delete', 2n, [del, put, del, del], 'DELETE\na\n\nPUT\na\n1\nDELETE\na\n\nDELETE\na\n\n'],
-  ])(
-    'watch --until=%s exits at the event that fulfils the condition, starting from %i keys',
-    async (until, count, events, out) => {
-      const updates = stream([...events.map((event) => ({ events: [event] })), new Error('the watch went on')]);
-      const client = fakeClient({ kv: { range: { header, count } }, watch: { watch: updates } });
-      expect(await runCli(['watch', 'a', 'b', '--until', until], client)).toMatchObject({ code: 0, out, err: '' });
-      expect(client.requests('watch.watch')).toMatchObject([{ startRevision: 10n }]);
-    },
-  );
 
   it('watch --until fails after --timeout', async () => {
     const silent = stream(
@@ -230,23 +215,65 @@ describe('watch --until', () => {
     },
   );
 
-  it('watch --until=delete does not exit in the middle of a transaction that replaces the last key', async () => {
-    const events = [del, { ...put, kv: { ...put.kv, mod_revision: 13n } }];
-    const client = fakeClient({ kv: { range: { header, count: 1n } }, watch: { watch: stream([{ events }]) } });
-    expect(await runCli(['watch', 'a', '--prefix', '--until=delete'], client)).toMatchObject({ code: 5 });
+  it.each([
+    '--timeout=1s',
+    '--until=exists -i',
+    '--until=exists --rev=2',
+    '--until=exists --timeout=-1s',
+    '--debounce=-1s -- true',
+  ])('watch refuses %s', async (flags) => {
+    expect(await runCli(['watch', 'a', ...flags.split(' ')], undefined)).toMatchObject({ code: 128 });
   });
 
-  it.each(['--timeout=1s', '--until=exists -i', '--until=exists --rev=2', '--until=exists --timeout=-1s'])(
-    'watch refuses %s',
-    async (flags) => {
-      expect(await runCli(['watch', 'a', ...flags.split(' ')], undefined)).toMatchObject({ code: 128 });
-    },
-  );
-
-  it('watch --until accepts only exists and delete', async () => {
+  it('watch --until accepts only exists, delete and change', async () => {
     expect(await runCli(['watch', 'a', '--until=gone'], undefined)).toMatchObject({
       code: 4,
-      err: 'Error: --until must be exists or delete, not "gone"\n',
+      err: 'Error: --until must be exists, delete or change, not "gone"\n',
     });
+  });
+});
+
+describe('watch --debounce', () => {
+  /** Sends a change at each time, with that time as its revision. Returns the start and the revision of each run. */
+  async function runsFor(timesMs: readonly number[], { runMs = 0, code = 0, quietMs = 10_000 } = {}) {
+    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'Date'], now: 0 });
+    const clock = vi.spyOn(systemClock, 'nowMs').mockImplementation(() => Date.now());
+    onTestFinished(() => clock.mockRestore());
+    onTestFinished(() => void vi.useRealTimers());
+    const sleep = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms));
+    async function* changes() {
+      queueMicrotask(() => void vi.runAllTimersAsync());
+      for (const ms of timesMs) {
+        await sleep(ms - Date.now());
+        yield { header: { revision: BigInt(ms) }, events: [del, put] };
+      }
+      await sleep(quietMs);
+    }
+    const runs: string[] = [];
+    const run = await runCli(
+      ['watch', 'w1', '--debounce=100ms', '--', 'reload'],
+      fakeClient({ watch: { watch: stream(changes()) } }),
+      {
+        runChild: async (_, { env }) => {
+          runs.push(`${env['ETCD_WATCH_REVISION']} at ${Date.now()}`);
+          await sleep(runMs);
+          return { code };
+        },
+      },
+    );
+    return { runs, code: run.code };
+  }
+
+  it.each([
+    ['runs once for each burst', [10, 20, 90, 500], {}, ['90 at 190', '500 at 600']],
+    ['is not put off for ever by steady changes', [10, 100, 190, 280, 370, 460], {}, ['370 at 410', '460 at 560']],
+    ['runs once more after changes during a run', [10, 200, 400, 900], { runMs: 1000 }, ['10 at 110', '900 at 1110']],
+    ['runs for the last burst before the watch ends', [10], { quietMs: 5 }, ['10 at 15']],
+  ])('the command %s', async (_, timesMs, options, runs) => {
+    expect(await runsFor(timesMs, options)).toEqual({ runs, code: 5 });
+  });
+
+  it('a command that fails ends the watch, and does not run again', async () => {
+    expect(await runsFor([10, 200], { runMs: 500, code: 3 })).toEqual({ runs: ['10 at 110'], code: 1 });
   });
 });

@@ -1,0 +1,89 @@
+/** Runs the command after `--`: for each event, or with --debounce for each burst of events. */
+import { quote, systemClock } from '../../../base/index.ts';
+import type { Event } from '../../../protocol/wire/index.ts';
+import { SilentExit } from '../../errors/errors.ts';
+import { ExitCode } from '../../errors/exit-codes.ts';
+import type { Context } from '../../program/context.ts';
+
+/** Steady changes put a run off for at most this many times --debounce. */
+const MAX_DELAYS = 4;
+
+const typeNames = ['PUT', 'DELETE'] as const;
+const nothing = new Uint8Array();
+
+/** @throws {SilentExit} exit code 1 if the command fails */
+export async function runCommand(
+  context: Context,
+  exec: readonly string[],
+  revision: bigint,
+  { type, kv }: Event,
+): Promise<void> {
+  // Quoted like Go's %q, because keys and values can contain any bytes.
+  const env = {
+    ETCD_WATCH_REVISION: String(revision),
+    ETCD_WATCH_EVENT_TYPE: quote(typeNames[type]),
+    ETCD_WATCH_KEY: quote(kv?.key ?? nothing),
+    ETCD_WATCH_VALUE: quote(kv?.value ?? nothing),
+  };
+  const { code, signal, startError, isTooLarge } = await context.io.runChild(exec, { env });
+  if (code === 0) return;
+  const reason = startError ?? (signal === undefined ? `exit status ${code}` : `signal: ${signal}`);
+  context.note(`command [${exec.map((word) => quote(word)).join(' ')}] error (${reason})`);
+  if (isTooLarge) {
+    const bytes = Buffer.byteLength(env.ETCD_WATCH_VALUE);
+    context.note(
+      `  the value of ${env.ETCD_WATCH_KEY} is too large for the environment: ETCD_WATCH_VALUE would have ${bytes} bytes`,
+    );
+    context.note('  leave out the command, and read the events from a pipe with --write-out=json');
+  }
+  throw new SilentExit(ExitCode.Error);
+}
+
+/** Runs the last task of each burst, and never two tasks at the same time. */
+export class Debouncer {
+  readonly #delayMs: number;
+  readonly #onFailure: (error: unknown) => void;
+  #waiting: { readonly task: () => Promise<void>; readonly latestMs: number; isDue: boolean } | undefined;
+  #cancelTimer: (() => void) | undefined;
+  /** Stays set after a failure, so that no further task runs. */
+  #running: Promise<void> | undefined;
+
+  constructor(delayMs: number, onFailure: (error: unknown) => void) {
+    this.#delayMs = delayMs;
+    this.#onFailure = onFailure;
+  }
+
+  /** Takes the place of the task that is waiting, if there is any. */
+  schedule(task: () => Promise<void>): void {
+    const nowMs = systemClock.nowMs();
+    const latestMs = this.#waiting?.latestMs ?? nowMs + MAX_DELAYS * this.#delayMs;
+    this.#waiting = { task, latestMs, isDue: false };
+    this.#cancelTimer?.();
+    if (nowMs >= latestMs) this.#release();
+    else this.#cancelTimer = systemClock.after(Math.min(this.#delayMs, latestMs - nowMs), () => this.#release());
+  }
+
+  /** Runs the waiting task without further delay, and resolves when no task is running. */
+  async flush(): Promise<void> {
+    this.#cancelTimer?.();
+    this.#release();
+    await this.#running;
+  }
+
+  #release(): void {
+    if (this.#waiting === undefined) return;
+    this.#waiting.isDue = true;
+    if (this.#running !== undefined) return;
+    this.#running = this.#runDue();
+    this.#running.catch(this.#onFailure);
+  }
+
+  async #runDue(): Promise<void> {
+    while (this.#waiting?.isDue) {
+      const { task } = this.#waiting;
+      this.#waiting = undefined;
+      await task();
+    }
+    this.#running = undefined;
+  }
+}
