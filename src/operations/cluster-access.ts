@@ -4,6 +4,8 @@ import type { CallBounds, Client, ClientConfig } from '../client/index.ts';
 export interface ClusterAccess {
   /** The endpoints as configured. */
   readonly endpoints: readonly string[];
+  /** The endpoint to pick if its member is as good as any other member. */
+  readonly preferredEndpoint?: string | undefined;
   /** The timeout of one request. */
   readonly requestTimeoutMs: number;
   /** Returns the client for all configured endpoints. */

@@ -10,6 +10,7 @@ export function clusterAccess(context: Context, other?: ConfigChanges): ClusterA
   let client: Promise<Client> | undefined;
   return {
     endpoints: other?.endpoints ?? context.settings.client.endpoints,
+    preferredEndpoint: context.settings.client.preferredEndpoint,
     requestTimeoutMs: context.settings.commandTimeoutMs,
     client: () => (other === undefined ? context.client() : (client ??= context.connect(other))),
     connect: (changes) => context.connect({ ...other, ...changes }),

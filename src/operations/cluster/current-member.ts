@@ -54,8 +54,9 @@ interface SourceOptions {
 const GRACE_MS = 1000;
 
 /**
- * Picks a member that is proved to be current, which means that it has applied all committed writes. Prefers a
- * follower, to keep the load off the leader. If no member is current, picks the member with the highest revision.
+ * Picks a member that is proved to be current, which means that it has applied all committed writes. Prefers
+ * `access.preferredEndpoint`, and then a follower, to keep the load off the leader. If no member is current,
+ * picks the member with the highest revision.
  * @throws ClientError if no endpoint answers
  * @throws OperationError `mixed-clusters` if the endpoints belong to several clusters and none has a majority
  */
@@ -210,7 +211,8 @@ async function firstComplete(
       );
     }
   }
-  return complete.toSorted((a, b) => leads(a) - leads(b))[0];
+  const preferred = complete.find(({ endpoint }) => endpoint === access.preferredEndpoint);
+  return preferred ?? complete.toSorted((a, b) => leads(a) - leads(b))[0];
 }
 
 function noAnswer(errors: readonly ClientError[]): ClientError {

@@ -33,6 +33,8 @@ interface Placed {
   readonly clusterId?: bigint;
 }
 
+const FOR_THIS_MEMBER = `for this node's member, leave out the endpoints; if an alias adds them, begin the line with "command"`;
+
 const isOnLoopback = (url: string): boolean => isLoopback(tcpAddressOf(url)?.host ?? 'localhost');
 
 /** A loopback address that a container advertises leads to another program on the node. */
@@ -117,9 +119,15 @@ export async function checkLocalCluster(
   judge(context, line, local, placed);
 
   const preferredEndpoint = placed.find(({ relation }) => relation === 'this-member')?.endpoint;
-  if (preferredEndpoint !== undefined) {
-    const chosen = endpointUse === 'one' ? { endpoints: [preferredEndpoint] } : { preferredEndpoint };
-    return { ...settings, client: { ...client, ...chosen } };
+  if (preferredEndpoint !== undefined) return { ...settings, client: { ...client, preferredEndpoint } };
+  // A command that waits would act on whichever cluster answers there later.
+  if (
+    own &&
+    (endpointUse === 'one' || line.mutation === true) &&
+    placed.every(({ relation }) => relation === 'silent')
+  ) {
+    const text = `--local was given, but ${endpoints.map(shownEndpoint).join()} does not answer, and is not in this node's member list`;
+    throw new CliError(ExitCode.Error, `${text}: nothing was done`, { details: [`hint: ${FOR_THIS_MEMBER}`] });
   }
   if (endpointUse === 'one' && !line.typed.has('onlyEndpoints'))
     context.note("Warning: this node's member answers at none of the given endpoints, so another member is used");
@@ -152,6 +160,6 @@ function describe({ endpoint, relation, clusterId = 0n }: Placed): OtherCluster 
   const forOther = isCertain ? 'leave out --local' : `write --only-endpoints=${address}`;
   return {
     text: `--local was given, but ${address} belongs to the cluster ${formatId(clusterId)}, which ${clause}`,
-    fix: `for this node's member, leave out the endpoints; if an alias adds them, begin the line with "command". For the other cluster, ${forOther}`,
+    fix: `${FOR_THIS_MEMBER}. For the other cluster, ${forOther}`,
   };
 }

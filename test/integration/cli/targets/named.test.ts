@@ -156,6 +156,14 @@ describe('--local with endpoints', () => {
     },
   );
 
+  it('snapshot save --local does not wait for an unknown endpoint that is down', async () => {
+    const err = expect.stringContaining("is not in this node's member list: nothing was done");
+    expect(await onNode(`snapshot save ${file} --command-timeout=3s --endpoints=${DEAD}`)).toMatchObject({
+      code: 1,
+      err,
+    });
+  });
+
   it('get --local reads another cluster with a warning', async () => {
     expect(await onNode(`get a --endpoints=${other.url}`)).toMatchObject({
       code: 0,
@@ -173,7 +181,10 @@ describe('--local with endpoints', () => {
     const own = await onNode('get none -w json');
     for (let round = 0; round < 5; round++) expect(await onNode(`get none -w json --endpoints=${all()}`)).toEqual(own);
     const saved = await onNode(`snapshot save ${file} --endpoints=${all()}`, { tty: true });
-    expect(saved).toMatchObject({ code: 0, err: expect.not.stringContaining('The snapshot is taken from') });
+    expect(saved).toMatchObject({
+      code: 0,
+      err: expect.stringContaining(`The snapshot is taken from ${cluster[2]!.url}`),
+    });
     expect((await onNode(`endpoint status --endpoints=${all()}`)).out.trim().split('\n')).toHaveLength(3);
   });
 

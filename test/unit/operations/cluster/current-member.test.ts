@@ -22,6 +22,21 @@ describe('pickCurrentMember', () => {
     expect(await pick(cluster)).toEqual(['c2 current at 50 after 0 ms']);
   });
 
+  it.each([
+    [{}, 'c3'],
+    [{ state: 'cut off' }, 'c2'],
+    [{ revision: 49n }, 'c2'],
+  ] as const)(
+    'pickCurrentMember picks the preferred endpoint only if its member is current: %o',
+    async (state, picked) => {
+      const { access } = new SimulatedCluster()
+        .with({ endpoints: ['c1', 'c2', 'c3'] })
+        .set(state, 3)
+        .dependencies();
+      expect((await finish(pickCurrentMember({ ...access, preferredEndpoint: 'c3' }))).endpoint).toBe(picked);
+    },
+  );
+
   it('pickCurrentMember waits only briefly for a member that is down', async () => {
     const cluster = new SimulatedCluster()
       .with({ endpoints: ['c1', 'c2', 'c3'] })
