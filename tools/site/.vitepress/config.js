@@ -18,6 +18,16 @@ function plainMarkdown(markdown) {
   });
 }
 
+/** The compiled pages import Vue, which is installed here and not above docs. */
+const vueFromHere = {
+  name: 'vue-from-here',
+  enforce: 'pre',
+  resolveId(id, _importer, { ssr }) {
+    if (!/^vue($|\/)/.test(id)) return null;
+    return ssr ? { id, external: true } : this.resolve(id, path('config.js'));
+  },
+};
+
 export default {
   title: 'etcdctl for Node.js',
   description: 'The manual of etcdctl and etcdutl for Node.js',
@@ -47,7 +57,8 @@ export default {
   },
   vite: {
     publicDir: path('../node_modules/.cache/public'),
-    // The compiled pages import Vue, which is not installed above docs.
-    resolve: { alias: { vue: path('../node_modules/vue') } },
+    plugins: [vueFromHere],
+    // The search index is large, but is loaded only for a search.
+    build: { chunkSizeWarningLimit: 2000 },
   },
 };
