@@ -100,14 +100,13 @@ function flagTable(command: CommandDoc): string {
   const inGo = flagsInGo(nameOf(command));
   const specs = Object.entries(command.flags).sort(([a], [b]) => (flagName(a) < flagName(b) ? -1 : 1));
   const rows = specs.flatMap(([key, spec]) =>
-    // The default has a column of its own here.
+    // The default gets a sentence of its own here.
     flagLines({ [key]: { ...spec, defaultText: '' } }).map(({ name, head, text }) => {
       const meaning = inline(sentence(text));
       const mark = inGo === undefined || inGo.includes(name) ? '' : ` ${NOT_IN_GO}`;
-      return [code(head.trim()), meaning + mark, spec.defaultText && code(spec.defaultText)];
+      const byDefault = spec.defaultText && ` The default is ${code(spec.defaultText)}.`;
+      return [code(head.trim()), meaning + byDefault + mark];
     }),
   );
-  if (rows.length === 0) return '';
-  const hasDefaults = rows.some(([, , defaultText]) => defaultText !== '');
-  return table(['flag', 'meaning', ...(hasDefaults ? ['default'] : [])], rows);
+  return rows.length === 0 ? '' : table(['flag', 'meaning'], rows);
 }

@@ -22,9 +22,8 @@ export function helpAsMarkdown(text: string): string {
   return blocks.join('\n\n');
 }
 
-/** Cells beyond the last heading are left out. */
 export function table(headings: readonly string[], rows: readonly (readonly string[])[]): string {
   const line = (cells: readonly string[]): string =>
-    `| ${headings.map((_, at) => cells[at]?.replaceAll('|', '\\|')).join(' | ')} |`;
+    `| ${cells.map((cell) => cell.replaceAll('|', '\\|')).join(' | ')} |`;
   return [line(headings), `|${'---|'.repeat(headings.length)}`, ...rows.map(line)].join('\n');
 }

@@ -49,8 +49,13 @@ export default {
       provider: 'local',
       options: {
         miniSearch: {
-          // Most searches are for a job, so the guides come before the reference.
-          searchOptions: { combineWith: 'AND', boostDocument: (id) => (/\/(guides|start)\//.test(id) ? 3 : 1) },
+          searchOptions: {
+            combineWith: 'AND',
+            // With the default, "add" also finds "and".
+            fuzzy: 0.1,
+            // Most searches are for a job, so the guides come before the reference.
+            boostDocument: (id) => (/\/(guides|start)\//.test(id) ? 3 : 1),
+          },
         },
       },
     },
