@@ -32,4 +32,4 @@ function valueText(value: unknown, typeName: string): string {
 
 const isSecret = (name: string): boolean => name === 'password' || name === 'authJwtToken' || name === 'user';
 
-const withoutLogin = (url: unknown): string => String(url).replace(/^(\s*https?:\/\/).*@/is, '$1***@');
+const withoutLogin = (url: unknown): string => String(url).replace(/^(?!unixs?:)(\s*\w+:\/\/)?.*@/s, '$1***@');

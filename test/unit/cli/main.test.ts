@@ -119,6 +119,11 @@ describe('global flags and variables', () => {
     expect(await get(argv, { env: env })).toMatchObject({ code, err: `Error: ${message}\n` });
   });
 
+  it("--debug masks a password in an endpoint, but not the @ of a socket's name", async () => {
+    const { err } = await get(['--debug', '--endpoints=http://u:p@127.0.0.1:1,u:p@127.0.0.1:2,unix:@a']);
+    expect(err).toContain('ETCDCTL_ENDPOINTS=[http://***@127.0.0.1:1 ***@127.0.0.1:2 unix:@a]');
+  });
+
   it('--debug prints the settings with secrets masked', async () => {
     const { err } = await get(['--debug', '--user=alice:wonder', '--auth-jwt-token=jot', '--endpoints=a:1,b:1']);
     expect(err).toContain('ETCDCTL_ENDPOINTS=[a:1 b:1]\n');
