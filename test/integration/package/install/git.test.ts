@@ -27,6 +27,8 @@ function install(project: Project, row: string, npm: string, node: string): void
     PATH: [...folders, process.env['PATH']].join(delimiter),
     npm_config_prefix: join(project.directory, 'global'),
     npm_config_audit: 'false',
+    // A company's registry may need these authorities, and the downloaded Node.js does not read those of the system.
+    NODE_EXTRA_CA_CERTS: process.env['NODE_EXTRA_CA_CERTS'],
   });
   expect(status, output).toBe(0);
 }
