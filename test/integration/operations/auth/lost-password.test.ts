@@ -5,8 +5,9 @@ import { type EtcdRelease, findRelease, findReleases, lastOrEach } from '../../.
 import { describeReleases } from '../../../support/describe-etcd.ts';
 import { eventually, type Host, Scene } from '../doctor/incidents/scene.ts';
 
-const section =
-  /^## The root password is lost\n([^]*?)^## /m.exec(readFileSync('docs/guides/recovery.md', 'utf8'))?.[1] ?? '';
+const section = readFileSync('docs/guides/recovery.md', 'utf8')
+  .split(/^## /m)
+  .find((text) => text.startsWith('The root password is lost'))!;
 const [makeCertificate = '', flags = '', setPassword = ''] = [...section.matchAll(/```sh\n(.*)\n```/g)].map(
   ([, line]) => line,
 );
