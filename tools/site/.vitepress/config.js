@@ -22,6 +22,10 @@ function plainMarkdown(markdown) {
 const vueFromHere = {
   name: 'vue-from-here',
   enforce: 'pre',
+  // Vite would also look above docs for the packages to bundle in advance. They work without that step.
+  configResolved({ optimizeDeps }) {
+    optimizeDeps.include = optimizeDeps.include?.filter((name) => !name.startsWith('vitepress >'));
+  },
   resolveId(id, _importer, { ssr }) {
     if (!/^vue($|\/)/.test(id)) return null;
     return ssr ? { id, external: true } : this.resolve(id, path('config.js'));
