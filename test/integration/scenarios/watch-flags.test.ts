@@ -62,7 +62,7 @@ describeTogether('the flags of watch', {}, (scene) => {
   }
 
   /** Resolves when the command has ended, or has read the keys and waits for events. */
-  async function start(line: string, duringRun = async () => {}) {
+  async function start(line: string, duringRun = async () => {}, wrap = (kv: Client['kv']) => kv) {
     const runs: string[] = [];
     const io = fakeIo({
       runChild: async (_, { env }) => {
@@ -88,7 +88,7 @@ describeTogether('the flags of watch', {}, (scene) => {
       argv,
       async (config) => {
         client = await openClient(config);
-        return { ...client, watch: { ...client.watch, watch } };
+        return { ...client, kv: wrap(client.kv), watch: { ...client.watch, watch } };
       },
       { io },
     ).finally(() => (isReady = true));
@@ -178,6 +178,21 @@ describeTogether('the flags of watch', {}, (scene) => {
       await ended;
       expect(runs).toEqual([run]);
     }
+  });
+
+  it('watch --initial says that it reads again if a page lacks keys, as after a restore', async () => {
+    const key = newKey();
+    const names = Array.from({ length: 20 }, (_, at) => `${key}/${100 + at}`);
+    await write(names.map((name) => `${name}=1`).join(' '));
+    let pages = 0;
+    const { io, runs, ended, stop } = await start(`${key} --prefix --initial -- reload`, undefined, (kv) => ({
+      ...kv,
+      packedRange: (request, bounds) => kv.packedRange(++pages === 2 ? { ...request, revision: 1n } : request, bounds),
+    }));
+    expect(io.err()).toContain('the read was cut short (the server sent 8 of 20 keys); reading the keys again');
+    expect(runs).toEqual(names.map((name) => `PUT ${name} 1`));
+    stop();
+    await ended;
   });
 
   it('watch --initial repeats no key if a compaction interrupts its first read', async () => {

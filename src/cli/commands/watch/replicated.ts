@@ -124,7 +124,11 @@ export async function* replicatedBatches(
       } else if (error instanceof WatchCanceled) {
         yield error.update;
         return;
-      } else if (!(error instanceof ClientError) || ++failedReads === MAX_FAILED_READS) throw error;
+      } else {
+        if (!(error instanceof ClientError) || ++failedReads === MAX_FAILED_READS) throw error;
+        // The next read is at another revision, and skips the changes of the keys that were printed already.
+        if (revision === 0n && replica.stored.size > 0) tell(`the read was cut short (${error.message})`);
+      }
     }
   }
 }
