@@ -54,7 +54,7 @@ describeTogether('the flags of watch', {}, (scene) => {
     const { kv } = (await scene.client()).raw;
     for (const transaction of transactions) {
       const success = transaction.split(' ').map((word) => {
-        const [key, value] = word.split('=').map((text) => utf8(text));
+        const [key = utf8(''), value] = word.split('=').map((text) => utf8(text));
         return value ? { request_put: { key, value } } : { request_delete_range: { key } };
       });
       await kv.txn({ success }, {});

@@ -57,9 +57,14 @@ export function follow(context: Context, batches: AsyncIterable<Batch>, handling
   if (debounce === 0) return handle(context, batches, handling, (run) => run());
   return new Promise((resolve, reject) => {
     const debouncer = new Debouncer(debounce, reject);
-    handle(context, batches, handling, (run) => debouncer.schedule(run))
-      .finally(() => debouncer.flush())
-      .then(resolve, reject);
+    const handleAll = async (): Promise<void> => {
+      try {
+        await handle(context, batches, handling, (run) => debouncer.schedule(run));
+      } finally {
+        await debouncer.flush();
+      }
+    };
+    handleAll().then(resolve, reject);
   });
 }
 

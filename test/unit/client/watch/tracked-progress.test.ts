@@ -7,7 +7,7 @@ async function quietWatch({ isMember = true, isOrdered = true, callerAsks = fals
   vi.useFakeTimers();
   onTestFinished(() => void vi.useRealTimers());
   const server = new FakeWatchServer(
-    async function* ({ watch_id }) {
+    async function* ({ watch_id = 0n }) {
       yield { header: header(10n), watch_id: isMember ? watch_id : 0n, created: true };
       await vi.advanceTimersByTimeAsync(1500);
       if (callerAsks) watcher.requestProgress();
