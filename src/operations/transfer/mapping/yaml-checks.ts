@@ -133,7 +133,9 @@ export class YamlChecks {
     if (!this.#matches(/[ \t]*["']/y, start)) return;
     const lines = [...this.#text.slice(start, position).matchAll(/[\r\n]( *)(\S.*)/g)];
     // A quote that was left open ends by accident, within a later entry. Other text, such as PEM or JSON, is one value.
-    if (!ENTRY.test(lines.at(-1)?.[2] ?? '') || /^\s*[[{].*[\]}]\s*$/s.test(text)) return;
+    // If text follows the closing quote directly, that quote was meant to open a key.
+    const endsInEntry = ENTRY.test(lines.at(-1)?.[2] ?? '') || this.#matches(/(?<=["'])[^\s,:\]}]/y, position);
+    if (!endsInEntry || /^\s*[[{].*[\]}]\s*$/s.test(text)) return;
     for (const [, spaces = ''] of lines) {
       frame.continuation = lowerOf(frame.continuation, { indent: spaces.length, start });
     }

@@ -173,3 +173,7 @@ it.each([
     expect(Math.min(outcomes.read, outcomes.refused)).toBeGreaterThan(RUNS / 10);
   },
 );
+
+it('a quote that is closed by the opening quote of the next key is refused', async () => {
+  await expect(pairsOf('"mode": "on\n"a b": []\n', { fileName: 'seed.yaml' })).rejects.toThrow('a quote is not closed');
+});
