@@ -32,7 +32,7 @@ export interface Printer {
   decodedGet(response: pb.RangeResponse, decode: Decoder, options?: GetPrintOptions & DecodedOptions): void;
   decodedWatch(update: PrintedUpdate, decode: Decoder, options?: DecodedOptions): void;
   /** Prints the changed lines of each value, for a terminal. */
-  decodedChanges(update: WatchUpdate, decode: Decoder, now: Date): void;
+  decodedChanges(update: WatchUpdate, decode: Decoder, now: Date, isFromRead?: boolean): void;
   /** `snapshot diff` with the lines of each value that changed. */
   decodedDiff(changes: readonly KeyChange[], decode: Decoder): void;
   /** Prints Kubernetes objects as manifests for kubectl. */

@@ -180,6 +180,17 @@ describeTogether('the flags of watch', {}, (scene) => {
     }
   });
 
+  it('watch --initial --decode shows a person the current keys as added, and claims no compaction', async () => {
+    const key = newKey();
+    await write(`${key}=1`, `${key}=2`);
+    const line = `--endpoints=${scene.cluster.endpoints[0]} watch ${key} --initial --decode --until=exists`;
+    const { out } = await runCli(line.split(' '), (config) => openClient(config), {
+      tty: true,
+      env: { NO_COLOR: '1' },
+    });
+    expect(out).toMatch(/^\S+ \+ \S+ r\d+\n\+ 2\n$/);
+  });
+
   it('watch --initial says that it reads again if a page lacks keys, as after a restore', async () => {
     const key = newKey();
     const names = Array.from({ length: 20 }, (_, at) => `${key}/${100 + at}`);

@@ -13,7 +13,7 @@ import { readEncryptionConfig } from './encryption-config.ts';
 export type PrintRange = (response: RangeResponse, ttls?: RemainingTtls) => void | Promise<void>;
 
 export interface UpdatePrinter {
-  readonly print: (update: WatchUpdate) => void | Promise<void>;
+  readonly print: (update: WatchUpdate, isFromRead: boolean) => void | Promise<void>;
   /** Whether the printer shows differences, and so needs the previous value of each key. */
   readonly needsPrevious: boolean;
 }
@@ -89,11 +89,11 @@ export async function objectUpdatePrinter(
   const isForPeople = settings.format === 'simple' && io.stdout.isTty;
   return {
     needsPrevious: isForPeople,
-    print: async (update) => {
+    print: async (update, isFromRead) => {
       const kvs = update.events.flatMap(({ kv, prev_kv }) => [kv ?? [], prev_kv ?? []].flat());
       if (form === 'auto' && !kvs.some(({ value }) => isKubernetes(value))) return print.watch(update);
       const decode = await decoderOf(form, kvs, encryption);
-      if (isForPeople) print.decodedChanges(update, decode, new Date());
+      if (isForPeople) print.decodedChanges(update, decode, new Date(), isFromRead);
       else print.decodedWatch(update, decode, { isImplicit: form === 'auto' });
     },
   };

@@ -80,7 +80,8 @@ async function handle(
     const events = selected(batch.events, only);
     if (canceled) noteCancellation(context, batch);
     if (isProgressNotify) context.print.outcome(`progress notify: ${revision}\n`);
-    if (events.length > 0 || canceled || isProgressNotify) await printer.print({ ...batch, events });
+    if (events.length > 0 || canceled || isProgressNotify)
+      await printer.print({ ...batch, events }, batch.read !== undefined);
     if (exec.length === 0) continue;
     const causes = standIn === undefined ? events : selected([standIn], only);
     for (const event of debounce > 0 ? causes.slice(-1) : causes)

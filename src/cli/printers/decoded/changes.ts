@@ -24,11 +24,12 @@ const deleted = 1;
 /**
  * Formats an event for a terminal: the time, whether the key was added (+), changed (~) or removed (-), the revision,
  * the field manager, and the changed lines of the value.
+ * @param isFromRead the event stands for a key that was read, so a missing previous value does not mean a compaction
  */
-export function changeText(event: Event, decode: Decoder, now: Date): string {
+export function changeText(event: Event, decode: Decoder, now: Date, isFromRead = false): string {
   const { type, kv, prev_kv: before } = event;
   if (kv === undefined) return '';
-  const sign = type === deleted ? '-' : kv.version === 1n ? '+' : '~';
+  const sign = type === deleted ? '-' : kv.version === 1n || (isFromRead && before === undefined) ? '+' : '~';
   const manager = managerText(event, decode);
   const by = manager === undefined ? '' : ` by ${manager}`;
   const title = `${now.toTimeString().slice(0, 8)} ${sign} ${keyText(kv.key, false)} r${kv.mod_revision}${by}\n`;

@@ -24,9 +24,9 @@ export function decodedSimplePrinter(options: PrinterOptions): Pick<Printer, Met
           for (const each of [prev_kv, kv]) if (each !== undefined) writeKv(sink, each, decode);
         }
       }),
-    decodedChanges: ({ events }, decode, now) =>
+    decodedChanges: ({ events }, decode, now, isFromRead) =>
       print((sink) => {
-        for (const event of events) sink.text(changeText(event, decode, now));
+        for (const event of events) sink.text(changeText(event, decode, now, isFromRead));
       }),
     decodedDiff: (changes, decode) =>
       print((sink) => {
