@@ -47,13 +47,11 @@ async function run(
   start: StartSandbox,
 ): Promise<number> {
   const { io } = context;
-  // In CI, the cluster would otherwise wait until the job's time limit, and then exit with 0 although no test has run.
-  if (exec[0] === '' || (lacksCommand && !io.stdin.isTty)) {
-    throw badArgs('the command after -- is missing', [
-      'hint: if the command comes from a variable, check that the variable is set',
-      'hint: to keep a cluster running without a command, leave out --',
-    ]);
-  }
+  const hint = 'hint: if the command comes from a variable, check that the variable is set';
+  if (exec[0] === '') throw badArgs('the command after -- is missing', [hint]);
+  // A wrapper that ends in `-- "$@"` may want a cluster without a command, so this is no error.
+  if (lacksCommand && !io.stdin.isTty)
+    context.note(`Warning: the command after -- is missing, so the cluster runs until a signal ends it\n  ${hint}`);
   const interrupted = io.interrupts();
   const sandbox = await started(cluster, start);
   try {

@@ -50,7 +50,8 @@ async function runSandbox(argv: readonly string[], doubles: Doubles = {}): Promi
     events.push('start');
     started.push(options);
     if (doubles.start !== undefined) return doubles.start(options);
-    if (!argv.includes('--') && doubles.tty !== true) setImmediate(() => doubles.meanwhile?.(io, undefined));
+    if (!argv.slice(0, -1).includes('--') && doubles.tty !== true)
+      setImmediate(() => doubles.meanwhile?.(io, undefined));
     return running;
   };
   const tree: CommandNode = {
@@ -196,8 +197,14 @@ describe('a cluster that does not start', () => {
 });
 
 describe('mistakes in CI', () => {
-  it.each([[['--']], [['--', '']]])('sandbox %j fails at once, instead of waiting without a command', async (argv) => {
-    const { code, io, events } = await runSandbox(argv);
+  it('`sandbox --` says that it waits without a command', async () => {
+    const { code, io, events } = await runSandbox(['--'], { meanwhile: (fake) => fake.interrupt('SIGTERM') });
+    expect([code, events]).toEqual([0, ['start', 'stop']]);
+    expect(io.err()).toContain('Warning: the command after -- is missing');
+  });
+
+  it('sandbox refuses an empty command', async () => {
+    const { code, io, events } = await runSandbox(['--', '']);
     expect([code, events]).toEqual([128, []]);
     expect(io.err()).toContain('Error: the command after -- is missing');
   });
