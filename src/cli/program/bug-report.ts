@@ -1,5 +1,5 @@
 /** Tells a bug of ours from a failure that was foreseen, and describes it. */
-import { parseBool } from '../../base/index.ts';
+import { etcdctlAt, parseBool } from '../../base/index.ts';
 import type { Io } from '../io/io.ts';
 
 /** Node.js gives these codes to an argument that only a programmer can have got wrong. Its other codes blame the input. */
@@ -39,7 +39,7 @@ export function wantsStack(argv: readonly string[], env: Io['env']): boolean {
 /** Returns the lines that follow the message of a bug. */
 export const bugLines = (error: unknown, hasStack: boolean): string[] => [
   'This is a bug in this program. Check whether the command had its effect before you repeat it.',
-  "Please open an issue in this program's repository (not in etcd's), with this output and that of `etcdctl version --build`.",
+  `Please open an issue in this program's repository (not in etcd's). Include this output, and the output of: ${etcdctlAt({})`version --build`}`,
   ...(hasStack ? stackLines(error) : ['hint: --debug adds the stack trace. For etcdutl, set ETCDCTL_DEBUG=true']),
 ];
 
