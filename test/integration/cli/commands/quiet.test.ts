@@ -107,6 +107,7 @@ const ETCDUTL: Readonly<Record<string, string>> = {
   inspect: 'etcdutl snapshot restore whole.db --data-dir whole 2>/dev/null; etcdutl inspect whole',
   wal: 'etcdutl wal whole',
   'check v2store': 'etcdutl check v2store --data-dir whole',
+  backup: 'etcdutl backup --data-dir whole --backup-dir copied --with-v3',
   compact: 'etcdutl compact whole',
   completion: 'etcdutl completion bash',
 };
