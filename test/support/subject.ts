@@ -4,6 +4,7 @@
  */
 import { dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { byDepth } from './depth.ts';
 
 export type Tool = 'etcdctl' | 'etcdutl';
 
@@ -19,3 +20,7 @@ export function subject(tool: Tool): string {
   if (named !== '') return join(dirname(resolve(named)), tool);
   return fileURLToPath(new URL(`../../bin/${tool}.js`, import.meta.url));
 }
+
+/** For a long suite that starts hundreds of commands. The gate runs the standalone executable, which starts faster. */
+export const quickSubject = (tool: Tool): string =>
+  byDepth({ gate: resolve('dist/standalone', tool), full: subject(tool) });

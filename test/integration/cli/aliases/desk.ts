@@ -10,15 +10,14 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { EtcdRelease } from '../../../support/binaries.ts';
 import { EtcdCluster, startCluster } from '../../../support/etcd-server.ts';
 import { base64 } from '../../../support/gateway.ts';
 import { lastingPorts } from '../../../support/ports.ts';
 import { run, shellQuote } from '../../../support/run.ts';
-import { byDepth } from '../../../support/depth.ts';
-import { subject, type Tool } from '../../../support/subject.ts';
+import { quickSubject } from '../../../support/subject.ts';
 
 /** The text of each alias before its connection flags. */
 export const ALIASES = {
@@ -43,9 +42,6 @@ interface Setting {
   readonly isReadOnly?: boolean;
 }
 
-/** The gate runs the standalone executable, because the pastes start hundreds of commands. */
-const programOf = (tool: Tool): string => byDepth({ gate: resolve('dist/standalone', tool), full: subject(tool) });
-
 const urlsOf = ({ endpoints }: EtcdCluster): string[] => endpoints.map((endpoint) => `https://${endpoint}`);
 
 export class Desk {
@@ -60,7 +56,7 @@ export class Desk {
   private constructor(main: EtcdCluster, second: EtcdCluster, alias: Alias, shell: keyof typeof SHELLS) {
     [this.main, this.second, this.alias, this.#shell] = [main, second, alias, shell];
     for (const name of ['tools', 'kubectl']) mkdirSync(this.#path(name));
-    for (const tool of ['etcdctl', 'etcdutl'] as const) symlinkSync(programOf(tool), this.#path('tools', tool));
+    for (const tool of ['etcdctl', 'etcdutl'] as const) symlinkSync(quickSubject(tool), this.#path('tools', tool));
     symlinkSync(fileURLToPath(new URL('kubectl.sh', import.meta.url)), this.#path('kubectl', 'kubectl'));
     this.clear();
   }

@@ -9,7 +9,7 @@ import { type EtcdCluster, startCluster } from '../../../support/etcd-server.ts'
 import { Home } from '../../../support/home.ts';
 import { Screen } from '../../../support/screen.ts';
 import { needs, skipped } from '../../../support/skipped.ts';
-import { subject } from '../../../support/subject.ts';
+import { quickSubject } from '../../../support/subject.ts';
 import { ALIASES, put, SHELLS } from '../aliases/desk.ts';
 
 const readme = readFileSync('README.md', 'utf8');
@@ -18,7 +18,7 @@ const START = /`((?:command )?etcdctl sandbox)`/.exec(readme)![1]!;
 const EXAMPLE = [...readme.matchAll(/^\$ (etcdctl (?:put|del|history|rollback) .*)\n(.*)/gm)];
 
 const release = findRelease('3.3');
-const program = byDepth({ gate: resolve('dist/standalone/etcdctl'), full: subject('etcdctl') });
+const program = quickSubject('etcdctl');
 let real: EtcdCluster;
 
 const revision = async () =>

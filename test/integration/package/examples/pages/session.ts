@@ -2,7 +2,7 @@
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { run, shellQuote } from '../../../../support/run.ts';
-import { subject } from '../../../../support/subject.ts';
+import { quickSubject } from '../../../../support/subject.ts';
 import type { Step } from './blocks.ts';
 import { DEFAULT_ADDRESS } from './command-lines.ts';
 
@@ -32,7 +32,7 @@ export async function runSession(directory: string, flags: string, steps: readon
   const home = join(directory, 'home');
   mkdirSync(home, { recursive: true });
   const own = mkdtempSync(join(directory, 'session-'));
-  for (const tool of ['etcdctl', 'etcdutl'] as const) symlinkSync(subject(tool), join(own, tool));
+  for (const tool of ['etcdctl', 'etcdutl'] as const) symlinkSync(quickSubject(tool), join(own, tool));
   const lines = steps.map(({ command, shown }, at) => {
     const path = shellQuote(join(own, String(at)));
     const text = shellQuote(command).replaceAll(DEFAULT_ADDRESS, `'"$first"'`);
@@ -48,7 +48,7 @@ export async function runSession(directory: string, flags: string, steps: readon
   const script = [alias, first, INTERRUPT, ...lines, 'kill $(jobs -p) 2>/dev/null; wait'];
   writeFileSync(join(own, 'script'), script.join('\n'));
   const { stderr } = await run({
-    argv: [subject('etcdctl'), 'sandbox', ...flags.split(' ').filter(Boolean), '--', 'bash', join(own, 'script')],
+    argv: [quickSubject('etcdctl'), 'sandbox', ...flags.split(' ').filter(Boolean), '--', 'bash', join(own, 'script')],
     cwd: home,
     env: { PATH: `${own}:${process.env['PATH']}`, HOME: home, TMPDIR: own, LANG: 'C.UTF-8', TZ: 'UTC' },
     timeoutMs: TIMEOUT_MS,
