@@ -12,6 +12,8 @@ import type { Store } from './store.ts';
 import type { TemporarySnapshots } from './temporary-snapshots.ts';
 
 const MAX_DOWNLOADS = 4;
+/** The memory for the keys of one listing. A rollback lists two revisions at the same time. */
+const LISTING_BYTES = 24 * 1024 * 1024;
 
 /** Commands that read a small history do not need the code for database files. */
 const loadReaders = () => import('../../offline/snapshot/index.ts');
@@ -118,6 +120,6 @@ export async function* snapshotPages(
   options: { readonly range: KeyRange; readonly revision: bigint; readonly signal: AbortSignal | undefined },
   matches: (key: Uint8Array) => boolean = () => true,
 ): AsyncGenerator<readonly KeyValue[], undefined> {
-  for await (const live of (await loadReaders()).liveKeys(database, options))
+  for await (const live of (await loadReaders()).liveKeys(database, { ...options, budget: LISTING_BYTES }))
     if (matches(live.key)) yield [live.read()];
 }

@@ -75,8 +75,9 @@ export async function joinByKey<Item extends Keyed>(
   items: Iterable<Item>,
   visit: (key: Uint8Array, first: Version | undefined, second: Version | undefined, item: Item | undefined) => void,
 ): Promise<void> {
-  const cursors = [new PageCursor(firstPages), new PageCursor(secondPages), new PageCursor(inPages(items))] as const;
-  const [first, second, further] = cursors;
+  // The items come first, so that the memory for sorting them is free again before the states are listed.
+  const cursors = [new PageCursor(inPages(items)), new PageCursor(firstPages), new PageCursor(secondPages)] as const;
+  const [further, first, second] = cursors;
   for (;;) {
     let key: Uint8Array | undefined;
     for (const cursor of cursors) {

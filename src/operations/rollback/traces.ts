@@ -1,5 +1,6 @@
 /** Traces the changes of each key, starting at the first revision to undo. */
 import { equalBytes } from '../../base/index.ts';
+import { collectGarbage } from '../../base/garbage.ts';
 import type { Spool } from '../../base/spool.ts';
 import { type Packing, SpooledList } from '../../base/spooled-list.ts';
 import { nameOf, type Version } from './changes.ts';
@@ -75,7 +76,9 @@ export class Traces implements Iterable<Trace> {
 
   *[Symbol.iterator](): Generator<Trace, undefined> {
     let trace: Trace | undefined;
-    for (const write of this.#writes.items().sortedByText(({ key }) => nameOf(key))) {
+    const writes = this.#writes.items().sortedByText(({ key }) => nameOf(key));
+    collectGarbage();
+    for (const write of writes) {
       if (trace !== undefined && !equalBytes(trace.key, write.key)) {
         yield trace;
         trace = undefined;
