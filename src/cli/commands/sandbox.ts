@@ -1,6 +1,6 @@
 import { tmpdir } from 'node:os';
 import { resolve as resolvePath } from 'node:path';
-import { etcdctl, isPowerShell, shellWord } from '../../base/index.ts';
+import { etcdctl, etcdutl, isPowerShell, shellWord } from '../../base/index.ts';
 import type { RunningSandbox, SandboxOptions } from '../../embed/sandbox/index.ts';
 import { type AnyCommand, defineCommand } from '../program/command.ts';
 import type { Context } from '../program/context.ts';
@@ -55,6 +55,7 @@ async function run(
   const interrupted = io.interrupts();
   const sandbox = await started(cluster, start);
   try {
+    if (sandbox.unreadDataDir !== undefined) context.note(unreadDataWarning(sandbox.unreadDataDir));
     if (exec.length === 0 && io.stdin.isTty) return await runShell(context, cluster, sandbox, interrupted);
     const text = introduction(cluster, sandbox, exec);
     // Without a command, users need this text to find the cluster. A command gets the endpoints from its environment.
@@ -69,6 +70,11 @@ async function run(
     await sandbox.stop();
   }
 }
+
+/** Without this warning, a user who tries a restored backup in a sandbox would take the backup for empty. */
+const unreadDataWarning = (directory: string): string =>
+  `Warning: ${directory} is the data directory of an etcd member. The sandbox keeps its own data there, and does not serve that member's keys
+  hint: list those keys with: ${etcdutl`snapshot ls ${directory} -r`}`;
 
 async function runShell(
   context: Pick<Context, 'io' | 'inform'>,

@@ -13,7 +13,7 @@ import {
 import type { EtcdPki, PkiPaths } from '../../server/pki/index.ts';
 import { launch } from '../launch.ts';
 import { StartError } from '../options.ts';
-import { checkClusterSize } from './kept-members.ts';
+import { checkClusterSize, holdsMember } from './kept-members.ts';
 import { type ClientVariables, powerShellLines, shellLines, type TlsPaths, variablesOf } from './variables.ts';
 
 export interface SandboxOptions {
@@ -39,6 +39,8 @@ export interface RunningSandbox {
   readonly env: ClientVariables;
   /** A file with the variables, for other shells. Only its owner can read it. */
   readonly envFile: string;
+  /** Set if `dataDir` is itself the data directory of a member, as after a restore. The sandbox does not serve that data. */
+  readonly unreadDataDir?: string;
   stop(): Promise<void>;
 }
 
@@ -81,6 +83,7 @@ export async function startSandbox(options: SandboxOptions): Promise<RunningSand
       endpoints,
       env,
       envFile,
+      ...(holdsMember(files, directory) && { unreadDataDir: directory }),
       stop: async () => {
         await cluster.stop();
         if (options.dataDir !== undefined) files.remove(envFile);

@@ -59,7 +59,7 @@ describe('the command of a sandbox', () => {
   const temporary = mkdtempSync(join(tmpdir(), "sandbox's $tmp "));
   afterAll(() => [installed, temporary].forEach((directory) => rmSync(directory, { recursive: true })));
 
-  async function inSandbox(words: readonly string[], TMPDIR = temporary, env = {}): Promise<object> {
+  async function inSandbox(words: readonly string[], TMPDIR = temporary, env = {}) {
     const { exitCode, stdout, stderr } = await runProcess({
       argv: [process.execPath, 'bin/etcdctl.js', 'sandbox', ...words],
       env: { PATH: installed, TMPDIR, ...env },
@@ -106,6 +106,20 @@ describe('the command of a sandbox', () => {
       exitCode: 7,
       err: expect.stringContaining('Warning: cannot put etcdctl and etcdutl on PATH: '),
     });
+  });
+
+  it("`sandbox` warns that it does not serve a restored snapshot, and its hint lists that snapshot's keys", async () => {
+    const [own, restored] = [join(installed, 'own'), join(installed, 'restored')];
+    const on = (directory: string, script: string) =>
+      inSandbox([`--data-dir=${directory}`, '--', '/bin/sh', '-c', script]);
+    await on(own, `etcdctl put /saved 1 && etcdctl snapshot save ${own}.db`);
+    const restore = await on(own, `etcdutl snapshot restore ${own}.db --data-dir=${restored}`);
+    expect(restore).toMatchObject({ exitCode: 0, err: expect.not.stringContaining('does not serve') });
+
+    const read = await on(restored, 'etcdctl get /saved');
+    expect(read).toMatchObject({ exitCode: 0, out: '', err: expect.stringContaining('does not serve') });
+    const [hint = 'false'] = /etcdutl .*/.exec(read.err) ?? [];
+    expect(await on(own, hint)).toMatchObject({ exitCode: 0, out: '/saved\n' });
   });
 
   it('in a sandbox, an installed etcdctl takes precedence, and the sandbox provides etcdutl if it is not installed', async () => {
