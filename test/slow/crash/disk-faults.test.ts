@@ -2,10 +2,13 @@
  * Makes the disk fail under a busy server. Every acknowledged write must be there after the disk is repaired, and the
  * server must log why it exited.
  */
-import { rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
-import { describe, expect, it } from 'vitest';
+import { build } from 'esbuild';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { Deadline } from '../../../src/base/index.ts';
 import { kv } from '../../../src/protocol/wire/services/kv.ts';
 import { maintenance } from '../../../src/protocol/wire/services/maintenance.ts';
@@ -16,11 +19,19 @@ import { Watchers } from './watchers.ts';
 import { Writers } from './writers.ts';
 import { Random } from '../../support/random.ts';
 
-const faulty = fileURLToPath(new URL('faulty-etcd.ts', import.meta.url));
-const command = [process.execPath, '--import', 'tsx', faulty] as const;
+const scratch = mkdtempSync(join(tmpdir(), 'faulty-etcd-'));
+const faulty = join(scratch, 'etcd.cjs');
+const command = [process.execPath, faulty] as const;
+
+// The server is bundled once, because loading its source would cost each case several seconds of CPU time.
+beforeAll(async () => {
+  const entryPoints = [fileURLToPath(new URL('faulty-etcd.ts', import.meta.url))];
+  await build({ entryPoints, outfile: faulty, bundle: true, platform: 'node', target: 'node20' });
+});
+afterAll(() => rmSync(scratch, { recursive: true }));
+
 const FLAGS = ['--snapshot-count=100', '--snapshot-catchup-entries=20'];
 const WORKING_MS = 300;
-/** The first five cases compile the server at the same time, which takes 40 seconds on a busy machine. */
 const LIMIT_MS = 240_000;
 
 const LOG = String.raw`\.wal$`;

@@ -6,7 +6,6 @@ import { connect as connectHttp2 } from 'node:http2';
 import { request as httpsRequest } from 'node:https';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { SERVER_VERSION } from '../../../../src/server/member/versions.ts';
@@ -16,13 +15,13 @@ import { type EtcdCluster, startCluster } from '../../../support/etcd-server.ts'
 import { base64, type GatewayTls } from '../../../support/gateway.ts';
 import { CASES, type GatewayCase } from './gateway/requests.ts';
 import { skipped } from '../../../support/skipped.ts';
+import { serverSubject } from '../../../support/subject.ts';
 
 const TIMEOUT_MS = 180_000;
-const OWN_ETCD = fileURLToPath(new URL('../../../support/own-etcd.sh', import.meta.url));
 const ours: EtcdRelease = {
   series: '3.7',
   version: SERVER_VERSION,
-  etcd: OWN_ETCD,
+  etcd: serverSubject(),
   etcdctl: '',
   etcdutl: undefined,
 };

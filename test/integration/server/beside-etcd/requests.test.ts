@@ -1,5 +1,4 @@
 /** Sends the same random requests to etcd and to our server, and expects the same responses, errors and codes. */
-import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { Channel, GrpcError } from '../../../../src/protocol/grpc/index.ts';
 import { SERVER_VERSION } from '../../../../src/server/member/versions.ts';
@@ -9,10 +8,10 @@ import { type EtcdCluster, startCluster } from '../../../support/etcd-server.ts'
 import { Random } from '../../../support/random.ts';
 import { type RandomRequest, RandomRequests } from './random-requests.ts';
 import { skipped } from '../../../support/skipped.ts';
+import { serverSubject } from '../../../support/subject.ts';
 
 const COUNT = byDepth({ full: 2_000, soak: 50_000 });
 const TIMEOUT_MS = 180_000 + COUNT * 50;
-const OWN_ETCD = fileURLToPath(new URL('../../../support/own-etcd.sh', import.meta.url));
 
 const channelTo = (cluster: EtcdCluster): Channel => {
   const [host = '', port = ''] = (cluster.endpoints[0] ?? '').split(':');
@@ -63,7 +62,13 @@ describeEtcd('random requests', (release) => {
   }
   let clusters: readonly EtcdCluster[] = [];
   beforeAll(async () => {
-    const ours = { series: '3.7', version: SERVER_VERSION, etcd: OWN_ETCD, etcdctl: '', etcdutl: undefined } as const;
+    const ours = {
+      series: '3.7',
+      version: SERVER_VERSION,
+      etcd: serverSubject(),
+      etcdctl: '',
+      etcdutl: undefined,
+    } as const;
     clusters = await Promise.all([startCluster({ release: ours }), startCluster({ release })]);
   }, TIMEOUT_MS);
   afterAll(() => Promise.all(clusters.map((cluster) => cluster.stop())));

@@ -1,5 +1,4 @@
 /** For every numeric or duration flag, checks on both servers that the value 0 means the same as in etcd. */
-import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { Channel, GrpcError } from '../../../../src/protocol/grpc/index.ts';
 import { SERVER_VERSION } from '../../../../src/server/member/versions.ts';
@@ -12,10 +11,16 @@ import { watch } from '../../../../src/protocol/wire/services/watch.ts';
 import { describeEtcd } from '../../../support/describe-etcd.ts';
 import { type EtcdCluster, startCluster } from '../../../support/etcd-server.ts';
 import { skipped } from '../../../support/skipped.ts';
+import { serverSubject } from '../../../support/subject.ts';
 
 const TIMEOUT_MS = 180_000;
-const OWN_ETCD = fileURLToPath(new URL('../../../support/own-etcd.sh', import.meta.url));
-const ours = { series: '3.7', version: SERVER_VERSION, etcd: OWN_ETCD, etcdctl: '', etcdutl: undefined } as const;
+const ours = {
+  series: '3.7',
+  version: SERVER_VERSION,
+  etcd: serverSubject(),
+  etcdctl: '',
+  etcdutl: undefined,
+} as const;
 
 const refusalOf = (work: Promise<unknown>): Promise<string> =>
   work.then(
