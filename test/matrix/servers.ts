@@ -1,6 +1,5 @@
 /** The two kinds of servers that the matrix runs on, behind one interface. Members are numbered from 0. */
 import { join } from 'node:path';
-import { vi } from 'vitest';
 import { startCluster } from '../../src/embed/index.ts';
 import { Member } from '../../src/server/member/index.ts';
 import { grpcOnly } from '../support/balancers.ts';
@@ -56,11 +55,12 @@ const unreachableUrl = (host: string, index: number): string => `http://${host}:
  */
 const advertisers = new Map<string, (index: number, own: string) => string>();
 const startMember = Member.start.bind(Member);
-vi.spyOn(Member, 'start').mockImplementation((options) => {
+// A spy would record its results, and so keep the members of all earlier cells in memory.
+Member.start = (options) => {
   const own = options.clientUrls[0]!;
   const advertised = advertisers.get(new URL(own).hostname)?.(Number(options.name.slice(1)) - 1, own);
   return startMember({ ...options, clientUrls: [advertised ?? own] });
-});
+};
 
 /** Each cluster has a loopback address of its own, so that no other test can take the port of a stopped member. */
 let clusters = 0;

@@ -26,6 +26,24 @@ const unless = (harmless: RegExp) => (error: unknown) => {
   if (!harmless.test(String(error))) throw error;
 };
 
+/**
+ * Runs one read at a time, and gives its result to all callers that came before it began. The commands of a state are
+ * checked at once, and Node.js accepts only one connection in each turn of its event loop. On a busy machine, the last
+ * of their separate reads would time out in the listen queue of an embedded member.
+ */
+function sharedRead<T>(read: () => Promise<T>): () => Promise<T> {
+  let latest: Promise<T> | undefined;
+  let waiting: Promise<T> | undefined;
+  return () => {
+    waiting ??= Promise.allSettled([latest]).then(() => {
+      waiting = undefined;
+      return read();
+    });
+    latest = waiting;
+    return waiting;
+  };
+}
+
 export class Store {
   readonly servers: Servers;
   /** Without a quorum, reads are answered by the first member alone. */
@@ -88,7 +106,7 @@ export class Store {
   }
 
   /** Returns the keys by the names that the commands see. */
-  async keys(): Promise<Keys> {
+  readonly keys = sharedRead(async (): Promise<Keys> => {
     const revision = await this.sync();
     if (!this.keysAt.has(revision)) {
       const request = { key: 'AA==', range_end: 'AA==', serializable: true };
@@ -98,16 +116,16 @@ export class Store {
       this.keysAt.set(revision, Object.fromEntries(stored.map(([key, value]) => [nameOf(key), value])));
     }
     return this.keysAt.get(revision)!;
-  }
+  });
 
   status(member = 0): Promise<{ header: Header; leader?: string; dbSize: string }> {
     return this.call('maintenance/status', {}, member);
   }
 
-  async members(): Promise<ListedMember[]> {
+  readonly members = sharedRead(async (): Promise<ListedMember[]> => {
     await this.sync();
     return (await this.call<{ members: ListedMember[] }>('cluster/member/list')).members;
-  }
+  });
 
   /** Waits until a member has applied everything that is committed. Returns its revision. */
   async sync(member = 0): Promise<string> {
