@@ -1,5 +1,8 @@
 /** The peer URLs of all members have changed, so there is no quorum with which to correct the member list. */
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { expect } from 'vitest';
+import { type Authority, issueAuthority } from '../../../../support/pki.ts';
 import { describeIncidents, firstCommandOf, type Incident } from './incident.ts';
 import { onNode } from './on-node.ts';
 import { endpointsOf, eventually, type Flags, type Host, type Scene } from './scene.ts';
@@ -31,9 +34,23 @@ async function updateAsTold(scene: Scene, host: Host): Promise<void> {
   await scene.paste(firstCommandOf(firstFix));
 }
 
+/**
+ * Puts a P-256 certificate where `--peer-auto-tls` looks for its own. etcd would generate a P-521 key, whose handshakes
+ * cost 3.3 so much CPU time that its members may not connect on a busy machine.
+ */
+async function placePeerCertificate({ name, address, dataDir }: Host, authority: Authority): Promise<void> {
+  const { cert, key } = await authority.issue({ commonName: name, hosts: [address] });
+  const folder = join(dataDir, 'fixtures', 'peer');
+  mkdirSync(folder, { recursive: true, mode: 0o700 });
+  writeFileSync(join(folder, 'cert.pem'), cert);
+  writeFileSync(join(folder, 'key.pem'), key, { mode: 0o600 });
+}
+
 const converted = (from: string, to: string, argsOf: (scene: Scene) => string[]): Pick<Incident, 'build' | 'cure'> => ({
   build: async (scene) => {
     scene.peerScheme = from;
+    const authority = await issueAuthority('peers');
+    for (const host of allThree(scene)) await placePeerCertificate(host, authority);
     const hosts = await scene.three({ 'peer-auto-tls': 'true' });
     for (const host of hosts) await host.stop();
     scene.peerScheme = to;
