@@ -25,8 +25,13 @@ const isolatedUnits = readdirSync(new URL('test/unit', import.meta.url), { recur
   .map((name) => `test/unit/${name}`)
   .filter((path) => NEEDS_OWN_PROCESS.test(readFileSync(new URL(path, import.meta.url), 'utf8')));
 
-/** A plain `doctor` judges the speed of the disk and the members, so these files need the machine for themselves. */
-const ALONE = 'test/integration/operations/doctor/healthy';
+/** The files in these folders need the machine for themselves. */
+const ALONE = [
+  // A plain `doctor` judges the speed of the disk and the members.
+  'test/integration/operations/doctor/healthy',
+  // Leases have to outlast the restarts of members, which take many times as long on a busy machine.
+  'test/integration/client/streams',
+];
 
 /** They run twice: on our server in `integration`, and on real etcd in `system`. */
 const SCENARIOS = 'test/integration/scenarios/*.test.ts';
@@ -80,9 +85,13 @@ export default defineConfig({
       ...['parity', 'slow', 'matrix', 'real-node'].map((name) => project(name, atDepth(`test/${name}`))),
       project('unit-isolated', isolatedUnits),
       project('integration', [SCENARIOS, ...QUICK]),
-      project('alone', atDepth(ALONE)),
+      project('alone', ALONE.flatMap(atDepth)),
       // And whatever lies outside of these folders: no test is left out.
-      project('system', atDepth('test'), [...OTHERS.map((name) => `test/${name}/**`), `${ALONE}/**`, ...QUICK]),
+      project('system', atDepth('test'), [
+        ...OTHERS.map((name) => `test/${name}/**`),
+        ...ALONE.map((folder) => `${folder}/**`),
+        ...QUICK,
+      ]),
     ],
     globalSetup: ['test/support/global-setup.ts'],
     // Most suites wait for servers and children more than they compute.

@@ -8,6 +8,8 @@ import { subject } from '../../../support/subject.ts';
 import type { Scene } from './scene.ts';
 
 const PATIENCE_MS = 60_000;
+/** Dozens of commands are checked at once, and each check costs the members two requests. */
+const POLL_MS = 200;
 const ENV = { PATH: process.env.PATH };
 
 /** Says either that a command is still working, or how it has exited. */
@@ -140,7 +142,7 @@ export class Running {
   /** Waits until the command has done its work after the mark. */
   async outcome(mark: string): Promise<Outcome> {
     await this.command.provoke?.(this.#scene, mark);
-    for (const start = Date.now(); Date.now() - start < PATIENCE_MS; await sleep(50)) {
+    for (const start = Date.now(); Date.now() - start < PATIENCE_MS; await sleep(POLL_MS)) {
       // At the start, a watch may miss writes made before it was created, so write again. Later it must miss nothing.
       if (mark === BEGINNING) await this.command.provoke?.(this.#scene, mark);
       if (this.#hasEnded) return `ends with ${this.#child.exitCode}: ${this.#errors}`;
