@@ -49,6 +49,7 @@ function columnOf(name: StateName, start: StartServers, route?: Route): Column {
 
 type NamedRow = Row & { readonly name: string };
 type Prepared = NamedRow & Job;
+type Checked = Result & { readonly undoneWork: string | undefined };
 
 const lineOf = ({ name, args = '' }: Prepared, { timeoutMs, directory }: World): string =>
   `${name.replace('TIMEOUT', `${timeoutMs}ms`).replaceAll('HOME', directory)} ${args}`.trimEnd();
@@ -109,7 +110,7 @@ const describeResults = (results: readonly Result[]): string =>
 
 const claimsSuccess = ({ disclaimer }: Row, { code, err }: Result): boolean => code === 0 && !disclaimer?.test(err);
 
-async function runJob(world: World, job: Prepared, state: Column, step: number): Promise<Result[]> {
+async function runJob(world: World, job: Prepared, state: Column, step: number): Promise<Checked[]> {
   const { lacks, run } = state;
   const memberIds = async () => (await world.store.members()).map(({ ID }) => ID).sort();
   const [before, members] = await Promise.all([world.store.keys(), memberIds(), job.beforeRun?.()]);
@@ -125,17 +126,19 @@ async function runJob(world: World, job: Prepared, state: Column, step: number):
     const others = (keys: Keys) => Object.entries(keys).filter(([key]) => !job.writes || !key.startsWith(job.writes));
     expect(others(after).join('\n'), 'the keys that must not change').toBe(others(before).join('\n'));
     if (job.changes !== 'members') expect(await memberIds()).toEqual(members);
+    const checked: Checked[] = [];
     for (const result of results) {
       const outcome = { ...result, state: state.name, lacks, before, after };
       const text = result.out + result.err;
       for (const { password } of [ROOT, APP_USER]) expect(text).not.toContain(password);
       expect(result.err, 'a crash').not.toMatch(/TypeError|Cannot read prop|is not a function|\n {4}at .*:\d+:\d+/);
       await job.safety?.(outcome);
+      checked.push({ ...result, undoneWork: job.undoneWork?.(outcome) });
       if (claimsSuccess(job, result)) await job.goal(outcome);
       else if (result.code !== 130) expect(text, 'a failure names its cause').not.toBe('');
       if (isUndone && result.code === 0) await checkUndo(world, env, outcome, line.includes('--save-first'));
     }
-    return results;
+    return checked;
   } catch (error) {
     if (error instanceof Error) error.message += `\n${describeResults(results)}`;
     throw error;
@@ -147,7 +150,7 @@ async function runRows(rows: readonly NamedRow[], state: Column, timeoutMs: numb
   const counts = state.run ? await countSteps(rows) : [];
   return inWorld(rows, state, async (world, jobs) => {
     world.timeoutMs = timeoutMs;
-    const runs: Promise<Result[]>[] = [];
+    const runs: Promise<Checked[]>[] = [];
     for (const [at, job] of jobs.entries()) {
       runs.push(runJob(world, job, state, Math.ceil(MIDWAY * (counts[at] ?? 0))));
       // An event applies to one command, so wait for the earlier commands first.
@@ -160,16 +163,17 @@ async function runRows(rows: readonly NamedRow[], state: Column, timeoutMs: numb
 
 /**
  * Checks for false alarms, since a command that refuses everything would be safe too. A command must succeed if nothing
- * that it needs is missing, and must not report a lost quorum that exists. On a busy machine, both checks may need a
- * longer timeout.
+ * that it needs is missing, must do its share of the work if it fails, and must not report a lost quorum that exists.
+ * On a busy machine, these checks may need a longer timeout.
  */
-async function checkAlarms(row: NamedRow, state: Column, first: Result[]): Promise<void> {
+async function checkAlarms(row: NamedRow, state: Column, first: Checked[]): Promise<void> {
   const { name, lacks } = state;
   const mustSucceed = (row.succeedsIn ?? name) === name && !row.needs.some((need) => lacks.includes(need));
   const hasQuorum = !row.isOffline && !lacks.includes('quorum') && !lacks.includes('solitude');
-  const falseAlarm = (results: Result[]): string | undefined => {
+  const falseAlarm = (results: Checked[]): string | undefined => {
     if (mustSucceed && !results.some((result) => claimsSuccess(row, result))) return 'has to succeed';
-    return hasQuorum && results.some(({ out, err }) => DENIES_QUORUM.test(out + err)) ? 'denies the quorum' : undefined;
+    if (hasQuorum && results.some(({ out, err }) => DENIES_QUORUM.test(out + err))) return 'denies the quorum';
+    return results.find(({ undoneWork }) => undoneWork !== undefined)?.undoneWork;
   };
   if (falseAlarm(first) === undefined) return;
   const second = await (await runRows([row], state, secondTimeoutMs(state)))[0]!;

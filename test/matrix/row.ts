@@ -20,6 +20,11 @@ export interface Job {
   readonly goal: (outcome: Outcome) => unknown;
   /** Asserts that nothing outside the cluster was lost, whatever the exit code. */
   readonly safety?: (outcome: Outcome) => unknown;
+  /**
+   * Names the work that the command has left undone, although it has to do that work even if it fails. Such a run is
+   * repeated with a longer timeout.
+   */
+  readonly undoneWork?: (outcome: Outcome) => string | undefined;
 }
 
 /**

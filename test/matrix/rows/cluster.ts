@@ -63,10 +63,11 @@ const defragmentationOfEndpoints: Row = {
         expect(lacks).not.toContain('answers');
         expect(count()).toBeGreaterThanOrEqual(lacks.includes('addresses') ? 1 : lacks.includes('agreement') ? 2 : 3);
       },
-      safety({ state, lacks, err }) {
-        if (lacks.includes('addresses') || err.includes('is still defragmenting')) return;
-        if (state === 'first endpoint down') expect(count()).toBe(3);
-        if (state.endsWith('member down')) expect(count()).toBe(2);
+      undoneWork({ state, lacks }) {
+        if (lacks.includes('addresses')) return undefined;
+        const running = state === 'first endpoint down' ? 3 : state.endsWith('member down') ? 2 : undefined;
+        if (running === undefined || count() === running) return undefined;
+        return `has defragmented ${count()} of the ${running} running members`;
       },
     };
   },
