@@ -1,7 +1,7 @@
 /** `-w prometheus`. test/slow/cli/prometheus.test.ts gives the output to Prometheus' own programs. */
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { doctorMetrics } from '../../../../src/cli/command-parts/doctor-metrics.ts';
 import { type Client, ClientError } from '../../../../src/client/index.ts';
 import { type CliRun, runCli, runOffline } from '../../../support/cli.ts';
@@ -59,6 +59,9 @@ describe('snapshot verify -w prometheus', () => {
     ['a truncated file', () => [scratch.put('short.db', snapshot.subarray(0, snapshot.length / 2))], 'fail', 'damaged'],
     ['an invalid option', () => ['.', '--max-age=0s'], 'unknown', 'not-checked'],
   ])('%s gives a failing verdict, with the error and the exit code of the text', async (_, argv, level, code) => {
+    // An error may give the age of a backup in seconds, so both runs must see the same time.
+    vi.useFakeTimers({ toFake: ['Date'] });
+    onTestFinished(() => void vi.useRealTimers());
     const words = argv();
     const [run, text] = [await metrics(...words), await verify(words)];
     expect([run.code, run.err]).toEqual([text.code, text.err]);
