@@ -120,10 +120,11 @@ function exceptionsIn(situation: Situation): Exception[] {
         !isCopied && mayBeStale(newest),
         { codes: twin === undefined ? ['stale'] : ['stale', 'cluster'], advice: ADVICE.zone },
       ],
-      // The first backup of a twin looks like a job that was renamed and now saves the wrong cluster.
+      // The first backup of a twin looks like a job that was renamed and now saves the wrong cluster. Earlier
+      // files that were cut short do not show which cluster they come from.
       [
         twin !== undefined &&
-          runs.length === 1 &&
+          runs.filter(({ failure }) => failure !== 'cut short').length === 1 &&
           (!(twin + scheme).includes('/') || (!isCopied && mayBeStale(newest))),
         { codes: ['history', 'lost'], advice: ADVICE.twin },
       ],
@@ -164,7 +165,10 @@ const CASES = SCHEMES.map(
 /** The job of etcd 3.3 copies yesterday's file, and neither its name nor an mtime has the time of day. */
 const COPY_WITHOUT_TIME = { scheme: 'etcd-%Y%m%d.db', release: '3.3', twin: 'twin/', seed: 52_873_122_901 } as const;
 
-it.each(DEPTH === 'gate' ? CASES.filter((_, at) => at % 5 === 2) : [...CASES, COPY_WITHOUT_TIME])(
+/** The twin's files are cut short for six nights, so that the folder then has only one sound backup of the twin. */
+const ONE_SOUND_TWIN = { scheme: 'etcd-%d%b%Y.db', release: '3.5', twin: 'twin-', seed: 34_759_577_807 } as const;
+
+it.each(DEPTH === 'gate' ? CASES.filter((_, at) => at % 5 === 2) : [...CASES, COPY_WITHOUT_TIME, ONE_SOUND_TWIN])(
   'the strict backup check passes no failed job, and fails no healthy job: $scheme, etcd $release, twin $twin, seed $seed',
   async ({ scheme, release, twin, seed }) => {
     const random = new Random(seed);
