@@ -13,8 +13,16 @@ const { steps } = blocksOf(readFileSync('docs/guides/recovery.md', 'utf8')).find
   notRun?.includes('v2-keys.test.ts'),
 )!;
 
+const example = steps.map(({ command }) => command).join('\n');
+
+const ALIASES = [
+  ['no alias', ''],
+  ['an alias with a variable', 'alias etcdctl="ETCDCTL_API=3 etcdctl"'],
+  ['an alias with a semicolon', 'alias etcdctl="export ETCDCTL_API=3; etcdctl"'],
+];
+
 describeReleases([findRelease('3.3') ?? []].flat(), 'etcd', (release) => {
-  it("the manual's example copies a v2 key to v3, and leaves the v2 key in place", async () => {
+  it.each(ALIASES)("with %s, the manual's example copies a v2 key to v3 only if it can read it", async (_, alias) => {
     const cluster = await startCluster({ release });
     onTestFinished(() => cluster.stop());
     const bin = join(cluster.directory, 'bin');
@@ -31,8 +39,11 @@ describeReleases([findRelease('3.3') ?? []].flat(), 'etcd', (release) => {
       return stdout.toString();
     };
 
+    expect(await shell(`${alias}\nexec 2>&1\n${example}`)).toContain('Key not found');
+    expect(await shell('ETCDCTL_API=3 "$GO" get /app/color')).toBe('');
+
     await shell('"$GO" set /app/color blue');
-    expect(await shell(steps.map(({ command }) => command).join('\n'))).toBe(steps.map(({ shown }) => shown).join(''));
+    expect(await shell(`${alias}\n${example}`)).toBe(steps.map(({ shown }) => shown).join(''));
     expect(await shell('ETCDCTL_API=3 "$GO" get /app/color')).toBe('/app/color\nblue\n');
     expect(await shell('"$GO" get /app/color')).toBe('blue\n');
   });
