@@ -13,7 +13,8 @@ const RUNNING_LEARNER = [
   'ID=$(etcdctl member list | grep unstarted | cut -d, -f1)',
   'hold learner m9',
   'until etcdctl member list | grep "$ID, started"; do sleep 0.05; done',
-  // The leader has to hear of it too.
+  '(cd "$CLUSTER" && await-caught-up client-m9:1 "$PORT")',
+  // The learner's acknowledgement has to reach the leader too.
   'sleep 1',
 ].join('\n');
 const WITHOUT_LEARNER_WORDS = ['a learner is added as learner'] as const;

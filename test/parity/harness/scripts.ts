@@ -29,6 +29,28 @@ cd "$CLUSTER" && exec "$ETCD" --name "$1" --data-dir "$(mktemp -d -p .)" --initi
 `;
 
 /**
+ * Waits until a learner has applied every entry that the leader has applied. The member list shows a learner as started
+ * before that learner has written any entry to its disk.
+ */
+const AWAIT_CAUGHT_UP = `#!/usr/bin/env node
+const { get } = require('node:http');
+const { text } = require('node:stream/consumers');
+const { setTimeout: sleep } = require('node:timers/promises');
+
+async function appliedIndex(address) {
+  const request = { ...address, path: '/metrics' };
+  const response = await new Promise((resolve, reject) => get(request, resolve).on('error', reject));
+  return Number(/^etcd_server_proposals_applied_total (.+)$/m.exec(await text(response))[1]);
+}
+
+(async () => {
+  const [learnerSocket, leaderPort] = process.argv.slice(2);
+  const wanted = await appliedIndex({ host: '127.0.0.1', port: leaderPort });
+  while ((await appliedIndex({ socketPath: learnerSocket }).catch(() => 0)) < wanted) await sleep(50);
+})();
+`;
+
+/**
  * Waits for the start of a second in which a member with these sorted peer URLs gets a typical id (see ids.ts). The id
  * is the start of a SHA-1 of the URLs and the time.
  */
@@ -49,6 +71,7 @@ export const SETUP_SCRIPTS = {
   revision: REVISION,
   hold: HOLD,
   learner: LEARNER,
+  'await-caught-up': AWAIT_CAUGHT_UP,
   'await-typical-id': AWAIT_TYPICAL_ID,
   'await-no-echo': AWAIT_NO_ECHO,
 };
