@@ -1,5 +1,6 @@
 import { tmpdir } from 'node:os';
 import { nodeFiles } from '../base/index.ts';
+import { untilAnswered } from '../client/concurrency/index.ts';
 import { within } from '../client/index.ts';
 import { type KeyPages, type PagesRequest, readPages } from '../client/pages.ts';
 import { readAhead } from '../client/read-ahead.ts';
@@ -11,7 +12,7 @@ import {
   RangeRequest_SortOrder as SortOrder,
   RangeRequest_SortTarget as SortTarget,
 } from '../protocol/wire/index.ts';
-import type { PackedKeyValues } from '../protocol/wire/packed-range.ts';
+import type { PackedKeyValues, PackedRange } from '../protocol/wire/packed-range.ts';
 import { BOOLEAN, CALL, COUNT, int64, oneOf, REVISION, type Rule, type Rules } from './check.ts';
 import type { Connection } from './connection.ts';
 import type { WireRange } from './keys.ts';
@@ -80,13 +81,31 @@ export type Pages = KeyPages<PackedKeyValues>;
 export const prefetched = (pages: AsyncIterable<PackedKeyValues>): AsyncIterable<PackedKeyValues> =>
   readAhead(pages, { files: nodeFiles, directory: tmpdir(), memoryBytes: READ_AHEAD_MEMORY_BYTES });
 
+const sendPage = (connection: Connection, page: Init<RangeRequest>, options: CallOptions): Promise<PackedRange> =>
+  connection.send({ method: 'KV/Range', key: page.key }, options, ({ kv }, bounds) => kv.packedRange(page, bounds));
+
 /** @throws ClientError */
 export const pagesOf = (connection: Connection, request: PagesRequest, options: CallOptions): Promise<Pages> =>
-  readPages(
+  readPages((page) => sendPage(connection, page, options), request);
+
+/**
+ * Like `pagesOf`, but the timeout limits only the first page. The later pages wait through an outage until the signal
+ * fires, as the watch does that they belong to.
+ * @throws ClientError
+ */
+export async function lastingPagesOf(connection: Connection, range: WireRange, options: CallOptions): Promise<Pages> {
+  const unlimited = { ...options, timeoutMs: Number.POSITIVE_INFINITY };
+  let hasFirstPage = false;
+  const pages = await readPages(
     (page) =>
-      connection.send({ method: 'KV/Range', key: page.key }, options, ({ kv }, bounds) => kv.packedRange(page, bounds)),
-    request,
+      hasFirstPage
+        ? untilAnswered(() => sendPage(connection, page, unlimited), connection.bounds(unlimited))
+        : sendPage(connection, page, options),
+    range,
   );
+  hasFirstPage = true;
+  return pages;
+}
 
 /**
  * Yields the result of a range request in pages.

@@ -1,5 +1,6 @@
 import { childController, rawText } from '../base/index.ts';
 import type { WatchOptions as StreamOptions, WatchSpec, WatchUpdate } from '../client/index.ts';
+import { isFutureRevision } from '../client/pages.ts';
 import { type KeyEvent, putEvent } from '../client/watch/replica.ts';
 import { Event_EventType, WatchCreateRequest_FilterType as Filter } from '../protocol/wire/index.ts';
 import { BOOLEAN, CALL, checkFields, int64, oneOf, REVISION } from './check.ts';
@@ -9,7 +10,7 @@ import { EtcdError, invalid, reasonOfText, toEtcdError } from './errors.ts';
 import type { WireRange } from './keys.ts';
 import { OneByOne } from './one-by-one.ts';
 import type { CallOptions, WatchOptions } from './options.ts';
-import { type Pages, pagesOf, prefetched } from './reads.ts';
+import { lastingPagesOf, type Pages, prefetched } from './reads.ts';
 import type { Scope } from './scope.ts';
 import { publish } from './tracing.ts';
 
@@ -41,7 +42,7 @@ export async function watch<Value>(
   const stop = childController(options.signal);
   const limits = { ...options, signal: stop.signal };
   try {
-    const existing = initial ? await pagesOf(connection, range, limits) : undefined;
+    const existing = initial ? await lastingPagesOf(connection, range, limits) : undefined;
     const events = await openWatch(connection, range, limits, {
       startRevision: existing ? existing.revision + 1n : int64(fromRevision ?? 0n),
       prevKv: previous,
@@ -50,7 +51,7 @@ export async function watch<Value>(
       readAt: existing?.header,
     });
     const changes = new OneByOne<KeyEvent | Progress, Change<Value> | Progress>(
-      allEvents(existing, events, progress, stop),
+      allEvents(existing, events, progress, stop, connection.closed),
       (event) => (event.type === 'progress' ? event : changeOf(scope, event)),
       () => stop.abort(),
     );
@@ -70,12 +71,16 @@ async function* allEvents(
   events: Events,
   marksEnd: boolean,
   stop: AbortController,
+  closed: AbortSignal,
 ): Events {
   try {
     if (existing) for await (const kvs of prefetched(existing.pages)) yield Array.from(kvs, putEvent);
     if (existing && marksEnd) yield [{ type: 'progress', revision: existing.revision }];
     yield* events;
   } catch (error) {
+    if (closed.aborted) return;
+    if (isFutureRevision(error))
+      throw new EtcdError('compacted', 'the cluster was restored or replaced while the existing keys were read');
     throw toEtcdError(error);
   } finally {
     stop.abort();
