@@ -23,7 +23,7 @@ const TEXTS = {
   corrupt: /etcdserver: corrupt cluster$/,
   'deadline-exceeded': /context deadline exceeded/,
   /** The server or a proxy ended the request. */
-  'given-up': /^(etcdserver: )?(context (deadline exceeded|canceled)|request cancell?ed)$/,
+  'given-up': /(^|desc = )(etcdserver: )?(context (deadline exceeded|canceled)|request cancell?ed)$/,
 
   unhealthy: /etcdserver: unhealthy cluster$/,
   'too-few-started': /failed due to not enough started members$/,

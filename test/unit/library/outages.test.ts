@@ -3,7 +3,7 @@ import { systemClock } from '../../../src/base/index.ts';
 import { connect } from '../../../src/library/index.ts';
 import { openEtcd } from '../../../src/library/open.ts';
 import { doctor } from '../../../src/library/operations/index.ts';
-import type { Address } from '../../../src/protocol/grpc/index.ts';
+import { type Address, GrpcError, StatusCode } from '../../../src/protocol/grpc/index.ts';
 import { GrpcServer, openPipe } from '../../../src/protocol/grpc/server/index.ts';
 import { kv } from '../../../src/protocol/wire/services/kv.ts';
 import { eventually, linkTo, open, setUp } from './support.ts';
@@ -139,3 +139,24 @@ it('close() waits until a cancelled election leader has resigned in etcd', async
   cluster.clients.heal();
   expect(await cluster.dump()).toEqual({});
 });
+
+it.each(['etcdserver: request cancelled', 'context canceled'])(
+  'a write that the server gives up with "%s" and the code Unknown fails as unavailable',
+  async (details) => {
+    const server = new GrpcServer({ clock: systemClock });
+    onTestFinished(() => server.stop());
+    server.unary(kv.put, () => Promise.reject(new GrpcError(StatusCode.Unknown, details)));
+    const dial = () => {
+      const { near, far } = openPipe();
+      server.accept(far, { address: 'in-process' });
+      return near;
+    };
+    const etcd = await openEtcd<string>({ endpoints: '127.0.0.1:1', timeoutMs: 60_000 }, { connect: dial });
+    onTestFinished(() => etcd.close());
+    await expect(etcd.put('a', '')).rejects.toMatchObject({
+      reason: 'unavailable',
+      mayHaveBeenApplied: true,
+      message: expect.stringContaining(details),
+    });
+  },
+);
