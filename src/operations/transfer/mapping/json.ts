@@ -9,7 +9,9 @@ const LITERAL = new RegExp(String.raw`(?:${JSON_NUMBER}|[Tt]rue|[Ff]alse|null)(?
 const COMMENT = /(?:\/\/|(?<!\S)#)[^\r\n]*|\/\*[^]*?\*\//y;
 /** A key with a colon in it needs a space before its value, as in YAML. */
 const BARE_KEY = /[\p{L}\p{N}_$./@:-]+(?=:\s)|[\p{L}\p{N}_$./@-]+(?=\s*:)/uy;
-const BARE_VALUE = /(?<=:\s+)[\p{L}\p{N}_./][\p{L}\p{N}_./@:+-]*(?=[\s,}])|(?<!:)\p{L}[\p{L}\p{N}_.-]*(?=[\s,\]])/uy;
+/** A word that ends with a colon is no value, because YAML reads that word as a key. */
+const BARE_VALUE =
+  /(?<=:\s+)[\p{L}\p{N}_./][\p{L}\p{N}_./@:+-]*(?<!:)(?=[\s,}])|(?<!:)\p{L}[\p{L}\p{N}_.-]*(?=[\s,\]])/uy;
 /** Such a word is a damaged literal or another language's literal, and is not meant as text. */
 const NEAR_LITERAL = /^(?:tru?|fals?|nul?|none|nan|undefined)$|^(?:true|false|null)|(?:true|false|null)$/i;
 /** A backslash is an escape in JavaScript and an ordinary character in YAML, so it has two meanings. */

@@ -16,6 +16,7 @@ interface Frame {
   /** The nodes directly in this node. In a map, keys and values alternate. */
   readonly children: unknown[];
   readonly childStarts: number[];
+  readonly childEnds: number[];
   /** The line with the lowest indentation among those that continue a quoted scalar in this node. */
   continuation: Continuation | undefined;
 }
@@ -42,6 +43,9 @@ const JSON_MEMBER_END = new RegExp(String.raw`^${JSON_WORD}\s*[,}]$`);
 
 /** A line that could be a key with its value, an item of a list or a comment. */
 const ENTRY = /^(?:#|-\s|.*:\s)/;
+
+/** A comment, an anchor, a tag or the dash of an item. */
+const BETWEEN_ITEMS = /#.*|\S+/g;
 
 const LINE_BEFORE = /(?<=^(.*))/my;
 const LINE_BEFORE_DASH = /(?<=^([ ?:-]*)-(?:\s+#.*)*\s+)/my;
@@ -72,7 +76,8 @@ export class YamlChecks {
   /** The listener for js-yaml. @throws MappingError */
   readonly follow = (event: EventType, state: ParserState): void => {
     if (event === 'open') {
-      this.#frames.push({ start: state.position, children: [], childStarts: [], continuation: undefined });
+      const start = state.position;
+      this.#frames.push({ start, children: [], childStarts: [], childEnds: [], continuation: undefined });
       return;
     }
     const frame = this.#frames.pop();
@@ -82,6 +87,7 @@ export class YamlChecks {
     if (parent === undefined) return this.#checkDocument(frame, state.result);
     parent.children.push(state.tag === MERGE_TAG ? MERGE : state.result);
     parent.childStarts.push(frame.start);
+    parent.childEnds.push(state.position);
     parent.continuation = lowerOf(parent.continuation, frame.continuation);
   };
 
@@ -105,7 +111,7 @@ export class YamlChecks {
     if (typeof state.anchor === 'string') this.#anchored.add(node);
     // js-yaml first tries to read a node as the key of a map. If no colon follows, that child is the node itself.
     if (frame.children.at(-1) === node) return;
-    if (Array.isArray(node)) this.#checkList(frame, node);
+    if (Array.isArray(node)) this.#checkList(frame, node, state.position);
     else this.#checkMap(frame, node);
     if (frame.continuation !== undefined && !this.#matches(/(?<=[\]}])/y, state.position)) {
       this.#checkIndentation(frame, frame.continuation, Array.isArray(node));
@@ -133,9 +139,9 @@ export class YamlChecks {
     if (!this.#matches(/[ \t]*["']/y, start)) return;
     const lines = [...this.#text.slice(start, position).matchAll(/[\r\n]( *)(\S.*)/g)];
     // A quote that was left open ends by accident, within a later entry. Other text, such as PEM or JSON, is one value.
+    const endsInEntry = ENTRY.test(lines.at(-1)?.[2] ?? '') && !/^\s*[[{].*[\]}]\s*$/s.test(text);
     // If text follows the closing quote directly, that quote was meant to open a key.
-    const endsInEntry = ENTRY.test(lines.at(-1)?.[2] ?? '') || this.#matches(/(?<=["'])[^\s,:\]}]/y, position);
-    if (!endsInEntry || /^\s*[[{].*[\]}]\s*$/s.test(text)) return;
+    if (!endsInEntry && !this.#matches(/(?<=["'])[^\s,:\]}]/y, position)) return;
     for (const [, spaces = ''] of lines) {
       frame.continuation = lowerOf(frame.continuation, { indent: spaces.length, start });
     }
@@ -181,8 +187,9 @@ export class YamlChecks {
   }
 
   /** In brackets, `key: value` is a map without a node of its own. */
-  #checkList({ children, childStarts }: Frame, list: readonly unknown[]): void {
-    if (list.length > children.length) this.#checkDashes(childStarts);
+  #checkList(frame: Frame, list: readonly unknown[], end: number): void {
+    const { children, childStarts } = frame;
+    if (list.length > children.length) this.#checkDashes(frame, end);
     let at = 0;
     for (const item of list) {
       if (isMap(item) && children[at] !== item) {
@@ -192,12 +199,20 @@ export class YamlChecks {
     }
   }
 
-  /** After an empty item, js-yaml takes a dash with a lower indentation for the next item. */
-  #checkDashes(starts: readonly number[]): void {
-    const [first = 0] = starts;
-    const column = this.#dashColumn(first);
-    const stray = starts.find((start) => (this.#dashColumn(start) ?? column) !== column);
-    if (column !== undefined && stray !== undefined) throw this.#error(stray, 'bad indentation of a sequence entry');
+  /**
+   * After an empty item, js-yaml takes a dash with a lower indentation for the next item. An empty item has no node, so
+   * the dashes are looked for in the text between the nodes.
+   */
+  #checkDashes({ start, childStarts, childEnds }: Frame, end: number): void {
+    const dashes = [start, ...childEnds].flatMap((from, gap) =>
+      [...this.#text.slice(from, childStarts[gap] ?? end).matchAll(BETWEEN_ITEMS)]
+        .filter(([token]) => token === '-')
+        .map(({ index }) => from + index),
+    );
+    const columnOf = (at: number): number | undefined => this.#capture(LINE_BEFORE, at)?.length;
+    const column = columnOf(dashes[0] ?? start);
+    const stray = dashes.find((dash) => columnOf(dash) !== column);
+    if (stray !== undefined) throw this.#error(stray, 'bad indentation of a sequence entry');
   }
 
   /** The column of the dash before an item of a list. */

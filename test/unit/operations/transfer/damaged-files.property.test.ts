@@ -75,7 +75,9 @@ function checkJson(file: string, pairs: Pairs): void {
   // A line --- before or after the object is YAML's mark of a document.
   const expected = attempt(() => JSON5.parse<Record<string, unknown>>(file.replace(/^---\n|\n---\n$/, '')));
   // Numbers that JSON lacks, such as .5 and 0x80, keep their text, as they do in YAML.
-  if (expected === undefined || /: (\.\d|0x|\d+\.\D)/.test(file)) return checkYaml(file, pairs);
+  if (expected !== undefined && /: (\.\d|0x|\d+\.\D)/.test(file)) return checkYaml(file, pairs);
+  // Neither parser knows both bare words and these comments, and a comment means the same as a space.
+  if (expected === undefined) return checkYaml(file.replace('/* c */', ' '), pairs);
   const read = pairs.map(([key, value]) => [key, typeof expected[key] === 'string' ? value : JSON.parse(value)]);
   expect(Object.fromEntries(read)).toEqual(expected);
 }
@@ -88,8 +90,14 @@ function membersOf(map: YAMLMap, document: Document): Map<string, unknown> {
   for (const { key, value } of map.items) {
     const node = resolved(value, document);
     expect(isScalar(resolved(key, document))).toBe(true);
-    if (textOf(key) !== '<<' || !isMap(node)) members.set(textOf(resolved(key, document)), node);
-    else for (const [inner, merged] of membersOf(node, document)) members.set(inner, members.get(inner) ?? merged);
+    const sources = isSeq(node) ? node.items.map((item) => resolved(item, document)) : [node];
+    if (textOf(key) !== '<<' || !sources.every(isMap)) {
+      members.set(textOf(resolved(key, document)), node);
+      continue;
+    }
+    for (const [inner, merged] of sources.flatMap((source) => [...membersOf(source, document)])) {
+      members.set(inner, members.get(inner) ?? merged);
+    }
   }
   return members;
 }
@@ -132,6 +140,9 @@ function documentsOf(file: string): Document[] {
   const lineEnd = first?.message.startsWith('Missing closing') ? file.indexOf('\n', first.pos[0]) + 1 : 0;
   if (lineEnd > 0 && file.length < 2000)
     return documentsOf(file.slice(0, lineEnd) + file.slice(lineEnd).replace(/^\n*/, '$&        '));
+  // The package takes an escaped quote at the end of a line for the closing quote, and rejects a tab that indents no data.
+  const respaced = file.replace(/\\"\n(?=\S)/, '$&        ').replace(/^\t(?=---\n)|(?<=\n)\t$/, '');
+  if (first !== undefined && respaced !== file) return documentsOf(respaced);
   expect(errors.map(({ message }) => message)).toEqual([]);
   return documents;
 }
@@ -174,6 +185,32 @@ it.each([
   },
 );
 
-it('a quote that is closed by the opening quote of the next key is refused', async () => {
-  await expect(pairsOf('"mode": "on\n"a b": []\n', { fileName: 'seed.yaml' })).rejects.toThrow('a quote is not closed');
+it.each(['"mode": "on\n"a b": []\n', 'mode: "[]\n"007":\n  - a: 1\n'])(
+  'the quote in %j that is closed by the opening quote of the next key is refused',
+  async (file) => {
+    await expect(pairsOf(file, { fileName: 'seed.yaml' })).rejects.toThrow('a quote is not closed');
+  },
+);
+
+it.each(['a:\n  -\n- x\n', 'a:\n  - - #c\n  - x\n', 'a:\n  - -\n  -\n', 'a:\n  - x\n  -\n-\n  - y\n'])(
+  'the dash in %j that follows an empty item with a lower indentation is refused',
+  async (file) => {
+    await expect(pairsOf(file, { fileName: 'seed.yaml' })).rejects.toThrow('bad indentation of a sequence entry');
+  },
+);
+
+it('a list with empty items is read, whatever dashes its anchor, comments and values contain', async () => {
+  const file = 'a: &x-y # - c\n  -\n  - |\n    -\n     - z\n  - # - c\n  - - 1\n    - -2\n  -\nb: *x-y\n';
+  const list = JSON.stringify([null, '-\n - z\n', null, [1, -2], null]);
+  expect(await pairsOf(file, { fileName: 'seed.yaml' })).toEqual([
+    ['a', list],
+    ['b', list],
+  ]);
 });
+
+it.each(['{"a": {"port": 808: , "b": 1}}', '{"host": db1:, "b": 1}', '{"host": db1:}'])(
+  'the word that ends with a colon in %s is refused',
+  async (file) => {
+    await expect(pairsOf(file, { fileName: 'seed.json' })).rejects.toThrow(OperationError);
+  },
+);
