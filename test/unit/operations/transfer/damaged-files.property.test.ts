@@ -140,8 +140,12 @@ function documentsOf(file: string): Document[] {
   const lineEnd = first?.message.startsWith('Missing closing') ? file.indexOf('\n', first.pos[0]) + 1 : 0;
   if (lineEnd > 0 && file.length < 2000)
     return documentsOf(file.slice(0, lineEnd) + file.slice(lineEnd).replace(/^\n*/, '$&        '));
-  // The package takes an escaped quote at the end of a line for the closing quote, and rejects a tab that indents no data.
-  const respaced = file.replace(/\\"\n(?=\S)/, '$&        ').replace(/^\t(?=---\n)|(?<=\n)\t$/, '');
+  // The package takes an escaped quote at the end of a line for the closing quote. It also rejects a tab that indents no
+  // data, and a key in the line of the first ---, although neither changes the meaning.
+  const respaced = file
+    .replace(/\\"\n(?=\S)/, '$&        ')
+    .replace(/^\t(?=---\n)|(?<=\n)\t$/, '')
+    .replace(/^---[ \t]+/, '---\n');
   if (first !== undefined && respaced !== file) return documentsOf(respaced);
   expect(errors.map(({ message }) => message)).toEqual([]);
   return documents;
