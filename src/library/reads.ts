@@ -89,8 +89,8 @@ export const pagesOf = (connection: Connection, request: PagesRequest, options: 
   readPages((page) => sendPage(connection, page, options), request);
 
 /**
- * Like `pagesOf`, but the timeout limits only the first page. The later pages wait through an outage until the signal
- * fires, as the watch does that they belong to.
+ * Like `pagesOf`, but the timeout limits only the first page. The later pages are part of a running watch, so they
+ * wait through an outage until the signal fires.
  * @throws ClientError
  */
 export async function lastingPagesOf(connection: Connection, range: WireRange, options: CallOptions): Promise<Pages> {

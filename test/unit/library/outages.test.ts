@@ -141,7 +141,7 @@ it('close() waits until a cancelled election leader has resigned in etcd', async
 });
 
 it.each(['etcdserver: request cancelled', 'context canceled'])(
-  'a write that the server gives up with "%s" and the code Unknown fails as unavailable',
+  'a write fails as unavailable if the server answers "%s" with the code Unknown',
   async (details) => {
     const server = new GrpcServer({ clock: systemClock });
     onTestFinished(() => server.stop());
