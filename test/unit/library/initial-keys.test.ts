@@ -1,6 +1,10 @@
 /** A watch with `initial` reads most of the existing keys after it has resolved, so those reads must outlast faults too. */
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { expect, it, vi } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { runOffline } from '../../support/cli.ts';
 import type { Link } from '../../support/link.ts';
 import { lastingPorts } from '../../support/ports.ts';
 import { linkTo, open, setUp } from './support.ts';
@@ -59,6 +63,24 @@ it('a watch ends as compacted if the cluster is restored to a revision before it
   link.close();
   const failure = keysUpTo('k99').catch((error: unknown) => error);
   await linkTo((await setUp({ seed: 1 })).cluster, port);
+  expect(await failure).toMatchObject({ reason: 'compacted' });
+});
+
+it('a watch ends as compacted if a restore with --bump-revision has passed the revision of its existing keys', async () => {
+  const { cluster, link, port, keysUpTo } = await startWatch();
+  const dataDir = mkdtempSync(join(tmpdir(), 'initial-keys-'));
+  onTestFinished(() => rmSync(dataDir, { recursive: true }));
+  const snapshot = join(dataDir, 'backup.db');
+  writeFileSync(snapshot, await cluster.snapshot());
+  link.close();
+  const failure = keysUpTo('k99').catch((error: unknown) => error);
+  const peerUrl = 'http://m1.invalid:2380';
+  const member = ['--name=m1', `--initial-cluster=m1=${peerUrl}`, `--initial-advertise-peer-urls=${peerUrl}`];
+  const flags = [...member, `--data-dir=${dataDir}/m1`, '--bump-revision=1000', '--mark-compacted'];
+  expect(await runOffline('etcdutl', ['snapshot', 'restore', snapshot, ...flags])).toMatchObject({ code: 0 });
+  const restored = await setUp({ storage: 'disk', dataDir });
+  expect(await restored.etcd.put('k99', '')).toBeGreaterThan(1000n);
+  await linkTo(restored.cluster, port);
   expect(await failure).toMatchObject({ reason: 'compacted' });
 });
 
