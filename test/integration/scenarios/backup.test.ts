@@ -5,6 +5,7 @@ import {
   mkdtempSync,
   readdirSync,
   readFileSync,
+  renameSync,
   rmSync,
   truncateSync,
   utimesSync,
@@ -27,10 +28,28 @@ describeTogether('snapshot save --dir', {}, (scene) => {
   const save = async (...flags: string[]): Promise<string> => {
     const argv = ['snapshot', 'save', `--dir=${directory}`, `--endpoints=${scene.cluster.endpoints.join()}`, ...flags];
     const { code, out, err } = await runCli(argv, openClient);
-    const warning = expect.stringMatching(/^Warning: \S+-r1.db is damaged.*\n$/);
+    const warning = expect.stringMatching(/^Warning: .+-r1.db is damaged.*\n$/);
     expect({ code, err }).toEqual({ code: 0, err: flags.length > 0 ? warning : '' });
     return out.trim();
   };
+
+  it.each([
+    ['--keep-last=3', ['15T12', '15T11']],
+    ['--keep-daily=3', ['15T12', '14T12']],
+    ['--keep-weekly=3', ['15T12', '08T12']],
+  ])('`snapshot save --dir %s` keeps the new snapshot, and the snapshots of January %j', async (flag, kept) => {
+    const folder = mkdtempSync(join(tmpdir(), 'retention-'));
+    const argv = ['snapshot', 'save', `--dir=${folder}`, `--endpoints=${scene.cluster.endpoints.join()}`];
+    for (const time of ['01T12', '08T12', '14T12', '15T11', '15T12']) {
+      const path = (await runCli(argv, openClient)).out.trim();
+      renameSync(path, path.replace(/\d{8}T\d{6}Z/, `202001${time}0000Z`));
+    }
+    expect(await runCli([...argv, flag], openClient)).toMatchObject({ code: 0, err: '' });
+    const times = readdirSync(folder)
+      .sort()
+      .map((name) => /-202001(\d\dT\d\d)/.exec(name)?.[1] ?? 'new');
+    expect(times.reverse()).toEqual(['new', ...kept]);
+  });
 
   it('`snapshot save --dir` replaces only older snapshots of the same cluster', async () => {
     const client = await scene.client();

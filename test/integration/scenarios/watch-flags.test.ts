@@ -206,6 +206,33 @@ describeTogether('the flags of watch', {}, (scene) => {
     await ended;
   });
 
+  it('watch --initial reports a change once if both its watch and its first read see that change', async () => {
+    const key = newKey();
+    const { runs, ended, stop } = await start(`${key} --initial -- reload`, undefined, (kv) => ({
+      ...kv,
+      packedRange: (request, bounds) => write(`${key}=1`).then(() => kv.packedRange(request, bounds)),
+    }));
+    await write(`${key}=2`);
+    await until(() => runs.includes(`PUT ${key} 2`));
+    stop();
+    await ended;
+    expect(runs).toEqual([`PUT ${key} 1`, `PUT ${key} 2`]);
+  });
+
+  it.each(['change', 'exists'])('watch --until=%s sees a change between its first read and its watch', async (goal) => {
+    const key = newKey();
+    const { runs, ended } = await start(`${key} --until=${goal} -- reload`, undefined, (kv) => ({
+      ...kv,
+      async range(request, bounds) {
+        const response = await kv.range(request, bounds);
+        await write(`${key}=early`);
+        return response;
+      },
+    }));
+    await write(`${key}=late`);
+    expect([(await ended).code, runs]).toEqual([0, [`PUT ${key} early`]]);
+  });
+
   it('watch --initial repeats no key if a compaction interrupts its first read', async () => {
     const key = newKey();
     const names = Array.from({ length: 100 }, (_, at) => `${key}/${100 + at}`);

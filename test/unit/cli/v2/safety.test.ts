@@ -65,8 +65,9 @@ describe('the requests of v2', () => {
   ])('after %s, a read goes to the next endpoint, and a write does not', async (_, fail) => {
     const [bad, good] = [await serveHttp(fail), await serveHttp(() => KEY)];
     const urls = `${bad.url},${good.url}`;
-    expect(await at(urls, 'set k v')).toMatchObject({ code: 4, err: expect.stringContaining('may have been applied') });
-    expect([bad.seen.length, good.seen.length]).toEqual([1, 0]);
+    for (const line of ['set k v', 'mk --in-order k v', 'rm k'])
+      expect(await at(urls, line)).toMatchObject({ code: 4, err: expect.stringContaining('may have been applied') });
+    expect([bad.seen.map(({ method }) => method), good.seen]).toEqual([['PUT', 'POST', 'DELETE'], []]);
     expect(await at(urls, 'get k')).toMatchObject({ code: 0, out: 'v\n' });
   });
 
@@ -79,11 +80,26 @@ describe('the requests of v2', () => {
   it.each([
     ['set k --ttl 5 v', '/v2/keys/k', 'ttl=5&value=v'],
     ['set --ttl 5 k v --swap-with-value old', '/v2/keys/k?prevValue=old', 'ttl=5&value=v'],
+    ['set k v --swap-with-index 7', '/v2/keys/k?prevIndex=7', 'value=v'],
+    ['rm k --with-index 7', '/v2/keys/k?prevIndex=7', ''],
+    ['rm k --with-value old', '/v2/keys/k?prevValue=old', ''],
     ['set k -- -1', '/v2/keys/k', 'value=-1'],
   ])('%s does what it says', async (line, path, body) => {
     const { url, seen } = await serveHttp(() => KEY);
     await at(url, line);
     expect(seen).toMatchObject([{ path, body }]);
+  });
+
+  it.each([
+    ['ETCDCTL_ENDPOINTS', 'set', 'advertised'],
+    ['ETCDCTL_ENDPOINTS', '--no-sync set', 'given'],
+    ['ETCDCTL_ONLY_ENDPOINTS', 'set', 'given'],
+  ] as const)('with %s, "%s" writes to the %s URL', async (variable, command, receiver) => {
+    const advertised = await serveHttp(() => KEY);
+    const members = { status: 200, body: JSON.stringify({ members: [{ id: '1', clientURLs: [advertised.url] }] }) };
+    const given = await serveHttp(({ path }) => (path === '/v2/members' ? members : KEY));
+    await v2(`${command} k v`, { [variable]: given.url });
+    expect({ advertised, given }[receiver].seen).toMatchObject([{ method: 'PUT' }]);
   });
 
   it('a key cannot name a member', async () => {

@@ -19,6 +19,20 @@ async function proposing(flags: Flags, code: FindingCode, edits: Edits): Promise
 }
 
 describe('the trial of a fix', () => {
+  it.each([0, 1, 2])('doctor withholds a fix of several steps if step %i is a harmful edit', async (position) => {
+    const edit = (edits: Edits) => ({ kind: 'edit', edits, text: 'set a flag' }) as const;
+    const harmless = [command('systemctl stop etcd'), edit({ 'snapshot-count': '5' })];
+    const fix = inTurn(...harmless.toSpliced(position, 0, edit({ 'heartbeat-interval': '500' })));
+    const finding = await tried(newMember({}), {
+      check: 'node',
+      level: 'fail',
+      code: 'setting-refused',
+      text: '',
+      fix,
+    });
+    expect(fixText(finding.fix ?? '')).toMatch(/by hand.*election timeout/);
+  });
+
   it.each([
     ['keeps only its own URL of three with one name', CLONED, { 'initial-cluster': listOf('db') }, /would split/],
     [
