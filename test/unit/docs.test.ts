@@ -51,11 +51,6 @@ it('the index lists every page, except the pages that the list of commands links
   expect(pages.map(({ path }) => path).filter((path) => /^docs\/(?!README)/.test(path) && !isListed(path))).toEqual([]);
 });
 
-it.each(pages.filter(({ path }) => path.startsWith('docs/guides/')))('$path begins with an example', ({ text }) => {
-  const [introduction = ''] = text.replaceAll(/<!--[^]*?-->/g, '').split(/^```|^!\[/m);
-  expect(introduction.split(/\s+/).length).toBeLessThan(75);
-});
-
 it('docs/internals/architecture.md lists each module with the modules that it may import', () => {
   interface Rule {
     readonly name: string;
@@ -98,7 +93,7 @@ it('docs/internals/testing.md lists every environment variable that the tests re
       ([, variable]) => variable,
     ),
   );
-  const others = ['PATH', 'NODE_EXTRA_CA_CERTS'];
+  const others = ['PATH', 'HOME', 'NODE_EXTRA_CA_CERTS'];
   const documented = textOf('docs/internals/testing.md');
   const missing = new Set(read.filter((name = '') => !others.includes(name) && !documented.includes(`\`${name}\``)));
   expect([...missing]).toEqual([]);

@@ -224,7 +224,7 @@ function isLearner({ id, node }: Member): boolean {
   return node?.status().config.learners.has(id) ?? false;
 }
 
-/** Fails unless `holds` is true. `broken` names the invariant by its number in the list of invariants. */
+/** Fails unless `holds` is true. `broken` names the invariant by its number in docs/internals/invariants.md. */
 function law(holds: boolean, broken: string): void {
   if (!holds) {
     throw new Error(`invariant ${broken}`);
