@@ -6,7 +6,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { type EtcdRelease, findReleases } from '../support/binaries.ts';
-import '../support/host-setting.ts';
+import { confineChildren } from '../support/environment/confine.ts';
 import { bulkBench, objectsBench, rangeBench } from './bulk.ts';
 import { distanceBench } from './distance.ts';
 import { embedBench } from './embed.ts';
@@ -30,6 +30,11 @@ import { rollbackBench } from './rollback.ts';
 import { clientBench, standaloneBench } from './start-up.ts';
 import { watchMemoryBench } from './watch-memory.ts';
 import { watchDelayBench } from './watch-delay.ts';
+
+// A host that names a release to replace must not change the output of the measured programs. This folder has no such file.
+process.env['TEST_ETCD_HOST_ROOT'] = import.meta.dirname;
+delete process.env['ETCDCTL_REPLACES'];
+confineChildren();
 
 /** One part of the benchmarks. It compares with the newest etcd release, or with all of `releases`. */
 type Part = (report: Report, release: EtcdRelease, releases: readonly EtcdRelease[]) => Promise<void> | void;

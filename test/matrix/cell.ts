@@ -5,6 +5,7 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { DEPTH } from '../support/depth.ts';
+import { GATE_STATES } from '../tiers.ts';
 import { type Result, runInProcess, runProcess, stepVariables } from './execute.ts';
 import type { Job, Row, Rows } from './row.ts';
 import type { Route } from './routes.ts';
@@ -180,15 +181,7 @@ async function checkAlarms(row: NamedRow, state: Column, first: Checked[]): Prom
   expect(falseAlarm(second), describeResults(second)).toBeUndefined();
 }
 
-/** In the gate, a command that uses a cluster runs only in these states, which are the most likely to cost data. */
-const GATE_STATES: ReadonlySet<StateName> = new Set([
-  'healthy',
-  'member cut off',
-  'restored, and past the old revision',
-  'killed midway, run again',
-  'twice at once',
-  'full disk',
-]);
+const gateStates = new Set<StateName>(GATE_STATES);
 
 /** Defines a test for each selected cell. The commands that change nothing share the cluster of a state. */
 export function testCells(
@@ -200,7 +193,7 @@ export function testCells(
   const rows = Object.entries(table).map(([name, row]) => ({ ...row, name }));
   const applies = (row: NamedRow, state: StateName) =>
     (!row.isOffline || 'isLocal' in states[state]) &&
-    (DEPTH !== 'gate' || row.isOffline || (row.isVariant ? state === 'healthy' : GATE_STATES.has(state))) &&
+    (DEPTH !== 'gate' || row.isOffline || (row.isVariant ? state === 'healthy' : gateStates.has(state))) &&
     (start !== embedded || !('needsRealEtcd' in states[state])) &&
     isSelected(row, state);
   const started = new Map<string, ReturnType<typeof runRows>>();

@@ -8,6 +8,7 @@ import { main } from '../../src/cli/main.ts';
 import { fakeIo } from '../support/fake-io.ts';
 import { run } from '../support/run.ts';
 import { subject, type Tool } from '../support/subject.ts';
+import { wordsOf } from '../support/words.ts';
 
 export interface Result {
   readonly code: number;
@@ -30,7 +31,7 @@ export async function runInProcess(
   env: Record<string, string>,
   { interruptMs, isWatched }: RunOptions = {},
 ): Promise<Result> {
-  const [tool, ...args] = typeof line === 'string' ? line.split(' ') : line;
+  const [tool, ...args] = typeof line === 'string' ? wordsOf(line) : line;
   const io = fakeIo({
     env,
     runChild: async ([, ...text]) => {
@@ -59,7 +60,7 @@ export async function runInProcess(
 
 /** @param script a bash script in which `"$@"` is the command */
 export async function runProcess(line: string, env: Record<string, string>, script = 'exec "$@"'): Promise<Result> {
-  const [tool, ...args] = line.split(' ');
+  const [tool, ...args] = wordsOf(line);
   const { exitCode, stdout, stderr, timedOut } = await run({
     argv: ['bash', '-o', 'pipefail', '-c', script, 'bash', subject(tool as Tool), ...args],
     env: { ...env, PATH: process.env.PATH },

@@ -10,6 +10,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { lastingPorts, portOf } from './ports.ts';
+import { tiedToTests } from './system.ts';
 
 export interface Balancer {
   readonly url: string;
@@ -131,8 +132,8 @@ export async function startProgram(commandLine: (address: string, directory: str
   const address = `127.0.0.1:${(await lastingPorts(1))[0]}`;
   const directory = mkdtempSync(join(tmpdir(), 'balancer-'));
   const argv = commandLine(address, directory);
-  // setpriv makes the kernel kill the program when the test process dies.
-  const child = spawn('setpriv', ['--pdeathsig', 'KILL', ...argv], {
+  const [program = '', ...args] = tiedToTests(argv);
+  const child = spawn(program, args, {
     cwd: directory,
     env: { PATH: process.env.PATH },
     stdio: 'ignore',

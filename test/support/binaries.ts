@@ -2,7 +2,7 @@
  * Finds the real etcd tools that the tests compare with. A release is looked
  * for in the directory named by its variable, then on PATH.
  */
-import { execFileSync } from 'node:child_process';
+import { spawnSync } from 'node:child_process';
 import { accessSync, constants } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { depthOf } from './depth.ts';
@@ -38,7 +38,7 @@ export type Environment = Readonly<Record<string, string | undefined>>;
 
 /** Every release found, oldest first. */
 export function findReleases(env: Environment = process.env, wanted: readonly Series[] = COMPARED): EtcdRelease[] {
-  const onPath = readRelease(pathLookup(env));
+  const onPath = releaseOnPath(env);
   return wanted.flatMap((series) => {
     const named = namedRelease(series, env);
     if (named) return [named];
@@ -79,25 +79,39 @@ function namedRelease(series: Series, env: Environment): EtcdRelease | undefined
   const variable = DIRECTORY_VARIABLES[series];
   const directory = env[variable];
   if (directory === undefined || directory === '') return undefined;
-  const release = readRelease((tool) => executable(join(directory, tool)));
-  if (!release) throw new Error(`${variable}=${directory} holds no etcd and etcdctl`);
+  const release = readRelease(directory);
+  if (!release) throw new Error(`${variable}=${directory} holds no etcd and etcdctl that were built with Go`);
   if (release.series !== series)
     throw new Error(`${variable}=${directory} holds etcd ${release.version}, not ${series}`);
   return release;
 }
 
-function readRelease(lookup: (tool: string) => string | undefined): EtcdRelease | undefined {
+function readRelease(directory: string): EtcdRelease | undefined {
+  const lookup = (tool: string): string | undefined => executable(join(directory, tool));
   const [etcd, etcdctl] = [lookup('etcd'), lookup('etcdctl')];
   if (etcd === undefined || etcdctl === undefined) return undefined;
-  const version = /^etcd Version: (\S+)/m.exec(execFileSync(etcd, ['--version'], { encoding: 'utf8' }))?.[1];
+  const output = spawnSync(etcd, ['--version'], { encoding: 'utf8' }).stdout ?? '';
+  // Our own server reports a release of etcd too, but not a release of Go.
+  if (!/^Go Version: go/m.test(output)) return undefined;
+  const version = /^etcd Version: (\S+)/m.exec(output)?.[1];
   const series = SERIES.find((known) => version?.startsWith(`${known}.`));
-  if (version === undefined || series === undefined) return undefined;
+  if (version === undefined || series === undefined || !isGoClient(etcdctl)) return undefined;
   return { series, version, etcd, etcdctl, etcdutl: lookup('etcdutl') };
 }
 
-function pathLookup(env: Environment): (tool: string) => string | undefined {
+/** A user who has switched has our etcdctl beside Go's etcd. */
+function isGoClient(etcdctl: string): boolean {
+  const { status, stdout } = spawnSync(etcdctl, ['--help'], {
+    encoding: 'utf8',
+    env: { PATH: process.env.PATH, ETCDCTL_API: '3' },
+  });
+  return status === 0 && !stdout.includes('sandbox');
+}
+
+/** The tools have to be in one folder, because an etcdctl elsewhere may be a wrapper for the caller's cluster. */
+function releaseOnPath(env: Environment): EtcdRelease | undefined {
   const directories = (env.PATH ?? '').split(delimiter).filter((directory) => directory !== '');
-  return (tool) => directories.map((directory) => executable(join(directory, tool))).find((path) => path !== undefined);
+  return directories.map(readRelease).find((release) => release !== undefined);
 }
 
 function executable(path: string): string | undefined {

@@ -1,8 +1,8 @@
 /**
  * How much a test run does, from the variable TEST_DEPTH.
  *
- * - `gate`: the files of test/gate.ts, with a share of the cases of some long suites. Every change has to pass it.
- * - `full`, the default: every file.
+ * - `gate`: the gate's files in test/tiers.ts, with a share of some suites' cases. It is the default of the quick tests.
+ * - `full`: every file. It is the default of the long tests.
  * - `soak`: every file on every release, with many more rounds. It takes hours, so it is run by hand on chosen files.
  */
 const DEPTHS = ['gate', 'full', 'soak'] as const;
@@ -23,7 +23,7 @@ export const DEPTH = depthOf(process.env);
 export const byDepth = <T>(values: { readonly gate?: T; readonly full: T; readonly soak?: T }): T =>
   values[DEPTH] ?? values.full;
 
-/** The seed of all random inputs. It is 1 unless the variable SEED is set, as in the last stage of `.ci/run --full`. */
+/** The seed of all random inputs. It is 1 unless the variable SEED is set, as in the stage "random" of `.ci/run --full`. */
 export const SEED = Number(process.env['SEED'] || 1);
 
 /** This many seeds, counted up from `SEED`. */

@@ -3,6 +3,7 @@ import { spawn, type ChildProcess } from 'node:child_process';
 import { closeSync, openSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { has, tiedToTests } from './system.ts';
 
 export interface MemberSpec {
   readonly binary: string;
@@ -59,9 +60,8 @@ export class EtcdMember {
     const argv = ['--name', name, '--data-dir', this.dataDirectory, ...flags];
     // 3.3 lacks --log-level, and ignores the variable.
     const level = flags.some((flag) => flag.startsWith('--log-level')) ? {} : { ETCD_LOG_LEVEL: 'warn' };
-    // setpriv makes the kernel kill the member when the test process dies by a
-    // signal that it cannot handle.
-    const child = spawn('setpriv', ['--pdeathsig', 'KILL', ...launcher, binary, ...argv], {
+    const [program = '', ...args] = tiedToTests([...launcher, binary, ...argv]);
+    const child = spawn(program, args, {
       cwd: directory,
       env: { ...level, PATH: process.env.PATH, ETCD_UNSUPPORTED_ARCH: process.arch === 'arm64' ? 'arm64' : '' },
       stdio: ['ignore', log, log],
@@ -92,7 +92,7 @@ export class EtcdMember {
     if (!this.alive) return;
     this.#child?.kill('SIGSTOP');
     // The other threads keep answering until the main thread gets a CPU and takes the signal.
-    const isRunning = () => /\) [RSD] /.test(readFileSync(`/proc/${this.pid}/stat`, 'utf8'));
+    const isRunning = () => has('/proc') && /\) [RSD] /.test(readFileSync(`/proc/${this.pid}/stat`, 'utf8'));
     for (let waitedMs = 0; waitedMs < STOP_TIMEOUT_MS && isRunning(); waitedMs += 1) block(1);
   }
 

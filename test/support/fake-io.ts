@@ -47,6 +47,7 @@ export function fakeIo(options: FakeIoOptions = {}): FakeIo {
   return {
     env: options.env ?? {},
     userId: options.userId ?? process.geteuid?.(),
+    nodeRoot: process.env['TEST_ETCD_HOST_ROOT'],
     stdout: output(out),
     stderr: output(err),
     stdin: {

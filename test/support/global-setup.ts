@@ -1,24 +1,38 @@
-/** Runs once around a whole test run, in the main process. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+/** Runs once around a whole test run, in the main process. The workers start later, and inherit its environment. */
+import { writeFileSync } from 'node:fs';
+import { availableParallelism, tmpdir } from 'node:os';
 import { join } from 'node:path';
+import type { TestProject } from 'vitest/node';
 import { checklist } from '../parity/checklist/index.ts';
 import { readRecord, RECORD_VARIABLE } from '../parity/harness/record.ts';
 import { summarise } from '../parity/harness/summary.ts';
 import { uncovered } from '../parity/uncovered.ts';
+import { SERVERS_PER_CORE } from '../tiers.ts';
 import { describeReleases } from './binaries.ts';
-import { describeLacks } from './system.ts';
+import { serveBudget } from './budget/budget.ts';
+import { enterEnvironment } from './environment/create.ts';
+
+declare module 'vitest' {
+  interface ProvidedContext {
+    /** The socket at which the workers claim servers. */
+    budget: string;
+  }
+}
 
 /** Returns the teardown function, which runs after the last test. */
-export default function setup(): () => void {
-  console.log(['', describeReleases(), ...describeLacks()].join('\n'));
-  const directory = mkdtempSync(join(tmpdir(), 'parity-record-'));
-  const path = join(directory, 'entries');
-  writeFileSync(path, '');
-  process.env[RECORD_VARIABLE] = path;
+export default async function setup(project: TestProject): Promise<() => void> {
+  console.log(describeReleases());
+  const leaveEnvironment = enterEnvironment();
+  const budget = join(tmpdir(), 'budget');
+  const closeBudget = await serveBudget(budget, SERVERS_PER_CORE * availableParallelism());
+  project.provide('budget', budget);
+  const record = join(tmpdir(), 'parity-record');
+  writeFileSync(record, '');
+  process.env[RECORD_VARIABLE] = record;
   return () => {
-    for (const line of summarise(readRecord(path), { bullets: new Set(checklist.keys()), uncovered }))
+    for (const line of summarise(readRecord(record), { bullets: new Set(checklist.keys()), uncovered }))
       console.log(line);
-    rmSync(directory, { recursive: true, force: true });
+    closeBudget();
+    leaveEnvironment();
   };
 }

@@ -157,6 +157,8 @@ export class KeyStore {
 
   #newClient(): FakeClient {
     return fakeClient({
+      // Operations also read metrics at this address, through a real connection.
+      endpoints: ['127.0.0.1:1'],
       kv: {
         range: (init) =>
           this.#answer('range', init, () => this.#world.store.range(RangeRequest.fromPartial(Object(init)))),

@@ -68,7 +68,7 @@ export class NamespacedNode {
 
   /** Runs a program that sees the node's files at their own paths. */
   run(argv: readonly string[], env: Variables = {}) {
-    return resultOf(this.#onNode(argv), env);
+    return resultOf(this.#onNode(argv), { TEST_ETCD_HOST_ROOT: '', ...env });
   }
 
   /** Starts a server on the node, and waits until it listens at etcd's default port. It ends with the test. */

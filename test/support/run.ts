@@ -66,18 +66,10 @@ export async function run(options: RunOptions): Promise<RunResult> {
   const playing = feed(child, options, transcript, ended);
   try {
     const [exitCode, stepFailure] = await Promise.all([ended, playing]);
-    const stdout = withoutSettingWarning(transcript.bytes('stdout'));
-    return { stdout, stderr: withoutSettingWarning(transcript.bytes('stderr')), exitCode, timedOut, stepFailure };
+    return { stdout: transcript.bytes('stdout'), stderr: transcript.bytes('stderr'), exitCode, timedOut, stepFailure };
   } finally {
     clearTimeout(timer);
   }
-}
-
-/** Go's etcdctl warns of the empty variable that host-setting.ts adds on some hosts. */
-function withoutSettingWarning(output: Buffer): Buffer {
-  if (process.env['ETCDCTL_REPLACES'] !== '' || !output.includes('ETCDCTL_REPLACES=')) return output;
-  const warning = /(\{"level"|\d{4}-\d\d-\d\d ).*unrecognized environment variable.*ETCDCTL_REPLACES=.*\r?\n/g;
-  return Buffer.from(output.toString('latin1').replace(warning, ''), 'latin1');
 }
 
 /** Quotes a word for POSIX sh. */

@@ -13,6 +13,9 @@ const FEATURES = {
     Object.values(networkInterfaces()).some((addresses) => addresses?.some(({ cidr }) => cidr === '127.0.0.1/8')),
   "GNU's tar": () => versionOf('tar').includes('GNU tar'),
   "util-linux's script": () => versionOf('script').includes('util-linux'),
+  root: () => process.geteuid?.() === 0,
+  'a user other than root': () => process.geteuid?.() !== 0,
+  setpriv: () => spawnSync('setpriv', ['--pdeathsig', 'KILL', 'true']).status === 0,
   flock: () => spawnSync('flock', ['--version']).error === undefined,
   'flock, or the file locks of macOS': (): boolean => process.platform === 'darwin' || has('flock'),
   // On Linux without /proc, Node.js knows neither its own path nor its resident memory.
@@ -30,8 +33,9 @@ export function has(feature: Feature): boolean {
   return known.get(feature) === true;
 }
 
-/** The lines with which a run begins. */
-export const describeLacks = (): string[] =>
-  (Object.keys(FEATURES) as Feature[])
-    .filter((feature) => !has(feature))
-    .map((feature) => `*** SKIPPED: the tests that need ${feature}, which this system lacks ***`);
+/**
+ * Makes the kernel kill a program when the test process dies by a signal that it cannot handle. Without setpriv, the
+ * program runs all the same.
+ */
+export const tiedToTests = (argv: readonly string[]): readonly string[] =>
+  has('setpriv') ? ['setpriv', '--pdeathsig', 'KILL', ...argv] : argv;

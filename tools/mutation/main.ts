@@ -2,6 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import process from 'node:process';
+import { enterEnvironment } from '../../test/support/environment/create.ts';
 import { matching } from './files.ts';
 import { sampleOf } from './sample.ts';
 
@@ -20,6 +21,7 @@ mkdirSync('coverage', { recursive: true });
 writeFileSync(SAMPLE_CONFIG, JSON.stringify({ ...config, mutate }));
 
 console.log(`The sample has ${mutate.length} declarations (SEED=${seed} MUTATION_SHARE=${share}).`);
+process.once('exit', enterEnvironment());
 const stryker = 'tools/mutation/node_modules/@stryker-mutator/core/bin/stryker.js';
 const { status, error } = spawnSync(process.execPath, [stryker, 'run', SAMPLE_CONFIG, ...process.argv.slice(2)], {
   stdio: 'inherit',

@@ -90,8 +90,8 @@ export interface Io {
   isGoCommandLine?(): boolean;
   /** The process exits as soon as the command ends, so connections need not be closed first. */
   readonly endsWithCommand?: boolean;
-  /** The folder in which a command without `--local` may look for this node's member; empty for `/`. */
-  readonly nodeRoot?: string;
+  /** The folder in which a command looks for this node's member, unless `--local-root` is given; empty for `/`. */
+  readonly nodeRoot?: string | undefined;
   /** The file in which the host names the release that we replace. Only the real process has it. */
   readonly replacesFile?: string;
   /** The release of Go's etcdctl that we stand in for, from ETCDCTL_REPLACES or `replacesFile`. */

@@ -16,6 +16,9 @@ const IS_WINDOWS = process.platform === 'win32';
 export function processIo(env: Io['env'] = process.env): Io {
   // Node's warnings concern Node's own settings, such as NODE_TLS_REJECT_UNAUTHORIZED=0, which this program ignores.
   process.removeAllListeners('warning');
+  // Our tests hide the host's etcd with this variable. ETCDCTL_LOCAL_ROOT cannot do that: it conflicts with its flag, a
+  // sandbox removes it, and Go's etcdctl warns about it.
+  const nodeRoot = env['TEST_ETCD_HOST_ROOT'] ?? '';
   return {
     stdin: processInput(),
     stdout: descriptorOutput(1),
@@ -28,9 +31,9 @@ export function processIo(env: Io['env'] = process.env): Io {
     runChild,
     isShellJob: isOwnShellJob,
     endsWithCommand: true,
-    nodeRoot: '',
+    nodeRoot,
     // On Windows, every user may create the folder \etc.
-    ...(!IS_WINDOWS && { replacesFile: REPLACES_FILE }),
+    ...(!IS_WINDOWS && { replacesFile: nodeRoot + REPLACES_FILE }),
     isKubectlPlugin: [process.argv0, process.argv[1] ?? ''].some((path) =>
       /(^|[/\\])kubectl-etcdctl(\.\w+)?$/.test(path),
     ),

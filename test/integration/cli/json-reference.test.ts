@@ -7,6 +7,7 @@ import { openClient } from '../../../src/client/index.ts';
 import { startCluster } from '../../../src/embed/index.ts';
 import { runCli, runOffline } from '../../support/cli.ts';
 import type { FakeIoOptions } from '../../support/fake-io.ts';
+import { wordsOf } from '../../support/words.ts';
 
 interface Row {
   readonly type: string;
@@ -71,7 +72,7 @@ let cluster: Awaited<ReturnType<typeof startCluster>>;
 let folder: string;
 
 async function run(line: string) {
-  const [tool, ...args] = line.replaceAll('DIR', folder).split(' ');
+  const [tool, ...args] = wordsOf(line.replaceAll('DIR', folder));
   const options: FakeIoOptions = {
     env: { HOME: folder, TMPDIR: folder, EDITOR: 'ed' },
     async runChild(command) {

@@ -53,7 +53,7 @@ it("a supervisor that is added with one folder and one line gets doctor's report
     ]),
   );
 
-  expect(run('etcdutl', 'help', 'recovery').stdout).toMatch(/nannyctl stop etcd[^]*--as m --data-dir \S*\/srv\/etcd /);
+  expect(run('etcdutl', 'help', 'recovery').stdout).toMatch(/nannyctl stop etcd[^]*--as m --data-dir '.*\/srv\/etcd' /);
   const restored = run(
     'etcdutl',
     'snapshot',

@@ -8,6 +8,7 @@ import { openClient } from '../../../src/client/index.ts';
 import { startCluster } from '../../../src/embed/index.ts';
 import { type CliRun, runCli } from '../../support/cli.ts';
 import type { FakeIoOptions } from '../../support/fake-io.ts';
+import { wordsOf } from '../../support/words.ts';
 
 const KEYS = ['/app/', '/app/a', '/app/db/', '/app/db/host', '/app/db/x/y', '/app/e/', '/gone/k', 'top'];
 const BEFORE_DELETION = `--rev=${KEYS.length + 1}`;
@@ -18,10 +19,10 @@ let directory: string;
 let file: string;
 
 const live = (line: string, options?: FakeIoOptions): Promise<CliRun> =>
-  runCli([`--endpoints=${cluster.endpoints.join()}`, ...line.split(' ')], openClient, options);
+  runCli([`--endpoints=${cluster.endpoints.join()}`, ...wordsOf(line)], openClient, options);
 
 function stored(line: string, options?: FakeIoOptions): Promise<CliRun> {
-  const [name = '', ...args] = line.split(' ');
+  const [name = '', ...args] = wordsOf(line);
   return runCli(['snapshot', name, file, ...args], undefined, options);
 }
 

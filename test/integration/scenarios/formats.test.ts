@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { loadAll } from 'js-yaml';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { etcdutlTree } from '../../../src/cli/etcdutl-tree.ts';
 import { etcdctlTree } from '../../../src/cli/etcdctl-tree.ts';
 import { openClient } from '../../../src/client/index.ts';
@@ -11,10 +11,11 @@ import { runCli, runOffline } from '../../support/cli.ts';
 import { fakeIo } from '../../support/fake-io.ts';
 import { lastingPorts } from '../../support/ports.ts';
 import { cellsOf } from '../../support/table-cells.ts';
-import { until } from '../../support/until.ts';
+import { eventually, until } from '../../support/until.ts';
+import { wordsOf } from '../../support/words.ts';
 import { etcdctlTrials, etcdutlTrials, type Names, others, type Trial } from './harness/format-trials.ts';
 import { bounds } from './harness/kit.ts';
-import { describeTogether, type Scene } from './harness/scenario.ts';
+import { describeAlone, type Scene } from './harness/scenario.ts';
 import { unlistedExamples } from '../../support/command-tree.ts';
 
 const nowhere: Names = {
@@ -40,11 +41,13 @@ for (const [tool, tree, trials] of tools) {
   examples.push(...unlisted.map(({ line }) => [tool, line] as const));
 }
 
-async function namesOf(scene: Scene, format: string, directory: string): Promise<Names> {
+async function namesOf(scene: Scene, format: string): Promise<Names> {
+  const directory = mkdtempSync(join(tmpdir(), 'formats-'));
+  onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
   const { raw } = await scene.client();
-  const lease = format === 'table' ? 0x77n : 0x78n;
+  const lease = 0x77n;
   await raw.lease.leaseGrant({ TTL: 600n, ID: lease });
-  if (format === 'table') await raw.auth.userAdd({ name: 'root', password: 'pw' });
+  await raw.auth.userAdd({ name: 'root', password: 'pw' });
   const { header } = await raw.kv.put({ key: Buffer.from('first') });
   const { leader } = await raw.maintenance.status(bounds());
   const { members } = await raw.cluster.memberList({ linearizable: true }, bounds());
@@ -69,7 +72,7 @@ async function runTrial(
   const { line, stdin = '', holds = false } = trial;
   const env = { XDG_CONFIG_HOME: directory, HOME: directory, EDITOR: 'true' };
   const io = fakeIo({ env, stdin, runChild: async ([program]) => ({ code: program === 'true' ? 0 : 1 }) });
-  const words = ['-w', format, ...line.split(' ')];
+  const words = ['-w', format, ...wordsOf(line)];
   const running =
     tool === 'etcdutl'
       ? runOffline(tool, words, { io })
@@ -81,37 +84,36 @@ async function runTrial(
   return running;
 }
 
-describeTogether('formats', { members: 3 }, (scene) => {
-  describe.each(['table', 'yaml'])('-w %s', (format) => {
-    const directory = mkdtempSync(join(tmpdir(), 'formats-'));
-    let names: Names;
-    beforeAll(async () => {
-      names = await namesOf(scene, format, directory);
-    });
-    afterAll(() => rmSync(directory, { recursive: true, force: true }));
+async function checkTrial(names: Names, trial: Trial): Promise<void> {
+  const { tool, format } = names;
+  if (trial.setup !== undefined) await runOffline('etcdutl', wordsOf(trial.setup));
+  // In the first seconds, the members do not consider each other healthy yet.
+  const { code, out, err } = await eventually(async () => {
+    const result = await runTrial(tool, names, trial);
+    return !result.err.includes('unhealthy cluster') && result;
+  });
+  const line = `${tool} ${trial.line}\n${err}`;
+  expect.soft(code, line).toBe(trial.exitCode ?? 0);
+  if (format === 'yaml') expect.soft(loadAll(out).at(-1), line).toMatchObject(trial.yaml);
+  else expect.soft(cellsOf(out), line).toContainEqual(trial.row);
+}
 
-    it.for(tools.flatMap(([tool, , trials]) => Object.keys(trials(nowhere)).map((name) => [tool, name] as const)))(
-      '%s %s prints the right values in this output format',
-      async ([tool, name], { skip }) => {
-        const trial = (tool === 'etcdctl' ? etcdctlTrials : etcdutlTrials)({ ...names, tool })[name]!;
-        if (trial.since !== undefined && !scene.since(trial.since)) skip(`came with etcd ${trial.since}`);
-        if (trial.setup !== undefined) await runOffline('etcdutl', trial.setup.split(' '));
-        let result = await runTrial(tool, names, trial);
-        // In the first seconds, the members do not consider each other healthy yet.
-        await until(async () => {
-          if (!result.err.includes('unhealthy cluster')) return true;
-          result = await runTrial(tool, names, trial);
-          return false;
-        });
-        const { code, out, err } = result;
-        expect({ code, err }).toEqual({ code: trial.exitCode ?? 0, err: expect.any(String) });
-        if (format === 'yaml') expect(loadAll(out).at(-1)).toMatchObject(trial.yaml);
-        else expect(cellsOf(out)).toContainEqual(trial.row);
-      },
-    );
+describeAlone('formats', (scene) => {
+  describe.each(['table', 'yaml'])('-w %s', (format) => {
+    // Each command works on what the earlier commands have left, so they are the steps of one test.
+    it('every command prints the right values in this output format', async () => {
+      await scene.start({ members: 3 });
+      const names = await namesOf(scene, format);
+      for (const [tool, , trialsOf] of tools) {
+        for (const trial of Object.values(trialsOf({ ...names, tool })))
+          if (trial.since === undefined || scene.since(trial.since)) await checkTrial({ ...names, tool }, trial);
+      }
+    });
 
     it.for(examples)('the help example "%s %s" works in this output format', async ([tool, example]) => {
-      const snapshot = join(directory, 'backup.db');
+      await scene.start();
+      const names = await namesOf(scene, format);
+      const snapshot = join(names.directory, 'backup.db');
       for (const line of ['put /app/config on', `snapshot save ${snapshot}`])
         await runTrial('etcdctl', names, { line });
       const { code, out, err } = await runTrial(tool, names, { line: example.replace('backup.db', snapshot) });

@@ -6,6 +6,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { openClient } from '../../../src/client/index.ts';
 import { type CliRun, runCli } from '../../support/cli.ts';
 import type { FakeIoOptions } from '../../support/fake-io.ts';
+import { wordsOf } from '../../support/words.ts';
 import { describeTogether } from './harness/scenario.ts';
 
 const widget = (size: number, times: Readonly<Record<string, number>>): string =>
@@ -19,7 +20,7 @@ const widget = (size: number, times: Readonly<Record<string, number>>): string =
 describeTogether('history', {}, (scene) => {
   const live = (line: string, options?: FakeIoOptions): Promise<CliRun> =>
     runCli(
-      [`--endpoints=${scene.cluster.endpoints.join()}`, '--command-timeout=30s', ...line.split(' ')],
+      [`--endpoints=${scene.cluster.endpoints.join()}`, '--command-timeout=30s', ...wordsOf(line)],
       openClient,
       options,
     );

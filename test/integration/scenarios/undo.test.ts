@@ -8,6 +8,7 @@ import { type Client, openClient } from '../../../src/client/index.ts';
 import { runCli } from '../../support/cli.ts';
 import { byDepth, seeds } from '../../support/depth.ts';
 import { Random } from '../../support/random.ts';
+import { wordsOf } from '../../support/words.ts';
 import { describeTogether } from './harness/scenario.ts';
 
 const SEEDS = seeds(byDepth({ full: 2, soak: 30 })).map((seed) => seed - 1);
@@ -57,11 +58,7 @@ const dying: typeof openClient = async (config) => {
 
 describeTogether('history and rollback', {}, (scene) => {
   const run = (line: string, options = {}, open = openClient) =>
-    runCli(
-      [`--endpoints=${scene.cluster.endpoints.join()}`, '--command-timeout=30s', ...line.split(' ')],
-      open,
-      options,
-    );
+    runCli([`--endpoints=${scene.cluster.endpoints.join()}`, '--command-timeout=30s', ...wordsOf(line)], open, options);
   async function snapshot(): Promise<string> {
     const directory = mkdtempSync(join(tmpdir(), 'undo-'));
     onTestFinished(() => rmSync(directory, { recursive: true }));

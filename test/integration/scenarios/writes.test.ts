@@ -7,6 +7,7 @@ import { openClient } from '../../../src/client/index.ts';
 import { runCli } from '../../support/cli.ts';
 import { fakeIo, type FakeIoOptions } from '../../support/fake-io.ts';
 import { until } from '../../support/until.ts';
+import { wordsOf } from '../../support/words.ts';
 import { describeTogether } from './harness/scenario.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'writes-'));
@@ -28,14 +29,14 @@ const countsOf = (out: string): string[] =>
 
 describeTogether('top --by=writes', {}, (scene) => {
   const run = (line: string, options?: Parameters<typeof runCli>[2]) =>
-    runCli([...line.split(' '), `--endpoints=${scene.cluster.endpoints.join()}`], openClient, options);
+    runCli([...wordsOf(line), `--endpoints=${scene.cluster.endpoints.join()}`], openClient, options);
   const file = (): string => join(directory, `${scene.backend.series}.db`);
   const revision = async (): Promise<number> => JSON.parse((await run('get none -w json')).out).header.revision;
 
   /** Returns the output for the cluster, after checking that the output for the last snapshot is the same. */
   async function top(flags: string, options?: FakeIoOptions): Promise<string> {
     const live = await run(`top ${flags}`, options);
-    const stored = await runCli(['top', ...flags.split(' '), `--snapshot=${file()}`], undefined, options);
+    const stored = await runCli(['top', ...wordsOf(flags), `--snapshot=${file()}`], undefined, options);
     expect([live.code, stored.code, stored.out]).toEqual([0, 0, live.out]);
     return live.out;
   }

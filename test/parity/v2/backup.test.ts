@@ -11,6 +11,7 @@ import { lastingPorts } from '../../support/ports.ts';
 import { run } from '../../support/run.ts';
 import { subject } from '../../support/subject.ts';
 import { eventually } from '../../support/until.ts';
+import { wordsOf } from '../../support/words.ts';
 
 const COUNT = 12;
 
@@ -60,7 +61,7 @@ async function contentOf({ options: { release }, directory }: EtcdCluster, name:
     dataDir: join(directory, name),
     flags,
   });
-  const ctl = (api: '2' | '3', line: string) => output(api, release.etcdctl, `--endpoints=${url}`, ...line.split(' '));
+  const ctl = (api: '2' | '3', line: string) => output(api, release.etcdctl, `--endpoints=${url}`, ...wordsOf(line));
   member.start();
   onTestFinished(() => member.kill());
   await eventually<unknown>(() => !member.alive || ctl('2', '--no-sync ls -q'));

@@ -1,9 +1,11 @@
 /** Writes the records that systemd, the kubelet or Docker would leave on the member's node. */
 import { chmodSync, rmSync, symlinkSync, utimesSync } from 'node:fs';
 import { join } from 'node:path';
+import { shellWord } from '../../../src/base/index.ts';
 import { commandOf, put } from '../../integration/operations/doctor/incidents/on-node.ts';
 import type { Host, Scene } from '../../integration/operations/doctor/incidents/scene.ts';
 import type { Setup, Truth } from '../../support/doctor-judge/truth.ts';
+import { shellQuote } from '../../support/run.ts';
 import { type Diary, written } from './diary.ts';
 
 export const UNIT = 'etcd.service';
@@ -116,12 +118,14 @@ function writeContainer({ scene, setup, host, diary, starts, editedMs }: Records
 
 /** doctor runs only the system's journalctl, so it runs in a mount namespace in which a script has that path. */
 function writeUnit({ scene, setup, host, diary, editedMs }: Records): string[] {
-  const unit = `[Service]\nType=notify\nExecStart=/usr/bin/${commandOf(scene, host).join(' ')}\n`;
+  const unit = `[Service]\nType=notify\nExecStart=/usr/bin/${commandOf(scene, host)
+    .map((word) => shellWord(word))
+    .join(' ')}\n`;
   putAt(scene, `/etc/systemd/system/${UNIT}`, unit, editedMs);
   const journal = put(scene, '/var/log/journal/all.json', written(diary.current, 'systemd', setup.zone));
-  const answers = `*' UNIT='*) grep '"UNIT"' ${journal};; *' --unit=${UNIT}'*) cat ${journal};;`;
+  const answers = `*' UNIT='*) grep '"UNIT"' ${shellQuote(journal)};; *' --unit=${UNIT}'*) cat ${shellQuote(journal)};;`;
   const script = put(scene, '/bin/journalctl', `#!/bin/sh\ncase "$*" in ${answers} esac\nexit 0\n`);
   chmodSync(script, 0o755);
-  const mount = `mount --bind ${script} /usr/bin/journalctl && exec "$@"`;
+  const mount = `mount --bind ${shellQuote(script)} /usr/bin/journalctl && exec "$@"`;
   return ['unshare', '--map-root-user', '--mount', 'sh', '-c', mount, 'sh'];
 }

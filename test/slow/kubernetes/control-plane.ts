@@ -8,6 +8,7 @@ import { issueAuthority, writePair } from '../../support/pki.ts';
 import { lastingPorts } from '../../support/ports.ts';
 import { run } from '../../support/run.ts';
 import { eventually as repeat } from '../../support/until.ts';
+import { wordsOf } from '../../support/words.ts';
 
 const bin = process.env.KUBE_BIN ?? '';
 export const hasKubernetes =
@@ -86,7 +87,7 @@ export class ControlPlane {
   /** Like `kubectl`, but runs another program. */
   async run(program: string, line: string, input = ''): Promise<string> {
     const { exitCode, stdout, stderr } = await run({
-      argv: [program, ...line.split(' ')],
+      argv: [program, ...wordsOf(line)],
       cwd: this.#directory,
       env: this.env,
       stdin: { text: input },

@@ -8,7 +8,7 @@
 here=$(dirname "$(readlink -f "$0")")
 . "$here/common.sh"
 
-cache=${XDG_CACHE_HOME:-$HOME/.cache}/etcdctl-ci/real-node
+cache=${TEST_DOWNLOADS:-${XDG_CACHE_HOME:-$HOME/.cache}/etcdctl-ci}/real-node
 # The cache is found by this name, so change the name whenever you change the packages.
 base=$cache/bookworm-docker
 PACKAGES=systemd,systemd-sysv,dbus,containerd,runc,docker.io,etcd-server,etcd-client,iproute2,procps,jq,util-linux,sudo,strace,less

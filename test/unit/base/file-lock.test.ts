@@ -49,7 +49,7 @@ describe('a lock', () => {
     writeFileSync(join(dir, 'new'), 'new');
     writeFileSync(
       utility,
-      `#!/bin/sh\n[ -e ${dir}/new ] && mv ${dir}/new ${path}\nPATH='${savedPath}' exec flock "$@"\n`,
+      `#!/bin/sh\n[ -e '${dir}/new' ] && mv '${dir}/new' '${path}'\nPATH='${savedPath}' exec flock "$@"\n`,
     );
     chmodSync(utility, 0o755);
     process.env.PATH = `${dir}:${savedPath}`;
@@ -96,13 +96,16 @@ describe('without the utility', () => {
     ['shared', 'shared', true],
   ] as const)(
     "without the flock utility, a file's %s lock is still detected (a second %s lock is allowed: %s)",
-    (first, second, fits) => {
-      const lock = tryLockFile(path, first);
+    async (first, second, fits) => {
+      // In a PID namespace, /proc/locks shows a lock only while the process that took it runs, as etcd does.
+      const holder = spawn('flock', [`--${first}`, path, 'sh', '-c', 'echo locked; read line']);
+      await once(holder.stdout, 'data');
       withoutUtility();
       const other = tryLockFile(path, second);
       expect(other !== undefined).toBe(fits);
       if (other) expect(other.held).toBe(false);
-      lock?.release();
+      holder.stdin.end();
+      await once(holder, 'close');
       expect(tryLockFile(path, second)?.held).toBe(false);
     },
   );

@@ -7,6 +7,7 @@ import type { TlsFiles } from '../../../src/client/index.ts';
 import { ClientError } from '../../../src/client/index.ts';
 import { readTls } from '../../../src/client/tls.ts';
 import { issueAuthority } from '../../support/pki.ts';
+import { itWith } from '../../support/skipped.ts';
 
 let directory: string;
 const none: TlsFiles = { certFile: '', keyFile: '', caFile: '', serverName: '', skipVerify: false };
@@ -125,15 +126,12 @@ describe("unusable TLS files fail with Go's messages", () => {
     ]);
   });
 
-  it.skipIf(process.getuid?.() === 0)(
-    'the error for an unreadable key file names the file (unless the test runs as root)',
-    async () => {
-      await chmod(path('other.key'), 0);
-      expect((await thrown(() => read('client.crt', 'other.key'))).message).toBe(
-        `open ${path('other.key')}: permission denied`,
-      );
-    },
-  );
+  itWith('a user other than root')('the error for an unreadable key file names the file', async () => {
+    await chmod(path('other.key'), 0);
+    expect((await thrown(() => read('client.crt', 'other.key'))).message).toBe(
+      `open ${path('other.key')}: permission denied`,
+    );
+  });
 });
 
 async function thrown(run: () => Promise<unknown>): Promise<ClientError> {

@@ -17,7 +17,7 @@ describe('a sandbox', () => {
     const { ETCDCTL_CACERT: ca = '', ETCDCTL_KEY: key = '' } = sandbox.env;
     expect([ca, key, sandbox.envFile].map((path) => statSync(path).mode & 0o777)).toEqual([0o600, 0o600, 0o600]);
     expect(statSync(dirname(sandbox.envFile)).mode & 0o777).toBe(0o700);
-    expect(readFileSync(sandbox.envFile, 'utf8')).toContain(`export ETCDCTL_CACERT=${ca}\n`);
+    expect(readFileSync(sandbox.envFile, 'utf8')).toContain(`export ETCDCTL_CACERT='${ca}'\n`);
     await sandbox.stop();
     expect(readdirSync(scratch)).toEqual([]);
   });

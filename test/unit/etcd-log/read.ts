@@ -25,3 +25,7 @@ export const zap = (seconds: number, level: string, msg: string, fields: object 
 
 export const goodStart = (seconds: number = 0, name: string = 'm1'): string =>
   zap(seconds, 'info', 'starting an etcd server', { name }) + zap(seconds, 'info', 'ready to serve client requests');
+
+/** A time as etcd 3.3 logs it: in the local zone, which it does not name. */
+export const localLogTime = (timeMs: number): string =>
+  new Date(timeMs - new Date(timeMs).getTimezoneOffset() * 60_000).toISOString().replace('T', ' ').replace('Z', '000');

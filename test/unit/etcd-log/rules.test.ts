@@ -3,7 +3,7 @@ import { assess, type RuleName } from '../../../src/etcd-log/index.ts';
 import { isRuleName } from '../../../src/etcd-log/match.ts';
 import { rules } from '../../../src/etcd-log/rules.ts';
 import { RECORDED_RELEASES, recordedLog, recordedLogs } from '../../support/etcd-logs/recorded.ts';
-import { goodStart, onlyMember, rulesOf, zap } from './read.ts';
+import { goodStart, localLogTime, onlyMember, rulesOf, zap } from './read.ts';
 
 /** The rules that the recorder cannot provoke. Each is tested with the message as it stands in the program's source. */
 const NOT_RECORDED: Partial<Record<RuleName, { reason: string; level: string; msg: string }>> = {
@@ -184,7 +184,7 @@ describe('which lines are a problem', () => {
 
   it("a client's key cannot pass for a message of etcd", async () => {
     const key = 'x 2030-01-01 00:00:02.000000 C | etcdmain: member 1 has already been bootstrapped';
-    const old = `2030-01-01 00:00:01.000000 W | etcdserver: read-only range request "key:\\"${key}\\" " with result "size:4" took too long (101ms) to execute\n`;
+    const old = `${localLogTime(Date.UTC(2030, 0, 1, 0, 0, 1))} W | etcdserver: read-only range request "key:\\"${key}\\" " with result "size:4" took too long (101ms) to execute\n`;
     const current = zap(1, 'warn', 'apply request took too long', { took: '101ms', request: `key:"${key}"` });
     const [run] = (await onlyMember(goodStart() + old + current)).runs;
     expect(run).toMatchObject({ ending: { kind: 'open' }, events: [{ rule: 'slow-request', count: 2 }] });

@@ -94,7 +94,7 @@ describe("a stopped container whose image is in containerd's store", () => {
     ['its certificates', withArgs(['--data-dir=/etcd', ...tls, '--trusted-ca-file=/pki/ca.crt'])],
   ])('doctor reads the log of a container with %s in the image, and invents no path', async (_, changes) => {
     const { host, id } = hostWith(changes);
-    const log = '2030-01-01 00:00:00.000000 C | etcdmain: listen tcp 0.0.0.0:2380: bind: address already in use\n';
+    const log = '2030-01-01 00:00:00.000000 C | etcdmain: listen tcp 127.0.0.1:1: bind: address already in use\n';
     const lines = ['2030-01-01 00:00:00.000000 I | etcdmain: etcd Version: 3.3.15\n', log];
     const json = lines.map(
       (each) => `${JSON.stringify({ log: each, stream: 'stderr', time: '2030-01-01T00:00:00Z' })}\n`,

@@ -182,8 +182,8 @@ describe("a container's files", () => {
     const { main } = installed(host);
     expect(main?.dataDir).toBe(host.at(VOLUME));
     expect(main && supervisionOf(main, 'now')).toMatchObject({
-      stop: [`chroot ${host.path} docker stop milvus-etcd`],
-      start: [`chroot ${host.path} docker start milvus-etcd`],
+      stop: [`chroot '${host.path}' docker stop milvus-etcd`],
+      start: [`chroot '${host.path}' docker start milvus-etcd`],
     });
   });
 
@@ -201,7 +201,7 @@ describe("a container's files", () => {
     const { main } = installed(host);
     expect(main && [main.dataDir, supervisionOf(main, 'now')?.stop]).toEqual([
       host.at(VOLUME),
-      [`chroot ${host.path} systemctl stop etcd.service`],
+      [`chroot '${host.path}' systemctl stop etcd.service`],
     ]);
   });
 
@@ -240,7 +240,9 @@ describe("a container's files", () => {
   });
 });
 
-describe.runIf(process.getuid?.() === 0)('root reads on behalf of a container: only root can', () => {
+describe('root reads on behalf of a container', () => {
+  needs('root');
+
   needs('/proc');
 
   const asGuest = { ...STOPPED, settings: { User: String(GUEST) } };

@@ -12,7 +12,7 @@ import { needs } from '../../support/skipped.ts';
 
 const USER = 64321;
 const UNIT = '/etc/systemd/system/etcd.service';
-const REFUSED = /user guest controls \S+, and that user has no permission for this file/;
+const REFUSED = /user guest controls .+, and that user has no permission for this file/;
 const PASSWORD_FILE = { ETCD_ROOT_PASSWORD_FILE: '/secret' };
 const UNIT_WITH_PASSWORD =
   '[Service]\nUser=guest\nEnvironment=ETCD_DATA_DIR=/d ETCD_ROOT_PASSWORD_FILE=/secret\nExecStart=etcd';

@@ -15,7 +15,7 @@ async function toolDirectory(version: string, tools = ['etcd', 'etcdctl', 'etcdu
   const directory = await mkdtemp(join(tmpdir(), 'tools-'));
   made.push(directory);
   for (const tool of tools) {
-    await writeFile(join(directory, tool), `#!/bin/sh\nprintf 'etcd Version: ${version}\\nGit SHA: none\\n'\n`);
+    await writeFile(join(directory, tool), `#!/bin/sh\nprintf 'etcd Version: ${version}\\nGo Version: go1.22\\n'\n`);
     await chmod(join(directory, tool), 0o755);
   }
   return directory;
@@ -52,6 +52,16 @@ describe('findReleases', () => {
   it('findReleases ignores an unknown release series and an incomplete installation on PATH', async () => {
     expect(findReleases({ PATH: await toolDirectory('3.2.1') })).toEqual([]);
     expect(findReleases({ PATH: await toolDirectory('3.5.1', ['etcd']) })).toEqual([]);
+  });
+
+  it.each([
+    ['etcd', 'etcd Version: 3.7.1\nGo Version: node v24.0.0'],
+    ['etcdctl', 'sandbox   Runs a temporary cluster'],
+  ])("findReleases does not take our own %s for Go's", async (tool, output) => {
+    const directory = await toolDirectory('3.7.1');
+    await writeFile(join(directory, tool), `#!/bin/sh\necho '${output}'\n`);
+    expect(findReleases({ PATH: `${directory}:${await toolDirectory('3.5.1')}` })).toMatchObject([{ series: '3.5' }]);
+    expect(() => findReleases({ ETCD_BIN_37: directory })).toThrow('that were built with Go');
   });
 
   it('findReleases refuses an ETCD_BIN variable that points to the wrong etcd version or to no etcd', async () => {

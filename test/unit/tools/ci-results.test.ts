@@ -47,8 +47,8 @@ describe('the last lines of .ci/run', () => {
         it('a three', () => {});
       });`);
     expect(exitCodes).toEqual([1, 1]);
-    expect(summary).toMatch(/^failed \(server\): \S*a\.test\.js: a suite\n {2}no server\n/m);
-    expect(summary).toMatch(/^failed \(server\): \S*a\.test\.js: a one\n {2}wrong\n1 passed, 2 failed, 1 skipped\n$/m);
+    expect(summary).toMatch(/^failed \(server\): .*a\.test\.js: a suite\n {2}no server\n/m);
+    expect(summary).toMatch(/^failed \(server\): .*a\.test\.js: a one\n {2}wrong\n1 passed, 2 failed, 1 skipped\n$/m);
   });
 
   it('a skipped test fails its stage of CI, unless .ci/allowed-skips lists it', async () => {

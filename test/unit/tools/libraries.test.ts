@@ -47,8 +47,8 @@ describe('the libraries of a program', () => {
   });
 
   it.each<[string, () => void, RegExp]>([
-    ['there is no loader', () => cLibrary('2.36'), /^this machine has no \S+ld\.so$/],
-    ['a library is missing', () => library('ld.so'), /^this machine has no libc\.so\.6 beside \S+ld\.so$/],
+    ['there is no loader', () => cLibrary('2.36'), /^this machine has no .+ld\.so$/],
+    ['a library is missing', () => library('ld.so'), /^this machine has no libc\.so\.6 beside .+ld\.so$/],
     [
       'the C library is another',
       () => {

@@ -47,7 +47,12 @@ export async function connectionOfNode(
 ): Promise<Connection> {
   const { localMemberOf, rootOf } = await import('../../connection/local/index.ts');
   const prefers = node.isAskedFor ? [] : controlPlanes;
-  const search = { root: rootOf(node.root), member: node.member, acceptsCertificates: true, prefers };
+  const search = {
+    root: rootOf(node.root || context.io.nodeRoot),
+    member: node.member,
+    acceptsCertificates: true,
+    prefers,
+  };
   const { connection, definition, distribution, summary, warnings } = localMemberOf(context.io, search, typed);
   context.inform(summary);
   for (const warning of warnings) context.inform(`Warning: ${warning}`);

@@ -19,7 +19,7 @@ export async function examineWithoutMember(
   { localRoot, localMember }: { readonly localRoot: string; readonly localMember: string },
 ): Promise<DoctorReport | undefined> {
   const startMs = performance.now();
-  const root = attempt(() => rootOf(localRoot));
+  const root = attempt(() => rootOf(localRoot || context.io.nodeRoot));
   if (root === undefined) return undefined;
   const search = { root, member: localMember };
   const error = failureOf(() => localMemberOf(context.io, search, {}));

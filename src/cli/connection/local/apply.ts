@@ -49,7 +49,7 @@ export function applyLocal(
 
   setPrinted(io, { flags, set: new Set(own), endpointLists });
   const given: Connection = Object.fromEntries(own.map((flag) => [flag, flags[flag]]));
-  const local = localMemberOf(io, { root: rootOf(flags.localRoot), member: flags.localMember }, given);
+  const local = localMemberOf(io, { root: rootOf(flags.localRoot || io.nodeRoot), member: flags.localMember }, given);
   notices.add(local.summary);
   for (const warning of local.warnings) notices.add(`Warning: ${warning}`);
   // Leave out the local member's metrics URLs, because --metrics-urls is taken as the list for all members of the

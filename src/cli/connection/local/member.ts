@@ -7,7 +7,7 @@ import type { Io } from '../../io/io.ts';
 import { type Connection, withoutOverridden } from '../contexts/connection.ts';
 
 /** Validates the value of `--local-root`, and returns it in the form of `Search.root`. */
-export function rootOf(given: string): string {
+export function rootOf(given = ''): string {
   if (given === '' || resolve(given) === resolve('/')) return '';
   if (statOf(given)?.isDirectory() !== true) throw badArgs(`invalid --local-root ${printable(given)}: not a directory`);
   return resolve(given);

@@ -102,7 +102,7 @@ export class Desk {
   /** Runs a line, and agrees to its prompts. The alias `events` is for the second cluster, and `plain` has no flags. */
   async type(line: string, { isReadOnly = false }: Setting = {}): Promise<Typed> {
     const { caFile, client } = this.main.credentials!;
-    const tls = `--key=${client.key} --cert=${client.cert} --cacert=${caFile}`;
+    const tls = `--key=${shellQuote(client.key)} --cert=${shellQuote(client.cert)} --cacert=${shellQuote(caFile)}`;
     const plain = this.alias === 'exec' ? ALIASES.exec : 'command etcdctl';
     const aliases = {
       etcdctl: `${ALIASES[this.alias]} ${tls} --endpoints=${this.mainUrls.join()}`,

@@ -203,7 +203,7 @@ describe.each(builds)('browse, %s', (_build, etcdctl) => {
     writeFileSync(file, await cluster.snapshot());
     await cluster.stop();
     const screen = open(['snapshot', 'browse', file, '/app/']);
-    expect(await screen.shows(`$ etcdutl snapshot ls ${file} /app/`)).toMatch(/db\/ +2/);
+    expect(await screen.shows(`$ etcdutl snapshot ls '${file}' /app/`)).toMatch(/db\/ +2/);
     await screen.type(ENTER, '\nlater');
     await screen.type('H', /- ?port: 8080/);
     await screen.type(`${LEFT}${LEFT}s`, /> db\/ +2 +41 B/);

@@ -6,10 +6,11 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vites
 import { findReleases, lastOrEach } from '../../../support/binaries.ts';
 import { ALICE, ROOT } from '../../../support/etcd-auth.ts';
 import { type EtcdCluster, startCluster } from '../../../support/etcd-server.ts';
-import { asTyped, run } from '../../../support/run.ts';
+import { asTyped, run, shellQuote } from '../../../support/run.ts';
 import { Screen } from '../../../support/screen.ts';
 import { skipped } from '../../../support/skipped.ts';
 import { subject } from '../../../support/subject.ts';
+import { wordsOf } from '../../../support/words.ts';
 
 const releases = [...findReleases(process.env, ['3.3']), ...lastOrEach(findReleases())];
 if (releases.length === 0) skipped('changes of keys', 'there is no real etcd');
@@ -40,7 +41,7 @@ describe.each(releases)('changes of keys by a user of one prefix, on etcd $versi
 
   /** Go's etcdctl, as root. */
   async function go(...words: string[]): Promise<string> {
-    const login = [...connection().split(' '), `--user=${ROOT.name}:${ROOT.password}`];
+    const login = [...wordsOf(connection()), `--user=${ROOT.name}:${ROOT.password}`];
     return (await run({ argv: [release.etcdctl, ...login, ...words], env: { ETCDCTL_API: '3' } })).stdout.toString();
   }
   const stored = async (prefix: string): Promise<string> => (await go('get', prefix, '--prefix')).replaceAll('\n', ' ');
@@ -124,7 +125,7 @@ describe.each(releases)('changes of keys by a user of one prefix, on etcd $versi
     const file = join(cluster.directory, 'glob.db');
     await go('snapshot', 'save', file);
     const { out } = await aliased(
-      ...['get', 'ls'].map((verb) => `\\etcdctl snapshot ${verb} ${file} 'app/5/*/x' --glob`),
+      ...['get', 'ls'].map((verb) => `\\etcdctl snapshot ${verb} ${shellQuote(file)} 'app/5/*/x' --glob`),
     );
     expect(out).toBe('app/5/a/x\nv\napp/5/b/x\nv\napp/5/a/x\napp/5/b/x\n');
   });
@@ -145,7 +146,7 @@ describe.each(releases)('changes of keys by a user of one prefix, on etcd $versi
     const key = `app/${editor}`;
     await go('put', key, '{"first":1}');
     const folder = { XDG_CONFIG_HOME: join(cluster.directory, editor) };
-    const add = `context add prod ${flags()} --protected`.split(' ');
+    const add = wordsOf(`context add prod ${flags()} --protected`);
     await run({ argv: [subject('etcdctl'), ...add], env: { ...env, ...folder } });
     const screen = new Screen(['etcdctl', '--context=prod', 'edit', key], { ...env, ...folder, EDITOR: editor });
     onTestFinished(() => screen.close());

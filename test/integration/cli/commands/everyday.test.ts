@@ -12,6 +12,7 @@ import { printedCommands, runPrinted } from '../../../support/printed-commands.t
 import { run } from '../../../support/run.ts';
 import { Screen } from '../../../support/screen.ts';
 import { subject } from '../../../support/subject.ts';
+import { wordsOf } from '../../../support/words.ts';
 
 const widget = (manager: string, second: number): string =>
   JSON.stringify({
@@ -203,7 +204,7 @@ describeNewestEtcd('everyday jobs', (release) => {
       const secured = await startCluster({ release, auth: true });
       onTestFinished(() => secured.stop());
       const { code, err } = await runCli(
-        [...line.split(' '), `--endpoints=${secured.endpoints[0]}`, '--user=alice:alicepw'],
+        [...wordsOf(line), `--endpoints=${secured.endpoints[0]}`, '--user=alice:alicepw'],
         openClient,
       );
       expect([code, err]).toEqual([1, expect.stringContaining('that this user may read: the prefix app/\n')]);

@@ -5,6 +5,7 @@ import { describeEtcd } from '../../../support/describe-etcd.ts';
 import { type EtcdCluster, startCluster } from '../../../support/etcd-server.ts';
 import { fakeIo } from '../../../support/fake-io.ts';
 import { Home } from '../../../support/home.ts';
+import { shellQuote } from '../../../support/run.ts';
 
 describeEtcd('contexts of two clusters that require certificates', (release) => {
   const home = new Home();
@@ -26,7 +27,7 @@ describeEtcd('contexts of two clusters that require certificates', (release) => 
   it('a context that is created from a shell alias connects to the cluster of that alias', async () => {
     for (const [index, { credentials, endpoints }] of clusters.entries()) {
       const { client, caFile } = credentials!;
-      const flags = `--key=${client.key} --cert=${client.cert} --cacert=${caFile} --endpoints=${endpoints.join(',')}`;
+      const flags = `--key=${shellQuote(client.key)} --cert=${shellQuote(client.cert)} --cacert=${shellQuote(caFile)} --endpoints=${endpoints.join(',')}`;
       const alias = [
         `alias etcdctl="export ETCDCTL_API=3; etcdctl ${flags}"`,
         `alias etcdctl="kubectl exec -it -n kube-system etcd-master-1 -- etcdctl ${flags}"`,

@@ -10,6 +10,7 @@ import { runPrinted } from '../../../support/printed-commands.ts';
 import { run } from '../../../support/run.ts';
 import { subject } from '../../../support/subject.ts';
 import { eventually } from '../../../support/until.ts';
+import { wordsOf } from '../../../support/words.ts';
 import { type Pods, startPods } from './pods.ts';
 import type { Script } from './scripted-kubectl.ts';
 
@@ -37,7 +38,7 @@ async function etcdctl(
   { text = '', program = subject('etcdctl') } = {},
 ): Promise<{ code: number; out: string; err: string }> {
   const { exitCode, stdout, stderr } = await run({
-    argv: [program, ...line.split(' ')],
+    argv: [program, ...wordsOf(line)],
     env,
     cwd: home,
     stdin: { text },
@@ -165,7 +166,7 @@ it('through kubectl, the error for a stopped member gives the cause, and a write
 });
 
 it('a watch restarts kubectl if kubectl exits, and stops kubectl when etcdctl receives a signal', async () => {
-  const watch = spawn(subject('etcdctl'), `${route} watch a --prefix --rev=1`.split(' '), { env });
+  const watch = spawn(subject('etcdctl'), wordsOf(`${route} watch a --prefix --rev=1`), { env });
   const exited = once(watch, 'exit');
   let out = '';
   watch.stdout.on('data', (chunk: Buffer) => (out += chunk.toString()));
@@ -183,7 +184,7 @@ it('a watch restarts kubectl if kubectl exits, and stops kubectl when etcdctl re
 });
 
 it('under nohup, a watch through kubectl survives a hangup of its process group', async () => {
-  const argv = ['-c', 'nohup "$@"', 'bash', subject('etcdctl'), ...`${route} watch hup --rev=1`.split(' ')];
+  const argv = ['-c', 'nohup "$@"', 'bash', subject('etcdctl'), ...wordsOf(`${route} watch hup --rev=1`)];
   const watch = spawn('bash', argv, { env, detached: true });
   const exited = once(watch, 'exit');
   let out = '';
@@ -227,7 +228,7 @@ it('a protected context works and stays protected after the user copies its cert
 });
 
 it('context add turns a kubectl exec alias into a direct connection when it runs on a node', async () => {
-  const text = `kubectl exec -n kube-system etcd-0 -- etcdctl ${filesIn(home)} --endpoints=127.0.0.1:${pods.ports[0]}`;
+  const text = `kubectl exec -n kube-system etcd-0 -- etcdctl ${filesIn(`'${home}'`)} --endpoints=127.0.0.1:${pods.ports[0]}`;
   const { err } = await etcdctl('context add node - --dial-timeout=30s', { text });
   expect(err).toContain('add --kube-pod=kube-system/etcd-0 to go through kubectl');
   expect(saved('node')).toMatchObject({ version: 1, key: `${home}/client.key` });
@@ -249,7 +250,7 @@ it("make-mirror does not send writes for the destination through the source's po
   const destination = `${filesIn(home).replaceAll('--', '--dest-')} 127.0.0.1:${pods.ports[2]}`;
   const mirror = spawn(
     subject('etcdctl'),
-    `${route} make-mirror --prefix=a --dest-prefix=copy ${destination}`.split(' '),
+    wordsOf(`${route} make-mirror --prefix=a --dest-prefix=copy ${destination}`),
     { env, stdio: 'ignore' },
   );
   try {

@@ -15,6 +15,7 @@ import { asArgs, type Built, nodeLayouts, ROOT_PASSWORD } from '../../../support
 import { NodeRoot } from '../../../support/node-root.ts';
 import { lastingPorts } from '../../../support/ports.ts';
 import { printedArguments, printedCommands } from '../../../support/printed-commands.ts';
+import { wordsOf } from '../../../support/words.ts';
 
 type Layout = keyof typeof nodeLayouts;
 
@@ -46,7 +47,7 @@ async function checkDoctor(release: EtcdRelease, layout: Layout): Promise<void> 
   const { root, built, etcdctl } = await startNode(release, layout);
   if (layout === 'bitnami') {
     for (const line of [`user add root:${ROOT_PASSWORD}`, 'user grant-role root root', 'auth enable'])
-      expect(await etcdctl(...line.split(' '))).toMatchObject({ code: 0 });
+      expect(await etcdctl(...wordsOf(line))).toMatchObject({ code: 0 });
   }
   // The disk and load checks are skipped, because they depend on the speed of the test machine.
   // A layout has no supervisor, and so no log.
@@ -70,10 +71,10 @@ describeNewestEtcd('--local', (release) => {
 
   it('a command that is suggested under --local also works in a shell that lacks the original variables', async () => {
     const { root, etcdctl } = await startNode(release, 'kubeadm');
-    for (const line of ['put a 1', 'put a 2', 'del a']) await etcdctl(...line.split(' '));
+    for (const line of ['put a 1', 'put a 2', 'del a']) await etcdctl(...wordsOf(line));
     const { out, err } = await etcdctl('rollback', '--undo-rev=4', '--yes');
     const command = printedCommands(out + err).find((each) => each.includes('rollback')) ?? out + err;
-    expect(command).toContain(`--local --local-root=${root.path}`);
+    expect(command).toContain(`--local '--local-root=${root.path}'`);
     expect(await run([...printedArguments(command), '--yes'])).toMatchObject({ code: 0 });
     expect((await etcdctl('get', 'a')).out).toBe('');
   });
@@ -85,7 +86,7 @@ describeNewestEtcd('--local', (release) => {
     const open: OpenClient = (config, notices) => openRealClient({ ...config, endpoints }, notices);
     for (const line of ['get a', 'endpoint health', 'endpoint status', 'doctor']) {
       const io = fakeIo({ env: { ETCDCTL_LOCAL_ROOT: root.path } });
-      expect(await main(etcdctlTree, [...line.split(' '), '--command-timeout=500ms'], io, open)).not.toBe(0);
+      expect(await main(etcdctlTree, [...wordsOf(line), '--command-timeout=500ms'], io, open)).not.toBe(0);
       expect(io.err()).toContain('hint: this node has an etcd member: --local');
     }
   });

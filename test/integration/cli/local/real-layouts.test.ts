@@ -40,7 +40,7 @@ function installPackage({ root }: NamespacedNode, release: EtcdRelease): void {
 async function expectRunningMember(node: NamespacedNode, distribution: string): Promise<void> {
   expect(await node.etcdctl('node', 'endpoint', 'health', '--wait=50s')).toMatchObject({ code: 0 });
   const summary = new RegExp(
-    `^Local member: ${distribution}, from .* and process \\d+; data in \\S*/var/lib/etcd\\S*\\n$`,
+    `^Local member: ${distribution}, from .* and process \\d+; data in .*/var/lib/etcd\\S*\\n$`,
   );
   for (const place of PLACES) {
     // The disk check is skipped, because it depends on the speed of the test machine.
@@ -123,7 +123,7 @@ describe('on a node of kubeadm', () => {
 
       const checkUpgrade = async (place: (typeof PLACES)[number]) =>
         (await node.etcdctl(place, 'doctor', '--upgrade-to=3.6', '--only=versions')).out;
-      const refused = /does not start with --enable-v2, which is in \S*etcd\.yaml\n.*etcd\.local\.extraArgs/;
+      const refused = /does not start with --enable-v2, which is in .*etcd\.yaml\n.*etcd\.local\.extraArgs/;
       // The settings are judged only once etcd has a cluster version, which can be seconds after it is healthy.
       const metrics = "fetch('http://127.0.0.1:2381/metrics').then((answer) => answer.text()).then(console.log)";
       const readMetrics = async () => (await node.run([process.execPath, '-e', metrics])).out;

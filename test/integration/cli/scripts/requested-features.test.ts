@@ -10,7 +10,7 @@ import { embeddedBackend } from '../../scenarios/harness/embedded.ts';
 import { realBackend } from '../../scenarios/harness/real.ts';
 import { Place, type Said } from './place.ts';
 import { startSecure } from './secure.ts';
-import { asTyped } from '../../../support/run.ts';
+import { asTyped, shellQuote } from '../../../support/run.ts';
 
 const real = findReleases().find(({ series }) => series === '3.5');
 const servers = [
@@ -52,7 +52,7 @@ describe.each(servers)('users of etcdctl, on $name', ({ backend, release }) => {
   it('1. an error names the cause of a failure, and the flag that corrects it', async () => {
     expect((await fails('etcdctl get k --endpoints=https://$EP')).err).toMatch(/plaintext\n  hint: use http:\/\//);
     const secure = await startSecure(release, `${place.path}/secure`);
-    const get = `cd ${secure.folder}; etcdctl get k --endpoints=${secure.endpoint}`;
+    const get = `cd ${shellQuote(secure.folder)}; etcdctl get k --endpoints=${secure.endpoint}`;
     try {
       // A certificate error ends the command early. The long timeout only gives a busy machine time to get that far.
       expect((await fails(`${get} --command-timeout=30s`)).err).toMatch(/unknown authority[^]*hint:.*--cacert/);

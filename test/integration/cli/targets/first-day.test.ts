@@ -7,6 +7,7 @@ import { findRelease } from '../../../support/binaries.ts';
 import { byDepth } from '../../../support/depth.ts';
 import { type EtcdCluster, startCluster } from '../../../support/etcd-server.ts';
 import { Home } from '../../../support/home.ts';
+import { shellQuote } from '../../../support/run.ts';
 import { Screen } from '../../../support/screen.ts';
 import { needs, skipped } from '../../../support/skipped.ts';
 import { quickSubject } from '../../../support/subject.ts';
@@ -26,7 +27,7 @@ const revision = async () =>
 
 function flags(): string {
   const { caFile, client } = real.credentials!;
-  return `--key=${client.key} --cert=${client.cert} --cacert=${caFile} --endpoints=https://${real.endpoints[0]}`;
+  return `--key=${shellQuote(client.key)} --cert=${shellQuote(client.cert)} --cacert=${shellQuote(caFile)} --endpoints=https://${real.endpoints[0]}`;
 }
 
 /** Each start-up file, with what the banner must say about it. */
@@ -53,7 +54,9 @@ async function openShell(shell: keyof typeof SHELLS, startUp: string) {
   for (const folder of ['bin', 'wrapper']) mkdirSync(`${home.path}/${folder}`);
   symlinkSync(program, `${home.path}/bin/etcdctl`);
   symlinkSync(resolve('test/integration/cli/aliases/kubectl.sh'), `${home.path}/bin/kubectl`);
-  writeFileSync(`${home.path}/wrapper/etcdctl`, `#!/bin/sh\nexec ${program} ${flags()} "$@"\n`, { mode: 0o755 });
+  writeFileSync(`${home.path}/wrapper/etcdctl`, `#!/bin/sh\nexec ${shellQuote(program)} ${flags()} "$@"\n`, {
+    mode: 0o755,
+  });
   // A shell that loses its terminal would write its history into the home directory while that is being removed.
   writeFileSync(`${home.path}/.${shell}rc`, `PS1='ready> '\nunset HISTFILE\n${startUp}\n`);
   // The project's own start script, but without its build, which would replace the files that other tests run.

@@ -8,6 +8,7 @@ import { fakeIo, type FakeIoOptions } from '../../../support/fake-io.ts';
 import { Home } from '../../../support/home.ts';
 import { run } from '../../../support/run.ts';
 import { serverSubject } from '../../../support/subject.ts';
+import { wordsOf } from '../../../support/words.ts';
 import { nodeOf, type Server, startServers } from './servers.ts';
 
 const DEAD = 'http://127.0.0.1:1';
@@ -26,7 +27,7 @@ afterAll(async () => {
 
 async function etcdctl(line: string | readonly string[], options: FakeIoOptions = {}) {
   const io = fakeIo({ ...options, env: { ...home.env, ETCDCTL_COMMAND_TIMEOUT: '30s', ...options.env } });
-  const code = await main(etcdctlTree, typeof line === 'string' ? line.split(' ') : line, io);
+  const code = await main(etcdctlTree, typeof line === 'string' ? wordsOf(line) : line, io);
   return { code, out: io.out(), err: io.err() };
 }
 
@@ -44,7 +45,7 @@ describe('a health check', () => {
     const codes = { 'endpoint health': 0, 'endpoint status': 0, 'endpoint health --wait=30s': 1, doctor: 1 };
     for (const [line, code] of Object.entries(codes)) {
       const err = expect.stringContaining(`not checked: ${DEAD}\n`);
-      expect(await etcdctl([...line.split(' '), ...args], { env })).toMatchObject({ code, err });
+      expect(await etcdctl([...wordsOf(line), ...args], { env })).toMatchObject({ code, err });
     }
   });
 

@@ -6,6 +6,7 @@ import { findRelease } from '../../../support/binaries.ts';
 import { EtcdMember } from '../../../support/etcd-member.ts';
 import { NodeRoot } from '../../../support/node-root.ts';
 import { lastingPorts } from '../../../support/ports.ts';
+import { shellQuote } from '../../../support/run.ts';
 import { serverSubject } from '../../../support/subject.ts';
 import { eventually } from '../../../support/until.ts';
 
@@ -46,7 +47,7 @@ export async function startServers(size: number) {
 /** Builds the files of the member's node, which last for one test. */
 export function nodeOf({ flags, directory }: Server, { withData = false } = {}): NodeRoot {
   const root = new NodeRoot({
-    '/etc/systemd/system/etcd.service': `[Service]\nExecStart=/usr/bin/etcd ${flags.join(' ')}\n`,
+    '/etc/systemd/system/etcd.service': `[Service]\nExecStart=/usr/bin/etcd ${flags.map(shellQuote).join(' ')}\n`,
   });
   if (withData) cpSync(directory, root.at(directory), { recursive: true });
   return root;

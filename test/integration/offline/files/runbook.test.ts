@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { describeEtcd } from '../../../support/describe-etcd.ts';
 import { startCluster } from '../../../support/etcd-server.ts';
-import { run } from '../../../support/run.ts';
+import { run, shellQuote } from '../../../support/run.ts';
 
 const bin = fileURLToPath(new URL('../../../../bin', import.meta.url));
 
@@ -48,7 +48,7 @@ describeEtcd('runbook lines on the snapshot of', (release) => {
     ],
   ])('the runbook command succeeds: %s', async (line, dataDir) => {
     expect((await shell(line)).exitCode).toBe(0);
-    const defragmented = await shell(`etcdutl defrag --data-dir ${dataDir}`);
+    const defragmented = await shell(`etcdutl defrag --data-dir ${shellQuote(dataDir)}`);
     expect(defragmented.exitCode).toBe(0);
     expect(defragmented.stderr.toString()).toContain('finished defragmenting directory');
   });

@@ -8,6 +8,7 @@ import { ROOT } from '../../../support/etcd-auth.ts';
 import type { EtcdCluster } from '../../../support/etcd-server.ts';
 import { base64, Gateway } from '../../../support/gateway.ts';
 import { printedArguments, printedCommands } from '../../../support/printed-commands.ts';
+import { shellQuote } from '../../../support/run.ts';
 import { type History, type Model, readModel, type Tree } from './history.ts';
 
 export function writeTree({ members, directory }: EtcdCluster, tree: Tree): void {
@@ -95,7 +96,7 @@ export async function followAdvice(
     return printedCommands(out);
   };
   writeFileSync(join(directory, 'backup.db'), backup);
-  const advice = await run(`etcdutl inspect ${members[0]!.dataDirectory}`, [1]);
+  const advice = await run(`etcdutl inspect ${shellQuote(members[0]!.dataDirectory)}`, [1]);
   const salvage = advice[0] ?? '';
   const restore = (await run(salvage, [0, 6, 7])).at(-1) ?? '';
   await run(restore, [0]);

@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import { expect, it, onTestFinished } from 'vitest';
 import { type EtcdRelease, findRelease, findReleases, lastOrEach } from '../../../support/binaries.ts';
 import { describeReleases } from '../../../support/describe-etcd.ts';
+import { shellQuote } from '../../../support/run.ts';
 import { eventually, type Host, Scene } from '../doctor/incidents/scene.ts';
 
 const section = readFileSync('docs/guides/recovery.md', 'utf8')
@@ -54,8 +55,8 @@ describeReleases([findRelease('3.3') ?? [], lastOrEach(findReleases())].flat(), 
   }, async () => {
     const [scene, host] = await lockedOut(release);
     const salvage = /`(etcdutl salvage [^`]*)`/.exec(section)?.[1] ?? '';
-    await scene.paste(salvage.replace('DATA-DIR', host.dataDir));
-    await scene.paste(`etcdutl snapshot restore now.db --as m1 --data-dir ${host.dataDir} --replace`);
+    await scene.paste(salvage.replace('DATA-DIR', shellQuote(host.dataDir)));
+    await scene.paste(`etcdutl snapshot restore now.db --as m1 --data-dir ${shellQuote(host.dataDir)} --replace`);
     host.start();
     await host.serves();
     await scene.paste(`echo new | etcdctl user passwd root --interactive=false --endpoints=${host.clientUrl}`);

@@ -33,7 +33,7 @@ it('doctor reports an old copy of the data directory that fills the disk, until 
     ${doctor}; mv var/lib/etcd.bak .; ${doctor}`;
   const { stdout } = spawnSync('unshare', ['-rm', 'sh', '-c', script], { cwd: root.path });
   const [full, cured] = firstFixes(stdout);
-  expect(full).toContain(`(30 MB) to another file system with \`mv ${root.at('/var/lib/etcd.bak')} FOLDER\``);
+  expect(full).toContain(`(30 MB) to another file system with \`mv '${root.at('/var/lib/etcd.bak')}' FOLDER\``);
   expect(cured).toContain('systemctl start etcd.service');
 });
 

@@ -12,6 +12,7 @@ import { EtcdMember } from '../../../support/etcd-member.ts';
 import { fakeIo } from '../../../support/fake-io.ts';
 import { writePair } from '../../../support/pki.ts';
 import { lastingPorts } from '../../../support/ports.ts';
+import { wordsOf } from '../../../support/words.ts';
 import type { Script } from '../../cli/kubectl/scripted-kubectl.ts';
 
 /** One host. It has its own addresses, so it can use etcd's usual ports. */
@@ -86,7 +87,7 @@ export class Nodes {
   /** Runs a command in this process, with all members as endpoints. */
   async etcdctl(line: string): Promise<string> {
     const io = fakeIo({});
-    const argv = [...line.split(' '), '--command-timeout=30s', `--endpoints=${this.urls.join()}`, ...this.credentials];
+    const argv = [...wordsOf(line), '--command-timeout=30s', `--endpoints=${this.urls.join()}`, ...this.credentials];
     if ((await main(etcdctlTree, argv, io)) === 0) return io.out();
     throw new Error([line, io.err(), ...this.members.map((member) => member.logTail())].join('\n'));
   }

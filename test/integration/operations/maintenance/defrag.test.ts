@@ -11,6 +11,7 @@ import { byDepth } from '../../../support/depth.ts';
 import { run, type RunOptions } from '../../../support/run.ts';
 import { subject } from '../../../support/subject.ts';
 import { until } from '../../../support/until.ts';
+import { wordsOf } from '../../../support/words.ts';
 import { defragmentations, type Interval, kinds, type Servers } from './servers.ts';
 
 const MB = byDepth({ full: 30, soak: 500 });
@@ -53,12 +54,7 @@ describe.each(kinds)('defrag --cluster on $name', (kind) => {
   /** Runs the command, and returns its result together with the defragmentations that it caused. */
   const defrag = async (flags: string, options: Partial<RunOptions> = {}) => {
     const before = defragmentations(servers).length;
-    const argv = [
-      'defrag',
-      '--cluster',
-      `--endpoints=${servers.endpoints.join()}`,
-      ...flags.split(' ').filter(Boolean),
-    ];
+    const argv = ['defrag', '--cluster', `--endpoints=${servers.endpoints.join()}`, ...wordsOf(flags).filter(Boolean)];
     const result = await run({
       argv: [subject('etcdctl'), ...argv],
       env: { PATH: process.env.PATH },

@@ -17,6 +17,7 @@ import { describeReleases } from '../../../support/describe-etcd.ts';
 import { type EtcdCluster, startCluster } from '../../../support/etcd-server.ts';
 import { fakeIo } from '../../../support/fake-io.ts';
 import { Link } from '../../../support/link.ts';
+import { wordsOf } from '../../../support/words.ts';
 import { LARGE, runSpied } from './spy.ts';
 
 const releases = [findRelease('3.3') ?? [], lastOrEach(findReleases(process.env, SERIES.slice(1)))].flat();
@@ -94,7 +95,7 @@ describeReleases(releases, 'a read that begins at the compacted revision, on etc
     const revision = await deleteAndCompact();
     await put(`${prefix}later`);
     const run = (line: string) =>
-      runSpied([...line.split(' '), `--rev=${revision}`, `--endpoints=${endpoint}`], disguise);
+      runSpied([...wordsOf(line), `--rev=${revision}`, `--endpoints=${endpoint}`], disguise);
     expect(await run(`top ${prefix} --by=writes`)).toMatchObject({
       out: expect.stringContaining('1 puts, 0 deletes'),
       err: `Warning: not counted because of a compaction: revision ${revision}\n`,

@@ -8,6 +8,7 @@ import { runCli } from '../../../support/cli.ts';
 import { describeReleases } from '../../../support/describe-etcd.ts';
 import { startCluster } from '../../../support/etcd-server.ts';
 import { run } from '../../../support/run.ts';
+import { wordsOf } from '../../../support/words.ts';
 
 const releases = [findRelease('3.3') ?? [], lastOrEach(findReleases(process.env, SERIES.slice(1)))].flat();
 
@@ -16,7 +17,7 @@ describeReleases(releases, 'a mirror whose source is restored, on etcd', (releas
     const [source, destination] = await Promise.all([startCluster({ release }), startCluster({ release })]);
     onTestFinished(async () => void (await Promise.all([source.stop(), destination.stop()])));
     const ctl = (line: string, cluster = source) =>
-      runCli([...line.split(' '), `--endpoints=${cluster.endpoints[0]}`], openClient);
+      runCli([...wordsOf(line), `--endpoints=${cluster.endpoints[0]}`], openClient);
     const backup = join(source.directory, 'backup.db');
     const mirror = `make-mirror --once --prefix=/app/ --checkpoint=${join(source.directory, 'mirror.json')} ${destination.endpoints[0]}`;
     for (let count = 0; count < 10; count++) await ctl(`put /app/${count} old`);

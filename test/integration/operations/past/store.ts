@@ -6,6 +6,7 @@ import { onTestFinished } from 'vitest';
 import { defaultSettings } from '../../../../src/cli/connection/settings.ts';
 import { openClient } from '../../../../src/client/index.ts';
 import { startCluster } from '../../../../src/embed/index.ts';
+import { wordsOf } from '../../../support/words.ts';
 import { type Disguise, runSpied } from './spy.ts';
 
 export const REVISIONS = 300;
@@ -26,7 +27,7 @@ export async function startStore(value = 'v') {
   for (let revision = 6; revision <= REVISIONS; revision++) await put(`/app/${revision % 50}`, `${value}${revision}`);
   const endpoints = `--endpoints=${cluster.endpoints.join()}`;
   const run = (line: string, ...rest: [Disguise?, Parameters<typeof runSpied>[2]?]) =>
-    runSpied([...line.split(' '), endpoints], ...rest);
+    runSpied([...wordsOf(line), endpoints], ...rest);
   return { client, put, run, endpoints, stop: () => (client.close(), cluster.stop()) };
 }
 

@@ -13,6 +13,7 @@ import { issueAuthority, writePair } from '../../../support/pki.ts';
 import { lastingPorts } from '../../../support/ports.ts';
 import { run, type RunOptions } from '../../../support/run.ts';
 import { subject } from '../../../support/subject.ts';
+import { wordsOf } from '../../../support/words.ts';
 
 export const QUOTA_BYTES = 2_000_000;
 const HEALTHY_WITHIN_MS = 55_000;
@@ -62,7 +63,7 @@ export async function startKubeadmCluster(release: EtcdRelease) {
     async (line: string, { env, ...options }: Partial<RunOptions> = {}, through = [1, 2, 3]) => {
       const tls = ['--cacert', ca, '--cert', peer.cert, '--key', peer.key];
       const { stdout, stderr, exitCode } = await run({
-        argv: [tool, '--endpoints', through.map(endpoint).join(','), ...tls, ...line.split(' ')],
+        argv: [tool, '--endpoints', through.map(endpoint).join(','), ...tls, ...wordsOf(line)],
         cwd: directory,
         env: { PATH: process.env.PATH, HOME: directory, ETCDCTL_API: '3', ...env },
         timeoutMs: 60_000,

@@ -8,11 +8,12 @@ import { grpcProxy } from '../../../support/balancers.ts';
 import { runCli } from '../../../support/cli.ts';
 import { describeNewestEtcd } from '../../../support/describe-etcd.ts';
 import { startCluster } from '../../../support/etcd-server.ts';
+import { wordsOf } from '../../../support/words.ts';
 
 const runningAt =
   (url: string) =>
   (line: string, stdin = '') =>
-    runCli([...line.split(' '), `--endpoints=${url}`, '--command-timeout=60s', '--dial-timeout=60s'], openClient, {
+    runCli([...wordsOf(line), `--endpoints=${url}`, '--command-timeout=60s', '--dial-timeout=60s'], openClient, {
       stdin,
     });
 

@@ -13,6 +13,7 @@ import { EtcdMember } from '../../../support/etcd-member.ts';
 import { fakeIo } from '../../../support/fake-io.ts';
 import { lastingPorts } from '../../../support/ports.ts';
 import { eventually } from '../../../support/until.ts';
+import { wordsOf } from '../../../support/words.ts';
 
 export interface Member {
   readonly name: string;
@@ -149,7 +150,7 @@ export class Cluster {
 
   etcdctl(line: string, at: Member = this.members[0]): Promise<Output> {
     const timeout = line.includes('--command-timeout') ? [] : ['--command-timeout=30s'];
-    return run([...line.split(' '), `--endpoints=${at.url}`, ...timeout, ...this.login]);
+    return run([...wordsOf(line), `--endpoints=${at.url}`, ...timeout, ...this.login]);
   }
 
   async must(line: string, at?: Member): Promise<string> {
@@ -171,7 +172,7 @@ export class Cluster {
     writeFileSync(join(manifests, 'etcd.yaml'), this.#manifest(member, `/${member.name}.data`));
     const line = `doctor --local --skip=disk,network --command-timeout=30s -w json --upgrade-to=${target}`;
     await this.settles();
-    return new Checked(await run([...line.split(' '), `--local-root=${this.home}`]));
+    return new Checked(await run([...wordsOf(line), `--local-root=${this.home}`]));
   }
 
   #manifest(member: Member, dataDir: string): string {

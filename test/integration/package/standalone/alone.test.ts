@@ -2,7 +2,7 @@ import { copyFile, link, mkdtemp, rm, symlink, writeFile } from 'node:fs/promise
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { run, type RunOptions, type RunResult } from '../../../support/run.ts';
+import { run, type RunOptions, type RunResult, shellQuote } from '../../../support/run.ts';
 import type { Tool } from '../../../support/subject.ts';
 import { builtFile, onNode } from './file.ts';
 
@@ -102,7 +102,7 @@ it("the standalone executable ignores Bun's configuration files in the working d
 
 it('the standalone executable works with few file descriptors, and without a home or temporary directory', async () => {
   const env = { HOME: '/nonexistent', TMPDIR: '/nonexistent' };
-  const limited = await run({ argv: ['/bin/sh', '-c', `ulimit -n 16; exec ${builtFile()} version`], env });
+  const limited = await run({ argv: ['/bin/sh', '-c', `ulimit -n 16; exec ${shellQuote(builtFile())} version`], env });
   expect(seen(limited)).toEqual(await withNode('etcdctl', ['version']));
 });
 

@@ -12,7 +12,7 @@ import { byDepth, SEED } from '../../../support/depth.ts';
 import { describeNewestEtcd } from '../../../support/describe-etcd.ts';
 import { type EtcdCluster, startCluster, type Transport } from '../../../support/etcd-server.ts';
 import { Random } from '../../../support/random.ts';
-import { run, type RunResult } from '../../../support/run.ts';
+import { run, type RunResult, shellQuote } from '../../../support/run.ts';
 import { builtFile, onNode } from './file.ts';
 
 const ROUNDS = byDepth({ full: 1, soak: 20 });
@@ -164,7 +164,7 @@ describeNewestEtcd('bytes on etcd', (release) => {
       if (transport === 'mtls') {
         it('certificates given as pipes also work for commands that open several clients', async () => {
           const { caFile, client } = cluster.credentials!;
-          const pipes = `--cacert <(echo comment; cat ${caFile}) --cert <(cat ${client.cert}) --key <(cat ${client.key})`;
+          const pipes = `--cacert <(echo comment; cat ${shellQuote(caFile)}) --cert <(cat ${shellQuote(client.cert)}) --key <(cat ${shellQuote(client.key)})`;
           expect(String(await output(`"$@" ${pipes} endpoint health --cluster 2>&1`, ours()))).toContain('is healthy');
         });
         return;

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { OwnEtcd } from '../../../support/own-etcd.ts';
 import { lastingPorts } from '../../../support/ports.ts';
-import { run } from '../../../support/run.ts';
+import { run, shellQuote } from '../../../support/run.ts';
 import { builtFile } from './file.ts';
 import { Root, rootEnv, whyNoRoot } from './root.ts';
 
@@ -49,7 +49,7 @@ describe.skipIf(why !== undefined)('in a root with nothing but itself', () => {
 
   it('in an empty chroot, etcdctl treats a closed stdin as it does on a normal system', async () => {
     const { exitCode, stderr } = await root.etcdctl(['put', 'k'], { redirection: '<&-' });
-    const elsewhere = await run({ argv: ['sh', '-c', `exec ${builtFile()} put k <&-`], env: rootEnv });
+    const elsewhere = await run({ argv: ['sh', '-c', `exec ${shellQuote(builtFile())} put k <&-`], env: rootEnv });
     expect([exitCode, stderr.toString()]).toEqual([elsewhere.exitCode, elsewhere.stderr.toString()]);
   });
 

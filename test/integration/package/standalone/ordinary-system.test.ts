@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import process from 'node:process';
 import { describe, expect, it } from 'vitest';
 import { HEADER_BYTES, offsetOf, readElf } from '../../../../tools/standalone/loader/elf.ts';
-import { run } from '../../../support/run.ts';
+import { run, shellQuote } from '../../../support/run.ts';
 import { builtFile } from './file.ts';
 
 const why = process.platform === 'linux' && process.arch === 'x64' ? undefined : 'it is not linux-x64';
@@ -63,7 +63,7 @@ describe.skipIf(why !== undefined)('on an ordinary system', () => {
   });
 
   it.each(['small', 'complete'])('the standalone executable silently ignores ETCDCTL_RUNTIME=%s', async (value) => {
-    expect(await ofItself(`ETCDCTL_RUNTIME=${value} ${builtFile()} put k v 2>&1`)).toBe('OK\n');
+    expect(await ofItself(`ETCDCTL_RUNTIME=${value} ${shellQuote(builtFile())} put k v 2>&1`)).toBe('OK\n');
   });
 
   it.each([

@@ -8,6 +8,7 @@ import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { OwnEtcd } from '../../../support/own-etcd.ts';
 import { lastingPorts } from '../../../support/ports.ts';
 import { asTyped, run, type RunOptions } from '../../../support/run.ts';
+import { wordsOf } from '../../../support/words.ts';
 import { buildWithBytecode, builtFile } from './file.ts';
 
 /** The executable contains no locale data for German. */
@@ -49,7 +50,7 @@ describe.each([
   });
 
   async function etcdctl(line: string, how: Partial<RunOptions> = {}): Promise<string> {
-    const argv = [join(tools, 'etcdctl'), `--endpoints=${endpoint}`, ...line.split(' ')] as const;
+    const argv = [join(tools, 'etcdctl'), `--endpoints=${endpoint}`, ...wordsOf(line)] as const;
     const { stdout, stderr } = await run({ argv, env, cwd, ...how });
     return stdout.toString() + stderr.toString();
   }

@@ -14,7 +14,7 @@ const header = expect.objectContaining({ revision: number });
 
 /** The values that differ between clusters and between output formats. */
 export interface Names {
-  /** The output format. It is part of key and user names, so that the runs for the two formats do not interfere. */
+  /** The output format, which is also a part of the names of keys, users and files. */
   readonly format: string;
   readonly tool: 'etcdctl' | 'etcdutl';
   readonly endpoint: string;

@@ -4,7 +4,7 @@ import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { run as runProcess } from '../../../support/run.ts';
+import { run as runProcess, shellQuote } from '../../../support/run.ts';
 import { needs } from '../../../support/skipped.ts';
 
 const scratch = mkdtempSync(join(tmpdir(), 'sandbox-test-'));
@@ -112,8 +112,8 @@ describe('the command of a sandbox', () => {
     const [own, restored] = [join(installed, 'own'), join(installed, 'restored')];
     const on = (directory: string, script: string) =>
       inSandbox([`--data-dir=${directory}`, '--', '/bin/sh', '-c', script]);
-    await on(own, `etcdctl put /saved 1 && etcdctl snapshot save ${own}.db`);
-    const restore = await on(own, `etcdutl snapshot restore ${own}.db --data-dir=${restored}`);
+    await on(own, `etcdctl put /saved 1 && etcdctl snapshot save ${shellQuote(own)}.db`);
+    const restore = await on(own, `etcdutl snapshot restore ${shellQuote(own)}.db --data-dir=${shellQuote(restored)}`);
     expect(restore).toMatchObject({ exitCode: 0, err: expect.not.stringContaining('does not serve') });
 
     const read = await on(restored, 'etcdctl get /saved');

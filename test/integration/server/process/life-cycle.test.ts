@@ -12,6 +12,7 @@ import { watch } from '../../../../src/protocol/wire/services/watch.ts';
 import { OwnCluster } from '../../../support/own-cluster.ts';
 import { OwnEtcd } from '../../../support/own-etcd.ts';
 import { lastingPorts, portOf } from '../../../support/ports.ts';
+import { shellQuote } from '../../../support/run.ts';
 import { builtFile, onNode } from '../../package/standalone/file.ts';
 
 const builds: readonly (readonly [string, readonly [string, ...string[]] | undefined])[] = [
@@ -198,7 +199,7 @@ describe('a server on Node', () => {
   it('on Node, the server calls systemd-notify only to report that it is ready', async () => {
     const folder = scratch();
     const tool = join(folder, 'systemd-notify');
-    writeFileSync(tool, `#!/bin/sh\necho "$NOTIFY_SOCKET $*" > ${folder}/said\n`);
+    writeFileSync(tool, `#!/bin/sh\necho "$NOTIFY_SOCKET $*" > ${shellQuote(folder)}/said\n`);
     chmodSync(tool, 0o755);
     expect(await notified({ PATH: folder })).toContain('successfully notified init daemon');
     expect(readFileSync(join(folder, 'said'), 'utf8')).toBe('/nowhere READY=1\n');
@@ -207,7 +208,7 @@ describe('a server on Node', () => {
   it('the server also notifies systemd when it runs as a gateway', async () => {
     const folder = scratch();
     const tool = join(folder, 'systemd-notify');
-    writeFileSync(tool, `#!/bin/sh\necho "$*" > ${folder}/said\n`);
+    writeFileSync(tool, `#!/bin/sh\necho "$*" > ${shellQuote(folder)}/said\n`);
     chmodSync(tool, 0o755);
     const flags = ['gateway', 'start', '--listen-addr=127.0.0.1:0', '--endpoints=127.0.0.1:1'];
     await start(flags, { PATH: folder, NOTIFY_SOCKET: '/nowhere' }).says('ready to proxy client requests');

@@ -94,6 +94,7 @@ describe('a log that holds too few runs', () => {
   });
 
   it("doctor warns about systemd's count in the end of a journal, but only just after the restart", async () => {
+    vi.stubEnv('TZ', 'UTC');
     const log =
       systemd(
         'etcd.service: Scheduled restart job, restart counter is at 57.',

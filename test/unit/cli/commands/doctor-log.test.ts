@@ -72,9 +72,9 @@ describe('doctor --log', () => {
     const files = { 'a.log': 'flag provided but not defined: -x\n', 'b.log': HEALTHY };
     const paths = Object.entries(files).map(([name, text]) => saved(name, text));
     expect((await runCli(['doctor', '--log', ...paths], undefined)).out).toMatch(
-      /^FAIL {2}log {2}\S*a\.log: etcd has exited/,
+      /^FAIL {2}log {2}.*a\.log: etcd has exited/,
     );
-    expect((await doctor(tarOf(files))).out).toMatch(/^FAIL {2}log {2}\S*a\.log: etcd has exited/);
+    expect((await doctor(tarOf(files))).out).toMatch(/^FAIL {2}log {2}.*a\.log: etcd has exited/);
   });
 
   it("takes a pod's numbered files for the runs of one member", async () => {

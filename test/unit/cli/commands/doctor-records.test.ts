@@ -37,7 +37,7 @@ describe('the files of a static pod', () => {
     expect(await recordsOf(root)).toMatchObject({
       versions: ['3.3.1', '3.3.2', '3.3.3'],
       supervisor: { title: 'the kubelet', restarts: { count: 10 } },
-      logCommand: `tail -n 100 ${root.path}/var/log/pods/kube-system_etcd-*/etcd/*.log`,
+      logCommand: `tail -n 100 '${root.path}/var/log/pods'/kube-system_etcd-*/etcd/*.log`,
     });
   });
 

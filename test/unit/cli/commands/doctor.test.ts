@@ -95,7 +95,9 @@ describe('doctor', () => {
   });
 
   it('doctor exits with 2 if no member can be reached, and says how to learn why', async () => {
-    const run = await runCli(['doctor'], fakeClient({ cluster: { memberList: refused } }));
+    const run = await runCli(['doctor'], fakeClient({ cluster: { memberList: refused } }), {
+      env: { ETCDCTL_ENDPOINTS: '127.0.0.1:1' },
+    });
     expect(run).toMatchObject({
       code: 2,
       out: '',
@@ -104,7 +106,7 @@ describe('doctor', () => {
   });
 
   it.each([
-    ['no endpoint answers', [], 2, { check: 'members', level: 'fail', code: 'no-answer' }],
+    ['no endpoint answers', ['--endpoints=127.0.0.1:1'], 2, { check: 'members', level: 'fail', code: 'no-answer' }],
     [
       'the connection cannot be set up',
       ['--context=missing'],

@@ -3,6 +3,7 @@ import { ClientError } from '../../../../src/client/index.ts';
 import { runCli } from '../../../support/cli.ts';
 import { fakeIo } from '../../../support/fake-io.ts';
 import { printedArguments, printedCommands } from '../../../support/printed-commands.ts';
+import { wordsOf } from '../../../support/words.ts';
 import { WatchedStore } from '../../operations/rollback/store.ts';
 
 it.each([
@@ -16,7 +17,7 @@ it.each([
   ['a b --prefix --to-rev=2', 'only one of'],
   ['a --to-rev=2 --expired-leases=x', 'must be fail, skip or permanent'],
 ])('rollback refuses %s', async (line, message) => {
-  expect(await runCli(['rollback', ...line.split(' ')], undefined)).toMatchObject({
+  expect(await runCli(['rollback', ...wordsOf(line)], undefined)).toMatchObject({
     code: 128,
     err: expect.stringContaining(message),
   });
@@ -27,7 +28,7 @@ async function run(store: WatchedStore, argv: readonly string[], io = fakeIo()) 
   return runCli([...argv.slice(0, 1), '--yes', ...argv.slice(1)], () => client, { io });
 }
 
-const rollback = (store: WatchedStore, line: string, io = fakeIo()) => run(store, ['rollback', ...line.split(' ')], io);
+const rollback = (store: WatchedStore, line: string, io = fakeIo()) => run(store, ['rollback', ...wordsOf(line)], io);
 const paste = (store: WatchedStore, command = '') => run(store, printedArguments(command));
 
 it('the undo command that rollback prints repeats the endpoints, lists only the revisions that rollback wrote, and omits the password', async () => {
@@ -59,7 +60,7 @@ it('rollback reports a conflict, and the command in its hint finishes the rollba
   const { code, err } = await rollback(store, `--to-rev=2 --from-key ${flags} -- -a`);
   expect([code, err]).toEqual([1, expect.stringContaining('\n  modified: -b\n')]);
   const [hint] = printedCommands(err);
-  expect(printedArguments(hint!)).toEqual(expect.arrayContaining(flags.split(' ')));
+  expect(printedArguments(hint!)).toEqual(expect.arrayContaining(wordsOf(flags)));
   const out = expect.stringContaining('! -b: skipped, another client has just modified it');
   expect(await paste(store, hint)).toMatchObject({ code: 0, out });
   expect(store.state).toBe('-a=1 -b=4');

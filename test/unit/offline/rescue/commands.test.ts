@@ -20,6 +20,7 @@ import { segmentFileName } from '../../../../src/storage/schema/index.ts';
 import { writeSnapFile } from '../../../../src/storage/wal/index.ts';
 import { runOffline } from '../../../support/cli.ts';
 import { printedArguments, printedCommands } from '../../../support/printed-commands.ts';
+import { shellQuote } from '../../../support/run.ts';
 import { ENABLE_AUTH, Log, put, WAL } from './fixture.ts';
 
 const root = mkdtempSync(join(tmpdir(), 'rescue-'));
@@ -91,7 +92,9 @@ describe('etcdutl', () => {
     expect(out).not.toContain('keys: 302,');
     const [withBase = '', restore] = printedCommands(out);
     expect(restore).toContain('snapshot restore');
-    expect((await etcdutl(...printedArguments(withBase.replace('BACKUP', backup)))).out).toContain('keys: 302,');
+    expect((await etcdutl(...printedArguments(withBase.replace('BACKUP', shellQuote(backup))))).out).toContain(
+      'keys: 302,',
+    );
   });
 
   it('inspect and wal fail for a damaged log, and inspect first advises replacing the member', async () => {
@@ -112,7 +115,7 @@ describe('etcdutl', () => {
       truncateSync(join(directory, 'member/snap/db'), 5 * 4096);
       const { out } = await etcdutl('inspect', directory);
       expect(out).toMatch(/database: partial, readable up to revision/);
-      expect(printedCommands(out)).toEqual([`etcdutl salvage ${directory} --output=salvaged.db`]);
+      expect(printedCommands(out)).toEqual([`etcdutl salvage '${directory}' --output=salvaged.db`]);
       rmSync(segmentOf(directory));
       expect((await etcdutl('inspect', directory)).out).toMatch(/next: recover.*\n.*if there are other members/);
     }
@@ -122,7 +125,7 @@ describe('etcdutl', () => {
     const older = await dataDir(new Log().restored().add(put('a')).commit());
     const newer = await dataDir(new Log().restored().add(put('a'), put('b')).commit());
     writeFileSync(join(newer, 'member/snap/db'), '');
-    expect((await etcdutl('inspect', newer)).out).toContain(`salvage ${newer} --base=BACKUP`);
+    expect((await etcdutl('inspect', newer)).out).toContain(`salvage '${newer}' --base=BACKUP`);
     const { out } = await etcdutl('inspect', newer, older);
     expect(out).toContain(`furthest: ${newer} (needs a backup)`);
     const args = printedArguments(printedCommands(out)[0] ?? '');
@@ -147,7 +150,7 @@ describe('etcdutl', () => {
     expect(again).toMatchObject({ code: 7, out: expect.stringContaining('keys: 2,') });
     expect(printedCommands(again.out)).toEqual([
       expect.stringContaining('--base=BACKUP'),
-      expect.stringContaining(`restore ${root}/old-all.db`),
+      expect.stringContaining(`restore '${root}/old-all.db'`),
     ]);
   });
 
@@ -170,7 +173,7 @@ describe('etcdutl', () => {
     const { out } = await etcdutl('salvage', directory, `--output=${root}/former.db`);
     expect(out).toMatch(/keys: 1,.*members: 1/);
     expect(out.trimEnd().split('\n').at(-1)).toContain(
-      `restore ${root}/former.db --as=m1 --data-dir=${directory} --replace`,
+      `restore '${root}/former.db' --as=m1 '--data-dir=${directory}' --replace`,
     );
   });
 

@@ -18,6 +18,7 @@ import { afterAll, describe, expect, it } from 'vitest';
 import { AlarmType } from '../../../../src/protocol/wire/index.ts';
 import { runOffline } from '../../../support/cli.ts';
 import { printedArguments, printedCommands } from '../../../support/printed-commands.ts';
+import { wordsOf } from '../../../support/words.ts';
 import { Log, WAL } from './fixture.ts';
 import { needs } from '../../../support/skipped.ts';
 import { LOCKS } from '../../../support/system.ts';
@@ -75,7 +76,7 @@ describe('etcdutl', () => {
         const directory = await dataDir(fullLog());
         const [path, target] = link(directory, 'member/snap/db');
         const { ino } = statSync(target);
-        expect(await runOffline('etcdutl', `${command}${directory}`.split(' '))).toMatchObject({ code: 0 });
+        expect(await runOffline('etcdutl', wordsOf(`${command}${directory}`))).toMatchObject({ code: 0 });
         expect(readlinkSync(path)).toBe(target);
         expect(statSync(target).ino).not.toBe(ino);
       },
@@ -102,7 +103,7 @@ describe('etcdutl', () => {
       if (process.getuid?.() === 0) chownSync(path, 1234, 5678);
       linkSync(path, join(directory, 'backup'));
       const [{ uid, gid, mode, ino }, bytes] = [statSync(path), readFileSync(path)];
-      expect(await runOffline('etcdutl', `${command}${directory}`.split(' '))).toMatchObject({ code: 0 });
+      expect(await runOffline('etcdutl', wordsOf(`${command}${directory}`))).toMatchObject({ code: 0 });
       expect(statSync(path)).toMatchObject({ uid, gid, mode });
       expect(statSync(path).ino).not.toBe(ino);
       expect(readFileSync(join(directory, 'backup'))).toEqual(bytes);

@@ -159,7 +159,7 @@ describe('--upgrade-to', () => {
   });
 
   it('doctor --upgrade-to prints an unknown verdict if it reaches no member', async () => {
-    const { out } = await runCli(['doctor', '--upgrade-to=3.6', '-w', 'json'], undefined);
+    const { out } = await runCli(['doctor', '--upgrade-to=3.6', '-w', 'json', '--endpoints=127.0.0.1:1'], undefined);
     expect(JSON.parse(out)).toMatchObject({ ok: false, upgrade: { from: null, verdict: 'unknown', steps: [] } });
   });
 });

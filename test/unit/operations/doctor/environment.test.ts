@@ -34,7 +34,7 @@ describe('invalid settings', () => {
     ['--election-timeout=60000', '', /^change --election-timeout to --election-timeout=1000 /],
     ['--heartbeat-interval=20000', '', /--heartbeat-interval=5000 .* add --election-timeout=50000 /],
     [`${peerTls} --peer-cert-file=/a`, '', /^add --peer-key-file=FILE /],
-    ['', 'WorkingDirectory=/gone', /install -d -m 700 -o root \S+\/gone`$/],
+    ['', 'WorkingDirectory=/gone', /install -d -m 700 -o root '.+\/gone'`$/],
   ])(
     'doctor suggests a fix for a misconfigured systemd unit with the flags "%s" and the directives "%s"',
     async (args, directives, fix) => {

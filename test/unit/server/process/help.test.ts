@@ -16,8 +16,9 @@ describe('the help of the server', () => {
 });
 
 const newest = findReleases().at(-1);
-describe.skipIf(newest === undefined)('the flags of a real etcd', () => {
-  it('the server knows every flag of a real etcd, except the flags removed in etcd 3.6 and 3.7', async () => {
+describe('the flags of a real etcd', () => {
+  it('the server knows every flag of a real etcd, except the flags removed in etcd 3.6 and 3.7', async ({ skip }) => {
+    skip(newest === undefined, 'needs a real etcd');
     const { stdout } = await run({ argv: [newest?.etcd ?? '', '--help'] });
     const theirs = [...stdout.toString().matchAll(/^ {2}--([a-z0-9-]+)/gm)].map(([, name]) => name ?? '');
     expect(theirs.length).toBeGreaterThan(80);

@@ -11,6 +11,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { findReleases, SERIES, type Series } from '../../../../support/binaries.ts';
 import { DEPTH } from '../../../../support/depth.ts';
 import { describeReleases } from '../../../../support/describe-etcd.ts';
+import { shellQuote } from '../../../../support/run.ts';
 import { until } from '../../../../support/until.ts';
 import { whyNoStrace } from '../incidents/load.ts';
 import { onNode, put } from '../incidents/on-node.ts';
@@ -68,7 +69,7 @@ async function withLearner(scene: Scene, flags: Flags = {}): Promise<[voter: Hos
 async function restore(scene: Scene, { name, peerUrl, dataDir }: Host, hosts: readonly Host[]): Promise<void> {
   const membership = `--name=${name} --initial-cluster=${initialCluster(hosts)} --initial-advertise-peer-urls=${peerUrl}`;
   await scene.paste(
-    `etcdutl snapshot restore backup.db --data-dir=${dataDir} ${membership} --initial-cluster-token=restored`,
+    `etcdutl snapshot restore backup.db --data-dir=${shellQuote(dataDir)} ${membership} --initial-cluster-token=restored`,
   );
 }
 

@@ -106,7 +106,6 @@ const foreign = async (): Promise<Fault> => ({ by: await newAuthority() });
 describeIncidents("certificates other than the caller's", [
   {
     cause: 'an expired client certificate of the API server',
-    isInGate: true,
     code: 'certificate-expired',
     ...replaced('apiserver-etcd-client', 1, 'node', () => ({ days: -1 }), /^kubeadm certs renew apiserver-etcd-client/),
   },
@@ -143,7 +142,6 @@ describeIncidents("certificates other than the caller's", [
   },
   {
     cause: 'a peer certificate of another authority, from outside',
-    isInGate: true,
     code: 'certificate-untrusted',
     ...replaced('m2/peer', 3, 'outside', foreign, /kubeadm certs renew etcd-peer/),
   },

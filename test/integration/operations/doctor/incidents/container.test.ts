@@ -52,7 +52,7 @@ describeIncidents("on its node, the data is outside the container's volumes", [
       return args;
     },
     cure: async (scene, fix) => {
-      const [, copy = 'false', folder = ''] = /`(cp -a \S+ (\S+))`/.exec(fix) ?? [];
+      const [, copy = 'false', folder = ''] = /`(cp -a '[^']+' '([^']+)')`/.exec(fix) ?? [];
       await scene.shell(copy);
       return startWithVolume(scene, folder);
     },

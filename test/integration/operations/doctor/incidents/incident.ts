@@ -7,6 +7,7 @@ import { findReleases, SERIES, type Series } from '../../../../support/binaries.
 import { DEPTH } from '../../../../support/depth.ts';
 import { describeReleases } from '../../../../support/describe-etcd.ts';
 import { printedCommands } from '../../../../support/printed-commands.ts';
+import { GATE_INCIDENTS } from '../../../../tiers.ts';
 import { type Diagnosis, type Entry, type Host, Scene } from './scene.ts';
 
 export interface Incident {
@@ -14,8 +15,6 @@ export interface Incident {
   readonly cause: string;
   /** The code of the finding whose fix comes first. */
   readonly code: string;
-  /** Whether the gate runs the incident. Its file has to be listed in test/gate.ts. */
-  readonly isInGate?: boolean;
   /** The releases on which the incident cannot be built, each with the reason. */
   readonly notOn?: Partial<Record<Series, string>>;
   /** Builds the incident, waits for a sign of it that does not come from `doctor`, and returns doctor's arguments. */
@@ -113,7 +112,7 @@ async function checkIncident(incident: Incident, scene: Scene): Promise<void> {
 
 /** @param title the kind of incident, such as "a member does not join" */
 export function describeIncidents(title: string, all: readonly Incident[]): void {
-  const incidents = all.filter(({ isInGate }) => isInGate || DEPTH !== 'gate');
+  const incidents = all.filter(({ cause }) => DEPTH !== 'gate' || GATE_INCIDENTS.includes(cause));
   if (incidents.length === 0) return;
   describe(title, () => {
     describeReleases(releases(), 'etcd', (release) => {

@@ -25,7 +25,6 @@ const twoVoters = ['even-voters'];
 describeIncidents('a member does not join, or the cluster never forms', [
   {
     cause: 'a second voter that never started',
-    isInGate: true,
     code: 'member-not-started',
     build: async (scene) => [endpointsOf((await withAddedVoter(scene))[0])],
     cure: async (scene, fix) => startAsTold(scene.host(2), fix),
@@ -105,7 +104,6 @@ describeIncidents('a member does not join, or the cluster never forms', [
   },
   {
     cause: 'a member that was wiped but not removed',
-    isInGate: true,
     code: 'member-down',
     build: async (scene) => {
       const [first, , third] = await scene.three();

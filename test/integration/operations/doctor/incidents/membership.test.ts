@@ -2,6 +2,7 @@
 import { renameSync } from 'node:fs';
 import { expect } from 'vitest';
 import { printedCommands } from '../../../../support/printed-commands.ts';
+import { shellQuote } from '../../../../support/run.ts';
 import { describeIncidents, type Incident } from './incident.ts';
 import { follow, onNode } from './on-node.ts';
 import { replaceAsTold } from './replace.ts';
@@ -167,7 +168,7 @@ async function withOwnSnapshots(scene: Scene): Promise<Host[]> {
 }
 
 const restoreAs = (scene: Scene, { name, dataDir }: Host, file: string): Promise<string> =>
-  scene.paste(`etcdutl snapshot restore ${file} --as=${name} --data-dir=${dataDir} --replace`);
+  scene.paste(`etcdutl snapshot restore ${shellQuote(file)} --as=${name} --data-dir=${shellQuote(dataDir)} --replace`);
 
 const fromDifferentFiles = (argsOf: (scene: Scene) => string[]): Pick<Incident, 'build' | 'cure'> => ({
   build: async (scene) => {
@@ -192,7 +193,9 @@ async function withDifferentData(scene: Scene, fileOf: (host: Host) => string): 
   for (const host of hosts) {
     await host.wipe();
     const flags = `--name=${host.name} --initial-cluster=${initialCluster(hosts)} --initial-advertise-peer-urls=${host.peerUrl}`;
-    await scene.paste(`etcdutl snapshot restore ${fileOf(host)} --data-dir=${host.dataDir} ${flags}`);
+    await scene.paste(
+      `etcdutl snapshot restore ${shellQuote(fileOf(host))} --data-dir=${shellQuote(host.dataDir)} ${flags}`,
+    );
   }
   for (const host of hosts) host.start();
   await scene.settles();
@@ -238,7 +241,9 @@ describeIncidents('the data of a member has to be replaced', [
       const restore = /^ +(etcd\w+ snapshot restore now\.db .*)$/m.exec(help)?.[1] ?? 'false';
       for (const host of hosts) await host.stop();
       for (const { name, dataDir } of hosts)
-        await scene.paste(restore.replace('now.db', 'now-m3.db').replace('NAME', name).replace('DATA-DIR', dataDir));
+        await scene.paste(
+          restore.replace('now.db', 'now-m3.db').replace('NAME', name).replace('DATA-DIR', shellQuote(dataDir)),
+        );
       for (const host of hosts) host.start();
       for (const host of hosts) expect(await host.go('get', 'm', '--prefix')).toBe('m1\na\nm2\na\nm3\na\n');
     },

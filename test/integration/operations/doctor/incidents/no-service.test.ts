@@ -25,7 +25,6 @@ describeIncidents('a member cannot serve its clients', [
   },
   {
     cause: 'a database that a power failure has left older than the last snapshot',
-    isInGate: true,
     code: 'data-unreadable',
     build: async (scene) => {
       const [, , third] = await scene.three({ 'snapshot-count': '5' });

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { expect } from 'vitest';
 import { runPrinted } from '../../../../support/printed-commands.ts';
 import { manifest } from '../../../../support/node-layouts.ts';
+import { shellQuote } from '../../../../support/run.ts';
 import { describeIncidents, type Incident } from './incident.ts';
 import { failsToStart, follow, MANIFESTS, onNode, put, putProcess, putStartTime } from './on-node.ts';
 import { endpointsOf, eventually, type Host, initialCluster, memberId, type Scene } from './scene.ts';
@@ -26,7 +27,7 @@ async function withAddedMember(scene: Scene): Promise<[Host, Host]> {
 async function restore(scene: Scene, host: Host, flags = ''): Promise<void> {
   await host.go('snapshot', 'save', 'saved.db');
   await host.wipe();
-  const command = `etcdutl snapshot restore saved.db --data-dir=${host.dataDir} ${flags}`;
+  const command = `etcdutl snapshot restore saved.db --data-dir=${shellQuote(host.dataDir)} ${flags}`;
   expect(await runPrinted(command, { cwd: scene.directory })).toMatchObject({ code: 0 });
   host.start();
   await host.serves();
@@ -55,7 +56,6 @@ describeIncidents('on its node, a member does not join', [
   },
   {
     cause: 'a new member with the old data of another cluster',
-    isInGate: true,
     code: 'foreign-data',
     build: async (scene) => {
       const [first, second] = await withAddedMember(scene);
@@ -180,7 +180,6 @@ describeIncidents('on its node, the state after a restore', [
   },
   {
     cause: 'a leftover --force-new-cluster',
-    isInGate: true,
     code: 'force-new-cluster',
     build: async (scene) => {
       const host = await scene.one();
@@ -200,7 +199,6 @@ describeIncidents('on its node, the state after a restore', [
   },
   {
     cause: 'a second manifest',
-    isInGate: true,
     code: 'duplicate-manifest',
     build: async (scene) => {
       const args = onNode(scene, await scene.one());

@@ -2,6 +2,7 @@
 import { join } from 'node:path';
 import { expect } from 'vitest';
 import { printedCommands } from '../../../../support/printed-commands.ts';
+import { shellQuote } from '../../../../support/run.ts';
 import { describeIncidents, writeKeptKey } from './incident.ts';
 import { endpointsOf, eventually, type Host, initialCluster, type Scene } from './scene.ts';
 
@@ -17,7 +18,9 @@ async function restorePlainly(scene: Scene, hosts: readonly Host[], peerUrl: str
   for (const host of hosts) {
     await host.wipe();
     const membership = `--initial-cluster=default=${peerUrl} --initial-advertise-peer-urls=${peerUrl}`;
-    await scene.paste(`etcdutl snapshot restore ${file} --data-dir=${host.dataDir} ${membership}`);
+    await scene.paste(
+      `etcdutl snapshot restore ${shellQuote(file)} --data-dir=${shellQuote(host.dataDir)} ${membership}`,
+    );
     host.start();
   }
   for (const host of hosts) await host.serves();
@@ -46,7 +49,6 @@ async function joinAsTold(scene: Scene, fix: string, kept: readonly Host[], othe
 describeIncidents('the state after a plain restore, or a first start without configuration', [
   {
     cause: 'three restored clusters with equal IDs',
-    isInGate: true,
     code: 'separate-clusters',
     build: async (scene) => {
       await restorePlainly(scene, allThree(scene), scene.host(1).peerUrl);
@@ -98,7 +100,6 @@ describeIncidents('the state after a plain restore, or a first start without con
   },
   {
     cause: 'a member that --force-new-cluster has split from two others',
-    isInGate: true,
     code: 'separate-clusters',
     build: async (scene) => {
       const [first, second, third] = await scene.three();

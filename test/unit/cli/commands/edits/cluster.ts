@@ -3,6 +3,7 @@ import type { Client } from '../../../../../src/client/index.ts';
 import type { Init, TxnRequest, TxnResponse } from '../../../../../src/protocol/wire/index.ts';
 import { type CliRun, runCli } from '../../../../support/cli.ts';
 import { bytes, denied, KeyStore, rpcError } from '../../../../support/key-store.ts';
+import { wordsOf } from '../../../../support/words.ts';
 
 type Send = () => Promise<TxnResponse>;
 
@@ -61,7 +62,7 @@ export class Cluster extends KeyStore {
 
   run(line: string | readonly string[], options: Parameters<typeof runCli>[2] = {}): Promise<CliRun> {
     const { tty, env } = options;
-    const argv = typeof line === 'string' ? line.split(' ') : line;
+    const argv = typeof line === 'string' ? wordsOf(line) : line;
     return runCli(argv, this.connect(), { ...options, ...(tty && { env: { NO_COLOR: '1', ...env } }) });
   }
 }

@@ -174,7 +174,7 @@ describe('a write that does not happen', () => {
       const err = `Error: k was ${verb} while you edited it: nothing was written
   your text is kept in FILE
   hint: to see that change: etcdctl history k --diff --limit=3
-  hint: to write your text anyway: etcdctl put k --if-mod-rev=${revision} <FILE\n`;
+  hint: to write your text anyway: etcdctl put k --if-mod-rev=${revision} <'FILE'\n`;
       expect(await edit(cluster, saving('mine\n'))).toMatchObject({ code: 1, err, kept: 'mine' });
       expect(cluster.keys()).toEqual(keys);
     },

@@ -189,7 +189,7 @@ describe.runIf(process.platform === 'linux')('odd files', () => {
   it('snapshot verify checks a backup whose name and folder are not UTF-8, also against a list of checksums', async () => {
     const folder = folderOf({ [named(50)]: snapshot });
     const name = `M\xfcnchen/\xe9-${named(1)}`;
-    const pathOf = (text: string): Buffer => Buffer.from(join(folder, text), 'latin1');
+    const pathOf = (text: string): Buffer => Buffer.concat([Buffer.from(`${folder}/`), Buffer.from(text, 'latin1')]);
     mkdirSync(pathOf('M\xfcnchen'));
     writeFileSync(pathOf(name), clusterOf().write('b', '').snapshot());
     expect(await verdict(folder)).toEqual([]);

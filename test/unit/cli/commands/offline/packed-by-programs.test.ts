@@ -47,7 +47,7 @@ it('a backup is reported as unchecked if its decompressor is not installed, and 
   vi.stubEnv('PATH', scratch.path('nothing'));
   const path = scratch.put('b.tar.xz', Buffer.from('fd377a585a000004', 'hex'));
   expect((await verify([path])).err).toMatch(
-    /packed with xz, which is not installed\n.*install xz.*xz -dc \S+ >backup.tar\n$/,
+    /packed with xz, which is not installed\n.*install xz.*xz -dc '.+' >backup.tar\n$/,
   );
   const named = scratch.put('s.db.xz', Buffer.from('fd377a585a000004', 'hex'));
   expect((await verify([named, '--max-age=1h'])).out).toContain('unchecked: packed with xz, which is not installed');

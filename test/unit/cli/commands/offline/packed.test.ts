@@ -200,7 +200,7 @@ describe('an archive without one snapshot', () => {
 
   it("the hint for a zip archive escapes the snapshot's name as an unzip pattern", async () => {
     expect(await hintFor('rke.zip', zipOf({ a: snapshot, 'backup/[1]': snapshot }))).toBe(
-      `extract the file that you want to use: unzip -p ${scratch.path('rke.zip')} 'backup/\\[1]' >snapshot.db`,
+      `extract the file that you want to use: unzip -p '${scratch.path('rke.zip')}' 'backup/\\[1]' >snapshot.db`,
     );
   });
 
@@ -209,7 +209,7 @@ describe('an archive without one snapshot', () => {
     [
       'has a data directory',
       () => tarOf({ 'etcd/member/snap/db': copied }),
-      /mkdir extracted && tar -xf \S+ -C extracted && etcdutl salvage extracted\/etcd\/member --output=snapshot.db$/,
+      /mkdir extracted && tar -xf '.+' -C extracted && etcdutl salvage extracted\/etcd\/member --output=snapshot.db$/,
     ],
   ])('the hint does not suggest extracting straight to snapshot.db if the archive %s', async (_, archive, hint) => {
     expect(await hintFor('archive', archive())).toMatch(hint);

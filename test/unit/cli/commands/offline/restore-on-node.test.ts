@@ -175,14 +175,14 @@ describe('a restore on a node', () => {
   it("a manifest that the commands of help recovery have moved away still shows etcd's directory", async () => {
     const { root, run, restore } = nodeWith(movedVolume);
     const help = (await run(['help', 'recovery'])).out;
-    expect(help).toContain(`restore now.db --as m --data-dir ${root.at('/mnt/etcd')} --replace`);
+    expect(help).toContain(`restore now.db --as m --data-dir '${root.at('/mnt/etcd')}' --replace`);
     const stop = help.slice(help.indexOf('\n2. '), help.indexOf('\n3. ')).match(/^ {5}.*/gm) ?? [];
     execSync(stop.join('\n'));
     expect(existsSync(root.at(`${MANIFESTS}/etcd.yaml`))).toBe(false);
     expect(await restore('/var/lib/etcd', '--as=m')).toMatchObject({ code: 1 });
     const { out } = await restore('/mnt/etcd', '--as=m');
     expect(out).toMatch(
-      /mv \S+stopped\/etcd\.yaml .*\n.*endpoint health.*--local[^]*mv \S+stopped\/kube-apiserver\.yaml/,
+      /mv '.+stopped\/etcd\.yaml' .*\n.*endpoint health.*--local[^]*mv '.+stopped\/kube-apiserver\.yaml/,
     );
   });
 

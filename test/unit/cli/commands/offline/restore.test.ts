@@ -2,9 +2,9 @@ import { chmodSync, mkdirSync, statSync } from 'node:fs';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { runOffline } from '../../../../support/cli.ts';
 import { fakeIo } from '../../../../support/fake-io.ts';
+import { itWith } from '../../../../support/skipped.ts';
 import { databaseOf, someHistory, useScratch, withDigest } from './scratch.ts';
 
-const isRoot = process.getuid?.() === 0;
 if (isRoot) console.log('*** SKIPPED: running as root, who may write everywhere, so that refusals are not tested ***');
 
 const scratch = useScratch();
@@ -97,7 +97,7 @@ describe.each(['etcdctl', 'etcdutl'] as const)('%s snapshot restore', (tool) => 
     expect(await restore(file, '--data-dir', target('empty'))).toMatchObject({ code: 0 });
   });
 
-  it.skipIf(isRoot)('snapshot restore names a directory that it may not write to', async () => {
+  itWith('a user other than root')('snapshot restore names a directory that it may not write to', async () => {
     mkdirSync(target('shut'));
     chmodSync(target('shut'), 0o500);
     const run = await restore(file, '--data-dir', `${target('shut')}/r`);

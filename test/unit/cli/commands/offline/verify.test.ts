@@ -46,7 +46,7 @@ describe.each(['etcdctl', 'etcdutl'] as const)('%s snapshot verify', (tool) => {
     expect(wrong.code).toBe(1);
     expect(wrong.out).toMatch(/^\{"sound":false,"digest":"differs",.*"problemCount":0,"problems":\[\]\}\n$/);
     expect(wrong.err).toBe(
-      `Error: ${scratch.path('wrong.db')} is damaged: its digest differs\n  hint: the file was damaged after it was written; use another copy of it, or recover its data: etcdutl salvage ${scratch.path('wrong.db')} --output=salvaged.db\n`,
+      `Error: ${scratch.path('wrong.db')} is damaged: its digest differs\n  hint: the file was damaged after it was written; use another copy of it, or recover its data: etcdutl salvage '${scratch.path('wrong.db')}' --output=salvaged.db\n`,
     );
 
     const broken = await verify(scratch.put('broken.db', damaged(record, 'new digest')));

@@ -3,6 +3,7 @@ import { runCli } from '../../../../support/cli.ts';
 import { fakeClient } from '../../../../support/fake-client.ts';
 import type { FakeIoOptions } from '../../../../support/fake-io.ts';
 import { Home } from '../../../../support/home.ts';
+import { itWith } from '../../../../support/skipped.ts';
 
 let home: Home;
 beforeEach(() => {
@@ -83,7 +84,7 @@ describe('the file of a context', () => {
     else expect(other.err).toContain(`${path}: it belongs to another user`);
   });
 
-  it.runIf(process.geteuid?.() === 0)('a context file of another user is refused', async () => {
+  itWith('root')('a context file of another user is refused', async () => {
     const path = home.write('prod', prod);
     home.use('prod');
     const { chownSync } = await import('node:fs');
@@ -108,7 +109,7 @@ describe('the file of a context', () => {
     expect(run.code).toBe(code);
     expect(run.err).not.toContain('secret');
     if (code === 1)
-      expect(run.err).toContain(`it holds a password, and others can read it\n  hint: chmod 600 ${path}\n`);
+      expect(run.err).toContain(`it holds a password, and others can read it\n  hint: chmod 600 '${path}'\n`);
   });
 
   it('a context file with an unknown key is used, with a warning on a terminal', async () => {

@@ -10,6 +10,7 @@ import { withOwnUrls } from '../../../../../src/cli/connection/kubectl/route.ts'
 import { defaultEndpoint, type Pod, podOfHost, readPod } from '../../../../../src/cli/connection/kubectl/pod.ts';
 import { runCli } from '../../../../support/cli.ts';
 import { fakeIo } from '../../../../support/fake-io.ts';
+import { shellQuote } from '../../../../support/run.ts';
 
 const pod = (name: string, podIP: string, spec: JsonObject = {}): Pod => {
   const env = [
@@ -124,7 +125,7 @@ describe('kubectl', () => {
     'a kubectl call ends when kubectl exits with %i, even if a login plugin left a process running',
     async (code) => {
       const kubectl = kubectlOf(
-        `sleep 60 & echo $! >${folder}/pid; head -c 300000 /dev/zero; echo no >&2; exit ${code}`,
+        `sleep 60 & echo $! >${shellQuote(folder)}/pid; head -c 300000 /dev/zero; echo no >&2; exit ${code}`,
       );
       const result = await kubectl.output('get').then(
         ({ length }) => length,

@@ -135,6 +135,6 @@ describe('flags, variables and contexts beside --local', () => {
       ETCDCTL_LOCAL: '1',
       ETCDCTL_LOCAL_MEMBER: 'kubespray-events',
     });
-    expect(printed).toMatch(/^etcdctl doctor --local --local-member=kubespray-events '?--local-root=\S+ --user=me$/);
+    expect(printed).toMatch(/^etcdctl doctor --local --local-member=kubespray-events '--local-root=.+' --user=me$/);
   });
 });

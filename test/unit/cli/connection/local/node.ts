@@ -6,6 +6,7 @@ import { runCli } from '../../../../support/cli.ts';
 import { Home } from '../../../../support/home.ts';
 import { nodeLayouts } from '../../../../support/node-layouts.ts';
 import { NodeRoot } from '../../../../support/node-root.ts';
+import { wordsOf } from '../../../../support/words.ts';
 
 export type Layout = keyof typeof nodeLayouts;
 
@@ -26,7 +27,7 @@ export async function node(...layouts: Layout[]): Promise<NodeRoot> {
 export async function connect(root: NodeRoot, line = '--local', env: Record<string, string> = {}) {
   let printed = '';
   const { code, out, err, configs } = await runCli(
-    ['put', 'a', 'b', ...line.split(' ').filter(Boolean)],
+    ['put', 'a', 'b', ...wordsOf(line).filter(Boolean)],
     () => {
       printed = etcdctl`doctor`;
       throw new ClientError('rpc', 'stopped');

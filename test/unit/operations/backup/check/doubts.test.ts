@@ -98,7 +98,7 @@ describe('the age of the newest backup', () => {
 
   it('the check warns if the only backup has an unfinished download beside it', () => {
     const path = scratch.put('etcd.db.part', '').slice(0, -'.part'.length);
-    expectDoubts('', [{ ...a, path, root: path }], /^age: \S+etcd.db.part shows that the last save has not finished/);
+    expectDoubts('', [{ ...a, path, root: path }], /^age: .+etcd.db.part shows that the last save has not finished/);
   });
 });
 

@@ -26,7 +26,7 @@ describeCause('setting-refused', {
     'a flag that resembles no flag': [unit('--turbo'), fixed(/^remove --turbo from /)],
     "a misspelt flag in Debian's DAEMON_ARGS": [
       debian('DAEMON_ARGS="--quota-backend-byte=1"'),
-      fixed(/to --quota-backend-bytes in \S+\/etc\/default\/etcd;/),
+      fixed(/to --quota-backend-bytes in .+\/etc\/default\/etcd;/),
     ],
     'a size with a unit in a flag': [
       unit('--quota-backend-bytes 8GB'),

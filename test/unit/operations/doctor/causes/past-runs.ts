@@ -8,6 +8,7 @@ import type {
   SupervisorRecords,
 } from '../../../../../src/node/facts/index.ts';
 import { readLog } from '../../../../../src/etcd-log/index.ts';
+import { localLogTime } from '../../../etcd-log/read.ts';
 import { factsOf, now, up } from '../facts.ts';
 import { recordsOfUnit, type UnitState } from '../../../../../src/node/supervisors/systemd/records.ts';
 import { type PodState, recordsOfPod } from '../../../../../src/node/pods/supervisor-records.ts';
@@ -98,10 +99,9 @@ export const UNBOUND = 'C | etcdmain: listen tcp 10.0.0.1:2380: bind: cannot ass
 export const logOf = (...runs: readonly (readonly string[])[]): string =>
   runs
     .flatMap((lines, at) =>
-      ['I | etcdmain: etcd Version: 3.3.15', ...lines].map((line, second) => {
-        const time = new Date(ago(HOUR - at * 30 - second)).toISOString();
-        return `${time.replace('T', ' ').replace('Z', '000')} ${line}\n`;
-      }),
+      ['I | etcdmain: etcd Version: 3.3.15', ...lines].map(
+        (line, second) => `${localLogTime(ago(HOUR - at * 30 - second))} ${line}\n`,
+      ),
     )
     .join('');
 

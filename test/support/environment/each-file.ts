@@ -1,0 +1,19 @@
+/** Runs before each test file. */
+import { mkdtempSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { afterAll, afterEach } from 'vitest';
+import { confine, refusedAddresses } from './confine.ts';
+
+confine();
+
+// A context that one file saves must not become the current context of another file.
+process.env['HOME'] = mkdtempSync(join(dirname(process.env['TEST_ETCD_HOST_ROOT']!), 'home-'));
+
+function reportRefused(): void {
+  const addresses = [...new Set(refusedAddresses.splice(0))];
+  if (addresses.length > 0)
+    throw new Error(`The test has tried to connect to ${addresses.join(', ')}, where the host's etcd may listen.`);
+}
+
+afterEach(reportRefused);
+afterAll(reportRefused);

@@ -1,0 +1,106 @@
+/**
+ * When each test file runs, and what it may take of the machine. A path that ends with a slash stands for a folder.
+ * A file that no tier lists runs only in the full run.
+ */
+const inFolder = (folder: string, ...names: string[]): string[] =>
+  names.map((name) => `test/${folder}/${name}.test.ts`);
+
+export const isListed = (paths: readonly string[], file: string): boolean =>
+  paths.some((path) => (path.endsWith('/') ? file.startsWith(path) : file === path));
+
+/** These files run twice: on our server in `npm test`, and on real etcd in the full run. */
+export const SCENARIOS = 'test/integration/scenarios/';
+
+/** The files of `npm test`. They take seconds, and need nothing but the Node build: no real etcd, and no network. */
+export const QUICK = [
+  'test/unit/',
+  SCENARIOS,
+  'test/integration/server/embed/',
+  ...inFolder('integration/server/process', 'http', 'manifest', 'probes', 'slow-requests'),
+  ...inFolder('integration/cli', 'commands/command-timeout', 'contexts/clusters', 'twins'),
+  ...inFolder('integration/package', 'code-cache'),
+  ...inFolder('integration/package/examples', 'node-test', 'test-clusters', 'use-cluster', 'vitest'),
+  ...inFolder('integration/offline/files', 'recorded'),
+];
+
+/**
+ * The files that the gate runs after `npm test`. The gate has a time limit, so a file belongs here only if it guards data,
+ * compares our output with Go's, or is the one quick test of something that every user meets.
+ */
+export const GATE = [
+  // The output of Go's tools.
+  ...inFolder('parity', 'auth', 'connection', 'coverage', 'endpoint', 'kv', 'lease', 'maintenance', 'member'),
+  ...inFolder('parity', 'runbook', 'terminal', 'txn', 'unattended', 'user', 'utility', 'watch'),
+  ...inFolder('parity/v2', 'host', 'keys'),
+
+  // The server keeps what it has acknowledged.
+  ...inFolder('slow/crash', 'crash', 'disk-faults', 'event-history'),
+  ...inFolder('slow/storage', 'bbolt/freelist', 'bbolt/updater', 'wal/crash', 'wal/damage'),
+  ...inFolder('slow/server', 'member/chaos', 'mvcc/model', 'raft/sim/sim'),
+  ...inFolder('slow/sim', 'life'),
+  ...inFolder('integration/server/beside-etcd', 'data-dir-swap'),
+
+  // The commands lose no data.
+  ...inFolder('matrix', 'coverage', 'files', 'members', 'reads', 'writes'),
+  ...inFolder('integration/offline/files', 'backup-series', 'database', 'restore', 'supervised', 'wal'),
+  ...inFolder('integration/offline/rescue', 'compact', 'rescue'),
+  ...inFolder(
+    'integration/operations',
+    'past/choices',
+    'past/compacted-revision',
+    'recovery/recovery',
+    'releases/etcd-3.3',
+  ),
+  ...inFolder('integration/operations/undo', 'save-first'),
+  ...inFolder('integration/cli', 'aliases/aliases', 'targets/first-day', 'targets/named', 'targets/pairs'),
+  ...inFolder('slow/cli', 'edit-judge'),
+
+  // The incidents of `GATE_INCIDENTS`.
+  ...inFolder('integration/operations/doctor/incidents', 'certificates', 'joining', 'no-service', 'node', 'separate'),
+
+  // The manual and the npm package.
+  ...inFolder('integration/package', 'examples/pages', 'install/package'),
+];
+
+/** The causes of the incidents that `doctor` has to cure in the gate. */
+export const GATE_INCIDENTS = [
+  'an expired client certificate of the API server',
+  'a peer certificate of another authority, from outside',
+  'a second voter that never started',
+  'a member that was wiped but not removed',
+  'a database that a power failure has left older than the last snapshot',
+  'a new member with the old data of another cluster',
+  'a leftover --force-new-cluster',
+  'a second manifest',
+  'three restored clusters with equal IDs',
+  'a member that --force-new-cluster has split from two others',
+];
+
+/** In the gate, the matrix runs a command that uses a cluster only in these states, which are the most likely to cost data. */
+export const GATE_STATES = [
+  'healthy',
+  'member cut off',
+  'restored, and past the old revision',
+  'killed midway, run again',
+  'twice at once',
+  'full disk',
+] as const;
+
+/** The files of the full run that depend on the machine's speed. Each takes the whole budget of servers. */
+export const ALONE = [
+  // A plain `doctor` judges the speed of the disk and the members.
+  'test/integration/operations/doctor/healthy/',
+  // Leases have to outlast the restarts of members, which take many times as long on a busy machine.
+  'test/integration/client/streams/',
+];
+
+/** Servers mostly wait for elections and timeouts, so the budget has many more servers than the machine has cores. */
+export const SERVERS_PER_CORE = 15;
+
+/** How many servers a file takes from the budget for each of its tests that run at the same time. */
+export function serversOf(file: string): number {
+  // A real node with Kubernetes keeps two cores busy.
+  if (isListed([...ALONE, 'test/real-node/'], file)) return Infinity;
+  // A parity case has one cluster for Go's tool, and another cluster for ours.
+  return file.startsWith('test/parity/') ? 6 : 3;
+}
