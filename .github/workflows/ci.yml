@@ -13,11 +13,29 @@ permissions:
   contents: read
 
 jobs:
-  test:
+  # The gate is one job. The full run has a job for each of its stages.
+  plan:
     runs-on: ubuntu-latest
-    env:
-      IS_FULL: ${{ github.event_name == 'schedule' || github.event_name == 'workflow_dispatch' }}
-    timeout-minutes: ${{ (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') && 180 || 30 }}
+    timeout-minutes: 5
+    outputs:
+      stages: ${{ steps.list.outputs.stages || '["gate"]' }}
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          persist-credentials: false
+      - id: list
+        if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+        run: echo "stages=$(bash .ci/run --list | jq --raw-input --null-input --compact-output '[inputs]')" >>"$GITHUB_OUTPUT"
+
+  test:
+    needs: plan
+    strategy:
+      fail-fast: false
+      matrix:
+        stage: ${{ fromJSON(needs.plan.outputs.stages) }}
+    runs-on: ubuntu-latest
+    # The limits only end a job that hangs, so they leave room for a slow runner and its downloads.
+    timeout-minutes: ${{ matrix.stage == 'gate' && 60 || 120 }}
     container:
       # .ci/run takes etcd from Debian's archive. The tests of empty roots need mount namespaces.
       image: node:24-bookworm
@@ -28,14 +46,16 @@ jobs:
           persist-credentials: false
       - uses: mamba-org/setup-micromamba@v3
       - run: git config --global --add safe.directory '*'
-      - if: env.IS_FULL != 'true'
+      - if: matrix.stage == 'gate'
         run: bash .ci/run
-      - if: env.IS_FULL == 'true'
-        run: bash .ci/run --full
+      - if: matrix.stage != 'gate'
+        run: bash .ci/run --full "$STAGE"
+        env:
+          STAGE: ${{ matrix.stage }}
       - if: always()
         uses: actions/upload-artifact@v7
         with:
-          name: timings
+          name: timings-${{ matrix.stage }}
           path: .ci/timings
           include-hidden-files: true
 
@@ -48,7 +68,7 @@ jobs:
           - { node: 20, npm: 10 }
           - { node: latest, npm: latest }
     runs-on: ubuntu-latest
-    timeout-minutes: 30
+    timeout-minutes: 45
     steps:
       - uses: actions/checkout@v6
         with:
@@ -68,7 +88,7 @@ jobs:
         os: [windows-latest, macos-latest]
         node: [24, 26]
     runs-on: ${{ matrix.os }}
-    timeout-minutes: 30
+    timeout-minutes: 45
     steps:
       - uses: actions/checkout@v6
         with:
