@@ -121,6 +121,14 @@ describe('etcdutl', () => {
     }
   });
 
+  it('inspect exits with 0 only if every given member will start', async () => {
+    const member = () => dataDir(new Log().restored().add(put('a')).commit());
+    const [sound, other, broken] = [await member(), await member(), await member()];
+    writeFileSync(join(broken, 'member/snap/db'), '');
+    const codeOf = async (...directories: string[]) => (await etcdutl('inspect', ...directories)).code;
+    expect([await codeOf(sound, other), await codeOf(sound, broken), await codeOf(broken, sound)]).toEqual([0, 1, 1]);
+  });
+
   it('inspect suggests an older data directory as --base if salvage needs a backup', async () => {
     const older = await dataDir(new Log().restored().add(put('a')).commit());
     const newer = await dataDir(new Log().restored().add(put('a'), put('b')).commit());

@@ -3,13 +3,18 @@ import { expect, it } from 'vitest';
 import { prefixRange } from '../../../../src/base/index.ts';
 import { List } from '../../../../src/base/list.ts';
 import { deleteSaved } from '../../../../src/operations/edit/delete-saved.ts';
-import { openStore, writeChanges } from '../../../../src/operations/writer/index.ts';
+import { type GuardedChange, openStore, writeChanges } from '../../../../src/operations/writer/index.ts';
 import { bytes, KeyStore, unavailable } from '../../../support/key-store.ts';
 
 const KEYS = ['a', 'b', 'c'];
 
 async function createKeys(store: KeyStore, options?: Parameters<typeof writeChanges>[2]) {
-  const changes = KEYS.map((key) => ({ key: bytes(key), value: bytes('ours'), modRevision: 0n, isInEmptyRange: true }));
+  const changes: GuardedChange[] = KEYS.map((key) => ({
+    key: bytes(key),
+    value: bytes('ours'),
+    modRevision: 0n,
+    isInEmptyRange: true,
+  }));
   return writeChanges(await openStore(store.reading(), bytes('a')), List.of(changes), options);
 }
 

@@ -169,3 +169,14 @@ it('del --glob reads large values in small pages', async () => {
   cluster.before = (_, { limit = 0n }: { limit?: bigint }) => void limits.push(Number(limit));
   expect([(await cluster.run('del /a/* --glob')).out, Math.max(...limits)]).toEqual(['12\n', 8]);
 });
+
+it.each(['--glob', '--if-value=1', '--if-mod-rev=2', '--save-first=', '--save-first=-'])(
+  'del --save-first with %s is refused, because it would delete without a saved file',
+  async (flag) => {
+    const cluster = new Cluster({ a: '1' });
+    expect([(await cluster.run(`del a --save-first=saved.db ${flag}`)).code, cluster.keys()]).toEqual([
+      128,
+      { a: '1' },
+    ]);
+  },
+);

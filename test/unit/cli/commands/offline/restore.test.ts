@@ -5,8 +5,6 @@ import { fakeIo } from '../../../../support/fake-io.ts';
 import { itWith } from '../../../../support/skipped.ts';
 import { databaseOf, someHistory, useScratch, withDigest } from './scratch.ts';
 
-if (isRoot) console.log('*** SKIPPED: running as root, who may write everywhere, so that refusals are not tested ***');
-
 const scratch = useScratch();
 const database = databaseOf(someHistory());
 const snapshot = withDigest(database);
