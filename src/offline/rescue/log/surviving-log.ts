@@ -61,11 +61,10 @@ export class SurvivingLog {
     const largest = Math.max(0, ...inputs.map(({ size }) => size));
     if (largest > MAX_SEGMENT_BYTES)
       throw new OperationError('too-large', `a segment in ${directory} is larger than 1 GiB`);
-    const buffer = Buffer.allocUnsafeSlow(largest);
     const scanner = new RecordScanner();
     work.begin('reading the log', inputs.length);
     for (const input of inputs) {
-      yield* log.#readSegment(input, buffer.subarray(0, input.size), scanner);
+      yield* log.#readSegment(input, scanner);
       work.step();
     }
     log.hasCleanEnd = scanner.hasFreeSpace && log.#commitAtDamage === undefined && log.commit <= log.lastIndex;
@@ -118,14 +117,13 @@ export class SurvivingLog {
     }
   }
 
-  *#readSegment(input: Input, bytes: Buffer, scanner: RecordScanner): Steps {
+  *#readSegment(input: Input, scanner: RecordScanner): Steps {
     const { path } = input.file;
     this.#segments.push(input);
-    readFully(input.file, bytes, 0);
-    for (const record of scanner.scan(bytes)) {
+    for (const record of scanner.scan(input.file)) {
       const position = { path, offset: record.offset };
       try {
-        if (record.damage === undefined) this.#take(record.type, record.data, position);
+        if (record.damage === undefined) this.#take(record.type, record.data, record.dataOffset, position);
         else this.#damaged(`${record.damage}: in file '${path}' at position: ${record.offset}`);
       } catch (error) {
         if (!(error instanceof WalError)) throw error;
@@ -143,12 +141,12 @@ export class SurvivingLog {
   }
 
   /** The checksum does not cover the type of a record, so the content must be plausible for the type. */
-  #take(type: number, data: Uint8Array, position: WalPosition): void {
+  #take(type: number, data: Uint8Array, dataOffset: number, position: WalPosition): void {
     if (type === RecordType.ENTRY) {
       const entry = decodeEntry(data, position);
       const isValid = entry.type === EntryType.NORMAL || entry.data.length > 0;
       if (!isValid || entry.index === 0n) throw new WalError('corrupt', 'invalid entry', position);
-      this.#append(entry, data);
+      this.#append(entry, dataOffset, data.length);
     } else if (type === RecordType.STATE) {
       this.commit = max(this.commit, decodeHardState(data, position).commit);
     } else if (type === RecordType.SNAPSHOT) {
@@ -166,7 +164,7 @@ export class SurvivingLog {
     } else if (type !== RecordType.CRC) throw new WalError('corrupt', `unexpected block type ${type}`, position);
   }
 
-  #append({ index, term }: Entry, encoded: Uint8Array): void {
+  #append({ index, term }: Entry, offset: number, length: number): void {
     // The records in the damaged part of the log may have overwritten entries that were still uncommitted at that
     // point. That is possible only if the term has changed.
     const mayBeReplaced = this.#commitAtDamage !== undefined && term !== this.lastTerm;
@@ -176,7 +174,7 @@ export class SurvivingLog {
     if (!run || mayBeReplaced || run.last + 1n !== index)
       this.#runs.push((run = { first: index, last: index, places: [] }));
     run.last = index;
-    run.places.push(this.#segments.length - 1, encoded.byteOffset, encoded.length);
+    run.places.push(this.#segments.length - 1, offset, length);
     this.lastTerm = term;
     this.#commitAtDamage = undefined;
   }
