@@ -36,18 +36,17 @@ export async function listenForPeers(options: PeerListenerOptions): Promise<List
     for (const socket of sockets) socket.destroy();
     await Promise.all(closed);
   };
+  const track = (socket: Socket): void => {
+    sockets.add(socket);
+    socket.once('close', () => sockets.delete(socket));
+  };
   try {
     for (const url of options.urls) {
       const place = placeOf(url);
-      const server = serverAt(place, options);
-      servers.push(server);
-      for (const event of ['connection', 'secureConnection']) {
-        server.on(event, (socket: Socket) => {
-          sockets.add(socket);
-          socket.once('close', () => sockets.delete(socket));
-        });
-      }
-      addresses.push(await openListener(server, place));
+      const create = (): SocketServer => serverAt(place, options).on('connection', track).on('secureConnection', track);
+      const opened = await openListener(create, place);
+      servers.push(...opened.servers);
+      addresses.push(opened.address);
     }
   } catch (error) {
     await close();

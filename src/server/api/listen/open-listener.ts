@@ -3,22 +3,53 @@ import net, { type Server } from 'node:net';
 import { type Address, formatAddress } from '../../../protocol/grpc/index.ts';
 import { messageOf } from '../../../base/index.ts';
 
+interface Listening {
+  /** A port of 0 is replaced by the bound port. */
+  readonly address: Address;
+  readonly servers: readonly [Server, ...Server[]];
+}
+
 /**
- * Starts listening and returns the bound address.
+ * Starts listening.
+ * @param create returns a new server. A host name may need two servers.
  * @throws Error that names the address
  */
-export async function openListener(server: Server, address: Address): Promise<Address> {
+export async function openListener(create: () => Server, address: Address): Promise<Listening> {
+  const server = create();
   try {
-    if (address.kind === 'tcp') await listen(server, { host: address.host, port: address.port });
-    else await listenAtPath(server, address.path);
+    if (address.kind !== 'tcp') {
+      await listenAtPath(server, address.path);
+      return { address, servers: [server] };
+    }
+    const [host, secondHost] = await hostsOf(address.host);
+    await listen(server, { host, port: address.port });
+    const bound = server.address();
+    const port = typeof bound === 'object' && bound !== null ? bound.port : address.port;
+    const more = secondHost === undefined ? [] : await listenIfPossible(create(), { host: secondHost, port });
+    return { address: { ...address, port }, servers: [server, ...more] };
   } catch (error) {
     throw new Error(`cannot listen on ${formatAddress(address)}: ${messageOf(error)}`, { cause: error });
   }
-  const bound = server.address();
-  return address.kind === 'tcp' && bound !== null && typeof bound === 'object'
-    ? { ...address, port: bound.port }
-    : address;
 }
+
+/**
+ * Go listens at the first IPv4 address of a name, even if the resolver prefers IPv6. Node.js and its clients take the
+ * preferred address, so that address comes second.
+ */
+async function hostsOf(name: string): Promise<[string, string?]> {
+  if (name === '' || net.isIP(name) !== 0) return [name];
+  const found = await (await import('node:dns/promises')).lookup(name, { all: true });
+  const ipv4 = found.find(({ family }) => family === 4);
+  const ipv6 = found.find(({ address, family }, at) => family === 6 && (at === 0 || address === '::1'));
+  return ipv4 && ipv6 ? [ipv4.address, ipv6.address] : [(ipv4 ?? ipv6)?.address ?? name];
+}
+
+/** A container often has `::1` in /etc/hosts, but no IPv6. */
+const listenIfPossible = (server: Server, where: { host: string; port: number }): Promise<Server[]> =>
+  listen(server, where).then(
+    () => [server],
+    () => [],
+  );
 
 /**
  * Listens on a unix socket. If the socket file exists but no process listens on it, it is left over from a crash and is

@@ -93,7 +93,18 @@ export class ProtocolListener {
   }
 
   /** @throws Error that names the listener or the invalid TLS material */
-  async open({ address, secure = false, serves, holdsProcess = true }: Listener, material: Material): Promise<Address> {
+  async open(listener: Listener, material: Material): Promise<Address> {
+    const { address, servers } = await openListener(() => this.#serverFor(listener, material), listener.address);
+    for (const server of servers) {
+      server.on('error', (error) =>
+        this.#log({ level: 'error', message: 'a listener failed', fields: { error: error.message } }),
+      );
+      this.#servers.push({ server, isForMetrics: listener.serves === 'metrics' });
+    }
+    return address;
+  }
+
+  #serverFor({ secure = false, serves, holdsProcess = true }: Listener, material: Material): net.Server {
     const server = secure === true ? this.#secureServer(material, serves) : net.createServer({ noDelay: true });
     server.on('connection', (socket: Socket) => this.#track(socket));
     if (secure !== true) {
@@ -101,12 +112,7 @@ export class ProtocolListener {
       server.on('connection', secure ? this.#eitherOf(plain, this.#secureServer(material, serves)) : plain);
     }
     if (!holdsProcess) server.unref().on('connection', (socket: Socket) => socket.unref());
-    const bound = await openListener(server, address);
-    server.on('error', (error) =>
-      this.#log({ level: 'error', message: 'a listener failed', fields: { error: error.message } }),
-    );
-    this.#servers.push({ server, isForMetrics: serves === 'metrics' });
-    return bound;
+    return server;
   }
 
   /** Closes all listeners except those for metrics. Resolves when their connections are closed. */

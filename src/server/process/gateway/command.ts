@@ -7,6 +7,7 @@ import { createServer, type Server } from 'node:net';
 import { parseGoUrl } from '../../../base/go-url.ts';
 import { type LogSink, messageOf, parseDuration, systemClock, TextError } from '../../../base/index.ts';
 import { splitHostPort } from '../../../base/peer-urls.ts';
+import { openListener } from '../../api/index.ts';
 import { discoverEndpoints } from './discover.ts';
 import { addressOf, type Endpoint, Endpoints } from './endpoints.ts';
 import { notifyReady } from '../service/notify.ts';
@@ -113,14 +114,15 @@ async function start(flags: GatewayFlags, { log }: GatewayOutput): Promise<Serve
   if (place === undefined) throw new StartError(`failed to validate listen address: ${listen}\n`);
   await refuseLoop(endpoints, { ...place, listen });
   if (endpoints.length === 0) throw new StartError('no endpoints found\n');
-  const server = createServer({ noDelay: true });
-  await new Promise<void>((resolve, reject) => {
-    server.once('error', (error: NodeJS.ErrnoException) => {
-      const isTaken = error.code === 'EADDRINUSE';
-      reject(isTaken ? new Error(`listen tcp ${listen}: bind: address already in use`) : error);
-    });
-    server.listen(Number(place.port), place.host, resolve);
+  const address = { kind: 'tcp', host: place.host, port: Number(place.port) } as const;
+  const { servers } = await openListener(() => createServer({ noDelay: true }), address).catch((error: unknown) => {
+    const cause = error instanceof Error ? error.cause : error;
+    const isTaken = cause instanceof Error && 'code' in cause && cause.code === 'EADDRINUSE';
+    throw isTaken ? new Error(`listen tcp ${listen}: bind: address already in use`) : cause;
   });
+  const [server, second] = servers;
+  second?.on('connection', (socket) => server.emit('connection', socket));
+  server.once('close', () => second?.close());
   await notifyReady(log);
   const retryMs = Number(parseDuration(flags['retry-delay'])) / 1e6 || DEFAULT_RETRY_MS;
   log({ level: 'info', message: 'ready to proxy client requests', fields: { endpoints: endpoints.map(addressOf) } });
