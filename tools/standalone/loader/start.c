@@ -9,8 +9,11 @@
 #include <elf.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <linux/filter.h>
 #include <linux/memfd.h>
+#include <linux/seccomp.h>
 #include <sys/mman.h>
+#include <sys/prctl.h>
 #include <sys/resource.h>
 #include <sys/syscall.h>
 #include <unistd.h>
@@ -221,6 +224,24 @@ static int has_small_stack(void) {
 }
 
 /*
+ * An old seccomp profile, as of Docker before 20.10.10, answers the system calls that it does not know with EPERM. Since
+ * 2.34, glibc starts threads with clone3, and falls back on clone only after ENOSYS. The error of the newest filter counts.
+ */
+static void correct_old_seccomp(const Elf64_Ehdr *linker) {
+  if (!contains((const char *)linker, HEAD, "GLIBC_2.34") || call0(SYS_clone3, 0) != -EPERM) return;
+  static const struct sock_filter steps[] = {
+      BPF_STMT(BPF_LD | BPF_W | BPF_ABS, 0), /* the number of the call */
+      BPF_JUMP(BPF_JMP | BPF_JGE | BPF_K, SYS_pidfd_send_signal, 0, 1), /* the first call of Linux 5.1 */
+      BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ERRNO | ENOSYS),
+      BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ALLOW),
+  };
+  struct sock_fprog filter = {sizeof steps / sizeof *steps, (struct sock_filter *)steps};
+  call3(SYS_prctl, PR_SET_NO_NEW_PRIVS, 1, 0);
+  if (call3(SYS_prctl, PR_SET_SECCOMP, SECCOMP_MODE_FILTER, &filter) != 0)
+    fail("etcdctl: cannot start: the seccomp profile forbids clone3. Update the container runtime.\n");
+}
+
+/*
  * `from` is the stack as the kernel left it: argc, argv, the environment and the auxiliary vector. Moves them down to
  * make room for our variables, and returns the entry point of the dynamic linker.
  */
@@ -229,6 +250,7 @@ word begin(word *from) {
   open_standard_streams();
   Elf64_Ehdr head[HEAD / sizeof(Elf64_Ehdr)];
   long file = open_linker(head);
+  correct_old_seccomp(head);
   word base = map(file, head);
   call0(SYS_close, file);
   if (failed(base))
