@@ -1,17 +1,15 @@
-import { spawnSync } from 'node:child_process';
 import fs from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { tryLockOnWindows } from './file-lock-windows.ts';
 import { FileError } from './files.ts';
+import { flock, NO_LOCK_REASON } from './flock.ts';
 import { fileError, systemPath } from './node-files.ts';
 
 /**
  * The lock that bbolt takes on a database file: flock(2), shared for reading and exclusive for writing.
  *
- * Node cannot call flock, so we pass our file descriptor to the `flock` utility (util-linux, busybox). The lock belongs
- * to the open file and not to a process, so we still hold it after the utility exits. Without that utility, /proc/locks
- * on Linux still shows whether another process holds the lock. On macOS, a flag of open(2) takes the lock. For Windows,
- * see file-lock-windows.ts.
+ * On Linux, flock.ts takes the lock. If that fails, /proc/locks still shows whether another process in our PID namespace
+ * holds the lock. On macOS, a flag of open(2) takes the lock. For Windows, see file-lock-windows.ts.
  *
  * index.ts does not export this file, because most commands should not load node:child_process.
  */
@@ -24,8 +22,11 @@ export interface FileLock {
   release(): void;
 }
 
+/** The warning for work that goes on although its lock could not be taken. */
+export const notLocked = (subject: string, risk: string): string => `cannot lock ${subject} ${NO_LOCK_REASON}: ${risk}`;
+
 /** The warning that is shown when a database is changed although its lock could not be taken. */
-export const NOT_LOCKED = 'cannot lock the database without a working flock utility: a running etcd may go unnoticed';
+export const NOT_LOCKED: string = notLocked('the database', 'a running etcd may go unnoticed');
 
 export type LockKind = 'shared' | 'exclusive';
 
@@ -33,9 +34,6 @@ export type LockKind = 'shared' | 'exclusive';
 export type TakeLock = (path: string, timeoutMs: number, signal?: AbortSignal) => Promise<FileLock>;
 
 const RETRY_MS = 50;
-
-/** The exit code of `flock` if another process holds the lock. */
-const CONFLICT_STATUS = 1;
 
 /**
  * Waits for the lock on an existing file.
@@ -77,12 +75,10 @@ export function tryLockFile(path: string, kind: LockKind): FileLock | undefined 
 type Locked = number | 'busy' | 'unsupported';
 
 function openAndLock(path: string, kind: LockKind): Locked {
-  const fd = openForLock(path);
-  const { status, error } = spawnSync('flock', [kind === 'shared' ? '-s' : '-x', '-n', '3'], {
-    stdio: ['pipe', 'pipe', 'pipe', fd], // `ignore` would need /dev/null
-  });
-  if (!error && status === 0) return fd;
-  const isBusy = !error && status === CONFLICT_STATUS ? true : isLockedByAnother(fd, kind);
+  const fd = openForLock(path, kind);
+  const result = flock(fd, kind);
+  if (result === 'locked') return fd;
+  const isBusy = result === 'busy' || isLockedByAnother(fd, kind);
   fs.closeSync(fd);
   return isBusy ? 'busy' : 'unsupported';
 }
@@ -96,7 +92,7 @@ function openLocked(path: string, kind: LockKind): Locked {
   } catch (cause) {
     if (fileError('open', path, cause).code === 'EAGAIN') return 'busy';
     // Either the file cannot be opened at all, in which case the next line throws, or its file system has no locks.
-    fs.closeSync(openForLock(path));
+    fs.closeSync(openForLock(path, 'shared'));
     return 'unsupported';
   }
 }
@@ -109,10 +105,13 @@ function isSameFile(fd: number, path: string): boolean {
   return there === undefined || (own.ino === there.ino && own.dev === there.dev);
 }
 
-function openForLock(path: string): number {
+/** NFS grants an exclusive lock only on a descriptor that is open for writing. */
+function openForLock(path: string, kind: LockKind): number {
   try {
-    return fs.openSync(systemPath(path), 'r');
+    return fs.openSync(systemPath(path), kind === 'exclusive' ? 'r+' : 'r');
   } catch (error) {
+    // Other file systems also lock a directory or a read-only file.
+    if (kind === 'exclusive') return openForLock(path, 'shared');
     throw fileError('open', path, error);
   }
 }

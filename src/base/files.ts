@@ -206,3 +206,7 @@ export function partFilesOf(files: FileSystem, path: string, unique: RegExp): st
     .filter((name) => unique.test(name.slice(prefix.length, -'.part'.length)))
     .map((name) => join(directory, name));
 }
+
+/** Whether chmod has failed because the file system does not let us choose modes, as on CIFS or FAT. An I/O error does not count. */
+export const isModeRefused = (error: unknown): boolean =>
+  error instanceof FileError && ['EPERM', 'EACCES', 'ENOTSUP', 'EOPNOTSUPP', 'ENOSYS', 'EINVAL'].includes(error.code);

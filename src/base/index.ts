@@ -44,6 +44,7 @@ export {
 } from './files.ts';
 export { formatDuration, formatMs, parseDuration } from './go-duration.ts';
 export { groupBy } from './group-by.ts';
+export { endFirstProcessOnSignals, isFirstProcess } from './first-process.ts';
 export { ignoresHangup, inheritingHangup, keepIgnoringHangup } from './hangup.ts';
 export { atTurnEnd, soon } from './soon.ts';
 export { formatJson, type JsonInput, quoteJson } from './go-json.ts';
@@ -86,7 +87,14 @@ export {
 export { flagWord, isPowerShell, powerShellQuote, shellQuote, shellWord } from './shell-quote.ts';
 export { childController, sharedSignal } from './signals.ts';
 export { formatSize, parseSize } from './si-size.ts';
-export { readBytes, readText, replacePrivateText, writePrivateText } from './text-files.ts';
+export {
+  exposureWarnings,
+  readBytes,
+  readText,
+  replacePrivateText,
+  restrictMode,
+  writePrivateText,
+} from './text-files.ts';
 export { messageOf, TextError } from './text-error.ts';
 export { timeInName } from './time-in-name.ts';
 export { utf8Decode, utf8DecodeStrict, utf8Encode } from './utf8.ts';

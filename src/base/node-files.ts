@@ -1,7 +1,7 @@
 import fs from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { builtins } from './builtins.ts';
-import { type File, FileError, type FileInfo, type FileSystem, type OpenMode } from './files.ts';
+import { type File, FileError, type FileInfo, type FileSystem, isModeRefused, type OpenMode } from './files.ts';
 import { hasRawBytes, rawText, rawTextBytes } from './raw-text.ts';
 
 const OPEN_FLAGS: Record<OpenMode, string> = { read: 'r', update: 'r+', create: 'wx+', replace: 'w+' };
@@ -151,7 +151,12 @@ function copyAccessTo(fd: number, path: string, from: string, withMode: boolean)
   }
   // For a directory, copy the set-group-ID bit too, because that bit decides the group of the files created in it.
   const mode = source.mode & (own.isDirectory() ? 0o3777 : 0o777);
-  if (withMode && own.mode !== source.mode) attempt('chmod', path, () => fs.fchmodSync(fd, mode));
+  try {
+    if (withMode && own.mode !== source.mode) attempt('chmod', path, () => fs.fchmodSync(fd, mode));
+  } catch (error) {
+    // The new file stays private, which locks out the owner of the source only if that is another user.
+    if (!isModeRefused(error) || owner !== source.uid) throw error;
+  }
 }
 
 function kindOf(stats: fs.Stats): FileInfo['kind'] {
@@ -214,7 +219,8 @@ export const nodeFiles: FileSystem = {
   },
 
   list(directory, form) {
-    const path = systemPath(directory);
+    // Under Wine, Bun cannot list `.` or a relative path of several parts.
+    const path = systemPath(process.platform === 'win32' ? resolve(directory) : directory);
     const names = orFileError('open', directory, () =>
       form === 'raw' ? fs.readdirSync(path, 'buffer').map((name) => rawText(name)) : fs.readdirSync(path),
     );
@@ -275,6 +281,9 @@ export const nodeFiles: FileSystem = {
     const fd = attempt('open', path, () => fs.openSync(path, 'r'));
     try {
       attempt('sync', path, () => fs.fsyncSync(fd));
+    } catch (error) {
+      // A share such as CIFS cannot sync a directory, and leaves the durability of a rename to its server.
+      if (!(error instanceof FileError && ['EINVAL', 'ENOTSUP', 'EOPNOTSUPP'].includes(error.code))) throw error;
     } finally {
       fs.closeSync(fd);
     }

@@ -1,6 +1,6 @@
 import { checkLimit, inputLimits } from './limited-input.ts';
 import { builtins } from './builtins.ts';
-import { type FileSystem, readFully, writeFully } from './files.ts';
+import { type FileSystem, isModeRefused, readFully, writeFully } from './files.ts';
 import { utf8Decode, utf8Encode } from './utf8.ts';
 
 /** Reads a whole small file. @throws FileError, InputLimitError */
@@ -35,15 +35,32 @@ export function replacePrivateText(files: FileSystem, path: string, text: string
   }
 }
 
-/** Replaces the content of a file durably and lets only its owner read it. @throws FileError */
+/** Replaces the content of a file durably and lets only its owner read it, if the file system allows. @throws FileError */
 export function writePrivateText(files: FileSystem, path: string, text: string): void {
   const file = files.open(path, 'replace');
   try {
     // An existing file keeps its mode when it is opened, so set it explicitly.
-    files.chmod(path, 0o600);
+    restrictMode(files, path, 0o600);
     writeFully(file, utf8Encode(text), 0);
     file.fsync();
   } finally {
     file.close();
   }
+}
+
+/** Sets a mode unless the file system refuses it. For a secret, the caller has to show `exposureWarnings`. @throws FileError */
+export function restrictMode(files: FileSystem, path: string, mode: number): void {
+  try {
+    files.chmod(path, mode);
+  } catch (error) {
+    if (!isModeRefused(error)) throw error;
+  }
+}
+
+/** Returns a warning if a file that we have created as private is not private. A share may ignore modes without an error. */
+export function exposureWarnings(files: FileSystem, path: string): string[] {
+  // Windows has access control lists instead of modes.
+  const mode = process.platform === 'win32' ? 0 : (files.stat(path)?.mode ?? 0);
+  if ((mode & 0o044) === 0) return [];
+  return [`other users may be able to read the secrets in ${path}: its file system keeps the mode ${mode.toString(8)}`];
 }

@@ -1,15 +1,21 @@
-import { failUnlessFinished, keepIgnoringHangup } from '../base/index.ts';
+import { endFirstProcessOnSignals, failUnlessFinished, keepIgnoringHangup } from '../base/index.ts';
 import { ExitCode } from './errors/exit-codes.ts';
 import { originalArguments, originalEnvironment } from './process/arguments.ts';
 import type { CommandNode } from './program/command-node.ts';
 import { main } from './main.ts';
 import { processIo } from './process/process-io.ts';
 
+/** Other commands need not spend time on their descriptors. An argument with one of these names costs only that time. */
+const COMMANDS_WITH_CHILDREN = ['lock', 'watch', 'exec-watch', 'sandbox'];
+
 /** Runs the command line of this process. Exits explicitly, because an open connection would keep it running. */
 export const runProcess = (tool: CommandNode): Promise<void> => failUnlessFinished(() => runAndExit(tool));
 
 async function runAndExit(tool: CommandNode): Promise<never> {
   keepIgnoringHangup();
+  endFirstProcessOnSignals();
+  if (process.argv.some((word) => COMMANDS_WITH_CHILDREN.includes(word)))
+    (await import('./process/descriptors.ts')).noteInheritedDescriptors();
   process.on('uncaughtException', onCrash);
   // Unlike Node.js, Bun does not turn an unhandled rejection into an uncaught exception.
   process.on('unhandledRejection', onCrash);

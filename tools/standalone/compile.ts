@@ -16,6 +16,7 @@ const ALIASES = new Map([
   [resolve(root, 'src/protocol/grpc/dialer.ts'), resolve(root, 'src/standalone/dialer.ts')],
   [resolve(root, 'src/server/process/service/send.ts'), resolve(root, 'src/standalone/send.ts')],
 ]);
+if (target.includes('linux')) ALIASES.set(resolve(root, 'src/base/flock.ts'), resolve(root, 'src/standalone/flock.ts'));
 if (target.includes('windows'))
   ALIASES.set(resolve(root, 'src/base/open-unshared.ts'), resolve(root, 'src/standalone/open-unshared.ts'));
 

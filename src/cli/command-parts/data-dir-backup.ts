@@ -22,10 +22,11 @@ export async function runBackup(
   const { backUpDataDir, dataDirPaths } = await import('../../offline/rescue/index.ts');
   const [source, target] = [dataDirPaths(dataDir, walDir), dataDirPaths(backupDir, backupWalDir)];
   const signal = io.interrupts();
+  const onWarning = (text: string): void => io.stderr.write(`Warning: ${text}\n`);
   const save = etcdctl`snapshot save FILE`;
   try {
     await orInterrupted(signal, () =>
-      backUpDataDir({ files: nodeFiles, source, target, withV3, lockTimeoutMs, signal }),
+      backUpDataDir({ files: nodeFiles, source, target, withV3, lockTimeoutMs, signal, onWarning }),
     );
   } catch (error) {
     if (!(error instanceof FileError)) throw error;

@@ -115,7 +115,7 @@ async function hold(context: Context, client: Client, { mutex, session, interrup
 }
 
 /**
- * Runs a command while holding the lock. Signals to this process do not end the command: on a
+ * Runs a command while holding the lock. Unless we are process 1, signals to this process do not end the command: on a
  * terminal, Ctrl-C reaches it directly, and other senders can signal it themselves.
  * @throws {CliError} with the exit code of the command
  */

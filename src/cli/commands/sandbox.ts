@@ -55,6 +55,7 @@ async function run(
   const interrupted = io.interrupts();
   const sandbox = await started(cluster, start);
   try {
+    for (const warning of sandbox.warnings ?? []) context.note(`Warning: ${warning}`);
     if (sandbox.unreadDataDir !== undefined) context.note(unreadDataWarning(sandbox.unreadDataDir));
     if (exec.length === 0 && io.stdin.isTty) return await runShell(context, cluster, sandbox, interrupted);
     const text = introduction(cluster, sandbox, exec);
@@ -147,7 +148,11 @@ function shellHint([program = '']: readonly string[]): string[] {
  */
 function exitCodeOf({ code, signalNumber, startError }: ChildExit, details: readonly string[] = []): number {
   if (startError !== undefined) {
-    throw new CliError(startError.includes('permission denied') ? NOT_EXECUTABLE : NOT_FOUND, startError, { details });
+    throw new CliError(
+      /permission denied|exec format error/.test(startError) ? NOT_EXECUTABLE : NOT_FOUND,
+      startError,
+      { details },
+    );
   }
   return signalNumber === undefined ? code : SIGNAL_EXIT + signalNumber;
 }
@@ -195,7 +200,7 @@ export const sandboxCommand = (start: StartSandbox): AnyCommand =>
 All members run in one process, so the cluster is only for tests and experiments on one machine.
 Without a command, a terminal gets a shell; elsewhere the cluster runs until SIGINT or SIGTERM.
 The command finds etcdctl and etcdutl even if they are not installed; installed versions take precedence.
-The shell sets aside any alias, function or program named etcdctl, and asks before a change goes to another cluster.`,
+The shell reads none of your start-up files, runs this etcdctl, and asks before a change goes to another cluster.`,
     flags,
     offline: true,
     options: ({ size, port, dataDir, auth, ...tls }, { args, argsBeforeDash }): Options => {

@@ -53,10 +53,10 @@ export interface ChildOptions {
    * SANDBOX_ETCD_PROGRAM the file of the running etcdctl.
    */
   readonly prefersOwnTools?: boolean;
-  /** Sends SIGTERM to the child when aborted, and lets it finish on its own. */
+  /** When aborted, sends SIGTERM to the child, or SIGINT if that is the reason, and lets the child finish on its own. */
   readonly terminate?: AbortSignal;
-  /** Kills the child when aborted. */
-  readonly signal?: AbortSignal;
+  /** Ends the child and its descendants when aborted. */
+  readonly signal?: AbortSignal | undefined;
 }
 
 export interface ReplacedRelease {

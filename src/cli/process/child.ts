@@ -3,8 +3,10 @@ import { existsSync } from 'node:fs';
 import { constants, devNull } from 'node:os';
 import { sep } from 'node:path';
 import process from 'node:process';
-import { hasRawBytes, inheritingHangup } from '../../base/index.ts';
+import { fileError, hasRawBytes, inheritingHangup } from '../../base/index.ts';
 import type { ChildExit, ChildOptions } from '../io/io.ts';
+import { inheritedStdio } from './descriptors.ts';
+import { endTree } from './end-tree.ts';
 
 const IS_WINDOWS = process.platform === 'win32';
 
@@ -21,26 +23,45 @@ export async function childExit(command: readonly string[], options: ChildOption
   return new Promise<ChildExit>((resolve) => {
     const env = { ...process.env, ...options.env };
     const child = start(...inheritingHangup(file, args, env['PATH']), {
-      stdio: [options.stdin ?? emptyInput(), 'inherit', 'inherit'],
+      stdio: [options.stdin ?? emptyInput(), 'inherit', 'inherit', ...inheritedStdio()],
       env,
-      ...(options.signal && { signal: options.signal }),
     });
     child.stdin?.end();
     child.on('error', (error: NodeJS.ErrnoException) => resolve({ code: -1, startError: startErrorText(file, error) }));
-    const terminate = (): void => void child.kill('SIGTERM');
-    options.terminate?.addEventListener('abort', terminate);
+    let ending = Promise.resolve();
+    const listeners = [
+      onAbort(options.terminate, () => child.kill(options.terminate?.reason === 'SIGINT' ? 'SIGINT' : 'SIGTERM')),
+      onAbort(options.signal, () => {
+        if (child.pid !== undefined) ending = endTree(child.pid);
+      }),
+    ];
     child.on('close', (code, signal) => {
-      options.terminate?.removeEventListener('abort', terminate);
-      resolve({
+      for (const remove of listeners) remove();
+      const exit = {
         code: code ?? -1,
         ...(signal && { signal: signalText(signal), signalNumber: constants.signals[signal] }),
-      });
+      };
+      resolve(ending.then(() => exit));
     });
   }).catch((error: unknown) => {
-    // Node throws this error instead of emitting it.
-    if (!(error instanceof Error && 'code' in error && error.code === 'E2BIG')) throw error;
-    return { code: -1, startError: `fork/exec ${file}: argument list too long`, isTooLarge: true };
+    // The runtime throws these errors instead of emitting them.
+    const code = error instanceof Error && 'code' in error ? error.code : undefined;
+    if (code === 'E2BIG')
+      return { code: -1, startError: `fork/exec ${file}: argument list too long`, isTooLarge: true };
+    if (code === 'ENOEXEC') return { code: -1, startError: `fork/exec ${file}: exec format error\n  ${SCRIPT_HINT}` };
+    if (code === 'ENOTDIR' || code === 'ETXTBSY' || code === 'ELOOP')
+      return { code: -1, startError: fileError('fork/exec', file, error).message };
+    throw error;
   });
+}
+
+const SCRIPT_HINT = 'hint: a script needs a first line such as #!/bin/sh';
+
+/** Also calls the listener if the signal is already aborted. Returns a function that removes the listener. */
+function onAbort(signal: AbortSignal | undefined, listener: () => void): () => void {
+  if (signal?.aborted) listener();
+  else signal?.addEventListener('abort', listener);
+  return () => signal?.removeEventListener('abort', listener);
 }
 
 /** `ignore` opens /dev/null, which may not exist in a minimal container or chroot. */

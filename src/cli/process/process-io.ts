@@ -1,5 +1,5 @@
 import { fstatSync, write, writeSync } from 'node:fs';
-import { builtins, childController, fileError, ignoresHangup } from '../../base/index.ts';
+import { builtins, childController, fileError, ignoresHangup, isFirstProcess } from '../../base/index.ts';
 import { interruptExitCodes } from '../errors/exit-codes.ts';
 import type { ChildExit, ChildOptions, Input, Interrupt, Io, Output } from '../io/io.ts';
 import { REPLACES_FILE } from '../io/replaced-release.ts';
@@ -161,7 +161,21 @@ function interrupts(): AbortSignal {
 let runningChildren = 0;
 let isEditing = false;
 
-async function runChild(command: readonly string[], options: ChildOptions): Promise<ChildExit> {
+/** `docker stop` and the kubelet signal only process 1, which would wait for a child that knows nothing of the signal. */
+function relayed(interrupted: AbortSignal, ended: AbortSignal): AbortSignal {
+  const relay = new AbortController();
+  const pass = (): void => {
+    // A terminal sends Ctrl-C to the child itself.
+    if (interrupted.reason !== 'SIGINT' || !isTerminal(0)) relay.abort(interrupted.reason);
+  };
+  interrupted.addEventListener('abort', pass, { signal: ended });
+  return relay.signal;
+}
+
+async function runChild(command: readonly string[], given: ChildOptions): Promise<ChildExit> {
+  const ended = new AbortController();
+  const options =
+    isFirstProcess() && interruption ? { ...given, terminate: relayed(interruption.signal, ended.signal) } : given;
   runningChildren += 1;
   isEditing = options.isEditor === true;
   if (isEditing && !ignoresHangup()) process.on('SIGHUP', () => interruption?.abort('SIGHUP'));
@@ -170,6 +184,7 @@ async function runChild(command: readonly string[], options: ChildOptions): Prom
     const { childExitWithTools } = await import('./own-tools.ts');
     return await childExitWithTools(command, options, (text) => descriptorOutput(2).write(`${text}\n`));
   } finally {
+    ended.abort();
     runningChildren -= 1;
     isEditing = false;
   }

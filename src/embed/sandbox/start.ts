@@ -1,8 +1,10 @@
 import { randomBytes } from 'node:crypto';
 import { mkdtemp } from 'node:fs/promises';
 import { join } from 'node:path';
+import { notLocked, tryLockFile } from '../../base/file-lock.ts';
 import {
   discardTree,
+  exposureWarnings,
   type FileSystem,
   isPowerShell,
   makeDirectoriesDurably,
@@ -41,6 +43,8 @@ export interface RunningSandbox {
   readonly envFile: string;
   /** Set if `dataDir` is itself the data directory of a member, as after a restore. The sandbox does not serve that data. */
   readonly unreadDataDir?: string;
+  /** Says if other users can read the keys or the password, and if the data cannot be locked. */
+  readonly warnings?: readonly string[];
   stop(): Promise<void>;
 }
 
@@ -83,6 +87,10 @@ export async function startSandbox(options: SandboxOptions): Promise<RunningSand
       endpoints,
       env,
       envFile,
+      warnings: [
+        ...[pki?.paths.ca.key, password && envFile].flatMap((path) => (path ? exposureWarnings(files, path) : [])),
+        ...(options.dataDir === undefined ? [] : lockWarnings(envFile)),
+      ],
       ...(holdsMember(files, directory) && { unreadDataDir: directory }),
       stop: async () => {
         await cluster.stop();
@@ -94,6 +102,13 @@ export async function startSandbox(options: SandboxOptions): Promise<RunningSand
     discard();
     throw error;
   }
+}
+
+/** The members report a missing lock in their log, which a sandbox does not show. @param path any file beside their data */
+function lockWarnings(path: string): string[] {
+  const lock = tryLockFile(path, 'exclusive');
+  lock?.release();
+  return lock?.held === false ? [notLocked('the data', 'a second sandbox in this directory would damage it')] : [];
 }
 
 const START_TIMEOUT_MS = 30_000;

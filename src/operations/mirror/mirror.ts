@@ -1,3 +1,4 @@
+import { notLocked } from '../../base/file-lock.ts';
 import { prefixRange } from '../../base/index.ts';
 import { isCompacted } from '../../client/pages.ts';
 import { OperationError } from '../../base/operation-error.ts';
@@ -105,11 +106,12 @@ function throwUnlessTemporary(error: unknown): SideError {
  * Prevents two mirrors from running at once, because the slower mirror would overwrite newer values. The lock is a
  * separate file, because the checkpoint file gets replaced.
  */
-function lockCheckpoint({ files, tryLock }: MirrorDependencies, path: string): ReturnType<typeof tryLock> {
+function lockCheckpoint({ files, tryLock, onWarning }: MirrorDependencies, path: string): ReturnType<typeof tryLock> {
   const lockPath = `${path}.lock`;
   files.open(lockPath, 'replace').close();
   const lock = tryLock(lockPath);
   if (lock === undefined) throw new OperationError('locked', `another mirror is using the checkpoint ${path}`);
+  if (!lock.held) onWarning(notLocked(`the checkpoint ${path}`, 'a second mirror that uses it would go unnoticed'));
   return lock;
 }
 

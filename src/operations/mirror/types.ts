@@ -36,7 +36,7 @@ export interface MirrorDependencies {
   readonly destinationInspector: Inspector;
   readonly files: FileSystem;
   /** Locks an existing file exclusively. Returns undefined if another process holds the lock. */
-  readonly tryLock: (path: string) => { release(): void } | undefined;
+  readonly tryLock: (path: string) => { readonly held: boolean; release(): void } | undefined;
   /** Buffers the pages read from the source while the destination is slower than the source. */
   readonly spool: SpoolOptions;
   /** Returns early when the signal is aborted. */

@@ -1,9 +1,10 @@
 import process from 'node:process';
-import { failUnlessFinished, keepIgnoringHangup } from '../../base/index.ts';
+import { endFirstProcessOnSignals, failUnlessFinished, keepIgnoringHangup } from '../../base/index.ts';
 import { postponeOptimizer } from './late-optimizer.ts';
 import { main } from './main.ts';
 
 keepIgnoringHangup();
+endFirstProcessOnSignals();
 const args = process.argv.slice(2);
 if (args[0] === 'gateway' || args[0] === 'grpc-proxy') {
   void failUnlessFinished(async () => (await import('./gateway/main.ts')).runProxy(args));

@@ -139,6 +139,7 @@ async function run(context: Context, options: Options): Promise<void> {
     store.releaseCertificates(previous);
     if (fetch !== undefined) store.releaseCertificates(connection);
   }
+  for (const warning of store.warnings) context.note(`Warning: ${warning}`);
   if (isProtected && protect === undefined)
     context.inform(`${name} stays protected; to remove the protection, use --protected=false`);
   const hosts = [hostsOf(stored.endpoints ?? [stored.discoverySrv ?? '']), stored.kubePod]

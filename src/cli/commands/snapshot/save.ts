@@ -1,4 +1,12 @@
-import { chain, type FileSystem, formatSize, messageOf, nodeFiles, systemClock } from '../../../base/index.ts';
+import {
+  chain,
+  exposureWarnings,
+  type FileSystem,
+  formatSize,
+  messageOf,
+  nodeFiles,
+  systemClock,
+} from '../../../base/index.ts';
 import { ClientError } from '../../../client/index.ts';
 import {
   BackupError,
@@ -78,6 +86,7 @@ async function saveToDirectory(context: Context, options: BackupOptions, signal:
     ),
   );
   reportSource(context, saved);
+  warnIfExposed(context, saved.path);
   context.print.report(savedReport(saved));
 }
 
@@ -116,6 +125,7 @@ export async function saveFile(context: Context, path: string, signal: AbortSign
     } finally {
       await part.discard();
     }
+    warnIfExposed(context, path);
     return version;
   } finally {
     await unused.pop()?.discard();
@@ -186,6 +196,10 @@ async function pickSource(context: Context, signal: AbortSignal): Promise<Source
       if (!waits || !isTransient(error) || requestFailure(error).kind !== 'rpc') throw error;
     }
   }
+}
+
+function warnIfExposed(context: Context, path: string): void {
+  for (const warning of exposureWarnings(nodeFiles, path)) context.note(`Warning: ${warning}`);
 }
 
 function reportSource(

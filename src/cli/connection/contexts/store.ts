@@ -4,6 +4,7 @@ import {
   builtins,
   decodeSavedText,
   etcdctl,
+  exposureWarnings,
   FileError,
   fileError,
   type FileSystem,
@@ -12,6 +13,7 @@ import {
   readBytes,
   readLimitedFile,
   replacePrivateText,
+  restrictMode,
   shellWord,
 } from '../../../base/index.ts';
 import { homeDirectory } from '../environment.ts';
@@ -39,6 +41,8 @@ const suffix = '.json';
  * file.
  */
 export class ContextStore {
+  /** What the user has to know about the writes so far. */
+  readonly warnings: string[] = [];
   readonly #io: Owner;
   readonly #folder: string;
   readonly #files: FileSystem;
@@ -106,11 +110,13 @@ export class ContextStore {
     const path = this.#path(name);
     makeDirectoriesDurably(this.#files, dirname(path));
     // Without the lock, another process could protect the context between the read and the write.
-    const { lockFile } = await import('../../../base/file-lock.ts');
+    const { lockFile, notLocked } = await import('../../../base/file-lock.ts');
     const lock = await lockFile(dirname(path), 'exclusive', LOCK_TIMEOUT_MS);
+    if (!lock.held) this.warnings.push(notLocked('the contexts', 'a concurrent change of this context may be lost'));
     try {
       const isProtected = protect ?? this.isProtected(name);
       this.#replace(path, formatContext({ name, connection, isProtected }));
+      if (holdsSecret(connection)) this.warnings.push(...exposureWarnings(this.#files, path));
       return isProtected;
     } finally {
       lock.release();
@@ -123,10 +129,11 @@ export class ContextStore {
    */
   writeCertificates(name: string, contents: FileContents): Connection {
     makeDirectoriesDurably(this.#files, this.#certificates);
-    this.#files.chmod(this.#certificates, 0o700);
+    restrictMode(this.#files, this.#certificates, 0o700);
     const prefix = resolve(this.#certificates, `${checkedName(name)}-${builtins.crypto.randomUUID().slice(0, 8)}`);
     const files = Object.entries(contents).map(([flag, text]) => ({ flag, text, path: `${prefix}-${flag}.pem` }));
     for (const { path, text } of files) this.#replace(path, text);
+    this.warnings.push(...exposureWarnings(this.#files, `${prefix}-key.pem`));
     return Object.fromEntries(files.map(({ flag, path }) => [flag, path]));
   }
 

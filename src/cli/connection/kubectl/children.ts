@@ -3,7 +3,7 @@ import type { ChildProcess } from 'node:child_process';
 import { constants } from 'node:os';
 import process from 'node:process';
 import { CliError } from '../../errors/errors.ts';
-import { ignoresHangup } from '../../../base/index.ts';
+import { ignoresHangup, isFirstProcess } from '../../../base/index.ts';
 
 const ENDING_SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGQUIT'] as const;
 const endingSignals = ENDING_SIGNALS.filter((signal) => signal !== 'SIGHUP' || !ignoresHangup());
@@ -17,6 +17,8 @@ export function endWithProcess(child: ChildProcess): void {
   if (isWatching) return;
   isWatching = true;
   process.on('exit', endAll);
+  // A signal never kills process 1, but makes it exit.
+  if (isFirstProcess()) return;
   for (const signal of endingSignals) {
     const onSignal = (): void => {
       // If the command has its own handler for this signal, leave kubectl running. The command still needs the

@@ -5,7 +5,7 @@
 import { randomBytes } from 'node:crypto';
 import { dirname, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { lockFile } from '../../../base/file-lock.ts';
+import { lockFile, NOT_LOCKED } from '../../../base/file-lock.ts';
 import {
   discardTree,
   encodeUint64,
@@ -55,6 +55,7 @@ interface BackupOptions {
   readonly withV3: boolean;
   readonly lockTimeoutMs: number;
   readonly signal: AbortSignal;
+  readonly onWarning: (text: string) => void;
 }
 
 /** The v2 store is the newest raft snapshot together with the entries after it. */
@@ -86,6 +87,8 @@ export async function backUpDataDir(options: BackupOptions): Promise<void> {
       details: ['hint: give a new folder for each backup'],
     });
   const lock = withV3 ? await lockFile(source.database, 'shared', options.lockTimeoutMs, signal) : undefined;
+  // On Windows, a reader detects a running member without holding a lock.
+  if (lock?.held === false && process.platform !== 'win32') options.onWarning(NOT_LOCKED);
   const suffix = `.${randomBytes(4).toString('hex')}.part`;
   const made = [snapDir + suffix, walDir + suffix];
   try {

@@ -1,5 +1,5 @@
 import type { TakeLock } from '../../../base/file-lock.ts';
-import { type FileSystem, type LogSink, nodeFiles } from '../../../base/index.ts';
+import { exposureWarnings, type FileSystem, type LogSink, nodeFiles } from '../../../base/index.ts';
 import { BboltError, Database, update } from '../../../storage/bbolt/index.ts';
 import { KEY_BUCKET, META_BUCKET } from '../../../storage/schema/index.ts';
 import { SnapshotError } from '../errors.ts';
@@ -80,10 +80,13 @@ export async function buildDataDir<Result extends Identity>(
   log({ level: 'info', message: 'restoring snapshot', fields });
   let built: Built<Result>;
   let movedAside: MovedAside;
+  let ignoresModes: boolean;
   try {
     await staging.begin(place.lockDirectory);
     built = await build(staging, { ...options, log }, identify);
     signal?.throwIfAborted();
+    // This is checked first, because a mode that is taken over from the old files is the operator's own choice.
+    ignoresModes = exposureWarnings(files, staging.paths.database).length > 0;
     if (place.keepsOwner) adoptAccess(files, staging.target, staging.paths);
     movedAside = await staging.commit({ ...place, log, signal });
   } catch (error) {
@@ -93,7 +96,11 @@ export async function buildDataDir<Result extends Identity>(
     staging.release();
   }
   log({ level: 'info', message: 'restored snapshot', fields });
-  return { ...built, movedAside, warnings: accessWarnings(files, staging.target, staging.createdParents) };
+  const warnings = [
+    ...accessWarnings(files, staging.target, staging.createdParents),
+    ...(ignoresModes ? exposureWarnings(files, staging.target.database) : []),
+  ];
+  return { ...built, movedAside, warnings };
 }
 
 /** Removes the partial result. A failure here is only logged, because the caller reports the original error. */

@@ -8,7 +8,7 @@ import {
   makeDirectoriesDurably,
   nodeFiles,
 } from '../../../base/index.ts';
-import { tryLockFile } from '../../../base/file-lock.ts';
+import { notLocked, tryLockFile } from '../../../base/file-lock.ts';
 import { EMPTY_CONF_STATE } from '../../raft/index.ts';
 import { type DataDirPaths, dataDirPaths } from '../../../storage/schema/index.ts';
 import { logExists } from '../../../storage/wal/index.ts';
@@ -216,7 +216,8 @@ function openBackend(options: DiskStorageOptions): DiskBackend {
     files,
     clock: options.clock,
     metrics: options.metrics,
-    lock: (path) => (files === nodeFiles || options.storage.isOnDisk === true ? lockDatabase(path) : () => undefined),
+    lock: (path) =>
+      files === nodeFiles || options.storage.isOnDisk === true ? lockDatabase(path, options.log) : () => undefined,
     positionRecords: (position) => metaRecords({ position, confState: undefined, storageVersion: '' }),
     failed: options.failed,
   };
@@ -228,8 +229,12 @@ function openBackend(options: DiskStorageOptions): DiskBackend {
 }
 
 /** Locks the file as etcd does, so that etcd and this server cannot use the same data directory at the same time. */
-function lockDatabase(path: string): () => void {
+function lockDatabase(path: string, log: LogSink): () => void {
   const lock = tryLockFile(path, 'exclusive');
   if (!lock) throw new MemberStartError(`'${path}' is in use: another member runs on this data directory`);
+  if (!lock.held) {
+    const message = notLocked('the database', 'etcdutl or a second member may change it while this member runs');
+    log({ level: 'warn', message, fields: { path } });
+  }
   return () => lock.release();
 }

@@ -22,6 +22,6 @@ export async function runProxy([command, ...args]: readonly string[]): Promise<v
   const log = zapLogger({ level: 'info', format: 'json', write: stderr, wallMs: () => systemClock.wallMs() });
   const running = await runGateway(args, { log, stdout: (text) => void writeSync(1, text), stderr });
   if (typeof running === 'number') process.exitCode = running;
-  // Signals normally end a process, but PID 1 in a container ignores them unless it installs handlers.
+  // Like the server, a gateway that is process 1 of a container ends with 0.
   else if (process.pid === 1) for (const signal of ['SIGTERM', 'SIGINT']) process.once(signal, () => process.exit(0));
 }

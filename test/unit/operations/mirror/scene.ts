@@ -23,7 +23,9 @@ export function scene(from = new KeyStore(original), to = new KeyStore()) {
     destinationInspector: createInspector(defaultSettings.client),
     files,
     tryLock: (path) =>
-      locks.has(path) || !files.stat(path) ? undefined : locks.add(path) && { release: () => locks.delete(path) },
+      locks.has(path) || !files.stat(path)
+        ? undefined
+        : locks.add(path) && { held: true, release: () => locks.delete(path) },
     spool: memorySpool(),
     sleep: (_, signal) => new Promise((resolve) => (signal ? sleepers.push(resolve) : setImmediate(resolve))),
     progress,
