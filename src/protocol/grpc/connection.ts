@@ -69,6 +69,7 @@ export class Connection {
       closed: (error) => this.#lose(error),
     });
     this.#keepAlive = setup.keepAlive && new KeepAlive(this.#pinged(), setup.keepAlive);
+    socket.on('data', () => this.#keepAlive?.received());
     this.#connectTimer = setTimeout(
       () => this.#end(this.#handshake.timeout(connectTimeoutMs)),
       connectTimeoutMs,

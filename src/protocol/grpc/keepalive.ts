@@ -30,6 +30,7 @@ export class KeepAlive {
    */
   #pingedAtMs: number | undefined;
   #aliveAtMs = performance.now();
+  #receivedAtMs: number | undefined;
 
   constructor(pinged: Pinged, times: KeepAliveTimes) {
     this.#pinged = pinged;
@@ -53,6 +54,11 @@ export class KeepAlive {
   stop(): void {
     this.#noteActivity();
     this.#cancelTimer();
+  }
+
+  /** Records when data has arrived. Otherwise the silence would count only from the next timer, and last up to twice as long. */
+  received(): void {
+    this.#receivedAtMs = performance.now();
   }
 
   #checkIdle(): void {
@@ -85,7 +91,8 @@ export class KeepAlive {
     if (bytes === this.#bytesSeen) return false;
     this.#bytesSeen = bytes;
     this.#pingedAtMs = undefined;
-    this.#aliveAtMs = performance.now();
+    this.#aliveAtMs = this.#receivedAtMs ?? performance.now();
+    this.#receivedAtMs = undefined;
     return true;
   }
 

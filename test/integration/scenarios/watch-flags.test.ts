@@ -149,7 +149,10 @@ describeTogether('the flags of watch', {}, (scene) => {
       await write(first, ...(isBefore ? [change] : []));
       const { runs, ended } = await start(`${key} ${flags} -- reload`);
       if (!isBefore) await write(change);
-      expect(await ended).toMatchObject({ code: 0, err: '' });
+      expect(await ended).toMatchObject({
+        code: 0,
+        err: expect.stringMatching(/runs for each event.*\n.* && COMMAND\n$/),
+      });
       expect(runs.slice(runs.indexOf(run))).toEqual([run]);
     }
   });
@@ -170,6 +173,7 @@ describeTogether('the flags of watch', {}, (scene) => {
     for (const [flags, run] of [
       ['--prefix', `DELETE ${key}/49`],
       ['--prefix --initial', 'DELETE'],
+      ['--prefix --initial --only=put', 'DELETE'],
     ]) {
       const { runs, ended, stop } = await start(`${key} ${flags} --debounce=1ms -- reload`);
       await write(names.join(' '));

@@ -11,12 +11,31 @@ const MAX_DELAYS = 4;
 const typeNames = ['PUT', 'DELETE'] as const;
 const nothing = new Uint8Array();
 
+/** Lets --timeout end the command that is running, and keeps further commands from starting. */
+export class Runs {
+  readonly #stopping = new AbortController();
+  #last: Promise<unknown> | undefined;
+
+  async start(run: (signal: AbortSignal) => Promise<void>): Promise<void> {
+    const { signal } = this.#stopping;
+    signal.throwIfAborted();
+    await (this.#last = run(signal));
+  }
+
+  /** Resolves when no command is running. */
+  async stop(): Promise<void> {
+    this.#stopping.abort();
+    await this.#last?.catch(() => undefined);
+  }
+}
+
 /** @throws {SilentExit} exit code 1 if the command fails */
 export async function runCommand(
   context: Context,
   exec: readonly string[],
   revision: bigint,
   { type, kv }: Event,
+  { stop, isBurst }: { readonly stop: AbortSignal; readonly isBurst: boolean },
 ): Promise<void> {
   // Quoted like Go's %q, because keys and values can contain any bytes.
   const env = {
@@ -25,7 +44,16 @@ export async function runCommand(
     ETCD_WATCH_KEY: quote(kv?.key ?? nothing),
     ETCD_WATCH_VALUE: quote(kv?.value ?? nothing),
   };
-  const { code, signal, startError, isTooLarge } = await context.io.runChild(exec, { env });
+  let exit = await context.io.runChild(exec, { env, signal: stop });
+  // The command for a burst has to read the keys anyway. Failing would stop every restart of --initial at the same key.
+  if (exit.isTooLarge && isBurst) {
+    context.note(
+      `Warning: the value of ${env.ETCD_WATCH_KEY} is too large for the environment, so the command runs without ETCD_WATCH_VALUE`,
+    );
+    exit = await context.io.runChild(exec, { env: { ...env, ETCD_WATCH_VALUE: undefined }, signal: stop });
+  }
+  const { code, signal, startError, isTooLarge } = exit;
+  stop.throwIfAborted();
   if (code === 0) return;
   const reason = startError ?? (signal === undefined ? `exit status ${code}` : `signal: ${signal}`);
   context.note(`command [${exec.map((word) => quote(word)).join(' ')}] error (${reason})`);

@@ -5,7 +5,7 @@ import { CliError } from '../../errors/errors.ts';
 import { ExitCode } from '../../errors/exit-codes.ts';
 import { showsRemarks } from '../../io/audience.ts';
 import type { UpdatePrinter } from '../../command-parts/values/print.ts';
-import { Debouncer, runCommand } from './exec.ts';
+import { Debouncer, runCommand, Runs } from './exec.ts';
 
 /** An update of the watch, or events that a read of the range has given. */
 export interface Batch extends WatchUpdate {
@@ -18,6 +18,8 @@ export interface Batch extends WatchUpdate {
   readonly standIn?: Event;
 }
 
+export type Batches = Iterable<Batch> | AsyncIterable<Batch>;
+
 /** What is done with the events. */
 export interface Handling {
   readonly printer: UpdatePrinter;
@@ -25,6 +27,7 @@ export interface Handling {
   readonly exec: readonly string[];
   readonly only?: string;
   readonly debounce?: number;
+  readonly runs?: Runs;
 }
 
 export const canceledByServer = (): CliError => new CliError(ExitCode.Interrupted, 'watch is canceled by the server');
@@ -52,7 +55,7 @@ export function selected(events: readonly Event[], only = ''): readonly Event[] 
  * Prints the batches, and runs the command for their events.
  * @throws {SilentExit} exit code 1 if the command fails
  */
-export function follow(context: Context, batches: AsyncIterable<Batch>, handling: Handling): Promise<void> {
+export function follow(context: Context, batches: Batches, handling: Handling): Promise<void> {
   const { debounce = 0 } = handling;
   if (debounce === 0) return handle(context, batches, handling, (run) => run());
   return new Promise((resolve, reject) => {
@@ -70,8 +73,8 @@ export function follow(context: Context, batches: AsyncIterable<Batch>, handling
 
 async function handle(
   context: Context,
-  batches: AsyncIterable<Batch>,
-  { printer, exec, only, debounce = 0 }: Handling,
+  batches: Batches,
+  { printer, exec, only, debounce = 0, runs = new Runs() }: Handling,
   start: (run: () => Promise<void>) => void | Promise<void>,
 ): Promise<void> {
   for await (const batch of batches) {
@@ -83,9 +86,11 @@ async function handle(
     if (events.length > 0 || canceled || isProgressNotify)
       await printer.print({ ...batch, events }, batch.read !== undefined);
     if (exec.length === 0) continue;
-    const causes = standIn === undefined ? events : selected([standIn], only);
+    const causes = standIn === undefined ? events : [standIn];
     for (const event of debounce > 0 ? causes.slice(-1) : causes)
-      await start(() => runCommand(context, exec, revision, event));
+      await start(() =>
+        runs.start((stop) => runCommand(context, exec, revision, event, { stop, isBurst: debounce > 0 })),
+      );
   }
 }
 

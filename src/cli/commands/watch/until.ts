@@ -1,13 +1,27 @@
-import { assert, formatMs, systemClock } from '../../../base/index.ts';
-import type { WatchSpec } from '../../../client/index.ts';
+import { assert, Deadline, formatMs, systemClock } from '../../../base/index.ts';
+import { type CallBounds, ClientError, type WatchSpec } from '../../../client/index.ts';
 import { putEvent } from '../../../client/watch/replica.ts';
-import { type Event, Event_EventType } from '../../../protocol/wire/index.ts';
+import { type Event, Event_EventType, type ResponseHeader } from '../../../protocol/wire/index.ts';
 import type { Context } from '../../program/context.ts';
 import { CliError } from '../../errors/errors.ts';
 import { ExitCode } from '../../errors/exit-codes.ts';
-import { type Batch, canceledByServer, follow, type Handling, selected, watchedBatches } from './follow.ts';
+import { Runs } from './exec.ts';
+import {
+  type Batch,
+  type Batches,
+  canceledByServer,
+  follow,
+  type Handling,
+  selected,
+  watchedBatches,
+} from './follow.ts';
 import { awaitsState, type OwnFlags } from './own-flags.ts';
 import { absenceOf, batchOf, keyRangeOf, replicatedBatches } from './replicated.ts';
+
+/** The last read comes after the timeout, so it must not take long. */
+const LAST_READ_MS = 2000;
+
+type Phase = 'connecting' | 'watching' | 'expired';
 
 const UNMET: Readonly<Record<string, string>> = {
   exists: 'there is no such key',
@@ -20,16 +34,22 @@ const UNMET: Readonly<Record<string, string>> = {
  * start prints nothing, but runs the command as the event would have that leads to that state.
  * @throws {CliError} exit code 1 after `--timeout`, which includes connecting and logging in
  */
-export function watchUntil(context: Context, spec: WatchSpec, flags: OwnFlags, handling: Handling): Promise<void> {
+export async function watchUntil(
+  context: Context,
+  spec: WatchSpec,
+  flags: OwnFlags,
+  handling: Handling,
+): Promise<void> {
   const { until, timeout } = flags;
-  let hasAnswered = false;
+  let phase: Phase = 'connecting';
   let cancelTimer: (() => void) | undefined;
 
   async function* batches(): AsyncGenerator<Batch, undefined> {
     const source = await open(context, spec, flags);
-    hasAnswered = true;
+    if (phase === 'connecting') phase = 'watching';
     const goal = new Goal(flags);
     for await (const batch of source) {
+      if (phase === 'expired') return;
       const events = goal.reachedBy(batch);
       if (events === undefined) {
         yield batch;
@@ -44,31 +64,54 @@ export function watchUntil(context: Context, spec: WatchSpec, flags: OwnFlags, h
     throw canceledByServer();
   }
 
-  return new Promise((resolve, reject) => {
-    const expire = (): void => {
-      const state = hasAnswered ? UNMET[until] : 'the cluster has not answered';
-      reject(new CliError(ExitCode.Error, `${state} after ${formatMs(timeout)}`));
-    };
-    if (timeout > 0) cancelTimer = systemClock.after(timeout, expire);
-    follow(context, batches(), handling).finally(cancelTimer).then(resolve, reject);
+  const runs = new Runs();
+  const expired = new Promise<Phase>((resolve) => {
+    if (timeout > 0) cancelTimer = systemClock.after(timeout, () => resolve(phase));
   });
+  const expiredWhile = await Promise.race([
+    follow(context, batches(), { ...handling, runs }).finally(cancelTimer),
+    expired,
+  ]);
+  if (expiredWhile === undefined) return;
+  phase = 'expired';
+  await runs.stop();
+  // A frozen or isolated member leaves the watch silent, so only a read can tell the state of the keys.
+  const last = expiredWhile === 'watching' ? await lastRead(context, spec) : undefined;
+  if (last && new Goal(flags).reachedBy(last))
+    return follow(context, [{ standIn: absenceOf(spec, last.header), ...last }], handling);
+  throw new CliError(
+    ExitCode.Error,
+    `${last ? UNMET[until] : 'the cluster has not answered'} after ${formatMs(timeout)}`,
+  );
 }
 
-/** Reads one key, which proves that the cluster answers, and often makes a watch unnecessary. */
-async function open(
+/** Reads one key of the range, which tells whether the range is empty. */
+async function readState(
   context: Context,
   spec: WatchSpec,
-  flags: OwnFlags,
-): Promise<Iterable<Batch> | AsyncIterable<Batch>> {
-  const { kv, watch } = await context.client();
-  const { header, kvs } = await kv.range({ ...keyRangeOf(spec), limit: 1n }, context.explicitBounds);
+  bounds: CallBounds,
+): Promise<Batch & { header: ResponseHeader }> {
+  const { header, kvs } = await (await context.client()).kv.range({ ...keyRangeOf(spec), limit: 1n }, bounds);
   assert(header !== undefined, 'a response has a header');
-  if (flags.initial) return replicatedBatches(context, spec, flags, header.revision);
-  if (!awaitsState(flags))
-    return watchedBatches(context, watch, { ...spec, startRevision: spec.startRevision || header.revision + 1n });
   const read = { isFirst: true, keys: kvs.length };
-  const first = { ...batchOf(header, []), read, ...(kvs[0] && { standIn: putEvent(kvs[0]) }) };
-  return new Goal(flags).reachedBy(first) ? [first] : replicatedBatches(context, spec, flags, header.revision);
+  return { ...batchOf(header, []), header, read, ...(kvs[0] && { standIn: putEvent(kvs[0]) }) };
+}
+
+const lastRead = (context: Context, spec: WatchSpec): Promise<Batch | undefined> =>
+  readState(context, spec, { deadline: Deadline.after(LAST_READ_MS) }).catch((error: unknown) => {
+    if (!(error instanceof ClientError)) throw error;
+    return undefined;
+  });
+
+/** The first read proves that the cluster answers, and often makes a watch unnecessary. */
+async function open(context: Context, spec: WatchSpec, flags: OwnFlags): Promise<Batches> {
+  const { watch } = await context.client();
+  const first = await readState(context, spec, context.explicitBounds);
+  const { revision } = first.header;
+  if (flags.initial) return replicatedBatches(context, spec, flags, revision);
+  if (!awaitsState(flags))
+    return watchedBatches(context, watch, { ...spec, startRevision: spec.startRevision || revision + 1n });
+  return new Goal(flags).reachedBy(first) ? [first] : replicatedBatches(context, spec, flags, revision);
 }
 
 /** The condition of --until. */

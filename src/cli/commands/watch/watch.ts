@@ -1,10 +1,11 @@
+import { showsRemarks } from '../../io/audience.ts';
 import { defineCommand, type Invocation } from '../../program/command.ts';
 import type { Context } from '../../program/context.ts';
 import { bool, type FlagValues } from '../../flags/index.ts';
 import { valueFlags, valueOptions, type ValueOptions } from '../../command-parts/values/flags.ts';
 import { updatePrinter, watchMethod } from '../../command-parts/values/printer.ts';
 import { canceledByServer, follow, specFor, watchedBatches } from './follow.ts';
-import { checkFlags, ownFlags } from './own-flags.ts';
+import { awaitsState, checkFlags, ownFlags } from './own-flags.ts';
 import { checkEnvironment, watchFlags, watchOrder } from './request.ts';
 
 const flags = {
@@ -28,6 +29,12 @@ async function run(context: Context, { flags, invocation, values }: Options): Pr
     return watchInteractively(context, (await context.client()).watch, printer);
   }
   const order = watchOrder(flags, invocation, context.io.env);
+  if ((invocation.argsBeforeDash ?? invocation.args.length) > 2 && showsRemarks(context.io))
+    context.note('Warning: watch ignores all keys except the first. For several keys, use --prefix or --interactive');
+  if (awaitsState(flags) && order.exec.length > 0) {
+    context.note(`Warning: the command after -- runs for each event, and not only once --until=${flags.until} is reached
+  hint: to run it once after the wait, write: watch … --until=${flags.until} && COMMAND`);
+  }
   const spec = specFor(order.spec, printer);
   const handling = { printer, exec: order.exec, only: flags.only, debounce: flags.debounce };
   if (flags.until !== '') return (await import('./until.ts')).watchUntil(context, spec, flags, handling);

@@ -5,6 +5,7 @@ import { utf8 } from '../../../support/bytes.ts';
 import { runCli } from '../../../support/cli.ts';
 import { fakeClient, stream } from '../../../support/fake-client.ts';
 import { fakeIo } from '../../../support/fake-io.ts';
+import { KeyStore, unavailable } from '../../../support/key-store.ts';
 
 const canceled: Partial<WatchUpdate> = {
   canceled: true,
@@ -179,6 +180,17 @@ describe('watch -i', () => {
   });
 });
 
+it('watch --initial notices a restore after which the same revision has another value', async () => {
+  const store = new KeyStore({ a: 'before' });
+  store.onIdle.push(() => (store.replace({ a: 'after' }), canceled as object));
+  expect((await runCli(['watch', 'a', '--initial'], store.client)).out).toBe('PUT\na\nbefore\nPUT\na\nafter\n');
+});
+
+function useFakeTimeouts(): void {
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+  onTestFinished(() => void vi.useRealTimers());
+}
+
 describe('watch --until', () => {
   const header = { revision: 9n };
 
@@ -191,16 +203,35 @@ describe('watch --until', () => {
     client.verify();
   });
 
-  it('watch --until fails after --timeout', async () => {
-    const silent = stream(
-      (async function* () {
-        await new Promise(() => {});
-        yield {};
-      })(),
-    );
-    const client = fakeClient({ kv: { range: { header, count: 0n } }, watch: { watch: silent } });
-    const run = await runCli(['watch', 'a', '--until=exists', '--timeout=10ms'], client);
-    expect(run).toMatchObject({ code: 1, err: 'Error: there is no such key after 10ms\n' });
+  it.each([
+    ['still finds no key', { header }, 1, 'Error: there is no such key after 1s\n'],
+    ['finds the key', { header, kvs: [put.kv] }, 0, ''],
+    ['fails', unavailable(), 1, 'Error: the cluster has not answered after 1s\n'],
+  ])('after --timeout, a silent watch ends by a last read that %s', async (_, last, code, err) => {
+    useFakeTimeouts();
+    async function* silent() {
+      await new Promise(() => queueMicrotask(() => vi.advanceTimersByTime(1000)));
+      yield {};
+    }
+    const answers = [{ header }, last];
+    const client = fakeClient({ kv: { range: () => answers.shift()! }, watch: { watch: stream(silent()) } });
+    expect(await runCli(['watch', 'a', '--until=exists', '--timeout=1s'], client)).toMatchObject({ code, err });
+  });
+
+  it.each([
+    ['ends a command that runs during the wait', ['--until=delete', '--initial'], true, 1],
+    ['does not limit the command that the wait was for', ['--until=exists'], false, 0],
+  ])('--timeout %s', async (_title, flags, isEnded, code) => {
+    useFakeTimeouts();
+    const ends: unknown[] = [];
+    const run = await runCli(['watch', 'a', ...flags, '--timeout=1s', '--', 'job'], new KeyStore({ a: '1' }).client, {
+      async runChild(_, { signal }) {
+        await vi.advanceTimersByTimeAsync(2000);
+        ends.push(signal?.aborted);
+        return { code: 0 };
+      },
+    });
+    expect([run.code, ends]).toEqual([code, [isEnded]]);
   });
 
   it.each(['2s', '1000h0m0s'])(
@@ -271,6 +302,18 @@ describe('watch --debounce', () => {
     ['runs for the last burst before the watch ends', [10], { quietMs: 5 }, ['10 at 15']],
   ])('the command %s', async (_, timesMs, options, runs) => {
     expect(await runsFor(timesMs, options)).toEqual({ runs, code: 5 });
+  });
+
+  it('a value that is too large for the environment is left out with a warning, and the command runs', async () => {
+    const keys: unknown[] = [];
+    const { err } = await runCli(['watch', 'w1', '--debounce=1ms', '--', 'reload'], watching({ events: [put] }), {
+      async runChild(_, { env }) {
+        if (env['ETCD_WATCH_VALUE'] !== undefined) return { code: -1, startError: 'too long', isTooLarge: true };
+        keys.push(env['ETCD_WATCH_KEY']);
+        return { code: 0 };
+      },
+    });
+    expect([keys, err]).toEqual([['"w1"'], expect.stringContaining('runs without ETCD_WATCH_VALUE')]);
   });
 
   it('a command that fails ends the watch, and does not run again', async () => {

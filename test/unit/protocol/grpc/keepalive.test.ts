@@ -43,6 +43,18 @@ describe('KeepAlive', () => {
     expect(peer).toMatchObject({ pings: 1, deaths: 1 });
   });
 
+  it('keepalive counts the silence from the last data, and not from its own next timer', () => {
+    const { peer, keepAlive } = watched();
+    keepAlive.start();
+    vi.advanceTimersByTime(10);
+    peer.bytes += 1;
+    keepAlive.received();
+    vi.advanceTimersByTime(999);
+    expect(peer.pings).toBe(0);
+    vi.advanceTimersByTime(1);
+    expect(peer.pings).toBe(1);
+  });
+
   it('keepalive does not ping a peer that is sending data', () => {
     const { peer, keepAlive } = watched();
     keepAlive.start();
