@@ -60,6 +60,9 @@ export const GATE = [
 
   // The manual and the npm package.
   ...inFolder('integration/package', 'examples/pages', 'install/package'),
+
+  // Containers, shares and other hosts.
+  ...inFolder('integration/package/standalone', 'container', 'hosts'),
 ];
 
 /** The causes of the incidents that `doctor` has to cure in the gate. */

@@ -16,6 +16,7 @@ const FEATURES = {
   root: () => process.geteuid?.() === 0,
   'a user other than root': () => process.geteuid?.() !== 0,
   setpriv: () => spawnSync('setpriv', ['--pdeathsig', 'KILL', 'true']).status === 0,
+  strace: () => spawnSync('strace', ['-o', '/dev/null', 'true']).status === 0,
   flock: () => spawnSync('flock', ['--version']).error === undefined,
   'flock, or the file locks of macOS': (): boolean => process.platform === 'darwin' || has('flock'),
   // On Linux without /proc, Node.js knows neither its own path nor its resident memory.

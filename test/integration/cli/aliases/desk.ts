@@ -27,7 +27,7 @@ export const ALIASES = {
 
 export type Alias = keyof typeof ALIASES;
 
-export const SHELLS = { bash: 'bash', zsh: process.env['UNPACKED_ZSH'] ?? 'zsh' } as const;
+export const SHELLS = { bash: 'bash', zsh: 'zsh' } as const;
 
 export const QUOTA_BYTES = 8_000_000;
 

@@ -1,5 +1,5 @@
 /**
- * Runs main-job.ts on other platforms: Node.js for Windows under Wine, and the linux-arm64 executable under qemu-user.
+ * Runs main-job.ts on other platforms: both builds for Windows under Wine, and the linux-arm64 executable under qemu-user.
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -42,13 +42,19 @@ async function outputOf([file = '', ...args]: readonly string[], env: NodeJS.Pro
   return text;
 }
 
-describe.runIf(hasWine).concurrent('Node.js for Windows', { timeout: TIMEOUT_MS }, () => {
+describe.runIf(hasWine).concurrent('Windows', { timeout: TIMEOUT_MS }, () => {
   const node = [wine, join(nodeDirectory, 'node.exe')];
   // Wine passes on variables such as SHELL, which Windows does not have.
   const env = { PATH: process.env.PATH, LANG: 'C.UTF-8', WINEPATH: `Z:${nodeDirectory}` };
 
   it('the basic commands work on Node.js for Windows', async () => {
     expect(await outputOf([...node, mainJob], env)).toMatch(/# pass [1-9]/);
+  });
+
+  it('the basic commands work with the windows-x64 executable', async () => {
+    const tools = join(directory, 'windows-x64');
+    buildStandalone({ target: 'windows-x64', directory: tools });
+    expect(await outputOf([...node, mainJob, tools], env)).toMatch(/# pass [1-9]/);
   });
 
   it('the tour works on Node.js for Windows', async () => {

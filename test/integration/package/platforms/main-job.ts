@@ -116,6 +116,14 @@ void it('backups replace a file, and are rotated', () => {
   assert.equal(readdirSync(at('backups')).length, 1);
 });
 
+void it('a backup is restored into a relative and an absolute directory', () => {
+  mkdirSync(at('empty'));
+  for (const target of ['restored', 'empty', join('new', 'nested'), at('absolute')]) {
+    etcdutl('snapshot', 'restore', 'backup.db', `--data-dir=${target}`);
+    assert.match(etcdutl('snapshot', 'get', target, KEY), /first/);
+  }
+});
+
 void it('a running member defragments its database, and nobody else changes it', () => {
   etcdctl('defrag');
   const defrag = run('etcdutl', ['defrag', DATA_DIR, '--timeout=100ms']);
