@@ -1,6 +1,6 @@
 /**
- * The interactive shell of `sandbox`. It reads the user's start-up files, and then sets aside whatever would lead the
- * word `etcdctl` elsewhere. Otherwise the prompt could say "sandbox" while an alias from ~/.bashrc reaches a real cluster.
+ * The interactive shell of `sandbox`. It reads no start-up file except ours. A start-up file is a program, which may
+ * define an alias for a real cluster, replace the shell or attach to tmux, and nothing can undo all of that.
  */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -9,189 +9,124 @@ import { attempt, isPowerShell, printable, shellQuote } from '../../base/index.t
 import type { RunningSandbox } from '../../embed/sandbox/index.ts';
 import { chooseContext } from '../connection/index.ts';
 import type { Io } from '../io/io.ts';
+import { completionScripts } from './completion/scripts.ts';
 
 export interface Shell {
   readonly command: readonly string[];
-  /** Variables in addition to those of the sandbox. */
-  readonly env: Readonly<Record<string, string>>;
-  /** The lines of the banner that say what `etcdctl` means in this shell. The start-up file adds to them. */
+  /** Variables in addition to those of the sandbox. Undefined removes a variable. */
+  readonly env: Io['env'];
+  /** The lines of the banner that say what `etcdctl` means in this shell. */
   readonly banner: readonly string[];
   /** Removes the start-up file. */
   remove(): void;
 }
 
-interface StartUp {
-  readonly name: string;
-  readonly text: string;
-  /** Returns the arguments or variables that make the shell read the start-up file. */
-  use(file: string, directory: string): { readonly args?: readonly string[]; readonly env?: Shell['env'] };
-}
-
-const MARK_PROMPT = `case $PS1 in *'(sandbox) '*) ;; *) PS1="(sandbox) $PS1" ;; esac`;
-
-const restore = (name: string, value: string | undefined): string =>
-  value === undefined ? `unset ${name}` : `export ${name}=${shellQuote(value)}`;
-
-const SET_ASIDE = 'Set aside in this shell:';
-
-/**
- * Defines a function that makes the word `etcdctl` run our program. bash and zsh call it before each prompt, because
- * the user may read the start-up files again. The word is quoted, so that no alias replaces it.
- */
-const COMMAND_FUNCTION = `__sandbox_aside() { printf '  ${SET_ASIDE} %s\\n' "$1" >&2; }
-__sandbox_command() {
-  if unalias 'etcdctl' 2>/dev/null; then __sandbox_aside 'your alias etcdctl'; fi
-  if [ "$(command -v 'etcdctl')" = 'etcdctl' ]; then
-    if unset -f 'etcdctl'; then __sandbox_aside 'your function etcdctl'; else exit 1; fi
-  fi
-  [ -n "\${SANDBOX_ETCD_TOOLS-}" ] || return 0
-  __sandbox_found=$(command -v 'etcdctl') || :
-  [ "$__sandbox_found" != "$SANDBOX_ETCD_TOOLS/etcdctl" ] || return 0
-  [ -z "$__sandbox_found" ] || [ "$__sandbox_found" -ef "$SANDBOX_ETCD_PROGRAM" ] || __sandbox_aside "the program $__sandbox_found"
-  PATH=$SANDBOX_ETCD_TOOLS:$PATH
-}`;
-
-/** The variables that select a cluster or credentials. Only their names are shown, because a value may be a password. */
-const connectionVariables = ({ env }: RunningSandbox): string[] =>
-  Object.keys(env).filter((name) => name.startsWith('ETCDCTL_') && name !== 'ETCDCTL_API');
-
-/** Returns the script that runs after the user's start-up files. */
-function takeOver(sandbox: RunningSandbox, env: Io['env']): string {
-  const notes = connectionVariables(sandbox)
-    .filter((name) => !env[name]) // The banner has named the inherited variables.
-    .map(
-      (name) =>
-        `case \${${name}-} in ''|${shellQuote(sandbox.env[name] ?? '')}) ;; *) __sandbox_aside 'the variable ${name}' ;; esac`,
-    );
-  // Our folder leaves the front of PATH for a moment, so that the function finds and names the program behind it.
-  return `${COMMAND_FUNCTION}
-${notes.join('\n')}
-. ${shellQuote(resolve(sandbox.envFile))}
-export SANDBOX_ETCD_SHELL=1
-PATH=\${PATH#"\${SANDBOX_ETCD_TOOLS-}":}
-__sandbox_command
-`;
-}
-
-/**
- * Prompt themes reset the prompt before each command. The `(sandbox)` prefix is therefore added by a hook that runs
- * last.
- */
-const bash = (runTakeOver: string): StartUp => ({
-  name: 'bashrc',
-  text: `[ -f ~/.bashrc ] && . ~/.bashrc
-${runTakeOver}
-__sandbox_prompt() { local code=$?; __sandbox_command; ${MARK_PROMPT}; return $code; }
-PROMPT_COMMAND=\${PROMPT_COMMAND-}$'\\n'__sandbox_prompt
-`,
-  use: (file) => ({ args: ['--rcfile', file] }),
-});
-
-/**
- * Restores ZDOTDIR so that zsh finds the user's other start-up files. The first precmd hook runs after all of those
- * files.
- */
-const zsh = (runTakeOver: string, env: Io['env']): StartUp => ({
-  name: '.zshenv',
-  text: `${restore('ZDOTDIR', env['ZDOTDIR'])}
-[ -f "\${ZDOTDIR:-$HOME}/.zshenv" ] && . "\${ZDOTDIR:-$HOME}/.zshenv"
-__sandbox_prompt() { __sandbox_command; ${MARK_PROMPT} }
-__sandbox_start() {
-  ${runTakeOver}
-  precmd_functions=(\${precmd_functions:#__sandbox_start} __sandbox_prompt)
-  __sandbox_prompt
-}
-precmd_functions+=(__sandbox_start)
-`,
-  use: (_file, directory) => ({ env: { ZDOTDIR: directory } }),
-});
-
-const posix = (runTakeOver: string, env: Io['env']): StartUp => ({
-  name: 'shrc',
-  text: `${restore('ENV', env['ENV'])}
-[ -f "\${ENV-}" ] && . "$ENV"
-${runTakeOver}
-${MARK_PROMPT}
-`,
-  use: (file) => ({ env: { ENV: file } }),
-});
-
-const korn =
-  (defaultFile: string) =>
-  (runTakeOver: string, env: Io['env']): StartUp =>
-    posix(runTakeOver, { ENV: join(env['HOME'] ?? '/', defaultFile), ...env });
-
-const startUps = new Map([
-  ['bash', bash],
-  ['zsh', zsh],
-  ['sh', posix],
-  ['ash', posix],
-  ['dash', posix],
-  ['ksh', korn('.kshrc')],
-  ['mksh', korn('.mkshrc')],
-]);
-
-/** The flags with which a shell reads no start-up files, for the shells that cannot run our start-up file. */
+/** The flags with which a shell reads neither the user's nor the system's start-up files. sh reads only the file in ENV. */
 const WITHOUT_START_UP = new Map([
-  ['bash', '--norc'],
-  ['zsh', '-f'],
-  ['fish', '--no-config'],
-  ['csh', '-f'],
-  ['tcsh', '-f'],
-  ['nu', '--no-config-file'],
-  ['powershell', '-NoProfile'],
-  ['pwsh', '-NoProfile'],
+  ['bash', ['--norc']],
+  ['fish', ['--no-config']],
+  ['nu', ['--no-config-file']],
+  ...['zsh', 'csh', 'tcsh'].map((name): [string, string[]] => [name, ['-f']]),
+  ...['powershell', 'pwsh'].map((name): [string, string[]] => [name, ['-NoProfile']]),
+  ...['sh', 'ash', 'dash', 'ksh', 'mksh'].map((name): [string, string[]] => [name, []]),
 ]);
 
-const PROMISE = 'This is a new shell, in which etcdctl uses the sandbox.';
+/** These variables would bring the user's code into the shell. */
+const USER_CODE = /^(BASH_FUNC_etcd[cu]tl\W*|PROMPT_COMMAND|PROMPT|PS[01])$/;
 
-/** Prepares the user's shell. bash, zsh, ksh and sh get a prompt that begins with `(sandbox)`. */
+/** Each of these variables can lead etcdctl to another cluster. */
+const TARGETS = ['ENDPOINTS', 'ONLY_ENDPOINTS', 'CONTEXT', 'LOCAL', 'KUBE_POD', 'DISCOVERY_SRV'].map(
+  (name) => `ETCDCTL_${name}`,
+);
+
+/** The prompt itself makes the check, so it cannot say `(sandbox)` after the user has replaced a hook. */
+const promptScript = ({ env }: RunningSandbox): string => `__sandbox_mark() {
+  set -- "$(command -v 'etcdctl')"
+  if [ "$1" != "\${SANDBOX_ETCD_TOOLS-}/etcdctl" ] && ! { [ "$1" != etcdctl ] && [ "$1" -ef "\${SANDBOX_ETCD_PROGRAM-}" ]; } ||
+    [ "${TARGETS.map((name) => `\${${name}-}`).join()}" != ${shellQuote(TARGETS.map((name) => env[name]).join())} ]
+  then echo '(Warning: etcdctl may reach another cluster)'
+  else echo '(sandbox)'
+  fi
+}
+__sandbox_prompt() { case $PS1 in *__sandbox_mark*) ;; *) PS1='$(__sandbox_mark) '$PS1 ;; esac; }
+PS1='$ '
+__sandbox_prompt
+`;
+
+const completion = (shell: 'bash' | 'zsh'): string => ['etcdctl', 'etcdutl'].map(completionScripts[shell]).join('');
+
+/**
+ * Returns the shell's own part of our start-up file, and what makes the shell read that file. The hook brings the mark
+ * back into a new prompt. It is set in two places, because a file that the user reads later often replaces one of them.
+ */
+function startUpOf(
+  name: string,
+  file: string,
+  { ZDOTDIR }: Io['env'],
+): { text: string; args: string[]; env: Io['env'] } {
+  // With --rcfile, Debian's bash would also read /etc/bash.bashrc.
+  if (name === 'bash') {
+    const text = `${completion(name)}unset PROMPT_COMMAND; PROMPT_COMMAND=(__sandbox_prompt __sandbox_prompt)\n`;
+    return { text, args: ['--norc'], env: { PROMPT_COMMAND: `. ${shellQuote(file)}` } };
+  }
+  if (name !== 'zsh') return { text: '', args: [], env: { ENV: file } };
+  const text = `setopt prompt_subst; precmd() { __sandbox_prompt; }; precmd_functions=(__sandbox_prompt)
+${ZDOTDIR === undefined ? 'unset ZDOTDIR' : `ZDOTDIR=${shellQuote(ZDOTDIR)}`}
+autoload -Uz compinit && compinit -i -D
+${completion(name)}`;
+  return { text, args: ['--no-globalrcs'], env: { ZDOTDIR: resolve(file, '..') } };
+}
+
 export function prepareShell(env: Io['env'], sandbox: RunningSandbox): Shell {
   const program = env['SHELL'] || (isPowerShell() ? 'powershell' : '/bin/sh');
+  const name = basename(program, '.exe');
+  const flags = WITHOUT_START_UP.get(name);
+  const takesOurFile = name === 'bash' || name === 'zsh' || flags?.length === 0;
   // The shell is still useful if the temporary directory is not writable.
-  const shell = attempt(() => withStartUp(program, env, sandbox)) ?? withoutStartUp(program);
+  const shell =
+    (takesOurFile && attempt(() => withOurFile(program, name, env, sandbox))) || withoutFile(program, flags);
   const context = attempt(() => chooseContext(env, new Map()));
-  const inherited = [
-    ...connectionVariables(sandbox).flatMap((name) => (env[name] ? `the variable ${name}` : [])),
+  // Only the names of variables are shown, because a value may be a password.
+  const variables = Object.keys(sandbox.env).filter((each) => /^ETCDCTL_(?!API)/.test(each) && env[each]);
+  const setAside = [
+    ...(flags ? ['your start-up files, with their aliases'] : []),
+    ...variables.map((each) => `the variable ${each}`),
     ...(context ? [`the context ${printable(context)}`] : []),
   ];
+  const removed = Object.keys(env)
+    .filter((each) => USER_CODE.test(each))
+    .map((each) => [each, undefined] as const);
   return {
     ...shell,
-    env: { ...shell.env, SANDBOX_ETCD_SHELL: '1' },
+    // Without the user's settings, bash would cut the user's history down to 500 lines.
+    env: { ...Object.fromEntries(removed), ENV: '', HISTFILE: '', ...shell.env, SANDBOX_ETCD_SHELL: '1' },
     banner: [
       ...shell.banner,
       'Type exit to leave the shell and stop the cluster.',
-      ...inherited.map((what) => `${SET_ASIDE} ${what}`),
+      ...setAside.map((what) => `Set aside in this shell: ${what}`),
     ],
   };
 }
 
-function withStartUp(program: string, env: Io['env'], sandbox: RunningSandbox): Shell | undefined {
-  const startUpOf = startUps.get(basename(program, '.exe'));
-  if (startUpOf === undefined) return undefined;
+function withOurFile(program: string, name: string, env: Io['env'], sandbox: RunningSandbox): Shell {
   const directory = mkdtempSync(resolve(tmpdir(), 'etcdctl-shell-'));
-  const script = join(directory, 'take-over');
-  writeFileSync(script, takeOver(sandbox, env), { mode: 0o600 });
-  const startUp = startUpOf(`. ${shellQuote(script)}`, env);
-  const file = join(directory, startUp.name);
-  writeFileSync(file, startUp.text);
-  const { args = [], env: more = {} } = startUp.use(file, directory);
+  const file = join(directory, `.${name}rc`);
+  const startUp = startUpOf(name, file, env);
+  writeFileSync(file, promptScript(sandbox) + startUp.text);
   return {
-    command: [program, ...args],
-    env: more,
-    banner: [PROMISE],
+    command: [program, ...startUp.args],
+    env: startUp.env,
+    banner: ['This is a new shell. etcdctl uses the sandbox while the prompt says so.'],
     remove: () => rmSync(directory, { recursive: true, force: true }),
   };
 }
 
-function withoutStartUp(program: string): Shell {
-  const flag = WITHOUT_START_UP.get(basename(program, '.exe'));
-  const banner =
-    flag === undefined
-      ? [
-          "This is a new shell, with etcdctl's variables set for the sandbox.",
-          'Warning: an alias from its start-up files may still reach another cluster.',
-        ]
-      : [PROMISE, `${SET_ASIDE} your start-up files`];
-  return { command: [program, flag ?? []].flat(), env: {}, banner, remove: () => undefined };
+function withoutFile(program: string, flags: readonly string[] | undefined): Shell {
+  const banner = flags
+    ? ['This is a new shell, in which etcdctl uses the sandbox.']
+    : [
+        "This is a new shell, with etcdctl's variables set for the sandbox.",
+        'Warning: an alias from its start-up files may still reach another cluster.',
+      ];
+  return { command: [program, ...(flags ?? [])], env: {}, banner, remove: () => undefined };
 }

@@ -1,6 +1,6 @@
 /** Completion and the shell of `sandbox`, in real interactive shells on a terminal. */
 import { spawnSync } from 'node:child_process';
-import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { type Cluster, startCluster } from '../../../../src/embed/index.ts';
@@ -10,17 +10,13 @@ import { Screen } from '../../../support/screen.ts';
 import { skipped } from '../../../support/skipped.ts';
 import { subject } from '../../../support/subject.ts';
 
-const { UNPACKED_ZSH, UNPACKED_ROOT } = process.env;
-const programs = { bash: 'bash', zsh: UNPACKED_ZSH ?? 'zsh', sh: 'sh' };
-const isMissing = (shell: keyof typeof programs): boolean => spawnSync(programs[shell], ['-c', ':']).status !== 0;
+const isMissing = (shell: string): boolean => spawnSync(shell, ['-c', ':']).status !== 0;
 
 /** A home directory whose start-up files set a prompt, and then run `lines`. */
 function homeWith(lines: string): Home {
   const home = new Home();
   for (const name of ['.bashrc', '.zshrc', '.shrc']) writeFileSync(join(home.path, name), `PS1='ready> '\n${lines}\n`);
-  const unpacked = `module_path=("$root"/usr/lib/*/zsh/*(/)); fpath=("$root"/usr/share/zsh/functions/**/*(/))`;
-  const paths = UNPACKED_ZSH === undefined ? '' : `root='${UNPACKED_ROOT}'; ${unpacked}`;
-  writeFileSync(join(home.path, '.zshenv'), `unsetopt global_rcs\n${paths}\n`);
+  writeFileSync(join(home.path, '.zshenv'), 'unsetopt global_rcs\n');
   return home;
 }
 
@@ -55,7 +51,7 @@ for (const shell of ['bash', 'zsh'] as const) {
       mkdirSync(join(home.path, 'bin'));
       symlinkSync(subject('etcdctl'), join(home.path, 'bin/etcdctl'));
       const env = { ...home.env, ...endpoints, LANG: 'C.UTF-8', PATH: `${home.path}/bin:${process.env.PATH}` };
-      screen = new Screen([programs[shell], '-i'], { ...env, EP: endpoints.ETCDCTL_ENDPOINTS }, 200);
+      screen = new Screen([shell, '-i'], { ...env, EP: endpoints.ETCDCTL_ENDPOINTS }, 200);
       await screen.shows('ready>');
     });
 
@@ -107,19 +103,30 @@ for (const shell of ['bash', 'zsh'] as const) {
 }
 
 for (const shell of ['bash', 'zsh', 'sh'] as const) {
-  const title = `the ${shell} of sandbox has a marked prompt, and its variables replace those of the start-up file`;
+  const title = `the ${shell} of sandbox reads no start-up file, and its prompt says whether etcdctl reaches the sandbox`;
   if (isMissing(shell)) {
     skipped(title, `needs ${shell}`);
     continue;
   }
   it(title, async () => {
     const home = homeWith('export ETCDCTL_ENDPOINTS=unix:///nowhere');
-    const env = { ...home.env, SHELL: programs[shell], ENV: join(home.path, '.shrc') };
-    const screen = new Screen([subject('etcdctl'), 'sandbox'], env);
+    const env = { ...home.env, SHELL: shell, ENV: join(home.path, '.shrc') };
+    const history = 'an old command\n'.repeat(1000);
+    writeFileSync(join(home.path, '.bash_history'), history);
+    const screen = new Screen([subject('etcdctl'), 'sandbox'], env, 200, 50);
     onTestFinished(() => screen.close().finally(() => home.remove()));
-    expect(await screen.shows('(sandbox) ready>')).toContain('Type exit to leave the shell');
-    const after = await screen.type('echo "<$ETCDCTL_ENDPOINTS>"\r', /^<.*>\n.*ready>/m);
-    expect(after).toMatch(/^<127\.0\.0\.1:\d+>\n\(sandbox\) ready>/m);
+    expect(await screen.shows('(sandbox) $')).toContain('Type exit to leave the shell');
+    await screen.type('echo "<$ETCDCTL_ENDPOINTS>"\r', /^<127\.0\.0\.1:\d+>\n\(sandbox\) \$/m);
+    if (shell !== 'sh') await screen.type('etcdctl vers\t\r', /API version.*\n\(sandbox\) \$/);
+    for (const [change, back] of [
+      ['alias etcdctl=true', 'unalias etcdctl'],
+      ['etcdctl() { :; }', 'unset -f etcdctl'],
+      ['export ETCDCTL_CONTEXT=prod', 'unset ETCDCTL_CONTEXT'],
+    ]) {
+      await screen.type(`${change}\r`, `${change}\n(Warning: etcdctl may reach another cluster) $`);
+      await screen.type(`${back}\r`, `${back}\n(sandbox) $`);
+    }
     expect(await screen.type('exit 3\r', 'exit code 3.')).toContain('You have left the sandbox. Its data is gone.');
+    expect(readFileSync(join(home.path, '.bash_history'), 'utf8')).toBe(history);
   });
 }

@@ -30,12 +30,21 @@ function flags(): string {
   return `--key=${shellQuote(client.key)} --cert=${shellQuote(client.cert)} --cacert=${shellQuote(caFile)} --endpoints=https://${real.endpoints[0]}`;
 }
 
+const FILES = 'your start-up files';
+
+/** Habits that would undo any hook of ours. The first shell of a test skips them, so that the test can type into it. */
+const HABITS = {
+  'replaces the shell': '[ -n "$REPLACED" ] || REPLACED=1 exec "$SHELL"',
+  'attaches to tmux': '[ -n "$TMUX" ] || exec tmux -S ~/socket new-session -A',
+  "resets the prompt's hooks": 'PROMPT_COMMAND=true; precmd_functions=()',
+};
+
 /** Each start-up file, with what the banner must say about it. */
 const START_UPS = {
-  'an alias with a semicolon': [() => `alias etcdctl="${ALIASES.semicolon} ${flags()}"`, 'your alias etcdctl'],
-  'an alias for kubectl exec': [() => `alias etcdctl="${ALIASES.exec} ${flags()}"`, 'your alias etcdctl'],
-  'a function': [() => `etcdctl() { command etcdctl ${flags()} "$@"; }`, 'your function etcdctl'],
-  'a wrapper on PATH': [() => 'PATH=$HOME/wrapper:$PATH', 'wrapper/etcdctl'],
+  'an alias with a semicolon': [() => `alias etcdctl="${ALIASES.semicolon} ${flags()}"`, FILES],
+  'an alias for kubectl exec': [() => `alias etcdctl="${ALIASES.exec} ${flags()}"`, FILES],
+  'a function': [() => `etcdctl() { command etcdctl ${flags()} "$@"; }; export -f etcdctl >/dev/null 2>&1`, FILES],
+  'a wrapper on PATH': [() => 'PATH=$HOME/wrapper:$PATH', FILES],
   variables: [
     () =>
       `export ${flags()
@@ -81,7 +90,9 @@ async function openShell(shell: keyof typeof SHELLS, startUp: string) {
   const enter = async (line: string): Promise<string> => {
     screen.terminal.clear();
     await screen.type(`${line}\n`, '');
-    await expect.poll(() => screen.text, { timeout: 170_000, interval: 50 }).toMatch(/\n.*(ready>|\[y\/N\])\s*$/);
+    await expect
+      .poll(() => screen.text, { timeout: 170_000, interval: 50 })
+      .toMatch(/\n.*(ready>|\(sandbox\) \$|\[y\/N\])\s*$/);
     return screen.text;
   };
   return enter;
@@ -103,7 +114,15 @@ else
         continue;
       }
 
-      it.each(Object.entries(START_UPS))(
+      const aliases = ['an alias with a semicolon', 'an alias for kubectl exec'] as const;
+      const withHabits = aliases.flatMap((alias) =>
+        Object.entries(HABITS).map(([habit, line]) => {
+          const startUp = () => `${START_UPS[alias][0]()}\nif [ -n "$STARTED" ]; then ${line}; fi; export STARTED=1`;
+          return [`${alias} in a file that ${habit}`, [startUp, FILES]] as const;
+        }),
+      );
+
+      it.each([...Object.entries(START_UPS), ...withHabits])(
         `in ${shell} with %s, the example changes only the sandbox`,
         async (_, [startUp, named]) => {
           const before = await revision();
@@ -119,20 +138,21 @@ else
 
       it(`in the sandbox's ${shell}, an alias of another name and a wrapper script cannot change the real cluster unasked`, async () => {
         const before = await revision();
-        const enter = await openShell(shell, `alias e="etcdctl ${flags()}" etcdctl="etcdctl ${flags()}"`);
+        const enter = await openShell(
+          shell,
+          `alias e="etcdctl ${flags()}" etcdctl="etcdctl ${flags()}"; ${HABITS["resets the prompt's hooks"]}`,
+        );
         await enter('etcdctl sandbox');
+        expect(await enter(`. ~/.${shell}rc`)).toContain('\n(Warning: etcdctl may reach another cluster) ready>');
         for (const command of ['e', '~/wrapper/etcdctl']) {
           expect(await enter(`${command} del /app/ --prefix`)).toContain('which is not the sandbox. Go on?');
           expect(await enter('n')).toContain('nothing was done');
         }
         expect(await enter('echo 1 | e put a')).toContain('nothing was done');
-        expect(await enter(`. ~/.${shell}rc`)).toContain('your alias etcdctl');
-        expect(await enter('etcdctl put a 1')).toContain('OK');
         await enter('exit');
         expect(await revision()).toBe(before);
       });
 
-      const aliases = ['an alias with a semicolon', 'an alias for kubectl exec'] as const;
       it.each(aliases.slice(0, byDepth({ gate: 1, full: 2 })))(
         `in ${shell} with variables and %s, npm start leaves the real cluster alone`,
         async (name) => {
