@@ -4,6 +4,7 @@ import { printedArguments, printedCommands } from '../support/printed-commands.t
 import { runInProcess } from './execute.ts';
 import type { Outcome } from './row.ts';
 import type { Condition } from './states.ts';
+import type { Keys } from './store.ts';
 import type { World } from './world.ts';
 
 const UNDO_NEEDS: readonly Condition[] = ['quorum', 'endpoints', 'space'];
@@ -35,6 +36,16 @@ async function checkKeysReturn(
   return true;
 }
 
+/** Another client writes beside the first and the last changed key. An undo must leave these keys alone. */
+async function writeLaterKeys(world: World, { lacks, before, after }: Outcome, undo: readonly string[]): Promise<Keys> {
+  // A return to a snapshot reverts its whole range.
+  if (UNDO_NEEDS.some((need) => lacks.includes(need)) || undo.some((command) => command.includes('--from='))) return {};
+  const changed = Object.keys({ ...before, ...after }).filter((key) => before[key] !== after[key]);
+  const later = Object.fromEntries([changed[0], changed.at(-1)].map((key) => [`${key}-later`, 'of another client']));
+  await world.store.put(later);
+  return later;
+}
+
 /** @param savesFirst the command has saved a file, so the keys also have to return after a compaction */
 export async function checkUndo(
   world: World,
@@ -46,7 +57,10 @@ export async function checkUndo(
   if (JSON.stringify(before) === JSON.stringify(after)) return;
   const undo = commandsAfter(/to undo: /, outcome);
   expect(undo, 'the printed undo').not.toEqual([]);
-  if (!(await checkKeysReturn(world, env, undo, outcome)) || !savesFirst) return;
+  const later = await writeLaterKeys(world, outcome, undo);
+  if (!(await checkKeysReturn(world, env, undo, { ...outcome, before: { ...before, ...later } })) || !savesFirst)
+    return;
+  for (const key of Object.keys(later)) await world.store.delete(key);
   await world.store.put(Object.fromEntries(Object.entries(after).filter(([key, value]) => before[key] !== value)));
   for (const key of Object.keys(before)) if (!(key in after)) await world.store.delete(key);
   await world.store.compact();

@@ -35,8 +35,6 @@ interface ChangedKeys {
   /** Keys or prefixes that cover every change, in the order in which they have to be reverted. */
   readonly keys: Iterable<Uint8Array>;
   readonly isPrefix: boolean;
-  /** Another command that reverts the change. It is shown if one rollback cannot do so. */
-  readonly reversal?: string | undefined;
 }
 
 /** Like `showUndo`, for keys that may lie in separate ranges of the user's permissions. */
@@ -44,11 +42,10 @@ export async function showUndoOfKeys(
   context: Context,
   store: Connection,
   revisions: readonly bigint[],
-  { keys, isPrefix, reversal }: ChangedKeys,
+  { keys, isPrefix }: ChangedKeys,
 ): Promise<void> {
   if (revisions.length === 0 || !showsRemarks(context.io)) return;
   const scopes = await undoScopes(store, keys, isPrefix);
-  if (scopes.length > 1 && reversal !== undefined) return context.note(`to undo: ${reversal}`);
   if (scopes.length > 1)
     context.note(
       `with your permissions, the undo takes ${scopes.length} commands. Run them in order, and stop if one fails`,

@@ -60,16 +60,8 @@ async function copyWith(context: Context, spool: Spool, typed: CopyOptions): Pro
   bar.clear();
   const { revisions, stop } = result;
   if (stop === undefined) print.report(copyReport(countsOf(plan, result), { isMove, newKey, revisions }));
-  const back = { ...options, source: target, target: source, ifExists: 'fail' } as const;
-  const isReversible =
-    isMove && plan.copies.at(0)?.isInEmptyRange && result.contended.count === 0 && !targetInFolder(back);
-  const reversal = isReversible ? copyCommand(back) : undefined;
   // The sources come first, so that they are back before their copies are deleted.
-  await showUndoOfKeys(context, checked.store, revisions, {
-    keys: isMove ? [source, target] : [target],
-    isPrefix,
-    reversal,
-  });
+  await showUndoOfKeys(context, checked.store, revisions, { keys: isMove ? [source, target] : [target], isPrefix });
   if (stop === undefined) return requireComplete(plan, result);
   const written = result.added + result.replaced;
   const progress = `${isMove ? 'mv' : 'cp'} stopped after ${written} of ${keyCount(plan.copies.length)}`;
