@@ -1,9 +1,9 @@
 /** The first step of every command line: reads which release we replace, and hands the line to v2 or to v3. */
-import { messageOf, setPrintedV2Test } from '../base/index.ts';
+import { messageOf, printable, setPrintedV2Test } from '../base/index.ts';
 import { chooseContext } from './connection/index.ts';
 import type { Io } from './io/io.ts';
 import { readReplacedRelease } from './io/replaced-release.ts';
-import { chooseApi } from './program/choose-api.ts';
+import { chooseApi, guessOf, type Surroundings } from './program/choose-api.ts';
 import type { CommandNode } from './program/command-node.ts';
 import type { OpenClient } from './program/live-context.ts';
 
@@ -20,16 +20,24 @@ export const withChoiceOfApi =
   (runV3: Runner): Runner =>
   async (tool, argv, processIo, openClient) => {
     const api = processIo.env['ETCDCTL_API'];
-    const isV2 = (io: Io): boolean =>
-      tool.name === 'etcdctl' &&
-      chooseApi(argv, { api, replaces: io.replaces?.series, hasContext: () => hasContext(io) }) === 2;
+    const isEtcdctl = tool.name === 'etcdctl';
+    const surroundingsOf = (io: Io): Surroundings => ({
+      api,
+      replaces: io.replaces?.series,
+      hasContext: () => hasContext(io),
+    });
+    const isV2 = (io: Io): boolean => isEtcdctl && chooseApi(argv, surroundingsOf(io)) === 2;
     try {
-      const io = withSetting(processIo, isV2);
+      const io = withSetting(isEtcdctl ? withoutInvalidApi(processIo, argv) : processIo, isV2);
       // A printed command may be pasted without the alias, the variable or the context that has chosen v3 for this run.
-      if (api === '2' || io.replaces?.series === '3.3')
-        setPrintedV2Test((words) => chooseApi(words, { api: '2', replaces: undefined, hasContext: () => false }) === 2);
-      const run = isV2(io) ? (await import('./v2/main.ts')).runV2 : runV3;
-      return await run(tool, argv, io, openClient);
+      if (api === '2' || io.replaces?.series === '3.3') setPrintedV2Test(existsInV2);
+      const chosen = isV2(io) ? 2 : 3;
+      const runner = chosen === 2 ? (await import('./v2/main.ts')).runV2 : runV3;
+      const run = (own: Io): Promise<number> => runner(tool, argv, own, openClient);
+      // `kubectl etcdctl` replaces no old program, so v3 is no guess there.
+      const mayGuess = isEtcdctl && (chosen === 2 || io.isKubectlPlugin !== true);
+      const guess = mayGuess ? guessOf(argv, surroundingsOf(io), chosen) : undefined;
+      return await (guess ? (await import('./program/guessed-api.ts')).runWithGuess(io, guess, run) : run(io));
     } catch (error) {
       const { reportError } = await import('./program/report-error.ts');
       return (await reportError(processIo, error, argv)).exitCode;
@@ -37,6 +45,17 @@ export const withChoiceOfApi =
       setPrintedV2Test();
     }
   };
+
+const existsInV2 = (words: readonly string[]): boolean =>
+  chooseApi(words, { api: '2', replaces: undefined, hasContext: () => false }) === 2;
+
+/** Warns even a script if a valid ETCDCTL_API could have chosen the API. Otherwise v3 treats it like any invalid variable. */
+function withoutInvalidApi(io: Io, argv: readonly string[]): Io {
+  const api = io.env['ETCDCTL_API'];
+  if (!api || api === '2' || api === '3' || !existsInV2(argv)) return io;
+  io.stderr.write(`Warning: ETCDCTL_API=${printable(api)} is ignored: it must be 2 or 3\n`);
+  return { ...io, env: { ...io.env, ETCDCTL_API: undefined } };
+}
 
 /** A command line that is for v2 in any case, such as a health check or a backup, runs despite an unusable setting. */
 function withSetting(io: Io, isV2: (io: Io) => boolean): Io {

@@ -1,4 +1,5 @@
 import { setPrintedConnection, setPrintedLauncher } from '../base/index.ts';
+import { showsRemarks } from './io/audience.ts';
 import type { AnyCommand } from './program/command.ts';
 import type { CommandNode } from './program/command-node.ts';
 import { defaultSettings, formatOf, readEnvironment, type Settings, variableName } from './connection/index.ts';
@@ -88,7 +89,12 @@ async function reportFailure(io: Io, error: unknown, command: TreeCommand, argv:
 async function runSelected(run: Run, command: TreeCommand, parsed: Parsed): Promise<number> {
   const { path, definition, node } = command;
   if (parsed.values['help'] !== true) {
-    if (definition !== undefined) return runLeaf(run, path, definition, parsed);
+    if (definition !== undefined) {
+      const start = (leaf: AnyCommand): Promise<number> => runLeaf(run, path, leaf, parsed);
+      if (!showsRemarks(run.io)) return start(definition);
+      const { withArgumentHints } = await import('./program/argument-count.ts');
+      return withArgumentHints(run.io, nameOf(path), definition, parsed.invocation.args.length, start);
+    }
     const [unknown] = parsed.invocation.args;
     if (unknown !== undefined) throw new UnknownCommandError(unknown);
     if (parsed.values['version'] === true)

@@ -59,8 +59,7 @@ export function chooseApi(argv: readonly string[], { api, replaces, hasContext }
   const words = rest[0] === 'help' || rest[0] === 'h' ? rest.slice(1) : rest;
   const [command = ''] = words;
   if (ALWAYS_V2.includes(command)) return 2;
-  const isAlsoInV3 = (flag: string): boolean => flag === 'timeout' && (command === 'watch' || command === 'ls');
-  const hasV2Flag = globals.some((flag) => has(V2_ONLY_GLOBALS, flag) && !isAlsoInV3(flag));
+  const hasV2Flag = v2FlagsOf(globals, command).length > 0;
   // Most command lines end here, because no later rule could choose v2.
   if (api !== '2' && !hasV2Flag && replaces !== '3.3') return 3;
   if (!globals.every((flag) => has(GLOBALS, flag)) || !existsInV2(words)) return 3;
@@ -71,6 +70,30 @@ export function chooseApi(argv: readonly string[], { api, replaces, hasContext }
   if (hasV2Flag) return 2;
   const namesCluster = globals.includes('endpoints') || globals.includes('discovery-srv');
   return !namesCluster && hasContext() ? 3 : 2;
+}
+
+/** A choice against the default of the release that we stand in for, which ETCDCTL_API has not asked for. */
+export interface Guess {
+  /** The flags whose spelling has selected v2. Empty if a context has selected v3. */
+  readonly v2Flags: readonly string[];
+  /** The command, and the further words that are no flags. */
+  readonly words: readonly string[];
+}
+
+/** @param chosen the result of `chooseApi` */
+export function guessOf(argv: readonly string[], surroundings: Surroundings, chosen: 2 | 3): Guess | undefined {
+  const { api, replaces } = surroundings;
+  if (chosen === (replaces === '3.3' ? 2 : 3) || api === '2' || api === '3') return undefined;
+  const { globals, rest } = splitAtCommand(argv);
+  const [command] = rest;
+  if (command === undefined || ALWAYS_V2.includes(command) || command === 'help' || command === 'h') return undefined;
+  if (chosen === 3 && chooseApi(argv, { api, replaces, hasContext: () => false }) === 3) return undefined;
+  return { v2Flags: v2FlagsOf(globals, command), words: rest.filter((word) => !isFlag(word)) };
+}
+
+function v2FlagsOf(globals: readonly string[], command: string): string[] {
+  const isAlsoInV3 = (flag: string): boolean => flag === 'timeout' && (command === 'watch' || command === 'ls');
+  return globals.filter((flag) => has(V2_ONLY_GLOBALS, flag) && !isAlsoInV3(flag));
 }
 
 const isFlag = (word: string): boolean => word.startsWith('-') && word !== '-' && word !== '--';

@@ -54,6 +54,8 @@ export type CompletionSource = ClusterNames | 'contexts' | 'kinds' | { readonly 
 interface CommandBase<Specs extends FlagSpecs, Options> extends TargetTraits {
   /** The usage line after the command's path, e.g. `[options] <key> [range_end]`. */
   readonly usage: string;
+  /** The command has its own hint for more arguments than `usage` shows. */
+  readonly namesSurplus?: boolean;
   /** The paragraph above the usage in the help text. The default is the summary from the command tree. */
   readonly long?: string;
   /**

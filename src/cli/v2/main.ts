@@ -6,8 +6,10 @@ import { setPrintedConnection } from '../../base/index.ts';
 import { globalFlags } from '../connection/index.ts';
 import { CliError } from '../errors/errors.ts';
 import { valuesOf } from '../flags/index.ts';
+import { isPersonAtShell } from '../io/audience.ts';
 import type { Io } from '../io/io.ts';
 import { Notices } from '../io/notices.ts';
+import { warnOfSurplus } from '../program/argument-count.ts';
 import type { CommandNode } from '../program/command-node.ts';
 import type { OpenClient } from '../program/live-context.ts';
 import type { Run } from '../program/target/target.ts';
@@ -77,6 +79,8 @@ async function runCommand(run: Run, tool: CommandNode, name: string, words: stri
   const specs = { ...(takesV3Flags ? allGlobals : trailingGlobals), ...command?.flags };
   const positional = takeArguments(specs, words, typed, io.replaces?.series === '3.5');
   if (command === undefined || typed.get('help') === true) return io.stdout.write(helpText(v2Commands, name));
+  // The commands for members, users and roles refuse surplus arguments.
+  if (!name.includes(' ') && isPersonAtShell(io)) warnOfSurplus(io, name, command.usage, positional.args.length);
   return command.run({
     io,
     globals: valuesOf(v2Globals, typed),

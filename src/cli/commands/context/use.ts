@@ -3,6 +3,9 @@ import { defineCommand } from '../../program/command.ts';
 import { only } from '../../command-parts/arguments.ts';
 import { informOfVariables } from './variables.ts';
 
+const V2_JOBS = `Warning: this host replaces etcdctl 3.3. This account's v2 jobs that name no endpoint now get the v3 API, which lacks their keys
+  hint: give those jobs ETCDCTL_CONTEXT="". Or use no current context, and set ETCDCTL_CONTEXT only in your own shell`;
+
 export const command = defineCommand({
   usage: '<name>',
   examples: ['etcdctl context use prod', 'etcdctl context use ""'],
@@ -18,6 +21,7 @@ export const command = defineCommand({
     store.use(name);
     const text = name === '' ? 'No context is the current one\n' : `${name} is the current context\n`;
     context.print.outcome(text, { current: name });
+    if (name !== '' && context.io.replaces?.series === '3.3') context.note(V2_JOBS);
     informOfVariables(context);
   },
 });

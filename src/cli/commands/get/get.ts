@@ -212,6 +212,7 @@ async function getObjects(context: Context, options: Options): Promise<boolean> 
 
 export const command = defineCommand({
   usage: '[options] <key> [range_end]',
+  namesSurplus: true,
   completions: 'keys',
   examples: [
     'etcdctl get /app/config',

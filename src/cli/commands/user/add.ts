@@ -45,7 +45,7 @@ async function passwordText(context: Context, { name, password }: Options): Prom
       return askNewPassword(context.io, name);
     case 'stdin':
     default:
-      return readPasswordWord(context.io);
+      return readPasswordWord(context.io, name);
   }
 }
 

@@ -19,7 +19,7 @@ export const command = defineCommand({
     name: only(invocation, 'user passwd command requires user name as its argument'),
   }),
   run: async (context, { name, interactive }) => {
-    const password = interactive ? await askNewPassword(context.io, name) : await readPasswordWord(context.io);
+    const password = interactive ? await askNewPassword(context.io, name) : await readPasswordWord(context.io, name);
     const { auth } = await context.client();
     context.print.userChangePassword(await auth.userChangePassword({ name, password }, context.bounds));
   },

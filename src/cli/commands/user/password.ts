@@ -1,4 +1,4 @@
-import { inputLimits, LineSplitter, messageOf, rawText } from '../../../base/index.ts';
+import { etcdctl, inputLimits, LineSplitter, messageOf, rawText } from '../../../base/index.ts';
 import { badArgs } from '../../errors/errors.ts';
 import type { Io } from '../../io/io.ts';
 
@@ -27,9 +27,14 @@ async function ask(io: Io, prompt: string): Promise<string> {
  * creates a user who can only authenticate with a certificate. This prints a warning, because stdin
  * may be empty by mistake.
  */
-export async function readPasswordWord(io: Io): Promise<string> {
-  const word = /^[^\S\n]*(\S+)/.exec(rawText(await firstLine(io.stdin)))?.[1] ?? '';
+export async function readPasswordWord(io: Io, name: string): Promise<string> {
+  const line = rawText(await firstLine(io.stdin)).replace(/^\ufeff|\r?\n?$/g, '');
+  const word = /\S+/.exec(line)?.[0] ?? '';
   if (word === '') io.stderr.write('Warning: the password read from stdin is empty\n');
+  else if (word !== line) {
+    io.stderr.write(`Warning: the password read from stdin has a space, and only its first word is stored
+  hint: to set the whole password, type it at the prompts, or send its line twice, to: ${etcdctl`user passwd ${name}`}\n`);
+  }
   return word;
 }
 

@@ -2,7 +2,9 @@
  * target/: finds out which cluster and which endpoints a command line means, and checks that its sources agree. Every
  * command that contacts a cluster gets its connection here.
  */
-import { loadResolver, type Settings } from '../../connection/index.ts';
+import { includesEndpoint, loadResolver, type Settings } from '../../connection/index.ts';
+import { CliError } from '../../errors/errors.ts';
+import { ExitCode } from '../../errors/exit-codes.ts';
 import type { Io } from '../../io/io.ts';
 import type { Notices } from '../../io/notices.ts';
 import type { Printer } from '../../printers/printer.ts';
@@ -37,12 +39,32 @@ export async function resolveTarget(
     hasMetrics: command.metrics !== undefined,
   };
   const settings = await (await loadResolver()).resolveSettings(io, notices, source, typed);
+  if (io.env['ETCDCTL_API'] === '2') refuseDroppedEndpoint(io, line, settings);
   const check = command.checksHealth?.(line.options);
   if (check !== undefined) {
     const { reportUncheckedEndpoints } = await import('./unchecked-endpoints.ts');
     reportUncheckedEndpoints(io, line, settings, check.usesArguments ? [] : invocation.args);
   }
   return { settings, openClient: (await settings.route?.clientsFor(command, openClient)) ?? openClient };
+}
+
+/** A script with ETCDCTL_API=2 has named its cluster in a variable that v3 does not read. Another cluster may be at the default. */
+function refuseDroppedEndpoint(
+  { env }: Io,
+  { set, flags }: CommandLine,
+  { context, local, route, client }: Settings,
+): void {
+  const variable = ['ETCDCTL_ENDPOINT', 'ETCDCTL_PEERS'].find((name) => env[name]);
+  const isNamed = set.has('endpoints') || flags.discoverySrv !== '' || (context ?? local ?? route) !== undefined;
+  if (variable === undefined || isNamed) return;
+  if (client.endpoints.every((endpoint) => includesEndpoint(env[variable]?.split(',') ?? [], endpoint))) return;
+  throw new CliError(
+    ExitCode.Error,
+    `only the v3 API has this command, and v3 does not read ${variable}: nothing was done`,
+    {
+      details: ['hint: name the cluster with --endpoints or ETCDCTL_ENDPOINTS'],
+    },
+  );
 }
 
 /**

@@ -1,0 +1,54 @@
+/** Tells a person about surplus and missing arguments. The numbers come from the usage line, so that no command is left out. */
+import { CliError } from '../errors/errors.ts';
+import { ExitCode } from '../errors/exit-codes.ts';
+import type { Io } from '../io/io.ts';
+import type { AnyCommand } from './command.ts';
+
+/** The parts of a usage line that are no arguments: placeholders for flags, a flag with its value, and a remark. */
+const NO_ARGUMENT = /\[(options|connection flags|--)\]|--[\w-]+[ =][<{].*?[>}]|\(.*\)/g;
+
+export function argumentCount(usage: string): { readonly least: number; readonly most: number } {
+  const names = usage.replace(NO_ARGUMENT, '').match(/\[.*?\]|<.*?>/g) ?? [];
+  return {
+    least: names.filter((name) => name.startsWith('<')).length,
+    most: /\.\.\.|\[(command|arguments)\]/.test(usage) ? Infinity : names.length,
+  };
+}
+
+/** The arguments are not repeated, because they may be words of a password or of a secret value. */
+export function warnOfSurplus(io: Io, name: string, usage: string, given: number): void {
+  const used = argumentCount(usage).most;
+  if (given <= used) return;
+  const ignored = given - used === 1 ? 'last argument' : `last ${given - used} arguments`;
+  io.stderr.write(`Warning: ${name} ignores its ${ignored}. Usage: ${`${name} ${usage}`.trim()}\n`);
+}
+
+/** Runs a command. A surplus is named only after the command has accepted its arguments. */
+export async function withArgumentHints(
+  io: Io,
+  name: string,
+  command: AnyCommand,
+  given: number,
+  run: (command: AnyCommand) => Promise<number>,
+): Promise<number> {
+  const options: AnyCommand['options'] = async (flags, invocation) => {
+    const accepted = await command.options(flags, invocation);
+    if (!command.namesSurplus && !command.checksHealth?.(accepted).usesArguments)
+      warnOfSurplus(io, name, command.usage, given);
+    return accepted;
+  };
+  try {
+    return await run({ ...command, options });
+  } catch (error) {
+    if (!(error instanceof CliError) || error.details.length > 0) throw error;
+    if (error.exitCode !== ExitCode.BadArgs && !error.showUsage) throw error;
+    const isMissing = given < argumentCount(command.usage).least || (given === 0 && error.message.includes('argument'));
+    const [example] = command.examples;
+    if (!isMissing || example === undefined) throw error;
+    throw new CliError(error.exitCode, error.message, {
+      details: [`for example: ${example}`],
+      showUsage: error.showUsage,
+      cause: error,
+    });
+  }
+}

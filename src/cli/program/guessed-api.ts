@@ -1,0 +1,58 @@
+/** Names a choice of the API that the user may not have meant. A script is told only where a wrong guess looks like success. */
+import { isPersonAtShell } from '../io/audience.ts';
+import type { Io, Output } from '../io/io.ts';
+import type { Guess } from './choose-api.ts';
+
+/** The v3 spelling of each global flag that only v2 has. v3 has no counterpart of --no-sync. */
+const IN_V3: Readonly<Record<string, string>> = {
+  output: '--write-out',
+  o: '-w',
+  D: '--discovery-srv',
+  peers: '--endpoints',
+  C: '--endpoints',
+  endpoint: '--endpoints',
+  'cert-file': '--cert',
+  'key-file': '--key',
+  'ca-file': '--cacert',
+  username: '--user',
+  u: '--user',
+  timeout: '--dial-timeout',
+  'total-timeout': '--command-timeout',
+  v: '--version',
+};
+
+function textOf({ v2Flags }: Guess): string {
+  if (v2Flags.length === 0)
+    return "the context selects the v3 API, although this host's default is v2, which has separate keys and users. Set ETCDCTL_API to 2 or 3";
+  const typed = v2Flags.map((flag) => (flag.length === 1 ? `-${flag}` : `--${flag}`));
+  const spelt = v2Flags.flatMap((flag) => IN_V3[flag] ?? []);
+  const advice = spelt.length > 0 ? `write ${spelt.join(', ')} instead` : 'leave it out';
+  return `${typed.join(', ')} ${typed.length === 1 ? 'selects' : 'select'} the v2 API, which has its own keys and users. For v3, ${advice}`;
+}
+
+function observed(output: Output, onWrite: () => void): Output {
+  const { writeAsync } = output;
+  const seen = <Chunk extends string | Uint8Array>(chunk: Chunk): Chunk => {
+    if (chunk.length > 0) onWrite();
+    return chunk;
+  };
+  return {
+    ...output,
+    write: (chunk) => output.write(seen(chunk)),
+    writeAsync: writeAsync && ((bytes) => writeAsync(seen(bytes))),
+  };
+}
+
+export async function runWithGuess(io: Io, guess: Guess, run: (io: Io) => Promise<number>): Promise<number> {
+  const tell = (): void => io.stderr.write(`Warning: ${textOf(guess)}\n`);
+  const [command = '', action = ''] = guess.words;
+  const changesAccess = ['user', 'role', 'auth'].includes(command) && !['get', 'list', ''].includes(action);
+  const isToldFirst = changesAccess || isPersonAtShell(io);
+  if (isToldFirst) tell();
+  // A read through v2 fails if it finds nothing, and both APIs have the same members.
+  if (isToldFirst || guess.v2Flags.length > 0 || command === 'member') return run(io);
+  let hasFound = false;
+  const exitCode = await run({ ...io, stdout: observed(io.stdout, () => (hasFound = true)) });
+  if (!hasFound) tell();
+  return exitCode;
+}
