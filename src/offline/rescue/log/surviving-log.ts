@@ -97,8 +97,11 @@ export class SurvivingLog {
     return this.#runs.find(({ first, last }) => first <= index + 1n && index < last)?.last ?? index;
   }
 
-  /** The entries from `from` to `to` that exist. */
-  *entries(from = 0n, to = maxUint64): Generator<LogEntry> {
+  /**
+   * The entries from `from` to `to` that exist.
+   * @param reusesMemory the bytes of an entry are then valid only until the next entry
+   */
+  *entries(from = 0n, to = maxUint64, { reusesMemory = false } = {}): Generator<LogEntry> {
     let window = { segment: -1, start: 0, bytes: Buffer.alloc(0) };
     for (const { first, last, places } of this.#runs) {
       const end = Number(min(to, last) - first);
@@ -108,7 +111,8 @@ export class SurvivingLog {
         if (!file) return;
         if (segment !== window.segment || offset + length > window.start + window.bytes.length) {
           const size = from === to ? length : Math.max(length, WINDOW_BYTES);
-          window = { segment, start: offset, bytes: Buffer.allocUnsafe(size) };
+          const isReused = reusesMemory && size <= window.bytes.length;
+          window = { segment, start: offset, bytes: isReused ? window.bytes : Buffer.allocUnsafe(size) };
           readFully(file, window.bytes, offset);
         }
         const bytes = window.bytes.subarray(offset - window.start, offset - window.start + length);

@@ -35,7 +35,7 @@ export function* readV2Store(
   const keys = start?.keys ?? new Map<string, number>();
   const first = start?.index ?? 0n;
   work.begin('reading the members', Number(index - first));
-  for (const { change, request, v2 } of log.entries(first + 1n, index)) {
+  for (const { change, request, v2 } of log.entries(first + 1n, index, { reusesMemory: true })) {
     if (work.step()) yield;
     if (change) applyMemberChange(roster, change);
     if (v2) applyToKeys(keys, v2);
