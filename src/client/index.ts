@@ -31,3 +31,4 @@ export { pause, within } from './pause.ts';
 export { failedWith, hasReason } from './reasons.ts';
 export { isRepeatable, isTemporary } from './retry.ts';
 export { RpcStream } from './rpc-stream.ts';
+export { isListOfProxy } from './grpc-proxy.ts';

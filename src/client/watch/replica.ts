@@ -11,6 +11,7 @@ import {
 } from '../../protocol/wire/index.ts';
 import type { Client, WatchOptions } from '../api.ts';
 import { untilAnswered } from '../concurrency/until-answered.ts';
+import { isListOfProxy } from '../grpc-proxy.ts';
 import type { KeyPages, PageOfKeys } from '../pages.ts';
 import { pause } from '../pause.ts';
 
@@ -171,7 +172,7 @@ export class Replica<Kept> {
    */
   async #fallsBehindProxy(source: ReplicaSource, signal: AbortSignal): Promise<boolean> {
     await pause(PROXY_CHECK_MS, { signal });
-    if (!(await isProxy(source.client, signal))) return false;
+    if (!(await reachesProxy(source.client, signal))) return false;
     for (let differedAt: bigint | undefined; ; await pause(PROXY_CHECK_MS, { signal })) {
       const { revision } = this;
       const { storeRevision, isEqual } = await this.compare((request) => source.read(request, signal, PROXY_CHECK_MS));
@@ -183,10 +184,10 @@ export class Replica<Kept> {
   }
 }
 
-/** etcd's gRPC proxy answers MemberList itself, without a cluster ID and without checking permissions. */
-export const isProxy = ({ cluster }: Client, signal: AbortSignal): Promise<boolean> =>
+/** etcd's gRPC proxy checks no permissions for MemberList, so a refusal comes from a member. */
+export const reachesProxy = ({ cluster }: Client, signal: AbortSignal): Promise<boolean> =>
   untilAnswered(() => cluster.memberList({ linearizable: false }, { signal }), { signal }).then(
-    ({ header }) => !header?.cluster_id,
+    ({ members }) => isListOfProxy(members),
     () => false,
   );
 

@@ -1,6 +1,6 @@
 import { printable } from '../../base/index.ts';
 import { formatId } from '../../base/member-ids.ts';
-import { type CallBounds, type Client, ClientError } from '../../client/index.ts';
+import { type CallBounds, type Client, ClientError, isListOfProxy } from '../../client/index.ts';
 import type { Member } from '../../protocol/wire/index.ts';
 import { supports } from '../../protocol/wire/releases.ts';
 import type { ClusterAccess } from '../cluster-access.ts';
@@ -23,9 +23,9 @@ export const memberName = ({ ID, name }: Pick<Member, 'ID' | 'name'>): string =>
 export const votersOf = ({ members }: Pick<MemberDirectory, 'members'>): Member[] =>
   members.filter(({ isLearner }) => !isLearner);
 
-/** `etcd grpc-proxy` answers a member list request with a single entry for itself, which has no ID. */
+/** Whether the list comes from `etcd grpc-proxy`. An empty list shows nothing. */
 export const isProxy = ({ members }: Pick<MemberDirectory, 'members'>): boolean =>
-  members.length > 0 && members.every(({ ID }) => ID === 0n);
+  members.length > 0 && isListOfProxy(members);
 
 /** The proxy never refuses the member list, so a refusal comes from a member. */
 export async function isBehindProxy({ cluster }: Client, bounds: CallBounds): Promise<boolean> {

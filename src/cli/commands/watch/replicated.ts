@@ -8,8 +8,8 @@ import { isCompacted, isFutureRevision, readPages } from '../../../client/pages.
 import { isUnfinished } from '../../../client/watch/gaps.ts';
 import {
   deleteEvent,
-  isProxy,
   type Keeper,
+  reachesProxy,
   Replica,
   type ReplicaSource,
   wholePairs,
@@ -154,7 +154,7 @@ function sourceOf(client: Client, spec: WatchSpec, isKeysOnly: boolean): Replica
       const first = await iterator.next();
       if (first.done) throw canceledByServer();
       if (first.value.canceled) throw new WatchCanceled(first.value);
-      return whileComplete({ [Symbol.asyncIterator]: () => iterator }, () => isProxy(client, hooks.signal));
+      return whileComplete({ [Symbol.asyncIterator]: () => iterator }, () => reachesProxy(client, hooks.signal));
     },
     pages: (revision, signal) =>
       readPages((page) => untilAnswered(() => client.kv.packedRange(page, { signal }), { signal }), {
