@@ -1,4 +1,5 @@
 import type { SrvRecord } from 'node:dns';
+import { lookUpClientRecords, type RecordLookup } from '../base/client-records.ts';
 import { resolveSearched } from '../base/search-domains.ts';
 import { ClientError } from './errors.ts';
 
@@ -21,18 +22,14 @@ export interface DiscoveryOptions {
 }
 
 /**
- * Looks up the SRV records `_etcd-client-ssl[-NAME]._tcp.DOMAIN` for https endpoints and
- * `_etcd-client[-NAME]._tcp.DOMAIN` for http endpoints. Returns the https endpoints first. The result is empty if only
+ * Returns the endpoints in a domain's SRV records, with the https endpoints first. The result is empty if only
  * http endpoints are found and `acceptInsecure` is false.
  * @throws ClientError of kind `discovery` when both lookups fail
  */
 export async function discoverEndpoints(options: DiscoveryOptions): Promise<string[]> {
   const resolver = options.resolver ?? (await systemResolver());
-  const suffix = options.serviceName === '' ? '' : `-${options.serviceName}`;
-  const [secure, insecure] = await Promise.all([
-    lookUp(resolver, `_etcd-client-ssl${suffix}._tcp.${options.domain}`, 'https'),
-    lookUp(resolver, `_etcd-client${suffix}._tcp.${options.domain}`, 'http'),
-  ]);
+  const lookups = await lookUpClientRecords(options.domain, options.serviceName, (name) => resolver.resolveSrv(name));
+  const [secure, insecure] = [endpointsOf(resolver, lookups[0]), endpointsOf(resolver, lookups[1])];
   if (secure instanceof LookupFailure && insecure instanceof LookupFailure)
     throw nothingFound(secure, insecure, options);
   const found = [secure, insecure].flatMap((outcome) => (outcome instanceof LookupFailure ? [] : outcome));
@@ -57,24 +54,22 @@ async function systemResolver(): Promise<SrvResolver> {
   };
 }
 
-async function lookUp(resolver: SrvResolver, name: string, scheme: string): Promise<string[] | LookupFailure> {
-  try {
-    const records = await resolver.resolveSrv(name);
-    return inOrder(records).map((record) => `${scheme}://${record.name.replace(/\.$/, '')}:${record.port}`);
-  } catch (cause) {
-    const server = resolver.getServers()[0];
-    return new LookupFailure(
-      `lookup ${name}${server === undefined ? '' : ` on ${withPort(server)}`}: ${reason(cause)}`,
-      { cause },
-    );
-  }
+function endpointsOf(
+  resolver: SrvResolver,
+  { name, scheme, records, error: cause }: RecordLookup,
+): string[] | LookupFailure {
+  if (records) return inOrder(records).map(({ host, port }) => `${scheme}://${host}:${port}`);
+  const server = resolver.getServers()[0];
+  return new LookupFailure(`lookup ${name}${server === undefined ? '' : ` on ${withPort(server)}`}: ${reason(cause)}`, {
+    cause,
+  });
 }
 
 /**
  * Sorts by priority, then by descending weight. RFC 2782 asks for a weighted random choice, but a client that fails
  * over to the next endpoint does not need it.
  */
-function inOrder(records: readonly SrvRecord[]): SrvRecord[] {
+function inOrder<Found extends SrvRecord>(records: readonly Found[]): Found[] {
   return [...records].sort((a, b) => a.priority - b.priority || b.weight - a.weight);
 }
 

@@ -1,4 +1,5 @@
 import { resolveSrv } from 'node:dns/promises';
+import { lookUpClientRecords } from '../../../base/client-records.ts';
 import { inputLimits, type LogSink, messageOf, readLimitedFile } from '../../../base/index.ts';
 import { connectTls } from '../../../protocol/grpc/index.ts';
 import { addressOf, type Endpoint } from './endpoints.ts';
@@ -24,21 +25,11 @@ export async function discoverEndpoints(
   lookUp = resolveSrv,
 ): Promise<Endpoint[]> {
   if (domain === '') return [];
-  const suffix = name === '' ? '' : `-${name}`;
-  const found: Discovered[] = [];
-  const errors: string[] = [];
-  for (const [scheme, service] of [
-    ['https', `etcd-client-ssl${suffix}`],
-    ['http', `etcd-client${suffix}`],
-  ] as const) {
-    try {
-      for (const record of await lookUp(`_${service}._tcp.${domain}`)) {
-        found.push({ ...record, host: record.name.replace(/\.$/, ''), scheme });
-      }
-    } catch (error) {
-      errors.push(messageOf(error));
-    }
-  }
+  const lookups = await lookUpClientRecords(domain, name, lookUp);
+  const found: Discovered[] = lookups.flatMap(({ scheme, records = [] }) =>
+    records.map((record) => ({ ...record, scheme })),
+  );
+  const errors = lookups.flatMap(({ records, error }) => (records ? [] : messageOf(error)));
   if (errors.length === 2) throw new Error(`dns lookup errors: ${errors.join(' and ')}`);
   const fields = { 'srv-server': domain, endpoints: found.map(urlOf) };
   log({ level: 'info', message: 'discovered cluster from SRV', fields });
