@@ -7,10 +7,8 @@ import { eachKey, keyAfter, readPages } from '../../client/pages.ts';
 import type { KeyValue } from '../../protocol/wire/index.ts';
 import { type KeyReader, openKeyReader, type ReadDependencies, Renaming } from '../keys/index.ts';
 import { isLockKey, latin1 } from '../transfer/index.ts';
-import { type GuardedChange, isApiServerObject, isApplied, isInRegistry, Tally } from '../writer/index.ts';
+import { type Copy, isApiServerObject, isApplied, isInRegistry, Tally } from '../writer/index.ts';
 import { type CopyOptions, folderKeyWarning, missingSource, requireSeparate } from './copy-names.ts';
-
-export type Copy = GuardedChange & Required<Pick<GuardedChange, 'source'>> & Pick<KeyValue, 'value' | 'lease'>;
 
 export interface CopyPlan {
   readonly options: CopyOptions;

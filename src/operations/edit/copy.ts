@@ -3,6 +3,7 @@ import { printable } from '../../base/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import {
   type Connection,
+  type Copy,
   isUnmodified,
   MAX_TXN_OPS,
   openStore,
@@ -14,7 +15,7 @@ import {
   writeChanges,
   type WriteStore,
 } from '../writer/index.ts';
-import { belongsToLock, type Copy, type CopyPlan, copyOf, sourceRange } from './copy-plan.ts';
+import { belongsToLock, type CopyPlan, copyOf, sourceRange } from './copy-plan.ts';
 import { retrying } from './retry.ts';
 
 /** A plan that has passed the checks. */

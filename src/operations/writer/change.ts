@@ -11,33 +11,46 @@ import {
   type TxnRequest,
 } from '../../protocol/wire/index.ts';
 
-export interface GuardedChange {
+export interface Guard {
   readonly key: Uint8Array;
-  /** Undefined deletes the key. */
-  readonly value: Uint8Array | undefined;
   /** The mod revision that the key must still have; 0 if it must not exist. */
   readonly modRevision: bigint;
+}
+
+/** Rules out the fields of the other kinds of changes, so that code for all kinds can still read them. */
+type Without<Field extends string> = Partial<Readonly<Record<Field, undefined>>>;
+
+interface KeyChange extends Guard, Without<'source' | 'isInEmptyRange' | 'span'> {
+  /** Undefined deletes the key. */
+  readonly value: Uint8Array | undefined;
   /** An existing lease for the key. */
   readonly lease?: bigint | undefined;
   /** The lease that the key has at `modRevision`, if that is known. */
   readonly currentLease?: bigint | undefined;
   /** The TTL of a new lease to grant for the key. It is used only if `lease` is not set. */
   readonly ttl?: bigint | undefined;
+}
+
+export interface Copy extends Guard, Without<'currentLease' | 'ttl' | 'span'> {
+  readonly value: Uint8Array;
+  readonly lease: bigint;
   /** The key that the value is copied from. It is compared in the same transaction, and a move deletes it there. */
-  readonly source?: { readonly key: Uint8Array; readonly modRevision: bigint; readonly isMoved: boolean };
+  readonly source: Guard & { readonly isMoved: boolean };
   /**
-   * The key is to be created in a range that was empty. Such changes must be in ascending order. A transaction then
+   * The key is to be created in a range that was empty. Such copies must be in ascending order. A transaction then
    * needs only one comparison for all of them.
    */
   readonly isInEmptyRange?: boolean;
-  /**
-   * Deletes this range around `key`, unless a key in it is newer than `revision`. If one change of a run has a span, all
-   * must have a span that begins where the previous span ends.
-   */
-  readonly span?: { readonly range: KeyRange; readonly revision: bigint; readonly prevKv: boolean };
 }
 
-export type Guard = Pick<GuardedChange, 'key' | 'modRevision'>;
+/** A run with such a deletion has no other kind of change, and each span begins where the previous span ends. */
+interface SpanDeletion extends Guard, Without<'lease' | 'currentLease' | 'ttl' | 'source' | 'isInEmptyRange'> {
+  readonly value: undefined;
+  /** Deletes this range around `key`, unless a key in it is newer than `revision`. */
+  readonly span: { readonly range: KeyRange; readonly revision: bigint; readonly prevKv: boolean };
+}
+
+export type GuardedChange = KeyChange | Copy | SpanDeletion;
 
 /** The protobuf overhead of one compare and one put: tags, lengths and numbers. */
 const OP_OVERHEAD_BYTES = 50;
@@ -66,7 +79,12 @@ function compareOf({ key, modRevision, span }: Guard & Pick<GuardedChange, 'span
     : { key, target, result: Compare_CompareResult.EQUAL, mod_revision: modRevision };
 }
 
-export function requestOf({ key, value, lease = 0n, currentLease }: GuardedChange): Init<RequestOp> {
+export function requestOf({
+  key,
+  value,
+  lease = 0n,
+  currentLease,
+}: Pick<GuardedChange, 'key' | 'value' | 'lease' | 'currentLease'>): Init<RequestOp> {
   if (value === undefined) return { request_delete_range: { key } };
   // In recent releases, a put that names a lease needs the permission to write every key of that lease.
   return {

@@ -4,7 +4,7 @@
  * What to do about a conflict stays with the caller.
  */
 export { MAX_TXN_OPS, sendInBatches } from './batches.ts';
-export { type GuardedChange, isApplied, isUnmodified, spanOf } from './change.ts';
+export { type Copy, type GuardedChange, isApplied, isUnmodified, spanOf } from './change.ts';
 export { isApiServerObject, isInRegistry } from './objects.ts';
 export { preflight, type PreflightDependencies } from './preflight.ts';
 export { type Outcome, type Recover, writeChanges } from './run.ts';

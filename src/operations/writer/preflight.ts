@@ -88,8 +88,9 @@ function sizeProbe(change: GuardedChange, { isDryRun, isAlwaysCompared }: Prefli
     // A comparison carries the value, less the bytes of the comparisons that the real request lacks.
     const surplus = (isAlwaysCompared ? 1 : 2) * (key.length + COMPARE_OVERHEAD_BYTES);
     const padding = { key, target: Compare_CompareTarget.VALUE, value: (value ?? EMPTY).subarray(surplus) };
-    const probe = txnOf([{ ...change, modRevision: NEVER, value: undefined }]);
-    return { ...probe, compare: [...(probe.compare ?? []), padding] };
+    const { compare = [], success = [] } = txnOf([{ ...change, modRevision: NEVER }]);
+    const deletions = success.map((op) => (op.request_put ? requestOf({ key, value: undefined }) : op));
+    return { compare: [...compare, padding], success: deletions };
   }
   if (isAlwaysCompared) return txnOf([{ ...change, modRevision: NEVER }]);
   return { failure: [requestOf({ ...change, value: value?.subarray(TXN_OVERHEAD_BYTES) })] };

@@ -14,6 +14,8 @@ async function createKeys(store: KeyStore, options?: Parameters<typeof writeChan
     value: bytes('ours'),
     modRevision: 0n,
     isInEmptyRange: true,
+    lease: 0n,
+    source: { key: bytes(`source of ${key}`), modRevision: 0n, isMoved: false },
   }));
   return writeChanges(await openStore(store.reading(), bytes('a')), List.of(changes), options);
 }
