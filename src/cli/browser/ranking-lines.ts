@@ -1,5 +1,5 @@
 import { formatSize, printable } from '../../base/index.ts';
-import type { WriteGroup, WriteRanking } from '../../operations/writes/index.ts';
+import type { WriteGroup, WriteRanking } from '../../operations/write-counts/index.ts';
 import { fit, type Line, span } from './line.ts';
 import { fitNames, widthOf } from '../printers/shorten.ts';
 import type { Size } from './terminal.ts';

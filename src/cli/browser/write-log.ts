@@ -1,5 +1,10 @@
 import { parseRegistryKey } from '../../kubernetes/index.ts';
-import { type Write, WriteCounter, type WriteGrouping, type WriteRanking } from '../../operations/writes/index.ts';
+import {
+  type Write,
+  WriteCounter,
+  type WriteGrouping,
+  type WriteRanking,
+} from '../../operations/write-counts/index.ts';
 import { idOf } from './source.ts';
 
 /** About 100,000 writes of keys with a usual length. */

@@ -1,6 +1,6 @@
 /** The flags with which `put` and `del` change a key only if it is as the user expects. */
 import { OperationError } from '../../base/operation-error.ts';
-import type { Condition } from '../../operations/edit/index.ts';
+import type { Condition } from '../../operations/key-edits/index.ts';
 import { badArgs, CliError } from '../errors/errors.ts';
 import { ExitCode } from '../errors/exit-codes.ts';
 import { type FlagValues, int64, string } from '../flags/index.ts';

@@ -2,7 +2,7 @@
 import { messageOf } from '../../base/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import { ClientError } from '../../client/index.ts';
-import type { Outcome } from '../../operations/writer/index.ts';
+import type { Outcome } from '../../operations/guarded-writer/index.ts';
 import { CliError } from '../errors/errors.ts';
 import { ExitCode, interruptExitCode } from '../errors/exit-codes.ts';
 

@@ -1,7 +1,7 @@
 /** Shows a person the commands that revert a change. */
 import { etcdctl, rawText } from '../../base/index.ts';
 import { formatRevisions, revisionsOf, undoScopes } from '../../operations/rollback/index.ts';
-import type { Connection } from '../../operations/writer/index.ts';
+import type { Connection } from '../../operations/guarded-writer/index.ts';
 import { showsRemarks } from '../io/audience.ts';
 import type { Context } from '../program/context.ts';
 

@@ -10,7 +10,7 @@ import {
   type ImportReport,
   planImport,
   readInput,
-} from '../../operations/transfer/index.ts';
+} from '../../operations/export-import/index.ts';
 import { factTable, type Report } from '../printers/report.ts';
 import { jsonObject } from '../printers/shapes/struct.ts';
 import { defineCommand } from '../program/command.ts';

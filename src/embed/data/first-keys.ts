@@ -27,7 +27,7 @@ export async function firstKeys(
 }
 
 async function flattened(data: object): Promise<readonly KeyAndValue[]> {
-  const { childKey, requireUniqueKeys } = await import('../../operations/transfer/index.ts');
+  const { childKey, requireUniqueKeys } = await import('../../operations/export-import/index.ts');
   const leavesOf = (parent: string, node: object): (readonly [string, unknown])[] =>
     Object.entries(node).flatMap(([name, value]) =>
       hasMembers(value) ? leavesOf(childKey(parent, name), value) : [[childKey(parent, name), value] as const],
@@ -101,7 +101,7 @@ async function keysOfText(
   fileName = '',
   { flatten, maxRequestBytes = 0 }: Reading,
 ): Promise<readonly KeyAndValue[]> {
-  const { readInput, requireUniqueKeys } = await import('../../operations/transfer/index.ts');
+  const { readInput, requireUniqueKeys } = await import('../../operations/export-import/index.ts');
   const entries: KeyAndValue[] = [];
   for await (const batch of readInput(limited(input, inputLimits.testData), { maxRequestBytes, fileName, flatten })) {
     for (const { key, value } of batch) entries.push({ key, value });

@@ -5,7 +5,7 @@
 import { allKeys, prefixRange, rawText } from '../../base/index.ts';
 import { keyAfter } from '../../client/pages.ts';
 import type { KeyValue } from '../../protocol/wire/index.ts';
-import { storedBytes } from '../writer/stored-bytes.ts';
+import { storedBytes } from '../guarded-writer/stored-bytes.ts';
 import type { Store } from './store.ts';
 
 /** A page is gentle whatever its values are. */

@@ -1,7 +1,7 @@
 /** Checks that a copy fits under the destination's quota, because a write beyond it would stop all clients there. */
 import { OperationError } from '../../base/operation-error.ts';
-import { MAX_TXN_BYTES, MAX_TXN_OPS } from '../writer/batches.ts';
-import { checkDemand, Demand, NoSpaceError, type Space } from '../writer/space.ts';
+import { MAX_TXN_BYTES, MAX_TXN_OPS } from '../guarded-writer/batches.ts';
+import { checkDemand, Demand, NoSpaceError, type Space } from '../guarded-writer/space.ts';
 import type { Change } from './align.ts';
 import { isSourceCompacted } from './compaction.ts';
 import { optionalStatusOf } from './position.ts';

@@ -2,7 +2,7 @@ import type { FileSystem } from '../../base/index.ts';
 import type { SpoolOptions } from '../../base/spool.ts';
 import type { ClusterAccess } from '../cluster-access.ts';
 import type { Inspector } from '../cluster/index.ts';
-import type { SpaceDependencies } from '../writer/space.ts';
+import type { SpaceDependencies } from '../guarded-writer/space.ts';
 import type { Rename } from './rename.ts';
 import type { Side } from './side.ts';
 

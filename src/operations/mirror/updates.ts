@@ -3,7 +3,7 @@ import type { WatchApi, WatchUpdate } from '../../client/index.ts';
 import { type Event, Event_EventType, type Init, type RequestOp } from '../../protocol/wire/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import { isBehind, isUnfinished } from '../../client/watch/gaps.ts';
-import { sendInBatches } from '../writer/batches.ts';
+import { sendInBatches } from '../guarded-writer/batches.ts';
 import { applyChange, type Change } from './align.ts';
 import type { Rename } from './rename.ts';
 import { SideError, withSideLabel } from './side.ts';

@@ -2,7 +2,7 @@ import type { List } from '../../base/list.ts';
 import { SpooledList } from '../../base/spooled-list.ts';
 import { type CallBounds, failedWith } from '../../client/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
-import { expiredLeases } from '../transfer/index.ts';
+import { expiredLeases } from '../export-import/index.ts';
 import {
   ConflictError,
   isApplied,
@@ -11,7 +11,7 @@ import {
   type Recover,
   writeChanges,
   type WriteStore,
-} from '../writer/index.ts';
+} from '../guarded-writer/index.ts';
 import { type Change, changePacking, isSame, joinByKey, nameOf, type Skipped } from './changes.ts';
 import { withoutExpired } from './leases.ts';
 import type { RollbackPlan } from './plan.ts';

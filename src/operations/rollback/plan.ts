@@ -7,7 +7,7 @@ import { isKubernetes } from '../../kubernetes/index.ts';
 import { isDenied } from '../cluster/index.ts';
 import type { ClusterAccess } from '../cluster-access.ts';
 import { connectCurrent, type PastDependencies, PastReader, type Store } from '../history/index.ts';
-import { expiredLeases, isLockKey } from '../transfer/index.ts';
+import { expiredLeases, isLockKey } from '../export-import/index.ts';
 import { type Change, changePacking, nameOf, type Skipped } from './changes.ts';
 import { withoutExpired } from './leases.ts';
 import { type Revisions, revisionsOf } from './revisions.ts';

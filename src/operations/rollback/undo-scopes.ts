@@ -1,7 +1,7 @@
 /** Chooses the keys that a suggested undo names. A rollback reads one range, and the user needs a permission for all of it. */
 import { hasPrefix, prefixRange } from '../../base/index.ts';
 import { failedWith } from '../../client/index.ts';
-import type { Connection } from '../writer/index.ts';
+import type { Connection } from '../guarded-writer/index.ts';
 
 interface Scope {
   readonly key: Uint8Array;

@@ -3,7 +3,7 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { type InputLimit, inputLimits, limited } from '../../../src/base/index.ts';
 import { firstKeys } from '../../../src/embed/data/first-keys.ts';
 import { checkedSnapshotStream } from '../../../src/offline/snapshot/index.ts';
-import { readInput } from '../../../src/operations/transfer/index.ts';
+import { readInput } from '../../../src/operations/export-import/index.ts';
 import { zipOf } from '../../support/archives.ts';
 import { databaseOf, someHistory, withDigest } from '../cli/commands/offline/scratch.ts';
 

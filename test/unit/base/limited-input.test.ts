@@ -4,7 +4,7 @@ import { LineSplitter, nodeFiles, peek, readLimited } from '../../../src/base/in
 import { Spool } from '../../../src/base/spool.ts';
 import { LineReader } from '../../../src/cli/io/input.ts';
 import { parseEncryptionConfig } from '../../../src/kubernetes/index.ts';
-import { readInput } from '../../../src/operations/transfer/index.ts';
+import { readInput } from '../../../src/operations/export-import/index.ts';
 
 const limit = { name: 'the input', maxBytes: 4 };
 

@@ -1,7 +1,7 @@
 import { childController, etcdctl, printable } from '../../../base/index.ts';
 import type { WatchSpec } from '../../../client/index.ts';
 import { decoderForAny } from '../../../kubernetes/index.ts';
-import { describeWrite } from '../../../operations/writes/index.ts';
+import { describeWrite } from '../../../operations/write-counts/index.ts';
 import { WatchCreateRequest_FilterType as Filter } from '../../../protocol/wire/index.ts';
 import type { Activity, Change } from '../activity.ts';
 import { type Line, span } from '../line.ts';

@@ -1,5 +1,5 @@
 /** `cp` and `mv` differ only in whether the source is deleted. */
-import type { CopyOptions } from '../../../operations/edit/index.ts';
+import type { CopyOptions } from '../../../operations/key-edits/index.ts';
 import { type AnyCommand, defineCommand } from '../../program/command.ts';
 import { keyBytes } from '../../command-parts/ranges.ts';
 import { badArgs } from '../../errors/errors.ts';

@@ -11,7 +11,7 @@ import {
   type CopyResult,
   planCopy,
   targetInFolder,
-} from '../../../operations/edit/index.ts';
+} from '../../../operations/key-edits/index.ts';
 import { confirmFolders, warnOfFolders } from '../../command-parts/folder-doubt.ts';
 import { readWithProgress } from '../../command-parts/key-reading.ts';
 import { keyCount, stopError } from '../../command-parts/outcome.ts';

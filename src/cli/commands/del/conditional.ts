@@ -1,6 +1,6 @@
 import { etcdctl, messageOf } from '../../../base/index.ts';
 import { failedWith } from '../../../client/index.ts';
-import { type Condition, requireCondition, writeIf } from '../../../operations/edit/index.ts';
+import { type Condition, requireCondition, writeIf } from '../../../operations/key-edits/index.ts';
 import { clusterAccess } from '../../command-parts/cluster-access.ts';
 import { orConditionFalse } from '../../command-parts/conditions.ts';
 import { showUndo, wordsFor } from '../../command-parts/undo-hint.ts';

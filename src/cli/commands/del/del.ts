@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { KeyRange } from '../../../base/index.ts';
-import type { Condition } from '../../../operations/edit/index.ts';
+import type { Condition } from '../../../operations/key-edits/index.ts';
 import type { DeleteRangeRequest } from '../../../protocol/wire/index.ts';
 import { defineCommand, type Invocation } from '../../program/command.ts';
 import { canAsk } from '../../io/confirm.ts';

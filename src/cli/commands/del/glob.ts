@@ -2,7 +2,7 @@ import { compareBytes, etcdctl, quote, rawText } from '../../../base/index.ts';
 import { Spool } from '../../../base/spool.ts';
 import { SpooledList } from '../../../base/spooled-list.ts';
 import { createInspector } from '../../../operations/cluster/index.ts';
-import { type Deletion, deleteUnchanged, deletionPacking } from '../../../operations/edit/index.ts';
+import { type Deletion, deleteUnchanged, deletionPacking } from '../../../operations/key-edits/index.ts';
 import { parseGlob, readMatches } from '../../../operations/glob/index.ts';
 import { openKeyReader } from '../../../operations/keys/index.ts';
 import type { KeyValue } from '../../../protocol/wire/index.ts';

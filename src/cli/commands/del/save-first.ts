@@ -1,8 +1,8 @@
 /** `del --save-first`: deletes only the values that a verified snapshot has. */
 import { savedKeys } from '../../../operations/backup/index.ts';
-import { deleteSaved } from '../../../operations/edit/index.ts';
+import { deleteSaved } from '../../../operations/key-edits/index.ts';
 import { formatRevisions, revisionsOf } from '../../../operations/rollback/index.ts';
-import { ConflictError } from '../../../operations/writer/index.ts';
+import { ConflictError } from '../../../operations/guarded-writer/index.ts';
 import { readDependencies } from '../../command-parts/key-reading.ts';
 import { keyCount, stopError } from '../../command-parts/outcome.ts';
 import { type RangeWords, showSavedState, showUndo } from '../../command-parts/undo-hint.ts';

@@ -1,9 +1,9 @@
 import { atLeast, equalBytes, etcdctl, inputLimits, messageOf, printable, shellWord } from '../../../base/index.ts';
 import { OperationError } from '../../../base/operation-error.ts';
 import { ClientError } from '../../../client/index.ts';
-import { readKey, writeKey } from '../../../operations/edit/index.ts';
+import { readKey, writeKey } from '../../../operations/key-edits/index.ts';
 import type { ClusterAccess } from '../../../operations/index.ts';
-import { isApiServerObject } from '../../../operations/writer/index.ts';
+import { isApiServerObject } from '../../../operations/guarded-writer/index.ts';
 import type { KeyValue } from '../../../protocol/wire/index.ts';
 import { only } from '../../command-parts/arguments.ts';
 import { temporaryDirectory } from '../../command-parts/interruptible.ts';

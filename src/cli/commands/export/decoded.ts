@@ -1,6 +1,6 @@
 import { formatJson } from '../../../base/index.ts';
 import { decoderFor } from '../../../kubernetes/index.ts';
-import { type DecodedLines, escapeNonAscii } from '../../../operations/transfer/index.ts';
+import { type DecodedLines, escapeNonAscii } from '../../../operations/export-import/index.ts';
 import { entryOf, type Members } from '../../printers/decoded/entry.ts';
 import type { DecodedExportJson } from '../../printers/documents/decoded.ts';
 import { readEncryptionConfig } from '../../command-parts/values/encryption-config.ts';

@@ -1,4 +1,4 @@
-import { exportKeys, type ExportOptions } from '../../../operations/transfer/index.ts';
+import { exportKeys, type ExportOptions } from '../../../operations/export-import/index.ts';
 import { defineCommand } from '../../program/command.ts';
 import type { Context } from '../../program/context.ts';
 import { badArgs, badFeature } from '../../errors/errors.ts';

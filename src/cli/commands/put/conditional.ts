@@ -1,4 +1,4 @@
-import { type Condition, requireCondition, writeIf } from '../../../operations/edit/index.ts';
+import { type Condition, requireCondition, writeIf } from '../../../operations/key-edits/index.ts';
 import type { Init, KeyValue, PutRequest, PutResponse } from '../../../protocol/wire/index.ts';
 import { clusterAccess } from '../../command-parts/cluster-access.ts';
 import { orConditionFalse } from '../../command-parts/conditions.ts';

@@ -1,5 +1,5 @@
 import { atLeast, inputLimits, messageOf, parseInt64, readLimited } from '../../../base/index.ts';
-import type { Condition } from '../../../operations/edit/index.ts';
+import type { Condition } from '../../../operations/key-edits/index.ts';
 import type { Init, PutRequest } from '../../../protocol/wire/index.ts';
 import { defineCommand } from '../../program/command.ts';
 import type { Context } from '../../program/context.ts';

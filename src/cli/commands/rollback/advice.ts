@@ -12,7 +12,7 @@ import {
   spanOf,
   TerminatingError,
 } from '../../../operations/rollback/index.ts';
-import { type GuardedChange, isNoSpace, NoSpaceError } from '../../../operations/writer/index.ts';
+import { type GuardedChange, isNoSpace, NoSpaceError } from '../../../operations/guarded-writer/index.ts';
 import { stopError } from '../../command-parts/outcome.ts';
 import type { Context } from '../../program/context.ts';
 import { CliError } from '../../errors/errors.ts';

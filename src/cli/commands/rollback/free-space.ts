@@ -2,7 +2,7 @@
 import { type Database, liveKeys } from '../../../offline/snapshot/index.ts';
 import { type ResolveEvent, resolveAlarms } from '../../../operations/alarms/index.ts';
 import type { RollbackPlan } from '../../../operations/rollback/index.ts';
-import { preflight, type Space, storedBytes } from '../../../operations/writer/index.ts';
+import { preflight, type Space, storedBytes } from '../../../operations/guarded-writer/index.ts';
 import { clusterMembers } from '../../command-parts/endpoint-targets.ts';
 import type { Context } from '../../program/context.ts';
 import { defragDependencies, explainFailure } from '../defrag/output.ts';

@@ -10,7 +10,7 @@ import {
   type RollbackPlan,
   type RollbackResult,
 } from '../../../operations/rollback/index.ts';
-import { checkSpace, NoSpaceError, preflight } from '../../../operations/writer/index.ts';
+import { checkSpace, NoSpaceError, preflight } from '../../../operations/guarded-writer/index.ts';
 import { showSavedState } from '../../command-parts/undo-hint.ts';
 import { clusterAccess } from '../../command-parts/cluster-access.ts';
 import { defineCommand } from '../../program/command.ts';

@@ -1,7 +1,7 @@
 import { prefixRange } from '../../../base/index.ts';
 import type { Selection } from '../../../operations/objects/index.ts';
 import type { Rank } from '../../../operations/usage/index.ts';
-import type { WriteGrouping } from '../../../operations/writes/index.ts';
+import type { WriteGrouping } from '../../../operations/write-counts/index.ts';
 import { prefixArgument, prefixFlag } from '../../command-parts/arguments.ts';
 import { allowsStale, consistencyFlag } from '../../command-parts/key-reading.ts';
 import { keyBytes } from '../../command-parts/ranges.ts';

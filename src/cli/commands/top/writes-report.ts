@@ -1,6 +1,6 @@
 /** The report of `top --by=writes`. */
 import { formatMs, formatSize } from '../../../base/index.ts';
-import type { CountedWrites, WriteGroup, WriteGrouping, WriteRanking } from '../../../operations/writes/index.ts';
+import type { CountedWrites, WriteGroup, WriteGrouping, WriteRanking } from '../../../operations/write-counts/index.ts';
 import {
   alignColumns,
   cellOf,

@@ -7,7 +7,7 @@ import {
   type CountOptions,
   countPastWrites,
   countSnapshotWrites,
-} from '../../../operations/writes/index.ts';
+} from '../../../operations/write-counts/index.ts';
 import { type FilterOf, withKeyFilter } from '../../command-parts/key-filter.ts';
 import { readWithProgress } from '../../command-parts/key-reading.ts';
 import { lockFlags } from '../../command-parts/lock-flags.ts';

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { utf8Decode, utf8Encode } from '../../../../src/base/index.ts';
 import { rankingLines } from '../../../../src/cli/browser/ranking-lines.ts';
 import { WriteLog } from '../../../../src/cli/browser/write-log.ts';
-import type { Write } from '../../../../src/operations/writes/index.ts';
+import type { Write } from '../../../../src/operations/write-counts/index.ts';
 
 const BY_KEY = { groupBy: ['key'], depth: 0 } as const;
 

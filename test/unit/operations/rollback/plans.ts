@@ -4,7 +4,7 @@ import {
   type RollbackOptions,
   type RollbackTarget,
 } from '../../../../src/operations/rollback/index.ts';
-import { preflight, type PreflightDependencies } from '../../../../src/operations/writer/index.ts';
+import { preflight, type PreflightDependencies } from '../../../../src/operations/guarded-writer/index.ts';
 import { ALL } from '../history/fake-store.ts';
 import type { WatchedStore } from './store.ts';
 

@@ -3,7 +3,7 @@ import { Readable } from 'node:stream';
 import { inspect } from 'node:util';
 import { describe, expect, it } from 'vitest';
 import { prefixRange } from '../../../../../src/base/index.ts';
-import { deleteSaved } from '../../../../../src/operations/edit/index.ts';
+import { deleteSaved } from '../../../../../src/operations/key-edits/index.ts';
 import type { Init, TxnRequest } from '../../../../../src/protocol/wire/index.ts';
 import { bytes, denied, rpcError, text } from '../../../../support/key-store.ts';
 import { printedCommands } from '../../../../support/printed-commands.ts';

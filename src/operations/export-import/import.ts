@@ -1,0 +1,234 @@
+import { assert, hasPrefix, prefixRange, quote } from '../../base/index.ts';
+import { List } from '../../base/list.ts';
+import type { Spool } from '../../base/spool.ts';
+import { type Packing, SpooledList } from '../../base/spooled-list.ts';
+import { OperationError } from '../../base/operation-error.ts';
+import { Renaming } from '../keys/index.ts';
+import {
+  type GuardedChange,
+  openStore,
+  type Outcome,
+  preflight,
+  type PreflightDependencies,
+  writeChanges,
+  type WriteStore,
+} from '../guarded-writer/index.ts';
+import type { Entry } from './format.ts';
+import { isKubernetesObject, kubernetesWarning, lockWarning, looksLikeLock } from './import-warnings.ts';
+import { guardLeases, type LeaseOptions } from './leases.ts';
+import { type Finding, preview } from './preview.ts';
+import { requireUniqueKeys } from './unique-keys.ts';
+
+const MAX_EXAMPLES = 3;
+
+interface ImportDependencies extends PreflightDependencies {
+  /** Holds the keys of the input until they are written. */
+  readonly spool: Spool;
+  readonly onProgress: (step: 'comparing' | 'writing', done: number, total: number) => void;
+}
+
+export interface ImportOptions extends LeaseOptions {
+  readonly fromPrefix: Uint8Array;
+  readonly toPrefix: Uint8Array;
+  readonly ifExists: 'fail' | 'skip' | 'replace';
+  /** If `ifExists` is `fail`, still accepts keys that exist with the same content. */
+  readonly resume: boolean;
+}
+
+/** The number of keys for each outcome of an import. */
+export interface ImportReport {
+  readonly added: number;
+  readonly replaced: number;
+  readonly equal: number;
+  /** Keys that differ and are left as they are. */
+  readonly skipped: number;
+}
+
+/** The maps and lists of the input that become one value each: their number, and the first few. */
+interface NestedValues {
+  count: number;
+  readonly examples: Entry[];
+}
+
+export interface ImportPlan {
+  readonly report: ImportReport;
+  /** The number of keys that are not imported because they belong to a lock, or because their lease is gone. */
+  readonly leftOut: number;
+  readonly renaming: Renaming;
+  /** The first few keys, as they are written. */
+  readonly firstKeys: readonly Uint8Array[];
+  readonly nested: NestedValues;
+  /** Why the plan cannot be applied. */
+  readonly refusal: OperationError | undefined;
+  /** Set if the import has to fail after it has written the other keys. */
+  readonly incompleteness: OperationError | undefined;
+  readonly store: WriteStore;
+  readonly changes: List<GuardedChange>;
+}
+
+/** A TTL or a lease ID of 0 encodes "none", because no real lease has either. */
+const entryPacking: Packing<Entry> = {
+  pack: ({ key, value, ttl = 0n, lease = 0n }) => ({ bytes: [key, value], numbers: [ttl, lease] }),
+  unpack: (fields) => ({
+    key: fields.bytes(),
+    value: fields.bytes(),
+    ttl: fields.number() || undefined,
+    lease: fields.number() || undefined,
+  }),
+};
+
+/**
+ * Checks the whole input and compares it with the store. Changes nothing.
+ * @throws OperationError `invalid-export`, `invalid-prefix`
+ */
+export async function planImport(
+  { access, spool, onWarning, onProgress }: ImportDependencies,
+  input: AsyncIterable<readonly Entry[]>,
+  options: ImportOptions,
+): Promise<ImportPlan> {
+  const { all, hasLocks, hasLeaseIds, hasObjects, nested, renaming } = await collect(input, spool, options);
+  const [first = prefixRange(options.toPrefix)] = all;
+  const store = await openStore({ access, onWarning }, first.key);
+  const { entries, expired, warnings } = hasLeaseIds
+    ? await guardLeases(store, all, options)
+    : { entries: all, expired: 0, warnings: [] };
+  const findings = await preview(store, entries, (done) => onProgress('comparing', done, entries.length));
+  const report = reportOf(findings, options);
+  const changes = changesOf(entries, findings, options);
+  const refusal = refusalOf(report, options);
+  const doubts = [
+    ...warnings,
+    refusal === undefined && hasLocks ? lockWarning(changes) : undefined,
+    refusal === undefined && hasObjects ? kubernetesWarning(changes) : undefined,
+  ];
+  for (const doubt of doubts) if (doubt !== undefined) onWarning(doubt);
+  const incompleteness = expired > 0 && options.expiredLeases === 'fail' ? expiredError(expired) : undefined;
+  const firstKeys = Array.from(entries.slice(0, MAX_EXAMPLES), ({ key }) => Buffer.from(key));
+  const leftOut = all.length - entries.length;
+  return { report, leftOut, renaming, firstKeys, nested, refusal, incompleteness, store, changes };
+}
+
+/** Stores the keys under their new names, and notes which checks they need. */
+async function collect(input: AsyncIterable<readonly Entry[]>, spool: Spool, options: ImportOptions) {
+  // The keys are needed several times, and parsing the text costs more than all other steps together.
+  const parsed = new SpooledList(entryPacking, spool);
+  const found = { hasLocks: false, hasLeaseIds: false, hasObjects: false };
+  const nested: NestedValues = { count: 0, examples: [] };
+  const renaming = new Renaming(options.fromPrefix, options.toPrefix);
+  const hasPrefixes = options.fromPrefix.length > 0 || options.toPrefix.length > 0;
+  for await (const batch of input) {
+    for (const entry of hasPrefixes ? renamed(batch, options, renaming) : batch) {
+      found.hasLocks ||= looksLikeLock(entry);
+      found.hasLeaseIds ||= entry.lease !== undefined;
+      found.hasObjects ||= isKubernetesObject(entry);
+      if (entry.nested !== undefined && nested.count++ < MAX_EXAMPLES) nested.examples.push(entry);
+      parsed.push(entry);
+    }
+  }
+  const all = parsed.items();
+  requireUniqueKeys(all);
+  if (all.length === 0 && options.fromPrefix.length > 0) {
+    throw new OperationError('invalid-prefix', `no key of the export begins with ${quote(options.fromPrefix)}`);
+  }
+  return { all, nested, renaming, ...found };
+}
+
+function changesOf(
+  entries: List<Entry>,
+  findings: readonly Finding[],
+  { ifExists }: ImportOptions,
+): List<GuardedChange & Entry> {
+  const isWritten = (at: number): boolean =>
+    findings[at]?.kind === 'new' || (findings[at]?.kind === 'differs' && ifExists !== 'skip');
+  return new List((at) => at, entries.length).filter(isWritten).map((at) => {
+    const [entry, finding] = [entries.at(at), findings[at]];
+    assert(entry !== undefined && finding !== undefined && finding.kind !== 'equal', 'the key is written');
+    const { key, value, ttl, lease = finding.lease } = entry;
+    return { key, value, ttl, modRevision: finding.modRevision, lease, currentLease: finding.lease };
+  });
+}
+
+const expiredError = (count: number): OperationError =>
+  new OperationError('lease-expired', `keys are left out because their lease is gone: ${count}`, {
+    details: [
+      'hint: to write them without a lease, so that they never expire, add --expired-leases=permanent --resume',
+      'hint: to accept that they are left out, add --expired-leases=skip',
+    ],
+  });
+
+/**
+ * Checks that a plan can be written: that it is not refused, that it fits under the quota, and that the user may write
+ * its keys. Changes no key.
+ * @throws OperationError `exists`, `no-space`; ClientError
+ */
+export async function checkImport(
+  dependencies: ImportDependencies,
+  { refusal, store, changes }: ImportPlan,
+  isDryRun = false,
+): Promise<void> {
+  if (refusal !== undefined) throw refusal;
+  await preflight(dependencies, store, changes, { isDryRun });
+}
+
+/**
+ * Writes the keys of a plan that `checkImport` has accepted, and stops at the first conflict.
+ * @param signal stops the import between two transactions, so that the reported progress is exact
+ */
+export async function applyImport(
+  { onProgress }: ImportDependencies,
+  { store, changes }: ImportPlan,
+  signal?: AbortSignal,
+): Promise<Outcome & { readonly written: number }> {
+  let written = 0;
+  const onWritten = (batch: readonly GuardedChange[]): void =>
+    onProgress('writing', (written += batch.length), changes.length);
+  onWritten([]);
+  return { ...(await writeChanges(store, changes, { signal, onWritten })), written };
+}
+
+/** Yields the keys with the prefix to import, under their new names. */
+function* renamed(
+  entries: Iterable<Entry>,
+  { fromPrefix, toPrefix }: ImportOptions,
+  renaming: Renaming,
+): Generator<Entry, undefined> {
+  for (const entry of entries) {
+    if (!hasPrefix(entry.key, fromPrefix)) continue;
+    const key = Buffer.concat([toPrefix, entry.key.subarray(fromPrefix.length)]);
+    if (key.length === 0) {
+      throw new OperationError(
+        'invalid-prefix',
+        `the key ${quote(entry.key)} would be empty without its prefix: nothing was imported`,
+        {
+          details: ['hint: give --to-prefix=PREFIX'],
+        },
+      );
+    }
+    renaming.add(entry.key);
+    yield { ...entry, key };
+  }
+}
+
+function reportOf(findings: readonly Finding[], { ifExists }: ImportOptions): ImportReport {
+  const counts = { new: 0, differs: 0, equal: 0 };
+  for (const { kind } of findings) counts[kind]++;
+  const skipped = ifExists === 'skip' ? counts.differs : 0;
+  return { added: counts.new, replaced: counts.differs - skipped, equal: counts.equal, skipped };
+}
+
+function refusalOf(
+  { added, replaced, equal }: ImportReport,
+  { ifExists, resume }: ImportOptions,
+): OperationError | undefined {
+  const count = resume ? replaced : replaced + equal;
+  if (ifExists !== 'fail' || count === 0) return undefined;
+  const how = resume ? ' with other values or leases' : '';
+  const hint = resume ? '' : '; --resume continues an interrupted import';
+  return new OperationError(
+    'exists',
+    `${count} of the ${added + replaced + equal} keys exist${how}: nothing was imported`,
+    {
+      details: [`hint: --if-exists=skip leaves them as they are, --if-exists=replace replaces them${hint}`],
+    },
+  );
+}

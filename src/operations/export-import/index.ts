@@ -1,0 +1,15 @@
+/** export-import/: exports and imports keys. */
+export { type DecodedLines, exportKeys, type ExportOptions } from './export.ts';
+export { escapeNonAscii } from './format.ts';
+export {
+  applyImport,
+  checkImport,
+  type ImportOptions,
+  type ImportPlan,
+  type ImportReport,
+  planImport,
+} from './import.ts';
+export { expiredLeases, isLockKey, latin1 } from './leases.ts';
+export { childKey } from './mapping/keys.ts';
+export { readInput } from './read-input.ts';
+export { requireUniqueKeys } from './unique-keys.ts';
