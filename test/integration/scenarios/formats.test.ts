@@ -84,7 +84,7 @@ async function runTrial(
   return running;
 }
 
-async function checkTrial(names: Names, trial: Trial): Promise<void> {
+async function expectTrial(names: Names, trial: Trial): Promise<void> {
   const { tool, format } = names;
   if (trial.setup !== undefined) await runOffline('etcdutl', wordsOf(trial.setup));
   // In the first seconds, the members do not consider each other healthy yet.
@@ -106,7 +106,7 @@ describeAlone('formats', (scene) => {
       const names = await namesOf(scene, format);
       for (const [tool, , trialsOf] of tools) {
         for (const trial of Object.values(trialsOf({ ...names, tool })))
-          if (trial.since === undefined || scene.since(trial.since)) await checkTrial({ ...names, tool }, trial);
+          if (trial.since === undefined || scene.since(trial.since)) await expectTrial({ ...names, tool }, trial);
       }
     });
 

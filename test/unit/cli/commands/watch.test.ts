@@ -182,7 +182,7 @@ describe('watch -i', () => {
 
 it('watch --initial notices a restore after which the same revision has another value', async () => {
   const store = new KeyStore({ a: 'before' });
-  store.onIdle.push(() => (store.replace({ a: 'after' }), canceled as object));
+  store.onIdle.push(() => (store.replace({ a: 'after' }), canceled));
   expect((await runCli(['watch', 'a', '--initial'], store.client)).out).toBe('PUT\na\nbefore\nPUT\na\nafter\n');
 });
 

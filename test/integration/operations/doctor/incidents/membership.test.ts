@@ -193,9 +193,7 @@ async function withDifferentData(scene: Scene, fileOf: (host: Host) => string): 
   for (const host of hosts) {
     await host.wipe();
     const flags = `--name=${host.name} --initial-cluster=${initialCluster(hosts)} --initial-advertise-peer-urls=${host.peerUrl}`;
-    await scene.paste(
-      `etcdutl snapshot restore ${shellQuote(fileOf(host))} --data-dir=${shellQuote(host.dataDir)} ${flags}`,
-    );
+    await scene.paste(`etcdutl snapshot restore '${fileOf(host)}' --data-dir='${host.dataDir}' ${flags}`);
   }
   for (const host of hosts) host.start();
   await scene.settles();
@@ -240,10 +238,9 @@ describeIncidents('the data of a member has to be replaced', [
       const help = await scene.paste(commandIn(fix, 'help recovery'));
       const restore = /^ +(etcd\w+ snapshot restore now\.db .*)$/m.exec(help)?.[1] ?? 'false';
       for (const host of hosts) await host.stop();
+      const command = restore.replace('now.db', 'now-m3.db');
       for (const { name, dataDir } of hosts)
-        await scene.paste(
-          restore.replace('now.db', 'now-m3.db').replace('NAME', name).replace('DATA-DIR', shellQuote(dataDir)),
-        );
+        await scene.paste(command.replace('NAME', name).replace('DATA-DIR', shellQuote(dataDir)));
       for (const host of hosts) host.start();
       for (const host of hosts) expect(await host.go('get', 'm', '--prefix')).toBe('m1\na\nm2\na\nm3\na\n');
     },
