@@ -57,6 +57,9 @@ const project = (name: string) => ({
     pool: 'forks' as const,
     // The library warns about the lost locks that its tests cause. A larger young generation saves the long-lived workers time.
     execArgv: ['--disable-warning=EtcdError', ...(name === 'unit' ? ['--max-semi-space-size=64'] : [])],
+    // Keeps compiled modules between runs, by their content: `npx vitest --clearCache` removes them.
+    // Only the projects have this cache. vitest's main process crashes when it formats a stack with a cached module.
+    experimental: { fsModuleCache: true },
     setupFiles: [
       'test/support/environment/each-file.ts',
       ...(name.startsWith('unit') ? [] : ['test/support/budget/each-file.ts']),
@@ -87,7 +90,5 @@ export default defineConfig({
       reportsDirectory: 'coverage/unit',
     },
     reporters: ['default'],
-    // Keeps compiled modules between runs, by their content: `npx vitest --clearCache` removes them.
-    experimental: { fsModuleCache: true },
   },
 });
