@@ -51,9 +51,13 @@ export async function requireSameNames(
   revisions: readonly bigint[],
 ): Promise<void> {
   const reader = await openKeyReader({ ...deps, onWarning: () => undefined }, range.key);
-  if (!(await isBehindProxy(reader.source.client, reader.bounds()))) return;
+  const isProxy = await isBehindProxy(reader.source.client, reader.bounds());
+  // A proxy without an advertised URL looks like a member. So the keys that are at risk are looked up at every endpoint.
+  const sample = await (isProxy
+    ? sampleKeys(reader, [range, allKeys()], [0n, ...revisions])
+    : sampleKeys(reader, [range], [0n]));
+  if (!isProxy && sample.size === 0) return;
   const { eachRecord } = await import('../../offline/snapshot/index.ts');
-  const sample = await sampleKeys(reader, [range, allKeys()], [0n, ...revisions]);
   /** For each possible namespace, the sampled keys that the snapshot has in it. */
   const matches = new Map([['', new Set<Uint8Array>()]]);
   let recordsInRange = 0;
@@ -68,7 +72,7 @@ export async function requireSameNames(
   const [namespace, keys] = [...matches].reduce((best, next) => (next[1].size > best[1].size ? next : best));
   if (namespace !== '')
     throw unfit(database, `the proxy has the namespace ${quote(namespace)}, which does not apply to a snapshot`);
-  if (keys.size > 0) return;
+  if (keys.size > 0 || !isProxy) return;
   const doubt = 'the snapshot has none of the first keys that the proxy shows, so the proxy may have a namespace';
   if (recordsInRange === 0) throw unfit(database, doubt);
   deps.onWarning(`${doubt}. The keys are read from the snapshot without any namespace`);

@@ -18,10 +18,10 @@ const runningAt =
     });
 
 describeNewestEtcd('behind grpc-proxy --namespace', (release) => {
-  async function setUp() {
+  async function setUp(...proxyFlags: string[]) {
     const cluster = await startCluster({ release });
     const url = `http://${cluster.endpoints[0]}`;
-    const proxy = await grpcProxy(release.etcd, '--namespace=/team')([url]);
+    const proxy = await grpcProxy(release.etcd, '--namespace=/team', ...proxyFlags)([url]);
     const folder = mkdtempSync(join(tmpdir(), 'namespace-'));
     onTestFinished(() => (proxy.close(), rmSync(folder, { recursive: true }), cluster.stop()));
     return { url, direct: runningAt(url), proxied: runningAt(proxy.url), file: join(folder, 'backup.db') };
@@ -49,6 +49,15 @@ describeNewestEtcd('behind grpc-proxy --namespace', (release) => {
     expect((await direct('del /team/app/a')).out).toBe('1\n');
     await direct('compaction --latest');
     expect(await rollBack()).toMatchObject({ code: 1, err: expect.stringContaining('may have a namespace') });
+  });
+
+  it('rollback --from refuses a snapshot if the proxy passes the member list on', async () => {
+    const { url, proxied, file } = await setUp('--advertise-client-url=');
+    expect((await proxied('member list')).out).toContain(url);
+    await proxied('put /app/a v');
+    await proxied(`snapshot save ${file}`);
+    const { code, err } = await proxied(`rollback /app/ --prefix --from=${file} --yes`);
+    expect([code, err]).toEqual([1, expect.stringContaining('has the namespace "/team"')]);
   });
 
   it('the proxy and a member of its cluster are not taken for different clusters', async () => {
