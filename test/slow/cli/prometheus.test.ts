@@ -94,8 +94,8 @@ async function monitoredHost(release: EtcdRelease) {
     others: readonly Series[] = [],
   ): Promise<void> {
     const nowSeconds = Math.ceil(Date.now() / 1000);
-    const files = (await metricsPage()).match(/^node_textfile_mtime_seconds.*/gm) ?? [];
-    const series = [...(await scrape()), ...files].map((line) => {
+    const files = (await metricsPage()).match(/^node_textfile_.*/gm) ?? [];
+    const series = [...(names.includes('TextfileUnreadable') ? [] : await scrape()), ...files].map((line) => {
       const at = line.lastIndexOf(' ');
       const value = Number(line.slice(at)) - (/^\w+_timestamp_seconds/.test(line) ? nowSeconds : 0);
       return { series: line.slice(0, at), values: `${value}+0x${minutes}` };
@@ -175,8 +175,12 @@ function defineTests(release: EtcdRelease): void {
     const two = [reports('b', 300), reports('c', 300)];
     await expectAlerts(page.rules, 300, [], [reports('a', 300), ...two]);
     await expectAlerts(page.rules, 300, [alert], [reports('a', 60), ...two]);
+    const oldPod = { ...reports('b', 60), series: reports('b', 60).series.replace('{', '{pod="old",') };
+    await expectAlerts(page.rules, 300, [], [oldPod, ...two]);
     await shell(`missing-${page.cron}`);
     await expectAlerts(page.rules, 20, [alert], two);
+    await shell(`echo Incorrect Usage. ${page.cron}`);
+    await expectAlerts(page.rules, 20, ['TextfileUnreadable'], two);
   });
 
   it('node_exporter serves the files of several checks together, also of failed checks and odd names', async () => {
