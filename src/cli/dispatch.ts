@@ -2,6 +2,7 @@
 import { messageOf, printable, setPrintedV2Test } from '../base/index.ts';
 import { chooseContext } from './connection/index.ts';
 import type { Io } from './io/io.ts';
+import { hasTrait } from './io/release-traits.ts';
 import { readReplacedRelease } from './io/replaced-release.ts';
 import { chooseApi, guessOf, type Surroundings } from './program/choose-api.ts';
 import type { CommandNode } from './program/command-node.ts';
@@ -30,7 +31,7 @@ export const withChoiceOfApi =
     try {
       const io = withSetting(isEtcdctl ? withoutInvalidApi(processIo, argv) : processIo, isV2);
       // A printed command may be pasted without the alias, the variable or the context that has chosen v3 for this run.
-      if (api === '2' || io.replaces?.series === '3.3') setPrintedV2Test(existsInV2);
+      if (api === '2' || hasTrait(io.replaces, 'defaultsToV2')) setPrintedV2Test(existsInV2);
       const chosen = isV2(io) ? 2 : 3;
       const runner = chosen === 2 ? (await import('./v2/main.ts')).runV2 : runV3;
       const run = (own: Io): Promise<number> => runner(tool, argv, own, openClient);

@@ -56,7 +56,11 @@ async function runV3(
   const program = TreeCommand.program(tool, async (command, parsed) => {
     isGo = isGoCommandLine(tool.name, nameOf(command.path), parsed.invocation.given);
     const chosen = withChosenEndpoints(io, command.definition ?? {}, isGo, parsed);
-    exitCode = await runSelected({ io, notices, openClient }, command, chosen);
+    const line =
+      isGo && io.replaces !== undefined && tool.name === 'etcdctl'
+        ? (await import('./program/imitation.ts')).withImitation(io, nameOf(command.path), chosen)
+        : { io, parsed: chosen };
+    exitCode = await runSelected({ io: line.io, notices, openClient }, command, line.parsed);
   });
   try {
     if ((argv[0] === '__complete' || argv[0] === '__completeNoDesc') && argv.length > 1)

@@ -4,10 +4,11 @@ import { describe, expect, it } from 'vitest';
 import { allCases, type SuiteName, suites } from './cases/index.ts';
 import { checklist, ERROR_ROWS } from './checklist/index.ts';
 import { claimants, differences } from './differences/index.ts';
+import { CHANGES } from './differences/release-33.ts';
 import { nameOf } from './harness/case.ts';
 import { Recording } from './harness/recording.ts';
 import { ruleNames } from './harness/rules.ts';
-import { versionDifferences } from './harness/versions.ts';
+import { versionDifference, versionDifferences } from './harness/versions.ts';
 import { uncovered } from './uncovered.ts';
 
 const covered = new Set(allCases.flatMap((parityCase) => parityCase.covers));
@@ -81,6 +82,13 @@ describe('the deliberate differences', () => {
     const rows = new Set([...page.matchAll(/^\| (.*?) \| .* \| .* \|$/gm)].map(([, what]) => what));
     expect(rows.size).toBeGreaterThan(30);
     expect(differences.filter(({ row }) => !rows.has(row)).map(({ id, row }) => `${id}: ${row}`)).toEqual([]);
+  });
+
+  it('every difference from a replaced release is listed in docs/start/switching.md', () => {
+    const page = readFileSync('docs/start/switching.md', 'utf8');
+    const section = /## What does not carry over(.*?)\n## /s.exec(page)![1]!.replace(/\s+/g, ' ');
+    const excuses = [...versionDifferences.map(versionDifference), ...CHANGES.filter(({ aspects }) => aspects)];
+    expect(excuses.filter(({ listed }) => !listed || !section.includes(listed))).toEqual([]);
   });
 
   it('no parity case belongs to two deliberate differences', () => {

@@ -1,6 +1,7 @@
 import { childController, formatMs, printable, systemClock } from '../../base/index.ts';
 import type { Client } from '../../client/index.ts';
 import { directoryOf, Mutex, oldest, openSession, type Session } from '../../client/concurrency/index.ts';
+import { hiddenVariables, imitates } from '../io/release-traits.ts';
 import { defineCommand } from '../program/command.ts';
 import type { Context } from '../program/context.ts';
 import { badArgs, CliError } from '../errors/errors.ts';
@@ -123,10 +124,14 @@ async function runHolding(context: Context, { mutex, session, unlock }: Held, ex
   const warn = (): void => context.note('Warning: the lock was lost while the command runs: its lease is gone');
   session.lost.addEventListener('abort', warn);
   const exit = await context.io.runChild(exec, {
-    env: { ETCD_LOCK_KEY: mutex.key, ETCD_LOCK_REV: String(mutex.header?.revision ?? 0n) },
+    env: {
+      ...hiddenVariables(context.io.imitated),
+      ETCD_LOCK_KEY: mutex.key,
+      ETCD_LOCK_REV: String(mutex.header?.revision ?? 0n),
+    },
   });
   session.lost.removeEventListener('abort', warn);
-  const failure = failureOf(exit);
+  const failure = failureOf(exit, imitates(context.io, 'lockHidesExitCode'));
   try {
     await unlock();
   } catch (error) {
@@ -140,10 +145,10 @@ async function runHolding(context: Context, { mutex, session, unlock }: Held, ex
 const killedExitCode = 255;
 
 /** Returns the command's failure in Go's wording, which scripts may match, or undefined if it succeeded. */
-function failureOf({ code, signal, startError }: ChildExit): CliError | undefined {
+function failureOf({ code, signal, startError }: ChildExit, hidesExitCode: boolean): CliError | undefined {
   if (startError !== undefined) return new CliError(ExitCode.Error, startError);
-  if (signal !== undefined) return new CliError(killedExitCode, `signal: ${signal}`);
-  return code === 0 ? undefined : new CliError(code, `exit status ${code}`);
+  if (signal !== undefined) return new CliError(hidesExitCode ? ExitCode.Error : killedExitCode, `signal: ${signal}`);
+  return code === 0 ? undefined : new CliError(hidesExitCode ? ExitCode.Error : code, `exit status ${code}`);
 }
 
 export const command = defineCommand({

@@ -11,6 +11,8 @@ export const ExitCode = {
   BadFeature: 4,
   /** The server cancelled a watch, or a snapshot could not be saved. */
   Interrupted: 5,
+  /** In etcdctl 3.3, a snapshot or a restored directory could not be written. */
+  Io: 6,
   /** `salvage` wrote a snapshot whose values could not be verified by a checksum. */
   Unverified: 6,
   /** `salvage` wrote a snapshot that may differ from the member's original data. */

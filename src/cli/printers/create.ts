@@ -1,7 +1,7 @@
 import { badFeature } from '../errors/errors.ts';
 import type { Io } from '../io/io.ts';
 import { styles, wantsColor } from '../io/colors.ts';
-import { layoutOf, type Paint, type PrinterOptions } from './options.ts';
+import { layoutHas, layoutOf, type Paint, type PrinterOptions } from './options.ts';
 import type { Format, Printer, PrinterFactory, PrinterMethod } from './printer.ts';
 
 /** The printer of an output format. */
@@ -19,7 +19,7 @@ export interface FormatPrinter {
  * @throws {CliError} exit code 4 if the format does not support one of `wanted`
  */
 export async function createPrinter(
-  io: Pick<Io, 'stdout' | 'stderr' | 'env' | 'replaces'>,
+  io: Pick<Io, 'stdout' | 'stderr' | 'env' | 'replaces' | 'imitated'>,
   settings: { readonly format: Format; readonly hex: boolean },
   wanted: readonly PrinterMethod[],
   isOwn = false,
@@ -32,6 +32,8 @@ export async function createPrinter(
   const options: PrinterOptions = {
     isOldLayout: layout !== '3.7',
     isLayout33: layout === '3.3',
+    isHealthyOnStderr: layoutHas(io, 'healthyOnStderr'),
+    imitated: io.imitated,
     out: escapes ? (await import('./escaping-writer.ts')).escapingWriter(io.stdout, format) : io.stdout,
     err: io.stderr,
     hex: settings.hex,

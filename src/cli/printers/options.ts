@@ -1,4 +1,5 @@
 import type { Io } from '../io/io.ts';
+import { imitates } from '../io/release-traits.ts';
 
 /** The options of a format's printer. */
 export interface PrinterOptions {
@@ -11,6 +12,10 @@ export interface PrinterOptions {
   readonly isOldLayout?: boolean;
   /** Whether the output also omits the fields that etcdctl 3.4 added. */
   readonly isLayout33?: boolean;
+  /** Whether `simple` prints healthy endpoints on stderr too. */
+  readonly isHealthyOnStderr?: boolean;
+  /** The release whose JSON is imitated. */
+  readonly imitated?: Io['imitated'];
   /** The width of the output, if it is a terminal. */
   readonly columns: number | undefined;
   /** The terminal reports no size, so tables are neither wrapped nor split. */
@@ -37,3 +42,12 @@ export interface Writer {
  */
 export const layoutOf = ({ env, replaces }: Pick<Io, 'env' | 'replaces'>): string =>
   env['ETCDCTL_LAYOUT'] || (replaces !== undefined && replaces.series !== '3.6' ? replaces.series : '3.7');
+
+/** Asks for a trait that the layout of 3.3 has too. The imitated release decides, unless ETCDCTL_LAYOUT names another. */
+export function layoutHas(
+  io: Pick<Io, 'env' | 'replaces' | 'imitated'>,
+  trait: 'healthyOnStderr' | 'defragOmitsDuration',
+): boolean {
+  const layout = layoutOf(io);
+  return layout === io.imitated?.series ? imitates(io, trait) : layout === '3.3';
+}

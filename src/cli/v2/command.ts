@@ -2,6 +2,7 @@ import type { V2Client } from '../../client/v2/index.ts';
 import { CliError } from '../errors/errors.ts';
 import type { FlagSpecs, FlagValues } from '../flags/index.ts';
 import type { Io } from '../io/io.ts';
+import { hasTrait } from '../io/release-traits.ts';
 import type { Context } from '../program/context.ts';
 import type { Globals } from './globals.ts';
 
@@ -48,7 +49,7 @@ export const ERROR_PREFIX = 'Error:  ';
 
 /** The error of a command for keys that lacks an argument. etcdctl 3.5 has changed its exit code. */
 export const missingArgument = ({ replaces }: Io, what: string): CliError =>
-  new CliError(replaces?.series === '3.5' ? 128 : V2Exit.Failure, `${ERROR_PREFIX}${what} required`);
+  new CliError(hasTrait(replaces, 'v2ExitsWithBadArgs') ? 128 : V2Exit.Failure, `${ERROR_PREFIX}${what} required`);
 
 export function checkCount({ args }: Call, count: number, message = 'No arguments accepted'): void {
   if (args.length !== count) throw new CliError(V2Exit.Failure, message);

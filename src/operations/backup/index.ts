@@ -6,7 +6,7 @@ export { type CurrentSnapshot, downloadCurrent, DOWNLOADS_PER_PICK, lagOf, MAX_D
 export { download, type OnProgress, type SnapshotTarget } from './download.ts';
 export { BackupError } from './errors.ts';
 export { type KeptSnapshot, listBackups } from './list.ts';
-export { PartFile } from './part-file.ts';
+export { PartFile, PartFileError } from './part-file.ts';
 export { type BackupOptions, saveBackup, type SavedSnapshot } from './save.ts';
 export { requireSameHistory, savedKeys } from './safety-copy.ts';
 export { requireSameNames } from './proxy-names.ts';

@@ -27,6 +27,16 @@ function discardAbandoned(files: FileSystem, path: string): void {
     if (systemClock.wallMs() - (localDisk.modifiedMs(part) ?? Infinity) > ABANDONED_MS) discardTree(files, part);
 }
 
+/** The file could not be created, or could not get its final name. The message is etcdctl's. */
+export class PartFileError extends Error {
+  readonly step: 'open' | 'rename';
+
+  constructor(step: 'open' | 'rename', paths: string, cause: unknown) {
+    super(`could not ${step} ${paths} (${messageOf(cause)})`, { cause });
+    this.step = step;
+  }
+}
+
 /**
  * A file that only its owner can access, and that appears under its name only when it is complete:
  * the data is written to `<name>.part`, synced and renamed. After `commit`, `discard` does nothing.
@@ -50,7 +60,7 @@ export class PartFile {
     this.#sync = new EarlySync(file);
   }
 
-  /** @throws Error with etcdctl's message */
+  /** @throws PartFileError */
   static create(files: FileSystem, path: string): PartFile {
     const partPath = `${path}.part`;
     try {
@@ -62,7 +72,7 @@ export class PartFile {
       const ownPath = isTaken ? `${path}.${crypto.randomUUID()}.part` : partPath;
       return new PartFile(files, path, ownPath, files.open(ownPath, 'create'));
     } catch (error) {
-      throw new Error(`could not open ${partPath} (${messageOf(error)})`, { cause: error });
+      throw new PartFileError('open', partPath, error);
     }
   }
 
@@ -111,7 +121,7 @@ export class PartFile {
       this.#files.rename(this.#partPath, path);
       this.#isGone = true;
     } catch (error) {
-      throw new Error(`could not rename ${this.#partPath} to ${path} (${messageOf(error)})`, { cause: error });
+      throw new PartFileError('rename', `${this.#partPath} to ${path}`, error);
     }
   }
 

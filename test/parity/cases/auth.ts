@@ -95,7 +95,6 @@ export const permissionCases: readonly Case[] = [
     line: 'etcdctl --user alice:alicepw endpoint health',
     rules: ['durations'],
     covers: ['B-051'],
-    versions: ['healthy is said on stderr'],
   },
   {
     on: 'auth',

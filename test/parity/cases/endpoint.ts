@@ -7,20 +7,16 @@ const SEED = 'etcdctl put a 1';
 const ARRIVAL = ['durations', 'any order of lines', 'any order of objects', 'any order of blocks'] as const;
 
 const healthCases: readonly Case[] = [
-  ...inEveryFormat(
-    76,
-    { line: 'etcdctl endpoint health', rules: ['durations'] },
-    { simple: { versions: ['healthy is said on stderr'] } },
-  ),
+  ...inEveryFormat(76, { line: 'etcdctl endpoint health', rules: ['durations'] }),
   ...inEveryFormat(
     76,
     { line: `etcdctl endpoint health ${ONE_DEAD}`, rules: ARRIVAL },
-    { simple: { versions: ['healthy is said on stderr'], covers: ['row 61'] } },
+    { simple: { covers: ['row 61'] } },
   ),
   ...inEveryFormat(
     76,
     { line: `etcdctl endpoint health --cluster`, on: 'three', rules: ARRIVAL },
-    { simple: { versions: ['healthy is said on stderr'], covers: ['B-052'] } },
+    { simple: { covers: ['B-052'] } },
   ),
   ...inEveryFormat(76, {
     name: 'endpoint health with an alarm',
@@ -33,7 +29,6 @@ const healthCases: readonly Case[] = [
     line: 'etcdctl endpoint health ignored',
     covers: ['B-051'],
     rules: ['durations'],
-    versions: ['healthy is said on stderr'],
   },
   {
     line: 'etcdctl endpoint health --endpoints=$DEAD --command-timeout=500ms',
@@ -51,43 +46,32 @@ const statusCases: readonly Case[] = [
     81,
     { line: 'etcdctl endpoint status', setup: SEED, rules: ['database size', 'raft index'] },
     {
-      simple: { versions: ['sixteen columns of status'] },
-      fields: { versions: ['more fields of status'] },
-      table: { versions: ['sixteen columns of status'] },
       protobuf: { covers: ['row 14'] },
     },
   ),
-  ...inEveryFormat(
-    81,
-    { line: `etcdctl endpoint status ${ENDPOINTS}`, on: 'three', rules: ['database size', 'raft index'] },
-    {
-      simple: { versions: ['sixteen columns of status'] },
-      fields: { versions: ['more fields of status'] },
-      table: { versions: ['sixteen columns of status'] },
-    },
-  ),
+  ...inEveryFormat(81, {
+    line: `etcdctl endpoint status ${ENDPOINTS}`,
+    on: 'three',
+    rules: ['database size', 'raft index'],
+  }),
   {
     line: 'etcdctl endpoint status --cluster -w table',
     on: 'three',
     rules: ['database size', 'raft index'],
-    versions: ['sixteen columns of status'],
     covers: ['B-054'],
   },
   {
     line: `etcdctl endpoint status ${ONE_DEAD}`,
     rules: ['database size', 'raft index'],
-    versions: ['sixteen columns of status'],
     covers: ['B-053'],
   },
   {
     line: `etcdctl endpoint status ${ONE_DEAD} -w table`,
     rules: ['database size', 'raft index'],
-    versions: ['sixteen columns of status'],
     covers: ['B-053'],
   },
   {
     line: 'etcdctl endpoint status --endpoints=$DEAD --command-timeout=500ms -w json',
-    versions: ['no endpoints are null'],
     covers: ['B-053'],
   },
   {
@@ -102,59 +86,45 @@ const statusCases: readonly Case[] = [
     line: 'etcdctl endpoint status',
     prepare: [['maintenance/alarm', { action: 'ACTIVATE', memberID: '17975581944271693515', alarm: 'NOSPACE' }]],
     rules: ['database size', 'raft index'],
-    versions: ['sixteen columns of status'],
     covers: ['B-053'],
   },
   {
     line: 'etcdctl endpoint status --hex -w fields',
     rules: ['database size', 'raft index'],
-    versions: ['more fields of status', 'hex in fields'],
+    versions: ['hex in fields'],
     covers: ['B-053', 'A-004'],
   },
 ];
 
 const hashCases: readonly Case[] = [
-  ...inEveryFormat(
-    86,
-    { line: 'etcdctl endpoint hashkv', setup: SEED, rules: ['hash'] },
-    {
-      simple: { versions: ['revision of the hash'] },
-      fields: { versions: ['revision of the hash'] },
-      table: { versions: ['revision of the hash'] },
-    },
-  ),
+  ...inEveryFormat(86, { line: 'etcdctl endpoint hashkv', setup: SEED, rules: ['hash'] }),
   {
     line: 'etcdctl endpoint hashkv --cluster',
     on: 'three',
     // The health check makes a linearizable read at each member, so each has applied the put.
     setup: `${SEED}; etcdctl endpoint health --cluster`,
     rules: ['hash'],
-    versions: ['revision of the hash'],
     covers: ['B-056'],
   },
   {
     line: 'etcdctl endpoint hashkv --rev=$R',
     setup: `${SEED}; R=$(revision); etcdctl put b 1`,
     rules: ['hash'],
-    versions: ['revision of the hash'],
     covers: ['B-057'],
   },
   { line: 'etcdctl endpoint hashkv --rev=999999', covers: ['B-057'] },
   {
     line: `etcdctl endpoint hashkv ${ONE_DEAD}`,
     rules: ['hash'],
-    versions: ['revision of the hash'],
     covers: ['B-055'],
   },
   {
     line: `etcdctl endpoint hashkv ${ONE_DEAD} -w fields`,
     rules: ['hash'],
-    versions: ['revision of the hash'],
     covers: ['B-055'],
   },
   {
     line: 'etcdctl endpoint hashkv --endpoints=$DEAD --command-timeout=500ms -w json',
-    versions: ['no endpoints are null'],
     covers: ['B-055'],
   },
 ];

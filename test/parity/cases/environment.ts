@@ -77,7 +77,6 @@ export const environmentCases: readonly Case[] = [
     line: 'ETCDCTL_CLUSTER=true etcdctl endpoint health',
     on: 'three',
     rules: ['durations', 'any order of lines'],
-    versions: ['healthy is said on stderr'],
     covers: ['E-022'],
   },
   { line: 'ETCDCTL_CLUSTER=true etcdctl member list', covers: ['E-022'] },

@@ -107,7 +107,6 @@ export const tlsCases: readonly Case[] = [
     on: 'mtls',
     line: 'etcdctl endpoint health --cluster',
     rules: ['durations'],
-    versions: ['healthy is said on stderr'],
     covers: ['B-052'],
   },
   { on: 'mtls', line: `etcdctl get x --cacert other-ca.crt ${SHORT}`, covers: ['A-016', 'row 46'] },

@@ -25,7 +25,6 @@ export const lockCases: readonly Case[] = [
     line: 'etcdctl lock n -- sh -c "exit 7"',
     covers: ['B-069', 'row 64'],
     after: KEYS,
-    versions: ['exit code of the command'],
   },
   { line: 'etcdctl lock n true', covers: ['B-069'], after: KEYS },
   {
@@ -33,7 +32,7 @@ export const lockCases: readonly Case[] = [
     covers: ['B-069', 'E-033', 'E-034'],
   },
   { line: 'echo in | etcdctl lock n -- cat', covers: ['B-069'], name: 'lock gives its command no stdin' },
-  { line: "etcdctl lock n -- sh -c 'kill -9 $$'", covers: ['B-069'], versions: ['exit code of the command'] },
+  { line: "etcdctl lock n -- sh -c 'kill -9 $$'", covers: ['B-069'] },
   { line: 'etcdctl lock n -- /nonexistent', covers: ['B-069'] },
   {
     name: 'lock that waits for its turn',

@@ -32,7 +32,7 @@ function disarmed(): { stdout: string } {
   return { stdout: `${header}"MemberID" : 17975581944271693515\n"AlarmType" : NOSPACE\n\n` };
 }
 
-const TOOK = { versions: ['defragmentation took'], rules: ['durations'] } as const;
+const TOOK = { rules: ['durations'] } as const;
 
 export const defragCases: readonly Case[] = [
   ...FORMATS.map((format): Case => ({ line: `etcdctl defrag -w ${format}`, covers: ['D-207', 'B-046'], ...TOOK })),
@@ -43,7 +43,6 @@ export const defragCases: readonly Case[] = [
     on: 'three',
     covers: ['B-047'],
     rules: ['durations', 'any order of lines'],
-    versions: ['defragmentation took'],
   },
   { line: 'etcdctl defrag --endpoints=$EP3,$EP', on: 'three', covers: ['B-046'], ...TOOK },
   { line: 'etcdctl defrag --endpoints=$EP,$DEAD --command-timeout=4s', covers: ['B-046'], ...TOOK },

@@ -17,14 +17,14 @@ const RUNNING_LEARNER = [
   // The learner's acknowledgement has to reach the leader too.
   'sleep 1',
 ].join('\n');
-const WITHOUT_LEARNER_WORDS = ['a learner is added as learner'] as const;
 
 export const memberCases: readonly Case[] = [
-  ...inEveryFormat(
-    91,
-    { line: `etcdctl member add new --learner ${NEW}`, setup: AWAIT_ID, addsMember: true, after: LIST },
-    { simple: { versions: WITHOUT_LEARNER_WORDS } },
-  ),
+  ...inEveryFormat(91, {
+    line: `etcdctl member add new --learner ${NEW}`,
+    setup: AWAIT_ID,
+    addsMember: true,
+    after: LIST,
+  }),
   {
     line: 'etcdctl member add new --peer-urls=$NEW_PEER,http://127.0.0.5:2380',
     setup: 'await-typical-id $NEW_PEER http://127.0.0.5:2380',
@@ -64,16 +64,13 @@ export const memberCases: readonly Case[] = [
   { line: 'etcdctl member update 1234 --peer-urls=abc', covers: ['B-063'] },
   { line: 'etcdctl member update 1234 --peer-urls=http://127.0.0.9:2380', covers: ['B-063'] },
 
-  ...inEveryFormat(
-    106,
-    { line: 'etcdctl member list', on: 'three' },
-    { fields: { versions: ['revision 0 is left out'] } },
-  ),
-  ...inEveryFormat(
-    106,
-    { name: 'member list with a learner', line: 'etcdctl member list', setup: LEARNER, addsMember: true },
-    { fields: { versions: ['revision 0 is left out'] } },
-  ),
+  ...inEveryFormat(106, { line: 'etcdctl member list', on: 'three' }),
+  ...inEveryFormat(106, {
+    name: 'member list with a learner',
+    line: 'etcdctl member list',
+    setup: LEARNER,
+    addsMember: true,
+  }),
   { line: 'etcdctl member list ignored', covers: ['B-064'] },
   {
     line: 'etcdctl member list --hex -w json',
@@ -88,7 +85,7 @@ export const memberCases: readonly Case[] = [
   },
   {
     line: 'etcdctl member list --hex -w fields',
-    versions: ['revision 0 is left out', 'hex in fields'],
+    versions: ['hex in fields'],
     covers: ['B-064', 'A-004'],
   },
   { line: 'etcdctl member list --hex', covers: ['B-064', 'A-004'] },

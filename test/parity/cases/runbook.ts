@@ -7,8 +7,8 @@ import type { Case } from '../harness/case.ts';
 const REGISTRY = String.raw`printf 'k8s\000\n\f\n\002v1\022\006Secret' | etcdctl put /registry/secrets/default/secret1; etcdctl put /registry/pods/kube-system/kube-proxy-5vg8r pod; etcdctl put somekey v`;
 const TLS = '--cacert=ca.crt --cert=client.crt --key=client.key';
 const SIZES = ['database size', 'raft index'] as const;
-const STATUS = { rules: SIZES, versions: ['sixteen columns of status'] } as const;
-const HEALTH = { rules: ['durations', 'any order of lines'], versions: ['healthy is said on stderr'] } as const;
+const STATUS = { rules: SIZES } as const;
+const HEALTH = { rules: ['durations', 'any order of lines'] } as const;
 const covers = ['runbook'];
 
 export const runbookCases: readonly Case[] = [
@@ -67,7 +67,6 @@ export const runbookCases: readonly Case[] = [
     name: 'runbook: etcdctl defrag --cluster',
     line: 'etcdctl defrag --cluster',
     rules: ['durations', 'any order of lines'],
-    versions: ['defragmentation took'],
     covers,
   },
   { line: 'ETCDCTL_API=3 etcdctl --write-out=table endpoint status', ...STATUS, covers },
@@ -87,7 +86,6 @@ export const runbookCases: readonly Case[] = [
     on: 'mtls',
     line: 'unset ETCDCTL_ENDPOINTS; etcdctl --command-timeout=30s --endpoints=https://localhost:$PORT defrag',
     rules: ['durations'],
-    versions: ['defragmentation took'],
     covers,
   },
   { on: 'three', name: 'runbook: etcdctl member list -w table', line: 'etcdctl member list -w table', covers },

@@ -51,28 +51,20 @@ const BAD_REQUESTS = [
 ];
 
 export const txnCases: readonly Case[] = [
-  ...inEveryFormat(
-    16,
-    {
-      name: 'txn that succeeds',
-      line: 'etcdctl txn',
-      stdin: txn(['value("k1") = "v1"'], ['put k1 "over written"', 'get k1', 'del k2', 'del none']),
-      setup: SEED,
-      after: ALL,
-    },
-    { json: { versions: ['snake case in txn'] } },
-  ),
-  ...inEveryFormat(
-    16,
-    {
-      name: 'txn that fails',
-      line: 'etcdctl txn',
-      stdin: txn(['value("k1") = "other"'], ['put k1 x'], ['get --prefix k', 'put k2 y --prev-kv']),
-      setup: SEED,
-      after: ALL,
-    },
-    { json: { versions: ['snake case in txn'] } },
-  ),
+  ...inEveryFormat(16, {
+    name: 'txn that succeeds',
+    line: 'etcdctl txn',
+    stdin: txn(['value("k1") = "v1"'], ['put k1 "over written"', 'get k1', 'del k2', 'del none']),
+    setup: SEED,
+    after: ALL,
+  }),
+  ...inEveryFormat(16, {
+    name: 'txn that fails',
+    line: 'etcdctl txn',
+    stdin: txn(['value("k1") = "other"'], ['put k1 x'], ['get --prefix k', 'put k2 y --prev-kv']),
+    setup: SEED,
+    after: ALL,
+  }),
   ...inEveryFormat(16, { name: 'empty txn', line: 'etcdctl txn', stdin: '\n\n\n' }),
   { line: 'etcdctl txn x', covers: ['B-027', 'row 27'] },
   { line: 'etcdctl txn', covers: ['B-027', 'row 28'], name: 'txn of empty stdin' },

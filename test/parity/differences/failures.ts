@@ -16,6 +16,7 @@ export const failures: readonly DeliberateDifference[] = [
     reason: 'a member that is down is what the reader of the table looks for',
     cases: [/^etcdctl endpoint (status|hashkv) --endpoints=\$EP,\$DEAD --command-timeout=2s -w (fields|table)$/],
     aspects: ['stdout'],
+    peers: ['3.7'],
     ours: { stdout: /context deadline exceeded: connection refused/ },
   },
 ];

@@ -20,9 +20,11 @@ interface Change {
   readonly cases: RegExp;
   /** What is not compared. Without it, the case is not run. */
   readonly aspects?: readonly Aspect[];
+  /** With `aspects`: the words with which docs/start/switching.md lists the difference. */
+  readonly listed?: string;
 }
 
-const CHANGES: readonly Change[] = [
+export const CHANGES: readonly Change[] = [
   { reason: 'it does not end', cases: /^etcdctl (snapshot save s.db --endpoints=\$DEAD|watch w1 --rev=-1)/ },
   { reason: 'it has no progress request', cases: /^watch -i with (progress|lines that make no sense)$/ },
   {
@@ -36,26 +38,24 @@ const CHANGES: readonly Change[] = [
     reason: 'a snapshot is readable by all',
     cases: /^(etcdctl snapshot save s.db (-w \w+|--user root:rootpw)|snapshot save over mTLS)$/,
     aspects: ['after'],
-  },
-  {
-    reason: 'a failed snapshot has another exit code',
-    cases: /^etcdctl snapshot save \/nonexistent\/x.db$/,
-    aspects: ['exitCode'],
+    listed: 'mode 0600',
   },
   {
     reason: 'other wording',
     cases: /^etcdctl (get|--command-timeout=5 get x|member add x \S+)$/,
     aspects: ['messages'],
+    listed: 'wording of errors',
   },
   {
     reason: 'its error on the terminal ends with a full stop',
     cases: /^user add told two passwords$/,
     aspects: ['stdout'],
+    listed: 'wording of errors',
   },
 ];
 
-/** Deliberate differences that do not show: 3.3 does the same as ours, or ours with the layout as 3.3. */
-export const SAME_AS_33 = ['flag-over-variable', 'snapshot-of-several', 'row-of-a-dead-endpoint'];
+/** Deliberate differences that do not show: 3.3 does the same as ours. */
+export const SAME_AS_33 = ['flag-over-variable', 'snapshot-of-several'];
 
 const changesOf = (parityCase: Case): Change[] => CHANGES.filter(({ cases }) => cases.test(nameOf(parityCase)));
 

@@ -2,7 +2,7 @@
 import type { Series } from '../../support/binaries.ts';
 import type { Case, Expected, Since } from './case.ts';
 import { withoutExplanations } from './messages.ts';
-import { isInLayout, versionDifference } from './versions.ts';
+import { versionDifference } from './versions.ts';
 import type { Aspect, View } from './view.ts';
 
 export interface Mismatch {
@@ -23,7 +23,7 @@ export function compare(parityCase: Case, series: Series, theirs: View, ours: Vi
 export function staleVersions(parityCase: Case, series: Series, theirs: View, ours: View): string[] {
   const { versions = [] } = parityCase;
   return versions.filter((name) => {
-    if (!olderThan(series, versionDifference(name).since) || isInLayout(name, series)) return false;
+    if (!olderThan(series, versionDifference(name).since)) return false;
     const others = { ...parityCase, versions: versions.filter((other) => other !== name) };
     return compare(others, series, theirs, ours).length === 0;
   });
@@ -63,7 +63,7 @@ function project(parityCase: Case, series: Series, theirs: View, ours: View): [V
   let [left, right] = [theirs, ours];
   for (const name of parityCase.versions ?? []) {
     const difference = versionDifference(name);
-    if (!olderThan(series, difference.since) || isInLayout(name, series)) continue;
+    if (!olderThan(series, difference.since)) continue;
     left = difference.theirs?.(left) ?? left;
     right = difference.ours?.(right) ?? right;
   }

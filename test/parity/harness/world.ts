@@ -7,6 +7,7 @@ import type { EtcdCluster } from '../../support/etcd-server.ts';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { run, shellQuote, type RunResult } from '../../support/run.ts';
 import type { Case } from './case.ts';
+import { olderThan } from './compare.ts';
 import { chooseContext, usesContext, writeCurrentContext } from './context.ts';
 import { LINE_SCRIPTS, SETUP_SCRIPTS } from './scripts.ts';
 import { addressVariables, connectionFlags, variableOf } from './topology.ts';
@@ -136,10 +137,16 @@ export class World {
       `exec 1>&3 2>&4 ${parityCase.closedStdin ? '0<&-' : '0<&5'} 3>&- 4>&- 5<&-`,
       `PATH=${shellQuote(this.#path('bin'))}`,
       ...exported.map(([variable, value]) => `export ${variable}=${shellQuote(value)}`),
-      ...(this.#is33 && this.#isOurs ? ['export ETCDCTL_LAYOUT=3.3'] : []),
+      ...(this.#replaces(parityCase) ? [`export ETCDCTL_REPLACES=${this.cluster.options.release.version}`] : []),
       ...(this.#is33 && logsIn ? [`export ETCDCTL_DIAL_TIMEOUT=${LOGIN_TIMEOUT}`] : []),
       parityCase.line,
     ].join('\n');
+  }
+
+  /** Beside an old release, our etcdctl stands in for it, unless the case is too new for that release. */
+  #replaces({ since }: Case): boolean {
+    const { series } = this.cluster.options.release;
+    return this.#isOurs && olderThan(series, '3.6') && (since === undefined || !olderThan(series, since));
   }
 
   get #is33(): boolean {

@@ -28,9 +28,9 @@ describe('compare', () => {
 });
 
 describe('known differences between releases', () => {
-  const parityCase: Case = { ...CASE, versions: ['defragmentation took'] };
-  const theirs = { ...VIEW, stdout: 'Finished member[x]\n' };
-  const ours = { ...VIEW, stdout: 'Finished member[x]. took <duration>\n' };
+  const parityCase: Case = { ...CASE, versions: ['alarms as text'] };
+  const theirs = { ...VIEW, stdout: 'alarm:NOSPACE \n' };
+  const ours = { ...VIEW, stdout: 'alarm:NOSPACE\n' };
 
   it('the comparison with an older etcdctl ignores output that is known to have changed in a later release', () => {
     expect(compare(parityCase, '3.5', theirs, ours)).toEqual([]);
@@ -43,7 +43,7 @@ describe('known differences between releases', () => {
   });
 
   it('a test case that declares a difference between etcd releases is reported as stale if the outputs are equal', () => {
-    expect(staleVersions(parityCase, '3.5', theirs, theirs)).toEqual(['defragmentation took']);
+    expect(staleVersions(parityCase, '3.5', theirs, theirs)).toEqual(['alarms as text']);
     expect(staleVersions(parityCase, '3.7', theirs, theirs)).toEqual([]);
   });
 });

@@ -1,4 +1,5 @@
 import { ContextStore } from '../../connection/contexts/index.ts';
+import { hasTrait } from '../../io/release-traits.ts';
 import { defineCommand } from '../../program/command.ts';
 import { only } from '../../command-parts/arguments.ts';
 import { informOfVariables } from './variables.ts';
@@ -21,7 +22,7 @@ export const command = defineCommand({
     store.use(name);
     const text = name === '' ? 'No context is the current one\n' : `${name} is the current context\n`;
     context.print.outcome(text, { current: name });
-    if (name !== '' && context.io.replaces?.series === '3.3') context.note(V2_JOBS);
+    if (name !== '' && hasTrait(context.io.replaces, 'defaultsToV2')) context.note(V2_JOBS);
     informOfVariables(context);
   },
 });

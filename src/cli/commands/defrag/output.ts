@@ -10,7 +10,7 @@ import { type DefragResult, memberLabel } from '../../../operations/defrag/repor
 import { OperationError } from '../../../base/operation-error.ts';
 import { clusterAccess } from '../../command-parts/cluster-access.ts';
 import type { Context } from '../../program/context.ts';
-import { layoutOf } from '../../printers/options.ts';
+import { layoutHas } from '../../printers/options.ts';
 import { CliError, SilentExit } from '../../errors/errors.ts';
 import { ExitCode, interruptExitCode } from '../../errors/exit-codes.ts';
 import { statusLine } from '../../io/status-line.ts';
@@ -44,7 +44,7 @@ export function defragDependencies(
       show();
       timer = setInterval(show, 1000).unref();
     } else if (event.kind === 'defragmented') {
-      const took = layoutOf(io) === '3.3' ? '' : `. took ${formatMs(tookMs)}`;
+      const took = layoutHas(io, 'defragOmitsDuration') ? '' : `. took ${formatMs(tookMs)}`;
       say(`Finished defragmenting etcd member[${printable(endpoint)}]${took}`);
     } else if (showsRemarks(io)) context.note(`  ${name}: ${formatSize(sizeBefore)} -> ${formatSize(sizeAfter)}`);
   };
@@ -97,7 +97,7 @@ function reportMember(context: Context, { outcome, cause }: MemberFailure, summa
     result === 'busy'
       ? [`${name} is still defragmenting and cannot serve requests`, ...summary, hint]
       : [...cause.lines(), ...summary];
-  const took = layoutOf(context.io) === '3.3' ? '' : `. took ${formatMs(tookMs)}.`;
+  const took = layoutHas(context.io, 'defragOmitsDuration') ? '' : `. took ${formatMs(tookMs)}.`;
   context.note(`Failed to defragment etcd member[${endpoint}]${took} (${cause.message})`);
   for (const line of lines) context.note(`  ${line}`);
 }

@@ -1,3 +1,4 @@
+import { hasTrait } from '../../io/release-traits.ts';
 import type { Context } from '../../program/context.ts';
 import type { Finding } from './check-endpoint.ts';
 
@@ -10,7 +11,7 @@ export function asReplacedRelease(
   finding: Finding,
   { waitMs, hasExitCodes }: { readonly waitMs: number; readonly hasExitCodes: boolean },
 ): Finding {
-  const ignoresAlarms = ['3.3', '3.4'].includes(context.io.replaces?.series ?? '') && waitMs <= 0 && !hasExitCodes;
+  const ignoresAlarms = hasTrait(context.io.replaces, 'healthIgnoresAlarms') && waitMs <= 0 && !hasExitCodes;
   if (!ignoresAlarms || finding.health || finding.hasQuorum !== true) return finding;
   context.note(`Warning: ${finding.endpoint}: ${finding.error.trim()}`);
   return { ...finding, health: true, error: '' };

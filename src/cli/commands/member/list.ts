@@ -1,3 +1,4 @@
+import { imitates } from '../../io/release-traits.ts';
 import { defineCommand } from '../../program/command.ts';
 import { string } from '../../flags/index.ts';
 import { isSerializable } from '../get/get.ts';
@@ -16,6 +17,7 @@ export const command = defineCommand({
   options: ({ consistency }) => ({ linearizable: !isSerializable(consistency) }),
   run: async (context, request) => {
     const { cluster } = await context.client();
-    context.print.memberList(await cluster.memberList(request, context.bounds));
+    const linearizable = request.linearizable && !imitates(context.io, 'memberListNeedsNoQuorum');
+    context.print.memberList(await cluster.memberList({ linearizable }, context.bounds));
   },
 });

@@ -61,7 +61,7 @@ export class RestoreOnNode {
     const stop = this.#member && supervisionOf(this.#member, 'now')?.stop;
     if (!(error instanceof SnapshotError) || error.reason !== 'etcd-runs' || !stop?.length) return error;
     const details = ['hint: stop etcd, and then run this again:', ...stop.map((command) => `  ${command}`)];
-    return new CliError(ExitCode.Error, error.message, { details });
+    return new CliError(ExitCode.Error, error.message, { details, cause: error });
   }
 
   /** @param hasReplaced whether the target had a member, which shows that some etcd has used the directory */

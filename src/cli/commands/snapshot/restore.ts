@@ -163,8 +163,9 @@ async function run(tool: string, context: Context, chosen: Options): Promise<voi
   };
   const withHints = <Result>(work: () => Promise<Result>): Promise<Result> =>
     withDamageHint(path, work)
-      .catch((error: unknown) => {
-        throw node.withStopCommands(error);
+      .catch(async (error: unknown) => {
+        const { asOldRestoreFailure } = await import('./old-failures.ts');
+        throw asOldRestoreFailure(io, node.withStopCommands(error), path);
       })
       .finally(() => bar.clear());
   await orInterrupted(signal, async () => {

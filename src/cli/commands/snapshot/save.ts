@@ -7,7 +7,7 @@ import {
   nodeFiles,
   systemClock,
 } from '../../../base/index.ts';
-import { ClientError } from '../../../client/index.ts';
+import { type CallBounds, ClientError } from '../../../client/index.ts';
 import {
   BackupError,
   type BackupOptions,
@@ -16,6 +16,7 @@ import {
   downloadCurrent,
   type OnProgress,
   PartFile,
+  PartFileError,
   saveBackup,
   type SavedSnapshot,
 } from '../../../operations/backup/index.ts';
@@ -28,6 +29,7 @@ import {
   type SourceMember,
 } from '../../../operations/cluster/index.ts';
 import { OperationError } from '../../../base/operation-error.ts';
+import { imitates } from '../../io/release-traits.ts';
 import { factTable, type Report } from '../../printers/report.ts';
 import { jsonObject } from '../../printers/shapes/struct.ts';
 import { clusterAccess } from '../../command-parts/cluster-access.ts';
@@ -71,8 +73,22 @@ async function run(context: Context, { path, backup, skipExisting }: Options): P
     return ExitCode.Success;
   } catch (error) {
     if (signal.aborted) return interruptExitCode(signal);
-    throw asSaveFailure(error);
+    const failure = asSaveFailure(error);
+    throw imitates(context.io, 'snapshotExitsByStep') ? withExitCodeOfStep(failure) : failure;
   }
+}
+
+function withExitCodeOfStep(failure: Error): Error {
+  if (!(failure instanceof CliError && failure.cause instanceof PartFileError)) return failure;
+  return new CliError(failure.cause.step === 'open' ? ExitCode.BadArgs : ExitCode.Io, failure.message, failure);
+}
+
+/** etcdctl 3.3 never ends a download, so a wrapper's short timeout must not end it either while data still arrives. */
+function downloadLimits(context: Context, signal: AbortSignal): { bounds: CallBounds; stallMs?: number } {
+  const { hasExplicitTimeout, commandTimeoutMs } = context.settings;
+  if (hasExplicitTimeout && imitates(context.io, 'saveHasNoDeadline'))
+    return { bounds: { signal }, stallMs: commandTimeoutMs };
+  return { bounds: { ...context.explicitBounds, signal } };
 }
 
 async function saveToDirectory(context: Context, options: BackupOptions, signal: AbortSignal): Promise<void> {
@@ -98,7 +114,8 @@ const savedReport = ({ path, size, sha256, revision, keys, removed, isCurrent, w
 
 async function saveToFile(context: Context, path: string, signal: AbortSignal): Promise<void> {
   const version = await saveFile(context, path, signal);
-  const serverText = version === '' ? '' : `Server version ${version}\n`;
+  const serverText =
+    version === '' || imitates(context.io, 'saveOmitsServerVersion') ? '' : `Server version ${version}\n`;
   const facts = { path, ...(version !== '' && { server_version: version }) };
   context.print.outcome(`Snapshot saved at ${path}\n${serverText}`, facts);
 }
@@ -146,9 +163,8 @@ async function saveToStdout(context: Context, signal: AbortSignal): Promise<void
     );
   } else {
     reportSource(context, source);
-    await withProgress(context, (onProgress) =>
-      download(source.client, target, { ...context.explicitBounds, signal }, onProgress),
-    );
+    const { bounds, stallMs } = downloadLimits(context, signal);
+    await withProgress(context, (onProgress) => download(source.client, target, { ...bounds, stallMs }, onProgress));
   }
   await target.commit();
 }
@@ -160,9 +176,9 @@ async function fetchCurrent(
   signal: AbortSignal,
 ): Promise<CurrentSnapshot> {
   const pickAgain = (): Promise<SourceMember> => pickOnce(context, signal);
-  const bounds = { ...context.explicitBounds, signal };
+  const limits = downloadLimits(context, signal);
   const snapshot = await withProgress(context, (onProgress) =>
-    downloadCurrent({ files, createPart, pickAgain, bounds, onProgress }, source),
+    downloadCurrent({ files, createPart, pickAgain, ...limits, onProgress }, source),
   );
   reportSource(context, { endpoint: snapshot.source.endpoint, warnings: snapshot.warnings });
   return snapshot;

@@ -3,6 +3,7 @@ import { quote, systemClock } from '../../../base/index.ts';
 import type { Event } from '../../../protocol/wire/index.ts';
 import { SilentExit } from '../../errors/errors.ts';
 import { ExitCode } from '../../errors/exit-codes.ts';
+import { hiddenVariables } from '../../io/release-traits.ts';
 import type { Context } from '../../program/context.ts';
 
 /** Steady changes put a run off for at most this many times --debounce. */
@@ -39,6 +40,7 @@ export async function runCommand(
 ): Promise<void> {
   // Quoted like Go's %q, because keys and values can contain any bytes.
   const env = {
+    ...hiddenVariables(context.io.imitated),
     ETCD_WATCH_REVISION: String(revision),
     ETCD_WATCH_EVENT_TYPE: quote(typeNames[type]),
     ETCD_WATCH_KEY: quote(kv?.key ?? nothing),

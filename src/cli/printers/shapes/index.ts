@@ -14,6 +14,8 @@ import type {
   ResponseOp,
   TxnResponse,
 } from '../../../protocol/wire/index.ts';
+import { hasTrait } from '../../io/release-traits.ts';
+import type { ReplacedRelease } from '../../io/io.ts';
 import type { EndpointFailure, EndpointHashKv, EndpointHealth, EndpointStatus } from '../endpoints.ts';
 import type { PrintedUpdate, Printer } from '../printer.ts';
 import { hex } from '../text.ts';
@@ -87,11 +89,6 @@ const timeToLiveShape = (response: LeaseTimeToLiveResponse): Shape =>
 const leasesShape = (response: LeaseLeasesResponse): Shape =>
   flattened(response.header, [['leases', response.leases.map((lease) => new Struct([['id', lease.ID]]))]]);
 
-/** Like Go, encodes an empty list as null. */
-const listOf = (entries: readonly Shape[]): Shape => (entries.length === 0 ? null : entries);
-
-const healthListShape = (list: readonly EndpointHealth[]): Shape => listOf(list.map(healthShape));
-
 function healthShape(entry: EndpointHealth): Shape {
   const fields: Field[] = [
     ['endpoint', entry.endpoint],
@@ -102,12 +99,8 @@ function healthShape(entry: EndpointHealth): Shape {
   return new Struct(fields);
 }
 
-const statusListShape = (list: readonly EndpointStatus[]): Shape => listOf(list.map(statusShape));
-
 const statusShape = (entry: EndpointStatus): Shape =>
   entry.failure === undefined ? entryShape(entry.endpoint, 'Status', entry.status) : failureShape(entry);
-
-const hashKvListShape = (list: readonly EndpointHashKv[]): Shape => listOf(list.map(hashKvShape));
 
 const hashKvShape = (entry: EndpointHashKv): Shape =>
   entry.failure === undefined ? entryShape(entry.endpoint, 'HashKV', entry.hashKv) : failureShape(entry);
@@ -129,7 +122,13 @@ export { isZero, type Shape, Struct } from './struct.ts';
  * Creates a printer that passes each response to `emit` as a tree.
  * @param hexMembers whether to format the IDs in member responses as hexadecimal strings
  */
-export function shapePrinter(emit: (shape: Shape) => void, hexMembers: boolean): Omit<Printer, Special> {
+export function shapePrinter(
+  emit: (shape: Shape) => void,
+  hexMembers: boolean,
+  imitated?: ReplacedRelease,
+): Omit<Printer, Special> {
+  const hasEmptyLists = hasTrait(imitated, 'printsEmptyLists');
+  const listOf = (entries: readonly Shape[]): Shape => (entries.length === 0 && !hasEmptyLists ? null : entries);
   const members = (response: MembersResponse): void => emit(hexMembers ? hexMembersShape(response) : response);
   // These methods ignore the arguments that precede the response, which only the `simple` format needs.
   const second = (_name: unknown, response: object): void => emit(response);
@@ -138,8 +137,8 @@ export function shapePrinter(emit: (shape: Shape) => void, hexMembers: boolean):
     get: (response) => emit(response),
     put: emit,
     del: emit,
-    txn: (response) => emit(txnShape(response)),
-    watch: (update) => emit(watchShape(update)),
+    txn: (response) => emit(txnShape(response, hasTrait(imitated, 'txnHasGoNames'))),
+    watch: (update) => emit(watchShape(update, hasEmptyLists)),
     leaseGrant: (response) => emit(grantShape(response)),
     leaseRevoke: second,
     leaseTimeToLive: (response) => emit(timeToLiveShape(response)),
@@ -150,9 +149,9 @@ export function shapePrinter(emit: (shape: Shape) => void, hexMembers: boolean):
     memberUpdate: (_id, response) => members(response),
     memberPromote: (_id, response) => members(response),
     memberList: (response) => members(response),
-    endpointHealth: (list) => emit(healthListShape(list)),
-    endpointStatus: (list) => emit(statusListShape(list)),
-    endpointHashKv: (list) => emit(hashKvListShape(list)),
+    endpointHealth: (list) => emit(listOf(list.map(healthShape))),
+    endpointStatus: (list) => emit(listOf(list.map(statusShape))),
+    endpointHashKv: (list) => emit(listOf(list.map(hashKvShape))),
     snapshotStatus: ({ hash, revision, liveKeys, totalSize, version }) =>
       emit(structOf({ hash, revision, totalKey: liveKeys, totalSize, version })),
     offlineHashKv: ({ hash, hashRevision, compactRevision }) => emit(structOf({ hash, hashRevision, compactRevision })),
@@ -187,23 +186,30 @@ const isIterator = (shape: Shape): shape is IterableIterator<Shape> =>
   typeof shape === 'object' && shape !== null && 'next' in shape && Symbol.iterator in shape;
 
 /** Wraps each response of a transaction in a `Response` field, as etcdctl's JSON output does. */
-function txnShape(response: TxnResponse): Shape {
+function txnShape(response: TxnResponse, hasGoNames: boolean): Shape {
   return {
     header: response.header,
     succeeded: response.succeeded,
-    responses: response.responses.map((op) => new Struct([['Response', answerShape(op)]])),
+    responses: response.responses.map((op) => new Struct([['Response', answerShape(op, hasGoNames)]])),
   };
 }
 
-function answerShape(op: ResponseOp): Shape {
-  return op.response_txn === undefined ? op : { response_txn: txnShape(op.response_txn) };
+function answerShape(op: ResponseOp, hasGoNames: boolean): Shape {
+  const txn = op.response_txn && txnShape(op.response_txn, hasGoNames);
+  if (!hasGoNames) return txn === undefined ? op : { response_txn: txn };
+  return {
+    ResponseRange: op.response_range,
+    ResponsePut: op.response_put,
+    ResponseDeleteRange: op.response_delete_range,
+    ResponseTxn: txn,
+  };
 }
 
 /** Leaves the cancel reason empty, because it is only reported on stderr. */
-function watchShape(update: PrintedUpdate): Shape {
+function watchShape(update: PrintedUpdate, hasEmptyLists: boolean): Shape {
   return new Struct([
     ['Header', watchHeader(update) ?? {}],
-    ['Events', update.events.length === 0 ? null : update.events],
+    ['Events', update.events.length === 0 && !hasEmptyLists ? null : update.events],
     ['CompactRevision', update.compactRevision],
     ['Canceled', update.canceled],
     ['Created', update.created],

@@ -34,13 +34,13 @@ export function clusterPrinter(options: PrinterOptions): Pick<Printer, Methods> 
   };
 }
 
-function sayHealth(entry: EndpointHealth, { out, err, paint, isLayout33 }: PrinterOptions): void {
+function sayHealth(entry: EndpointHealth, { out, err, paint, isHealthyOnStderr }: PrinterOptions): void {
   const { endpoint, error } = entry;
   // Colour the whole line at once, so that no escape code interrupts `is healthy` when a script searches terminal
   // output.
   if (error === '') {
     const line = `${endpoint} is healthy: successfully committed proposal: took = ${tookText(entry)}`;
-    if (isLayout33) err.write(`${paint?.err.good(line) ?? line}\n`);
+    if (isHealthyOnStderr) err.write(`${paint?.err.good(line) ?? line}\n`);
     else out.write(`${paint?.out.good(line) ?? line}\n`);
   } else {
     const line = `${endpoint} is unhealthy: failed to commit proposal: ${error}`;

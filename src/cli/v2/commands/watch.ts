@@ -3,6 +3,7 @@ import { type KeyEvent, watchKey } from '../../../client/v2/index.ts';
 import { CliError } from '../../errors/errors.ts';
 import { bool, int64 } from '../../flags/index.ts';
 import type { Io } from '../../io/io.ts';
+import { hiddenVariables } from '../../io/release-traits.ts';
 import { safeFor } from '../../io/terminal-text.ts';
 import { missingArgument, v2Command, type V2Commands, V2Exit } from '../command.ts';
 import { untilInterrupted } from '../interrupts.ts';
@@ -41,8 +42,7 @@ async function runFor(
   watching: AbortController,
 ): Promise<void> {
   const env = {
-    // Go does not pass this variable on, so an etcdctl in the program has the replaced release's default API.
-    ...(io.replaces && { ETCDCTL_API: undefined }),
+    ...hiddenVariables(io.replaces),
     ETCD_WATCH_ACTION: action,
     ETCD_WATCH_MODIFIED_INDEX: String(node.modifiedIndex),
     ETCD_WATCH_KEY: node.key,

@@ -1,0 +1,33 @@
+/** Gives the failures of `snapshot restore` the exit codes and the words of the release that we imitate. */
+import { FileError, messageOf } from '../../../base/index.ts';
+import { SnapshotError } from '../../../offline/snapshot/index.ts';
+import { CliError } from '../../errors/errors.ts';
+import { ExitCode } from '../../errors/exit-codes.ts';
+import type { Io } from '../../io/io.ts';
+import { imitates } from '../../io/release-traits.ts';
+import { offlineHints } from '../../program/offline-hints.ts';
+
+const EXIT_CODES: Partial<Record<SnapshotError['fault'], number>> = {
+  argument: ExitCode.BadArgs,
+  'digest-missing': ExitCode.BadArgs,
+  'digest-wrong': ExitCode.InvalidInput,
+  exists: ExitCode.InvalidInput,
+};
+
+function exitCodeOfStep(error: unknown, snapshotPath: string): number | undefined {
+  for (let at = error; at instanceof Error; at = at.cause) {
+    if (at instanceof SnapshotError) return EXIT_CODES[at.fault];
+    if (at instanceof FileError) return at.path === snapshotPath ? ExitCode.InvalidInput : ExitCode.Io;
+  }
+  return undefined;
+}
+
+export function asOldRestoreFailure(io: Io, error: unknown, snapshotPath: string): unknown {
+  const exitCode = imitates(io, 'snapshotExitsByStep') ? exitCodeOfStep(error, snapshotPath) : undefined;
+  const message = imitates(io, 'restoreSaysExists')
+    ? messageOf(error).replace(/^(data-dir ".*") not empty or could not be read$/, '$1 exists')
+    : messageOf(error);
+  if (exitCode === undefined && message === messageOf(error)) return error;
+  const details = error instanceof CliError ? error.details : offlineHints(error);
+  return new CliError(exitCode ?? ExitCode.Error, message, { details, cause: error });
+}

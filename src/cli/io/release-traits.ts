@@ -1,0 +1,62 @@
+/**
+ * What differs between the releases of Go's etcdctl that we can replace, as far as a working script may rely on it. The
+ * columns and lines that ETCDCTL_LAYOUT selects too are in printers/old-layout.ts.
+ */
+import type { Io, ReplacedRelease } from './io.ts';
+
+/** The first tag of etcd that has the trait, if 3.3.0 lacks it, and the first tag that no longer has it. */
+interface Tags {
+  readonly from?: string;
+  readonly until: string;
+}
+
+const TRAITS = {
+  defaultsToV2: { until: '3.4.0' },
+  /** ETCDCTL_API is removed from the environment, so an etcdctl in a child process has the default API. */
+  hidesApiVariable: { until: '3.6.0' },
+  /** `-w` has no effect on the commands that print only sentences, and ETCDCTL_WRITE_OUT none on `snapshot status`. */
+  ignoresFormat: { until: '3.6.0' },
+
+  healthyOnStderr: { from: '3.3.14', until: '3.5.0' },
+  healthIgnoresAlarms: { until: '3.5.0' },
+  memberListNeedsNoQuorum: { until: '3.5.0' },
+  /** `lock` exits with 1 instead of the exit code of its failed command. */
+  lockHidesExitCode: { until: '3.5.0' },
+  defragOmitsDuration: { until: '3.6.0' },
+
+  /** The JSON of `txn` has `ResponseRange` instead of `response_range`. */
+  txnHasGoNames: { until: '3.5.0' },
+  /** JSON has `[]` instead of `null` for no endpoints and no events. */
+  printsEmptyLists: { until: '3.6.0' },
+
+  /** `--command-timeout` does not limit the download of a snapshot. */
+  saveHasNoDeadline: { until: '3.4.0' },
+  saveOmitsServerVersion: { until: '3.6.0' },
+  /** The exit code of `snapshot save` and `snapshot restore` depends on the step that has failed. */
+  snapshotExitsByStep: { until: '3.4.0' },
+  /** A restore refuses a used directory with `data-dir "X" exists`. */
+  restoreSaysExists: { until: '3.5.0' },
+
+  /** In v2, a missing argument has exit code 128. */
+  v2ExitsWithBadArgs: { from: '3.5.0', until: '3.6.0' },
+  /** In v2, an unknown word with a dash is an argument after any argument, and not only after a flag and an argument. */
+  v2StopsAtFirstArgument: { from: '3.5.0', until: '3.6.0' },
+} as const satisfies Record<string, Tags>;
+
+export type Trait = keyof typeof TRAITS;
+
+const rank = (version: string): number => version.split('.').reduce((sum, part) => sum * 1e5 + Number(part), 0);
+
+export const isBefore = ({ version }: ReplacedRelease, tag: string): boolean => rank(version) < rank(tag);
+
+export function hasTrait(release: ReplacedRelease | undefined, trait: Trait): boolean {
+  const { from, until }: Tags = TRAITS[trait];
+  return release !== undefined && isBefore(release, until) && (from === undefined || !isBefore(release, from));
+}
+
+/** Whether the running command line imitates a release with this trait. */
+export const imitates = (io: Pick<Io, 'imitated'>, trait: Trait): boolean => hasTrait(io.imitated, trait);
+
+/** The variables that a release removes before it starts the command of `lock`, `watch` or `exec-watch`. */
+export const hiddenVariables = (release: ReplacedRelease | undefined): Record<string, undefined> =>
+  hasTrait(release, 'hidesApiVariable') ? { ETCDCTL_API: undefined } : {};

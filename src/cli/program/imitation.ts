@@ -1,0 +1,65 @@
+/**
+ * Decides whether a command line imitates the release that we replace. It does so only if that release accepts the line,
+ * because every other line was written for this program, and relies on our own behaviour.
+ */
+import { variableName } from '../connection/index.ts';
+import { flagName } from '../flags/index.ts';
+import type { Io, ReplacedRelease } from '../io/io.ts';
+import { hasTrait, isBefore } from '../io/release-traits.ts';
+import type { Parsed } from './program.ts';
+
+/** The first tag with each flag that etcdctl 3.3 lacks. Only the flags of commands with a trait are listed. */
+const FLAGS_SINCE: Readonly<Record<string, string>> = {
+  '--password': '3.4.0',
+  '--discovery-srv-name': '3.4.0',
+  'defrag --cluster': '3.4.0',
+  'watch --progress-notify': '3.5.0',
+  'snapshot restore --bump-revision': '3.5.0',
+  'snapshot restore --mark-compacted': '3.5.0',
+  'snapshot restore --initial-memory-map-size': '3.5.0',
+  'member list --consistency': '3.6.0',
+  '--max-recv-bytes': '3.6.0',
+  '--max-request-bytes': '3.6.0',
+  '--auth-jwt-token': '3.7.0',
+};
+
+const OWN_FORMATS = ['yaml', 'prometheus'];
+
+const COMMANDS_WITHOUT_FORMAT = [
+  'auth disable',
+  'auth enable',
+  'check datascale',
+  'check perf',
+  'compaction',
+  'defrag',
+  'snapshot save',
+  'version',
+];
+
+const FORMAT_VARIABLE = variableName('writeOut');
+
+function accepts(release: ReplacedRelease, { env }: Io, command: string, { values, invocation }: Parsed): boolean {
+  const format = invocation.given.has('writeOut') ? values['writeOut'] : env[FORMAT_VARIABLE];
+  const lacksFlag = [...invocation.given].map(flagName).some((name) => {
+    const since = FLAGS_SINCE[`--${name}`] ?? FLAGS_SINCE[`${command} --${name}`];
+    return since !== undefined && isBefore(release, since);
+  });
+  return !lacksFlag && !OWN_FORMATS.some((own) => own === format);
+}
+
+/**
+ * Sets `io.imitated`, and removes a format that the release would ignore.
+ * @param command such as `member list`. Go's newest etcdctl must accept its command line.
+ */
+export function withImitation(io: Io, command: string, parsed: Parsed): { io: Io; parsed: Parsed } {
+  const imitated = io.replaces;
+  const isOwnSetting = io.isKubectlPlugin === true || Boolean(io.env['SANDBOX_ETCD_ENDPOINTS']);
+  if (imitated === undefined || isOwnSetting || !accepts(imitated, io, command, parsed)) return { io, parsed };
+  const ignoresFlag = COMMANDS_WITHOUT_FORMAT.includes(command);
+  if (!hasTrait(imitated, 'ignoresFormat') || !(ignoresFlag || command === 'snapshot status'))
+    return { io: { ...io, imitated }, parsed };
+  return {
+    io: { ...io, imitated, env: { ...io.env, [FORMAT_VARIABLE]: undefined } },
+    parsed: ignoresFlag ? { ...parsed, values: { ...parsed.values, writeOut: 'simple' } } : parsed,
+  };
+}
