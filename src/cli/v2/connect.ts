@@ -1,6 +1,6 @@
 /** Opens the v2 client inside the steps of a v3 command, which choose the cluster and guard it. */
 import { readTls } from '../../client/tls.ts';
-import { membersApi, Unavailable, V2Client, V2Error } from '../../client/v2/index.ts';
+import { membersApi, TimedOut, Unavailable, V2Client, V2Error } from '../../client/v2/index.ts';
 import { globalFlags, type Settings } from '../connection/index.ts';
 import { CliError } from '../errors/errors.ts';
 import { formatCsvLine, valuesOf } from '../flags/index.ts';
@@ -33,6 +33,7 @@ export const connector =
       async run(context, isNarrowed) {
         const client = await openClient(context, globals);
         if (syncs && !globals.noSync && !isNarrowed && !hasOwnRoute(context.settings)) await sync(client);
+        if (syncs && client.endpoints.length > 1) await preferMemberWithLeader(client);
         if (globals.debug) context.note(`Cluster-Endpoints: ${client.endpoints.join(', ')}`);
         await use(client, context);
       },
@@ -70,7 +71,8 @@ async function sync(client: V2Client): Promise<void> {
     urls = (await membersApi(client).list()).flatMap(({ clientUrls }) => clientUrls);
   } catch (error) {
     if (!(error instanceof V2Error)) throw error;
-    if (error instanceof Unavailable && error.isUnreachable) throw serverError(error, V2Exit.BadConnection);
+    if (error instanceof TimedOut || (error instanceof Unavailable && error.isUnreachable))
+      throw serverError(error, V2Exit.BadConnection);
     return;
   }
   if (urls.length > 0) return client.useEndpoints(urls);
@@ -80,4 +82,17 @@ async function sync(client: V2Client): Promise<void> {
     `${ERROR_PREFIX}client: no endpoints available`,
   ];
   throw new CliError(V2Exit.ServerError, lines.join('\n'));
+}
+
+/**
+ * A member that is cut off from its peers still answers, but has old keys and cannot commit a change. A change is never
+ * sent twice, so this read goes from endpoint to endpoint instead, and the client stays with the endpoint that answers it.
+ */
+async function preferMemberWithLeader(client: V2Client): Promise<void> {
+  try {
+    await membersApi(client).leader();
+  } catch (error) {
+    // Without any leader, reads still work, and a change reports its own failure.
+    if (!(error instanceof V2Error)) throw error;
+  }
 }

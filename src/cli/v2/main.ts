@@ -9,6 +9,7 @@ import { valuesOf } from '../flags/index.ts';
 import { isPersonAtShell } from '../io/audience.ts';
 import type { Io } from '../io/io.ts';
 import { Notices } from '../io/notices.ts';
+import { hasTrait } from '../io/release-traits.ts';
 import { warnOfSurplus } from '../program/argument-count.ts';
 import type { CommandNode } from '../program/command-node.ts';
 import type { OpenClient } from '../program/live-context.ts';
@@ -77,7 +78,11 @@ async function runCommand(run: Run, tool: CommandNode, name: string, words: stri
   const command = v2Commands[name];
   const takesV3Flags = command?.takesV3Flags === true;
   const specs = { ...(takesV3Flags ? allGlobals : trailingGlobals), ...command?.flags };
-  const positional = takeArguments(specs, words, typed, io.replaces?.series === '3.5');
+  const positional = takeArguments(specs, words, typed, {
+    stopsAtFirstArgument: hasTrait(io.replaces, 'v2StopsAtFirstArgument'),
+    takesValue: command?.usage.endsWith('<value>') === true,
+    imitates: io.replaces !== undefined,
+  });
   if (command === undefined || typed.get('help') === true) return io.stdout.write(helpText(v2Commands, name));
   // The commands for members, users and roles refuse surplus arguments.
   if (!name.includes(' ') && isPersonAtShell(io)) warnOfSurplus(io, name, command.usage, positional.args.length);

@@ -43,19 +43,38 @@ export function takeLeadingFlags(specs: FlagSpecs, words: string[], typed: Typed
   while (isFlag(words[0])) takeFlag(specs, words, typed);
 }
 
+interface Syntax {
+  /** True for etcdctl 3.5. Earlier releases stop looking for flags at the first argument after a flag. */
+  readonly stopsAtFirstArgument: boolean;
+  /** Whether the second argument is a key's value. */
+  readonly takesValue: boolean;
+  /** Whether we replace a release of Go's etcdctl. */
+  readonly imitates: boolean;
+}
+
+/**
+ * In `set --ttl 5 KEY WORD`, Go before 3.5 stores the word, whatever it looks like. A script for this program may instead
+ * mean a flag, and have the value on stdin, but only if the word is a complete flag that lets the command run.
+ */
+function isValue(specs: FlagSpecs, word: string, syntax: Syntax): boolean {
+  const { text, found: [key, spec] = [] } = findFlag(specs, word);
+  if (!syntax.takesValue || syntax.stopsAtFirstArgument || key === 'yes') return false;
+  return syntax.imitates || key === 'help' || (text ?? spec?.noValueText) === undefined;
+}
+
 /**
  * Reads the words after a command's name. The command's flags may stand anywhere before `--`. Another word with a dash,
  * such as a negative number, is an argument where Go's parser has stopped looking for flags.
- * @param stopsAtFirstArgument true for etcdctl 3.5. Earlier releases stop at the first argument after a flag.
  */
-export function takeArguments(specs: FlagSpecs, words: string[], typed: Typed, stopsAtFirstArgument: boolean) {
+export function takeArguments(specs: FlagSpecs, words: string[], typed: Typed, syntax: Syntax) {
   const args: string[] = [];
-  let [mayStop, hasStopped] = [stopsAtFirstArgument, false];
+  let [mayStop, hasStopped] = [syntax.stopsAtFirstArgument, false];
   for (let [word] = words; word !== undefined; [word] = words) {
     // At the end of `set KEY --`, the dashes are the value.
     if (word === '--' && (words.length > 1 || args.length === 0))
       return { args: [...args, ...words.slice(1)], argsBeforeDash: args.length };
-    if (isFlag(word) && (!hasStopped || findFlag(specs, word).found)) {
+    const isLastValue = args.length === 1 && words.length === 1 && isValue(specs, word, syntax);
+    if (isFlag(word) && (!hasStopped || (findFlag(specs, word).found && !isLastValue))) {
       takeFlag(specs, words, typed);
       mayStop = true;
     } else {

@@ -25,6 +25,9 @@ export function asV3Settings(typed: Typed, env: Io['env'], takesV3Flags: boolean
   const translated = [...Object.values(SOURCES).flat(), 'insecureDiscovery'];
   const variables = { ...env };
   for (const key of [...ignored, ...translated, 'api']) delete variables[variableName(key)];
+  // A health check that Go runs unattended must not ask for the password of a user that is meant for v3.
+  const hasPassword = env['ETCDCTL_USER']?.includes(':') || env['ETCDCTL_PASSWORD'] || typed.has('password');
+  if (!hasPassword) delete variables['ETCDCTL_USER'];
   const flags = new Map(
     [...typed].filter(([key]) => key in globalFlags && ![...OUTPUT_FLAGS, ...translated].includes(key)),
   );

@@ -3,7 +3,7 @@ import { STATUS_CODES } from 'node:http';
 import { Deadline, quote } from '../../base/index.ts';
 import type { ClientConfig } from '../config.ts';
 import { type Endpoint, readEndpoints } from '../endpoints.ts';
-import { EndpointFailure, Unavailable, V2Error } from './errors.ts';
+import { EndpointFailure, TimedOut, Unavailable, V2Error } from './errors.ts';
 import { type Answer, DEADLINE_EXCEEDED, exchange, type ExchangeOptions } from './exchange.ts';
 import type { V2Request } from './request.ts';
 
@@ -52,7 +52,9 @@ export class V2Client {
    * @throws V2Error
    */
   async send(request: V2Request, signal?: AbortSignal): Promise<Answer> {
-    const deadline = request.waits ? Deadline.never : Deadline.after(this.#options.totalTimeoutMs);
+    const { headerTimeoutMs, totalTimeoutMs } = this.#options;
+    const extraMs = request.triesAll && headerTimeoutMs < Infinity ? headerTimeoutMs * this.#urls.length : 0;
+    const deadline = request.waits ? Deadline.never : Deadline.after(totalTimeoutMs + extraMs);
     const failures: EndpointFailure[] = [];
     for (const url of this.#urls) {
       try {
@@ -65,7 +67,7 @@ export class V2Client {
         failures.push(error);
         const isInDoubt = request.method !== 'GET' && error.progress === 'sent';
         const all = new Unavailable(failures, isInDoubt ? [MAY_BE_APPLIED] : []);
-        if (error.message === DEADLINE_EXCEEDED) throw new V2Error(error.message, all.explanations);
+        if (error.message === DEADLINE_EXCEEDED) throw new TimedOut(error.message, all.explanations);
         if (isInDoubt) throw all;
       }
     }

@@ -23,12 +23,16 @@ export class EndpointFailure extends V2Error {
   }
 }
 
+/** The total timeout has passed. */
+export class TimedOut extends V2Error {}
+
 /** All endpoints that were tried have failed. */
 export class Unavailable extends V2Error {
   /** The list of the failures that Go prints once more after the message. */
   readonly detail: string;
   /** Whether no endpoint accepted a connection. */
   readonly isUnreachable: boolean;
+  readonly lastMessage: string;
 
   constructor(failures: readonly EndpointFailure[], more: readonly Explanation[] = []) {
     const lines = failures.map(({ message }, at) => `error #${at}: ${message}\n`);
@@ -37,6 +41,7 @@ export class Unavailable extends V2Error {
       ...more,
     ]);
     this.detail = lines.join('');
+    this.lastMessage = failures.at(-1)?.message ?? '';
     this.isUnreachable = failures.every(({ progress }) => progress === 'unconnected');
   }
 }

@@ -76,7 +76,8 @@ function send(
   { method, path, body }: V2Request,
   user: Credentials | undefined,
 ): Promise<IncomingMessage> {
-  const login = user && Buffer.from(rawTextBytes(`${user.name}:${user.password}`)).toString('base64');
+  // As in Go, `-u "$NAME:$PASSWORD"` with empty variables means the guest.
+  const login = user?.name && Buffer.from(rawTextBytes(`${user.name}:${user.password}`)).toString('base64');
   const headers = {
     host: address.kind === 'tcp' ? formatAddress(address) : 'localhost',
     ...(login && { authorization: `Basic ${login}` }),

@@ -4,7 +4,7 @@
  */
 export { rolesApi, setAuth, usersApi } from './auth.ts';
 export { V2Client } from './client.ts';
-export { NoV2Api, Unavailable, V2Error } from './errors.ts';
+export { NoV2Api, TimedOut, Unavailable, V2Error } from './errors.ts';
 export { type KeyEvent, type KeyNode, requestKey, watchKey } from './keys.ts';
 export { isHealthy, membersApi, type V2Member } from './members.ts';
 export { canonicalPath, type Fields } from './request.ts';

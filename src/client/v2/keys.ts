@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { JsonValue } from '../../base/parse-json.ts';
 import { bodyOf, foreignAnswer, integerIn, listIn, objectIn, textIn } from './answers.ts';
 import type { V2Client } from './client.ts';
-import { V2Error } from './errors.ts';
+import { Unavailable, V2Error } from './errors.ts';
 import type { Answer } from './exchange.ts';
 import { encodeFields, type Fields, pathBelow, type V2Request } from './request.ts';
 
@@ -43,7 +43,13 @@ export async function requestKey(
   form?: Fields,
 ): Promise<KeyEvent> {
   const body = form && { type: 'application/x-www-form-urlencoded', text: encodeFields(form) };
-  return eventOf(await client.send({ method, path: keyPath(key, query), ...(body && { body }) }));
+  try {
+    return eventOf(await client.send({ method, path: keyPath(key, query), ...(body && { body }) }));
+  } catch (error) {
+    // Go tries a creation or a deletion at one endpoint only, and so prints that endpoint's error without a list.
+    const isBare = error instanceof Unavailable && (method === 'DELETE' || query['prevExist'] === false);
+    throw isBare ? new V2Error(error.lastMessage, error.explanations) : error;
+  }
 }
 
 /** Yields each change after `afterIndex`, or from now on if that is 0. Ends when `signal` fires. */

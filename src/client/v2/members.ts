@@ -28,8 +28,8 @@ function memberOf(json: JsonValue): V2Member {
 const peersBody = (urls: readonly string[]) => jsonBody({ peerURLs: parsePeerUrls(urls).map(({ text }) => text) });
 
 export const membersApi = (client: V2Client) => ({
-  async list(): Promise<V2Member[]> {
-    const answer = withStatus(await client.send({ method: 'GET', path: MEMBERS }), [200]);
+  async list({ triesAll = false } = {}): Promise<V2Member[]> {
+    const answer = withStatus(await client.send({ method: 'GET', path: MEMBERS, triesAll }), [200]);
     const members = listIn(bodyOf(answer, 'members')['members']).map(memberOf);
     if (members.some(({ id }) => id === '')) throw foreignAnswer(answer);
     return members;

@@ -10,6 +10,8 @@ export interface V2Request {
   readonly body?: { readonly type: string; readonly text: string };
   /** The server answers only when a key changes, so no timeout applies once the request is sent. */
   readonly waits?: boolean;
+  /** Every endpoint is tried, however long the earlier endpoints have taken. */
+  readonly triesAll?: boolean;
 }
 
 /** The fields of a query or a form. Undefined fields are left out. */

@@ -17,7 +17,7 @@ const PAUSE_SECONDS = 10;
 /** Neither API needs a quorum for this list. */
 async function listMembers(client: V2Client, context: Context): Promise<Member[]> {
   try {
-    return await membersApi(client).list();
+    return await membersApi(client).list({ triesAll: true });
   } catch (error) {
     if (!(error instanceof NoV2Api)) throw error;
     const { members } = await (await context.client()).cluster.memberList({ linearizable: false }, context.bounds);

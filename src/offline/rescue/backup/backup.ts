@@ -72,6 +72,10 @@ const READ_PAUSE_MS = 50;
 const ENTRIES_PER_WRITE = 4096;
 const NO_DATA = new Uint8Array(0);
 
+/** Only the cluster knows whether those entries were committed, so the copy must not apply them. */
+const LACKS_TAIL =
+  'the copy may lack the latest changes: the log ends with entries whose commit the member has not recorded, as after a kill. To include them, start the member, stop it normally, and copy it again';
+
 const newId = (): bigint => randomBytes(8).readBigUInt64BE();
 
 /**
@@ -95,6 +99,8 @@ export async function backUpDataDir(options: BackupOptions): Promise<void> {
     const history = await readSteadily(options);
     makeDirectoriesDurably(files, snapDir + suffix);
     const commit = await writeDatabase(options, history, resolve(snapDir + suffix, 'db'));
+    if (withV3 && history.entries.some(({ index, data }) => index > commit && data.length > 0))
+      options.onWarning(LACKS_TAIL);
     const hardState = { ...history.hardState, commit };
     await writeHistory(files, { ...history, hardState }, snapDir + suffix, walDir + suffix);
     signal.throwIfAborted();

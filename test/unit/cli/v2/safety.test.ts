@@ -9,6 +9,12 @@ const KEY = {
   body: '{"action":"set","node":{"key":"/k","value":"v","modifiedIndex":18446744073709551615}}',
 };
 
+const LEADER_PATH = '/v2/members/leader';
+const LEADER = { status: 200, body: '{"id":"1"}' };
+
+const changesAt = ({ seen }: Awaited<ReturnType<typeof serveHttp>>) =>
+  seen.map(({ method }) => method).filter((method) => method !== 'GET');
+
 const WRITES = [
   ['set k v', 'mk k v', 'update k v', 'rm k', 'mkdir d', 'setdir d', 'updatedir d', 'rmdir d'],
   ['member add m http://127.0.0.1:1', 'member remove 1', 'member update 1 http://127.0.0.1:1'],
@@ -63,12 +69,54 @@ describe('the requests of v2', () => {
     ['a cut-off answer', cutOff],
     ['a server error', () => ({ status: 504, body: '' })],
   ])('after %s, a read goes to the next endpoint, and a write does not', async (_, fail) => {
-    const [bad, good] = [await serveHttp(fail), await serveHttp(() => KEY)];
+    const [bad, good] = [
+      await serveHttp((request, response) => (request.path === LEADER_PATH ? LEADER : fail(request, response))),
+      await serveHttp(() => KEY),
+    ];
     const urls = `${bad.url},${good.url}`;
     for (const line of ['set k v', 'mk --in-order k v', 'rm k'])
       expect(await at(urls, line)).toMatchObject({ code: 4, err: expect.stringContaining('may have been applied') });
-    expect([bad.seen.map(({ method }) => method), good.seen]).toEqual([['PUT', 'POST', 'DELETE'], []]);
+    expect([changesAt(bad), good.seen]).toEqual([['PUT', 'POST', 'DELETE'], []]);
     expect(await at(urls, 'get k')).toMatchObject({ code: 0, out: 'v\n' });
+  });
+
+  it('a change goes only to the first member that has a leader', async () => {
+    const isolated = await serveHttp(({ path }) => (path === LEADER_PATH ? { status: 503, body: '' } : KEY));
+    const good = await serveHttp(({ path }) => (path === LEADER_PATH ? LEADER : KEY));
+    expect(await at(`${isolated.url},${good.url}`, 'set k v')).toMatchObject({ code: 0 });
+    expect([changesAt(isolated), changesAt(good)]).toEqual([[], ['PUT']]);
+    expect(await at(`${isolated.url},${isolated.url}`, 'get k'), 'without any leader').toMatchObject({ out: 'v\n' });
+  });
+
+  it('a sync that times out has exit code 2', async () => {
+    const { url } = await serveHttp(() => undefined);
+    expect(await v2(`--total-timeout=10ms -C ${url} get k`)).toMatchObject({ code: 2 });
+  });
+
+  it('cluster-health tries every endpoint despite --total-timeout', async () => {
+    const { url } = await serveHttp(() => undefined);
+    const { err } = await at(`${url},http://127.0.0.1:1`, '--timeout=500ms --total-timeout=400ms cluster-health');
+    expect(err).toContain('127.0.0.1:1:');
+  });
+
+  it.each([
+    ['mk k v', 'Error:  dial tcp'],
+    ['rm k', 'Error:  dial tcp'],
+    ['set k v', 'Error:  client: etcd cluster is unavailable'],
+  ])('the error of %s at a dead server begins with "%s"', async (line, start) => {
+    expect((await at('http://127.0.0.1:1', line)).err.slice(0, start.length)).toBe(start);
+  });
+
+  it('an empty user name sends no login', async () => {
+    const { url, seen } = await serveHttp(() => KEY);
+    await at(url, '-u : get k');
+    expect(seen.map(({ headers }) => headers)).toEqual([{}]);
+  });
+
+  it('cluster-health does not ask for the password of ETCDCTL_USER', async () => {
+    const { url, seen } = await serveHttp(() => ({ status: 200, body: '{"members":[]}' }));
+    await v2(`-C ${url} cluster-health`, { ETCDCTL_USER: 'root' });
+    expect(seen.map(({ headers }) => headers)).toEqual([{}]);
   });
 
   it('a watch asks again after an empty answer, and keeps all digits of an index', async () => {
@@ -83,6 +131,8 @@ describe('the requests of v2', () => {
     ['set k v --swap-with-index 7', '/v2/keys/k?prevIndex=7', 'value=v'],
     ['rm k --with-index 7', '/v2/keys/k?prevIndex=7', ''],
     ['rm k --with-value old', '/v2/keys/k?prevValue=old', ''],
+    ['set --ttl 5 k -h', '/v2/keys/k', 'ttl=5&value=-h'],
+    ['set --ttl 5 k --ttl', '/v2/keys/k', 'ttl=5&value=--ttl'],
     ['set k -- -1', '/v2/keys/k', 'value=-1'],
   ])('%s does what it says', async (line, path, body) => {
     const { url, seen } = await serveHttp(() => KEY);
