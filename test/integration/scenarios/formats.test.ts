@@ -108,6 +108,7 @@ describeAlone('formats', (scene) => {
         for (const trial of Object.values(trialsOf({ ...names, tool })))
           if (trial.since === undefined || scene.since(trial.since)) await expectTrial({ ...names, tool }, trial);
       }
+      expect.hasAssertions();
     });
 
     it.for(examples)('the help example "%s %s" works in this output format', async ([tool, example]) => {

@@ -1,3 +1,6 @@
+import { ClientError } from '../../../client/index.ts';
+import { CliError } from '../../errors/errors.ts';
+import { ExitCode } from '../../errors/exit-codes.ts';
 import { imitates } from '../../io/release-traits.ts';
 import { defineCommand } from '../../program/command.ts';
 import { string } from '../../flags/index.ts';
@@ -6,6 +9,13 @@ import { isSerializable } from '../get/get.ts';
 const flags = {
   consistency: string('l', 'Linearizable(l) or Serializable(s)', { values: ['l', 's'] }),
 } as const;
+
+async function withQuorumHint(error: unknown): Promise<never> {
+  const { isTransient } = await import('../../../operations/cluster/index.ts');
+  if (!(error instanceof ClientError) || error.kind !== 'rpc' || error.obstacle || !isTransient(error)) throw error;
+  const details = [...error.lines(), "hint: without a quorum, --consistency=s prints one member's own list"];
+  throw new CliError(ExitCode.Error, error.message, { details, cause: error });
+}
 
 export const command = defineCommand({
   usage: '[options]',
@@ -18,6 +28,7 @@ export const command = defineCommand({
   run: async (context, request) => {
     const { cluster } = await context.client();
     const linearizable = request.linearizable && !imitates(context.io, 'memberListNeedsNoQuorum');
-    context.print.memberList(await cluster.memberList({ linearizable }, context.bounds));
+    const listing = cluster.memberList({ linearizable }, context.bounds);
+    context.print.memberList(await (linearizable ? listing.catch(withQuorumHint) : listing));
   },
 });

@@ -68,6 +68,11 @@ it.each([2n, 9n])(
   },
 );
 
+it('backup --with-v3 warns if the log ends with a change whose commit the member has not recorded', async () => {
+  const { backUp } = await member();
+  expect(await backUp('--with-v3')).toMatchObject({ code: 0, err: expect.stringContaining('may lack the latest') });
+});
+
 it("backup refuses to write into the member's own directories", async () => {
   const { source, backUp } = await member();
   for (const flag of [`--backup-dir=${source.dataDir}`, `--backup-wal-dir=${source.walDir}`])

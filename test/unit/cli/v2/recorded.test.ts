@@ -17,6 +17,7 @@ it.each(readRecording().map((recorded) => [recorded.words.join(' '), recorded] a
     const { code, out, err } = await runCli(
       ['--no-sync', '--timeout=0', '--total-timeout=0', '-C', url, ...words],
       undefined,
+      { env: { ETCDCTL_API: '2' } },
     );
     expect({ stdout: out, error: err.split('\n')[0], exitCode: code }).toEqual(result);
     expect(seen).toEqual(exchanges.map(({ request }) => essence(request)));
