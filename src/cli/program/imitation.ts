@@ -23,7 +23,7 @@ const FLAGS_SINCE: Readonly<Record<string, string>> = {
   '--auth-jwt-token': '3.7.0',
 };
 
-const OWN_FORMATS = ['yaml', 'prometheus'];
+const GO_FORMATS = ['simple', 'json', 'table', 'fields', 'protobuf'];
 
 const COMMANDS_WITHOUT_FORMAT = [
   'auth disable',
@@ -39,12 +39,12 @@ const COMMANDS_WITHOUT_FORMAT = [
 const FORMAT_VARIABLE = variableName('writeOut');
 
 function accepts(release: ReplacedRelease, { env }: Io, command: string, { values, invocation }: Parsed): boolean {
-  const format = invocation.given.has('writeOut') ? values['writeOut'] : env[FORMAT_VARIABLE];
+  const format = invocation.given.has('writeOut') ? values['writeOut'] : env[FORMAT_VARIABLE] || 'simple';
   const lacksFlag = [...invocation.given].map(flagName).some((name) => {
     const since = FLAGS_SINCE[`--${name}`] ?? FLAGS_SINCE[`${command} --${name}`];
     return since !== undefined && isBefore(release, since);
   });
-  return !lacksFlag && !OWN_FORMATS.some((own) => own === format);
+  return !lacksFlag && GO_FORMATS.some((known) => known === format);
 }
 
 /**

@@ -8,7 +8,7 @@ export const environmentCases: readonly Case[] = [
   { line: 'ETCDCTL_ENDPOINTS=$EP etcdctl get foo', ...QUIET, covers: ['E-001'] },
   { line: 'ETCDCTL_ENDPOINTS=$DEAD,$EP etcdctl get foo', ...QUIET, covers: ['E-001'] },
   {
-    line: 'ETCDCTL_ENDPOINTS= etcdctl --command-timeout=500ms get foo',
+    line: 'ETCDCTL_ENDPOINTS= etcdctl --endpoints=$DEAD --command-timeout=500ms get foo',
     covers: ['E-001'],
     name: 'an empty variable is unset',
     bare: true,

@@ -51,6 +51,23 @@ export const environment: readonly DeliberateDifference[] = [
     ours: { exitCode: 0, messages: /^Warning: the password read from stdin is empty$/ },
   },
   {
+    id: 'cut-password',
+    row: '`user add --interactive=false` with a space in the password',
+    reason: 'only the first word is stored, as in Go, but not in silence',
+    cases: ['user add --interactive=false makes a password that works'],
+    aspects: ['messages'],
+    ours: { exitCode: 0, messages: /^Warning: .*password/ },
+  },
+  {
+    id: 'invalid-api',
+    row: '`ETCDCTL_API=3`',
+    reason:
+      "Go warns about every value, so the comparison removes Go's warning. Ours warns only about an invalid value",
+    cases: ['ETCDCTL_API=4 etcdctl get foo'],
+    aspects: ['messages'],
+    ours: { exitCode: 0, messages: /^Warning: ETCDCTL_API=4 is ignored/ },
+  },
+  {
     id: 'debug-hides-secrets',
     row: '`--debug`',
     reason: '--debug prints no password',

@@ -144,8 +144,9 @@ const NAMED = {
   /** Reduces a completion script to the name of its shell. */
   'completion script': (text) => text.replace(/^[^]*?((?:bash|zsh|fish|powershell) completion)[^]*$/i, '$1'),
   'no descriptions': (text) => text.replace(/\t.*$/gm, ''),
-  /** Removes the name server from a failed lookup, because only Go reports it. */
-  resolver: (text) => text.replace(/ on \S+:53:/g, ':'),
+  /** Removes the name server from a failed lookup. Without a network, Node.js reports only a refused connection. */
+  resolver: (text) =>
+    text.replace(/ on \S+:53:/g, ':').replace(/dial udp \S+ connect: network is unreachable/g, 'connection refused'),
 } as const satisfies Record<string, Rule>;
 
 export type RuleName = keyof typeof NAMED;
