@@ -1,6 +1,6 @@
-import type { X509Certificate } from 'node:crypto';
+import { createPrivateKey, type X509Certificate } from 'node:crypto';
 import { dirname, join, posix } from 'node:path';
-import { FileError, TextError } from '../../base/index.ts';
+import { attempt, FileError, TextError } from '../../base/index.ts';
 import { allows, certificatesOf } from '../../client/certificate-contents.ts';
 import type { MemberDefinition } from '../definition/definition.ts';
 import { type Distribution, recordOf } from '../../distributions/index.ts';
@@ -103,6 +103,23 @@ export function clientPair(
   throw new TextError(
     `the member of ${definition.source} requires a client certificate, and no suitable certificate was found on this node`,
   );
+}
+
+/**
+ * After a plain endpoint, `--cluster` still reaches the advertised URLs with TLS. The plain endpoint needs no files, so a
+ * file that is unreadable or broken is left out instead of failing the command.
+ */
+export function filesBesidePlainUrl(definition: MemberDefinition, distribution: Distribution, root: string) {
+  const authority = attempt(() => {
+    const cacert = authorityFile(definition, distribution, root);
+    return cacert !== undefined && certificatesIn(definition, cacert).length > 0 ? { cacert } : {};
+  });
+  const client = attempt(() => {
+    const pair = clientPair(definition, distribution, root);
+    const key = pair && createPrivateKey(definition.files.read(pair.key));
+    return key && certificatesIn(definition, pair.cert)[0]?.checkPrivateKey(key) ? pair : {};
+  });
+  return { ...authority, ...client };
 }
 
 const pairAt = (stem: string): PairFiles => ({ cert: `${stem}.crt`, key: `${stem}.key` });

@@ -3,7 +3,7 @@ import { addressOf, isLoopback } from '../../base/member-urls.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import type { DefinitionAdvice } from '../../upgrade/index.ts';
 import { adviceFor } from './advice.ts';
-import { authorityFile, clientPair, serverCertificate } from './certificates.ts';
+import { authorityFile, clientPair, filesBesidePlainUrl, serverCertificate } from './certificates.ts';
 import type { MemberDefinition } from '../definition/definition.ts';
 import { type Difference, differenceText, fileOf, givenValueOf } from '../facts/index.ts';
 import { differencesOf, editedConfig } from './differences.ts';
@@ -250,6 +250,8 @@ function connectionOf(
   const hasTls = vantage.certificate !== undefined || fileOf(definition, 'cert-file') !== undefined;
   const usesTls = hasTls && endpoints.some((url) => !/^(http|unix):/.test(url));
   const cacert = usesTls && given.cacert === undefined ? authorityFile(definition, distribution, root) : undefined;
+  // A Unix socket would switch to TLS if it got these files.
+  const isPlain = hasTls && endpoints.every((url) => url.startsWith('http:'));
   const { hidesPassword, signs } = recordOf(distribution);
   // If root found a process of an unprivileged user, send the password from root's environment only inside Bitnami's
   // image. Elsewhere, any user could imitate Bitnami's etcd to obtain the password.
@@ -260,6 +262,7 @@ function connectionOf(
     endpoints,
     ...(cacert !== undefined && { cacert }),
     ...(usesTls && given.cert === undefined && clientPair(definition, distribution, root)),
+    ...(isPlain && filesBesidePlainUrl(definition, distribution, root)),
     // A start script may remove the password from etcd's process, but the container's settings still have it.
     ...(!hasUser && nextStart?.kind === 'container' && userOf(nextStart, {})),
     ...(!hasUser && userOf(definition, hidesPassword && !isIsolated && isInImage ? env : {})),
