@@ -190,11 +190,18 @@ const isJustBefore = (namedMs: number, writtenMs: number): boolean =>
 
 const inZone = (text: string, offset: number): number => Date.parse(`${text}Z`) - offset * HOUR_MS;
 
+/** When summer time ends, the clock shows one hour twice. The mtime tells whether a name is from the second time. */
+function inLocalZone(text: string, writtenMs: number): number {
+  const offsetAt = (ms: number): number => -new Date(ms).getTimezoneOffset() / 60;
+  const secondMs = inZone(text, offsetAt(writtenMs));
+  return isJustBefore(secondMs, writtenMs) && offsetAt(secondMs) === offsetAt(writtenMs) ? secondMs : Date.parse(text);
+}
+
 /** Of several offsets, prefers the offset that matches the mtime, and then the offset of local time. */
 function inNamedZone({ text, startText, hasTime }: ClockTime, offsets: readonly number[], writtenMs: number): Times {
   const preferences = [
     (offset: number) => hasTime && isJustBefore(inZone(text, offset), writtenMs),
-    (offset: number) => inZone(text, offset) === Date.parse(text),
+    (offset: number) => inZone(text, offset) === inLocalZone(text, writtenMs),
     (offset: number) => inZone(startText, offset) <= writtenMs,
   ];
   const left = preferences.map((fits) => offsets.filter(fits)).find(({ length }) => length > 0) ?? offsets;
@@ -206,7 +213,7 @@ function inNamedZone({ text, startText, hasTime }: ClockTime, offsets: readonly 
  * containers often use UTC.
  */
 function inUnnamedZone({ text, startText, hasTime }: ClockTime, name: string, writtenMs: number): Times {
-  const [localMs, utcMs] = [Date.parse(text), Date.parse(`${text}Z`)];
+  const [localMs, utcMs] = [inLocalZone(text, writtenMs), Date.parse(`${text}Z`)];
   const [usualMs, otherMs] = BITNAMI.test(name) ? [utcMs, localMs] : [localMs, utcMs];
   // k0s names its archive after it has saved the snapshot, so the snapshot may be older than the time in the name.
   const firstMs = K0S.test(name) ? otherMs - WRITING_MS : otherMs;

@@ -1,4 +1,5 @@
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { findDate } from '../../../../../src/operations/backup/check/dates.ts';
 import {
   offsetsInPath,
   offsetsOf,
@@ -38,4 +39,11 @@ it('a zone has the same abbreviation in summer as in winter', () => {
 
 it('an offset is printed in hours and minutes', () => {
   expect([-3.5, 0, 5.75].map(zoneText)).toEqual(['UTC-03:30', 'UTC+00:00', 'UTC+05:45']);
+});
+
+it.each(['00:30', '01:30'])('a name from the repeated hour in autumn, written at %s UTC, has that time', (time) => {
+  vi.stubEnv('TZ', 'Europe/Berlin');
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const latestMs = Date.parse(`2026-10-25T${time}:00Z`);
+  expect(findDate('etcd-2026-10-25_02-30-00.db', latestMs + 5000)?.readings[0]).toMatchObject({ latestMs });
 });
