@@ -12,6 +12,8 @@ export interface EtcdLog {
   readonly otherErrors: readonly LogLine[];
   /** The distribution that the lines of other programs point to, if they come before any line of etcd. */
   readonly distribution: Distribution | undefined;
+  /** Whether a line of the journal has a time that cannot be read, such as a month in an unknown language. */
+  readonly hasUnreadTimes?: boolean;
   /** Why a part of the input was not read. */
   readonly gap: 'damaged-archive' | 'too-many-members' | undefined;
 }
@@ -154,8 +156,9 @@ export interface LogLine extends Position {
   readonly text: string;
 }
 
-/** The first of several lines that are alike. */
+/** Several lines that are alike. It has the text of the line with the longest duration, or else of the first line. */
 export interface ErrorLine extends LogLine {
+  readonly longestMs?: number | undefined;
   /** The fields that say what the line is about, each as `name=value`. */
   readonly fields: readonly string[];
   readonly rule: RuleName | undefined;

@@ -1,4 +1,5 @@
 /** Makes text from a log safe to show. Logs hold clients' keys, command lines and the values of variables. */
+import { maskPasswords } from '../base/passwords.ts';
 
 const MAX_QUOTE_LENGTH = 240;
 const HIDDEN = '…';
@@ -17,7 +18,8 @@ const SECRETS: readonly (readonly [RegExp, string])[] = [
 
 /** Returns one short line without secrets and control characters. */
 export function quoteLine(text: string, maxLength: number = MAX_QUOTE_LENGTH): string {
-  let safe = text.replace(/[\p{C}\s]+/gu, ' ').trim();
+  // A password cannot be recognised once the line has been shortened.
+  let safe = maskPasswords(text.replace(/[\p{C}\s]+/gu, ' ').trim());
   for (const [pattern, replacement] of SECRETS) safe = safe.replace(pattern, replacement);
   // Go puts the cause at the end of an error, so the middle is dropped.
   const half = Math.floor(maxLength / 2);

@@ -28,6 +28,7 @@ export async function readLog(
   const { contentsOf } = await import('../offline/snapshot/index.ts');
   const splitter = new RunSplitter(nowMs);
   let lineCount = 0;
+  let hasUnreadTimes = false;
   let gap: EtcdLog['gap'];
   const unpacking = {
     files: nodeFiles,
@@ -43,7 +44,11 @@ export async function readLog(
       if (isDatabase) continue;
       const name = names.at(-1) ?? inputNames[at] ?? '';
       splitter.endFile(seriesOf(name), restartsBefore(name));
-      const reader = new EntryReader(nowMs, (entry) => splitter.add(entry));
+      const reader = new EntryReader(nowMs, (placed) => {
+        hasUnreadTimes ||=
+          placed.wrapper.pid !== undefined && (placed.wrapper.timeMs ?? placed.entry.timeMs) === undefined;
+        splitter.add(placed);
+      });
       await eachLine(chunks, (line) => reader.add(line));
       reader.flush();
       lineCount += reader.lineCount;
@@ -61,6 +66,7 @@ export async function readLog(
     otherErrors: others.errors,
     distribution: others.distribution,
     gap,
+    ...(hasUnreadTimes ? { hasUnreadTimes } : {}),
   };
 }
 

@@ -1,5 +1,5 @@
 /** Keeps a run's warnings and errors in etcd's own words, whether or not a rule knows them. */
-import { peerOf } from './details.ts';
+import { durationMsOf, peerOf } from './details.ts';
 import type { Entry } from './entry.ts';
 import type { Mutable } from './events.ts';
 import type { ErrorLine, Position } from './log.ts';
@@ -12,7 +12,7 @@ const MAX_FIELDS = 4;
 const MAX_FIELD_LENGTH = 120;
 /** The fields that say what a message is about. Other fields can hold clients' keys. */
 const TELLING_FIELD =
-  /(?:^|-)(?:path|dir|file|urls?|addr|address|addresses|host|variable|version|cluster-id|took|size|limit|drift|duration|arch)$/;
+  /(?:^|-)(?:path|dir|file|urls?|addr|address|addresses|host|variable|version|cluster-id|took|time spent|size|limit|drift|duration|arch)$/;
 
 /** The journal's text has no levels, so the words have to tell. */
 export const isProblem = ({ level, text }: Pick<Entry, 'level' | 'text'>): boolean =>
@@ -30,6 +30,8 @@ const fieldsOf = ({ fields, text }: Entry): string[] =>
     .filter(([name, value]) => TELLING_FIELD.test(name) && !text.includes(fieldText(value)))
     .slice(0, MAX_FIELDS)
     .map(([name, value]) => quoteLine(`${name}=${fieldText(value)}`.slice(0, 2000), MAX_FIELD_LENGTH));
+
+const wordsOf = (entry: Entry) => ({ text: quoteLine(entry.text), fields: fieldsOf(entry) });
 
 export class RunErrors {
   readonly #lines = new Map<string, Mutable<ErrorLine>>();
@@ -54,7 +56,9 @@ export class RunErrors {
       ? `${rule} ${match?.rule?.per === 'peer' ? peerOf(entry) : ''}`
       : entry.text.slice(0, 160).replace(/\b[\da-f]{8,}\b|\d+/g, '');
     const known = this.#lines.get(kind);
+    const longestMs = durationMsOf(entry);
     if (known !== undefined) {
+      if ((longestMs ?? 0) > (known.longestMs ?? 0)) Object.assign(known, wordsOf(entry), { longestMs });
       known.count++;
       known.last = position;
       return;
@@ -63,7 +67,7 @@ export class RunErrors {
       const [stalest] = [...this.#lines].slice(KEPT.first).toSorted(([, a], [, b]) => a.last.number - b.last.number);
       if (stalest !== undefined) this.#lines.delete(stalest[0]);
     }
-    const line = { ...position, text: quoteLine(entry.text), fields: fieldsOf(entry), rule, count: 1, last: position };
+    const line = { ...position, ...wordsOf(entry), longestMs, rule, count: 1, last: position };
     // The copy lets the engine free the large string that the text was cut from.
     this.#lines.set(Buffer.from(kind).toString(), line);
   }

@@ -1,9 +1,9 @@
 /** Reads the times that etcd and the programs around it write. */
+import { monthOf } from './months.ts';
 
 /** ISO 8601, and its variants with a space, slashes or a decimal comma. */
 export const FULL_TIME = String.raw`\d{4}[-/]\d\d[-/]\d\d[T ]\d\d:\d\d:\d\d(?:[.,]\d{1,9})?(?:Z|[+-]\d\d:?\d\d)?`;
 const TIME_PARTS = /^(\d{4}).(\d\d).(\d\d).(\d\d:\d\d:\d\d)(?:[.,](\d{1,3})\d*)?(?:([+-]\d\d):?(\d\d))?/;
-const MONTHS = ['jan', 'feb', 'mar', 'apr', 'may', 'jun', 'jul', 'aug', 'sep', 'oct', 'nov', 'dec'];
 const DAY_MS = 24 * 3600 * 1000;
 
 /** Returns milliseconds since 1970. A time without a zone is read as UTC. */
@@ -15,15 +15,15 @@ export function parseFullTime(text: string): number | undefined {
 
 export const hasZone = (time: string): boolean => /(?:Z|[+-]\d\d:?\d\d)$/.test(time);
 
-/** Reads syslog's `Dec 27 10:00:00`, which has no year. Returns undefined for a month in another language. */
+/** Reads syslog's `Dec 27 10:00:00`, which has no year. Returns undefined for an unknown month. */
 export function parseSyslogTime(text: string, nowMs: number): number | undefined {
-  const [name = '', day = '', clock] = text.split(/ +/);
-  const month = MONTHS.indexOf(name.toLowerCase()) + 1;
-  if (month === 0) return undefined;
+  const [name = '', day = '', clock] = text.trim().split(/ +/);
+  const month = monthOf(name);
+  if (month === undefined) return undefined;
   const inYear = (year: number): number | undefined =>
     parseFullTime(`${year}-${String(month).padStart(2, '0')}-${day.padStart(2, '0')} ${clock}`);
-  const thisYear = new Date(nowMs).getUTCFullYear();
+  // The log's zone may be ahead of UTC, and so already in the next year.
+  const thisYear = new Date(nowMs + DAY_MS).getUTCFullYear();
   const timeMs = inYear(thisYear);
-  // The log's zone may be ahead of UTC.
   return timeMs !== undefined && timeMs > nowMs + DAY_MS ? inYear(thisYear - 1) : timeMs;
 }

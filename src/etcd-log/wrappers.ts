@@ -131,7 +131,8 @@ const logrus: Layer = (line) => {
   return true;
 };
 
-const SYSLOG_TIME = String.raw`\S{1,10} {1,2}\d{1,2} \d\d:\d\d:\d\d(?:\.\d{1,9})?`;
+/** Some locales pad the names of the months to one width. */
+const SYSLOG_TIME = String.raw` ?\S{1,10} {1,4}\d{1,2} \d\d:\d\d:\d\d(?:\.\d{1,9})?`;
 const SYSLOG = new RegExp(
   String.raw`^(?:(${SYSLOG_TIME})|(?:\w{3} )?(${FULL_TIME})(?: [A-Z]{3,5})?) (?:([\w.-]{2,255}) )?([\w./@()-]{1,80})(?:\[(\d+)\])?:(?: |$)`,
 );

@@ -12,6 +12,7 @@ export class Notices {
   readonly #held: string[] = [];
   readonly #known = new Set<string>();
   #isHolding = true;
+  #isCollecting = false;
 
   constructor(io: Audience) {
     this.#io = io;
@@ -20,8 +21,20 @@ export class Notices {
   add(line: string): void {
     if (this.#known.has(line)) return;
     this.#known.add(line);
-    if (this.#isHolding && !showsRemarks(this.#io)) this.#held.push(line);
+    if (this.#isHolding && (this.#isCollecting || !showsRemarks(this.#io))) this.#held.push(line);
     else this.#write(line);
+  }
+
+  /** Holds the lines back from a person too, for a command that shows them in its own layout. */
+  collect(): void {
+    this.#isCollecting = showsRemarks(this.#io);
+  }
+
+  /** Returns the lines that were held back from a person. The caller has to show them. */
+  take(): string[] {
+    const lines = this.#isCollecting ? this.#held.splice(0) : [];
+    this.#isCollecting = false;
+    return lines;
   }
 
   /** Discards a held-back line, because the caller is about to write the same line itself. */

@@ -45,4 +45,6 @@ export interface Context {
   note(text: string): void;
   /** Writes a line to stderr that only matters if the run fails. Without a terminal it is held back until then. */
   inform(text: string): void;
+  /** Returns the lines of `inform` that were held back for a command with `showsNotices`. */
+  takeNotices(): string[];
 }

@@ -129,6 +129,10 @@ export class LiveContext implements Context {
     this.#notices.add(text);
   }
 
+  takeNotices(): string[] {
+    return this.#notices.take();
+  }
+
   close(): void {
     for (const client of this.#opened) client.close();
   }

@@ -16,6 +16,7 @@ export async function runOnline(
   command: AnyCommand,
   parsed: Parsed,
 ): Promise<number> {
+  if (command.showsNotices) run.notices.collect();
   const line = await readCommandLine(run.io, run.notices, path, command, parsed);
   const { options } = line;
   if (command.needsNoCluster?.(options))

@@ -9,7 +9,7 @@ export {
   reportWithoutEvidence,
   runDoctor,
 } from './engine.ts';
-export { readClientNeeds } from './evidence/client-needs.ts';
+export { readClientNeeds, readRefusal } from './evidence/client-needs.ts';
 export { type DoctorDependencies, type Facts, gatherFacts } from './evidence/facts.ts';
 export { loadEncryptionConfig } from './load-encryption-config.ts';
 export { checkNames, type DoctorReport, type OptionalCheckName, optionalChecks, requiredChecks } from './report.ts';

@@ -58,6 +58,8 @@ export interface QuotedLine {
   readonly isSymptom: boolean;
   /** The number of lines that are alike. */
   readonly count: number;
+  /** Whether these lines report durations. The line with the longest duration is then quoted. */
+  readonly isWorst?: boolean;
 }
 
 export interface MentionedSetting {

@@ -1,7 +1,7 @@
 import { formatSize, etcdctl } from '../../../base/index.ts';
 import { memberName, problemText } from '../../../operations/cluster/index.ts';
 import type { DoctorReport } from '../../../operations/doctor/report.ts';
-import { findingGroups, passedChecks, sentenceOf } from '../../command-parts/doctor-report.ts';
+import { findingGroups, passedChecks, sentenceOf } from '../../command-parts/doctor/groups.ts';
 import { wrap } from '../../printers/table/wrap.ts';
 import { fit, type Line, type Span, span, type Style } from '../line.ts';
 import { shorten } from '../../printers/shorten.ts';

@@ -1,14 +1,20 @@
 /** The report of `doctor` as a document. */
-import type { CheckEntry, DoctorJson, EvidenceEntry, Measured, PastEventEntry } from '../printers/documents/doctor.ts';
-import { jsonObject, type Shape, type Struct, structOf } from '../printers/shapes/struct.ts';
-import { printable } from '../../base/index.ts';
+import type {
+  CheckEntry,
+  DoctorJson,
+  EvidenceEntry,
+  Measured,
+  PastEventEntry,
+} from '../../printers/documents/doctor.ts';
+import { jsonObject, type Shape, type Struct, structOf } from '../../printers/shapes/struct.ts';
+import { printable } from '../../../base/index.ts';
 import {
   type CheckResult,
   type DoctorReport,
   type Finding,
   hasPassed,
   type MemberEvidence,
-} from '../../operations/doctor/report.ts';
+} from '../../../operations/doctor/report.ts';
 
 /** One entry for each check that has passed, for each finding and for each skip. */
 export function doctorShape(report: DoctorReport): Shape {

@@ -1,7 +1,7 @@
 /** The report of `doctor` as metrics. */
-import { groupBy } from '../../base/index.ts';
-import type { DoctorReport } from '../../operations/doctor/report.ts';
-import type { Gauge, MetricFinding, ReportMetrics } from '../printers/report.ts';
+import { groupBy } from '../../../base/index.ts';
+import type { DoctorReport } from '../../../operations/doctor/report.ts';
+import type { Gauge, MetricFinding, ReportMetrics } from '../../printers/report.ts';
 
 export const doctorMetrics = (report: DoctorReport): ReportMetrics => ({
   findings: [

@@ -1,7 +1,7 @@
 import { assert, printable } from '../../../base/index.ts';
 import type { Obstacle, UpgradeReport } from '../../../upgrade/index.ts';
 import type { Report, View } from '../../printers/report.ts';
-import { metricFinding } from '../doctor-metrics.ts';
+import { metricFinding } from '../doctor/metrics.ts';
 import { jsonObject, Struct } from '../../printers/shapes/struct.ts';
 import type { Listing } from '../../printers/table/draw.ts';
 import type { ObstacleJson, UpgradeJson } from '../../printers/documents/doctor.ts';

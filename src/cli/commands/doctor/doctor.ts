@@ -14,6 +14,7 @@ import {
   type OptionalCheckName,
   optionalChecks,
   readClientNeeds,
+  readRefusal,
   reportWithoutEvidence,
   requiredChecks,
   upgradeWithoutAnswer,
@@ -29,7 +30,9 @@ import { statusLine } from '../../io/status-line.ts';
 import type { Report } from '../../printers/report.ts';
 import { withUpgrade } from '../../command-parts/upgrade/report.ts';
 import { upgradeTarget, upgradeToFlag } from '../../command-parts/upgrade/target.ts';
-import { doctorReport, type TerminalOptions } from '../../command-parts/doctor-report.ts';
+import { doctorReport } from '../../command-parts/doctor/report.ts';
+import type { ScreenOptions } from '../../command-parts/doctor/screen/index.ts';
+import { withoutPasswords } from '../../../base/passwords.ts';
 import { withObjectCounts } from '../../command-parts/values/object-counts.ts';
 import { doctorTarget } from './metrics-target.ts';
 import { pipeline } from '../../../base/index.ts';
@@ -65,20 +68,42 @@ async function upgradeRequestOf({ settings }: Context, { target, isStrict }: Opt
   return { ...upgradeRequest(target, settings.local), isStrict };
 }
 
-/** A user who has selected checks knows that the others were left out. */
-const hasOnlyEndpoints = ({ settings: { local, route } }: Context, { checks }: Options): boolean =>
-  !local && !route && checks === undefined;
+const REFUSALS = {
+  'no-user': 'cannot read or write any key: authentication is enabled, so log in with --user=NAME',
+  'permission-denied':
+    'may not read the key "health". If its own keys are refused too, grant its user a role, or log in with --user=NAME',
+};
 
-const terminalOptions = (context: Context, options: Options, linesAfter: number): TerminalOptions => ({
-  hasOnlyEndpoints: hasOnlyEndpoints(context, options),
-  showsAll: options.showsAll,
-  linesAfter,
-});
+/** The room on the screen for an error with its hints. */
+const ERROR_LINES = 8;
 
-function failureReport(examined: DoctorReport, { target }: Options, terminal?: TerminalOptions): Report {
-  const report = doctorReport(examined, terminal);
-  return target === undefined ? report : withUpgrade(report, upgradeWithoutAnswer('no member was asked', target));
+const isOnScreen = ({ io, settings }: Context): boolean => io.stdout.isTty && settings.format === 'simple';
+
+/** A terminal gets one screen. Elsewhere, what scripts do not expect on stdout goes to stderr. */
+function show(
+  context: Context,
+  options: Options,
+  report: DoctorReport,
+  screen: ScreenOptions,
+  extend = (own: Report) => own,
+): void {
+  const { local, route, format } = context.settings;
+  const notices = [...context.takeNotices(), ...(screen.notices ?? [])];
+  // A user who has selected checks knows that the others were left out.
+  const hasOnlyEndpoints = !local && !route && options.checks === undefined && !options.isLogOnly;
+  const own = doctorReport(report, { ...screen, notices, hasOnlyEndpoints, showsAll: options.showsAll });
+  context.print.report(extend(own));
+  if (isOnScreen(context)) return;
+  const evidence = format === 'simple' && (!report.isOk || options.showsAll) ? own.evidence() : [];
+  for (const line of [...withoutPasswords(notices), ...evidence]) context.note(line);
+  // A monitor that reads a document needs no login, and cron would mail the line after each run.
+  if (screen.refusal) context[isDocument(format) ? 'inform' : 'note'](`Warning: this client ${screen.refusal}`);
 }
+
+const withoutAnswer =
+  ({ target }: Options) =>
+  (own: Report): Report =>
+    target === undefined ? own : withUpgrade(own, upgradeWithoutAnswer('no member was asked', target));
 
 function recordsReader({ settings: { local, route } }: Context): DoctorDependencies['records'] {
   if (local) return async () => [await (await import('../../../node/examine/index.ts')).nodeRecords(local)];
@@ -90,7 +115,7 @@ async function withGivenLog(context: Context, { logs, skip }: Options): Promise<
   const found = recordsReader(context);
   if (found !== undefined && skip?.includes('log')) return async () => [];
   if (logs.length === 0) return found;
-  const given = await (await import('./given-log.ts')).givenRecords(context.io, logs);
+  const given = await (await import('./given-log.ts')).givenRecords(context, logs);
   const { log, sources } = given;
   const isUsable = log !== undefined && log.etcdLineCount > 0 && log.gap === undefined;
   return async () => ((await found?.()) ?? []).flatMap((own) => (isUsable ? { ...own, log, sources } : [own, given]));
@@ -101,14 +126,14 @@ const readEncryption = async (path: string) =>
 
 async function runOnLog(context: Context, options: Options): Promise<number> {
   const startMs = performance.now();
-  const given = await (await import('./given-log.ts')).givenRecords(context.io, options.logs);
+  const given = await (await import('./given-log.ts')).givenRecords(context, options.logs);
   const deps = {
     access: clusterAccess(context),
     inspector: createInspector(context.settings.client),
     records: async () => [given],
   };
   const report = await diagnoseLog(deps, options, startMs);
-  context.print.report(doctorReport(report, { showsAll: options.showsAll }));
+  show(context, options, report, {});
   return report.isOk ? ExitCode.Success : ExitCode.Error;
 }
 
@@ -116,7 +141,9 @@ async function run(context: Context, options: Options): Promise<number> {
   if (options.isLogOnly) return runOnLog(context, options);
   const { route } = context.settings;
   if (route?.pods.isPartial)
-    context.note(`Warning: without the right to list pods, only ${route.target.pod} can be reached`);
+    context[isOnScreen(context) ? 'inform' : 'note'](
+      `Warning: without the right to list pods, only ${route.target.pod} can be reached`,
+    );
   // Always say which member `--local` found. Other commands print that line only on a terminal or after a failure, so
   // print it here if stderr is not a terminal.
   if (context.settings.local && !context.io.stderr.isTty) context.note(context.settings.local.summary);
@@ -144,43 +171,38 @@ async function run(context: Context, options: Options): Promise<number> {
   const clientNeeds = showsClientNeeds(context, options, report)
     ? await readClientNeeds(deps, facts, client.user !== undefined || client.jwt !== undefined).catch(() => undefined)
     : undefined;
-  const terminal = { ...terminalOptions(context, options, options.objects ? 2 : 0), clientNeeds };
-  const own = withObjectCounts(doctorReport(report, terminal), report);
-  context.print.report(upgrade ? withUpgrade(own, upgrade) : own);
+  const refusal = (options.checks?.includes('leader') ?? true) ? await readRefusal(deps, facts) : undefined;
+  const screen = { clientNeeds, refusal: refusal && REFUSALS[refusal], linesAfter: options.objects ? 2 : 0 };
+  show(context, options, report, screen, (own) =>
+    upgrade ? withUpgrade(withObjectCounts(own, report), withoutPasswords(upgrade)) : withObjectCounts(own, report),
+  );
   return report.isOk ? ExitCode.Success : ExitCode.Error;
 }
 
 /** If etcd has no failure, the reason for a client's failure is often a mismatch between the two. */
-const showsClientNeeds = (
-  { io, settings }: Context,
-  { checks, target }: Options,
-  { findings }: DoctorReport,
-): boolean =>
-  io.stdout.isTty &&
-  settings.format === 'simple' &&
+const showsClientNeeds = (context: Context, { checks, target }: Options, { findings }: DoctorReport): boolean =>
+  isOnScreen(context) &&
   checks === undefined &&
   target === undefined &&
   findings.every(({ level }) => level !== 'fail');
 
 /** Prints the report of a cluster in which no endpoint serves clients, and returns the exit code. @throws the connection's error, unless the screen explains it */
 function reportFailure(context: Context, report: DoctorReport, options: Options, failure: Error): number {
-  // If no finding has a fix, the report would add nothing to the error message.
-  const hasDiagnosis = report.findings.some(({ fix }) => fix !== undefined);
-  const { stdout, stderr } = context.io;
-  const isOnOneScreen = stdout.isTty && stderr.isTty && context.settings.format === 'simple' && !options.showsAll;
-  const isExplained =
-    report.findings.some(({ level, fix }) => level === 'fail' && fix !== undefined) ||
-    report.evidence?.some(({ state }) => state === 'down');
+  const hasFix = report.findings.some(({ fix }) => fix !== undefined);
+  const error = connectionError(report, failure);
+  const isOnOneScreen = isOnScreen(context) && context.io.stderr.isTty && !options.showsAll;
   // Below the cause, gRPC's "context deadline exceeded" would read as a second fault.
-  if (isOnOneScreen && isExplained && failure instanceof ClientError && failure.kind !== 'config') {
-    context.print.report(failureReport(report, options, terminalOptions(context, options, 0)));
+  if (isOnOneScreen && (hasFix || report.evidence) && error instanceof CliError) {
+    // The hints are about this client's settings, which do not matter while the member does not serve.
+    const mayServe = report.evidence?.some(({ state }) => state === 'serving') ?? true;
+    const notices = error.details.filter((line) => mayServe && line.trimStart().startsWith('hint'));
+    show(context, options, report, { notices }, withoutAnswer(options));
     return ExitCode.BadConnection;
   }
-  const error = connectionError(report, failure);
-  const errorLines = [`Error: ${error.message}`, ...(error instanceof CliError ? error.details : [])];
-  const linesAfter = errorLines.reduce((sum, line) => sum + Math.ceil((line.length + 2) / (stderr.columns ?? 80)), 0);
-  if (hasDiagnosis || isDocument(context.settings.format))
-    context.print.report(failureReport(report, options, terminalOptions(context, options, linesAfter)));
+  // Without a fix, the findings would add nothing to the error message.
+  if (hasFix || isDocument(context.settings.format))
+    show(context, options, report, { linesAfter: ERROR_LINES }, withoutAnswer(options));
+  else for (const line of doctorReport(report).evidence()) context.note(line);
   throw error;
 }
 
@@ -246,6 +268,7 @@ export const command = defineCommand<typeof flags, Options>({
   mutatesCluster: false,
   needsNoCluster: ({ isLogOnly }) => isLogOnly,
   examinesStoppedPod: true,
+  showsNotices: true,
   long: `Check all members of the cluster, and suggest a fix for each finding. Nothing is changed.
 A check that the cluster's setup does not allow is skipped, with the reason and how to enable it.
 With --local, the check "node" compares this node's process, definition and data directory with the member list.
@@ -271,15 +294,16 @@ Exit codes: 0 no failure, 1 a failure or something that could not be checked, 2 
   }),
   async examinesNode(context, options, search) {
     const report = await (await import('./without-member.ts')).examineWithoutMember(context, options, search);
-    if (report !== undefined) context.print.report(failureReport(report, options));
+    if (report !== undefined) show(context, options, report, { linesAfter: ERROR_LINES }, withoutAnswer(options));
     return report !== undefined;
   },
   reportsOtherCluster(context, options, finding) {
     const found = { check: 'members', code: 'endpoint-not-a-member', level: 'fail', ...finding } as const;
     const reason = new Error("the endpoints are not those of this node's cluster");
-    context.print.report(failureReport(reportWithoutEvidence(reason, options, performance.now(), [found]), options));
+    const report = reportWithoutEvidence(reason, options, performance.now(), [found]);
+    show(context, options, report, { linesAfter: ERROR_LINES }, withoutAnswer(options));
   },
   printsFailure: async (print, options, error, startMs) =>
-    print.report(failureReport(reportWithoutEvidence(error, options, startMs), options)),
+    print.report(withoutAnswer(options)(doctorReport(reportWithoutEvidence(error, options, startMs)))),
   run,
 });

@@ -3,11 +3,15 @@ import { checkLimit, inputLimits, nodeFiles } from '../../../base/index.ts';
 import type { MemberRecords } from '../../../node/facts/index.ts';
 import { readLog } from '../../../etcd-log/index.ts';
 import { badArgs } from '../../errors/errors.ts';
-import type { Io } from '../../io/io.ts';
+import type { Context } from '../../program/context.ts';
 import { chunksOf } from '../../process/pipes.ts';
 
+const UNREAD_TIMES =
+  'Warning: some times in the log cannot be read, so doctor cannot tell what is over: use journalctl -o short-iso';
+
 /** @param paths files, the oldest first; `-` is stdin */
-export async function givenRecords(io: Io, paths: readonly string[]): Promise<MemberRecords> {
+export async function givenRecords(context: Context, paths: readonly string[]): Promise<MemberRecords> {
+  const { io } = context;
   if (paths.includes('-') && io.stdin.isTty) io.stderr.write('Paste the log, and then press Ctrl-D.\n');
   for (const path of paths.filter((each) => each !== '-')) {
     const info = nodeFiles.stat(path);
@@ -15,14 +19,17 @@ export async function givenRecords(io: Io, paths: readonly string[]): Promise<Me
       throw badArgs(`${path} is a folder: give the log files in it to --log, or an archive of the folder`);
     checkLimit(info?.size ?? 0, inputLimits.log, path);
   }
+  const log = await readLog(
+    paths.map((path) => (path === '-' ? io.stdin : chunksOf(path))),
+    { names: paths.length > 1 ? paths : [] },
+  );
+  // A script needs this warning even if the run passes.
+  if (log.hasUnreadTimes) context[io.stderr.isTty ? 'inform' : 'note'](UNREAD_TIMES);
   return {
     name: undefined,
     isGiven: true,
     isRunning: undefined,
-    log: await readLog(
-      paths.map((path) => (path === '-' ? io.stdin : chunksOf(path))),
-      { names: paths.length > 1 ? paths : [] },
-    ),
+    log,
     sources: paths.map((path) => (path === '-' ? 'stdin' : path)),
     unread: [],
     logCommand: undefined,

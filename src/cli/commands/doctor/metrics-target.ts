@@ -1,7 +1,7 @@
 /** The label `target` of doctor's metrics. */
 import { resolve } from 'node:path';
 import { attempt } from '../../../base/index.ts';
-import { addressOf } from '../../command-parts/doctor-metrics.ts';
+import { addressOf } from '../../command-parts/doctor/metrics.ts';
 import { chooseContext, globalFlags, kubeFlags, localSpecs, readEnvironment } from '../../connection/index.ts';
 import { flagName } from '../../flags/index.ts';
 import type { Io } from '../../io/io.ts';

@@ -70,7 +70,7 @@ function describeLoop(history: History, loop: RestartLoop, clockMs: number): Det
       : {
           text: isSeriesOfProbes(loop.runs, history.supervisor)
             ? 'the kubelet keeps ending etcd, probably because a probe fails'
-            : 'it is in a restart loop, whose reason only the evidence above can tell',
+            : 'it is in a restart loop, and doctor does not know the cause',
           quotes: [],
         },
     fix: fix && phrase`${thenStart(history, fix)}${over}`,

@@ -231,7 +231,10 @@ export const memberNotServing = failure('member-not-serving', {
   learners: forEach(learnerConditions, notServing),
 });
 
-const LEADERLESS = { text: 'is running, but has no leader', fix: 'see the "leader" check' };
+const LEADERLESS = {
+  text: 'is running, but has no leader',
+  fix: 'start any member that is down, and check that the members reach each other at their peer URLs',
+};
 
 const waiting = (member: MemberCondition): Detection => ({
   ...LEADERLESS,

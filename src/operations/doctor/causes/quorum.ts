@@ -140,7 +140,7 @@ export const readFailed = failure('read-failed', {
   leader: async (facts) =>
     (await facts.reads()).map(({ member: subject, error }) => {
       const text = `reports a leader, but cannot serve a linearizable read: ${error}`;
-      const fix = votersOf(facts).length === 1 ? ALONE_FIX : `see the "lag" and "alarms" checks; ${PEER_FIX}`;
+      const fix = votersOf(facts).length === 1 ? ALONE_FIX : `check whether its disk or CPU is overloaded; ${PEER_FIX}`;
       return error !== undefined && { subject, text, fix };
     }),
 });
@@ -205,7 +205,7 @@ export const frequentElections = warning('frequent-elections', {
     if (changes <= MAX_NORMAL_ELECTIONS || changes <= hours) return false;
     return {
       text: `saw ${changes} elections in the ${hours < 1.5 ? 'hour' : `${Math.round(hours)} hours`} since it started`,
-      fix: 'see the "disk" and "network" checks, because a slow leader causes elections',
+      fix: 'a slow leader causes elections: give etcd a faster disk or network, or raise --election-timeout on all members',
       values: { leader_changes: changes },
     };
   }),

@@ -76,7 +76,14 @@ export const hash: Observer = async (facts) => {
   const read = await memberHashes(facts);
   if (read === undefined) {
     const text = `not compared: the endpoints belong to ${(await facts.clusters()).length} separate clusters`;
-    return [unknown('hashes-not-comparable', text, undefined, 'see the "leader" check')];
+    return [
+      unknown(
+        'hashes-not-comparable',
+        text,
+        undefined,
+        'start any member that is down, and check that the members reach each other at their peer URLs',
+      ),
+    ];
   }
   const { hashes, ranges, missing } = read;
   const hidden = (await facts.hiddenPeers())?.length === 0 ? [] : [behindProxy];

@@ -3,12 +3,12 @@
  * the attempt, and a later run of doctor would report it.
  */
 import { isLoopback, hostOf } from '../../../base/member-urls.ts';
-import { ClientError } from '../../../client/index.ts';
+import { ClientError, failedWith } from '../../../client/index.ts';
 import { isOn, isSet } from '../../../node/facts/index.ts';
 import { supports } from '../../../protocol/wire/releases.ts';
 import { type AnsweringMember, isDenied, requestFailure } from '../../cluster/index.ts';
 import type { ClientNeeds } from '../report.ts';
-import type { DoctorDependencies, Facts } from './facts.ts';
+import { answeringVoters, type DoctorDependencies, type Facts } from './facts.ts';
 import { situations } from './node/situation.ts';
 import { readPage } from './pages.ts';
 
@@ -40,6 +40,16 @@ export async function readClientNeeds(
   const hasLogin = hasAuth ?? (hasLoggedIn || isRefused);
   const isLoopbackOnly = urls.every((url) => isLoopback(hostOf(url)));
   return { urls, isLoopbackOnly, hasTls, certificate, hasLogin, gatewayPath, hasGateway, hasV2 };
+}
+
+/** A refused read proves the quorum, so it fails no check. But every other request of the caller may be refused too. */
+export async function readRefusal({ access }: DoctorDependencies, facts: Facts) {
+  const denied = (await facts.reads()).find(({ value, error }) => value === undefined && error === undefined);
+  const state = answeringVoters(await facts.states()).find(({ member }) => member.ID === denied?.member.ID);
+  const answer = await state?.client.kv
+    .range({ key: Buffer.from('health'), count_only: true }, access.freshBounds())
+    .catch(requestFailure);
+  return (['no-user', 'permission-denied'] as const).find((reason) => failedWith(answer, reason));
 }
 
 /** Returns undefined for a release that cannot be asked. */

@@ -12,12 +12,13 @@ const TOLERANCE_MS = 1000;
 
 const quoted = (
   kind: QuotedLine['kind'],
-  { text, fields = [], count = 1, rule }: LogLine & Partial<ErrorLine>,
+  { text, fields = [], count = 1, rule, longestMs }: LogLine & Partial<ErrorLine>,
 ): QuotedLine => ({
   kind,
   text,
   fields,
   count,
+  ...(longestMs !== undefined && { isWorst: true }),
   isSymptom: rule !== undefined && ['no-leader', 'slow-requests', 'frequent-elections'].includes(ruleOf({ rule }).code),
 });
 

@@ -13,7 +13,7 @@ function sceneOf(release: EtcdRelease): Scene {
 /** Returns the note as one line. It has to fit into two lines of the screen. */
 async function noteOf(scene: Scene, host: Host): Promise<string> {
   const screen = await scene.doctorScreen(endpointsOf(host), '--skip=disk,load,network');
-  const note = /^note {2}(clients connect.*(?:\n {6}.*)*)/m.exec(screen)?.[1] ?? screen;
+  const note = /^(clients +connect.*(?:\n {12}.*)*)/m.exec(screen)?.[1] ?? screen;
   expect(note.split('\n').length, screen).toBeLessThanOrEqual(2);
   return note.replaceAll(/\s+/g, ' ').trim();
 }

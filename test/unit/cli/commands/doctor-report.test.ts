@@ -1,6 +1,6 @@
 /** The text of doctor's report. */
 import { describe, expect, it } from 'vitest';
-import { doctorReport } from '../../../../src/cli/command-parts/doctor-report.ts';
+import { doctorReport } from '../../../../src/cli/command-parts/doctor/report.ts';
 import { parseMetrics } from '../../../../src/client/inspect/index.ts';
 import { isAnswering } from '../../../../src/operations/cluster/index.ts';
 import { diagnose, type DoctorReport } from '../../../../src/operations/doctor/index.ts';
@@ -24,23 +24,23 @@ function freshCluster(version: string): Promise<DoctorReport> {
 }
 
 describe.each(['3.3.15', '3.7.1'])('a fresh healthy cluster of etcd %s', (version) => {
-  it('the report of a fresh healthy cluster takes at most 14 lines of a terminal', async () => {
+  it('the report of a fresh healthy cluster takes at most 16 lines of a terminal', async () => {
     const lines = linesOf(await freshCluster(version), 80);
-    expect(lines.length, lines.join('\n')).toBeLessThanOrEqual(14);
+    expect(lines.length, lines.join('\n')).toBeLessThanOrEqual(16);
     expect(lines.filter((line) => line.length > 80)).toEqual([]);
   });
 
   it('the report says that the cluster is healthy, before any advice', async () => {
     const lines = linesOf(await freshCluster(version), 80);
-    expect(lines[lines.indexOf('') + 1]).toMatch(/^the cluster is healthy: 3 of 3/);
+    expect(lines[0]).toMatch(/^the cluster is healthy: 3 of 3/);
   });
 
   it('the checks that lack samples share one line, which has no fix', async () => {
     const lines = linesOf(await freshCluster(version), 80);
     const at = lines.findIndex((line) => line.startsWith('skip'));
     expect(lines.slice(at, at + 2)).toEqual([
-      'skip  disk, network: too few samples so far',
-      expect.stringMatching(/^ok /),
+      'skipped     disk, network: too few samples so far',
+      expect.stringMatching(/^skipped +the nodes/),
     ]);
   });
 });
@@ -78,7 +78,7 @@ describe('the report of an incident', () => {
 
   it('on a terminal, the consequences of a cause share one line, and have no fixes of their own', async () => {
     const text = linesOf(await withoutQuorum(), 200).join('\n');
-    expect(text).toMatch(/m2: does not answer.*\n +so: {2}no leader, member without leader \(m1\)\n +fix/);
+    expect(text).toMatch(/^likely +m2: does not answer.*\nfix [^]*^effects +no leader, member without leader \(m1\)$/m);
     expect(text).not.toContain('there is no leader');
     expect(text).toMatch(/--verbose shows all$/);
   });
@@ -87,7 +87,7 @@ describe('the report of an incident', () => {
     const report = await withoutQuorum();
     for (const lines of [linesOf(report), linesOf(report, 200, true)]) {
       expect(lines.join('\n')).toMatch(/there is no leader[^]*not checked: it does not answer/);
-      expect(lines.join('\n')).not.toMatch(/so: |--verbose/);
+      expect(lines.join('\n')).not.toMatch(/effects |--verbose/);
     }
   });
 
@@ -97,21 +97,39 @@ describe('the report of an incident', () => {
     expect(linesOf(report, 80).join()).not.toContain('deadline exceeded');
   });
 
-  it('the first fix comes last only if the findings after it would push it off the screen', async () => {
-    const withPlainMembers = async (count: number) => {
-      const plain = Array.from({ length: count }, (_, at) =>
-        up(at + 4, {}, { peerURLs: [`http://10.0.0.${at + 4}:2380`] }),
-      );
-      const facts = factsOf([up(1), up(2), failing(3), ...plain]);
-      return linesOf(await diagnose(facts, { checks: ['members', 'transport'] }, 0), 80);
-    };
-    const marksIn = (lines: string[]) => lines.flatMap((line) => /^(FAIL|WARN|Start with this)/.exec(line)?.[0] ?? []);
-    expect(marksIn(await withPlainMembers(2))).toEqual(['FAIL', 'WARN', 'WARN']);
-    expect(marksIn((await withPlainMembers(20)).slice(-23)).slice(-2)).toEqual(['Start with this', 'FAIL']);
+  it.each([
+    ['no quorum: m2 and m3 do not answer, so nothing can be written', [up(1, { leader: 0n }), failing(2), failing(3)]],
+    ['no quorum: m1, m2, m3 have no leader, so nothing can be written', [1, 2, 3].map((id) => up(id, { leader: 0n }))],
+    ['one more failure may lose the quorum: m3 does not answer', [up(1), up(2), failing(3)]],
+    ['the quorum stands, but m5 does not answer', [up(1), up(2), up(3), up(4), failing(5)]],
+    ['writes are refused: the database is full', [up(1, { errors: ['memberID:1 alarm:NOSPACE '] })]],
+  ])('the first line says "%s"', async (verdict, states) => {
+    expect(linesOf(await diagnose(factsOf(states), {}, 0), 80)[0]).toBe(verdict);
+  });
+
+  it('the advice to turn on TLS is one line at the end, and never the first step', async () => {
+    const plain = [1, 2, 3].map((id) => up(id, {}, { peerURLs: [`http://10.0.0.${id}:2380`] }));
+    const lines = linesOf(await diagnose(factsOf(plain), { checks: ['transport'] }, 0), 80);
+    expect(lines.filter((line) => /plaintext|^fix/.test(line))).toEqual([lines.at(-2)]);
+  });
+
+  it("no format has the password in a member's URL", async () => {
+    const member = up(1, {}, { peerURLs: ['http://root:hunter2@10.0.0.1:2380'] });
+    const report = await diagnose(factsOf([member]), { checks: ['transport'] }, 0);
+    const own = doctorReport(report);
+    for (const output of [
+      linesOf(report),
+      linesOf(report, 80, true),
+      own.shape(),
+      own.table({ hex: false, columns: 80 }),
+    ]) {
+      expect(JSON.stringify(output)).toContain('http://***@10.0.0.1');
+      expect(JSON.stringify(output)).not.toContain('hunter2');
+    }
   });
 
   it("a failure is not hidden behind a warning, and a stopped member's start is not hidden behind its cause", async () => {
     const report = await diagnose(stoppedNode({ duplicates: ['/etc/kubernetes/manifests/etcd.bak'] })(), {}, 0);
-    expect(linesOf(report, 200).join('\n')).toMatch(/^also +etcd does not run.*Fix: start/m);
+    expect(linesOf(report, 200).join('\n')).toMatch(/^also +m1: etcd does not run.*\nfix +start/m);
   });
 });

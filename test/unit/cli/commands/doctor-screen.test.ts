@@ -1,7 +1,7 @@
 /** A reader who sees only the screen has to find the cause, even if doctor does not know it. */
 import { describe, expect, it } from 'vitest';
 import { PROBE_NAME } from '../../../../src/base/probe-name.ts';
-import { doctorReport } from '../../../../src/cli/command-parts/doctor-report.ts';
+import { doctorReport } from '../../../../src/cli/command-parts/doctor/report.ts';
 import { assess } from '../../../../src/etcd-log/index.ts';
 import type { LocalNode, SupervisorRecords } from '../../../../src/node/facts/index.ts';
 import { diagnose, type DoctorOptions } from '../../../../src/operations/doctor/engine.ts';
@@ -23,6 +23,8 @@ import {
 import { clientUrl, closed, emptyData, etcdOf, failedWith, peerUrl } from '../../operations/doctor/causes/scenes.ts';
 import { withoutList } from '../../operations/doctor/facts.ts';
 import { dataOf, networkOf, nodeOf, settingsOf } from '../../operations/doctor/node-facts.ts';
+import { screenFaults, smallScreen } from '../../operations/doctor/screen-rules.ts';
+import { runCli } from '../../../support/cli.ts';
 
 const NO_CAUSES = { causes: [] };
 
@@ -116,7 +118,7 @@ describe('with all causes switched off', () => {
     [
       'the signal and the image of a program that crashes at once',
       ['', { program: 'etcd:arm' }, pod(runsOf(times(2, { kind: 'exited', status: 139 }), down))],
-      /2 ends in 20 seconds.*SIGSEGV.*no line.*etcd:arm/,
+      /stopped 2 times in 20 seconds.*SIGSEGV.*no line.*etcd:arm/,
     ],
     ['a kill for lack of memory', ['', {}, unit(runsOf([{ kind: 'out-of-memory' }], down))], /lack of memory/],
     [
@@ -175,6 +177,30 @@ it('of very many errors, the screen keeps the first and the last, and --verbose 
   const facts = await stoppedWith(logOf([...errors, 'C | etcdmain: the end']));
   expect(await screenOf(facts)).toMatch(/^m1 is down.*trouble-g.*trouble-t.*the end.*knows no cause/);
   expect((await screenOf(facts, {}, true)).match(/said trouble-/g)).toHaveLength(errors.length);
+});
+
+it.each(RECORDED_RELEASES)('every recorded incident of etcd %s keeps the rules of the screen', async (release) => {
+  for (const [name, log] of Object.entries(recordedLogs(release)))
+    for (const facts of [await given(log)(), await stoppedWith(log)]) {
+      const screen = smallScreen(await reportOf(facts));
+      expect.soft(screenFaults(screen), `${name}\n${screen}`).toEqual([]);
+    }
+});
+
+it('the rules of the screen refuse a screen that breaks them', () => {
+  expect(screenFaults(`MEMBER\n${'row\n'.repeat(23)}${' '.repeat(78)}word\nfix see the "lag" check\n`)).toHaveLength(4);
+});
+
+it('a row that stands for several lines shows the longest duration', async () => {
+  const slow = ['108ms', '9.1s', '2s'].map((took, at) => zap(at, 'warn', 'apply request took too long', { took }));
+  expect(await screenOf(await given(goodStart() + slow.join(''))(), {}, true)).toContain('[took=9.1s, the worst of 3]');
+});
+
+it('in a pipe, the evidence for a failure follows on stderr', async () => {
+  const onLog = (name: string) => runCli(['doctor', '--log=-'], undefined, { stdin: recordedLog('3.5', name) });
+  const { out, err } = await onLog('port-in-use');
+  expect([out, err]).toEqual([expect.stringMatching(/^FAIL /), expect.stringMatching(/^etcd said .*already in use/m)]);
+  expect(await onLog('healthy/single')).toMatchObject({ err: expect.not.stringContaining('etcd said') });
 });
 
 it('the evidence has no line of an earlier run', async () => {
@@ -269,7 +295,7 @@ it("if only the peer port answers, the screen has the client's error, and that T
     peer,
   });
   expect(await screenOf(facts, { checks: ['members'] })).toContain(
-    'so: no endpoint answers: the server answered in plaintext',
+    'connection no endpoint answers: the server answered in plaintext',
   );
   expect(asked).toContain(peerUrl(1));
   expect(asked.filter((url) => url.startsWith('http:'))).toEqual([]);

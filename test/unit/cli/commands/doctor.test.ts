@@ -40,7 +40,7 @@ const status = {
 };
 
 /** Three members behind one address; the path of the URL names the member. */
-function doctor(changes: { status?: object; name?: string }, argv: readonly string[], options = {}) {
+function doctor(changes: { status?: object; name?: string; range?: Error }, argv: readonly string[], options = {}) {
   const members = [1n, 2n, 3n].map((ID) => ({
     ID,
     name: changes.name ?? `m${ID}`,
@@ -52,7 +52,7 @@ function doctor(changes: { status?: object; name?: string }, argv: readonly stri
     ({ endpoints }: ClientConfig) =>
       fakeClient({
         cluster: { memberList: { members } },
-        kv: { range: {} },
+        kv: { range: changes.range ?? {} },
         maintenance: {
           status: { ...status, ...changes.status, header: { member_id: BigInt(endpoints[0]!.slice(-1)) } },
         },
@@ -194,34 +194,50 @@ describe('doctor', () => {
 
   it('doctor uses colours only on a terminal', async () => {
     const options = { tty: true, env: { TERM: 'xterm' } };
-    expect((await doctor({}, ['--only=disk'], options)).out).toContain('\u001b[33mWARN\u001b[39m  disk');
+    expect((await doctor({}, ['--only=disk'], options)).out).toContain(
+      '\u001b[33mslow: writes wait for the disk\u001b[39m',
+    );
   });
 
   it('with endpoints alone, only a whole report on a terminal says that the nodes and the log were not examined', async () => {
     const terminal = { tty: true, columns: 80, env: { NO_COLOR: '1' } };
-    expect((await doctor({}, [], terminal)).out).toMatch(/^note {2}the nodes and etcd's log were not examined.*node$/m);
-    expect((await doctor({}, ['--only=disk'], terminal)).out).not.toContain('not examined');
-    expect((await doctor({}, [])).out).not.toContain('not examined');
+    expect((await doctor({}, [], terminal)).out).toMatch(/^skipped +the nodes and etcd's log.*node$/m);
+    expect((await doctor({}, ['--only=disk'], terminal)).out).not.toContain('the nodes');
+    expect((await doctor({}, [])).out).not.toContain('the nodes');
   });
 
-  it("on a terminal, doctor's report starts with a cluster overview and is wrapped to the terminal's width", async () => {
+  it("on a terminal, doctor's report has the verdict and a cluster overview, and is wrapped to the terminal's width", async () => {
     isServed = false;
     const { out } = await doctor({}, ['--only=disk,files,quota'], { tty: true, columns: 60, env: { NO_COLOR: '1' } });
     isServed = true;
     expect(out.split('\n').slice(0, -2)).toEqual([
-      expect.stringMatching(/^\d{4}-\d\d-\d\d \d\d:\d\d:\d\d UTC, cluster 0$/),
-      'MEMBER  ID  ROLE      VERSION  DB SIZE  UPTIME',
-      'm1      1   leader    3.7.1    10 B     -',
-      'm2      2   follower  3.7.1    10 B     -',
-      'm3      3   follower  3.7.1    10 B     -',
-      '',
       'the checks that ran found no failure',
-      'skip  disk, files: m1, m2, m3: its metrics are not served at',
-      '      its client URL, and were not found elsewhere',
-      "      fix: add --metrics-urls=URL with the member's",
-      '           --listen-metrics-urls',
-      'ok    quota',
+      '',
+      expect.stringMatching(/^cluster {5}0, at [0-9-]{10} [0-9:]{8} UTC$/),
+      'members     m1  1  leader    3.7.1  10 B  -',
+      '            m2  2  follower  3.7.1  10 B  -',
+      '            m3  3  follower  3.7.1  10 B  -',
+      '',
+      'skipped     disk, files: m1, m2, m3: its metrics are not',
+      '            served at its client URL, and were not found',
+      '            elsewhere',
+      "fix         add --metrics-urls=URL with the member's",
+      '            --listen-metrics-urls',
+      'passed      quota',
     ]);
+  });
+
+  it.each([
+    ['user name is empty', 'cannot read or write any key'],
+    ['permission denied', 'may not read the key'],
+  ])('if its own read gets "%s", doctor says so, and keeps its exit code', async (error, text) => {
+    const range = new ClientError('rpc', `etcdserver: ${error}`);
+    expect(await doctor({ range }, [most])).toMatchObject({ code: 0, err: expect.stringContaining(text) });
+    expect(await doctor({ range }, [most], { tty: true })).toMatchObject({
+      code: 0,
+      out: expect.stringContaining(text),
+    });
+    expect(await doctor({ range }, [most, '-w=prometheus'])).toMatchObject({ code: 0, err: '' });
   });
 
   it('doctor lists the valid checks if --only names an unknown check', async () => {

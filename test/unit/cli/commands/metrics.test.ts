@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { doctorMetrics } from '../../../../src/cli/command-parts/doctor-metrics.ts';
+import { doctorMetrics } from '../../../../src/cli/command-parts/doctor/metrics.ts';
 import { type Client, ClientError } from '../../../../src/client/index.ts';
 import { type CliRun, runCli, runOffline } from '../../../support/cli.ts';
 import { fakeClient } from '../../../support/fake-client.ts';

@@ -1,5 +1,4 @@
 import { expect, it } from 'vitest';
-import { paragraphLines } from '../../../../src/cli/command-parts/doctor-terminal.ts';
 import { wrapAdvice, wrapWords } from '../../../../src/cli/printers/wrap-advice.ts';
 import { printedArguments } from '../../../support/printed-commands.ts';
 
@@ -30,9 +29,4 @@ it('a command that wrapAdvice splits over several lines gives the shell the same
   expect(prose).toBe('delete them:');
   expect(lines.length).toBeGreaterThan(2);
   expect(printedArguments(lines.map((line) => `      ${line}`).join('\n'))).toEqual(printedArguments(command));
-});
-
-it('if several findings have the same fix, doctor prints the fix only once on a terminal', () => {
-  const findings = ['a', 'b'].map((text) => ({ mark: 'FAIL', text, fix: 'start etcd' }));
-  expect([...paragraphLines(findings, 80)]).toEqual(['FAIL  a', '      fix: start etcd', 'FAIL  b']);
 });

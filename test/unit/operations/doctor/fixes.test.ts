@@ -114,7 +114,7 @@ describe('the fix and the figures', () => {
     expect(await doctor(cluster)).toEqual([
       'not ok',
       'warn frequent-elections m1: saw 12 elections in the 10 hours since it started',
-      'see the "disk" and "network" checks, because a slow leader causes elections',
+      'a slow leader causes elections: give etcd a faster disk or network, or raise --election-timeout on all members',
       'leader_changes 12',
       "fail slow-wal-fsync m1: more than 1% of the log's syncs take longer than 2s (10ms is good)",
       'give etcd a disk (SSD) of its own, and restart it there',

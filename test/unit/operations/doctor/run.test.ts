@@ -49,7 +49,7 @@ describe('runDoctor', () => {
     expect(await doctor(cluster, { hash: true })).toEqual([
       'not ok',
       'fail member-without-leader m3: is running, but has no leader',
-      'see the "leader" check',
+      'start any member that is down, and check that the members reach each other at their peer URLs',
       'id 3',
       'fail member-cut-off m3: has no leader, but others do: it is cut off from them',
       'check the network, the peer URLs and the peer certificates between it and the others',
@@ -64,7 +64,7 @@ describe('runDoctor', () => {
     expect(await doctor(cluster)).toEqual([
       'not ok',
       'fail member-without-leader m3: is running, but has no leader',
-      'see the "leader" check',
+      'start any member that is down, and check that the members reach each other at their peer URLs',
       'id 3',
       'fail member-cut-off m3: has no leader, but others do: it is cut off from them',
       'check the network, the peer URLs and the peer certificates between it and the others',
@@ -80,7 +80,7 @@ describe('runDoctor', () => {
     expect(await doctor(cluster)).toEqual([
       'not ok',
       'fail read-failed m3: reports a leader, but cannot serve a linearizable read: context deadline exceeded',
-      'see the "lag" and "alarms" checks; check the network, the peer URLs and the peer certificates between it and the others',
+      'check whether its disk or CPU is overloaded; check the network, the peer URLs and the peer certificates between it and the others',
       'unknown member-lagging m3: is at revision 49, m1 at 50, and has not caught up',
     ]);
   });
@@ -148,7 +148,7 @@ describe('runDoctor', () => {
     expect(await doctor(cluster, { checks: ['members'] })).toEqual([
       'not ok',
       'fail certificate-refused m3: does not answer at c3: expired',
-      'see the "certificates" check',
+      'give --cacert, --cert and --key from the authority of that member, or renew the certificate that the error names',
       'id 3',
     ]);
   });

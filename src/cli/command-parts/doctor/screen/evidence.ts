@@ -1,35 +1,24 @@
 /** Turns the evidence about a member into the rows of a terminal. */
-import { formatSize, groupBy } from '../../base/index.ts';
-import { roughDuration } from '../../base/rough-duration.ts';
-import { counted } from '../../operations/doctor/lists.ts';
-import type { DataEvidence, MemberEvidence, PortUse, QuotedLine } from '../../operations/doctor/report.ts';
-
-/** If the screen is too small, the rows with the highest numbers are left out first. */
-export const NEED = { always: 0, high: 1, medium: 2, low: 3, verbose: 4 } as const;
-
-export interface Row {
-  readonly label: string;
-  readonly text: string;
-  readonly need: number;
-  /** Whether the row continues the list of the row before it, and needs no label of its own. */
-  readonly isListItem?: boolean;
-}
+import { formatSize, groupBy } from '../../../../base/index.ts';
+import { roughDuration } from '../../../../base/rough-duration.ts';
+import type { DataEvidence, MemberEvidence, PortUse, QuotedLine } from '../../../../operations/doctor/report.ts';
+import { NEED, type Row } from './rows.ts';
 
 const SHOWN = { settings: 3, parts: 3 };
 
-/** Returns a phrase such as `3 ends in 10 seconds, the last 1 second ago`. */
-export function endsText({ endCount, endSpanMs, lastEnd }: MemberEvidence): string {
+/** Returns a phrase such as `stopped 3 times in 10 seconds, last 1 second ago`. */
+function endsText({ endCount, endSpanMs, lastEnd }: MemberEvidence): string {
   const { agoMs, time } = lastEnd ?? {};
   const when = agoMs === undefined ? time && `at ${time}` : `${roughDuration(agoMs)} ago`;
-  if (endCount < 2) return when ? `it ended ${when}` : '';
-  return `${counted(endCount, 'end')}${endSpanMs === undefined ? '' : ` in ${roughDuration(endSpanMs)}`}${when ? `, the last ${when}` : ''}`;
+  if (endCount < 2) return when ? `stopped ${when}` : '';
+  return `stopped ${endCount} times${endSpanMs === undefined ? '' : ` in ${roughDuration(endSpanMs)}`}${when ? `, last ${when}` : ''}`;
 }
 
 function runRows(evidence: MemberEvidence): Row[] {
   const { lastEnd, isOfEndedRun, endCount, state, probes, program, version, user, lines } = evidence;
   const rows: Row[] = [];
-  if (state !== 'down' && endCount > 0 && endsText(evidence) !== '')
-    rows.push({ label: 'restarts', text: endsText(evidence), need: NEED.high });
+  if ((state === 'down' || endCount > 0) && endsText(evidence) !== '')
+    rows.push({ label: state === 'down' ? 'runs' : 'restarts', text: endsText(evidence), need: NEED.high });
   if (lastEnd !== undefined) {
     const { text, lastedMs = 0 } = lastEnd;
     const need = isOfEndedRun ? NEED.always : endCount > 0 ? NEED.low : NEED.verbose;
@@ -52,8 +41,8 @@ function lineRows(lines: readonly QuotedLine[]): Row[] {
   const errors = all.every(({ isSymptom }) => isSymptom) ? all : all.filter(({ isSymptom }) => !isSymptom);
   const deciding = lines.find(({ kind }) => kind === 'fatal') ?? errors[0] ?? lines.at(-1);
   return lines.map((line) => {
-    const { kind, text, fields, count } = line;
-    const remarks = [...fields, ...(count > 1 ? [`${count} times`] : [])];
+    const { kind, text, fields, count, isWorst } = line;
+    const remarks = [...fields, ...(count > 1 ? [isWorst ? `the worst of ${count}` : `${count} times`] : [])];
     const isInner = kind === 'error' && line !== errors[0] && line !== errors.at(-1);
     return {
       label: LINE_LABELS[kind],

@@ -41,7 +41,7 @@ export async function damagedObjects(survey: Survey, now: Date): Promise<Detecti
     found.push(damaged(suspect, await readableRevision(survey, suspect), now));
   const further = broken.slice(MAX_NAMED);
   if (further.length === 0) return found;
-  const fix = 'repair the objects above, and run doctor again';
+  const fix = 'repair the objects that cannot be read, and run doctor again';
   return [...found, { text: `more objects are damaged: ${namesOf(further)}`, fix, values: valuesOf(further) }];
 }
 

@@ -2,11 +2,14 @@
 import 'reflect-metadata';
 import { spawn } from 'node:child_process';
 import { webcrypto } from 'node:crypto';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import * as x509 from '@peculiar/x509';
 import { type CertificatePair, issueAuthority, issueEtcdPki } from '../../../../../src/server/pki/index.ts';
+import { lastingPorts } from '../../../../support/ports.ts';
+import { shellQuote } from '../../../../support/run.ts';
 import { until } from '../../../../support/until.ts';
-import { put } from '../incidents/on-node.ts';
+import { onNode, put } from '../incidents/on-node.ts';
 import type { Flags, Host, Scene } from '../incidents/scene.ts';
 
 export const HOUR_MS = 3_600_000;
@@ -53,6 +56,39 @@ export function withTls(scene: Scene, pki: Pki): Flags {
     [`${prefix}client-cert-auth`]: 'true',
   });
   return { ...flags('', write('server', pki.server)), ...flags('peer-', write('peer', pki.peer)) };
+}
+
+/** The layout of kubeasz and of many guides. Returns the arguments for `doctor` on the node. */
+export async function withPlainLoopbackUrl(scene: Scene): Promise<string[][]> {
+  const flags = withTls(scene, await kubeadmPki(scene));
+  const host = scene.host(1);
+  host.flags = { 'listen-client-urls': `${host.clientUrl},http://127.0.0.1:${(await lastingPorts(1))[0]}` };
+  await scene.three({ ...flags, ...(scene.release.series !== '3.3' && { 'log-level': 'info' }) });
+  const local = onNode(scene, host);
+  await scene.paste(`etcdctl endpoint health --cluster ${local.map(shellQuote).join(' ')}`);
+  return [local];
+}
+
+/** Gives `doctor` the member's log as journalctl prints it there, with a complaint that has ended hours ago. */
+export async function onChineseNode(scene: Scene, flags: Flags): Promise<string[][]> {
+  const host = await scene.one(flags);
+  scene.variables = { TZ: 'Asia/Shanghai', LANG: 'zh_CN.UTF-8' };
+  const lineAt = (agoMs: number, text: string): string => {
+    const [, month, day, clock] = new Date(Date.now() + 8 * HOUR_MS - agoMs).toISOString().split(/[-T.]/);
+    return `${Number(month)}月 ${day} ${clock} node1 etcd[100]: ${text}\n`;
+  };
+  const start = readFileSync(host.process.logPath, 'utf8').replace(/^\S+ \S+ \w \| [\w/]+: |"ts":"[^"]*",/gm, '');
+  const complaint = 'the clock difference against peer 91bc3c398fb3c146 is too high [4.1s > 1s]';
+  const lines = [
+    ...start
+      .trimEnd()
+      .split('\n')
+      .map((text) => lineAt(6 * HOUR_MS, text)),
+    ...Array.from({ length: 20 }, (_, at) => lineAt(5 * HOUR_MS - at * 5000, complaint)),
+    lineAt(0, 'finished scheduled compaction at 1 (took 1.2ms)'),
+  ];
+  const log = `--log=${put(scene, 'journal', lines.join(''))}`;
+  return [[log], [log, ...onNode(scene, host)]];
 }
 
 export function withAutoTls(scene: Scene): Flags {

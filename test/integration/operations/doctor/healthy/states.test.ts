@@ -19,11 +19,13 @@ import { endpointsOf, type Flags, type Host, initialCluster, Scene } from '../in
 import {
   beginDefrag,
   kubeadmPki,
+  onChineseNode,
   post,
   putOldAutoCertificate,
   shortLivedPki,
   startedCalls,
   withAutoTls,
+  withPlainLoopbackUrl,
   withTls,
   write,
 } from './set-ups.ts';
@@ -141,6 +143,12 @@ const states: readonly State[] = [
       for (let round = 0; round < 20; round++) await Promise.all(urls.map(checkPort));
       return bothWays(scene, ...hosts);
     },
+  },
+  { title: 'a cluster with TLS that also has a plain loopback URL', build: withPlainLoopbackUrl },
+  {
+    title: 'a node with another zone and language',
+    build: (scene) => onChineseNode(scene, logging(scene)),
+    shows: /"source":"[^"]*journal/,
   },
   {
     title: 'short-lived certificates that are being renewed',

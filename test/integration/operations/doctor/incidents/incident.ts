@@ -54,14 +54,13 @@ const lettersOf = (text: string): string => text.replaceAll(/[^a-z]/gi, '');
 const COMPARED_LETTERS = 20;
 
 /** If the start of the cause and the end of its fix are on the screen, everything between them is too. */
-function expectOnScreen(screen: string, { check, code, member = '', text = '', fix = '' }: Entry): void {
+function expectOnScreen(screen: string, { code, member = '', text = '', fix = '' }: Entry): void {
   expect(screen.trimEnd()).not.toMatch(/context deadline exceeded$/);
   // Each run measures the pauses anew, so this run may only suspect the CPU. Both fixes end with the same advice.
-  if (code === 'cpu-starved')
-    return expect(lettersOf(screen), screen).toMatch(new RegExp(`WARNload.*${lettersOf(fix)}`));
+  if (code === 'cpu-starved') return expect(lettersOf(screen), screen).toMatch(new RegExp(`^slow.*${lettersOf(fix)}`));
   const start = lettersOf(text).slice(0, COMPARED_LETTERS);
   const [fixStart, fixEnd] = [lettersOf(fix).slice(0, COMPARED_LETTERS), lettersOf(fix).slice(-COMPARED_LETTERS)];
-  const cause = `((FAIL|WARN)${check}|likely)${member && '.*?'}${start}`;
+  const cause = `(likely|warning)${member && '.*?'}${start}`;
   expect(lettersOf(screen), screen).toMatch(new RegExp(`${cause}.*fix(?=${fixStart}).*${fixEnd}`));
 }
 

@@ -168,6 +168,8 @@ export class Scene {
   peerScheme = 'http';
   /** Flags that Go's etcdctl and `doctor` both get, such as those for TLS. */
   clientFlags: string[] = [];
+  /** The variables of the operator's shell, such as its zone. */
+  variables: Record<string, string> = {};
   /** Called by `one` and `three`, once all members serve. */
   onClusterStarted?: (first: Host) => Promise<void>;
   readonly #network = `127.${NETWORK_BLOCK}.${(lastNetwork += 1) % 256}`;
@@ -269,7 +271,7 @@ export class Scene {
     return {
       argv: ['env', ...this.launcher, subject('etcdctl'), 'doctor', '--command-timeout=2s', ...connection, ...args],
       cwd: this.directory,
-      env: { PATH: process.env['PATH'], HOME: this.directory },
+      env: { PATH: process.env['PATH'], HOME: this.directory, ...this.variables },
       timeoutMs: WAIT_MS,
     };
   }

@@ -5,6 +5,7 @@ import { examine } from '../../../../../src/operations/doctor/engine.ts';
 import type { Facts } from '../../../../../src/operations/doctor/evidence/facts.ts';
 import { type CheckName, checkNames, type Finding } from '../../../../../src/operations/doctor/report.ts';
 import { faultsInOrder } from '../fix-order.ts';
+import { screenFaults, smallScreen } from '../screen-rules.ts';
 
 type Scene = () => Facts | Promise<Facts>;
 
@@ -35,7 +36,14 @@ export function describeCause(code: FindingCode, { checks = checksOf(code), repo
     it.each(Object.entries(reports))(`doctor reports ${code} for %s`, async (_, given) => {
       const [scene, fields] = typeof given === 'function' ? [given, {}] : given;
       const facts = await scene();
-      const { findings } = await examine(facts, checks);
+      const { findings, results } = await examine(facts, checks);
+      const screen = smallScreen({
+        findings,
+        results,
+        isOk: findings.every(({ level }) => level === 'warn'),
+        tookMs: 0,
+      });
+      expect(screenFaults(screen), screen).toEqual([]);
       expect(await faultsInOrder(facts, checks)).toEqual([]);
       expect(
         findings.find((finding) => finding.code === code),

@@ -1,0 +1,165 @@
+/** screen/: the report on a terminal. It has the verdict, the evidence, and then the likely cause with its fix. */
+import { formatSize, printable } from '../../../../base/index.ts';
+import { roughDuration } from '../../../../base/rough-duration.ts';
+import type {
+  ClientNeeds,
+  DoctorReport,
+  Finding,
+  MemberEvidence,
+  Overview,
+} from '../../../../operations/doctor/report.ts';
+import { alignColumns, type View } from '../../../printers/report.ts';
+import { displayWidth } from '../../../printers/table/width.ts';
+import { findingGroups, joinUnknown, notesOf, noteText, sentenceOf, silentlyPassed, summary } from '../groups.ts';
+import { evidenceRows } from './evidence.ts';
+import { adviceRows, conclusionOf, isGap, opinionRows } from './opinion.ts';
+import { layOut, NEED, type Row } from './rows.ts';
+import { badVerdict, goodVerdict, nameOf } from './verdict.ts';
+
+export interface ScreenOptions {
+  /** Whether doctor had no way to the node or to the log. */
+  readonly hasOnlyEndpoints?: boolean;
+  /** Whether to print all evidence and each finding in full, however long that is. */
+  readonly showsAll?: boolean;
+  /** The number of lines that the command prints after the report. */
+  readonly linesAfter?: number;
+  readonly clientNeeds?: ClientNeeds | undefined;
+  /** Why the caller's own settings cannot read a key. */
+  readonly refusal?: string | undefined;
+  /** The lines that other commands write to stderr, such as which member `--local` has found. */
+  readonly notices?: readonly string[];
+}
+
+/** The height of the smallest usual terminal, without the line of the shell's next prompt. */
+const HEIGHT = 23;
+const GAP: Row = { label: '', text: '', need: NEED.medium };
+const NOT_EXAMINED = "the nodes and etcd's log, which need --local on a node";
+
+const rowIf = (label: string, text: string | false | undefined, need: number): Row[] =>
+  text ? [{ label, text, need }] : [];
+
+/** Says which cluster was examined and when, so that the screen can go into a ticket. */
+function overviewRows({ time, clusterId, members }: Overview): Row[] {
+  if (clusterId === undefined) return [];
+  const cells = members.map(({ name, id, role, version, dbSize, uptimeMs }) => [
+    printable(name),
+    id,
+    role !== 'voter' ? role : version === undefined ? 'no status' : 'no leader',
+    printable(version ?? '-'),
+    dbSize === undefined ? '-' : formatSize(dbSize),
+    uptimeMs === undefined ? '-' : `up ${roughDuration(uptimeMs)}`,
+  ]);
+  return [
+    { label: 'cluster', text: `${clusterId}, at ${time.replace('T', ' ').replace(/\.\d+Z$/, ' UTC')}`, need: NEED.low },
+    { label: 'members', text: alignColumns(cells, { widthOf: displayWidth }), need: NEED.medium },
+  ];
+}
+
+function mainEvidence(report: DoctorReport): MemberEvidence | undefined {
+  const { evidence = [] } = report;
+  const member = conclusionOf(report)?.member;
+  return (
+    evidence.find((each) => each.member === member) ?? evidence.find(({ state }) => state !== 'serving') ?? evidence[0]
+  );
+}
+
+const allEvidenceRows = ({ evidence = [] }: DoctorReport): Row[] =>
+  evidence.flatMap((each) => [...rowIf('member', each.member, NEED.always), ...evidenceRows(each, true)]);
+
+/** The evidence for a report that goes into a pipe. */
+export const evidenceLines = (report: DoctorReport): string[] => layOut(allEvidenceRows(report), Infinity);
+
+/** What could not be examined, what has happened earlier, and what has passed. */
+function coverageRows(report: DoctorReport, { showsAll, hasOnlyEndpoints }: ScreenOptions): Row[] {
+  const gaps = report.findings.filter(
+    (each) => isGap(each) && each.level !== 'fail' && (showsAll || each.causeIndex === undefined),
+  );
+  const notes = notesOf(report);
+  const isIncident = report.findings.some(({ level }) => level === 'fail');
+  const need = isIncident ? NEED.verbose : NEED.medium;
+  return [
+    ...joinUnknown(findingGroups({ ...report, findings: gaps })).map((group): Row => {
+      const row = { text: `${group.check}: ${sentenceOf(group)}`, ...(group.fix && { fix: group.fix }) };
+      if (group.level !== 'skipped') return { ...row, label: 'unknown', need: isIncident ? NEED.low : NEED.high };
+      return { ...row, label: 'skipped', need: group.code === 'no-log' ? NEED.medium : need };
+    }),
+    ...rowIf('skipped', hasOnlyEndpoints && NOT_EXAMINED, need),
+    ...notes.flatMap((note) =>
+      note.level === 'ok' ? rowIf('log', noteText(note), NEED.high) : rowIf('history', noteText(note), NEED.low),
+    ),
+    ...rowIf('passed', silentlyPassed(report, notes).join(', '), isIncident ? NEED.verbose : NEED.low),
+  ];
+}
+
+/** The evidence and the opinion, which quote each line of the log only once. */
+function diagnosisRows(report: DoctorReport, verdict: string, showsAll: boolean): Row[] {
+  const [evidence, conclusion] = [mainEvidence(report), conclusionOf(report)];
+  const own = evidence ? evidenceRows(evidence, false) : [];
+  const quoting = (quote: string): Row | undefined => own.find(({ text }) => String(text).startsWith(quote));
+  const briefOf = ({ member, brief }: Finding) =>
+    !showsAll && evidence && member === evidence.member && brief?.quotes.every(quoting) ? brief : undefined;
+  const cited = (conclusion && briefOf(conclusion)?.quotes.map(quoting)) ?? [];
+  const rows = showsAll
+    ? allEvidenceRows(report)
+    : [
+        ...rowIf(
+          'member',
+          own.length > 0 && evidence && !verdict.startsWith(`${nameOf(evidence)} `) && evidence.member,
+          NEED.always,
+        ),
+        ...own.map((row) => (cited.includes(row) ? { ...row, need: NEED.always } : row)),
+      ];
+  // It is no news that a member which is down or starting does not answer.
+  const mayServe = showsAll || evidence === undefined || ['serving', 'unknown'].includes(evidence.state);
+  const silence = report.findings.find((each) => isGap(each) && each.level === 'fail');
+  // gRPC's message is the same for every reason.
+  const connection = rowIf(
+    'connection',
+    mayServe && silence?.text.replace('context deadline exceeded: ', ''),
+    NEED.high,
+  );
+  const textOf = (finding: Finding): string => briefOf(finding)?.text ?? finding.text;
+  return [...rows, ...connection, GAP, ...opinionRows(report, { evidence, showsAll, textOf })];
+}
+
+export function screenLines(report: DoctorReport, { columns = 0, paint }: View, options: ScreenOptions): string[] {
+  const { showsAll = false, linesAfter = 0, notices = [], refusal, clientNeeds } = options;
+  const good = refusal ? 'no check has failed, but etcd refuses the read of this client' : goodVerdict(report);
+  const verdict = report.isOk ? good : badVerdict(report, mainEvidence(report));
+  const counts = summary(findingGroups(report).filter((group) => group.level !== 'skipped' && !isGap(group)));
+  const rows = [
+    ...rowIf('', verdict, NEED.always),
+    GAP,
+    ...(report.overview ? overviewRows(report.overview) : []),
+    ...diagnosisRows(report, verdict, showsAll),
+    ...rowIf('this client', refusal, NEED.always),
+    ...notices.flatMap((line) => rowIf('note', line, line.startsWith('Local member') ? NEED.low : NEED.high)),
+    ...coverageRows(report, options),
+    ...rowIf('clients', clientNeeds && clientNeedsText(clientNeeds), NEED.high),
+    ...adviceRows(report, showsAll),
+    ...rowIf('', [counts, !showsAll && '--verbose shows all'].filter(Boolean).join('; '), NEED.always),
+  ];
+  const [first = '', ...rest] = layOut(rows, columns, showsAll ? undefined : HEIGHT - linesAfter);
+  const colour = !report.isOk ? 'bad' : refusal || conclusionOf(report) ? 'doubtful' : 'good';
+  return [paint?.out[colour](first) ?? first, ...rest];
+}
+
+/** Says what a client needs to connect. It fits into two lines of a usual terminal. */
+function clientNeedsText(client: ClientNeeds): string {
+  const { urls, isLoopbackOnly, hasTls, certificate, hasLogin, gatewayPath, hasGateway, hasV2 } = client;
+  const more = urls.length > 1 ? ` and ${urls.length - 1} more` : '';
+  const where = `${printable(urls[0] ?? '')}${more}${isLoopbackOnly ? ' (loopback)' : ''}`;
+  const needs = [
+    ...(hasTls ? ['TLS'] : []),
+    ...{ required: ['a client certificate'], shown: ['perhaps a client certificate'], none: [] }[certificate],
+    ...(hasLogin ? ['a password'] : []),
+  ];
+  const known = [
+    ['gRPC', true],
+    [`JSON at ${gatewayPath}`, hasGateway],
+    ['v2', hasV2],
+  ] as const;
+  const named = (isServed: boolean): string => known.flatMap(([api, has]) => (has === isServed ? api : [])).join(', ');
+  const access = needs.length === 0 ? 'without TLS or a password' : `with ${needs.join(', ')}`;
+  return `connect to ${where} ${access}. APIs: ${named(true)}${named(false) && `; not ${named(false)}`}`;
+}

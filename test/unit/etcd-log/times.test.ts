@@ -1,0 +1,41 @@
+import { expect, it } from 'vitest';
+import { unwrap } from '../../../src/etcd-log/wrappers.ts';
+import { runCli } from '../../support/cli.ts';
+
+const lineAt = (time: string): string => `${time} node1 etcd[7]: ready to serve client requests`;
+const NEW_YEARS_EVE = Date.parse('2026-12-31T17:00:00Z');
+
+// These are the names of the GNU C library.
+it.each([
+  ['12月', 12],
+  [' 1月', 1],
+  ['10월', 10],
+  ['Dez', 12],
+  ['Mär', 3],
+  ['déc.', 12],
+  ['juil.', 7],
+  ['ene', 1],
+  ['out', 10],
+  ['дек', 12],
+  ['мая', 5],
+  ['paź', 10],
+  ['Ağu', 8],
+  ['joulu\u00a0', 12],
+])('in a journal, "%s" is the month %i', (name, month) => {
+  expect(unwrap(lineAt(`${name} 05 10:00:00`), NEW_YEARS_EVE).timeMs).toBe(Date.UTC(2026, month - 1, 5, 10));
+});
+
+it('a journal from east of UTC may already be in the next year', () => {
+  expect(unwrap(lineAt('Jan 01 00:30:00'), NEW_YEARS_EVE).timeMs).toBe(Date.UTC(2027, 0, 1, 0, 30));
+  expect(unwrap(lineAt('Dec 31 23:30:00'), NEW_YEARS_EVE).timeMs).toBe(Date.UTC(2026, 11, 31, 23, 30));
+});
+
+// "lis" is October in Croatian, and November in Czech and Polish.
+it.each([
+  ['lis', true],
+  ['xyz', true],
+  ['Dez', false],
+])('for the month "%s", doctor asks for readable times: %s', async (name, asks) => {
+  const { err } = await runCli(['doctor', '--log=-'], undefined, { stdin: lineAt(`${name} 05 10:00:00`) });
+  expect(err.includes('journalctl -o short-iso')).toBe(asks);
+});
