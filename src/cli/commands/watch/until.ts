@@ -77,8 +77,11 @@ export async function watchUntil(
   await runs.stop();
   // A frozen or isolated member leaves the watch silent, so only a read can tell the state of the keys.
   const last = expiredWhile === 'watching' ? await lastRead(context, spec) : undefined;
-  if (last && new Goal(flags).reachedBy(last))
+  if (last && new Goal(flags).reachedBy(last)) {
+    // With --initial, exit code 0 also says that the output has the state of all keys.
+    if (flags.initial) throw new CliError(ExitCode.Error, `not all keys have arrived after ${formatMs(timeout)}`);
     return follow(context, [{ standIn: absenceOf(spec, last.header), ...last }], handling);
+  }
   throw new CliError(
     ExitCode.Error,
     `${last ? UNMET[until] : 'the cluster has not answered'} after ${formatMs(timeout)}`,

@@ -218,6 +218,20 @@ describe('watch --until', () => {
     expect(await runCli(['watch', 'a', '--until=exists', '--timeout=1s'], client)).toMatchObject({ code, err });
   });
 
+  it('with --initial, a last read that finds a key is no success while the keys have not been printed', async () => {
+    useFakeTimeouts();
+    const stall = () => new Promise<never>(() => queueMicrotask(() => vi.advanceTimersByTime(1000)));
+    async function* silent() {
+      yield await stall();
+    }
+    const client = fakeClient({
+      kv: { range: ({ limit }) => (limit === 1n ? { header, kvs: [put.kv] } : stall()) },
+      watch: { watch: stream(silent()) },
+    });
+    const run = await runCli(['watch', 'a', '--prefix', '--initial', '--until=exists', '--timeout=1s'], client);
+    expect(run).toMatchObject({ code: 1, err: 'Error: not all keys have arrived after 1s\n' });
+  });
+
   it.each([
     ['ends a command that runs during the wait', ['--until=delete', '--initial'], true, 1],
     ['does not limit the command that the wait was for', ['--until=exists'], false, 0],
