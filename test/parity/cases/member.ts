@@ -26,8 +26,8 @@ export const memberCases: readonly Case[] = [
     after: LIST,
   }),
   {
-    line: 'etcdctl member add new --peer-urls=$NEW_PEER,http://127.0.0.5:2380',
-    setup: 'await-typical-id $NEW_PEER http://127.0.0.5:2380',
+    line: 'etcdctl member add new --peer-urls=$NEW_PEER,http://127.0.0.5:2390',
+    setup: 'await-typical-id $NEW_PEER http://127.0.0.5:2390',
     addsMember: true,
     on: 'three',
     after: LIST,
@@ -40,7 +40,7 @@ export const memberCases: readonly Case[] = [
   { line: 'etcdctl member add x --peer-urls=abc', covers: ['B-059', 'row 42'], after: LIST },
   { line: 'etcdctl member add x --peer-urls=unix://m1:1', covers: ['B-059'], after: LIST },
   {
-    line: 'etcdctl member add new --learner --peer-urls=http://127.0.0.5:2380',
+    line: 'etcdctl member add new --learner --peer-urls=http://127.0.0.5:2390',
     setup: LEARNER,
     addsMember: true,
     covers: ['B-060'],
@@ -53,7 +53,7 @@ export const memberCases: readonly Case[] = [
   { line: 'etcdctl member remove zz', covers: ['B-061'] },
 
   ...inEveryFormat(101, {
-    line: 'etcdctl member update $ID --peer-urls=http://127.0.0.9:2380',
+    line: 'etcdctl member update $ID --peer-urls=http://127.0.0.9:2390',
     setup: LEARNER,
     addsMember: true,
     after: LIST,
@@ -62,7 +62,7 @@ export const memberCases: readonly Case[] = [
   { line: 'etcdctl member update zz', covers: ['B-062'] },
   { line: 'etcdctl member update 1234', covers: ['B-062', 'B-063'] },
   { line: 'etcdctl member update 1234 --peer-urls=abc', covers: ['B-063'] },
-  { line: 'etcdctl member update 1234 --peer-urls=http://127.0.0.9:2380', covers: ['B-063'] },
+  { line: 'etcdctl member update 1234 --peer-urls=http://127.0.0.9:2390', covers: ['B-063'] },
 
   ...inEveryFormat(106, { line: 'etcdctl member list', on: 'three' }),
   ...inEveryFormat(106, {

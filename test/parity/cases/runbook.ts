@@ -23,8 +23,8 @@ export const runbookCases: readonly Case[] = [
   },
   {
     on: 'three',
-    line: 'etcdctl member add member4 --peer-urls=http://127.0.0.4:2380',
-    setup: 'await-typical-id http://127.0.0.4:2380',
+    line: 'etcdctl member add member4 --peer-urls=http://127.0.0.4:2390',
+    setup: 'await-typical-id http://127.0.0.4:2390',
     addsMember: true,
     covers,
     spoils: true,

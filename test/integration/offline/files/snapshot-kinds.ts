@@ -35,7 +35,7 @@ export async function takeSnapshots(release: EtcdRelease, directory: string): Pr
     await take(plain, '100,000 keys');
     await gateway.call('kv/deleterange', { key: base64('many/1'), range_end: base64('many/9') });
     await gateway.call('kv/compaction', { revision: '500', physical: true });
-    await gateway.call('cluster/member/add', { peerURLs: ['http://127.0.0.9:2380'], isLearner: true });
+    await gateway.call('cluster/member/add', { peerURLs: ['http://127.0.0.9:2390'], isLearner: true });
     await take(plain, 'most deleted and compacted, a learner');
     await gateway.call('maintenance/alarm', { action: 'ACTIVATE', alarm: 'NOSPACE' });
     await take(plain, 'an alarm too');

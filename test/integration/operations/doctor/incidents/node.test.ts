@@ -145,11 +145,13 @@ describeIncidents('on its node, a member does not join', [
 
 describeIncidents('on its node, the state after a restore', [
   {
-    cause: 'a member that is listed at localhost:2380',
+    cause: 'a member that is listed at localhost, as after a restore without flags',
     code: 'peer-url-differs',
     build: async (scene) => {
       const host = await scene.one();
-      await restore(scene, host);
+      // The default port may belong to an etcd of this host.
+      const url = 'http://localhost:9390';
+      await restore(scene, host, `--initial-cluster=default=${url} --initial-advertise-peer-urls=${url}`);
       return onNode(scene, host);
     },
   },
@@ -205,7 +207,7 @@ describeIncidents('on its node, the state after a restore', [
       put(scene, `${MANIFESTS}/etcd.yaml.bak`, readFileSync(join(scene.directory, MANIFESTS, 'etcd.yaml'), 'utf8'));
       return args;
     },
-    cure: async (scene, fix) => void (await scene.paste(/`(.*)FOLDER`/.exec(fix)?.[1] + scene.directory)),
+    cure: async (scene, fix) => void (await scene.paste(/`(.*)FOLDER`/.exec(fix)?.[1] + shellQuote(scene.directory))),
   },
 ]);
 
