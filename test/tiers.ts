@@ -59,7 +59,7 @@ export const GATE = [
   ...inFolder('integration/operations/doctor/incidents', 'certificates', 'joining', 'no-service', 'node', 'separate'),
 
   // The manual and the npm package.
-  ...inFolder('integration/package', 'examples/pages', 'install/package'),
+  ...inFolder('integration/package', 'examples/pages', 'install/package', 'tour'),
 
   // Containers, shares and other hosts.
   ...inFolder('integration/package/standalone', 'container', 'hosts'),

@@ -1,70 +1,47 @@
 /**
- * tour/: the program of `npm start`. Runs everyday commands and shows their output, on an embedded cluster of three
- * members with TLS. Each command runs the built command line in a child process, as users do.
+ * tour/: the program of `npm start`. Shows the everyday commands, an undo and a diagnosis, on an embedded cluster of
+ * three members with TLS. Each command runs the built command line in a child process, as users do.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import process from 'node:process';
 import { fileURLToPath } from 'node:url';
-import { type Cluster, startMember } from '../../src/embed/index.ts';
+import { messageOf } from '../../src/base/index.ts';
 import { startTourCluster } from './cluster.ts';
-import { runStep, type TourContext } from './run-step.ts';
-import { offlineSteps, onlineSteps, recoverySteps, restoredSteps, type Step, survivalSteps } from './steps.ts';
+import { caption, runStep, say } from './run-step.ts';
+import { contextStep, everydaySteps, stepsAfterKill } from './steps.ts';
 
-const bin = fileURLToPath(new URL('../bin', import.meta.url));
-const say = (text: string): void => void process.stdout.write(`${text}\n`);
-let failures = 0;
-
-async function run(steps: readonly Step[], context: TourContext): Promise<void> {
-  for (const step of steps) failures += (await runStep(context, step)) ? 0 : 1;
-}
-
-/** Kills the leader, shows that the other members continue, and restarts it. */
-async function loseLeader(cluster: Cluster, context: TourContext): Promise<void> {
-  const lost = await cluster.waitForLeader();
-  await lost.kill();
-  say(`# ${lost.name}, which led, is killed as by kill -9`);
-  const next = await cluster.waitForLeader();
-  say(`# ${next.name} leads now\n`);
-  await run(survivalSteps, context);
-  await lost.restart();
-  say(`# ${lost.name} is started again\n`);
-  const follower = cluster.members.find((member) => member !== cluster.leader);
-  const words = {
-    RETURNED: lost.clientUrl ?? '',
-    LEADER: cluster.leader?.clientUrl ?? '',
-    FOLLOWER: follower?.id.toString(16) ?? '',
-  };
-  await run(recoverySteps, { ...context, words });
-}
+const launcher = fileURLToPath(new URL('../bin/etcdctl.js', import.meta.url));
 
 async function tour(directory: string): Promise<void> {
-  const words = { TOUR: directory };
-  await run(offlineSteps, { bin, env: {}, words, say });
-  const { cluster, env } = await startTourCluster(directory);
+  const { cluster, env: connection } = await startTourCluster(directory);
+  // A context keeps the printed commands short. It is saved apart from the user's own contexts.
+  const env = { XDG_CONFIG_HOME: directory, ETCDCTL_CONTEXT: 'tour' };
   try {
-    say(`# ${cluster.members.length} members answer at ${cluster.endpoints.join(', ')}: with TLS, in this process\n`);
-    const leader = await cluster.waitForLeader();
-    const context: TourContext = { bin, env, words: { ...words, LEADER: leader.clientUrl ?? '' }, say };
-    await run(onlineSteps, context);
-    await loseLeader(cluster, context);
+    caption('A temporary cluster of three members has started, with mutual TLS and without Docker.');
+    await runStep(launcher, { ...connection, XDG_CONFIG_HOME: directory }, contextStep);
+    for (const step of everydaySteps) await runStep(launcher, env, step);
+    const killed = await cluster.waitForLeader();
+    await killed.kill();
+    const { name } = await cluster.waitForLeader();
+    caption(`The tour kills the leader, ${killed.name}. The others elect ${name}, and the keys are still there.`);
+    for (const step of stepsAfterKill(killed.name)) await runStep(launcher, env, step);
   } finally {
     await cluster.stop();
   }
-  const restored = await startMember({ storage: 'disk', dataDir: join(directory, 'restored') });
-  try {
-    await run(restoredSteps, { bin, env: { ETCDCTL_ENDPOINTS: restored.endpoints.join(',') }, words, say });
-  } finally {
-    await restored.stop();
-  }
+  caption('The tour is over. To try the commands yourself, open a shell with a temporary cluster:');
+  say('  node bin/etcdctl.js sandbox');
+  caption('To examine your own cluster, give its address and certificates (see docs/guides/connect.md):');
+  say('  node bin/etcdctl.js doctor --endpoints=HOST:2379 --cacert=FILE --cert=FILE --key=FILE');
 }
 
 const directory = mkdtempSync(join(tmpdir(), 'etcdctl-tour-'));
 try {
   await tour(directory);
+} catch (error) {
+  process.stderr.write(`The tour has failed: ${messageOf(error)}\n`);
+  process.exitCode = 1;
 } finally {
   rmSync(directory, { recursive: true, force: true });
 }
-say(failures === 0 ? '# The tour is over; every command did what it should.' : `# ${failures} commands failed.`);
-process.exitCode = failures === 0 ? 0 : 1;

@@ -1,56 +1,45 @@
 import { spawn } from 'node:child_process';
-import { join } from 'node:path';
 import process from 'node:process';
-import { shellWord } from '../../src/base/index.ts';
+import chalk from 'chalk';
+import { wrapWords } from '../../src/cli/printers/wrap-advice.ts';
 import type { Step } from './steps.ts';
 
-/** The context that all steps of a tour share. */
-export interface TourContext {
-  /** The directory that contains the tools' launchers. */
-  readonly bin: string;
-  readonly env: Readonly<Record<string, string>>;
-  /** Replacements for `$NAME` in the arguments of a step. */
-  readonly words: Readonly<Record<string, string>>;
-  readonly say: (text: string) => void;
-}
+const COLUMNS = 100;
+const INDENT = '    ';
+const STEP_TIMEOUT_MS = 120_000;
 
 /** The user's own settings could send a step to a real cluster, or change its output. */
 const inherited = Object.fromEntries(
   Object.entries(process.env).filter(([name]) => !/^(ETCDCTL|SANDBOX_ETCD)_/i.test(name)),
 );
 
+export const say = (text: string): void => void process.stdout.write(`${text}\n`);
+
+export const caption = (text: string): void => say(`\n${chalk.cyan(`# ${text}`)}`);
+
 /**
  * Runs one step, and prints its command line and output.
- * @returns whether exit code and output are as expected
+ * @param launcher the script that starts etcdctl
+ * @throws Error unless the exit code and the output are as expected
  */
-export async function runStep({ bin, env, words, say }: TourContext, step: Step): Promise<boolean> {
-  const known = (word: string): string => word.replace(/^\$([A-Z]+)/, (_, name: string) => words[name] ?? `$${name}`);
-  const args = [...step.args, ...(step.endpoint ? ['--endpoints', step.endpoint] : [])].map(known);
-  const tool = step.tool ?? 'etcdctl';
-  say(`# ${step.about}\n$ ${[tool, ...args].map(shellWord).join(' ')}`);
-  // With --endpoints, leave out the variable: etcdctl would report at every step that the flag overrides it.
-  const { ETCDCTL_ENDPOINTS: endpoints, ...rest } = env;
-  const own =
-    args.includes('--endpoints') || endpoints === undefined ? rest : { ...rest, ETCDCTL_ENDPOINTS: endpoints };
-  const child = spawn(process.execPath, [join(bin, `${tool}.js`), ...args], {
-    env: { ...inherited, ETCDCTL_API: '3', ETCDCTL_CONTEXT: '', ETCDCTL_REPLACES: '', ...own },
-    stdio: ['pipe', 'pipe', 'inherit'],
+export async function runStep(launcher: string, env: Readonly<Record<string, string>>, step: Step): Promise<void> {
+  if (step.about !== undefined) caption(step.about);
+  say(chalk.bold(`$ etcdctl ${step.line}`));
+  const isOnTerminal = step.usesTerminal === true && process.stdout.isTTY;
+  const child = spawn(process.execPath, [launcher, ...step.line.split(' ')], {
+    env: { ...inherited, ETCDCTL_API: '3', ETCDCTL_CONTEXT: '', ETCDCTL_REPLACES: '', ...env },
+    stdio: ['ignore', isOnTerminal ? 'inherit' : 'pipe', 'inherit'],
+    timeout: STEP_TIMEOUT_MS,
   });
-  child.stdin.end(step.stdin ?? '');
   let text = '';
-  let isStopped = false;
-  child.stdout.on('data', (chunk: Buffer) => {
-    process.stdout.write(chunk);
-    text += chunk.toString();
-    if (isStopped || step.stopAfterLines === undefined || text.split('\n').length <= step.stopAfterLines) return;
-    isStopped = true;
-    child.kill('SIGINT');
+  child.stdout?.setEncoding('utf8').on('data', (chunk: string) => {
+    text += chunk;
+    if (step.isEndless && step.expect.test(text)) child.kill('SIGINT');
   });
   const code = await new Promise<number | null>((resolve) => child.on('close', resolve));
-  const problems = [
-    ...(isStopped || code === (step.exitCode ?? 0) ? [] : [`exit code ${code}`]),
-    ...(step.expect === undefined || step.expect.test(text) ? [] : [`output that does not match ${step.expect}`]),
-  ];
-  say(problems.length === 0 ? '' : `(${problems.join(', ')}: that was not expected)\n`);
-  return problems.length === 0;
+  for (const line of text.split('\n').slice(0, -1))
+    say(line.length <= COLUMNS ? line : wrapWords(line, COLUMNS - INDENT.length).join(`\n${INDENT}`));
+  if (step.isEndless && child.killed) say('^C');
+  else if (code !== (step.exitCode ?? 0)) throw new Error(`the command has exited with ${code}`);
+  if (!isOnTerminal && !step.expect.test(text)) throw new Error(`the output does not match ${step.expect}`);
 }

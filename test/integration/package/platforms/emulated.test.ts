@@ -58,7 +58,7 @@ describe.runIf(hasWine).concurrent('Windows', { timeout: TIMEOUT_MS }, () => {
   });
 
   it('the tour works on Node.js for Windows', async () => {
-    expect(await outputOf([...node, 'dist/tour.js'], env)).toContain('every command did what it should');
+    expect(await outputOf([...node, 'dist/tour.js'], env)).toContain('The tour is over');
   });
 
   it('non-ASCII text is shown correctly on a Windows console', async () => {
