@@ -21,7 +21,7 @@ describe('the check of a page', () => {
   it("the checker for the manual's examples reports wrong output, wrong exit codes and failed set-up commands", async () => {
     const code = '|| echo "exit code $?"';
     const page = [
-      '<!-- setup: false\ntrue -->\n',
+      block('sh', 'false', 'true'),
       block('console', '$ echo a \\', '  b', 'a b', '$ cat <<END', 'x', 'END', 'x', '$ echo 1', '2'),
       block('console', `$ false ${code}`, 'exit code 1', `$ true ${code}`, 'exit code 1'),
       block('console', '$ test a = b', '$ echo Error:', 'Error:'),

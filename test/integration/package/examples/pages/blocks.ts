@@ -2,14 +2,13 @@
 
 export interface Step {
   readonly command: string;
-  /** The output that the page shows for this step. Undefined in an `sh` block and in a set-up. */
+  /** The output that the page shows for this step. Undefined in an `sh` block. */
   readonly shown?: string;
 }
 
 export interface Block {
   /** The line number of the opening code fence, starting at 1. */
   readonly line: number;
-  readonly setup: readonly Step[];
   readonly steps: readonly Step[];
   /** If set, a new sandbox with these flags is started for this block and the following blocks. */
   readonly sandbox: string | undefined;
@@ -17,7 +16,7 @@ export interface Block {
   readonly notRun: string | undefined;
 }
 
-const COMMENT_OR_FENCE = /^ *<!-- *(setup|sandbox|not run):([^]*?)-->|^( *)```(.*)\n([^]*?)^ *```$/gm;
+const COMMENT_OR_FENCE = /^ *<!-- *(sandbox|not run):([^]*?)-->|^( *)```(.*)\n([^]*?)^ *```$/gm;
 const OTHER_LANGUAGES = ['text', 'json', 'jsonl', 'yaml', 'ini', 'js', 'ts', 'powershell'];
 
 /** @throws Error for any mistake in the page that would cause an example to be skipped silently */
@@ -38,15 +37,14 @@ export function blocksOf(page: string): Block[] {
     if (language === 'console' || language === 'sh') {
       blocks.push({
         line,
-        setup: textsOf('setup').map((command) => ({ command })),
         steps: language === 'sh' ? [{ command: text.trimEnd() }] : promptedSteps(text, line),
         sandbox: textsOf('sandbox')[0],
         notRun: textsOf('not run')[0],
       });
     } else if (!OTHER_LANGUAGES.includes(language)) {
       throw new Error(`line ${line}: the language must be console, sh, ${OTHER_LANGUAGES.join(', ')}`);
-    } else if (textsOf('setup').length + textsOf('sandbox').length > 0) {
-      throw new Error(`line ${line}: a set-up or sandbox needs a console or sh block`);
+    } else if (textsOf('sandbox').length > 0) {
+      throw new Error(`line ${line}: a sandbox needs a console or sh block`);
     }
     comments = [];
   }

@@ -10,10 +10,10 @@ import { isShown } from './shown-output.ts';
 /** A `#` within quotes or in a here-document is text. */
 const hasComment = (command: string): boolean => /(^|\s)#/.test(command.replaceAll(/'[^']*'|"[^"]*"|<<[^]*/g, "''"));
 
-async function problemsBeforeRun({ line, setup, steps, notRun }: Block): Promise<string[]> {
+async function problemsBeforeRun({ line, steps, notRun }: Block): Promise<string[]> {
   const commandsOf = (among: readonly Step[]): string[] => among.map(({ command }) => command);
   const commented = commandsOf(steps).filter(hasComment);
-  const [running, others] = notRun === undefined ? [[...setup, ...steps], []] : [setup, steps];
+  const [running, others] = notRun === undefined ? [steps, []] : [[], steps];
   const outside = commandsOf(running).flatMap(outsideSandbox);
   const problems = [
     ...commented.map((command) => `an interactive zsh takes a comment for arguments: ${command}`),
@@ -36,9 +36,9 @@ function problemsOf({ command, shown, printed, exitCode }: Outcome): string[] {
 
 function sessionsOf(blocks: readonly Block[]): { readonly flags: string; readonly steps: Step[] }[] {
   const sessions = [{ flags: '', steps: [] as Step[] }];
-  for (const { sandbox, setup, steps, notRun } of blocks) {
+  for (const { sandbox, steps, notRun } of blocks) {
     if (sandbox !== undefined) sessions.push({ flags: sandbox, steps: [] });
-    sessions.at(-1)?.steps.push(...setup, ...(notRun === undefined ? steps : []));
+    sessions.at(-1)?.steps.push(...(notRun === undefined ? steps : []));
   }
   return sessions.filter(({ steps }) => steps.length > 0);
 }

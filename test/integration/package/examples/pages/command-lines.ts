@@ -18,10 +18,23 @@ function commandLines(node: SyntaxNode, lines: string[][] = []): string[][] {
 }
 
 /** Programs that run the tools, as in `sudo etcdctl …` and `kubectl exec POD -- etcdctl …`. */
-const WRAPPERS = ['sudo', 'ssh', 'env', 'exec', 'time', 'timeout', 'xargs', 'npx', 'kubectl', 'docker', '--'];
+const WRAPPERS = [
+  'command',
+  'sudo',
+  'ssh',
+  'env',
+  'exec',
+  'time',
+  'timeout',
+  'xargs',
+  'npx',
+  'kubectl',
+  'docker',
+  '--',
+];
 
 /** Programs for which the tools are only files. */
-const INSTALLERS = ['cp', 'ln', 'tar'];
+const INSTALLERS = ['cp', 'install', 'ln', 'tar'];
 
 async function unknownIn(words: readonly string[]): Promise<string[]> {
   if (words[0] === 'sudo' && INSTALLERS.includes(words[1] ?? '')) return [];
