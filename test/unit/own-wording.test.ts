@@ -11,6 +11,8 @@ const SEARCH = new RegExp(
 /** These files search a message whose wording is not ours to change. */
 const FOREIGN: Readonly<Record<string, string>> = {
   'cli/commands/sandbox.ts': "the operating system's text for EADDRINUSE",
+  'cli/commands/snapshot/old-failures.ts': "etcdutl's error for a used data directory",
+  'cli/program/argument-count.ts': "Go's errors for a missing argument",
   'client/tls-diagnostics.ts': "the prefix of Go's x509 errors",
   'server/process/auto-compaction.ts': "etcd's error for a compacted revision",
   'shell/reader.ts': 'the errors of the package unbash',

@@ -32,6 +32,7 @@ export const CHANGES: readonly Change[] = [
     cases: /^(the ninth column of status|etcdctl member list --consistency=s)$/,
   },
   { reason: 'it has fewer variables to list', cases: /^(etcdctl --debug|ETCDCTL_DEBUG=true etcdctl) get foo$/ },
+  { reason: 'it does not warn about an empty variable whose flag is given', cases: /^an empty variable is unset$/ },
   { reason: 'the server crashes', cases: /^etcdctl role add ""$/ },
   { reason: 'it does not trim endpoints', cases: /^etcdctl --endpoints="\$DEAD, \$EP" get foo$/ },
   {

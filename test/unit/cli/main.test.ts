@@ -77,7 +77,7 @@ describe('global flags and variables', () => {
     [[], { ETCDCTL_BOGUS: 'secret' }, 'unrecognized environment variable ETCDCTL_BOGUS'],
     [[], { ETCDCTL_PREFIX: 'true' }, 'unrecognized environment variable ETCDCTL_PREFIX'],
     [[], { ETCDCTL_WATCH_KEY: 'k' }, 'unrecognized environment variable ETCDCTL_WATCH_KEY'],
-    [[], { ETCDCTL_API: '4' }, 'ETCDCTL_API=4 is ignored: it must be 2 or 3'],
+    [['--prefix'], { ETCDCTL_API: '4' }, 'ETCDCTL_API=4 is ignored: it must be 2 or 3'],
     [['--prefix'], { ETCDCTL_API: '2' }, 'ETCDCTL_API=2 is ignored: only the v3 API has this command with these flags'],
     [[], { ETCDCTL_COMMAND_TIMEOUT: '5' }, 'ETCDCTL_COMMAND_TIMEOUT is ignored: time: missing unit in duration "5"'],
   ])('the flags %j with the variables %j give a warning, and the command continues', async (argv, env, warning) => {

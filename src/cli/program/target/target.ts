@@ -62,7 +62,7 @@ function refuseDroppedEndpoint(
     ExitCode.Error,
     `only the v3 API has this command, and v3 does not read ${variable}: nothing was done`,
     {
-      details: ['hint: name the cluster with --endpoints or ETCDCTL_ENDPOINTS'],
+      details: ['hint: name the cluster with --endpoints=URLS or ETCDCTL_ENDPOINTS'],
     },
   );
 }

@@ -166,7 +166,7 @@ describe('without a command', () => {
 
   it('sandbox without a command starts a shell on a terminal', async () => {
     const { code, children } = await runSandbox([], { tty: true, env: { SHELL: '/bin/zsh' }, exit: { code: 3 } });
-    expect([code, children]).toEqual([3, [['/bin/zsh']]]);
+    expect([code, children]).toEqual([3, [['/bin/zsh', '--no-globalrcs']]]);
   });
 
   it('sandbox starts /bin/sh if SHELL is not set', async () => {

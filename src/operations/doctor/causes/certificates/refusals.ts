@@ -116,6 +116,6 @@ export const certificateRefused = failure('certificate-refused', {
   explains: ['no-answer'],
   members: when(voterConditions, 'certificate-refused', ({ endpoint, error }) => ({
     text: `does not answer at ${endpoint}: ${error.summary()}`,
-    fix: 'give --cacert, --cert and --key from the authority of that member, or renew the certificate that the error names',
+    fix: 'give --cacert=FILE, --cert=FILE and --key=FILE from the authority of that member, or renew the certificate that the error names',
   })),
 });

@@ -100,7 +100,7 @@ it("a put keeps a key's lease without naming it, which would need a permission f
 });
 
 it.each([
-  [{}, ['etcdctl mv /b/ /a/ --prefix']],
+  [{}, ['etcdctl rollback --undo-rev 4 --prefix /a/', 'etcdctl rollback --undo-rev 4 --prefix /b/']],
   [{ '/b/own': 'v' }, ['etcdctl rollback --undo-rev 5 --prefix /a/', 'etcdctl rollback --undo-rev 5 --prefix /b/']],
 ])('the undo of a move into %j stays within two separate permissions', async (others, commands) => {
   const cluster = new Cluster({ ...two, ...others });
