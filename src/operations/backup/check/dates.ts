@@ -190,9 +190,10 @@ const isJustBefore = (namedMs: number, writtenMs: number): boolean =>
 
 const inZone = (text: string, offset: number): number => Date.parse(`${text}Z`) - offset * HOUR_MS;
 
+const offsetAt = (ms: number): number => -new Date(ms).getTimezoneOffset() / 60;
+
 /** When summer time ends, the clock shows one hour twice. The mtime tells whether a name is from the second time. */
 function inLocalZone(text: string, writtenMs: number): number {
-  const offsetAt = (ms: number): number => -new Date(ms).getTimezoneOffset() / 60;
   const secondMs = inZone(text, offsetAt(writtenMs));
   return isJustBefore(secondMs, writtenMs) && offsetAt(secondMs) === offsetAt(writtenMs) ? secondMs : Date.parse(text);
 }

@@ -191,6 +191,13 @@ function useFakeTimeouts(): void {
   onTestFinished(() => void vi.useRealTimers());
 }
 
+/** Never answers, and lets a second pass. */
+const stall = () => new Promise<never>(() => queueMicrotask(() => vi.advanceTimersByTime(1000)));
+
+async function* silent() {
+  yield await stall();
+}
+
 describe('watch --until', () => {
   const header = { revision: 9n };
 
@@ -209,10 +216,6 @@ describe('watch --until', () => {
     ['fails', unavailable(), 1, 'Error: the cluster has not answered after 1s\n'],
   ])('after --timeout, a silent watch ends by a last read that %s', async (_, last, code, err) => {
     useFakeTimeouts();
-    async function* silent() {
-      await new Promise(() => queueMicrotask(() => vi.advanceTimersByTime(1000)));
-      yield {};
-    }
     const answers = [{ header }, last];
     const client = fakeClient({ kv: { range: () => answers.shift()! }, watch: { watch: stream(silent()) } });
     expect(await runCli(['watch', 'a', '--until=exists', '--timeout=1s'], client)).toMatchObject({ code, err });
@@ -220,10 +223,6 @@ describe('watch --until', () => {
 
   it('with --initial, a last read that finds a key is no success while the keys have not been printed', async () => {
     useFakeTimeouts();
-    const stall = () => new Promise<never>(() => queueMicrotask(() => vi.advanceTimersByTime(1000)));
-    async function* silent() {
-      yield await stall();
-    }
     const client = fakeClient({
       kv: { range: ({ limit }) => (limit === 1n ? { header, kvs: [put.kv] } : stall()) },
       watch: { watch: stream(silent()) },
