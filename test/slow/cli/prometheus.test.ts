@@ -62,7 +62,10 @@ async function monitoredHost(release: EtcdRelease) {
 
   const here = (text: string): string => text.replaceAll(MANUAL_FOLDER, folder);
   const shell = (command: string) =>
-    runPrinted(here(command), { cwd: directory, env: { HOME: directory, TEXTFILES: textfiles } });
+    runPrinted(command.replaceAll(MANUAL_FOLDER, shellQuote(folder)), {
+      cwd: directory,
+      env: { HOME: directory, TEXTFILES: 'textfiles' },
+    });
   const promtool = async (args: readonly string[], text = ''): Promise<string> => {
     const { exitCode, stdout, stderr } = await run({ argv: [PROMTOOL, ...args], cwd: directory, stdin: { text } });
     if (exitCode !== 0) throw new Error(`promtool ${args.join(' ')}: ${String(stdout)}${String(stderr)}`);
@@ -197,7 +200,8 @@ function defineTests(release: EtcdRelease): void {
     await host.go('auth', 'enable');
 
     let count = 0;
-    const write = async (command: string) => (await shell(`${command} -w prometheus >$TEXTFILES/${++count}.prom`)).code;
+    const write = async (command: string) =>
+      (await shell(`${command} -w prometheus >"$TEXTFILES"/${++count}.prom`)).code;
     const doctor = async (context: string, flags: string) => {
       const connection = `${endpointsOf(host)} --cacert=${shellQuote(ca.cert)}`;
       expect(await shell(`etcdctl context add ${context} ${connection}`)).toMatchObject({ code: 0 });

@@ -2,7 +2,7 @@
  * Real etcd judges doctor's verdict. A seed picks a set-up and a sequence of planned work, faults and cures. After each
  * step, Go's etcdctl tells what is true, and doctor runs once on each kind of evidence.
  */
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { endpointsOf } from '../../integration/operations/doctor/incidents/scene.ts';
 import { type EtcdRelease, findReleases, SERIES } from '../../support/binaries.ts';
 import { byDepth, seeds } from '../../support/depth.ts';
@@ -18,6 +18,9 @@ import { subject } from '../../support/subject.ts';
 import { written } from './diary.ts';
 import { canStall, GOALS, takeStep } from './steps.ts';
 import { World } from './world.ts';
+
+// etcd has to log in UTC, because the diary moves its times into the zone of each set-up.
+vi.stubEnv('TZ', 'UTC');
 
 const STEPS = 6;
 const SEEDS = Number(process.env['JUDGE_SEEDS'] || byDepth({ full: FAULTS.length, soak: 200 }));

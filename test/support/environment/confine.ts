@@ -1,7 +1,8 @@
 /** Keeps a process of the tests inside the environment of create.ts, whichever helper starts a program or connects. */
 import childProcess from 'node:child_process';
+import { once } from 'node:events';
 import { syncBuiltinESMExports } from 'node:module';
-import { Socket } from 'node:net';
+import { createServer, Socket } from 'node:net';
 import { promisify } from 'node:util';
 
 /** Without these variables, a program would fall back on the host's folders and time zone. */
@@ -37,6 +38,21 @@ export function confineChildren(): void {
 /** The addresses that `refuseEtcdPorts` has refused. The code under test may swallow the error, so a hook reads this list. */
 export const refusedAddresses: string[] = [];
 
+const ownHosts = new Set<unknown>();
+
+/**
+ * Allows etcd's default ports at a loopback address that a test has made up for its own member.
+ * @throws EADDRINUSE if the host's etcd listens on all addresses, and so would get the test's connections
+ */
+export async function claimEtcdPorts(host: string): Promise<void> {
+  for (const port of ETCD_PORTS) {
+    const server = createServer().listen(port, host);
+    await once(server, 'listening');
+    await once(server.close(), 'close');
+  }
+  ownHosts.add(host);
+}
+
 /** Lets every connection of this process to one of etcd's default ports fail before it is made. */
 function refuseEtcdPorts(): void {
   const connect = Reflect.get(Socket.prototype, 'connect') as Callable;
@@ -47,7 +63,7 @@ function refuseEtcdPorts(): void {
       string,
       unknown
     >;
-    if (!ETCD_PORTS.includes(Number(port))) return connect.apply(this, args);
+    if (!ETCD_PORTS.includes(Number(port)) || ownHosts.has(host)) return connect.apply(this, args);
     const address = `${typeof host === 'string' ? host : 'localhost'}:${Number(port)}`;
     refusedAddresses.push(address);
     return this.destroy(new Error(`a test must not connect to ${address}, where the host's etcd may listen`));

@@ -8,6 +8,7 @@ import { main } from '../../../../src/cli/main.ts';
 import { issueAuthority } from '../../../../src/server/pki/index.ts';
 import type { Balancer } from '../../../support/balancers.ts';
 import type { EtcdRelease } from '../../../support/binaries.ts';
+import { claimEtcdPorts } from '../../../support/environment/confine.ts';
 import { EtcdMember } from '../../../support/etcd-member.ts';
 import { fakeIo } from '../../../support/fake-io.ts';
 import { writePair } from '../../../support/pki.ts';
@@ -65,6 +66,7 @@ export class Nodes {
       lo: `${network}.${10 + n}`,
       ports: ports.slice(2 * n - 2, 2 * n),
     }));
+    await Promise.all(nodes.flatMap(({ ip, lo }) => [ip, lo]).map(claimEtcdPorts));
     const peerUrl = ({ ip }: Node): string => `${tls ? 'https' : 'http'}://${ip}:${peerPort}`;
     const files = tls === undefined ? {} : await this.#issue(nodes, tls);
     this.nodes = nodes;

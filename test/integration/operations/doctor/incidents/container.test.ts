@@ -52,7 +52,8 @@ describeIncidents("on its node, the data is outside the container's volumes", [
       return args;
     },
     cure: async (scene, fix) => {
-      const [, copy = 'false', folder = ''] = /`(cp -a '[^']+' '([^']+)')`/.exec(fix) ?? [];
+      const [, copy = 'false', folder = ''] = /`(cp -a '[^']+' '?([^'`]+)'?)`/.exec(fix) ?? [];
+      expect(folder, fix).not.toBe('');
       await scene.shell(copy);
       return startWithVolume(scene, folder);
     },

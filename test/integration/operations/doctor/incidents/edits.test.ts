@@ -116,7 +116,7 @@ describeIncidents('a fix edits the definition', [
       const host = scene.host(1);
       const names = `-subj /CN=m1 -addext subjectAltName=IP:${host.address}`;
       await scene.paste(`openssl req -x509 -newkey rsa:2048 -nodes -days 400 ${names} -keyout key.pem -out cert.pem`);
-      const filled = fix.replace(/(cert|key)-file=FILE/g, `$1-file=${scene.directory}/$1.pem`);
+      const filled = fix.replace(/(cert|key)-file=FILE/g, `$1-file='${scene.directory}/$1.pem'`);
       return followAlone(scene, filled);
     },
   },

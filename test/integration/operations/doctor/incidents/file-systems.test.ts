@@ -45,7 +45,7 @@ describeIncidents('on its node, the file system of the data', [
       await scene.paste(commandWith(fix, 'save'));
       expect(await scene.paste('etcdutl snapshot get in-memory-*.db written --prefix')).toContain('kept');
       await host.process.stop();
-      const copy = commandWith(fix, 'cp').replaceAll('NEW-FOLDER', folder);
+      const copy = commandWith(fix, 'cp').replaceAll('NEW-FOLDER', shellQuote(folder));
       await scene.shell(copy);
       await expect(scene.shell(copy)).rejects.toThrow('File exists');
       // A restart of the node empties the tmpfs.
@@ -69,7 +69,7 @@ describeIncidents('on its node, the file system of the data', [
       await scene.paste(commandWith(fix, 'save'));
       await host.process.stop();
       mkdirSync(dirname(folder));
-      await scene.shell(commandWith(fix, 'cp').replaceAll('NEW-FOLDER', folder));
+      await scene.shell(commandWith(fix, 'cp').replaceAll('NEW-FOLDER', shellQuote(folder)));
       await scene.shell('rm -r memory/wal');
       host.start({ 'wal-dir': folder });
       return onNode(scene, host);
@@ -181,7 +181,7 @@ describeIncidents('on its node, the file system of the data', [
     cure: async (scene, fix) => {
       const [host, folder] = [scene.host(1), join(scene.directory, 'other-disk')];
       mkdirSync(folder);
-      await scene.shell(commandWith(fix, 'mv').replace('FOLDER', folder));
+      await scene.shell(commandWith(fix, 'mv').replace('FOLDER', shellQuote(folder)));
       expect(readFileSync(join(folder, 'member.old/snap/db')).includes('written-before-the-incident')).toBe(true);
       expect(fix).toMatch(/; then .*start/);
       host.start();

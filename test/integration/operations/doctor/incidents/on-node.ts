@@ -65,7 +65,10 @@ export async function failsToStart(host: Host, flags: Flags, message: RegExp): P
 /** Reads a single edit, or a numbered list of edits, as an operator would. */
 export const editsIn = (fix: string): Flags =>
   Object.fromEntries([
-    ...[...fix.matchAll(/(?:to|add|\(\d\) set) --([\w-]+)=([^\s;]+)/g)].map(([, flag, value]) => [flag, value]),
+    ...[...fix.matchAll(/(?:to|add|\(\d\) set) --([\w-]+)=(?:'([^']*)'|([^\s;]+))/g)].map(([, flag, quoted, value]) => [
+      flag,
+      quoted ?? value,
+    ]),
     ...[...fix.matchAll(/remove --([\w-]+) in /g)].map(([, flag]) => [flag, undefined]),
   ]);
 
