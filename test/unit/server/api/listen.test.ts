@@ -92,13 +92,13 @@ describe('listeners', () => {
 describe('what a client speaks', () => {
   it("the client's protocol is detected even if its first bytes arrive slowly", async () => {
     const { served } = await serving(new TinyMember().asMember(), { listeners: [{ address: loopback }] });
-    const say = async (text: string): Promise<string> => {
+    const say = async (pieces: Iterable<string>): Promise<string> => {
       const socket = net.connect(portOf(served.addresses[0]), '127.0.0.1').setNoDelay();
       atEnd(() => socket.destroy());
       let answer = '';
       socket.on('data', (chunk) => (answer += chunk.toString('latin1')));
-      for (const letter of text) {
-        socket.write(letter, 'latin1');
+      for (const piece of pieces) {
+        socket.write(piece, 'latin1');
         await new Promise((resolve) => setTimeout(resolve, 1));
       }
       await until(() => answer !== '');
@@ -106,7 +106,8 @@ describe('what a client speaks', () => {
     };
     expect(await say('GET /nope HTTP/1.1\r\nHost: x\r\n\r\n')).toMatch(/^HTTP\/1.1 404 Not Found/);
     expect(await say('PUT /health HTTP/1.1\r\nHost: x\r\n\r\n')).toMatch(/^HTTP\/1.1 405/);
-    expect(await say('nonsense\r\n\r\n')).toMatch(/^HTTP\/1.1 400/);
+    // The server hangs up at the first wrong byte, so a second write could fail.
+    expect(await say(['nonsense\r\n\r\n'])).toMatch(/^HTTP\/1.1 400/);
     // The server's first frame: SETTINGS on stream 0.
     expect((await say('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\x04\0\0\0\0\0')).slice(3, 9)).toBe('\x04\0\0\0\0\0');
   });
