@@ -38,7 +38,7 @@ export const pastedForms: readonly (readonly [name: string, text: string, use?: 
   ['variables of another command', `ETCDCTL_USER=x true; etcdctl ${all}`],
   ['a prefix that arguments do not see', `U=${urls}; U=x etcdctl --endpoints=$U ${tls}`],
   ['env', `env ${variables} etcdctl`],
-  ['env -i', `export ${other}; env -i PATH=$PATH ${variables} etcdctl`],
+  ['env -i', `export ${other}; env -i PATH="$PATH" ${variables} etcdctl`],
   ['timeout', `export ${variable}; time timeout 60 etcdctl ${tls}`],
   ['export lines', `export ${variables}`, 'etcdctl'],
   ['a later export', `${variable}; export ETCDCTL_ENDPOINTS; etcdctl ${tls}`],

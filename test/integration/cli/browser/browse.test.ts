@@ -84,8 +84,8 @@ describe.each(builds)('browse, %s', (_build, etcdctl) => {
     writeFileSync(config, 'kind: EncryptionConfiguration\nresources: [{providers: [{identity: {}}]}]\n');
     const screen = (await setUp()).open(['browse', '/app/', `--encryption-config=${config}`]);
     await screen.shows('> config');
-    expect(await screen.type(ENTER, '$ etcdctl get')).toContain('get --decode --encryption-config=/');
-    expect(await screen.type('H', '$ etcdctl history')).toContain('history --diff --encryption-config=/');
+    expect(await screen.type(ENTER, '$ etcdctl get')).toContain("get --decode '--encryption-config=/");
+    expect(await screen.type('H', '$ etcdctl history')).toContain("history --diff '--encryption-config=/");
   });
 
   it('browse hides managedFields until the user reveals them', async () => {
@@ -120,7 +120,7 @@ describe.each(builds)('browse, %s', (_build, etcdctl) => {
     for (const browse of [['browse'], ['snapshot', 'browse', file]]) {
       const screen = open([...browse, '/app/', `--rev=${past}`]);
       expect(await screen.shows(`PAST r${past}`)).toMatch(/> config\n {2}db\/ +\(deleted\) +2\n/);
-      expect(await screen.type(ENTER, '\nearlier')).toContain(`--rev=${past} /app/config`);
+      expect(commandOn(await screen.type(ENTER, '\nearlier'))).toContain(`--rev=${past} /app/config`);
       const sizes = await screen.type(`${LEFT}s`, /> db\/ .* 41 B/);
       expect((await runPrinted(commandOn(sizes))).out).toContain('41 B');
       const refusal = (revision: bigint) => open([...browse, `--rev=${revision}`]).shows('exit code 1.');

@@ -109,7 +109,7 @@ it.each([
 
 it.each([
   ['an image without programs', `${pod(0)} ${filesIn('pod:/pki')}`, {}, 'ssh node-0 sudo cat /node/pki/client.key >'],
-  ['no certificates', pod(1), {}, `add --cacert=pod:${home}/ca.crt`],
+  ['no certificates', pod(1), {}, `add '--cacert=pod:${home}/ca.crt'`],
   ['a missing key', `${pod(0)} --cacert=secret:client/x`, {}, 'the secret client has no key x'],
   ['no such pod', pod(7), {}, 'the etcd pods there are etcd-0, etcd-1, etcd-2'],
   ['an expired login', route, { '': 'error: You must be logged in to the server (Unauthorized)' }, 'log in again'],

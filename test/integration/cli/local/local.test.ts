@@ -9,6 +9,7 @@ import { type EtcdRelease, findRelease } from '../../../support/binaries.ts';
 import { runOffline } from '../../../support/cli.ts';
 import { describeNewestEtcd } from '../../../support/describe-etcd.ts';
 import { DockerHost, STOPPED } from '../../../support/docker-host.ts';
+import { refusedAddresses } from '../../../support/environment/confine.ts';
 import { EtcdMember } from '../../../support/etcd-member.ts';
 import { fakeIo } from '../../../support/fake-io.ts';
 import { asArgs, type Built, nodeLayouts, ROOT_PASSWORD } from '../../../support/node-layouts.ts';
@@ -89,6 +90,8 @@ describeNewestEtcd('--local', (release) => {
       expect(await main(etcdctlTree, [...wordsOf(line), '--command-timeout=500ms'], io, open)).not.toBe(0);
       expect(io.err()).toContain('hint: this node has an etcd member: --local');
     }
+    // doctor also tries the ports beside the default endpoint. The tests' environment has refused those connections.
+    expect(refusedAddresses.splice(0)).toContain('127.0.0.1:2380');
   });
 
   it('--local says how to check a member that has stopped', async () => {

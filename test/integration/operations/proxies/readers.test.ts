@@ -12,12 +12,13 @@ import { describeNewestEtcd } from '../../../support/describe-etcd.ts';
 import { type EtcdCluster, startCluster as startEtcd } from '../../../support/etcd-server.ts';
 import { bytes } from '../../../support/key-store.ts';
 import { subject } from '../../../support/subject.ts';
+import { wordsOf } from '../../../support/words.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'readers-'));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 async function etcdctl(url: string, line: string) {
-  const run = await runCli([`--endpoints=${url}`, '--command-timeout=20s', ...line.split(' ')], (config) =>
+  const run = await runCli([`--endpoints=${url}`, '--command-timeout=20s', ...wordsOf(line)], (config) =>
     openClient(config),
   );
   expect({ code: run.code, err: run.err }).toEqual({ code: 0, err: '' });
