@@ -3,10 +3,11 @@ import { spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { afterAll, expect, it } from 'vitest';
 import { version } from '../../../../tools/project.ts';
 import { pack } from '../../../../tools/standalone/pack.ts';
-import { run } from '../../../support/run.ts';
+import { run, shellQuote } from '../../../support/run.ts';
 import { builtFile } from './file.ts';
 
 const missing = ['xz', 'curl', 'tar'].filter((tool) => spawnSync(tool, ['--version']).error !== undefined);
@@ -29,7 +30,7 @@ it.skipIf(missing.length > 0)(
     await run({ argv: ['cp', '-a', builtFile(), builtFile('etcdutl'), builtFile('etcd'), copy] });
     pack(copy, archive, undefined, 0);
     const [line = ''] = /^curl .*tar .*$/m.exec(readFileSync('docs/start/install.md', 'utf8')) ?? [];
-    const here = line.replace('https://HOST', `file://${directory}`).replace('/usr/local/bin', bin);
+    const here = line.replace('https://HOST', pathToFileURL(directory).href).replace('/usr/local/bin', shellQuote(bin));
     const installed = await run({ argv: ['sh', '-c', here], timeoutMs: LIMIT_MS });
     expect([installed.exitCode, installed.stderr.toString()]).toEqual([0, '']);
     expect(readdirSync(bin).toSorted()).toEqual(['etcdctl', 'etcdutl']);
