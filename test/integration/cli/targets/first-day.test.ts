@@ -158,7 +158,7 @@ else
         async (name) => {
           const before = await revision();
           const enter = await openShell(shell, `${START_UPS.variables[0]()}\n${START_UPS[name][0]()}`);
-          expect(await enter('cd && npm start')).toContain('every command did what it should');
+          expect(await enter('cd && npm start')).toContain('The tour is over');
           expect(await revision()).toBe(before);
         },
       );
