@@ -134,7 +134,9 @@ class Simulation {
     }
     const change = { index: entry.index, count: this.#count, minRevision, certain: this.#certain, anchors };
     for (const id of removed) {
-      this.#keys.set(id, { ...change, ...doubt, conflictsAbove: this.#conflictsAbove(id, compares) });
+      // A revocation deletes a key only if the put that attached the key has happened.
+      const isLikely = doubt.isLikely && !(revoked !== undefined && this.#keys.get(id)?.isLikely === false);
+      this.#keys.set(id, { ...change, ...doubt, isLikely, conflictsAbove: this.#conflictsAbove(id, compares) });
       this.#rejected.delete(id);
     }
     for (const put of chosen) {
@@ -142,13 +144,8 @@ class Simulation {
       this.#rejected.delete(id);
       const isLikely = doubt.isLikely && !(put.ignore_value && this.#keys.get(id)?.isLikely === false);
       const conflictsAbove = this.#conflictsAbove(id, compares);
-      this.#keys.set(id, {
-        ...change,
-        ...doubt,
-        isLikely,
-        conflictsAbove,
-        live: this.#written(id, put, puts.indexOf(put)),
-      });
+      const live = this.#written(id, put, puts.indexOf(put));
+      this.#keys.set(id, { ...change, ...doubt, isLikely, conflictsAbove, live });
     }
   }
 
