@@ -1,0 +1,95 @@
+/** The guards of `context add` with kubectl. The tests in integration/cli/kubectl also connect through the stored route. */
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterEach, beforeEach, expect, it } from 'vitest';
+import { runCli } from '../../../../support/cli.ts';
+import { Home } from '../../../../support/home.ts';
+import { issueAuthority } from '../../../../support/pki.ts';
+
+const POD = {
+  metadata: { name: 'etcd-a', namespace: 'kube-system', labels: { component: 'etcd' } },
+  spec: {
+    nodeName: 'a',
+    containers: [{ name: 'etcd', command: ['etcd', '--trusted-ca-file=/ca', '--cert-file=/cert', '--key-file=/key'] }],
+  },
+  status: { phase: 'Running' },
+};
+
+/** The files of the pod are in the folder of this script. */
+const KUBECTL = `#!/bin/sh
+for last; do :; done
+case " $* " in
+  *' current-context '*) echo first ;;
+  *' view '*) echo team ;;
+  *' exec '*) cat "\${0%/*}$last" ;;
+  *) echo '${JSON.stringify({ ...POD, items: [POD] })}' ;;
+esac
+`;
+
+const authority = await issueAuthority('etcd-ca');
+const client = await authority.issue({ commonName: 'client' });
+
+let home: Home;
+const write = (name: string, text: string): void => writeFileSync(join(home.path, name), text, { mode: 0o700 });
+beforeEach(() => {
+  home = new Home();
+  for (const [name, text] of Object.entries({
+    kubectl: KUBECTL,
+    ca: authority.cert,
+    cert: client.cert,
+    key: client.key,
+  }))
+    write(name, text);
+});
+afterEach(() => home.remove());
+
+const add = (words: string[], io = {}) =>
+  runCli(['context', 'add', 'prod', ...words], undefined, {
+    env: { ...home.env, PATH: `${home.path}:${process.env.PATH}`, KUBECONFIG: join(home.path, 'config') },
+    ...io,
+  });
+const state = () => [home.read('prod'), home.files()];
+const certificates = (): string[] => home.files().filter((name) => name.startsWith('certificates/'));
+
+it("a context keeps kubectl's present cluster and namespace, so that a later switch cannot redirect it", async () => {
+  expect(await add(['alias e="kubectl exec etcd-a -- etcdctl --cacert=/ca"'])).toMatchObject({ code: 0 });
+  expect(home.read('prod')).toMatchObject({
+    'kube-context': 'first',
+    'kube-pod': 'team/etcd-a',
+    kubeconfig: join(home.path, 'config'),
+    cacert: 'pod:/ca',
+  });
+});
+
+it("the cluster that an alias names wins over kubectl's present cluster", async () => {
+  await add(['alias e="kubectl --context second -n other exec etcd-a -- etcdctl"']);
+  expect(home.read('prod')).toMatchObject({ 'kube-context': 'second', 'kube-pod': 'other/etcd-a' });
+});
+
+it('--fetch-certificates does not guess the cluster of an alias', async () => {
+  const alias = `alias e='kubectl --context "$CLUSTER" exec etcd-a -- etcdctl'`;
+  expect(await add([alias, '--fetch-certificates'])).toMatchObject({
+    code: 128,
+    err: expect.stringContaining('is unknown'),
+  });
+});
+
+it.each([
+  ['the key belongs to another certificate', 'key', authority.key, {}, 'does not match'],
+  ['the CA is not a certificate', 'ca', 'text', {}, 'not valid PEM'],
+  ['the user declines', 'ca', client.cert, { tty: true, stdin: 'n\n' }, 'replace the context prod'],
+])('--fetch-certificates keeps the working certificates if %s', async (_, name, text, io, message) => {
+  expect(await add(['--fetch-certificates'])).toMatchObject({ code: 0 });
+  const before = state();
+  write(name, text);
+  const { code, err } = await add(['--fetch-certificates'], io);
+  expect(code).not.toBe(0);
+  expect([err, state()]).toEqual([expect.stringContaining(message), before]);
+});
+
+it('a fetched key is deleted when its context no longer uses it', async () => {
+  await add(['--fetch-certificates']);
+  expect(certificates()).toHaveLength(3);
+  await add(['--endpoints=127.0.0.1:1']);
+  expect(certificates()).toEqual([]);
+});
