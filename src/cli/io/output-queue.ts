@@ -1,5 +1,6 @@
 import type { Backlog } from '../../operations/backlog/backlog.ts';
 import type { PendingOutput } from './io.ts';
+import { takeJoined } from './spooled-output.ts';
 
 /** Small chunks are combined into writes of about this size, because each write has to wait for the event loop. */
 const WRITE_BYTES = 256 * 1024;
@@ -74,7 +75,7 @@ export class OutputQueue implements PendingOutput {
     try {
       while (this.#current.length > 0) {
         const rest = this.#current.subarray(await this.#sink.write(this.#current));
-        this.#current = rest.length > 0 ? rest : this.#take();
+        this.#current = rest.length > 0 ? rest : takeJoined(this.#backlog, WRITE_BYTES);
         this.#progressAtMs = performance.now();
         this.#wake();
       }
@@ -84,17 +85,6 @@ export class OutputQueue implements PendingOutput {
       this.#onFailure(error);
       this.#wake();
     }
-  }
-
-  #take(): Uint8Array {
-    const chunks: Uint8Array[] = [];
-    for (let bytes = 0; bytes < WRITE_BYTES; ) {
-      const chunk = this.#backlog.shift();
-      if (chunk === undefined) break;
-      chunks.push(chunk);
-      bytes += chunk.length;
-    }
-    return chunks.length === 1 && chunks[0] ? chunks[0] : Buffer.concat(chunks);
   }
 
   #wake(): void {

@@ -30,7 +30,7 @@ export async function withSpooledOutput<T>(
   let draining: Promise<void> | undefined;
   const drain = async (): Promise<void> => {
     try {
-      for (let bytes = take(spool); bytes.length > 0; bytes = take(spool)) await writeAsync(bytes);
+      for (let bytes = takeJoined(spool); bytes.length > 0; bytes = takeJoined(spool)) await writeAsync(bytes);
     } catch (error) {
       failures.push(error);
     }
@@ -52,13 +52,14 @@ export async function withSpooledOutput<T>(
   return result;
 }
 
-function take(spool: Spool): Uint8Array {
+/** Removes the oldest chunks of a queue until they have the wanted size, and joins them. */
+export function takeJoined(queue: Pick<Spool, 'shift'>, wantedBytes = WRITE_BYTES): Uint8Array {
   const chunks: Uint8Array[] = [];
-  for (let bytes = 0; bytes < WRITE_BYTES; ) {
-    const chunk = spool.shift();
+  for (let bytes = 0; bytes < wantedBytes; ) {
+    const chunk = queue.shift();
     if (chunk === undefined) break;
     chunks.push(chunk);
     bytes += chunk.length;
   }
-  return Buffer.concat(chunks);
+  return chunks.length === 1 && chunks[0] ? chunks[0] : Buffer.concat(chunks);
 }
