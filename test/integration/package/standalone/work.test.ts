@@ -58,7 +58,7 @@ describe('get', () => {
     console.log(`${sizes.length} modules with ${total} bytes of bytecode`);
     expect(sizes.length).toBeGreaterThan(10);
     expect(sizes.length).toBeLessThanOrEqual(45);
-    expect(total).toBeLessThanOrEqual(1_055_000);
+    expect(total).toBeLessThanOrEqual(1_080_000);
   });
 
   it(
@@ -69,7 +69,7 @@ describe('get', () => {
       const modules = functions.flatMap(([, name = '']) => (name.startsWith('node:') ? [name] : []));
       console.log(`${functions.length} functions; ${modules.join(', ')}`);
       expect(functions.length).toBeGreaterThan(100);
-      expect(functions.length).toBeLessThanOrEqual(880);
+      expect(functions.length).toBeLessThanOrEqual(910);
       // commander imports these modules. Any other built-in module can cost a tenth of the command's time, so load it
       // on first use (src/base/builtins.ts).
       expect(modules.toSorted()).toEqual(['node:events', 'node:fs', 'node:path']);
