@@ -45,7 +45,7 @@ describeIncidents("certificates other than the caller's", [
       1,
       'node',
       () => ({ days: -1 }),
-      /^on m1: `kubeadm certs renew apiserver-etcd-client/,
+      /^on m1: `?kubeadm certs renew apiserver-etcd-client/,
     ),
   },
   {
