@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { attempt } from '../../src/base/index.ts';
 import { PYTHON } from './run.ts';
+import { tiedToTests } from './system.ts';
 
 /** broken-output.py describes the kinds. */
 export type Breakage = readonly [
@@ -20,7 +21,7 @@ export class Background {
   constructor(argv: readonly string[], breakage?: Breakage) {
     const script = join(import.meta.dirname, 'broken-output.py');
     const launcher = breakage ? [PYTHON, script, ...breakage.map(String), join(this.directory, 'trigger')] : [];
-    const [program, ...args] = [...launcher, ...argv];
+    const [program, ...args] = tiedToTests([...launcher, ...argv]);
     const outputs = ['stdout', 'stderr'].map((name) => openSync(join(this.directory, name), 'a'));
     const env = { PATH: process.env.PATH, ETCDCTL_API: '3' };
     this.child = spawn(program!, args, { cwd: this.directory, env, stdio: ['ignore', ...outputs], detached: true });

@@ -22,7 +22,7 @@ export async function runBackupCheck(
   { paths, timeout, ...options }: BackupCheckOptions,
 ): Promise<BackupCheck> {
   const { checkBackups } = await import('../../operations/backup/check/index.ts');
-  const signal = io.interrupts();
+  const signal = io.interrupts('until-output');
   return withLongWork(io, 'checking the backups', (progress) => {
     const bar = progress.bar('verifying', formatSize);
     return orInterrupted(signal, () =>

@@ -64,7 +64,7 @@ export async function withSource<T>(
   const { openSource } = await import('../../offline/snapshot/source/database-source.ts');
   const { io } = context;
   const path = await chooseBackup(context, given, 'warn');
-  const signal = io.interrupts();
+  const signal = io.interrupts('until-output');
   return orInterrupted(signal, async () => {
     const source = await withDamageHint(path, () =>
       openSource(snapshotSource(io, path), {

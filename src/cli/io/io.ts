@@ -103,8 +103,10 @@ export interface Io {
    * Installs handlers for SIGINT and SIGTERM on the first call. These signals then abort the returned AbortSignal, with
    * the signal's name as the reason, instead of killing the process. A second signal ends the process immediately with
    * exit code 130 or 143, unless a child process is still running.
+   * @param scope `until-output` is for work that leaves nothing to clean up once it prints its result. No handler can run
+   * while a direct write is blocked, so the signals then kill the process again, unless another caller needs them.
    */
-  interrupts(): AbortSignal;
+  interrupts(scope?: 'until-output'): AbortSignal;
   /** Called before a command runs. Until then, stdout counts as the result of a short command. */
   useOutput?(use: OutputUse): Promise<void>;
   /** Runs a program that inherits stdout and stderr. It inherits stdin only if `options.stdin` says so. */

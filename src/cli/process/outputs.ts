@@ -20,6 +20,12 @@ let beforeFirstData: (() => void)[] | undefined = [];
 let queued: QueuedOutputs | undefined;
 /** A queued write of the result has failed, and the command has not got that error yet. */
 let lateFailure: unknown;
+let onBlockingWrite: (() => void) | undefined;
+
+/** Sets the one listener that runs before the next direct write to stdout, if a reader can block that write. */
+export function beforeBlockingWrite(listener: (() => void) | undefined): void {
+  onBlockingWrite = listener;
+}
 
 export async function useOutput(use: OutputUse): Promise<void> {
   ({ isReport, runsLong } = use);
@@ -121,6 +127,8 @@ export function descriptorOutput(descriptor: 1 | 2): Output {
 function announceData(): void {
   for (const listener of beforeFirstData ?? []) listener();
   beforeFirstData = undefined;
+  if (onBlockingWrite && !queued && canBlock(1)) onBlockingWrite();
+  onBlockingWrite = undefined;
 }
 
 function writeChunk(descriptor: 1 | 2, chunk: string | Uint8Array): void {

@@ -2,7 +2,15 @@ import { childController, ignoresHangup, isFirstProcess } from '../../base/index
 import { interruptExitCodes } from '../errors/exit-codes.ts';
 import type { ChildExit, ChildOptions, Input, Interrupt, Io } from '../io/io.ts';
 import { REPLACES_FILE } from '../io/replaced-release.ts';
-import { descriptorOutput, exitProcess, finishOutput, isTerminal, outputCaughtUp, useOutput } from './outputs.ts';
+import {
+  beforeBlockingWrite,
+  descriptorOutput,
+  exitProcess,
+  finishOutput,
+  isTerminal,
+  outputCaughtUp,
+  useOutput,
+} from './outputs.ts';
 import { isOwnShellJob } from './shell-job.ts';
 
 const IS_WINDOWS = process.platform === 'win32';
@@ -50,20 +58,26 @@ function processInput(): Input {
 }
 
 let interruption: AbortController | undefined;
+let listening: 'always' | 'until-output' | undefined;
 
-function interrupts(): AbortSignal {
-  if (interruption === undefined) {
-    const controller = childController();
-    interruption = controller;
-    const onSignal = (signal: Interrupt): void => {
-      // A second signal ends the process at once. While a child is running, the command waits for the child instead.
-      if (controller.signal.aborted && runningChildren === 0) exitProcess(interruptExitCodes[signal], signal);
-      controller.abort(signal);
-    };
-    process.on('SIGINT', () => isEditing || onSignal('SIGINT'));
-    process.on('SIGTERM', () => onSignal('SIGTERM'));
-  }
+function onSignal(signal: Interrupt): void {
+  if (signal === 'SIGINT' && isEditing) return;
+  // A second signal ends the process at once. While a child is running, the command waits for the child instead.
+  if (interruption?.signal.aborted && runningChildren === 0) exitProcess(interruptExitCodes[signal], signal);
+  interruption?.abort(signal);
+}
+
+function interrupts(scope?: 'until-output'): AbortSignal {
+  interruption ??= childController();
+  if (listening === undefined) process.on('SIGINT', onSignal).on('SIGTERM', onSignal);
+  if (listening !== 'always') listening = scope ?? 'always';
+  beforeBlockingWrite(listening === 'always' ? undefined : stopListening);
   return interruption.signal;
+}
+
+function stopListening(): void {
+  process.off('SIGINT', onSignal).off('SIGTERM', onSignal);
+  listening = undefined;
 }
 
 /** Waits for the output that is still queued. Returns the function that exits. */

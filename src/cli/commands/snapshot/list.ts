@@ -54,7 +54,7 @@ const backupShape = ({
   });
 
 async function run(context: Context, directory: string): Promise<void> {
-  const signal = context.io.interrupts();
+  const signal = context.io.interrupts('until-output');
   const bar = progressBar(context.io, 'verifying', formatSize);
   const list = await orInterrupted(signal, () =>
     listBackups(

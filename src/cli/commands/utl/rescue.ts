@@ -17,7 +17,7 @@ export const realFiles: RescueDependencies = {
 
 /** Runs `work` on the real files, with progress on a terminal, until it ends or is interrupted. */
 export async function withProgress<T>(io: Io, work: (dependencies: RescueDependencies) => Promise<T>): Promise<T> {
-  const signal = io.interrupts();
+  const signal = io.interrupts('until-output');
   const line = statusLine(io);
   const onProgress = (phase: string, done: number, total: number): void =>
     line.show(`${phase} ${Math.floor((100 * done) / Math.max(done, total, 1))}%`);

@@ -1,5 +1,7 @@
 /** Output never stops other work. The judge in client/streams/bad-days compares many more cases with Go's etcdctl. */
 import { readlinkSync } from 'node:fs';
+import { basename } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { connect, type Etcd } from '../../../../src/library/index.ts';
 import { Background, type Breakage } from '../../../support/background.ts';
@@ -61,6 +63,21 @@ it.each(['terminal', 'socket'] as const)(
     expect(command.ending).toBeOneOf([0, 'SIGTERM']);
   },
 );
+
+it('SIGTERM ends a command that reads a snapshot while its output is blocked', async () => {
+  const saving = start('snapshot save a.db');
+  await expect.poll(() => saving.ending).toBe(0);
+  const file = `../${basename(saving.directory)}/a.db`;
+  const commands = [`get ${file} a`, `ls ${file}`, `verify ${file}`].map((line) =>
+    start(`snapshot ${line}`, [1, 'pipe']),
+  );
+  // Nothing shows that a write has begun. A command that starts later and can print has taken at least as long.
+  const later = start(`snapshot verify ${file}`);
+  await expect.poll(() => later.ending).toBe(0);
+  await sleep(500);
+  expect(commands.map(({ ending }) => ending)).toEqual([null, null, null]);
+  await expect.poll(() => commands.filter(({ child }) => child.kill('SIGTERM')).length, { interval: 200 }).toBe(0);
+});
 
 it('watch receives and keeps its events while nobody reads them', async () => {
   const values = Array.from({ length: 6 }, (_, at) => String(at).padEnd(1_000_000, '.'));
