@@ -46,8 +46,10 @@ export function candidatesOf({ root, readsFilesOnly, acceptsCertificates }: Sear
   return [...found, ...usual];
 }
 
-const narrowed = (list: Candidate[], keeps: (each: Candidate) => boolean) =>
-  list.some(keeps) ? list.filter(keeps) : list;
+function narrowed(list: Candidate[], keeps: (each: Candidate) => boolean): Candidate[] {
+  const kept = list.filter(keeps);
+  return kept.length > 0 ? kept : list;
+}
 
 /**
  * Whether to ignore a manifest or unit that seems unused (no process, no data), because another member on the node is
@@ -60,7 +62,8 @@ function isDisplaced(candidate: Candidate, rivals: readonly Candidate[]): boolea
   if (nextStart === undefined) return false;
   if (!isFallback && hasData(nextStart) !== false) return false;
   return rivals.some((rival) => {
-    if (rival.purpose !== purpose || rival.isLookalike) return false;
+    // A member that is starting may have created its data since the check above.
+    if (rival === candidate || rival.purpose !== purpose || rival.isLookalike) return false;
     if (rival.container?.record !== undefined && rival.isFallback)
       return isFallback || (rival.running !== undefined && !rival.isIsolated);
     // An etcd in an application's pod, which has its own network, must not win over the node's own stopped member, even

@@ -1,0 +1,19 @@
+import { mkdirSync, mkdtempSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, it } from 'vitest';
+import { choose } from '../../../src/node/find/choose.ts';
+import type { Candidate } from '../../../src/node/supervisors/supervisor.ts';
+
+it.each([1, 2, 3, 4])('the only member is found if etcd creates its data just before look %i at the disk', (look) => {
+  const folder = mkdtempSync(join(tmpdir(), 'first-start-'));
+  let looks = 0;
+  const nextStart = {
+    get dataDir() {
+      if (++looks === look) mkdirSync(join(folder, 'member'));
+      return folder;
+    },
+  };
+  const member = { distribution: 'rhel', source: 'etcd.service', nextStart } as Candidate;
+  expect(choose([member], { root: folder, member: '' })?.source).toBe('etcd.service');
+});
