@@ -1,5 +1,5 @@
 /** `doctor --log` keeps three questions apart: the state at the end, the conditions that stand, and what has happened. */
-import { describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { runCli } from '../../../support/cli.ts';
 import { recordedLog } from '../../../support/etcd-logs/recorded.ts';
 import { eachLine, goodStart, zap } from '../../etcd-log/read.ts';
@@ -26,6 +26,10 @@ const journal = (program: string, log: string): string =>
 const systemd = (...messages: string[]): string => journal('systemd[1]', messages.join('\n'));
 
 describe('an alarm', () => {
+  // The age of a log's last refusal decides whether its alarm may be over.
+  beforeEach(() => void vi.useFakeTimers({ toFake: ['Date'], now: Date.UTC(2030, 0, 1, 0, 1) }));
+  afterEach(() => void vi.useRealTimers());
+
   const raised = (alarm: string): string => startOf(0, '3.5.9') + zap(1, 'warn', 'alarm raised', { alarm });
   const refused = startOf(0, '3.6.1', { 'quota-backend-bytes': 9 }) + zap(1, 'warn', 'message exceeded backend quota');
   const defragmented = zap(2, 'info', 'finished defragment');
