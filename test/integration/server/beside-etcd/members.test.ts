@@ -42,7 +42,8 @@ describeEtcd('our server beside etcd', ({ etcd, series }) => {
   it('each member of a mixed cluster accepts the simple tokens of the other member', async () => {
     const { cluster, place, gateways } = await planned(2);
     cluster.start(place, {}, [etcd]);
-    cluster.start(cluster.places[1]!, { ETCD_EMULATED_VERSION: series });
+    // With etcd 3.4, each member hashes the password while it applies the entry. On a busy machine, that causes an election.
+    cluster.start(cluster.places[1]!, { ETCD_EMULATED_VERSION: series, ETCD_BCRYPT_COST: '4' });
     await cluster.ready();
     const root = { name: 'root', password: 'secret' };
     await eventually(() => gateways[0]!.call('auth/user/add', root));
