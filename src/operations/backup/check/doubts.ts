@@ -43,7 +43,7 @@ function ageDoubt(evidence: Evidence): BackupWarning | undefined {
     return ageWarning(
       `the age of ${nameOf(newest)} is from its mtime, because ${newest.sharedDate.text} is in the names of backups that were written at different times. If that is their date, the backup is too old. ${TIME_ADVICE}`,
     );
-  const isCopied = wereWrittenTogether(evidence, Math.min(COPY_WINDOW_MS, maxAgeMs / 10));
+  const isCopied = wereWrittenTogether(evidence);
   if (nameTime !== undefined) {
     if (!isTooOld(evidence, nameTime.earliestMs) || (timeFrom === 'mtime' && !isCopied)) return undefined;
     const lack = nameTime.hasTime ? 'an abbreviation that stands for several time zones' : 'no time of day';
@@ -81,7 +81,8 @@ const gapsOf = (backups: readonly CheckedBackup[]): number[] => {
 };
 
 /** Whether the last two files of the job, or all files of the series, were written one right after the other. */
-function wereWrittenTogether({ job, all }: Evidence, maxGapMs: number): boolean {
+function wereWrittenTogether({ job, all, maxAgeMs = Infinity }: Evidence): boolean {
+  const maxGapMs = Math.min(COPY_WINDOW_MS, maxAgeMs / 10);
   const gaps = gapsOf(all);
   return (gapsOf(job)[0] ?? Infinity) < maxGapMs || (gaps.length > 0 && gaps.every((gapMs) => gapMs < maxGapMs));
 }
@@ -97,12 +98,15 @@ function copyDoubt(evidence: Evidence): BackupWarning | undefined {
     return { code: 'copy', message };
   }
   const first = all.findLast(isEqual);
-  if (first?.savedAtMs === undefined || first.savedAtMs === newest.savedAtMs) return undefined;
+  if (first?.savedAtMs === undefined) return undefined;
+  const hasOlderName = (first.nameTime?.earliestMs ?? Infinity) < (newest.nameTime?.earliestMs ?? 0);
+  if (first.savedAtMs === newest.savedAtMs && !hasOlderName) return undefined;
   // If even the job's oldest remaining backup is identical to the newest, all of them may be copies of a still older
   // backup that has been deleted.
   const mayBeOlder = job.includes(first) && (maxAgeMs === undefined || job.every(isEqual));
-  // A name without a time of day leaves the whole day open.
-  const earliestMs = first.timeFrom === 'name' ? (first.nameTime?.earliestMs ?? first.savedAtMs) : first.savedAtMs;
+  // A name without a time of day leaves the whole day open, and the mtime of a copy does not narrow it.
+  const hasOnlyName = first.timeFrom === 'name' || wereWrittenTogether(evidence);
+  const earliestMs = hasOnlyName ? (first.nameTime?.earliestMs ?? first.savedAtMs) : first.savedAtMs;
   if (!mayBeOlder && !isTooOld(evidence, earliestMs)) return undefined;
   const age =
     mayBeOlder || isTooOld(evidence, first.savedAtMs)

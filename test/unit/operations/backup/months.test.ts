@@ -168,7 +168,10 @@ const COPY_WITHOUT_TIME = { scheme: 'etcd-%Y%m%d.db', release: '3.3', twin: 'twi
 /** The twin's files are cut short for six nights, so that the folder then has only one sound backup of the twin. */
 const ONE_SOUND_TWIN = { scheme: 'etcd-%d%b%Y.db', release: '3.5', twin: 'twin-', seed: 34_759_577_807 } as const;
 
-it.each(DEPTH === 'gate' ? CASES.slice(7, 8) : [...CASES, COPY_WITHOUT_TIME, ONE_SOUND_TWIN])(
+/** A folder with a repeated file is copied in Tokyo's morning, when yesterday's name still has today's date in UTC. */
+const EARLY_COPY = { scheme: '%Y/%m/%d/snapshot.db', release: '3.3', twin: 'twin-', seed: 88_351_196_909 } as const;
+
+it.each(DEPTH === 'gate' ? CASES.slice(7, 8) : [...CASES, COPY_WITHOUT_TIME, ONE_SOUND_TWIN, EARLY_COPY])(
   'the strict backup check passes no failed job, and fails no healthy job: $scheme, etcd $release, twin $twin, seed $seed',
   async ({ scheme, release, twin, seed }) => {
     const random = new Random(seed);
