@@ -106,7 +106,7 @@ function copyDoubt(evidence: Evidence): BackupWarning | undefined {
   const mayBeOlder = job.includes(first) && (maxAgeMs === undefined || job.every(isEqual));
   // A name without a time of day leaves the whole day open, and the mtime of a copy does not narrow it.
   const hasOnlyName = first.timeFrom === 'name' || wereWrittenTogether(evidence);
-  const earliestMs = hasOnlyName ? (first.nameTime?.earliestMs ?? first.savedAtMs) : first.savedAtMs;
+  const earliestMs = hasOnlyName ? Math.min(first.nameTime?.earliestMs ?? Infinity, first.savedAtMs) : first.savedAtMs;
   if (!mayBeOlder && !isTooOld(evidence, earliestMs)) return undefined;
   const age =
     mayBeOlder || isTooOld(evidence, first.savedAtMs)
