@@ -5,7 +5,7 @@ import { expect, it } from 'vitest';
 import { choose } from '../../../src/node/find/choose.ts';
 import type { Candidate } from '../../../src/node/supervisors/supervisor.ts';
 
-it.each([1, 2, 3, 4])('the only member is found if etcd creates its data just before look %i at the disk', (look) => {
+it.each([1, 2, 3, 4])('the only member is found if etcd creates its data just before disk access %i', (look) => {
   const folder = mkdtempSync(join(tmpdir(), 'first-start-'));
   let looks = 0;
   const nextStart = {
