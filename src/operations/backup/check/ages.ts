@@ -2,6 +2,7 @@
 import { join, resolve, sep } from 'node:path';
 import { groupBy } from '../../../base/index.ts';
 import { canCountersFollow, isMemberDatabase } from '../../../offline/snapshot/index.ts';
+import { withoutOrderOfCopying } from './copy-order.ts';
 import { EARLIEST_MS } from './dates.ts';
 import type { BackupState } from './examine.ts';
 import { isOtherCluster } from './lineages.ts';
@@ -13,7 +14,7 @@ export type UndatedBackup = ExaminedFile & { readonly state: BackupState };
 
 /** Returns the backups with their times, the newest first. */
 export function withAges(backups: readonly UndatedBackup[], nowMs: number): CheckedBackup[] {
-  const dated = groupBy(withOwnTimes(backups, nowMs).toSorted(newestFirst), ({ root }) => root);
+  const dated = groupBy(withoutOrderOfCopying(withOwnTimes(backups, nowMs)).toSorted(newestFirst), ({ root }) => root);
   return withTimesOfOriginals([...dated.values()].flatMap(withoutTimesOfRestores)).toSorted(newestFirst);
 }
 

@@ -8,11 +8,10 @@ import { pushAll } from '../../../base/long-lists.ts';
 import { localDisk } from '../disk.ts';
 import { isNamedItself, type UndatedBackup, withAges } from './ages.ts';
 import { checksumPathsOf, compareChecksums, namesChecksumFile } from './checksums.ts';
-import { jobKeyOf } from './clusters.ts';
 import { findDate, WRITING_MS } from './dates.ts';
 import { examine, LOST_DIGEST } from './examine.ts';
 import { type Found, findFiles } from './find.ts';
-import { formOf, hasSnapshotExtension, jobOf, withoutDates, withoutPacking } from './names.ts';
+import { formOf, hasSnapshotExtension, jobKeyOf, jobOf, withoutDates, withoutPacking } from './names.ts';
 import {
   ageText,
   type BackupProblem,

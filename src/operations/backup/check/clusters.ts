@@ -5,8 +5,8 @@ import { pushAll } from '../../../base/long-lists.ts';
 import { isDirectory } from './ages.ts';
 import { WRITING_MS } from './dates.ts';
 import { COPY_WINDOW_MS, gapMsOf, type Lineages, type Relation } from './lineages.ts';
-import { formOf, jobOf } from './names.ts';
-import type { CheckedBackup, ExaminedFile } from './results.ts';
+import { formOf, jobKeyOf, jobOf } from './names.ts';
+import type { CheckedBackup } from './results.ts';
 
 /** Backups that are expected to continue each other, the newest first. */
 export type Chain = readonly CheckedBackup[];
@@ -18,9 +18,6 @@ export interface Cluster {
   /** False if these backups share no key with those of the other clusters, but do not contradict them either. */
   readonly isProven: boolean;
 }
-
-/** Returns the same text for all backups of one job. */
-export const jobKeyOf = ({ path, entry = '' }: ExaminedFile): string => jobOf(path) + formOf(entry);
 
 const folderFormOf = ({ path }: CheckedBackup): string => formOf(dirname(jobOf(path)));
 

@@ -2,9 +2,10 @@
 import { dirname } from 'node:path';
 import { prefixRange, utf8Encode } from '../../../base/index.ts';
 import { type Database, diffKeys, hasKeysIn, liveKeys } from '../../../offline/snapshot/index.ts';
-import { type Chain, jobKeyOf } from './clusters.ts';
+import type { Chain } from './clusters.ts';
 import { type ExamineOptions, withBackup } from './examine.ts';
 import { gapMsOf, isOtherCluster, type Lineages, oldestOf, type Run } from './lineages.ts';
+import { jobKeyOf } from './names.ts';
 import {
   ageText,
   type BackupProblem,

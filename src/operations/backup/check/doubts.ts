@@ -98,9 +98,7 @@ function copyDoubt(evidence: Evidence): BackupWarning | undefined {
     return { code: 'copy', message };
   }
   const first = all.findLast(isEqual);
-  if (first?.savedAtMs === undefined) return undefined;
-  const hasOlderName = (first.nameTime?.earliestMs ?? Infinity) < (newest.nameTime?.earliestMs ?? 0);
-  if (first.savedAtMs === newest.savedAtMs && !hasOlderName) return undefined;
+  if (first?.savedAtMs === undefined || first.savedAtMs === newest.savedAtMs) return undefined;
   // If even the job's oldest remaining backup is identical to the newest, all of them may be copies of a still older
   // backup that has been deleted.
   const mayBeOlder = job.includes(first) && (maxAgeMs === undefined || job.every(isEqual));

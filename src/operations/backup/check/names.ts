@@ -60,3 +60,7 @@ export function jobOf(path: string): string {
   const undated = withoutDates(path);
   return withoutSummerTime(undated === path ? path.replace(/[^/\\]*$/, seriesOf) : undated);
 }
+
+/** Like `jobOf`, but also tells the entries of an archive apart. */
+export const jobKeyOf = ({ path, entry = '' }: { path: string; entry?: string | undefined }): string =>
+  jobOf(path) + formOf(entry);

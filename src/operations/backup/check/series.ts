@@ -2,13 +2,13 @@
 import { basename } from 'node:path';
 import { formatMs, groupBy, messageOf } from '../../../base/index.ts';
 import { pushAll } from '../../../base/long-lists.ts';
-import { jobKeyOf, splitIntoClusters } from './clusters.ts';
+import { splitIntoClusters } from './clusters.ts';
 import { compareWithEarlier, findStalledRevision } from './compare.ts';
 import { DAY_MS, WRITING_MS } from './dates.ts';
 import { doubtsAbout } from './doubts.ts';
 import type { BackupState, ExamineOptions } from './examine.ts';
 import { Lineages } from './lineages.ts';
-import { withoutPacking } from './names.ts';
+import { jobKeyOf, withoutPacking } from './names.ts';
 import {
   ageText,
   type BackupProblem,
