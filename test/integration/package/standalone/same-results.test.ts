@@ -86,9 +86,13 @@ const SAMPLES: Record<string, Record<string, string | Buffer>> = {
 };
 
 /** These examples do not end soon, so only their first seconds are compared. */
-const LONG = /^etcdctl (watch|elect|check|top.*--for|lock \S+ --ttl|make-mirror|sandbox(?! -- ))/;
+const LONG = /^etcdctl (watch|elect|member replace|check perf|top.*--for|lock \S+ --ttl|make-mirror|sandbox(?! -- ))/;
 /** These examples print their build, or what they have measured. */
 const VARIES = /--build|^etcdctl (check|sandbox(?! -- ))|-w prometheus/;
+
+/** Members are listed by their IDs, and the ID of a new member depends on the time. */
+const withSortedMembers = (text: string): string =>
+  text.replaceAll(/m\d=http[^,"\s]+(,m\d=http[^,"\s]+)+/g, (list) => list.split(',').toSorted().join(','));
 
 const examples = [...(await allCommands(etcdctlTree)), ...(await allCommands(etcdutlTree))].flatMap(
   ([, command]) => command.examples,
@@ -143,7 +147,7 @@ describe('both builds', () => {
     });
     rmSync(home, { recursive: true });
     const text = normalized(`${stdout.toString()}\n${stderr.toString()}`.replaceAll(home, 'HOME'));
-    return { exitCode, text: VARIES.test(line) ? '' : text.replaceAll(/(_ms": ?)[\d.]+/g, '$1') };
+    return { exitCode, text: VARIES.test(line) ? '' : withSortedMembers(text).replaceAll(/(_ms": ?)[\d.]+/g, '$1') };
   }
 
   it('the comparison runs each build, and sees the keys of its sandbox', async () => {
