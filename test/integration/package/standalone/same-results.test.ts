@@ -89,6 +89,8 @@ const SAMPLES: Record<string, Record<string, string | Buffer>> = {
 const LONG = /^etcdctl (watch|elect|member replace|check perf|top.*--for|lock \S+ --ttl|make-mirror|sandbox(?! -- ))/;
 /** These examples print their build, or what they have measured. */
 const VARIES = /--build|^etcdctl (check|sandbox(?! -- ))|-w prometheus/;
+/** Durations vary, and the size of the database depends on when the server last committed. */
+const MEASURED_FIELD = /((?:_ms|"db_size)": ?)[\d.]+/g;
 
 /** Members are listed by their IDs, and the ID of a new member depends on the time. */
 const withSortedMembers = (text: string): string =>
@@ -147,7 +149,7 @@ describe('both builds', () => {
     });
     rmSync(home, { recursive: true });
     const text = normalized(`${stdout.toString()}\n${stderr.toString()}`.replaceAll(home, 'HOME'));
-    return { exitCode, text: VARIES.test(line) ? '' : withSortedMembers(text).replaceAll(/(_ms": ?)[\d.]+/g, '$1') };
+    return { exitCode, text: VARIES.test(line) ? '' : withSortedMembers(text).replaceAll(MEASURED_FIELD, '$1') };
   }
 
   it('the comparison runs each build, and sees the keys of its sandbox', async () => {

@@ -22,6 +22,9 @@ if (!isTraced)
 /** The runtime prints 60,000 lines one by one. */
 const LIMIT_MS = 180_000;
 
+/** How often these system calls occur depends on how the threads and the server are scheduled. */
+const SCHEDULED_CALL = /^(futex|epoll_pwait2?|recvfrom|gettid|madvise|getrusage|sched_yield)$/;
+
 describe('get', () => {
   const directory = mkdtempSync(join(tmpdir(), 'work-'));
   let server: OneKeyServer;
@@ -88,13 +91,15 @@ describe('get', () => {
     'a standalone `get` makes few system calls, opens few files and starts few threads',
     async () => {
       const calls = [...(await get({}, ['strace', '-f', builtFile()])).matchAll(/^(?:\[pid +\d+\] )?(\w+)\(/gm)].map(
-        ([, name]) => name,
+        ([, name = '']) => name,
       );
       const opened = calls.filter((name) => name === 'open' || name === 'openat');
-      console.log(`${calls.length} system calls, ${opened.length} files`);
+      const steady = calls.filter((name) => !SCHEDULED_CALL.test(name));
+      console.log(`${calls.length} system calls (${steady.length} steady), ${opened.length} files`);
       expect(calls).toContain('connect');
-      expect(calls.filter((name) => name?.startsWith('clone')).length).toBeLessThanOrEqual(2);
-      expect(calls.length).toBeLessThanOrEqual(310);
+      expect(calls.filter((name) => name.startsWith('clone')).length).toBeLessThanOrEqual(2);
+      expect(steady.length).toBeLessThanOrEqual(242);
+      expect(calls.length).toBeLessThanOrEqual(350);
       expect(opened.length).toBeLessThanOrEqual(25);
     },
   );

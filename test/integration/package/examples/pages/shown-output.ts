@@ -2,7 +2,11 @@
 
 /** Patterns for text that differs between runs, with their replacements. They are applied in this order. */
 const VARYING: readonly (readonly [RegExp, string])[] = [
-  [/\d{4}-?\d\d-?\d\d(?:[T _-]\d\d[:-]?\d\d(?:[:-]?\d\d(?:\.\d+)?)?Z?)|\d{4}-\d\d-\d\d|\d\d:\d\d:\d\d/g, '<time>'],
+  // The last digits of an ID in front of a date are not a year.
+  [
+    /(?<![\da-f])\d{4}-?\d\d-?\d\d(?:[T _-]\d\d[:-]?\d\d(?:[:-]?\d\d(?:\.\d+)?)?Z?)|\d{4}-\d\d-\d\d|\d\d:\d\d:\d\d/g,
+    '<time>',
+  ],
   [/\b(?:localhost|\d+(?:\.\d+){3}):\d+/g, '<address>'],
   [/\b(?:\d+(?:\.\d+)? ?(?:ns|µs|ms|s|m|h))+\b/g, '<duration>'],
   [/\b\d+(?:\.\d+)? ?(?:[kKMGT]i?)?B\b/g, '<size>'],
