@@ -3,20 +3,23 @@
  * the time of a copy can fit several names of a job, and the order of copying would then decide which is the newest.
  */
 import { groupBy } from '../../../base/index.ts';
+import { WRITING_MS } from './dates.ts';
 import { COPY_WINDOW_MS, gapMsOf } from './lineages.ts';
 import type { NameTime } from './name-times.ts';
 import { jobKeyOf } from './names.ts';
 import type { CheckedBackup } from './results.ts';
 
-/** A backup with a clear date in its name, and with an mtime that is early enough to be the time of the save. */
+/** A backup with a clear date in its name. Its time may still depend on its mtime. */
 type NamedBackup = CheckedBackup & { readonly nameTime: NameTime; readonly savedAtMs: number };
 
-const hasPlausibleMtime = (backup: CheckedBackup): backup is NamedBackup =>
-  backup.timeFrom === 'mtime' && backup.nameTime?.isSettled === true && backup.savedAtMs !== undefined;
+const dependsOnMtime = (backup: CheckedBackup): backup is NamedBackup =>
+  backup.nameTime?.isSettled === true &&
+  (backup.timeFrom === 'mtime' || !backup.nameTime.hasTime) &&
+  backup.savedAtMs !== undefined;
 
-/** Only ever makes a backup older. */
+/** A correction never makes a backup newer. */
 export function withoutOrderOfCopying(backups: readonly CheckedBackup[]): CheckedBackup[] {
-  const named = backups.filter(hasPlausibleMtime).toSorted((a, b) => b.nameTime.earliestMs - a.nameTime.earliestMs);
+  const named = backups.filter(dependsOnMtime).toSorted((a, b) => b.nameTime.earliestMs - a.nameTime.earliestMs);
   const corrected = new Map<CheckedBackup, NamedBackup>();
   const correct = (backup: NamedBackup, savedAtMs: number, timeFrom: CheckedBackup['timeFrom']): void => {
     if (savedAtMs < backup.savedAtMs) corrected.set(backup, { ...backup, savedAtMs, ownTimeMs: savedAtMs, timeFrom });
@@ -37,7 +40,10 @@ export function withoutOrderOfCopying(backups: readonly CheckedBackup[]): Checke
 
 /**
  * East of Greenwich, an mtime in the next morning fits a name whose day is in UTC. But if the backup of the next day was
- * written before midnight UTC, the names are in local time, and the mtime is from a copy.
+ * written before midnight UTC, or only minutes after this file, the names are in local time, and the mtime is from
+ * a copy.
  */
 const wasCopiedNextMorning = ({ nameTime, savedAtMs }: NamedBackup, next: NamedBackup): boolean =>
-  !nameTime.hasTime && savedAtMs >= next.nameTime.earliestMs && next.savedAtMs <= nameTime.latestMs;
+  !nameTime.hasTime &&
+  savedAtMs >= next.nameTime.earliestMs &&
+  next.savedAtMs <= Math.max(nameTime.latestMs, savedAtMs + WRITING_MS);

@@ -16,8 +16,8 @@ const NOW_MS = COPIED_MS + 4 * HOUR;
 const DAILY = ['etcd-20260119.db', 'etcd-20260120.db', 'etcd-20260121.db'];
 const HOURLY = ['etcd-2026-01-21_0520.db', 'etcd-2026-01-21_0620.db', 'etcd-2026-01-21_0720.db'];
 
-const copied = (names: string[], contents: Buffer[], gapMs: number): Folder =>
-  Object.fromEntries(names.map((name, at) => [name, { bytes: contents[at]!, modifiedMs: COPIED_MS + at * gapMs }]));
+const copied = (names: string[], contents: Buffer[], gapMs: number, startMs = COPIED_MS): Folder =>
+  Object.fromEntries(names.map((name, at) => [name, { bytes: contents[at]!, modifiedMs: startMs + at * gapMs }]));
 
 const HEALTHY = { ok: true, problems: [], warnings: [] };
 const repeats = (text: string) => ({
@@ -41,6 +41,17 @@ describe.each([
       repeats(`${DAILY[1]}, which may be up to ${age}`),
     );
   });
+});
+
+it.each([
+  ['2026-01-20T23:52Z', 5],
+  ['2026-01-21T00:07Z', -5],
+])('a copy across midnight UTC changes no verdict in Tokyo: from %s, %d minutes apart', async (start, minutes) => {
+  const startMs = Date.parse(start);
+  const checkWith = (last: Buffer) =>
+    checkAt(NOW_MS, 'Asia/Tokyo', copied(DAILY, [first, second, last], minutes * MINUTE, startMs));
+  expect(await checkWith(third)).toMatchObject(HEALTHY);
+  expect(await checkWith(second)).toMatchObject(repeats(`${DAILY[1]}, which may be up to 36h`));
 });
 
 it.each(QUICK_GAPS)('the strict check in UTC passes hourly backups from Tokyo, copied %d ms apart', async (gapMs) => {
