@@ -133,6 +133,8 @@ export interface RenewalInput {
   };
   /** kubeadm's name for a member's certificate. The content does not show whether it is the server's or the peer's. */
   readonly memberPart: 'etcd-server' | 'etcd-peer' | undefined;
+  /** A host name or address that the new certificate needs as a further subjectAltName. */
+  readonly missingName?: string | undefined;
   /** Whether etcd's version leaves it open that kubeadm is older than 1.20. */
   readonly mayBeOldKubeadm: boolean;
   /** etcd's data directory on the node, if it is known. */

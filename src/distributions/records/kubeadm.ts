@@ -24,6 +24,15 @@ const renewCommand = ({ mayBeOldKubeadm }: RenewalInput, part: string | undefine
     ...(mayBeOldKubeadm ? ['; before kubeadm 1.20: ', bare(`kubeadm alpha certs renew ${part}`)] : []),
   );
 
+/** kubeadm puts only the node's name and addresses into a certificate, unless its configuration names more. */
+function addName(part: string, name: string): Instruction {
+  const names = `etcd.local.${part === 'etcd-peer' ? 'peer' : 'server'}CertSANs`;
+  return instruction(
+    `save the ClusterConfiguration of the ConfigMap kube-system/kubeadm-config as FILE, and add ${name} to ${names} in both. Move the certificate and its key away, and run: `,
+    bare(`kubeadm init phase certs ${part} --config=FILE`),
+  );
+}
+
 const renewal: Renewal = {
   isIssuer: (input) => partOf(input) !== undefined,
   renew: (input) => renewCommand(input, partOf(input)),
@@ -34,10 +43,12 @@ const renewal: Renewal = {
     ),
   // `kubeadm certs renew` would copy the old names and key usages, and `kubeadm init phase` keeps existing files.
   reissue: (input) =>
-    instruction(
-      'move the certificate and its key away, and run this (add --config=FILE if the cluster has a kubeadm configuration file): ',
-      bare(`kubeadm init phase certs ${partOf(input)}`),
-    ),
+    input.missingName !== undefined && input.memberPart !== undefined
+      ? addName(input.memberPart, input.missingName)
+      : instruction(
+          'move the certificate and its key away, and run this (add --config=FILE if the cluster has a kubeadm configuration file): ',
+          bare(`kubeadm init phase certs ${partOf(input)}`),
+        ),
 };
 
 export const kubeadm: DistributionRecord = {

@@ -10,16 +10,22 @@ import type { Fix } from '../fix.ts';
 /**
  * Returns the fix that gives a certificate new dates, a new key and the signature of the node's authority.
  * @param change what else the new certificate needs, such as `with this name as subjectAltName`
+ * @param missingName the host name or address that the certificate lacks
  */
-export type Renew = (certificate: X509Certificate, part: MemberPart | undefined, change?: string) => Fix;
+export type Renew = (
+  certificate: X509Certificate,
+  part: MemberPart | undefined,
+  change?: string,
+  missingName?: string,
+) => Fix;
 
 /** @param isOneOfSeveral whether to advise one step for all certificates of a node, if their issuer has such a step */
 export async function renewalFor(facts: Facts, isOneOfSeveral: boolean = false): Promise<Renew> {
   const versions = (await answeringStates(facts)).map(({ status }) => status.version);
   const mayBeOldKubeadm = versions.length === 0 || versions.some((version) => !supports(version, 'kubeadmCerts'));
   const local = facts.node?.advice.installation;
-  return (certificate, memberPart, change) =>
-    renewalAdvice({ certificate, memberPart, mayBeOldKubeadm, local, isOneOfSeveral }, change);
+  return (certificate, memberPart, change, missingName) =>
+    renewalAdvice({ certificate, memberPart, missingName, mayBeOldKubeadm, local, isOneOfSeveral }, change);
 }
 
 /** Like `when`, but gives the description of a certificate's fault the advice that fits the cluster. */
