@@ -1,27 +1,19 @@
 import { etcdctl, etcdutl, formatSize, printable } from '../../base/index.ts';
 import { formatId } from '../../base/member-ids.ts';
-import { formerMemberFix, memberName } from '../cluster/index.ts';
+import { CORRUPT_TEXT, corruptHint, formerMemberFix, memberName } from '../cluster/index.ts';
 import type { Scope } from '../defrag/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import { type ActiveAlarm, type Usage, usagePercent, usageText } from './report.ts';
 
 /** The error for a CORRUPT alarm. The member ID can be 0, because the periodic check of etcd 3.5 names no member. */
-export function corruptError({ member, id }: ActiveAlarm, isMember: boolean): OperationError {
-  const isKnown = id !== 0n;
-  if (isKnown && !isMember) {
+export function corruptError({ id }: ActiveAlarm, isMember: boolean): OperationError {
+  if (id !== 0n && !isMember) {
     return new OperationError('corrupt', `the former member ${formatId(id)} left a CORRUPT alarm behind`, {
       details: [`hint: ${formerMemberFix()}`],
     });
   }
-  const text = isKnown
-    ? `${printable(member)} has a CORRUPT alarm: its data differs from the other members' data`
-    : 'the cluster has a CORRUPT alarm: the data of its members differ';
-  return new OperationError('corrupt', text, {
-    details: [
-      'the alarm was not disarmed: the member would then serve wrong data',
-      ...(isKnown ? [] : [`hint: to see which member differs: ${etcdctl`endpoint hashkv --cluster`}`]),
-      `hint: to replace it: ${etcdctl`member replace ${isKnown ? formatId(id) : 'NAME'} --peer-urls=URL`}`,
-    ],
+  return new OperationError('corrupt', CORRUPT_TEXT, {
+    details: ['the alarm was not disarmed: a member would then serve wrong data', corruptHint()],
   });
 }
 

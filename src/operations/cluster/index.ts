@@ -9,6 +9,7 @@ export { connectTo, connectToAny } from './connections.ts';
 export { pickCurrentMember, type SourceMember } from './current-member.ts';
 export { proveCurrent, reachesGrpcProxy, reachesSeveralMembers } from './current-connection.ts';
 export { readDebugVars } from './debug-vars.ts';
+export { CORRUPT_TEXT, corruptHint, findSoundVoters, isSoundMajority } from './divergence.ts';
 export { hasNoLeader, isDenied, isFromLearner, isTransient, lacksQuorum, requestFailure } from './failures.ts';
 export { createInspector, type FileCertificate, type Inspector, metricValue } from './inspector.ts';
 export { versionWithoutLearners } from './learners.ts';

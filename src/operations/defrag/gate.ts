@@ -1,8 +1,10 @@
 import { etcdctl } from '../../base/index.ts';
 import { ClientError } from '../../client/index.ts';
-import { AlarmType, type Member } from '../../protocol/wire/index.ts';
+import { AlarmType } from '../../protocol/wire/index.ts';
 import {
   type AnsweringMember,
+  CORRUPT_TEXT,
+  corruptHint,
   findRemoteMembers,
   isAnswering,
   type MemberDirectory,
@@ -44,7 +46,7 @@ export async function waitForHealthyCluster(
     if (leader !== undefined && asked !== undefined) {
       const reads = voters.map((voter) => requireCurrent(deps, voter));
       await inOrder([
-        requireNoCorruption(deps, asked, directory.members),
+        requireNoCorruption(deps, asked),
         // Before etcd 3.5, the member list is only up to date after a linearizable read.
         reads[voters.indexOf(asked)]?.then(() => requireSameVoters(deps, asked, directory)),
         ...reads,
@@ -93,20 +95,9 @@ function refuseUnasked(state: UnaskedMember): OperationError {
   ]);
 }
 
-async function requireNoCorruption(
-  deps: DefragDependencies,
-  { client }: AnsweringMember,
-  members: readonly Member[],
-): Promise<void> {
+async function requireNoCorruption(deps: DefragDependencies, { client }: AnsweringMember): Promise<void> {
   const { alarms } = await client.maintenance.alarm({}, requestBounds(deps));
-  const corrupt = alarms.find(({ alarm }) => alarm === AlarmType.CORRUPT);
-  if (corrupt === undefined) return;
-  // The member may be unknown, because the periodic check of etcd 3.5 raises the alarm without a member ID.
-  const member = members.find(({ ID }) => ID === corrupt.memberID);
-  throw refusal(`${member ? memberName(member) : 'the cluster'} has a CORRUPT alarm: the data of the members differ`, [
-    `hint: to see which member differs: ${etcdctl`endpoint hashkv --cluster`}`,
-    `hint: to replace it: ${etcdctl`member replace NAME --peer-urls=URL`}`,
-  ]);
+  if (alarms.some(({ alarm }) => alarm === AlarmType.CORRUPT)) throw refusal(CORRUPT_TEXT, [corruptHint()]);
 }
 
 /**

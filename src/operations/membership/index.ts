@@ -1,2 +1,2 @@
 /** membership/: explains which members block a membership change, and warns if a change would lose the quorum. */
-export { explainRefusal, type MemberChange, quorumWarning } from './quorum.ts';
+export { changeWarnings, explainRefusal, type MemberChange } from './quorum.ts';

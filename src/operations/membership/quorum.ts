@@ -1,7 +1,10 @@
 import { Deadline, etcdctl } from '../../base/index.ts';
 import { formatId } from '../../base/member-ids.ts';
 import {
+  CORRUPT_TEXT,
   connectToAny,
+  corruptHint,
+  corruptIds,
   findRemoteMembers,
   followsLeader,
   isProxy,
@@ -10,7 +13,9 @@ import {
   type MetricsDependencies,
   memberName,
   problemText,
+  servingVoters,
   surveyMembers,
+  withAlarms,
 } from '../cluster/index.ts';
 
 export type MemberChange =
@@ -23,13 +28,34 @@ export type MemberChange =
  */
 const WARNING_TIMEOUT_MS = 1000;
 
-/**
- * Returns the lines of a warning if the running voters would not form a quorum after the change. etcd refuses most such
- * changes itself. But it accepts a second voter, and it accepts any change with --strict-reconfig-check=false.
- */
-export async function quorumWarning(deps: MetricsDependencies, change: MemberChange): Promise<string[]> {
-  if (change.kind === 'add' && change.isLearner) return [];
+/** Returns the warnings about a change, each as its lines. */
+export async function changeWarnings(deps: MetricsDependencies, change: MemberChange): Promise<string[][]> {
   const states = await askVoters(deps, Math.min(WARNING_TIMEOUT_MS, deps.access.requestTimeoutMs));
+  const warnings = await Promise.all([corruptWarning(states, change), quorumWarning(deps, states, change)]);
+  return warnings.filter((lines) => lines.length > 0);
+}
+
+async function corruptWarning(states: readonly MemberState[], { kind }: MemberChange): Promise<string[]> {
+  const [first] = servingVoters(states);
+  const status = first && (await withAlarms(first, { deadline: Deadline.after(WARNING_TIMEOUT_MS) }));
+  if (corruptIds(status).length === 0) return [];
+  const risk =
+    kind === 'add'
+      ? "the new member copies the leader's data, which may be wrong"
+      : 'the removed member may have the right data';
+  return [CORRUPT_TEXT, risk, corruptHint()];
+}
+
+/**
+ * Warns if the running voters would not form a quorum after the change. etcd refuses most such changes itself. But it
+ * accepts a second voter, and it accepts any change with --strict-reconfig-check=false.
+ */
+async function quorumWarning(
+  deps: MetricsDependencies,
+  states: readonly MemberState[],
+  change: MemberChange,
+): Promise<string[]> {
+  if (change.kind === 'add' && change.isLearner) return [];
   // etcd refuses a peer URL that is in use, whatever the state of the members.
   const usedUrls = states.flatMap(({ member }) => member.peerURLs);
   if (change.kind === 'add' && change.peerURLs.some((url) => usedUrls.includes(url))) return [];

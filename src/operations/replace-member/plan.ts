@@ -22,6 +22,7 @@ import {
   requireOtherEndpoint,
   requireQuorum,
   requireRoomForVoter,
+  requireSoundData,
   requireUnused,
   urlKey,
 } from './checks.ts';
@@ -44,6 +45,7 @@ export async function planReplacement(
   const service = await findService(deps, states);
   requireKnownStates(service);
   await requireQuorum(service);
+  await requireSoundData(deps.access, states, old.member.ID);
   const isRunning = service.isUp(old);
   const staying = states.filter((state) => isRunning || state !== old);
   // Check the old member's version too, even if that member is removed first. After its removal, the cluster version
@@ -67,11 +69,14 @@ export async function planReplacement(
   const joining = joinSteps({ ...wanted, name }, added?.member, asLearner);
   const plan = { isRunning, endpoints: servingVoters(states).map(({ endpoint }) => endpoint) };
   if (added === old) return { ...plan, steps: joining };
-  if (!isRunning) return { ...plan, steps: [removeStep(old.member), ...joining] };
+  if (!isRunning) return { ...plan, steps: [removeStep(old.member, false), ...joining] };
   requireOtherEndpoint(service, old);
   const transferee = otherVoter(states, old.member)?.member.name ?? name;
   const leads = isAnswering(old) && old.status.leader === old.member.ID && !old.isBalanced;
-  return { ...plan, steps: [...joining, ...(leads ? [moveStep(old.member, transferee)] : []), removeStep(old.member)] };
+  return {
+    ...plan,
+    steps: [...joining, ...(leads ? [moveStep(old.member, transferee)] : []), removeStep(old.member, true)],
+  };
 }
 
 const urlsKey = (urls: readonly string[]): string => urls.map(urlKey).toSorted().join();
@@ -101,16 +106,19 @@ const moveStep = (old: Member, transferee: string): Step => ({
   },
 });
 
-const removeStep = (old: Member): Step => ({
+const removeStep = (old: Member, isRunning: boolean): Step => ({
   title: `remove ${memberName(old)}`,
   command: () => etcdctl`member remove ${formatId(old.ID)}`,
   run: async (deps) => {
     const { access, onProgress } = deps;
     // Check the quorum again, because the plan may be minutes old by now.
     const directory = await listMembers(access);
-    const staying = votersOf(directory).filter(({ ID }) => ID !== old.ID);
-    const states = await surveyMembers(access, directory, staying);
+    const isAsked = ({ ID }: Member): boolean => isRunning || ID !== old.ID;
+    const asked = await surveyMembers(access, directory, votersOf(directory).filter(isAsked));
+    const states = asked.filter(({ member }) => member.ID !== old.ID);
     await requireQuorum(await findService(deps, states));
+    // The new member may have copied a damaged member that became the leader meanwhile.
+    if (isRunning) await requireSoundData(access, asked, old.ID);
     // Send the request to another voter, because the removed member may stop before it can answer.
     // Prefer the leader, which answers once it has applied the removal. Until then, the leader drops any further
     // membership change without an answer, so the addition that follows would time out.

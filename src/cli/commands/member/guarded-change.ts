@@ -1,14 +1,14 @@
 import { failedWith } from '../../../client/index.ts';
 import { messageOf } from '../../../base/index.ts';
 import { createInspector } from '../../../operations/cluster/index.ts';
-import { explainRefusal, type MemberChange, quorumWarning } from '../../../operations/membership/index.ts';
+import { changeWarnings, explainRefusal, type MemberChange } from '../../../operations/membership/index.ts';
 import { clusterAccess } from '../../command-parts/cluster-access.ts';
 import { CliError } from '../../errors/errors.ts';
 import { ExitCode } from '../../errors/exit-codes.ts';
 import type { Context } from '../../program/context.ts';
 
 /**
- * Sends a membership change. Warns first if the change would break the quorum. If etcd refuses the change, names the
+ * Sends a membership change. Warns first if the change would break the quorum, or during a CORRUPT alarm. If etcd refuses the change, names the
  * members that caused the refusal. Both messages go to stderr, so stdout and the exit code match Go's etcdctl. If the
  * members cannot be queried, the change is sent without these messages.
  */
@@ -18,8 +18,8 @@ export async function sendChange<Response>(
   send: () => Promise<Response>,
 ): Promise<Response> {
   const deps = { access: clusterAccess(context), inspector: createInspector(context.settings.client) };
-  const warning = await quorumWarning(deps, change).catch(() => []);
-  for (const [at, line] of warning.entries()) context.note(at === 0 ? `Warning: ${line}` : `  ${line}`);
+  for (const warning of await changeWarnings(deps, change).catch(() => []))
+    for (const [at, line] of warning.entries()) context.note(at === 0 ? `Warning: ${line}` : `  ${line}`);
   try {
     return await send();
   } catch (error) {

@@ -148,6 +148,8 @@ function explain(context: Context, { steps }: ReplacementReport, failure: unknow
     for (const text of ['Left to do:', ...commands]) context.note(text);
     return new SilentExit(interruptExitCode(signal));
   }
+  // The remaining steps would remove a member that may be needed.
+  if (failure instanceof OperationError && failure.reason === 'corrupt') return failure;
   const details = [
     ...(failure instanceof ClientError ? failure.lines() : []),
     ...(failure instanceof OperationError ? failure.details : []),

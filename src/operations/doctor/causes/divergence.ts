@@ -1,7 +1,7 @@
 /** Members whose data is behind the other members' data, or differs from it. */
 import { etcdctl, groupBy } from '../../../base/index.ts';
 import type { Member } from '../../../protocol/wire/index.ts';
-import { majorityOf, votersOf } from '../../cluster/index.ts';
+import { isSoundMajority } from '../../cluster/index.ts';
 import { rejoinThere } from '../advice/rejoin.ts';
 import { type Detections, failure, forEach, warning, when } from '../cause.ts';
 import { activeAlarms } from '../evidence/databases.ts';
@@ -22,7 +22,7 @@ async function differentDataFix(facts: Facts, agreeing: readonly Member[], odd: 
   const save = phrase`save a snapshot of each member with ${inline(etcdctl`snapshot save FILE --only-endpoints=URL`)}`;
   const { hasQuorum, endpoints } = await listAccess(facts);
   const [first, ...more] = odd;
-  if (first === undefined || !hasQuorum || votersOf({ members: agreeing }).length < majorityOf(votersOf(facts).length))
+  if (first === undefined || !hasQuorum || !isSoundMajority(facts.members, agreeing))
     return phrase`${save}, and remove no member, because no majority is known to have the right data. Choose the right snapshot, and restore it on all members: ${bare(etcdctl`help recovery`)}`;
   const hasAlarm = (await activeAlarms(facts)).some(({ alarm }) => alarm === 'CORRUPT');
   const again = more.length > 0 || hasAlarm ? ', and run doctor again afterwards' : '';

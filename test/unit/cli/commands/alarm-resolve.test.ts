@@ -99,7 +99,7 @@ describe('alarm resolve', () => {
     cluster.alarms.push({ memberID: 2n, alarm: 2 });
     const { code, err } = await run(cluster, 'alarm resolve');
     expect({ code, events: cluster.events }).toEqual({ code: 1, events: [] });
-    expect(err).toMatch(/^Error: m2 has a CORRUPT alarm/);
+    expect(err).toMatch(/^Error: the cluster has a CORRUPT alarm/);
   });
 
   it('alarm resolve explains how to find the member if a CORRUPT alarm names no member', async () => {
@@ -107,9 +107,7 @@ describe('alarm resolve', () => {
     cluster.alarms.push({ memberID: 0n, alarm: 2 });
     const { code, err } = await run(cluster, 'alarm resolve');
     expect(code).toBe(1);
-    expect(err).toMatch(
-      /^Error: the cluster has a CORRUPT alarm[^]*which member differs: etcdctl endpoint hashkv --cluster/,
-    );
+    expect(err).toMatch(/^Error: the cluster has a CORRUPT alarm[^]*next steps: etcdctl doctor --hash/);
   });
 
   it('alarm resolve changes nothing while a member is down', async () => {

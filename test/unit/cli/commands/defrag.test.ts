@@ -67,7 +67,7 @@ describe('defrag --cluster', () => {
     [
       'data differ',
       (cluster: ModelCluster): unknown => cluster.alarms.push({ memberID: 2n, alarm: 2 }),
-      /m2 has a CORRUPT alarm/,
+      /the cluster has a CORRUPT alarm/,
     ],
   ] as const)('defrag --cluster defragments no member when %s', async (_what, spoil, message) => {
     const cluster = ModelCluster.of(3);

@@ -198,16 +198,19 @@ describe('resolveAlarms', () => {
     ]);
   });
 
-  it('alarm resolve refuses to run if a member has a CORRUPT alarm', async () => {
-    const cluster = new SimulatedCluster().with({ alarms: [{ memberID: 2n, alarm: 2 }] });
-    expect(await resolve(cluster)).toEqual([
-      'no change',
-      'not ok, found [], 1 left',
-      "corrupt: m2 has a CORRUPT alarm: its data differs from the other members' data",
-      'the alarm was not disarmed: the member would then serve wrong data',
-      'hint: to replace it: etcdctl member replace 2 --peer-urls=URL',
-    ]);
-  });
+  it.each([2n, 0n])(
+    'alarm resolve refuses a CORRUPT alarm with the member ID %s, and blames no member',
+    async (memberID) => {
+      const cluster = new SimulatedCluster().with({ alarms: [{ memberID, alarm: 2 }] });
+      expect(await resolve(cluster)).toEqual([
+        'no change',
+        'not ok, found [], 1 left',
+        'corrupt: the cluster has a CORRUPT alarm: the data of its members differ',
+        'the alarm was not disarmed: a member would then serve wrong data',
+        'hint: the alarm may name a sound member; to compare the members and get the next steps: etcdctl doctor --hash',
+      ]);
+    },
+  );
 
   it('alarm resolve does not suggest member replace for the CORRUPT alarm of a removed member', async () => {
     const cluster = new SimulatedCluster().with({ alarms: [{ memberID: 26n, alarm: 2 }] });
@@ -216,18 +219,6 @@ describe('resolveAlarms', () => {
       'not ok, found [], 1 left',
       'corrupt: the former member 1a left a CORRUPT alarm behind',
       'hint: if `etcdctl doctor --only=hash` finds no difference: etcdctl alarm disarm',
-    ]);
-  });
-
-  it('alarm resolve refuses a CORRUPT alarm that names no member', async () => {
-    const cluster = new SimulatedCluster().with({ alarms: [{ memberID: 0n, alarm: 2 }] });
-    expect(await resolve(cluster)).toEqual([
-      'no change',
-      'not ok, found [], 1 left',
-      'corrupt: the cluster has a CORRUPT alarm: the data of its members differ',
-      'the alarm was not disarmed: the member would then serve wrong data',
-      'hint: to see which member differs: etcdctl endpoint hashkv --cluster',
-      'hint: to replace it: etcdctl member replace NAME --peer-urls=URL',
     ]);
   });
 

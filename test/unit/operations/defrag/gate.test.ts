@@ -75,27 +75,18 @@ describe('the cluster is not defragmented', () => {
     ]);
   });
 
-  it('defrag --cluster refuses to start if a member has a CORRUPT alarm', async () => {
-    const cluster = new SimulatedCluster().with({ alarms: [{ memberID: 2n, alarm: 2 }] });
-    expect(await defrag(cluster)).toEqual([
-      'no change',
-      'not ok, 3 left',
-      'unsafe: no member may be defragmented now: m2 has a CORRUPT alarm: the data of the members differ',
-      'hint: to see which member differs: etcdctl endpoint hashkv --cluster',
-      'hint: to replace it: etcdctl member replace NAME --peer-urls=URL',
-    ]);
-  });
-
-  it('defrag --cluster refuses to start if a CORRUPT alarm names no member', async () => {
-    const cluster = new SimulatedCluster().with({ alarms: [{ memberID: 0n, alarm: 2 }] });
-    expect(await defrag(cluster)).toEqual([
-      'no change',
-      'not ok, 3 left',
-      'unsafe: no member may be defragmented now: the cluster has a CORRUPT alarm: the data of the members differ',
-      'hint: to see which member differs: etcdctl endpoint hashkv --cluster',
-      'hint: to replace it: etcdctl member replace NAME --peer-urls=URL',
-    ]);
-  });
+  it.each([2n, 0n])(
+    'defrag --cluster refuses a CORRUPT alarm with the member ID %s, and blames no member',
+    async (memberID) => {
+      const cluster = new SimulatedCluster().with({ alarms: [{ memberID, alarm: 2 }] });
+      expect(await defrag(cluster)).toEqual([
+        'no change',
+        'not ok, 3 left',
+        'unsafe: no member may be defragmented now: the cluster has a CORRUPT alarm: the data of its members differ',
+        'hint: the alarm may name a sound member; to compare the members and get the next steps: etcdctl doctor --hash',
+      ]);
+    },
+  );
 
   it('defrag --cluster refuses to start if it cannot take the lock', async () => {
     const cluster = new SimulatedCluster().set({ before: { leaseGrant: () => timeout() } });

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { explainRefusal, type MemberChange, quorumWarning } from '../../../../src/operations/membership/index.ts';
+import { changeWarnings, explainRefusal, type MemberChange } from '../../../../src/operations/membership/index.ts';
 import { denied, finish, SimulatedCluster } from '../cluster/simulated-cluster.ts';
 
 const voter: MemberChange = { kind: 'add', name: 'new', peerURLs: ['p9'], isLearner: false };
@@ -11,7 +11,7 @@ it.each<[string, () => SimulatedCluster, MemberChange]>([
   ['a fourth voter while the third is down', () => withDown(3), voter],
   ['the removal of a running member while another is down', () => withDown(3), remove(2n)],
 ])('%s gives a warning about the quorum', async (_title, cluster, change) => {
-  expect((await finish(quorumWarning(cluster().dependencies(), change)))[0]).toContain('a quorum then needs');
+  expect((await finish(changeWarnings(cluster().dependencies(), change)))[0]?.[0]).toContain('a quorum then needs');
 });
 
 it.each<[string, () => SimulatedCluster, MemberChange]>([
@@ -27,7 +27,7 @@ it.each<[string, () => SimulatedCluster, MemberChange]>([
   ['a voter in a cluster that has no quorum anyway', () => withDown(2, 3).set({ state: 'cut off' }, 1), voter],
   ['the removal of the member that is down', () => withDown(3), remove(3n)],
 ])('%s gives no warning about the quorum', async (_title, cluster, change) => {
-  expect(await finish(quorumWarning(cluster().dependencies(), change))).toEqual([]);
+  expect(await finish(changeWarnings(cluster().dependencies(), change))).toEqual([]);
 });
 
 it('the explanation of a refused membership change names a voter that was never started', async () => {
