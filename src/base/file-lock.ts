@@ -113,7 +113,7 @@ function isSameFile(fd: number, path: string): boolean {
 }
 
 /** NFS grants an exclusive lock only on a descriptor that is open for writing. */
-function openForLock(path: string, kind: LockKind): number {
+export function openForLock(path: string, kind: LockKind): number {
   try {
     return fs.openSync(systemPath(path), kind === 'exclusive' ? 'r+' : 'r');
   } catch (error) {

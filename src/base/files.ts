@@ -94,7 +94,7 @@ export interface FileSystem {
   removeTree(path: string): void;
   /** Removes an empty directory; fails if it is not empty. */
   removeEmpty(directory: string): void;
-  /** Makes changes to a directory's entries (files created, renamed, removed) durable. */
+  /** Makes changes to a directory's entries (files created, renamed, removed) durable, where the system allows that. */
   syncDirectory(path: string): void;
 }
 
@@ -130,6 +130,12 @@ export function makeDirectoriesDurably(files: FileSystem, path: string): string 
   return topmost;
 }
 
+/** Gives a complete and synced file or directory its final name, durably. @throws FileError */
+export function moveIntoPlace(files: FileSystem, from: string, to: string): void {
+  files.rename(from, to);
+  files.syncDirectory(dirname(to));
+}
+
 /**
  * Removes the files that a failed operation has left. If the removal throws a FileError, that error is ignored, so that
  * the caller can report the operation's own error.
@@ -142,7 +148,27 @@ export function discardTree(files: FileSystem, path: string): void {
   }
 }
 
-/** Returns undefined if `read` fails with a FileError. */
+/** Whether an error proves that the path leads to no file. After any other error, the file may exist. */
+export const isMissingFile = (error: unknown): boolean =>
+  error instanceof FileError && ['ENOENT', 'ENOTDIR', 'ENAMETOOLONG', 'ELOOP'].includes(error.code);
+
+export const isDeniedFile = (error: unknown): error is FileError =>
+  error instanceof FileError && (error.code === 'EACCES' || error.code === 'EPERM');
+
+/**
+ * Looks for an optional file. A file in a folder that the user may not enter counts as missing, because `sudo -u` keeps
+ * another user's HOME. Unlike `existsSync`, this does not take an I/O error for absence. @throws FileError
+ */
+export function statIfPermitted(files: FileSystem, path: string): FileInfo | undefined {
+  try {
+    return files.stat(path);
+  } catch (error) {
+    if (isMissingFile(error) || isDeniedFile(error)) return undefined;
+    throw error;
+  }
+}
+
+/** Returns undefined if `read` fails with a FileError. It must not decide whether a file exists, or is sound. */
 export function ifReadable<Result>(read: () => Result): Result | undefined {
   try {
     return read();

@@ -310,14 +310,17 @@ export const nodeFiles: FileSystem = {
   syncDirectory(path) {
     // Windows cannot open a directory, and makes renames durable itself.
     if (process.platform === 'win32') return;
-    const fd = attempt('open', path, () => fs.openSync(path, 'r'));
+    let fd: number | undefined;
     try {
-      attempt('sync', path, () => fs.fsyncSync(fd));
+      const opened = (fd = attempt('open', path, () => fs.openSync(path, 'r')));
+      attempt('sync', path, () => fs.fsyncSync(opened));
     } catch (error) {
-      // A share such as CIFS cannot sync a directory, and leaves the durability of a rename to its server.
-      if (!(error instanceof FileError && ['EINVAL', 'ENOTSUP', 'EOPNOTSUPP'].includes(error.code))) throw error;
+      // A write-only directory cannot be opened, and Go's tools write there too. A share such as CIFS cannot sync a
+      // directory, and leaves the durability of a rename to its server.
+      const harmless = fd === undefined ? ['EACCES'] : ['EINVAL', 'ENOTSUP', 'EOPNOTSUPP'];
+      if (!(error instanceof FileError && harmless.includes(error.code))) throw error;
     } finally {
-      fs.closeSync(fd);
+      if (fd !== undefined) fs.closeSync(fd);
     }
   },
 };

@@ -1,6 +1,6 @@
 import { checkLimit, inputLimits } from './limited-input.ts';
 import { builtins } from './builtins.ts';
-import { type FileSystem, isModeRefused, readFully, writeFully } from './files.ts';
+import { discardTree, type FileSystem, isModeRefused, moveIntoPlace, readFully, writeFully } from './files.ts';
 import { utf8Decode, utf8Encode } from './utf8.ts';
 
 /** Reads a whole small file. @throws FileError, InputLimitError */
@@ -23,15 +23,19 @@ export function readBytes(files: FileSystem, path: string): Uint8Array {
 
 /**
  * Replaces a file atomically, so that it is always complete, even if several processes write it. Keeps the old content
- * on failure. Only the file's owner can read it. @throws FileError
+ * on failure. Only the file's owner can read it.
+ * @param isDurable false if the previous content is good enough after a power loss
+ * @throws FileError
  */
-export function replacePrivateText(files: FileSystem, path: string, text: string): void {
+export function replacePrivateText(files: FileSystem, path: string, text: string, isDurable = true): void {
   const partial = `${path}.${builtins.crypto.randomUUID()}`;
   try {
     writePrivateText(files, partial, text);
-    files.rename(partial, path);
-  } finally {
-    files.removeTree(partial);
+    if (isDurable) moveIntoPlace(files, partial, path);
+    else files.rename(partial, path);
+  } catch (error) {
+    discardTree(files, partial);
+    throw error;
   }
 }
 

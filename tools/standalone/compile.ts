@@ -18,10 +18,7 @@ const ALIASES = new Map([
 ]);
 if (target.includes('linux')) {
   ALIASES.set(resolve(root, 'src/base/flock.ts'), resolve(root, 'src/standalone/flock.ts'));
-  ALIASES.set(
-    resolve(root, 'src/server/member/storage/record-lock.ts'),
-    resolve(root, 'src/standalone/record-lock.ts'),
-  );
+  ALIASES.set(resolve(root, 'src/base/record-lock.ts'), resolve(root, 'src/standalone/record-lock.ts'));
 }
 if (target.includes('windows'))
   ALIASES.set(resolve(root, 'src/base/open-unshared.ts'), resolve(root, 'src/standalone/open-unshared.ts'));

@@ -1,5 +1,5 @@
 /** Checks folders of backups, and chooses the backup that a command reads if it is given such a folder. */
-import { etcdutl, formatSize, ifReadable, nodeFiles, printable, systemClock } from '../../base/index.ts';
+import { etcdutl, formatSize, nodeFiles, printable, statIfPermitted, systemClock } from '../../base/index.ts';
 import type { BackupCheck } from '../../operations/backup/check/index.ts';
 import { CliError } from '../errors/errors.ts';
 import { ExitCode } from '../errors/exit-codes.ts';
@@ -67,7 +67,7 @@ export async function chooseBackup(
 
 /** Whether a path is a directory, but not the data directory of a member. */
 export async function isBackupFolder(path: string): Promise<boolean> {
-  if (path === '-' || ifReadable(() => nodeFiles.stat(path))?.kind !== 'directory') return false;
+  if (path === '-' || statIfPermitted(nodeFiles, path)?.kind !== 'directory') return false;
   const { isDataDirectory } = await import('../../offline/snapshot/index.ts');
   return !isDataDirectory(nodeFiles, path);
 }

@@ -1,12 +1,12 @@
 import { printable } from '../../base/index.ts';
 import { readEndpoints } from '../../client/endpoints.ts';
 
-/** Formats endpoints for display, without their scheme and the default port. */
-export const hostsOf = (endpoints: readonly string[]): string =>
-  endpoints.map((endpoint) => endpoint.replace(/^https?:\/\//, '').replace(/:2379$/, '')).join(', ');
-
 /** Formats an endpoint for a message, without the password that its URL may have. */
 export const shownEndpoint = (endpoint: string): string => printable(readEndpoints([endpoint], false)[0]?.text ?? '');
+
+/** Like `shownEndpoint`, but also without the schemes and the default port. */
+export const hostsOf = (endpoints: readonly string[]): string =>
+  endpoints.map((endpoint) => shownEndpoint(endpoint).replace(/^https?:\/\/|:2379$/g, '')).join(', ');
 
 /** Compares host and port. Names are not resolved, except for localhost. */
 export const includesEndpoint = (endpoints: readonly string[], endpoint: string): boolean =>

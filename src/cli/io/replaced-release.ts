@@ -1,6 +1,13 @@
 /** The release of Go's etcdctl that this program stands in for (docs/start/switching.md). */
-import { existsSync } from 'node:fs';
-import { decodeSavedText, inputLimits, messageOf, quote, readLimitedFile } from '../../base/index.ts';
+import {
+  decodeSavedText,
+  inputLimits,
+  messageOf,
+  nodeFiles,
+  quote,
+  readLimitedFile,
+  statIfPermitted,
+} from '../../base/index.ts';
 import { CliError } from '../errors/errors.ts';
 import { ExitCode } from '../errors/exit-codes.ts';
 import { apiVersion, version } from '../version.ts';
@@ -30,7 +37,7 @@ export function readReplacedRelease({
 }: Pick<Io, 'env' | 'replacesFile'>): ReplacedRelease | undefined {
   const variable = env[REPLACES_VARIABLE];
   if (variable !== undefined) return parseRelease(variable.trim(), REPLACES_VARIABLE);
-  if (replacesFile === undefined || !existsSync(replacesFile)) return undefined;
+  if (replacesFile === undefined || !statIfPermitted(nodeFiles, replacesFile)) return undefined;
   return parseRelease(readSetting(replacesFile), replacesFile);
 }
 

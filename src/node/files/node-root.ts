@@ -138,5 +138,4 @@ export function linesOf(bytes: Buffer, path: string): string {
   }
 }
 
-export const isDenied = (error: unknown): error is FileError =>
-  error instanceof FileError && (error.code === 'EACCES' || error.code === 'EPERM');
+export { isDeniedFile as isDenied } from '../../base/index.ts';

@@ -3,7 +3,7 @@
  * or the log's path from etcd's flags.
  */
 import { basename, dirname, join, resolve } from 'node:path';
-import { etcdutl, FileError, type FileSystem } from '../../base/index.ts';
+import { etcdutl, FileError, type FileSystem, isDeniedFile } from '../../base/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import { type DataDirPaths, dataDirPaths, parseSegmentFileName } from '../../storage/schema/index.ts';
 import { hasDigest } from '../snapshot/source/digest.ts';
@@ -34,16 +34,18 @@ export function findSource(files: FileSystem, path: string, walDir: string | und
   // Ignore a log next to a backup, because it may belong to any cluster that was restored later.
   if (hasDigest(info.size)) return { database: path, walDir };
   if (nameOf(directory) === 'snap') return { ...inMember(files, parentOf(directory), walDir), database: path };
-  const beside = [directory, join(directory, 'wal'), dataDirPaths(directory).walDir];
-  return { database: path, walDir: walDir ?? beside.find((each) => hasLog(files, each)) };
+  // The user may be allowed to read a file without being allowed to list its directory.
+  const own = isListDenied(files, directory) ? [] : [directory];
+  const beside = [...own, join(directory, 'wal'), dataDirPaths(directory).walDir];
+  return { database: path, walDir: walDir ?? beside.find((each) => logExists(files, each)) };
 }
 
 function inDirectory(files: FileSystem, path: string, walDir: string | undefined): SourcePaths {
   const has = (...names: string[]): boolean => files.stat(join(path, ...names)) !== undefined;
   if (has('member')) return dataDirPaths(path, walDir);
-  if (nameOf(path) === 'member' || has('snap', 'db') || hasLog(files, join(path, 'wal')))
+  if (nameOf(path) === 'member' || has('snap', 'db') || logExists(files, join(path, 'wal')))
     return inMember(files, path, walDir);
-  const isLog = hasLog(files, path);
+  const isLog = logExists(files, path);
   const isInMember = nameOf(parentOf(path)) === 'member' || files.stat(join(parentOf(path), 'snap', 'db'));
   if (isInMember && nameOf(path) === (isLog ? 'wal' : 'snap')) return inMember(files, parentOf(path), walDir);
   if (isLog) return { walDir: walDir ?? path, database: has('db') ? join(path, 'db') : undefined };
@@ -56,19 +58,18 @@ function inMember(files: FileSystem, memberDir: string, walDir: string | undefin
   if (nameOf(memberDir) === 'member') return dataDirPaths(parentOf(memberDir), walDir);
   const snapDir = join(memberDir, 'snap');
   const own = join(memberDir, 'wal');
-  return { snapDir, database: join(snapDir, 'db'), walDir: walDir ?? (hasLog(files, own) ? own : undefined) };
+  return { snapDir, database: join(snapDir, 'db'), walDir: walDir ?? (logExists(files, own) ? own : undefined) };
 }
 
 const nameOf = (path: string): string => basename(resolve(path));
 const parentOf = (path: string): string => join(path, '..');
 
-function hasLog(files: FileSystem, directory: string): boolean {
+function isListDenied(files: FileSystem, directory: string): boolean {
   try {
-    return files.stat(directory)?.kind === 'directory' && logExists(files, directory);
+    files.list(directory);
+    return false;
   } catch (error) {
-    // The user may be allowed to read a file without being allowed to list its directory.
-    if (error instanceof FileError && error.code === 'EACCES') return false;
-    throw error;
+    return isDeniedFile(error);
   }
 }
 

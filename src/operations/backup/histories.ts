@@ -19,6 +19,8 @@ export class Histories {
   readonly #backups: readonly BackupFile[];
   readonly #signal: AbortSignal | undefined;
   readonly #intact = new Map<BackupFile, boolean>();
+  /** The backups that could not be read. They are not known to be damaged, or to belong to another history. */
+  readonly readErrors = new Map<BackupFile, FileError>();
 
   constructor(files: FileSystem, backups: readonly BackupFile[], signal: AbortSignal | undefined) {
     this.#files = files;
@@ -49,11 +51,13 @@ export class Histories {
 
   /** Whether a backup can be read and matches its digest. Its content was verified when it was saved. */
   async isIntact(file: BackupFile): Promise<boolean> {
+    if (this.readErrors.has(file)) return false;
     const isIntact =
       this.#intact.get(file) ??
       (await hasValidDigest(this.#files, file.path, this.#signal).catch((error: unknown) => {
-        if (error instanceof FileError) return false;
-        throw error;
+        if (!(error instanceof FileError)) throw error;
+        this.readErrors.set(file, error);
+        return false;
       }));
     this.#intact.set(file, isIntact);
     return isIntact;
@@ -65,14 +69,15 @@ export class Histories {
     mayBeAhead: (file: BackupFile) => boolean,
   ): Promise<Lineage> {
     for (const [index, latest] of backups.entries()) {
-      const result = await this.#compare(latest.path, path, async (backup, snapshot) => {
+      const result = await this.#compare(latest, path, async (backup, snapshot) => {
         const forward = await lineage(backup, snapshot, this.#signal);
         return forward === 'other' && mayBeAhead(latest) ? lineage(snapshot, backup, this.#signal) : forward;
       });
       if (!(await this.isIntact(latest))) continue;
       return result !== undefined && (await this.#isChain(latest, backups.slice(index + 1))) ? result : 'other';
     }
-    return 'other';
+    // A new number would be permanent. If it was due, the next run that can read these backups finds the chain broken.
+    return backups.some((file) => this.readErrors.has(file)) ? 'possible' : 'other';
   }
 
   /**
@@ -83,7 +88,7 @@ export class Histories {
     let next = latest;
     for (const file of earlier) {
       const isTie = file.revision === next.revision;
-      const fits = await this.#compare(file.path, next.path, (a, b) => canFollow(a, b) || (isTie && canFollow(b, a)));
+      const fits = await this.#compare(file, next.path, (a, b) => canFollow(a, b) || (isTie && canFollow(b, a)));
       if (fits) next = file;
       else if (await this.isIntact(file)) return false;
     }
@@ -92,14 +97,17 @@ export class Histories {
 
   /** Returns undefined if a file cannot be read, because a damaged old backup must not prevent a new backup. */
   async #compare<T>(
-    one: string,
+    backup: BackupFile,
     other: string,
     compare: (a: Database, b: Database) => T | Promise<T>,
   ): Promise<T | undefined> {
     try {
-      return await withDatabase(this.#files, one, (a) => withDatabase(this.#files, other, (b) => compare(a, b)));
-    } catch {
+      return await withDatabase(this.#files, backup.path, (a) =>
+        withDatabase(this.#files, other, (b) => compare(a, b)),
+      );
+    } catch (error) {
       this.#signal?.throwIfAborted();
+      if (error instanceof FileError) this.readErrors.set(backup, error);
       return undefined;
     }
   }

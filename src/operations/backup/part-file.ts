@@ -5,7 +5,6 @@ import {
   partFilesOf,
   systemClock,
   type File,
-  FileError,
   type FileSystem,
   messageOf,
   writeFully,
@@ -94,13 +93,6 @@ export class PartFile {
   async commit(): Promise<void> {
     await this.finish();
     this.rename(this.#path);
-    try {
-      this.#files.syncDirectory(dirname(this.#path));
-    } catch (error) {
-      // Ignore these errors, because Go's etcdctl also saves to write-only directories, and to file systems that cannot
-      // sync a directory.
-      if (!(error instanceof FileError && ['EACCES', 'EINVAL', 'ENOTSUP'].includes(error.code))) throw error;
-    }
   }
 
   /** Completes `<name>.part` and returns its path, so that it can be checked before `rename`. */
@@ -113,7 +105,7 @@ export class PartFile {
     return this.#partPath;
   }
 
-  /** Gives the finished file its name. */
+  /** Gives the finished file its name, durably. */
   rename(path: string): void {
     try {
       if (this.#files.stat(this.#partPath)?.size !== this.#written)
@@ -123,6 +115,8 @@ export class PartFile {
     } catch (error) {
       throw new PartFileError('rename', `${this.#partPath} to ${path}`, error);
     }
+    // This is not `moveIntoPlace`, because only a failed rename has Go's message.
+    this.#files.syncDirectory(dirname(path));
   }
 
   async discard(): Promise<void> {

@@ -1,4 +1,4 @@
-import { FileError, type FileSystem, messageOf } from '../../base/index.ts';
+import { type FileSystem, isMissingFile, messageOf } from '../../base/index.ts';
 import { BackupError } from './errors.ts';
 import type { BackupFile } from './files.ts';
 import type { Histories } from './histories.ts';
@@ -30,15 +30,14 @@ export async function rotate(
   for (const [done, file] of candidates.entries()) {
     onProgress?.(done, candidates.length);
     if (await histories.isIntact(file)) intact.push(file);
-    else if (files.stat(file.path))
-      warnings.push(`${file.path} is damaged or unreadable: it was not removed, and does not count as a backup`);
+    else if (!isMissingFile(histories.readErrors.get(file))) warnings.push(keptWarning(file, histories));
   }
   const removed = outdated([saved, ...intact], keep).map(({ path }) => path);
   for (const path of removed) {
     try {
       files.remove(path);
     } catch (error) {
-      if (error instanceof FileError && error.code === 'ENOENT') continue; // another run was faster
+      if (isMissingFile(error)) continue; // another run was faster
       throw new BackupError('not-rotated', `${saved.path} was saved, but ${path} cannot be removed`, {
         details: [messageOf(error)],
         cause: error,
@@ -46,6 +45,11 @@ export async function rotate(
     }
   }
   return { removed, warnings };
+}
+
+function keptWarning(file: BackupFile, { readErrors }: Histories): string {
+  const cause = readErrors.has(file) ? ` (${messageOf(readErrors.get(file))})` : '';
+  return `${file.path} is damaged or unreadable${cause}: it was not removed, and does not count as a backup`;
 }
 
 function otherHistoryWarnings([latest, ...more]: readonly BackupFile[]): string[] {

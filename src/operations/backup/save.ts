@@ -113,7 +113,6 @@ export async function saveBackup(dependencies: BackupDependencies, options: Back
     const { histories, history } = await findHistory(dependencies, { directory, clusterId, partPath }, mayBeAhead);
     const saved = unusedName(files, directory, { clusterId, history, savedAt: new Date(startMs), revision });
     part.rename(saved.path);
-    files.syncDirectory(directory);
     const result = { path: saved.path, size: part.size, sha256, revision, keys, endpoint: source.endpoint, isCurrent };
     if (!hasRules(keep)) return { ...result, removed: [], warnings };
     if (!isTrusted) return { ...result, removed: [], warnings: [...warnings, 'no older snapshot was removed'] };

@@ -1,4 +1,3 @@
-import { dirname } from 'node:path';
 import { type JsonValue, parseJson } from '../../base/parse-json.ts';
 import {
   decodeSavedText,
@@ -90,9 +89,8 @@ export class CheckpointFile {
       dest_revision: destRevision,
       revision,
     };
-    replacePrivateText(this.#files, this.#path, `${formatJson(fields)}\n`);
     // Sync the directory only once, because any checkpoint of this run is good enough after a power loss.
-    if (!this.#isLinkDurable) this.#files.syncDirectory(dirname(this.#path));
+    replacePrivateText(this.#files, this.#path, `${formatJson(fields)}\n`, !this.#isLinkDurable);
     this.#isLinkDurable = true;
   }
 

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { FileError, type FileSystem } from '../../base/index.ts';
+import { type FileSystem, isMissingFile } from '../../base/index.ts';
 import { isLogFileName, parseSegmentFileName } from '../schema/index.ts';
 import { WalError } from './errors.ts';
 
@@ -69,7 +69,7 @@ export function logExists(files: FileSystem, directory: string): boolean {
   try {
     return files.list(directory).some(isLogFileName);
   } catch (error) {
-    if (error instanceof FileError && (error.code === 'ENOENT' || error.code === 'ENOTDIR')) return false;
+    if (isMissingFile(error)) return false;
     throw error;
   }
 }

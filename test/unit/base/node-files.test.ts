@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import {
+  attempt,
   type File,
   FileError,
   type FileSystem,
@@ -259,3 +260,20 @@ describe('files that are not synced', () => {
     expect(await syncsOf(unsyncedFiles)).toEqual({ syncs: 0, content: 'content' });
   });
 });
+
+it.each([
+  ['openSync', 'EACCES', true],
+  ['fsyncSync', 'EINVAL', true],
+  ['openSync', 'EIO', false],
+  ['fsyncSync', 'EIO', false],
+] as const)(
+  'syncing a directory ignores only what its mode or file system forbids (%s fails with %s, ignored: %s)',
+  (call, code, isIgnored) => {
+    const spy = vi.spyOn(fs, call).mockImplementation(() => {
+      throw Object.assign(new Error(code), { code, errno: -1 });
+    });
+    const synced = attempt(() => (nodeFiles.syncDirectory(dir), true)) ?? false;
+    spy.mockRestore();
+    expect(synced).toBe(isIgnored);
+  },
+);

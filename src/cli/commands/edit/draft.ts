@@ -1,6 +1,6 @@
-import { existsSync, mkdtempSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { equalBytes, fileError, type InputLimit, readLimitedFile } from '../../../base/index.ts';
+import { equalBytes, fileError, type InputLimit, nodeFiles, readLimitedFile } from '../../../base/index.ts';
 import { editedValue, fileNameFor, isEmptied } from './text.ts';
 
 /** The temporary file in which a value is edited. It has a private folder, which also holds the editor's own copies. */
@@ -30,7 +30,7 @@ export class Draft {
 
   /** Returns the bytes of the file. A file that the editor has removed counts as empty. */
   read(): Uint8Array {
-    return existsSync(this.path) ? readLimitedFile(this.path, this.#limit) : new Uint8Array(0);
+    return nodeFiles.stat(this.path) ? readLimitedFile(this.path, this.#limit) : new Uint8Array(0);
   }
 
   trimTo(length: number): void {

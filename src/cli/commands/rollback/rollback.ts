@@ -1,6 +1,5 @@
 import { once } from 'node:events';
-import { existsSync } from 'node:fs';
-import { printable } from '../../../base/index.ts';
+import { nodeFiles, printable, statIfPermitted } from '../../../base/index.ts';
 import { Spool } from '../../../base/spool.ts';
 import { createInspector } from '../../../operations/cluster/index.ts';
 import {
@@ -177,7 +176,7 @@ async function run(context: Context, options: Options): Promise<void> {
   const signal = context.io.interrupts();
   const spool = new Spool(gentleSpoolOptions(context.io));
   try {
-    if (saveFirst === '' || (dryRun && !existsSync(saveFirst)))
+    if (saveFirst === '' || (dryRun && !statIfPermitted(nodeFiles, saveFirst)))
       return await rollBack(context, options, { spool, signal });
     const { withSavedFirst } = await import('../snapshot/save-first.ts');
     // The plan is made from the saved file, which proves that a second run can finish the job after a compaction.

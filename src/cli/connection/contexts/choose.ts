@@ -1,6 +1,12 @@
-import { existsSync } from 'node:fs';
 import { isAbsolute, join } from 'node:path';
-import { decodeSavedText, fileError, inputLimits, readLimitedFile } from '../../../base/index.ts';
+import {
+  decodeSavedText,
+  fileError,
+  inputLimits,
+  nodeFiles,
+  readLimitedFile,
+  statIfPermitted,
+} from '../../../base/index.ts';
 import { homeDirectory, variableName } from '../environment.ts';
 import type { Io } from '../../io/io.ts';
 import { accessFlags, targetFlags } from './connection.ts';
@@ -65,7 +71,7 @@ export function currentContext(env: Environment): string {
   const folder = configFolder(env);
   if (folder === undefined) return '';
   const path = join(folder, 'context');
-  if (!existsSync(path)) return ''; // also if the folder is not accessible
+  if (!statIfPermitted(nodeFiles, path)) return '';
   try {
     return decodeSavedText(readLimitedFile(path, inputLimits.configFile)).trim();
   } catch (error) {

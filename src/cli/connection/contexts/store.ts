@@ -115,7 +115,7 @@ export class ContextStore {
     if (!lock.held) this.warnings.push(notLocked('the contexts', 'a concurrent change of this context may be lost'));
     try {
       const isProtected = protect ?? this.isProtected(name);
-      this.#replace(path, formatContext({ name, connection, isProtected }));
+      replacePrivateText(this.#files, path, formatContext({ name, connection, isProtected }));
       if (holdsSecret(connection)) this.warnings.push(...exposureWarnings(this.#files, path));
       return isProtected;
     } finally {
@@ -132,7 +132,7 @@ export class ContextStore {
     restrictMode(this.#files, this.#certificates, 0o700);
     const prefix = resolve(this.#certificates, `${checkedName(name)}-${builtins.crypto.randomUUID().slice(0, 8)}`);
     const files = Object.entries(contents).map(([flag, text]) => ({ flag, text, path: `${prefix}-${flag}.pem` }));
-    for (const { path, text } of files) this.#replace(path, text);
+    for (const { path, text } of files) replacePrivateText(this.#files, path, text);
     this.warnings.push(...exposureWarnings(this.#files, `${prefix}-key.pem`));
     return Object.fromEntries(files.map(({ flag, path }) => [flag, path]));
   }
@@ -169,16 +169,18 @@ export class ContextStore {
   /** Makes an existing context current. An empty name clears the current context. */
   use(name: string): void {
     const path = join(this.#folder, 'context');
-    if (name !== '') this.#replace(path, `${name}\n`);
+    if (name !== '') replacePrivateText(this.#files, path, `${name}\n`);
     else if (this.#files.stat(path) !== undefined) this.#remove(path);
   }
 
   /** Removes a context. If it was the current context, no context is current afterwards. */
   remove(name: string): void {
-    if (!this.has(name)) throw this.#missing(name);
-    const isCurrent = this.current === name;
+    const [isStored, isCurrent] = [this.has(name), this.current === name];
+    // An interrupted run leaves the name selected. Until a second run clears it, commands fail instead of going to the
+    // default endpoint, which is why the context is removed first.
+    if (!isStored && !isCurrent) throw this.#missing(name);
     const connection = this.connectionOf(name);
-    this.#remove(this.#path(name));
+    if (isStored) this.#remove(this.#path(name));
     if (isCurrent) this.use('');
     this.releaseCertificates(connection);
   }
@@ -227,11 +229,6 @@ export class ContextStore {
         ? [`the missing context is set as the current context; to select another: ${etcdctl`context use NAME`}`]
         : [];
     return new CliError(ExitCode.Error, `there is no context ${name}`, { details: [known, ...isCurrent] });
-  }
-
-  #replace(path: string, text: string): void {
-    replacePrivateText(this.#files, path, text);
-    this.#files.syncDirectory(dirname(path));
   }
 
   #remove(path: string): void {

@@ -1,7 +1,13 @@
 import { createHash, type Hash, randomBytes } from 'node:crypto';
-import { dirname } from 'node:path';
 import { BackgroundWriter } from '../../../base/background-writer.ts';
-import { partFilesOf, discardTree, type File, type FileSystem, writeFully } from '../../../base/index.ts';
+import {
+  partFilesOf,
+  discardTree,
+  type File,
+  type FileSystem,
+  moveIntoPlace,
+  writeFully,
+} from '../../../base/index.ts';
 import { BulkPlan, BulkStream, PageSource } from '../../../storage/bbolt/index.ts';
 import { OperationError } from '../../../base/operation-error.ts';
 import { BUCKETS, encodeRevisionKey, META } from '../../../storage/schema/index.ts';
@@ -93,8 +99,7 @@ export async function writeSnapshot(
   await writeDatabase(work, file, { metaPages, buckets, history }, createHash('sha256'));
   file.fsync();
   refuseExisting(work.files, output);
-  work.files.rename(file.path, output);
-  work.files.syncDirectory(dirname(output));
+  moveIntoPlace(work.files, file.path, output);
 }
 
 export interface PlannedDatabase {

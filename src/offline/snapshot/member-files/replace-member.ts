@@ -35,6 +35,8 @@ export interface Replacement {
   readonly staged: { readonly memberDir: string; readonly walDir: string | undefined };
   /** The suffix of the directories in which the old files are kept. Undefined is allowed only if no old files exist. */
   readonly asideSuffix: string | undefined;
+  /** Throws if a member runs on the old log. A restore into a free target needs no such check. */
+  readonly requireLogUnused?: () => void;
   readonly hasRoomForCopy: (bytes: number) => boolean;
   readonly log: LogSink;
   readonly signal?: AbortSignal | undefined;
@@ -70,6 +72,8 @@ class MemberReplacement {
     try {
       await this.#keepOldFiles();
       signal?.throwIfAborted();
+      // The database's lock does not stop a member with another data directory from starting during the copy.
+      this.#job.requireLogUnused?.();
       await this.#putPlaceholder();
       this.#removeFiles();
       await this.#bringFiles(staged.memberDir, staged.walDir, moveFile);

@@ -55,7 +55,7 @@ interface Built<Result extends Identity> {
 }
 
 /** The location into which the new member is installed. */
-export interface Place extends Pick<Replacement, 'database' | 'hasRoomForCopy'> {
+export interface Place extends Pick<Replacement, 'database' | 'requireLogUnused' | 'hasRoomForCopy'> {
   /** Excludes other restores from the data directory. */
   readonly lockDirectory: TakeLock;
   /** Whether the new files get the owner of the old files, or the data directory's owner if there are no old files. */

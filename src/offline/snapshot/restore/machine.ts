@@ -1,21 +1,25 @@
 import fs from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { lockFile, type TakeLock } from '../../../base/file-lock.ts';
+import { nodeFiles, statIfPermitted } from '../../../base/index.ts';
+import { isLogInUse } from '../../../base/log-lock.ts';
 
 /** The system functions, other than file access, that replacing a data directory needs. Tests replace them. */
 export interface Machine {
   /** Takes the exclusive lock of a database or a directory. */
   readonly lock: TakeLock;
+  isLogInUse(lastSegment: string): boolean;
   /** The number of bytes that can still be written below a directory, which need not exist yet. */
   freeBytes(directory: string): number;
 }
 
 export const thisMachine: Machine = {
   lock: (path, timeoutMs, signal) => lockFile(path, 'exclusive', timeoutMs, signal),
+  isLogInUse,
 
   freeBytes(directory) {
     let at = resolve(directory);
-    while (!fs.existsSync(at)) at = dirname(at);
+    while (!statIfPermitted(nodeFiles, at)) at = dirname(at);
     const { bavail, bsize } = fs.statfsSync(at);
     return bavail * bsize;
   },

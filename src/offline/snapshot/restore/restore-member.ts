@@ -5,8 +5,13 @@ import { compareText } from '../../../base/peer-urls.ts';
 import { AlarmMember } from '../../../protocol/wire/disk.ts';
 import { AlarmType } from '../../../protocol/wire/index.ts';
 import { BboltError, type Database, openDatabase } from '../../../storage/bbolt/index.ts';
-import { type DataDirPaths, dataDirPaths, type MemberRecord } from '../../../storage/schema/index.ts';
-import { SEGMENT_BYTES } from '../../../storage/wal/index.ts';
+import {
+  type DataDirPaths,
+  dataDirPaths,
+  type MemberRecord,
+  parseSegmentFileName,
+} from '../../../storage/schema/index.ts';
+import { lastSegment, logExists, SEGMENT_BYTES } from '../../../storage/wal/index.ts';
 import { SnapshotError } from '../errors.ts';
 import { isLockTimeout, LockedDatabase, STOP_ETCD } from '../member-files/locked-database.ts';
 import { isRestoreUnfinished } from '../member-files/placeholder.ts';
@@ -78,7 +83,9 @@ export async function restoreMember(options: MemberRestoreOptions): Promise<Rest
     : undefined;
   const staging = new Staging(files, dataDir, walDir, suffix);
   const database = await lockMember(files, staging, machine);
+  const requireLogUnused = (): void => refuseLogInUse(files, staging.target.walDir, machine);
   try {
+    requireLogUnused();
     const occupant = occupantOf(files, staging.target);
     const choose = (snapshot: Database): ChosenMembers => {
       const chosen = chooseMembers(snapshot, peers, name);
@@ -101,7 +108,7 @@ export async function restoreMember(options: MemberRestoreOptions): Promise<Rest
       return { name, membership, learners, mayHaveFormer, bumpRevision };
     };
     const hasRoomForCopy = (bytes: number): boolean => machine.freeBytes(dataDir) >= bytes + SEGMENT_BYTES;
-    const place = { database, lockDirectory: machine.lock, hasRoomForCopy, keepsOwner: true };
+    const place = { database, lockDirectory: machine.lock, requireLogUnused, hasRoomForCopy, keepsOwner: true };
     const { identity, revision, movedAside, ...built } = await buildDataDir(staging, options, identify, place);
     const { membership, learners, mayHaveFormer, bumpRevision } = identity;
     return {
@@ -203,6 +210,16 @@ async function lockMember(files: FileSystem, { target }: Staging, { lock }: Mach
       reason: 'etcd-runs',
     });
   }
+}
+
+/** A running member may have another data directory, or its database may have been deleted. */
+function refuseLogInUse(files: FileSystem, walDir: string, machine: Machine): void {
+  const hasSegment = logExists(files, walDir) && files.list(walDir).some(parseSegmentFileName);
+  if (!hasSegment || !machine.isLogInUse(lastSegment(files, walDir).path)) return;
+  throw new SnapshotError('exists', `etcd runs on wal-dir ${quote(walDir)}`, {
+    hint: `stop it first; ${STOP_ETCD}`,
+    reason: 'etcd-runs',
+  });
 }
 
 /** The old data is kept, so the disk needs room for both the old and the new data. */

@@ -111,7 +111,9 @@ export class Staging {
   }
 
   /** Moves everything to its final path and syncs it to disk. Returns where the old files are, if there were any. */
-  async commit(job: Pick<Replacement, 'database' | 'hasRoomForCopy' | 'log' | 'signal'>): Promise<MovedAside> {
+  async commit(
+    job: Pick<Replacement, 'database' | 'requireLogUnused' | 'hasRoomForCopy' | 'log' | 'signal'>,
+  ): Promise<MovedAside> {
     const [files, target, asideSuffix] = [this.#files, this.#target, this.#asideSuffix];
     files.syncDirectory(this.paths.snapDir);
     files.syncDirectory(this.#memberDir);

@@ -3,7 +3,7 @@
  * recent.
  */
 import { basename, dirname } from 'node:path';
-import { groupBy, ifReadable } from '../../../base/index.ts';
+import { groupBy, statIfPermitted } from '../../../base/index.ts';
 import { pushAll } from '../../../base/long-lists.ts';
 import { localDisk } from '../disk.ts';
 import { isNamedItself, type UndatedBackup, withAges } from './ages.ts';
@@ -128,7 +128,7 @@ async function examineAll(
   const checksumPaths = examined.flatMap(({ path, root, state, detail }) => {
     if (detail === CHECKSUM_FILE) return [path];
     const isAlone = path === root && (state === 'sound' || state === 'unchecked');
-    return isAlone ? checksumPathsOf(path).filter((each) => ifReadable(() => options.files.stat(each))) : [];
+    return isAlone ? checksumPathsOf(path).filter((each) => statIfPermitted(options.files, each)) : [];
   });
   const { files, warnings } = await compareChecksums(
     withoutLostDigests(judgedByNeighbours(examined)),

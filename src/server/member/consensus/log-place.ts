@@ -1,7 +1,7 @@
 import type { FileSystem, LogSink } from '../../../base/index.ts';
 import type { DataDirPaths } from '../../../storage/schema/index.ts';
 import type { WriterOptions } from '../../../storage/wal/index.ts';
-import type { LogLock } from '../storage/log-lock.ts';
+import type { MemberLogLock } from '../storage/log-lock.ts';
 
 /** The location of a log and the options for writing it. */
 export interface LogPlace {
@@ -9,6 +9,6 @@ export interface LogPlace {
   readonly paths: DataDirPaths;
   readonly log: LogSink;
   /** Undefined if the files are not on a disk. */
-  readonly lock: LogLock | undefined;
+  readonly lock: MemberLogLock | undefined;
   readonly writer: WriterOptions;
 }

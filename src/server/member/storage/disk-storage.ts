@@ -19,7 +19,7 @@ import type { Bootstrap } from '../bootstrap/bootstrap.ts';
 import type { StoredMember } from '../bootstrap/restored-members.ts';
 import { MemberStartError } from '../errors.ts';
 import { DiskImages } from './disk-images.ts';
-import { LogLock } from './log-lock.ts';
+import { MemberLogLock } from './log-lock.ts';
 import type { MemberStorage, Image } from './storage.ts';
 import { membershipJson } from '../membership/store-json.ts';
 import { metaRecords, readMeta } from './meta-records.ts';
@@ -46,7 +46,7 @@ export class DiskStorage implements MemberStorage {
   readonly #files: FileSystem;
   readonly #paths: DataDirPaths;
   readonly #images: DiskImages;
-  readonly #logLock: LogLock | undefined;
+  readonly #logLock: MemberLogLock | undefined;
   #backend: DiskBackend;
 
   private constructor(
@@ -227,7 +227,7 @@ const isOnDisk = (options: DiskStorageOptions): boolean =>
 
 function logPlaceOf(options: DiskStorageOptions): LogPlace {
   const { segmentBytes } = options.storage;
-  const lock = isOnDisk(options) ? new LogLock() : undefined;
+  const lock = isOnDisk(options) ? new MemberLogLock() : undefined;
   const writer = {
     ...(segmentBytes !== undefined && { segmentBytes }),
     onNewSegment: (path: string) => lock?.take(path),

@@ -144,7 +144,7 @@ describeReleases(RELEASES, 'etcd that starts during an offline command:', (relea
         autoBump: true,
         skipHashCheck: true,
         files,
-        machine: { lock, freeBytes: free },
+        machine: { lock, isLogInUse: () => false, freeBytes: free },
       });
   const restore = restoreWith(freeBytes);
   const defrag: Writer = (system) => defragment({ ...system, dataDir: dataDir(), lockTimeoutMs: 0 });

@@ -5,7 +5,11 @@ import type { MemoryFiles } from '../../../support/memory-files.ts';
 import { DATA, DATABASE, RestoreBench, SNAPSHOT } from './restore-bench.ts';
 import { MEMBERS, snapshotOf } from './sample-members.ts';
 
-const machine = { lock: async () => ({ held: true, release: () => undefined }), freeBytes: () => 1e12 };
+const machine = {
+  lock: async () => ({ held: true, release: () => undefined }),
+  isLogInUse: () => false,
+  freeBytes: () => 1e12,
+};
 
 const restoreAs = (files: MemoryFiles, more: Partial<Parameters<typeof restoreMember>[0]> = {}) =>
   restoreMember({ source: SNAPSHOT, dataDir: DATA, name: 'm1', machine, files, ...more });

@@ -27,6 +27,7 @@ beforeEach(() => {
 
 const machine: NonNullable<MemberRestoreOptions['machine']> = {
   lock: async () => ({ held: true, release: () => undefined }),
+  isLogInUse: () => false,
   freeBytes: () => 1e12,
 };
 

@@ -78,26 +78,11 @@ it('a partial snapshot file is durable once it is committed, for writes of any s
   expect(files.list('/')).toEqual(['db', 'db.part']);
 });
 
-it.each([
-  ['EACCES', true],
-  ['EINVAL', true],
-  ['ENOTSUP', true],
-  ['EIO', false],
-])(
-  'a partial snapshot file is committed only if the directory sync error is harmless (error: %s, committed: %s)',
-  async (code, succeeds) => {
-    const files = new MemoryFiles();
-    files.fault = (operation, path) => (operation === 'sync' && path === '/' ? code : undefined);
-    expect(
-      await PartFile.create(files, '/db')
-        .commit()
-        .then(
-          () => true,
-          () => false,
-        ),
-    ).toBe(succeeds);
-  },
-);
+it('committing a partial snapshot file fails if its directory cannot be synced', async () => {
+  const files = new MemoryFiles();
+  files.fault = (operation, path) => (operation === 'sync' && path === '/' ? 'EIO' : undefined);
+  await expect(PartFile.create(files, '/db').commit()).rejects.toThrow('input/output error');
+});
 
 it('committing a partial snapshot file never publishes the unfinished data of another run', async () => {
   const files = new MemoryFiles();

@@ -1,7 +1,8 @@
-import { mkdtempSync } from 'node:fs';
+import { mkdtempSync, readdirSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished } from 'vitest';
+import { isLogInUse } from '../../../../src/base/log-lock.ts';
 import { itWith } from '../../../support/skipped.ts';
 import { LOCKS } from '../../../support/system.ts';
 import { Lab } from './support.ts';
@@ -16,7 +17,10 @@ itWith(LOCKS)('a member with another data directory cannot open a log until its 
   const first = await start('first');
   await expect(start('second')).rejects.toThrow(`'${walDir}' is in use: another member writes to this log`);
   await expect(start('first')).rejects.toThrow('another member runs on this data directory');
+  const segment = join(walDir, readdirSync(walDir).find((name) => name.endsWith('.wal'))!);
+  expect(isLogInUse(segment)).toBe(true);
   await first.kill();
+  expect(isLogInUse(segment)).toBe(false);
   expect((await start('first')).id).toBe(first.id);
   await expect(start('second')).rejects.toThrow('is in use');
 });

@@ -1,0 +1,72 @@
+import { expect, it } from 'vitest';
+import { BackupBench, snapshotAfter } from './bench.ts';
+
+const EARLIER = ['a=1', 'a=1 a=2'].map((changes) => snapshotAfter(changes));
+const CONTINUED = snapshotAfter('a=1 a=2 a=3');
+const WIPED = snapshotAfter('z=1 z=2 z=3');
+
+async function benchWith(count: number): Promise<BackupBench> {
+  const bench = new BackupBench();
+  for (const snapshot of EARLIER.slice(0, count)) await bench.save(snapshot);
+  return bench;
+}
+
+/** Saves a snapshot once for each file call that a save makes, and fails that call. */
+async function* failEachCall(count: number, isLasting: boolean, snapshot: Uint8Array) {
+  for (let at = 0; ; at++) {
+    const bench = await benchWith(count);
+    const { files } = bench;
+    const first = files.calls.length + at;
+    files.fault = (operation, path, call) =>
+      call === first || (isLasting && `${operation} ${path}` === files.calls[first]) ? 'EIO' : undefined;
+    const warnings = await bench.save(snapshot, 1).then(
+      (saved) => saved.warnings,
+      () => [],
+    );
+    files.fault = () => undefined;
+    const call = files.calls[first];
+    if (call === undefined) return expect(at).toBeGreaterThan(20);
+    yield { bench, warnings, call };
+  }
+}
+
+const backups = (bench: BackupBench, files = bench.files) =>
+  bench.names(files).filter((name) => !name.endsWith('.part'));
+
+const CASES = [
+  [1, false],
+  [1, true],
+  [2, true],
+] as const;
+
+it.each(CASES)(
+  'a failed file call never makes rotation report a restore or lose the last backup (backups: %i, lasting: %s)',
+  async (count, isLasting) => {
+    for await (const { bench, warnings, call } of failEachCall(count, isLasting, CONTINUED)) {
+      expect(warnings.join(), call).not.toContain('restored');
+      expect(backups(bench, bench.files.crash()), call).not.toEqual([]);
+      expect((await bench.save(CONTINUED, 1)).warnings, call).toEqual([]);
+      expect(backups(bench), call).toEqual(['r4']);
+    }
+  },
+);
+
+it.each(CASES)(
+  'a failed file call never makes rotation remove a backup from before a wipe (backups: %i, lasting: %s)',
+  async (count, isLasting) => {
+    for await (const { bench, call } of failEachCall(count, isLasting, WIPED)) {
+      await bench.save(WIPED, 1);
+      expect(backups(bench), call).toEqual(expect.arrayContaining(['r2', 'r3'].slice(0, count)));
+    }
+  },
+);
+
+it('rotation names the error with which it could not read a backup, and keeps that backup', async () => {
+  const bench = new BackupBench();
+  const { path } = await bench.save('a=1');
+  bench.files.fault = (operation, each) => (operation === 'read' && each === path ? 'EIO' : undefined);
+  expect((await bench.save(CONTINUED, 1)).warnings).toEqual([
+    expect.stringContaining(`(read ${path}: input/output error)`),
+  ]);
+  expect(bench.names()).toEqual(['r2', 'r4']);
+});
