@@ -12,7 +12,7 @@ import { NamedFiles } from '../../files/named-files.ts';
 import { below, exists, namesIn, resolveLinks, statOf } from '../../files/node-root.ts';
 import { containerRun } from './containers.ts';
 import { readRotatedEnd } from '../../logs/found-logs.ts';
-import type { Journal } from '../../logs/journal.ts';
+import type { Journal, JournalEntry } from '../../logs/journal.ts';
 import { containerNameOf, limitsOf, listenersOf } from '../../pods/pod-spec.ts';
 import { type PodState, recordsOfPod } from '../../pods/supervisor-records.ts';
 
@@ -157,14 +157,19 @@ async function kubeletError(
     (message.includes(`pod="${pod.namespace}/${pod.name}-`) || message.includes(`("${pod.name}-`)) &&
     // A delay is the result of earlier exits, and the log tells why these happened.
     !message.includes('CrashLoopBackOff');
-  const entry = (await journal.entries(`--unit=${pod.unit}`)).findLast(
+  const entries = await journal.entries(`--unit=${pod.unit}`);
+  const last = entries.findLast(
     ({ timeMs, message }) =>
       timeMs > sinceMs &&
       (concernsPod(message) ||
         (manifest !== undefined && message.includes(`${manifest}: `)) ||
         /"command failed"|failed to run Kubelet|level=fatal/.test(message)),
   );
-  if (entry === undefined) return undefined;
+  if (last === undefined) return undefined;
+  // Without a valid certificate, the kubelet ends by complaining about a file that healthy nodes lack too.
+  const isExpiry = ({ pid, message }: JournalEntry): boolean =>
+    pid === last.pid && /certificate.* is expired/.test(message);
+  const entry = (last.message.includes('bootstrap') && entries.findLast(isExpiry)) || last;
   const error = /\b(?:err|msg)="((?:[^"\\]|\\.)*)/.exec(entry.message)?.[1] ?? entry.message;
   return quoteLine(error.replaceAll(/\\+"/g, '"'));
 }
