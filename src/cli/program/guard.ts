@@ -1,4 +1,4 @@
-import { existsSync } from 'node:fs';
+import { nodeFiles, statIfPermitted } from '../../base/index.ts';
 import { ClientError } from '../../client/index.ts';
 import type { Mutation } from './command.ts';
 import { canAsk, confirm } from '../io/confirm.ts';
@@ -9,6 +9,7 @@ import {
   configFolder,
   hostsOf,
   includesEndpoint,
+  shownEndpoint,
   type StoredContext,
   targetFlags,
   variableName,
@@ -113,7 +114,7 @@ async function guardDestination(context: Context, endpoints: readonly string[]):
 
 function storedContexts({ io }: Context): readonly StoredContext[] {
   const folder = configFolder(io.env);
-  if (folder === undefined || !existsSync(`${folder}/contexts`)) return [];
+  if (folder === undefined || !statIfPermitted(nodeFiles, `${folder}/contexts`)) return [];
   const store = new ContextStore(io);
   return store.names().map((name) => readAnyEntry(store, name));
 }
@@ -145,7 +146,7 @@ function warnOfRedirect(context: Context, stored: StoredContext, action: Action,
   const foreign = isSameRoute ? foreignEndpoints(stored, client.endpoints) : client.endpoints;
   if (foreign.length === 0) return;
   context.note(
-    `Warning: ${action} ${foreign.join(', ')}${through}, which is not in the context ${stored.name}: ${cause}`,
+    `Warning: ${action} ${foreign.map(shownEndpoint).join(', ')}${through}, which is not in the context ${stored.name}: ${cause}`,
   );
 }
 
