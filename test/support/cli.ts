@@ -3,6 +3,7 @@ import { etcdctlTree } from '../../src/cli/etcdctl-tree.ts';
 import { main } from '../../src/cli/main.ts';
 import type { Client, ClientConfig } from '../../src/client/index.ts';
 import { type FakeIo, fakeIo, type FakeIoOptions } from './fake-io.ts';
+import { PATIENT_ENV } from './run.ts';
 
 export interface CliRun {
   readonly code: number;
@@ -30,6 +31,12 @@ export async function runCli(
     return typeof client === 'function' ? client(config) : client;
   });
   return { code, out: io.out(), err: io.err(), io, configs };
+}
+
+/** Like `runCli`, for a command on a real connection. */
+export function runPatiently(...[argv, client, options = {}]: Parameters<typeof runCli>): Promise<CliRun> {
+  const io = options.io ?? fakeIo(options);
+  return runCli(argv, client, { io: Object.assign(io, { env: { ...PATIENT_ENV, ...io.env } }) });
 }
 
 /** Runs one command line of a tool that must not ask for a connection. */

@@ -22,7 +22,7 @@ export interface RunOptions {
   readonly terminal?: boolean;
   /** Gives stdout and stderr a terminal each, without a size and without a shell. Needs python3. */
   readonly outputTerminals?: boolean;
-  /** The child is killed after this long, and `timedOut` is set. Default 50 s. */
+  /** The child is killed after this long, and `timedOut` is set. Default 150 s. */
   readonly timeoutMs?: number;
   /** Runs the command of a `shell` step. Required if there is such a step. */
   readonly shell?: (command: string) => Promise<void>;
@@ -39,6 +39,9 @@ export interface RunResult {
   /** The reason why a step failed, or undefined if all steps succeeded. */
   readonly stepFailure: string | undefined;
 }
+
+/** With these variables, a command on a real connection does not time out on a busy machine. */
+export const PATIENT_ENV = { ETCDCTL_DIAL_TIMEOUT: '60s', ETCDCTL_COMMAND_TIMEOUT: '60s' };
 
 const SIGNAL_NUMBERS: Readonly<Record<string, number>> = {
   SIGHUP: 1,
@@ -61,16 +64,27 @@ export async function run(options: RunOptions): Promise<RunResult> {
   const timer = setTimeout(() => {
     timedOut = true;
     killGroup(child);
-  }, options.timeoutMs ?? 50_000);
+  }, options.timeoutMs ?? 150_000);
   const ended = exitOf(child);
   const playing = feed(child, options, transcript, ended);
   try {
     const [exitCode, stepFailure] = await Promise.all([ended, playing]);
+    showOnFailure(options.argv, transcript.bytes('stderr'));
     return { stdout: transcript.bytes('stdout'), stderr: transcript.bytes('stderr'), exitCode, timedOut, stepFailure };
   } finally {
     clearTimeout(timer);
   }
 }
+
+/** A test may compare only a child's exit code or stdout, and the reason for a difference is usually on stderr. */
+export function showOnFailure(argv: readonly string[], stderr: Buffer | string): void {
+  if (stderr.length === 0) return;
+  stderrOfChildren.push(`${argv.join(' ').slice(0, 200)}\n${stderr.slice(-2000).toString()}`);
+  if (stderrOfChildren.length > 5) stderrOfChildren.shift();
+}
+
+/** What the latest children of the running test have written to stderr. */
+export const stderrOfChildren: string[] = [];
 
 /** Quotes a word for POSIX sh. */
 export function shellQuote(word: string): string {

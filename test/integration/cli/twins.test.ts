@@ -6,7 +6,7 @@ import { load } from 'js-yaml';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { openClient } from '../../../src/client/index.ts';
 import { startCluster } from '../../../src/embed/index.ts';
-import { type CliRun, runCli } from '../../support/cli.ts';
+import { type CliRun, runPatiently } from '../../support/cli.ts';
 import type { FakeIoOptions } from '../../support/fake-io.ts';
 import { wordsOf } from '../../support/words.ts';
 
@@ -19,15 +19,15 @@ let directory: string;
 let file: string;
 
 const live = (line: string, options?: FakeIoOptions): Promise<CliRun> =>
-  runCli([`--endpoints=${cluster.endpoints.join()}`, ...wordsOf(line)], openClient, options);
+  runPatiently([`--endpoints=${cluster.endpoints.join()}`, ...wordsOf(line)], openClient, options);
 
 function stored(line: string, options?: FakeIoOptions): Promise<CliRun> {
   const [name = '', ...args] = wordsOf(line);
-  return runCli(['snapshot', name, file, ...args], undefined, options);
+  return runPatiently(['snapshot', name, file, ...args], undefined, options);
 }
 
 const save = (...args: string[]): Promise<CliRun> =>
-  runCli([`--endpoints=${cluster.endpoints.join()}`, 'snapshot', 'save', ...args], openClient);
+  runPatiently([`--endpoints=${cluster.endpoints.join()}`, 'snapshot', 'save', ...args], openClient);
 
 beforeAll(async () => {
   directory = mkdtempSync(join(tmpdir(), 'twins-'));
@@ -95,7 +95,7 @@ it.each([
   ['/app', 'neither snapshot has /app, but keys that begin with it differ: add --prefix\n'],
   ['/none', 'Warning: nothing was compared, because neither snapshot has a key that matches /none\n'],
 ])('snapshot diff of the key %s prints the note %j', async (key, err) => {
-  const result = await runCli(['snapshot', 'diff', join(directory, 'empty.db'), file, key], undefined);
+  const result = await runPatiently(['snapshot', 'diff', join(directory, 'empty.db'), file, key], undefined);
   expect(result).toMatchObject({ code: 0, out: '', err });
 });
 
@@ -113,7 +113,7 @@ describe('on a terminal', () => {
     const backups = join(directory, 'backups');
     mkdirSync(backups);
     await save('--dir', backups);
-    const { out } = await runCli(['snapshot', 'list', backups], undefined, TERMINAL);
+    const { out } = await runPatiently(['snapshot', 'list', backups], undefined, TERMINAL);
     expect(out).toMatch(/^AGE +SIZE +REVISION +STATE +FILE\n0m +\d+ kB +\d+ +sound +\S.*\n$/);
   });
 
@@ -127,10 +127,10 @@ describe('on a terminal', () => {
       '--from-prefix=/app/',
       '--to-prefix=/copy/',
     ];
-    expect((await runCli([...line, '--dry-run'], openClient, TERMINAL)).out).toBe(
+    expect((await runPatiently([...line, '--dry-run'], openClient, TERMINAL)).out).toBe(
       '3 to add, 0 to replace, 0 equal; nothing was written (--dry-run)\n',
     );
-    expect((await runCli(line, openClient, TERMINAL)).out).toBe('3 added, 0 replaced, 0 equal\n');
+    expect((await runPatiently(line, openClient, TERMINAL)).out).toBe('3 added, 0 replaced, 0 equal\n');
   });
 });
 

@@ -15,7 +15,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { openClient } from '../../../src/client/index.ts';
-import { runCli } from '../../support/cli.ts';
+import { runPatiently } from '../../support/cli.ts';
 import { describeTogether } from './harness/scenario.ts';
 
 describeTogether('snapshot save --dir', {}, (scene) => {
@@ -27,7 +27,7 @@ describeTogether('snapshot save --dir', {}, (scene) => {
 
   const save = async (...flags: string[]): Promise<string> => {
     const argv = ['snapshot', 'save', `--dir=${directory}`, `--endpoints=${scene.cluster.endpoints.join()}`, ...flags];
-    const { code, out, err } = await runCli(argv, openClient);
+    const { code, out, err } = await runPatiently(argv, openClient);
     const warning = expect.stringMatching(/^Warning: .+-r1.db is damaged.*\n$/);
     expect({ code, err }).toEqual({ code: 0, err: flags.length > 0 ? warning : '' });
     return out.trim();
@@ -41,10 +41,10 @@ describeTogether('snapshot save --dir', {}, (scene) => {
     const folder = mkdtempSync(join(tmpdir(), 'retention-'));
     const argv = ['snapshot', 'save', `--dir=${folder}`, `--endpoints=${scene.cluster.endpoints.join()}`];
     for (const time of ['01T12', '08T12', '14T12', '15T11', '15T12']) {
-      const path = (await runCli(argv, openClient)).out.trim();
+      const path = (await runPatiently(argv, openClient)).out.trim();
       renameSync(path, path.replace(/\d{8}T\d{6}Z/, `202001${time}0000Z`));
     }
-    expect(await runCli([...argv, flag], openClient)).toMatchObject({ code: 0, err: '' });
+    expect(await runPatiently([...argv, flag], openClient)).toMatchObject({ code: 0, err: '' });
     const times = readdirSync(folder)
       .sort()
       .map((name) => /-202001(\d\dT\d\d)/.exec(name)?.[1] ?? 'new');
@@ -79,7 +79,7 @@ describeTogether('snapshot save --dir', {}, (scene) => {
         .map((name) => join(directory, name))
         .toSorted(),
     ).toEqual([third, second, cut, other, unfinished[1]!, join(directory, 'notes')].toSorted());
-    const list = await runCli(['snapshot', 'list', directory], undefined);
+    const list = await runPatiently(['snapshot', 'list', directory], undefined);
     expect(list).toMatchObject({ code: 1, err: 'Error: 1 of 4 snapshots damaged\n' });
     const states = list.out.split('\n').map((line) => line.replace(/^\d+d, \S+ \S+, |^0m, \S+ \S+, /, ''));
     expect(states).toEqual([

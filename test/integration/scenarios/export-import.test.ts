@@ -1,7 +1,7 @@
 /** Exports keys from a store, and imports them into another store or the same one. */
 import { expect, it } from 'vitest';
 import { openClient } from '../../../src/client/index.ts';
-import { type CliRun, runCli } from '../../support/cli.ts';
+import { type CliRun, runPatiently } from '../../support/cli.ts';
 import type { Kit } from './harness/kit.ts';
 import { describeTogether } from './harness/scenario.ts';
 
@@ -13,7 +13,7 @@ const pairs = async (client: Kit, prefix: string): Promise<string[]> =>
 
 describeTogether('export and import', {}, (scene) => {
   const etcdctl = (argv: readonly string[], stdin = '', open: typeof openClient = openClient): Promise<CliRun> =>
-    runCli([...argv, `--endpoints=${scene.cluster.endpoints.join()}`], open, { stdin });
+    runPatiently([...argv, `--endpoints=${scene.cluster.endpoints.join()}`], open, { stdin });
 
   it('export and import copy binary data, many keys and large values to another prefix', async () => {
     const client = await scene.client();

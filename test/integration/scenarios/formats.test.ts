@@ -7,7 +7,7 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { etcdutlTree } from '../../../src/cli/etcdutl-tree.ts';
 import { etcdctlTree } from '../../../src/cli/etcdctl-tree.ts';
 import { openClient } from '../../../src/client/index.ts';
-import { runCli, runOffline } from '../../support/cli.ts';
+import { runPatiently, runOffline } from '../../support/cli.ts';
 import { fakeIo } from '../../support/fake-io.ts';
 import { lastingPorts } from '../../support/ports.ts';
 import { cellsOf } from '../../support/table-cells.ts';
@@ -76,7 +76,7 @@ async function runTrial(
   const running =
     tool === 'etcdutl'
       ? runOffline(tool, words, { io })
-      : runCli(['--endpoints', endpoint, ...words], (config) => openClient(config), { io });
+      : runPatiently(['--endpoints', endpoint, ...words], (config) => openClient(config), { io });
   if (holds) {
     await until(() => io.out() !== '');
     io.interrupt('SIGINT');

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { openClient } from '../../../src/client/index.ts';
-import { type CliRun, runCli } from '../../support/cli.ts';
+import { type CliRun, runPatiently } from '../../support/cli.ts';
 import type { FakeIoOptions } from '../../support/fake-io.ts';
 import { wordsOf } from '../../support/words.ts';
 import { describeTogether } from './harness/scenario.ts';
@@ -19,11 +19,7 @@ const widget = (size: number, times: Readonly<Record<string, number>>): string =
 
 describeTogether('history', {}, (scene) => {
   const live = (line: string, options?: FakeIoOptions): Promise<CliRun> =>
-    runCli(
-      [`--endpoints=${scene.cluster.endpoints.join()}`, '--command-timeout=30s', ...wordsOf(line)],
-      openClient,
-      options,
-    );
+    runPatiently([`--endpoints=${scene.cluster.endpoints.join()}`, ...wordsOf(line)], openClient, options);
 
   /** Saves a snapshot. The returned function runs `history` and its twin, which must print the same. */
   async function twins() {

@@ -1,7 +1,7 @@
 /** etcd 3.7 omits the leases from a keys-only response. Our own formats that show a lease must show the real lease. */
 import { beforeAll, expect, it } from 'vitest';
 import { openClient } from '../../../src/client/index.ts';
-import { runCli } from '../../support/cli.ts';
+import { runPatiently } from '../../support/cli.ts';
 import { describeTogether } from './harness/scenario.ts';
 
 const LEASE = 0x1234567890abcdefn;
@@ -26,7 +26,7 @@ describeTogether('leases with --keys-only', {}, (scene) => {
 
   async function etcdctl(line: string, stdin = ''): Promise<string> {
     const argv = [...line.split(' '), `--endpoints=${scene.cluster.endpoints.join()}`];
-    const { code, out, err } = await runCli(argv, openClient, { stdin });
+    const { code, out, err } = await runPatiently(argv, openClient, { stdin });
     expect({ code, err }).toEqual({ code: 0, err: '' });
     expect(out).not.toContain(VALUE);
     return out;

@@ -1,7 +1,7 @@
 /** The size limits of requests and responses. */
 import { expect, it } from 'vitest';
 import { openClient } from '../../../src/client/index.ts';
-import { runCli } from '../../support/cli.ts';
+import { runPatiently } from '../../support/cli.ts';
 import { refusal } from './harness/kit.ts';
 import { describeTogether, type Scene } from './harness/scenario.ts';
 import { op } from './harness/text.ts';
@@ -48,7 +48,7 @@ describeTogether('limits', {}, (scene: Scene) => {
       await client.txn({ success: puts });
     }
     const get = (...flags: string[]) =>
-      runCli(['get', 'range/', '--prefix', `--endpoints=${scene.cluster.endpoints[0]}`, ...flags], openClient);
+      runPatiently(['get', 'range/', '--prefix', `--endpoints=${scene.cluster.endpoints[0]}`, ...flags], openClient);
     for (const [format, limit] of [
       ['--write-out=simple', 2_500_000],
       ['--write-out=json', 5_500_000],

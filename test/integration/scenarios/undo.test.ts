@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { prefixEnd } from '../../../src/base/index.ts';
 import { type Client, openClient } from '../../../src/client/index.ts';
-import { runCli } from '../../support/cli.ts';
+import { runPatiently } from '../../support/cli.ts';
 import { byDepth, seeds } from '../../support/depth.ts';
 import { Random } from '../../support/random.ts';
 import { wordsOf } from '../../support/words.ts';
@@ -58,7 +58,7 @@ const dying: typeof openClient = async (config) => {
 
 describeTogether('history and rollback', {}, (scene) => {
   const run = (line: string, options = {}, open = openClient) =>
-    runCli([`--endpoints=${scene.cluster.endpoints.join()}`, '--command-timeout=30s', ...wordsOf(line)], open, options);
+    runPatiently([`--endpoints=${scene.cluster.endpoints.join()}`, ...wordsOf(line)], open, options);
   async function snapshot(): Promise<string> {
     const directory = mkdtempSync(join(tmpdir(), 'undo-'));
     onTestFinished(() => rmSync(directory, { recursive: true }));
@@ -88,7 +88,7 @@ describeTogether('history and rollback', {}, (scene) => {
       expect(await stateOf(raw, prefix)).toEqual(await stateOf(raw, prefix, revision));
       if (mode !== 'undone') continue;
       const undo: string = JSON.parse(out).undo;
-      if (undo !== '') await runCli([...undo.split(' ').slice(1), '--yes'], openClient);
+      if (undo !== '') await runPatiently([...undo.split(' ').slice(1), '--yes'], openClient);
       expect(await stateOf(raw, prefix)).toEqual(before);
     }
     expect((await raw.kv.range(rangeOf(`/${seed}/b`))).kvs).toEqual(outside);

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { type Client, openClient } from '../../../src/client/index.ts';
-import { runCli } from '../../support/cli.ts';
+import { runPatiently } from '../../support/cli.ts';
 import type { Kit } from './harness/kit.ts';
 import { describeTogether } from './harness/scenario.ts';
 
@@ -29,7 +29,7 @@ async function fill(client: Kit): Promise<void> {
 
 describeTogether('du and top', {}, (scene) => {
   const etcdctl = async (argv: readonly string[], open: typeof openClient = openClient): Promise<string> => {
-    const { code, out, err } = await runCli([...argv, `--endpoints=${scene.cluster.endpoints.join()}`], open);
+    const { code, out, err } = await runPatiently([...argv, `--endpoints=${scene.cluster.endpoints.join()}`], open);
     expect({ code, err }).toEqual({ code: 0, err: '' });
     return out;
   };

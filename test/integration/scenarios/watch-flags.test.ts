@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { command } from '../../../src/cli/commands/watch/watch.ts';
 import { type Client, openClient } from '../../../src/client/index.ts';
 import { utf8 } from '../../support/bytes.ts';
-import { runCli } from '../../support/cli.ts';
+import { runPatiently } from '../../support/cli.ts';
 import { fakeIo } from '../../support/fake-io.ts';
 import { until } from '../../support/until.ts';
 import { describeTogether } from './harness/scenario.ts';
@@ -84,7 +84,7 @@ describeTogether('the flags of watch', {}, (scene) => {
       }
     };
     const argv = ['--endpoints', scene.cluster.endpoints[0]!, 'watch', ...line.split(' ')];
-    const ended = runCli(
+    const ended = runPatiently(
       argv,
       async (config) => {
         client = await openClient(config);
@@ -188,7 +188,7 @@ describeTogether('the flags of watch', {}, (scene) => {
     const key = newKey();
     await write(`${key}=1`, `${key}=2`);
     const line = `--endpoints=${scene.cluster.endpoints[0]} watch ${key} --initial --decode --until=exists`;
-    const { out } = await runCli(line.split(' '), (config) => openClient(config), {
+    const { out } = await runPatiently(line.split(' '), (config) => openClient(config), {
       tty: true,
       env: { NO_COLOR: '1' },
     });

@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { type Client, openClient } from '../../../src/client/index.ts';
-import { type CliRun, runCli } from '../../support/cli.ts';
+import { type CliRun, runPatiently } from '../../support/cli.ts';
 import type { FakeIoOptions } from '../../support/fake-io.ts';
 import { denied, text } from '../../support/key-store.ts';
 import type { Kit } from './harness/kit.ts';
@@ -254,7 +254,7 @@ async function tryHazard(scene: Scene, hazard: Hazard, name: WriterName) {
   let said = '';
   const etcdctl: Etcdctl = async (argv, stdin = '', runChild?) => {
     const open: typeof openClient = async (...args) => watchingWrites(await openClient(...args), prefix, kit, hazard);
-    const run = await runCli([...argv, `--endpoints=${endpoint}`], open, {
+    const run = await runPatiently([...argv, `--endpoints=${endpoint}`], open, {
       stdin,
       env: { EDITOR: 'editor', TMPDIR: directory },
       ...(runChild && { runChild }),

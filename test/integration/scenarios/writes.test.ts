@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
 import { openClient } from '../../../src/client/index.ts';
-import { runCli } from '../../support/cli.ts';
+import { runPatiently } from '../../support/cli.ts';
 import { fakeIo, type FakeIoOptions } from '../../support/fake-io.ts';
 import { until } from '../../support/until.ts';
 import { wordsOf } from '../../support/words.ts';
@@ -28,15 +28,15 @@ const countsOf = (out: string): string[] =>
     .map((line) => line.replace(/ [\d.]+ k?B,/, ''));
 
 describeTogether('top --by=writes', {}, (scene) => {
-  const run = (line: string, options?: Parameters<typeof runCli>[2]) =>
-    runCli([...wordsOf(line), `--endpoints=${scene.cluster.endpoints.join()}`], openClient, options);
+  const run = (line: string, options?: Parameters<typeof runPatiently>[2]) =>
+    runPatiently([...wordsOf(line), `--endpoints=${scene.cluster.endpoints.join()}`], openClient, options);
   const file = (): string => join(directory, `${scene.backend.series}.db`);
   const revision = async (): Promise<number> => JSON.parse((await run('get none -w json')).out).header.revision;
 
   /** Returns the output for the cluster, after checking that the output for the last snapshot is the same. */
   async function top(flags: string, options?: FakeIoOptions): Promise<string> {
     const live = await run(`top ${flags}`, options);
-    const stored = await runCli(['top', ...wordsOf(flags), `--snapshot=${file()}`], undefined, options);
+    const stored = await runPatiently(['top', ...wordsOf(flags), `--snapshot=${file()}`], undefined, options);
     expect([live.code, stored.code, stored.out]).toEqual([0, 0, live.out]);
     return live.out;
   }

@@ -1,8 +1,9 @@
 /** Runs before each test file. */
 import { mkdtempSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { afterAll, afterEach } from 'vitest';
+import { afterAll, afterEach, beforeEach } from 'vitest';
 import { cleanups } from '../cleanups.ts';
+import { stderrOfChildren } from '../run.ts';
 import { confine, refusedAddresses } from './confine.ts';
 
 confine();
@@ -15,6 +16,14 @@ function reportRefused(): void {
   if (addresses.length > 0)
     throw new Error(`The test has tried to connect to ${addresses.join(', ')}, where the host's etcd may listen.`);
 }
+
+beforeEach(({ onTestFailed }) => {
+  stderrOfChildren.length = 0;
+  onTestFailed(({ task }) => {
+    const [error] = task.result?.errors ?? [];
+    if (error) error.message += stderrOfChildren.map((text) => `\n\nstderr of ${text}`).join('');
+  });
+});
 
 afterEach(reportRefused);
 afterAll(reportRefused);

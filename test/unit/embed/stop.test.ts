@@ -43,8 +43,8 @@ it.each(['system', 'virtual'] as const)(
     expect(waiting.size).toBe(before.length);
     await cluster.stop();
     const all = Promise.all([...before, ...begin('after')]);
-    await Promise.race([all, new Promise((resolve) => setTimeout(resolve, 4_000))]);
-    expect([...waiting]).toEqual([]);
+    await expect.poll(() => [...waiting]).toEqual([]);
+    await all;
     expect(cluster.members.some(({ isRunning }) => isRunning)).toBe(false);
   },
 );

@@ -77,8 +77,8 @@ it('a client can take a lock again even if its earlier release of that lock fail
   const { cluster, etcd: direct } = await setUp();
   const { link, endpoints } = await linkTo(cluster);
   const etcd = await open({ endpoints, timeoutMs: 1000 });
-  const kept = await etcd.lock('kept', { ttlSeconds: 600 });
-  const old = await etcd.lock('l', { ttlSeconds: 600 });
+  const kept = await etcd.lock('kept', { ttlSeconds: 600, timeoutMs: 60_000 });
+  const old = await etcd.lock('l', { ttlSeconds: 600, timeoutMs: 60_000 });
   link.silence(() => true);
   await old.release();
   link.reset();

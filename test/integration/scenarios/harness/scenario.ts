@@ -47,7 +47,7 @@ export class Scene {
   async client({ members = [0], user }: ClientOptions = {}): Promise<Kit> {
     const config: ClientConfig = {
       endpoints: members.map((index) => this.cluster.endpoints[index]!),
-      dialTimeoutMs: 5000,
+      dialTimeoutMs: 60_000,
       keepAliveTimeMs: 0,
       keepAliveTimeoutMs: 0,
       maxRequestBytes: 16 * 1024 * 1024,

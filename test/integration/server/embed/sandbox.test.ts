@@ -1,10 +1,8 @@
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { run as runProcess, shellQuote } from '../../../support/run.ts';
+import { PATIENT_ENV, run as runProcess, shellQuote } from '../../../support/run.ts';
 import { needs } from '../../../support/skipped.ts';
 
 const scratch = mkdtempSync(join(tmpdir(), 'sandbox-test-'));
@@ -12,14 +10,11 @@ afterAll(() => rmSync(scratch, { recursive: true, force: true }));
 
 describe('etcdctl sandbox, as a process', () => {
   async function run(...args: readonly string[]): Promise<{ code: unknown; out: string }> {
-    const child = spawn(process.execPath, ['bin/etcdctl.js', 'sandbox', ...args], {
-      stdio: ['ignore', 'pipe', 'ignore'],
-      env: { ...process.env, TMPDIR: scratch, ETCDCTL_CERT: '/of/another/cluster.crt' },
+    const { exitCode, stdout } = await runProcess({
+      argv: [process.execPath, 'bin/etcdctl.js', 'sandbox', ...args],
+      env: { ...process.env, ...PATIENT_ENV, TMPDIR: scratch, ETCDCTL_CERT: '/of/another/cluster.crt' },
     });
-    let out = '';
-    child.stdout.on('data', (chunk: Buffer) => (out += chunk.toString()));
-    const [code] = await once(child, 'close');
-    return { code, out };
+    return { code: exitCode, out: stdout.toString() };
   }
 
   it("`sandbox` runs a command against a new cluster, and exits with the command's exit code", async () => {
@@ -62,7 +57,7 @@ describe('the command of a sandbox', () => {
   async function inSandbox(words: readonly string[], TMPDIR = temporary, env = {}) {
     const { exitCode, stdout, stderr } = await runProcess({
       argv: [process.execPath, 'bin/etcdctl.js', 'sandbox', ...words],
-      env: { PATH: installed, TMPDIR, ...env },
+      env: { PATH: installed, TMPDIR, ...PATIENT_ENV, ...env },
     });
     expect(readdirSync(temporary)).toEqual([]);
     return { exitCode, out: stdout.toString(), err: stderr.toString() };

@@ -112,7 +112,8 @@ describe('--save-first', () => {
 
   it('rollback compacts a full database only with --free-space, and only after it has saved the history', async () => {
     const { cluster, etcd, etcdctl } = await start({ quotaBytes: 1_000_000 });
-    const revision = await etcd.put('app/a', '1');
+    // This value does not fit twice, so no defragmentation makes room for it while the history has it.
+    const revision = await etcd.put('app/large', 'x'.repeat(550_000));
     await etcd.delete({ prefix: 'app/' });
     while (await etcd.put('filler', 'x'.repeat(100_000)).catch(() => false));
     const rollback = `rollback app/ --prefix --to-rev=${revision} --yes`;

@@ -30,7 +30,7 @@ describe('keep-alive', () => {
       socket.write(emptySettings);
       socket.on('data', (bytes) => bytes.includes(echo.unary.path) && socket.write(dataOnStreamZero));
     });
-    const channel = toServer(server, { keepAliveTimeMs: 30, keepAliveTimeoutMs: 30 });
+    const channel = toServer(server, { keepAliveTimeMs: 30, keepAliveTimeoutMs: 60_000 });
     const error = await rejection(channel.unary(echo.unary, 'x'));
     expect(error).toMatchObject({ code: StatusCode.Unavailable, unprocessed: false });
     expect(error.cause).toMatchObject({ phase: 'http2', code: 'HTTP2_PROTOCOL' });

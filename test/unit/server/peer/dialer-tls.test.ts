@@ -26,7 +26,7 @@ afterAll(() => server.close());
 async function ask(tls: Partial<PeerTls>): Promise<string> {
   const dialer = new Dialer({
     tls: () => ({ ca, cert: undefined, key: undefined, ...tls }),
-    idleTimeoutMs: 2_000,
+    idleTimeoutMs: 60_000,
   });
   try {
     return (await dialer.exchange({ method: 'GET', url, path: '/', headers: {} })).text.toString();

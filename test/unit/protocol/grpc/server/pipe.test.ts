@@ -59,7 +59,7 @@ describe('openPipe', () => {
     const run = (hold: string): string =>
       execFileSync(process.execPath, ['--import', 'tsx', '--input-type=module', '-e', script(hold)], {
         encoding: 'utf8',
-        stdio: ['ignore', 'pipe', 'ignore'],
+        stdio: ['ignore', 'pipe', 'pipe'],
       });
     expect(run('')).toBe('ended\n');
     expect(run('near.ref(); setTimeout(() => { console.log("held"); near.unref(); }, 50).unref();')).toBe(
