@@ -54,10 +54,10 @@ export class EtcdMember {
   }
 
   /** Starts the process. After a stop or kill, it restarts with the same data. */
-  start(): void {
+  start(moreFlags: readonly string[] = []): void {
     const { binary, directory, flags, name, launcher = [] } = this.#spec;
     const log = openSync(this.logPath, 'a', 0o600);
-    const argv = ['--name', name, '--data-dir', this.dataDirectory, ...flags];
+    const argv = ['--name', name, '--data-dir', this.dataDirectory, ...flags, ...moreFlags];
     // 3.3 lacks --log-level, and ignores the variable.
     const level = flags.some((flag) => flag.startsWith('--log-level')) ? {} : { ETCD_LOG_LEVEL: 'warn' };
     const [program = '', ...args] = tiedToTests([...launcher, binary, ...argv]);

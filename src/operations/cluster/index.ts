@@ -31,7 +31,7 @@ export { withResends } from './resend.ts';
 export { type ClusterIdentity, identifyCluster, mayBeOneCluster, shareAddress } from './same-cluster.ts';
 export { sleep } from './sleep.ts';
 export { type MemberStatus, memberStatus, quotaOf, readStatus, withAlarms, withMetrics, withSizes } from './status.ts';
-export { corruptIds, formerMemberFix } from './status-alarms.ts';
+export { corruptIds, formerMemberFix, mayAlarmOnRead } from './status-alarms.ts';
 export {
   type AnsweringMember,
   type ClusterView,

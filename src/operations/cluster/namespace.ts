@@ -1,36 +1,69 @@
 /** `etcd grpc-proxy --namespace` renames the keys of reads and writes, but not the keys of a snapshot. */
 import { OperationError } from '../../base/operation-error.ts';
 import { type CallBounds, type Client, ClientError, failedWith } from '../../client/index.ts';
-import { StatusCode } from '../../protocol/grpc/index.ts';
+import { GrpcError, StatusCode } from '../../protocol/grpc/index.ts';
 import { isTransient, requestFailure } from './failures.ts';
+import { mayAlarmOnRead } from './status-alarms.ts';
 
+const EMPTY_KEY = new Uint8Array(0);
 /** A transaction without compares never runs its failure branch, so this request reads and writes nothing. */
-const WITH_EMPTY_KEY = { failure: [{ request_range: { key: new Uint8Array(0) } }] };
+const WITH_EMPTY_KEY = { failure: [{ request_range: { key: EMPTY_KEY } }] };
+/** More than the 1.5 MiB that a proxy sends on by default, and less than the 2 MiB that we send. */
+const OVERSIZED_BYTES = 1_600_000;
+
+type Namespace = 'present' | 'absent' | ClientError;
+
+export interface ProbeOptions {
+  /** The command writes keys next, so a full member would raise its alarm anyway. */
+  readonly isWriting?: boolean | undefined;
+}
 
 /**
  * Finds out whether the endpoint puts a namespace before each key. The proxy does not report its namespace, and may look
- * like a member. But every member refuses an empty key, even before it checks permissions, and with a namespace before
- * it the key is no longer empty. This evidence does not depend on the stored keys. It needs a transaction, because in
- * other requests the proxy itself refuses an empty key.
+ * like a member. The evidence is who refuses an empty key, so it does not depend on the stored keys.
  * @returns the error of the request if it proves neither answer
  */
-export async function probeNamespace({ kv }: Client, bounds: CallBounds): Promise<'present' | 'absent' | ClientError> {
-  // Past its quota, an old member answers any transaction with a NOSPACE alarm. So ask with a read first. The proxy does
-  // not pass the code of a refusal on, and so that code proves that no proxy is in between.
-  const read = await kv.range({ key: new Uint8Array(0) }, bounds).catch(requestFailure);
+export async function probeNamespace(client: Client, bounds: CallBounds, options?: ProbeOptions): Promise<Namespace> {
+  // The proxy does not pass the code of a refusal on, and so that code proves that no proxy is in between.
+  const read = await client.kv.range({ key: EMPTY_KEY }, bounds).catch(requestFailure);
   if (read instanceof ClientError && read.code === StatusCode.InvalidArgument && failedWith(read, 'empty-key'))
     return 'absent';
+  if (options?.isWriting || !(await mayAlarmOnRead(client, bounds))) {
+    const namespace = await probeByTransaction(client, bounds);
+    if (!(namespace instanceof ClientError && failedWith(namespace, 'no-space'))) return namespace;
+  }
+  return probeBySize(client, bounds);
+}
+
+/**
+ * Every member refuses an empty key, even before it checks permissions, and with a namespace before it the key is no
+ * longer empty. Outside a transaction, a proxy with a namespace refuses an empty key itself.
+ */
+async function probeByTransaction({ kv }: Client, bounds: CallBounds): Promise<Namespace> {
   const answer = await kv.txn(WITH_EMPTY_KEY, bounds).catch(requestFailure);
   if (!(answer instanceof ClientError) || failedWith(answer, 'permission-denied')) return 'present';
   return failedWith(answer, 'empty-key') ? 'absent' : answer;
 }
 
 /**
+ * A proxy with a namespace refuses an empty key before it notices that the read is too large to send on. This evidence is
+ * weaker than a transaction's. It speaks only of the first proxy of a chain, and a proxy without a namespace looks like a
+ * proxy with a namespace if its limit and the member's limit have both been raised.
+ */
+async function probeBySize({ kv }: Client, bounds: CallBounds): Promise<Namespace> {
+  const request = { key: EMPTY_KEY, range_end: new Uint8Array(OVERSIZED_BYTES) };
+  const answer = await kv.range(request, bounds).catch(requestFailure);
+  if (!(answer instanceof ClientError) || failedWith(answer, 'empty-key')) return 'present';
+  const isOwnLimit = answer.cause instanceof GrpcError && answer.cause.unprocessed;
+  return failedWith(answer, 'send-limit') && !isOwnLimit ? 'absent' : answer;
+}
+
+/**
  * Requires proof that the keys have the same names at the endpoint as in a snapshot.
  * @throws OperationError `unfit-snapshot`; ClientError
  */
-export async function requireSnapshotNames(client: Client, bounds: CallBounds): Promise<void> {
-  const namespace = await probeNamespace(client, bounds);
+export async function requireSnapshotNames(client: Client, bounds: CallBounds, options?: ProbeOptions): Promise<void> {
+  const namespace = await probeNamespace(client, bounds, options);
   if (namespace === 'absent') return;
   if (namespace !== 'present' && isTransient(namespace)) throw namespace;
   const cause =

@@ -9,6 +9,7 @@ import {
   openStore,
   type Outcome,
   preflight,
+  takesReadingTxns,
   type PreflightDependencies,
   writeChanges,
   type WriteStore,
@@ -33,6 +34,8 @@ export interface ImportOptions extends LeaseOptions {
   readonly ifExists: 'fail' | 'skip' | 'replace';
   /** If `ifExists` is `fail`, still accepts keys that exist with the same content. */
   readonly resume: boolean;
+  /** The plan will not be applied, so making it must not raise an alarm. */
+  readonly dryRun?: boolean;
 }
 
 /** The number of keys for each outcome of an import. */
@@ -82,17 +85,19 @@ const entryPacking: Packing<Entry> = {
  * @throws OperationError `invalid-export`, `invalid-prefix`
  */
 export async function planImport(
-  { access, spool, onWarning, onProgress }: ImportDependencies,
+  dependencies: ImportDependencies,
   input: AsyncIterable<readonly Entry[]>,
   options: ImportOptions,
 ): Promise<ImportPlan> {
+  const { access, spool, onWarning, onProgress } = dependencies;
   const { all, hasLocks, hasLeaseIds, hasObjects, nested, renaming } = await collect(input, spool, options);
   const [first = prefixRange(options.toPrefix)] = all;
   const store = await openStore({ access, onWarning }, first.key);
   const { entries, expired, warnings } = hasLeaseIds
     ? await guardLeases(store, all, options)
     : { entries: all, expired: 0, warnings: [] };
-  const findings = await preview(store, entries, (done) => onProgress('comparing', done, entries.length));
+  const usesTxns = !options.dryRun || (await takesReadingTxns(dependencies, store));
+  const findings = await preview(store, entries, usesTxns, (done) => onProgress('comparing', done, entries.length));
   const report = reportOf(findings, options);
   const changes = changesOf(entries, findings, options);
   const refusal = refusalOf(report, options);

@@ -23,10 +23,14 @@ export type Finding =
 const isNew: Finding = { kind: 'new', modRevision: 0n };
 const isEqual: Finding = { kind: 'equal' };
 
-/** Compares all keys with the store. Returns a finding for each, in the order of the export. */
+/**
+ * Compares all keys with the store. Returns a finding for each, in the order of the export.
+ * @param usesTxns whether the keys may be read in transactions, which is faster
+ */
 export async function preview(
   store: Connection,
   entries: List<Entry>,
+  usesTxns: boolean,
   onCompared: (done: number) => void,
 ): Promise<Finding[]> {
   const { bounds } = store;
@@ -37,14 +41,16 @@ export async function preview(
   }
   const findings: Finding[] = [];
   const ttls = new LeaseTtls((ID) => lease.leaseTimeToLive({ ID }, bounds()));
+  const readTogether = (batch: readonly Entry[]): Promise<(KeyValue | undefined)[]> =>
+    kv.txn({ success: batch.map(({ key }) => ({ request_range: { key } })) }, bounds()).then(
+      ({ responses }) => responses.map((response) => response.response_range?.kvs[0]),
+      // A full etcd 3.3 refuses even a transaction that only reads.
+      (error: unknown) => (isNoSpace(error) ? readKeys(store, batch) : Promise.reject(error)),
+    );
   await sendInBatches(entries, {
     sizeOf: ({ key, value }) => key.length + value.length,
     send: async (batch) => {
-      const stored = await kv.txn({ success: batch.map(({ key }) => ({ request_range: { key } })) }, bounds()).then(
-        ({ responses }) => responses.map((response) => response.response_range?.kvs[0]),
-        // A full etcd 3.3 refuses even a transaction that only reads.
-        (error: unknown) => (isNoSpace(error) ? readKeys(store, batch) : Promise.reject(error)),
-      );
+      const stored = await (usesTxns ? readTogether(batch) : readKeys(store, batch));
       await ttls.load(stored.map((pair) => pair?.lease ?? 0n));
       findings.push(...batch.map((entry, at) => findingOf(entry, stored[at], ttls)));
       onCompared(findings.length);

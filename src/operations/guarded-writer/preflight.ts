@@ -6,7 +6,15 @@ import type { List } from '../../base/list.ts';
 import { Compare_CompareTarget, type Init, type TxnRequest } from '../../protocol/wire/index.ts';
 import { MAX_TXN_OPS, sendInBatches } from './batches.ts';
 import { type GuardedChange, requestOf, sizeOf, txnOf, writesOf } from './change.ts';
-import { alarmError, checkDemand, Demand, isNoSpace, type Space, type SpaceDependencies } from './space.ts';
+import {
+  alarmError,
+  checkDemand,
+  Demand,
+  isNoSpace,
+  type Space,
+  type SpaceDependencies,
+  takesReadingTxns,
+} from './space.ts';
 import type { Connection } from './store.ts';
 
 export interface PreflightDependencies extends SpaceDependencies {
@@ -47,6 +55,12 @@ export async function preflight(
   // The space comes first, because the probes could raise the alarm.
   const space = await checkDemand(deps, store, demand, options.isDryRun);
   for (const warning of space.warnings) deps.onWarning(warning);
+  if (options.isDryRun && changes.length > 0 && !(await takesReadingTxns(deps, store))) {
+    deps.onWarning(
+      'permissions and request sizes were not checked, because the check could raise NOSPACE on this etcd',
+    );
+    return space;
+  }
   try {
     if (changes.length <= MAX_TXN_OPS || !(await isUnrestricted(store)))
       await probePermissions(store, changes, options);

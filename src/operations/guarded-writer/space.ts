@@ -9,6 +9,7 @@ import { ClientError, failedWith } from '../../client/index.ts';
 import {
   type Inspector,
   isAnswering,
+  mayAlarmOnRead,
   type MemberStatus,
   readStatus,
   requestFailure,
@@ -146,6 +147,13 @@ export async function checkDemand(
   const isKnown = statuses.length > 0 && statuses.every(({ dbSizeQuota }) => dbSizeQuota !== undefined);
   const warning = `the quota could not be read, so it is unknown whether the database has room for ${formatSize(Math.ceil(stored))}`;
   return { roomBytes, warnings: isKnown || cost < SMALL_BYTES ? [] : [warning] };
+}
+
+/** Whether a dry run can send transactions without raising NOSPACE. */
+export async function takesReadingTxns(deps: SpaceDependencies, store: Connection): Promise<boolean> {
+  if (!(await mayAlarmOnRead(store.client, store.bounds()))) return true;
+  const { statuses } = await readStatuses(deps, store, true);
+  return statuses.length > 0 && statuses.every(({ dbSize, dbSizeQuota = 0n }) => dbSize < dbSizeQuota);
 }
 
 /**

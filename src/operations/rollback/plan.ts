@@ -27,6 +27,8 @@ export interface RollbackOptions extends VolumeOptions {
   readonly skipConflicts?: boolean;
   /** Write Kubernetes objects even if Kubernetes will delete them again. By default such a plan is refused. */
   readonly allowTerminating?: boolean;
+  /** The plan will not be applied, so making it must not raise an alarm. */
+  readonly dryRun?: boolean;
 }
 
 export interface RollbackPlan {
@@ -71,7 +73,8 @@ export async function planRollback(
 ): Promise<RollbackPlan> {
   const { range, target, dropExpiredLeases, includeLocks } = options;
   const store = await connectCurrent(access, range, signal);
-  if (target.snapshot !== undefined) await requireSnapshotNames(store.client, store.bounds());
+  if (target.snapshot !== undefined)
+    await requireSnapshotNames(store.client, store.bounds(), { isWriting: !options.dryRun });
   const unmodified = new SpooledList(changePacking, spool);
   const modified = new SpooledList(changePacking, spool);
   /** The keys that already have the target value and lack only their lease. */

@@ -7,7 +7,7 @@ import { openClient } from '../../../../src/client/index.ts';
 import { grpcProxy } from '../../../support/balancers.ts';
 import { findRelease, findReleases, lastOrEach, SERIES } from '../../../support/binaries.ts';
 import { runCli } from '../../../support/cli.ts';
-import { describeNewestEtcd } from '../../../support/describe-etcd.ts';
+import { describeNewestEtcd, describeReleases } from '../../../support/describe-etcd.ts';
 import { startCluster } from '../../../support/etcd-server.ts';
 import { wordsOf } from '../../../support/words.ts';
 
@@ -120,5 +120,35 @@ describe.each(releases)('snapshots and etcd $version', (release) => {
       await run('put /app/a saved');
       await expectOutcome(`del /app/ --prefix --save-first=${newFile()}`, '');
     });
+  });
+});
+
+describeReleases([findRelease('3.3') ?? []].flat(), 'past the quota of etcd', (release) => {
+  it.each([
+    ['a member', undefined],
+    ['a proxy', []],
+    ['a proxy with a namespace', ['--namespace=/team']],
+  ])('no read and no dry run raises NOSPACE through %s', async (route, flags) => {
+    const cluster = await startCluster({ release });
+    onTestFinished(() => cluster.stop());
+    const member = `http://${cluster.endpoints[0]}`;
+    const [direct, file] = [runningAt(member), newFile()];
+    for (const key of ['/app/a', '/team/app/a']) await direct(`put ${key}`, 'x'.repeat(900_000));
+    await direct(`snapshot save ${file}`);
+    await cluster.members[0]!.kill();
+    cluster.members[0]!.start(['--quota-backend-bytes=1000000']);
+    await cluster.waitHealthy(0);
+    const proxy = flags && (await grpcProxy(release.etcd, ...flags)([member]));
+    onTestFinished(() => proxy?.close());
+    const run = runningAt(proxy?.url ?? member);
+    const outcome = route.includes('namespace') ? REFUSED : { code: 0 };
+    expect(await run(`rollback /app/ --prefix --from=${file} --dry-run`)).toMatchObject(outcome);
+    for (const line of ['du --history', 'history /app/a', 'top --by=writes', 'del /app/* --glob --dry-run'])
+      expect(await run(line), line).toMatchObject({ code: 0 });
+    // These dry runs may say that the keys do not fit.
+    for (const line of ['import --dry-run', 'cp /app/a /app/b --dry-run', 'mv /app/a /app/b --dry-run'])
+      expect((await run(line, '/app/c: v')).err, line).toMatch(/no space for the keys|were not checked/);
+    expect((await direct('alarm list')).out).toBe('');
+    expect(await run(`del /app/ --prefix --save-first=${newFile()}`)).toMatchObject(outcome);
   });
 });
