@@ -84,11 +84,13 @@ export async function watchUntil(
   if (last && new Goal(flags).reachedBy(last)) {
     // With --initial, exit code 0 also says that the output has the state of all keys.
     if (flags.initial) throw new CliError(ExitCode.Error, `not all keys have arrived after ${formatMs(timeout)}`);
-    // The read shows the event of one key. It cannot tell which keys of a range were deleted.
-    if (isBehind || (until === 'delete' && spec.rangeEnd?.length)) {
+    // The read shows the event of one key. It cannot tell a command which keys of a range were deleted.
+    const lacksEvents = until === 'delete' && Boolean(spec.rangeEnd?.length);
+    if (isBehind || (lacksEvents && handling.exec.length > 0)) {
       const state = `--until=${until} is reached`;
       throw new CliError(ExitCode.Error, `${state}, but not all events were handled after ${formatMs(timeout)}`);
     }
+    if (lacksEvents) return;
     return follow(context, [batchOf(last.header, [last.standIn ?? absenceOf(spec, last.header)])], handling);
   }
   throw new CliError(

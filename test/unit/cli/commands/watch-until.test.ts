@@ -43,8 +43,12 @@ describe('watch --until', () => {
 
   it.each([
     [[], { code: 0, out: 'DELETE\na\n\n' }],
-    [['--prefix'], { code: 1, err: 'Error: --until=delete is reached, but not all events were handled after 1s\n' }],
-  ])('after --timeout, a silent watch %j succeeds only if it can print the missed event', async (flags, result) => {
+    [['--prefix'], { code: 0, out: '', err: '' }],
+    [
+      ['--prefix', '--', 'job'],
+      { code: 1, err: expect.stringContaining('Error: --until=delete is reached, but not all events') },
+    ],
+  ])('after --timeout, a silent watch %j succeeds unless its command has missed events', async (flags, result) => {
     useFakeTimeouts();
     const answers = [{ header, kvs: [put.kv] }, { header }];
     const client = fakeClient({ kv: { range: () => answers.shift()! }, watch: { watch: stream(silent()) } });
