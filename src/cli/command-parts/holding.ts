@@ -30,6 +30,12 @@ export function causeOfLoss({ lost, overdueCause, ttlSeconds }: Session): string
   return failure === undefined ? undefined : `the lease could not be renewed: ${messageOf(failure)}`;
 }
 
+/** The exit code may not tell of a loss, so the process does not end before a slow reader has taken its warning. */
+export function awaitStderr({ io }: Context, isAwaited = true): void {
+  const pending = io.stderr.pending?.();
+  if (pending !== undefined) pending.isAwaited = isAwaited;
+}
+
 /** @param message Go's message */
 export function lossError(message: string, session: Session): CliError {
   const cause = causeOfLoss(session);

@@ -9,7 +9,7 @@ import { ExitCode } from '../errors/exit-codes.ts';
 import { bool, duration, int } from '../flags/index.ts';
 import type { ChildExit } from '../io/io.ts';
 import { hex16 } from '../printers/text.ts';
-import { causeOfLoss, giveUp, heldUntil, lossError, withSession } from '../command-parts/holding.ts';
+import { awaitStderr, causeOfLoss, giveUp, heldUntil, lossError, withSession } from '../command-parts/holding.ts';
 import { keyBytes } from '../command-parts/ranges.ts';
 import { showsRemarks } from '../io/audience.ts';
 
@@ -123,6 +123,7 @@ async function hold(context: Context, client: Client, { mutex, session, interrup
 async function runHolding(context: Context, { mutex, session, unlock }: Held, exec: readonly string[]): Promise<void> {
   const onLost = (): void => {
     context.note(`Warning: the lock was lost while the command runs: ${causeOfLoss(session) ?? 'its lease is gone'}`);
+    awaitStderr(context);
     // The command runs on, so keep other jobs out if etcd still has the lease.
     if (session.overdueCause !== undefined) void session.renewAfterLoss();
   };

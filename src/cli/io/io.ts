@@ -17,6 +17,9 @@ export interface Output {
   readonly lacksSize?: boolean | undefined;
 }
 
+/** Linux does not mix a write to a pipe with the writes of other processes, up to this size. */
+export const ATOMIC_WRITE_BYTES = 4096;
+
 /** The output of a long command that its reader has not taken yet. */
 export interface PendingOutput {
   readonly bytes: number;
@@ -24,6 +27,8 @@ export interface PendingOutput {
   readonly isFull: boolean;
   /** The warning of a watch that has to wait. */
   readonly warning: string;
+  /** If a command sets this, even a successful run waits for the reader of stderr, until a signal arrives. */
+  isAwaited: boolean;
   /** Resolves when `bytes` may have become less. */
   progress(): Promise<void>;
 }

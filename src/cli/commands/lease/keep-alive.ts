@@ -2,6 +2,7 @@ import { defineCommand } from '../../program/command.ts';
 import type { Context } from '../../program/context.ts';
 import { bool } from '../../flags/index.ts';
 import { leaseIdArgument, only } from '../../command-parts/arguments.ts';
+import { awaitStderr } from '../../command-parts/holding.ts';
 import { asBadConnection } from './failures.ts';
 
 const flags = {
@@ -17,8 +18,14 @@ interface Options {
 async function run(context: Context, { id, once }: Options): Promise<void> {
   const { lease } = await context.client();
   if (once) return context.print.leaseKeepAlive(await asBadConnection(lease.keepAliveOnce(id, context.bounds)));
-  const onOverdue = (cause: string): void => context.note(`Warning: no renewal was confirmed within the TTL: ${cause}`);
-  for await (const response of lease.keepAlive(id, { onOverdue })) context.print.leaseKeepAlive(response);
+  const onOverdue = (cause: string): void => {
+    context.note(`Warning: no renewal was confirmed within the TTL: ${cause}`);
+    awaitStderr(context);
+  };
+  for await (const response of lease.keepAlive(id, { onOverdue })) {
+    awaitStderr(context, false);
+    context.print.leaseKeepAlive(response);
+  }
   if (context.settings.format === 'simple') {
     const hex = BigInt.asUintN(64, id).toString(16).padStart(16, '0');
     context.io.stdout.write(`lease ${hex} expired or revoked.\n`);

@@ -1,7 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, it } from 'vitest';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { afterEach, beforeEach, expect, it, onTestFinished } from 'vitest';
+import { Background } from '../../../support/background.ts';
 import { describeEtcd } from '../../../support/describe-etcd.ts';
 import { type EtcdCluster, startCluster } from '../../../support/etcd-server.ts';
 import { run, type RunResult } from '../../../support/run.ts';
@@ -44,6 +46,22 @@ describeEtcd('lock as a process, on etcd', (release) => {
   ])('lock exits with the status of its command `%s`', async (script, exitCode, stderr) => {
     const result = await lock(['n', '--', 'sh', '-c', script]);
     expect([result.exitCode, result.stderr.toString()]).toEqual([exitCode, stderr]);
+  });
+
+  it.each(['its reader takes it', 'a signal arrives'])('the warning of a lost lock waits until %s', async (end) => {
+    // The loss shows at the next renewal. The job then lets far more than our usual patience pass.
+    const job = 'ETCDCTL_API=3 "$0" "$1" lease revoke "${ETCD_LOCK_KEY##*/}" && sleep 5 && echo >ended';
+    const endpoints = `--endpoints=${cluster.endpoints.join()}`;
+    const words = [endpoints, 'lock', 'n', '--ttl=6', '--', 'sh', '-c', job, release.etcdctl, endpoints];
+    const command = new Background([subject('etcdctl'), ...words], [2, 'pipe']);
+    onTestFinished(() => command.stop());
+    await until(() => command.read('ended') !== '');
+    await sleep(3000);
+    expect(command.ending).toBeNull();
+    if (end === 'a signal arrives') command.child.kill('SIGTERM');
+    else command.touch('trigger');
+    await expect.poll(() => command.ending).toBe(0);
+    if (end !== 'a signal arrives') await expect.poll(() => command.read('stderr')).toContain('the lock was lost');
   });
 
   it('lock runs its command with the lock key in the environment, no stdin, and inherited stdout and stderr', async () => {

@@ -218,17 +218,21 @@ describe('lock with a command', () => {
     client.verify();
   });
 
-  it('lock warns if the lock is lost while its command runs', async () => {
+  it('lock warns if the lock is lost while its command runs, and the warning waits for its reader', async () => {
     const lost = new AbortController();
     const client = fakeClient({ kv: free, lease: leaseStubs(lost.signal) });
-    const { code, err } = await runCli(['lock', 'jobs', 'x'], client, {
+    const pending = { bytes: 1, isFull: false, isAwaited: false, warning: '', progress: async () => undefined };
+    const io = fakeIo({
       runChild: async () => {
         lost.abort();
-        await new Promise((resolve) => setTimeout(resolve, 5));
+        await expect.poll((): string => io.err()).not.toBe('');
         return { code: 0 };
       },
     });
-    expect({ code, err }).toEqual({
+    io.stderr.pending = () => pending;
+    const { code, err } = await runCli(['lock', 'jobs', 'x'], client, { io });
+    expect({ code, err, isAwaited: pending.isAwaited }).toEqual({
+      isAwaited: true,
       code: 0,
       err: 'Warning: the lock was lost while the command runs: its lease is gone\n',
     });
