@@ -4,13 +4,13 @@ import { closeSync, mkdtempSync, openSync, readFileSync, writeFileSync } from 'n
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { attempt } from '../../src/base/index.ts';
-import { PYTHON } from './run.ts';
+import { PYTHON, showOnFailure } from './run.ts';
 import { tiedToTests } from './system.ts';
 
 /** broken-output.py describes the kinds. */
 export type Breakage = readonly [
   descriptor: 1 | 2,
-  kind: 'pipe' | 'socket' | 'terminal' | 'hangup' | 'full' | 'closed',
+  kind: 'pipe' | 'socket' | 'terminal' | 'hangup' | 'full' | 'closed' | 'shared',
 ];
 
 export class Background {
@@ -26,6 +26,7 @@ export class Background {
     const env = { PATH: process.env.PATH, ETCDCTL_API: '3' };
     this.child = spawn(program!, args, { cwd: this.directory, env, stdio: ['ignore', ...outputs], detached: true });
     outputs.forEach((output) => closeSync(output));
+    this.child.once('exit', () => showOnFailure(argv, this.read('stderr')));
   }
 
   /** The exit code or the signal, or null while the command runs. */

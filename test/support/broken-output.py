@@ -4,9 +4,11 @@ Runs a command with a broken stdout or stderr. Whatever the command gets through
 
     pipe, socket, terminal   full from the start, and read once the file TRIGGER exists
     hangup                   a terminal that goes away without a SIGHUP once the file TRIGGER exists
+    shared                   a pipe like the first, in which a second writer puts a line whenever there is room
     full                     a full disk
     closed                   a pipe without a reader
 """
+import contextlib
 import os
 import select
 import signal
@@ -29,7 +31,7 @@ else:
 
 if kind == "terminal":
     termios.tcflow(writer, termios.TCOOFF)
-if kind in ("pipe", "socket"):
+if kind in ("pipe", "shared", "socket"):
     os.set_blocking(writer, False)
     try:
         while True:
@@ -37,6 +39,7 @@ if kind in ("pipe", "socket"):
     except BlockingIOError:
         os.set_blocking(writer, True)
 
+command = os.getpid()
 # The command keeps this process's ID, so that it gets the signals of the test.
 if kind in ("full", "closed") or os.fork() != 0:
     os.dup2(writer, descriptor)
@@ -51,8 +54,19 @@ while not os.path.exists(trigger) and os.path.exists(os.path.dirname(trigger)):
     time.sleep(0.05)
 if kind == "terminal":
     termios.tcflow(writer, termios.TCOON)
-os.close(writer)
 try:
+    # The second writer is as good as any other process: it takes the first room that a read has made.
+    if kind == "shared":
+        second = os.open(f"/proc/self/fd/{writer}", os.O_WRONLY | os.O_NONBLOCK)
+        while select.select([reader], [], [], 0.5)[0] or os.getppid() == command:
+            data = os.read(reader, 4096) if select.select([reader], [], [], 0)[0] else b""
+            copy.write(data.replace(b"\0", b""))
+            if data.strip(b"\0").replace(b"second writer\n", b"") and select.select([], [second], [], 0)[1]:
+                with contextlib.suppress(BlockingIOError):
+                    os.write(second, b"second writer\n")
+            time.sleep(0.002)
+        os.close(second)
+    os.close(writer)
     while kind != "hangup" and (data := os.read(reader, 65536)):
         copy.write(data.replace(b"\0", b""))
 except OSError:

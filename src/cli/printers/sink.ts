@@ -1,3 +1,4 @@
+import { ATOMIC_WRITE_BYTES } from '../io/io.ts';
 import type { Writer } from './options.ts';
 
 const chunkBytes = 64 * 1024;
@@ -13,6 +14,8 @@ export class Sink {
   #text = '';
   #chunk: Buffer | undefined;
   #used = 0;
+  /** The part of the chunk that holds whole records, and has not been written yet. */
+  #records = { start: 0, end: 0 };
 
   constructor(out: Writer) {
     this.#out = out;
@@ -50,6 +53,18 @@ export class Sink {
     this.#used = write(this.#reserve(most), this.#used);
   }
 
+  /**
+   * Ends a record of a stream. Records are joined only into writes that are atomic, because another process may write to
+   * the same pipe.
+   */
+  endRecord(): void {
+    if (this.#text !== '') this.#encodeText();
+    if (this.#used - this.#records.start > ATOMIC_WRITE_BYTES) this.#emitRecords();
+    this.#records.end = this.#used;
+    // The next record must not be cut by the end of the chunk. Its text may reserve three times its size.
+    if (this.#used + 4 * ATOMIC_WRITE_BYTES > chunkBytes) this.#emit();
+  }
+
   /** Writes the buffered output. The sink can be used again. */
   flush(): void {
     if (this.#chunk === undefined) {
@@ -81,11 +96,20 @@ export class Sink {
     return this.#chunk;
   }
 
+  #emitRecords(): void {
+    const { start, end } = this.#records;
+    if (this.#chunk !== undefined && end > start) this.#out.write(this.#chunk.subarray(start, end));
+    this.#records.start = end;
+  }
+
   #emit(): void {
-    if (this.#chunk !== undefined && this.#used > 0) this.#out.write(this.#chunk.subarray(0, this.#used));
+    this.#emitRecords();
+    this.#records.end = this.#used;
+    this.#emitRecords();
     // Allocate a new chunk next time, because the writer may still be using this chunk.
     this.#chunk = undefined;
     this.#used = 0;
+    this.#records = { start: 0, end: 0 };
   }
 }
 

@@ -22,6 +22,7 @@ export function decodedSimplePrinter(options: PrinterOptions): Pick<Printer, Met
         for (const { type, kv, prev_kv } of events) {
           sink.text(`${eventTypeName(type)}\n`);
           for (const each of [prev_kv, kv]) if (each !== undefined) writeKv(sink, each, decode);
+          sink.endRecord();
         }
       }),
     decodedChanges: ({ events }, decode, now, isFromRead) =>

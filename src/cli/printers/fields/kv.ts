@@ -27,6 +27,7 @@ export function kvPrinter(options: PrinterOptions): Pick<Printer, Methods> {
           page.field('Type', eventTypeName(event.type));
           if (event.prev_kv !== undefined) writeKv(page, 'Prev', event.prev_kv);
           writeKv(page, '', event.kv ?? noKv);
+          page.endRecord();
         }
       }),
   };

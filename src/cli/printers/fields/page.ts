@@ -55,6 +55,11 @@ export class Page {
     this.#sink.text('\n');
   }
 
+  /** Ends an event of a watch. */
+  endRecord(): void {
+    this.#sink.endRecord();
+  }
+
   flush(): void {
     this.#sink.flush();
   }

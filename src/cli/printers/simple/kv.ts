@@ -30,6 +30,7 @@ export function kvPrinter(options: PrinterOptions): Pick<Printer, Methods> {
           sink.text(`${eventTypeName(event.type)}\n`);
           if (event.prev_kv !== undefined) writeKv(sink, event.prev_kv, hex);
           writeKv(sink, event.kv, hex);
+          sink.endRecord();
         }
       }),
   };

@@ -28,6 +28,7 @@ function start(line: string, breakage?: Breakage): Background {
     subject('etcdctl'),
     `--endpoints=${cluster.endpoints.join()}`,
     '--command-timeout=60s',
+    '--dial-timeout=60s',
     ...line.split(' '),
   ];
   const command = new Background(argv, breakage);
@@ -100,4 +101,26 @@ it('lock exits with 0 after its terminal has hung up', async () => {
   await expect.poll(() => readlinkSync(`/proc/${command.child.pid}/fd/1`)).toMatch(/deleted/);
   command.child.kill('SIGTERM');
   await expect.poll(() => command.ending).toBe(0);
+});
+
+it.each([
+  ['simple', /^PUT\nshared\/\d+\nv{700}\n/gm],
+  ['fields', /^"Type" : PUT\n(?:"(?!Value)\w+" : .*\n)+"Value" : "v{700}"\n"Lease" : 0\n/gm],
+])('the events of watch -w %s stay whole in a pipe that has a second writer', async (format, event) => {
+  const first = (await etcd.put('other', '')) + 1n;
+  await Promise.all(Array.from({ length: 300 }, (_, at) => etcd.put(`shared/${at}`, 'v'.repeat(700))));
+  const command = start(`watch shared/ --prefix --rev=${first} -w ${format} --debug`, [1, 'shared']);
+  await expect.poll(() => command.read('stderr')).toMatch(/Watch/);
+  command.touch('trigger');
+  await expect
+    .poll(
+      () =>
+        command
+          .read('stdout')
+          .replaceAll('second writer\n', '')
+          .match(/v{700}/g)?.length,
+    )
+    .toBe(300);
+  expect(command.read('stdout')).toContain('second writer');
+  expect(command.read('stdout').match(event)).toHaveLength(300);
 });

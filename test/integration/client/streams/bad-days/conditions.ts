@@ -17,6 +17,8 @@ export interface Condition {
   readonly ttlSeconds?: number;
   /** More events are written than all buffers hold, and then the history is compacted. */
   readonly compacts?: boolean;
+  /** The events are larger together than the pipe, so that most of them have to wait. */
+  readonly fillsPipe?: boolean;
   /** The jobs that end by themselves are under way at `begin`. Otherwise they start just after it. */
   readonly strikesMidway?: boolean;
   begin?(day: Day): unknown;
@@ -53,6 +55,7 @@ export const CONDITIONS: readonly Condition[] = [
       begin: hangUp,
     },
   ]),
+  { name: 'a second writer on a blocked pipe at stdout', breakage: [1, 'shared'], fillsPipe: true },
   { name: 'answers that take 45% of the TTL', begin: ({ link }) => (link.answerDelayMs = 4500) },
   { name: 'a restart', ...restart },
   { name: 'a compaction, and a blocked socket at stdout', breakage: [1, 'socket'], compacts: true, ttlSeconds: 20 },

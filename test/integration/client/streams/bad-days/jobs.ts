@@ -58,6 +58,9 @@ const hasAllEvents =
     return keys.pop() === LAST_KEY && keys.length >= EVENTS && keys.every((key, at) => key === WATCHED + at);
   };
 
+const hasWholeLines: Check = (cell, command) =>
+  hasAllEvents('stdout')(cell, command) && !/^(?!(PUT|events\/\w+|v+|second writer|)$)/m.test(command.read('stdout'));
+
 /** With a start revision, a watch that begins late misses nothing. The judge waits for the number of watches. */
 const WATCH = ['watch', WATCHED, '--prefix', '--rev=2'];
 const PATIENT = ['--dial-timeout=90s', '--command-timeout=90s'];
@@ -100,7 +103,12 @@ export const JOBS: readonly Job[] = [
     isReady: hasKey,
     during: { 'keeps its key': isRenewed },
   },
-  { name: 'watch', words: () => WATCH, isReady: () => true, after: { 'prints all events': hasAllEvents('stdout') } },
+  {
+    name: 'watch',
+    words: () => WATCH,
+    isReady: () => true,
+    after: { 'prints all events': hasAllEvents('stdout'), 'keeps its lines whole': hasWholeLines },
+  },
   {
     name: 'watch with a command',
     // The command for the first event is slow.

@@ -39,9 +39,9 @@ async function suspendMidway(command: Background): Promise<void> {
   command.child.kill('SIGSTOP');
 }
 
-async function writeEvents(scene: Scene, { compacts }: Condition): Promise<void> {
-  const value = 'v'.repeat(compacts ? 20_000 : 1);
-  for (let at = 0; at < (compacts ? 800 : EVENTS); at++) await scene.put(WATCHED + at, value);
+async function writeEvents(scene: Scene, { compacts, fillsPipe }: Condition): Promise<void> {
+  const value = 'v'.repeat(compacts ? 20_000 : 700);
+  for (let at = 0; at < (compacts || fillsPipe ? 800 : EVENTS); at++) await scene.put(WATCHED + at, value);
   await scene.put(LAST_KEY, 'v');
   if (!compacts) return;
   await sleep(5000);
