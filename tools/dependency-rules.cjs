@@ -127,7 +127,7 @@ const otherEntries = [
   '^src/base/(as-user|client-records|exposition|file-lock|go-number|go-url|log-lock|member-ids|member-urls|peer-urls|rough-duration|search-domains|suggest)\\.ts$',
   '^src/base/(background-writer|crc32c|early-sync|go-unquote|instruction|parse-json|passwords|recovery-plan)\\.ts$',
   '^src/client/(certificate-contents|discovery|foreign-pem|pages|proxies|tls|watch/(gaps|replica)|concurrency/index|inspect/index|v2/index)\\.ts$',
-  '^src/(base/(garbage|list|long-lists|merge-runs|spool|spooled-list|temporary-disk)|client/(page-failures|range-windows|read-ahead|round-trip)|offline/snapshot/read/key-groups)\\.ts$',
+  '^src/(base/(garbage|list|long-lists|merge-runs|spool|spooled-list|temporary-space)|client/(page-failures|range-windows|read-ahead|round-trip)|offline/snapshot/read/key-groups)\\.ts$',
   '^src/operations/[^/]+/index\\.ts$',
   '^src/operations/backlog/(backlog|receive-ahead)\\.ts$',
   '^src/node/(examine|facts)/index\\.ts$',
@@ -139,7 +139,7 @@ const otherEntries = [
   // The index exports only types and enum values. Codecs, JSON and errors are imported directly where they are used.
   '^src/protocol/wire/(services/)?[^/]+\\.ts$',
   // The offline commands that scripts run most often load only their own part.
-  '^src/offline/snapshot/(read/(hash-kv|position|status)|source/(database-source|digest|spool-prefix)|verify/verify)\\.ts$',
+  '^src/offline/snapshot/(read/(hash-kv|position|status)|source/(database-source|digest)|verify/verify)\\.ts$',
   // `--kube-pod` reads a pod's flags without loading the readers of a node's files.
   '^src/node/pods/container\\.ts$',
   // An embedded cluster opens clients with internal options.

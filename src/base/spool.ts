@@ -1,39 +1,42 @@
-import { join } from 'node:path';
 import { assert } from './assert.ts';
-import { nodeFiles } from './node-files.ts';
-import { type File, FileError, type FileSystem, readFully, writeFully } from './files.ts';
 import { checkLimit } from './limited-input.ts';
+import { type TemporaryFile, TemporarySpace } from './temporary-space.ts';
+
+/** The free memory is measured whenever this many further bytes have found no room in the file. */
+const MEASURED_STEP_BYTES = 1024 * 1024;
 
 export interface SpoolOptions {
-  readonly files: FileSystem;
-  /** The directory for temporary files. */
-  readonly directory: string;
+  /** Default: the space of this process's TMPDIR. */
+  readonly space?: TemporarySpace;
   /** The number of bytes that are held in memory. Further data goes to a temporary file. */
   readonly memoryBytes: number;
-  /** The number of bytes that may be held in memory if the temporary file cannot be written. Default: no limit. */
+  /** The number of bytes that may be held in memory if the file has no room. Default: only the free memory limits it. */
   readonly maxMemoryBytes?: number;
+  /** The producer waits while the spool `isFull`, so `push` refuses nothing. */
+  readonly producerWaits?: boolean;
 }
 
 interface Extent {
-  readonly file: File;
+  readonly file: TemporaryFile;
   readonly position: number;
   readonly length: number;
 }
 
-/**
- * A queue of chunks that overflows into a temporary file. The file has mode 0600 and is unlinked before the first write,
- * so that not even a killed process leaves data behind. If it cannot be written, the chunks stay in memory.
- */
+/** A queue of chunks that overflows into a temporary file. If the file has no room, the chunks stay in memory. */
 export class Spool {
   readonly #options: SpoolOptions;
+  readonly #space: TemporarySpace;
   #chunks: (Uint8Array | Extent)[] = [];
   #heldBytes = 0;
-  #file: File | undefined;
-  #fileBytes = 0;
+  #file: TemporaryFile | undefined;
   #canSpill = true;
+  #unmeasuredBytes = 0;
+  /** The number of held bytes at which the memory was found to be short. */
+  #shortAtBytes = Infinity;
 
   constructor(options: SpoolOptions) {
     this.#options = options;
+    this.#space = options.space ?? new TemporarySpace();
   }
 
   /** The number of chunks. */
@@ -41,28 +44,32 @@ export class Spool {
     return this.#chunks.length;
   }
 
+  /** Whether neither the file nor the memory should take more. An empty spool is never full. */
+  get isFull(): boolean {
+    return this.#heldBytes >= this.#shortAtBytes || this.#heldBytes > (this.#options.maxMemoryBytes ?? Infinity);
+  }
+
   /**
    * @returns whether the spool keeps the chunk in memory. In that case, the caller must not modify it afterwards.
-   * @throws InputLimitError
+   * @throws InputLimitError, TemporaryFileError
    */
   push(chunk: Uint8Array): boolean {
-    const isFull = this.#heldBytes + chunk.length > this.#options.memoryBytes;
-    const extent = isFull && this.#canSpill ? this.#spill(chunk) : undefined;
+    const overflows = this.#heldBytes + chunk.length > this.#options.memoryBytes;
+    const extent = overflows && this.#canSpill ? this.#spill(chunk) : undefined;
     if (extent === undefined) this.#heldBytes += chunk.length;
-    const { maxMemoryBytes: maxBytes = Infinity, directory } = this.#options;
-    checkLimit(this.#heldBytes, { name: `the input that cannot be written to ${directory} (TMPDIR)`, maxBytes });
+    if (extent === undefined && overflows) this.#checkMemory(chunk.length);
     this.#chunks.push(extent ?? chunk);
     return extent === undefined;
   }
 
-  /** Removes the oldest chunk and returns it. @throws FileError */
+  /** Removes the oldest chunk and returns it. @throws TemporaryFileError */
   shift(): Uint8Array | undefined {
     const chunk = this.#chunks.shift();
     if (chunk instanceof Uint8Array) this.#heldBytes -= chunk.length;
     return chunk && load(chunk);
   }
 
-  /** Returns a chunk, or a part of it, without removing it. @throws FileError */
+  /** Returns a chunk, or a part of it, without removing it. @throws TemporaryFileError */
   read(index: number, start = 0, end?: number): Uint8Array {
     const chunk = this.#chunks[index];
     assert(chunk !== undefined, 'the spool is open and has the chunk');
@@ -72,37 +79,40 @@ export class Spool {
 
   close(): void {
     this.#chunks = [];
+    this.#heldBytes = 0;
     this.#canSpill = false;
     this.#file?.close();
     this.#file = undefined;
   }
 
   #spill(chunk: Uint8Array): Extent | undefined {
-    const { files, directory } = this.#options;
-    try {
-      if (this.#file === undefined) {
-        this.#file = files.open(join(directory, `etcdctl-${crypto.randomUUID()}`), 'create');
-        files.remove(this.#file.path);
-      }
-      const position = this.#fileBytes;
-      writeFully(this.#file, chunk, position);
-      this.#fileBytes += chunk.length;
-      return { file: this.#file, position, length: chunk.length };
-    } catch (error) {
-      if (!(error instanceof FileError)) throw error;
-      this.#canSpill = false;
-      return undefined;
+    const file = (this.#file ??= this.#space.create());
+    if (file?.append(chunk)) return { file, position: file.size - chunk.length, length: chunk.length };
+    this.#canSpill = false;
+    return undefined;
+  }
+
+  #checkMemory(newBytes: number): void {
+    this.#unmeasuredBytes += newBytes;
+    if (this.#unmeasuredBytes >= MEASURED_STEP_BYTES) {
+      this.#unmeasuredBytes = 0;
+      const isShort = this.#space.isMemoryShort(this.#heldBytes);
+      this.#shortAtBytes = isShort ? Math.min(this.#shortAtBytes, this.#heldBytes) : Infinity;
     }
+    const { maxMemoryBytes: maxBytes = Infinity, producerWaits } = this.#options;
+    if (producerWaits || !this.isFull) return;
+    const name = `the input that cannot be written to ${this.#space.directory} (TMPDIR)`;
+    checkLimit(this.#heldBytes, { name, maxBytes });
+    throw this.#space.noRoomError();
   }
 }
 
 /** A spool that never uses a file, for callers with little data. It need not be closed. */
-export const memorySpool = (): Spool => new Spool({ files: nodeFiles, directory: '', memoryBytes: Infinity });
+export const memorySpool = (): Spool => new Spool({ memoryBytes: Infinity });
 
 function load(chunk: Uint8Array | Extent): Uint8Array {
   if (chunk instanceof Uint8Array) return chunk;
-  const { file, position, length } = chunk;
-  const bytes = new Uint8Array(length);
-  if (readFully(file, bytes, position) < length) throw new FileError('read', file.path, 'EIO', 'unexpected EOF');
+  const bytes = new Uint8Array(chunk.length);
+  chunk.file.read(bytes, chunk.position);
   return bytes;
 }

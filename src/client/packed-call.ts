@@ -22,7 +22,7 @@ export async function callPackedRange(
   const latest: { large?: LargeResponse | undefined } = {};
   const divert = (bytes: number) => {
     latest.large?.discard();
-    latest.large = bytes > maxMemoryBytes ? new LargeResponse(bytes) : undefined;
+    latest.large = bytes > maxMemoryBytes ? new LargeResponse() : undefined;
     return latest.large?.push;
   };
   try {
@@ -43,9 +43,9 @@ class LargeResponse {
   readonly #loading: Promise<RangeCollector>;
   #collector: RangeCollector | undefined;
 
-  constructor(bytes: number) {
-    this.#loading = import('./spooled-range.ts').then(({ RangeCollector, spoolFor }) => {
-      this.#collector = new RangeCollector(spoolFor(bytes));
+  constructor() {
+    this.#loading = import('./spooled-range.ts').then(({ RangeCollector }) => {
+      this.#collector = new RangeCollector();
       for (const chunk of this.#early.splice(0)) this.#collector.push(chunk);
       return this.#collector;
     });

@@ -4,15 +4,16 @@ import { type PackedKeyValues, packedRange } from '../protocol/wire/packed-range
 
 /**
  * Fetches and buffers pages as fast as the server sends them, even if the consumer is slow. Otherwise the revision that
- * is being read could be compacted before the last page. If a request fails, the buffered pages are yielded first, and
+ * is being read could be compacted before the last page. It waits only if the disk and the memory are used up.
+ * If a request fails, the buffered pages are yielded first, and
  * then the error is thrown.
  */
 export async function* readAhead(
   pages: AsyncIterable<PackedKeyValues>,
   options: SpoolOptions,
 ): AsyncGenerator<PackedKeyValues, undefined> {
-  const spool = new Spool(options);
-  const state: { isDone: boolean; wake?: () => void } = { isDone: false };
+  const spool = new Spool({ ...options, producerWaits: true });
+  const state: { isDone: boolean; wake?: () => void; resume?: () => void } = { isDone: false };
   const fetchAll = async (): Promise<void> => {
     try {
       for await (const page of pages) {
@@ -20,6 +21,7 @@ export async function* readAhead(
         const [first, ...others] = page.encoded();
         spool.push(first && others.length === 0 ? first : concatBytes(page.encoded()));
         state.wake?.();
+        while (spool.isFull) await new Promise<void>((resolve) => void (state.resume = resolve));
       }
     } finally {
       state.isDone = true;
@@ -32,6 +34,7 @@ export async function* readAhead(
   try {
     for (;;) {
       const page = spool.shift();
+      state.resume?.();
       if (page !== undefined) yield packedRange.decode(page).kvs;
       else if (state.isDone) break;
       else await new Promise<void>((resolve) => void (state.wake = resolve));
@@ -40,5 +43,6 @@ export async function* readAhead(
   } finally {
     state.isDone = true;
     spool.close();
+    state.resume?.();
   }
 }

@@ -1,8 +1,5 @@
 /** Keeps a very large range response in a temporary file, cut into parts that can be decoded separately. */
-import { tmpdir } from 'node:os';
-import { nodeFiles } from '../base/index.ts';
-import { memorySpool, Spool } from '../base/spool.ts';
-import { roomIn } from '../base/temporary-disk.ts';
+import { Spool } from '../base/spool.ts';
 import { StatusCode } from '../protocol/grpc/index.ts';
 import type { KeyValueReader } from '../protocol/wire/key-value-reader.ts';
 import { completeFieldsLength, PackedKeyValues, type PackedRange, packedRange } from '../protocol/wire/packed-range.ts';
@@ -13,13 +10,6 @@ const PART_BYTES = 1024 * 1024;
 /** Closes the files of responses that nobody reads, such as a page that was requested ahead. */
 const abandoned = new FinalizationRegistry<Spool>((spool) => spool.close());
 
-/** The response stays in memory if it would fill the disk, because a member may have its data there. */
-export function spoolFor(responseBytes: number): Spool {
-  const directory = tmpdir();
-  const hasRoom = (roomIn(directory)?.bytes ?? 0) >= responseBytes;
-  return hasRoom ? new Spool({ files: nodeFiles, directory, memoryBytes: 0 }) : memorySpool();
-}
-
 /** Takes the bytes of an encoded RangeResponse. Any sequence of its complete fields is a valid message too. */
 export class RangeCollector {
   readonly #spool: Spool;
@@ -28,7 +18,7 @@ export class RangeCollector {
   #buffer: Buffer;
   #filled = 0;
 
-  constructor(spool: Spool, partBytes = PART_BYTES) {
+  constructor(spool = new Spool({ memoryBytes: 0, producerWaits: true }), partBytes = PART_BYTES) {
     this.#spool = spool;
     this.#kvs = new SpooledKeyValues(spool);
     this.#buffer = Buffer.allocUnsafe(partBytes);

@@ -1,4 +1,3 @@
-import { tmpdir } from 'node:os';
 import { inputLimits, limited, nodeFiles } from '../base/index.ts';
 
 import { EntryReader } from './entries.ts';
@@ -32,7 +31,6 @@ export async function readLog(
   let gap: EtcdLog['gap'];
   const unpacking = {
     files: nodeFiles,
-    temporaryDirectory: tmpdir(),
     signal,
     limit: inputLimits.log,
     onDamage: () => {

@@ -1,5 +1,3 @@
-import { tmpdir } from 'node:os';
-import { nodeFiles } from '../base/index.ts';
 import { untilAnswered } from '../client/concurrency/index.ts';
 import { within } from '../client/index.ts';
 import { type KeyPages, type PagesRequest, readPages } from '../client/pages.ts';
@@ -79,7 +77,7 @@ export type Pages = KeyPages<PackedKeyValues>;
  * page.
  */
 export const prefetched = (pages: AsyncIterable<PackedKeyValues>): AsyncIterable<PackedKeyValues> =>
-  readAhead(pages, { files: nodeFiles, directory: tmpdir(), memoryBytes: READ_AHEAD_MEMORY_BYTES });
+  readAhead(pages, { memoryBytes: READ_AHEAD_MEMORY_BYTES });
 
 const sendPage = (connection: Connection, page: Init<RangeRequest>, options: CallOptions): Promise<PackedRange> =>
   connection.send({ method: 'KV/Range', key: page.key }, options, ({ kv }, bounds) => kv.packedRange(page, bounds));

@@ -34,6 +34,8 @@ export interface ClusterOptions {
   readonly jwt?: boolean;
   readonly quotaBytes?: number;
   readonly flags?: readonly string[];
+  /** A command that executes etcd in its own place, such as unshare. */
+  readonly launcher?: readonly string[];
 }
 
 const START_ATTEMPTS = 3;
@@ -133,6 +135,7 @@ export class EtcdCluster {
       binary: release.etcd,
       name,
       directory: this.directory,
+      launcher: this.options.launcher ?? [],
       flags: [
         `--listen-peer-urls=${peerUrl(index)}`,
         `--initial-advertise-peer-urls=${peerUrl(index)}`,

@@ -18,7 +18,7 @@ import {
   opPut,
 } from '../unit/server/mvcc/harness.ts';
 import { type FakeClient, fakeClient, stream } from './fake-client.ts';
-import { MemoryFiles } from './memory-files.ts';
+import { MadeUpMachine } from './temporary-space.ts';
 
 export { bytes, text };
 
@@ -26,7 +26,7 @@ export const rpcError = (message: string, code: number): ClientError => new Clie
 export const unavailable = (): ClientError => rpcError('etcdserver: no leader', 14);
 export const denied = (): ClientError => rpcError('etcdserver: permission denied', 7);
 
-export const memorySpool = (memoryBytes = 1e6) => ({ files: new MemoryFiles(), directory: '/', memoryBytes });
+export const memorySpool = (memoryBytes = 1e6) => ({ space: new MadeUpMachine().space, memoryBytes });
 
 /** The reason, message and details of an operation's failure. */
 export async function refusalOf(running: Promise<unknown>): Promise<string[]> {

@@ -5,7 +5,8 @@ import { CliError } from '../errors/errors.ts';
 import { ExitCode } from '../errors/exit-codes.ts';
 import { withLongWork } from '../io/long-work.ts';
 import type { Context } from '../program/context.ts';
-import { orInterrupted, temporaryDirectory } from './interruptible.ts';
+import { orInterrupted } from './interruptible.ts';
+import { temporarySpace } from '../io/spooled-output.ts';
 import { lockTimeoutMs } from './lock-flags.ts';
 
 export interface BackupCheckOptions {
@@ -30,7 +31,7 @@ export async function runBackupCheck(
         ...options,
         files: nodeFiles,
         clock: systemClock,
-        temporaryDirectory: temporaryDirectory(io),
+        temporarySpace: temporarySpace(io),
         lockTimeoutMs: lockTimeoutMs(timeout),
         signal,
         onProgress: ({ doneBytes, totalBytes }) => bar.update(doneBytes, totalBytes),

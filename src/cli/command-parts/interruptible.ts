@@ -1,10 +1,6 @@
 /** What a command needs to work on files until it is interrupted. */
-import { tmpdir } from 'node:os';
 import { SilentExit } from '../errors/errors.ts';
 import { interruptExitCode } from '../errors/exit-codes.ts';
-import type { Io } from '../io/io.ts';
-
-export const temporaryDirectory = ({ env }: Io): string => env['TMPDIR'] || tmpdir();
 
 /** Runs `work`. If it fails after an interrupt, the command ends with the exit code of the signal. */
 export async function orInterrupted<T>(signal: AbortSignal, work: () => Promise<T>): Promise<T> {

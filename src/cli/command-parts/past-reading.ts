@@ -2,28 +2,15 @@
 import { once } from 'node:events';
 import { formatSize, messageOf } from '../../base/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
-import type { SpoolOptions } from '../../base/spool.ts';
-import {
-  type CostlyWatch,
-  type PastResources,
-  TemporarySnapshots,
-  gentleFiles,
-} from '../../operations/history/index.ts';
+import { type CostlyWatch, type PastResources, TemporarySnapshots } from '../../operations/history/index.ts';
 import { confirm } from '../io/confirm.ts';
 import type { Io } from '../io/io.ts';
 import { type LongWork, withLongWork } from '../io/long-work.ts';
-import { spoolOptions } from '../io/spooled-output.ts';
+import { temporarySpace } from '../io/spooled-output.ts';
 import type { Context } from '../program/context.ts';
-import { temporaryDirectory } from './interruptible.ts';
-
-/** It is on a disk even on the systems whose /tmp is in memory. */
-const LARGE_TEMPORARY_DIRECTORY = '/var/tmp';
 
 export const temporarySnapshots = (io: Io, onProgress: (done: number, total: number) => void): TemporarySnapshots =>
-  new TemporarySnapshots({
-    directories: [temporaryDirectory(io), ...(io.env['TMPDIR'] ? [] : [LARGE_TEMPORARY_DIRECTORY])],
-    onProgress,
-  });
+  new TemporarySnapshots({ space: temporarySpace(io), onProgress });
 
 interface Options {
   /** Is shown while the work lasts, for a command that has no progress bar of its own. */
@@ -92,9 +79,3 @@ function remedyText({ obstacle }: CostlyWatch): string | undefined {
   if (obstacle.kind === 'denied') return 'run the command as a user with the role root';
   return obstacle.kind === 'no-room' ? 'set TMPDIR to a writable directory with room for the snapshot' : undefined;
 }
-
-/** Options for a spool that may grow as large as the history. */
-export const gentleSpoolOptions = (io: Io): SpoolOptions => ({
-  ...spoolOptions(io),
-  files: gentleFiles,
-});

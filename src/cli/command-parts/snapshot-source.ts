@@ -6,7 +6,8 @@ import { ExitCode } from '../errors/exit-codes.ts';
 import type { Io } from '../io/io.ts';
 import { pipeAt } from '../process/pipes.ts';
 import { chooseBackup } from './backup-folder.ts';
-import { orInterrupted, temporaryDirectory } from './interruptible.ts';
+import { orInterrupted } from './interruptible.ts';
+import { temporarySpace } from '../io/spooled-output.ts';
 import { lockTimeoutMs } from './lock-flags.ts';
 
 /** The database that a command reads. */
@@ -69,7 +70,7 @@ export async function withSource<T>(
     const source = await withDamageHint(path, () =>
       openSource(snapshotSource(io, path), {
         lockTimeoutMs: lockTimeoutMs(timeout),
-        temporaryDirectory: temporaryDirectory(io),
+        temporarySpace: temporarySpace(io),
         signal,
       }),
     );

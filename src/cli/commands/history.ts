@@ -20,7 +20,8 @@ import { badArgs } from '../errors/errors.ts';
 import { bool, int64, uint } from '../flags/index.ts';
 import { isPersonAtShell } from '../io/audience.ts';
 import { progressBar } from '../io/progress.ts';
-import { gentleSpoolOptions, withPast } from '../command-parts/past-reading.ts';
+import { spoolOptions } from '../io/spooled-output.ts';
+import { withPast } from '../command-parts/past-reading.ts';
 import { isDocument } from '../connection/index.ts';
 import { hintAtWildcard } from '../command-parts/argument-hints.ts';
 import { printLines } from '../command-parts/print-lines.ts';
@@ -70,7 +71,7 @@ interface Found extends KeyHistory {
 }
 
 function run(context: Context, options: Options & Origin): Promise<void> {
-  const spool = new Spool(gentleSpoolOptions(context.io));
+  const spool = new Spool(spoolOptions(context.io));
   return printHistory(context, { ...options, spool }).finally(() => spool.close());
 }
 

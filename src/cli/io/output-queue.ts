@@ -1,19 +1,24 @@
 import type { Backlog } from '../../operations/backlog/backlog.ts';
 import type { PendingOutput } from './io.ts';
-import { takeJoined } from './spooled-output.ts';
 
-/** Small chunks are combined into writes of about this size, because each write has to wait for the event loop. */
-const WRITE_BYTES = 256 * 1024;
+/** The queue lets other work run after it has written this much without waiting. */
+const BURST_BYTES = 256 * 1024;
 
 /** A pipe, a socket or a terminal. Both methods may write fewer bytes than they get, and return their number. */
 export interface Sink {
+  /** The size up to which the system does not mix a write with the writes of another process. */
+  readonly atomicBytes: number;
   /** Returns 0 if the write would have to wait. */
   tryWrite(bytes: Uint8Array): number;
   write(bytes: Uint8Array): Promise<number>;
 }
 
-/** Writes in order, and never blocks. Output that the reader does not take at once waits in a backlog. */
+/**
+ * Writes in order, and never blocks. Output that the reader does not take at once waits in a backlog. Another process may
+ * write to the same pipe, so a chunk that could be written atomically is never torn by joining it with other chunks.
+ */
 export class OutputQueue implements PendingOutput {
+  isAwaited = false;
   readonly #sink: Sink;
   readonly #backlog: Backlog;
   readonly #onFailure: (error: unknown) => void;
@@ -43,6 +48,7 @@ export class OutputQueue implements PendingOutput {
 
   /** Copies what it cannot write at once, so the caller may reuse the bytes. @throws the errors of `Sink.tryWrite` */
   write(bytes: Uint8Array): void {
+    if (bytes.length === 0) return;
     if (this.bytes > 0) return this.#backlog.push(Buffer.from(bytes));
     const written = this.#sink.tryWrite(bytes);
     if (written === bytes.length) return;
@@ -74,8 +80,11 @@ export class OutputQueue implements PendingOutput {
   async #drain(): Promise<void> {
     try {
       while (this.#current.length > 0) {
-        const rest = this.#current.subarray(await this.#sink.write(this.#current));
-        this.#current = rest.length > 0 ? rest : takeJoined(this.#backlog, WRITE_BYTES);
+        let written = await this.#sink.write(this.#current);
+        for (let burst = 0; written > 0; burst += written) {
+          this.#advance(written);
+          written = this.#current.length > 0 && burst < BURST_BYTES ? this.#sink.tryWrite(this.#current) : 0;
+        }
         this.#progressAtMs = performance.now();
         this.#wake();
       }
@@ -85,6 +94,11 @@ export class OutputQueue implements PendingOutput {
       this.#onFailure(error);
       this.#wake();
     }
+  }
+
+  #advance(written: number): void {
+    const rest = this.#current.subarray(written);
+    this.#current = rest.length > 0 ? rest : this.#backlog.shiftJoined(this.#sink.atomicBytes);
   }
 
   #wake(): void {

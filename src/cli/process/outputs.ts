@@ -3,7 +3,7 @@
  * about other work fails, that work goes on. Everything on stderr is such a report.
  */
 import { closeSync, fstatSync, write, writeSync } from 'node:fs';
-import { attempt, builtins, fileError, messageOf } from '../../base/index.ts';
+import { attempt, builtins, FileError, fileError, messageOf } from '../../base/index.ts';
 import { ExitCode, interruptExitCode } from '../errors/exit-codes.ts';
 import type { Output, OutputUse } from '../io/io.ts';
 import type { QueuedOutputs } from './queued-outputs.ts';
@@ -184,7 +184,8 @@ function fatalError(descriptor: 1 | 2, error: unknown): unknown {
   // write warnings where Go's tools are silent.
   if (descriptor === 2 || code === 'EBADF') return undefined;
   if (code === 'EPIPE' || code === 'EOF') exitProcess(pipeClosedExitCode);
-  const failure = fileError('write', '/dev/stdout', error);
+  // The queue reports here too if it cannot read its temporary file.
+  const failure = error instanceof FileError ? error : fileError('write', '/dev/stdout', error);
   if (!isReport) return failure;
   if (!hasLostReport) writeChunk(2, `Warning: the output is incomplete: ${failure.message}\n`);
   hasLostReport = true;

@@ -2,12 +2,15 @@
 import { constants, fstatSync, openSync, type Stats, write, writeSync } from 'node:fs';
 import { attempt } from '../../base/index.ts';
 import { Backlog, BacklogSpace } from '../../operations/backlog/backlog.ts';
+import { ATOMIC_WRITE_BYTES } from '../io/io.ts';
 import { OutputQueue, type Sink } from '../io/output-queue.ts';
-import { spoolOptions } from '../io/spooled-output.ts';
+import { temporarySpace } from '../io/spooled-output.ts';
 
 /** After a signal, and for the warnings of a successful run, the exit waits this long for a reader that takes nothing. */
 const PATIENCE_MS = 1000;
 const MAX_POLL_MS = 50;
+/** Linux passes a write of this size to the reader of a socket in one piece. */
+const ATOMIC_SOCKET_BYTES = 32 * 1024;
 /** Linux's major number of /dev/tty and /dev/ptmx, which lead to another terminal when they are opened again. */
 const TERMINAL_ALIAS_MAJOR = 5;
 
@@ -28,13 +31,13 @@ export class QueuedOutputs {
 
   constructor(setup: Setup) {
     this.#isReport = setup.isReport;
-    const { directory } = spoolOptions(process);
+    const space = temporarySpace(process);
     const open = (descriptor: 1 | 2): OutputQueue | undefined => {
       if (!setup.canBlock(descriptor)) return undefined;
       const sink = new DescriptorSink(descriptor, descriptor === 2 || setup.isReport);
       this.#sinks.push(sink);
       const onFailure = (error: unknown): void => setup.onFailure(this.#holdsStdout ? descriptor : 2, error);
-      return new OutputQueue(sink, new Backlog(new BacklogSpace(directory)), onFailure);
+      return new OutputQueue(sink, new Backlog(new BacklogSpace(space)), onFailure);
     };
     const stdout = open(1);
     this.queues = { 1: stdout, 2: attempt(() => isSameFile(fstatSync(1), fstatSync(2))) ? stdout : open(2) };
@@ -63,13 +66,14 @@ export class QueuedOutputs {
   }
 
   /**
-   * Waits before the exit. As in Go, stdout and an error message wait for their reader without a limit. Our warnings must
-   * not keep a successful run from ending.
+   * Waits before the exit. As in Go, stdout and an error message wait for their reader without a limit, and so does
+   * the news that a lock or a lease was lost. Our other warnings must not keep a successful run from ending.
    * @returns whether stdout is complete
    */
   async finish(hasFailed: boolean, interrupted: Promise<unknown>): Promise<boolean> {
     const { 1: stdout, 2: stderr } = this.queues;
-    const needed = Promise.all([this.#isStdoutPending && stdout?.drained(), hasFailed && stderr?.drained()]);
+    const needsStderr = hasFailed || stderr?.isAwaited;
+    const needed = Promise.all([this.#isStdoutPending && stdout?.drained(), needsStderr && stderr?.drained()]);
     await Promise.race([needed, interrupted]);
     stdout?.renewPatience();
     stderr?.renewPatience();
@@ -97,6 +101,7 @@ const wouldBlock = (error: unknown): boolean => error instanceof Error && 'code'
 
 class DescriptorSink implements Sink {
   isInThread = false;
+  readonly atomicBytes: number;
   readonly #descriptor: number;
   readonly #nonBlocking: number | undefined;
   readonly #polls: boolean;
@@ -104,6 +109,7 @@ class DescriptorSink implements Sink {
   /** @param prefersPolling polling is slower than a write in a thread, but leaves no stuck thread behind */
   constructor(descriptor: number, prefersPolling: boolean) {
     this.#descriptor = descriptor;
+    this.atomicBytes = attempt(() => fstatSync(descriptor).isSocket()) ? ATOMIC_SOCKET_BYTES : ATOMIC_WRITE_BYTES;
     this.#nonBlocking = attempt(() => openNonBlocking(descriptor));
     this.#polls = prefersPolling && this.#nonBlocking !== undefined;
   }

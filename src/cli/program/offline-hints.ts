@@ -1,5 +1,4 @@
 import { etcdutl } from '../../base/index.ts';
-import { SPOOL_PREFIX } from '../../offline/snapshot/source/spool-prefix.ts';
 
 /**
  * Suggests a fix for a failure of an offline command, based on the error's `fault` or `code`.
@@ -31,10 +30,7 @@ const DAMAGES: Readonly<Record<string, readonly string[]>> = {
   WalError: ['corrupt', 'gap', 'metadata-conflict', 'snapshot-missing', 'snapshot-mismatch'],
 };
 
-function keyOf(error: Error): string {
-  const key = textOf(error, 'fault') ?? textOf(error, 'code') ?? '';
-  return key === 'ENOSPC' && textOf(error, 'path')?.includes(SPOOL_PREFIX) ? 'ENOSPC of a spool' : key;
-}
+const keyOf = (error: Error): string => textOf(error, 'fault') ?? textOf(error, 'code') ?? '';
 
 function textOf(error: Error, field: string): string | undefined {
   const value: unknown = Reflect.get(error, field);
@@ -71,7 +67,5 @@ const hints = (): Readonly<Record<string, Readonly<Record<string, string>>>> => 
     EWOULDBLOCK:
       "stop that process, or wait longer with etcdutl's --timeout=DURATION; if the member is running, take a snapshot of it instead",
     ENOSPC: 'free disk space, or choose another directory',
-    'ENOSPC of a spool':
-      'a packed snapshot, or one from stdin, needs a temporary file: set TMPDIR to a directory with enough space',
   },
 });

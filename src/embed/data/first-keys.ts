@@ -1,5 +1,4 @@
 import { createReadStream } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { Readable } from 'node:stream';
 import { inputLimits, limited, messageOf, nodeFiles, peek, quote, utf8Encode, writeFully } from '../../base/index.ts';
 import { MemoryFiles } from '../files/memory-files.ts';
@@ -83,7 +82,7 @@ async function keysOfSnapshot(input: AsyncIterable<Uint8Array>): Promise<readonl
   const { liveKeys, openDatabase, snapshotChunks } = await import('../../offline/snapshot/index.ts');
   const files = new MemoryFiles();
   const file = files.open('/db', 'create');
-  const chunks = snapshotChunks(input, { files: nodeFiles, temporaryDirectory: tmpdir() });
+  const chunks = snapshotChunks(input, { files: nodeFiles });
   for await (const chunk of limited(chunks, inputLimits.testSnapshot)) writeFully(file, chunk, file.size());
   file.close();
   const database = openDatabase('/db', files);

@@ -38,12 +38,12 @@ export { hasValidDigest, isOtherDatabase, type Verification, verifySnapshot } fr
 export { parseTargetVersion, type Version } from './version.ts';
 export { checkEntry, ENTRY_CHECKS } from './verify/entry-checks.ts';
 export { damageHint, hasPages } from './source/damage-hint.ts';
-export { withUnlinkedFiles } from './source/unlinked-files.ts';
+export { hasRoomForCopy, temporaryCopies } from './source/temporary-copy.ts';
 export { unusedPath } from './source/unused-path.ts';
 export { refusePackedFile } from './source/packed/refusal.ts';
 export { chunksOf } from './source/packed/archives.ts';
 export { type Content, contentsOf, type UnpackOptions } from './source/packed/contents.ts';
-export { spool, TemporaryFileError } from './source/spool.ts';
+export { spool } from './source/spool.ts';
 export { checkedSnapshotStream, type SnapshotSource } from './source/stream.ts';
 export { formatOf, formatOfFile } from './source/packed/formats.ts';
 export { entryName, isMemberDatabase, seriesOf, snapshotChunks, withUnpacked } from './source/packed/snapshot.ts';

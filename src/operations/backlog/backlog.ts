@@ -1,7 +1,7 @@
 import { collectGarbage } from '../../base/garbage.ts';
-import { assert, type FileSystem, formatSize } from '../../base/index.ts';
+import { assert, formatSize } from '../../base/index.ts';
 import { Spool } from '../../base/spool.ts';
-import { gentleFiles, roomIn } from '../../base/temporary-disk.ts';
+import { TemporarySpace } from '../../base/temporary-space.ts';
 
 const MIB = 1024 * 1024;
 const LENGTH_BYTES = 4;
@@ -21,40 +21,45 @@ const LIMITS = {
   maxMemoryBytes: 64 * MIB,
 };
 
-interface Disk {
-  readonly files: FileSystem;
-  readonly roomIn: typeof roomIn;
-}
-
 /** The memory and the disk space that several backlogs share. */
 export class BacklogSpace {
   memoryBytes = 0;
   diskBytes = 0;
   readonly limits: typeof LIMITS;
-  readonly #directory: string;
-  readonly #disk: Disk;
+  readonly #space: TemporarySpace;
+  /** The use of memory at which the machine or our cgroup was found to have no more to spare. */
+  #shortAtBytes = Infinity;
 
-  constructor(directory: string, limits = LIMITS, disk: Disk = { files: gentleFiles, roomIn }) {
+  constructor(space = new TemporarySpace(), limits = LIMITS) {
     this.limits = limits;
-    this.#directory = directory;
-    this.#disk = disk;
+    this.#space = space;
+  }
+
+  get isFull(): boolean {
+    return this.memoryBytes >= Math.min(this.limits.maxMemoryBytes, this.#shortAtBytes);
+  }
+
+  /** Is called when a new block has got its place. */
+  measureMemory(): void {
+    const isShort = this.memoryBytes > this.limits.memoryBytes && this.#space.isMemoryShort(this.memoryBytes);
+    this.#shortAtBytes = isShort ? this.memoryBytes : Infinity;
   }
 
   /** Whether a new block belongs on the disk. */
   spills(blockBytes: number): boolean {
     const needed = this.diskBytes + blockBytes;
     if (this.memoryBytes <= this.limits.memoryBytes || needed > this.limits.diskBytes) return false;
-    return needed <= DISK_SHARE * (this.diskBytes + (this.#disk.roomIn(this.#directory)?.bytes ?? 0));
+    return needed <= DISK_SHARE * (this.diskBytes + this.#space.roomBytes());
   }
 
   openSpool(): Spool {
-    return new Spool({ files: this.#disk.files, directory: this.#directory, memoryBytes: 0 });
+    return new Spool({ space: this.#space, memoryBytes: 0, producerWaits: true });
   }
 
   /** The warning of a watch that has to wait for its consumer. */
   get warning(): string {
     const size = formatSize(this.memoryBytes + this.diskBytes);
-    return `the backlog has reached its limit at ${size} (TMPDIR is ${this.#directory}). The watch now waits, and a compaction may end it`;
+    return `the backlog has reached its limit at ${size} (TMPDIR is ${this.#space.directory}). The watch now waits, and a compaction may end it`;
   }
 }
 
@@ -84,7 +89,7 @@ export class Backlog {
 
   /** Whether the producer should wait. A full backlog still takes every record, and an empty backlog is never full. */
   get isFull(): boolean {
-    return this.#bytes > 0 && this.space.memoryBytes >= this.space.limits.maxMemoryBytes;
+    return this.#bytes > 0 && this.space.isFull;
   }
 
   /** The caller must not modify the record afterwards. */
@@ -97,17 +102,29 @@ export class Backlog {
     if (this.#tailBytes < this.space.limits.blockBytes) return;
     const block = this.#packTail();
     this.#blocks.push(this.space.spills(block.length) ? this.#spill(block) : block);
+    this.space.measureMemory();
   }
 
-  /** Removes the oldest record and returns it. @throws FileError */
+  /** Removes the oldest record and returns it. @throws TemporaryFileError */
   shift(): Uint8Array | undefined {
     if (this.#bytes === 0) return undefined;
-    if (this.#head.length === 0) this.#head = this.#load(this.#blocks.shift() ?? this.#packTail());
-    const end = LENGTH_BYTES + this.#head.readUInt32BE(0);
+    const end = LENGTH_BYTES + this.#nextLength();
     const record = this.#head.subarray(LENGTH_BYTES, end);
     this.#head = this.#head.subarray(end);
     this.#bytes -= end;
     return record;
+  }
+
+  /** Removes the oldest record, and joins it with as many further records as fit `maxBytes`. @throws TemporaryFileError */
+  shiftJoined(maxBytes: number): Uint8Array {
+    const records: Uint8Array[] = [];
+    for (let bytes = 0; this.#bytes > 0; ) {
+      bytes += this.#nextLength();
+      const record = records.length === 0 || bytes <= maxBytes ? this.shift() : undefined;
+      if (record === undefined) break;
+      records.push(record);
+    }
+    return records.length === 1 && records[0] ? records[0] : Buffer.concat(records);
   }
 
   /** Discards all records. */
@@ -119,6 +136,11 @@ export class Backlog {
     this.#writing = undefined;
     this.#head = Buffer.alloc(0);
     this.#bytes = 0;
+  }
+
+  #nextLength(): number {
+    if (this.#head.length === 0) this.#head = this.#load(this.#blocks.shift() ?? this.#packTail());
+    return this.#head.readUInt32BE(0);
   }
 
   #packTail(): Uint8Array {

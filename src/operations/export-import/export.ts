@@ -15,6 +15,8 @@ export type DecodedLines = (kvs: readonly KeyValue[], ttlOf: TtlOf) => Promise<s
 
 interface ExportDependencies extends ReadDependencies {
   readonly write: (chunk: string | Uint8Array) => void;
+  /** Resolves when `write` has room for more. */
+  readonly ready?: () => Promise<void>;
   /** Holds the pages that arrive while leases are read. */
   readonly spool: SpoolOptions;
   /** Default: values as they are stored. */
@@ -50,7 +52,7 @@ async function writeKeys(
   dependencies: ExportDependencies,
   { prefix, revision, allowStale }: ExportOptions,
 ): Promise<void> {
-  const { write, spool, decodedLines, onProgress } = dependencies;
+  const { write, ready, spool, decodedLines, onProgress } = dependencies;
   const range = prefixRange(prefix);
   const reader = await openKeyReader(dependencies, range.key, allowStale);
   const read = await readPages(reader.range, { ...range, revision });
@@ -63,12 +65,20 @@ async function writeKeys(
   const clusterId = read.header?.cluster_id ?? 0n;
   write(headerLine({ clusterId, revision: read.revision, keys: read.count, isDecoded: decodedLines !== undefined }));
   let done = 0;
-  for await (const kvs of readAhead(read.pages, spool)) {
+  // While the output waits for its reader, further pages would only fill the memory.
+  async function* pages(): AsyncGenerator<PackedKeyValues, undefined> {
+    for await (const page of read.pages) {
+      yield page;
+      await ready?.();
+    }
+  }
+  for await (const kvs of readAhead(pages(), spool)) {
     await ttls.load(leasesOf(kvs));
     if (decodedLines !== undefined) write(await decodedLines([...kvs], ttlOf));
     else for (const chunk of entryLines(kvs, ttlOf)) write(chunk);
     done += kvs.length;
     onProgress?.(done, Number(read.count));
+    await ready?.();
   }
   write(endLine(BigInt(done)));
 }

@@ -9,6 +9,5 @@ export { watchRoute } from './watch-route.ts';
 export { type CostlyWatch, type PastDependencies, PastReader, type PastResources } from './past-reader.ts';
 export type { Question, Route } from './route.ts';
 export { connectCurrent, type Store, storeOn } from './store.ts';
-export { gentleFiles } from '../../base/temporary-disk.ts';
 export { TemporarySnapshots } from './temporary-snapshots.ts';
 export { clusterVersions, type KeyVersion, type ReadVersions, snapshotVersions, type Versions } from './versions.ts';

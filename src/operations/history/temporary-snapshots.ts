@@ -1,25 +1,23 @@
 /** Downloads snapshots into private, unlinked files, so that the past can be read without etcd's help. */
 import {
-  attempt,
   childController,
   type Clock,
   equalBytes,
   formatMs,
   formatSize,
+  nodeFiles,
   systemClock,
 } from '../../base/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import type { Client } from '../../client/index.ts';
 import type { Database } from '../../offline/snapshot/index.ts';
-import { gentleFiles, type Room, roomIn } from '../../base/temporary-disk.ts';
+import { TemporaryFileError, type TemporarySpace } from '../../base/temporary-space.ts';
 
 interface Options {
-  /** The directories that may hold a snapshot. The first directory is created if it is missing. */
-  readonly directories: readonly [string, ...string[]];
+  readonly space: TemporarySpace;
   /** Reports the bytes of a download. */
   readonly onProgress?: ((done: number, total: number) => void) | undefined;
   readonly clock?: Clock;
-  readonly room?: (directory: string) => Room | undefined;
 }
 
 interface Download {
@@ -58,16 +56,17 @@ export class TemporarySnapshots {
 
   /** @throws ClientError, NoRoomError; OperationError `stalled`, `damaged-snapshot`; the signal's reason */
   async download(source: Download): Promise<Database> {
-    const { openDatabase, spool, TemporaryFileError } = await import('../../offline/snapshot/index.ts');
-    const { directories } = this.#options;
+    const { hasRoomForCopy, openDatabase, spool } = await import('../../offline/snapshot/index.ts');
+    const { space } = this.#options;
     const parts = this.#receive(source);
     try {
       // Only the first response says how large the snapshot is.
       const { value: first = { blob: new Uint8Array(0), totalBytes: 0 } } = await parts.next();
-      const directory = this.#directoryFor(first.totalBytes);
-      if (directory === undefined) throw new NoRoomError(directories[0], first.totalBytes);
-      const file = await spool(gentleFiles, verified(first, parts), directory).catch((error: unknown) => {
-        throw error instanceof TemporaryFileError ? new NoRoomError(directory, first.totalBytes) : error;
+      const noRoom = new NoRoomError(space.directory, first.totalBytes);
+      if (!hasRoomForCopy(space, first.totalBytes)) throw noRoom;
+      const options = { temporarySpace: space, expectedBytes: first.totalBytes };
+      const file = await spool(nodeFiles, verified(first, parts), options).catch((error: unknown) => {
+        throw error instanceof TemporaryFileError ? noRoom : error;
       });
       try {
         const database = openDatabase(file.path, file.files);
@@ -90,17 +89,6 @@ export class TemporarySnapshots {
 
   close(): void {
     for (const database of this.#releases.keys()) this.discard(database);
-  }
-
-  /** Prefers a disk, because a member on the same machine may need the memory. */
-  #directoryFor(bytes: number): string | undefined {
-    const { directories, room = roomIn } = this.#options;
-    attempt(() => gentleFiles.stat(directories[0]) ?? gentleFiles.makeDirectories(directories[0]));
-    const roomy = directories.flatMap((directory) => {
-      const found = room(directory);
-      return found !== undefined && found.bytes >= bytes ? { directory, ...found } : [];
-    });
-    return (roomy.find(({ isMemory }) => !isMemory) ?? roomy[0])?.directory;
   }
 
   /** Cancels the call when the iteration ends, so that the member stops sending. */

@@ -1,5 +1,4 @@
-import { tmpdir } from 'node:os';
-import { hasPrefix, nodeFiles } from '../../base/index.ts';
+import { hasPrefix } from '../../base/index.ts';
 import { Spool } from '../../base/spool.ts';
 import { type Packing, SpooledList } from '../../base/spooled-list.ts';
 import { prefixLength } from '../../offline/snapshot/read/key-groups.ts';
@@ -51,7 +50,7 @@ export async function* treeOf(
   list: AsyncIterable<ListEntry>,
   options: TreeOptions,
 ): AsyncGenerator<TreeEntry, undefined> {
-  const spool = new Spool({ files: nodeFiles, directory: tmpdir(), memoryBytes: MEMORY_BYTES });
+  const spool = new Spool({ memoryBytes: MEMORY_BYTES });
   try {
     const tree = new Tree(options, spool);
     let previous: ListEntry | undefined;

@@ -137,6 +137,6 @@ async function connect(dependencies: MirrorDependencies, options: MirrorOptions)
   const rename = await checkedRename(source, destination, hasCheckpoint);
   const quota = { access: dependencies.destination, inspector: dependencies.destinationInspector };
   const { maxTxnOps } = options;
-  const backlogSpace = new BacklogSpace(spool.directory);
+  const backlogSpace = new BacklogSpace(spool.space);
   return { source, destination, quota, isPlain, rename, maxTxnOps, backlogSpace, progress, sleep, onWarning };
 }

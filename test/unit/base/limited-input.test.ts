@@ -1,7 +1,8 @@
 import { Readable } from 'node:stream';
 import { describe, expect, it } from 'vitest';
-import { LineSplitter, nodeFiles, peek, readLimited } from '../../../src/base/index.ts';
+import { LineSplitter, peek, readLimited } from '../../../src/base/index.ts';
 import { Spool } from '../../../src/base/spool.ts';
+import { TemporarySpace } from '../../../src/base/temporary-space.ts';
 import { LineReader } from '../../../src/cli/io/input.ts';
 import { parseEncryptionConfig } from '../../../src/kubernetes/index.ts';
 import { readInput } from '../../../src/operations/export-import/index.ts';
@@ -38,7 +39,7 @@ describe('a limit', () => {
   });
 
   it('if a Spool cannot write its temporary file, it buffers in memory and throws at its memory limit', () => {
-    const spool = new Spool({ files: nodeFiles, directory: '/no/such/directory', memoryBytes: 1, maxMemoryBytes: 4 });
+    const spool = new Spool({ space: new TemporarySpace('/dev/null/missing'), memoryBytes: 1, maxMemoryBytes: 4 });
     spool.push(Buffer.alloc(4));
     expect(() => spool.push(Buffer.alloc(1))).toThrow('(TMPDIR) is larger than 4 bytes');
   });

@@ -2,7 +2,7 @@ import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { Spool } from '../../../src/base/spool.ts';
 import { type Packing, SpooledList } from '../../../src/base/spooled-list.ts';
-import { MemoryFiles } from '../../support/memory-files.ts';
+import { MadeUpMachine } from '../../support/temporary-space.ts';
 
 interface Item {
   readonly text: string | undefined;
@@ -32,7 +32,7 @@ it('two spooled lists that share one temporary file can be read, sorted and slic
     fc.array(item, { maxLength: 60, size: 'max' }),
     fc.constantFrom(0, 100_000, Infinity),
     (items, memoryBytes) => {
-      const spool = new Spool({ files: new MemoryFiles(), directory: '/', memoryBytes });
+      const spool = new Spool({ space: new MadeUpMachine().space, memoryBytes });
       const [own, other] = [new SpooledList(packing, spool), new SpooledList(packing, spool)];
       for (const each of items) {
         own.push(each);
@@ -58,7 +58,7 @@ it('two spooled lists that share one temporary file can be read, sorted and slic
 });
 
 it('a spooled list writes the items that exceed its memory limit to a file', () => {
-  const spool = new Spool({ files: new MemoryFiles(), directory: '/', memoryBytes: 100_000, maxMemoryBytes: 100_000 });
+  const spool = new Spool({ space: new MadeUpMachine().space, memoryBytes: 100_000, maxMemoryBytes: 100_000 });
   const list = new SpooledList(packing, spool);
   for (let rank = 0n; rank < 5000n; rank++) list.push({ text: 'x'.repeat(200), rank });
   expect(spool.length).toBeGreaterThan(10);
@@ -67,7 +67,7 @@ it('a spooled list writes the items that exceed its memory limit to a file', () 
 
 it('the bytes that were read from a spooled list stay valid while more items are pushed', () => {
   const views: Packing<Uint8Array> = { pack: (bytes) => ({ bytes: [bytes], numbers: [] }), unpack: (at) => at.bytes() };
-  const list = new SpooledList(views, new Spool({ files: new MemoryFiles(), directory: '/', memoryBytes: 0 }));
+  const list = new SpooledList(views, new Spool({ space: new MadeUpMachine().space, memoryBytes: 0 }));
   list.push(Uint8Array.of(1, 2, 3));
   const first = list.items().at(0);
   for (let count = 0; count < 40; count++) list.push(new Uint8Array(5000));

@@ -4,7 +4,7 @@ import { Spool } from '../../../src/base/spool.ts';
 import { ClientError } from '../../../src/client/errors.ts';
 import { callPackedRange } from '../../../src/client/packed-call.ts';
 import { isLate, isTooLarge, readPages } from '../../../src/client/pages.ts';
-import { RangeCollector, spoolFor } from '../../../src/client/spooled-range.ts';
+import { RangeCollector } from '../../../src/client/spooled-range.ts';
 import { Deframer, encodeFrame } from '../../../src/protocol/grpc/framing.ts';
 import { RangeResponse } from '../../../src/protocol/wire/gen/rpc/kv.ts';
 import { type PackedRange, packedRange } from '../../../src/protocol/wire/packed-range.ts';
@@ -78,10 +78,4 @@ it("the user's limit also applies to a response that would be spooled", async ()
 
 it('a spooled message that ends within a field is refused', async () => {
   await expect(receive([encodeFrame(encoded([500]).subarray(0, 300), Infinity)])).rejects.toThrow('cannot decode');
-});
-
-it('a response stays in memory if the disk lacks room for it', () => {
-  const spools = [spoolFor(1), spoolFor(Number.MAX_SAFE_INTEGER)];
-  expect(spools.map((spool) => spool.push(Uint8Array.of(1)))).toEqual([false, true]);
-  for (const spool of spools) spool.close();
 });

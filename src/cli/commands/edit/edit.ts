@@ -6,7 +6,7 @@ import type { ClusterAccess } from '../../../operations/index.ts';
 import { isApiServerObject } from '../../../operations/guarded-writer/index.ts';
 import type { KeyValue } from '../../../protocol/wire/index.ts';
 import { only } from '../../command-parts/arguments.ts';
-import { temporaryDirectory } from '../../command-parts/interruptible.ts';
+import { temporarySpace } from '../../io/spooled-output.ts';
 import { keyBytes } from '../../command-parts/ranges.ts';
 import { showUndo, wordsFor } from '../../command-parts/undo-hint.ts';
 import { writingAccess } from '../../command-parts/writing-access.ts';
@@ -41,7 +41,7 @@ async function run(context: Context, { key, dryRun }: Options): Promise<void> {
     { ...inputLimits.value, name: 'the value' },
     2 * kv.value.length + settings.client.maxRequestBytes,
   );
-  const draft = new Draft(temporaryDirectory(io), kv, limit);
+  const draft = new Draft(temporarySpace(io).directory, kv, limit);
   let revision: bigint | undefined;
   try {
     const value = await askForValue(context, editors, draft, kv);

@@ -3,6 +3,7 @@ import { defineCommand } from '../../program/command.ts';
 import type { Context } from '../../program/context.ts';
 import { badArgs, badFeature } from '../../errors/errors.ts';
 import { bool, flagName, type FlagValues, int64, string, stringSlice } from '../../flags/index.ts';
+import { progressBar } from '../../io/progress.ts';
 import { spoolOptions, withSpooledOutput } from '../../io/spooled-output.ts';
 import { hintAtExportArgument } from '../../command-parts/argument-hints.ts';
 import { prefixArgument, prefixFlag } from '../../command-parts/arguments.ts';
@@ -39,10 +40,12 @@ async function run(context: Context, { values, other, ...options }: Options): Pr
   const decodedLines =
     values.form === 'decoded' ? await (await import('./decoded.ts')).decodedLines(values) : undefined;
   await withSpooledOutput(io, (out) => {
-    const output = { write: (chunk: string | Uint8Array) => out.write(chunk), spool: spoolOptions(io), decodedLines };
+    const output = { write: out.write, ready: out.ready, spool: spoolOptions(io), decodedLines };
     // Show no progress bar if the keys are printed to the terminal, because the two would be mixed up.
     if (out.isTty) return exportKeys({ ...readDependencies(context), ...output }, options);
-    return readWithProgress(context, (dependencies) => exportKeys({ ...dependencies, ...output }, options));
+    // An export in a pipe is on its way to a file or another cluster, so the bar goes on beside it.
+    const bar = progressBar({ ...io, stdout: undefined }, 'keys');
+    return readWithProgress(context, (dependencies) => exportKeys({ ...dependencies, ...output }, options), bar);
   });
   await hintAtExportArgument(context, options.prefix);
 }

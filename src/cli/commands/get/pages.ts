@@ -13,10 +13,9 @@ import {
 import type { Init, KeyValue, RangeRequest } from '../../../protocol/wire/index.ts';
 import type { PackedKeyValues } from '../../../protocol/wire/packed-range.ts';
 import type { Context } from '../../program/context.ts';
-import type { Output } from '../../io/io.ts';
 import type { GetPrintOptions } from '../../printers/index.ts';
 import { type RangePrinter, rangePrinterFor } from '../../printers/range/index.ts';
-import { withSpooledOutput } from '../../io/spooled-output.ts';
+import { type SpooledOutput, withSpooledOutput } from '../../io/spooled-output.ts';
 import { hintAtDecode } from '../../command-parts/values/printer.ts';
 import type { PrintRange } from '../../command-parts/values/print.ts';
 import { incompleteOutput, pageReader, restarting } from './reading.ts';
@@ -55,10 +54,11 @@ export async function printPages(
     if (start === 1) return continueAfter(context, request, first);
     return start === 2 ? readAtOnce(context, request) : readPages(pageReader(context, request), request, pageSize);
   };
-  const printAll = async (out: Output): Promise<KeyValue[] | undefined> => {
+  const printAll = async (out: SpooledOutput): Promise<KeyValue[] | undefined> => {
     const printer = plain && (await rangePrinterFor(format, { out, hex }, plain));
     if (printer === undefined) return undefined;
-    return printParts(request, printer, await restarting(request, async (start) => holdBack(await open(start))));
+    const range = await restarting(request, async (start) => holdBack(await open(start)));
+    return printParts(request, printer, out, range);
   };
   // The memory buffer is large enough for the output of one page, so a temporary file is needed only if the program
   // that reads stdout falls behind.
@@ -120,6 +120,7 @@ async function holdBack(range: Range): Promise<Range> {
 async function printParts(
   request: Init<RangeRequest>,
   printer: RangePrinter,
+  out: SpooledOutput,
   { header, count, pages }: Range,
 ): Promise<KeyValue[]> {
   const sample: KeyValue[] = [];
@@ -130,6 +131,7 @@ async function printParts(
       if (printed === 0) for (const kv of kvs) if (sample.push(kv) === HINT_KEYS) break;
       printer.keys(kvs);
       printed += kvs.length;
+      await out.ready();
     }
   } catch (error) {
     throw incompleteOutput(error, request, printed, count);

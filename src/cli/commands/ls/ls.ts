@@ -7,7 +7,7 @@ import type { Context } from '../../program/context.ts';
 import { badArgs } from '../../errors/errors.ts';
 import { bool, uint } from '../../flags/index.ts';
 import { createPrinter, type Printer } from '../../printers/index.ts';
-import { withSpooledOutput } from '../../io/spooled-output.ts';
+import { type SpooledOutput, withSpooledOutput } from '../../io/spooled-output.ts';
 import { allowsStale, groupFlags, groupingOf } from '../../command-parts/key-reading.ts';
 import { keyBytes } from '../../command-parts/ranges.ts';
 import { defineTwins, type Origin, withKeySource } from '../../command-parts/twins.ts';
@@ -43,10 +43,13 @@ function run(context: Context, options: Options & Origin): Promise<void> {
   const request = { ...options, counts: options.tree || format !== 'simple' };
   if (options.path === undefined) hintAtSnapshot(context, options.prefix, (file) => etcdctl`snapshot ls ${file}`);
   return withKeySource(context, options, async (source) => {
-    const list = async (print: Printer): Promise<void> => {
+    const list = async (print: Printer, out?: SpooledOutput): Promise<void> => {
       const levels = () => (options.tree ? source.tree(request) : source.list(request));
       const entries = pattern === undefined ? levels() : matchesIn(source, pattern);
-      const count = await printInBatches(entries, format, (batch) => print.report(entriesReport(batch)));
+      const count = await printInBatches(entries, format, (batch) => {
+        print.report(entriesReport(batch));
+        return out?.ready();
+      });
       if (count === 0 && pattern !== undefined) hintAtGlobSyntax(context);
       if (count === 0 && options.path === undefined && pattern === undefined) hintAtWildcard(context, options.prefix);
     };
@@ -54,7 +57,7 @@ function run(context: Context, options: Options & Origin): Promise<void> {
     // file needs no spooling.
     if (options.path !== undefined) return list(context.print);
     return withSpooledOutput(io, async (stdout) =>
-      list(await createPrinter({ ...io, stdout }, settings, ['report', 'fields'])),
+      list(await createPrinter({ ...io, stdout }, settings, ['report', 'fields']), stdout),
     );
   });
 }

@@ -24,7 +24,8 @@ import { undoCommand, writtenRange } from './commands.ts';
 import type { Saved } from './free-space.ts';
 import { deletionLines } from './deleted-objects.ts';
 import { printLines } from '../../command-parts/print-lines.ts';
-import { gentleSpoolOptions, withPast } from '../../command-parts/past-reading.ts';
+import { spoolOptions } from '../../io/spooled-output.ts';
+import { withPast } from '../../command-parts/past-reading.ts';
 import { flags, type Options, options } from './options.ts';
 import { withSnapshotPast } from './snapshot-past.ts';
 import { orInterrupted } from '../../command-parts/interruptible.ts';
@@ -106,6 +107,7 @@ async function makePlan(context: Context, options: Options, spool: Spool, signal
     allowVolumeDeletion,
     allowTerminating,
     encryption,
+    dryRun: options.dryRun,
   };
   const target =
     undoRev.length > 0
@@ -174,7 +176,7 @@ function conclude(context: Context, options: Options, plan: RollbackPlan, result
 async function run(context: Context, options: Options): Promise<void> {
   const { saveFirst, dryRun, from } = options;
   const signal = context.io.interrupts();
-  const spool = new Spool(gentleSpoolOptions(context.io));
+  const spool = new Spool(spoolOptions(context.io));
   try {
     if (saveFirst === '' || (dryRun && !statIfPermitted(nodeFiles, saveFirst)))
       return await rollBack(context, options, { spool, signal });

@@ -1,12 +1,10 @@
-import { join } from 'node:path';
 import { equalBytes, type FileSystem, nodeFiles } from '../../../base/index.ts';
 import { within } from '../../../client/index.ts';
 import { type CurrentSnapshot, PartFile, type SnapshotTarget } from '../../../operations/backup/index.ts';
 import { TrailingDigest } from '../../../offline/snapshot/source/digest.ts';
-import { SPOOL_PREFIX } from '../../../offline/snapshot/source/spool-prefix.ts';
 import { badArgs } from '../../errors/errors.ts';
 import type { Io } from '../../io/io.ts';
-import { spoolOptions } from '../../io/spooled-output.ts';
+import { temporarySpace } from '../../io/spooled-output.ts';
 
 /** Beyond this amount, the download waits for the reader. A compaction cannot harm a snapshot that is being sent. */
 const MAX_PENDING_BYTES = 2 * 1024 * 1024;
@@ -46,11 +44,8 @@ export async function throughTemporaryFile(
   target: SnapshotTarget,
   fetch: (files: FileSystem, createPart: () => PartFile) => Promise<Pick<CurrentSnapshot, 'part' | 'partPath'>>,
 ): Promise<void> {
-  const { chunksOf, withUnlinkedFiles } = await import('../../../offline/snapshot/index.ts');
-  const { directory } = spoolOptions(io);
-  nodeFiles.makeDirectories(directory);
-  const files = withUnlinkedFiles(nodeFiles);
-  const path = join(directory, SPOOL_PREFIX + crypto.randomUUID());
+  const { chunksOf, temporaryCopies } = await import('../../../offline/snapshot/index.ts');
+  const { path, files } = temporaryCopies(nodeFiles, temporarySpace(io));
   const { part, partPath } = await fetch(files, () => PartFile.create(files, path));
   const file = files.open(partPath, 'read');
   try {

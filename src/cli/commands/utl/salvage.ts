@@ -7,7 +7,7 @@ import { callerFiles } from '../../process/sudo.ts';
 import { salvageReport } from './reports.ts';
 import { only } from '../../command-parts/arguments.ts';
 import { lockFlags, lockTimeoutMs } from '../../command-parts/lock-flags.ts';
-import { temporaryDirectory } from '../../command-parts/interruptible.ts';
+import { temporarySpace } from '../../io/spooled-output.ts';
 import { walDirFlag, withProgress } from './rescue.ts';
 
 const flags = {
@@ -76,7 +76,7 @@ Exit codes: 0, the result is exact; 6, nothing is known to be missing, but no ch
     const result = await withProgress(context.io, (dependencies) =>
       withUnpacked(
         [options.source, options.base ?? options.source],
-        { ...dependencies, files: callerFiles(context.io), temporaryDirectory: temporaryDirectory(context.io) },
+        { ...dependencies, files: callerFiles(context.io), temporarySpace: temporarySpace(context.io) },
         (files) => salvage({ ...dependencies, files, isInside }, options),
       ),
     );

@@ -5,7 +5,7 @@ import { CliError } from '../../errors/errors.ts';
 import { ExitCode } from '../../errors/exit-codes.ts';
 import { showsRemarks } from '../../io/audience.ts';
 import type { UpdatePrinter } from '../../command-parts/values/print.ts';
-import { temporaryDirectory } from '../../command-parts/interruptible.ts';
+import { temporarySpace } from '../../io/spooled-output.ts';
 import { BacklogSpace } from '../../../operations/backlog/backlog.ts';
 import { receiveAhead } from '../../../operations/backlog/receive-ahead.ts';
 import { Debouncer, runCommand, Runs } from './exec.ts';
@@ -54,7 +54,7 @@ const spaces = new WeakMap<Context, BacklogSpace>();
 /** Keeps receiving while a command runs. Without a command, the printed events wait in the queue of stdout instead. */
 export function withBacklog(context: Context, batches: Batches, exec: readonly string[]): Batches {
   if (exec.length === 0) return batches;
-  const space = spaces.get(context) ?? new BacklogSpace(temporaryDirectory(context.io));
+  const space = spaces.get(context) ?? new BacklogSpace(temporarySpace(context.io));
   spaces.set(context, space);
   return receiveAhead(batches, space, (text) => context.note(`Warning: ${text}`));
 }

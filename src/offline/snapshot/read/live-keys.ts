@@ -1,8 +1,6 @@
-import { tmpdir } from 'node:os';
 import { setImmediate } from 'node:timers/promises';
 import { allKeys, type KeyRange, rangeContains } from '../../../base/index.ts';
 import { Spool } from '../../../base/spool.ts';
-import { gentleFiles } from '../../../base/temporary-disk.ts';
 import type { KeyValue } from '../../../protocol/wire/index.ts';
 import { type Bucket, type Cursor, type Database, StepCounter, runSteps } from '../../../storage/bbolt/index.ts';
 import { SnapshotError } from '../errors.ts';
@@ -63,7 +61,7 @@ export async function* liveKeys(database: Database, options: LiveKeysOptions = {
   const bucket = database.bucket(KEY_BUCKET);
   if (!bucket) return;
   const cursor = bucket.cursor();
-  const spool = new Spool({ files: gentleFiles, directory: tmpdir(), memoryBytes: SPOOL_MEMORY_BYTES });
+  const spool = new Spool({ memoryBytes: SPOOL_MEMORY_BYTES });
   try {
     const scan = { sorter: new KeySorter(budget, spool), range, pages: 0 };
     const onTurn = (): void => onProgress?.(scan.pages * database.meta.pageSize, database.size);

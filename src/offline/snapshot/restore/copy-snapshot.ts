@@ -1,4 +1,3 @@
-import { tmpdir } from 'node:os';
 import { BackgroundWriter } from '../../../base/background-writer.ts';
 import { equalBytes, type File, FileError, type FileSystem, readFullyAsync } from '../../../base/index.ts';
 import { DIGEST_BYTES, hasDigest, TrailingDigest } from '../source/digest.ts';
@@ -36,7 +35,7 @@ export async function copySnapshot(
   options: CopyOptions,
 ): Promise<Uint8Array> {
   if (typeof source !== 'string' || formatOfFile(files, source)) {
-    const chunks = snapshotChunks(source, { files, temporaryDirectory: tmpdir(), signal: options.signal });
+    const chunks = snapshotChunks(source, { files, signal: options.signal });
     return copyChunks(chunks, target, undefined, options);
   }
   const file = files.open(source, 'read');

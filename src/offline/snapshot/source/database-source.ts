@@ -1,5 +1,6 @@
 import { FileError, type FileSystem, nodeFiles } from '../../../base/index.ts';
 import { lockFile, type TakeLock } from '../../../base/file-lock.ts';
+import type { TemporarySpace } from '../../../base/temporary-space.ts';
 import type { SnapshotSource } from './stream.ts';
 import { dataDirPaths, existingDataDir, KEY_BUCKET } from '../../../storage/schema/index.ts';
 import { openDatabase } from '../../../storage/bbolt/index.ts';
@@ -20,8 +21,8 @@ export interface SourceOptions {
   readonly signal?: AbortSignal | undefined;
   readonly files?: FileSystem;
   readonly lock?: TakeLock;
-  /** Directory for the temporary file of a stream or packed file. */
-  readonly temporaryDirectory: string;
+  /** Takes the temporary file of a stream or packed file. */
+  readonly temporarySpace?: TemporarySpace | undefined;
 }
 
 /** Whether a path is a snapshot that etcd's own restore accepts: a file that is not packed, and has its digest. */
@@ -48,7 +49,7 @@ export async function openSource(source: SnapshotSource, options: SourceOptions)
   const { files = nodeFiles, signal, lock = lockForReading } = options;
   if (typeof source !== 'string' || formatOfFile(files, source)) {
     const [{ snapshotChunks }, { spool }] = await Promise.all([import('./packed/snapshot.ts'), import('./spool.ts')]);
-    const spooled = await spool(files, snapshotChunks(source, { ...options, files }), options.temporaryDirectory);
+    const spooled = await spool(files, snapshotChunks(source, { ...options, files }), options);
     return { path: spooled.path, files: spooled.files, release: () => spooled.remove() };
   }
   const info = files.stat(source);

@@ -3,6 +3,7 @@ import { isUtf8 } from 'node:buffer';
 import { createHash } from 'node:crypto';
 import { basename } from 'node:path';
 import { FileError, InputLimitError, messageOf } from '../../../base/index.ts';
+import { TemporaryFileError } from '../../../base/temporary-space.ts';
 import {
   type Content,
   checkedSnapshotStream,
@@ -22,7 +23,6 @@ import {
   SnapshotError,
   type SourceOptions,
   spool,
-  TemporaryFileError,
   type UnpackOptions,
   verifySnapshot,
   withDatabase,
@@ -144,12 +144,12 @@ function describeEncrypted(name: string, head: Buffer, detail: string): Examined
 
 /** @param source the content of a packed file, or the path of an unpacked file */
 async function verify(source: Content | string, path: string, options: ExamineOptions): Promise<Examined> {
-  const { files, temporaryDirectory } = options;
+  const { files } = options;
   if (typeof source === 'string') {
     const opened = await openSource(source, options);
     return verifyFile(opened, path, options).finally(() => opened.release());
   }
-  const stored = await spool(files, checkedSnapshotStream(source.chunks), temporaryDirectory);
+  const stored = await spool(files, checkedSnapshotStream(source.chunks), options);
   return verifyFile(stored, entryName(source.names), options).finally(() => stored.remove());
 }
 
@@ -196,14 +196,14 @@ export async function withBackup<T>(
   options: ExamineOptions,
   work: (database: Database) => Promise<T>,
 ): Promise<T> {
-  const { files, temporaryDirectory } = options;
+  const { files } = options;
   if (formatOfFile(files, path) === undefined) {
     const opened = await openSource(path, options);
     return withDatabase(opened.files, opened.path, work).finally(() => opened.release());
   }
   for await (const { names, chunks } of contentsOf(path, options)) {
     if (entryName(names) !== entry) continue;
-    const stored = await spool(files, checkedSnapshotStream(chunks), temporaryDirectory);
+    const stored = await spool(files, checkedSnapshotStream(chunks), options);
     return await withDatabase(stored.files, stored.path, work).finally(() => stored.remove());
   }
   throw new Error(`${path} has changed`);

@@ -6,6 +6,7 @@ import { fakeIo } from '../../../support/fake-io.ts';
 import { denied, rpcError, unavailable } from '../../../support/key-store.ts';
 import { type Disguise, LARGE as large, snapshotOf } from './spy.ts';
 import { ownStore, REVISIONS, startStore, temporaryDirectory } from './store.ts';
+import { useUpMemory } from '../../../support/temporary-space.ts';
 
 let store: Awaited<ReturnType<typeof startStore>>;
 beforeAll(async () => void (store = await startStore()));
@@ -261,13 +262,12 @@ describe('without a gentle way', () => {
     },
   );
 
-  it('a temporary directory that cannot be written is named, and du --history fails', async () => {
+  it('a TMPDIR that cannot be written is named, and du --history fails, only if the memory is full too', async () => {
     const env = { TMPDIR: '/dev/null/missing' };
+    expect(await store.run('du --history', {}, { env })).toMatchObject({ code: 0, err: '' });
+    useUpMemory();
     const found = await store.run('top --by=writes', large, { env });
-    expect(found).toMatchObject({
-      code: 0,
-      err: expect.stringMatching(/written to \/dev\/null\/missing\n.*set TMPDIR/),
-    });
+    expect([found.code, found.err]).toEqual([0, expect.stringMatching(/written to \/dev\/null\/missing\n.*set TMPDIR/)]);
     expect(await store.run('du --history', {}, { env })).toMatchObject({
       code: 1,
       err: expect.stringContaining('TMPDIR'),

@@ -41,6 +41,13 @@ describe('export', () => {
     expect(await runCli(['export'], client)).toMatchObject({ code: 0, out: whole, err: '' });
   });
 
+  it('export into a pipe shows its progress to a person', async () => {
+    const io = fakeIo({ tty: true });
+    const stdout = { ...io.stdout, isTty: false, onPipedData: (listener: () => void) => listener() };
+    const { err } = await runCli(['export'], new KeyStore({ a: '1' }).client, { io: { ...io, stdout } });
+    expect(err).toMatch(/keys .*100% of 1/);
+  });
+
   it('export writes a TTL of one second for a key with an expired lease, and the ID of the lease with --rev', async () => {
     const client = fakeClient({
       ...status,

@@ -1,3 +1,4 @@
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
 import { Spool } from '../../../../src/base/spool.ts';
 import { withSpooledOutput } from '../../../../src/cli/io/spooled-output.ts';
@@ -7,6 +8,7 @@ import { runCli } from '../../../support/cli.ts';
 import { fakeIo } from '../../../support/fake-io.ts';
 import { bytes, KeyStore, memorySpool, text } from '../../../support/key-store.ts';
 import { until } from '../../../support/until.ts';
+import { MadeUpMachine, MIB, useUpMemory } from '../../../support/temporary-space.ts';
 
 const storeOf = (length: number): KeyStore =>
   new KeyStore(Object.fromEntries(Array.from({ length }, (_, n) => [`k${1000 + n}`, 'v'])));
@@ -17,10 +19,9 @@ describe('a spool', () => {
     ['open', 0],
     ['write', 1],
   ])('spooled output keeps its order and leaves no file if %s fails', (failing, writes) => {
-    const options = memorySpool(3);
-    const { files } = options;
+    const { space, disk: files } = new MadeUpMachine();
     files.fault = (operation) => (operation === failing ? 'ENOSPC' : undefined);
-    const spool = new Spool(options);
+    const spool = new Spool({ space, memoryBytes: 3 });
     for (const chunk of ['ab', 'cd', 'e', 'fg']) spool.push(bytes(chunk));
     expect(spool.shift()).toEqual(bytes('ab'));
     spool.push(bytes('hi'));
@@ -32,7 +33,7 @@ describe('a spool', () => {
     ]);
     expect(files.calls.filter((call) => call.startsWith('write'))).toHaveLength(writes);
     files.fault = () => undefined;
-    expect(files.list('/')).toEqual([]);
+    expect(files.list('/tmp')).toEqual([]);
   });
 });
 
@@ -54,6 +55,23 @@ describe('a slow reader', () => {
       expect([code, reader.out()]).toEqual([0, out]);
     },
   );
+
+  it('without room on the disk or in memory, a command waits for its reader, and loses no output', async () => {
+    useUpMemory();
+    const taken = { bytes: 0, mostBehind: 0 };
+    const writeAsync = async ({ length }: Uint8Array) => void (taken.bytes += await nextTurn(length));
+    const io = { env: { TMPDIR: '/dev/null/missing' }, stdout: { ...fakeIo().stdout, writeAsync } };
+    const page = new Uint8Array(MIB);
+    await withSpooledOutput(io, async (out) => {
+      for (let pages = 1; pages <= 30; pages++) {
+        out.write(page);
+        taken.mostBehind = Math.max(taken.mostBehind, pages * MIB - taken.bytes);
+        await out.ready();
+      }
+    });
+    expect(taken.bytes).toBe(30 * MIB);
+    expect(taken.mostBehind).toBeLessThan(12 * MIB);
+  });
 
   it('a slow reader gets all pages even if the revision is compacted meanwhile', async () => {
     const store = storeOf(700);

@@ -22,7 +22,6 @@ describe('a failure of the offline commands', () => {
     [new WalError('torn', 'x'), /start etcd/],
     [file('EWOULDBLOCK'), /--timeout/],
     [file('ENOSPC'), /^hint: free disk space, or choose another directory$/],
-    [file('ENOSPC', '/tmp/etcd-snapshot-12ab/db'), /TMPDIR/],
     [new SnapshotError('invalid', 'x', { cause: bbolt('truncated') }), /another copy/],
   ])('the offline error %s has a hint on how to fix it', (error, hint) => {
     expect(offlineHints(error)).toEqual([expect.stringMatching(hint)]);

@@ -1,24 +1,29 @@
 import { describe, expect, it } from 'vitest';
 import { readText } from '../../../../src/base/index.ts';
 import { openSource, type SourceOptions } from '../../../../src/offline/snapshot/index.ts';
-import { MemoryFiles } from '../../../support/memory-files.ts';
 import { databaseBytes, withDigest } from './sample-snapshot.ts';
+import { MadeUpMachine } from '../../../support/temporary-space.ts';
 
 const database = databaseBytes();
 
 /** Creates files in memory, and records the locks that are requested. */
-function setUp(): { files: MemoryFiles; locked: string[]; options: SourceOptions } {
-  const files = new MemoryFiles();
+function setUp() {
+  const machine = new MadeUpMachine();
+  const files = machine.disk;
   files.put('/data/member/snap/db', database);
   files.put('/db', database);
   files.put('/snap.db', withDigest(database));
-  files.makeDirectories('/tmp');
   const locked: string[] = [];
   const lock: SourceOptions['lock'] = async (path, timeoutMs) => {
     locked.push(`${path} ${timeoutMs}`);
     return { held: true, release: () => void locked.push(`${path} released`) };
   };
-  return { files, locked, options: { files, lock, lockTimeoutMs: 7, temporaryDirectory: '/tmp' } };
+  return {
+    files,
+    machine,
+    locked,
+    options: { files, lock, lockTimeoutMs: 7, temporarySpace: machine.space },
+  };
 }
 
 describe('a database to read', () => {
@@ -60,7 +65,7 @@ describe('a database from a stream', () => {
     const { files, options } = setUp();
     const source = await openSource(chunks('ab', '', 'cde'), options);
     const operations = files.calls.map((call) => call.split(' ')[0]);
-    expect(operations.slice(operations.indexOf('open'), operations.indexOf('write'))).toEqual(['open', 'remove']);
+    expect(operations.slice(operations.indexOf('open'), operations.indexOf('write'))).toContain('remove');
     expect(files.list('/tmp')).toEqual([]);
     expect(readText(source.files, source.path)).toBe('abcde');
     expect(source.files.stat(source.path)).toMatchObject({ kind: 'file', size: 5 });
@@ -74,8 +79,9 @@ describe('a database from a stream', () => {
     const { files, options } = setUp();
     files.fault = (operation) => (operation === 'remove' ? 'EBUSY' : undefined);
     const source = await openSource(chunks('ab', 'cde'), options);
-    expect(Buffer.from(files.bytes(source.path)).toString()).toBe('abcde');
-    expect(files.stat(source.path)?.mode).toBe(0o600);
+    const path = `/tmp/${files.list('/tmp')[0]}`;
+    expect(Buffer.from(files.bytes(path)).toString()).toBe('abcde');
+    expect(files.stat(path)?.mode).toBe(0o600);
     files.fault = () => undefined;
     source.release();
     expect(files.list('/tmp')).toEqual([]);
@@ -87,9 +93,12 @@ describe('a database from a stream', () => {
     expect(files.list('/tmp')).toEqual([]);
   });
 
-  it('a streamed database leaves no temporary file behind on a full disk', async () => {
-    const { files, options } = setUp();
+  it('a streamed database stays in memory on a full disk, unless the memory is full too', async () => {
+    const { files, machine, options } = setUp();
     files.fault = (operation) => (operation === 'write' ? 'ENOSPC' : undefined);
+    const source = await openSource(chunks('ab'), options);
+    expect(readText(source.files, source.path)).toBe('ab');
+    machine.memory.freeBytes = -1;
     await expect(openSource(chunks('ab'), options)).rejects.toMatchObject({ code: 'ENOSPC' });
     expect(files.list('/tmp')).toEqual([]);
   });

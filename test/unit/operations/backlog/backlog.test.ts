@@ -1,29 +1,18 @@
-import { tmpdir } from 'node:os';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { type File, nodeFiles } from '../../../../src/base/index.ts';
 import { batchOf } from '../../../../src/cli/commands/watch/replicated.ts';
 import { deleteEvent } from '../../../../src/client/watch/replica.ts';
 import { Backlog, BacklogSpace } from '../../../../src/operations/backlog/backlog.ts';
 import { receiveAhead } from '../../../../src/operations/backlog/receive-ahead.ts';
+import { withRoom } from '../../../support/temporary-space.ts';
 
 const limits = { blockBytes: 100, spoolBytes: 300, memoryBytes: 200, diskBytes: 5000, maxMemoryBytes: 1000 };
 
-function spaceWith(roomBytes = 1e9, directory = tmpdir()) {
-  const open = new Set<File>();
-  const files: typeof nodeFiles = {
-    ...nodeFiles,
-    open(path, mode) {
-      const file = nodeFiles.open(path, mode);
-      const close = file.close.bind(file);
-      open.add(file);
-      return Object.assign(file, { close: () => open.delete(file) && close() });
-    },
-  };
-  const fileBytes = () => [...open].reduce((sum, file) => sum + file.size(), 0);
-  const roomIn = () => ({ bytes: roomBytes - fileBytes(), isMemory: false });
-  return { space: new BacklogSpace(directory, limits, { files, roomIn }), open, fileBytes };
+function spaceWith(roomBytes = 1e9) {
+  const machine = withRoom(roomBytes);
+  const fileBytes = () => machine.fileBytes();
+  return { space: new BacklogSpace(machine.space, limits), open: machine.open, fileBytes, machine };
 }
 
 it('a backlog returns any records in order, and frees all its space when it is cleared', () => {
@@ -55,16 +44,24 @@ it('the files of a backlog do not grow while its consumer stays behind by the sa
 });
 
 it.each([
-  ['its limit on a large disk', 1e9, tmpdir(), 5000],
-  ['a quarter of a small disk', 8000, tmpdir(), 2000],
-  ['only memory if its folder is missing', 1e9, '/missing/folder', 0],
-])('a backlog is full when it has used %s', (_, roomBytes, directory, diskBytes) => {
-  const { space, fileBytes } = spaceWith(roomBytes, directory);
+  ['its limit on a large disk', 1e9, 5000],
+  ['a quarter of a small disk', 8000, 2000],
+  ['only memory if the disk has no room', 0, 0],
+])('a backlog is full when it has used %s', (_, roomBytes, diskBytes) => {
+  const { space, fileBytes } = spaceWith(roomBytes);
   const backlog = new Backlog(space);
   while (!backlog.isFull && backlog.bytes < 20_000) backlog.push(Buffer.alloc(96));
   expect([fileBytes(), backlog.bytes]).toEqual([diskBytes, diskBytes + limits.maxMemoryBytes]);
   expect(new Backlog(space).isFull).toBe(false);
   backlog.clear();
+});
+
+it('a backlog without a disk is full early if the free memory is short', () => {
+  const { space, machine } = spaceWith(0);
+  machine.memory.freeBytes = 350;
+  const backlog = new Backlog(space);
+  while (!backlog.isFull) backlog.push(Buffer.alloc(96));
+  expect(backlog.bytes).toBe(400);
 });
 
 it('a watch is received ahead up to the limit, warns once, and yields all updates before its error', async () => {

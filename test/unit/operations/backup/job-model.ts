@@ -153,7 +153,6 @@ export function useStrictCheck(): (nowMs: number, zone: string, ...folders: Fold
     const check = await checkBackups(roots, {
       files: nodeFiles,
       clock: { wallMs: () => nowMs },
-      temporaryDirectory: scratch.directory,
       lockTimeoutMs: 0,
       maxAgeMs: MAX_AGE_MS,
       strict: true,

@@ -1,4 +1,3 @@
-import { tmpdir } from 'node:os';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { VirtualClock } from '../../../../src/base/index.ts';
 import type { Client } from '../../../../src/client/index.ts';
@@ -10,6 +9,7 @@ import {
   type Usage,
   type UsageOptions,
 } from '../../../../src/operations/usage/index.ts';
+import { TemporarySpace } from '../../../../src/base/temporary-space.ts';
 import { TemporarySnapshots } from '../../../../src/operations/history/index.ts';
 import { fakeClient, stream } from '../../../support/fake-client.ts';
 import { bytes, denied, KeyStore, refusalOf, text } from '../../../support/key-store.ts';
@@ -93,7 +93,7 @@ function serving(maintenance: Client['maintenance'], clock = new VirtualClock())
   };
   const reading = store.reading();
   const { onProgress } = reading;
-  const snapshots = new TemporarySnapshots({ directories: [tmpdir()], clock, onProgress });
+  const snapshots = new TemporarySnapshots({ space: new TemporarySpace(), clock, onProgress });
   onTestFinished(() => snapshots.close());
   return { ...reading, access: { ...store.access, connect: async () => client }, snapshots };
 }

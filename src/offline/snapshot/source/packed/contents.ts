@@ -9,6 +9,7 @@ import {
   messageOf,
   peek,
 } from '../../../../base/index.ts';
+import type { TemporarySpace } from '../../../../base/temporary-space.ts';
 import { SnapshotError } from '../../errors.ts';
 import { untilAborted } from '../../until-aborted.ts';
 import { spool } from '../spool.ts';
@@ -20,7 +21,7 @@ import { formatOf, startsLikeDatabase } from './formats.ts';
 export interface UnpackOptions {
   readonly files: FileSystem;
   /** Where a streamed zip archive is stored temporarily. That is needed because its file list is at its end. */
-  readonly temporaryDirectory: string;
+  readonly temporarySpace?: TemporarySpace | undefined;
   readonly signal?: AbortSignal | undefined;
   /** The limit on the total bytes of all files at one nesting level. Tests lower this limit and `maxFiles`. */
   readonly limit?: InputLimit;
@@ -142,8 +143,8 @@ class Unpacker {
     depth: number,
     path: string | undefined,
   ): AsyncGenerator<Content, undefined> {
-    const { files, temporaryDirectory } = this.#options;
-    const stored = path === undefined ? await spool(files, chunks, temporaryDirectory) : { path, files, remove() {} };
+    const { files } = this.#options;
+    const stored = path === undefined ? await spool(files, chunks, this.#options) : { path, files, remove() {} };
     try {
       const file = stored.files.open(stored.path, 'read');
       try {

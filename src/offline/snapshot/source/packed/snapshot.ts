@@ -112,7 +112,7 @@ export async function withUnpacked<T>(
   options: UnpackOptions,
   work: (files: FileSystem) => Promise<T>,
 ): Promise<T> {
-  const { files, temporaryDirectory } = options;
+  const { files } = options;
   const spools = new Map<string, Spool>();
   const details: string[] = [];
   const real = (path: string): Pick<Spool, 'path' | 'files'> => spools.get(path) ?? { path, files };
@@ -120,7 +120,7 @@ export async function withUnpacked<T>(
     for (const path of new Set(paths)) {
       if (!formatOfFile(files, path)?.reader) continue;
       const chunks = untilDamage(path, options, (text) => details.push(text));
-      spools.set(path, await spool(files, chunks, temporaryDirectory));
+      spools.set(path, await spool(files, chunks, options));
     }
     if (spools.size === 0) return await work(files);
     return await work({

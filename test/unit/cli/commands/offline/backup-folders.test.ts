@@ -280,7 +280,6 @@ describe('checkBackups', () => {
   const options = () => ({
     files: nodeFiles,
     clock: systemClock,
-    temporaryDirectory: scratch.directory,
     lockTimeoutMs: 0,
   });
 

@@ -7,6 +7,7 @@ import type { Members } from '../../../../support/archives.ts';
 import { runOffline } from '../../../../support/cli.ts';
 import { ClusterModel } from '../../../operations/backup/cluster-model.ts';
 import { ago, clusterOf, named, stamp, useBackupChecks } from './backup-checks.ts';
+import { useUpMemory } from '../../../../support/temporary-space.ts';
 
 const { scratch, folderOf, run, verdict } = useBackupChecks();
 const encrypted = (bytes = 5000): Buffer => Buffer.concat([Buffer.from('age-encryption.org/v1\n'), randomBytes(bytes)]);
@@ -244,9 +245,12 @@ describe('companions', () => {
     }
   });
 
-  it('snapshot verify names an unwritable TMPDIR as the cause of its failure', async () => {
+  it('snapshot verify needs no TMPDIR for a small backup, and names TMPDIR if the memory is full too', async () => {
     const folder = folderOf({ [`${name}.gz`]: gzipSync(snapshot) });
-    const { code, err } = await run([folder], { env: { TMPDIR: scratch.put('no directory', '') } });
+    const env = { TMPDIR: scratch.put('no directory', '') };
+    expect(await run([folder], { env })).toMatchObject({ code: 0 });
+    useUpMemory();
+    const { code, err } = await run([folder], { env });
     expect(code).toBe(1);
     expect(err).toMatch(/cannot write a temporary file in .*no directory: .*TMPDIR/);
   });

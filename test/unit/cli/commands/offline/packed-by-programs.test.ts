@@ -72,7 +72,7 @@ describe.each([['--format=gnu'], ['--format=pax'], ['--format=pax', '--sparse-ve
       expect(archive.length).toBeLessThan(500_000);
       const unpack = async (bytes: Buffer): Promise<Record<string, string>> => {
         const files: Record<string, string> = {};
-        const options = { files: nodeFiles, temporaryDirectory: scratch.directory };
+        const options = { files: nodeFiles };
         for await (const { names, chunks } of contentsOf(scratch.put('sparse.tar', bytes), options)) {
           files[names.join()] = '';
           for await (const chunk of chunks) files[names.join()] += Buffer.from(chunk).toString('latin1');

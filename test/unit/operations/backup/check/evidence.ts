@@ -11,7 +11,7 @@ export const DAY = 24 * HOUR;
 export const NOW_MS = Date.UTC(2026, 0, 20, 12);
 export const ago = (hours: number): number => NOW_MS - hours * HOUR;
 
-export const options = { files: nodeFiles, temporaryDirectory: '/nowhere', lockTimeoutMs: 0 };
+export const options = { files: nodeFiles, lockTimeoutMs: 0 };
 
 /** A sound backup in the folder /b, whose time is its mtime. */
 export const backup = (name: string, hoursAgo: number, more: Partial<CheckedBackup> = {}): CheckedBackup => ({

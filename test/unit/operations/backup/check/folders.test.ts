@@ -26,7 +26,6 @@ function folderOf(files: Record<string, string | Buffer>): string {
 const check = (...paths: string[]) =>
   checkBackups(paths, {
     ...options,
-    temporaryDirectory: scratch.directory,
     clock: { wallMs: () => Date.now() + 3_600_000 },
   });
 
