@@ -154,8 +154,9 @@ async function run(tool: string, context: Context, chosen: Options): Promise<voi
   if (own) context.note(`Warning: a distribution manages this directory: ${own.join('\n  ')}`);
   const node = await checkTarget(tool, context, chosen);
   const oldMember = node.oldMember(member?.how.replace === true);
-  const hasV2Keys =
-    oldMember !== undefined && (await (await import('./v2-keys.ts')).warnAboutV2Keys(context, oldMember));
+  const { v2Keys = [], lastWriteIndex } =
+    (oldMember && (await (await import('./v2-keys.ts')).warnAboutV2Keys(context, oldMember))) ?? {};
+  const hasV2Keys = v2Keys.length > 0;
   const signal = io.interrupts();
   const bar = progressBar(io, 'restoring', formatSize);
   const log = consoleLog(io.stderr);
@@ -194,7 +195,12 @@ async function run(tool: string, context: Context, chosen: Options): Promise<voi
       print.report(
         restoreReport(restored, nextSteps(tool, { ...restored, hasV2Keys }, { ...member.repeated, path }, start)),
       );
-      warnings.push(...restored.warnings);
+      const { givenUpWarnings } = await import('./given-up.ts');
+      const target = dataDir || `${member.how.name}.etcd`;
+      warnings.push(
+        ...restored.warnings,
+        ...(await givenUpWarnings(restored, { path, dataDir: target, lastWriteIndex, signal })),
+      );
     }
     for (const warning of warnings) context.note(`Warning: ${warning}`);
   });
