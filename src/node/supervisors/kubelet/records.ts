@@ -158,13 +158,15 @@ async function kubeletError(
     // A delay is the result of earlier exits, and the log tells why these happened.
     !message.includes('CrashLoopBackOff');
   const entries = await journal.entries(`--unit=${pod.unit}`);
-  const last = entries.findLast(
+  const complaints = entries.filter(
     ({ timeMs, message }) =>
       timeMs > sinceMs &&
       (concernsPod(message) ||
         (manifest !== undefined && message.includes(`${manifest}: `)) ||
         /"command failed"|failed to run Kubelet|level=fatal/.test(message)),
   );
+  // Between two attempts to pull an image, the kubelet only repeats that it waits. The attempt's line has the reason.
+  const last = complaints.findLast(({ message }) => !message.includes('ImagePullBackOff')) ?? complaints.at(-1);
   if (last === undefined) return undefined;
   // Without a valid certificate, the kubelet ends by complaining about a file that healthy nodes lack too.
   const isExpiry = ({ pid, message }: JournalEntry): boolean =>

@@ -76,7 +76,12 @@ export const settingIgnored = warning('setting-ignored', {
       const care = /^(name|data-dir|wal-dir)$/.test(meant)
         ? `first check which folder has the data that you want, because etcd now uses ${node.data?.path}`
         : undefined;
-      const fix = inTurn(care, renameFix(setting, meant), isRunning ? node.advice.restart : undefined);
+      const fix = inTurn(
+        care,
+        renameFix(setting, meant),
+        node.advice.reload,
+        isRunning ? node.advice.restart : undefined,
+      );
       return { text: `etcd ignores ${setting.name} in ${setting.file}, which looks like a misspelling`, fix };
     }),
   ),
@@ -115,14 +120,15 @@ export const definitionDiffers = warning('definition-differs', {
         text: `it runs, but its definition cannot be read: ${definitionError}`,
         fix: 'correct that file before the next start',
       };
-    const fix = phrase`if the definition is right, ${advice.restart}; otherwise change the definition back`;
+    const fix = phrase`if the definition is right, ${inTurn(advice.reload, advice.restart)}; otherwise change the definition back`;
     return differences.map((each) => ({ text: differenceText(each), fix }));
   }),
 });
 
 export const duplicateManifest = warning('duplicate-manifest', {
   summary: "The kubelet's folder has a second manifest of etcd, such as `etcd.yaml.bak`.",
-  explains: ['member-stopped'],
+  // While the kubelet runs the copy, no restart applies an edit of the manifest.
+  explains: ['member-stopped', 'definition-differs'],
   node: forEach(situations, ({ node }) =>
     node.duplicates.map((path) => ({
       text: `the kubelet also reads ${path}. It may start etcd from that copy instead of ${node.settings.source}, and even an identical copy can make it stop etcd`,

@@ -6,7 +6,7 @@ import { situations } from '../evidence/node/situation.ts';
 import { addressOf } from '../evidence/urls.ts';
 import { fileUsage, leaseUsage, storeGauge, WATCHERS, watcherUsage } from '../evidence/usage.ts';
 import { counted } from '../lists.ts';
-import { inline, phrase } from '../fix.ts';
+import { inline, inTurn, phrase } from '../fix.ts';
 
 const MAX_LEASES = 100_000;
 /** A watcher falls behind when its stream's queue is full. That queue holds at least 128 responses. */
@@ -76,7 +76,7 @@ export const manyOpenFiles = failure('many-open-files', {
     if (files === undefined || files.open < files.limit - RESERVED_FILES) return false;
     return {
       text: `it has ${files.open} files and connections open, and its limit is ${files.limit}, so it accepts no more clients`,
-      fix: phrase`raise its limit (LimitNOFILE, ulimit -n), and ${node.advice.restart}; then look for a client that leaks connections with ${inline(`ss -tn sport = :${addressOf(node.clientUrl ?? '')?.port ?? '2379'}`)}`,
+      fix: phrase`raise its limit (LimitNOFILE, ulimit -n), and ${inTurn(node.advice.reload, node.advice.restart)}; then look for a client that leaks connections with ${inline(`ss -tn sport = :${addressOf(node.clientUrl ?? '')?.port ?? '2379'}`)}`,
       values: { open: files.open, most: files.limit },
     };
   }),

@@ -129,6 +129,7 @@ export const peersBehindProxy = failure('peers-behind-proxy', {
       text: `the other members answer at their peer URLs, but its process has the variable ${variables[0]}, so it connects to them through a proxy`,
       fix: inTurn(
         `add ${[...hosts].toSorted().join(',')} to NO_PROXY in etcd's environment on every member`,
+        node.advice.reload,
         node.advice.restart,
       ),
     };

@@ -78,6 +78,9 @@ describe('the files of a static pod', () => {
     expect(await errorOf(...others)).toBeUndefined();
     const own = failure('etcd-node1', String.raw`image \"etcd:9\" is missing`);
     expect(await errorOf(own, ...others)).toBe('the kubelet cannot start etcd: image "etcd:9" is missing');
+    const waits = failure('etcd-node1', 'ImagePullBackOff: Back-off pulling image');
+    expect(await errorOf(own, waits)).toContain('is missing');
+    expect(await errorOf(waits)).toContain('Back-off pulling image');
   });
 
   it.each([

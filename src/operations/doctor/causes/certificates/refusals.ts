@@ -27,17 +27,17 @@ export const certificateWrongHost = failure('certificate-wrong-host', {
   certificates: [
     withRenewal(certificateFiles, 'wrong-host', ({ role, leaf, host, namedBy }, renew) => ({
       text: `${fileTitle(role)} is not for ${host}, the host in ${HOST_SETTINGS[namedBy]}; ${namesIn(leaf)}`,
-      fix: renew(leaf, role.part, WITH_NAME),
+      fix: renew(leaf, role.part, WITH_NAME, host),
       values: { path: role.cert, host },
     })),
     withRenewal(certificateFiles, 'not-for-source', ({ role, leaf, source }, renew) => ({
       text: `${fileTitle(role)} is not for ${source}, the address that this node connects from, so the other members close its connections; ${namesIn(leaf)}`,
-      fix: renew(leaf, role.part, 'with this address as subjectAltName'),
+      fix: phrase`give the route to the other members a source address that the certificate has; or ${renew(leaf, role.part, 'with this address as subjectAltName', source)}`,
       values: { path: role.cert, host: source },
     })),
     withRenewal(servedCertificates, 'wrong-host', (shown, renew) => ({
       text: `${servedTitle(shown)} is not for ${shown.host}, the host in ${shown.url}; ${namesIn(shown.certificate)}`,
-      fix: onHost(renew(shown.certificate, partOf(shown), WITH_NAME)),
+      fix: onHost(renew(shown.certificate, partOf(shown), WITH_NAME, shown.host)),
     })),
   ],
 });
