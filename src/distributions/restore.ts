@@ -46,11 +46,11 @@ export function ownRestoreHelp(
           ? `     ${each.title.padEnd(17)}${each.restore.command({ file: 'FILE', dataDir: undefined })}`
           : [],
       );
-    return `These distributions restore with their own command, instead of steps 2 to 5. Each command needs
+    return `These distributions restore with their own command, instead of steps 4 to 6. Each command needs
 preparations, which this help lists when it is run on the distribution's node.\n\n${rows.join('\n')}\n`;
   }
   return `This node belongs to ${title}, which has its own restore command. If now.db is a compressed or archived
-backup, unpack it first. Instead of steps 2 to 5:
+backup, unpack it first. Instead of steps 4 to 6:
 
 ${list(restore.before({ file: 'now.db', dataDir }))}:
 

@@ -27,10 +27,11 @@ export const indentedLines = (text: string, spaces: number): string[] =>
 /** The commands of `help recovery`, by their purpose. */
 export async function recoverySteps(node: RealNode, { user, sudo }: Operator) {
   const help = await node.must(`${sudo}etcdctl help recovery`, { user });
-  const [, snapshot = [], stop = [], , restore = [], start = []] = help
+  const [, , [precaution = 'false', ...stop] = [], [, salvage = 'false'] = [], restore = [], start = []] = help
     .split(/^\d\. /m)
     .map((step) => indentedLines(step, 5).filter((line) => !line.startsWith('--peer')));
-  const [save = 'false', salvage = 'false'] = snapshot;
+  // The tests return to this snapshot as a backup, for which the help has the name now.db.
+  const save = precaution.replace('running.db', 'now.db');
   return { save, salvage, stop, restore: restore.join('\n'), start };
 }
 

@@ -1,5 +1,6 @@
 /** The commands that reports and errors suggest. */
 import { etcdctlAt, etcdutl, type FileSystem } from '../../base/index.ts';
+import { ENSURE_OFF, IF_LOST, LAST_RESORT, type LogPosition, lookForIntactMember } from '../../base/recovery-plan.ts';
 import { ownRestoreSteps } from '../../distributions/index.ts';
 import { dataDirPaths, type MemberRecord } from '../../storage/schema/index.ts';
 import { unusedPath } from '../snapshot/index.ts';
@@ -33,50 +34,83 @@ export const otherBaseHint = (options: Salvage, hasDatabase: boolean): string =>
     ? `hint: use another backup, or salvage without a backup: ${salvageCommand({ ...options, base: undefined })}`
     : 'hint: use another backup';
 
+const namedVoters = (members: readonly MemberRecord[]): MemberRecord[] =>
+  members.filter(({ isLearner, name }) => !isLearner && name !== '');
+
+/** Empty if it is unknown which of the members the files belong to. */
+export const otherVoterNames = (members: readonly MemberRecord[], memberId: bigint | undefined): string[] =>
+  memberId === undefined
+    ? []
+    : namedVoters(members)
+        .flatMap(({ id, name }) => (id === memberId ? [] : name))
+        .toSorted();
+
+/** The member whose files were salvaged. */
+interface Origin {
+  readonly members: readonly MemberRecord[];
+  readonly memberId: bigint | undefined;
+  readonly end: LogPosition;
+}
+
+/** The steps that keep the salvage of damaged files from being restored over a member that has better data. */
+export function betterSourceSteps({ members, memberId, end }: Origin, isDoubtful: boolean): string[] {
+  if (members.length < 2) return [];
+  return [
+    `${IF_LOST}, ${lookForIntactMember(otherVoterNames(members, memberId), end)}`,
+    isDoubtful
+      ? `go on with this snapshot only if no member is intact. Salvage the other members too, and choose: ${LAST_RESORT}`
+      : 'go on with this snapshot only if every intact member is behind this member',
+  ];
+}
+
 /**
  * The advice for restoring a salvaged snapshot. If the source is the data directory of a known member, the restore
  * replaces that directory.
  */
-export function restoreSteps(
-  files: FileSystem,
-  salvage: Salvage,
-  paths: SourcePaths,
-  members: readonly MemberRecord[],
-  memberId: bigint | undefined,
-): string[] {
-  const voters = members.filter(({ isLearner, name }) => !isLearner && name !== '');
+export function restoreSteps(files: FileSystem, salvage: Salvage, paths: SourcePaths, origin: Origin): string[] {
+  const voters = namedVoters(origin.members);
+  const precaution = voters.length > 1 ? [`before a restore, ${ENSURE_OFF}`] : [];
   const ofDistribution = paths.dataDir && ownRestoreSteps(files, paths.dataDir, salvage.output);
-  if (!ofDistribution) return [restoreStep(files, salvage, paths, voters, memberId)];
+  if (!ofDistribution) return [...precaution, ...restoreChoices(files, salvage, paths, voters, origin.memberId)];
   const [first, ...rest] = ofDistribution;
-  return [`${voters.length > 1 ? 'if the cluster has no quorum, ' : ''}${first}`, ...rest];
+  return [...precaution, `${voters.length > 1 ? 'if the cluster has no quorum, ' : ''}${first}`, ...rest];
 }
 
-function restoreStep(
+function restoreChoices(
   files: FileSystem,
   { output, walDir }: Salvage,
   { dataDir }: SourcePaths,
   voters: readonly MemberRecord[],
   memberId: bigint | undefined,
-): string {
+): string[] {
   const newDir = unusedPath(files, 'restored', '.etcd');
   const hasUniqueNames = new Set(voters.map(({ name }) => name)).size === voters.length;
   const self = voters.length === 1 && memberId === undefined ? voters[0] : voters.find(({ id }) => id === memberId);
   const [first] = voters;
   if (!first || !hasUniqueNames) {
     const command = etcdutl`snapshot restore ${output} --data-dir=${newDir}`;
-    return `restore it as a new cluster; add --name=NAME, --initial-cluster=NAME=URL and --initial-advertise-peer-urls=URL with the values that etcd uses: ${command}`;
+    return [
+      `restore it as a new cluster; add --name=NAME, --initial-cluster=NAME=URL and --initial-advertise-peer-urls=URL with the values that etcd uses: ${command}`,
+    ];
   }
   const others = voters.length > 1 ? ', which prints the commands for the other hosts' : '';
   if (!self || dataDir === undefined) {
     const { name } = self ?? first;
     const choice = self ? '' : ` (or as another of ${voters.map((voter) => voter.name).join(', ')})`;
-    return `restore it as ${name}${choice}${others}: ${etcdutl`snapshot restore ${output} --as=${name} --data-dir=${newDir}`}`;
+    return [
+      `restore it as ${name}${choice}${others}: ${etcdutl`snapshot restore ${output} --as=${name} --data-dir=${newDir}`}`,
+    ];
   }
   // If the old member has no write-ahead log, add `--wal-dir`. Without that flag, the restore refuses to replace such a
   // member.
   const own = dataDirPaths(dataDir).walDir;
   const flags = { walDir: walDir ?? (logExists(files, own) ? undefined : own) };
-  const command = etcdutl`snapshot restore ${output} --as=${self.name} --data-dir=${dataDir} ${flags} --replace`;
-  const condition = voters.length > 1 ? 'if the cluster has no quorum, stop all members and ' : '';
-  return `${condition}restore it${others}; the old files are kept: ${command}`;
+  const without = (gone: readonly string[]): string =>
+    etcdutl`snapshot restore ${output} --as=${self.name} --data-dir=${dataDir} ${flags} ${{ peer: gone.map((name) => `${name}=`) }} --replace`;
+  if (voters.length === 1) return [`restore it; the old files are kept: ${without([])}`];
+  const names = otherVoterNames(voters, self.id);
+  return [
+    `if all other hosts are gone (${names.join(', ')}), restore it as the only member, and add members later: ${without(names)}`,
+    `otherwise, if the cluster has no quorum, stop all members and restore it${others}; the old files are kept: ${without([])}`,
+  ];
 }

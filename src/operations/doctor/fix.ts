@@ -1,5 +1,6 @@
 /** A fix is data until the report is written, so that the screen, the trial and the tests do not depend on its wording. */
-import { type CommandPart, commandText } from '../../base/instruction.ts';
+import { type CommandPart, commandText, type Instruction } from '../../base/instruction.ts';
+import { wayOut } from '../../base/recovery-plan.ts';
 import type { ControlStep, Edits, EditStep } from '../../node/facts/index.ts';
 import type { FixLine, FixSpan, NextStep } from './report.ts';
 
@@ -34,10 +35,18 @@ interface Variant {
 interface HostMark {
   readonly kind: 'host';
   readonly text: string;
+  /** Whether the fix is for other hosts instead, which its own words name. */
+  readonly isOther?: true;
+}
+
+/** The pointer to the recovery of a cluster. The screen shows it once, whichever fix comes first. */
+interface WayOut {
+  readonly kind: 'way-out';
+  readonly text: Instruction;
 }
 
 /** The strings are the words around the steps. */
-type Part = string | Step | HostMark;
+type Part = string | Step | HostMark | WayOut;
 
 /** A plain hint is a string. */
 export type Fix = Part | Variant | { readonly kind: 'sequence'; readonly parts: readonly Fix[] };
@@ -97,7 +106,16 @@ export const fallback = (fix: Fix): Fix => variant(fix, 'screen', '');
 /** A fix for the member's host. @param lead the words that say so in the full text */
 export const onHost = (fix: Fix, lead: string = ''): Fix => sequence([{ kind: 'host', text: lead }, fix]);
 
-const isStep = (part: Part): part is Step => typeof part === 'object' && part.kind !== 'host';
+/** A fix for the hosts of the other members. */
+export const onOtherHosts = (fix: Fix): Fix =>
+  phrase`${{ kind: 'host', text: '', isOther: true }}on the other members' hosts, ${fix}`;
+
+/** Ends the fix for a cluster that may have lost its quorum for good. */
+export const orRecover = (fix: Fix): Fix => sequence([fix, { kind: 'way-out', text: wayOut() }]);
+
+const isWayOut = (part: Part): part is WayOut => typeof part === 'object' && part.kind === 'way-out';
+
+const isStep = (part: Part): part is Step => typeof part === 'object' && part.kind !== 'host' && !isWayOut(part);
 
 export const stepsOf = (fix: Fix | undefined): Step[] => partsOf(fix).filter(isStep);
 
@@ -109,6 +127,7 @@ type Piece = string | CommandPart | { readonly kind: 'item'; readonly text: stri
 
 function piecesOf(part: Part): readonly Piece[] {
   if (typeof part === 'string' || part.kind === 'command') return [part];
+  if (part.kind === 'way-out') return ['; ', ...partsOf(part.text).flatMap(piecesOf)];
   if (part.kind !== 'edit') return partsOf(part.text).flatMap(piecesOf);
   return [part.text, ...(part.list ?? []).map((text, at) => ({ kind: 'item', text: `(${at + 1}) ${text}` }) as const)];
 }
@@ -150,9 +169,11 @@ export function nextStepOf(fix: Fix, occasions: readonly Occasion[], isFromHost:
   const parts = partsOf(fix, [...occasions, 'screen']);
   const [first] = parts;
   const isMarked = typeof first === 'object' && first.kind === 'host';
+  const recovery = parts.find(isWayOut);
   return {
-    lines: fixLines(sequence(parts.slice(Number(isMarked)))),
-    isOnHost: isMarked || (isFromHost && parts.some(isStep)),
+    lines: fixLines(sequence(parts.slice(Number(isMarked)).filter((part) => !isWayOut(part)))),
+    ...(recovery && { wayOut: fixLines(recovery.text) }),
+    isOnHost: isMarked ? !first.isOther : isFromHost && parts.some(isStep),
     isWholeFix: fixText(sequence(parts)) === fixText(fix, occasions),
   };
 }

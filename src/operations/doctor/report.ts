@@ -71,6 +71,8 @@ export type FixSpan = string | { readonly command: string };
 /** What to do first about a finding. It leaves out the steps for cases that the evidence does not show. */
 export interface NextStep {
   readonly lines: readonly FixLine[];
+  /** Where to go on if the quorum is lost for good, with that condition. */
+  readonly wayOut?: readonly FixLine[];
   /** Whether the step has to be taken on the host of the finding's member. */
   readonly isOnHost: boolean;
   /** False if the finding's fix has other steps too. */

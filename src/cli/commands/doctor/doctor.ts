@@ -35,6 +35,7 @@ import { doctorReport } from '../../command-parts/doctor/report.ts';
 import type { ScreenOptions } from '../../command-parts/doctor/screen/index.ts';
 import { withoutPasswords } from '../../../base/passwords.ts';
 import { withObjectCounts } from '../../command-parts/values/object-counts.ts';
+import { localDoctorCommand } from './local-hint.ts';
 import { doctorTarget } from './metrics-target.ts';
 import { pipeline } from '../../../base/index.ts';
 
@@ -104,6 +105,7 @@ function show(
     notices,
     localSummary: local?.summary,
     hasOnlyEndpoints,
+    localCommand: hasOnlyEndpoints && isOnScreen(context) ? localDoctorCommand(context.io) : undefined,
     showsAll: options.showsAll,
   });
   context.print.report(extend(own));

@@ -1,8 +1,18 @@
 import { etcdctlAt, etcdutl, printable, setPrintedLauncher, systemCommand } from '../../../base/index.ts';
+import {
+  BEST_MEMBER,
+  BRING_BACK,
+  bringBackCommand,
+  ENSURE_OFF,
+  IF_LOST,
+  LAST_RESORT,
+  START_FIRST,
+} from '../../../base/recovery-plan.ts';
 import { ownRestoreHelp } from '../../../distributions/index.ts';
 import { differenceText, findInstallation, type Installation, supervisionOf } from '../../../node/index.ts';
 import { localDistribution } from '../../connection/local/index.ts';
 import type { Io } from '../../io/io.ts';
+import { wrapWords } from '../../printers/wrap-advice.ts';
 
 export type Topic = (tool: string, io: Pick<Io, 'env' | 'nodeRoot' | 'userId'>) => string;
 
@@ -11,6 +21,14 @@ export const helpTopics: Readonly<Record<string, Topic>> = { recovery };
 
 const block = (commands: readonly string[]): string =>
   commands.length === 0 ? '' : `\n\n${commands.map((command) => `     ${command}`).join('\n')}`;
+
+const PAGE_WIDTH = 105;
+
+/** Makes a sentence of words from the plan, and wraps it below its number or dash. */
+function paragraph(lead: string, text: string): string {
+  const lines = wrapWords(text.charAt(0).toUpperCase() + text.slice(1), PAGE_WIDTH - lead.length);
+  return lead + lines.join(`\n${''.padEnd(lead.length)}`);
+}
 
 /** On a node, the commands have the name, directories and supervisor of its member. Elsewhere they have placeholders. */
 function recovery(tool: string, { env, nodeRoot, userId }: Parameters<Topic>[1]): string {
@@ -28,28 +46,37 @@ function recovery(tool: string, { env, nodeRoot, userId }: Parameters<Topic>[1])
   const ownRestore = supervision ? '' : `${ownRestoreHelp(root === undefined ? undefined : localDistribution(root))}\n`;
   return `Recover a cluster that has lost its quorum
 
-While half or more of the voting members are down, the others accept no writes and no linearizable
-reads. If enough of them can be started again, start them: nothing is lost. Follow these steps only if
-their disks are gone, or to return to a backup.
+${paragraph('', `while half or more of the voting members are down, the others accept no writes and no linearizable reads. First ${START_FIRST}. On each host, this says why its member is down:`)}
+
+     ${etcdctl`doctor`}
+
+${paragraph('', `follow the steps below only ${IF_LOST}. To return to a backup, follow them too, but use the backup as now.db in place of step 3.`)}
 
 ${origin(tool, installation)}
 
-1. On a survivor, take a snapshot. This works without a quorum. If there are several, use the one with
-   the highest raft index (\`${etcdctl`endpoint status -w table`}\` on each). If none survived, use the newest backup.
+${paragraph('1. ', `${ENSURE_OFF}. A timeout proves nothing, so look at their hosts' consoles, or power those hosts off.`)}
 
-     ${etcdctl`snapshot save now.db`}
+2. Stop etcd on every host that is left. A member that still answers will serve no requests after a restart,
+   so first save its data as a precaution. That works without a quorum, unless it needs a password.
 
-   A member that was started after the loss serves no requests, and a login with a password needs a quorum.
-   In these cases, stop etcd and read its files. Do not copy member/snap/db: the last writes are only in the log.
+     ${etcdctl`snapshot save running.db`}
+
+   On Kubernetes, move the files of kube-apiserver, kube-controller-manager, kube-scheduler and etcd out of
+   the kubelet's folder of manifests.${block(supervision?.stop ?? [])}
+
+3. Find the best data. Run this on every host that is left:
+
+     ${etcdutl`inspect ${dataDir} ${{ walDir }}`}
+
+${paragraph('   ', `choose ${BEST_MEMBER}. Pass over a member that was wiped and has started again, which has a far lower revision. On the chosen host, make the snapshot. Do not copy member/snap/db: the last writes are only in the log.`)}
 
      ${etcdutl`salvage ${dataDir} ${{ walDir }} --all-entries --output now.db`}
 
-${ownRestore}2. Stop etcd on every host, on the survivors too. On Kubernetes, move the files of kube-apiserver,
-   kube-controller-manager, kube-scheduler and etcd out of the kubelet's folder of manifests.${block(supervision?.stop ?? [])}
+   The verdicts "exact" and "unverified" (exit code 6) both mean that nothing is known to be missing.
+${paragraph('   - ', 'if a damaged member has later entries, salvage it too, with that snapshot as --base. Prefer the new result unless it is doubtful.')}
+${paragraph('   - ', `if no member is intact, salvage each member, and take the latest result that is not doubtful. If there is none, choose: ${LAST_RESORT}.`)}
 
-3. Copy now.db to every host. All of them need the same file.
-
-4. On every host, restore the member that ran there:
+${ownRestore}4. Copy now.db to every host that is left, because all need the same file. On each, restore its member:
 
      ${systemCommand(tool, 'snapshot', 'restore', 'now.db', '--as', name, ...directories, '--replace')}
 
@@ -61,11 +88,20 @@ ${ownRestore}2. Stop etcd on every host, on the survivors too. On Kubernetes, mo
      --peer m2=https://10.0.0.9:2380     m2 has another peer URL now, or is a new member
      --peer m3=                          m3 is gone
 
+   Leave out every member whose host is gone, or the new cluster may lack its quorum too.
+
 5. Start etcd on every host, with the flags that it had, and look at the result:${block([...(supervision?.start ?? []), etcdctl`endpoint health --cluster --wait=2m`])}
 
    On Kubernetes, then move the other manifests back, and restart the kubelets.${block(controlPlane)}
 
-Writes that the survivor had not received are lost. The revision is raised by 1000000000 or more, and all
+${paragraph('6. ', `if you have left members out, ${BRING_BACK}:`)}
+
+     ${bringBackCommand()}
+
+   A new host without etcd's settings needs \`${etcdctl`member add NAME --peer-urls=URL`}\`.
+   With kubeadm, \`kubeadm join --control-plane\` does that itself.
+
+Writes that the chosen member had not received are lost. The revision is raised by 1000000000 or more, and all
 history before it is compacted, so that watching clients, such as Kubernetes controllers, read everything again.
 The restore prints where it keeps the old data: delete that data when the cluster works, unless the restore has
 warned about keys of the v2 API. No snapshot has these keys, so the old data is their only copy.

@@ -1,4 +1,5 @@
 import { printable, quote, systemCommand } from '../../../base/index.ts';
+import { BRING_BACK, bringBackCommand } from '../../../base/recovery-plan.ts';
 import {
   type MemberRestoreOptions,
   REVISION_STEP,
@@ -73,6 +74,7 @@ export function nextSteps(
     ...(restored.oldRevision === undefined ? unchecked(repeated, bump, start) : []),
     ...(restored.oldestRelease === undefined ? [] : [releaseNote(restored.oldestRelease)]),
     ...startSteps(start, members.length),
+    ...(repeated.peers.some((peer) => peer.endsWith('=')) ? [`later, ${BRING_BACK}: ${bringBackCommand()}`] : []),
   ];
 }
 

@@ -51,9 +51,13 @@ export const inspectionReport = ({ members, furthest }: Inspections, hasDefiniti
   }),
 });
 
-const furthestText = (path: string, members: readonly Inspection[]): string =>
-  printable(path) +
-  (members.some(({ dataDir, needsBackup }) => dataDir === path && needsBackup) ? ' (needs a backup)' : '');
+/** An equal index does not make a damaged member as good as an intact member. */
+function furthestText(path: string, members: readonly Inspection[]): string {
+  const { needsBackup, starts } = members.find(({ dataDir }) => dataDir === path) ?? {};
+  if (needsBackup) return `${printable(path)} (needs a backup)`;
+  const isWorse = starts !== 'yes' && members.some((member) => member.starts === 'yes');
+  return `${printable(path)}${isWorse ? ' (damaged)' : ''}`;
+}
 
 function verdictOf({ starts, release, needsRoot, neverJoined }: Inspection): string {
   if (neverJoined) return `${STARTS[starts]} (this member has never joined a cluster)`;

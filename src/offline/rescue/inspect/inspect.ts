@@ -3,14 +3,13 @@ import { accessProblem, likelyEtcdUser, refusePackedFile } from '../../snapshot/
 import { readRemains } from '../database/remains.ts';
 import { SurvivingLog } from '../log/surviving-log.ts';
 import { max, min } from '../ranges.ts';
-import { META } from '../../../storage/schema/index.ts';
 import { readRulesOf } from '../../../storage/wal/index.ts';
 import { readV2Store } from '../log/v2-store.ts';
 import { findDataDir } from '../paths.ts';
 import { type RescueDependencies, Workspace } from '../workspace.ts';
 import { findProblems } from './findings.ts';
 import { type NextRelease, nextReleaseOf } from './next-release.ts';
-import { nextSteps, type Situation, situationOf, spaceSteps } from './next-steps.ts';
+import { isBehind, nextSteps, type Situation, situationOf, spaceSteps } from './next-steps.ts';
 import { type Finding, minorOf, type Subject } from './subject.ts';
 import { hasNeverJoined } from './unfinished.ts';
 
@@ -90,13 +89,6 @@ export async function inspectDataDirs(
   return { members, furthest: furthest.map(({ dataDir }) => dataDir) };
 }
 
-/**
- * Compares terms before indexes, as a Raft election does. If a log is longer but has an earlier term, its last entries
- * were never committed.
- */
-const isBehind = (a: Inspection, b: Inspection): boolean =>
-  a.term && b.term && a.term !== b.term ? a.term < b.term : a.index < b.index;
-
 type Inspected = Omit<Inspection, 'findings' | 'nextSteps'> & {
   readonly findings: readonly Finding[];
   readonly situation: Situation;
@@ -135,8 +127,7 @@ async function inspect(work: Workspace, target: Target, lockTimeoutMs: number): 
     name: situation.members?.find(({ id }) => id === memberId)?.name,
     database: database && { index: database.buckets.index, revision: database.revision, isPartial },
     log: log.exists ? { firstIndex: log.firstIndex, lastIndex: log.lastIndex, commit: log.commit } : undefined,
-    term: max(log.lastTerm, database?.buckets.number('meta', META.term) ?? 0n),
-    index: max(log.lastIndex, database?.buckets.index ?? 0n),
+    ...situation.end,
     findings,
     needsBackup: situation.loss === 'keys' || situation.loss === 'all',
     situation,

@@ -2,10 +2,11 @@
 import { join } from 'node:path';
 import { etcdctlAt, etcdutl, type FileSystem } from '../../../base/index.ts';
 import { formatId } from '../../../base/member-ids.ts';
+import { IF_LOST, type LogPosition, lookForIntactMember, START_FIRST } from '../../../base/recovery-plan.ts';
 import { ownRestoreSteps } from '../../../distributions/index.ts';
-import { type DataDirPaths, type MemberRecord, snapDatabaseName } from '../../../storage/schema/index.ts';
+import { type DataDirPaths, META, type MemberRecord, snapDatabaseName } from '../../../storage/schema/index.ts';
 import { unusedPath } from '../../snapshot/index.ts';
-import { resolveStep, salvageCommand } from '../advice.ts';
+import { otherVoterNames, resolveStep, salvageCommand } from '../advice.ts';
 import { isIntact } from '../database/remains.ts';
 import { formerMembers } from '../log/v2-store.ts';
 import { max } from '../ranges.ts';
@@ -13,6 +14,7 @@ import { isRootLost } from '../salvage/auth.ts';
 import type { Steps } from '../workspace.ts';
 import { isFull, isRemoved } from './findings.ts';
 import type { Subject } from './subject.ts';
+import { checkRestore, hasNeverJoined } from './unfinished.ts';
 
 /**
  * The facts about one data directory that the recovery advice depends on. They are kept after the files are closed, so
@@ -27,6 +29,10 @@ export interface Situation {
   /** The cluster's members, or undefined if they are unknown. */
   readonly members: readonly MemberRecord[] | undefined;
   readonly isRemoved: boolean;
+  /** Whether etcd starts on these files, and serves all their data. */
+  readonly isIntact: boolean;
+  /** The position of the last entry in the log or the database. */
+  readonly end: LogPosition;
   /** Whether the member starts, but has an active NOSPACE alarm. */
   readonly isFull: boolean;
   /**
@@ -55,6 +61,11 @@ export function* situationOf(subject: Subject, walDir: string | undefined, start
     clusterId: log.owner?.clusterId,
     members: members ?? (stored.length > 0 ? stored.filter((member) => !former.includes(member)) : undefined),
     isRemoved: isRemoved(subject),
+    isIntact: starts && !hasNeverJoined(subject) && !checkRestore(subject),
+    end: {
+      term: max(log.lastTerm, database?.buckets.number('meta', META.term) ?? 0n),
+      index: max(log.lastIndex, database?.buckets.index ?? 0n),
+    },
     isFull: starts && isFull(subject),
     loss: starts ? undefined : yield* lossOf(subject),
     baseIndex: starts && database && isIntact(database) ? database.buckets.index : undefined,
@@ -71,13 +82,42 @@ function* lossOf({ work, paths, log, database }: Subject): Steps<Situation['loss
   return !isLogEnough && (yield* isRootLost(work, log, database)) ? 'root' : undefined;
 }
 
+/**
+ * Compares terms before indexes, as a Raft election does. If a log is longer but has an earlier term, its last entries
+ * were never committed.
+ */
+export const isBehind = (a: LogPosition, b: LogPosition): boolean =>
+  a.term && b.term && a.term !== b.term ? a.term < b.term : a.index < b.index;
+
+const prefixed = (words: string, [first, ...rest]: readonly string[]): string[] => [`${words}${first}`, ...rest];
+
 /** Returns alternative ways to recover, the least destructive first. @param all the directories inspected together */
 export function nextSteps(files: FileSystem, own: Situation, all: readonly Situation[]): string[] {
   const salvage = salvageSteps(files, own, all);
   const rejoin = rejoinStep(own);
-  if (rejoin === undefined) return salvage;
-  if (own.members === undefined) return [...salvage, rejoin];
-  return [rejoin, ...salvage.map((step, i) => (i === 0 ? `otherwise ${step}` : step))];
+  if (own.members === undefined) {
+    const search = `if there are other members, but no quorum can be started, ${intactMemberStep(files, own, all)}`;
+    return [...salvage, ...(rejoin === undefined ? [] : [rejoin]), search];
+  }
+  if (rejoin === undefined && own.members.length === 1) return salvage;
+  return [
+    ...(rejoin === undefined ? [] : [rejoin, `otherwise ${START_FIRST}`]),
+    `${IF_LOST}, ${intactMemberStep(files, own, all)}`,
+    ...prefixed('only if no member is intact: ', salvage),
+  ];
+}
+
+/** Names the best of the inspected directories, or else sends the operator to the other hosts. */
+function intactMemberStep(files: FileSystem, own: Situation, all: readonly Situation[]): string {
+  const intact = all.filter(({ isIntact, clusterId }) => isIntact && clusterId === (own.clusterId ?? clusterId));
+  const best = intact.find((each) => !intact.some((other) => isBehind(each.end, other.end)));
+  if (best === undefined) return lookForIntactMember(otherVoterNames(own.members ?? [], own.memberId), own.end);
+  const { paths, walDir } = best;
+  const output = unusedPath(files, 'intact', '.db', [paths.dataDir, paths.walDir]);
+  const gap = isBehind(best.end, own.end)
+    ? `, but ends at entry ${best.end.index}; its snapshot can be the --base of a salvage of this member`
+    : '';
+  return `recover from the member in ${paths.dataDir}, which is intact${gap}: ${salvageCommand({ source: paths.dataDir, walDir, output, allEntries: true })}`;
 }
 
 /** The advice for clearing the NOSPACE alarm of a member that starts. Empty if there is no such alarm. */

@@ -3,7 +3,7 @@ import { etcdutl, FileError } from '../../../base/index.ts';
 import { OperationError } from '../../../base/operation-error.ts';
 import { snapDatabaseName } from '../../../storage/schema/index.ts';
 import { refusePackedFile, unusedPath } from '../../snapshot/index.ts';
-import { otherBaseHint, restoreSteps, salvageCommand, walCommand } from '../advice.ts';
+import { betterSourceSteps, otherBaseHint, restoreSteps, salvageCommand, walCommand } from '../advice.ts';
 import { type DatabaseContext, isIntact, readRemains, type Remains } from '../database/remains.ts';
 import { SurvivingLog } from '../log/surviving-log.ts';
 import { formerMembers, readV2Store } from '../log/v2-store.ts';
@@ -194,12 +194,13 @@ function* assess(job: Job, result: Candidate, source: Remains | undefined, paths
     warnings.push(`the log in ${paths.walDir} was used, because it is beside the database`);
   if (buckets.count('alarm') > 0)
     warnings.push('an alarm is active in the result: the restored cluster rejects writes until it is disarmed');
-  if (
-    buckets.count('members') > 1 &&
-    paths.dataDir !== undefined &&
-    job.log.exists &&
-    job.options.toRevision === undefined
-  ) {
+  const end = { term: job.log.lastTerm, index: job.log.lastIndex };
+  const origin = { members: buckets.members, memberId: job.log.owner?.memberId, end };
+  // Whoever gives --to-rev wants an earlier state, and not the best copy of the latest state.
+  const wantsLatest = job.options.toRevision === undefined;
+  const hasWholeLog = job.log.exists ? !mayHaveGap : !expectsLog;
+  const isDamaged = !source || !isIntact(source) || !hasWholeLog || doubts.some(({ kind }) => kind === 'mismatch');
+  if (buckets.count('members') > 1 && paths.dataDir !== undefined && job.log.exists && wantsLatest && !isDamaged) {
     const inspect = etcdutl`inspect ${paths.dataDir} ${{ walDir: job.options.walDir }}`;
     warnings.push(
       `other members may have later entries; compare the term and index that this command prints on each host: ${inspect}`,
@@ -207,10 +208,11 @@ function* assess(job: Job, result: Candidate, source: Remains | undefined, paths
   }
   const doubted = doubts.find(({ kind }) => kind === 'value' || kind === 'mismatch')?.keys?.[0];
   const nextSteps = [
+    ...(isDamaged && wantsLatest ? betterSourceSteps(origin, doubts.length > 0) : []),
     ...(doubts.some(({ kind }) => kind === 'entries') && result.index < job.log.lastIndex ? allEntriesStep(job) : []),
     ...(doubts.some((doubt) => mayBeInBackup(doubt, mayHaveGap)) ? [baseStep(job)] : []),
     ...(doubted && job.log.exists ? [`to see the entries for a key: ${walCommand(job.options, doubted)}`] : []),
-    ...restoreSteps(job.work.files, job.options, paths, buckets.members, job.log.owner?.memberId),
+    ...restoreSteps(job.work.files, job.options, paths, origin),
   ];
   const hasChecksums = database === undefined || database.digest === 'matches';
   return {

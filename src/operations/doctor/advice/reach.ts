@@ -1,9 +1,9 @@
 /** How to reach a member, and how to let the members reach each other. */
 import { isIP } from 'node:net';
 import { hostOf } from '../../../base/member-urls.ts';
-import { etcdctl, etcdctlAt, etcdutl, flagWord } from '../../../base/index.ts';
+import { etcdctlAt, etcdutl, flagWord } from '../../../base/index.ts';
 import type { ConnectFailure } from '../../../client/inspect/index.ts';
-import { bare, fallback, type Fix, inline, onHost, phrase, variant } from '../fix.ts';
+import { bare, type Fix, inline, onHost, onOtherHosts, orRecover, phrase, variant } from '../fix.ts';
 
 const localDoctor = (): Fix => bare(etcdctlAt({})`doctor --local`);
 
@@ -47,14 +47,24 @@ export const BLOCKED: Readonly<Partial<Record<ConnectFailure, string>>> = {
 export const FIREWALL_FIX =
   'etcd may well be running, because a host without it would refuse the connection. Check that the host is up, and that no firewall or security group blocks its client and peer ports';
 
+/** A member that is started without its data can found an empty cluster, so the screen first asks why it is down. */
+const startOthers = (): Fix =>
+  variant(
+    "start the other members, and check that they can reach each other's peer URLs",
+    'screen',
+    onOtherHosts(phrase`find out why etcd is down: ${localDoctor()}`),
+  );
+
 /**
- * The fix for a cluster without a quorum. Members that may only be hidden by a firewall need no recovery.
+ * The fix for a cluster without a quorum. A dead host and a firewall look the same from here.
  * @param failures why the connections to the missing members have failed
  */
 export const startOthersFix = (failures: readonly (ConnectFailure | undefined)[] = []): Fix =>
-  failures.some((failure) => failure !== undefined && failure in BLOCKED)
-    ? `look at the hosts that do not answer: ${FIREWALL_FIX}`
-    : phrase`start the other members, and check that they can reach each other's peer URLs${fallback(phrase`; if their disks are gone: ${bare(etcdctl`help recovery`)}`)}`;
+  orRecover(
+    failures.some((failure) => failure !== undefined && failure in BLOCKED)
+      ? `look at the hosts that do not answer: ${FIREWALL_FIX}`
+      : startOthers(),
+  );
 
 export function withFailure(urls: string, failure: ConnectFailure | undefined): string {
   const error = failure && BLOCKED[failure];

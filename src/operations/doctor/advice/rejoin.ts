@@ -2,6 +2,7 @@
 import { join } from 'node:path';
 import { chain, etcdctl, etcdctlAt, flagWord, printable, systemCommand, timeInName } from '../../../base/index.ts';
 import { formatId } from '../../../base/member-ids.ts';
+import { START_FIRST } from '../../../base/recovery-plan.ts';
 import type { Member } from '../../../protocol/wire/index.ts';
 import { memberName as printableName } from '../../cluster/index.ts';
 import type { Facts } from '../evidence/facts.ts';
@@ -10,7 +11,21 @@ import { hasStarted } from '../evidence/node/identity.ts';
 import { initialCluster, listOf, valueOf } from '../../../node/facts/index.ts';
 import { endpointsOf, hasQuorum, type OtherCluster, type Situation } from '../evidence/node/situation.ts';
 import { haveSameItems, isLocalhost } from '../evidence/urls.ts';
-import { bare, change, command, fallback, type Fix, inline, inTurn, listChange, onHost, phrase, stop } from '../fix.ts';
+import {
+  bare,
+  change,
+  command,
+  fallback,
+  type Fix,
+  inline,
+  inTurn,
+  listChange,
+  onHost,
+  orRecover,
+  phrase,
+  stop,
+  variant,
+} from '../fix.ts';
 
 /**
  * The entries of `--initial-cluster` for some members. etcd compares only the other members' URLs, not their names. So a
@@ -56,8 +71,7 @@ const NO_QUORUM = 'the other members have no quorum, so the member list cannot b
 
 /** @param missing the voters that do not run, as far as they are known */
 function regainQuorum(members: readonly Member[], missing: readonly Member[] = []): Fix {
-  if (missing.length === 0 || missing.some(hasStarted))
-    return phrase`${NO_QUORUM}: start those that are down, or else see ${inline(etcdctl`help recovery`)}`;
+  if (missing.length === 0 || missing.some(hasStarted)) return orRecover(`${NO_QUORUM}: ${START_FIRST}`);
   const urls = missing.flatMap(({ peerURLs }) => peerURLs).join(', ');
   return phrase`${NO_QUORUM}: start the member that was added with the peer URL ${printable(urls)}. If it cannot run there, ${withoutNewMember(members)}`;
 }
@@ -80,7 +94,7 @@ export function startOrRemove({ members }: Facts, member: Member, access: ListAc
  */
 export function rejoinThere({ node }: Facts, members: readonly Member[], member: Member, access: ListAccess): Fix {
   if (hasStarted(member) && !access.hasQuorum)
-    return phrase`start it with its own data directory, or start the other members. If the quorum is still missing: ${bare(etcdctl`help recovery`)}`;
+    return orRecover('start it with its own data directory, or start the other members');
   if (node?.advice.rejoin !== undefined)
     return access.hasQuorum ? onHost(node.advice.rejoin, 'on its host: ') : regainQuorum(members);
   // Of separate clusters, the operator may keep the cluster in which this member runs.
@@ -125,7 +139,12 @@ export function stepsBeforeAdding(other: OtherCluster, ownUrls: readonly string[
  * Returns the instructions to change the settings of the node's member, if necessary, and to start the member.
  * @param entry the member's entry in the member list, or undefined if it has not been added yet
  */
-export function startJoining({ node }: Situation, { members }: OtherCluster, entry: Member | undefined): Fix {
+export function startJoining(
+  { node }: Situation,
+  { members }: OtherCluster,
+  entry: Member | undefined,
+  start: Fix = node.advice.start,
+): Fix {
   const { settings, advice } = node;
   const ownUrls = entry?.peerURLs ?? listOf(settings, 'initial-advertise-peer-urls');
   const wanted = [
@@ -137,7 +156,7 @@ export function startJoining({ node }: Situation, { members }: OtherCluster, ent
     ...(!haveSameItems(given, wanted) && { 'initial-cluster': wanted.join(',') }),
     ...(valueOf(settings, 'initial-cluster-state') !== 'existing' && { 'initial-cluster-state': 'existing' }),
   };
-  return inTurn(advice.change(changes), advice.start);
+  return inTurn(advice.change(changes), start);
 }
 
 /**
@@ -155,6 +174,12 @@ function setDataAside({ node, stored, now }: Situation): Fix | undefined {
   return inTurn(node.advice.stop, phrase`set its data aside with ${command(chain(...moves), 'data')}`);
 }
 
+/** The screen has little room for the steps of a static pod, whose manifest an earlier step has moved away. */
+const startAfterStop = ({ node: { settings, advice } }: Situation): Fix =>
+  settings.kind === 'pod'
+    ? variant(advice.start, 'screen', { kind: 'start', text: 'move the manifest back' })
+    : advice.start;
+
 /**
  * Returns the steps that make the node's member join again without its current data.
  * @param entry the entry of the member list that has the member's peer URL
@@ -167,7 +192,9 @@ export function rejoinHere(situation: Situation, other: OtherCluster, entry: Mem
   // A distribution's procedure removes the member even if it has never started, so the procedure always needs a quorum.
   if (advice.rejoin !== undefined) return hasQuorum(other) ? advice.rejoin : regainQuorum(other.members);
   const aside = setDataAside(situation);
-  if (entry !== undefined && !hasStarted(entry)) return inTurn(aside, startJoining(situation, other, entry));
+  const start = startAfterStop(situation);
+  if (entry !== undefined && !hasStarted(entry))
+    return inTurn(aside, startJoining(situation, other, entry, aside && start));
   if (!hasQuorum(other)) return awaitQuorum(other, entry);
   const ownUrls = listOf(settings, 'initial-advertise-peer-urls');
   const before = stepsBeforeAdding(other, ownUrls, entry);
@@ -185,13 +212,13 @@ export function rejoinHere(situation: Situation, other: OtherCluster, entry: Mem
     return inTurn(
       cleared,
       phrase`add it with ${command(enrol, 'membership')}`,
-      startJoining(situation, other, undefined),
+      startJoining(situation, other, undefined, start),
     );
   const rest = { ...other, members: other.members.filter((member) => member !== entry) };
   return inTurn(
     cleared,
     phrase`run ${command(enrol, 'membership')}`,
-    phrase`once that command has printed the settings of the new member, and while it waits, ${startJoining(situation, rest, undefined)}`,
+    phrase`${variant('once that command has printed the settings of the new member, and while it waits', 'screen', 'once it waits for the new member')}, ${startJoining(situation, rest, undefined, start)}`,
   );
 }
 

@@ -61,11 +61,17 @@ export const foreignData = failure('foreign-data', {
     }),
     when(membershipFaults, 'foreign', (fault) => {
       const { restoredAt } = fault.stored;
+      const rejoin = rejoinHere(fault, fault.other, fault.entry);
+      // A restore that is under way would list this member. A cluster that serves without it has left it out.
+      if (fault.entry === undefined && hasFormed(fault.other))
+        return {
+          text: `${mismatch(fault)}, which does not list this member`,
+          fix: phrase`if that cluster is the right one, ${rejoin}`,
+        };
       const restored = restoredAt
         ? `. Its data was restored from a snapshot at ${timeText(restoredAt)}, but that member was not restored from the same file`
         : '';
       const text = mismatch(fault) + restored;
-      const rejoin = rejoinHere(fault, fault.other, fault.entry);
       if (!hasFormed(fault.other)) return { text, fix: restoredAt ? restoreOneFile() : unlessRestoring(rejoin) };
       return { text, fix: unlessRestoring(phrase`if that cluster is the right one, ${rejoin}`) };
     }),

@@ -29,11 +29,11 @@ import {
   voterConditions,
 } from '../evidence/member-conditions.ts';
 import { unjoinedPeers } from '../evidence/logged.ts';
-import { hearsNoPeer, situations } from '../evidence/node/situation.ts';
+import { hearsNoPeer, type Situation, situations } from '../evidence/node/situation.ts';
 import { silentConditions } from '../evidence/silent-cluster.ts';
 import { idOf } from '../evidence/subject.ts';
 import { atTime } from '../times.ts';
-import { bare, fallback, type Fix, inline, onHost, phrase, stop as stopEtcd } from '../fix.ts';
+import { bare, fallback, type Fix, inline, onHost, orRecover, phrase, stop as stopEtcd } from '../fix.ts';
 import { readLog } from '../advice/restart-loop.ts';
 import { isUnderPresentSettings } from '../evidence/restart-loop.ts';
 
@@ -55,10 +55,8 @@ export const memberStopped = failure('member-stopped', {
         brief: { text: 'doctor knows no cause for this end', quotes: [] },
         fix: thenStart(history, endFix(history, end) ?? readLog(history)),
       };
-    if (stored?.kind === 'empty' && other === undefined) {
-      const fix = phrase`if it has had data, check that its disk is mounted, and run ${inline(etcdctl`doctor --only-endpoints=${'URL'}`)} with another member's URL; otherwise ${startFix(situation)}`;
-      return { text: `${text}, and ${node.data?.path} has no data`, fix };
-    }
+    if (stored?.kind === 'empty' && other === undefined)
+      return { text: `${text}, and ${node.data?.path} has no data`, fix: withoutData(situation) };
     const { path, walDir } = stored?.kind === 'member' ? (node.data ?? {}) : {};
     const inspect =
       path === undefined ? '' : phrase`; if it exits again: ${bare(etcdutl`inspect ${path} ${{ walDir }}`)}`;
@@ -71,6 +69,12 @@ export const memberStopped = failure('member-stopped', {
   }),
   log: forEach(histories, downWithoutCause),
 });
+
+/** Members that are started without their data can form an empty cluster, so the start is only for a new member. */
+function withoutData(situation: Situation): Fix {
+  const fix = phrase`if it has had data, check that its disk is mounted, and run ${inline(etcdctl`doctor --only-endpoints=${'URL'}`)} with another member's URL; otherwise ${startFix(situation)}`;
+  return situation.asked.length > 0 ? orRecover(fix) : fix;
+}
 
 /** The other ends have causes of their own: an error, a kill, a start that failed, or a loop. */
 function downWithoutCause(history: History): Detections {
@@ -110,16 +114,14 @@ function silent(member: MemberCondition): Detection {
   if (member.failure !== undefined && member.failure in BLOCKED)
     return {
       text: noAnswer(member),
-      fix: hasQuorum ? phrase`${FIREWALL_FIX}${fallback(phrase`. ${remove}`)}` : FIREWALL_FIX,
+      fix: hasQuorum ? phrase`${FIREWALL_FIX}${fallback(phrase`. ${remove}`)}` : orRecover(FIREWALL_FIX),
     };
   const hangs = peer.kind === 'hangs';
   const start = hangs ? onHost('check the disk and the memory of its host, and restart etcd there') : startThere();
-  const ifLost = hasQuorum
-    ? phrase`${hangs ? '' : phrase`${remove}. `}If its data is lost, ${stopEtcd('stop etcd there')}, ${replaceStep(subject, endpoints)}`
-    : phrase`If too few members can be started for a quorum: ${bare(etcdctl`help recovery`)}`;
+  const ifLost = phrase`${hangs ? '' : phrase`${remove}. `}If its data is lost, ${stopEtcd('stop etcd there')}, ${replaceStep(subject, endpoints)}`;
   return {
     text: `${noAnswer(member)}${hangs ? '; its peer port also accepts connections without answering, so the process hangs' : ''}`,
-    fix: phrase`${start}${fallback(phrase`. ${ifLost}`)}`,
+    fix: hasQuorum ? phrase`${start}${fallback(phrase`. ${ifLost}`)}` : orRecover(start),
   };
 }
 

@@ -19,7 +19,7 @@ import { endpointsOf, hasQuorum, type OtherCluster } from '../evidence/node/situ
 import { type SilentCondition, silentConditions } from '../evidence/silent-cluster.ts';
 import { haveSameItems } from '../evidence/urls.ts';
 import { listSome } from '../lists.ts';
-import { bare, type Fix, inline, inTurn, joined, listChange, phrase, stop } from '../fix.ts';
+import { bare, type Fix, inline, inTurn, joined, listChange, orRecover, phrase, stop } from '../fix.ts';
 
 const peerUrls = (members: readonly Member[] = []): string[] => members.flatMap(({ peerURLs }) => peerURLs);
 
@@ -164,7 +164,7 @@ function withoutClients(
     return {
       text: `waits for its peers, but ${memberName(peer)} ${otherClusterText(theirs, cluster.members, peer)}`,
       fix: unlessRestoring(
-        phrase`start ${memberName(peer)} with its own data directory, or start the other members. If the quorum is still missing: ${bare(etcdctl`help recovery`)}`,
+        orRecover(`start ${memberName(peer)} with its own data directory, or start the other members`),
       ),
     };
   if (listed === undefined)

@@ -1,5 +1,4 @@
 /** The quorum and the leader. */
-import { etcdctl } from '../../../base/index.ts';
 import { formatId } from '../../../base/member-ids.ts';
 import { ClientError } from '../../../client/index.ts';
 import {
@@ -22,7 +21,7 @@ import { memberName } from '../evidence/subject.ts';
 import { isLocalhost } from '../evidence/urls.ts';
 import { filterAsync } from '../lists.ts';
 import { hostOf } from '../../../base/member-urls.ts';
-import { bare, type Fix, phrase } from '../fix.ts';
+import { type Fix, orRecover } from '../fix.ts';
 
 /** Some elections are normal, because starting the cluster and restarting members cause them. */
 const MAX_NORMAL_ELECTIONS = 10;
@@ -41,7 +40,7 @@ async function fromStatuses(facts: Facts): Promise<Detections> {
   if (facts.isBehindProxy || (answering < needed && isRouteIndirect(voters))) {
     const names = answeringVoters(voters).map(({ member }) => memberName(member));
     const text = `there is no leader at ${names.join(', ')}; the other members cannot be asked from here, and may have a leader`;
-    return { text, fix: 'run doctor on the hosts of the other members', values };
+    return { text, fix: orRecover('run doctor on the hosts of the other members'), values };
   }
   const text = `there is no leader: ${answering} of ${voters.length} voting members answer, ${needed} are needed`;
   const failures = (await voterConditions(facts)).map(({ failure }) => failure);
@@ -92,10 +91,14 @@ function silentPeersFix({ url, cluster, silent }: Attendance): Fix {
   const unresolved = silent.flatMap(({ answer }) => (failureOf(answer) === 'unresolved' ? hostOf(answer.url) : []));
   // The members may use a different DNS resolver than this client, so an unresolved name is not the certain cause.
   if (unresolved.length > 0)
-    return `check that the members can resolve ${unresolved.toSorted().join(', ')} (this client cannot). If they cannot, correct DNS or /etc/hosts; if they can, start the other members`;
+    return orRecover(
+      `check that the members can resolve ${unresolved.toSorted().join(', ')} (this client cannot). If they cannot, correct DNS or /etc/hosts; if they can, start the other members`,
+    );
   if (isLocalhost(url) || cluster.members.some(({ peerURLs }) => peerURLs.includes(url)))
     return startOthersFix(silent.map(({ answer }) => failureOf(answer)));
-  return phrase`start the other members. If the addresses have changed (${url} is not in the member list), give the hosts their old addresses back, or restore the cluster with --peer=NAME=URL: ${bare(etcdctl`help recovery`)}`;
+  return orRecover(
+    `start the other members. If the addresses have changed (${url} is not in the member list), give the hosts their old addresses back, or restore the cluster with --peer=NAME=URL`,
+  );
 }
 
 /** A login fails without a leader. That is reported just as for a cluster without authentication. */
@@ -103,7 +106,7 @@ async function fromLogin(facts: Facts): Promise<Detections> {
   const { listError } = facts;
   if (!(listError instanceof ClientError && hasNoLeader(listError))) return false;
   const found = listed(await fromPeerPorts(facts));
-  const fix = phrase`start the other members, or name them in --endpoints; if none has a leader and their disks are gone: ${bare(etcdctl`help recovery`)}`;
+  const fix = orRecover('start the other members, or name them in --endpoints');
   return found.length > 0
     ? found
     : { text: `there is no leader at the endpoints: ${listError.summary()}`, fix: await unlessRunning(facts, fix) };

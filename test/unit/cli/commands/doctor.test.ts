@@ -4,6 +4,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type ClientConfig, ClientError } from '../../../../src/client/index.ts';
 import { runCli } from '../../../support/cli.ts';
 import { fakeClient } from '../../../support/fake-client.ts';
+import { NodeRoot } from '../../../support/node-root.ts';
 import { WHY_DOWN } from '../../operations/doctor/wording.ts';
 
 let isHanging = false;
@@ -70,6 +71,22 @@ describe('doctor', () => {
       err: '',
     });
   });
+
+  it.each([
+    ['root at a shell on a host with a member', true, { userId: 0 }, 'etcdctl doctor --local'],
+    ['another user there', true, { userId: 1000 }, 'sudo etcdctl doctor --local'],
+    ['a script behind kubectl exec', true, { isBehindExec: true }, undefined],
+    ['a pipe', true, { tty: false }, undefined],
+    ['a host without a member', false, {}, undefined],
+  ])(
+    'a plain doctor mentions --local in one line only to a person beside a member: %s',
+    async (_, hasMember, io, command) => {
+      const unit = '[Service]\nExecStart=/usr/bin/etcd --data-dir=/data\n';
+      const root = new NodeRoot(hasMember ? { '/etc/systemd/system/etcd.service': unit } : {});
+      const { out, err } = await doctor({}, [], { tty: true, env: { ETCDCTL_LOCAL_ROOT: root.path }, ...io });
+      expect(/^skipped +this host.*: (.*)$/m.exec(out + err)?.[1]).toBe(command);
+    },
+  );
 
   it('doctor merges findings that several members share, and prints a count', async () => {
     const { out, code } = await doctor({}, ['--only=disk,quota']);

@@ -115,7 +115,10 @@ describe('etcdutl', () => {
       truncateSync(join(directory, 'member/snap/db'), 5 * 4096);
       const { out } = await etcdutl('inspect', directory);
       expect(out).toMatch(/database: partial, readable up to revision/);
-      expect(printedCommands(out)).toEqual([`etcdutl salvage '${directory}' --output=salvaged.db`]);
+      expect(printedCommands(out)).toEqual([
+        ...(members === 1n ? [] : ['etcdutl inspect DATA-DIR', 'etcdutl help recovery']),
+        `etcdutl salvage '${directory}' --output=salvaged.db`,
+      ]);
       rmSync(segmentOf(directory));
       expect((await etcdutl('inspect', directory)).out).toMatch(/next: recover.*\n.*if there are other members/);
     }

@@ -304,6 +304,6 @@ it('while there is a quorum, doctor prints the command that replaces a member wh
     (await examine(factsOf(states), 'members')).findings[0]?.fix;
   expect(await fixOf(up(1), down(12, at(12)), up(3))).toBe(downFix('c', 'https://10.0.0.12:2380'));
   expect(await fixOf(up(1), down(12, at(12)), down(3, at(3)))).toBe(
-    `start etcd there; ${WHY_DOWN}. If too few members can be started for a quorum: etcdctl help recovery`,
+    `start etcd there; ${WHY_DOWN}; if hosts or data are lost for good, and no quorum can be started: etcdctl help recovery`,
   );
 });

@@ -1,9 +1,10 @@
-/** A connection that does not reach its host says nothing about etcd, so it must not lead to a recovery. */
+/** A connection that does not reach its host says nothing about etcd, so a recovery stands only under its condition. */
 import { expect, it } from 'vitest';
 import type { ConnectFailure, PeerAnswer } from '../../../../src/client/inspect/index.ts';
-import { examine } from '../../../../src/operations/doctor/engine.ts';
+import { diagnose, examine } from '../../../../src/operations/doctor/engine.ts';
 import { down, factsOf, up, withoutList } from './facts.ts';
 import { dataOf, nodeOf, settingsOf, three } from './node-facts.ts';
+import { smallScreen } from './screen-rules.ts';
 
 const failed = (reason: ConnectFailure): PeerAnswer => ({
   kind: reason === 'refused' ? 'closed' : 'unknown',
@@ -31,11 +32,21 @@ const fixesFor = async (scene: keyof typeof scenes, reason: ConnectFailure): Pro
 
 for (const scene of Object.keys(scenes) as (keyof typeof scenes)[]) {
   it.each(['no-route', 'timeout'] as const)(
-    `seen from ${scene}, the failure %s suggests a firewall and no recovery`,
+    `seen from ${scene}, the failure %s suggests a firewall first, and a recovery only if the hosts are lost for good`,
     async (reason) => {
       const fixes = await fixesFor(scene, reason);
-      expect(fixes).toContain('firewall');
-      expect(fixes).not.toMatch(/help recovery|member replace|start etcd|start the other/);
+      expect(fixes).toMatch(/firewall.*; if hosts or data are lost for good[^:]*: etcdctl help recovery$/m);
+      expect(fixes).not.toMatch(/member replace|start etcd|start the other/);
+    },
+  );
+
+  it.each(['no-route', 'timeout', 'refused'] as const)(
+    `seen from ${scene}, the screen for the failure %s has the way out once, in two lines below a step that changes nothing`,
+    async (reason) => {
+      const screen = smallScreen(await diagnose(scenes[scene](reason), { checks: ['members', 'leader', 'node'] }, 0));
+      expect(screen.match(/help recovery/g), screen).toHaveLength(1);
+      expect(screen).toMatch(/^fix [^]*^way out +if hosts or data are lost for good.*\n +etcdctl help recovery$/m);
+      expect(screen).toMatch(/^fix .*(find out why|etcd may well|look at the hosts)/m);
     },
   );
 

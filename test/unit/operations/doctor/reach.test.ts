@@ -58,7 +58,7 @@ describe('members that cannot be reached from here', () => {
     expect(await doctor(loopbackOnly(peers(0, 0)).set({ state: 'cut off' }, 1), { checks: ['leader'] })).toEqual([
       'not ok',
       'fail no-leader cluster: there is no leader at m1; the other members cannot be asked from here, and may have a leader',
-      'run doctor on the hosts of the other members',
+      'run doctor on the hosts of the other members; if hosts or data are lost for good, and no quorum can be started: etcdctl help recovery',
       'answering 1 needed 2',
     ]);
   });

@@ -177,7 +177,7 @@ describe('runDoctor', () => {
     expect(await doctor(cluster, { checks: ['leader', 'lag', 'alarms'] })).toEqual([
       'not ok',
       'fail no-leader cluster: there is no leader: 1 of 3 voting members answer, 2 are needed',
-      "start the other members, and check that they can reach each other's peer URLs; if their disks are gone: etcdctl help recovery",
+      "start the other members, and check that they can reach each other's peer URLs; if hosts or data are lost for good, and no quorum can be started: etcdctl help recovery",
       'answering 1 needed 2',
       'unknown not-checked cluster: not checked: no leader answers',
       'unknown not-checked m2: not checked: it does not answer',
@@ -200,7 +200,7 @@ describe('runDoctor', () => {
     expect(await doctor(cluster, { checks: ['leader', 'quota'] })).toEqual([
       'not ok',
       'fail no-leader cluster: there is no leader at the endpoints: context deadline exceeded: it sees no leader',
-      'start the other members, or name them in --endpoints; if none has a leader and their disks are gone: etcdctl help recovery',
+      'start the other members, or name them in --endpoints; if hosts or data are lost for good, and no quorum can be started: etcdctl help recovery',
       'unknown not-checked cluster: not checked: a login needs a leader',
     ]);
   });

@@ -21,6 +21,8 @@ import { addressOf } from '../../../../base/member-urls.ts';
 export interface ScreenOptions {
   /** Whether doctor had no way to the node or to the log. */
   readonly hasOnlyEndpoints?: boolean;
+  /** The command that examines this host's member, if the host has a member that doctor has not examined. */
+  readonly localCommand?: string | undefined;
   /** Whether to print all evidence and each finding in full, however long that is. */
   readonly showsAll?: boolean;
   /** The number of lines that the command prints after the report. */
@@ -75,7 +77,7 @@ const allEvidenceRows = ({ evidence = [] }: DoctorReport): Row[] =>
 export const evidenceLines = (report: DoctorReport): string[] => layOut(allEvidenceRows(report), Infinity).lines;
 
 /** What could not be examined, what has happened earlier, and what has passed. */
-function coverageRows(report: DoctorReport, { showsAll, hasOnlyEndpoints }: ScreenOptions): Row[] {
+function coverageRows(report: DoctorReport, { showsAll, hasOnlyEndpoints, localCommand }: ScreenOptions): Row[] {
   const gaps = report.findings.filter(
     (each) => isGap(each) && each.level !== 'fail' && (showsAll || each.causeIndex === undefined),
   );
@@ -92,7 +94,9 @@ function coverageRows(report: DoctorReport, { showsAll, hasOnlyEndpoints }: Scre
           : { text, label: 'unknown', need: isIncident ? NEED.low : NEED.high };
       return [row, ...fixRows(row, linesOfFix(group), hasNextStep ? NEED.verbose : row.need)];
     }),
-    ...rowIf('skipped', hasOnlyEndpoints && NOT_EXAMINED, need),
+    ...(localCommand === undefined
+      ? rowIf('skipped', hasOnlyEndpoints && NOT_EXAMINED, need)
+      : rowIf('skipped', `this host's files and log, which need: ${localCommand}`, NEED.always)),
     ...notes.flatMap((note) =>
       note.level === 'ok' ? rowIf('log', noteText(note), NEED.high) : rowIf('history', noteText(note), NEED.low),
     ),
@@ -119,7 +123,7 @@ function diagnosisRows(report: DoctorReport, verdict: string, showsAll: boolean)
           own.length > 0 && evidence && !verdict.startsWith(`${nameOf(evidence)} `) && evidence.member,
           NEED.always,
         ),
-        ...own.map((row) => (cited.includes(row) ? { ...row, need: NEED.always } : row)),
+        ...own.map((row) => (cited.includes(row) ? { ...row, need: NEED.always } : { ...row, givesWay: true })),
       ];
   // It is no news that a member which is down or starting does not answer.
   const mayServe = showsAll || evidence === undefined || ['serving', 'unknown'].includes(evidence.state);
@@ -133,6 +137,12 @@ function diagnosisRows(report: DoctorReport, verdict: string, showsAll: boolean)
       ? withoutDeadline(finding.text)
       : finding.text);
   return [...rows, ...connection, GAP, ...opinionRows(report, { evidence, showsAll, textOf })];
+}
+
+/** The finding that has the way out is often a symptom, whose fix the screen leaves out. */
+function wayOutRows({ findings }: DoctorReport): Row[] {
+  const steps = findings.find(({ level, nextStep }) => level === 'fail' && nextStep?.wayOut)?.nextStep?.wayOut;
+  return steps ? [{ label: 'way out', text: [], steps, need: NEED.always }] : [];
 }
 
 function marksOf({ findings, isOk }: DoctorReport): string[] {
@@ -152,6 +162,7 @@ export function screenLines(report: DoctorReport, { columns = 0, paint }: View, 
     GAP,
     ...(report.overview ? overviewRows(report.overview) : []),
     ...diagnosisRows(report, verdict, showsAll),
+    ...(showsAll ? [] : wayOutRows(report)),
     ...rowIf('this client', refusal, NEED.always),
     ...notices.flatMap((line) => rowIf('note', line, line === options.localSummary ? NEED.low : NEED.high)),
     ...coverageRows(report, options),

@@ -30,6 +30,8 @@ export interface Row {
   readonly isListItem?: boolean;
   /** The steps that the row has in place of a text. */
   readonly steps?: readonly FixLine[];
+  /** Whether a row that is always needed still gives way, if the verdict would otherwise scroll off the screen. */
+  readonly givesWay?: boolean;
   /** The row without which this row would be misread. */
   readonly belongsTo?: Row;
 }
@@ -83,6 +85,8 @@ function fitted(blocks: readonly Block[], columns: number, height: number): Bloc
   // Short commands give up their own lines before the verdict scrolls away.
   for (const block of kept)
     if (block.row.steps && sizeOf(kept) > height) block.lines = blockOf(block.row, columns, wrapFixTightly).lines;
+  for (const block of kept.filter(({ row }) => row.givesWay))
+    if (sizeOf(kept) > height) kept.splice(kept.indexOf(block), 1);
   const optional = blocks.filter(({ row }) => row.need !== NEED.always && row.need !== NEED.verbose);
   let isFailureCut = false;
   for (const block of optional.toSorted((a, b) => a.row.need - b.row.need)) {

@@ -1,7 +1,7 @@
 /** The rules about callers, peers, the leader and slowness. */
 import { etcdctl } from '../../../../base/index.ts';
 import { certificate, type Wording, type Wordings } from './wording.ts';
-import { inline, phrase } from '../../fix.ts';
+import { inline, orRecover, phrase } from '../../fix.ts';
 
 const SLOW_CAUSES =
   'a slow or shared disk is the most common reason; the others are too little CPU, a slow network, and requests that read very many keys';
@@ -11,7 +11,9 @@ const slow = (says: string): Wording => ({
 });
 const noLeader = (says: string): Wording => ({
   says,
-  fix: "check that the other members run, and that all members can reach each other's peer URLs. The logs of the other members may name the cause",
+  fix: orRecover(
+    "check that the other members run, and that all members can reach each other's peer URLs. The logs of the other members may name the cause",
+  ),
 });
 
 export const clusterWordings = {
