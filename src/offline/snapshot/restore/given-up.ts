@@ -9,6 +9,8 @@ import { withDatabase } from '../read/lineage.ts';
 import { revisionBounds } from '../verify/revision-bounds.ts';
 
 const RECORDS_PER_STEP = 1024;
+/** Comparing every record of a large database would take as long as the restore. */
+const RECORDS_COMPARED_SINGLY = 10_000;
 
 /** What the old member had, and the restored member lacks. */
 export type GivenUp =
@@ -75,7 +77,8 @@ class Records {
       if (this.#leaf === undefined || this.#index >= this.#leaf.count) {
         const { done, value } = this.#leaves.next();
         if (done) return void (this.isValid = false);
-        [this.#leaf, this.#index] = [value, 0];
+        this.#leaf = value;
+        this.#index = 0;
       } else if (this.#take(this.#leaf, this.#index++)) return;
     }
   }
@@ -97,13 +100,34 @@ class Records {
   }
 
   hasKeyOf(other: Records): boolean {
-    const [own, theirs] = [this.record.keyValue, other.record.keyValue];
+    const own = this.record.keyValue;
+    const theirs = other.record.keyValue;
     const length = own.keyEnd - own.keyStart;
     if (!this.#leaf || !other.#leaf || length !== theirs.keyEnd - theirs.keyStart) return false;
-    const [a, b] = [this.#leaf.bytes, other.#leaf.bytes];
-    for (let i = 0; i < length; i++) if (a[own.keyStart + i] !== b[theirs.keyStart + i]) return false;
-    return true;
+    return haveSameBytes(this.#leaf, own.keyStart, other.#leaf, theirs.keyStart, length);
   }
+
+  /**
+   * Passes over the records up to the nearer end of the two leaves, if both have the same revision there. The records
+   * in between then have the same number, and lie between the same revisions.
+   */
+  leapWith(other: Records): void {
+    const own = this.#leaf;
+    const theirs = other.#leaf;
+    if (!own || !theirs) return;
+    const distance = Math.min(own.count - this.#index, theirs.count - other.#index) - 1;
+    if (distance <= 0) return;
+    const start = own.keyStart(this.#index + distance);
+    const length = own.keyEnd(this.#index + distance) - start;
+    if (!haveSameBytes(own, start, theirs, theirs.keyStart(other.#index + distance), length)) return;
+    this.#index += distance;
+    other.#index += distance;
+  }
+}
+
+function haveSameBytes(a: Page, aStart: number, b: Page, bStart: number, length: number): boolean {
+  for (let i = 0; i < length; i++) if (a.bytes[aStart + i] !== b.bytes[bStart + i]) return false;
+  return true;
 }
 
 const orderOf = (a: RevisionKey, b: RevisionKey): number =>
@@ -130,7 +154,7 @@ function* compareRecords(
     const order = old.isValid && restored.isValid ? orderOf(at, restored.record.revision) : old.isValid ? -1 : 1;
     if (order === 0 && old.hasKeyOf(restored)) {
       if (onlyOld.size > 0) onlyOld.delete(old.key);
-      if (onlyRestored.size > 0) onlyRestored.delete(old.key);
+      else if (count > RECORDS_COMPARED_SINGLY) old.leapWith(restored);
       old.next();
       restored.next();
     } else if (order <= 0) {

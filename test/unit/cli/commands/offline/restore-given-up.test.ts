@@ -61,6 +61,12 @@ it('a restore warns about keys that the snapshot lacks at the same revision', as
   expect(await warningsOf(databaseOf(historyOf()), snapshot)).toContain(': 2, such as "key-150-"');
 });
 
+it('a restore finds a single missing key in a history that is too long to compare record by record', async () => {
+  const keys = Array.from({ length: 10_400 }, (_, at) => `key-${at}-`);
+  const warnings = await warningsOf(databaseOf(historyOf([], keys)), historyOf(['key-10333-'], keys));
+  expect(warnings).toContain(': 1, such as "key-10333-"');
+});
+
 it('a restore warns if the snapshot has the same revision, but comes from another cluster', async () => {
   expect(await warningsOf(databaseOf(historyOf()), historyOf([], KEYS.with(7, 'other')))).toContain('"key-7-"');
 });
