@@ -18,7 +18,8 @@ import { SlowReader } from './clients/slow-reader.ts';
 const scale = byDepth({ full: 1, soak: 10 });
 const CONNECTIONS = 100 * scale;
 const WATCHERS_EACH = 10;
-const SLOW_READERS = 10 * scale;
+/** With fewer readers, a copy for each reader would fit into the margin of the test. */
+const SLOW_READERS = byDepth({ full: 50, soak: 100 });
 const EVENTS = 1_000 * scale;
 const EVENT_BYTES = 8 * 1024;
 /**
@@ -109,7 +110,9 @@ describe('slow clients', () => {
       expect(waiting).toBeLessThanOrEqual(SLOW_READERS * MOST_WAITING);
       // Allow for one copy of the events in the history plus a margin, but not for one copy per reader.
       const historyMib = (EVENTS * EVENT_BYTES) / MIB;
-      expect(afterMib - beforeMib).toBeLessThan(4 * historyMib + 150);
+      const allowedMib = 4 * historyMib + 150;
+      expect(allowedMib).toBeLessThan((historyMib * SLOW_READERS) / 2);
+      expect(afterMib - beforeMib).toBeLessThan(allowedMib);
       const heard = await Promise.all(readers.map((reader) => reader.read(EVENTS)));
       expect(heard.filter((all) => all.join() !== revisions.join())).toEqual([]);
       report({

@@ -13,6 +13,7 @@ import { OwnCluster } from '../../../support/own-cluster.ts';
 import { OwnEtcd } from '../../../support/own-etcd.ts';
 import { lastingPorts, portOf } from '../../../support/ports.ts';
 import { shellQuote } from '../../../support/run.ts';
+import { eventually, until } from '../../../support/until.ts';
 import { builtFile, onNode } from '../../package/standalone/file.ts';
 
 const builds: readonly (readonly [string, readonly [string, ...string[]] | undefined])[] = [
@@ -22,6 +23,11 @@ const builds: readonly (readonly [string, readonly [string, ...string[]] | undef
 
 const hasPython = spawnSync('python3', ['--version']).status === 0;
 if (!hasPython) console.warn('SKIPPED: there is no python3 to read a datagram socket, which Node cannot');
+
+function hasSysAdmin(): boolean {
+  const [, capabilities = '0'] = /^CapEff:\s*(\w+)$/m.exec(readFileSync('/proc/self/status', 'utf8')) ?? [];
+  return ((BigInt(`0x${capabilities}`) >> 21n) & 1n) === 1n;
+}
 
 const cleanups: (() => unknown)[] = [];
 afterEach(async () => {
@@ -111,7 +117,10 @@ describe.each(builds)('a server on %s', (_, command) => {
       const etcd = start(flagsOf(join(folder, 'data'), { client, peer }), { NOTIFY_SOCKET: address }, command);
       await once(reader, 'close');
       const [, state, pid] = heard.split(/\s+/);
-      expect([state, Number(pid) === etcd.pid || process.getuid?.() !== 0]).toEqual(['READY=1', true]);
+      // Node needs systemd-notify, which may send in the server's name only with CAP_SYS_ADMIN.
+      const isOwnPid = command !== undefined || hasSysAdmin();
+      expect([state, Number(pid) === etcd.pid]).toEqual(['READY=1', isOwnPid]);
+      if (!isOwnPid) await etcd.says('Set NotifyAccess=all');
       expect(etcd.log).toContain('ready to serve client requests');
     },
   );
@@ -124,15 +133,8 @@ describe.each(builds)('a server on %s', (_, command) => {
     if (a === undefined || b === undefined) throw new Error('there are two');
     cluster.start(a, { ETCD_LISTEN_METRICS_URLS: url(metrics) }, command);
     await cluster.process(a).says('starting an etcd server');
-    const status = async (path: string): Promise<number> => {
-      for (;;) {
-        try {
-          return await statusOf(url(metrics) + path);
-        } catch {
-          await new Promise((resolve) => setTimeout(resolve, 20)); // It has not bound its ports yet.
-        }
-      }
-    };
+    const status = (path: string): Promise<number> => statusOf(url(metrics) + path);
+    await eventually(() => status('/livez')); // It may not have bound its ports yet.
     // etcd 3.7.1 answers the same in this situation.
     expect(await status('/livez')).toBe(200);
     expect(await status('/health?serializable=true')).toBe(200);
@@ -163,7 +165,7 @@ describe.each(builds)('a server on %s', (_, command) => {
     const load = { isEnding: false, answered: 0 };
     const errors: unknown[] = [];
     const ask = async (): Promise<void> => {
-      while (!load.isEnding) {
+      while (!load.isEnding && errors.length === 0) {
         await channel.unary(kv.put, { key: Buffer.from('k'), value: Buffer.alloc(1_000) }).then(
           () => (load.answered += 1),
           (error: unknown) => errors.push(error),
@@ -171,7 +173,8 @@ describe.each(builds)('a server on %s', (_, command) => {
       }
     };
     const askers = Array.from({ length: 20 }, ask);
-    while (load.answered < 200) await new Promise((resolve) => setTimeout(resolve, 5));
+    cleanups.push(() => (load.isEnding = true));
+    await until(() => load.answered >= 200 || errors.length > 0);
     const ended = etcd.stop();
     load.isEnding = true;
     await Promise.all(askers);

@@ -56,3 +56,10 @@ it('a data directory whose database is older than its raft snapshot is not copie
   await expect(backUp(true)).rejects.toMatchObject({ reason: 'behind' });
   expect(readdirSync(target.memberDir)).toEqual([]);
 });
+
+it('the copy of a data directory keeps the commit index of the log if the database is behind it', async () => {
+  const { source, target, backUp } = await member();
+  await backUp(true);
+  const commitOf = ({ walDir }: typeof source) => readLog(nodeFiles, walDir, START).hardState.commit;
+  expect([commitOf(source), commitOf(target)]).toEqual([6n, 6n]);
+});

@@ -57,6 +57,22 @@ describe('JSON web tokens', () => {
     expect(await tokens.identify(token, 9n)).toEqual({ name: 'alice', revision: 7n });
   });
 
+  it.each([10, 3600])(
+    "a JWT of another issuer is refused from its `exp` on, whatever this member's `ttl` is (%i s)",
+    async (seconds) => {
+      const clock = new VirtualClock();
+      const open = () => openJwt({ 'sign-method': 'RS256' }, privateFile('RS256'), clock);
+      const tokens = open();
+      const token = await signed({ ...claims(clock), exp: clock.wallMs() / 1000 + seconds });
+      clock.advance(seconds * 1000 - 1);
+      expect(await tokens.identify(token, 9n)).toBeDefined();
+      clock.advance(1);
+      // `identify` comes first, because `recall` would remove the token from the cache.
+      for (const each of [tokens, open()]) expect(await each.identify(token, 9n)).toBeUndefined();
+      expect(tokens.recall(token, 9n)).toBeUndefined();
+    },
+  );
+
   it('a JWT expires after `ttl`, whether or not it is cached', async () => {
     const clock = new VirtualClock();
     const open = () => openJwt({ 'sign-method': 'ES256', ttl: '1m30s' }, privateFile('ES256'), clock);

@@ -65,6 +65,15 @@ describe('snapshot get', () => {
     expect(await get('gone', '--must-exist', '--rev=5')).toMatchObject({ code: 0, out: 'gone\nx\n', err: '' });
   });
 
+  it('snapshot get --namespace --must-exist fails if the namespace has no object', async () => {
+    expect(await get('--namespace=none')).toMatchObject({ code: 0, out: '' });
+    expect(await get('--namespace=none', '--must-exist')).toMatchObject({
+      code: 1,
+      out: '',
+      err: expect.stringContaining('Error: no such key'),
+    });
+  });
+
   it('snapshot get prints the same output as get in every format', async () => {
     const kv = '{"key":"YS8y","create_revision":3,"mod_revision":3,"version":1,"value":"dHdv","lease":4660}';
     expect((await get('a/2', '-w', 'json')).out).toBe(
