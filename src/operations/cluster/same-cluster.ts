@@ -2,9 +2,11 @@
  * Decides whether two connections lead to one cluster, without a write. The cluster ID is not enough, because clusters
  * that were started with the same peer URLs and token, such as containers with default settings, have the same ID.
  */
+import { allKeys, type KeyRange } from '../../base/index.ts';
 import { type CallBounds, type Client, ClientError } from '../../client/index.ts';
-import { requestFailure } from './failures.ts';
+import { isTransient, requestFailure } from './failures.ts';
 import { isProxy } from './members.ts';
+import { probeNamespace } from './namespace.ts';
 
 export interface ClusterIdentity {
   readonly client: Client;
@@ -60,4 +62,27 @@ export async function mayBeOneCluster(
     if (!(error instanceof ClientError)) throw error;
   }
   return true;
+}
+
+/**
+ * Whether two connections to one cluster are proved to give each key the same name. Otherwise the prefixes that a user
+ * has typed for them say nothing about an overlap. @throws ClientError after an outage
+ * @param range keys that `a` may read
+ */
+export async function shareKeyNames(a: Client, b: Client, range: KeyRange, bounds: CallBounds): Promise<boolean> {
+  const settled = <T>(answer: T | ClientError): T | undefined => {
+    if (isTransient(answer)) throw answer;
+    return answer instanceof ClientError ? undefined : answer;
+  };
+  const namespaces = await Promise.all([a, b].map((client) => probeNamespace(client, bounds)));
+  if (namespaces.map(settled).every((namespace) => namespace === 'absent')) return true;
+  // A proxy does not tell its namespace. But if a key has the same name on both sides, so have all other keys.
+  for (const keys of [range, allKeys()]) {
+    const first = settled(await a.kv.range({ ...keys, limit: 1n, keys_only: true }, bounds).catch(requestFailure));
+    const [kv] = first?.kvs ?? [];
+    if (kv === undefined) continue;
+    const request = { key: kv.key, revision: first?.header?.revision ?? 0n, keys_only: true };
+    return settled(await b.kv.range(request, bounds).catch(requestFailure))?.kvs[0]?.mod_revision === kv.mod_revision;
+  }
+  return false;
 }

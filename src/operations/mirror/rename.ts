@@ -1,6 +1,7 @@
 import { concatBytes, hasPrefix, prefixRange, quote } from '../../base/index.ts';
 import { ClientError, hasReason } from '../../client/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
+import { shareKeyNames } from '../cluster/index.ts';
 import type { Side } from './side.ts';
 
 /** Maps a key of the source to its name at the destination. */
@@ -24,7 +25,20 @@ export async function checkedRename(source: Side, destination: Side, ownsDestina
   const overlaps = writesInside || hasPrefix(source.prefix, destination.prefix);
   // These requests also check that both clusters answer, even if there is nothing to copy.
   const hasSameId = (await clusterId(destination)) === (await clusterId(source));
-  if (!overlaps || !hasSameId || !(await sharesLeases(source, destination))) return rename;
+  if (!hasSameId || !(overlaps || ownsDestination)) return rename;
+  const isComparable = await source.call((client, bounds) =>
+    shareKeyNames(client, destination.client, source.range, bounds),
+  );
+  // Between namespaces, a mirror that deletes no keys of its own accord runs as Go's does.
+  if (!(isComparable ? overlaps : ownsDestination) || !(await sharesLeases(source, destination))) return rename;
+  if (!isComparable) {
+    throw new OperationError('overlap', 'cannot tell whether the prefixes overlap in the same cluster', {
+      details: [
+        'a gRPC proxy may put a namespace before them, and a mirror with a checkpoint would then delete its own source',
+        "hint: give the members' own addresses, and the prefixes with their full names",
+      ],
+    });
+  }
   const overlap = new OperationError(
     'overlap',
     `the prefixes ${quote(source.prefix)} and ${quote(destination.prefix)} overlap in the same cluster`,

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { bytes, denied, KeyStore, refusalOf } from '../../../support/key-store.ts';
+import { bytes, denied, KeyStore, refusalOf, rpcError } from '../../../support/key-store.ts';
 import { afterFirstRun, copied, original, type Scene, scene, watchEnded } from './scene.ts';
 
 const stopped = (evidence: string, cause = 'it was restored, wiped or replaced'): string[] => [
@@ -190,7 +190,14 @@ describe('a mirror with a checkpoint', () => {
     ['put', copied],
   ])('a mirror notices a restore during a %s request of the initial copy', async (during, keys) => {
     const { from, to, run } = scene();
-    to.before = (method) => void (method === during && (from.raftIndex = 1n));
+    to.before = (method, request) => {
+      // The probe for a namespace comes before the copy.
+      if (Object(request).key?.length === 0) return rpcError('etcdserver: key is not provided', 3);
+      if (method === during) from.raftIndex = 1n;
+      return undefined;
+    };
+    from.before = (_, request) =>
+      Object(request).key?.length === 0 ? rpcError('etcdserver: key is not provided', 3) : undefined;
     expect(await refusalOf(run())).toEqual(stopped('the source has begun a new raft log'));
     expect(to.keys()).toEqual(keys);
   });
