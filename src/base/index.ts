@@ -67,7 +67,7 @@ export {
   readLimitedFile,
 } from './limited-input.ts';
 export { type LogEvent, logOf, type LogSink, type LogValue } from './log-event.ts';
-export { fileError, nodeFiles, systemPath, unsyncedFiles } from './node-files.ts';
+export { fileError, isPresent, nodeFiles, systemPath, unsyncedFiles } from './node-files.ts';
 export { escapeControls, printable, unprintable } from './printable.ts';
 export { chain, group, pipeline } from './printed-chain.ts';
 export { decodeSavedText } from './saved-text.ts';

@@ -19,10 +19,7 @@ export class LogLock {
   #directory: Lock | undefined;
   readonly #segments: Lock[] = [];
 
-  /**
-   * Locks the last segment, or the file that is about to become the last segment. Returns false if another process
-   * holds the lock. @throws FileError
-   */
+  /** Locks the last segment, or the file that is about to become it. Returns false if the log is in use. */
   tryTake(segment: string): boolean {
     this.#directory ??= tryLockFile(dirname(segment), 'exclusive');
     const lock = this.#directory && lockAsEtcd(segment);

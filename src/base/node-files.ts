@@ -1,7 +1,8 @@
 import fs from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { builtins } from './builtins.ts';
-import { type File, FileError, type FileInfo, type FileSystem, isModeRefused, type OpenMode } from './files.ts';
+import type { File, FileInfo, FileSystem, OpenMode } from './files.ts';
+import { FileError, isModeRefused, statIfPermitted } from './files.ts';
 import { hasRawBytes, rawText, rawTextBytes } from './raw-text.ts';
 
 const OPEN_FLAGS: Record<OpenMode, string> = { read: 'r', update: 'r+', create: 'wx+', replace: 'w+' };
@@ -324,6 +325,9 @@ export const nodeFiles: FileSystem = {
     }
   },
 };
+
+/** Use this instead of `existsSync`: see `statIfPermitted`. @throws FileError */
+export const isPresent = (path: string): boolean => statIfPermitted(nodeFiles, path) !== undefined;
 
 class UnsyncedFile extends NodeFile {
   override fsync(): void {}

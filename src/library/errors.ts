@@ -1,5 +1,6 @@
 import { ConcurrencyError } from '../client/concurrency/index.ts';
-import { ClientError, hasReason, isRepeatable } from '../client/index.ts';
+import { ClientError, hasReason } from '../client/index.ts';
+import { mayHaveBeenApplied } from '../client/outcome.ts';
 import { GrpcError, StatusCode } from '../protocol/grpc/index.ts';
 
 /**
@@ -91,9 +92,8 @@ export function toEtcdError(error: unknown, signal?: AbortSignal, write?: string
   const cause = error.cause instanceof ClientError ? error.cause.cause : error.cause;
   // Drop the stack traces of the causes. Node would print them all, and they show only transport internals.
   for (let inner = cause; inner instanceof Error; inner = inner.cause) inner.stack = String(inner);
-  const mayHaveBeenApplied = write !== undefined && !(cause instanceof GrpcError && wasRejected(cause, write));
   const failure = new EtcdError(reasonOf(error), error.message, causesOf(error.explanations), cause, {
-    mayHaveBeenApplied,
+    mayHaveBeenApplied: write !== undefined && mayHaveBeenApplied(error, write),
   });
   Error.captureStackTrace(failure, toEtcdError);
   return failure;
@@ -106,26 +106,6 @@ export function toEtcdError(error: unknown, signal?: AbortSignal, write?: string
 export const causesOf = (explanations: readonly { readonly endpoint?: string; readonly cause: string }[]): string[] => [
   ...new Set(explanations.map(({ endpoint, cause }) => (endpoint === undefined ? cause : `${endpoint}: ${cause}`))),
 ];
-
-const REJECTIONS: ReadonlySet<number> = new Set([
-  StatusCode.InvalidArgument,
-  StatusCode.NotFound,
-  StatusCode.PermissionDenied,
-  StatusCode.FailedPrecondition,
-  StatusCode.OutOfRange,
-  StatusCode.Unimplemented,
-  StatusCode.Unauthenticated,
-]);
-
-/**
- * Whether the write was certainly not applied. The error "database space exceeded" does not count, because etcd applies
- * the write that exceeds the quota and only then reports the error.
- */
-function wasRejected({ code, details, unprocessed }: GrpcError, method: string): boolean {
-  if (REJECTIONS.has(code) || hasReason(details, 'overloaded', 'learner')) return true;
-  // An idempotent call is retried, so an earlier attempt may have been processed even if the last attempt was not.
-  return unprocessed && !isRepeatable(`/etcdserverpb.${method}`);
-}
 
 /** Maps an error message of the server to a reason. Returns undefined if the message has no specific reason. */
 export function reasonOfText(message: string): EtcdErrorReason | undefined {

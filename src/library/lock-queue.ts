@@ -3,7 +3,8 @@
  * lost.
  */
 import { childController, Deadline } from '../base/index.ts';
-import { isExpired, mayPass, openSession, type Session, untilAnswered } from '../client/concurrency/index.ts';
+import { isExpired, openSession, type Session, untilAnswered } from '../client/concurrency/index.ts';
+import { isTransient } from '../client/outcome.ts';
 import { type CallBounds, pause, within } from '../client/index.ts';
 import { GrpcError } from '../protocol/grpc/index.ts';
 import { Compare_CompareResult, Compare_CompareTarget } from '../protocol/wire/index.ts';
@@ -173,7 +174,7 @@ export async function release(
     try {
       await session.close(connection.bounds()).catch(async (error: unknown) => {
         if (isLeaseGone(error)) return;
-        if (mayPass(error)) throw error;
+        if (isTransient(error)) throw error;
         // etcd refused to revoke the lease. After a failed attempt to lock, `claims` is empty, so a key that may have
         // been created cannot be deleted directly. Throw, so that the lease is remembered and the next `acquire`
         // revokes it.
@@ -184,7 +185,7 @@ export async function release(
       });
     } catch (error) {
       connection.abandonedLeases.add(session.lease);
-      if (mayPass(error)) connection.noteOutage();
+      if (isTransient(error)) connection.noteOutage();
       else if (!connection.closed.aborted) throw toEtcdError(error);
     }
   }

@@ -1,13 +1,5 @@
 /** The release of Go's etcdctl that this program stands in for (docs/start/switching.md). */
-import {
-  decodeSavedText,
-  inputLimits,
-  messageOf,
-  nodeFiles,
-  quote,
-  readLimitedFile,
-  statIfPermitted,
-} from '../../base/index.ts';
+import { decodeSavedText, inputLimits, messageOf, isPresent, quote, readLimitedFile } from '../../base/index.ts';
 import { CliError } from '../errors/errors.ts';
 import { ExitCode } from '../errors/exit-codes.ts';
 import { apiVersion, version } from '../version.ts';
@@ -37,7 +29,7 @@ export function readReplacedRelease({
 }: Pick<Io, 'env' | 'replacesFile'>): ReplacedRelease | undefined {
   const variable = env[REPLACES_VARIABLE];
   if (variable !== undefined) return parseRelease(variable.trim(), REPLACES_VARIABLE);
-  if (replacesFile === undefined || !statIfPermitted(nodeFiles, replacesFile)) return undefined;
+  if (replacesFile === undefined || !isPresent(replacesFile)) return undefined;
   return parseRelease(readSetting(replacesFile), replacesFile);
 }
 

@@ -9,4 +9,4 @@ export { Mutex } from './mutex.ts';
 export { observe } from './observe.ts';
 export { directoryOf, isCreatedAt, oldest, waitForDeletion } from './queue.ts';
 export { type ConcurrencyClient, openSession, type Session } from './session.ts';
-export { mayPass, untilAnswered } from './until-answered.ts';
+export { untilAnswered } from './until-answered.ts';

@@ -6,6 +6,7 @@ import { etcdctl } from '../../base/index.ts';
 import { GrpcError, OwnFailureCode, StatusCode, TransportFailure } from '../../protocol/grpc/index.ts';
 import type { CallBounds } from '../api.ts';
 import { ClientError, type Explanation, type Obstacle } from '../errors.ts';
+import { mayHaveBeenApplied } from '../outcome.ts';
 import { isMisconfigured, needsOtherCertificate } from '../retry.ts';
 import { goMessage } from './message.ts';
 import { explainPeerPort, mentionPeerPort } from './peer-port.ts';
@@ -63,9 +64,10 @@ function causesOf(error: GrpcError, bounds: CallBounds, situation: Situation): E
 }
 
 /** If the request was sent but not answered, the server may or may not have processed it. */
-function uncertain({ unprocessed, code, cause }: GrpcError): Explanation[] {
+function uncertain(error: GrpcError): Explanation[] {
+  const { code, cause } = error;
   const isForeign = cause instanceof TransportFailure && cause.code === OwnFailureCode.ForeignResponse;
-  if (unprocessed || (isForeign && code !== StatusCode.Unavailable)) return [];
+  if (!mayHaveBeenApplied(error) || (isForeign && code !== StatusCode.Unavailable)) return [];
   const what = cause instanceof TransportFailure && cause.phase === 'stream' ? 'stream' : 'connection';
   return [{ cause: `the ${what} was lost during the request: it may or may not have been carried out` }];
 }

@@ -2,13 +2,15 @@
  * Decides whose data is right if the members' data differ. A CORRUPT alarm does not tell: the leader raises it for a
  * member whose hash differs from its own, so a damaged leader names a sound follower. Only a majority of hashes counts.
  */
-import { etcdctl, groupBy } from '../../base/index.ts';
+import { etcdctl } from '../../base/index.ts';
+import { formatId } from '../../base/member-ids.ts';
+import { OperationError } from '../../base/operation-error.ts';
 import { ClientError } from '../../client/index.ts';
-import type { Member } from '../../protocol/wire/index.ts';
+import { AlarmType, type Member } from '../../protocol/wire/index.ts';
 import type { ClusterAccess } from '../cluster-access.ts';
 import { requestFailure } from './failures.ts';
 import { memberName, votersOf } from './members.ts';
-import { majorityOf } from './quorum.ts';
+import { majorityOf, servingVoters } from './quorum.ts';
 import { isAnswering, type MemberState } from './view.ts';
 
 export const CORRUPT_TEXT = 'the cluster has a CORRUPT alarm: the data of its members differ';
@@ -20,28 +22,42 @@ export const corruptHint = (): string =>
 export const isSoundMajority = (all: readonly Member[], agreeing: readonly Member[]): boolean =>
   votersOf({ members: agreeing }).length >= majorityOf(votersOf({ members: all }).length);
 
+/** A CORRUPT alarm stops writes and compactions, so the latest revisions of sound members are equal too. */
+async function hashOf(access: ClusterAccess, state: MemberState): Promise<string | ClientError> {
+  if (!isAnswering(state)) return state.error;
+  const answer = await state.client.maintenance.hashKV({ revision: 0n }, access.freshBounds()).catch(requestFailure);
+  return answer instanceof ClientError
+    ? answer
+    : [answer.header?.revision, answer.compact_revision, answer.hash].join();
+}
+
 /**
- * Compares the voters during a CORRUPT alarm. The alarm stops writes and compactions, so their latest revisions must be
- * equal too. Each voter reads all its data.
- * @returns the majority that has the same data, or no members; and a line for each voter that gave no hash
+ * During a CORRUPT alarm, refuses to let a new member copy a leader whose data is in doubt, and to remove a sound
+ * member while another member may be damaged. Each voter then reads all its data. @throws OperationError `corrupt`
  */
-export async function findSoundVoters(
-  access: ClusterAccess,
-  states: readonly MemberState[],
-): Promise<{ readonly sound: readonly Member[]; readonly missing: readonly string[] }> {
-  const missing: string[] = [];
-  const hashOf = async (state: MemberState) => {
-    const { member } = state;
-    const answer = isAnswering(state)
-      ? await state.client.maintenance.hashKV({ revision: 0n }, access.freshBounds()).catch(requestFailure)
-      : state.error;
-    if (!(answer instanceof ClientError))
-      return [{ member, data: [answer.header?.revision, answer.compact_revision, answer.hash].join() }];
-    missing.push(`${memberName(member)} gave no hash: ${answer.summary()}`);
-    return [];
-  };
-  const hashes = (await Promise.all(states.filter(({ member }) => !member.isLearner).map(hashOf))).flat();
-  const groups = [...groupBy(hashes, ({ data }) => data).values()].map((group) => group.map(({ member }) => member));
-  const all = states.map(({ member }) => member);
-  return { sound: groups.find((group) => isSoundMajority(all, group)) ?? [], missing };
+export async function requireSoundData(access: ClusterAccess, states: readonly MemberState[], removed?: bigint) {
+  const [first] = servingVoters(states);
+  const listed = await first?.client.maintenance.alarm({}, access.freshBounds());
+  if (!listed?.alarms.some(({ alarm }) => alarm === AlarmType.CORRUPT)) return;
+  const asked = states.filter(({ member }) => !member.isLearner);
+  const voters = asked.map(({ member }) => member);
+  const hashes = await Promise.all(asked.map((state) => hashOf(access, state)));
+  const groups = hashes.map((hash) => voters.filter((_, at) => typeof hash === 'string' && hashes[at] === hash));
+  const sound = groups.find((group) => isSoundMajority(voters, group));
+  const missing = voters.flatMap((member, at) =>
+    hashes[at] instanceof ClientError ? `${memberName(member)} gave no hash: ${hashes[at].summary()}` : [],
+  );
+  const refusal = (why: string, hint = corruptHint()) =>
+    new OperationError('corrupt', CORRUPT_TEXT, { details: [why, ...missing, hint] });
+  if (!sound)
+    throw refusal('no majority of the voting members has the same hash, so it is unknown whose data is right');
+  const doubtful = voters.flatMap((member) => (sound.includes(member) ? [] : memberName(member))).join(', ');
+  const old = sound.find(({ ID }) => ID === removed);
+  if (old && doubtful)
+    throw refusal(`${memberName(old)} has the data of the majority, and is needed; in doubt: ${doubtful}`);
+  if (sound.some(({ ID }) => ID === first?.status.leader)) return;
+  throw refusal(
+    `a new member would copy the leader, which is not known to have the data of the majority; in doubt: ${doubtful}`,
+    `hint: first move the leadership to a sound member: ${etcdctl`move-leader ${formatId(sound[0]?.ID ?? 0n)}`}`,
+  );
 }

@@ -1,5 +1,6 @@
 import { ClientError, hasReason } from '../../client/index.ts';
-import { StatusCode } from '../../protocol/grpc/index.ts';
+
+export { isDenied, isTransient } from '../../client/outcome.ts';
 
 /**
  * Whether a call failed because the cluster has no leader or did not reach consensus in time, rather than because the
@@ -7,10 +8,6 @@ import { StatusCode } from '../../protocol/grpc/index.ts';
  */
 export const lacksQuorum = ({ message }: ClientError): boolean =>
   hasReason(message, 'deadline-exceeded', 'no-leader', 'timed-out', 'leader-changed');
-
-/** Whether the server is running but refuses this user. */
-export const isDenied = ({ message }: ClientError): boolean =>
-  hasReason(message, 'permission-denied', 'no-user', 'user-not-found', 'wrong-password', 'invalid-token');
 
 /** Returns the failure of a request or a login as a value. Invalid settings and all other errors are thrown again. */
 export function requestFailure(error: unknown): ClientError {
@@ -22,7 +19,3 @@ export const isFromLearner = ({ message }: ClientError): boolean => hasReason(me
 
 /** Whether the member is running but has no leader. After a timeout, the client detects this without logging in. */
 export const hasNoLeader = (error: ClientError): boolean => hasReason(error.summary(), 'leaderless');
-
-/** Whether a request failed because there was no connection or no leader, or because it timed out. */
-export const isTransient = (error: unknown): boolean =>
-  error instanceof ClientError && (error.code === StatusCode.Unavailable || error.code === StatusCode.DeadlineExceeded);

@@ -4,7 +4,7 @@
  * In a full cluster, the lock is therefore an additional NOSPACE alarm with a made-up member ID.
  */
 import { Deadline, etcdctl, sharedSignal } from '../../base/index.ts';
-import { type CallBounds, type Client, ClientError, hasReason } from '../../client/index.ts';
+import { type CallBounds, type Client, ClientError, failedWith } from '../../client/index.ts';
 import { AlarmRequest_AlarmAction, type AlarmMember, AlarmType } from '../../protocol/wire/index.ts';
 import { isLockAlarm, newLockAlarmId, requestFailure, sleep } from '../cluster/index.ts';
 import { type DefragDependencies, requestBounds } from './dependencies.ts';
@@ -13,12 +13,16 @@ import { type DefragDependencies, requestBounds } from './dependencies.ts';
 const LEASE_ID = 0x646566726167n;
 const TTL_MS = 15_000;
 const RENEW_MS = 3000;
+/** One second more than earlier releases ask for. They make no claim, so their lease must not be taken for ours. */
+const GRANTED_TTL = 16n;
 
 export class DefragLock {
   readonly #deps: DefragDependencies;
   /** For each alarm that another run uses as its lock, the time after which that alarm counts as abandoned. */
   readonly #staleAt = new Map<bigint, Deadline>();
   readonly #released = new AbortController();
+  /** The ID of a second lease, which shows that this run may own the lock. It is named like a lock alarm. */
+  readonly #claimId = newLockAlarmId();
   #expiry = Deadline.after(0);
   #alarmId: bigint | undefined;
   #clients: readonly Client[] = [];
@@ -57,21 +61,39 @@ export class DefragLock {
     // Revoke through one member only, because a second request could revoke the lease of the next run. If the request
     // fails, the lease expires.
     await this.#atAnyMember(async (client, bounds) => client.maintenance.status(bounds).then(() => client))
-      .then(({ lease }) => lease.leaseRevoke({ ID: LEASE_ID }, { deadline: this.#expiry }))
+      .then(({ lease }) =>
+        Promise.all([LEASE_ID, this.#claimId].map((ID) => lease.leaseRevoke({ ID }, { deadline: this.#expiry }))),
+      )
       .catch(() => undefined);
   }
 
-  async #tryLease({ lease }: Client): Promise<boolean> {
+  async #tryLease(client: Client): Promise<boolean> {
+    const { lease } = client;
     const expiry = Deadline.after(TTL_MS);
-    const request = { ID: LEASE_ID, TTL: BigInt(TTL_MS / 1000) };
-    const result = await lease.leaseGrant(request, requestBounds(this.#deps)).catch(requestFailure);
-    if (result instanceof ClientError) {
-      if (hasReason(result.message, 'lease-exists', 'no-space')) return false;
+    if ((await lease.leaseTimeToLive({ ID: LEASE_ID }, requestBounds(this.#deps))).TTL >= 0n) return false;
+    const grant = (ID: bigint, TTL: bigint) =>
+      lease.leaseGrant({ ID, TTL }, requestBounds(this.#deps)).catch(requestFailure);
+    let result = await grant(this.#claimId, 4n * GRANTED_TTL);
+    if (!(result instanceof ClientError) || failedWith(result, 'lease-exists'))
+      result = await grant(LEASE_ID, GRANTED_TTL);
+    if (result instanceof ClientError && !(await this.#wasGranted(client).catch(() => false))) {
+      await lease.leaseRevoke({ ID: this.#claimId }, { deadline: Deadline.after(RENEW_MS) }).catch(() => undefined);
+      if (failedWith(result, 'lease-exists', 'no-space')) return false;
       throw result;
     }
     this.#expiry = expiry;
     void this.#renew();
     return true;
+  }
+
+  /**
+   * Whether the lock is ours although its answer was lost. The lock was free a moment ago, and every run makes a claim
+   * before it asks for the lock. So the lock is ours if no other run has a claim.
+   */
+  async #wasGranted({ lease }: Client): Promise<boolean> {
+    const ids = (await lease.leaseLeases(requestBounds(this.#deps))).leases.map(({ ID }) => ID);
+    if (!ids.includes(LEASE_ID) || ids.filter(isLockAlarm).join() !== String(this.#claimId)) return false;
+    return (await lease.keepAliveOnce(LEASE_ID, requestBounds(this.#deps))).TTL === GRANTED_TTL;
   }
 
   async #renew(): Promise<void> {

@@ -1,5 +1,6 @@
 import { Deadline } from '../../base/index.ts';
-import { type CallBounds, ClientError, hasReason } from '../../client/index.ts';
+import { type CallBounds, ClientError } from '../../client/index.ts';
+import { isTransient, mayHaveBeenApplied } from '../../client/outcome.ts';
 import { StatusCode } from '../../protocol/grpc/index.ts';
 import { supports } from '../../protocol/wire/releases.ts';
 import { type MemberStatus, readLinearizable, readStatus, requestFailure, sleep } from '../cluster/index.ts';
@@ -70,7 +71,7 @@ export async function defragmentMember(deps: DefragDependencies, target: Target)
   else if (error.code === StatusCode.DeadlineExceeded || error.code === StatusCode.Canceled)
     throw failure('busy', error);
   // After a lost connection, the member may still be busy or may have finished, so that case is checked below.
-  else if (error.code !== StatusCode.Unavailable || hasReason(error.message, 'learner')) throw failure('failed', error);
+  else if (!isTransient(error) || !mayHaveBeenApplied(error)) throw failure('failed', error);
   const after = await waitUntilServing(deps, target).catch(requestFailure);
   if (after instanceof ClientError) {
     if (error !== undefined) throw failure('busy', error);

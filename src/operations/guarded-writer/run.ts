@@ -1,13 +1,13 @@
 /** Writes changes in transactions that fit the server's limits, and records what became of each transaction. */
 import type { List } from '../../base/list.ts';
 import { OperationError } from '../../base/operation-error.ts';
-import { ClientError, failedWith } from '../../client/index.ts';
-import { StatusCode } from '../../protocol/grpc/index.ts';
+import { ClientError } from '../../client/index.ts';
+import { mayHaveBeenApplied } from '../../client/outcome.ts';
 import type { DeleteRangeResponse, Init, TxnRequest } from '../../protocol/wire/index.ts';
 import { encodeAhead } from '../../protocol/wire/services/kv.ts';
-import { isDenied, requestFailure } from '../cluster/index.ts';
+import { requestFailure } from '../cluster/index.ts';
 import { forEachParallel } from '../keys/index.ts';
-import { hasTooManyBytes, sendInBatches } from './batches.ts';
+import { sendInBatches } from './batches.ts';
 import { type GuardedChange, guardsOf, sizeOf, spanOf, txnOf } from './change.ts';
 import { findWrite } from './lost-response.ts';
 import { isNoSpace, totalCost } from './space.ts';
@@ -55,14 +55,6 @@ interface RunOptions<Change extends GuardedChange> {
 /** A server may accept more than the default limits. */
 const SINGLE_TXN = { maxItems: 8192, maxBytes: 16_000_000 };
 const DELETIONS_IN_FLIGHT = 16;
-
-/** Whether a request was rejected before it could change a key. etcd's gRPC proxy keeps an error's text, but not its code. */
-const isRejection = (error: ClientError): boolean =>
-  error.code === StatusCode.PermissionDenied ||
-  error.code === StatusCode.InvalidArgument ||
-  isDenied(error) ||
-  failedWith(error, 'lease-not-found', 'too-many-operations') ||
-  hasTooManyBytes(error);
 
 const newLeaseTtl = ({ ttl, lease }: GuardedChange): bigint | undefined => (lease === undefined ? ttl : undefined);
 
@@ -210,7 +202,7 @@ class Run<Change extends GuardedChange> {
         details: ['the cluster was restored or wiped, and may have lost keys that were already written'],
       });
     } catch (error) {
-      if (!(error instanceof ClientError) || isRejection(error)) throw error;
+      if (!(error instanceof ClientError) || !mayHaveBeenApplied(error)) throw error;
       const revision = await this.#findWrite(batch, since).catch(() => 'unknown');
       if (typeof revision === 'bigint') {
         this.hasLostAnswer = true;

@@ -31,19 +31,12 @@ const WARNING_TIMEOUT_MS = 1000;
 /** Returns the warnings about a change, each as its lines. */
 export async function changeWarnings(deps: MetricsDependencies, change: MemberChange): Promise<string[][]> {
   const states = await askVoters(deps, Math.min(WARNING_TIMEOUT_MS, deps.access.requestTimeoutMs));
-  const warnings = await Promise.all([corruptWarning(states, change), quorumWarning(deps, states, change)]);
-  return warnings.filter((lines) => lines.length > 0);
-}
-
-async function corruptWarning(states: readonly MemberState[], { kind }: MemberChange): Promise<string[]> {
   const [first] = servingVoters(states);
   const status = first && (await withAlarms(first, { deadline: Deadline.after(WARNING_TIMEOUT_MS) }));
-  if (corruptIds(status).length === 0) return [];
   const risk =
-    kind === 'add'
-      ? "the new member copies the leader's data, which may be wrong"
-      : 'the removed member may have the right data';
-  return [CORRUPT_TEXT, risk, corruptHint()];
+    "a new member copies the leader's data, which may be wrong, and a removed member may have the right data";
+  const corrupt = corruptIds(status).length > 0 ? [CORRUPT_TEXT, risk, corruptHint()] : [];
+  return [corrupt, await quorumWarning(deps, states, change)].filter((lines) => lines.length > 0);
 }
 
 /**
@@ -52,7 +45,7 @@ async function corruptWarning(states: readonly MemberState[], { kind }: MemberCh
  */
 async function quorumWarning(
   deps: MetricsDependencies,
-  states: readonly MemberState[],
+  states: MemberState[],
   change: MemberChange,
 ): Promise<string[]> {
   if (change.kind === 'add' && change.isLearner) return [];

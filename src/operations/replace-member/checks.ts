@@ -1,20 +1,8 @@
 import { etcdctl, printable } from '../../base/index.ts';
 import { formatId } from '../../base/member-ids.ts';
-import { AlarmType, type Member } from '../../protocol/wire/index.ts';
+import type { Member } from '../../protocol/wire/index.ts';
 import { supports } from '../../protocol/wire/releases.ts';
-import type { ClusterAccess } from '../cluster-access.ts';
-import {
-  CORRUPT_TEXT,
-  corruptHint,
-  corruptIds,
-  findSoundVoters,
-  followsLeader,
-  majorityOf,
-  type MemberState,
-  memberName,
-  problemText,
-  servingVoters,
-} from '../cluster/index.ts';
+import { followsLeader, majorityOf, type MemberState, memberName, problemText } from '../cluster/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import type { Service } from './service.ts';
 
@@ -24,7 +12,9 @@ const refusal = (text: string, ...details: string[]): OperationError =>
 const voters = (states: readonly MemberState[]): MemberState[] => states.filter(({ member }) => !member.isLearner);
 
 /** Normalises a URL, so that different spellings of it compare equal. */
-export const urlKey = (url: string): string => url.trim().replace(/\/$/, '').toLowerCase();
+const urlKey = (url: string): string => url.trim().replace(/\/$/, '').toLowerCase();
+
+export const urlsKey = (urls: readonly string[]): string => urls.map(urlKey).toSorted().join();
 
 /**
  * Refuses to continue if a member's state is unknown. It may be running, and must not be removed as if it were down.
@@ -59,43 +49,6 @@ export async function requireQuorum({ states, isUp, hasQuorum }: Service): Promi
     count('in service'),
     ...down.map(problemText),
     `hint: start them first; if their disks are gone: ${etcdctl`help recovery`}`,
-  );
-}
-
-/**
- * During a CORRUPT alarm, refuses to let the new member copy a leader whose data is in doubt, and to remove a sound
- * member while another member may be damaged.
- * @throws OperationError `corrupt`
- */
-export async function requireSoundData(
-  access: ClusterAccess,
-  states: readonly MemberState[],
-  oldId: bigint | undefined,
-): Promise<void> {
-  const [first] = servingVoters(states);
-  if (first === undefined) return;
-  // etcd 3.3 does not list the alarms in its status.
-  const hasAlarm = first.status.alarms
-    ? corruptIds(first.status).length > 0
-    : (await first.client.maintenance.alarm({}, access.freshBounds())).alarms.some(
-        ({ alarm }) => alarm === AlarmType.CORRUPT,
-      );
-  if (!hasAlarm) return;
-  const { sound, missing } = await findSoundVoters(access, states);
-  const refuse = (why: string, hint = corruptHint()): never => {
-    throw new OperationError('corrupt', CORRUPT_TEXT, { details: [why, ...missing, hint] });
-  };
-  if (sound.length === 0)
-    refuse('no majority of the voting members has the same hash, so it is unknown whose data is right');
-  const doubtful = voters(states).filter(({ member }) => !sound.includes(member));
-  const old = sound.find(({ ID }) => ID === oldId);
-  const names = doubtful.map(({ member }) => memberName(member)).join(', ');
-  if (old && doubtful.length > 0)
-    refuse(`${memberName(old)} has the data of the majority, and is needed; in doubt: ${names}`);
-  if (sound.some(({ ID }) => ID === first.status.leader)) return;
-  refuse(
-    `a new member would copy the leader, which is not known to have the data of the majority; in doubt: ${names}`,
-    `hint: first move the leadership to a sound member: ${etcdctl`move-leader ${formatId(sound[0]?.ID ?? 0n)}`}`,
   );
 }
 

@@ -12,7 +12,8 @@ import {
   viewCluster,
 } from '../cluster/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
-import type { ReplaceDependencies, Step } from './steps.ts';
+import { urlsKey } from './checks.ts';
+import { type ReplaceDependencies, type Step, settled } from './steps.ts';
 
 const POLL_MS = 1000;
 
@@ -39,11 +40,19 @@ export function joinSteps(
       : `add ${printable(name)} as a ${role}, with ${urls}`,
     command: () =>
       added ? etcdctl`member list` : etcdctl`member add ${name} ${{ learner: isLearner }} --peer-urls=${urls}`,
-    run: async ({ access, onProgress }) => {
+    run: async (deps) => {
+      const { access, onProgress } = deps;
       const { cluster } = await access.client();
       const response = added
         ? { ...(await cluster.memberList({ linearizable: true }, access.freshBounds())), member: added }
-        : await cluster.memberAdd({ peerURLs: [...peerURLs], isLearner }, access.freshBounds());
+        : await settled(
+            deps,
+            cluster.memberAdd({ peerURLs: [...peerURLs], isLearner }, access.freshBounds()),
+            (list) => {
+              const member = list.members.find((each) => urlsKey(each.peerURLs) === urlsKey(peerURLs));
+              return member && { ...list, member };
+            },
+          );
       id = response.member?.ID;
       onProgress({ kind: 'added', response, name, urls });
     },
@@ -59,7 +68,9 @@ export function joinSteps(
     command: () => etcdctl`member promote ${id === undefined ? (peerURLs[0] ?? name) : formatId(id)} --wait=10m`,
     run: async (deps) => {
       const onProgress = (text: string): void => deps.onProgress({ kind: 'waiting', text });
-      const response = await promoteMember({ ...deps, onProgress }, newId(), waitMs);
+      const response = await settled(deps, promoteMember({ ...deps, onProgress }, newId(), waitMs), (list) =>
+        list.members.some((each) => each.ID === id && !each.isLearner) ? list : undefined,
+      );
       deps.onProgress({ kind: 'promoted', id: newId(), response });
     },
   };
@@ -68,7 +79,8 @@ export function joinSteps(
     command: () => etcdctl`endpoint health --cluster --wait=10m`,
     run: (deps) => waitForVoter(deps, newId(), waitMs),
   };
-  return [add, isLearner ? promote : wait];
+  // A voter that has started needs no settings.
+  return isLearner ? [add, promote] : added?.name ? [wait] : [add, wait];
 }
 
 /** @throws OperationError `not-ready` */

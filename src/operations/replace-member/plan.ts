@@ -1,14 +1,17 @@
 import { etcdctl, printable } from '../../base/index.ts';
 import { formatId } from '../../base/member-ids.ts';
+import { failedWith } from '../../client/index.ts';
 import type { Member } from '../../protocol/wire/index.ts';
 import {
   type AnsweringMember,
   type ClusterView,
+  followsLeader,
   isAnswering,
   listMembers,
   type MemberState,
   type MetricsDependencies,
   memberName,
+  requireSoundData,
   servingVoters,
   surveyMembers,
   versionWithoutLearners,
@@ -22,40 +25,42 @@ import {
   requireOtherEndpoint,
   requireQuorum,
   requireRoomForVoter,
-  requireSoundData,
   requireUnused,
-  urlKey,
+  urlsKey,
 } from './checks.ts';
 import { joinSteps, type NewMember } from './join.ts';
 import { findService } from './service.ts';
-import type { ReplacementPlan, Step } from './steps.ts';
+import { type ReplacementPlan, type Step, settled } from './steps.ts';
 
 /**
  * Plans the replacement of a member. If the old member is down or cut off, it is removed first, because it raises the
  * size of the quorum without voting. If it is running, it is removed last, when the new member can take over. A new
  * member that an interrupted run has added is kept.
- * @throws OperationError `refused` or `name-needed`
+ * @param old undefined if an interrupted run has removed it
+ * @throws OperationError `refused`, `corrupt` or `name-needed`
  */
 export async function planReplacement(
   deps: MetricsDependencies,
   { states }: ClusterView,
-  old: MemberState,
+  old: MemberState | undefined,
   wanted: NewMember,
 ): Promise<ReplacementPlan> {
   const service = await findService(deps, states);
   requireKnownStates(service);
   await requireQuorum(service);
-  await requireSoundData(deps.access, states, old.member.ID);
-  const isRunning = service.isUp(old);
+  await requireSoundData(deps.access, states, old?.member.ID);
+  const isRunning = old !== undefined && service.isUp(old);
   const staying = states.filter((state) => isRunning || state !== old);
   // Check the old member's version too, even if that member is removed first. After its removal, the cluster version
   // takes some seconds to rise.
   const oldVersion = await versionWithoutLearners(deps, states);
   const asLearner = oldVersion === undefined;
-  const added = staying.find((state) => isAdded(state.member, wanted, asLearner) && (asLearner || state !== old));
-  const name = wanted.name || added?.member.name || (isRunning ? '' : old.member.name);
+  const added =
+    staying.find((state) => isAdded(state.member, wanted, asLearner) && (asLearner || state !== old)) ??
+    staying.find((state) => state !== old && hasJoined(state.member, wanted) && hasEvenVoters(states));
+  const name = wanted.name || added?.member.name || (isRunning ? '' : (old?.member.name ?? ''));
   if (name === '') {
-    const why = `${memberName(old.member)} ${isRunning ? 'is running' : 'has no name'}`;
+    const why = `${old ? memberName(old.member) : 'the removed member'} ${isRunning ? 'is running' : 'has no name'}`;
     throw new OperationError('name-needed', `the new member needs a name of its own: ${why}, give --name=NAME`);
   }
   const others = staying.filter((state) => state !== added);
@@ -66,9 +71,9 @@ export async function planReplacement(
   );
   if (added === undefined && !(isRunning && asLearner)) requireAddable({ ...service, states: others });
   if (added === undefined && oldVersion !== undefined) requireRoomForVoter(others, oldVersion);
-  const joining = joinSteps({ ...wanted, name }, added?.member, asLearner);
+  const joining = joinSteps({ ...wanted, name }, added?.member, added?.member.isLearner ?? asLearner);
   const plan = { isRunning, endpoints: servingVoters(states).map(({ endpoint }) => endpoint) };
-  if (added === old) return { ...plan, steps: joining };
+  if (old === undefined || added === old) return { ...plan, steps: joining };
   if (!isRunning) return { ...plan, steps: [removeStep(old.member, false), ...joining] };
   requireOtherEndpoint(service, old);
   const transferee = otherVoter(states, old.member)?.member.name ?? name;
@@ -79,11 +84,22 @@ export async function planReplacement(
   };
 }
 
-const urlsKey = (urls: readonly string[]): string => urls.map(urlKey).toSorted().join();
-
 /**
- * Whether an earlier run added this member. A voter that has already started could be any member, so it never matches.
+ * A replacement that has stopped halfway leaves one voter too many or too few. With an even number of voters, neither
+ * remaining step can lower the number of failures that the cluster survives, even if the user has mistaken a member.
  */
+const hasEvenVoters = (states: readonly MemberState[]): boolean =>
+  states.filter(({ member }) => !member.isLearner).length % 2 === 0;
+
+/** Whether an interrupted run may have removed a member that is not in the list. */
+export const mayHaveRemoved = ({ states }: ClusterView, wanted: NewMember): boolean =>
+  states.some(({ member }) => isAdded(member, wanted, member.isLearner)) ||
+  (hasEvenVoters(states) && states.every((state) => followsLeader(state) && !hasJoined(state.member, wanted)));
+
+const hasJoined = ({ name, peerURLs }: Member, wanted: NewMember): boolean =>
+  name === wanted.name && urlsKey(peerURLs) === urlsKey(wanted.peerURLs);
+
+/** Whether an earlier run added this member. A voter that has already started could be any member. */
 const isAdded = ({ isLearner, name, peerURLs }: Member, wanted: NewMember, asLearner: boolean): boolean =>
   isLearner === asLearner &&
   urlsKey(peerURLs) === urlsKey(wanted.peerURLs) &&
@@ -101,7 +117,10 @@ const moveStep = (old: Member, transferee: string): Step => ({
     const leader = voters.find(({ member, status }) => member.ID === old.ID && status.leader === old.ID);
     const to = voters.find(({ member }) => member.name === transferee)?.member.ID;
     if (leader === undefined || to === undefined) return;
-    await leader.client.maintenance.moveLeader({ targetID: to }, access.freshBounds());
+    // After a lost answer, the client repeats the request at the member that no longer leads.
+    await leader.client.maintenance
+      .moveLeader({ targetID: to }, access.freshBounds())
+      .catch((error: unknown) => failedWith(error, 'not-leader') || Promise.reject(error));
     onProgress({ kind: 'moved', from: old.ID, to });
   },
 });
@@ -124,7 +143,9 @@ const removeStep = (old: Member, isRunning: boolean): Step => ({
     // membership change without an answer, so the addition that follows would time out.
     const leader = servingVoters(states).find(({ member, status }) => status.leader === member.ID);
     const { cluster } = (leader ?? otherVoter(states, old))?.client ?? (await access.client());
-    const response = await cluster.memberRemove({ ID: old.ID }, access.freshBounds());
+    const response = await settled(deps, cluster.memberRemove({ ID: old.ID }, access.freshBounds()), (list) =>
+      list.members.some(({ ID }) => ID === old.ID) ? undefined : list,
+    );
     onProgress({ kind: 'removed', id: old.ID, response });
   },
 });

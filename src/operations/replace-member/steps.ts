@@ -1,9 +1,10 @@
-import { Deadline } from '../../base/index.ts';
-import type { Client } from '../../client/index.ts';
-import type { MemberAddResponse, MemberRemoveResponse } from '../../protocol/wire/index.ts';
-import { type MetricsDependencies, requestFailure, sleep } from '../cluster/index.ts';
+import { Deadline, messageOf } from '../../base/index.ts';
+import { OperationError } from '../../base/operation-error.ts';
+import { type Client, ClientError, failedWith } from '../../client/index.ts';
+import { mayHaveBeenApplied } from '../../client/outcome.ts';
+import type { MemberAddResponse, MemberListResponse, MemberRemoveResponse } from '../../protocol/wire/index.ts';
+import { type MetricsDependencies, readLinearizable, requestFailure, sleep } from '../cluster/index.ts';
 import type { ReplacementReport, StepReport } from './report.ts';
-import { failedWith } from '../../client/index.ts';
 
 export type ReplaceEvent =
   | { readonly kind: 'step' | 'waiting'; readonly text: string }
@@ -72,6 +73,29 @@ export async function replaceMember(
     result: results[index] ?? rest,
   }));
   return { report: { steps: reports, isDryRun }, failure };
+}
+
+/**
+ * Waits for a change of the member list. If its answer is lost, looks at the list.
+ * @param find returns the answer that the list amounts to, or undefined if the list lacks the change
+ * @throws OperationError `unknown-outcome`
+ */
+export async function settled<Response>(
+  { access }: ReplaceDependencies,
+  change: Promise<Response>,
+  find: (list: MemberListResponse) => Response | undefined,
+): Promise<Response> {
+  return change.catch(async (error: unknown) => {
+    if (error instanceof ClientError && !mayHaveBeenApplied(error)) throw error;
+    const client = await access.client();
+    // Before etcd 3.5, the member list is only up to date after a linearizable read.
+    const list = await readLinearizable(client, access.freshBounds())
+      .then(() => client.cluster.memberList({ linearizable: true }, access.freshBounds()))
+      .catch(requestFailure);
+    if (!(list instanceof ClientError)) return find(list) ?? Promise.reject(error);
+    const details = ['it is unknown whether this step was applied', ...list.lines()];
+    throw new OperationError('unknown-outcome', messageOf(error), { details, cause: error });
+  });
 }
 
 async function runWhenConnected(deps: ReplaceDependencies, step: Step): Promise<void> {

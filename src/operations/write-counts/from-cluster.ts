@@ -1,5 +1,4 @@
 import { OperationError } from '../../base/operation-error.ts';
-import { mayPass } from '../../client/concurrency/index.ts';
 import { type Client, ClientError } from '../../client/index.ts';
 import type { ClusterAccess } from '../cluster-access.ts';
 import { sleep } from '../cluster/index.ts';
@@ -75,7 +74,7 @@ export async function countNewWrites(
     const isLast = elapsedMs >= durationMs || stop.aborted;
     if (!isLast) dependencies.onProgress?.(elapsedMs, durationMs);
     const failure = await rounds.read(isLast);
-    const isRefusal = failure instanceof ClientError && !isTransient(failure) && !mayPass(failure);
+    const isRefusal = failure instanceof ClientError && !isTransient(failure);
     if (!isLast && !isRefusal) continue;
     const revisions = { first: start.revision + 1n, last: rounds.next - 1n };
     const { missed, skipped, warnings } = rounds;

@@ -1,14 +1,6 @@
 import { accessSync, constants } from 'node:fs';
 import { delimiter, join, resolve } from 'node:path';
-import {
-  etcdctlAt,
-  fileError,
-  messageOf,
-  nodeFiles,
-  printable,
-  shellWord,
-  statIfPermitted,
-} from '../../../base/index.ts';
+import { etcdctlAt, fileError, messageOf, isPresent, printable, shellWord } from '../../../base/index.ts';
 import { acceptsConnections } from '../../../client/inspect/index.ts';
 import type { Context } from '../../program/context.ts';
 import {
@@ -39,9 +31,7 @@ export async function pinned(io: Io, connection: Connection): Promise<Connection
   // same name for all clusters.
   const home = homeDirectory(io.env) || '~';
   const usual = join(home, '.kube', 'config');
-  const paths = (target.kubeconfig || io.env['KUBECONFIG'] || (statIfPermitted(nodeFiles, usual) ? usual : '')).split(
-    delimiter,
-  );
+  const paths = (target.kubeconfig || io.env['KUBECONFIG'] || (isPresent(usual) ? usual : '')).split(delimiter);
   const kubeconfig = paths
     .filter((path) => path !== '')
     .map((path) => resolve(expandHome(path, home)))

@@ -9,6 +9,7 @@ import {
 } from '../../../operations/cluster/index.ts';
 import { OperationError } from '../../../base/operation-error.ts';
 import {
+  mayHaveRemoved,
   planReplacement,
   type ReplaceEvent,
   replaceMember,
@@ -61,32 +62,34 @@ const dependencies = (context: Context) => ({
 });
 
 async function plan(context: Context, options: Options) {
-  try {
-    const { id } = await findMember(
-      context,
-      options.text,
-      memberIdArgument,
-      limitToWait(clusterAccess(context), options.waitMs),
-    );
-    const deps = dependencies(context);
-    const view = await viewCluster(deps.access);
-    const old = view.states.find(({ member }) => member.ID === id);
-    if (old === undefined) throw new CliError(ExitCode.Error, `there is no member ${options.text}`);
-    const replacement = await planReplacement(deps, view, old, options);
-    const kind = options.isDryRun ? 'variable' : await findSettingKind(deps, view.states, old, context.settings.local);
-    return { old, replacement, kind };
-  } catch (error) {
-    if (error instanceof OperationError && error.reason === 'name-needed') throw badArgs(error.message);
-    if (!(error instanceof CliError)) throw error;
+  const { text } = options;
+  const deps = dependencies(context);
+  const found = await findMember(context, text, memberIdArgument, limitToWait(deps.access, options.waitMs)).catch(
+    (error: unknown) => (error instanceof CliError ? error : Promise.reject(error)),
+  );
+  const view = await viewCluster(deps.access);
+  const old = view.states.find(({ member }) => !(found instanceof CliError) && member.ID === found.id);
+  // A removed member's name is known only if the user has typed it.
+  const isName = found instanceof CliError && !text.includes('://');
+  const wanted = { ...options, name: options.name || (isName ? text : '') };
+  if (old === undefined && (view.members.some(({ name }) => name === text) || !mayHaveRemoved(view, wanted))) {
+    const error = found instanceof CliError ? found : new CliError(ExitCode.Error, `there is no member ${text}`);
     const hint = `hint: if an earlier run removed the member, check whether the new member was added: ${etcdctl`member list`}`;
     throw new CliError(error.exitCode, error.message, { details: [...error.details, hint] });
   }
+  const replacement = await planReplacement(deps, view, old, wanted).catch((error: unknown) => {
+    throw error instanceof OperationError && error.reason === 'name-needed' ? badArgs(error.message) : error;
+  });
+  const kind = options.isDryRun ? 'variable' : await findSettingKind(deps, view.states, old, context.settings.local);
+  return { old, replacement, kind };
 }
 
 async function run(context: Context, options: Options): Promise<void> {
   const { old, replacement, kind } = await plan(context, options);
-  const state = replacement.isRunning ? `${memberName(old.member)} is running` : problemText(old);
-  if (!options.isDryRun) await confirm(context.io, context.settings.yes, { text: `${state}. Replace it?` });
+  const state = old && (replacement.isRunning ? `${memberName(old.member)} is running` : problemText(old));
+  if (!state) context.note(`Warning: there is no member ${options.text}: assuming that an earlier run has removed it`);
+  const question = state ? `${state}. Replace it?` : 'Add the new member?';
+  if (!options.isDryRun) await confirm(context.io, context.settings.yes, { text: question });
   const signal = context.io.interrupts();
   const line = statusLine(context.io);
   const onProgress = (event: ReplaceEvent): void => show(context, line, event, kind);
@@ -97,6 +100,14 @@ async function run(context: Context, options: Options): Promise<void> {
   );
   line.clear();
   context.print.report(replacementReport(report));
+  if (failure instanceof OperationError && failure.reason === 'unknown-outcome' && !signal.aborted) {
+    // The command of a single step would fail if the step was applied.
+    const { text, name, peerURLs } = options;
+    const again = etcdctl`member replace ${text} ${{ name: name || old?.member.name }} --peer-urls=${peerURLs.join(',')}`;
+    throw new CliError(ExitCode.Error, failure.message, {
+      details: [...failure.details, `hint: to continue: ${again}`],
+    });
+  }
   if (failure !== undefined) throw explain(context, report, failure, signal);
 }
 

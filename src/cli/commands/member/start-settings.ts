@@ -20,11 +20,11 @@ export type SettingKind = MemberSetting['kind'];
 export async function findSettingKind(
   deps: MetricsDependencies,
   states: readonly MemberState[],
-  old: MemberState,
+  old: MemberState | undefined,
   local: LocalMember | undefined,
 ): Promise<SettingKind> {
   const { definitionOfCommandLine, settingKindOf } = await import('../../../node/index.ts');
-  const asked = [old, ...states].find(isAnswering);
+  const asked = [...(old ? [old] : []), ...states].find(isAnswering);
   const seen = definitionOfCommandLine(asked ? (await readDebugVars(deps, asked.endpoint)).commandLine : []);
   const own = local?.nextStart ?? local?.running;
   // The best evidence is the command line of the replaced member. If that member did not report it, go by the settings

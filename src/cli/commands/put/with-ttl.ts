@@ -1,6 +1,6 @@
 import { OperationError } from '../../../base/operation-error.ts';
 import { ClientError } from '../../../client/index.ts';
-import { isTransient, lacksQuorum } from '../../../operations/cluster/index.ts';
+import { mayHaveBeenApplied } from '../../../client/outcome.ts';
 import type { PutResponse } from '../../../protocol/wire/index.ts';
 import { CliError } from '../../errors/errors.ts';
 import { ExitCode } from '../../errors/exit-codes.ts';
@@ -13,7 +13,7 @@ const isFailure = (error: unknown): error is Failure =>
   error instanceof ClientError || error instanceof OperationError || error instanceof CliError;
 
 function mayBeApplied(error: Failure): boolean {
-  if (error instanceof ClientError) return isTransient(error) || lacksQuorum(error);
+  if (error instanceof ClientError) return mayHaveBeenApplied(error);
   return error instanceof OperationError && error.reason !== 'conflict';
 }
 
@@ -27,15 +27,15 @@ export async function putWithTtl(
   const { ID, TTL } = await lease.leaseGrant({ TTL: BigInt(seconds) }, context.freshBounds());
   const response = await put(ID).catch(async (error: unknown) => {
     if (!isFailure(error)) throw error;
-    // An unanswered put may still be applied. Revoking its lease would then delete the key, whose old value is gone.
-    const isUnanswered = mayBeApplied(error);
+    // A put may be applied in spite of its error. Revoking its lease would then delete the key, whose old value is gone.
+    const isUncertain = mayBeApplied(error);
     const revoke = (): Promise<boolean> =>
       lease.leaseRevoke({ ID }, context.freshBounds()).then(
         () => true,
         () => false,
       );
-    if (!isUnanswered && (await revoke())) throw error;
-    const rest = `the lease ${hex16(ID)} expires within ${TTL}s${isUnanswered ? ', with the key if the put was applied' : ''}`;
+    if (!isUncertain && (await revoke())) throw error;
+    const rest = `the lease ${hex16(ID)} expires within ${TTL}s${isUncertain ? ', with the key if the put was applied' : ''}`;
     throw new CliError(error instanceof CliError ? error.exitCode : ExitCode.Error, error.message, {
       details: [...(error instanceof ClientError ? error.lines() : error.details), rest],
       cause: error,

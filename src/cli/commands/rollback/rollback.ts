@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { nodeFiles, printable, statIfPermitted } from '../../../base/index.ts';
+import { isPresent, printable } from '../../../base/index.ts';
 import { Spool } from '../../../base/spool.ts';
 import { createInspector } from '../../../operations/cluster/index.ts';
 import {
@@ -178,7 +178,7 @@ async function run(context: Context, options: Options): Promise<void> {
   const signal = context.io.interrupts();
   const spool = new Spool(spoolOptions(context.io));
   try {
-    if (saveFirst === '' || (dryRun && !statIfPermitted(nodeFiles, saveFirst)))
+    if (saveFirst === '' || (dryRun && !isPresent(saveFirst)))
       return await rollBack(context, options, { spool, signal });
     const { withSavedFirst } = await import('../snapshot/save-first.ts');
     // The plan is made from the saved file, which proves that a second run can finish the job after a compaction.

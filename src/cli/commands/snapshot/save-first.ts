@@ -1,7 +1,7 @@
 /** `--save-first=FILE`: the snapshot that a command saves and verifies before it removes anything. */
 import { statfsSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { attempt, messageOf, nodeFiles, printable, statIfPermitted } from '../../../base/index.ts';
+import { attempt, isPresent, messageOf, nodeFiles, printable } from '../../../base/index.ts';
 import { type Database, verifySnapshot, withDatabase } from '../../../offline/snapshot/index.ts';
 import { requireSameHistory } from '../../../operations/backup/index.ts';
 import { clusterAccess } from '../../command-parts/cluster-access.ts';
@@ -38,7 +38,7 @@ export async function withSavedFirst<T>(
   signal: AbortSignal,
   work: (database: Database, revision: bigint) => Promise<T>,
 ): Promise<T> {
-  const exists = statIfPermitted(nodeFiles, path) !== undefined;
+  const exists = isPresent(path);
   await orInterrupted(signal, async () => {
     if (!exists) await saveFile(context, path, signal).catch((error: unknown) => Promise.reject(asSaveFailure(error)));
     await requireSound(path, signal);

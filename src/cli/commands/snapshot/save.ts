@@ -23,6 +23,7 @@ import {
 import {
   createInspector,
   isTransient,
+  sleep,
   pickCurrentMember,
   reachesSeveralMembers,
   requestFailure,
@@ -43,6 +44,8 @@ import { withLongWork } from '../../io/long-work.ts';
 import { progressBar } from '../../io/progress.ts';
 import { only } from '../../command-parts/arguments.ts';
 import type { SavedJson } from '../../printers/documents/snapshots.ts';
+
+const RETRY_MS = 100;
 
 const directoryFlags = {
   dir: string('', 'save to a new file in this directory, and verify it', { empty: 'refused' }),
@@ -225,6 +228,8 @@ async function pickSource(context: Context, signal: AbortSignal): Promise<Source
     } catch (error) {
       if (!waits || !isTransient(error) || requestFailure(error).kind !== 'rpc') throw error;
     }
+    // An overloaded member refuses at once.
+    await sleep(RETRY_MS, signal);
   }
 }
 

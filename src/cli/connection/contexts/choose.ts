@@ -1,12 +1,5 @@
 import { isAbsolute, join } from 'node:path';
-import {
-  decodeSavedText,
-  fileError,
-  inputLimits,
-  nodeFiles,
-  readLimitedFile,
-  statIfPermitted,
-} from '../../../base/index.ts';
+import { decodeSavedText, fileError, inputLimits, isPresent, readLimitedFile } from '../../../base/index.ts';
 import { homeDirectory, variableName } from '../environment.ts';
 import type { Io } from '../../io/io.ts';
 import { accessFlags, targetFlags } from './connection.ts';
@@ -71,7 +64,7 @@ export function currentContext(env: Environment): string {
   const folder = configFolder(env);
   if (folder === undefined) return '';
   const path = join(folder, 'context');
-  if (!statIfPermitted(nodeFiles, path)) return '';
+  if (!isPresent(path)) return '';
   try {
     return decodeSavedText(readLimitedFile(path, inputLimits.configFile)).trim();
   } catch (error) {

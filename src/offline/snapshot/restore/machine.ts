@@ -1,7 +1,7 @@
 import fs from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { lockFile, type TakeLock } from '../../../base/file-lock.ts';
-import { nodeFiles, statIfPermitted } from '../../../base/index.ts';
+import { isPresent } from '../../../base/index.ts';
 import { isLogInUse } from '../../../base/log-lock.ts';
 
 /** The system functions, other than file access, that replacing a data directory needs. Tests replace them. */
@@ -19,7 +19,7 @@ export const thisMachine: Machine = {
 
   freeBytes(directory) {
     let at = resolve(directory);
-    while (!statIfPermitted(nodeFiles, at)) at = dirname(at);
+    while (!isPresent(at)) at = dirname(at);
     const { bavail, bsize } = fs.statfsSync(at);
     return bavail * bsize;
   },

@@ -1,6 +1,6 @@
 /** Warns if the data in the newest backup may be older than the reported age. */
 import { basename, relative } from 'node:path';
-import { formatSize, nodeFiles, statIfPermitted } from '../../../base/index.ts';
+import { formatSize, isPresent } from '../../../base/index.ts';
 import { hasPartOfDate } from './dates.ts';
 import { COPY_WINDOW_MS } from './lineages.ts';
 import { ageText, type BackupWarning, type CheckedBackup, nameOf } from './results.ts';
@@ -61,7 +61,7 @@ function ageDoubt(evidence: Evidence): BackupWarning | undefined {
     return ageWarning(
       `the date in the name of ${nameOf(newest)} cannot be read, so the age is from its mtime. ${TIME_ADVICE}`,
     );
-  if (!statIfPermitted(nodeFiles, `${newest.path}.part`)) return undefined;
+  if (!isPresent(`${newest.path}.part`)) return undefined;
   return ageWarning(
     `${newest.path}.part shows that the last save has not finished, and the age of ${nameOf(newest)} is only from its mtime. ${TIME_ADVICE}`,
   );

@@ -2,7 +2,7 @@
 import { constants, lstatSync, readdirSync, readlinkSync, realpathSync, statSync } from 'node:fs';
 import { basename } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type Clock, systemPath } from '../../../base/index.ts';
+import { attempt, type Clock, systemPath } from '../../../base/index.ts';
 import type { ExaminedFile } from './results.ts';
 
 export interface WriterOptions {
@@ -46,6 +46,7 @@ export async function whyIncomplete(
   }
 }
 
+/** Errors are ignored, because a process can exit or close a file at any time while /proc is being read. */
 const numberedEntries = (directory: string): string[] =>
   (attempt(() => readdirSync(directory)) ?? [])
     .filter((name) => /^\d+$/.test(name))
@@ -69,13 +70,4 @@ function isAmong(path: string, openFiles: readonly OpenFile[]): boolean {
     return one.dev === other.dev && one.ino === other.ino;
   };
   return openFiles.some((file) => file.name === name && attempt(() => isSame(file.link)));
-}
-
-/** Ignores errors, because a process can exit or close a file at any time while /proc is being read. */
-function attempt<T>(read: () => T): T | undefined {
-  try {
-    return read();
-  } catch {
-    return undefined;
-  }
 }

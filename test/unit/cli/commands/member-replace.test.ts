@@ -35,6 +35,7 @@ const run = (words: readonly string[], stubs: Stubs['cluster'] = {}, tty = false
     fakeClient({
       cluster,
       maintenance: {
+        alarm: () => ({}),
         status: endpoints[0]?.includes('m3')
           ? () => refused
           : () => ({ leader: 0xa1n, header: { member_id: endpoints[0]?.includes('m2') ? 0xb2n : 0xa1n } }),
@@ -119,14 +120,16 @@ ${settings}Member               d4 promoted in cluster                f
       };
       const status = () => (asked.name === 'm3' ? refused : { leader: ID, header: { member_id: asked.ID } });
       const cluster = { memberList: () => ({ members }), memberRemove, memberAdd: () => refused };
-      return fakeClient({ cluster, maintenance: { status } });
+      return fakeClient({ cluster, maintenance: { status, alarm: () => ({}) } });
     };
     await runCli(['member', 'replace', 'm3', '--peer-urls=http://new:2380'], open);
     expect(askedToRemove).toEqual(clientURLs);
   });
 
   it('member replace -w json reports the finished and remaining steps after a failure', async () => {
-    const failed = await run(['-w', 'json'], { memberAdd: new ClientError('rpc', 'etcdserver: too many learners') });
+    const failed = await run(['-w', 'json'], {
+      memberAdd: new ClientError('rpc', 'etcdserver: too many learners', { code: 9 }),
+    });
     expect({ code: failed.code, document: JSON.parse(failed.out) as unknown }).toEqual({
       code: 1,
       document: { steps: withResults('done', 'failed', 'not_started'), ok: false },

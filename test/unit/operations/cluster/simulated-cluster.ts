@@ -28,6 +28,8 @@ export const activePeers = (peers: Readonly<Record<number, 0 | 1>>): string =>
     .map(([id, value]) => `etcd_network_active_peers{Remote="${id}"} ${value}`)
     .join('\n');
 
+export const LOCK_ID = 0x646566726167n;
+
 /** The fields of all requests. */
 interface Request extends AlarmMember {
   ID: bigint;
@@ -59,6 +61,8 @@ class SimulatedMember {
   metrics: string | undefined = '';
   /** Hooks by method name, called before the method. If a hook returns an error, the call fails. */
   before: Record<string, (request: Request) => unknown> = {};
+  /** Like `before`, but called when the method has had its effect, as if its answer were lost. */
+  after: Record<string, (request: Request) => unknown> = {};
 
   constructor(id: number) {
     this.ID = BigInt(id);
@@ -79,6 +83,9 @@ export class SimulatedCluster {
   maxBusy = 0;
   logins = 0;
   leaseExpiry: Deadline;
+  /** The leases other than the lock of defrag. */
+  readonly leases = new Set<bigint>();
+  lockTtl = 15n;
   readonly changes: string[] = [];
   readonly interrupt = new AbortController();
   #turn = 0;
@@ -213,7 +220,10 @@ export class SimulatedCluster {
       ...this.#membership(member, request),
       ...this.#leases(request),
     };
-    return { header, ...Object(await methods[method]?.()) };
+    const answer = { header, ...Object(await methods[method]?.()) };
+    const loss = member.after[method]?.(request);
+    if (loss instanceof Error) throw loss;
+    return answer;
   }
 
   #maintenance(member: SimulatedMember, request: Request, bounds: CallBounds) {
@@ -286,15 +296,21 @@ export class SimulatedCluster {
         const full = this.members.find(({ size }) => size + 64n >= 1000n);
         if (full && this.alarms.length === 0) this.alarms = [{ memberID: full.ID, alarm: 1 }];
         if (this.alarms.some(({ alarm }) => alarm === 1)) throw rpcError('etcdserver: mvcc: database space exceeded');
-        if (!this.leaseExpiry.hasPassed) throw rpcError('etcdserver: lease already exists');
+        if (ID === LOCK_ID ? !this.leaseExpiry.hasPassed : this.leases.has(ID))
+          throw rpcError('etcdserver: lease already exists');
+        if (ID !== LOCK_ID) return void this.leases.add(ID);
+        this.lockTtl = TTL;
         this.leaseExpiry = Deadline.after(Number(TTL) * 1000);
       },
       keepAliveOnce: () => {
         if (this.leaseExpiry.hasPassed) throw rpcError('etcdserver: requested lease not found');
         this.leaseExpiry = Deadline.after(15_000);
+        return { TTL: this.lockTtl };
       },
-      leaseLeases: () => ({ leases: [] }),
-      leaseRevoke: () => ID && (this.leaseExpiry = Deadline.after(0)),
+      leaseLeases: () => ({
+        leases: [...this.leases, ...(this.leaseExpiry.hasPassed ? [] : [LOCK_ID])].map((each) => ({ ID: each })),
+      }),
+      leaseRevoke: () => (ID === LOCK_ID ? (this.leaseExpiry = Deadline.after(0)) : this.leases.delete(ID)),
       leaseTimeToLive: () => ({ TTL: ID && !this.leaseExpiry.hasPassed ? 0n : -1n }),
     };
   }

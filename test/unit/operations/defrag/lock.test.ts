@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { Deadline } from '../../../../src/base/index.ts';
 import { newLockAlarmId, sleep } from '../../../../src/operations/cluster/index.ts';
-import { denied, finish, inTurn, SimulatedCluster, timeout } from '../cluster/simulated-cluster.ts';
+import { denied, finish, inTurn, LOCK_ID, rpcError, SimulatedCluster, timeout } from '../cluster/simulated-cluster.ts';
 import { defrag, start } from './run-defrag.ts';
 
 describe('the lock', () => {
@@ -76,6 +76,32 @@ describe('the lock', () => {
       'defragment m2',
       'ok, m2 done, 0 left',
     ]);
+  });
+
+  it.each([timeout(), rpcError('etcdserver: lease already exists')])(
+    'defrag --cluster does not wait for its own lock after "%s"',
+    async (error) => {
+      const cluster = new SimulatedCluster().set({ after: { leaseGrant: ({ ID }) => ID === LOCK_ID && error } });
+      const lines = await defrag(cluster, { timeoutMs: 2000 });
+      expect(lines[1]).toMatch(/^ok/);
+      expect(lines.join()).not.toContain('Waiting');
+      expect([cluster.leases.size, cluster.leaseExpiry.hasPassed]).toEqual([0, true]);
+    },
+  );
+
+  it.each([
+    ['another run', 16n, [newLockAlarmId()]],
+    ['a run of an earlier release', 15n, []],
+  ])('defrag does not mistake the lock that %s has just taken for its own', async (_, lockTtl, claims) => {
+    const cluster = new SimulatedCluster();
+    const overtake = ({ ID }: { ID: bigint }): void => {
+      if (ID !== LOCK_ID) return;
+      for (const claim of claims) cluster.leases.add(claim);
+      cluster.with({ lockTtl, leaseExpiry: Deadline.never });
+    };
+    const lines = await defrag(cluster.set({ before: { leaseGrant: overtake } }), { timeoutMs: 2000 });
+    expect([lines[0], lines[2]]).toEqual(['no change', 'notice: Waiting for another defragmentation to finish']);
+    expect([...cluster.leases]).toEqual(claims);
   });
 
   it('defrag of an endpoint continues without the lock if the lock is denied', async () => {
@@ -197,5 +223,5 @@ it('defrag uses a fixed lease ID as its lock, even during a CORRUPT alarm', asyn
   const cluster = new SimulatedCluster().with({ alarms: [{ memberID: 1n, alarm: 2 }] });
   cluster.set({ before: { leaseGrant: (request) => requests.push(request) } });
   await defrag(cluster, { endpoints: ['c2'] });
-  expect(requests).toEqual([{ ID: 0x646566726167n, TTL: 15n }]);
+  expect(requests.at(-1)).toEqual({ ID: 0x646566726167n, TTL: 16n });
 });

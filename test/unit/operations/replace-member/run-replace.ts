@@ -10,7 +10,12 @@ export async function start(
   const events: ReplaceEvent[] = [];
   const deps = { ...cluster.dependencies(), onProgress: (event: ReplaceEvent) => events.push(event) };
   const view = await viewCluster(deps.access);
-  const plan = await planReplacement(deps, view, view.states[id - 1]!, { name, peerURLs, waitMs: 9000 });
+  const plan = await planReplacement(
+    deps,
+    view,
+    view.states.find(({ member }) => member.ID === BigInt(id)),
+    { name, peerURLs, waitMs: 9000 },
+  );
   return { events, ...(await replaceMember(deps, plan, { isDryRun })) };
 }
 
