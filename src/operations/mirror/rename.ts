@@ -26,9 +26,7 @@ export async function checkedRename(source: Side, destination: Side, ownsDestina
   // These requests also check that both clusters answer, even if there is nothing to copy.
   const hasSameId = (await clusterId(destination)) === (await clusterId(source));
   if (!hasSameId || !(overlaps || ownsDestination)) return rename;
-  const isComparable = await source.call((client, bounds) =>
-    shareKeyNames(client, destination.client, source.range, bounds),
-  );
+  const isComparable = await source.call((own, bounds) => shareKeyNames(own, destination.client, source.range, bounds));
   // Between namespaces, a mirror that deletes no keys of its own accord runs as Go's does.
   if (!(isComparable ? overlaps : ownsDestination) || !(await sharesLeases(source, destination))) return rename;
   if (!isComparable) {

@@ -47,7 +47,7 @@ export async function putAfterReading(context: Context, request: Init<PutRequest
     const change = { key, contentFor: (kv?: KeyValue) => contentFor(kv, newLease), hasOwnLease: ttlSeconds > 0 };
     return responseOf(await orConditionFalse(writeIf(access, change, condition)));
   };
-  const response = await (ttlSeconds > 0 ? putWithTtl(context, ttlSeconds, put) : put());
+  const response = await (ttlSeconds > 0 ? putWithTtl(context, ttlSeconds, put, { isGuarded: true }) : put());
   if (ttlSeconds === 0) context.print.put(response);
   if (response.header) showUndo(context, [response.header.revision], wordsFor(key, false));
 }

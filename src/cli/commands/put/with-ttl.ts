@@ -12,8 +12,9 @@ type Failure = ClientError | OperationError | CliError;
 const isFailure = (error: unknown): error is Failure =>
   error instanceof ClientError || error instanceof OperationError || error instanceof CliError;
 
-function mayBeApplied(error: Failure): boolean {
-  if (error instanceof ClientError) return mayHaveBeenApplied(error);
+/** @param isGuarded a conditional put has looked for its write, and reports a doubt as an OperationError */
+function mayBeApplied(error: Failure, isGuarded: boolean): boolean {
+  if (error instanceof ClientError) return !isGuarded && mayHaveBeenApplied(error);
   return error instanceof OperationError && error.reason !== 'conflict';
 }
 
@@ -22,13 +23,14 @@ export async function putWithTtl(
   context: Context,
   seconds: number,
   put: (lease: bigint) => Promise<PutResponse>,
+  { isGuarded = false } = {},
 ): Promise<PutResponse> {
   const { lease } = await context.client();
   const { ID, TTL } = await lease.leaseGrant({ TTL: BigInt(seconds) }, context.freshBounds());
   const response = await put(ID).catch(async (error: unknown) => {
     if (!isFailure(error)) throw error;
     // A put may be applied in spite of its error. Revoking its lease would then delete the key, whose old value is gone.
-    const isUncertain = mayBeApplied(error);
+    const isUncertain = mayBeApplied(error, isGuarded);
     const revoke = (): Promise<boolean> =>
       lease.leaseRevoke({ ID }, context.freshBounds()).then(
         () => true,
