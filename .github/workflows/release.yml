@@ -34,6 +34,9 @@ jobs:
     timeout-minutes: 15
     permissions:
       contents: write
+      # These two let the job sign the provenance of the files.
+      id-token: write
+      attestations: write
     steps:
       - uses: actions/checkout@v6
         with:
@@ -42,6 +45,9 @@ jobs:
         with:
           name: release
           path: release
+      - uses: actions/attest@v4
+        with:
+          subject-path: release/*
       - run: bash .ci/release publish "$GITHUB_REF_NAME"
         env:
           GH_TOKEN: ${{ github.token }}

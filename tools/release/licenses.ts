@@ -8,23 +8,33 @@ export interface BundledPackage {
   readonly version: string;
   /** An SPDX expression. */
   readonly license: string;
-  /** Empty if the package has no license file. */
+  /** The package's license and notice files. Without a license file, the notices at the top of its bundled files. */
   readonly text: string;
 }
 
 /** Returns each package that one of the files belongs to, once for each version. */
 export function packagesOf(bundledFiles: Iterable<string>): BundledPackage[] {
-  const directories = new Set(
-    [...bundledFiles].flatMap((file) => /^.*node_modules\/(?:@[^/]+\/)?[^/]+/.exec(file) ?? []),
-  );
+  const files = [...bundledFiles];
+  const directories = new Set(files.flatMap((file) => /^.*node_modules\/(?:@[^/]+\/)?[^/]+/.exec(file) ?? []));
   const packages = new Map<string, BundledPackage>();
   for (const directory of directories) {
     const read = (file: string): string => readFileSync(join(root, directory, file), 'utf8');
     const { name, version, license } = JSON.parse(read('package.json'));
-    const file = readdirSync(join(root, directory)).find((entry) => /^licen[cs]e/i.test(entry));
-    packages.set(`${name}@${version}`, { name, version, license, text: file === undefined ? '' : read(file).trim() });
+    const entries = readdirSync(join(root, directory));
+    const named = (pattern: RegExp) =>
+      entries.filter((entry) => pattern.test(entry)).map((entry) => read(entry).trim());
+    const licenses = named(/^(licen[cs]e|copying)/i);
+    const own = files.filter((file) => file.startsWith(`${directory}/`));
+    const texts = [...(licenses.length > 0 ? licenses : new Set(own.flatMap(headerNotice))), ...named(/^notice/i)];
+    packages.set(`${name}@${version}`, { name, version, license, text: texts.join('\n\n') });
   }
   return [...packages.values()].toSorted((a, b) => a.name.localeCompare(b.name, 'en'));
+}
+
+/** Returns the comment at the top of a source file, if it is a copyright notice. */
+function headerNotice(file: string): string[] {
+  const [comment] = /^(\/\/.*\n)+/m.exec(readFileSync(join(root, file), 'utf8').slice(0, 5000)) ?? [];
+  return comment?.includes('Copyright') ? [comment.replaceAll(/^\/\/ ?/gm, '').trim()] : [];
 }
 
 export function writeLicenses(packages: readonly BundledPackage[], path: string): void {

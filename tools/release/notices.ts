@@ -99,6 +99,7 @@ function billOfMaterials(packages: readonly BundledPackage[], parts: readonly Ru
       })),
       ...parts.map((part) => ({
         ...component(part),
+        ...part.identifiers,
         ...(part.copyright.length > 0 && { copyright: part.copyright.join('\n') }),
         externalReferences: [{ type: 'website', url: part.source }],
       })),

@@ -11,6 +11,8 @@ export interface RuntimePart {
   readonly source: string;
   /** Empty if the copyright line is unknown, because a guessed line would be a false notice. */
   readonly copyright: readonly string[];
+  /** The identifiers by which scanners find a part's vulnerabilities. */
+  readonly identifiers?: { readonly purl: string; readonly cpe?: string } | undefined;
 }
 
 /** With any other Bun version, the release fails until this list has been checked against that version's LICENSE.md. */
@@ -18,7 +20,7 @@ const LISTED_BUN_VERSION = '1.5.0';
 
 /**
  * The libraries that Bun links or has ported code from: name, license, GitHub repository, and the name in Bun's
- * `process.versions`. libuv is left out, because Bun links it only on Windows.
+ * `process.versions`. Bun links libuv only on Windows.
  */
 const PARTS: readonly (readonly [string, string, string, string?])[] = [
   ['Bun', 'MIT', 'oven-sh/bun', 'bun'],
@@ -37,6 +39,7 @@ const PARTS: readonly (readonly [string, string, string, string?])[] = [
   ['libdeflate', 'MIT', 'ebiggers/libdeflate'],
   ['libjpeg-turbo', 'IJG AND BSD-3-Clause AND Zlib', 'libjpeg-turbo/libjpeg-turbo'],
   ['libspng', 'BSD-2-Clause', 'randy408/libspng'],
+  ['libuv', 'MIT AND BSD-2-Clause AND ISC', 'libuv/libuv'],
   ['libwebp', 'BSD-3-Clause', 'webmproject/libwebp'],
   ['llhttp', 'MIT', 'nodejs/llhttp', 'llhttp'],
   ['lol-html', 'BSD-3-Clause', 'cloudflare/lol-html', 'lolhtml'],
@@ -126,6 +129,12 @@ const COPYRIGHT: Readonly<Record<string, readonly string[]>> = {
     'Copyright (C) 1991-2020 Thomas G. Lane, Guido Vollbeding',
   ],
   libspng: ['Copyright (c) 2018-2021, Randy <randy408@protonmail.com>'],
+  libuv: [
+    'Copyright (c) 2015-present libuv project contributors.',
+    'Copyright Joyent, Inc. and other Node contributors. All rights reserved.',
+    'Copyright Niels Provos',
+    'Copyright the Internet Systems Consortium, Inc.',
+  ],
   libwebp: ['Copyright 2010 Google Inc. All Rights Reserved.'],
   llhttp: ['Copyright Fedor Indutny, 2018.'],
   'lol-html': ['Copyright (C) 2019, Cloudflare, Inc.', 'Copyright (C) 2019, Ivan Nikulin'],
@@ -201,6 +210,23 @@ const PACKAGES: readonly Pick<RuntimePart, 'name' | 'license' | 'copyright'>[] =
   { name: 'vm-browserify', license: 'MIT', copyright: ['Copyright (c) 2020 James Halliday'] },
 ];
 
+/** The parts that read data from the network, each with its package URL and its vendor and product in the NVD. */
+const IDENTIFIERS: Readonly<Record<string, { purl: string; product?: string }>> = {
+  // GitHub's advisories list Bun as an npm package.
+  Bun: { purl: 'pkg:npm/bun' },
+  // BoringSSL has no numbered releases, so its version is the commit of Bun's fork.
+  BoringSSL: { purl: 'pkg:github/oven-sh/boringssl', product: 'google:boringssl' },
+  glibc: { purl: 'pkg:generic/glibc', product: 'gnu:glibc' },
+};
+
+function identifiersOf(name: string, version: string | undefined): RuntimePart['identifiers'] {
+  const known = IDENTIFIERS[name];
+  if (known === undefined) return undefined;
+  if (version === undefined) throw new Error(`the version of ${name} is unknown, so no scanner could match it`);
+  const { purl, product } = known;
+  return { purl: `${purl}@${version}`, ...(product && { cpe: `cpe:2.3:a:${product}:${version}:*:*:*:*:*:*:*` }) };
+}
+
 /** @param glibcVersion undefined if the executable contains no C library */
 export function runtimeParts(glibcVersion: string | undefined): RuntimePart[] {
   if (bunVersion !== LISTED_BUN_VERSION) throw new Error(`update tools/release/runtime-parts.ts for Bun ${bunVersion}`);
@@ -217,11 +243,12 @@ export function runtimeParts(glibcVersion: string | undefined): RuntimePart[] {
     ...PARTS.map(([name, license, repository, key = '']) => ({
       name,
       version: versions[key],
+      identifiers: identifiersOf(name, versions[key]),
       license,
       source: `https://github.com/${repository}`,
       copyright: COPYRIGHT[name] ?? [],
     })),
     ...PACKAGES.map((part) => ({ ...part, version: undefined, source: `https://www.npmjs.com/package/${part.name}` })),
-    ...(glibcVersion === undefined ? [] : [glibc]),
+    ...(glibcVersion === undefined ? [] : [{ ...glibc, identifiers: identifiersOf('glibc', glibcVersion) }]),
   ];
 }

@@ -65,6 +65,22 @@ it('each component of the bundled runtime has a copyright notice in the SBOM and
   }
 });
 
+it('Bun, BoringSSL and glibc have identifiers with their versions in the SBOM', () => {
+  const identified = (name: string) => components.find((component) => component.name === name);
+  expect(identified('Bun')).toMatchObject({ purl: expect.stringMatching(/^pkg:npm\/bun@\d/) });
+  expect(identified('BoringSSL')).toMatchObject({ cpe: expect.stringMatching(/^cpe:2\.3:a:google:boringssl:\w+:/) });
+  expect(identified('glibc')).toMatchObject({ cpe: expect.stringMatching(/^cpe:2\.3:a:gnu:glibc:2\.\d+:/) });
+});
+
+it("each bundled package has a notice, even without a license file, and NOTICE credits etcd's protocol files", () => {
+  const packages = read('licenses/packages.txt').split(/^-{80}$/m);
+  expect(packages.filter((text) => !/copyright/i.test(text))).toEqual([]);
+  expect(packages.find((text) => text.includes('@bufbuild/protobuf'))).toMatch(
+    /Buf Technologies[^]*Google Inc|Google Inc[^]*Buf/,
+  );
+  expect(read('NOTICE')).toContain('The etcd Authors');
+});
+
 it('runtime.txt has the sentences that the IJG and OpenSSL licenses require', () => {
   const notices = read('licenses/runtime.txt');
   expect(notices).toContain('This software is based in part on the work of the Independent JPEG Group.');
