@@ -125,7 +125,7 @@ const moduleRules = Object.entries(mayUse).map(([module, others]) => ({
 const otherEntries = [
   // Files that `get` and other short commands do not need.
   '^src/base/(as-user|client-records|exposition|file-lock|go-number|go-url|log-lock|member-ids|member-urls|peer-urls|rough-duration|search-domains|suggest)\\.ts$',
-  '^src/base/(background-writer|crc32c|early-sync|go-unquote|instruction|parse-json|passwords|recovery-plan)\\.ts$',
+  '^src/base/(background-writer|crc32c|early-sync|go-unquote|instruction|parse-json|passwords|recovery-plan|releases)\\.ts$',
   '^src/client/(certificate-contents|discovery|foreign-pem|outcome|pages|proxies|tls|watch/(gaps|replica)|concurrency/index|inspect/index|v2/index)\\.ts$',
   '^src/(base/(garbage|list|long-lists|merge-runs|spool|spooled-list|temporary-space)|client/(page-failures|range-windows|read-ahead|round-trip)|offline/snapshot/read/key-groups)\\.ts$',
   '^src/operations/[^/]+/index\\.ts$',

@@ -1,4 +1,7 @@
-/** Compares the releases that users and servers name. Stored versions have etcd's strict parser in storage/schema. */
+/**
+ * Lists the releases of etcd that we know, and compares the releases that users and servers name. Stored versions have
+ * etcd's strict parser in storage/schema.
+ */
 
 const numbersOf = (version: string): number[] => (/^v?([\d.]*)/.exec(version)?.[1] ?? '').split('.').map(Number);
 
@@ -10,3 +13,64 @@ export function compareReleases(a: string, b: string): number {
   const [left, right] = [numbersOf(a), numbersOf(b)];
   return [0, 1, 2].map((at) => (left[at] ?? 0) - (right[at] ?? 0)).find((order) => order !== 0) ?? 0;
 }
+
+/** The column layouts of etcdctl, each named after the first release that has it. */
+export type Layout = '3.3' | '3.4' | '3.5' | '3.6';
+
+/**
+ * The releases of etcd that we know, the oldest first. docs/internals/releasing.md says how to add a release.
+ * - `version`: the patch release that the series stands for if nobody names a patch release
+ * - `layout`: the layout of its etcdctl
+ */
+export const RELEASES = [
+  { series: '3.3', version: '3.3.15', layout: '3.3' },
+  { series: '3.4', version: '3.4.23', layout: '3.4' },
+  { series: '3.5', version: '3.5.16', layout: '3.5' },
+  { series: '3.6', version: '3.6.0', layout: '3.6' },
+  { series: '3.7', version: '3.7.1', layout: '3.6' },
+] as const satisfies readonly { series: string; version: string; layout: Layout }[];
+
+type Release = (typeof RELEASES)[number];
+
+/** The release whose tools and server we imitate. */
+export const IMITATED_SERIES = '3.7' satisfies Release['series'];
+
+/** The newest release whose files we know. The files of a later release are checked by the rules of this release. */
+export const NEWEST_FILES = '3.7' satisfies Release['series'];
+
+type UpTo<Last, Rows = typeof RELEASES> = Rows extends readonly [{ series: infer First }, ...infer Rest]
+  ? First | (First extends Last ? never : UpTo<Last, Rest>)
+  : never;
+
+/** A table with this type as its key makes the compiler ask for a decision when `NEWEST_FILES` is raised. */
+export type KnownFiles = UpTo<typeof NEWEST_FILES>;
+
+/** The releases whose etcdctl we can replace. The last release is the imitated release. */
+export const REPLACEABLE: readonly Release[] = RELEASES.slice(
+  0,
+  RELEASES.findIndex(({ series }) => series === IMITATED_SERIES) + 1,
+);
+
+export const IMITATED: Release = REPLACEABLE.at(-1) ?? RELEASES[0];
+
+/** The releases that our server can pretend to be. */
+export const EMULATED_SERIES: readonly string[] = REPLACEABLE.slice(1).map(({ series }) => series);
+
+/**
+ * Returns the series of the newest of the versions that files have recorded, if we do not know its files. Such files may
+ * hold things that look like damage to us.
+ */
+export function laterReleaseOf(...versions: readonly (string | undefined)[]): string | undefined {
+  const series = versions.flatMap((version = '') => (/^\d+\.\d+\.\d+/.test(version) ? seriesOf(version) : []));
+  return series.sort(compareReleases).findLast((each) => compareReleases(each, NEWEST_FILES) > 0);
+}
+
+/** Returns the release by whose rules the files of a cluster version are read, or undefined for an unknown version. */
+export function rulesReleaseOf(clusterVersion = ''): string | undefined {
+  if (laterReleaseOf(clusterVersion) !== undefined) return NEWEST_FILES;
+  return /^3\.[1-9]\d*\./.test(clusterVersion) ? seriesOf(clusterVersion) : undefined;
+}
+
+/** A part of every verdict on the files of a later release. */
+export const laterReleaseText = (series: string): string =>
+  `written by etcd ${series}, but checked for etcd ${NEWEST_FILES}, the newest release that this program knows`;

@@ -1,8 +1,10 @@
+import { IMITATED } from '../base/releases.ts';
+
 /** The etcd release whose command line this package implements. */
-export const apiVersion = '3.7';
+export const apiVersion: string = IMITATED.series;
 
 /** The version that `etcdctl version` prints. Scripts compare it with etcd's versions, so it is not our own number. */
-export const version = '3.7.1';
+export const version: string = IMITATED.version;
 
 declare const __VERSION__: string | undefined;
 

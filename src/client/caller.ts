@@ -17,9 +17,10 @@ import {
   waitsForLeader,
 } from './retry.ts';
 import type { Token } from './token.ts';
+import { IMITATED_SERIES } from '../base/releases.ts';
 
 /** The client API version that is sent with each call. etcd servers use it as a label in their request metrics. */
-const API_VERSION = { 'client-api-version': '3.7' };
+const API_VERSION = { 'client-api-version': IMITATED_SERIES };
 /**
  * The path of the sign-in RPC. Unlike other calls, a failed sign-in is never retried with a new token, which could not
  * help.

@@ -1,8 +1,8 @@
 import { type Feature, supports } from '../protocol/wire/releases.ts';
+import type { ClusterOptions } from './options.ts';
 
-/** The minor releases of etcd that a cluster can emulate. */
-export const SERIES = ['3.4', '3.5', '3.6', '3.7'] as const;
-export type Series = (typeof SERIES)[number];
+/** A minor release of etcd that a cluster can emulate. */
+export type Series = NonNullable<ClusterOptions['emulatedVersion']>;
 
 /** The RPCs that older releases lack, each with its feature name. Older servers answer them with Unimplemented. */
 const METHODS: readonly (readonly [Feature, string])[] = [

@@ -4,6 +4,7 @@ import type { ResponseHeader } from '../protocol/wire/index.ts';
 import type { ClientFaults } from './client-faults.ts';
 import { responseOf, type Series } from './emulation.ts';
 import { GatedWatch } from './gated-watch.ts';
+import { IMITATED_SERIES } from '../base/releases.ts';
 
 const NO_HEADER: ResponseHeader = { cluster_id: 0n, member_id: 0n, revision: 0n, raft_term: 0n };
 
@@ -31,7 +32,7 @@ export class MemberGate implements MemberApi {
   #unsubscribe: () => void = () => undefined;
 
   /** @param series the release of etcd that the member emulates */
-  constructor(faults?: Pick<ClientFaults, 'isActive' | 'admit'>, series: Series = '3.7') {
+  constructor(faults?: Pick<ClientFaults, 'isActive' | 'admit'>, series: Series = IMITATED_SERIES) {
     this.#faults = faults;
     this.#series = series;
   }

@@ -4,12 +4,13 @@ import { Channel } from '../protocol/grpc/index.ts';
 import { Member } from '../server/member/index.ts';
 import { type Listener, serveMember, type Served, type ServeOptions, type ServerTls } from '../server/api/index.ts';
 import type { ClientFaults } from './client-faults.ts';
-import { methodsAfter, SERIES } from './emulation.ts';
+import { methodsAfter } from './emulation.ts';
 import { MemberGate } from './gate.ts';
 import { coversLocalhost } from './cluster-tls.ts';
 import { MemberClock } from './member-clock.ts';
 import type { MemberNetwork } from './network/index.ts';
 import type { ListenSettings, Settings } from './settings.ts';
+import { IMITATED_SERIES } from '../base/releases.ts';
 
 /** The configuration of a member, which stays the same across restarts. */
 export interface ProcessSetup {
@@ -133,7 +134,7 @@ export class MemberProcess {
       log,
       heartbeatMs: settings.heartbeatMs,
       electionTicks: settings.electionTicks,
-      ...(settings.series !== SERIES.at(-1) && { version: `${settings.series}.0` }),
+      ...(settings.series !== IMITATED_SERIES && { version: `${settings.series}.0` }),
       ...settings.limits,
     });
     this.#gate.open(this.#member);

@@ -2,6 +2,7 @@ import { checkOptions, LARGEST_SIZE } from './check-options.ts';
 import type { Series } from './emulation.ts';
 import { type ClusterOptions, StartError, type Storage } from './options.ts';
 import type { LogSink } from '../base/index.ts';
+import { IMITATED_SERIES } from '../base/releases.ts';
 
 /** The validated options, with defaults filled in. */
 export interface Settings {
@@ -82,7 +83,7 @@ export function settingsOf(options: ClusterOptions, randomSeed: number): Setting
     listen: listenOf(options.listen ?? true, size),
     clock: options.clock ?? 'system',
     seed: options.seed ?? randomSeed,
-    series: options.emulatedVersion ?? '3.7',
+    series: options.emulatedVersion ?? IMITATED_SERIES,
     log: options.log ?? (() => undefined),
     startTimeoutMs: options.startTimeoutMs ?? 10_000,
     heartbeatMs,

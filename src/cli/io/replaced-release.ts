@@ -2,22 +2,14 @@
 import { decodeSavedText, inputLimits, messageOf, isPresent, quote, readLimitedFile } from '../../base/index.ts';
 import { CliError } from '../errors/errors.ts';
 import { ExitCode } from '../errors/exit-codes.ts';
-import { apiVersion, version } from '../version.ts';
+import { apiVersion } from '../version.ts';
 import type { Io, ReplacedRelease } from './io.ts';
+import { REPLACEABLE } from '../../base/releases.ts';
 
 const REPLACES_VARIABLE = 'ETCDCTL_REPLACES';
 
 /** It lies directly in /etc, because in a folder that a user may not enter, it would be ignored without an error. */
 export const REPLACES_FILE = '/etc/etcdctl-replaces';
-
-/** The version that a series stands for if the setting has no patch number. */
-const VERSIONS = new Map([
-  ['3.3', '3.3.15'],
-  ['3.4', '3.4.23'],
-  ['3.5', '3.5.16'],
-  ['3.6', '3.6.0'],
-  [apiVersion, version],
-]);
 
 /**
  * The variable overrides the file, even if the variable is empty.
@@ -44,8 +36,8 @@ function readSetting(path: string): string {
 
 function parseRelease(text: string, origin: string): ReplacedRelease | undefined {
   if (text === '') return undefined;
-  const [, series = '', patch] = /^v?(3\.\d)(\.\d+)?$/.exec(text) ?? [];
-  const usual = VERSIONS.get(series);
+  const [, series = '', patch] = /^v?(\d\.\d+)(\.\d+)?$/.exec(text) ?? [];
+  const usual = REPLACEABLE.find((release) => release.series === series)?.version;
   if (usual !== undefined) return { series, version: patch === undefined ? usual : series + patch, origin };
   const wanted = `a release from 3.3 to ${apiVersion}, such as 3.3 or 3.3.15`;
   throw new CliError(ExitCode.BadFeature, `${origin} must name ${wanted}, not ${quote(text.slice(0, 40))}`);

@@ -2,7 +2,7 @@ import { badFeature, CliError } from '../errors/errors.ts';
 import { ExitCode } from '../errors/exit-codes.ts';
 import type { Io } from '../io/io.ts';
 import { styles, wantsColor } from '../io/colors.ts';
-import { layoutHas, layoutOf, type Paint, type PrinterOptions } from './options.ts';
+import { isOldLayout, layoutHas, layoutOf, type Paint, type PrinterOptions } from './options.ts';
 import type { Format, Printer, PrinterFactory, PrinterMethod } from './printer.ts';
 
 /** The printer of an output format. */
@@ -31,7 +31,7 @@ export async function createPrinter(
   const escapes = (format === 'json' || (format === 'simple' && hasOwnText && !isColouredText)) && io.stdout.isTty;
   const layout = layoutOf(io);
   const options: PrinterOptions = {
-    isOldLayout: layout !== '3.7',
+    isOldLayout: isOldLayout(layout),
     isLayout33: layout === '3.3',
     isHealthyOnStderr: layoutHas(io, 'healthyOnStderr'),
     imitated: io.imitated,

@@ -9,6 +9,7 @@ import type { Printer } from './printer.ts';
 import { hashKvRows, healthRows, memberRows, type Rows, snapshotRows } from './rows.ts';
 import { type StatusColumn, statusRows } from './status-columns.ts';
 import { displayWidth } from './table/width.ts';
+import { IMITATED_SERIES } from '../../base/releases.ts';
 
 const statusColumns = [
   'endpoint',
@@ -37,7 +38,7 @@ export function oldLayoutPrinter(
   { out, isLayout33 }: PrinterOptions,
 ): Partial<Printer> {
   if (!['3.3', '3.4', '3.5'].includes(layout))
-    throw badFeature(`ETCDCTL_LAYOUT must be 3.3, 3.4, 3.5 or 3.7, not ${quote(layout)}`);
+    throw badFeature(`ETCDCTL_LAYOUT must be a release from 3.3 to ${IMITATED_SERIES}, not ${quote(layout)}`);
   const showTable = (rows: Rows): void => out.write(asciiTable(rows));
   const oldColumns = (show: (rows: Rows) => void): Partial<Printer> => ({
     memberList: (response) => show(firstColumns(isLayout33 ? 5 : 6, memberRows(response))),

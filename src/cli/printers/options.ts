@@ -1,5 +1,6 @@
 import type { Io } from '../io/io.ts';
 import { imitates } from '../io/release-traits.ts';
+import { IMITATED, type Layout, REPLACEABLE } from '../../base/releases.ts';
 
 /** The options of a format's printer. */
 export interface PrinterOptions {
@@ -37,11 +38,23 @@ export interface Writer {
 }
 
 /**
- * Returns the etcdctl release whose output layout the user asked for, with ETCDCTL_LAYOUT or as the release that we
- * replace. 3.6 has the layout of 3.7. The printers validate the value.
+ * Returns the layout that the user asked for, with ETCDCTL_LAYOUT or as the release that we replace. An invalid value is
+ * returned as it is, and the printers refuse it.
  */
-export const layoutOf = ({ env, replaces }: Pick<Io, 'env' | 'replaces'>): string =>
-  env['ETCDCTL_LAYOUT'] || (replaces !== undefined && replaces.series !== '3.6' ? replaces.series : '3.7');
+export function layoutOf({ env, replaces }: Pick<Io, 'env' | 'replaces'>): string {
+  const named = env['ETCDCTL_LAYOUT'] || (replaces?.series ?? IMITATED.series);
+  return REPLACEABLE.find(({ series }) => series === named)?.layout ?? named;
+}
+
+/** Whether a layout lacks the columns and lines that etcdctl 3.6 has added. An invalid layout counts as old. */
+export const isOldLayout = (layout: string): boolean => IS_OLD[layout] !== false;
+
+const IS_OLD: Readonly<Record<string, boolean>> = {
+  '3.3': true,
+  '3.4': true,
+  '3.5': true,
+  '3.6': false,
+} satisfies Record<Layout, boolean>;
 
 /** Asks for a trait that the layout of 3.3 has too. The imitated release decides, unless ETCDCTL_LAYOUT names another. */
 export function layoutHas(

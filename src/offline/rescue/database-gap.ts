@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import type { FileSystem } from '../../base/index.ts';
 import { type DataDirPaths, snapDatabaseName } from '../../storage/schema/index.ts';
-import { readSnapshotMarks } from '../../storage/wal/index.ts';
+import { findLogStart } from '../../storage/wal/index.ts';
 import { readBuckets } from './upgrade/stored-state.ts';
 
 interface DatabaseGap {
@@ -20,7 +20,7 @@ export function findDatabaseGap(
   files: FileSystem,
   { database, snapDir, walDir }: DataDirPaths,
 ): DatabaseGap | undefined {
-  const start = readSnapshotMarks(files, walDir).at(-1)?.index ?? 0n;
+  const start = findLogStart(files, walDir).start.index;
   const index = files.stat(database)?.size ? readBuckets(files, database).index : undefined;
   // An old database is no problem if the leader has sent a newer database, because etcd then switches to that file.
   if ((index ?? 0n) >= start || files.stat(join(snapDir, snapDatabaseName(start)))) return undefined;

@@ -2,12 +2,12 @@
  * Reads which member and cluster a data directory belongs to. It takes no lock and reads no keys, so the member may be
  * running.
  */
-import { join } from 'node:path';
-import type { FileSystem } from '../../base/index.ts';
+import { dirname, join } from 'node:path';
+import { attempt, type FileSystem } from '../../base/index.ts';
 import { AlarmType, type Member } from '../../protocol/wire/index.ts';
 import { toInfo } from '../../server/member/offline.ts';
 import { type DataDirPaths, isSnapFileName } from '../../storage/schema/index.ts';
-import { logExists, type MemberIds, readMemberIds } from '../../storage/wal/index.ts';
+import { beginsWithRestore, logExists, type MemberIds, readMemberIds } from '../../storage/wal/index.ts';
 import { max } from './ranges.ts';
 import { readBuckets } from './upgrade/stored-state.ts';
 import { readV2Content } from './upgrade/v2-content.ts';
@@ -19,8 +19,8 @@ const RESTORED_TERM = '0000000000000001-';
 
 /**
  * Reads the member and cluster ids from the start of the log.
- * @returns undefined if there is no log. `restoreFile` is the .snap file that a restore wrote, if etcd has not yet
- * purged it.
+ * @returns undefined if there is no log. `restoreFile` has the time of a restore, if etcd has not yet purged the
+ * signs of that restore.
  * @throws Error if the files are damaged or cannot be read
  */
 export function readStoredIdentity(
@@ -30,8 +30,11 @@ export function readStoredIdentity(
   if (!logExists(files, walDir)) return undefined;
   const ids = readMemberIds(files, walDir);
   if (ids === undefined) throw new Error(`the log in ${walDir} does not name its member`);
-  const names = files.stat(snapDir) ? files.list(snapDir) : [];
-  const name = names.find((each) => isSnapFileName(each) && each.startsWith(RESTORED_TERM));
+  const names = files.stat(snapDir) ? files.list(snapDir).filter(isSnapFileName) : [];
+  // etcdutl 3.8 writes no .snap file. The folder `member` stays as the restore has left it.
+  if (names.length === 0 && attempt(() => beginsWithRestore(files, walDir)))
+    return { ...ids, restoreFile: dirname(snapDir) };
+  const name = names.find((each) => each.startsWith(RESTORED_TERM));
   return { ...ids, restoreFile: name && join(snapDir, name) };
 }
 
@@ -51,8 +54,9 @@ export function readStoredMembers(files: FileSystem, paths: DataDirPaths, member
     records = [],
     index = 0n,
     wasRemoved = false,
+    clusterVersion,
   } = hasDatabase ? readBuckets(files, paths.database, memberId) : {};
-  const logged = readV2Content(files, paths, index);
+  const logged = readV2Content(files, paths, { index, clusterVersion });
   // Take names and client URLs from the database. The membership changes in the log lack them, because a member
   // publishes them separately when it starts.
   const members = (logged.members.length > 0 ? logged.members : records).map((member) => {

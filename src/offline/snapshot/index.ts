@@ -35,9 +35,16 @@ export { restore, type Restored, type RestoreOptions } from './restore/restore.t
 export { type MemberRestoreOptions, type RestoredMember, restoreMember } from './restore/restore-member.ts';
 export { type RevisionBounds, revisionBounds } from './verify/revision-bounds.ts';
 export { snapshotStatus, type SnapshotStatus, type StatusOptions } from './read/status.ts';
-export { hasValidDigest, isOtherDatabase, type Verification, verifySnapshot } from './verify/verify.ts';
+export {
+  hasValidDigest,
+  isOtherDatabase,
+  laterReleaseNote,
+  newFormatText,
+  type Verification,
+  verifySnapshot,
+} from './verify/verify.ts';
 export { parseTargetVersion, type Version } from './version.ts';
-export { checkEntry, ENTRY_CHECKS } from './verify/entry-checks.ts';
+export { checkEntry, ENTRY_CHECKS, isUnknownKey } from './verify/entry-checks.ts';
 export { damageHint, hasPages } from './source/damage-hint.ts';
 export { hasRoomForCopy, temporaryCopies } from './source/temporary-copy.ts';
 export { unusedPath } from './source/unused-path.ts';
@@ -49,3 +56,4 @@ export { checkedSnapshotStream, type SnapshotSource } from './source/stream.ts';
 export { formatOf, formatOfFile } from './source/packed/formats.ts';
 export { entryName, isMemberDatabase, seriesOf, snapshotChunks, withUnpacked } from './source/packed/snapshot.ts';
 export { readMembers } from './restore/snapshot-members.ts';
+export { memberStoreJson } from './member-store.ts';

@@ -10,6 +10,7 @@ import {
   parseVersion,
 } from '../../storage/schema/index.ts';
 import { formatMinor, V3_6, type Version, version } from './version.ts';
+import type { KnownFiles } from '../../base/releases.ts';
 
 /** Reads keys of the `meta` bucket, from a database or in a transaction. */
 export interface MetaReader {
@@ -43,8 +44,14 @@ function parseStoredVersion(bytes: Uint8Array | undefined): Version | undefined 
   }
 }
 
-/** The supported schema versions: etcd 3.6 added the stored version, and 3.7 changed nothing. */
-const KNOWN_MINORS = [6n, 7n];
+/** Whether we can migrate to a release's schema and back. etcd 3.6 added the stored version, and 3.7 changed nothing. */
+const HAS_MIGRATION: Readonly<Record<string, boolean>> = {
+  '3.3': false,
+  '3.4': false,
+  '3.5': false,
+  '3.6': true,
+  '3.7': true,
+} satisfies Record<KnownFiles, boolean>;
 
 /**
  * Returns the versions to migrate to one after the other. The last one is the target.
@@ -61,7 +68,7 @@ export function planMigration(from: Version, to: Version, log: LogSink): Version
   for (let minor = from.minor; minor !== to.minor; minor += step) {
     // A downgrade from a version reverts the change that this version introduced.
     const changed = step > 0n ? minor + 1n : minor;
-    if (!KNOWN_MINORS.includes(changed)) {
+    if (!HAS_MIGRATION[formatMinor({ ...from, minor: changed })]) {
       throw noPlan(`version "${formatVersion({ ...from, minor: changed, patch: 0n })}" is not supported`);
     }
     plan.push({ major: from.major, minor: minor + step, patch: 0n });

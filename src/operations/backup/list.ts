@@ -33,8 +33,9 @@ export async function listBackups(dependencies: ListDependencies, directory: str
 async function problemOf(dependencies: ListDependencies, path: string): Promise<string> {
   const { verifySnapshot } = await import('../../offline/snapshot/verify/verify.ts');
   try {
-    const { isSound, digest } = await verifySnapshot(path, dependencies);
+    const { isSound, digest, mayBeNewFormat, laterRelease } = await verifySnapshot(path, dependencies);
     if (digest === 'absent') return 'damaged: it has no digest';
+    if (mayBeNewFormat) return `unchecked: this program does not know the records of etcd ${laterRelease}`;
     return isSound ? '' : 'damaged';
   } catch (error) {
     dependencies.signal?.throwIfAborted();

@@ -107,7 +107,8 @@ export async function saveBackup(dependencies: BackupDependencies, options: Back
   const isCurrent = source.isCurrent && !source.isAlone && snapshot.doubt === undefined;
   const isTrusted = isCurrent && corruptIds(source.status).length === 0;
   try {
-    const { revision, keys } = await verify(files, partPath, signal);
+    const { revision, keys, isSound, note } = await verify(files, partPath, source.header?.revision ?? 0n, signal);
+    if (note !== undefined) warnings.push(note);
     const mayBeAhead = (file: BackupFile): boolean =>
       !isTrusted || snapshot.lacksEntries || !earlier.some(({ path }) => path === file.path);
     const { histories, history } = await findHistory(dependencies, { directory, clusterId, partPath }, mayBeAhead);
@@ -115,7 +116,8 @@ export async function saveBackup(dependencies: BackupDependencies, options: Back
     part.rename(saved.path);
     const result = { path: saved.path, size: part.size, sha256, revision, keys, endpoint: source.endpoint, isCurrent };
     if (!hasRules(keep)) return { ...result, removed: [], warnings };
-    if (!isTrusted) return { ...result, removed: [], warnings: [...warnings, 'no older snapshot was removed'] };
+    if (!isTrusted || !isSound)
+      return { ...result, removed: [], warnings: [...warnings, 'no older snapshot was removed'] };
     const rotation = await rotate(files, histories, { saved, earlier, keep }, dependencies.onRotation);
     return { ...result, removed: rotation.removed, warnings: [...warnings, ...rotation.warnings] };
   } finally {
@@ -166,23 +168,30 @@ function checkSpace(disk: Disk, directory: string, size: number, times: number):
   });
 }
 
+/** @param reported the member's revision, which names a snapshot whose records cannot be read */
 async function verify(
   files: FileSystem,
   path: string,
+  reported: bigint,
   signal: AbortSignal | undefined,
-): Promise<{ revision: bigint; keys: number }> {
-  const { revisionBounds, snapshotStatus, verifySnapshot, withDatabase } = await import(
-    '../../offline/snapshot/index.ts'
-  );
-  const { isSound, problems } = await verifySnapshot(path, { files, signal }).catch((error: unknown) => {
+): Promise<{ revision: bigint; keys: number; isSound: boolean; note: string | undefined }> {
+  const { laterReleaseNote, newFormatText, revisionBounds, snapshotStatus, verifySnapshot, withDatabase } =
+    await import('../../offline/snapshot/index.ts');
+  const verification = await verifySnapshot(path, { files, signal }).catch((error: unknown) => {
     throw error instanceof FileError || signal?.aborted ? error : corrupt(messageOf(error));
   });
-  if (!isSound) throw corrupt(problems[0] ?? 'its digest differs');
-  const { revision, liveKeys } = await snapshotStatus(path, { files, signal });
+  const { isSound, problems, mayBeNewFormat, unchecked = [] } = verification;
+  if (!isSound && !mayBeNewFormat) throw corrupt(problems[0] ?? 'its digest differs');
+  const news = unchecked.length > 0 ? `the snapshot was ${laterReleaseNote(verification)}` : undefined;
+  const note = isSound ? news : `the snapshot was kept: ${newFormatText(verification)}`;
+  const { revision, liveKeys } = await snapshotStatus(path, { files, signal }).catch((error: unknown) => {
+    if (isSound || error instanceof FileError || signal?.aborted) throw error;
+    return { revision: reported, liveKeys: 0 };
+  });
   // The database's last record does not always give its revision. If that record was a deletion, a compaction may have
   // removed it, so consider the compacted revision too.
   const { compacted } = await withDatabase(files, path, (database) => revisionBounds(database, 0n));
-  return { revision: compacted > revision ? compacted : revision, keys: liveKeys };
+  return { revision: compacted > revision ? compacted : revision, keys: liveKeys, isSound, note };
 }
 
 const corrupt = (problem: string): BackupError =>

@@ -1,8 +1,8 @@
 import { etcdctl } from '../../base/index.ts';
-import { compareReleases, seriesOf } from '../../base/releases.ts';
 import { type CallBounds, type Client, ClientError } from '../../client/index.ts';
 import { isDenied, requestFailure } from './failures.ts';
 import type { MemberStatus } from './status.ts';
+import { supports } from '../../protocol/wire/releases.ts';
 
 /** The member IDs in the CORRUPT alarms that a status lists. */
 export const corruptIds = (status: MemberStatus | undefined): bigint[] =>
@@ -24,6 +24,5 @@ export async function mayAlarmOnRead({ maintenance }: Client, bounds: CallBounds
   const status = await maintenance.status(bounds).catch(requestFailure);
   // Only later releases ask for a permission.
   if (status instanceof ClientError) return !isDenied(status);
-  const { version } = status;
-  return version !== '' && compareReleases(version, seriesOf(version) === '3.4' ? '3.4.20' : '3.5.7') < 0;
+  return !supports(status.version, 'readingTxnsPastQuota');
 }

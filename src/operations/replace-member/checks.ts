@@ -112,7 +112,7 @@ export function requireAddable({ states: staying, isUp }: Service): void {
   );
   if (down.length === 0 || !needsAllVoters) return;
   throw refusal(
-    'before 3.7, etcd adds no member while another member is out of service',
+    'before 3.5.30 and 3.6.11, etcd adds no member while another member is out of service',
     ...down.map(problemText),
     'hint: start or remove these members first',
   );

@@ -10,6 +10,7 @@ export {
   HardState,
   Snapshot as RaftSnapshot,
 } from './gen/disk/raft.ts';
+export { KeyValue as KeyValueRecord } from './gen/rpc/mvcc.ts';
 export { AlarmMember } from './gen/rpc/maintenance.ts';
 export { RequestVersion, StoreRequest } from './gen/disk/request.ts';
 export { SnapshotFile } from './gen/disk/snap.ts';

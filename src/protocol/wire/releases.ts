@@ -55,6 +55,8 @@ const SINCE = {
    * Older servers lack `--peer-client-cert-file`. They use their peer server certificate as the client certificate too.
    */
   peerClientCertificate: ['3.5.0'],
+  /** Past its quota, an older server raises NOSPACE even for a transaction that writes nothing. */
+  readingTxnsPastQuota: ['3.4.20', '3.5.7'],
   authStatus: ['3.5.0'],
   downgrade: ['3.5.0'],
   /**
@@ -76,7 +78,7 @@ const SINCE = {
   /** An older member has no peer that omits these leases, because members are at most one minor version apart. */
   peersWithKeysOnlyWithoutLeases: ['3.6.0'],
   /** Older servers refuse to add any member, even a learner, while a voting member is down. */
-  addWhileDegraded: ['3.7.0'],
+  addWhileDegraded: ['3.5.30', '3.6.11'],
   /**
    * A snapshot is read from the database that the member has open. Most earlier releases open the file again by its
    * path, so they hang if it is gone, and send a mix of two files if it was replaced.

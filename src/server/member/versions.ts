@@ -1,7 +1,8 @@
 import { compareVersions, parseVersion as parseRelease, type VersionOf } from '../../storage/schema/index.ts';
+import { IMITATED } from '../../base/releases.ts';
 
-/** The etcd release whose behavior this server implements. Defined only here. */
-export const SERVER_VERSION = '3.7.1';
+/** The etcd release whose behavior this server implements. */
+export const SERVER_VERSION: string = IMITATED.version;
 
 export type Version = VersionOf<number>;
 

@@ -19,8 +19,16 @@ export {
   encodeMemberIds,
   type SnapshotMark,
 } from './messages.ts';
+export { findLogStart } from './log-start.ts';
 export { lastSegment, logExists } from './names.ts';
-export { type EntryVisitor, type LogContent, readLog, readMemberIds, readSnapshotMarks } from './read.ts';
+export {
+  beginsWithRestore,
+  type EntryVisitor,
+  type LogContent,
+  readLog,
+  readMemberIds,
+  readSnapshotMarks,
+} from './read.ts';
 export type { TornTail } from './record-reader.ts';
 export { RecordType } from './records.ts';
 export { type Repair, repairLog } from './repair.ts';

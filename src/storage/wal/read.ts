@@ -90,6 +90,21 @@ export function readMemberIds(files: FileSystem, directory: string): MemberIds |
   }
 }
 
+/** The first leader of a cluster has term 2, so only `snapshot restore` records a snapshot of term 1. Throws `WalError`. */
+export function beginsWithRestore(files: FileSystem, directory: string): boolean {
+  const reader = new RecordReader(files, [listSegments(files, directory)[0]]);
+  try {
+    for (let record = reader.next(); record; record = reader.next()) {
+      if (record.type === RecordType.ENTRY && decodeEntry(record.data, record.position).term > 1n) return false;
+      if (record.type === RecordType.SNAPSHOT && decodeSnapshotMark(record.data, record.position).term === 1n)
+        return true;
+    }
+    return false;
+  } finally {
+    reader.close();
+  }
+}
+
 /**
  * Passes all records to `take`. Returns the closed reader, from which the caller can still get the end position and the
  * final checksum.

@@ -1,19 +1,34 @@
-/** The points in which the releases of etcd differ when they read a damaged log. */
+import { type KnownFiles, NEWEST_FILES } from '../../base/releases.ts';
+
+/** The points in which the releases of etcd differ when they read their log. */
 export interface ReadRules {
   /** Whether a shortened record in the last segment counts as a torn write. All later records are then dropped. */
   readonly endsAtShortenedRecord: boolean;
   /** A record is refused if it has at least this many bytes with its padding, even if the file ends before that. */
   readonly refusedRecordBytes: number;
+  /** Whether the log can start only at a snapshot that has a .snap file. */
+  readonly needsSnapFile: boolean;
 }
 
-/**
- * The rules of etcd 3.7. Everything that writes to a log uses them, because the older rule for a shortened record can
- * drop acknowledged entries.
- */
-export const CURRENT_RULES: ReadRules = { endsAtShortenedRecord: false, refusedRecordBytes: Number.POSITIVE_INFINITY };
+const OLD_RULES: ReadRules = { endsAtShortenedRecord: true, refusedRecordBytes: Infinity, needsSnapFile: true };
 
-/** Returns the rules of etcd 3.`minor`, for predicting what that release does. */
-export const readRulesOf = (minor: number): ReadRules => ({
-  endsAtShortenedRecord: minor >= 3 && minor <= 6,
-  refusedRecordBytes: minor === 4 ? 10 * 1024 * 1024 : CURRENT_RULES.refusedRecordBytes,
-});
+const RULES: Readonly<Record<KnownFiles, ReadRules>> = {
+  '3.3': OLD_RULES,
+  '3.4': { ...OLD_RULES, refusedRecordBytes: 10 * 1024 * 1024 },
+  '3.5': OLD_RULES,
+  '3.6': OLD_RULES,
+  '3.7': { endsAtShortenedRecord: false, refusedRecordBytes: Infinity, needsSnapFile: false },
+};
+
+/**
+ * The rules of the newest release. Everything that writes to a log uses them, because the older rule for a shortened
+ * record can drop acknowledged entries.
+ */
+export const CURRENT_RULES: ReadRules = RULES[NEWEST_FILES];
+
+/** Files that do not show their release may come from a release that still needs .snap files. */
+const UNKNOWN_RULES: ReadRules = { ...CURRENT_RULES, needsSnapFile: true };
+
+/** Returns the rules of a release such as `3.5`, for predicting what that release does. */
+export const readRulesOf = (series: string | undefined): ReadRules =>
+  Object.entries(RULES).find(([known]) => known === series)?.[1] ?? UNKNOWN_RULES;

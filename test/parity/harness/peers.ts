@@ -8,7 +8,7 @@ import type { Case } from './case.ts';
 import { olderThan, withoutApiWarning, withoutProgress } from './compare.ts';
 import { asAnyServer, hasOtherServer, otherServerFlags, withOtherServer } from './own-server.ts';
 import type { Verdict } from './record.ts';
-import { portable, type Recording } from './recording.ts';
+import { portable, RECORDED_SERIES, type Recording } from './recording.ts';
 import type { Played, Programs, Side, Twins } from './twins.ts';
 import { checkViews, OTHER_SUBJECT } from './verdict.ts';
 import { viewOf, type View } from './view.ts';
@@ -40,7 +40,7 @@ export function realPeer(release: EtcdRelease, recording: Recording): Peer {
       if (series === '3.3' && isLackingIn33(parityCase)) return 'skipped';
       const tooOld = since !== undefined && olderThan(series, since);
       if (tooOld && (!expected || (hasOtherServer && parityCase.expectsOldServer))) return 'skipped';
-      const recorded = series === '3.7' ? recording.get(parityCase) : undefined;
+      const recorded = series === RECORDED_SERIES ? recording.get(parityCase) : undefined;
       const played = await twins.run(parityCase, tooOld ? ['ours'] : ['theirs', 'ours'], recorded?.start);
       const ours = asAnyServer(sideView(twins, parityCase, played, 'ours'), release);
       if (tooOld) return checkViews(parityCase, series, undefined, ours);
@@ -58,7 +58,7 @@ export function realPeer(release: EtcdRelease, recording: Recording): Peer {
 /** Only our programs run: our etcdctl also prepares each case, on our server. */
 export function recordedPeer(recording: Recording): Peer {
   const release: EtcdRelease = {
-    series: '3.7',
+    series: RECORDED_SERIES,
     version: SERVER_VERSION,
     etcd: serverSubject(),
     etcdctl: subject('etcdctl'),
@@ -66,12 +66,12 @@ export function recordedPeer(recording: Recording): Peer {
   };
   return {
     name: '3.7 (recorded)',
-    series: '3.7',
+    series: RECORDED_SERIES,
     programs: { ours: { release, tool: SUBJECT } },
     async check(twins, parityCase) {
       const { start, view } = recording.get(parityCase);
       const ours = sideView(twins, parityCase, await twins.run(parityCase, ['ours'], start), 'ours');
-      return checkViews(parityCase, '3.7', view, portable(ours, parityCase, SERVER_VERSION));
+      return checkViews(parityCase, RECORDED_SERIES, view, portable(ours, parityCase, SERVER_VERSION));
     },
   };
 }

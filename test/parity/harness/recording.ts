@@ -10,6 +10,9 @@ import { withServerVersion } from './own-server.ts';
 import type { Start } from './reset.ts';
 import { mapTexts, type View } from './view.ts';
 
+/** The release of Go's tools whose results are recorded. */
+export const RECORDED_SERIES = '3.7';
+
 export interface Recorded {
   readonly start: Start;
   readonly view: View;

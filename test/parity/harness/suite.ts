@@ -8,12 +8,14 @@ import { nameOf, type Case, type Since } from './case.ts';
 import { olderThan } from './compare.ts';
 import { type Peer, realPeer, recordedPeer, recordingPeer } from './peers.ts';
 import { record, type Verdict } from './record.ts';
-import { Recording } from './recording.ts';
+import { RECORDED_SERIES, Recording } from './recording.ts';
 import { topologies, type Topology } from './topology.ts';
 import { Twins } from './twins.ts';
 
 /** The releases to compare with, such as `3.5`. 3.3 is compared only if it is named. */
-const WANTED = process.env.PARITY_SERIES?.split(',') ?? byDepth({ gate: ['3.5', '3.7'], full: ['3.4', '3.5', '3.7'] });
+const WANTED =
+  process.env.PARITY_SERIES?.split(',') ??
+  byDepth({ gate: ['3.5', RECORDED_SERIES], full: ['3.4', '3.5', RECORDED_SERIES] });
 
 /** The suites that leave out old releases, which would add minutes and no other output. */
 const OLDEST_PEERS: Partial<Record<SuiteName, Since>> = {
@@ -76,14 +78,14 @@ export function parityOnTerminals(): void {
 
 function findPeers(recording: Recording): Peer[] {
   if (process.env.REWRITE_RECORDINGS === '1') {
-    const [newest] = findReleases(process.env, ['3.7']);
-    if (newest === undefined) throw new Error('REWRITE_RECORDINGS=1 needs etcd 3.7 in ETCD_BIN_37');
+    const [newest] = findReleases(process.env, [RECORDED_SERIES]);
+    if (newest === undefined) throw new Error(`REWRITE_RECORDINGS=1 needs etcd ${RECORDED_SERIES}`);
     return [recordingPeer(newest, recording)];
   }
   return SERIES.filter((series) => WANTED.includes(series)).flatMap((series) => {
     const [release] = findReleases(process.env, [series]);
     if (release) return [realPeer(release, recording)];
-    return series === '3.7' ? [recordedPeer(recording)] : [];
+    return series === RECORDED_SERIES ? [recordedPeer(recording)] : [];
   });
 }
 

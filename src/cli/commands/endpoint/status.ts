@@ -5,7 +5,7 @@ import { supports } from '../../../protocol/wire/releases.ts';
 import { clusterAccess } from '../../command-parts/cluster-access.ts';
 import { defineCommand } from '../../program/command.ts';
 import type { Context } from '../../program/context.ts';
-import { layoutOf } from '../../printers/options.ts';
+import { isOldLayout, layoutOf } from '../../printers/options.ts';
 import { badFeature, SilentExit } from '../../errors/errors.ts';
 import { ExitCode } from '../../errors/exit-codes.ts';
 import { stringSlice } from '../../flags/index.ts';
@@ -67,7 +67,7 @@ async function run(context: Context, { wholeCluster, columns }: Options): Promis
 function usualExtras({ io, settings }: Context): readonly StatusColumn[] {
   const layout = layoutOf(io);
   if (!['simple', 'table', 'fields'].includes(settings.format) || layout === '3.3') return [];
-  return layout === '3.7' ? ['in-use', 'errors'] : ['errors'];
+  return isOldLayout(layout) ? ['errors'] : ['in-use', 'errors'];
 }
 
 /** Returns no members if no endpoint lists them in time: the other columns are still worth printing. */

@@ -40,6 +40,10 @@ async function run(context: Context, options: BackupCheckOptions): Promise<void>
     const { noKeysText } = await import('../../../operations/backup/check/index.ts');
     context.note(`Warning: ${noKeysText('the snapshot')}`);
   }
+  const { laterReleaseNote, newFormatText } = await import('../../../offline/snapshot/verify/verify.ts');
+  if (result.mayBeNewFormat)
+    throw new CliError(ExitCode.Error, `${path} is not known to be sound: ${newFormatText(result)}`);
+  if (result.laterRelease !== undefined) context.note(`The database was ${laterReleaseNote(result)}`);
   if (!result.isSound) throw await damaged(path, result);
 }
 
@@ -117,7 +121,7 @@ export function verificationReport(verification: Verification): Report {
   const left = problemCount - problems.length;
   return {
     lines: () => [
-      `${sound ? 'sound' : 'damaged'}: ${[...summary, some(problemCount, 'problem')].join(', ')}`,
+      `${sound ? 'sound' : verification.mayBeNewFormat ? 'unchecked' : 'damaged'}: ${[...summary, some(problemCount, 'problem')].join(', ')}`,
       ...problems,
       ...(left > 0 ? [`and ${left} more`] : []),
     ],

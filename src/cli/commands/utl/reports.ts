@@ -11,6 +11,7 @@ import type {
   SalvageJson,
   WalJson,
 } from '../../printers/documents/rescue.ts';
+import { laterReleaseText } from '../../../base/releases.ts';
 
 /**
  * Text output is shortened: `salvage` lists only this many keys or revision ranges per warning, and long values are
@@ -59,10 +60,14 @@ function furthestText(path: string, members: readonly Inspection[]): string {
   return `${printable(path)}${isWorse ? ' (damaged)' : ''}`;
 }
 
-function verdictOf({ starts, release, needsRoot, neverJoined }: Inspection): string {
+function verdictOf({ starts, release, laterRelease, needsRoot, neverJoined }: Inspection): string {
   if (neverJoined) return `${STARTS[starts]} (this member has never joined a cluster)`;
   const checked =
-    release === undefined ? 'the files do not show which etcd release wrote them' : `checked for etcd ${release}`;
+    laterRelease !== undefined
+      ? laterReleaseText(laterRelease)
+      : release === undefined
+        ? 'the files do not show which etcd release wrote them'
+        : `checked for etcd ${release}`;
   return `${STARTS[starts]} (${checked}${needsRoot && starts === 'yes' ? ', running as root' : ''})`;
 }
 
@@ -89,6 +94,7 @@ function inspectionShape(member: Inspection): Struct<InspectedMember> {
     walDir: member.walDir ?? null,
     starts: member.starts,
     release: member.release ?? null,
+    laterRelease: member.laterRelease ?? null,
     nextRelease: next ? jsonObject({ release: next.release, obstacles: next.obstacles, command: next.command }) : null,
     needsRoot: member.needsRoot,
     neverJoined: member.neverJoined,

@@ -22,6 +22,8 @@ export interface InspectedMember {
   readonly starts: 'yes' | 'no' | 'unsafe';
   /** The etcd release for which `starts` was predicted. */
   readonly release: string | null;
+  /** The release that wrote the files, if this program does not know it. */
+  readonly laterRelease: string | null;
   /** Set if the files have obstacles to the next etcd release. It is `null` with `--upgrade-to`. */
   readonly nextRelease: NextReleaseEntry | null;
   /** Whether etcd needs root to open the files, although it seems to run as another user. */
@@ -150,6 +152,7 @@ export interface DoubtEntry {
     | 'lease'
     | 'log'
     | 'mismatch'
+    | 'release'
     | 'revisions'
     | 'root'
     | 'unlinked'

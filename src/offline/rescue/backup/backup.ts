@@ -38,13 +38,12 @@ import {
   type HardState,
   LogWriter,
   readLog,
-  readNewestSnapFile,
-  readSnapshotMarks,
   type Snapshot,
   WalError,
   writeSnapFile,
 } from '../../../storage/wal/index.ts';
 import { decodeLogEntry } from '../log/requests.ts';
+import { findMemberLogStart, storedClusterVersion } from '../upgrade/v2-content.ts';
 import { soleMember, withSoleMember } from './sole-member.ts';
 
 interface BackupOptions {
@@ -132,8 +131,7 @@ async function readSteadily(options: BackupOptions): Promise<History> {
 }
 
 function readHistory({ files, source, withV3 }: BackupOptions): History {
-  const snapshot = readNewestSnapFile(files, source.snapDir, readSnapshotMarks(files, source.walDir));
-  const start = snapshot ?? EMPTY_SNAPSHOT;
+  const { start, snapshot } = findMemberLogStart(files, source, storedClusterVersion(files, source));
   const entries: Entry[] = [];
   const { hardState } = readLog(files, source.walDir, start, (entry) => {
     // An index that appears again replaces the uncommitted entries from that index on.
@@ -146,7 +144,12 @@ function readHistory({ files, source, withV3 }: BackupOptions): History {
     });
   });
   const member = soleMember(newId());
-  return { member, snapshot: snapshot && withSoleMember(snapshot, member), entries, hardState };
+  return {
+    member,
+    snapshot: start.index > 0n ? withSoleMember(start, snapshot?.data, member) : undefined,
+    entries,
+    hardState,
+  };
 }
 
 function isKept(entry: Entry, withV3: boolean): boolean {

@@ -15,11 +15,6 @@ import type { Steps } from '../workspace.ts';
 /** The files of a member that has a database. */
 export type Member = Subject & { readonly database: Remains };
 
-/**
- * The etcd releases whose databases may be rewritten. A newer release may store data that our rewrite would leave out.
- */
-const KNOWN_RELEASES = /^3\.[0-7]\./;
-
 function inspectHint({ paths: { dataDir, walDir } }: Subject): string {
   const flags = { walDir: walDir === dataDirPaths(dataDir).walDir ? undefined : walDir };
   return `hint: see how to recover the data: ${etcdutl`inspect ${dataDir} ${flags}`}`;
@@ -37,7 +32,8 @@ export function* refuseDamage(member: Member): Steps {
   const version = database.buckets.clusterVersion;
   const foreign = database.foreign[0];
   const problem = (yield* findProblems(member)).find(({ severity }) => severity !== 'notice');
-  if (version !== undefined && !KNOWN_RELEASES.test(version)) {
+  // A later release may store data that our rewrite would leave out.
+  if (version !== undefined && (database.laterRelease !== undefined || !version.startsWith('3.'))) {
     const message = `${paths.database} was written by etcd ${printable(version)}, which this release does not know`;
     throw new OperationError('unknown-format', message, { details: [defragHint(member)] });
   }

@@ -8,13 +8,12 @@ import { OperationError } from '../../../base/operation-error.ts';
 import { type AlarmMember, EntryType, InternalRaftRequest } from '../../../protocol/wire/disk.ts';
 import { AlarmRequest_AlarmAction } from '../../../protocol/wire/index.ts';
 import {
-  EMPTY_SNAPSHOT,
+  findLogStart,
   type Entry,
   type HardState,
   type LogContent,
   LogWriter,
   readLog,
-  readSnapshotMarks,
   repairLog,
   type SnapshotMark,
 } from '../../../storage/wal/index.ts';
@@ -42,7 +41,7 @@ export interface Requests {
 }
 
 export function readLogEnd(files: FileSystem, directory: string): LogEnd {
-  const start = readSnapshotMarks(files, directory).at(-1) ?? EMPTY_SNAPSHOT;
+  const { start } = findLogStart(files, directory);
   return { ...readLog(files, directory, start), directory, start };
 }
 

@@ -10,9 +10,10 @@ import {
   type MemberRecord,
   META,
 } from '../../../storage/schema/index.ts';
-import { checkEntry, ENTRY_CHECKS } from '../../snapshot/index.ts';
+import { checkEntry, ENTRY_CHECKS, isUnknownKey } from '../../snapshot/index.ts';
 import { AlarmMember, UserRecord } from '../../../protocol/wire/disk.ts';
 import { max } from '../ranges.ts';
+import { laterReleaseOf } from '../../../base/releases.ts';
 
 type Key = Uint8Array | string;
 
@@ -107,6 +108,12 @@ export class Buckets {
     const value = this.get('cluster', CLUSTER.version);
     return value && utf8Decode(value);
   }
+
+  /** The release that wrote the database, if we do not know it. */
+  get laterRelease(): string | undefined {
+    const storageVersion = this.get('meta', META.storageVersion);
+    return laterReleaseOf(this.clusterVersion, storageVersion && textOf(storageVersion));
+  }
 }
 
 /** Whether a server can load this record. */
@@ -114,7 +121,7 @@ export function isValidRecord(bucket: BucketName, key: Uint8Array, value: Uint8A
   if (key.length === 0) return false;
   if (bucket === 'members_removed') return /^[0-9a-f]{1,16}$/.test(textOf(key));
   if (bucket === 'auth' && value.length === 1 && (value[0] ?? 0) > 1) return false;
-  if (bucket === 'meta' && !Object.values<string>(META).includes(textOf(key))) return false;
+  if (bucket === 'meta' && isUnknownKey(bucket, key)) return false;
   const check = ENTRY_CHECKS[bucket];
   return check === undefined || checkEntry(check, key, value) === undefined;
 }

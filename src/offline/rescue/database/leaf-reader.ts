@@ -11,10 +11,13 @@ export class LeafReader {
   readonly #records: Records;
   readonly #input: Input;
   readonly #pageSize: number;
+  readonly #isLater: boolean;
   readonly #revision = new RevisionKey();
   readonly #record = new KeyValueReader();
 
-  constructor(records: Records, input: Input, pageSize: number) {
+  /** @param isLater a release that we do not know wrote the pages, so a tombstone may have more than its key */
+  constructor(records: Records, input: Input, pageSize: number, isLater: boolean) {
+    this.#isLater = isLater;
     this.#records = records;
     this.#input = input;
     this.#pageSize = pageSize;
@@ -73,7 +76,7 @@ export class LeafReader {
     }
     // `snapshot restore --bump-revision` writes an empty record.
     if (record.keyStart === record.keyEnd) return start === end && !revision.isTombstone;
-    if (revision.isTombstone) return record.keyEnd === end;
+    if (revision.isTombstone) return record.keyEnd === end || this.#isLater;
     return record.hasVersion && record.fitsRevision(revision.mainHigh, revision.mainLow);
   }
 }

@@ -66,7 +66,7 @@ export function* readRemains(work: Workspace, path: string, context: DatabaseCon
   const input = work.open(path);
   const file = new DamagedFile(input.file, input.cache);
   const root = context.asEtcdOpens ? openedRoot(file) : yield* findRoot(work, file);
-  const leaves = new LeafReader(records, input, file.pageSize);
+  const leaves = new LeafReader(records, input, file.pageSize, root.laterRelease !== undefined);
   const reached = new PageSet(file.pageCount);
   let history: Row[] = [];
   let holes = root.keyTree ? [] : [ALL_REVISIONS];

@@ -9,6 +9,7 @@ import {
 import { AUTH, type BucketName, BUCKETS, META } from '../../../storage/schema/index.ts';
 import type { Steps, Workspace } from '../workspace.ts';
 import { Buckets, isValidRecord } from './buckets.ts';
+import { isUnknownKey } from '../../snapshot/index.ts';
 
 /** The state of the database at one commit, as reached from a root page. */
 export interface Root {
@@ -23,6 +24,8 @@ export interface Root {
   readonly damaged: ReadonlySet<BucketName>;
   /** The names of buckets that etcd does not use. */
   readonly foreign: readonly string[];
+  /** The release that wrote the database, if we do not know it. `buckets` then also has the keys that we do not know. */
+  readonly laterRelease: string | undefined;
 }
 
 /** Returns the newest readable root. If no root is readable, returns an empty root with all buckets marked damaged. */
@@ -72,26 +75,39 @@ function readRoot(file: DamagedFile, page: number, origin: Root['origin']): Root
   }
   const buckets = new Buckets();
   const damaged = new Set<BucketName>();
+  const refused: Refused[] = [];
   for (const name of BUCKETS) {
     if (name === 'key') continue;
     const tree = trees.get(name);
     for (const { leaf } of tree ? file.walk(tree, reached) : [{ leaf: undefined }]) {
-      if (!leaf || !copyRecords(leaf, name, buckets)) damaged.add(name);
+      if (!leaf || leaf.hasBuckets) damaged.add(name);
+      else copyRecords(leaf, name, buckets, refused);
     }
   }
+  // Only the valid records can tell whether an unknown key is damage, or the addition of a later release.
+  const { laterRelease } = buckets;
+  for (const [name, key, value] of refused) {
+    if (laterRelease !== undefined && key.length > 0 && isUnknownKey(name, key)) buckets.put(name, key, value);
+    else damaged.add(name);
+  }
   const foreign = [...trees.keys()].filter((name) => !BUCKETS.some((bucket) => bucket === name));
-  return { origin, buckets, keyTree: trees.get('key'), damaged, foreign };
+  return {
+    origin,
+    buckets,
+    keyTree: trees.get('key'),
+    damaged: new Set(BUCKETS.filter((name) => damaged.has(name))),
+    foreign,
+    laterRelease,
+  };
 }
 
-/** Returns whether all records were valid. */
-function copyRecords(leaf: Page, name: BucketName, buckets: Buckets): boolean {
-  if (leaf.hasBuckets) return false;
-  let isComplete = true;
+type Refused = readonly [BucketName, key: Uint8Array, value: Uint8Array];
+
+function copyRecords(leaf: Page, name: BucketName, buckets: Buckets, refused: Refused[]): void {
   for (let i = 0; i < leaf.count; i++) {
     if (isValidRecord(name, leaf.key(i), leaf.value(i))) buckets.put(name, leaf.key(i), leaf.value(i));
-    else isComplete = false;
+    else refused.push([name, Buffer.from(leaf.key(i)), Buffer.from(leaf.value(i))]);
   }
-  return isComplete;
 }
 
 function treeOf(leaf: Page, index: number): BucketHeader['root'] | undefined {

@@ -5,10 +5,9 @@ import { AlarmRequest_AlarmAction, AlarmType } from '../../../protocol/wire/inde
 import { BboltError, Checker, Database } from '../../../storage/bbolt/index.ts';
 import { CLUSTER, isSnapFileName, KEY_BUCKET, snapDatabaseName } from '../../../storage/schema/index.ts';
 import {
-  EMPTY_SNAPSHOT,
+  findLogStart,
   isFinalHardState,
   readLog,
-  readNewestSnapFile,
   readSnapFile,
   readSnapshotMarks,
   type SnapshotMark,
@@ -16,6 +15,7 @@ import {
 } from '../../../storage/wal/index.ts';
 import { evidenceOf } from '../database/checked.ts';
 import { isIntact, readRemains, type Remains } from '../database/remains.ts';
+import { firstUnknownEntry } from '../later-release.ts';
 import { contradictedKeys } from '../log/evidence.ts';
 import { formerMembers } from '../log/v2-store.ts';
 import { Flag, type Row } from '../records.ts';
@@ -92,6 +92,11 @@ function* checkDatabase({ work, log }: Subject, database: Remains): Steps<Findin
   if (damaged.size > 0) unsafe(`invalid or missing buckets: ${[...damaged].join(', ')}`);
   if (holes[0]) unsafe(`records are invalid or missing, first near revision ${holes[0].from}`);
   if (findings.some(({ severity }) => severity === 'unsafe')) return findings;
+  const unknown = database.laterRelease && (yield* firstUnknownEntry(work, log, log.firstIndex, buckets.index));
+  if (unknown) {
+    const message = `entry ${unknown} has parts that this program does not know, so the database was not compared with the log`;
+    return [...findings, finding('log', 'notice', message)];
+  }
   const evidence = yield* evidenceOf(work, log, database);
   if (evidence.isAhead) {
     unsafe(
@@ -149,17 +154,12 @@ function* checkPages(
   }
 }
 
-/**
- * Finds the snapshot after which etcd starts reading the log. Before etcd 3.7, that snapshot's .snap file must exist.
- */
-function findStart({ work: { files }, paths, database, log, rules }: Subject, findings: Finding[]): SnapshotMark {
-  const marks = readSnapshotMarks(files, paths.walDir, rules);
-  const newest = marks.at(-1) ?? EMPTY_SNAPSHOT;
+/** Finds the snapshot after which etcd starts reading the log, and reports a .snap file that etcd misses. */
+function findStart({ work: { files }, paths, log, rules }: Subject, findings: Finding[]): SnapshotMark {
   const onBroken = (_path: string, { message }: WalError): void =>
     void findings.push(finding('snap', 'notice', message));
-  const start =
-    (files.stat(paths.snapDir) && readNewestSnapFile(files, paths.snapDir, marks, onBroken)) ?? EMPTY_SNAPSHOT;
-  if (start.index >= newest.index || minorOf(database) >= 7) return newest;
+  const { start, newest } = findLogStart(files, paths.walDir, { snapDir: paths.snapDir, rules, onBroken });
+  if (start.index >= newest.index) return newest;
   const severity = log.reach(start.index) >= newest.index ? 'notice' : 'fatal';
   findings.push(
     finding(

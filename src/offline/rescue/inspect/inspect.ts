@@ -1,6 +1,6 @@
 import { maxInt64 } from '../../../base/index.ts';
 import { accessProblem, likelyEtcdUser, refusePackedFile } from '../../snapshot/index.ts';
-import { readRemains } from '../database/remains.ts';
+import { readRemains, type Remains } from '../database/remains.ts';
 import { SurvivingLog } from '../log/surviving-log.ts';
 import { max, min } from '../ranges.ts';
 import { readRulesOf } from '../../../storage/wal/index.ts';
@@ -10,7 +10,7 @@ import { type RescueDependencies, Workspace } from '../workspace.ts';
 import { findProblems } from './findings.ts';
 import { type NextRelease, nextReleaseOf } from './next-release.ts';
 import { isBehind, nextSteps, type Situation, situationOf, spaceSteps } from './next-steps.ts';
-import { type Finding, minorOf, type Subject } from './subject.ts';
+import { type Finding, minorOf, releaseOf, type Subject } from './subject.ts';
 import { hasNeverJoined } from './unfinished.ts';
 
 interface Target {
@@ -21,8 +21,10 @@ interface Target {
 export interface Inspection extends Target {
   /** Whether etcd starts on these files. `unsafe` means that it may fail, or start with wrong data. */
   readonly starts: 'yes' | 'no' | 'unsafe';
-  /** The etcd release that wrote the files, such as `3.5`. `starts` applies to this release. Undefined if unknown. */
+  /** The etcd release that `starts` applies to, such as `3.5`. Undefined if the files do not show their release. */
   readonly release: string | undefined;
+  /** The release that wrote the files, if it is later than `release` and we do not know it. */
+  readonly laterRelease: string | undefined;
   /** Set if the member starts, but its files would block an upgrade to the next release. */
   readonly nextRelease: NextRelease | undefined;
   /** Whether etcd needs root to open the files, although it seems to run as another user. */
@@ -104,10 +106,10 @@ async function inspect(work: Workspace, target: Target, lockTimeoutMs: number): 
     : undefined;
   const committed = max(log.commit, min(database?.buckets.index ?? 0n, log.lastIndex));
   const v2 = await work.run(readV2Store(work, log, paths.snapDir, committed));
-  const subject = { work, paths, log, database, v2, rules: readRulesOf(minorOf(database)) };
+  const subject = { work, paths, log, database, v2, rules: readRulesOf(releaseOf(database)) };
   const problems = await work.run(findProblems(subject));
   const ownership = checkOwners(subject);
-  const findings = [...problems, ...ownership];
+  const findings = [...problems, ...cautionAbout(database, problems), ...ownership];
   const has = (severity: Finding['severity']): boolean => findings.some((finding) => finding.severity === severity);
   const starts = has('fatal') ? 'no' : has('unsafe') ? 'unsafe' : 'yes';
   const { memberId, clusterId } = log.owner ?? {};
@@ -118,8 +120,12 @@ async function inspect(work: Workspace, target: Target, lockTimeoutMs: number): 
   return {
     ...target,
     starts,
-    release: minor > 0 ? `3.${minor}` : undefined,
-    nextRelease: starts === 'yes' ? nextReleaseOf(work.files, target.dataDir, target.walDir, minor) : undefined,
+    release: releaseOf(database),
+    laterRelease: database?.laterRelease,
+    nextRelease:
+      starts === 'yes' && !database?.laterRelease
+        ? nextReleaseOf(work.files, target.dataDir, target.walDir, minor)
+        : undefined,
     needsRoot: ownership.length > 0,
     neverJoined: isWhole && hasNeverJoined(subject),
     memberId,
@@ -132,6 +138,12 @@ async function inspect(work: Workspace, target: Target, lockTimeoutMs: number): 
     needsBackup: situation.loss === 'keys' || situation.loss === 'all',
     situation,
   };
+}
+
+function cautionAbout(database: Remains | undefined, problems: readonly Finding[]): Finding[] {
+  if (database?.laterRelease === undefined || problems.every(({ severity }) => severity === 'notice')) return [];
+  const message = `this may be a change of etcd ${database.laterRelease} instead of damage: before you act, check again with a newer release of this program`;
+  return [{ part: 'database', severity: 'notice', message }];
 }
 
 /**

@@ -5,6 +5,7 @@ import type { Remains } from '../database/remains.ts';
 import type { SurvivingLog } from '../log/surviving-log.ts';
 import type { V2Store } from '../log/v2-store.ts';
 import type { Workspace } from '../workspace.ts';
+import { rulesReleaseOf } from '../../../base/releases.ts';
 
 export interface Finding {
   readonly part: 'database' | 'log' | 'snap';
@@ -31,9 +32,12 @@ export interface Subject {
   readonly rules: ReadRules;
 }
 
-/** The minor release of the cluster; 0 if it is unknown. */
-export const minorOf = (database: Remains | undefined): number =>
-  Number(database?.buckets.clusterVersion?.split('.')[1] ?? 0);
+/** The release by whose rules the files are checked, such as `3.5`. Undefined if the files do not show their release. */
+export const releaseOf = (database: Remains | undefined): string | undefined =>
+  rulesReleaseOf(database?.buckets.clusterVersion);
+
+/** The minor number of that release; 0 if it is unknown. */
+export const minorOf = (database: Remains | undefined): number => Number(releaseOf(database)?.split('.')[1] ?? 0);
 
 /**
  * For each minor release of etcd, the first patch release that searches all WAL segments for snapshot records. A data

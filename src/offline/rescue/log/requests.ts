@@ -1,4 +1,4 @@
-import { decodeRequest } from '../../../server/member/offline.ts';
+import { decodeRequest, isStoreRequest } from '../../../server/member/offline.ts';
 import { type ConfChangeV1, decodeConfChange } from '../../../server/raft/index.ts';
 import type { Entry } from '../../../storage/wal/index.ts';
 import { EntryType, type InternalRaftRequest, StoreRequest } from '../../../protocol/wire/disk.ts';
@@ -11,6 +11,8 @@ export interface LogEntry {
   /** The field of the request, such as `put` or `lease_grant`; or `conf_change`, `noop`, `v2`, `unknown`. */
   readonly kind: string;
   readonly request?: InternalRaftRequest;
+  /** The bytes that `request` was decoded from, unless they are in the form of the v2 API. */
+  readonly data?: Uint8Array | undefined;
   readonly change?: ConfChangeV1;
   readonly v2?: StoreRequest;
 }
@@ -33,7 +35,8 @@ export function decodeLogEntry({ type, index, term, data }: Entry): LogEntry {
     const request = decodeRequest(data);
     const kind = kindOf(request);
     const isV3 = request.header !== undefined || data[0] !== V2_ID_TAG || kind?.startsWith('cluster_');
-    if (kind !== undefined && isV3) return { index, term, kind, request };
+    if (kind !== undefined && isV3)
+      return { index, term, kind, request, data: isStoreRequest(data) ? undefined : data };
   } catch {
     // The entry's checksum is correct, so the entry is not damaged. It has a format that our decoders do not know.
   }

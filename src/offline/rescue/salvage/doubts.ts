@@ -1,5 +1,6 @@
 import { encodeUint64, hexOf, maxInt64, printable } from '../../../base/index.ts';
 import type { Remains } from '../database/remains.ts';
+import { bucketsWithUnknownFields, firstUnknownEntry, unknownKeysText, unknownRecords } from '../later-release.ts';
 import { changesData } from '../log/requests.ts';
 import { Flag, type Row } from '../records.ts';
 import type { Steps } from '../workspace.ts';
@@ -65,6 +66,37 @@ export function databaseDoubts(
       'these keys were kept, but their create revision or version is damaged; check their values',
     ),
   ];
+}
+
+/**
+ * Lists what a release that we do not know has added, and what has become of it. The unknown keys of the member's database
+ * are copied into the result, because a replay of the log does not write them.
+ */
+export function* laterReleaseDoubts(
+  { work, log }: Job,
+  result: Candidate,
+  source: Remains | undefined,
+): Steps<Doubt[]> {
+  const release = source?.laterRelease ?? result.buckets.laterRelease;
+  if (release === undefined) return [];
+  const origin = source ?? result.database;
+  for (const { bucket, key, value } of origin ? unknownRecords(origin.buckets) : [])
+    result.buckets.put(bucket, key, value);
+  const keys = unknownKeysText(result.buckets);
+  // `databaseDoubts` names the buckets of the database that the result is built on.
+  const buckets = origin === undefined || origin.path === result.database?.path ? [] : origin.foreign;
+  const fields = origin ? yield* bucketsWithUnknownFields(work, origin) : [];
+  const isKept = origin?.path === result.database?.path && result.entries === 0;
+  const replayedFrom = log.isRestored ? 0n : (result.database?.buckets.index ?? 0n);
+  const entry = yield* firstUnknownEntry(work, log, replayedFrom + 1n, result.index);
+  return [
+    keys !== '' && `these unknown keys were copied as they are, and may be outdated: ${keys}`,
+    buckets.length > 0 && `unknown buckets were not copied: ${buckets.map((name) => printable(name)).join(', ')}`,
+    fields.length > 0 &&
+      !isKept &&
+      `unknown fields were dropped from the records that the log has written to these buckets: ${fields.join(', ')}`,
+    entry !== undefined && `the unknown parts of log entries were dropped, first in entry ${entry}`,
+  ].flatMap((text): Doubt | [] => (text ? { kind: 'release', message: `etcd ${release}: ${text}` } : []));
 }
 
 /** Lists the signs that the member had later changes than the result includes. */

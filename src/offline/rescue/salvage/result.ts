@@ -27,6 +27,7 @@ export interface Doubt {
     | 'lease'
     | 'log'
     | 'mismatch'
+    | 'release'
     | 'revisions'
     | 'root'
     | 'unlinked'

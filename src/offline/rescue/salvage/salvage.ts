@@ -14,11 +14,12 @@ import { type RescueDependencies, type Steps, Workspace } from '../workspace.ts'
 import { settleAuth } from './auth.ts';
 import { chooseState } from './choose.ts';
 import type { Candidate } from './cross-check.ts';
-import { databaseDoubts, endDoubts, recreateMissingLeases } from './doubts.ts';
+import { databaseDoubts, endDoubts, laterReleaseDoubts, recreateMissingLeases } from './doubts.ts';
 import { correctMembers } from './members.ts';
 import { compactHistory, FileSpool, refuseExisting, writeSnapshot } from './output.ts';
 import type { Job } from './replay.ts';
 import { type Doubt, doubtAbout, type Salvaged, type SalvageOptions } from './result.ts';
+import { laterReleaseText } from '../../../base/releases.ts';
 
 export interface SalvageDependencies extends RescueDependencies {
   /** Whether an existing directory is `ancestor` or below it, also through symbolic links. */
@@ -151,7 +152,7 @@ function allEntriesStep({ work, options }: Job): string[] {
  * entries of the log or v2 keys.
  */
 const mayBeInBackup = ({ kind }: Doubt, hasGap: boolean): boolean =>
-  kind === 'entries' ? hasGap : kind !== 'log' && kind !== 'v2';
+  kind === 'entries' ? hasGap : kind !== 'log' && kind !== 'v2' && kind !== 'release';
 
 /** Suggests `--base` when the result may lack keys, because a restored cluster would continue without them. */
 function baseStep({ work, options }: Job): string {
@@ -172,6 +173,7 @@ function* assess(job: Job, result: Candidate, source: Remains | undefined, paths
   const doubts = [
     ...databaseDoubts(job, result, live),
     ...result.doubts,
+    ...(yield* laterReleaseDoubts(job, result, source)),
     ...recreateMissingLeases(job, result, live),
     ...(yield* endDoubts(job, result, source, expectsLog)),
     ...doubtAbout(v2.keys, 'v2', 'these keys of the v2 API are not in the result, because a snapshot cannot hold them'),
@@ -186,6 +188,8 @@ function* assess(job: Job, result: Candidate, source: Remains | undefined, paths
   );
   const warnings = yield* settleAuth(job, result, source, isComplete);
   warnings.push(...(result.warnings ?? []), ...correctMembers(job, buckets, v2.members));
+  const laterRelease = source?.laterRelease ?? buckets.laterRelease;
+  if (laterRelease !== undefined) warnings.push(`the files were ${laterReleaseText(laterRelease)}`);
   if (!job.log.exists && !expectsLog && source?.digest === 'absent')
     warnings.push(
       `no log was found beside ${source.path}: the last writes of a member are only in its log; give it with --wal-dir=DIR`,

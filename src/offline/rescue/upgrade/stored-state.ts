@@ -28,7 +28,10 @@ export function readStoredState(files: FileSystem, dataDir: string, walDir: stri
     const paths = findDataDir(files, dataDir, walDir);
     // Read the database before the log, so that the log includes every membership change that the database has.
     const { records, index, clusterVersion, isAuthEnabled } = readBuckets(files, paths.database);
-    const { metadata, members, pendingRemovals, votersInSnapshot, ...v2 } = readV2Content(files, paths, index);
+    const { metadata, members, pendingRemovals, votersInSnapshot, ...v2 } = readV2Content(files, paths, {
+      index,
+      clusterVersion,
+    });
     const { memberId, clusterId } = (metadata && decodeMemberIds(metadata, paths.walDir)) ?? {};
     const current = members.length > 0 ? members : records;
     const find = (id: bigint): MemberRecord | undefined => current.find((member) => member.id === id);

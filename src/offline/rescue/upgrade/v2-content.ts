@@ -1,4 +1,4 @@
-import type { FileSystem } from '../../../base/index.ts';
+import { attempt, type FileSystem } from '../../../base/index.ts';
 import type { StoreRequest } from '../../../protocol/wire/disk.ts';
 import {
   applyMemberChange,
@@ -7,16 +7,20 @@ import {
   isStoreRequest,
   rosterOf,
 } from '../../../server/member/offline.ts';
+import { openDatabase } from '../../../storage/bbolt/index.ts';
 import {
+  CLUSTER,
+  CLUSTER_BUCKET,
   type DataDirPaths,
   dataDirPaths,
   type MemberRecord,
   parseSegmentFileName,
 } from '../../../storage/schema/index.ts';
-import { EMPTY_SNAPSHOT, readLog, readNewestSnapFile, readSnapshotMarks } from '../../../storage/wal/index.ts';
+import { findLogStart, readLog, readRulesOf, CURRENT_RULES } from '../../../storage/wal/index.ts';
 import type { StoredState } from '../../../upgrade/index.ts';
 import { decodeLogEntry, type LogEntry } from '../log/requests.ts';
 import { max } from '../ranges.ts';
+import { rulesReleaseOf } from '../../../base/releases.ts';
 
 export interface V2Content extends Pick<StoredState, 'v2Paths' | 'v2Methods' | 'v2MemberRequests'> {
   readonly metadata: Uint8Array | undefined;
@@ -29,19 +33,49 @@ export interface V2Content extends Pick<StoredState, 'v2Paths' | 'v2Methods' | '
   readonly lastIndex: bigint;
 }
 
+interface DatabaseFacts {
+  readonly index?: bigint | undefined;
+  readonly clusterVersion?: string | undefined;
+}
+
+/** Returns undefined if the database is missing, cannot be read, or has no cluster version yet. */
+export const storedClusterVersion = (files: FileSystem, { database }: DataDirPaths): string | undefined =>
+  attempt(() => {
+    const opened = openDatabase(database, files);
+    try {
+      return opened.bucket(CLUSTER_BUCKET)?.get(CLUSTER.version)?.toString();
+    } finally {
+      opened.close();
+    }
+  });
+
+/** Finds where a member's release starts reading its log. No damaged record is passed over. */
+export function findMemberLogStart(
+  files: FileSystem,
+  { snapDir, walDir }: Pick<DataDirPaths, 'snapDir' | 'walDir'>,
+  clusterVersion: string | undefined,
+) {
+  const { needsSnapFile } = readRulesOf(rulesReleaseOf(clusterVersion));
+  return findLogStart(files, walDir, { snapDir, rules: { ...CURRENT_RULES, needsSnapFile } });
+}
+
 /**
  * Reads the v2 store as etcd does when it starts: the last snapshot, and the log after it. Unlike `readV2Store`, it
  * accepts no damage. The member may be running.
- * @param applied the index of the database. A running member may not have written its commit index yet.
+ * @param database its index is needed because a running member may not have written its commit index yet
  * @throws WalError, FileError, TextError
  */
-export function readV2Content(files: FileSystem, { snapDir, walDir }: DataDirPaths, applied = 0n): V2Content {
-  const marks = readSnapshotMarks(files, walDir);
-  const snapshot = files.stat(snapDir) && readNewestSnapFile(files, snapDir, marks);
+export function readV2Content(
+  files: FileSystem,
+  { snapDir, walDir }: DataDirPaths,
+  database: DatabaseFacts = {},
+): V2Content {
+  const { index: applied = 0n, clusterVersion } = database;
+  const { start, snapshot } = findMemberLogStart(files, { snapDir, walDir }, clusterVersion);
   const data = snapshot?.data ?? new Uint8Array();
   const entries: (LogEntry & { readonly isMemberRequest: boolean })[] = [];
-  let lastIndex = (snapshot ?? EMPTY_SNAPSHOT).index;
-  const { hardState, metadata } = readLog(files, walDir, snapshot ?? EMPTY_SNAPSHOT, (raw) => {
+  let lastIndex = start.index;
+  const { hardState, metadata } = readLog(files, walDir, start, (raw) => {
     lastIndex = raw.index;
     while ((entries.at(-1)?.index ?? 0n) >= raw.index) entries.pop();
     const entry = decodeLogEntry(raw);
@@ -58,7 +92,8 @@ export function readV2Content(files: FileSystem, { snapDir, walDir }: DataDirPat
   }
   return {
     metadata,
-    members: roster.members,
+    // The changes in the log are the whole list only if they follow a stored list, or the start of the cluster.
+    members: start.index === 0n || data.length > 0 ? roster.members : [],
     pendingRemovals: entries.flatMap(({ index, change }) =>
       index > applied && change?.type === 'ConfChangeRemoveNode' ? change.nodeId : [],
     ),
@@ -92,6 +127,6 @@ export function findCustomV2Content(
 ): { readonly inSnapshot: boolean; readonly inLog: boolean } | undefined {
   const paths = dataDirPaths(dataDir, walDir);
   if (!files.list(paths.walDir).some((name) => parseSegmentFileName(name))) return undefined;
-  const { v2Paths, v2Methods } = readV2Content(files, paths);
+  const { v2Paths, v2Methods } = readV2Content(files, paths, { clusterVersion: storedClusterVersion(files, paths) });
   return { inSnapshot: v2Paths.inSnapshot.length > 0, inLog: v2Methods.length > 0 };
 }

@@ -10,7 +10,7 @@ import {
   META_BUCKET,
   parseVersion,
 } from '../../../storage/schema/index.ts';
-import { EMPTY_SNAPSHOT, type Entry, readLog, readSnapshotMarks, WalError } from '../../../storage/wal/index.ts';
+import { findLogStart, type Entry, readLog, WalError } from '../../../storage/wal/index.ts';
 import { SnapshotError } from '../errors.ts';
 import { LockedDatabase } from '../member-files/locked-database.ts';
 import { followPlan, forceVersion, planMigration, storageVersion } from '../storage-version.ts';
@@ -22,7 +22,7 @@ import { formatMinor, V3_6, type Version } from '../version.ts';
  * @throws SnapshotError `invalid`, WalError, FileError
  */
 function minimalLogVersion(files: FileSystem, walDir: string): Version | undefined {
-  const start = readSnapshotMarks(files, walDir).at(-1) ?? EMPTY_SNAPSHOT;
+  const { start } = findLogStart(files, walDir);
   // The log entries that require a certain etcd release. They are rare, so the list stays small. An entry that a later
   // leader overwrote is removed from the list.
   const needs: { index: bigint; version: Version }[] = [];

@@ -50,6 +50,16 @@ const META_CHECKS: Readonly<Record<string, (value: Uint8Array) => string | undef
   [META.storageVersion]: (value) => (value.length > 0 ? void parseVersion(text(value)) : undefined),
 };
 
+const FIXED_KEYS: Readonly<Record<string, readonly string[]>> = {
+  meta: Object.values(META),
+  auth: Object.values(AUTH),
+  cluster: Object.values(CLUSTER),
+};
+
+/** Whether a bucket whose keys are fixed names has a name that we do not know. Several releases have added such keys. */
+export const isUnknownKey = (bucket: string, key: Uint8Array): boolean =>
+  Object.hasOwn(FIXED_KEYS, bucket) && !FIXED_KEYS[bucket]?.includes(text(key));
+
 /** Runs a check, and returns its exception as a problem. */
 export function checkEntry(check: EntryCheck, key: Uint8Array, value: Uint8Array): string | undefined {
   try {

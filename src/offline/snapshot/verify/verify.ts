@@ -1,17 +1,19 @@
 import { createHash } from 'node:crypto';
-import { equalBytes, type File, type FileSystem, nodeFiles, readFully } from '../../../base/index.ts';
+import { attempt, equalBytes, type File, type FileSystem, nodeFiles, readFully } from '../../../base/index.ts';
 import { type BucketVisitor, Checker, Database, type Page, Problems, runSteps } from '../../../storage/bbolt/index.ts';
 import { DIGEST_BYTES, hasDigest, SECTOR_BYTES } from '../source/digest.ts';
 import { refusePackedFile } from '../source/packed/refusal.ts';
-import { checkEntry, ENTRY_CHECKS } from './entry-checks.ts';
+import { checkEntry, ENTRY_CHECKS, isUnknownKey } from './entry-checks.ts';
 import { readLeaseIds } from '../lease-ids.ts';
 import { RecordAudit } from './record-audit.ts';
-import { KEY_BUCKET, META_BUCKET } from '../../../storage/schema/index.ts';
+import { BUCKETS, CLUSTER, CLUSTER_BUCKET, KEY_BUCKET, META, META_BUCKET } from '../../../storage/schema/index.ts';
 import { hasLiveKeys } from '../read/live-keys.ts';
 import type { StatusOptions } from '../read/status.ts';
 import { quoteStart } from '../quote-start.ts';
+import { laterReleaseOf, laterReleaseText } from '../../../base/releases.ts';
 
 const CHUNK_BYTES = 1024 * 1024;
+const MAX_UNCHECKED = 5;
 
 /** The result of a verification. */
 export interface Verification {
@@ -29,6 +31,22 @@ export interface Verification {
   readonly problemCount: number;
   /** The first thousand page problems, followed by the content problems, one per line. */
   readonly problems: readonly string[];
+  /** The release that wrote the database, if we do not know it. */
+  readonly laterRelease?: string | undefined;
+  /** The first few buckets and keys that such a release has added. They were not checked. */
+  readonly unchecked?: readonly string[];
+  /** The problems may be changes of that release instead of damage, because the digest and all pages are sound. */
+  readonly mayBeNewFormat?: boolean;
+}
+
+/** Says what is known about a database whose `mayBeNewFormat` is set. */
+export const newFormatText = ({ laterRelease, problems }: Verification): string =>
+  `its digest and pages are sound, but this program does not know etcd ${laterRelease}, and cannot check its records: ${problems[0]}`;
+
+/** Returns the note for a sound database of a later release, or undefined for a release that we know. */
+export function laterReleaseNote({ laterRelease, unchecked = [] }: Verification): string | undefined {
+  const rest = unchecked.length > 0 ? `; not checked: ${unchecked.join(', ')}` : '';
+  return laterRelease && laterReleaseText(laterRelease) + rest;
 }
 
 /**
@@ -60,7 +78,9 @@ export async function verifySnapshot(path: string, options: StatusOptions = {}):
     });
     const isSound = contents.problemCount === 0 && digest !== 'differs';
     const isEmpty = isSound && !(await hasLiveKeys(database, signal));
-    return { isSound, isEmpty, digest, ...contents };
+    const { laterRelease, unchecked, hasSoundPages } = pass;
+    const mayBeNewFormat = !isSound && hasSoundPages && digest === 'matches';
+    return { isSound, isEmpty, digest, ...contents, ...(laterRelease && { laterRelease, unchecked, mayBeNewFormat }) };
   });
 }
 
@@ -110,6 +130,9 @@ export function* checkDigest(file: File, onRead: (bytes: number) => void): Gener
 
 /** Checks the pages and their records in a single read of the file. */
 class Pass {
+  readonly laterRelease: string | undefined;
+  readonly unchecked: string[] = [];
+  hasSoundPages = false;
   readonly #database: Database;
   readonly #checker: Checker;
   readonly #problems = new Problems();
@@ -119,6 +142,11 @@ class Pass {
   constructor(database: Database) {
     this.#database = database;
     this.#checker = new Checker(database);
+    const stored = (bucket: string, key: string) => attempt(() => database.bucket(bucket)?.get(key)?.toString());
+    this.laterRelease = laterReleaseOf(
+      stored(CLUSTER_BUCKET, CLUSTER.version),
+      stored(META_BUCKET, META.storageVersion),
+    );
     this.#leases = readLeaseIds(database);
     this.#audit = new RecordAudit(this.#problems, this.#leases);
   }
@@ -129,6 +157,7 @@ class Pass {
 
   *run(): Generator<void, Omit<Verification, 'isSound' | 'isEmpty' | 'digest'>> {
     const pages = yield* this.#checker.run(this.#visitRoot());
+    this.hasSoundPages = pages.count === 0;
     this.#audit.finish();
     const missing = pages.count === 0 ? [KEY_BUCKET, META_BUCKET].filter((name) => !this.#database.bucket(name)) : [];
     if (pages.count === 0) this.#checkSize();
@@ -163,12 +192,19 @@ class Pass {
     }
   }
 
+  #leaveUnchecked(what: string): void {
+    if (this.unchecked.length < MAX_UNCHECKED) this.unchecked.push(what);
+  }
+
   #checkOf(name: string): (page: Page) => void {
     if (name === KEY_BUCKET) return (page) => this.#audit.add(page);
     const check = ENTRY_CHECKS[name];
+    if (!BUCKETS.some((known) => known === name)) this.#leaveUnchecked(`the bucket ${quoteStart(Buffer.from(name))}`);
     return (page) => {
       for (let i = 0; i < page.count; i++) {
-        const problem = check && checkEntry(check, page.key(i), page.value(i));
+        const isNew = this.laterRelease !== undefined && isUnknownKey(name, page.key(i));
+        if (isNew) this.#leaveUnchecked(`${quoteStart(page.key(i))} in the bucket ${name}`);
+        const problem = !isNew && check && checkEntry(check, page.key(i), page.value(i));
         if (problem) this.#problems.add(`bucket ${name}, key ${quoteStart(page.key(i))}: ${problem}`);
       }
     };

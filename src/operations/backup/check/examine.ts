@@ -18,6 +18,8 @@ import {
   identityOf,
   isMemberDatabase,
   isOtherDatabase,
+  laterReleaseNote,
+  newFormatText,
   openSource,
   seriesOf,
   SnapshotError,
@@ -47,7 +49,7 @@ export interface Examined {
    * means that the file is certainly not a backup.
    */
   readonly state: BackupState | 'other' | 'ignored';
-  /** Empty for a sound snapshot with a digest. */
+  /** Empty for a sound snapshot with a digest, unless a later release of etcd has written it. */
   readonly detail: string;
   /** The file's name inside the archive. */
   readonly entry?: string | undefined;
@@ -162,6 +164,7 @@ async function verifyFile(
     const verification = await verifySnapshot(path, { ...options, files });
     if (isOtherDatabase(verification)) return { state: 'ignored', detail: 'a database without the keys of etcd v3' };
     const { isSound, isEmpty, digest, problems } = verification;
+    if (verification.mayBeNewFormat) return { state: 'unchecked', detail: newFormatText(verification) };
     if (!isSound) return { state: 'damaged', detail: problems[0] ?? 'its digest differs' };
     return await withDatabase(files, path, async (database): Promise<Examined> => {
       const identity = identityOf(database);
@@ -174,7 +177,7 @@ async function verifyFile(
         identity,
         fingerprint,
       });
-      if (digest === 'matches') return { ...sound(''), end: 'digest' };
+      if (digest === 'matches') return { ...sound(laterReleaseNote(verification) ?? ''), end: 'digest' };
       if (isMemberDatabase(name)) return sound('a data directory: it has no digest, and its log was not read');
       const copy = sound("a copy of a member's database: it has no digest");
       if (database.file.size() !== database.size) return copy;

@@ -15,6 +15,7 @@ import {
 } from '../../../node/facts/index.ts';
 import { type Fix, inline, phrase } from '../fix.ts';
 import { LISTEN_FLAGS } from '../evidence/node/ports.ts';
+import { IMITATED_SERIES } from '../../../base/releases.ts';
 
 export interface Refusal {
   readonly text: string;
@@ -64,7 +65,7 @@ export function refusalOf(mistake: SettingMistake, { advice }: LocalNode): Refus
     return { text, fix: advice.change({ [setting.flag]: withoutUnit(setting) ?? 'VALUE' }) };
   }
   if (mistake.kind !== 'unknown' || setting.kind !== 'flag') return undefined;
-  const text = `no etcd from 3.3 to 3.7 has the flag ${setting.name}, so it exits with "flag provided but not defined"`;
+  const text = `no etcd from 3.3 to ${IMITATED_SERIES} has the flag ${setting.name}, so it exits with "flag provided but not defined"`;
   return {
     text,
     fix: mistake.meant ? renameFix(setting, mistake.meant) : `remove ${setting.name} from ${setting.file}`,

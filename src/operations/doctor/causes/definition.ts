@@ -10,6 +10,7 @@ import { loggedProblems } from '../evidence/logged.ts';
 import { GATEWAY_FLAG, isOffByDefault } from '../evidence/node/gateway.ts';
 import { type Situation, situations } from '../evidence/node/situation.ts';
 import { inline, inTurn, phrase } from '../fix.ts';
+import { laterReleaseOf } from '../../../base/releases.ts';
 
 function refusals({ node, isRunning }: Situation, refused: readonly Refusal[], suffix = ''): Detections {
   const text = `${isRunning ? 'its next start fails: ' : ''}${refused.map((each) => each.text).join('; ')}${suffix}`;
@@ -52,7 +53,10 @@ export const settingRefused = failure('setting-refused', {
   node: forEach(situations, (situation) => {
     const { node, isRunning } = situation;
     if (node.isGenerated) return false;
-    const mistakes = node.mistakes().flatMap((each) => (isUntried(situation, each) && refusalOf(each, node)) || []);
+    // A later release may have flags that we do not know.
+    const isLater = (): boolean => laterReleaseOf(node.data?.clusterVersion()) !== undefined;
+    const known = node.mistakes().filter(({ kind }) => kind !== 'unknown' || !isLater());
+    const mistakes = known.flatMap((each) => (isUntried(situation, each) && refusalOf(each, node)) || []);
     if (isRunning) return refusals(situation, mistakes);
     const series = node.refusedSettings.length > 0 ? storedSeries(situation) : undefined;
     const certain = node.refusedSettings.filter((each) => series !== undefined && stepsAhead(each, series) <= 0);

@@ -1,4 +1,5 @@
 import { flagGroup } from './flag.ts';
+import { EMULATED_SERIES } from '../../../base/releases.ts';
 
 const NO_TRACING = 'tracing is not implemented';
 const idleTracing = { support: { ignored: 'it applies only to tracing, which is not implemented' } } as const;
@@ -62,7 +63,7 @@ export const operationFlags = [
       'text',
       '',
       'etcd release (3.4 or later) to report to other members and to store in the data directory (not an etcd flag).',
-      { choices: ['', '3.4', '3.5', '3.6', '3.7'] },
+      { choices: ['', ...EMULATED_SERIES] },
     ],
     [
       'downgrade-check-time',

@@ -219,7 +219,7 @@ describeEtcd('the log of a killed etcd', (release) => {
       await writeFile(path, damage(await readFile(path), offset));
       let verdict: 'whole' | 'mended' | 'dropped' | 'refused';
       try {
-        const { tornTail } = readTail(walDir, readRulesOf(Number(release.series.slice(2)))).content;
+        const { tornTail } = readTail(walDir, readRulesOf(release.series)).content;
         verdict = tornTail?.kind === 'shortened' ? 'dropped' : tornTail ? 'mended' : 'whole';
       } catch (error) {
         if (!(error instanceof WalError)) throw error;

@@ -64,6 +64,19 @@ export class Log {
     return this;
   }
 
+  /** Adds a request with a field that no known release has. */
+  addWithUnknownField(request: Request): this {
+    const known = InternalRaftRequest.encode(InternalRaftRequest.create({ header: { ID: 1n }, ...request }));
+    this.#entry(
+      EntryType.NORMAL,
+      known
+        .uint32(900 << 3)
+        .uint32(1)
+        .finish(),
+    );
+    return this;
+  }
+
   /** Adds a request of the v2 API. */
   addV2(request: StoreRequest): this {
     this.#entry(EntryType.NORMAL, StoreRequest.encode({ ID: 1n, ...request }).finish());

@@ -49,7 +49,7 @@ describe('replaceMember without learners', () => {
 
   it('on etcd 3.3, member replace refuses to run while another member is down', async () => {
     expect((await replace(of33().set({ state: 'down' }, 2), 3, { name: 'm4' }))[0]).toBe(
-      'refused: before 3.7, etcd adds no member while another member is out of service',
+      'refused: before 3.5.30 and 3.6.11, etcd adds no member while another member is out of service',
     );
   });
 });

@@ -112,7 +112,7 @@ describe('planReplacement refuses', () => {
   it('member replace refuses to run before etcd 3.7 while a second member is down', async () => {
     const cluster = new SimulatedCluster(5).set({ state: 'down' }, 3, 4);
     expect(await replace(cluster, 4)).toEqual([
-      'refused: before 3.7, etcd adds no member while another member is out of service',
+      'refused: before 3.5.30 and 3.6.11, etcd adds no member while another member is out of service',
       'm3 does not answer',
       'hint: start or remove these members first',
     ]);
