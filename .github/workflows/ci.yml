@@ -59,6 +59,28 @@ jobs:
           path: .ci/timings
           include-hidden-files: true
 
+  # No distribution packages these releases, so only this job runs them.
+  upstream:
+    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+    strategy:
+      fail-fast: false
+      matrix:
+        release: ['3.6', latest]
+    runs-on: ubuntu-latest
+    timeout-minutes: 120
+    container:
+      image: node:24-bookworm
+      options: --init --privileged --shm-size=2g
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          persist-credentials: false
+      - uses: mamba-org/setup-micromamba@v3
+      - run: git config --global --add safe.directory '*'
+      - run: bash .ci/upstream "$RELEASE"
+        env:
+          RELEASE: ${{ matrix.release }}
+
   # README's commands, with the oldest and the newest tools that users may have.
   versions:
     strategy:

@@ -5,27 +5,29 @@
 import { spawnSync } from 'node:child_process';
 import { accessSync, constants } from 'node:fs';
 import { delimiter, join } from 'node:path';
+import { IMITATED_SERIES, compareReleases, RELEASES, seriesOf } from '../../src/base/releases.ts';
 import { depthOf } from './depth.ts';
 
-export const SERIES = ['3.3', '3.4', '3.5', '3.6', '3.7'] as const;
-export type Series = (typeof SERIES)[number];
+export type Series = (typeof RELEASES)[number]['series'];
+export const SERIES: readonly Series[] = RELEASES.map(({ series }) => series);
+const NEWEST = SERIES.at(-1)!;
 
 /** The releases that most suites compare with. 3.6 produces the same output as 3.7, and 3.3 has its own tests. */
-const COMPARED: readonly Series[] = ['3.4', '3.5', '3.7'];
+const USUALLY_COMPARED: readonly Series[] = ['3.4', '3.5', IMITATED_SERIES];
+
+const comparedSeries = ({ TEST_SERIES }: Environment): readonly Series[] =>
+  TEST_SERIES ? SERIES.filter((series) => TEST_SERIES.split(',').includes(series)) : USUALLY_COMPARED;
 
 /** Directories come from these variables: ETCD_BIN_35=/path/to/dir. */
-export const DIRECTORY_VARIABLES: Readonly<Record<Series, string>> = {
-  '3.3': 'ETCD_BIN_33',
-  '3.4': 'ETCD_BIN_34',
-  '3.5': 'ETCD_BIN_35',
-  '3.6': 'ETCD_BIN_36',
-  '3.7': 'ETCD_BIN_37',
-};
+export const DIRECTORY_VARIABLES = Object.fromEntries(
+  SERIES.map((series) => [series, `ETCD_BIN_${series.replace('.', '')}`]),
+) as Readonly<Record<Series, string>>;
 
 /** The releases that CI must have. 3.7 is not packaged by any distribution yet. */
 const REQUIRED: readonly Series[] = ['3.4', '3.5'];
 
 export interface EtcdRelease {
+  /** A release that is later than all known releases counts as the newest known release. */
   readonly series: Series;
   /** Full version as the server prints it, such as `3.5.30`. */
   readonly version: string;
@@ -37,7 +39,10 @@ export interface EtcdRelease {
 export type Environment = Readonly<Record<string, string | undefined>>;
 
 /** Every release found, oldest first. */
-export function findReleases(env: Environment = process.env, wanted: readonly Series[] = COMPARED): EtcdRelease[] {
+export function findReleases(
+  env: Environment = process.env,
+  wanted: readonly Series[] = comparedSeries(env),
+): EtcdRelease[] {
   const onPath = releaseOnPath(env);
   return wanted.flatMap((series) => {
     const named = namedRelease(series, env);
@@ -64,7 +69,9 @@ export const lastOrEach = <T>(servers: readonly T[], env: Environment = process.
  */
 export function describeReleases(env: Environment = process.env): string {
   const found = findReleases(env);
-  const missing = REQUIRED.filter((series) => !found.some((release) => release.series === series));
+  const missing = (env.TEST_SERIES ? comparedSeries(env) : REQUIRED).filter(
+    (series) => !found.some((release) => release.series === series),
+  );
   const help = missing.map((series) => `${series} (${DIRECTORY_VARIABLES[series]}=<directory>)`).join(', ');
   if (missing.length > 0 && env.ETCD_REQUIRED === '1')
     throw new Error(`ETCD_REQUIRED=1, but no etcd ${help} was found`);
@@ -94,7 +101,8 @@ function readRelease(directory: string): EtcdRelease | undefined {
   // Our own server reports a release of etcd too, but not a release of Go.
   if (!/^Go Version: go/m.test(output)) return undefined;
   const version = /^etcd Version: (\S+)/m.exec(output)?.[1];
-  const series = SERIES.find((known) => version?.startsWith(`${known}.`));
+  const isLater = version !== undefined && compareReleases(seriesOf(version), NEWEST) > 0;
+  const series = isLater ? NEWEST : SERIES.find((known) => version?.startsWith(`${known}.`));
   if (version === undefined || series === undefined || !isGoClient(etcdctl)) return undefined;
   return { series, version, etcd, etcdctl, etcdutl: lookup('etcdutl') };
 }

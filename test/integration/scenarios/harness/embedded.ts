@@ -2,11 +2,12 @@
 import { type ClusterOptions, startCluster } from '../../../../src/embed/index.ts';
 import { SERVER_VERSION } from '../../../../src/server/member/versions.ts';
 import type { Backend, ClusterSpec, CommonCluster } from './cluster.ts';
+import { IMITATED_SERIES } from '../../../../src/base/releases.ts';
 
 /** Our server follows the behaviour of the release named in `series`. */
 export const embeddedBackend: Backend = {
   name: 'the embedded cluster',
-  series: '3.7',
+  series: IMITATED_SERIES,
   version: SERVER_VERSION,
   start: startEmbedded,
 };

@@ -4,6 +4,7 @@ import { startCluster } from '../../../support/etcd-server.ts';
 import type { Gateway } from '../../../support/gateway.ts';
 import { until } from '../../../support/until.ts';
 import type { Backend, ClusterSpec, CommonCluster } from './cluster.ts';
+import { compareReleases } from '../../../../src/base/releases.ts';
 
 export function realBackend(release: EtcdRelease): Backend {
   const { series, version } = release;
@@ -42,7 +43,9 @@ async function hasLeader(gateway: Gateway): Promise<boolean> {
 function flagsOf({ series }: EtcdRelease, spec: ClusterSpec): string[] {
   const { snapshotCount, watchProgressMs } = spec;
   const watchProgress =
-    series === '3.7' ? 'watch-progress-notify-interval' : 'experimental-watch-progress-notify-interval';
+    compareReleases(series, '3.6') >= 0
+      ? 'watch-progress-notify-interval'
+      : 'experimental-watch-progress-notify-interval';
   return [
     ...(snapshotCount === undefined ? [] : [`--snapshot-count=${snapshotCount}`]),
     ...(watchProgressMs === undefined ? [] : [`--${watchProgress}=${watchProgressMs}ms`]),

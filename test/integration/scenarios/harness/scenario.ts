@@ -2,14 +2,12 @@
 import { afterAll, afterEach, beforeAll, describe } from 'vitest';
 import { type ClientConfig, openClient } from '../../../../src/client/index.ts';
 import { Channel } from '../../../../src/protocol/grpc/index.ts';
-import { findReleases, type Series } from '../../../support/binaries.ts';
+import { findReleases, SERIES, type Series } from '../../../support/binaries.ts';
 import { describeReleases } from '../../../support/describe-etcd.ts';
 import type { Backend, ClusterSpec, CommonCluster } from './cluster.ts';
 import { embeddedBackend } from './embedded.ts';
 import { Kit } from './kit.ts';
 import { realBackend } from './real.ts';
-
-const SERIES_IN_ORDER: readonly Series[] = ['3.4', '3.5', '3.7'];
 
 export interface ClientOptions {
   /** The indexes of the members that the client may use. Default: the first member. */
@@ -30,7 +28,7 @@ export class Scene {
 
   /** Whether the server is, or emulates, this release or a newer one. */
   since(series: Series): boolean {
-    return SERIES_IN_ORDER.indexOf(this.backend.series) >= SERIES_IN_ORDER.indexOf(series);
+    return SERIES.indexOf(this.backend.series) >= SERIES.indexOf(series);
   }
 
   async start(spec: ClusterSpec = {}): Promise<CommonCluster> {

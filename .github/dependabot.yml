@@ -1,0 +1,18 @@
+version: 2
+updates:
+  # Bun is an npm package in /tools. docs/internals/releasing.md says what an upgrade of Bun needs.
+  - package-ecosystem: npm
+    directories: [/, /tools, /tools/mutation, /tools/site]
+    schedule:
+      interval: weekly
+    groups:
+      bun:
+        patterns: ['@oven/bun-*']
+      packages:
+        patterns: ['*']
+        exclude-patterns: ['@oven/bun-*']
+        update-types: [minor, patch]
+  - package-ecosystem: github-actions
+    directory: /
+    schedule:
+      interval: weekly
