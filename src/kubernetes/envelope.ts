@@ -1,8 +1,9 @@
 import type { JsonObject } from '../base/parse-json.ts';
 import { TextError } from '../base/index.ts';
-import { kubernetesVersion } from './gen/schema.ts';
+import { knownReleases } from './gen/schema.ts';
 import { readMessage } from './message.ts';
 import { ProtobufReader, Wire } from './protobuf-reader.ts';
+import { releaseText } from './release.ts';
 import { kindType, type MessageType } from './schema.ts';
 
 /** An object that was stored as protobuf, converted to JSON. */
@@ -17,7 +18,7 @@ export interface StoredObject {
 
 /** A message type with only the metadata, which is the first field of every object. */
 const metadataOnly: MessageType = new Map([
-  [1, { name: 'metadata', shape: 'one', type: { message: 'meta/v1.ObjectMeta' }, omitsZero: false }],
+  [1, { name: 'metadata', shape: 'one', type: { message: 'meta/v1.ObjectMeta' }, omitsZero: false, ...knownReleases }],
 ]);
 
 /**
@@ -52,10 +53,10 @@ function readKind(reader: ProtobufReader): [apiVersion: string, kind: string] {
 }
 
 function readObject(apiVersion: string, kind: string, object: Buffer): StoredObject {
-  const known = `this etcdctl knows Kubernetes ${kubernetesVersion}`;
+  const known = `this etcdctl knows Kubernetes ${releaseText(knownReleases.first)} to ${releaseText(knownReleases.last)}`;
   const type = kindType(apiVersion, kind);
   if (type === undefined) {
-    const notice = `only the metadata is shown: ${known}, which has no ${apiVersion} ${kind}`;
+    const notice = `only the metadata is shown: ${known}, which have no ${apiVersion} ${kind}`;
     return { value: readMetadata(apiVersion, kind, object), unknownFields: [], notice, undecoded: object };
   }
   const unknown: string[] = [];

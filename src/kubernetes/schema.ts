@@ -6,7 +6,13 @@ const plainTypes = ['s', 'y', 'b', 'i', 'l', 'f', 'e'] as const;
 const ownForms = ['@time', '@microTime', '@duration', '@quantity', '@intOrString', '@json'] as const;
 export type PlainType = (typeof plainTypes)[number] | (typeof ownForms)[number];
 
-export interface Field {
+/** A range of Kubernetes releases, such as 16 to 24. A bound is infinite if the schema knows no such limit. */
+export interface Releases {
+  readonly first: number;
+  readonly last: number;
+}
+
+export interface Field extends Releases {
   readonly name: string;
   /** With `embedded`, the message's fields appear directly in the parent's JSON object. */
   readonly shape: 'one' | 'list' | 'map' | 'embedded';
@@ -27,22 +33,37 @@ const shapes: Readonly<Record<string, Field['shape']>> = { '*': 'list', '%': 'ma
  */
 const texts = new Map<string, string>();
 const types = new Map<string, MessageType>();
-const packages = new Map<string, { readonly name: string; readonly kinds: ReadonlySet<string> }>();
+const packages = new Map<string, { readonly name: string; readonly kinds: readonly string[] }>();
 
 for (const line of schemaText.trim().split('\n')) {
   const [first = '', ...rest] = line.split(' ', 3);
   if (first === '=') {
     const [apiVersion = '', name = ''] = rest;
-    packages.set(apiVersion, { name, kinds: new Set(line.split(' ').slice(3)) });
+    packages.set(apiVersion, { name, kinds: line.split(' ').slice(3) });
   } else {
     texts.set(first, line.slice(first.length + 1));
   }
 }
 
-/** The type of a kind such as `apps/v1` and `Deployment`; undefined if this release has no such kind. */
+const kindEntry = (apiVersion: string, kind: string): string | undefined =>
+  packages.get(apiVersion)?.kinds.find((entry) => entry === kind || entry.startsWith(`${kind}~`));
+
+/** Reads the `~first-last` at the end of a kind or a field. */
+function releasesIn(entry: string): Releases {
+  const [, first, last] = /~(\d*)-(\d*)$/.exec(entry) ?? [];
+  return { first: Number(first || Number.NEGATIVE_INFINITY), last: Number(last || Number.POSITIVE_INFINITY) };
+}
+
+/** The releases that serve a kind. Nothing is known against an API version that is not in the schema. */
+export function servingReleases(apiVersion: string, kind: string): Releases {
+  const entry = packages.has(apiVersion) ? kindEntry(apiVersion, kind) : '';
+  return entry === undefined ? { first: 0, last: -1 } : releasesIn(entry);
+}
+
+/** The type of a kind such as `apps/v1` and `Deployment`; undefined if no known release has such a kind. */
 export function kindType(apiVersion: string, kind: string): MessageType | undefined {
   const found = packages.get(apiVersion);
-  return found?.kinds.has(kind) ? messageType(`${found.name}.${kind}`) : undefined;
+  return found && kindEntry(apiVersion, kind) !== undefined ? messageType(`${found.name}.${kind}`) : undefined;
 }
 
 /** @param name the type's name with its package, such as `core/v1.PodSpec` */
@@ -58,13 +79,14 @@ export function messageType(name: string): MessageType {
 }
 
 function parseField(text: string, inPackage: string): [number, Field] {
-  const [, name = '', number, shape = '', type = '', zero] = /^(.*)=(\d+):([*%<]?)([^?]+)(\??)$/.exec(text) ?? [];
+  const [, name = '', number, shape = '', type = '', zero] = /^(.*)=(\d+):([*%<]?)([^?~]+)(\??)/.exec(text) ?? [];
   const plain = [...plainTypes, ...ownForms].find((known) => known === type);
   const field: Field = {
     name,
     shape: shapes[shape] ?? 'one',
     type: plain ?? { message: type.includes('.') ? type : inPackage + type },
     omitsZero: zero === '?',
+    ...releasesIn(text),
   };
   return [Number(number), field];
 }

@@ -117,6 +117,16 @@ describe('what cannot be read whole', () => {
     expect(await decode(envelope('v1', 'ConfigMap', nested))).toMatchObject({ unknownFields: ['metadata.99'] });
   });
 
+  it('the retired field clusterName is decoded, and is absent without a notice if it is empty', async () => {
+    const withCluster = (name: string) => decode(envelope('v1', 'ConfigMap', message(1, message(15, text(name)))));
+    expect(await withCluster('a')).toMatchObject({ value: { metadata: { clusterName: 'a' } }, notice: undefined });
+    expect(await withCluster('')).toEqual({
+      type: 'kubernetes',
+      value: { apiVersion: 'v1', kind: 'ConfigMap', metadata: {} },
+      unknownFields: [],
+    });
+  });
+
   it('an unknown Kubernetes kind decodes to its metadata, with the rest left as protobuf', async () => {
     const object = Buffer.concat([message(1, message(1, text('x'))), message(2, text('spec'))]);
     expect(await decode(envelope('example.com/v1', 'Gadget', object))).toMatchObject({
