@@ -11,9 +11,26 @@ export { groupKindOf, isTerminating, nameOf, objectsAt, textAt, textsAt } from '
 export { fieldManagerScript, isApplied, RESTORE_MANAGER } from './manifest/field-managers.ts';
 export { manifestOf } from './manifest/manifest.ts';
 export { namespaceOmissions, whyNotRestorable } from './manifest/omissions.ts';
+export { loadTarget, type Target } from './manifest/target.ts';
+export {
+  type KubernetesRelease,
+  parseRelease,
+  releaseHas,
+  releaseOfImage,
+  releaseOfKubeadmConfig,
+  releaseOfNodes,
+  releaseText,
+} from './release.ts';
 export { inCreationOrder } from './manifest/order.ts';
 export { builtInGroupOf, builtInResources } from './built-in-resources.ts';
 export { namesDefinition, namesResource } from './resource-names.ts';
 export { type EncryptionConfig, parseEncryptionConfig } from './encryption/config.ts';
 export { decryptValue, type Decryption, type EncryptedBy, encryptedBy } from './encryption/decrypt.ts';
-export { definitionsPath, parseRegistryKey, type RegistryKey, registryRoots, rootOf } from './registry-keys.ts';
+export {
+  DEFAULT_ROOT,
+  definitionsPath,
+  parseRegistryKey,
+  type RegistryKey,
+  registryRoots,
+  rootOf,
+} from './registry-keys.ts';

@@ -1,5 +1,6 @@
 import type { JsonObject } from '../../base/parse-json.ts';
 import { objectAt, objectsAt, remove, valueAt } from '../fields.ts';
+import type { Target } from './target.ts';
 
 export interface ManifestOptions {
   /** The CustomResourceDefinition of a custom resource. */
@@ -8,6 +9,8 @@ export interface ManifestOptions {
   readonly isCustom?: boolean;
   /** If true, applying the manifest of a PersistentVolume detaches the existing volume from its deleted claim. */
   readonly rebind?: boolean;
+  /** Without a target, the manifest is for a current cluster, and keeps even the fields that have been retired. */
+  readonly target?: Target;
 }
 
 /** A manifest that is being built. */

@@ -1,6 +1,7 @@
 import type { JsonObject, JsonValue } from '../../base/parse-json.ts';
 import { formatJson } from '../../base/index.ts';
 import { groupKindOf, isObject, objectAt, objectsAt, remove, textAt, textsAt } from '../fields.ts';
+import { releaseText } from '../release.ts';
 import { type Draft, type ManifestOptions, removeAnnotations } from './draft.ts';
 import { LAST_APPLIED } from './field-managers.ts';
 import { resets } from './resets.ts';
@@ -94,10 +95,18 @@ export function manifestOf(stored: JsonObject, options: ManifestOptions): Manife
   // would remove every field that is missing from the user's own file.
   removeAnnotations(draft, LAST_APPLIED);
   resetMetadata(draft);
+  removeForeignFields(draft);
   return {
     object,
     warnings: [...draft.warnings, ...applyWarnings(object, options.isCustom ?? options.definition !== undefined)],
   };
+}
+
+function removeForeignFields({ object, target, warnings }: Draft): void {
+  const paths = target?.removeForeignFields(object) ?? [];
+  if (paths.length === 0) return;
+  const which = target?.release === undefined ? "today's Kubernetes" : `Kubernetes ${releaseText(target.release)}`;
+  warnings.push(`the fields ${paths.join(', ')} are left out, because ${which} does not have them`);
 }
 
 function resetMetadata({ object, warnings }: Draft): void {

@@ -1,5 +1,6 @@
 import type { JsonObject } from '../../base/parse-json.ts';
 import { groupKindOf, nameOf, objectAt, objectsAt, textAt, valueAt } from '../fields.ts';
+import type { KubernetesRelease } from '../release.ts';
 import { isApplied } from './field-managers.ts';
 
 const isFinal = (condition: JsonObject): boolean =>
@@ -66,24 +67,27 @@ function isDefault(object: JsonObject): boolean {
 /**
  * Whether a finished Job is restored as suspended instead of being left out. If a Job that is managed by `kubectl
  * apply` were missing, the next apply would recreate it and run it again. A Job without the `suspend` field is from a
- * Kubernetes release that cannot suspend Jobs.
+ * Kubernetes release that cannot suspend Jobs. Only the target's release then tells how to keep the Job from running.
  */
-const isKeptSuspended = (object: JsonObject): boolean =>
+const isKeptSuspended = (object: JsonObject, target: KubernetesRelease | undefined): boolean =>
   isApplied(object) &&
-  'suspend' in objectAt(object, 'spec') &&
+  ('suspend' in objectAt(object, 'spec') || (target !== undefined && object['kind'] === 'Job')) &&
   !('ttlSecondsAfterFinished' in objectAt(object, 'spec'));
 
 /**
  * Takes the objects of a namespace. Returns a function that gives the reason why an object is left out when the
  * namespace is restored, or undefined if the object is included.
  */
-export function namespaceOmissions(objects: readonly JsonObject[]): (object: JsonObject) => string | undefined {
+export function namespaceOmissions(
+  objects: readonly JsonObject[],
+  target?: KubernetesRelease,
+): (object: JsonObject) => string | undefined {
   const services = objects.filter((object) => groupKindOf(object) === 'Service');
   const withSelector = new Set(services.filter((service) => 'selector' in objectAt(service, 'spec')).map(nameOf));
   return (object) => {
     const kind = groupKindOf(object);
     if (kind === 'Event' || kind === 'Event.events.k8s.io') return 'about the old objects';
-    if (isFinished(object) && !isKeptSuspended(object)) {
+    if (isFinished(object) && !isKeptSuspended(object, target)) {
       return isApplied(object) ? "finished; its owner's next apply runs it again" : 'finished, and would run again';
     }
     const isDerived = kind === 'Endpoints' && withSelector.has(nameOf(object));

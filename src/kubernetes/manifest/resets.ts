@@ -1,6 +1,7 @@
 import { type JsonObject, type JsonValue, parseJson } from '../../base/parse-json.ts';
 import { formatJson } from '../../base/index.ts';
 import { objectAt, objectsAt, remove, textAt } from '../fields.ts';
+import { releaseHas } from '../release.ts';
 import { type Draft, isSetByClient, removeAnnotations } from './draft.ts';
 import { lastAppliedOf } from './field-managers.ts';
 import { isFinished } from './omissions.ts';
@@ -25,8 +26,10 @@ export const resets: ReadonlyMap<string, (draft: Draft) => void> = new Map([
   ['DaemonSet.apps', (draft) => removeAnnotations(draft, 'deprecated.daemonset.template.generation')],
 ]);
 
-function resetJob({ stored, object, spec, warnings }: Draft): void {
-  if (isFinished(stored)) {
+function resetJob(draft: Draft): void {
+  const { stored, object, spec, warnings, target } = draft;
+  if (!releaseHas(target?.release, 'suspendedJobs')) stopJobWithoutSuspending(draft);
+  else if (isFinished(stored)) {
     spec['suspend'] = true;
     warnings.push('the Job had finished, so it is suspended; set spec.suspend to false to run it again');
   }
@@ -35,6 +38,16 @@ function resetJob({ stored, object, spec, warnings }: Draft): void {
   for (const labelled of [object, spec['template']]) {
     remove(objectAt(labelled, 'metadata', 'labels'), 'controller-uid', 'batch.kubernetes.io/controller-uid');
   }
+}
+
+/** No release starts a Pod for a Job whose parallelism is 0. */
+function stopJobWithoutSuspending({ stored, spec, warnings }: Draft): void {
+  const { suspend } = remove(spec, 'suspend');
+  const parallelism = Number(spec['parallelism'] ?? 1);
+  if (parallelism === 0 || (suspend !== true && !isFinished(stored))) return;
+  spec['parallelism'] = 0;
+  const state = isFinished(stored) ? 'had finished' : 'was suspended';
+  warnings.push(`the Job ${state}, so it starts no Pods; set spec.parallelism to ${parallelism} to run it again`);
 }
 
 function resetPod(draft: Draft): void {

@@ -3,8 +3,11 @@
  * use.
  */
 import type { JsonObject } from '../../base/parse-json.ts';
-import { objectAt, objectsAt, remove, textAt, valueAt } from '../fields.ts';
+import { objectAt, objectsAt, textAt, valueAt } from '../fields.ts';
+import { type KubernetesRelease, releaseHas, releaseText } from '../release.ts';
 import type { Draft } from './draft.ts';
+import { convertDefinition, convertIngress, isStableDefinition, whyNotStable } from './stable-forms.ts';
+import type { Target } from './target.ts';
 
 /**
  * Beta API versions, or single kinds in them, that have the same fields as v1. Since Kubernetes 1.21, every release
@@ -40,9 +43,22 @@ const graduated: ReadonlySet<string> = new Set([
   'storagemigration.k8s.io/v1beta1',
 ]);
 
+/** Beta kinds that stay as they are stored while the target serves them. Their v1 has another form or meaning. */
+const changed: ReadonlyMap<string, string> = new Map([
+  ['extensions/v1beta1 Ingress', 'networking.k8s.io/v1'],
+  ['networking.k8s.io/v1beta1 Ingress', 'networking.k8s.io/v1'],
+  ['policy/v1beta1 PodDisruptionBudget', 'policy/v1'],
+]);
+
+const isIn = (set: ReadonlySet<string>, apiVersion: string, kind: string): boolean =>
+  set.has(apiVersion) || set.has(`${apiVersion} ${kind}`);
+
+/** Returns an API version of the same group. */
+const withVersion = (apiVersion: string, version: string): string => apiVersion.replace(/[^/]*$/, version);
+
 /** Converts the draft to a served version. Returns the reason if that is impossible. */
 export function convertToServedVersion(draft: Draft): string | undefined {
-  const { stored, object, definition } = draft;
+  const { stored, object, definition, target } = draft;
   const apiVersion = textAt(stored, 'apiVersion');
   const [group = '', version = ''] = apiVersion.split('/');
   if (definition !== undefined) return convertCustomResource(draft, group, version);
@@ -50,20 +66,53 @@ export function convertToServedVersion(draft: Draft): string | undefined {
     object['status'] = objectAt(stored, 'status');
     draft.warnings.push('its definition cannot be read; if status is a subresource, Kubernetes drops the status');
   }
-  const isIn = (set: ReadonlySet<string>): boolean =>
-    set.has(apiVersion) || set.has(`${apiVersion} ${textAt(stored, 'kind')}`);
-  const stable = `${group}/v1`;
-  // The managed fields record the API versions that clients used, which shows whether the cluster serves v1.
-  const used = objectsAt(stored, 'metadata', 'managedFields').map((entry) => entry['apiVersion']);
-  if (apiVersion === 'apiextensions.k8s.io/v1beta1') {
-    object['apiVersion'] = stable;
-    return convertDefinition(draft.spec);
-  }
-  if (isIn(superseded) || (isIn(graduated) && (used.length === 0 || used.includes(stable)))) {
-    object['apiVersion'] = stable;
-  } else if (/alpha|beta/.test(version)) {
+  if (apiVersion === 'apiextensions.k8s.io/v1beta1') return convertBetaDefinition(draft);
+  if (target?.release !== undefined && draft.isCustom !== true) return convertForRelease(draft, target, target.release);
+  if (isUsuallyStable(stored)) object['apiVersion'] = withVersion(apiVersion, 'v1');
+  else if (/alpha|beta/.test(version)) {
     draft.warnings.push(`it is stored as ${apiVersion}; if that version is not served, use kubectl convert or --raw`);
   }
+  return undefined;
+}
+
+/** Whether an object is converted to v1 if nothing is known about the target. */
+function isUsuallyStable(stored: JsonObject): boolean {
+  const [apiVersion, kind] = [textAt(stored, 'apiVersion'), textAt(stored, 'kind')];
+  // The managed fields record the API versions that clients used, which shows whether the cluster serves v1.
+  const used = objectsAt(stored, 'metadata', 'managedFields').map((entry) => entry['apiVersion']);
+  const mayServeStable = used.length === 0 || used.includes(withVersion(apiVersion, 'v1'));
+  return isIn(superseded, apiVersion, kind) || (isIn(graduated, apiVersion, kind) && mayServeStable);
+}
+
+/** Keeps the usual version if the target accepts it, so that a manifest differs only where it has to. */
+function convertForRelease(draft: Draft, target: Target, release: KubernetesRelease): string | undefined {
+  const { stored, object } = draft;
+  const [apiVersion, kind] = [textAt(stored, 'apiVersion'), textAt(stored, 'kind')];
+  const [stable, beta] = [withVersion(apiVersion, 'v1'), withVersion(apiVersion, 'v1beta1')];
+  const equalsStable = (each: string): boolean => isIn(superseded, each, kind) || isIn(graduated, each, kind);
+  const obstacle = apiVersion === stable ? undefined : whyNotStable(stored);
+  const newer = obstacle === undefined && (equalsStable(apiVersion) ? stable : changed.get(`${apiVersion} ${kind}`));
+  const older = apiVersion === stable && equalsStable(beta) && beta;
+  const served = [isUsuallyStable(stored) && newer, apiVersion, newer, older].find(
+    (each) => each && target.serves(each, kind),
+  );
+  if (!served) {
+    const because = obstacle === undefined ? '' : `, and ${obstacle}`;
+    return `Kubernetes ${releaseText(release)} does not serve ${apiVersion} ${kind}${because}; to view the object, use --decode`;
+  }
+  object['apiVersion'] = served;
+  if (kind === 'Ingress' && served !== apiVersion) convertIngress(draft.spec);
+  if (served.includes('alpha') || (served.includes('beta') && releaseHas(release, 'optionalBetas')))
+    draft.warnings.push(`a cluster serves ${served} only if that version is enabled`);
+  return undefined;
+}
+
+function convertBetaDefinition({ stored, object, spec, target }: Draft): string | undefined {
+  if (!releaseHas(target?.release, 'onlyStableDefinitions') && !isStableDefinition(stored)) return undefined;
+  const obstacle = whyNotStable(stored);
+  if (obstacle !== undefined) return `${obstacle}; use --raw`;
+  object['apiVersion'] = 'apiextensions.k8s.io/v1';
+  convertDefinition(spec);
   return undefined;
 }
 
@@ -87,29 +136,3 @@ function convertCustomResource(draft: Draft, group: string, version: string): st
 }
 
 const hasStatus = (object: JsonObject): boolean => Object.keys(objectAt(object, 'status')).length > 0;
-
-/**
- * Converts a CRD from v1beta1, which has shared settings at the top level, to v1, which repeats them in each version.
- */
-function convertDefinition(spec: JsonObject): string | undefined {
-  const { validation, preserveUnknownFields } = remove(spec, 'version', 'validation', 'preserveUnknownFields');
-  if (preserveUnknownFields === true) {
-    return 'preserveUnknownFields of v1beta1 is invalid in v1, and without it custom resources lose fields; use --raw';
-  }
-  const shared = remove(spec, 'subresources', 'additionalPrinterColumns', 'selectableFields');
-  if (validation !== undefined) shared['schema'] = validation;
-  for (const version of objectsAt(spec, 'versions')) {
-    Object.assign(version, shared);
-    for (const column of objectsAt(version, 'additionalPrinterColumns')) rename(column, 'JSONPath', 'jsonPath');
-  }
-  const conversion = objectAt(spec, 'conversion');
-  const webhook = remove(conversion, 'webhookClientConfig', 'conversionReviewVersions');
-  rename(webhook, 'webhookClientConfig', 'clientConfig');
-  if (conversion['strategy'] === 'Webhook') conversion['webhook'] = webhook;
-  return undefined;
-}
-
-function rename(object: JsonObject, from: string, to: string): void {
-  const value = remove(object, from)[from];
-  if (value !== undefined) object[to] = value;
-}

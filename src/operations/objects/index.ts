@@ -1,5 +1,6 @@
 /** objects/: selects Kubernetes objects in a cluster or snapshot, and makes manifests that restore them. Only reads. */
 export { clusterUid } from './cluster-uid.ts';
+export { firstKeysOf, storedRelease } from './release.ts';
 export { buildManifests, type Manifests } from './manifests.ts';
 export { type DeletedObjects, findDeletedNamespace, findDeletedObjects, orUnreadable } from './deleted.ts';
 export { type ClaimedVolume, claimedVolumeOf } from './volumes.ts';

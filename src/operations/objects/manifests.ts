@@ -1,5 +1,6 @@
+import { isDeepStrictEqual } from 'node:util';
 import type { JsonObject } from '../../base/parse-json.ts';
-import { printable, utf8Encode } from '../../base/index.ts';
+import { groupBy, printable, utf8Encode } from '../../base/index.ts';
 import { ClientError } from '../../client/index.ts';
 import { StatusCode } from '../../protocol/grpc/index.ts';
 import {
@@ -8,10 +9,13 @@ import {
   type EncryptionConfig,
   groupKindOf,
   inCreationOrder,
+  type KubernetesRelease,
+  loadTarget,
   manifestOf,
   nameOf,
   namespaceOmissions,
   parseRegistryKey,
+  releaseText,
   rootOf,
   textAt,
   whyNotRestorable,
@@ -29,6 +33,14 @@ interface Dependencies {
   readonly encryption: EncryptionConfig | undefined;
 }
 
+interface Options {
+  readonly isWholeNamespace: boolean;
+  /** The release that the manifests are for. By default, they are for a current cluster. */
+  readonly targetRelease?: KubernetesRelease | undefined;
+  /** The release of the cluster that stored the objects. Without a target, the manifests are checked against it. */
+  readonly ownRelease?: KubernetesRelease | undefined;
+}
+
 interface Omission {
   readonly kind: string;
   readonly name: string;
@@ -39,7 +51,10 @@ export interface Manifests {
   /** In the order in which they can be created. */
   readonly objects: readonly { readonly manifest: JsonObject; readonly stored: JsonObject }[];
   readonly omitted: readonly Omission[];
+  /** Each warning stands once, after the keys that it concerns. */
   readonly warnings: readonly string[];
+  /** Whether the objects' own release needs other manifests. A warning then says so. */
+  readonly needsTarget: boolean;
   /** Whether applying the objects resets the binding of existing volumes. */
   readonly rebindsVolumes: boolean;
 }
@@ -52,11 +67,11 @@ export interface Manifests {
 export async function buildManifests(
   { store, current, encryption }: Dependencies,
   kvs: readonly KeyValue[],
-  { isWholeNamespace }: { readonly isWholeNamespace: boolean },
+  { isWholeNamespace, targetRelease, ownRelease }: Options,
 ): Promise<Manifests> {
   const stored = await decodeEntries(kvs, encryption);
   if (isWholeNamespace) refuseTerminating(stored);
-  const { kept, omitted } = partition(stored, isWholeNamespace);
+  const { kept, omitted } = partition(stored, isWholeNamespace, targetRelease);
   const volumes = isWholeNamespace ? await volumesOf(store, kept, encryption) : [];
   const { bound, taken } = await currentBindings(current, [...kept, ...volumes], encryption);
   for (const [key, claim] of taken) {
@@ -69,13 +84,23 @@ export async function buildManifests(
   const rebound = new Set(volumes.filter(({ key }) => !taken.has(key) && !bound.has(key)));
   const definitions = await readDefinitions(store, entries, encryption);
   const keys = new Set(entries.map(({ key }) => key));
-  const warnings: string[] = [];
+  const target = await loadTarget(targetRelease);
+  const own = targetRelease === undefined && ownRelease !== undefined ? await loadTarget(ownRelease) : undefined;
+  const flag = ownRelease === undefined ? '' : `--kubernetes-version=${releaseText(ownRelease)}`;
+  const warnings: Warning[] = [];
+  const misfits: string[] = [];
   const pairs = entries.map((entry) => {
     const definition = definitions.get(definitionKeyOf(entry));
-    const manifest = manifestOf(entry.object, { definition, isCustom: isCustom(entry), rebind: rebound.has(entry) });
-    if (manifest.object === undefined) throw refusal(entry.key, manifest.problem);
-    for (const warning of [entry.notice, ...manifest.warnings, dependencyWarning(entry, keys)]) {
-      if (warning !== undefined) warnings.push(`${printable(entry.key)}: ${warning}`);
+    const options = { definition, isCustom: isCustom(entry), rebind: rebound.has(entry) };
+    const manifest = manifestOf(entry.object, { ...options, target });
+    const fitting = own && manifestOf(entry.object, { ...options, target: own }).object;
+    if (manifest.object === undefined) {
+      const hints = fitting ? [`hint: to restore it on the release that stored it, add ${flag}`] : [];
+      throw refusal(entry.key, manifest.problem, ...hints);
+    }
+    if (fitting && !isDeepStrictEqual(fitting, manifest.object)) misfits.push(entry.key);
+    for (const text of [entry.notice, ...manifest.warnings, dependencyWarning(entry, keys)]) {
+      if (text !== undefined) warnings.push({ key: entry.key, text });
     }
     return [manifest.object, entry.object] as const;
   });
@@ -84,8 +109,25 @@ export async function buildManifests(
     manifest,
     stored: storedOf.get(manifest) ?? {},
   }));
-  return { objects, omitted, warnings, rebindsVolumes: rebound.size > 0 };
+  const misfit = `the release that stored this would reject or change the manifest; to restore it there, add ${flag}`;
+  return {
+    objects,
+    omitted,
+    warnings: warningLines([...misfits.map((key) => ({ key, text: misfit })), ...warnings]),
+    needsTarget: misfits.length > 0,
+    rebindsVolumes: rebound.size > 0,
+  };
 }
+
+interface Warning {
+  readonly key: string;
+  readonly text: string;
+}
+
+const warningLines = (warnings: readonly Warning[]): string[] =>
+  [...groupBy(warnings, ({ text }) => text)].map(
+    ([text, equal]) => `${equal.map(({ key }) => printable(key)).join(', ')}: ${text}`,
+  );
 
 function refuseTerminating(entries: readonly Entry[]): void {
   const namespace = entries.find(({ object }) => groupKindOf(object) === 'Namespace');
@@ -97,8 +139,17 @@ function refuseTerminating(entries: readonly Entry[]): void {
   );
 }
 
-function partition(entries: readonly Entry[], isWholeNamespace: boolean): { kept: Entry[]; omitted: Omission[] } {
-  const whyOmitted = isWholeNamespace ? namespaceOmissions(entries.map(({ object }) => object)) : undefined;
+function partition(
+  entries: readonly Entry[],
+  isWholeNamespace: boolean,
+  target: KubernetesRelease | undefined,
+): { kept: Entry[]; omitted: Omission[] } {
+  const whyOmitted = isWholeNamespace
+    ? namespaceOmissions(
+        entries.map(({ object }) => object),
+        target,
+      )
+    : undefined;
   const kept: Entry[] = [];
   const omitted: Omission[] = [];
   for (const entry of entries) {

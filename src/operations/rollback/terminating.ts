@@ -15,6 +15,7 @@ import {
   isTerminating,
   parseRegistryKey,
   rootOf,
+  type KubernetesRelease,
 } from '../../kubernetes/index.ts';
 import { isDenied } from '../cluster/index.ts';
 import type { Store } from '../history/index.ts';
@@ -25,6 +26,7 @@ import {
   type DeletedObjects,
   findDeletedNamespace,
   orUnreadable,
+  storedRelease,
 } from '../objects/index.ts';
 import type { Change, Version } from './changes.ts';
 import { decodeObject, type StoredObject } from './registry.ts';
@@ -62,6 +64,8 @@ export interface Deletions {
   readonly more: number;
   /** The UID of the namespace kube-system; empty if it is not known. */
   readonly clusterUid: string;
+  /** Undefined if the cluster's release of Kubernetes is not known. */
+  readonly release: KubernetesRelease | undefined;
 }
 
 export class TerminatingError extends OperationError<'terminating'> {
@@ -129,6 +133,10 @@ export async function checkTerminating(
     objects: await Promise.all(suspects.slice(0, MAX_DESCRIBED).map((suspect) => describe(sources, suspect))),
     more: Math.max(0, suspects.length - MAX_DESCRIBED),
     clusterUid: await clusterUid({ get }, encryption),
+    release: await storedRelease(
+      async (range, limit) => (await store.range({ ...range, limit: BigInt(limit) })).kvs,
+      encryption,
+    ),
   };
   const lasting = [...writes.created].reduce(
     (sum, [namespace = '', count]) => sum + (isDoomed.has(namespace) ? 0 : count),

@@ -12,7 +12,7 @@ export const FLAGS_WITHOUT_ROW: Readonly<Record<string, readonly string[]>> = {
     ...of('du, snapshot du', 'by delimiter all depth'),
     ...of('ls, snapshot ls', 'by delimiter tree depth'),
     ...of('top', 'by group-by depth delimiter'),
-    ...of('get, snapshot get', 'manifest field-managers raw'),
+    ...of('get, snapshot get', 'manifest field-managers kubernetes-version raw'),
     ...of('history, snapshot history', 'diff keys-only managers'),
     ...of('export, get, history, watch, snapshot diff, snapshot get, snapshot history', 'decode encryption-config'),
     ...of('doctor, put, rollback, top', 'encryption-config'),

@@ -38,6 +38,9 @@ export const objectFlags = {
   ...valueFlags,
   manifest: bool(false, 'print Kubernetes objects for kubectl create, or kubectl apply --server-side'),
   fieldManagers: bool(false, 'print a shell script that restores the field managers, to run after --manifest'),
+  kubernetesVersion: string('', 'the release of Kubernetes that gets the output of --manifest, such as 1.16', {
+    empty: 'refused',
+  }),
   ...selectionFlagsForKey,
   raw: bool(false, 'print the bytes of one value and nothing else'),
 } as const;
@@ -49,6 +52,8 @@ export interface ValueOptions {
   readonly form: ValueForm;
   /** With the form `manifest`: print the script that restores field managers instead of the manifests. */
   readonly isFieldManagers?: boolean;
+  /** With the form `manifest`: the target's release as typed, or empty. */
+  readonly kubernetesVersion?: string;
   /** A path; empty if there is none. */
   readonly encryptionConfig: string;
 }
@@ -67,8 +72,9 @@ type ObjectFlags = FlagValues<typeof objectFlags> & { readonly keysOnly: boolean
 
 /** @throws {CliError} exit code 128 if the flags ask for two output forms */
 export function objectOptions(flags: ObjectFlags, given: ReadonlySet<string>): ValueOptions {
-  const { fieldManagers, raw, decode, keysOnly, countOnly, encryptionConfig } = flags;
+  const { fieldManagers, raw, decode, keysOnly, countOnly, encryptionConfig, kubernetesVersion } = flags;
   const manifest = flags.manifest || fieldManagers;
+  if (kubernetesVersion !== '' && !manifest) throw badArgs('--kubernetes-version needs --manifest or --field-managers');
   if ((keysOnly || countOnly) && (manifest || raw)) {
     const flag = keysOnly ? '--keys-only' : '--count-only';
     throw badArgs(`${flag} cannot be combined with --manifest or --raw, which print values`);
@@ -78,7 +84,8 @@ export function objectOptions(flags: ObjectFlags, given: ReadonlySet<string>): V
     throw badArgs('only one of --decode, --manifest and --raw can be given');
   if (raw && encryptionConfig !== '')
     throw badArgs('--raw prints a value as it is stored, so it cannot be combined with --encryption-config');
-  if (manifest || raw) return { form: manifest ? 'manifest' : 'raw', isFieldManagers: fieldManagers, encryptionConfig };
+  if (manifest) return { form: 'manifest', isFieldManagers: fieldManagers, kubernetesVersion, encryptionConfig };
+  if (raw) return { form: 'raw', isFieldManagers: false, encryptionConfig };
   return valueOptions(flags, given);
 }
 
@@ -90,9 +97,9 @@ export interface TypedRead {
 
 /** Returns the given flags that select keys, so that a suggested command can read the same keys. */
 export function readingFlags(flags: Readonly<Record<string, unknown>>, given: ReadonlySet<string>): PrintedFlags {
-  const names = ['prefix', 'fromKey', 'namespace', 'kind', 'rev', 'limit', 'encryptionConfig', ...orderFlags];
+  const names = ['prefix', 'fromKey', 'namespace', 'kind', 'rev', 'limit', 'encryptionConfig', 'kubernetesVersion'];
   return Object.fromEntries(
-    names
+    [...names, ...orderFlags]
       .filter((name) => given.has(name))
       .map((name) => [name, typeof flags[name] === 'boolean' ? flags[name] : String(flags[name])]),
   );

@@ -1,13 +1,23 @@
 import { etcdctl, kubectl, printable, type PrintedFlags } from '../../../base/index.ts';
 import { OperationError } from '../../../base/operation-error.ts';
-import { type EncryptionConfig, fieldManagerScript, isApplied, rootOf } from '../../../kubernetes/index.ts';
+import {
+  type EncryptionConfig,
+  fieldManagerScript,
+  isApplied,
+  type KubernetesRelease,
+  parseRelease,
+  releaseHas,
+  rootOf,
+} from '../../../kubernetes/index.ts';
 import { keyOf } from '../../../operations/source/index.ts';
 import {
   buildManifests,
   claimedVolumeOf,
   clusterUid,
+  firstKeysOf,
   type Manifests,
   type Selection,
+  storedRelease,
 } from '../../../operations/objects/index.ts';
 import type { KeyValue } from '../../../protocol/wire/index.ts';
 import type { Context } from '../../program/context.ts';
@@ -16,7 +26,14 @@ import { ExitCode } from '../../errors/exit-codes.ts';
 import type { ObjectOptions, ObjectSource } from './object-source.ts';
 import type { PrintRange } from './print.ts';
 import { deletedBeforeWarning, namespaceInHistory, objectsInHistory } from './deleted-objects.ts';
-import { clusterCheck, createCommand, rebindCommand, restoreCommands } from './restore-commands.ts';
+import {
+  clusterCheck,
+  createCommand,
+  needsOwnManifests,
+  rebindCommand,
+  restoreCommands,
+  targetFlags,
+} from './restore-commands.ts';
 import { isPersonAtShell } from '../../io/audience.ts';
 
 const MAX_LISTED_NAMES = 10;
@@ -24,48 +41,71 @@ const MAX_LISTED_NAMES = 10;
 /** Prints the manifests of a response, or the script of --field-managers. */
 export function manifestPrinter(
   context: Context,
-  source: ObjectSource,
+  read: ObjectSource,
   { selection, values }: ObjectOptions,
   encryption: EncryptionConfig | undefined,
 ): PrintRange {
   const isSimple = context.settings.format === 'simple';
   if (values.isFieldManagers && !isSimple) throw badArgs('--field-managers is only for `--write-out=simple`');
+  const targetRelease = targetReleaseOf(values.kubernetesVersion);
   return async ({ kvs }) => {
     const namespace = wholeNamespace(selection, kvs);
-    const place = namespace === undefined ? undefined : { root: kvs[0] && rootOf(keyOf(kvs[0])), name: namespace };
+    const root = kvs[0] && rootOf(keyOf(kvs[0]));
+    const place = namespace === undefined ? undefined : { root, name: namespace };
+    // Reading a cluster's history may take a snapshot, which a mistyped key does not justify.
+    if (kvs.length === 0 && !read.isSnapshot && selection?.namespace === undefined) throw notFound(undefined, read, []);
+    const release = targetRelease ?? (await storedRelease(firstKeysOf(read.current ?? read.store), encryption, root));
+    const forRelease = { ...read, command: (form: PrintedFlags) => read.command({ ...targetFlags(release), ...form }) };
+    const source = needsOwnManifests(release) ? forRelease : read;
     if (kvs.length === 0) {
-      // Reading a cluster's history may take a snapshot, which a mistyped key does not justify.
-      const isSearched = source.isSnapshot || selection?.namespace !== undefined;
       const hints = place
         ? await namespaceInHistory(source, place, encryption)
-        : isSearched
-          ? await objectsInHistory(source, selection, encryption)
-          : [];
+        : await objectsInHistory(source, selection, encryption);
       throw notFound(selection?.namespace, source, hints);
     }
     const manifests = await buildManifests({ ...source, encryption }, kvs, {
       isWholeNamespace: namespace !== undefined,
+      targetRelease,
+      ownRelease: releaseHas(release, 'serverSideApply') ? release : undefined,
     }).catch(async (error: unknown) => {
       if (place === undefined || !(error instanceof OperationError)) throw error;
       const details = [...error.details, ...(await namespaceInHistory(source, place, encryption))];
       throw new OperationError(error.reason, error.message, { details, cause: error });
     });
-    if (values.isFieldManagers) return context.io.stdout.write(fieldManagerScript(manifests.objects));
+    const fitting = manifests.needsTarget ? forRelease : source;
+    const command = (form: PrintedFlags): string =>
+      fitting.command({ ...form, ...(!isSimple && { writeOut: 'simple' }) });
+    if (values.isFieldManagers) {
+      if (targetRelease === undefined && (manifests.needsTarget || needsOwnManifests(release))) {
+        const again = command({ fieldManagers: true });
+        printNotes(context, [
+          `Warning: this script is for a current cluster. For the release that stored the objects: ${again}`,
+        ]);
+      }
+      return context.io.stdout.write(fieldManagerScript(manifests.objects, targetRelease));
+    }
     const notes = [
       ...manifests.warnings.map((warning) => `Warning: ${warning}`),
       ...omissionLines(manifests),
       ...(place ? await deletedBeforeWarning(source, place, encryption) : []),
     ];
-    const command = (form: PrintedFlags): string =>
-      source.command({ ...form, ...(!isSimple && { writeOut: 'simple' }) });
     const steps =
-      namespace === undefined ? objectSteps(manifests, command) : namespaceSteps(manifests, namespace, command, source);
+      namespace === undefined
+        ? objectSteps(manifests, command, release)
+        : namespaceSteps(manifests, namespace, command, source, release);
     // Advise the user to check that kubectl points to the cluster that was read. Skip this advice for a snapshot, whose
     // objects are often restored into another cluster on purpose.
     if (steps.length > 0 && !source.isSnapshot) steps.push(...clusterCheck(await clusterUid(source.store, encryption)));
     printNotes(context, [...notes, ...steps]);
     context.print.decodedManifests(manifests.objects.map(({ manifest }) => manifest));
   };
+}
+
+function targetReleaseOf(flag = ''): KubernetesRelease | undefined {
+  const release = parseRelease(flag);
+  if (flag !== '' && (release === undefined || !releaseHas(release, 'serverSideApply')))
+    throw badArgs('--kubernetes-version must be a release of Kubernetes from 1.16 on, such as 1.16 or v1.34.3');
+  return release;
 }
 
 /** Behind `kubectl exec -it`, the notes would arrive inside the manifests, and kubectl might apply only some objects. */
@@ -85,8 +125,12 @@ const TWO_STEPS =
 const indented = (commands: readonly string[]): string[] => commands.map((line) => `  ${line}`);
 const hasApplied = ({ objects }: Manifests): boolean => objects.some(({ stored }) => isApplied(stored));
 
-function objectSteps(manifests: Manifests, command: ObjectSource['command']): string[] {
-  const lines = hasApplied(manifests) ? [TWO_STEPS, ...indented(restoreCommands(command))] : [];
+function objectSteps(
+  manifests: Manifests,
+  command: ObjectSource['command'],
+  release: KubernetesRelease | undefined,
+): string[] {
+  const lines = hasApplied(manifests) ? [TWO_STEPS, ...indented(restoreCommands(command, release))] : [];
   const volumes = manifests.objects.flatMap(({ stored }) => claimedVolumeOf(stored) ?? []);
   if (volumes.length === 0) return lines;
   return [
@@ -101,13 +145,15 @@ function namespaceSteps(
   name: string,
   command: ObjectSource['command'],
   { current }: ObjectSource,
+  release: KubernetesRelease | undefined,
 ): string[] {
-  if (!manifests.rebindsVolumes && !hasApplied(manifests)) return [];
+  // The commands in the manual and in the help do not work on an old release.
+  if (!manifests.rebindsVolumes && !hasApplied(manifests) && !needsOwnManifests(release)) return [];
   const isLacking = !manifests.objects.some(({ manifest }) => manifest['kind'] === 'Namespace');
   const lines = [
     TWO_STEPS,
-    ...indented(restoreCommands(command, { name, isLacking })),
-    `The first step stops if the namespace exists. To add only the objects that an existing namespace lacks, pipe the manifests into this instead: ${createCommand()}`,
+    ...indented(restoreCommands(command, release, { name, isLacking })),
+    `The first step stops if the namespace exists. To add only the objects that an existing namespace lacks, pipe the manifests into this instead: ${createCommand(release)}`,
   ];
   if (!manifests.rebindsVolumes) return lines;
   const annotate = kubectl`annotate pvc --all -n ${name} pv.kubernetes.io/bind-completed-`;

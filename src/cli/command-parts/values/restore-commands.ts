@@ -8,11 +8,24 @@ import {
   pipeline,
   printable,
   type PrintedFlags,
+  shellQuote,
 } from '../../../base/index.ts';
-import { RESTORE_MANAGER } from '../../../kubernetes/index.ts';
+import { type KubernetesRelease, releaseHas, releaseText, RESTORE_MANAGER } from '../../../kubernetes/index.ts';
 import type { ClaimedVolume } from '../../../operations/objects/index.ts';
 
-export const createCommand = (): string => kubectl`create --field-manager=${RESTORE_MANAGER} -f -`;
+/** The release of the cluster that the commands are for. Undefined if it is unknown. */
+type Release = KubernetesRelease | undefined;
+
+export const createCommand = (release: Release): string =>
+  kubectl`create ${{ fieldManager: releaseHas(release, 'kubectlFlags') ? RESTORE_MANAGER : undefined }} -f -`;
+
+/** Whether a release rejects the usual manifests of common objects, such as a finished Job. */
+export const needsOwnManifests = (release: Release): boolean =>
+  releaseHas(release, 'serverSideApply') && !releaseHas(release, 'suspendedJobs');
+
+/** The flags of a command that prints manifests for a release. */
+export const targetFlags = (release: Release): PrintedFlags =>
+  release === undefined ? {} : { kubernetesVersion: releaseText(release) };
 
 interface WholeNamespace {
   readonly name: string;
@@ -26,10 +39,14 @@ interface WholeNamespace {
  * @param read takes the flags that choose an output form, and returns the command line that reads the objects
  * @param namespace the namespace, if all of its objects are restored
  */
-export function restoreCommands(read: (form: PrintedFlags) => string, namespace?: WholeNamespace): [string, string] {
+export function restoreCommands(
+  read: (form: PrintedFlags) => string,
+  release: Release,
+  namespace?: WholeNamespace,
+): [string, string] {
   // A whole namespace needs `kubectl apply`, because only apply can rebind a volume that still exists. For other
   // selections `kubectl create` is safer, because it never changes an existing object.
-  const write = namespace === undefined ? createCommand() : guardedApply(namespace);
+  const write = namespace === undefined ? createCommand(release) : guardedApply(namespace, release);
   return [pipeline(read({ manifest: true }), write), pipeline(read({ fieldManagers: true }), kubectlScriptRunner())];
 }
 
@@ -38,11 +55,20 @@ export function restoreCommands(read: (form: PrintedFlags) => string, namespace?
  * guard is inside the pipeline, so that the step is one line that cannot be pasted without it. The guard changes
  * nothing, because it also runs if the manifests could not be read.
  */
-function guardedApply({ name, isPartlyBack, isLacking }: WholeNamespace): string {
+function guardedApply({ name, isPartlyBack, isLacking }: WholeNamespace, release: Release): string {
   const guard = isPartlyBack
     ? `! ${pipeline(kubectl`get pvc --namespace=${name} --output=name`, 'grep .')}`
-    : kubectl`create namespace ${name} ${{ dryRun: isLacking ? undefined : 'server' }}`;
+    : isLacking
+      ? kubectl`create namespace ${name}`
+      : tryNamespace(name, release);
   return group(chain(guard, kubectl`apply --server-side --force-conflicts --field-manager=${RESTORE_MANAGER} -f -`));
+}
+
+/** Returns a command that fails if the namespace exists. The dry run of an old kubectl does not ask the server. */
+function tryNamespace(name: string, release: Release): string {
+  if (releaseHas(release, 'kubectlFlags')) return kubectl`create namespace ${name} --dry-run=server`;
+  const namespace = `printf %s ${shellQuote(JSON.stringify({ metadata: { name } }))}`;
+  return `${pipeline(namespace, kubectl`create --raw=${'/api/v1/namespaces?dryRun=All'} -f -`)} >/dev/null`;
 }
 
 /**

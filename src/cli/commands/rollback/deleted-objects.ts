@@ -5,8 +5,10 @@ import { deletedBeforeLines } from '../../command-parts/values/deleted-objects.t
 import {
   clusterCheck,
   createCommand,
+  needsOwnManifests,
   rebindCommand,
   restoreCommands,
+  targetFlags,
 } from '../../command-parts/values/restore-commands.ts';
 import type { Options } from './options.ts';
 
@@ -16,10 +18,10 @@ const problems: Readonly<Record<DeletedObject['problem'], string>> = {
   empty: 'is restored without any object in it; if it was deleted through the API, its objects were deleted too',
 };
 
-export function deletionLines(options: Options, { objects, more, clusterUid }: Deletions): string[] {
+export function deletionLines(options: Options, { objects, more, clusterUid, release }: Deletions): string[] {
   const lines = objects.flatMap((object) => [
     `${printable(object.key)} ${problems[object.problem]}`,
-    ...steps(options, object),
+    ...steps(options, object, release),
   ]);
   if (more > 0) lines.push(`more objects with such problems: ${more}`);
   if (options.from === '' && objects.some(({ intactRevision }) => intactRevision !== undefined)) {
@@ -31,13 +33,14 @@ export function deletionLines(options: Options, { objects, more, clusterUid }: D
   return [...lines, ...clusterCheck(clusterUid).map((line) => `hint: ${line}`)];
 }
 
-function steps({ from, encryptionConfig }: Options, object: DeletedObject): string[] {
+function steps({ from, encryptionConfig }: Options, object: DeletedObject, release: Deletions['release']): string[] {
   const { key, place, problem, intactRevision, isStillTerminating, hasEncryptedSecrets, volume } = object;
   const namespace = place?.kind === 'namespaces' ? place.name : undefined;
   const file = intactRevision === undefined ? 'BACKUP' : from;
   const common = {
     rev: intactRevision,
     encryptionConfig: encryptionConfig || (hasEncryptedSecrets ? 'FILE' : undefined),
+    ...(needsOwnManifests(release) && targetFlags(release)),
   };
   const reader =
     (keys: readonly string[], selection: PrintedFlags) =>
@@ -48,6 +51,7 @@ function steps({ from, encryptionConfig }: Options, object: DeletedObject): stri
   const isPartlyBack = namespace !== undefined && problem !== 'terminating';
   const commands = restoreCommands(
     reader(namespace === undefined ? [key] : [], { namespace }),
+    release,
     namespace === undefined ? undefined : { name: namespace, isPartlyBack },
   );
   // The volume is released first, so that the claim binds at once.
@@ -55,7 +59,7 @@ function steps({ from, encryptionConfig }: Options, object: DeletedObject): stri
   // Deleting a CustomResourceDefinition also deletes all custom resources of its kind.
   if (place?.kind === 'customresourcedefinitions.apiextensions.k8s.io') {
     commands.push(kubectl`wait --for=condition=Established crd/${place.name}`);
-    commands.push(...restoreCommands(reader([], { kind: place.name })));
+    commands.push(...restoreCommands(reader([], { kind: place.name }), release));
   }
   const source =
     intactRevision === undefined
@@ -69,7 +73,7 @@ function steps({ from, encryptionConfig }: Options, object: DeletedObject): stri
     ...commands.map((command) => `  ${command}`),
     ...(isPartlyBack
       ? [
-          `hint: the first command stops if the namespace has claims. In that case, pipe the manifests into this instead: ${createCommand()}`,
+          `hint: the first command stops if the namespace has claims. In that case, pipe the manifests into this instead: ${createCommand(release)}`,
         ]
       : []),
     ...(namespace !== undefined && file !== ''

@@ -1,0 +1,54 @@
+/** The kinds and fields that the cluster accepts for which a manifest is made. */
+import type { JsonObject, JsonValue } from '../../base/parse-json.ts';
+import { isObject, remove, textAt } from '../fields.ts';
+import type { KubernetesRelease } from '../release.ts';
+import type { Field, MessageType, Releases } from '../schema.ts';
+
+export interface Target {
+  /** Undefined stands for a current cluster of any release. */
+  readonly release: KubernetesRelease | undefined;
+  /** True for the API versions that the schema does not describe, such as the versions of custom resources. */
+  serves(apiVersion: string, kind: string): boolean;
+  /** Removes the fields that only other releases have. Returns the paths of those removed fields that were not empty. */
+  removeForeignFields(object: JsonObject): string[];
+}
+
+const isEmpty = (value: JsonValue): boolean => value === '' || (isObject(value) && Object.keys(value).length === 0);
+
+/** A release that is newer than the schema is treated like the schema's last release. */
+export async function loadTarget(release: KubernetesRelease | undefined): Promise<Target> {
+  const { kindType, messageType, servingReleases } = await import('../schema.ts');
+  const minor = release ?? Number.POSITIVE_INFINITY;
+  const includesTarget = ({ first, last }: Releases): boolean => first <= minor && minor <= last;
+
+  function removeFrom(object: JsonObject, type: MessageType): string[] {
+    const fields = [...type.values()];
+    // A field can come back under another number.
+    const isForeign = (name: string): boolean => !fields.some((each) => each.name === name && includesTarget(each));
+    return fields.flatMap((field) => {
+      const { name, shape } = field;
+      if (shape === 'embedded') return removeBelow(object, field);
+      const value = object[name];
+      if (value === undefined) return [];
+      if (includesTarget(field)) return removeBelow(value, field).map((path) => `${name}.${path}`);
+      if (!isForeign(name)) return [];
+      remove(object, name);
+      return isEmpty(value) ? [] : [name];
+    });
+  }
+
+  function removeBelow(value: JsonValue, { type, shape }: Field): string[] {
+    if (typeof type === 'string') return [];
+    const items = Array.isArray(value) ? value : shape === 'map' && isObject(value) ? Object.values(value) : [value];
+    return items.filter(isObject).flatMap((item) => removeFrom(item, messageType(type.message)));
+  }
+
+  return {
+    release,
+    serves: (apiVersion, kind) => includesTarget(servingReleases(apiVersion, kind)),
+    removeForeignFields(object) {
+      const type = kindType(textAt(object, 'apiVersion'), textAt(object, 'kind'));
+      return type === undefined ? [] : [...new Set(removeFrom(object, type))];
+    },
+  };
+}
