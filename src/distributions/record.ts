@@ -135,8 +135,22 @@ export interface RenewalInput {
   readonly memberPart: 'etcd-server' | 'etcd-peer' | undefined;
   /** A host name or address that the new certificate needs as a further subjectAltName. */
   readonly missingName?: string | undefined;
-  /** Whether etcd's version leaves it open that kubeadm is older than 1.20. */
+  /** Whether kubeadm is known to be older than 1.20. */
+  readonly isOldKubeadm?: boolean;
+  /** Whether kubeadm's release is unknown, and may be older than 1.20. */
   readonly mayBeOldKubeadm: boolean;
+  /** The release of Kubernetes as kubeadm takes it, such as `v1.16.0`, if it is known. */
+  readonly kubernetesVersion?: string | undefined;
+  /** Undefined if the kubelet's certificate has not been read. */
+  readonly kubelet?:
+    | {
+        /** With `rotated-file`, kubelet.conf embeds a certificate although the kubelet has obtained a newer certificate. */
+        readonly need: 'nothing' | 'rotated-file' | 'new-kubeconfig';
+        readonly node: string;
+        /** The URL of the API server. */
+        readonly server: string;
+      }
+    | undefined;
   /** etcd's data directory on the node, if it is known. */
   readonly dataDir: string | undefined;
 }

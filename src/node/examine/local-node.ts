@@ -18,6 +18,7 @@ import { deniedReader, writeProblem } from './access.ts';
 import { findApiServer } from './api-server.ts';
 import { replacedProgram, unmountedData } from './container.ts';
 import { dataDirectoryOf } from './data-directory.ts';
+import { kubeletCertificate, releaseOfNode } from './kubernetes.ts';
 import { nodeNetwork } from './network.ts';
 import { proxyVariable } from './proxy-variable.ts';
 import { isMisplaced, settingMistakes } from './setting-mistakes.ts';
@@ -80,6 +81,8 @@ export function localNode(
     isIsolated: local.isIsolated,
     isPublished: (port) => (local.container?.record?.network()?.published(port).length ?? 0) > 0,
     apiServer,
+    kubernetesRelease: () => releaseOfNode(root),
+    kubeletCertificate: () => (distribution === 'kubeadm' ? attempt(() => kubeletCertificate(root)) : undefined),
     toolPairs: toolPairs(local, next, settings, apiServer?.pair !== undefined),
     openFiles: () => running && attempt(() => openFilesOf(running.source)),
     throttling: () => (running && attempt(() => throttlingOf(running.source, root))) ?? [],

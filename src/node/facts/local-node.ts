@@ -20,6 +20,21 @@ export interface ApiServer {
   readonly startedAt: Date | undefined;
 }
 
+/** The client certificate that the kubelet's kubeconfig embeds or names. */
+export interface KubeletCertificate {
+  /** The path on the node of the file that has the certificate. */
+  readonly path: string;
+  readonly pem: Uint8Array;
+  /** The newest certificate that the kubelet has obtained by rotation. */
+  readonly rotatedPem: Uint8Array | undefined;
+  /** The URL of the API server. */
+  readonly server: string;
+  /** When the kubeconfig was last written. */
+  readonly changedMs: number;
+  /** When the kubelet's process has started. Undefined if no such process is visible. */
+  readonly startMs: number | undefined;
+}
+
 /** The cluster as one member knows it. */
 export interface ClusterList {
   readonly clusterId: bigint;
@@ -255,6 +270,10 @@ export interface LocalNode {
   /** Whether the member's container publishes one of its ports on the node. */
   isPublished?(port: string): boolean;
   readonly apiServer: ApiServer | undefined;
+  /** The minor release of the node's API server, such as 16. */
+  kubernetesRelease?(): number | undefined;
+  /** Undefined unless kubeadm has set up the node, and the kubelet's files can be read. */
+  kubeletCertificate?(): KubeletCertificate | undefined;
   /** The client certificates with which the distribution's own tools connect. */
   readonly toolPairs: readonly PairFiles[];
   readonly advice: NodeAdvice;

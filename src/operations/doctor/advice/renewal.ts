@@ -1,8 +1,11 @@
 /** Instructions for replacing a certificate, which depend on the program that issued it. */
 import type { X509Certificate } from 'node:crypto';
-import { renewalAdvice } from '../../../distributions/index.ts';
+import { commonNameOf } from '../../../client/certificate-contents.ts';
+import { renewalAdvice, type RenewalRequest } from '../../../distributions/index.ts';
+import { releaseHas, releaseText } from '../../../kubernetes/index.ts';
 import { supports } from '../../../protocol/wire/releases.ts';
 import { type Classified, type Detections, type Detector, when } from '../cause.ts';
+import { isDue, lifetimes } from '../evidence/certificates/lifetimes.ts';
 import type { MemberPart } from '../evidence/certificates/roles.ts';
 import { answeringStates, type Evidence, type Facts } from '../evidence/facts.ts';
 import type { Fix } from '../fix.ts';
@@ -21,11 +24,30 @@ export type Renew = (
 
 /** @param isOneOfSeveral whether to advise one step for all certificates of a node, if their issuer has such a step */
 export async function renewalFor(facts: Facts, isOneOfSeveral: boolean = false): Promise<Renew> {
-  const versions = (await answeringStates(facts)).map(({ status }) => status.version);
-  const mayBeOldKubeadm = versions.length === 0 || versions.some((version) => !supports(version, 'kubeadmCerts'));
-  const local = facts.node?.advice.installation;
+  const known = {
+    ...(await kubeadmOf(facts)),
+    kubelet: await kubeletOf(facts),
+    local: facts.node?.advice.installation,
+  };
   return (certificate, memberPart, change, missingName) =>
-    renewalAdvice({ certificate, memberPart, missingName, mayBeOldKubeadm, local, isOneOfSeveral }, change);
+    renewalAdvice({ ...known, certificate, memberPart, missingName, isOneOfSeveral }, change);
+}
+
+async function kubeadmOf(facts: Facts) {
+  const release = await facts.kubernetesRelease?.();
+  if (release === undefined) {
+    const versions = (await answeringStates(facts)).map(({ status }) => status.version);
+    return { mayBeOldKubeadm: versions.length === 0 || versions.some((version) => !supports(version, 'kubeadmCerts')) };
+  }
+  const isOldKubeadm = !releaseHas(release, 'kubeadmCerts');
+  return { mayBeOldKubeadm: false, isOldKubeadm, kubernetesVersion: `v${releaseText(release)}.0` };
+}
+
+async function kubeletOf(facts: Facts): Promise<RenewalRequest['kubelet']> {
+  const found = (await lifetimes(facts)).find((each) => each.from === 'kubelet');
+  if (found === undefined) return undefined;
+  const need = found.isEmbedded && found.hasSuccessor ? 'rotated-file' : isDue(found) ? 'new-kubeconfig' : 'nothing';
+  return { need, node: (commonNameOf(found.certificate) ?? '').replace(/^system:node:/, ''), server: found.server };
 }
 
 /** Like `when`, but gives the description of a certificate's fault the advice that fits the cluster. */

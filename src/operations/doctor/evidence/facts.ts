@@ -2,7 +2,7 @@
 import { messageOf } from '../../../base/index.ts';
 import { type Client, ClientError } from '../../../client/index.ts';
 import type { ClockOffset, PeerAnswer, ServedCertificate } from '../../../client/inspect/index.ts';
-import type { EncryptionConfig } from '../../../kubernetes/index.ts';
+import type { EncryptionConfig, KubernetesRelease } from '../../../kubernetes/index.ts';
 import type { HashKVResponse, Member } from '../../../protocol/wire/index.ts';
 import {
   type AnsweringMember,
@@ -123,6 +123,8 @@ export interface Facts {
   hashes(revision: bigint): Promise<readonly Answer<HashKVResponse>[]>;
   /** Reads all of Kubernetes' objects. Returns undefined if there are none, and the error if the user may not read them. */
   objects(): Promise<Survey | ClientError | undefined>;
+  /** The release of Kubernetes, from the node or else from the store. This needs no quorum. */
+  kubernetesRelease?(): Promise<KubernetesRelease | undefined>;
 }
 
 export type Evidence<Value> = (facts: Facts) => Promise<Value>;
@@ -253,7 +255,17 @@ function collectFacts(deps: DoctorDependencies, directory: MemberDirectory, prox
     hashes: async (revision) =>
       askEach(await answering(), (client) => client.maintenance.hashKV({ revision }, access.freshBounds())),
     objects: memoize(async () => (await import('./objects.ts')).readObjects(access, deps.encryption)),
+    kubernetesRelease: memoize(async () => deps.node?.kubernetesRelease?.() ?? releaseAt(deps, await answering())),
   };
+}
+
+async function releaseAt({ access, encryption }: DoctorDependencies, [member]: readonly AnsweringMember[]) {
+  if (member === undefined) return undefined;
+  const { storedRelease } = await import('../../objects/index.ts');
+  return storedRelease(async (range, limit) => {
+    const request = { ...range, limit: BigInt(limit), serializable: true };
+    return (await member.client.kv.range(request, access.freshBounds())).kvs;
+  }, encryption);
 }
 
 async function statusAt(access: ClusterAccess, endpoint: string) {

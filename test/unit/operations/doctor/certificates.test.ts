@@ -39,6 +39,21 @@ async function servedFinding(certificate: X509Certificate, use: 'client' | 'peer
 
 describe('the certificate of a member', () => {
   it.each([
+    [19, 'on its host: kubeadm alpha certs renew etcd-peer'],
+    [20, 'on its host: kubeadm certs renew etcd-peer'],
+  ])(
+    "the renewal on Kubernetes 1.%i has only the command of that release, whatever etcd's release is",
+    async (release, fix) => {
+      const certificate = await issue(days(-400, -1), kubeadm, { usages: ['server', 'client'] });
+      const facts = factsOf([up(1, { version: '3.4.3' })], {
+        certificate: async (_, use) => (use === 'peer' ? { host: '10.0.0.1', certificate } : undefined),
+        kubernetesRelease: async () => release,
+      });
+      expect(await checkCertificates(facts)).toMatchObject([{ fix }]);
+    },
+  );
+
+  it.each([
     [30.5, []],
     [
       20.5,

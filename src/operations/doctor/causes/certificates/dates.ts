@@ -3,13 +3,13 @@ import { basename } from 'node:path';
 import { NEW_AUTHORITY_FIX, NEW_INTERMEDIATE_FIX, type Renew, renewalFor, withRenewal } from '../../advice/renewal.ts';
 import { failure, warning, when } from '../../cause.ts';
 import { isAutoTls } from '../../evidence/certificates/chains.ts';
-import { lifetimes, type Origin } from '../../evidence/certificates/lifetimes.ts';
+import { isDue, lifetimes, type Origin } from '../../evidence/certificates/lifetimes.ts';
 import type { MemberPart } from '../../evidence/certificates/roles.ts';
 import { partOf } from '../../evidence/certificates/served.ts';
 import type { Facts } from '../../evidence/facts.ts';
 import { counted } from '../../lists.ts';
 import { fileTitle, servedTitle } from './titles.ts';
-import { type Fix, onHost, stepsOf, variant } from '../../fix.ts';
+import { type Fix, onHost, stepsOf } from '../../fix.ts';
 
 const AUTO_TLS_FIX =
   'only clients that verify this certificate are affected. To get a new one, delete fixtures/client in the data directory, and restart etcd';
@@ -28,6 +28,8 @@ function describe(origin: Origin, renew: Renew): { readonly title: string; reado
   if (origin.from === 'member')
     return { title: servedTitle(origin), fix: onHost(renew(certificate, partOf(origin)), 'on its host: ') };
   const { path } = origin;
+  if (origin.from === 'kubelet')
+    return { title: `the kubelet's client certificate in ${path}`, fix: onHost(renew(certificate, undefined)) };
   if (isAutoTls(certificate)) return { title: `etcd's own certificate ${path}`, fix: AUTO_TLS_FIX };
   if (origin.from === 'client' && origin.flag === '--cert')
     return { title: `your client certificate ${path}`, fix: renew(certificate, KUBEADM_FILES.get(basename(path))) };
@@ -38,35 +40,49 @@ function describe(origin: Origin, renew: Renew): { readonly title: string; reado
   return { title: `the authority in ${path}`, fix: NEW_AUTHORITY_FIX };
 }
 
-/** Certificates that were issued together expire together. The screen then has one step that renews all of them. */
+/** Certificates that were issued together expire together. They then share one fix that renews all of them. */
 async function describeDue(origin: Origin, facts: Facts): Promise<ReturnType<typeof describe>> {
   const renew = await renewalFor(facts);
-  const { title, fix } = describe(origin, renew);
-  const due = (await lifetimes(facts)).filter(({ kind }) => kind === 'expired' || kind === 'expiring');
+  const due = (await lifetimes(facts)).filter(isDue);
   const commands = due.flatMap((each) => stepsOf(describe(each, renew).fix)[0]?.text ?? []);
-  if (new Set(commands).size < 2) return { title, fix };
-  return { title, fix: variant(fix, 'screen', describe(origin, await renewalFor(facts, true)).fix) };
+  return describe(origin, await renewalFor(facts, new Set(commands).size > 1));
 }
 
 const daysText = (days: number): string => (days === 0 ? 'less than a day' : counted(days, 'day'));
+
+const expiredText = (title: string, daysLeft: number): string => `${title} has expired ${daysText(-daysLeft - 1)} ago`;
+
+/** A running kubelet is affected only at its next start. */
+const isStillHarmless = (origin: Origin): boolean => origin.from === 'kubelet' && !origin.hasStopped;
 
 export const certificateExpired = failure('certificate-expired', {
   summary: 'A certificate or an authority has expired.',
   explains: ['certificate-refused', 'member-not-serving'],
   certificates: when(lifetimes, 'expired', async (found, facts) => {
+    if (isStillHarmless(found)) return undefined;
     const { title, fix } = await describeDue(found, facts);
-    return { text: `${title} has expired ${daysText(-found.daysLeft - 1)} ago`, fix };
+    const text = expiredText(title, found.daysLeft);
+    if (found.from !== 'kubelet') return { text, fix };
+    return { text: `${text}, so the kubelet cannot start, and nothing starts etcd`, fix, explainsEnd: true };
   }),
 });
 
 export const certificateExpiring = warning('certificate-expiring', {
   summary:
-    'A certificate or an authority has less than 30 days and 15% of its lifetime left. Less than 7 days and 5% is a failure.',
-  certificates: when(lifetimes, 'expiring', async (found, facts) => {
-    const { title, fix } = await describeDue(found, facts);
-    const level = found.isUrgent && !isAutoTls(found.certificate) ? 'fail' : 'warn';
-    return { level, text: `${title} expires in ${daysText(found.daysLeft)}`, fix };
-  }),
+    "A certificate or an authority has less than 30 days and 15% of its lifetime left. Less than 7 days and 5% is a failure. The kubelet's certificate gets this warning until the kubelet stops.",
+  certificates: [
+    when(lifetimes, 'expiring', async (found, facts) => {
+      const { title, fix } = await describeDue(found, facts);
+      const level = found.isUrgent && found.from !== 'kubelet' && !isAutoTls(found.certificate) ? 'fail' : 'warn';
+      return { level, text: `${title} expires in ${daysText(found.daysLeft)}`, fix };
+    }),
+    when(lifetimes, 'expired', async (found, facts) => {
+      if (!isStillHarmless(found)) return undefined;
+      const { title, fix } = await describeDue(found, facts);
+      const effect = 'so the kubelet will not start again, and then nothing starts etcd';
+      return { text: `${expiredText(title, found.daysLeft)}, ${effect}`, fix };
+    }),
+  ],
 });
 
 export const certificateNotYetValid = failure('certificate-not-yet-valid', {

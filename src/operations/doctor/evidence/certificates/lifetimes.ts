@@ -5,6 +5,7 @@ import type { FileCertificate } from '../../../cluster/index.ts';
 import { timeText } from '../../times.ts';
 import { derived } from '../facts.ts';
 import type { Subject } from '../subject.ts';
+import { kubeletCertificate, type KubeletOrigin } from './kubelet.ts';
 import { certificateFiles } from './local.ts';
 import type { DatedFile } from './node-files.ts';
 import { clientCertificates, servedCertificates } from './remote.ts';
@@ -24,19 +25,24 @@ type Validity = 'not-yet-valid' | 'expired' | 'expiring' | 'valid';
 export type Origin = { readonly subject?: Subject; readonly certificate: X509Certificate } & (
   | ({ readonly from: 'node' } & Omit<DatedFile, 'kind'>)
   | ({ readonly from: 'member' } & Shown)
+  | ({ readonly from: 'kubelet' } & KubeletOrigin)
   | ({ readonly from: 'client' } & FileCertificate)
 );
 
+export const isDue = ({ kind }: { readonly kind: Validity }): boolean => kind === 'expired' || kind === 'expiring';
+
 export const lifetimes = derived(async (facts) => {
-  const [files, served, own] = await Promise.all([
+  const [files, served, own, kubelet] = await Promise.all([
     certificateFiles(facts),
     servedCertificates(facts),
     clientCertificates(facts),
+    kubeletCertificate(facts),
   ]);
   const origins: Origin[] = [
     ...files.flatMap((each) => (each.kind === 'dated' ? { ...each, from: 'node' as const } : [])),
     ...served.flatMap((each) => (each.kind === 'dated' ? { ...each, from: 'member' as const } : [])),
     ...own.map((each) => ({ ...each, from: 'client' as const })),
+    ...(kubelet ? [{ ...kubelet, from: 'kubelet' as const }] : []),
   ];
   return origins.map((origin) => {
     const [notBefore, notAfter] = [new Date(origin.certificate.validFrom), new Date(origin.certificate.validTo)];
@@ -47,7 +53,8 @@ export const lifetimes = derived(async (facts) => {
     const isUnscheduled = isRenewedOnlyAtRestart(origin.certificate);
     const isBelow = ({ days, share }: typeof LIMITS.warn): boolean =>
       leftMs < days * DAY_MS && (isUnscheduled || leftMs < share * lifetimeMs);
-    const kind = classify(notBefore > facts.now, leftMs, isBelow(LIMITS.warn));
+    const isRotated = origin.from === 'kubelet' && origin.isRotated;
+    const kind = classify(notBefore > facts.now, leftMs, isBelow(LIMITS.warn) && !isRotated);
     const daysLeft = Math.floor(leftMs / DAY_MS);
     return { ...origin, kind, isUrgent: isBelow(LIMITS.fail), daysLeft, values };
   });
