@@ -1,4 +1,5 @@
 # Hourly backups of a kubeadm cluster's etcd to a control plane node. See docs/guides/backup.md.
+# Before Kubernetes 1.21, change the next line to batch/v1beta1.
 apiVersion: batch/v1
 kind: CronJob
 metadata:
@@ -21,6 +22,8 @@ spec:
             kubernetes.io/hostname: control-plane-1
           tolerations:
             - { key: node-role.kubernetes.io/control-plane, operator: Exists, effect: NoSchedule }
+            # kubeadm sets this taint up to 1.24.
+            - { key: node-role.kubernetes.io/master, operator: Exists, effect: NoSchedule }
           containers:
             - name: backup
               # Built from the Dockerfile and loaded on that node. With a registry, change both lines.

@@ -5,8 +5,9 @@
 import { readFileSync } from 'node:fs';
 import { beforeAll, expect, it } from 'vitest';
 import { findRelease } from '../support/binaries.ts';
+import { checkNamespaceComesBack } from '../support/deleted-namespace.ts';
 import { printedCommands } from '../support/printed-commands.ts';
-import { describeOnNode, USER } from '../support/real-node/index.ts';
+import { describeOnNode, KUBERNETES_MINOR, USER } from '../support/real-node/index.ts';
 import { shellQuote } from '../support/run.ts';
 import { GO, OPERATORS, restoreByPrintedSteps } from './paste.ts';
 
@@ -23,7 +24,7 @@ const IMAGE = `mkdir -p /var/tmp/image/opt/etcdctl && install -d -o 65532 -g 655
 
 /** Stands for kube-proxy, whose image `--fetch-certificates` finds on a node and uses to read the files. */
 const KUBE_PROXY = `kubectl -n kube-system run kube-proxy --image=localhost/cat:1 --image-pull-policy=Never \
-  --overrides='{"spec": {"hostNetwork": true, "nodeName": "control-plane-1"}}' -- sleep infinity
+  --restart=Never --overrides='{"apiVersion": "v1", "spec": {"hostNetwork": true, "nodeName": "control-plane-1"}}' -- sleep infinity
   kubectl -n kube-system wait --for=condition=Ready --timeout=5m pod/kube-proxy`;
 
 /** Returns the lines of the manual's code block that has this text. */
@@ -75,7 +76,8 @@ describeOnNode("the owner's day", { kind: 'kubeadm', etcd: findRelease('3.3') },
     });
   });
 
-  it("the manual's kubectl debug recipe examines the node", async () => {
+  it("the manual's kubectl debug recipe examines the node", async ({ skip }) => {
+    skip(KUBERNETES_MINOR < 31, 'the recipe needs kubectl 1.31');
     const [command = ''] = recipe('docs/guides/contexts.md', 'kubectl debug');
     const { out, err } = await type(`${command.replace('node/NAME', 'node/control-plane-1')} ${UNTIMED}`);
     const pod = /node-debugger-\S+/.exec(out + err)?.[0];
@@ -95,9 +97,14 @@ describeOnNode("the owner's day", { kind: 'kubeadm', etcd: findRelease('3.3') },
     expect(await node.until('kubectl get configmap precious -o jsonpath={.data.state}')).toBe('good');
   });
 
+  it('a deleted namespace comes back by the printed steps', () =>
+    checkNamespaceComesBack({ minor: KUBERNETES_MINOR, etcdctl: 'sudo etcdctl --local', run: type }, 'snapshot'));
+
   it('the CronJob of the examples saves a backup that has the objects', async () => {
     const [, ...commands] = recipe('docs/guides/backup.md', 'backup-cronjob.yaml');
     await node.until('kubectl get --raw /readyz');
+    // The guide asks for this edit.
+    if (KUBERNETES_MINOR < 21) await must("sudo sed -i 's#batch/v1$#batch/v1beta1#' examples/backup-cronjob.yaml");
     await must(commands.join('\n'));
     await must('kubectl -n kube-system wait --for=condition=Complete --timeout=5m job/first-backup');
     await must('sudo etcdutl snapshot verify /var/backups/etcd');

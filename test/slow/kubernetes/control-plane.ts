@@ -4,15 +4,16 @@ import { generateKeyPairSync, randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { closeSync, existsSync, openSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { kubernetesFolder, WITHOUT_CLOUD } from '../../support/kubernetes.ts';
 import { issueAuthority, writePair } from '../../support/pki.ts';
 import { lastingPorts } from '../../support/ports.ts';
 import { run } from '../../support/run.ts';
 import { eventually as repeat } from '../../support/until.ts';
 import { wordsOf } from '../../support/words.ts';
 
-const bin = process.env.KUBE_BIN ?? '';
-export const hasKubernetes =
-  bin !== '' && ['kube-apiserver', 'kube-controller-manager', 'kubectl'].every((name) => existsSync(join(bin, name)));
+export const hasKubernetes = ['kube-apiserver', 'kube-controller-manager', 'kubectl'].every((name) =>
+  existsSync(join(kubernetesFolder(), name)),
+);
 
 /** A control plane takes long to settle, and each attempt starts kubectl. */
 export const eventually = <T>(check: () => Promise<T>): Promise<T> =>
@@ -22,9 +23,14 @@ export class ControlPlane {
   readonly encryptionConfig: string;
   readonly #directory: string;
   readonly #children: ChildProcess[] = [];
+  readonly #programs: string;
+  readonly #isOld: boolean;
   #hasControllers = false;
 
-  constructor(directory: string) {
+  /** An old release, before 1.20, has to be told not to open its plain HTTP ports. Its Secrets are not encrypted. */
+  constructor(directory: string, { folder = kubernetesFolder(), isOld = false } = {}) {
+    this.#programs = folder;
+    this.#isOld = isOld;
     this.#directory = directory;
     this.encryptionConfig = join(directory, 'encryption.json');
   }
@@ -46,7 +52,7 @@ export class ControlPlane {
       `--service-account-issuer=${server}`,
       '--service-account-key-file=accounts.key',
       '--service-account-signing-key-file=accounts.key',
-      `--encryption-provider-config=${this.encryptionConfig}`,
+      this.#isOld ? '--insecure-port=0' : `--encryption-provider-config=${this.encryptionConfig}`,
     ]);
     await eventually(() => this.kubectl('get --raw /readyz')).catch((cause: unknown) => {
       throw new Error(readFileSync(join(this.#directory, 'kube-apiserver.log'), 'utf8').slice(-2000), { cause });
@@ -61,7 +67,9 @@ export class ControlPlane {
       '--kubeconfig=kubeconfig',
       '--secure-port=0',
       '--leader-elect=false',
-      '--controllers=*,-node-lifecycle-controller',
+      ...(this.#isOld
+        ? ['--port=0', '--controllers=*,-nodelifecycle']
+        : ['--controllers=*,-node-lifecycle-controller']),
       '--flex-volume-plugin-dir=flex',
       '--root-ca-file=ca.crt',
       '--service-account-private-key-file=accounts.key',
@@ -72,7 +80,7 @@ export class ControlPlane {
 
   /** Returns stdout. Throws if kubectl fails, as it does when one object is rejected. */
   kubectl(line: string, input = ''): Promise<string> {
-    return this.run(join(bin, 'kubectl'), line, input);
+    return this.run(join(this.#programs, 'kubectl'), line, input);
   }
 
   /** The environment variables that let a shell find kubectl, and let kubectl find this cluster. */
@@ -80,7 +88,8 @@ export class ControlPlane {
     return {
       HOME: this.#directory,
       KUBECONFIG: join(this.#directory, 'kubeconfig'),
-      PATH: `${bin}:${process.env.PATH}`,
+      PATH: `${this.#programs}:${process.env.PATH}`,
+      ...WITHOUT_CLOUD,
     };
   }
 
@@ -103,9 +112,9 @@ export class ControlPlane {
 
   #start(program: string, flags: readonly string[]): void {
     const log = openSync(join(this.#directory, `${program}.log`), 'a');
-    const child = spawn(join(bin, program), ['--bind-address=127.0.0.1', ...flags], {
+    const child = spawn(join(this.#programs, program), ['--bind-address=127.0.0.1', ...flags], {
       cwd: this.#directory,
-      env: {},
+      env: WITHOUT_CLOUD,
       stdio: ['ignore', log, log],
     });
     closeSync(log);

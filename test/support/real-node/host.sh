@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # The part of a real node that runs on the host.
 #
-#   host.sh check                          prints why no node can run here, or nothing
+#   host.sh check [KIND]                   prints why no such node can run here, or nothing
 #   host.sh base                           builds the Debian base system unless the cache has it; needs the network
 #   host.sh up KIND [SOURCE TARGET]...     boots a node, prints the process ID of its systemd, and removes the node when
 #                                          stdin ends. Each SOURCE of the host is read-only at TARGET in the node.
@@ -10,8 +10,8 @@ here=$(dirname "$(readlink -f "$0")")
 
 cache=${TEST_DOWNLOADS:-${XDG_CACHE_HOME:-$HOME/.cache}/etcdctl-ci}/real-node
 # The cache is found by this name, so change the name whenever you change the packages.
-base=$cache/bookworm-docker
-PACKAGES=systemd,systemd-sysv,dbus,containerd,runc,docker.io,etcd-server,etcd-client,iproute2,procps,jq,util-linux,sudo,strace,less
+base=$cache/bookworm-docker-socat
+PACKAGES=systemd,systemd-sysv,dbus,containerd,runc,docker.io,etcd-server,etcd-client,iproute2,procps,jq,util-linux,sudo,strace,less,socat
 NAMESPACES=(--pid --mount --net --uts --ipc --fork --kill-child)
 # The kubelet needs these controllers. The tests of limits need cpu and memory.
 CONTROLLERS=(cpu cpuset memory pids)
@@ -37,6 +37,7 @@ obstacle() {
     command -v $program >/dev/null || { echo "needs the program $program" && return; }
   done
   unshare "${NAMESPACES[@]}" --cgroup true 2>/dev/null || { echo 'needs the right to create namespaces' && return; }
+  [[ ${1:-} != dockershim ]] || ! has_only_cgroup_v2 || { echo 'needs cgroup v1, as Kubernetes 1.16 does' && return; }
   grep -qw overlay /proc/filesystems || { echo 'needs overlayfs' && return; }
   for group in $(parent_cgroups); do
     [[ -w $group ]] || { echo "needs the right to create a cgroup in $group" && return; }
@@ -98,6 +99,7 @@ write_files() {
   done
   [[ $kind != systemd ]] || return 0
 
+  [[ $kind != dockershim ]] || cp -r "$here/kubeadm-files/." "$upper"
   cp -r "$here/$kind-files/." "$upper"
   # These nodes have no etcd package.
   for file in $(cd "$base" && find etc usr/bin usr/lib/systemd -name 'etcd*' ! -type d); do hide "$file"; done
@@ -171,8 +173,8 @@ lock_cache() {
 }
 
 case ${1:-} in
-  check) obstacle ;;
+  check) obstacle "${@:2}" ;;
   base) lock_cache; build_base ;;
   up) lock_cache; up "${@:2}" ;;
-  *) fail 'usage: host.sh check | base | up systemd|kubeadm|docker [SOURCE TARGET]...' ;;
+  *) fail 'usage: host.sh check [KIND] | base | up systemd|kubeadm|dockershim|docker [SOURCE TARGET]...' ;;
 esac

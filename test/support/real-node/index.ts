@@ -2,10 +2,10 @@ import { execFileSync } from 'node:child_process';
 import { afterAll, beforeAll, beforeEach, describe } from 'vitest';
 import { skipped } from '../skipped.ts';
 import { NODE_TIMEOUT_MS, RealNode, scriptPath } from './node.ts';
-import { missingProgram, type NodeOptions } from './programs.ts';
+import { hostKindOf, missingProgram, type NodeOptions } from './programs.ts';
 
 export { type CommandOptions, RealNode, USER } from './node.ts';
-export { BUILDS, GO_ETCDCTL } from './programs.ts';
+export { BUILDS, GO_ETCDCTL, KUBERNETES_MINOR } from './programs.ts';
 
 /**
  * Defines a suite whose tests share one node. The node boots before the first test, and is removed after the last test
@@ -27,6 +27,6 @@ export function describeOnNode(title: string, options: NodeOptions, body: (node:
 
 function whyNoNode(options: NodeOptions): string | undefined {
   if (process.platform !== 'linux') return 'needs Linux';
-  const obstacle = execFileSync(scriptPath('host.sh'), ['check'], { encoding: 'utf8' }).trim();
+  const obstacle = execFileSync(scriptPath('host.sh'), ['check', hostKindOf(options)], { encoding: 'utf8' }).trim();
   return obstacle === '' ? missingProgram(options) : obstacle;
 }

@@ -3,8 +3,13 @@
 . "$(dirname "$0")/common.sh"
 [[ $(hostname) == "$NAME" && -d /opt/real-node ]] || fail 'kubeadm-init.sh runs only in a node'
 
-version=$(kubeadm version -o short)
+# The programs of Kubernetes 1.16 would look for a cloud's metadata service.
+export AWS_EC2_METADATA_DISABLED=true
+# kubeadm may be one release ahead of the cluster.
+version=$(kubelet --version | grep -Eo 'v1\.[0-9]+\.[0-9]+')
 etcd_tag=$(/opt/etcd/etcd --version | sed -n 's/^etcd Version: //p')-0
+
+is_1_16() { [[ $version == v1.16.* ]]; }
 
 # image NAME:TAG CONFIG PROGRAM...: imports an image with these programs and their libraries. Like kubeadm's own
 # images, it has no shell.
@@ -19,16 +24,55 @@ image() {
 
 import_images() {
   local part
-  image pause:3.10 '{"Entrypoint":["sleep","infinity"]}' /usr/bin/sleep
+  image "pause:$(is_1_16 && echo 3.1 || echo 3.10)" '{"Entrypoint":["sleep","infinity"]}' /usr/bin/sleep
   image cat:1 '{}' /usr/bin/cat /usr/bin/sleep
   # etcdctl 3.3 uses the v2 API by default.
   image "etcd:$etcd_tag" '{"Env":["PATH=/usr/local/bin","ETCDCTL_API=3"]}' /opt/etcd/etcd*
   for part in apiserver controller-manager scheduler; do
-    image "kube-$part:$version" '{}' "/opt/kubernetes/kube-$part"
+    image "kube-$part:$version" '{"Env":["PATH=/usr/local/bin","AWS_EC2_METADATA_DISABLED=true"]}' "/opt/kubernetes/kube-$part"
   done
 }
 
 configuration() {
+  if is_1_16; then kubeadm_configuration_of_1_16; else kubeadm_configuration; fi
+  cat <<END
+failSwapOn: false
+oomScoreAdj: 0
+maxOpenFiles: $(ulimit -Hn)
+makeIPTablesUtilChains: false
+imageGCHighThresholdPercent: 100 # An image that was collected could not be pulled again.
+evictionHard: {nodefs.available: 0%, nodefs.inodesFree: 0%, imagefs.available: 0%}
+END
+}
+
+cluster_settings() {
+  cat <<END
+kind: ClusterConfiguration
+kubernetesVersion: $version # Without a version, kubeadm would look one up on the internet.
+imageRepository: localhost
+networking: {serviceSubnet: 192.0.2.128/25}
+etcd: {local: {imageTag: $etcd_tag}}
+END
+}
+
+kubeadm_configuration_of_1_16() {
+  cat <<END
+apiVersion: kubeadm.k8s.io/v1beta2
+kind: InitConfiguration
+localAPIEndpoint: {advertiseAddress: $ADDRESS}
+nodeRegistration:
+  name: $NAME
+  kubeletExtraArgs: {node-ip: $ADDRESS, network-plugin: '', minimum-container-ttl-duration: 10s}
+---
+apiVersion: kubeadm.k8s.io/v1beta2
+$(cluster_settings)
+---
+apiVersion: kubelet.config.k8s.io/v1beta1
+kind: KubeletConfiguration
+END
+}
+
+kubeadm_configuration() {
   cat <<END
 apiVersion: kubeadm.k8s.io/v1beta4
 kind: InitConfiguration
@@ -45,22 +89,12 @@ skipPhases: [preflight, etcd, addon, show-join-command]
 timeouts: {controlPlaneComponentHealthCheck: 5m, kubeletHealthCheck: 5m, kubernetesAPICall: 3m}
 ---
 apiVersion: kubeadm.k8s.io/v1beta4
-kind: ClusterConfiguration
-kubernetesVersion: $version # Without a version, kubeadm would look one up on the internet.
-imageRepository: localhost
-networking: {serviceSubnet: 192.0.2.128/25}
-etcd: {local: {imageTag: $etcd_tag}}
+$(cluster_settings)
 ---
 apiVersion: kubelet.config.k8s.io/v1beta1
 kind: KubeletConfiguration
 cgroupDriver: systemd
-failSwapOn: false
 failCgroupV1: false
-oomScoreAdj: 0
-maxOpenFiles: $(ulimit -Hn)
-makeIPTablesUtilChains: false
-imageGCHighThresholdPercent: 100 # An image that was collected could not be pulled again.
-evictionHard: {nodefs.available: 0%, nodefs.inodesFree: 0%, imagefs.available: 0%}
 END
 }
 
@@ -73,11 +107,18 @@ write_etcd_manifest() {
 
 # Debian's package has left this user, which a kubeadm node does not have.
 userdel etcd
-systemctl start containerd
+systemctl start "$(is_1_16 && echo docker || echo containerd)"
 import_images
 configuration >/root/kubeadm.yaml
-write_etcd_manifest
-kubeadm init --config /root/kubeadm.yaml
+if is_1_16; then
+  # The packaged kubeadm is 1.17. Without its new phase kubelet-finalize, it leaves a certificate in kubelet.conf as 1.16 does.
+  kubeadm init --config /root/kubeadm.yaml --skip-phases preflight,addon,kubelet-finalize --skip-token-print
+  # Otherwise this kubelet takes more than a minute to show its static pods.
+  systemctl restart kubelet
+else
+  write_etcd_manifest
+  kubeadm init --config /root/kubeadm.yaml
+fi
 install -D -m 600 /etc/kubernetes/admin.conf /root/.kube/config
 within 300 kubectl -n kube-system wait --for=condition=Ready --timeout=5s pod/etcd-$NAME || fail "etcd's pod is not ready"
 # No pod can be created before its namespace has this account.

@@ -5,7 +5,7 @@ import { text } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
 import { vi } from 'vitest';
 import { run, type RunOptions, shellQuote } from '../run.ts';
-import { type Build, mountsOf, type NodeOptions, toolsOf } from './programs.ts';
+import { type Build, hostKindOf, mountsOf, type NodeOptions, toolsOf } from './programs.ts';
 
 /** An ordinary user, who may use sudo without a password. On a kubeadm node, this user also has a kubeconfig. */
 export const USER = 'ops';
@@ -55,7 +55,7 @@ export class RealNode {
   }
 
   async #startSystemd(): Promise<string> {
-    const host = spawn(scriptPath('host.sh'), ['up', this.#options.kind, ...mountsOf(this.#options).flat()]);
+    const host = spawn(scriptPath('host.sh'), ['up', hostKindOf(this.#options), ...mountsOf(this.#options).flat()]);
     const errors = text(host.stderr);
     this.#host = { process: host, errors };
     for await (const line of host.stdout) return String(line).trim();

@@ -2,7 +2,8 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { type EtcdRelease, findReleases, SERIES } from '../binaries.ts';
+import { type EtcdRelease, findRelease, findReleases, SERIES } from '../binaries.ts';
+import { kubernetesFolder, minorReleaseIn } from '../kubernetes.ts';
 
 export interface NodeOptions {
   /**
@@ -10,7 +11,10 @@ export interface NodeOptions {
    * has the image `etcd:1`, and no container yet.
    */
   readonly kind: 'systemd' | 'kubeadm' | 'docker';
-  /** The node's etcd. Default: the package's own for `systemd`, and the newest that is found for the other kinds. */
+  /**
+   * The node's etcd. Default: the package's own for `systemd`, 3.3 under Kubernetes 1.16, and otherwise the newest that
+   * is found.
+   */
   readonly etcd?: EtcdRelease | undefined;
 }
 
@@ -31,8 +35,17 @@ const PACKAGE = '/opt/package';
 const NODE_PROGRAMS = ['kubeadm', 'kubectl', 'kubelet'];
 const POD_PROGRAMS = ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler'];
 
-const kubeProgram = (name: string): string => join(process.env['KUBE_BIN'] ?? '/nonexistent', name);
-const imageEtcd = ({ etcd }: NodeOptions): EtcdRelease | undefined => etcd ?? findReleases(process.env, SERIES).at(-1);
+/** The release of a kubeadm node: 34 for Kubernetes 1.34. */
+export const KUBERNETES_MINOR = minorReleaseIn(kubernetesFolder()) ?? 0;
+
+/** The kind for host.sh. The kubelet of Kubernetes 1.16 runs its pods in Docker, through its dockershim. */
+export const hostKindOf = ({ kind }: NodeOptions): NodeOptions['kind'] | 'dockershim' =>
+  kind === 'kubeadm' && KUBERNETES_MINOR === 16 ? 'dockershim' : kind;
+
+const kubeProgram = (name: string): string => join(kubernetesFolder(), name);
+const imageEtcd = (options: NodeOptions): EtcdRelease | undefined =>
+  options.etcd ??
+  (hostKindOf(options) === 'dockershim' ? findRelease('3.3') : findReleases(process.env, SERIES).at(-1));
 
 /** Returns which program the host lacks for this node, or undefined if it has all programs. */
 export function missingProgram(options: NodeOptions): string | undefined {
