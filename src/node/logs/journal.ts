@@ -1,8 +1,9 @@
 /** Asks systemd and its journal about the units of a node. */
+import { join } from 'node:path';
 import type { JsonObject } from '../../base/parse-json.ts';
 import { attempt } from '../../base/index.ts';
 import { isObject, textAt } from '../../kubernetes/fields.ts';
-import { below, exists } from '../files/node-root.ts';
+import { below, exists, namesIn } from '../files/node-root.ts';
 import { LAST_LINES } from './found-logs.ts';
 import type { SystemTools } from './system-tools.ts';
 
@@ -15,6 +16,8 @@ export interface JournalEntry {
 }
 
 const MAX_ENTRIES = 1000;
+const VOLATILE = '/run/log/journal';
+const PERSISTENT = '/var/log/journal';
 
 export const entriesIn = (json: Buffer): JournalEntry[] =>
   json
@@ -46,9 +49,19 @@ export class Journal {
    * the only sign of an error in the lines of etcd 3.3 and 3.4.
    */
   async json(matches: readonly string[], lines: number = LAST_LINES): Promise<Buffer> {
-    if (!this.#has('/run/log/journal') && !this.#has('/var/log/journal')) return Buffer.alloc(0);
-    const root = this.#root === '' ? [] : [`--root=${this.#root}`];
-    return this.#tools('journalctl', ['--quiet', '--all', '--output=json', `--lines=${lines}`, ...root, ...matches]);
+    if (!this.#has(VOLATILE) && !this.#has(PERSISTENT)) return Buffer.alloc(0);
+    const place = this.#root === '' ? [] : [`--directory=${this.#folder()}`];
+    return this.#tools('journalctl', ['--quiet', '--all', '--output=json', `--lines=${lines}`, ...place, ...matches]);
+  }
+
+  /**
+   * Returns the folder to which the node's journald writes. With `--root`, the journalctl of CentOS 7 would read this
+   * machine's journal instead. journald empties the volatile folder when it starts to use the persistent folder.
+   */
+  #folder(): string {
+    const volatile = below(this.#root, VOLATILE);
+    const isInUse = attempt(() => namesIn(volatile).some((id) => namesIn(join(volatile, id)).length > 0)) === true;
+    return isInUse || !this.#has(PERSISTENT) ? volatile : below(this.#root, PERSISTENT);
   }
 
   /** Returns no entries if the journal cannot be read. */

@@ -25,7 +25,9 @@ export const systemTools =
       const bounds = { timeout: timeoutMs, maxBuffer: limit.maxBytes, killSignal: 'SIGKILL' } as const;
       const options = { ...bounds, env: ENVIRONMENT, cwd: '/', encoding: 'buffer' } as const;
       const child = execFile(program, ['--no-pager', ...args], options, (error, stdout, stderr) => {
-        if (error === null) return resolve(stdout);
+        // The systemctl of CentOS 7 prints the properties that it knows, and exits with 1 if any property is unknown.
+        const hasProperties = tool === 'systemctl' && error?.code === 1 && stdout.length > 0;
+        if (error === null || hasProperties) return resolve(stdout);
         // A part of the output is of no use, because the newest lines come last.
         let reason = quoteLine(stderr.toString().trim().split('\n').at(-1) ?? '') || `exit status ${error.code}`;
         if (error.code === 'ERR_CHILD_PROCESS_STDIO_MAXBUFFER') reason = new InputLimitError(limit).message;

@@ -10,7 +10,7 @@ import {
 export interface PodState
   extends Pick<SupervisorRecords, 'runs' | 'sinceMs' | 'memoryLimit' | 'stopReason' | 'differingDrivers'>,
     Omit<Probing, 'place'> {
-  /** The manifest, or `the pod NAME` if the pod was read through kubectl. */
+  /** The manifest, or `the pod NAME` if the pod is not static. */
   readonly definition: string;
   /** The service that runs the kubelet. Undefined if doctor does not run on the node. */
   readonly service: { readonly unit: string; readonly isStopped: boolean } | undefined;

@@ -1,4 +1,4 @@
-import { etcdctl, FileError, nodeFiles, printable } from '../../../base/index.ts';
+import { etcdctl, FileError, nodeFiles, printable, shellWord } from '../../../base/index.ts';
 import { defineCommand, type Invocation } from '../../program/command.ts';
 import { confirm } from '../../io/confirm.ts';
 import type { Context } from '../../program/context.ts';
@@ -149,7 +149,9 @@ async function run(context: Context, options: Options): Promise<void> {
     .join(' through ');
   const shown = hosts === 'auto' && io.stdout.isTty ? `through kubectl (${stored.kubeContext})` : hosts;
   context.print.outcome(`Context ${name}: ${printable(shown)}\n`, { context: name, hosts });
-  if (store.current !== name) context.inform(`To make it the current context: ${etcdctl`context use ${name}`}`);
+  if (io.isKubectlPlugin === true)
+    context.inform(`The plugin has no current context. To use this context, add ${shellWord(`--context=${name}`)}`);
+  else if (store.current !== name) context.inform(`To make it the current context: ${etcdctl`context use ${name}`}`);
 }
 
 async function connectionFrom(

@@ -111,7 +111,9 @@ function kubeletOf(pod: Pod, allEvents: readonly JsonObject[], nowMs: number): S
   const isRecentBackOff = (event: JsonObject): boolean =>
     textAt(event, 'message').startsWith('Back-off restarting') && nowMs - timeMsAt(event, 'lastTimestamp') < BACKOFF_MS;
   const startMs = timeMsAt(object, 'status', 'startTime');
-  const definition = `the pod ${pod.name}`;
+  // The API server has only a copy of a static pod, and an edit of that copy has no effect.
+  const isStatic = 'kubernetes.io/config.mirror' in objectAt(object, 'metadata', 'annotations');
+  const definition = isStatic ? `etcd's manifest on the node ${pod.node}` : `the pod ${pod.name}`;
   return recordsOfPod({
     definition,
     service: undefined,

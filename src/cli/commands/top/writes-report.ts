@@ -114,11 +114,15 @@ function summaryLines(ranking: WriteRanking, { revisions, elapsedMs }: CountedWr
     return [`no writes ${span}${isCompacted ? '; --for=30s counts new writes' : ''}`];
   }
   const managerIndex = hidesManager ? -1 : groupBy.indexOf('manager');
-  const hasUnknownManager = managerIndex >= 0 && rows.some(({ names }) => names[managerIndex] === undefined);
+  const unknown = managerIndex < 0 ? [] : rows.filter(({ names }) => names[managerIndex] === undefined);
+  const ofOldRelease =
+    unknown.length === rows.length ? ' Before 1.18, it records managers only for applied objects.' : '';
   return [
     `total ${span}: puts ${total.puts}, deletes ${total.deletes}, ${formatSize(total.bytes)}`,
     ...(groups > rows.length ? [`rows not shown: ${groups - rows.length} (--limit)`] : []),
     ...(total.unchanged > 0 ? ['UNCHANGED: puts that changed nothing, or only managedFields.'] : []),
-    ...(hasUnknownManager ? ['(unknown): Kubernetes records no manager for deletions and for some puts.'] : []),
+    ...(unknown.length > 0
+      ? [`(unknown): Kubernetes records no manager for deletions and for some puts.${ofOldRelease}`]
+      : []),
   ];
 }

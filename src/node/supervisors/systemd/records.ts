@@ -40,14 +40,17 @@ const RUN_PROPERTIES = [
 function restartsOf(properties: ReadonlyMap<string, string>, sinceMs: number | undefined): RestartCounter | undefined {
   const count = Number(properties.get('NRestarts'));
   if (!Number.isInteger(count)) return undefined;
-  return { count, sinceMs, isBackingOff: properties.get('SubState')?.startsWith('auto-restart') === true };
+  return { count, sinceMs, isBackingOff: isBackingOff(properties) };
 }
+
+const isBackingOff = (properties: ReadonlyMap<string, string>): boolean =>
+  properties.get('SubState')?.startsWith('auto-restart') === true;
 
 /** A unit that systemd starts again and again never reaches the state `failed`. */
 function hasFailed(properties: ReadonlyMap<string, string>): boolean {
-  const { count = 0, isBackingOff = false } = restartsOf(properties, undefined) ?? {};
+  const count = restartsOf(properties, undefined)?.count ?? 0;
   const state = properties.get('ActiveState');
-  return state === 'failed' || (state === 'activating' && (isBackingOff || count > 0));
+  return state === 'failed' || (state === 'activating' && (isBackingOff(properties) || count > 0));
 }
 
 /** systemd itself knows the latest run, even if the journal is empty or cannot be read. */

@@ -22,12 +22,18 @@ export interface Format {
    * decompressed content, or an archive's file list, to stdout.
    */
   readonly command: string;
+  /** Explains a placeholder in the command. */
+  readonly note?: string;
 }
 
 const hex = (text: string): string => Buffer.from(text).toString('hex');
 const AGE = { name: 'encrypted with age', kind: 'encrypted', command: 'age -d -i KEY-FILE' } as const;
 const PGP = { name: 'encrypted with OpenPGP', kind: 'encrypted', command: 'gpg -d' } as const;
-const OPENSSL = { name: 'encrypted with openssl', kind: 'encrypted' } as const;
+const OPENSSL = {
+  name: 'encrypted with openssl',
+  kind: 'encrypted',
+  note: 'OPTIONS are the options that encrypted it, such as -aes-256-cbc -pbkdf2; if OpenSSL 1.0 encrypted it, give -md md5 instead of -pbkdf2',
+} as const;
 
 /** Each pattern matches the start of a file in hexadecimal. */
 const FORMATS: readonly (readonly [pattern: string, Format])[] = [
@@ -48,8 +54,8 @@ const FORMATS: readonly (readonly [pattern: string, Format])[] = [
   // An OpenPGP file starts with a session key packet, for a public key or a passphrase. The pattern matches that
   // packet's tag, length and version.
   ['(84..|85....|c1..|c1[cd]...)0[36]|(8c|c3)..0[456]', PGP],
-  [hex('Salted__'), { ...OPENSSL, command: 'openssl enc -d -CIPHER -pbkdf2 -in' }],
-  [hex('U2FsdGVkX1'), { ...OPENSSL, command: 'openssl enc -d -a -CIPHER -pbkdf2 -in' }],
+  [hex('Salted__'), { ...OPENSSL, command: 'openssl enc -d OPTIONS -in' }],
+  [hex('U2FsdGVkX1'), { ...OPENSSL, command: 'openssl enc -d -a OPTIONS -in' }],
   [
     hex('$ANSIBLE_VAULT;'),
     { name: 'encrypted with Ansible Vault', kind: 'encrypted', command: 'ansible-vault decrypt --output=-' },

@@ -8,7 +8,8 @@ import { type Format, formatOfFile } from './formats.ts';
 const refusal = (subject: string, { name }: Format, hint: string): SnapshotError =>
   new SnapshotError('packed', `${subject} is not a database: it is ${name}`, { hint });
 
-const verbOf = ({ kind }: Format): string => (kind === 'encrypted' ? 'decrypt' : 'unpack');
+const firstStep = ({ kind, note }: Format): string =>
+  `${kind === 'encrypted' ? 'decrypt' : 'unpack'} it first${note === undefined ? '' : ` (${note})`}`;
 
 /** A leading dash would look like a flag, and GNU tar treats the text before a colon as a host name. */
 export const operand = (path: string): string =>
@@ -18,7 +19,7 @@ export function refusalOfStream(format: Format): SnapshotError {
   const hint =
     format.kind === 'archive'
       ? `extract the snapshot first; to find its name in the archive: ${format.command} FILE`
-      : `${verbOf(format)} it first, by starting the pipe with: ${format.command} FILE`;
+      : `${firstStep(format)}, by starting the pipe with: ${format.command} FILE`;
   return refusal('standard input', format, hint);
 }
 
@@ -32,7 +33,7 @@ export function refusalOfFile(files: FileSystem, path: string, format: Format): 
   const isTar = /\.(tar\.\w+|txz|tbz2?)$/i.test(path);
   const output = isTar ? unusedPath(files, 'backup', '.tar') : unusedPath(files, 'snapshot', '.db');
   const install = format.needs === undefined ? '' : `install ${format.needs}, or on another host `;
-  return refusal(path, format, `${install}${verbOf(format)} it first: ${command} >${shellWord(output)}`);
+  return refusal(path, format, `${install}${firstStep(format)}: ${command} >${shellWord(output)}`);
 }
 
 /**

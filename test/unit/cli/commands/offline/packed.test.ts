@@ -22,8 +22,11 @@ const WRAPPED: Readonly<Record<string, readonly [bytes: Buffer, what: string, co
   'armored age': [begins('-----BEGIN AGE ENCRYPTED FILE-----\n'), 'encrypted with age', 'age -d -i KEY-FILE'],
   gpg: [hex('85018c03'), 'encrypted with OpenPGP', 'gpg -d'],
   'symmetric gpg': [hex('8c0d0409'), 'encrypted with OpenPGP', 'gpg -d'],
-  enc: [begins('Salted__'), 'encrypted with openssl', 'openssl enc -d -CIPHER -pbkdf2 -in'],
+  enc: [begins('Salted__'), 'encrypted with openssl', 'openssl enc -d OPTIONS -in'],
 };
+
+const OPENSSL_NOTE =
+  ' (OPTIONS are the options that encrypted it, such as -aes-256-cbc -pbkdf2; if OpenSSL 1.0 encrypted it, give -md md5 instead of -pbkdf2)';
 
 const COMMANDS = [
   'snapshot status',
@@ -48,13 +51,13 @@ describe('a snapshot in a format that is not opened', () => {
     async (kind, wrapped) => {
       const [bytes, what, command] = wrapped;
       const path = scratch.put(`a ${kind}`, bytes);
-      const verb = what.startsWith('encrypted') ? 'decrypt' : 'unpack';
-      const expected = `Error: ${path} is not a database: it is ${what}\n  hint: ${verb} it first: ${command} '${path}' >snapshot.db\n`;
+      const step = `${what.startsWith('encrypted') ? 'decrypt' : 'unpack'} it first${kind === 'enc' ? OPENSSL_NOTE : ''}`;
+      const expected = `Error: ${path} is not a database: it is ${what}\n  hint: ${step}: ${command} '${path}' >snapshot.db\n`;
       for (const words of [...COMMANDS, 'salvage --output=s.db', 'inspect', 'wal'])
         expect(await errorOf([...words.split(' '), path]), words).toBe(expected);
       for (const words of COMMANDS) {
         expect(await errorOf([...words.split(' '), '-'], bytes), words).toBe(
-          `Error: standard input is not a database: it is ${what}\n  hint: ${verb} it first, by starting the pipe with: ${command} FILE\n`,
+          `Error: standard input is not a database: it is ${what}\n  hint: ${step}, by starting the pipe with: ${command} FILE\n`,
         );
       }
     },
