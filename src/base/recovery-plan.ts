@@ -43,7 +43,7 @@ export interface LogPosition {
 export function lookForIntactMember(others: readonly string[], own: LogPosition | undefined): string {
   const hosts = others.length === 0 ? 'each other host' : `the hosts of ${others.map(printable).join(', ')}`;
   const here = own?.index ? ` (here: term ${own.term}, entry ${own.index})` : '';
-  return `look for a better copy than this damaged copy. On ${hosts}, stop etcd and run \`${etcdutl`inspect DATA-DIR`}\`. Recover from ${BEST_MEMBER}${here}. These are the steps: ${etcdutl`help recovery`}`;
+  return `look for better data before you use this copy. On ${hosts}, stop etcd and run \`${etcdutl`inspect DATA-DIR`}\`. Recover from ${BEST_MEMBER}${here}. These are the steps: ${etcdutl`help recovery`}`;
 }
 
 /** Two hosts that return with their old data have a quorum of the old cluster. */

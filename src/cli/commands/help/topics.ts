@@ -73,7 +73,7 @@ ${paragraph('   ', `choose ${BEST_MEMBER}. Pass over a member that was wiped and
      ${etcdutl`salvage ${dataDir} ${{ walDir }} --all-entries --output now.db`}
 
    The verdicts "exact" and "unverified" (exit code 6) both mean that nothing is known to be missing.
-${paragraph('   - ', 'if a damaged member has later entries, salvage it too, with that snapshot as --base. Prefer the new result unless it is doubtful.')}
+${paragraph('   - ', 'if a damaged member has later entries, salvage it too, with that snapshot as --base and another --output. Take the new result as now.db, unless it is doubtful.')}
 ${paragraph('   - ', `if no member is intact, salvage each member, and take the latest result that is not doubtful. If there is none, choose: ${LAST_RESORT}.`)}
 
 ${ownRestore}4. Copy now.db to every host that is left, because all need the same file. On each, restore its member:

@@ -95,15 +95,14 @@ const prefixed = (words: string, [first, ...rest]: readonly string[]): string[] 
 export function nextSteps(files: FileSystem, own: Situation, all: readonly Situation[]): string[] {
   const salvage = salvageSteps(files, own, all);
   const rejoin = rejoinStep(own);
-  if (own.members === undefined) {
-    const search = `if there are other members, but no quorum can be started, ${intactMemberStep(files, own, all)}`;
-    return [...salvage, ...(rejoin === undefined ? [] : [rejoin]), search];
-  }
-  if (rejoin === undefined && own.members.length === 1) return salvage;
+  if (rejoin === undefined && own.members?.length === 1) return salvage;
+  const [ifNotAlone, ifNoneIsIntact] = own.members
+    ? ['', 'only if no member is intact: ']
+    : ['in a cluster of several members, ', 'only if there is no other member, or none is intact: '];
   return [
     ...(rejoin === undefined ? [] : [rejoin, `otherwise ${START_FIRST}`]),
-    `${IF_LOST}, ${intactMemberStep(files, own, all)}`,
-    ...prefixed('only if no member is intact: ', salvage),
+    `${ifNotAlone}${IF_LOST}, ${intactMemberStep(files, own, all)}`,
+    ...prefixed(ifNoneIsIntact, salvage),
   ];
 }
 
@@ -144,7 +143,7 @@ function rejoinStep({ members, memberId, isRemoved, walDir }: Situation): string
   if (others && (others.length <= voters / 2 || (memberId === undefined && voters < 3))) return undefined;
   const member = memberId === undefined ? 'MEMBER' : formatId(memberId);
   const command = etcdctl`member replace ${member} --peer-urls=${self?.peerUrls.join(',') ?? 'URL'}`;
-  const condition = others ? 'if the other members have a quorum' : 'if there are other members with a quorum, instead';
+  const condition = others ? 'if the other members have a quorum' : 'if there are other members with a quorum';
   return `${condition}, stop etcd, move ${old} away, and replace this member${tls}: ${command}`;
 }
 

@@ -1,12 +1,18 @@
 /** While a restore goes from host to host, the restored members and the others are two clusters. */
 import { etcdctl } from '../../../base/index.ts';
-import { type Fix, inline, phrase } from '../fix.ts';
+import { type Fix, inline, phrase, variant } from '../fix.ts';
 
 export const PARTIAL_RESTORE = 'a restore from a snapshot has reached only some of the members';
 
+const FINISH_RESTORE = variant(
+  'keep the restored data, and restore the same snapshot on the remaining members',
+  'screen',
+  'finish it with the same snapshot',
+);
+
 /** Puts the harmless cause before a fix that sets a member's data aside. */
 export const unlessRestoring = (fix: Fix): Fix =>
-  phrase`if a restore is under way, keep the restored data, and restore the same snapshot on the remaining members. Otherwise, ${fix}`;
+  phrase`if a restore is under way, ${FINISH_RESTORE}. Otherwise, ${fix}`;
 
 /** Each snapshot file gives the members that are restored from it another cluster ID. */
 export const restoreOneFile = (): Fix =>

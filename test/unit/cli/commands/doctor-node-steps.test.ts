@@ -1,5 +1,6 @@
 /** The steps that doctor prints with the real advice for kubeadm's and systemd's layouts. */
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished } from 'vitest';
+import { setPrintedConnection } from '../../../../src/base/index.ts';
 import { layOut, NEED } from '../../../../src/cli/command-parts/doctor/screen/rows.ts';
 import { nodeAdvice } from '../../../../src/cli/commands/doctor/node-advice.ts';
 import { findLocalMember } from '../../../../src/node/index.ts';
@@ -46,6 +47,10 @@ it.each([
   ['foreign-data', stored(OLD_ID, false), members.slice(1)],
   ['foreign-data', stored(OLD_ID, false), members],
 ])("kubeadm's steps for rejoining fit the screen with their verdict: %s, case %#", async (code, data, listed) => {
+  // Printed commands repeat the flags of an alias.
+  const [cacert, cert, key] = ['ca.crt', 'peer.crt', 'peer.key'].map((name) => `/etc/kubernetes/pki/etcd/${name}`);
+  setPrintedConnection({ flags: { local: true, cacert, cert, key } });
+  onTestFinished(() => setPrintedConnection());
   const command = ['etcd', '--cert-file=/etc/kubernetes/pki/etcd/server.crt', '--initial-cluster=a'];
   const advice = adviceOn({ '/etc/kubernetes/manifests/etcd.yaml': manifest('etcd', [{ name: 'etcd', command }]) });
   const askPeer: LocalNode['askPeer'] = async (asked) =>

@@ -46,7 +46,7 @@ it('inspect and salvage send the operator to the other members before they offer
 
 it('salvage of an intact member offers a restore without the other hosts, and no search for a better copy', async () => {
   const { out } = await etcdutl('salvage', await ofThree(), `--output=${scratch.path('survivor.db')}`);
-  expect(out).not.toContain('damaged');
+  expect(out).not.toContain('better data');
   expect(out).toMatch(/are off[^]*hosts are gone.* --as=m1 .* --peer=m2= --peer=m3= --replace\n.*otherwise/);
 });
 

@@ -120,7 +120,9 @@ describe('etcdutl', () => {
         `etcdutl salvage '${directory}' --output=salvaged.db`,
       ]);
       rmSync(segmentOf(directory));
-      expect((await etcdutl('inspect', directory)).out).toMatch(/next: recover.*\n.*if there are other members/);
+      expect((await etcdutl('inspect', directory)).out).toMatch(
+        /next: if there are other members.*no other member.*: recover/s,
+      );
     }
   });
 
