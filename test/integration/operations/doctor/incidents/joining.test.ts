@@ -144,7 +144,7 @@ describeIncidents('a member does not join, or the cluster never forms', [
       return [endpointsOf(scene.host(1))];
     },
     cure: async (scene, fix) => {
-      expect(fix).toMatch(/^start the other members/);
+      expect(fix).toMatch(/^on the other members' hosts, find out why etcd is down/);
       for (const number of [2, 3]) scene.host(number).start(scene.host(1).flags);
     },
   },
