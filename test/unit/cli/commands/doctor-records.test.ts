@@ -4,8 +4,9 @@ import { chmodSync, chownSync, lchownSync } from 'node:fs';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { inputLimits } from '../../../../src/base/index.ts';
 import { podRecords } from '../../../../src/cli/commands/doctor/pod-records.ts';
+import { Journal } from '../../../../src/node/logs/journal.ts';
 import { systemTools } from '../../../../src/node/logs/system-tools.ts';
-import { runsOfUnit } from '../../../../src/node/supervisors/systemd/records.ts';
+import { readUnit, runsOfUnit } from '../../../../src/node/supervisors/systemd/records.ts';
 import { readPod } from '../../../../src/cli/connection/kubectl/pod.ts';
 import { NodeRoot } from '../../../support/node-root.ts';
 import { edit, MANIFEST } from '../connection/local/node.ts';
@@ -109,8 +110,14 @@ describe('the journal and log files', () => {
     const records = await recordsOf(root, { [`--unit=${unit}`]: journalOf(etcdLine('3.4.1')) });
     expect(records).toMatchObject({ versions: ['3.4.1'], sources: [`the journal of ${unit}`] });
     expect(records.calls).toEqual(
-      records.calls.map(() => expect.arrayContaining(['journalctl', `--root=${root.path}`])),
+      records.calls.map(() => expect.arrayContaining(['journalctl', `--directory=${root.path}/var/log/journal`])),
     );
+  });
+
+  it('doctor reads the volatile journal of another root while that journal has files', async () => {
+    const root = await nodeOf('debian');
+    root.put('/run/log/journal/0123/system.journal');
+    expect((await recordsOf(root)).calls[0]).toContain(`--directory=${root.path}/run/log/journal`);
   });
 
   it('doctor reads the file of --log-outputs, and names the places that have no log', async () => {
@@ -217,9 +224,9 @@ describe('what root reads for another user', () => {
 });
 
 describe('journalctl and systemctl', () => {
-  function folderWith(script: string): string {
+  function folderWith(script: string, tool = 'journalctl'): string {
     const root = new NodeRoot();
-    chmodSync(root.put('/journalctl', `#!/bin/sh\n${script}\n`), 0o755);
+    chmodSync(root.put(`/${tool}`, `#!/bin/sh\n${script}\n`), 0o755);
     return root.path;
   }
 
@@ -232,6 +239,19 @@ describe('journalctl and systemctl', () => {
     const variables = (await systemTools([folder])('journalctl', [])).toString();
     expect(variables).toContain('LC_ALL=C');
     expect(variables).not.toMatch(/hunter2|^PATH=/m);
+  });
+
+  it("a restarting unit counts as failed with CentOS 7's systemctl, which exits with 1 and has no NRestarts", async () => {
+    const folder = folderWith('echo ActiveState=activating; echo SubState=auto-restart; exit 1', 'systemctl');
+    const answer = await systemTools([folder])('systemctl', ['show']);
+    const journal = new Journal('', systemTools([]));
+    const properties = answer
+      .toString()
+      .trim()
+      .split('\n')
+      .map((line) => line.split('=') as [string, string]);
+    vi.spyOn(journal, 'properties').mockResolvedValue(new Map(properties));
+    expect(await readUnit(journal, 'etcd.service', [], undefined)).toMatchObject({ failedUnit: 'etcd.service' });
   });
 
   it.each([
@@ -278,6 +298,14 @@ describe('through kubectl', () => {
         supervisor: { restarts: { isBackingOff: true }, stopReason: undefined },
       },
     ]);
+  });
+
+  it("the advice about a static pod names its manifest, because the API server's pod is only a copy", async () => {
+    const metadata = { name: 'etcd-n1', annotations: { 'kubernetes.io/config.mirror': '1' } };
+    const containers = [{ name: 'etcd', resources: { limits: { memory: '1Gi' } } }];
+    const named = readPod({ metadata, spec: { nodeName: 'n1', containers } });
+    const [records] = await podRecords({ output: async () => Buffer.from('{}') }, { named, all: [named] });
+    expect(records?.supervisor?.memoryLimit?.place).toBe("etcd's manifest on the node n1");
   });
 
   it("without the right to read logs, doctor still has the pod's status", async () => {
