@@ -57,8 +57,9 @@ function parseEndpoint(text: string): Parsed | { problem: string } {
   return parseHostPort(authority.slice(authority.lastIndexOf('@') + 1), name === 'https');
 }
 
-/** etcd ignores user info in an endpoint URL. Hide a password in it, because errors print the endpoint. */
-const withoutPassword = (text: string): string => text.replace(/^([a-z][a-z0-9+.-]*:\/\/)[^/?#]*@/i, '$1***@');
+/** etcd ignores user info in an endpoint URL. Hide a password in it, because messages print the endpoint. */
+export const withoutPassword = (text: string): string =>
+  text.replace(/^(\s*[a-z][a-z0-9+.-]*:\/\/)[^/?#]*@/i, '$1***@');
 
 function parseUnix(path: string, isSecure: boolean): Parsed | { problem: string } {
   if (path === '') return { problem: 'missing socket path' };

@@ -3,10 +3,10 @@
  * define an alias for a real cluster, replace the shell or attach to tmux, and nothing can undo all of that.
  */
 import { spawnSync } from 'node:child_process';
-import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join, resolve } from 'node:path';
-import { attempt, isPowerShell, printable, shellQuote } from '../../base/index.ts';
+import { attempt, isPowerShell, isPresent, printable, shellQuote } from '../../base/index.ts';
 import type { RunningSandbox } from '../../embed/sandbox/index.ts';
 import { chooseContext } from '../connection/index.ts';
 import type { Io } from '../io/io.ts';
@@ -96,7 +96,7 @@ const DEFAULT_SHELL = '/bin/sh';
 
 /** An image that holds only our executable has no shell. */
 export const hasShell = (env: Io['env']): boolean =>
-  Boolean(env['SHELL']) || isPowerShell() || existsSync(DEFAULT_SHELL);
+  Boolean(env['SHELL']) || isPowerShell() || isPresent(DEFAULT_SHELL);
 
 export function prepareShell(env: Io['env'], sandbox: RunningSandbox): Shell {
   const program = env['SHELL'] || (isPowerShell() ? 'powershell' : DEFAULT_SHELL);

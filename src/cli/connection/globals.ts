@@ -1,3 +1,4 @@
+import { withoutPassword } from '../../client/endpoints.ts';
 import {
   bool,
   credentialFile,
@@ -9,9 +10,15 @@ import {
   stringSlice,
 } from '../flags/index.ts';
 
+/** A password is hidden as soon as it is read, so that no message and no suggested command can show it. */
+const endpointList: typeof stringSlice = (...args) => {
+  const spec = stringSlice(...args);
+  return { ...spec, parse: (text) => spec.parse(text).map(withoutPassword) };
+};
+
 /** The global flags that say which cluster is meant and how to connect to it. A context holds values for them. */
 export const connectionSpecs = {
-  endpoints: stringSlice(['127.0.0.1:2379'], 'gRPC endpoints', { empty: 'meaningful' }),
+  endpoints: endpointList(['127.0.0.1:2379'], 'gRPC endpoints', { empty: 'meaningful' }),
   insecureTransport: bool(true, 'use plaintext for endpoints without a scheme; false uses TLS'),
   insecureDiscovery: bool(true, 'accept insecure SRV records describing cluster endpoints'),
   insecureSkipTlsVerify: bool(false, 'skip server certificate verification (insecure: only for tests)'),
@@ -62,7 +69,7 @@ export const globalFlags = {
   ...connectionSpecs,
   ...localSpecs,
   onlyEndpoints: lastList(
-    stringSlice([], 'use exactly these endpoints, instead of those of --endpoints, a variable or a context', {
+    endpointList([], 'use exactly these endpoints, instead of those of --endpoints, a variable or a context', {
       empty: 'refused',
     }),
   ),

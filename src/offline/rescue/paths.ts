@@ -3,7 +3,7 @@
  * or the log's path from etcd's flags.
  */
 import { basename, dirname, join, resolve } from 'node:path';
-import { etcdutl, FileError, type FileSystem, isDeniedFile } from '../../base/index.ts';
+import { etcdutl, FileError, type FileSystem, ifReadable, isDeniedFile } from '../../base/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import { type DataDirPaths, dataDirPaths, parseSegmentFileName } from '../../storage/schema/index.ts';
 import { hasDigest } from '../snapshot/source/digest.ts';
@@ -35,7 +35,7 @@ export function findSource(files: FileSystem, path: string, walDir: string | und
   if (hasDigest(info.size)) return { database: path, walDir };
   if (nameOf(directory) === 'snap') return { ...inMember(files, parentOf(directory), walDir), database: path };
   // The user may be allowed to read a file without being allowed to list its directory.
-  const own = isListDenied(files, directory) ? [] : [directory];
+  const own = ifReadable(() => files.list(directory), isDeniedFile) ? [directory] : [];
   const beside = [...own, join(directory, 'wal'), dataDirPaths(directory).walDir];
   return { database: path, walDir: walDir ?? beside.find((each) => logExists(files, each)) };
 }
@@ -63,15 +63,6 @@ function inMember(files: FileSystem, memberDir: string, walDir: string | undefin
 
 const nameOf = (path: string): string => basename(resolve(path));
 const parentOf = (path: string): string => join(path, '..');
-
-function isListDenied(files: FileSystem, directory: string): boolean {
-  try {
-    files.list(directory);
-    return false;
-  } catch (error) {
-    return isDeniedFile(error);
-  }
-}
 
 /** The data directory that contains a path. */
 export function findDataDir(files: FileSystem, path: string, walDir: string | undefined): DataDirPaths {

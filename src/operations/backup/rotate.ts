@@ -29,8 +29,10 @@ export async function rotate(
   const candidates = histories.backupsOf(saved.history).filter(({ path }) => paths.has(path));
   for (const [done, file] of candidates.entries()) {
     onProgress?.(done, candidates.length);
-    if (await histories.isIntact(file)) intact.push(file);
-    else if (!isMissingFile(histories.readErrors.get(file))) warnings.push(keptWarning(file, histories));
+    const [isIntact, error] = [await histories.isIntact(file), histories.readErrors.get(file)];
+    const problem = `${file.path} is damaged or unreadable${error ? ` (${error.message})` : ''}`;
+    if (isIntact) intact.push(file);
+    else if (!isMissingFile(error)) warnings.push(`${problem}: it was not removed, and does not count as a backup`);
   }
   const removed = outdated([saved, ...intact], keep).map(({ path }) => path);
   for (const path of removed) {
@@ -45,11 +47,6 @@ export async function rotate(
     }
   }
   return { removed, warnings };
-}
-
-function keptWarning(file: BackupFile, { readErrors }: Histories): string {
-  const cause = readErrors.has(file) ? ` (${messageOf(readErrors.get(file))})` : '';
-  return `${file.path} is damaged or unreadable${cause}: it was not removed, and does not count as a backup`;
 }
 
 function otherHistoryWarnings([latest, ...more]: readonly BackupFile[]): string[] {

@@ -1,6 +1,7 @@
 import { tryLockFile } from '../../../base/file-lock.ts';
 import { redirectCommands } from '../../../base/index.ts';
 import { callerFiles } from '../../process/sudo.ts';
+import { withoutPassword } from '../../../client/endpoints.ts';
 import { type ClientConfig, ClientError, type TlsFiles } from '../../../client/index.ts';
 import { createInspector, type Inspector, sleep } from '../../../operations/cluster/index.ts';
 import { type MirrorOptions, runMirror, SideError } from '../../../operations/mirror/index.ts';
@@ -80,7 +81,7 @@ type DestinationFlags = FlagValues<typeof destinationFlags>;
 async function destinationConfig(io: Io, endpoint: string, flags: DestinationFlags): Promise<ConfigChanges> {
   const login = { user: flags.destUser, password: flags.destPassword };
   return {
-    endpoints: [endpoint],
+    endpoints: [withoutPassword(endpoint)],
     tls: tlsFiles(flags),
     user: await readCredentials(io, login, 'Destination Password: '),
     jwt: undefined,

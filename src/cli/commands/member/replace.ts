@@ -163,7 +163,8 @@ function explain(context: Context, { steps }: ReplacementReport, failure: unknow
   if (failure instanceof OperationError && failure.reason === 'corrupt') return failure;
   const details = [
     ...(failure instanceof ClientError ? failure.lines() : []),
-    ...(failure instanceof OperationError ? failure.details : []),
+    // A step's own hint to continue would leave out the later steps.
+    ...(failure instanceof OperationError ? failure.details.filter((line) => !line.includes('to continue: ')) : []),
     'left to do:',
     ...commands,
   ];

@@ -1,6 +1,7 @@
 import { basename, dirname, resolve } from 'node:path';
 import { type JsonObject, type JsonValue, parseJson } from '../../../base/parse-json.ts';
 import { decodeSavedText, etcdctl, formatJson, messageOf } from '../../../base/index.ts';
+import { withoutPassword } from '../../../client/endpoints.ts';
 import { expandHome } from '../environment.ts';
 import { CliError } from '../../errors/errors.ts';
 import { ExitCode } from '../../errors/exit-codes.ts';
@@ -48,7 +49,7 @@ export function parseContext(name: string, path: string, bytes: Buffer, home: st
   }
   const draft: Draft = {};
   const endpoints = fields['endpoints'];
-  if (endpoints !== undefined) draft.endpoints = addressList(path, 'endpoints', endpoints);
+  if (endpoints !== undefined) draft.endpoints = addressList(path, 'endpoints', endpoints).map(withoutPassword);
   const metricsUrls = fields['metrics-urls'];
   if (metricsUrls !== undefined) draft.metricsUrls = addressList(path, 'metrics-urls', metricsUrls);
   for (const flag of textFlags) {

@@ -1,6 +1,13 @@
 /** Decides which of the endpoints on a command line a command uses. */
-import { addedUp, narrowed, onlyEndpoints, type TargetTraits, variableName } from '../../connection/index.ts';
-import { parseCsvLine } from '../../flags/index.ts';
+import {
+  addedUp,
+  type EndpointList,
+  globalFlags,
+  narrowed,
+  onlyEndpoints,
+  type TargetTraits,
+  variableName,
+} from '../../connection/index.ts';
 import type { Io } from '../../io/io.ts';
 import type { Parsed } from '../program.ts';
 
@@ -14,7 +21,7 @@ const addsUp = ({ endpointUse }: TargetTraits, isGo: boolean): boolean =>
  */
 export function withChosenEndpoints(io: Io, command: TargetTraits, isGo: boolean, parsed: Parsed): Parsed {
   const { values, invocation, texts } = parsed;
-  const lists = (key: string): string[][] => texts(key).map(parseCsvLine);
+  const lists = (key: string): EndpointList[] => texts(key).map((text) => globalFlags.endpoints.parse(text));
   if (!('onlyEndpoints' in values)) return parsed;
   const only = onlyEndpoints(lists('onlyEndpoints').at(-1), io.env[variableName('onlyEndpoints')]);
   if (only !== undefined) {

@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
 import { type Capture, piecesOf, writeImage } from '../../backend/index.ts';
-import type { Clock, FileSystem } from '../../../base/index.ts';
+import { type Clock, type FileSystem, moveIntoPlace } from '../../../base/index.ts';
 import { snapDatabaseName } from '../../../storage/schema/index.ts';
 import type { Image } from './storage.ts';
 
@@ -46,8 +46,7 @@ export class DiskImages {
       for await (const piece of pieces) sizeBytes += file.writeAt(piece, sizeBytes);
       await file.fdatasyncAsync();
       file.close();
-      this.#files.rename(temporary, this.#pathOf(index));
-      this.#files.syncDirectory(this.#directory);
+      moveIntoPlace(this.#files, temporary, this.#pathOf(index));
       return sizeBytes;
     } catch (error) {
       file.close();

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { etcdutl } from '../../../base/index.ts';
+import { etcdutl, moveIntoPlace } from '../../../base/index.ts';
 import type { Backend } from '../../backend/index.ts';
 import type { FileSystem, LogSink } from '../../../base/index.ts';
 import type { DataDirPaths } from '../../../storage/schema/index.ts';
@@ -38,8 +38,7 @@ export function setAside(files: FileSystem, { database, snapDir }: DataDirPaths,
     return files.stat(path) ? free(n + 1) : path;
   };
   const path = free(0);
-  files.rename(database, path);
-  files.syncDirectory(snapDir);
+  moveIntoPlace(files, database, path);
   const message = 'found a database without a log; it was renamed, and the state comes from the cluster';
   log({ level: 'warn', message, fields: { path: database, 'new-path': path } });
 }
