@@ -58,7 +58,7 @@ describeOnNode('the kubectl exec -it alias', { kind: 'kubeadm', etcd: findReleas
       make-image localhost/tools:1 /var/tmp/image '{"Env": ["PATH=/opt/etcdctl"], "WorkingDir": "/tmp"}'
       head -c 500000 /dev/zero | tr '\\0' x >/root/value`);
     await node.until(`pgrep -f 'quota-backend-byte[s]' && ${GO.kubeadm} endpoint health && kubectl get --raw /readyz`);
-    await node.must(
+    await node.until(
       'kubectl apply -f /root/pod.json && kubectl -n kube-system wait --for=condition=Ready --timeout=5m pod/tools',
     );
   });
