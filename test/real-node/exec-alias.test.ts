@@ -98,7 +98,8 @@ describeOnNode('the kubectl exec -it alias', { kind: 'kubeadm', etcd: findReleas
 
   it('the commands for a deleted namespace restore it, or fail without creating it, and work without -t', async () => {
     await node.must(`kubectl create namespace shop
-      kubectl create configmap settings -n shop --from-literal=a=b --dry-run=client -o yaml | kubectl apply -f -`);
+      echo '{"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "settings"}, "data": {"a": "b"}}' |
+        kubectl apply -n shop -f -`);
     const terminating = await node.must(`kubectl delete namespace shop --wait=false >/dev/null
       kubectl get namespace shop -o jsonpath={.metadata.resourceVersion}`);
     await node.until('! kubectl get namespace shop && kubectl get namespace default');
