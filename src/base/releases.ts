@@ -15,7 +15,7 @@ export function compareReleases(a: string, b: string): number {
 }
 
 /** The column layouts of etcdctl, each named after the first release that has it. */
-export type Layout = '3.3' | '3.4' | '3.5' | '3.6';
+type Layout = '3.3' | '3.4' | '3.5' | '3.6' | '3.7';
 
 /**
  * The releases of etcd that we know, the oldest first. docs/internals/releasing.md says how to add a release.
@@ -27,7 +27,7 @@ export const RELEASES = [
   { series: '3.4', version: '3.4.23', layout: '3.4' },
   { series: '3.5', version: '3.5.16', layout: '3.5' },
   { series: '3.6', version: '3.6.0', layout: '3.6' },
-  { series: '3.7', version: '3.7.1', layout: '3.6' },
+  { series: '3.7', version: '3.7.1', layout: '3.7' },
 ] as const satisfies readonly { series: string; version: string; layout: Layout }[];
 
 type Release = (typeof RELEASES)[number];

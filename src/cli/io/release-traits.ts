@@ -27,8 +27,9 @@ const TRAITS = {
 
   /** The JSON of `txn` has `ResponseRange` instead of `response_range`. */
   txnHasGoNames: { until: '3.5.0' },
-  /** JSON has `[]` instead of `null` for no endpoints and no events. */
+  /** JSON has `[]` instead of `null` for no endpoints, or for no events. */
   printsEmptyLists: { until: '3.6.0' },
+  printsEmptyEvents: { until: '3.7.0' },
 
   /** `--command-timeout` does not limit the download of a snapshot. */
   saveHasNoDeadline: { until: '3.4.0' },

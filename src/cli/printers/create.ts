@@ -4,6 +4,7 @@ import type { Io } from '../io/io.ts';
 import { styles, wantsColor } from '../io/colors.ts';
 import { isOldLayout, layoutHas, layoutOf, type Paint, type PrinterOptions } from './options.ts';
 import type { Format, Printer, PrinterFactory, PrinterMethod } from './printer.ts';
+import { IMITATED } from '../../base/releases.ts';
 
 /** The printer of an output format. */
 export interface FormatPrinter {
@@ -51,7 +52,7 @@ export async function createPrinter(
   const { printer, supports } = await openFormat(settings.format, options, wanted);
   const refused = wanted.find((method) => !supports(method));
   if (refused !== undefined) throw unsupported(settings.format, FLAG_OF[refused]);
-  if (!options.isOldLayout) return printer;
+  if (layout === IMITATED.layout) return printer;
   const { oldLayoutPrinter } = await import('./old-layout.ts');
   return { ...printer, ...oldLayoutPrinter(layout, settings.format, printer, options) };
 }

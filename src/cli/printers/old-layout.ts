@@ -1,4 +1,4 @@
-/** The layouts of etcdctl 3.3 to 3.5, for scripts that read columns or lines by position (ETCDCTL_LAYOUT). */
+/** The layouts of etcdctl 3.3 to 3.6, for scripts that read columns or lines by position (ETCDCTL_LAYOUT). */
 import { formatJson, printable, quote } from '../../base/index.ts';
 import { maxOf } from '../../base/long-lists.ts';
 import type { SnapshotStatus } from '../../offline/snapshot/index.ts';
@@ -9,7 +9,7 @@ import type { Printer } from './printer.ts';
 import { hashKvRows, healthRows, memberRows, type Rows, snapshotRows } from './rows.ts';
 import { type StatusColumn, statusRows } from './status-columns.ts';
 import { displayWidth } from './table/width.ts';
-import { IMITATED_SERIES } from '../../base/releases.ts';
+import { IMITATED_SERIES, REPLACEABLE } from '../../base/releases.ts';
 
 const statusColumns = [
   'endpoint',
@@ -35,11 +35,13 @@ export function oldLayoutPrinter(
   layout: string,
   format: string,
   current: Printer,
-  { out, isLayout33 }: PrinterOptions,
+  { out, isOldLayout, isLayout33 }: PrinterOptions,
 ): Partial<Printer> {
-  if (!['3.3', '3.4', '3.5'].includes(layout))
+  if (!REPLACEABLE.some((release) => release.layout === layout))
     throw badFeature(`ETCDCTL_LAYOUT must be a release from 3.3 to ${IMITATED_SERIES}, not ${quote(layout)}`);
   const showTable = (rows: Rows): void => out.write(asciiTable(rows));
+  if (layout === '3.6') return layout36(format, current, showTable);
+  if (!isOldLayout) return {};
   const oldColumns = (show: (rows: Rows) => void): Partial<Printer> => ({
     memberList: (response) => show(firstColumns(isLayout33 ? 5 : 6, memberRows(response))),
     endpointStatus: (list) => show(statusRows(answered(list), isLayout33 ? columnsOf33 : statusColumns)),
@@ -60,8 +62,7 @@ export function oldLayoutPrinter(
       };
     case 'fields':
       return {
-        endpointStatus: (list) => current.endpointStatus(answered(list)),
-        endpointHashKv: (list) => current.endpointHashKv(answered(list)),
+        ...withoutDeadEndpoints(current),
         snapshotStatus: (status) => current.snapshotStatus(withAllEntries(status)),
       };
     case 'json':
@@ -73,6 +74,24 @@ export function oldLayoutPrinter(
       return {};
   }
 }
+
+/** etcdctl 3.6 has the columns of 3.7, but the borders of its predecessors. */
+function layout36(format: string, current: Printer, show: (rows: Rows) => void): Partial<Printer> {
+  if (format === 'fields') return withoutDeadEndpoints(current);
+  if (format !== 'table') return {};
+  return {
+    memberList: (response) => show(memberRows(response)),
+    endpointStatus: (list) => show(statusRows(answered(list))),
+    endpointHealth: (list) => show(healthRows(list)),
+    endpointHashKv: (list) => show(hashKvRows(answered(list))),
+    snapshotStatus: (status) => show(snapshotRows(status)),
+  };
+}
+
+const withoutDeadEndpoints = (current: Printer): Partial<Printer> => ({
+  endpointStatus: (list) => current.endpointStatus(answered(list)),
+  endpointHashKv: (list) => current.endpointHashKv(answered(list)),
+});
 
 const withAllEntries = (status: SnapshotStatus): SnapshotStatus => ({ ...status, liveKeys: status.entries });
 

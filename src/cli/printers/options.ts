@@ -1,6 +1,6 @@
 import type { Io } from '../io/io.ts';
 import { imitates } from '../io/release-traits.ts';
-import { IMITATED, type Layout, REPLACEABLE } from '../../base/releases.ts';
+import { compareReleases, IMITATED, REPLACEABLE } from '../../base/releases.ts';
 
 /** The options of a format's printer. */
 export interface PrinterOptions {
@@ -47,14 +47,11 @@ export function layoutOf({ env, replaces }: Pick<Io, 'env' | 'replaces'>): strin
 }
 
 /** Whether a layout lacks the columns and lines that etcdctl 3.6 has added. An invalid layout counts as old. */
-export const isOldLayout = (layout: string): boolean => IS_OLD[layout] !== false;
+export const isOldLayout = (layout: string): boolean => !NEW_LAYOUTS.includes(layout);
 
-const IS_OLD: Readonly<Record<string, boolean>> = {
-  '3.3': true,
-  '3.4': true,
-  '3.5': true,
-  '3.6': false,
-} satisfies Record<Layout, boolean>;
+const NEW_LAYOUTS: readonly string[] = REPLACEABLE.map(({ layout }) => layout).filter(
+  (layout) => compareReleases(layout, '3.6') >= 0,
+);
 
 /** Asks for a trait that the layout of 3.3 has too. The imitated release decides, unless ETCDCTL_LAYOUT names another. */
 export function layoutHas(

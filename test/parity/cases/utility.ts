@@ -103,12 +103,14 @@ export const utilityCases: readonly Case[] = [
   },
   {
     line: 'etcdctl completion',
+    versions: ['usage on stdout'],
     since: '3.6',
     expected: { exitCode: 1, stderr: 'Error: accepts 1 arg(s), received 0' },
     covers: ['B-120'],
   },
   {
     line: 'etcdctl completion foo',
+    versions: ['usage on stdout'],
     since: '3.6',
     expected: { exitCode: 1, stderr: 'Error: invalid argument "foo" for "etcdctl completion"' },
     covers: ['B-120'],

@@ -50,7 +50,7 @@ export const formats: readonly DeliberateDifference[] = [
     reason: 'as table',
     cases: [/^etcdctl downgrade .* -w table$/],
     aspects: ['exitCode', 'stdout', 'messages'],
-    peers: ['3.7'],
+    peers: ['3.6', '3.7'],
     ours: TABLE,
   },
   {
@@ -59,7 +59,7 @@ export const formats: readonly DeliberateDifference[] = [
     reason: 'as table, where Go prints text in every format',
     cases: [/^etcdctl (?:compaction|defrag|snapshot save|.*auth (?:enable|disable)).* -w table$/],
     aspects: ['stdout'],
-    peers: ['3.7'],
+    peers: ['3.6', '3.7'],
     ours: { exitCode: 0, stdout: DRAWN },
   },
   {
@@ -76,7 +76,7 @@ export const formats: readonly DeliberateDifference[] = [
     reason: 'who asks for JSON gets the sizes and the members that were not reached',
     cases: ['etcdctl defrag -w json'],
     aspects: ['stdout'],
-    peers: ['3.7'],
+    peers: ['3.6', '3.7'],
     ours: { exitCode: 0, stdout: /^{"members":\[{.*"result":"done",.*}],"ok":true}\n$/ },
   },
 ];

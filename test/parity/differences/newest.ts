@@ -8,7 +8,7 @@ export const besideNewest: readonly DeliberateDifference[] = [
     reason: 'scripts written for 3.4 and 3.5 must not wait two seconds, nor write to stderr',
     cases: ['etcdctl del a c'],
     aspects: ['messages'],
-    peers: ['3.5', '3.7'],
+    peers: ['3.5', '3.6', '3.7'],
     ours: { exitCode: 0, stdout: '2\n', messages: /^$/ },
   },
   {
@@ -26,7 +26,7 @@ export const besideNewest: readonly DeliberateDifference[] = [
     reason: 'errors that the server is known to send are shown alike, from streams too',
     cases: ['etcdctl snapshot save s.db --user alice:alicepw'],
     aspects: ['messages'],
-    peers: ['3.7'],
+    peers: ['3.6', '3.7'],
     ours: { exitCode: 5, messages: /^Error: etcdserver: permission denied$/m },
   },
   {

@@ -18,10 +18,10 @@ export const progress: readonly DeliberateDifference[] = [
   {
     id: 'progress-on-terminals-3.7',
     row: 'a terminal',
-    reason: 'as progress-on-terminals; 3.7 draws on stderr',
+    reason: 'as progress-on-terminals; 3.6 and 3.7 draw on stderr',
     cases: CHECKS,
     aspects: ['messages'],
-    peers: ['3.7'],
+    peers: ['3.6', '3.7'],
     ours: { messages: /^$/ },
   },
 ];

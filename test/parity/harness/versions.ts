@@ -22,6 +22,10 @@ const messages =
   (change: (lines: readonly string[]) => readonly string[]) =>
   (view: View): View => ({ ...view, messages: change(view.messages) });
 
+const withoutNewFlags = messages((lines) =>
+  lines.filter((line) => !/^ETCDCTL_(AUTH_JWT_TOKEN|MAX_RE(QUEST|CV)_BYTES)=/.test(line)),
+);
+
 function decimalFields(text: string): string {
   const fields = /^("(?:ClusterID|MemberID|ID|Lease)" : )([0-9a-f]+)$/gm;
   return text
@@ -66,7 +70,8 @@ const DIFFERENCES = {
   'new flags in debug': {
     since: '3.7',
     listed: '`--debug`',
-    ours: messages((lines) => lines.filter((line) => !/^ETCDCTL_(AUTH_JWT_TOKEN|MAX_RE(QUEST|CV)_BYTES)=/.test(line))),
+    ours: withoutNewFlags,
+    theirs: withoutNewFlags,
   },
   'quoted advice': {
     since: '3.5',

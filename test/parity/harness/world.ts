@@ -11,6 +11,7 @@ import { olderThan } from './compare.ts';
 import { chooseContext, usesContext, writeCurrentContext } from './context.ts';
 import { LINE_SCRIPTS, SETUP_SCRIPTS } from './scripts.ts';
 import { addressVariables, connectionFlags, variableOf } from './topology.ts';
+import { IMITATED_SERIES } from '../../../src/base/releases.ts';
 
 /** The results of running a case once. */
 export interface Outcome {
@@ -146,7 +147,7 @@ export class World {
   /** Beside an old release, our etcdctl stands in for it, unless the case is too new for that release. */
   #replaces({ since }: Case): boolean {
     const { series } = this.cluster.options.release;
-    return this.#isOurs && olderThan(series, '3.6') && (since === undefined || !olderThan(series, since));
+    return this.#isOurs && olderThan(series, IMITATED_SERIES) && (since === undefined || !olderThan(series, since));
   }
 
   get #is33(): boolean {

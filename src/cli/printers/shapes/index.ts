@@ -138,7 +138,7 @@ export function shapePrinter(
     put: emit,
     del: emit,
     txn: (response) => emit(txnShape(response, hasTrait(imitated, 'txnHasGoNames'))),
-    watch: (update) => emit(watchShape(update, hasEmptyLists)),
+    watch: (update) => emit(watchShape(update, hasTrait(imitated, 'printsEmptyEvents'))),
     leaseGrant: (response) => emit(grantShape(response)),
     leaseRevoke: second,
     leaseTimeToLive: (response) => emit(timeToLiveShape(response)),
