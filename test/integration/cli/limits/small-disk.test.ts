@@ -24,7 +24,7 @@ const longKey = (at: number): string => `/long/${at % 9}/${at}`.padEnd(5000, 'k'
 
 const LIBRARY_READ = `
   const { connect } = await import(${JSON.stringify(new URL('../../../../bin/client.js', import.meta.url).href)});
-  const etcd = await connect({ endpoints: process.env.ETCDCTL_ENDPOINTS, timeoutMs: 60000 });
+  const etcd = await connect({ endpoints: process.argv[1], timeoutMs: 60000 });
   for await (const { value } of etcd.list({ prefix: '/big/' })) await new Promise((done) => process.stdout.write(value, done));
   await etcd.close();`;
 
@@ -43,7 +43,7 @@ describeNewestEtcd('on the small disk of etcd', (release) => {
     const words = line.split(' ').map((word) => word.replace('@', `${cluster.directory}/`));
     const program =
       line === 'library'
-        ? [process.execPath, '--input-type=module', '-e', LIBRARY_READ]
+        ? [process.execPath, '--input-type=module', '-e', LIBRARY_READ, cluster.endpoints.join()]
         : [subject('etcdctl'), ...words];
     return ['env', ...variables.map((pair) => pair.join('=')), ...program];
   };
