@@ -177,7 +177,7 @@ describe('finding a command', () => {
       'invalid argument "5" for "--command-timeout" flag: time: missing unit in duration "5"\n  hint: a duration needs a unit, as in --command-timeout=5s',
     ],
     [['get', 'x', '--prefx'], 'unknown flag: --prefx\n  did you mean --prefix?'],
-    [['get', 'k', '--version'], 'unknown flag: --version'],
+    [['member', 'list', '--version'], 'unknown flag: --version'],
   ])('the invalid command line %j prints the usage on stderr', async (argv, message) => {
     const { code, out, err } = await runCli(argv, undefined);
     expect({ code, out }).toEqual({ code: 1, out: '' });
