@@ -1,9 +1,11 @@
 /** Members: listing, adding, learners, promoting, updating, removing; leadership and quorum. */
 import { expect, it } from 'vitest';
+import { compareReleases } from '../../../src/base/releases.ts';
 import { bounds, type Kit, refusal } from './harness/kit.ts';
 import { describeAlone, type Scene } from './harness/scenario.ts';
 import { until } from '../../support/until.ts';
 
+const KEEPS_LEARNER: Record<string, string> = { '3.5': '3.5.31', '3.6': '3.6.12' };
 const PEER = 'http://127.0.0.1:1';
 const OTHER_PEER = 'http://127.0.0.1:2';
 const UNHEALTHY = [14, 'etcdserver: unhealthy cluster'] as const;
@@ -49,7 +51,7 @@ describeAlone('one member', (scene: Scene) => {
     expect((await list(client)).find(({ ID }) => ID === member!.ID)).toMatchObject({
       peerURLs: [OTHER_PEER],
       // Older releases lose the learner flag here.
-      isLearner: scene.since('3.7'),
+      isLearner: compareReleases(scene.backend.version, KEEPS_LEARNER[scene.backend.series] ?? '3.7.0') >= 0,
     });
     await client.raw.cluster.memberRemove({ ID: member!.ID }, bounds());
     expect(await list(client)).toHaveLength(1);

@@ -16,7 +16,7 @@ const nodes = sourceNodes(/etcd[cu]tl|chain|pipeline|&&|\| /);
 /** The number of chains and pipes in each file. A new chain with etcdctl needs a paste that names its file. */
 const WITH_ETCDCTL = {
   'cli/browser/views/level.ts': 1,
-  'cli/command-parts/values/restore-commands.ts': 4,
+  'cli/command-parts/values/restore-commands.ts': 5,
   'cli/commands/auth/enable.ts': 1,
   'cli/commands/doctor/doctor.ts': 1,
   'cli/commands/snapshot/diff.ts': 1,

@@ -50,7 +50,7 @@ describeEtcd('lock as a process, on etcd', (release) => {
 
   it.each(['its reader takes it', 'a signal arrives'])('the warning of a lost lock waits until %s', async (end) => {
     // The loss shows at the next renewal. The job then lets far more than our usual patience pass.
-    const job = 'ETCDCTL_API=3 "$0" "$1" lease revoke "${ETCD_LOCK_KEY##*/}" && sleep 5 && echo >ended';
+    const job = 'ETCDCTL_API=3 "$0" "$1" lease revoke "${ETCD_LOCK_KEY##*/}" 2>/dev/null && sleep 5 && echo >ended';
     const endpoints = `--endpoints=${cluster.endpoints.join()}`;
     const words = [endpoints, 'lock', 'n', '--ttl=6', '--', 'sh', '-c', job, release.etcdctl, endpoints];
     const command = new Background([subject('etcdctl'), ...words], [2, 'pipe']);

@@ -41,7 +41,7 @@ async function theirStatus({ etcdutl, etcdctl }: EtcdRelease, path: string): Pro
 async function ourStatus({ series }: EtcdRelease, path: string): Promise<TheirStatus> {
   const { hash, revision, liveKeys: live, entries, totalSize, version } = await snapshotStatus(path);
   const old = { hash, revision: Number(revision), totalKey: entries, totalSize };
-  return series === '3.7' ? { ...old, totalKey: live, version } : old;
+  return ['3.3', '3.4', '3.5'].includes(series) ? old : { ...old, totalKey: live, version };
 }
 
 const databasePath = (cluster: EtcdCluster): string => join(cluster.members[0]!.dataDirectory, 'member/snap/db');

@@ -85,7 +85,7 @@ describe('elect NAME PROPOSAL', () => {
       ...unopposed,
       txn: [
         { header, succeeded: true, responses: [{ response_put: {} }] },
-        new ClientError('rpc', 'context deadline exceeded'),
+        new ClientError('rpc', 'the member refuses'),
       ],
     };
     const running = runCli(['elect', 'el', 'prop'], fakeClient({ kv, lease: leaseStubs() }), { io });
@@ -93,7 +93,7 @@ describe('elect NAME PROPOSAL', () => {
     io.interrupt('SIGTERM');
     expect(await running).toMatchObject({
       code: 1,
-      err: 'Error: context deadline exceeded\n  the leadership may stay held until its lease expires, 60s after it was last renewed\n',
+      err: 'Error: the member refuses\n  the leadership may stay held until its lease expires, 60s after it was last renewed\n',
     });
   });
 
