@@ -47,13 +47,30 @@ export function processIo(env: Io['env'] = process.env): Io {
   };
 }
 
+let hasReadInput = false;
+
+/** After a prompt, Bun goes on reading the terminal, and would take the first keys from a child for the next prompt. */
+async function releaseTerminal(): Promise<void> {
+  if (!hasReadInput || !isTerminal(0)) return;
+  process.stdin.removeAllListeners('readable');
+  // The stream can be paused only after it has noticed that nobody listens.
+  await new Promise((resolve) => setImmediate(resolve));
+  process.stdin.pause();
+}
+
 function processInput(): Input {
   return {
     get isTty(): boolean {
       return isTerminal(0);
     },
-    [Symbol.asyncIterator]: () => (process.stdin as AsyncIterable<Uint8Array>)[Symbol.asyncIterator](),
-    readSecret: async (prompt) => (await import('./secret.ts')).readSecret(prompt),
+    [Symbol.asyncIterator]() {
+      hasReadInput = true;
+      return (process.stdin as AsyncIterable<Uint8Array>)[Symbol.asyncIterator]();
+    },
+    async readSecret(prompt) {
+      hasReadInput = true;
+      return (await import('./secret.ts')).readSecret(prompt);
+    },
   };
 }
 
@@ -109,6 +126,7 @@ async function runChild(command: readonly string[], given: ChildOptions): Promis
   if (isEditing && !ignoresHangup()) process.on('SIGHUP', () => interruption?.abort('SIGHUP'));
   try {
     await outputCaughtUp();
+    if (options.stdin === 'inherit') await releaseTerminal();
     if (options.withTools !== true) return await (await import('./child.ts')).childExit(command, options);
     const { childExitWithTools } = await import('./own-tools.ts');
     return await childExitWithTools(command, options, (text) => descriptorOutput(2).write(`${text}\n`));
