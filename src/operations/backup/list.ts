@@ -7,6 +7,8 @@ export interface KeptSnapshot extends BackupFile {
   readonly size: number;
   /** Why the file cannot be restored; empty if it is valid. */
   readonly problem: string;
+  /** The problem may be only a format of a later release. */
+  readonly isUnchecked?: boolean;
 }
 
 interface ListDependencies {
@@ -22,23 +24,30 @@ export async function listBackups(dependencies: ListDependencies, directory: str
   const { files, clock } = dependencies;
   const list: KeptSnapshot[] = [];
   for (const file of backupsIn(files, directory)) {
-    const problem = await problemOf(dependencies, file.path);
+    const verdict = await verdictOn(dependencies, file.path);
     const size = files.stat(file.path)?.size;
     // Skip a file that a backup job has removed since it was listed.
-    if (size !== undefined) list.push({ ...file, size, ageMs: clock.wallMs() - file.savedAt.getTime(), problem });
+    if (size !== undefined) list.push({ ...file, size, ageMs: clock.wallMs() - file.savedAt.getTime(), ...verdict });
   }
   return list;
 }
 
-async function problemOf(dependencies: ListDependencies, path: string): Promise<string> {
+async function verdictOn(
+  dependencies: ListDependencies,
+  path: string,
+): Promise<Pick<KeptSnapshot, 'problem' | 'isUnchecked'>> {
   const { verifySnapshot } = await import('../../offline/snapshot/verify/verify.ts');
   try {
     const { isSound, digest, mayBeNewFormat, laterRelease } = await verifySnapshot(path, dependencies);
-    if (digest === 'absent') return 'damaged: it has no digest';
-    if (mayBeNewFormat) return `unchecked: this program does not know the records of etcd ${laterRelease}`;
-    return isSound ? '' : 'damaged';
+    if (digest === 'absent') return { problem: 'damaged: it has no digest' };
+    if (mayBeNewFormat)
+      return {
+        problem: `unchecked: this program does not know the records of etcd ${laterRelease}`,
+        isUnchecked: true,
+      };
+    return { problem: isSound ? '' : 'damaged' };
   } catch (error) {
     dependencies.signal?.throwIfAborted();
-    return `${error instanceof FileError ? 'unreadable' : 'damaged'}: ${messageOf(error)}`;
+    return { problem: `${error instanceof FileError ? 'unreadable' : 'damaged'}: ${messageOf(error)}` };
   }
 }

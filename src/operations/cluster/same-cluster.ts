@@ -70,10 +70,6 @@ export async function mayBeOneCluster(
  * @param range keys that `a` may read
  */
 export async function shareKeyNames(a: Client, b: Client, range: KeyRange, bounds: CallBounds): Promise<boolean> {
-  const settled = <T>(answer: T | ClientError): T | undefined => {
-    if (isTransient(answer)) throw answer;
-    return answer instanceof ClientError ? undefined : answer;
-  };
   const namespaces = await Promise.all([a, b].map((client) => probeNamespace(client, bounds)));
   if (namespaces.map(settled).every((namespace) => namespace === 'absent')) return true;
   // A proxy does not tell its namespace. But if a key has the same name on both sides, so have all other keys.
@@ -85,4 +81,10 @@ export async function shareKeyNames(a: Client, b: Client, range: KeyRange, bound
     return settled(await b.kv.range(request, bounds).catch(requestFailure))?.kvs[0]?.mod_revision === kv.mod_revision;
   }
   return false;
+}
+
+/** Returns undefined for a refusal. An outage proves nothing, so it is thrown. */
+function settled<T>(answer: T | ClientError): T | undefined {
+  if (isTransient(answer)) throw answer;
+  return answer instanceof ClientError ? undefined : answer;
 }

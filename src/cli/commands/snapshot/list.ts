@@ -74,7 +74,7 @@ async function run(context: Context, directory: string): Promise<void> {
   if (nodeFiles.list(directory).some((name) => !listed.has(name) && namesSnapshot(name)))
     context.inform(`Warning: snapshots with other names were not verified; to check all: ${verifyCommand(directory)}`);
   const damaged = list.filter(({ problem }) => problem !== '').length;
-  const state = list.some(({ problem }) => problem.startsWith('unchecked')) ? 'not known to be sound' : 'damaged';
+  const state = list.some(({ isUnchecked }) => isUnchecked) ? 'not known to be sound' : 'damaged';
   if (damaged > 0) throw new CliError(ExitCode.Error, `${damaged} of ${list.length} snapshots ${state}`);
 }
 

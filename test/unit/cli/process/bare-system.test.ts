@@ -3,6 +3,7 @@ import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { text } from 'node:stream/consumers';
 import { expect, it, vi } from 'vitest';
+import { nodeFiles } from '../../../../src/base/index.ts';
 import { endTree } from '../../../../src/cli/process/end-tree.ts';
 import { runCli } from '../../../support/cli.ts';
 import { fakeIo } from '../../../support/fake-io.ts';
@@ -11,7 +12,7 @@ vi.mock('node:fs', async (original) => {
   const fs = await original<{ existsSync(path: string): boolean; readdirSync(path: string): string[] }>();
   return {
     ...fs,
-    existsSync: (path: string) => !/^\/(proc|bin\/sh)/.test(path) && fs.existsSync(path),
+    existsSync: (path: string) => !path.startsWith('/proc') && fs.existsSync(path),
     readdirSync: (path: string) => (path === '/proc' ? [] : fs.readdirSync(path)),
   };
 });
@@ -29,6 +30,8 @@ it("without /proc, a command's descendants are ended too", async ({ skip }) => {
 });
 
 it('without a shell, sandbox on a terminal serves until it is interrupted', async () => {
+  const stat = nodeFiles.stat.bind(nodeFiles);
+  vi.spyOn(nodeFiles, 'stat').mockImplementation((path) => (path === '/bin/sh' ? undefined : stat(path)));
   const io = fakeIo({ tty: true });
   const ended = runCli(['sandbox'], undefined, { io });
   await expect.poll(() => io.err()).toContain('ends with Ctrl-C');

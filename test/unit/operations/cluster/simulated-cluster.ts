@@ -10,6 +10,8 @@ import { OperationError } from '../../../../src/base/operation-error.ts';
 import type { ClusterAccess } from '../../../../src/operations/index.ts';
 import type { AlarmMember, Member, StatusResponse } from '../../../../src/protocol/wire/index.ts';
 
+export { finish } from './finish.ts';
+
 export const rpcError = (message: string, code: number = StatusCode.Unknown) =>
   new ClientError('rpc', message, { code });
 export const denied = () => rpcError('etcdserver: permission denied');
@@ -298,9 +300,8 @@ export class SimulatedCluster {
         if (this.alarms.some(({ alarm }) => alarm === 1)) throw rpcError('etcdserver: mvcc: database space exceeded');
         if (ID === LOCK_ID ? !this.leaseExpiry.hasPassed : this.leases.has(ID))
           throw rpcError('etcdserver: lease already exists');
-        if (ID !== LOCK_ID) return void this.leases.add(ID);
-        this.lockTtl = TTL;
-        this.leaseExpiry = Deadline.after(Number(TTL) * 1000);
+        if (ID === LOCK_ID) [this.lockTtl, this.leaseExpiry] = [TTL, Deadline.after(Number(TTL) * 1000)];
+        else this.leases.add(ID);
       },
       keepAliveOnce: () => {
         if (this.leaseExpiry.hasPassed) throw rpcError('etcdserver: requested lease not found');
@@ -321,21 +322,6 @@ async function wait(durationMs: number, { deadline = Deadline.never, signal }: C
   await sleep(Math.min(durationMs, leftMs, 1e8), signal);
   if (signal?.aborted) throw rpcError('context canceled', StatusCode.Canceled);
   if (durationMs > leftMs) throw timeout(cause);
-}
-
-/** Advances the fake timers until `work` has ended. */
-export async function finish<Result>(work: Promise<Result>): Promise<Result> {
-  const hasEnded = work.then(
-    () => true,
-    () => true,
-  );
-  for (let timers = 0; timers < 3000; timers++) {
-    if (await Promise.race([hasEnded, new Promise((resolve) => setImmediate(resolve))])) return work;
-    // If no timer is pending, the work is waiting for a module to load.
-    if (vi.getTimerCount() === 0) timers -= 1;
-    vi.advanceTimersToNextTimer();
-  }
-  throw new Error('the operation does not end');
 }
 
 /** Returns a hook that gives these results one per call, and undefined after that. */

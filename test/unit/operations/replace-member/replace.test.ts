@@ -109,8 +109,8 @@ describe('replaceMember', () => {
 });
 
 describe('planReplacement refuses', () => {
-  it('member replace refuses to run before etcd 3.7 while a second member is down', async () => {
-    const cluster = new SimulatedCluster(5).set({ state: 'down' }, 3, 4);
+  it('member replace refuses to run before etcd 3.5.30 while a second member is down', async () => {
+    const cluster = new SimulatedCluster(5).set({ state: 'down' }, 3, 4).set({ status: { version: '3.5.29' } });
     expect(await replace(cluster, 4)).toEqual([
       'refused: before 3.5.30 and 3.6.11, etcd adds no member while another member is out of service',
       'm3 does not answer',
