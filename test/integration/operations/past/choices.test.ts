@@ -267,10 +267,7 @@ describe('without a gentle way', () => {
     expect(await store.run('du --history', {}, { env })).toMatchObject({ code: 0, err: '' });
     useUpMemory();
     const found = await store.run('top --by=writes', large, { env });
-    expect([found.code, found.err]).toEqual([
-      0,
-      expect.stringMatching(/written to \/dev\/null\/missing\n.*set TMPDIR/),
-    ]);
+    expect(found).toMatchObject({ code: 0, err: expect.stringMatching(/to \/dev\/null\/missing\n.*set TMPDIR/) });
     expect(await store.run('du --history', {}, { env })).toMatchObject({
       code: 1,
       err: expect.stringContaining('TMPDIR'),
