@@ -155,14 +155,18 @@ export const isMissingFile = (error: unknown): boolean =>
 export const isDeniedFile = (error: unknown): error is FileError =>
   error instanceof FileError && (error.code === 'EACCES' || error.code === 'EPERM');
 
-const isOutOfReach = (error: FileError): boolean => isMissingFile(error) || isDeniedFile(error);
-
 /**
  * Looks for an optional file. A file in a folder that the user may not enter counts as missing, because `sudo -u` keeps
  * another user's HOME. Unlike `existsSync`, this does not take an I/O error for absence. @throws FileError
  */
-export const statIfPermitted = (files: FileSystem, path: string): FileInfo | undefined =>
-  ifReadable(() => files.stat(path), isOutOfReach);
+export function statIfPermitted(files: FileSystem, path: string): FileInfo | undefined {
+  try {
+    return files.stat(path);
+  } catch (error) {
+    if (isMissingFile(error) || isDeniedFile(error)) return undefined;
+    throw error;
+  }
+}
 
 /** Returns undefined if `read` fails with an expected FileError. The default must not decide whether a file exists. */
 export function ifReadable<Result>(read: () => Result, isExpected = (_error: FileError) => true): Result | undefined {

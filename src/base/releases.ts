@@ -33,7 +33,8 @@ export const RELEASES = [
 type Release = (typeof RELEASES)[number];
 
 /** The release whose tools and server we imitate. */
-export const IMITATED_SERIES = '3.7' satisfies Release['series'];
+export const IMITATED = RELEASES[4];
+export const IMITATED_SERIES = IMITATED.series;
 
 /** The newest release whose files we know. The files of a later release are checked by the rules of this release. */
 export const NEWEST_FILES = '3.7' satisfies Release['series'];
@@ -46,15 +47,10 @@ type UpTo<Last, Rows = typeof RELEASES> = Rows extends readonly [{ series: infer
 export type KnownFiles = UpTo<typeof NEWEST_FILES>;
 
 /** The releases whose etcdctl we can replace. The last release is the imitated release. */
-export const REPLACEABLE: readonly Release[] = RELEASES.slice(
-  0,
-  RELEASES.findIndex(({ series }) => series === IMITATED_SERIES) + 1,
-);
-
-export const IMITATED: Release = REPLACEABLE.at(-1) ?? RELEASES[0];
+export const REPLACEABLE: readonly Release[] = RELEASES.slice(0, RELEASES.indexOf(IMITATED) + 1);
 
 /** The releases that our server can pretend to be. */
-export const EMULATED_SERIES: readonly string[] = REPLACEABLE.slice(1).map(({ series }) => series);
+export const emulatedSeries = (): readonly string[] => REPLACEABLE.slice(1).map(({ series }) => series);
 
 /**
  * Returns the series of the newest of the versions that files have recorded, if we do not know its files. Such files may

@@ -1,6 +1,6 @@
 import { inspect, types } from 'node:util';
 import { type ClusterOptions, StartError } from './options.ts';
-import { EMULATED_SERIES } from '../base/releases.ts';
+import { emulatedSeries } from '../base/releases.ts';
 
 /** The values that an option accepts: a description for error messages, and a function that tests a value. */
 interface Rule {
@@ -80,7 +80,7 @@ const rules: Readonly<Record<keyof ClusterOptions, Rule>> = {
   },
   clock: oneOf('system', 'virtual'),
   seed: { takes: 'a number', allows: (value) => typeof value === 'number' && Number.isFinite(value) },
-  emulatedVersion: oneOf(...EMULATED_SERIES),
+  emulatedVersion: oneOf(...emulatedSeries()),
   log: { takes: 'a function', allows: (value) => typeof value === 'function' },
   startTimeoutMs: milliseconds,
   heartbeatMs: milliseconds,

@@ -7,18 +7,16 @@ import {
   type FlagValues,
   int,
   string,
+  parseCsvLine,
   stringSlice,
 } from '../flags/index.ts';
 
 /** A password is hidden as soon as it is read, so that no message and no suggested command can show it. */
-const endpointList: typeof stringSlice = (...args) => {
-  const spec = stringSlice(...args);
-  return { ...spec, parse: (text) => spec.parse(text).map(withoutPassword) };
-};
+const parseEndpoints = (text: string): readonly string[] => parseCsvLine(text).map(withoutPassword);
 
 /** The global flags that say which cluster is meant and how to connect to it. A context holds values for them. */
 export const connectionSpecs = {
-  endpoints: endpointList(['127.0.0.1:2379'], 'gRPC endpoints', { empty: 'meaningful' }),
+  endpoints: { ...stringSlice(['127.0.0.1:2379'], 'gRPC endpoints', { empty: 'meaningful' }), parse: parseEndpoints },
   insecureTransport: bool(true, 'use plaintext for endpoints without a scheme; false uses TLS'),
   insecureDiscovery: bool(true, 'accept insecure SRV records describing cluster endpoints'),
   insecureSkipTlsVerify: bool(false, 'skip server certificate verification (insecure: only for tests)'),
@@ -68,11 +66,12 @@ const lastList = (spec: FlagSpec<readonly string[]>): FlagSpec<readonly string[]
 export const globalFlags = {
   ...connectionSpecs,
   ...localSpecs,
-  onlyEndpoints: lastList(
-    endpointList([], 'use exactly these endpoints, instead of those of --endpoints, a variable or a context', {
+  onlyEndpoints: lastList({
+    ...stringSlice([], 'use exactly these endpoints, instead of those of --endpoints, a variable or a context', {
       empty: 'refused',
     }),
-  ),
+    parse: parseEndpoints,
+  }),
   debug: bool(false, 'print the effective settings and what the client does to stderr'),
   writeOut: string('simple', 'set the output format (fields, json, protobuf, simple, table, yaml)', {
     short: 'w',

@@ -42,16 +42,16 @@ export interface Writer {
  * returned as it is, and the printers refuse it.
  */
 export function layoutOf({ env, replaces }: Pick<Io, 'env' | 'replaces'>): string {
-  const named = env['ETCDCTL_LAYOUT'] || (replaces?.series ?? IMITATED.series);
+  const named = env['ETCDCTL_LAYOUT'] || replaces?.series;
+  if (named === undefined) return IMITATED.layout;
   return REPLACEABLE.find(({ series }) => series === named)?.layout ?? named;
 }
 
 /** Whether a layout lacks the columns and lines that etcdctl 3.6 has added. An invalid layout counts as old. */
-export const isOldLayout = (layout: string): boolean => !NEW_LAYOUTS.includes(layout);
-
-const NEW_LAYOUTS: readonly string[] = REPLACEABLE.map(({ layout }) => layout).filter(
-  (layout) => compareReleases(layout, '3.6') >= 0,
-);
+export function isOldLayout(layout: string): boolean {
+  if (layout === IMITATED.layout) return false;
+  return !REPLACEABLE.some((release) => release.layout === layout) || compareReleases(layout, '3.6') < 0;
+}
 
 /** Asks for a trait that the layout of 3.3 has too. The imitated release decides, unless ETCDCTL_LAYOUT names another. */
 export function layoutHas(

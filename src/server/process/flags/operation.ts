@@ -1,5 +1,5 @@
 import { flagGroup } from './flag.ts';
-import { EMULATED_SERIES } from '../../../base/releases.ts';
+import { emulatedSeries } from '../../../base/releases.ts';
 
 const NO_TRACING = 'tracing is not implemented';
 const idleTracing = { support: { ignored: 'it applies only to tracing, which is not implemented' } } as const;
@@ -63,7 +63,7 @@ export const operationFlags = [
       'text',
       '',
       'etcd release (3.4 or later) to report to other members and to store in the data directory (not an etcd flag).',
-      { choices: ['', ...EMULATED_SERIES] },
+      { choices: ['', ...emulatedSeries()] },
     ],
     [
       'downgrade-check-time',
