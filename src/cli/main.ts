@@ -79,12 +79,19 @@ async function runV3(
 }
 
 async function reportFailure(io: Io, error: unknown, command: TreeCommand, argv: readonly string[]): Promise<number> {
-  const explained =
-    error instanceof FlagError || error instanceof UnknownCommandError
-      ? (await import('./program/usage-hint.ts')).withUsageHint(error, command, argv)
-      : error;
+  const isUnparsed = error instanceof FlagError || error instanceof UnknownCommandError;
+  const explained = isUnparsed ? (await import('./program/usage-hint.ts')).withUsageHint(error, command, argv) : error;
   const { reportError } = await import('./program/report-error.ts');
-  const { exitCode, showUsage } = await reportError(io, explained, argv);
+  const { dashTexts } = await import('./flags/typographic-dash.ts');
+  // A person has been warned of a typographic dash before the command began.
+  const isWarned = !isUnparsed && showsRemarks(io);
+  const words = argv.includes('--') ? argv.slice(0, argv.indexOf('--')) : argv;
+  const { exitCode, showUsage } = await reportError(
+    io,
+    explained,
+    argv,
+    isWarned ? [] : dashTexts(words, command.flags),
+  );
   if (showUsage) (await import('./program/help.ts')).printUsage(io, command);
   return exitCode;
 }
@@ -97,6 +104,10 @@ async function runSelected(run: Run, command: TreeCommand, parsed: Parsed): Prom
       const start = (leaf: AnyCommand): Promise<number> => runLeaf(run, path, leaf, parsed);
       if (!showsRemarks(run.io)) return start(definition);
       const { withArgumentHints } = await import('./program/argument-count.ts');
+      const { dashTexts } = await import('./flags/typographic-dash.ts');
+      const { args, argsBeforeDash } = parsed.invocation;
+      for (const text of dashTexts(args.slice(0, argsBeforeDash), command.flags))
+        run.io.stderr.write(`Warning: ${text}\n`);
       return withArgumentHints(run.io, nameOf(path), definition, parsed.invocation.args.length, start);
     }
     const [unknown] = parsed.invocation.args;

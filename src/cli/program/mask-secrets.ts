@@ -2,14 +2,16 @@ import { quote } from '../../base/index.ts';
 import { secretFlags } from '../connection/index.ts';
 import { flagName } from '../flags/index.ts';
 
+/** A hyphen, or a typographic dash that was pasted in its place. */
+const DASH = String.raw`[\u2010-\u2015\u2212-]`;
 /** `--user`, `--dest-user` and `-u` of the v2 tool, with any number of dashes, and with or without a value. */
-const USER_FLAG = /(?:^|\s)(?:-+(?:dest-)?user(?:name)?|-u)[=:\s]?(.*)/s;
+const USER_FLAG = new RegExp(String.raw`(?:^|\s)(?:${DASH}+(?:dest-)?user(?:name)?|-u)[=:\s]?(.*)`, 's');
 /** The other secret flags, also with a prefix as in `--dest-password` and `--new-user-password`. */
 const SECRET_NAMES = secretFlags
   .filter((name) => name !== 'user')
   .map(flagName)
   .join('|');
-const WITH_SECRET = new RegExp(String.raw`(?:^|\s)-+(?:[a-z]+-)*((?:${SECRET_NAMES})[=:\s])(.+)`, 's');
+const WITH_SECRET = new RegExp(String.raw`(?:^|\s)${DASH}+(?:[a-z]+-)*((?:${SECRET_NAMES})[=:\s])(.+)`, 's');
 const BEFORE_SECRET = new RegExp(`^-+(?!-|no-)(?:[a-z]+-)*(?:${SECRET_NAMES})=?$`);
 const PRIVATE_KEY = /-*BEGIN [A-Z ]*PRIVATE KEY-----.*?(?:PRIVATE KEY-----|$)/gs;
 

@@ -18,8 +18,14 @@ export interface Reported {
 /**
  * Reports an error on stderr: `Error: <Go's text>`, followed by indented lines with the cause and a fix.
  * @param argv the command line, whose passwords are masked
+ * @param remarks lines about the command line, which come first unless the error has them already
  */
-export async function reportError(io: Io, error: unknown, argv: readonly string[] = []): Promise<Reported> {
+export async function reportError(
+  io: Io,
+  error: unknown,
+  argv: readonly string[] = [],
+  remarks: readonly string[] = [],
+): Promise<Reported> {
   if (error instanceof SilentExit) return { exitCode: error.exitCode, showUsage: false };
   const known = await asCliError(error);
   const failure = known ?? (await otherFailure(error));
@@ -28,7 +34,8 @@ export async function reportError(io: Io, error: unknown, argv: readonly string[
   // Colour the whole line at once, so that no escape code interrupts `Error: …` when a script searches terminal output.
   const paint = await errorPaint(io);
   io.stderr.write(`${paint(`Error: ${shown(failure.message)}`)}\n`);
-  for (const line of await fitted(io, failure, failure.details.map(shown))) io.stderr.write(`  ${line}\n`);
+  const details = [...remarks.filter((remark) => !failure.details.includes(remark)), ...failure.details];
+  for (const line of await fitted(io, failure, details.map(shown))) io.stderr.write(`  ${line}\n`);
   const hasStack = wantsStack(argv, io.env);
   // An error of no known class may be a bug too, although it is not called one.
   const lines = isBug(error) ? bugLines(error, hasStack) : hasStack && !known ? stackLines(error) : [];

@@ -48,6 +48,28 @@ export function delOptions(flags: DelFlags, args: readonly string[]): DelOptions
   };
 }
 
+const allFlags = {
+  ...delFlags,
+  ...globFlag,
+  ...conditionFlags,
+  saveFirst: string('', 'first save and verify a snapshot in this file, and delete only if it has the present values', {
+    empty: 'refused',
+    emptyError: '--save-first needs a filename',
+  }),
+  dryRun: bool(false, 'print how many keys would be deleted; with --prev-kv, also list them'),
+} as const;
+
+/**
+ * Returns the request to send.
+ * @throws {CliError} if the range end is a flag with a typographic dash, and the range holds more than the flag selects
+ */
+export async function checkedRequest(context: Context, options: DelOptions): Promise<DelOptions['request']> {
+  const { request, unannouncedRange } = options;
+  if (unannouncedRange === undefined) return request;
+  const { withoutExtraKeys } = await import('./dashed-range-end.ts');
+  return { ...request, ...(await withoutExtraKeys(context, request, allFlags)) };
+}
+
 const graceMs = 2000;
 
 /**
@@ -78,7 +100,8 @@ interface Options extends DelOptions {
 }
 
 async function run(context: Context, options: Options): Promise<void> {
-  const { request, dryRun, condition, pattern } = options;
+  const { dryRun, condition, pattern } = options;
+  const request = dryRun ? options.request : await checkedRequest(context, options);
   const how = { ...options, key: request.key, prevKv: request.prev_kv };
   if (pattern !== undefined) return (await import('./glob.ts')).deleteMatches(context, pattern, how);
   if (condition !== undefined) return (await import('./conditional.ts')).deleteIf(context, condition, how);
@@ -125,17 +148,7 @@ export const command = defineCommand({
     'etcdctl del /app/owner --if-value=host1',
   ],
   completions: 'keys',
-  flags: {
-    ...delFlags,
-    ...globFlag,
-    ...conditionFlags,
-    saveFirst: string(
-      '',
-      'first save and verify a snapshot in this file, and delete only if it has the present values',
-      { empty: 'refused', emptyError: '--save-first needs a filename' },
-    ),
-    dryRun: bool(false, 'print how many keys would be deleted; with --prev-kv, also list them'),
-  },
+  flags: allFlags,
   takesKey: true,
   mutatesCluster: ({ dryRun }) => !dryRun,
   onlyReports: ({ dryRun, request }) => !dryRun && !request.prev_kv,

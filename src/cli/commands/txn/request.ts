@@ -7,7 +7,7 @@ import { putFlags, putOptions, putRequest } from '../put/put.ts';
 import { splitShellArgs } from '../../command-parts/split-shell-args.ts';
 
 /**
- * One request of a transaction. `del` is set for del requests, so that the caller can warn about a
+ * One request of a transaction. `del` is set for del requests, so that the caller can check a
  * range without --range.
  */
 export interface RequestLine {

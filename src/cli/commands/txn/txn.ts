@@ -5,7 +5,7 @@ import type { Context } from '../../program/context.ts';
 import { bool } from '../../flags/index.ts';
 import { LineReader, textOf } from '../../io/input.ts';
 import { exactly } from '../../command-parts/arguments.ts';
-import { warnOfRange } from '../del/del.ts';
+import { checkedRequest, warnOfRange } from '../del/del.ts';
 import { parseCompare } from './compare.ts';
 import { endOfInput, readRequests } from './read-requests.ts';
 
@@ -31,8 +31,8 @@ async function readPart(lines: LineReader, take: (line: string) => void): Promis
 async function readOps(context: Context, lines: LineReader): Promise<Init<RequestOp>[]> {
   const ops: Init<RequestOp>[] = [];
   await readRequests(lines, async ({ op, del }) => {
+    ops.push(del ? { request_delete_range: await checkedRequest(context, del) } : op);
     if (del) await warnOfRange(context, del);
-    ops.push(op);
   });
   return ops;
 }

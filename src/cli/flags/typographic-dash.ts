@@ -1,0 +1,30 @@
+/** Web pages and word processors turn `--` into a typographic dash. A flag that is pasted from there is an argument. */
+import { indexFlags, type NamedFlag } from './names.ts';
+import type { FlagSpecs } from './spec.ts';
+
+const DASHED_WORD = /^(-?[\u2010-\u2015\u2212][\u2010-\u2015\u2212-]?)([a-zA-Z][a-z\d-]*)(?:=|\s*$)/;
+
+export interface DashedFlag {
+  /** The key of the flag in its `FlagSpecs`. */
+  readonly key: string;
+  /** The word without its value, which may be a secret. */
+  readonly typed: string;
+  /** The flag with hyphens. */
+  readonly meant: string;
+}
+
+/** Returns the flag that a word would be if it began with hyphens instead of a typographic dash. */
+export function dashedFlag(word: string, specs: FlagSpecs): DashedFlag | undefined {
+  const [, dash, name] = DASHED_WORD.exec(word) ?? [];
+  if (name === undefined) return undefined;
+  const { byName, byShort } = indexFlags(specs);
+  const flag: NamedFlag | undefined = byName.get(name) ?? byShort.get(name);
+  return flag && { key: flag.key, typed: dash + name, meant: `${name.length === 1 ? '-' : '--'}${name}` };
+}
+
+export const dashText = ({ typed, meant }: DashedFlag): string =>
+  `${typed} begins with a typographic dash, so it is not a flag. If you mean the flag, type it again as ${meant}`;
+
+/** Returns a sentence for each of these words that is a flag with a typographic dash. */
+export const dashTexts = (words: readonly string[], specs: FlagSpecs): string[] =>
+  words.flatMap((word) => dashedFlag(word, specs) ?? []).map(dashText);

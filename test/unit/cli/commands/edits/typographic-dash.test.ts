@@ -1,0 +1,118 @@
+import { describe, expect, it } from 'vitest';
+import { runCli } from '../../../../support/cli.ts';
+import { fakeClient } from '../../../../support/fake-client.ts';
+import { bytes, denied } from '../../../../support/key-store.ts';
+import { Cluster } from './cluster.ts';
+
+const keys = { '/app/a': '1', '/app/a/b': '2', '/registry/pods/x': '3', '/registry/pods/y': '4' };
+const remaining = async (cluster: Cluster): Promise<string[]> =>
+  (await cluster.run('ls -r')).out.split('\n').filter(Boolean);
+const dashLine = (typed: string, meant: string): string =>
+  `${typed} begins with a typographic dash, so it is not a flag. If you mean the flag, type it again as ${meant}`;
+
+describe('del with a typographic dash', () => {
+  it.each(['–prefix', '—prefix', '‐‐prefix', '−prefix', '–-prefix', '–prefix=true', '–prefix\u00a0'])(
+    'del /app/ %s deletes nothing, even with --yes, because the range holds other keys',
+    async (word) => {
+      const cluster = new Cluster(keys);
+      const typed = word.replace(/(?<=prefix).*/, '');
+      expect(await cluster.run(['del', '/app/', word, '--yes'])).toMatchObject({
+        code: 128,
+        out: '',
+        err: `Error: del takes ${typed} as the end of a range, and that range holds /registry/pods/x and 1 more
+  ${dashLine(typed, '--prefix')}
+  nothing was deleted. If you mean the range, add --range
+`,
+      });
+      expect(await remaining(cluster)).toEqual(Object.keys(keys));
+    },
+  );
+
+  it.each([
+    '/app/a –prev-kv',
+    '/registry/pods/x –w',
+    '/registry/pods/y –dry-run',
+    '/registry/pods/y –if-value=5',
+    '/registry/pods/y –endpoints=127.0.0.1:1',
+    '/registry/pods/y –user=root:hunter2',
+    '-- /app/ –prefix',
+  ])('del %s is refused, because the flag would keep a key of the range', async (line) => {
+    const cluster = new Cluster(keys);
+    const { code, err } = await cluster.run(`del ${line}`);
+    expect([code, await remaining(cluster)]).toEqual([128, Object.keys(keys)]);
+    expect(err).toContain('typographic dash');
+    expect(err).not.toContain('hunter2');
+  });
+
+  it.each([
+    ['/registry/ –prefix', 2],
+    ['/registry/pods/y –prev-kv', 1],
+    ['/app/ –from-key', 4],
+    ['/app/ –prefix --range', 4],
+    ['/app/ –suffix', 4],
+    ['–prefix /app/', 0],
+  ])('del %s deletes %i keys in silence, as Go does', async (line, count) => {
+    const cluster = new Cluster(keys);
+    expect(await cluster.run(`del ${line}`)).toMatchObject({ code: 0, out: `${count}\n`, err: '' });
+    expect(await remaining(cluster)).toHaveLength(4 - count);
+  });
+
+  it('a key that is created outside the prefix after the check is not deleted', async () => {
+    const cluster = new Cluster(keys);
+    const { kv } = cluster.client;
+    const client = fakeClient({
+      kv: {
+        range: (request) => kv.range(request),
+        deleteRange: async (request) => {
+          await kv.put({ key: bytes('/zoo'), value: bytes('') });
+          return kv.deleteRange(request);
+        },
+      },
+    });
+    expect((await runCli(['del', '/registry/', '–prefix'], client)).out).toBe('2\n');
+    expect(await remaining(cluster)).toEqual(['/app/a', '/app/a/b', '/zoo']);
+  });
+
+  it('a user who may not read the rest of the range is refused', async () => {
+    const client = fakeClient({ kv: { range: () => Promise.reject(denied()) } });
+    expect(await runCli(['del', '/app/', '–prefix'], client)).toMatchObject({
+      code: 128,
+      err: expect.stringContaining('reaches keys that this user may not read'),
+    });
+  });
+
+  it('a transaction with such a del line is not sent', async () => {
+    const cluster = new Cluster(keys);
+    const { code, err } = await cluster.run('txn', { stdin: '\nput /a 1\ndel /app/ –prefix\n\n\n' });
+    expect([code, cluster.writes]).toEqual([128, []]);
+    expect(err).toContain(dashLine('–prefix', '--prefix'));
+  });
+});
+
+describe('other commands with a typographic dash', () => {
+  it('get keeps its result, and only a person is told of the dash', async () => {
+    const cluster = new Cluster(keys);
+    const line = 'get /app/ –prefix --keys-only';
+    const script = await cluster.run(line, { tty: true, isBehindExec: true });
+    expect([script.code, script.out.match(/\S+/g), script.err]).toEqual([0, Object.keys(keys), '']);
+    expect((await cluster.run(line, { tty: true })).err).toContain(`Warning: ${dashLine('–prefix', '--prefix')}\n`);
+  });
+
+  it.each([
+    ['del /app/ –prefix –prev-kv', '–prev-kv', 128],
+    ['ls /app/ –recursive', '–recursive', 128],
+    ['–endpoints=127.0.0.1:1 get a', '–endpoints', 1],
+    ['–user=root:hunter2 get a', '–user', 1],
+    ['member –password=hunter2 list', '–password', 1],
+  ])('the failure of %s names the dash once, and no secret', async (line, typed, exitCode) => {
+    for (const tty of [false, true]) {
+      const { code, err } = await new Cluster(keys).run(line, { tty });
+      expect([code, err.split(`${typed} begins with a typographic dash`).length - 1]).toEqual([exitCode, 1]);
+      expect(err).not.toContain('hunter2');
+    }
+  });
+
+  it('a value after -- is not taken for a flag', async () => {
+    expect((await new Cluster(keys).run('put k -- –lease', { tty: true })).err).toBe('');
+  });
+});
