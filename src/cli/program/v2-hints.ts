@@ -9,6 +9,8 @@ export const HOW_TO_GET_V2 = [
 ];
 
 const NO_DIRECTORIES = 'there are no directories: a key may have any prefix';
+/** v2 removes only an empty directory in this way, so `del --prefix` is no equivalent. */
+const EMPTY_DIRECTORIES = 'there are no directories: a prefix is gone when its last key is deleted';
 
 /** The v3 equivalent of each v2 command. */
 const commands = (): Readonly<Record<string, string>> => ({
@@ -16,7 +18,7 @@ const commands = (): Readonly<Record<string, string>> => ({
   mk: etcdctl`put KEY VALUE --if-absent`,
   update: etcdctl`put KEY VALUE --if-mod-rev=REVISION`,
   rm: etcdctl`del KEY`,
-  rmdir: etcdctl`del DIRECTORY/ --prefix`,
+  rmdir: EMPTY_DIRECTORIES,
   mkdir: NO_DIRECTORIES,
   setdir: NO_DIRECTORIES,
   updatedir: NO_DIRECTORIES,
@@ -47,7 +49,12 @@ const commandFlags = (): Readonly<Record<string, Readonly<Record<string, string>
     '--after-index': '--rev=REVISION, which is the first revision to show',
   };
   const set = { ...ttl, '--swap-with-value': '--if-value', '--swap-with-index': '--if-mod-rev' };
-  const rm = { '--recursive -r --dir': '--prefix', '--with-value': '--if-value', '--with-index': '--if-mod-rev' };
+  const rm = {
+    '--recursive -r': '--prefix, with / at the end of the key, because the prefix /app also selects /apple',
+    '--dir': `omit it: ${EMPTY_DIRECTORIES}`,
+    '--with-value': '--if-value',
+    '--with-index': '--if-mod-rev',
+  };
   return {
     '': { '-v': '--version' },
     get: { '--quorum -q': 'omit it: reads are linearizable by default', '--sort': '--sort-by=KEY' },

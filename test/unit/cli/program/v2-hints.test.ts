@@ -14,10 +14,10 @@ const run = (line: string, env = {}) => runCli(line.split(' '), fakeClient(), { 
 describe('a command line of the v2 tool', () => {
   it.each([
     ['set a b --ttl 5', 'etcdctl put KEY VALUE', 'put has the same flag'],
-    ['rm -r a', 'etcdctl del KEY', '--prefix'],
+    ['rm -r a', 'etcdctl del KEY', '--prefix, with / at the end of the key'],
     ['mk a b', 'put KEY VALUE --if-absent'],
     ['update a b', 'put KEY VALUE --if-mod-rev=REVISION'],
-    ['rmdir a', '--prefix'],
+    ['rmdir a', 'no directories'],
     ['mkdir a', 'no directories'],
     ['setdir a', 'no directories'],
     ['updatedir a', 'no directories'],
@@ -48,6 +48,15 @@ describe('a command line of the v2 tool', () => {
   to make v2 the default, as in etcdctl 3.3, set ETCDCTL_REPLACES=3.3, or write 3.3 into /etc/etcdctl-replaces
 `);
   });
+
+  it.each(['rmdir a', 'rm a --dir', 'del a --dir'])(
+    '%s removes only an empty directory, so no hint suggests --prefix',
+    async (line) => {
+      const { err } = await run(line, { ETCDCTL_API: '3' });
+      expect(err).toContain('no directories');
+      expect(err.split('Usage:')[0]).not.toContain('--prefix');
+    },
+  );
 
   it('a bare set is not run, and its hint names the setting', async () => {
     expect(await run('set a b')).toMatchObject({ code: 1, err: expect.stringContaining('ETCDCTL_REPLACES=3.3') });
