@@ -1,4 +1,4 @@
-import { etcdctl } from '../../../base/index.ts';
+import { etcdctl, rawText } from '../../../base/index.ts';
 import { hintAtSnapshot, hintAtWildcard } from '../../command-parts/argument-hints.ts';
 import type { ListEntry } from '../../../operations/list/index.ts';
 import type { KeySource, ListRequest } from '../../../operations/source/index.ts';
@@ -7,6 +7,7 @@ import type { Context } from '../../program/context.ts';
 import { badArgs } from '../../errors/errors.ts';
 import { bool, uint } from '../../flags/index.ts';
 import { createPrinter, type Printer } from '../../printers/index.ts';
+import { isPersonAtShell } from '../../io/audience.ts';
 import { type SpooledOutput, withSpooledOutput } from '../../io/spooled-output.ts';
 import { allowsStale, groupFlags, groupingOf } from '../../command-parts/key-reading.ts';
 import { keyBytes } from '../../command-parts/ranges.ts';
@@ -36,22 +37,36 @@ async function* matchesIn(source: KeySource, pattern: string): AsyncGenerator<Li
     yield { name: Buffer.from(key), isPrefix: false, keys: 1, modRevision };
 }
 
-function run(context: Context, options: Options & Origin): Promise<void> {
+/** Tells a person how to look into the only folder. The prefix `/registry` selects the folder `/registry/`, not its entries. */
+function hintAtNextLevel(context: Context, { name, isPrefix }: ListEntry, options: Options & Origin): void {
+  const { path, tree, by, delimiter, revision, allowStale } = options;
+  if (!isPrefix || tree || by !== 'prefix' || !isPersonAtShell(context.io)) return;
+  const same = {
+    delimiter: rawText(delimiter) === flags.delimiter.default ? undefined : rawText(delimiter),
+    rev: revision || undefined,
+    consistency: allowStale ? 's' : undefined,
+  };
+  const next = path === undefined ? etcdctl`ls ${name} ${same}` : etcdctl`snapshot ls ${path} ${name} ${same}`;
+  context.note(`hint: to list the entries of this folder: ${next}`);
+}
+
+async function run(context: Context, options: Options & Origin): Promise<void> {
   const { io, settings } = context;
   const { format } = settings;
   const { pattern } = options;
   const request = { ...options, counts: options.tree || format !== 'simple' };
   if (options.path === undefined) hintAtSnapshot(context, options.prefix, (file) => etcdctl`snapshot ls ${file}`);
-  return withKeySource(context, options, async (source) => {
+  let first: ListEntry | undefined;
+  let count = 0;
+  await withKeySource(context, options, async (source) => {
     const list = async (print: Printer, out?: SpooledOutput): Promise<void> => {
       const levels = () => (options.tree ? source.tree(request) : source.list(request));
       const entries = pattern === undefined ? levels() : matchesIn(source, pattern);
-      const count = await printInBatches(entries, format, (batch) => {
+      count = await printInBatches(entries, format, (batch) => {
+        first ??= batch[0];
         print.report(entriesReport(batch));
         return out?.ready();
       });
-      if (count === 0 && pattern !== undefined) hintAtGlobSyntax(context);
-      if (count === 0 && options.path === undefined && pattern === undefined) hintAtWildcard(context, options.prefix);
     };
     // Output from a cluster is spooled, because the revision could be compacted while a slow reader blocks stdout. A
     // file needs no spooling.
@@ -60,6 +75,9 @@ function run(context: Context, options: Options & Origin): Promise<void> {
       list(await createPrinter({ ...io, stdout }, settings, ['report', 'fields']), stdout),
     );
   });
+  if (count === 0 && pattern !== undefined) hintAtGlobSyntax(context);
+  if (count === 0 && options.path === undefined && pattern === undefined) hintAtWildcard(context, options.prefix);
+  if (count === 1 && first !== undefined) hintAtNextLevel(context, first, options);
 }
 
 const grouping = `Keys that contain another delimiter after the prefix are grouped

@@ -20,6 +20,23 @@ describe('ls', () => {
     expect(await runCli(['ls', ...line.split(' ')], member())).toMatchObject({ code: 0, out, err: '' });
   });
 
+  it.each([
+    ['', 'ls /'],
+    ['/a', 'ls /a/'],
+    ['/a --rev=3 --consistency=s', 'ls /a/ --rev=3 --consistency=s'],
+    ['/a/x --delimiter=1', undefined],
+    ['--delimiter=a', undefined],
+    ['/a/', undefined],
+    ['/b', undefined],
+    ['/a --tree --depth=1', undefined],
+  ])('ls %s hints at the next level only if its one result is a folder, and only to a person', async (line, next) => {
+    const argv = `ls ${line}`.trim().split(' ');
+    const script = await runCli(argv, member(), { tty: true, isBehindExec: true });
+    const person = await runCli(argv, member(), { tty: true });
+    expect([person.code, person.out, script.err.includes('hint')]).toEqual([0, script.out, false]);
+    expect(/hint: to list the entries of this folder: etcdctl (.*)\n/.exec(person.err)?.[1]).toBe(next);
+  });
+
   it.each(['-r', '--tree', '-w=table'])('ls %s escapes control characters in keys on a terminal', async (flag) => {
     const { out } = await runCli(['ls', flag], new KeyStore({ '\x1b[9m/\x1b[9m': '' }).client, { tty: true });
     expect(out).toContain('\\x1b[9m');
