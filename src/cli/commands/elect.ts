@@ -1,4 +1,4 @@
-import { Election, observe, openSession } from '../../client/concurrency/index.ts';
+import { ConcurrencyError, Election, observe, openSession } from '../../client/concurrency/index.ts';
 import { ClientError } from '../../client/index.ts';
 import { defineCommand } from '../program/command.ts';
 import type { Context } from '../program/context.ts';
@@ -46,8 +46,9 @@ async function listen(context: Context, name: string): Promise<void> {
   try {
     for await (const response of observe(client, name, interrupted)) context.print.get(response);
   } catch (error) {
-    if (!(error instanceof ClientError)) throw error;
-    if (!interrupted.aborted) throw observerLost([error.message, ...error.lines()]);
+    if (!(error instanceof ClientError || error instanceof ConcurrencyError)) throw error;
+    const explanations = error instanceof ClientError ? error.lines() : [];
+    if (!interrupted.aborted) throw observerLost([error.message, ...explanations].filter(Boolean));
   }
   if (!interrupted.aborted) throw observerLost([]);
 }

@@ -1,3 +1,5 @@
+import type { WatchUpdate } from '../api.ts';
+
 /** An error of a lock or an election, with the message of etcd's Go client. */
 export class ConcurrencyError extends Error {
   override readonly name = 'ConcurrencyError';
@@ -20,3 +22,7 @@ export const lockReleased = (): ConcurrencyError => new ConcurrencyError('mutex:
 export const notLeader = (): ConcurrencyError => new ConcurrencyError('election: not leader');
 export const interrupted = (): ConcurrencyError => new ConcurrencyError('context canceled');
 export const lostWatcher = (): ConcurrencyError => new ConcurrencyError('lost watcher waiting for delete');
+
+/** The reason why a watch was canceled: the failed call with its explanations, or else the server's text. */
+export const cancellationError = ({ error, cancelReason }: WatchUpdate): Error =>
+  error ?? new ConcurrencyError(cancelReason);

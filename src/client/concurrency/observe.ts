@@ -1,6 +1,7 @@
 import { prefixEnd } from '../../base/index.ts';
 import { Event_EventType, type KeyValue, type RangeResponse, type ResponseHeader } from '../../protocol/wire/index.ts';
 import type { WatchSpec } from '../api.ts';
+import { cancellationError } from './errors.ts';
 import { directoryOf, oldest } from './queue.ts';
 import type { ConcurrencyClient } from './session.ts';
 import { untilAnswered } from './until-answered.ts';
@@ -13,8 +14,9 @@ interface Leader {
 /**
  * Observes an election without taking part: yields the leader, then each new leader and each newly proclaimed value.
  * Each result has the form of a Range response for the leader's key (without a count). Ends when `signal` fires or the
- * server cancels a watch for a reason other than compaction.
- * @throws ClientError when the request for the leader fails
+ * client is closed.
+ * @throws ClientError when a request fails, ConcurrencyError when the server cancels a watch for a reason other than
+ * compaction
  */
 export async function* observe(
   client: ConcurrencyClient,
@@ -47,7 +49,7 @@ async function firstPut(
   const spec: WatchSpec = { key: directory, rangeEnd: prefixEnd(directory), startRevision: revision + 1n };
   for await (const update of client.watch.watch(spec, { signal, endOnRestore: true })) {
     if (update.compactRevision > 0n || update.isRestored) return 'compacted';
-    if (update.canceled) return 'lost';
+    if (update.canceled) throw cancellationError(update);
     const kv = update.events.find((event) => event.type !== Event_EventType.DELETE)?.kv;
     // Use the event's own revision in the header. The response may contain later events too, so its header's revision
     // may be too high.
@@ -58,7 +60,7 @@ async function firstPut(
 
 /**
  * Yields each value that the leader proclaims, until the leader's key is deleted or a compaction or restore ends the
- * watch. Then returns the revision of the leader's last value. Returns 'lost' if the watch ended for another reason.
+ * watch. Then returns the revision of the leader's last value. Returns 'lost' if the client ended the watch.
  */
 async function* follow(
   client: ConcurrencyClient,
@@ -78,7 +80,7 @@ async function* follow(
       yield asRange({ header: update.header, kv: event.kv });
     }
     if (update.compactRevision > 0n || update.isRestored) return shown;
-    if (update.canceled) return 'lost';
+    if (update.canceled) throw cancellationError(update);
   }
   return 'lost';
 }

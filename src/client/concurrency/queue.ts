@@ -11,7 +11,7 @@ import {
   type ResponseHeader,
 } from '../../protocol/wire/index.ts';
 import { linkSignals } from './abort.ts';
-import { ConcurrencyError, interrupted, lostWatcher } from './errors.ts';
+import { cancellationError, type ConcurrencyError, interrupted, lostWatcher } from './errors.ts';
 import type { ConcurrencyClient, Session } from './session.ts';
 import { untilAnswered } from './until-answered.ts';
 
@@ -127,7 +127,7 @@ export async function waitForDeletion(
       update.events.some((event) => event.type === Event_EventType.DELETE)
     )
       return;
-    if (update.canceled) throw update.error ?? new ConcurrencyError(update.cancelReason);
+    if (update.canceled) throw cancellationError(update);
   }
   throw signal.aborted ? interrupted() : lostWatcher();
 }

@@ -174,6 +174,24 @@ describe('elect -l NAME', () => {
       err: 'Error: elect: observer lost\n  etcdserver: permission denied\n  the user may not read this\n  hint: ask root\n',
     });
   });
+
+  it.each([
+    ['a leader', [leader('p1', 160n)]],
+    ['no leader', []],
+  ])('elect --listen with %s names the reason why its watch was canceled', async (_, kvs) => {
+    const error = new ClientError('rpc', 'authentication failed', { explanations: [{ cause: 'wrong password' }] });
+    for (const [update, details] of [
+      [{ cancelReason: 'permission denied' }, '  permission denied\n'],
+      [{ cancelReason: 'other', error }, '  authentication failed\n  wrong password\n'],
+    ] as const) {
+      const watch = stream([{ events: [], compactRevision: 0n, canceled: true, ...update }]);
+      const client = fakeClient({ kv: { range: { header, kvs } }, watch: { watch } });
+      expect(await runCli(['elect', '-l', 'el'], client)).toMatchObject({
+        code: 1,
+        err: `Error: elect: observer lost\n${details}`,
+      });
+    }
+  });
 });
 
 describe('elect refuses', () => {
