@@ -120,6 +120,7 @@ async function run(context: Context, options: Options): Promise<void> {
     ...withoutOverridden(given, (flag) => typed[flag] !== undefined),
     ...typed,
   };
+  checkEndpoints(context, whole);
   const named =
     (whole.endpoints ?? whole.discoverySrv ?? whole.kubePod) ? whole : { endpoints: flags.endpoints.default, ...whole };
   const absolute = completed(named, '.', homeDirectory(io.env));
@@ -173,6 +174,15 @@ async function connectionFrom(
   const root = node.root || (env['ETCDCTL_LOCAL_ROOT'] ?? '');
   const isAskedFor = from !== '' || isLocal;
   return { ...(await connectionOfNode(context, { member, root, isAskedFor }, { ...own, ...typed })), ...own };
+}
+
+/** An empty entry usually comes from a variable that is not set, as in `--endpoints=$FIRST,$SECOND`. */
+function checkEndpoints(context: Context, { endpoints = [] }: Connection): void {
+  const empty = endpoints.filter((endpoint) => endpoint.trim() === '').length;
+  if (empty === 0) return;
+  if (empty === endpoints.length)
+    throw badArgs('the list of endpoints has only empty entries. A variable may be unset');
+  context.note('Warning: the list of endpoints has an empty entry. A variable may be unset');
 }
 
 const readsLocal = ({ env }: Context['io']): boolean =>

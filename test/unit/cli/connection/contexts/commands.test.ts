@@ -97,6 +97,13 @@ describe('context add', () => {
     expect(home.read('prod')).toMatchObject({ endpoints });
   });
 
+  it('context add warns of an empty entry among the endpoints', async () => {
+    expect(await context(['add', 'prod', '--endpoints=a:1,'])).toMatchObject({
+      code: 0,
+      err: 'Warning: the list of endpoints has an empty entry. A variable may be unset\n',
+    });
+  });
+
   it('context add asks for confirmation on a terminal before it replaces a context', async () => {
     home.write('prod', prod);
     const add = ['add', 'prod', '--endpoints=b:1'];
@@ -116,6 +123,7 @@ describe('context add', () => {
       '--from must be one of alias, context, flags, local, bitnami, debian, docker, k0s, k3s, kops, kubeadm, kubespray, openshift, process, rhel, rke2, systemd, talos, not "gke"',
     ],
     [['add', 'a', 'text', '--from=k3s'], 128, '--from=k3s takes no alias argument'],
+    [['add', 'a', '--endpoints=,'], 128, 'the list of endpoints has only empty entries. A variable may be unset'],
     [['add', 'a', '--cert='], 128, 'empty string is passed to --cert option'],
     [['add', 'a/b', '--endpoints=x'], 128, expect.stringContaining('invalid context name "a/b"')],
     [['ls', 'x'], 128, 'context ls takes no arguments'],
