@@ -110,7 +110,7 @@ export interface StoredKeys {
 export interface EmbeddedMember extends ClusterMember, StoredKeys {
   readonly endpoints: readonly string[];
   readonly tls: ClientTls | undefined;
-  readonly credentials: { readonly username: string; readonly password: string } | undefined;
+  readonly credentials: RootCredentials | undefined;
   readonly clock: ClusterClock;
   readonly connect: ClusterConnect;
   /** Like `connect`, but returns a client from the npm package etcd3. */
@@ -136,6 +136,15 @@ export interface ClusterConnect {
   <Value>(options: ClusterConnectOptions<Value, Login> & { readonly values: Codec<Value> }): Promise<Etcd<Value>>;
 }
 
+/** The root user of a cluster with `auth`. Both etcd3 and `connect` accept this object. */
+export interface RootCredentials {
+  /** The user's name, as etcd3 calls it. */
+  readonly username: string;
+  /** The same name, as `ConnectOptions` calls it. It is not enumerable. */
+  readonly name: string;
+  readonly password: string;
+}
+
 /** etcd3's options, except the addresses and the TLS credentials. */
 export type ClientOptions = {
   [Name in Exclude<keyof IOptions, 'hosts' | 'credentials'>]?: IOptions[Name] | undefined;
@@ -152,7 +161,7 @@ export interface Cluster extends StoredKeys, AsyncDisposable {
   /** With `tls`: the certificates for clients. */
   readonly tls: ClientTls | undefined;
   /** With `auth`: the root user. */
-  readonly credentials: { readonly username: string; readonly password: string } | undefined;
+  readonly credentials: RootCredentials | undefined;
   readonly clock: ClusterClock;
   readonly network: ClusterNetwork;
   readonly clients: ClusterClients;

@@ -10,6 +10,7 @@ import type {
   ClusterConnectOptions,
   ClusterMember,
   MemberName,
+  RootCredentials,
 } from './api.ts';
 import type { Access } from './client/open-etcd3.ts';
 import type { ClientFaults } from './client-faults.ts';
@@ -22,7 +23,6 @@ import type { ClusterNode } from './node.ts';
 import { NodeList } from './node-list.ts';
 import { ClusterPoller } from './cluster-poller.ts';
 import { RootRequests } from './root-requests.ts';
-import type { RootCredentials } from './root-user.ts';
 import type { ClusterEnvironment } from './cluster-environment.ts';
 
 export type OpenEtcd3 = (access: Access, options: Omit<ClientOptions, 'member'>) => Etcd3;

@@ -17,6 +17,7 @@ export type {
   ClusterNetwork,
   EmbeddedMember,
   MemberName,
+  RootCredentials,
   Route,
   StoredKeys,
 } from './api.ts';

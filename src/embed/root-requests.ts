@@ -3,7 +3,8 @@ import { holdingProcess } from './hold-process.ts';
 import type { Leaders } from './leaders.ts';
 import type { ClusterNode } from './node.ts';
 import type { ClusterPoller } from './cluster-poller.ts';
-import { rootCaller, type RootCredentials } from './root-user.ts';
+import type { RootCredentials } from './api.ts';
+import { rootCaller } from './root-user.ts';
 
 /** Sends the cluster object's own requests, such as those of `clear` or `addMember`, to members as the root user. */
 export class RootRequests {

@@ -1,11 +1,7 @@
 import type { Caller, MemberApi } from '../server/member/index.ts';
+import type { RootCredentials } from './api.ts';
 
 const ROOT = 'root';
-
-export interface RootCredentials {
-  readonly username: string;
-  readonly password: string;
-}
 
 /** Creates the root user and enables authentication, unless it is enabled already. */
 export async function enableAuth({ auth }: MemberApi, password: string): Promise<RootCredentials> {
@@ -17,7 +13,8 @@ export async function enableAuth({ auth }: MemberApi, password: string): Promise
     await auth.userGrantRole({ user: ROOT, role: ROOT }, anonymous);
     await auth.enable(anonymous);
   }
-  return { username: ROOT, password };
+  // Users' tests compare the credentials with an object that has only `username` and `password`.
+  return Object.defineProperty({ username: ROOT, name: ROOT, password }, 'name', { enumerable: false });
 }
 
 /** Signs in as root. Returns an anonymous caller if authentication is disabled. */

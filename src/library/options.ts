@@ -14,7 +14,7 @@ export interface ConnectionState {
   readonly endpoints: readonly string[];
 }
 
-/** A user to sign in as. A test cluster's `credentials` have the second form, which is also etcd3's form. */
+/** A user to sign in as. The second form is etcd3's form. */
 export type Login =
   | { readonly name: string; readonly password: string }
   | { readonly username: string; readonly password: string };

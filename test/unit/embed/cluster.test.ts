@@ -57,7 +57,8 @@ describe('a cluster', () => {
 
   it('an embedded cluster with authentication accepts only clients that sign in', async () => {
     const cluster = await start({ auth: { rootPassword: 'secret' } });
-    expect(cluster.credentials).toEqual({ username: 'root', password: 'secret' });
+    expect(cluster.credentials).toStrictEqual({ username: 'root', password: 'secret' });
+    expect(cluster.credentials?.name).toBe('root');
     expect(await (await cluster.connect({ user: cluster.credentials })).count('missing')).toBe(0n);
     const stranger = cluster.client({ auth: { username: 'root', password: 'wrong' } });
     await expect(stranger.put('key').value('value')).rejects.toThrow(/invalid user ID or password/);

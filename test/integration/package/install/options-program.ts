@@ -42,7 +42,8 @@ export const OPTIONS_PROGRAM = `
   await startCluster({ ...some<CommonOptions>(), tls: some<TlsOptions>() });
   for (const server of [await startCluster(some<ClusterOptions>()), await startMember(some<MemberOptions>())]) {
     const access = { endpoints: server.endpoints, tls: server.tls, user: server.credentials };
-    clients.push(await connect(access), await server.connect(some<ClusterConnectOptions>()));
+    const options: ConnectOptions = access;
+    clients.push(await connect(options), await connect(access), await server.connect(some<ClusterConnectOptions>()));
     await doctor(access);
     server.client(some<ClientOptions>());
   }
