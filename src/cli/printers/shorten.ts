@@ -8,8 +8,25 @@ import { displayWidth } from './table/width.ts';
  * @param others the names that are shown beside it, which may include the name itself
  */
 export function shorten(name: string, width: number, others: readonly string[] = []): string {
-  if (displayWidth(name) <= width) return name;
-  const differences = others.filter((other) => other !== name).map((other) => sharedLength(name, other));
+  return displayWidth(name) <= width ? name : shortenAt(name, width, forksOf([name, ...others]));
+}
+
+/** The beginnings after which two names go on differently, by their lengths. */
+type Forks = ReadonlyMap<number, ReadonlySet<string>>;
+
+/** In sorted order, each fork is between two neighbours, so the names need not be compared in all pairs. */
+function forksOf(names: readonly string[]): Forks {
+  const forks = new Map<number, Set<string>>();
+  const sorted = [...new Set(names)].sort();
+  for (const [at, name] of sorted.slice(1).entries()) {
+    const length = sharedLength(name, sorted[at] ?? '');
+    forks.set(length, (forks.get(length) ?? new Set<string>()).add(name.slice(0, length)));
+  }
+  return forks;
+}
+
+function shortenAt(name: string, width: number, forks: Forks): string {
+  const differences = [...forks.keys()].filter((at) => at < name.length && forks.get(at)?.has(name.slice(0, at)));
   const anchors = [...new Set([0, ...differences, name.length - 1])].sort((a, b) => a - b);
   // If not even one character of each difference fits, the first differences give way.
   for (let first = 0; first < anchors.length; first++) {
@@ -23,7 +40,7 @@ export function shorten(name: string, width: number, others: readonly string[] =
 
 function sharedLength(a: string, b: string): number {
   let length = 0;
-  while (length < a.length - 1 && a[length] === b[length]) length++;
+  while (length < a.length && a[length] === b[length]) length++;
   return length;
 }
 
@@ -61,7 +78,9 @@ export function fitNames(columns: readonly (readonly string[])[], free: number):
   const width = Math.max(2, Math.min(needed, Math.max(share, free - othersNeed)));
   // The root of Kubernetes' keys says least, so it is the first part to be left out.
   const cells = needed > width ? names.map((name) => name.replace(/^\/registry\/(?=.)/, '…/')) : names;
-  return [cells.map((cell) => shorten(cell, width, cells.slice(1))), ...fitNames(others, free - width)];
+  const forks = forksOf(needed > width ? cells.slice(1) : []);
+  const fitted = cells.map((cell) => (displayWidth(cell) <= width ? cell : shortenAt(cell, width, forks)));
+  return [fitted, ...fitNames(others, free - width)];
 }
 
 export const widthOf = (cells: readonly string[]): number => maxOf(cells.map((cell) => displayWidth(cell)));

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { shorten } from '../../../../src/cli/printers/shorten.ts';
+import { fitNames, shorten } from '../../../../src/cli/printers/shorten.ts';
 import { displayWidth } from '../../../../src/cli/printers/table/width.ts';
 
 const shortenAll = (names: readonly string[], width: number): string[] =>
@@ -34,4 +34,11 @@ it('a name fits a width that has no room for all its differences', () => {
   const names = Array.from({ length: 20 }, (_, at) => `${'x'.repeat(5 * at)}y`.padEnd(100, 'x'));
   for (const width of [1, 2, 5, 12])
     for (const name of shortenAll(names, width)) expect(name.length).toBeLessThanOrEqual(width);
+});
+
+it('each name of a column is shortened as if it were compared with all other names', () => {
+  const names = Array.from({ length: 200 }, (_, at) =>
+    `pods/team-${at % 7}/a-long-name-of-a-pod/${at * 37}`.repeat(1 + (at % 2)),
+  );
+  expect(fitNames([['NAME', ...names]], 30)).toEqual([['NAME', ...shortenAll(names, 30)]]);
 });
