@@ -19,7 +19,8 @@ export async function startTourCluster(directory: string): Promise<TourCluster> 
   return {
     cluster,
     env: {
-      ETCDCTL_ENDPOINTS: cluster.endpoints.join(','),
+      // Without their scheme, the three endpoints fit into one line of a printed command.
+      ETCDCTL_ENDPOINTS: cluster.endpoints.map((url) => new URL(url).host).join(','),
       ETCDCTL_CACERT: write('ca.crt', cluster.tls?.ca),
       ETCDCTL_CERT: write('client.crt', cluster.tls?.cert),
       ETCDCTL_KEY: write('client.key', cluster.tls?.key),

@@ -9,7 +9,7 @@ import process from 'node:process';
 import { fileURLToPath } from 'node:url';
 import { messageOf } from '../../src/base/index.ts';
 import { startTourCluster } from './cluster.ts';
-import { caption, runStep, say } from './run-step.ts';
+import { caption, runStep, suggest } from './run-step.ts';
 import { contextStep, everydaySteps, stepsAfterKill } from './steps.ts';
 
 const launcher = fileURLToPath(new URL('../bin/etcdctl.js', import.meta.url));
@@ -19,21 +19,21 @@ async function tour(directory: string): Promise<void> {
   // A context keeps the printed commands short. It is saved apart from the user's own contexts.
   const env = { XDG_CONFIG_HOME: directory, ETCDCTL_CONTEXT: 'tour' };
   try {
-    caption('A temporary cluster of three members has started, with mutual TLS and without Docker.');
+    caption('A temporary cluster has started: three members, mutual TLS, and no Docker.');
     await runStep(launcher, directory, { ...connection, XDG_CONFIG_HOME: directory }, contextStep);
     for (const step of everydaySteps) await runStep(launcher, directory, env, step);
     const killed = await cluster.waitForLeader();
     await killed.kill();
     const { name } = await cluster.waitForLeader();
-    caption(`The tour kills the leader, ${killed.name}. The others elect ${name}, and the keys are still there.`);
+    caption(`The tour kills the leader, ${killed.name}. The others elect ${name}, and no key is lost.`);
     for (const step of stepsAfterKill(killed.name)) await runStep(launcher, directory, env, step);
   } finally {
     await cluster.stop();
   }
-  caption('The tour is over. To try the commands yourself, open a shell with a temporary cluster:');
-  say('  node bin/etcdctl.js sandbox');
+  caption('The tour is over. To try the commands yourself, open a shell that has etcdctl and a temporary cluster:');
+  suggest('node bin/etcdctl.js sandbox');
   caption('To examine your own cluster, give its address and certificates (see docs/guides/connect.md):');
-  say('  node bin/etcdctl.js doctor --endpoints=HOST:2379 --cacert=FILE --cert=FILE --key=FILE');
+  suggest('node bin/etcdctl.js doctor --endpoints=HOST:2379 --cacert=FILE --cert=FILE --key=FILE');
 }
 
 const directory = mkdtempSync(join(tmpdir(), 'etcdctl-tour-'));

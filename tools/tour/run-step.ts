@@ -1,11 +1,14 @@
 import { spawn } from 'node:child_process';
+import { closeSync, openSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import process from 'node:process';
 import chalk from 'chalk';
-import { wrapWords } from '../../src/cli/printers/wrap-advice.ts';
+import { wrapAdvice, wrapCommand, wrapWords } from '../../src/cli/printers/wrap-advice.ts';
 import type { Step } from './steps.ts';
 
-const COLUMNS = 100;
-const INDENT = '    ';
+const COLUMNS = 80;
+const INDENT = '  ';
+const POLL_MS = 50;
 const STEP_TIMEOUT_MS = 120_000;
 
 /** Makes a child take its stdout for a terminal of the usual width. Node.js cannot create a real terminal. */
@@ -24,7 +27,15 @@ const inherited = Object.fromEntries(
 
 export const say = (text: string): void => void process.stdout.write(`${text}\n`);
 
-export const caption = (text: string): void => say(`\n${chalk.cyan(`# ${text}`)}`);
+export function caption(text: string): void {
+  say('');
+  for (const line of wrapWords(text, COLUMNS - '# '.length)) say(chalk.cyan(`# ${line}`));
+}
+
+/** Prints a command for the user to paste. */
+export function suggest(command: string): void {
+  for (const line of wrapCommand(command, COLUMNS - INDENT.length)) say(INDENT + line);
+}
 
 /**
  * Runs one step, and prints its command line and output.
@@ -40,6 +51,9 @@ export async function runStep(
   if (step.about !== undefined) caption(step.about);
   say(chalk.bold(`$ etcdctl ${step.line}`));
   const preload = step.usesTerminal ? ['--import', `data:text/javascript,${encodeURIComponent(AS_TERMINAL)}`] : [];
+  // One file for stdout and stderr keeps their lines in order. Node.js cannot give a child one pipe for both.
+  const path = join(cwd, 'output');
+  const output = openSync(path, 'w');
   const child = spawn(process.execPath, [...preload, launcher, ...step.line.split(' ')], {
     env: {
       ...inherited,
@@ -49,19 +63,22 @@ export async function runStep(
       ...(chalk.level === 0 && { NO_COLOR: '1' }),
       ...env,
     },
-    stdio: ['ignore', 'pipe', 'inherit'],
+    stdio: ['ignore', output, output],
     cwd,
     timeout: STEP_TIMEOUT_MS,
   });
-  let text = '';
-  child.stdout?.setEncoding('utf8').on('data', (chunk: string) => {
-    text += chunk;
-    if (step.isEndless && step.expect.test(text)) child.kill('SIGINT');
-  });
+  closeSync(output);
+  const interruptOnMatch = (): unknown => step.expect.test(readFileSync(path, 'utf8')) && child.kill('SIGINT');
+  const poll = step.isEndless ? setInterval(() => child.killed || interruptOnMatch(), POLL_MS) : undefined;
   const code = await new Promise<number | null>((resolve) => child.on('close', resolve));
-  for (const line of text.split('\n').slice(0, -1))
-    say(line.length <= COLUMNS ? line : wrapWords(line, COLUMNS - INDENT.length).join(`\n${INDENT}`));
+  clearInterval(poll);
+  const text = readFileSync(path, 'utf8');
+  for (const line of text.split('\n').slice(0, -1)) say(step.usesTerminal ? line : fitted(line));
   if (step.isEndless && child.killed) say('^C');
   else if (code !== (step.exitCode ?? 0)) throw new Error(`the command has exited with ${code}`);
   if (!step.expect.test(text)) throw new Error(`the output does not match ${step.expect}`);
 }
+
+/** Breaks a long line between its words. A command in the line is continued with backslashes. */
+const fitted = (line: string): string =>
+  line.length <= COLUMNS ? line : wrapAdvice(line, COLUMNS - INDENT.length).join(`\n${INDENT}`);

@@ -15,7 +15,7 @@ export interface Step {
 }
 
 export const contextStep: Step = {
-  about: 'Its addresses and certificates are in ETCDCTL_* variables. Save them under a name.',
+  about: 'ETCDCTL_* variables hold its addresses and certificates. Give them a name.',
   line: 'context add tour',
   expect: /tour/,
 };

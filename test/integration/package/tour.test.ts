@@ -3,15 +3,16 @@ import { readdirSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { expect, it } from 'vitest';
 
-it('the tour fits 100 lines of 100 columns, finishes successfully without input, and leaves no files behind', () => {
+it('the tour fits 100 lines of 80 columns, prints only to stdout, finishes successfully without input, and leaves no files behind', () => {
   const tours = (): string[] => readdirSync(tmpdir()).filter((name) => name.startsWith('etcdctl-tour-'));
   const before = tours();
-  const { status, stdout } = spawnSync(process.execPath, ['dist/tour.js'], { encoding: 'utf8' });
+  const { status, stdout, stderr } = spawnSync(process.execPath, ['dist/tour.js'], { encoding: 'utf8' });
   expect(stdout).toContain('# The tour is over.');
   expect(stdout).toMatch(/^Snapshot saved at backup\.db$[^]*^members +m\d /m);
-  expect(status).toBe(0);
+  expect(stdout).toMatch(/^to undo:\n  etcdctl rollback .* \\\n +--only-endpoints=\S+$/m);
+  expect([status, stderr]).toEqual([0, '']);
   const lines = stdout.split('\n');
   expect(lines.length).toBeLessThanOrEqual(100);
-  expect(lines.filter(({ length }) => length > 100)).toEqual([]);
+  expect(lines.filter(({ length }) => length > 80)).toEqual([]);
   expect(tours().filter((name) => !before.includes(name))).toEqual([]);
 });
