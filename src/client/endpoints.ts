@@ -57,9 +57,12 @@ function parseEndpoint(text: string): Parsed | { problem: string } {
   return parseHostPort(authority.slice(authority.lastIndexOf('@') + 1), name === 'https');
 }
 
-/** etcd ignores user info in an endpoint URL. Hide a password in it, because messages print the endpoint. */
+/**
+ * etcd ignores user info in an endpoint URL. Hide a password in it, because messages print the endpoint.
+ * The result still leads to the same place, so the path of a socket is left as it is.
+ */
 export const withoutPassword = (text: string): string =>
-  text.replace(/^(\s*[a-z][a-z0-9+.-]*:\/\/)[^/?#]*@/i, '$1***@');
+  text.replace(/^(\s*(?!unixs?:)[a-z][a-z0-9+.-]*:\/\/)[^/?#]*@/i, '$1***@');
 
 function parseUnix(path: string, isSecure: boolean): Parsed | { problem: string } {
   if (path === '') return { problem: 'missing socket path' };

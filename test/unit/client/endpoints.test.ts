@@ -78,6 +78,10 @@ it('a password in an endpoint URL is masked', () => {
   });
 });
 
+it('an "@" in the path of a socket is not taken for the end of a password', () => {
+  expect(readOne('unix://etcd@main.sock')).toMatchObject({ text: 'unix://etcd@main.sock' });
+});
+
 describe('TLS', () => {
   it.each([
     [['http://a'], true, [false]],
