@@ -18,6 +18,7 @@ const REJECTIONS: ReadonlySet<number> = new Set([
 ]);
 
 const OF_LOGIN: ServerReason[] = ['permission-denied', 'no-user', 'user-not-found', 'wrong-password', 'invalid-token'];
+const OF_FORM: ServerReason[] = ['empty-key', 'invalid-put'];
 const OF_SIZE: ServerReason[] = ['too-many-operations', 'request-too-large', 'send-limit', 'receive-limit'];
 const OF_STATE: ServerReason[] = ['overloaded', 'learner', 'unhealthy', 'lease-not-found', 'old-auth-revision'];
 
@@ -36,7 +37,8 @@ export function mayHaveBeenApplied(error: ClientError | GrpcError, method = ''):
   const status = error instanceof ClientError ? statusOf(error) : error;
   // Our own limit refuses the answer, not the request.
   if (status instanceof ReceiveLimitError) return true;
-  if (REJECTIONS.has(status.code) || hasReason(status.details, ...OF_LOGIN, ...OF_SIZE, ...OF_STATE)) return false;
+  if (REJECTIONS.has(status.code) || hasReason(status.details, ...OF_LOGIN, ...OF_FORM, ...OF_SIZE, ...OF_STATE))
+    return false;
   // An idempotent call is retried, so an earlier attempt may have been processed even if the last attempt was not.
   return !status.unprocessed || isRepeatable(`/etcdserverpb.${method}`);
 }

@@ -38,6 +38,8 @@ const TEXTS = {
   'future-revision': /required revision is a future revision/,
   'no-space': /database space exceeded/,
   'empty-key': /etcdserver: key is not provided$/,
+  /** A put that keeps the value or the lease needs an existing key, and must not bring a new value or lease. */
+  'invalid-put': /etcdserver: (key not found|value is provided|lease is provided)$/,
   'too-many-operations': /too many operations in txn request/,
   'request-too-large': /etcdserver: request is too large/,
   'send-limit': /trying to send message larger than max/,

@@ -18,6 +18,8 @@ it.each([
   ['etcdserver: rpc not supported for learner', StatusCode.Unavailable, false, false],
   ['etcdserver: permission denied', StatusCode.PermissionDenied, false, false],
   ['etcdserver: requested lease not found', StatusCode.NotFound, false, false],
+  ['etcdserver: key not found', StatusCode.InvalidArgument, false, false],
+  ['etcdserver: key is not provided', StatusCode.InvalidArgument, false, false],
   ['etcdserver: request is too large', StatusCode.InvalidArgument, false, false],
   ['grpc: received message larger than max (9 vs. 8)', StatusCode.ResourceExhausted, false, false],
 ])(
