@@ -4,6 +4,7 @@ import { isCompacted } from '../../client/pages.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import { BacklogSpace } from '../backlog/backlog.ts';
 import { receiveAhead } from '../backlog/receive-ahead.ts';
+import { isFromLearner } from '../cluster/index.ts';
 import { connectToCurrent, isTransient } from '../keys/index.ts';
 import { CheckpointFile } from './checkpoint.ts';
 import { changesCompacted, deletionsCompacted, MAX_ATTEMPTS, retryIfCompacted } from './compaction.ts';
@@ -101,7 +102,9 @@ async function runWithCheckpoint(
 }
 
 function throwUnlessTemporary(error: unknown): SideError {
-  if (error instanceof SideError && (isTransient(error.cause) || isCompacted(error.cause))) return error;
+  if (!(error instanceof SideError)) throw error;
+  // A load balancer may lead to a learner until the learner is promoted.
+  if (isTransient(error.cause) || isCompacted(error.cause) || isFromLearner(error.cause)) return error;
   throw error;
 }
 

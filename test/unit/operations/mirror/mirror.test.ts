@@ -182,6 +182,13 @@ describe('a mirror', () => {
     expect(warnings).toEqual(['a request to the destination failed, still trying: etcdserver: no leader']);
   });
 
+  it('a mirror with a checkpoint waits for the promotion of a learner', async () => {
+    const { to, follow } = scene();
+    const refusals = [rpcError('etcdserver: rpc not supported for learner', 14)];
+    to.before = (method) => (method === 'txn' ? refusals.pop() : undefined);
+    expect([await follow(), refusals]).toEqual([watchEnded, []]);
+  });
+
   it("a mirror's error says whether the source or the destination failed", async () => {
     const { from, to, run } = scene();
     from.onIdle = [() => ({ canceled: true, error: denied() })];
