@@ -2,12 +2,14 @@
 import { once } from 'node:events';
 import { formatSize, messageOf } from '../../base/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
+import { createInspector } from '../../operations/cluster/index.ts';
 import { type CostlyWatch, type PastResources, TemporarySnapshots } from '../../operations/history/index.ts';
 import { confirm } from '../io/confirm.ts';
 import type { Io } from '../io/io.ts';
 import { type LongWork, withLongWork } from '../io/long-work.ts';
 import { temporarySpace } from '../io/spooled-output.ts';
 import type { Context } from '../program/context.ts';
+import { clusterAccess } from './cluster-access.ts';
 
 export const temporarySnapshots = (io: Io, onProgress: (done: number, total: number) => void): TemporarySnapshots =>
   new TemporarySnapshots({ space: temporarySpace(io), onProgress });
@@ -40,6 +42,7 @@ async function withResources<T>(
   const { io, settings } = context;
   const bar = progress.bar('snapshot', formatSize);
   const snapshots = temporarySnapshots(io, (done, total) => (done < total ? bar.update(done, total) : bar.clear()));
+  const metrics = { access: clusterAccess(context), inspector: createInspector(settings.client) };
   let answer: Promise<void> | undefined;
   const ask = async (watch: CostlyWatch): Promise<void> => {
     const hints = [remedyText(watch), otherWay].flatMap((hint) => (hint === undefined ? [] : `hint: ${hint}`));
@@ -52,7 +55,7 @@ async function withResources<T>(
     interrupts?.throwIfAborted();
   };
   try {
-    return await work({ snapshots, confirm: (watch) => (answer ??= progress.hiddenDuring(() => ask(watch))) });
+    return await work({ snapshots, metrics, confirm: (watch) => (answer ??= progress.hiddenDuring(() => ask(watch))) });
   } finally {
     snapshots.close();
   }

@@ -8,7 +8,7 @@ import { eachKey, keyAfter, readPages, usualSize } from '../../client/pages.ts';
 import type { Database } from '../../offline/snapshot/index.ts';
 import type { KeyValue } from '../../protocol/wire/index.ts';
 import type { ClusterAccess } from '../cluster-access.ts';
-import { isProxy, requireSnapshotNames } from '../cluster/index.ts';
+import { type Inspector, isProxy, requireSnapshotNames } from '../cluster/index.ts';
 import { joinKeys, type KeyReader, openKeyReader } from '../keys/index.ts';
 
 /** How many of the cluster's first keys are looked up in the snapshot. */
@@ -25,6 +25,7 @@ const foreign = (database: Database, cause: string): OperationError =>
 
 interface Dependencies {
   readonly access: ClusterAccess;
+  readonly inspector?: Inspector;
   readonly signal: AbortSignal;
 }
 
@@ -40,7 +41,9 @@ export async function requireSameHistory(deps: Dependencies, database: Database)
   const { identityOf, liveKeys } = await import('../../offline/snapshot/index.ts');
   const { revision, index, memberIds } = identityOf(database);
   const reader = await openReader(deps);
-  await reader.call(requireSnapshotNames);
+  const { access, inspector } = deps;
+  const metrics = inspector && { access, inspector };
+  await reader.call((client) => requireSnapshotNames({ client, bounds: () => reader.bounds() }, { metrics }));
   const { client } = reader.source;
   const { members } = await client.cluster.memberList({}, reader.bounds());
   // The gRPC proxy lists only itself. Before etcd 3.5, a database does not always list its members.

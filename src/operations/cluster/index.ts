@@ -24,14 +24,21 @@ export {
 export { isBehindProxy, isProxy, listMembers, type MemberDirectory, memberName, votersOf } from './members.ts';
 export { probeNamespace, requireSnapshotNames } from './namespace.ts';
 export { observePeers, peersIn, type Witness } from './peers.ts';
+export { readStatuses, takesReadingTxns } from './quotas.ts';
 export { readLinearizable } from './probe.ts';
 export { limitToWait, promoteMember } from './promote.ts';
 export { findRemoteMembers, majorityOf, provesQuorum, servingVoters } from './quorum.ts';
 export { withResends } from './resend.ts';
-export { type ClusterIdentity, identifyCluster, mayBeOneCluster, shareAddress, shareKeyNames } from './same-cluster.ts';
+export {
+  type ClusterIdentity,
+  identifyCluster,
+  mayBeOneCluster,
+  shareAddress,
+  compareKeyNames,
+} from './same-cluster.ts';
 export { sleep } from './sleep.ts';
 export { type MemberStatus, memberStatus, quotaOf, readStatus, withAlarms, withMetrics, withSizes } from './status.ts';
-export { corruptIds, formerMemberFix, mayAlarmOnRead } from './status-alarms.ts';
+export { corruptIds, formerMemberFix } from './status-alarms.ts';
 export {
   type AnsweringMember,
   type ClusterView,

@@ -3,7 +3,8 @@ import { OperationError } from '../../base/operation-error.ts';
 import { type CallBounds, type Client, ClientError, failedWith } from '../../client/index.ts';
 import { GrpcError, StatusCode } from '../../protocol/grpc/index.ts';
 import { isTransient, requestFailure } from './failures.ts';
-import { mayAlarmOnRead } from './status-alarms.ts';
+import type { MetricsDependencies } from './member-metrics.ts';
+import { type Connection, takesReadingTxns } from './quotas.ts';
 
 const EMPTY_KEY = new Uint8Array(0);
 /** A transaction without compares never runs its failure branch, so this request reads and writes nothing. */
@@ -16,6 +17,8 @@ type Namespace = 'present' | 'absent' | ClientError;
 export interface ProbeOptions {
   /** The command writes keys next, so a full member would raise its alarm anyway. */
   readonly isWriting?: boolean | undefined;
+  /** Reads the quota. Without it, an old member counts as full, and the evidence is weaker. */
+  readonly metrics?: MetricsDependencies | undefined;
 }
 
 /**
@@ -23,16 +26,16 @@ export interface ProbeOptions {
  * like a member. The evidence is who refuses an empty key, so it does not depend on the stored keys.
  * @returns the error of the request if it proves neither answer
  */
-export async function probeNamespace(client: Client, bounds: CallBounds, options?: ProbeOptions): Promise<Namespace> {
+export async function probeNamespace({ client, bounds }: Connection, options?: ProbeOptions): Promise<Namespace> {
   // The proxy does not pass the code of a refusal on, and so that code proves that no proxy is in between.
-  const read = await client.kv.range({ key: EMPTY_KEY }, bounds).catch(requestFailure);
+  const read = await client.kv.range({ key: EMPTY_KEY }, bounds()).catch(requestFailure);
   if (read instanceof ClientError && read.code === StatusCode.InvalidArgument && failedWith(read, 'empty-key'))
     return 'absent';
-  if (options?.isWriting || !(await mayAlarmOnRead(client, bounds))) {
-    const namespace = await probeByTransaction(client, bounds);
+  if (options?.isWriting || (await takesReadingTxns(options?.metrics, { client, bounds }))) {
+    const namespace = await probeByTransaction(client, bounds());
     if (!(namespace instanceof ClientError && failedWith(namespace, 'no-space'))) return namespace;
   }
-  return probeBySize(client, bounds);
+  return probeBySize(client, bounds());
 }
 
 /**
@@ -62,8 +65,8 @@ async function probeBySize({ kv }: Client, bounds: CallBounds): Promise<Namespac
  * Requires proof that the keys have the same names at the endpoint as in a snapshot.
  * @throws OperationError `unfit-snapshot`; ClientError
  */
-export async function requireSnapshotNames(client: Client, bounds: CallBounds, options?: ProbeOptions): Promise<void> {
-  const namespace = await probeNamespace(client, bounds, options);
+export async function requireSnapshotNames(connection: Connection, options?: ProbeOptions): Promise<void> {
+  const namespace = await probeNamespace(connection, options);
   if (namespace === 'absent') return;
   if (namespace !== 'present' && isTransient(namespace)) throw namespace;
   const cause =

@@ -65,14 +65,27 @@ export async function mayBeOneCluster(
 }
 
 /**
- * Whether two connections to one cluster are proved to give each key the same name. Otherwise the prefixes that a user
- * has typed for them say nothing about an overlap. @throws ClientError after an outage
+ * Finds out whether two connections to one cluster give each key the same name. Otherwise the prefixes that a user has
+ * typed for them say nothing about an overlap. It sends transactions, so it is only for commands that write.
  * @param range keys that `a` may read
+ * @returns `two-namespaces` if the names are not proved to be the same, and both connections have a namespace
+ * @throws ClientError after an outage
  */
-export async function shareKeyNames(a: Client, b: Client, range: KeyRange, bounds: CallBounds): Promise<boolean> {
-  const namespaces = await Promise.all([a, b].map((client) => probeNamespace(client, bounds)));
-  if (namespaces.map(settled).every((namespace) => namespace === 'absent')) return true;
-  // A proxy does not tell its namespace. But if a key has the same name on both sides, so have all other keys.
+export async function compareKeyNames(
+  a: Client,
+  b: Client,
+  range: KeyRange,
+  bounds: CallBounds,
+): Promise<'same' | 'two-namespaces' | 'unknown'> {
+  const probe = (client: Client) => probeNamespace({ client, bounds: () => bounds }, { isWriting: true });
+  const namespaces = (await Promise.all([a, b].map(probe))).map(settled);
+  if (namespaces.every((namespace) => namespace === 'absent') || (await shareFirstKey(a, b, range, bounds)))
+    return 'same';
+  return namespaces.every((namespace) => namespace === 'present') ? 'two-namespaces' : 'unknown';
+}
+
+/** A proxy does not tell its namespace. But if a key has the same name on both sides, so have all other keys. */
+async function shareFirstKey(a: Client, b: Client, range: KeyRange, bounds: CallBounds): Promise<boolean> {
   for (const keys of [range, allKeys()]) {
     const first = settled(await a.kv.range({ ...keys, limit: 1n, keys_only: true }, bounds).catch(requestFailure));
     const [kv] = first?.kvs ?? [];
@@ -80,7 +93,8 @@ export async function shareKeyNames(a: Client, b: Client, range: KeyRange, bound
     const request = { key: kv.key, revision: first?.header?.revision ?? 0n, keys_only: true };
     return settled(await b.kv.range(request, bounds).catch(requestFailure))?.kvs[0]?.mod_revision === kv.mod_revision;
   }
-  return false;
+  // Without any key, only the address can tell.
+  return a.endpoints.length === 1 && a.endpoints.join() === b.endpoints.join();
 }
 
 /** Returns undefined for a refusal. An outage proves nothing, so it is thrown. */

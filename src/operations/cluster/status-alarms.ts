@@ -1,8 +1,5 @@
 import { etcdctl } from '../../base/index.ts';
-import { type CallBounds, type Client, ClientError } from '../../client/index.ts';
-import { isDenied, requestFailure } from './failures.ts';
 import type { MemberStatus } from './status.ts';
-import { supports } from '../../protocol/wire/releases.ts';
 
 /** The member IDs in the CORRUPT alarms that a status lists. */
 export const corruptIds = (status: MemberStatus | undefined): bigint[] =>
@@ -15,14 +12,3 @@ export const formerMemberFix = (): string =>
 /** Whether a CORRUPT alarm names the member that sent this status. */
 export const hasOwnCorruptAlarm = (status: MemberStatus | undefined): boolean =>
   corruptIds(status).some((id) => id === status?.header?.member_id);
-
-/**
- * Whether the member may be so old that, past its quota, it raises NOSPACE for a transaction that writes nothing. No read
- * and no dry run may send a transaction to such a member, unless the member is known to have room.
- */
-export async function mayAlarmOnRead({ maintenance }: Client, bounds: CallBounds): Promise<boolean> {
-  const status = await maintenance.status(bounds).catch(requestFailure);
-  // Only later releases ask for a permission.
-  if (status instanceof ClientError) return !isDenied(status);
-  return !supports(status.version, 'readingTxnsPastQuota');
-}

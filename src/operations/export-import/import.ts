@@ -9,11 +9,11 @@ import {
   openStore,
   type Outcome,
   preflight,
-  takesReadingTxns,
   type PreflightDependencies,
   writeChanges,
   type WriteStore,
 } from '../guarded-writer/index.ts';
+import { takesReadingTxns } from '../cluster/index.ts';
 import type { Entry } from './format.ts';
 import { isKubernetesObject, kubernetesWarning, lockWarning, looksLikeLock } from './import-warnings.ts';
 import { guardLeases, type LeaseOptions } from './leases.ts';

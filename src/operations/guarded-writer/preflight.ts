@@ -4,17 +4,10 @@
  */
 import type { List } from '../../base/list.ts';
 import { Compare_CompareTarget, type Init, type TxnRequest } from '../../protocol/wire/index.ts';
+import { takesReadingTxns } from '../cluster/index.ts';
 import { MAX_TXN_OPS, sendInBatches } from './batches.ts';
 import { type GuardedChange, requestOf, sizeOf, txnOf, writesOf } from './change.ts';
-import {
-  alarmError,
-  checkDemand,
-  Demand,
-  isNoSpace,
-  type Space,
-  type SpaceDependencies,
-  takesReadingTxns,
-} from './space.ts';
+import { alarmError, checkDemand, Demand, isNoSpace, type Space, type SpaceDependencies } from './space.ts';
 import type { Connection } from './store.ts';
 
 export interface PreflightDependencies extends SpaceDependencies {

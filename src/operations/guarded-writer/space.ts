@@ -5,18 +5,8 @@
  */
 import { formatSize } from '../../base/index.ts';
 import type { List } from '../../base/list.ts';
-import { ClientError, failedWith } from '../../client/index.ts';
-import {
-  type Inspector,
-  isAnswering,
-  mayAlarmOnRead,
-  type MemberStatus,
-  readStatus,
-  requestFailure,
-  viewCluster,
-  withAlarms,
-  withSizes,
-} from '../cluster/index.ts';
+import { failedWith } from '../../client/index.ts';
+import { type Inspector, type MemberStatus, readStatuses, withAlarms } from '../cluster/index.ts';
 import type { ClusterAccess } from '../cluster-access.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import { MAX_TXN_BYTES, MAX_TXN_OPS } from './batches.ts';
@@ -147,34 +137,4 @@ export async function checkDemand(
   const isKnown = statuses.length > 0 && statuses.every(({ dbSizeQuota }) => dbSizeQuota !== undefined);
   const warning = `the quota could not be read, so it is unknown whether the database has room for ${formatSize(Math.ceil(stored))}`;
   return { roomBytes, warnings: isKnown || cost < SMALL_BYTES ? [] : [warning] };
-}
-
-/** Whether a dry run can send transactions without raising NOSPACE. */
-export async function takesReadingTxns(deps: SpaceDependencies, store: Connection): Promise<boolean> {
-  if (!(await mayAlarmOnRead(store.client, store.bounds()))) return true;
-  const { statuses } = await readStatuses(deps, store, true);
-  return statuses.length > 0 && statuses.every(({ dbSize, dbSizeQuota = 0n }) => dbSize < dbSizeQuota);
-}
-
-/**
- * Returns the status of each member that this user can query, because sizes differ and any member can raise the alarm.
- */
-async function readStatuses(
-  deps: SpaceDependencies,
-  store: Connection,
-  isThorough: boolean,
-): Promise<{ statuses: MemberStatus[]; reachesAll: boolean }> {
-  const status = await readStatus(store.client, store.bounds()).catch(requestFailure);
-  if (status instanceof ClientError) return { statuses: [], reachesAll: false };
-  if (!isThorough) return { statuses: [status], reachesAll: false };
-  const view = await viewCluster(deps.access).catch(requestFailure);
-  const answering = view instanceof ClientError ? [] : view.states.filter(isAnswering);
-  const members = answering.length > 0 ? answering : [{ endpoint: store.client.endpoints[0] ?? '', status }];
-  const statuses = await Promise.all(members.map((member) => withSizes(deps, member)));
-  // Assume that all members have the same quota. They usually do, and often only one member's metrics are reachable.
-  const quota = statuses.find(({ dbSizeQuota }) => dbSizeQuota !== undefined)?.dbSizeQuota;
-  return {
-    statuses: statuses.map((each) => ({ ...each, dbSizeQuota: each.dbSizeQuota ?? quota })),
-    reachesAll: !(view instanceof ClientError) && view.states.every((state) => isAnswering(state) && !state.isBalanced),
-  };
 }

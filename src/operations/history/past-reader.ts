@@ -14,7 +14,7 @@ import { ClientError } from '../../client/index.ts';
 import { isCompacted, keyAfter } from '../../client/pages.ts';
 import type { Database } from '../../offline/snapshot/index.ts';
 import type { KeyValue } from '../../protocol/wire/index.ts';
-import { isDenied, isTransient } from '../cluster/index.ts';
+import { isDenied, isTransient, type MetricsDependencies } from '../cluster/index.ts';
 import { changesOfKey, changesOfWrittenKeys, routeOfPuts } from './key-walk.ts';
 import { CAREFUL_PAGE_KEYS, ReadCosts } from './read-costs.ts';
 import { readCompacted } from './replay.ts';
@@ -39,6 +39,8 @@ export interface CostlyWatch extends WatchCost {
 /** What a command provides for a large history. */
 export interface PastResources {
   readonly snapshots: TemporarySnapshots;
+  /** Helps to tell whether a proxy has a namespace, which does not apply to snapshots. */
+  readonly metrics?: MetricsDependencies;
   /** Is called before a costly watch. It can throw to prevent the watch. */
   readonly confirm: (watch: CostlyWatch) => Promise<void>;
 }
@@ -264,11 +266,11 @@ export class PastReader {
     return past && (this.#snapshot ??= this.#takeSnapshot(past, range));
   }
 
-  async #takeSnapshot({ snapshots }: PastResources, range: KeyRange): Promise<Database | Obstacle> {
+  async #takeSnapshot({ snapshots, metrics }: PastResources, range: KeyRange): Promise<Database | Obstacle> {
     const { signal } = this.#dependencies;
     const mayWatch = (start: bigint): Promise<boolean> => this.isGentleToWatch({ range, start });
     try {
-      const snapshot = await snapshotOf({ store: this.store, snapshots, signal, mayWatch });
+      const snapshot = await snapshotOf({ store: this.store, snapshots, metrics, signal, mayWatch });
       return snapshot ?? { kind: 'refused', message: 'the gRPC proxy may show other keys than its snapshot has' };
     } catch (error) {
       if (error instanceof NoRoomError)

@@ -4,7 +4,7 @@ import { OperationError } from '../../base/operation-error.ts';
 import { isCompacted } from '../../client/pages.ts';
 import type { Database } from '../../offline/snapshot/index.ts';
 import type { KeyValue } from '../../protocol/wire/index.ts';
-import { isBehindProxy, isTransient, probeNamespace } from '../cluster/index.ts';
+import { isBehindProxy, isTransient, type MetricsDependencies, probeNamespace } from '../cluster/index.ts';
 import { DELETE, PUT } from './collector.ts';
 import { replay } from './replay.ts';
 import { compactedRoute, isCut, type Question, type Route, watchedOf } from './route.ts';
@@ -21,6 +21,7 @@ const loadReaders = () => import('../../offline/snapshot/index.ts');
 interface Dependencies {
   readonly store: Store;
   readonly snapshots: TemporarySnapshots;
+  readonly metrics?: MetricsDependencies | undefined;
   readonly signal: AbortSignal | undefined;
   /** Whether the revisions from `start` on may be read with a watch. */
   readonly mayWatch: (start: bigint) => Promise<boolean>;
@@ -33,8 +34,8 @@ interface Dependencies {
  * @throws the errors of a download; OperationError `stale-answer`
  */
 export async function snapshotOf(dependencies: Dependencies): Promise<Database | undefined> {
-  const { store, snapshots, signal } = dependencies;
-  if ((await probeNamespace(store.client, store.bounds())) === 'present') return undefined;
+  const { store, snapshots, metrics, signal } = dependencies;
+  if ((await probeNamespace(store, { metrics })) === 'present') return undefined;
   const { latest } = snapshots;
   if (latest !== undefined && (await holdsHistory(dependencies, latest))) return latest;
   let { client } = store;

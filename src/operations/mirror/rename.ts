@@ -1,7 +1,7 @@
 import { concatBytes, hasPrefix, prefixRange, quote } from '../../base/index.ts';
 import { ClientError, hasReason } from '../../client/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
-import { shareKeyNames } from '../cluster/index.ts';
+import { compareKeyNames } from '../cluster/index.ts';
 import type { Side } from './side.ts';
 
 /** Maps a key of the source to its name at the destination. */
@@ -26,13 +26,15 @@ export async function checkedRename(source: Side, destination: Side, ownsDestina
   // These requests also check that both clusters answer, even if there is nothing to copy.
   const hasSameId = (await clusterId(destination)) === (await clusterId(source));
   if (!hasSameId || !(overlaps || ownsDestination)) return rename;
-  const isComparable = await source.call((own, bounds) => shareKeyNames(own, destination.client, source.range, bounds));
-  // Between namespaces, a mirror that deletes no keys of its own accord runs as Go's does.
-  if (!(isComparable ? overlaps : ownsDestination) || !(await sharesLeases(source, destination))) return rename;
-  if (!isComparable) {
+  const names = await source.call((own, bounds) => compareKeyNames(own, destination.client, source.range, bounds));
+  // Between two namespaces, a mirror that deletes no keys of its own accord runs as Go's does. A side without a
+  // namespace includes the keys of the other side, so the mirror could copy its own copies until the database is full.
+  const isHarmless = names === 'same' ? !overlaps : names === 'two-namespaces' && !ownsDestination;
+  if (isHarmless || !(await sharesLeases(source, destination))) return rename;
+  if (names !== 'same') {
     throw new OperationError('overlap', 'cannot tell whether the prefixes overlap in the same cluster', {
       details: [
-        'a gRPC proxy may put a namespace before them, and a mirror with a checkpoint would then delete its own source',
+        'a gRPC proxy may put a namespace before them, and the mirror would then change its own source',
         "hint: give the members' own addresses, and the prefixes with their full names",
       ],
     });

@@ -74,7 +74,7 @@ export async function planRollback(
   const { range, target, dropExpiredLeases, includeLocks } = options;
   const store = await connectCurrent(access, range, signal);
   if (target.snapshot !== undefined)
-    await requireSnapshotNames(store.client, store.bounds(), { isWriting: !options.dryRun });
+    await requireSnapshotNames(store, { isWriting: !options.dryRun, metrics: past?.metrics });
   const unmodified = new SpooledList(changePacking, spool);
   const modified = new SpooledList(changePacking, spool);
   /** The keys that already have the target value and lack only their lease. */

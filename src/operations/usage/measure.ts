@@ -3,7 +3,7 @@ import { isCompacted } from '../../client/pages.ts';
 import type { Database } from '../../offline/snapshot/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import { prefixLength } from '../../offline/snapshot/read/key-groups.ts';
-import { probeNamespace } from '../cluster/index.ts';
+import { type MetricsDependencies, probeNamespace } from '../cluster/index.ts';
 import type { TemporarySnapshots } from '../history/index.ts';
 import { type KeyReader, openKeyReader, type ReadDependencies } from '../keys/index.ts';
 import { clusterKeys, type KeySource, narrow, type Narrowing, type ScanSource, snapshotKeys } from '../source/index.ts';
@@ -156,12 +156,17 @@ async function scanCluster(
 
 interface HistoryDependencies extends ReadDependencies {
   readonly snapshots: TemporarySnapshots;
+  readonly metrics?: MetricsDependencies | undefined;
 }
 
 /** Like `measureUsage`, but also counts superseded and deleted revisions. It downloads a snapshot. */
 export async function measureHistory(dependencies: HistoryDependencies, options: UsageOptions): Promise<Usage> {
   const reader = await openKeyReader(dependencies, prefixRange(options.prefix).key, options.allowStale);
-  if ((await reader.call(probeNamespace)) === 'present')
+  const { metrics } = dependencies;
+  if (
+    (await reader.call((client) => probeNamespace({ client, bounds: () => reader.bounds() }, { metrics }))) ===
+    'present'
+  )
     dependencies.onWarning(
       "the gRPC proxy's namespace does not apply to the history, which has all keys under their full names",
     );

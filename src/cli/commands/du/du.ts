@@ -81,8 +81,8 @@ async function measureCluster(context: Context, options: Options): Promise<Usage
       (dependencies) => measureUsage(dependencies, options),
       progressBar(context.io, 'keys'),
     );
-  return withPast(context, {}, ({ snapshots }) =>
-    readCluster(context, options, (dependencies) => measureHistory({ ...dependencies, snapshots }, options)),
+  return withPast(context, {}, ({ snapshots, metrics }) =>
+    readCluster(context, options, (dependencies) => measureHistory({ ...dependencies, snapshots, metrics }, options)),
   );
 }
 

@@ -4,6 +4,7 @@ import { resolve } from 'node:path';
 import { attempt, isPresent, messageOf, nodeFiles, printable } from '../../../base/index.ts';
 import { type Database, verifySnapshot, withDatabase } from '../../../offline/snapshot/index.ts';
 import { requireSameHistory } from '../../../operations/backup/index.ts';
+import { createInspector } from '../../../operations/cluster/index.ts';
 import { clusterAccess } from '../../command-parts/cluster-access.ts';
 import { CliError } from '../../errors/errors.ts';
 import { ExitCode } from '../../errors/exit-codes.ts';
@@ -44,7 +45,8 @@ export async function withSavedFirst<T>(
     await requireSound(path, signal);
   });
   return withDatabase(nodeFiles, path, async (database) => {
-    const revision = await requireSameHistory({ access: clusterAccess(context), signal }, database);
+    const inspector = createInspector(context.settings.client);
+    const revision = await requireSameHistory({ access: clusterAccess(context), inspector, signal }, database);
     const file = printable(resolve(path));
     context.note(
       `${exists ? 'verified the existing' : 'saved and verified the'} snapshot ${file} (revision ${revision})`,

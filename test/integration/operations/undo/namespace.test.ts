@@ -123,6 +123,33 @@ describe.each(releases)('snapshots and etcd $version', (release) => {
   });
 });
 
+describeReleases([findRelease('3.3') ?? []].flat(), 'below the quota of etcd', (release) => {
+  it('a namespace is found behind a second proxy, and a proxy for large requests is not taken for a namespace', async () => {
+    const cluster = await startCluster({ release, flags: ['--max-request-bytes=9000000'] });
+    onTestFinished(() => cluster.stop());
+    const proxyTo = async (url: string, ...flags: string[]): Promise<string> => {
+      const proxy = await grpcProxy(release.etcd, ...flags)([url]);
+      onTestFinished(() => proxy.close());
+      return proxy.url;
+    };
+    const [member, file] = [`http://${cluster.endpoints[0]}`, newFile()];
+    for (const line of ['put /app/a v', `snapshot save ${file}`]) await runningAt(member)(line);
+    const chain = runningAt(await proxyTo(await proxyTo(member, '--namespace=/team')));
+    const large = runningAt(await proxyTo(member, '--max-send-bytes=9000000'));
+    for (const line of [`rollback /app/a --from=${file} --dry-run`, `del /app/a --save-first=${file}`]) {
+      expect(await chain(line), line).toMatchObject(REFUSED);
+      expect(await large(line), line).toMatchObject({ code: 0 });
+    }
+  });
+
+  it('a dry run checks the size of a request if the quota is disabled', async () => {
+    const cluster = await startCluster({ release, flags: ['--quota-backend-bytes=-1'] });
+    onTestFinished(() => cluster.stop());
+    const { code, err } = await runningAt(cluster.endpoints[0]!)('import --dry-run', `k: ${'x'.repeat(1_700_000)}`);
+    expect([code, err]).toEqual([1, expect.stringContaining('request is too large')]);
+  });
+});
+
 describeReleases([findRelease('3.3') ?? []].flat(), 'past the quota of etcd', (release) => {
   it.each([
     ['a member', undefined],

@@ -1,15 +1,16 @@
 import { expect, it } from 'vitest';
-import { ClientError } from '../../../../src/client/index.ts';
+import { type Client, ClientError } from '../../../../src/client/index.ts';
 import { probeNamespace, requireSnapshotNames } from '../../../../src/operations/cluster/index.ts';
 import { GrpcError } from '../../../../src/protocol/grpc/index.ts';
 import { fakeClient } from '../../../support/fake-client.ts';
 import { rpcError } from '../../../support/key-store.ts';
 
 const EMPTY_KEY = 'etcdserver: key is not provided';
+const on = (client: Client) => ({ client, bounds: () => ({}) });
 
 it('a member is recognised without a transaction, which would raise NOSPACE on a full etcd 3.3', async () => {
   const client = fakeClient({ kv: { range: () => rpcError(EMPTY_KEY, 3) } });
-  await requireSnapshotNames(client, {});
+  await requireSnapshotNames(on(client));
   expect(client.requests('kv.txn')).toEqual([]);
 });
 
@@ -21,7 +22,7 @@ it.each([
     kv: { range: () => rpcError(EMPTY_KEY, 2), txn: () => Promise.reject(new ClientError('rpc', message)) },
     maintenance: { status: { version: '3.5.7' } },
   });
-  await expect(requireSnapshotNames(client, {})).rejects.toMatchObject({
+  await expect(requireSnapshotNames(on(client))).rejects.toMatchObject({
     details: [expect.stringContaining(cause), expect.anything()],
   });
 });
@@ -40,15 +41,15 @@ it.each([
   ['3.5.6', EMPTY_KEY, 'present'],
 ])('behind a proxy, etcd %s gets no transaction, and the refusal "%s" means: %s', async (version, message, found) => {
   const client = oldProxy(version, new ClientError('rpc', message));
-  expect([await probeNamespace(client, {}), client.requests('kv.txn')]).toEqual([found, []]);
+  expect([await probeNamespace(on(client)), client.requests('kv.txn')]).toEqual([found, []]);
 });
 
 it('our own limit on the size of a request does not prove that a proxy has no namespace', async () => {
   const own = new ClientError('rpc', TOO_LARGE, { cause: new GrpcError(8, TOO_LARGE, { unprocessed: true }) });
-  expect(await probeNamespace(oldProxy('3.3.15', own), {})).toBe(own);
+  expect(await probeNamespace(on(oldProxy('3.3.15', own)))).toBe(own);
 });
 
 it('a command that is about to write trusts a transaction, which passes a whole chain of proxies', async () => {
   const client = oldProxy('3.3.15', new ClientError('rpc', TOO_LARGE));
-  expect(await probeNamespace(client, {}, { isWriting: true })).toBe('present');
+  expect(await probeNamespace(on(client), { isWriting: true })).toBe('present');
 });

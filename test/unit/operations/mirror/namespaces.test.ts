@@ -15,7 +15,7 @@ function behind({ client }: KeyStore, namespace: string): Client {
     const answer = await client.kv.range({ ...rest, key: named(key), range_end }, {});
     return { ...answer, kvs: answer.kvs.map((kv) => ({ ...kv, key: kv.key.subarray(namespace.length) })) };
   };
-  return { ...client, kv: { ...client.kv, range, txn: () => client.kv.txn({}, {}) } };
+  return { ...client, endpoints: [`proxy${namespace}`], kv: { ...client.kv, range, txn: () => client.kv.txn({}, {}) } };
 }
 
 /** Each side is written as `namespace:prefix`. */
@@ -41,6 +41,13 @@ it.each([
   expect((await refusalOf(check(from, to, true)))[0]).toBe('overlap');
 });
 
+it.each([
+  [':', '/backup:'],
+  ['/team:', ':/team/backup/'],
+])('a plain mirror refuses to run from %s to %s, where it would copy its own copies', async (from, to) => {
+  expect((await refusalOf(check(from, to, false)))[0]).toBe('overlap');
+});
+
 it('a plain mirror refuses prefixes that overlap within one namespace', async () => {
   expect((await refusalOf(check('/team:/app/', '/team:/app/', false)))[1]).toContain('overlap in the same cluster');
 });
@@ -49,6 +56,7 @@ it.each([
   ['/team:/app/', '/other:/app/', false],
   ['/team:/app/', '/team:/copy/', true],
   ['/team:/empty/', '/team:/copy/', true],
+  ['/empty:/app/', '/empty:/copy/', true],
 ])('a mirror runs from %s to %s (with a checkpoint: %s)', async (from, to, hasCheckpoint) => {
   expect(await check(from, to, hasCheckpoint)).toBeTypeOf('function');
 });
