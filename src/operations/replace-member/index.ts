@@ -3,6 +3,6 @@
  * joins as a voter. `planReplacement` checks as much as possible before the first change, and `replaceMember` runs the
  * steps.
  */
-export { mayHaveRemoved, planReplacement } from './plan.ts';
+export { chanceOfRemoval, planReplacement } from './plan.ts';
 export type { ReplacementReport } from './report.ts';
-export { type ReplaceEvent, replaceMember } from './steps.ts';
+export { type ReplaceEvent, type ReplacementPlan, replaceMember } from './steps.ts';

@@ -91,10 +91,16 @@ export async function planReplacement(
 const hasEvenVoters = (states: readonly MemberState[]): boolean =>
   states.filter(({ member }) => !member.isLearner).length % 2 === 0;
 
-/** Whether an interrupted run may have removed a member that is not in the list. */
-export const mayHaveRemoved = ({ states }: ClusterView, wanted: NewMember): boolean =>
-  states.some(({ member }) => isAdded(member, wanted, member.isLearner)) ||
-  (hasEvenVoters(states) && states.every((state) => followsLeader(state) && !hasJoined(state.member, wanted)));
+/**
+ * Judges whether an interrupted run has removed a member that is not in the list. That is `likely` if the new member
+ * has been added, and the other voters are one short. Either sign alone is also there after a mistyped name.
+ */
+export function chanceOfRemoval({ states }: ClusterView, wanted: NewMember): 'likely' | 'possible' | 'none' {
+  const others = states.filter(({ member }) => !isAdded(member, wanted, member.isLearner));
+  if (others.length < states.length) return hasEvenVoters(others) ? 'likely' : 'possible';
+  const isWaiting = states.every((state) => followsLeader(state) && !hasJoined(state.member, wanted));
+  return isWaiting && hasEvenVoters(states) ? 'possible' : 'none';
+}
 
 const hasJoined = ({ name, peerURLs }: Member, wanted: NewMember): boolean =>
   name === wanted.name && urlsKey(peerURLs) === urlsKey(wanted.peerURLs);

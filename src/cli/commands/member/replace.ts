@@ -1,4 +1,5 @@
 import { etcdctl, messageOf } from '../../../base/index.ts';
+import { formatId } from '../../../base/member-ids.ts';
 import { ClientError } from '../../../client/index.ts';
 import {
   createInspector,
@@ -9,10 +10,11 @@ import {
 } from '../../../operations/cluster/index.ts';
 import { OperationError } from '../../../base/operation-error.ts';
 import {
-  mayHaveRemoved,
+  chanceOfRemoval,
   planReplacement,
   type ReplaceEvent,
   replaceMember,
+  type ReplacementPlan,
   type ReplacementReport,
 } from '../../../operations/replace-member/index.ts';
 import type { Report } from '../../printers/report.ts';
@@ -48,6 +50,9 @@ const flags = {
   dryRun: bool(false, 'print the steps and do nothing'),
 } as const;
 
+/** Smaller numbers are more likely names that happen to be hexadecimal, such as `db1`. */
+const MIN_PASTED_ID = 2n ** 32n;
+
 interface Options {
   readonly text: string;
   readonly peerURLs: readonly string[];
@@ -69,19 +74,35 @@ async function plan(context: Context, options: Options) {
   );
   const view = await viewCluster(deps.access);
   const old = view.states.find(({ member }) => !(found instanceof CliError) && member.ID === found.id);
+  const isId = !(found instanceof CliError) && found.id >= MIN_PASTED_ID;
   // A removed member's name is known only if the user has typed it.
-  const isName = found instanceof CliError && !text.includes('://');
+  const isName = old === undefined && !isId && !text.includes('://');
   const wanted = { ...options, name: options.name || (isName ? text : '') };
-  if (old === undefined && (view.members.some(({ name }) => name === text) || !mayHaveRemoved(view, wanted))) {
-    const error = found instanceof CliError ? found : new CliError(ExitCode.Error, `there is no member ${text}`);
-    const hint = `hint: if an earlier run removed the member, check whether the new member was added: ${etcdctl`member list`}`;
-    throw new CliError(error.exitCode, error.message, { details: [...error.details, hint] });
+  if (old === undefined) {
+    const isAbsent = text !== '' && !view.members.some(({ name }) => name === text);
+    const chance = isAbsent ? chanceOfRemoval(view, wanted) : 'none';
+    // A name may be mistyped, and that must not change the cluster. An ID is pasted, as from the hint to continue.
+    if (chance !== 'likely' && !(chance === 'possible' && isId && wanted.name !== '')) {
+      const rest =
+        chance === 'none' ? undefined : await planReplacement(deps, view, old, wanted).catch(() => undefined);
+      throw noSuchMember(text, found instanceof CliError ? found : undefined, rest);
+    }
   }
   const replacement = await planReplacement(deps, view, old, wanted).catch((error: unknown) => {
     throw error instanceof OperationError && error.reason === 'name-needed' ? badArgs(error.message) : error;
   });
   const kind = options.isDryRun ? 'variable' : await findSettingKind(deps, view.states, old, context.settings.local);
   return { old, replacement, kind };
+}
+
+/** @param rest the plan for the case that an earlier run has removed the member */
+function noSuchMember(text: string, found: CliError | undefined, rest: ReplacementPlan | undefined): CliError {
+  const { exitCode, message, details } = found ?? new CliError(ExitCode.Error, `there is no member ${text}`);
+  const condition = 'hint: if an earlier run removed the member';
+  const hint = rest
+    ? [`${condition}, these steps are left to do:`, ...rest.steps.map(({ command }) => `  ${command()}`)]
+    : [`${condition}, check whether the new member was added: ${etcdctl`member list`}`];
+  return new CliError(exitCode, message, { details: [...details, ...hint] });
 }
 
 async function run(context: Context, options: Options): Promise<void> {
@@ -103,7 +124,8 @@ async function run(context: Context, options: Options): Promise<void> {
   if (failure instanceof OperationError && failure.reason === 'unknown-outcome' && !signal.aborted) {
     // The command of a single step would fail if the step was applied.
     const { text, name, peerURLs } = options;
-    const again = etcdctl`member replace ${text} ${{ name: name || old?.member.name }} --peer-urls=${peerURLs.join(',')}`;
+    const member = old ? formatId(old.member.ID) : text;
+    const again = etcdctl`member replace ${member} ${{ name: name || old?.member.name }} --peer-urls=${peerURLs.join(',')}`;
     throw new CliError(ExitCode.Error, failure.message, {
       details: [...failure.details, `hint: to continue: ${again}`],
     });

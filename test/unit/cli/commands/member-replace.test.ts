@@ -23,7 +23,7 @@ beforeEach(() => void startedAs('etcd'));
 afterEach(() => void vi.restoreAllMocks());
 
 /** Three members of which m3 is down. */
-const run = (words: readonly string[], stubs: Stubs['cluster'] = {}, tty = false) => {
+const run = (words: readonly string[], stubs: Stubs['cluster'] = {}, tty = false, old = 'm3') => {
   const cluster = {
     memberList: () => ({ members }),
     memberRemove: () => ({ header }),
@@ -41,7 +41,7 @@ const run = (words: readonly string[], stubs: Stubs['cluster'] = {}, tty = false
           : () => ({ leader: 0xa1n, header: { member_id: endpoints[0]?.includes('m2') ? 0xb2n : 0xa1n } }),
       },
     });
-  return runCli(['member', 'replace', 'm3', '--peer-urls=http://new:2380', ...words], open, { tty });
+  return runCli(['member', 'replace', old, '--peer-urls=http://new:2380', ...words], open, { tty });
 };
 const settings = `ETCD_NAME="m3"
 ETCD_INITIAL_CLUSTER="m1=http://m1:2380,m2=http://m2:2380,m3=http://new:2380"
@@ -140,5 +140,35 @@ ${settings}Member               d4 promoted in cluster                f
       dry_run: true,
       ok: true,
     });
+  });
+});
+
+describe('member replace of a member that is not in the list of two healthy voters', () => {
+  async function replaceAbsent(old: string, ...words: string[]) {
+    const memberAdd = vi.fn(() => ({ header, member: learner, members: [...members.slice(0, 2), learner] }));
+    const result = await run(words, { memberList: () => ({ members: members.slice(0, 2) }), memberAdd }, false, old);
+    return { ...result, additions: memberAdd.mock.calls.length };
+  }
+
+  it.each([
+    ['m22', [], 128],
+    ['m22', ['--name=m4', '--yes'], 128],
+    ['', ['--name=m4'], 128],
+    ['http://m2:2379', ['--name=m4'], 128],
+    ['db1', ['--name=m4'], 1],
+    ['8e9e05c52164694d', [], 1],
+  ])('member replace adds no member for the unknown member "%s" with %j', async (old, words, code) => {
+    expect(await replaceAbsent(old, ...words)).toMatchObject({ code, out: '', additions: 0 });
+  });
+
+  it('member replace prints the steps that are left if an earlier run has removed the named member', async () => {
+    expect((await replaceAbsent('m3')).err).toContain(`these steps are left to do:
+    etcdctl member add m3 --learner --peer-urls=http://new:2380
+    etcdctl member promote http://new:2380 --wait=10m
+`);
+  });
+
+  it("member replace continues with a removed member's ID and the new member's name", async () => {
+    expect(await replaceAbsent('8e9e05c52164694d', '--name=m3')).toMatchObject({ code: 0, additions: 1 });
   });
 });

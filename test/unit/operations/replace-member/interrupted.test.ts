@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { viewCluster } from '../../../../src/operations/cluster/index.ts';
-import { mayHaveRemoved } from '../../../../src/operations/replace-member/index.ts';
+import { chanceOfRemoval } from '../../../../src/operations/replace-member/index.ts';
 import { StatusCode } from '../../../../src/protocol/grpc/index.ts';
 import { finish, inTurn, rpcError, SimulatedCluster, STATUS_OF_33, timeout } from '../cluster/simulated-cluster.ts';
 import { progress, replace } from './run-replace.ts';
@@ -54,18 +54,23 @@ it('member replace does not take another voter of a complete cluster for the new
 });
 
 it.each([
-  ['a complete cluster', () => new SimulatedCluster(3), false],
+  ['a complete cluster', () => new SimulatedCluster(3), 'none'],
   [
     'a cluster with a dead member',
     () => new SimulatedCluster(4).set({ state: 'down' }, 3).set({ name: 'x', peerURLs: ['x'] }, 4),
-    false,
+    'none',
   ],
-  ['a cluster that is a voter short', () => new SimulatedCluster(2), true],
-  ['a cluster that has the new learner', () => new SimulatedCluster(4).set({ isLearner: true }, 4), true],
+  ['a cluster that is a voter short', () => new SimulatedCluster(2), 'possible'],
+  ['a complete cluster with the new learner', () => new SimulatedCluster(4).set({ isLearner: true }, 4), 'possible'],
+  [
+    'a cluster that is a voter short and has the new learner',
+    () => new SimulatedCluster(3).set({ isLearner: true, name: '', peerURLs: ['p4'] }, 3),
+    'likely',
+  ],
 ])(
-  'member replace continues without the old member only after a sign of an earlier run: %s',
+  'member replace needs two signs to believe that an earlier run has removed the old member: %s',
   async (_, make, expected) => {
     const view = await finish(viewCluster(make().dependencies().access));
-    expect(mayHaveRemoved(view, { name: 'm4', peerURLs: ['p4'], waitMs: 0 })).toBe(expected);
+    expect(chanceOfRemoval(view, { name: 'm4', peerURLs: ['p4'], waitMs: 0 })).toBe(expected);
   },
 );
