@@ -2,6 +2,7 @@
 import { closeSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { isLockedByAnother, openForLock, tryLockFile } from './file-lock.ts';
+import { isMissingFile } from './files.ts';
 import { recordLock } from './record-lock.ts';
 
 interface Lock {
@@ -40,6 +41,10 @@ export function isLogInUse(lastSegment: string): boolean {
   const lock = new LogLock();
   try {
     return !lock.tryTake(lastSegment);
+  } catch (error) {
+    // The segment is a link to a disk that is gone, which is a reason for a restore.
+    if (isMissingFile(error)) return false;
+    throw error;
   } finally {
     lock.release();
   }

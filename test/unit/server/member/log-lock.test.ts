@@ -1,4 +1,4 @@
-import { mkdtempSync, readdirSync } from 'node:fs';
+import { mkdtempSync, readdirSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished } from 'vitest';
@@ -23,4 +23,11 @@ itWith(LOCKS)('a member with another data directory cannot open a log until its 
   expect(isLogInUse(segment)).toBe(false);
   expect((await start('first')).id).toBe(first.id);
   await expect(start('second')).rejects.toThrow('is in use');
+});
+
+itWith(LOCKS)('a log whose last segment is a broken link is not in use', () => {
+  const folder = mkdtempSync(join(tmpdir(), 'log-lock-'));
+  const segment = join(folder, '0000000000000000-0000000000000000.wal');
+  symlinkSync(join(folder, 'gone'), segment);
+  expect(isLogInUse(segment)).toBe(false);
 });
