@@ -84,7 +84,7 @@ export function joinSteps(
 }
 
 /** @throws OperationError `not-ready` */
-async function waitForVoter(deps: ReplaceDependencies, id: bigint, waitMs: number): Promise<void> {
+export async function waitForVoter(deps: ReplaceDependencies, id: bigint, waitMs: number): Promise<void> {
   const deadline = Deadline.after(waitMs);
   const limited = { ...deps, access: limitToWait(deps.access, waitMs) };
   for (;;) {

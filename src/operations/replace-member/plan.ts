@@ -28,9 +28,9 @@ import {
   requireUnused,
   urlsKey,
 } from './checks.ts';
-import { joinSteps, type NewMember } from './join.ts';
+import { joinSteps, type NewMember, waitForVoter } from './join.ts';
 import { findService } from './service.ts';
-import { type ReplacementPlan, type Step, settled } from './steps.ts';
+import { type ReplaceDependencies, type ReplacementPlan, type Step, settled } from './steps.ts';
 
 /**
  * Plans the replacement of a member. If the old member is down or cut off, it is removed first, because it raises the
@@ -74,13 +74,13 @@ export async function planReplacement(
   const joining = joinSteps({ ...wanted, name }, added?.member, added?.member.isLearner ?? asLearner);
   const plan = { isRunning, endpoints: servingVoters(states).map(({ endpoint }) => endpoint) };
   if (old === undefined || added === old) return { ...plan, steps: joining };
-  if (!isRunning) return { ...plan, steps: [removeStep(old.member, false), ...joining] };
+  if (!isRunning) return { ...plan, steps: [removeStep(old.member), ...joining] };
   requireOtherEndpoint(service, old);
   const transferee = otherVoter(states, old.member)?.member.name ?? name;
   const leads = isAnswering(old) && old.status.leader === old.member.ID && !old.isBalanced;
   return {
     ...plan,
-    steps: [...joining, ...(leads ? [moveStep(old.member, transferee)] : []), removeStep(old.member, true)],
+    steps: [...joining, ...(leads ? [moveStep(old.member, transferee)] : []), removeStep(old.member, wanted)],
   };
 }
 
@@ -131,19 +131,37 @@ const moveStep = (old: Member, transferee: string): Step => ({
   },
 });
 
-const removeStep = (old: Member, isRunning: boolean): Step => ({
+/**
+ * The new member may have copied a damaged member that became the leader meanwhile. A learner that has received a
+ * snapshot can be promoted several seconds before it serves clients, so its hash is waited for.
+ */
+async function requireSoundCopy(
+  deps: ReplaceDependencies,
+  states: readonly MemberState[],
+  old: Member,
+  joined: NewMember,
+) {
+  await requireSoundData(deps.access, states, old.ID).catch(async (refusal: unknown) => {
+    const added = states.find(({ member }) => urlsKey(member.peerURLs) === urlsKey(joined.peerURLs));
+    if (added === undefined || isAnswering(added)) throw refusal;
+    await waitForVoter(deps, added.member.ID, joined.waitMs).catch(() => Promise.reject(refusal));
+    await requireSoundData(deps.access, (await viewCluster(deps.access)).states, old.ID);
+  });
+}
+
+/** @param joined the new member, if it joins while the old member runs */
+const removeStep = (old: Member, joined?: NewMember): Step => ({
   title: `remove ${memberName(old)}`,
   command: () => etcdctl`member remove ${formatId(old.ID)}`,
   run: async (deps) => {
     const { access, onProgress } = deps;
     // Check the quorum again, because the plan may be minutes old by now.
     const directory = await listMembers(access);
-    const isAsked = ({ ID }: Member): boolean => isRunning || ID !== old.ID;
+    const isAsked = ({ ID }: Member): boolean => joined !== undefined || ID !== old.ID;
     const asked = await surveyMembers(access, directory, votersOf(directory).filter(isAsked));
     const states = asked.filter(({ member }) => member.ID !== old.ID);
     await requireQuorum(await findService(deps, states));
-    // The new member may have copied a damaged member that became the leader meanwhile.
-    if (isRunning) await requireSoundData(access, asked, old.ID);
+    if (joined) await requireSoundCopy(deps, asked, old, joined);
     // Send the request to another voter, because the removed member may stop before it can answer.
     // Prefer the leader, which answers once it has applied the removal. Until then, the leader drops any further
     // membership change without an answer, so the addition that follows would time out.

@@ -81,3 +81,16 @@ describe.each([
     expect(removed).toEqual([[expect.stringContaining('CORRUPT'), expect.stringContaining('the right data'), COMPARE]]);
   });
 });
+
+it.each([
+  ['waits for the hash of a promoted member that serves a little later', 8000, 3],
+  ['keeps the old member if the promoted member never serves', 600_000, 4],
+])('during a CORRUPT alarm, member replace %s', async (_, silentMs, size) => {
+  const cluster = new SimulatedCluster().with({ alarms: [{ memberID: 2n, alarm: 2 }] }).set({ hash: 9 }, 2);
+  cluster.m(1).after.memberPromote = () => {
+    cluster.set({ state: 'down' }, 4);
+    setTimeout(() => cluster.set({ state: 'up' }, 4), silentMs);
+  };
+  const lines = await replace(cluster, 2, { name: 'm4' });
+  expect([cluster.members.length, lines.includes(REFUSED)]).toEqual([size, size === 4]);
+});
