@@ -159,6 +159,8 @@ class TemporaryFile {
   readonly #measureRoom: () => number;
   #size = 0;
   #syncedBytes = 0;
+  #isSyncing = false;
+  #syncFailure: { readonly error: unknown } | undefined;
   /** The number of bytes that may be written before the room is measured again. */
   #grantedBytes = 0;
 
@@ -178,7 +180,7 @@ class TemporaryFile {
   append(bytes: Uint8Array): boolean {
     try {
       for (const [part, position] of this.#steps(bytes)) {
-        if (this.#isSyncDue(position)) this.#file.fdatasync();
+        if (this.#isSyncDue(position)) this.#syncBehind();
         writeFully(this.#file, part, position);
       }
       return true;
@@ -240,6 +242,17 @@ class TemporaryFile {
       yield [part, this.#size + at];
     }
     this.#size += bytes.length;
+  }
+
+  /** Syncs while the job goes on. If the previous sync has not ended, the job waits, so that little data is ever unsynced. */
+  #syncBehind(): void {
+    if (this.#syncFailure) throw this.#syncFailure.error;
+    if (this.#isSyncing) return this.#file.fdatasync();
+    this.#isSyncing = true;
+    this.#file.fdatasyncAsync().then(
+      () => (this.#isSyncing = false),
+      (error: unknown) => (this.#syncFailure = { error }),
+    );
   }
 
   #isSyncDue(position: number): boolean {

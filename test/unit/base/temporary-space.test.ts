@@ -2,7 +2,7 @@
 import * as fc from 'fast-check';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { memoryGauge } from '../../../src/base/free-memory.ts';
-import { readFully } from '../../../src/base/index.ts';
+import { FileError, readFully } from '../../../src/base/index.ts';
 import { Spool } from '../../../src/base/spool.ts';
 import { TemporarySpace } from '../../../src/base/temporary-space.ts';
 import { temporaryCopies } from '../../../src/offline/snapshot/index.ts';
@@ -21,9 +21,9 @@ describe.each(['append', 'appendAsync'] as const)('with %s', (method) => {
   ])('a temporary file of %i MiB is synced %i times while it grows', async (mebibytes, count) => {
     const machine = new MadeUpMachine();
     const file = machine.space.create()!;
-    const syncs = vi.spyOn([...machine.open][0]!, method === 'append' ? 'fdatasync' : 'fdatasyncAsync');
+    const syncs = (['fdatasync', 'fdatasyncAsync'] as const).map((sync) => vi.spyOn([...machine.open][0]!, sync));
     await file[method](new Uint8Array(mebibytes * MIB));
-    expect([syncs.mock.calls.length, file.size]).toEqual([count, mebibytes * MIB]);
+    expect([syncs.flatMap(({ mock }) => mock.calls).length, file.size]).toEqual([count, mebibytes * MIB]);
   });
 
   it('several temporary files that grow at once stop together at the reserve of the disk', async () => {
@@ -37,6 +37,24 @@ describe.each(['append', 'appendAsync'] as const)('with %s', (method) => {
     expect(machine.volumeOf('/tmp')?.freeBytes).toBe(RESERVE_BYTES);
   });
 });
+
+it.each([
+  ['has ended', () => Promise.resolve(), true, 0],
+  ['is still under way', () => new Promise<void>(() => undefined), true, 1],
+  ['has failed', () => Promise.reject(new FileError('sync', 'file', 'EIO', 'input/output error')), false, 0],
+])(
+  'a write blocks for a sync, or is refused, depending on whether the previous sync %s',
+  async (_, sync, isTaken, waits) => {
+    const machine = new MadeUpMachine();
+    const file = machine.space.create()!;
+    const inner = [...machine.open][0]!;
+    const blocking = vi.spyOn(inner, 'fdatasync');
+    vi.spyOn(inner, 'fdatasyncAsync').mockImplementation(sync);
+    file.append(new Uint8Array(5 * MIB));
+    await new Promise(setImmediate);
+    expect([file.append(new Uint8Array(4 * MIB)), blocking.mock.calls.length]).toEqual([isTaken, waits]);
+  },
+);
 
 it('a large write stops within a mebibyte if another process takes the room meanwhile', () => {
   const machine = withRoom(8 * MIB);
