@@ -184,7 +184,7 @@ describe('elect -l NAME', () => {
       [{ cancelReason: 'permission denied' }, '  permission denied\n'],
       [{ cancelReason: 'other', error }, '  authentication failed\n  wrong password\n'],
     ] as const) {
-      const watch = stream([{ events: [], compactRevision: 0n, canceled: true, ...update }]);
+      const watch = stream<object>([{ events: [], compactRevision: 0n, canceled: true, ...update }]);
       const client = fakeClient({ kv: { range: { header, kvs } }, watch: { watch } });
       expect(await runCli(['elect', '-l', 'el'], client)).toMatchObject({
         code: 1,
