@@ -39,7 +39,7 @@ export function oldLayoutPrinter(
 ): Partial<Printer> {
   if (!REPLACEABLE.some((release) => release.layout === layout))
     throw badFeature(`ETCDCTL_LAYOUT must be a release from 3.3 to ${IMITATED_SERIES}, not ${quote(layout)}`);
-  const showTable = (rows: Rows): void => out.write(asciiTable(rows));
+  const showTable = (rows: Rows): void => out.write(asciiTable(rows, layout === '3.6'));
   if (layout === '3.6') return layout36(format, current, showTable);
   if (!isOldLayout) return {};
   const oldColumns = (show: (rows: Rows) => void): Partial<Printer> => ({
@@ -100,9 +100,12 @@ const firstColumns = (count: number, { head, rows }: Rows): Rows => ({
   rows: rows.map((row) => row.slice(0, count)),
 });
 
-/** Scripts split these rows at `|`, so the table is not fitted to a terminal. */
-function asciiTable({ head, rows }: Rows): string {
-  const cells = rows.map((row) => row.map((cell) => printable(cell.trim())));
+/**
+ * Scripts split these rows at `|`, so the table is not fitted to a terminal.
+ * @param keepsSpaces whether a cell keeps the space at its end, as after the names of alarms
+ */
+function asciiTable({ head, rows }: Rows, keepsSpaces: boolean): string {
+  const cells = rows.map((row) => row.map((cell) => printable(keepsSpaces ? cell : cell.trim())));
   const widths = head.map((title, column) =>
     Math.max(title.length, maxOf(cells.map((row) => displayWidth(row[column] ?? '')))),
   );
