@@ -137,9 +137,9 @@ async function connect(dependencies: MirrorDependencies, options: MirrorOptions)
   };
   const destination = await open('destination', options.destPrefix);
   const source = await open('source', options.prefix);
-  const rename = await checkedRename(source, destination, hasCheckpoint);
+  const mapping = await checkedRename(source, destination, hasCheckpoint);
   const quota = { access: dependencies.destination, inspector: dependencies.destinationInspector };
   const { maxTxnOps } = options;
   const backlogSpace = new BacklogSpace(spool.space);
-  return { source, destination, quota, isPlain, rename, maxTxnOps, backlogSpace, progress, sleep, onWarning };
+  return { source, destination, quota, isPlain, ...mapping, maxTxnOps, backlogSpace, progress, sleep, onWarning };
 }

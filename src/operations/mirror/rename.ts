@@ -2,10 +2,17 @@ import { concatBytes, hasPrefix, prefixRange, quote } from '../../base/index.ts'
 import { ClientError, hasReason } from '../../client/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import { compareKeyNames } from '../cluster/index.ts';
+import { OwnWrites } from './own-writes.ts';
 import type { Side } from './side.ts';
 
 /** Maps a key of the source to its name at the destination. */
 export type Rename = (key: Uint8Array) => Uint8Array;
+
+export interface Mapping {
+  readonly rename: Rename;
+  /** Set if only the mirror's writes can show whether the destination lies inside the source. */
+  readonly ownWrites?: OwnWrites;
+}
 
 /**
  * The TTL in seconds of the lease that tests whether source and destination are the same cluster. The lease is revoked
@@ -14,23 +21,23 @@ export type Rename = (key: Uint8Array) => Uint8Array;
 const PROBE_TTL = 60n;
 
 /**
- * Returns the function that maps source keys to destination keys. Refuses a mapping with which the mirror would change
+ * Returns the mapping of source keys to destination keys. Refuses a mapping with which the mirror would change
  * its own source.
  * @param ownsDestination whether keys that the source lacks are deleted
  * @throws OperationError `overlap`
  */
-export async function checkedRename(source: Side, destination: Side, ownsDestination: boolean): Promise<Rename> {
+export async function checkedRename(source: Side, destination: Side, ownsDestination: boolean): Promise<Mapping> {
   const rename = replacePrefix(source.prefix, destination.prefix);
   const writesInside = hasPrefix(destination.prefix, source.prefix);
   const overlaps = writesInside || hasPrefix(source.prefix, destination.prefix);
   // These requests also check that both clusters answer, even if there is nothing to copy.
   const hasSameId = (await clusterId(destination)) === (await clusterId(source));
-  if (!hasSameId || !(overlaps || ownsDestination)) return rename;
+  if (!hasSameId || !(overlaps || ownsDestination)) return { rename };
   const names = await source.call((own, bounds) => compareKeyNames(own, destination.client, source.range, bounds));
+  if ((names === 'same' && !overlaps) || !(await sharesLeases(source, destination))) return { rename };
   // Between two namespaces, a mirror that deletes no keys of its own accord runs as Go's does. A side without a
   // namespace includes the keys of the other side, so the mirror could copy its own copies until the database is full.
-  const isHarmless = names === 'same' ? !overlaps : names === 'two-namespaces' && !ownsDestination;
-  if (isHarmless || !(await sharesLeases(source, destination))) return rename;
+  if (names === 'two-namespaces' && !ownsDestination) return { rename, ownWrites: new OwnWrites() };
   if (names !== 'same') {
     throw new OperationError('overlap', 'cannot tell whether the prefixes overlap in the same cluster', {
       details: [
@@ -54,10 +61,11 @@ export async function checkedRename(source: Side, destination: Side, ownsDestina
   // /a/b/.
   const nested = concatBytes([source.prefix, source.prefix.subarray(destination.prefix.length)]);
   if ((await source.count(prefixRange(nested))) > 0n) throw overlap;
-  return (key) => {
+  const renameOutside: Rename = (key) => {
     if (hasPrefix(key, nested)) throw overlap;
     return rename(key);
   };
+  return { rename: renameOutside };
 }
 
 /**

@@ -4,7 +4,7 @@ import type { BacklogSpace } from '../backlog/backlog.ts';
 import type { ClusterAccess } from '../cluster-access.ts';
 import type { Inspector } from '../cluster/index.ts';
 import type { SpaceDependencies } from '../guarded-writer/space.ts';
-import type { Rename } from './rename.ts';
+import type { Mapping } from './rename.ts';
 import type { Side } from './side.ts';
 
 export interface MirrorOptions {
@@ -47,13 +47,12 @@ export interface MirrorDependencies {
 }
 
 /** A mirror that is connected to both clusters. */
-export interface Mirror extends Pick<MirrorDependencies, 'progress' | 'sleep' | 'onWarning'> {
+export interface Mirror extends Mapping, Pick<MirrorDependencies, 'progress' | 'sleep' | 'onWarning'> {
   readonly source: Side;
   readonly destination: Side;
   readonly quota: SpaceDependencies;
   /** Whether Go's etcdctl has this kind of mirror too: it has no checkpoint, and does not end. */
   readonly isPlain: boolean;
-  readonly rename: Rename;
   /** Holds the changes of the source while the destination is slow or down. */
   readonly backlogSpace: BacklogSpace;
   readonly maxTxnOps: number;

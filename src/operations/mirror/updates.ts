@@ -59,12 +59,14 @@ export async function* watchSource(
  * `maxTxnOps` or a limit of the destination. Returns the last revision, or undefined if there were no events.
  */
 export async function applyUpdate(mirror: Mirror, update: WatchUpdate): Promise<bigint | undefined> {
-  const { source, destination, rename, maxTxnOps, progress } = mirror;
+  const { source, destination, rename, ownWrites, maxTxnOps, progress } = mirror;
   if (update.error !== undefined) throw new SideError('source', update.error);
   if (update.canceled) throw new OperationError('watch-ended', update.cancelReason);
   const send = async (batch: readonly Change[]): Promise<void> => {
     try {
-      await destination.kv((kv, bounds) => kv.txn({ success: batch.map(requestOf) }, bounds));
+      const { header } = await destination.kv((kv, bounds) => kv.txn({ success: batch.map(requestOf) }, bounds));
+      // A deletion of a missing key creates no revision.
+      if (batch.some(({ value }) => value !== undefined)) ownWrites?.wrote(header?.revision);
     } catch (error) {
       // Unwrap the error, because `sendInBatches` needs the server's own error to recognise an exceeded limit.
       throw error instanceof SideError ? error.cause : error;
@@ -72,6 +74,7 @@ export async function applyUpdate(mirror: Mirror, update: WatchUpdate): Promise<
   };
   let reached: bigint | undefined;
   for (const [revision, changes] of byRevision(update.events, rename)) {
+    ownWrites?.refuse(revision);
     const sending = sendInBatches(changes, {
       sizeOf: ({ key, value }) => key.length + (value?.length ?? 0),
       send,

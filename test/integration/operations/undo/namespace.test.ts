@@ -3,7 +3,7 @@ import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeAll, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
-import { openClient } from '../../../../src/client/index.ts';
+import { type Client, openClient } from '../../../../src/client/index.ts';
 import { grpcProxy } from '../../../support/balancers.ts';
 import { findRelease, findReleases, lastOrEach, SERIES } from '../../../support/binaries.ts';
 import { runCli } from '../../../support/cli.ts';
@@ -51,6 +51,38 @@ describeNewestEtcd('behind grpc-proxy --namespace', (release) => {
     const [{ url, proxied }, other] = [await setUp(), await setUp()];
     expect(await proxied(`put k v --if-absent --endpoints=${url}`)).toMatchObject({ code: 0 });
     expect((await proxied(`put k v --if-absent --endpoints=${other.url}`)).err).toContain('different clusters');
+  });
+
+  it('a mirror into a namespace inside its source stops before it copies its copies without end', async () => {
+    const { url, direct, proxied } = await setUp();
+    const inner = await grpcProxy(release.etcd, '--namespace=/team/copy')([url]);
+    onTestFinished(() => inner.close());
+    await proxied('put /a v');
+    const { code, err } = await proxied(`make-mirror ${inner.url}`);
+    expect([code, err]).toEqual([1, expect.stringContaining('overlap in the same cluster')]);
+    expect((await direct('ls -r')).out).toBe('/team/a\n/team/copy/a\n/team/copy/copy/a\n');
+  });
+
+  it('a mirror into another namespace of its cluster goes on', async () => {
+    const { url, direct } = await setUp();
+    const proxyFor = async (namespace: string): Promise<string> => {
+      const proxy = await grpcProxy(release.etcd, `--namespace=${namespace}`)([url]);
+      onTestFinished(() => proxy.close());
+      return proxy.url;
+    };
+    const clients: Client[] = [];
+    const argv = ['make-mirror', await proxyFor('/to'), `--endpoints=${await proxyFor('/from')}`];
+    const mirror = runCli(argv, async (config) => {
+      const client = await openClient(config);
+      clients.push(client);
+      return client;
+    });
+    for (const value of ['1', '2', '3', '4']) {
+      await direct(`put /from/a ${value}`);
+      await expect.poll(async () => (await direct('get /to/a --print-value-only')).out).toBe(`${value}\n`);
+    }
+    for (const client of clients) client.close();
+    expect((await mirror).err).not.toContain('overlap');
   });
 });
 

@@ -30,7 +30,9 @@ function check(source: string, destination: string, hasCheckpoint: boolean) {
       bounds: () => ({}),
     });
   };
-  return checkedRename(side('source', source), side('destination', destination), hasCheckpoint);
+  return checkedRename(side('source', source), side('destination', destination), hasCheckpoint).then(
+    ({ rename }) => rename,
+  );
 }
 
 it.each([
