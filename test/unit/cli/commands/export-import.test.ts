@@ -41,11 +41,15 @@ describe('export', () => {
     expect(await runCli(['export'], client)).toMatchObject({ code: 0, out: whole, err: '' });
   });
 
-  it('export into a pipe shows its progress to a person', async () => {
+  it.each([
+    [100, false],
+    [101, true],
+  ])('export of %i keys into a pipe shows its progress to a person: %s', async (count, isShown) => {
+    const keys = Object.fromEntries(Array.from({ length: count }, (_, at) => [`k${at}`, '']));
     const io = fakeIo({ tty: true });
     const stdout = { ...io.stdout, isTty: false, onPipedData: (listener: () => void) => listener() };
-    const { err } = await runCli(['export'], new KeyStore({ a: '1' }).client, { io: { ...io, stdout } });
-    expect(err).toMatch(/keys .*100% of 1/);
+    const { err } = await runCli(['export'], new KeyStore(keys).client, { io: { ...io, stdout } });
+    expect(/keys .*% of/.test(err)).toBe(isShown);
   });
 
   it('export writes a TTL of one second for a key with an expired lease, and the ID of the lease with --rev', async () => {
