@@ -60,6 +60,8 @@ export async function runStep(
       ETCDCTL_API: '3',
       ETCDCTL_CONTEXT: '',
       ETCDCTL_REPLACES: '',
+      // On a slow or busy machine, a TLS handshake can take longer than the default.
+      ETCDCTL_DIAL_TIMEOUT: '30s',
       ...(chalk.level === 0 && { NO_COLOR: '1' }),
       ...env,
     },
