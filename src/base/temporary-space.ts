@@ -193,7 +193,7 @@ class TemporaryFile {
   async appendAsync(bytes: Uint8Array): Promise<boolean> {
     try {
       for (const [part, position] of this.#steps(bytes)) {
-        if (this.#isSyncDue(position)) await this.#file.fdatasyncAsync();
+        if (this.#isSyncDue(position)) await this.#sync();
         await writeFullyAsync(this.#file, part, position);
       }
       return true;
@@ -205,6 +205,7 @@ class TemporaryFile {
   /** Fills `into` with bytes that have been appended. @throws TemporaryFileError */
   read(into: Uint8Array, position: number): void {
     try {
+      if (this.#syncFailure) throw this.#syncFailure.error;
       if (readFully(this.#file, into, position) === into.length) return;
     } catch (error) {
       if (!(error instanceof FileError)) throw error;
@@ -247,12 +248,32 @@ class TemporaryFile {
   /** Syncs while the job goes on. If the previous sync has not ended, the job waits, so that little data is ever unsynced. */
   #syncBehind(): void {
     if (this.#syncFailure) throw this.#syncFailure.error;
-    if (this.#isSyncing) return this.#file.fdatasync();
+    if (this.#isSyncing) {
+      try {
+        return this.#file.fdatasync();
+      } catch (error) {
+        return this.#failSync(error);
+      }
+    }
     this.#isSyncing = true;
-    this.#file.fdatasyncAsync().then(
+    this.#sync().then(
       () => (this.#isSyncing = false),
-      (error: unknown) => (this.#syncFailure = { error }),
+      () => undefined, // The next sync or read reports the failure.
     );
+  }
+
+  #sync(): Promise<void> {
+    return this.#file.fdatasyncAsync().catch((error: unknown) => this.#failSync(error));
+  }
+
+  /**
+   * After a failed sync, the kernel may have dropped bytes that were appended earlier, so the file can no longer be read.
+   * A file system that does not support syncs has dropped nothing.
+   */
+  #failSync(error: unknown): void {
+    if (error instanceof FileError && ['EINVAL', 'ENOTSUP', 'EOPNOTSUPP'].includes(error.code)) return;
+    this.#syncFailure = { error };
+    throw error;
   }
 
   #isSyncDue(position: number): boolean {

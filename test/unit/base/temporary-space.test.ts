@@ -26,6 +26,21 @@ describe.each(['append', 'appendAsync'] as const)('with %s', (method) => {
     expect([syncs.flatMap(({ mock }) => mock.calls).length, file.size]).toEqual([count, mebibytes * MIB]);
   });
 
+  it.each([
+    ['EIO', 'cannot read a temporary file in /tmp: input/output error'],
+    ['EINVAL', undefined],
+  ])('after the last sync has failed with %s, the error of a read is: %s', async (code, message) => {
+    const machine = new MadeUpMachine();
+    const file = machine.space.create()!;
+    const failure = new FileError('sync', 'file', code, 'input/output error');
+    vi.spyOn([...machine.open][0]!, 'fdatasyncAsync').mockRejectedValue(failure);
+    await file[method](block);
+    await file[method](new Uint8Array(4 * MIB));
+    await new Promise(setImmediate);
+    if (message) expect(() => file.read(block, 0)).toThrow(message);
+    else expect([file.read(block, 0), file.size]).toEqual([undefined, 5 * MIB]);
+  });
+
   it('several temporary files that grow at once stop together at the reserve of the disk', async () => {
     const machine = withRoom(5 * MIB);
     const files = [machine.space.create()!, machine.space.create()!];
