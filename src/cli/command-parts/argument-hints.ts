@@ -3,6 +3,7 @@ import { attempt, etcdctl, nodeFiles, prefixRange, printable, quote, rawText, sh
 import { hasDigest } from '../../offline/snapshot/source/digest.ts';
 import type { Init, RangeRequest } from '../../protocol/wire/index.ts';
 import type { Context } from '../program/context.ts';
+import { looksLikeDashedFlag } from '../flags/typographic-dash.ts';
 import { isPersonAtShell, showsRemarks } from '../io/audience.ts';
 
 const [ASTERISK, SLASH] = [0x2a, 0x2f];
@@ -20,9 +21,12 @@ const countKeys = (context: Context, range: Init<RangeRequest>): Promise<bigint 
     .then(async ({ kv }) => (await kv.range({ ...range, count_only: true }, context.freshBounds())).count)
     .catch(() => undefined);
 
+/** A flag with a typographic dash has its own warning. A hint would repeat the flag's value, which may be a password. */
+const hasDashedFlag = (...words: string[]): boolean => words.some(looksLikeDashedFlag);
+
 /** For a key that has matched nothing, tells a person that `*` is a wildcard only with `--glob`. */
 export function hintAtWildcard(context: Context, key: Uint8Array, command: 'get' | 'del' | 'ls' = 'ls'): void {
-  if (!key.includes(ASTERISK) || !showsRemarks(context.io)) return;
+  if (!key.includes(ASTERISK) || !showsRemarks(context.io) || hasDashedFlag(rawText(key))) return;
   const matches = preview(command, key, { glob: true });
   context.note(`hint: * is a wildcard only with --glob, where ** also crosses levels. To see the matches: ${matches}`);
 }
@@ -45,7 +49,7 @@ export async function hintAtMissingKey(
 
 /** Tells a person that several arguments of `get` are not several keys. */
 export function hintAtRange(context: Context, [first = '', end = '', ...ignored]: readonly string[]): void {
-  if (!isPersonAtShell(context.io)) return;
+  if (!isPersonAtShell(context.io) || hasDashedFlag(first, end)) return;
   const rest = ignored.length > 0 ? ', and ignores further arguments' : '';
   context.note(
     `hint: get reads the range from ${quote(first)} to before ${quote(end)}${rest}. To read several keys, use --prefix, --glob, or one get for each key`,
@@ -55,7 +59,7 @@ export function hintAtRange(context: Context, [first = '', end = '', ...ignored]
 /** Tells a person if the argument of `export` matches no key, and looks like a pattern or the name of an output file. */
 export async function hintAtExportArgument(context: Context, prefix: Uint8Array): Promise<void> {
   const path = rawText(prefix);
-  if (!/\*|\.\w+$/.test(path) || !isPersonAtShell(context.io)) return;
+  if (!/\*|\.\w+$/.test(path) || !isPersonAtShell(context.io) || hasDashedFlag(path)) return;
   if ((await countKeys(context, prefixRange(prefix))) !== 0n) return;
   if (prefix.includes(ASTERISK)) return hintAtWildcard(context, prefix);
   const finding = `no key begins with ${printable(path)}, which export takes as a prefix`;

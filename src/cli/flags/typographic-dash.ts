@@ -2,7 +2,10 @@
 import { indexFlags, type NamedFlag } from './names.ts';
 import type { FlagSpecs } from './spec.ts';
 
-const DASHED_WORD = /^(-?[\u2010-\u2015\u2212][\u2010-\u2015\u2212-]?)([a-zA-Z][a-z\d-]*)(?:=|\s*$)/;
+/** The typographic dashes, for a character class of a regular expression. */
+export const DASHES = String.raw`\u2010-\u2015\u2212`;
+
+const DASHED_WORD = new RegExp(String.raw`^(-?[${DASHES}][${DASHES}-]?)([a-zA-Z][a-z\d-]*)(?:=|\s*$)`);
 
 export interface DashedFlag {
   /** The key of the flag in its `FlagSpecs`. */
@@ -12,6 +15,8 @@ export interface DashedFlag {
   /** The flag with hyphens. */
   readonly meant: string;
 }
+
+export const looksLikeDashedFlag = (word: string): boolean => DASHED_WORD.test(word);
 
 /** Returns the flag that a word would be if it began with hyphens instead of a typographic dash. */
 export function dashedFlag(word: string, specs: FlagSpecs): DashedFlag | undefined {

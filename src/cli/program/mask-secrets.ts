@@ -1,9 +1,10 @@
 import { quote } from '../../base/index.ts';
 import { secretFlags } from '../connection/index.ts';
 import { flagName } from '../flags/index.ts';
+import { DASHES } from '../flags/typographic-dash.ts';
 
 /** A hyphen, or a typographic dash that was pasted in its place. */
-const DASH = String.raw`[\u2010-\u2015\u2212-]`;
+const DASH = `[${DASHES}-]`;
 /** `--user`, `--dest-user` and `-u` of the v2 tool, with any number of dashes, and with or without a value. */
 const USER_FLAG = new RegExp(String.raw`(?:^|\s)(?:${DASH}+(?:dest-)?user(?:name)?|-u)[=:\s]?(.*)`, 's');
 /** The other secret flags, also with a prefix as in `--dest-password` and `--new-user-password`. */

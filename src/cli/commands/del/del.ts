@@ -79,7 +79,8 @@ const graceMs = 2000;
 export async function warnOfRange(context: Context, options: DelOptions): Promise<void> {
   const { stdin, stderr } = context.io;
   if (options.unannouncedRange === undefined || context.settings.yes || !stderr.isTty) return;
-  const [key, rangeEnd] = options.unannouncedRange;
+  const { secretMask } = await import('../../program/mask-secrets.ts');
+  const [key, rangeEnd] = options.unannouncedRange.map(secretMask(options.unannouncedRange));
   const isWatched = stdin.isTty;
   const advice = isWatched ? ` Please interrupt the command within next ${graceMs / 1000} seconds to cancel.` : '';
   context.note(

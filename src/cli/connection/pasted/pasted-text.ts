@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { decodeSavedText } from '../../../base/index.ts';
+import { DASHES } from '../../flags/typographic-dash.ts';
 import { type Connection, secretFlags } from '../contexts/connection.ts';
 import { type KubectlExec, kubectlExecOf } from './kubectl-exec.ts';
 import { readCall } from './pasted-call.ts';
@@ -68,7 +69,7 @@ const withoutTypography = (text: string): string =>
   text
     .replaceAll(/[\u201c-\u201f]/g, '"')
     .replaceAll(/[\u2018-\u201b]/g, "'")
-    .replaceAll(/(?<=^|[\s"'])[\u2010-\u2014\u2212]{1,2}(?=[a-z])/g, '--')
+    .replaceAll(new RegExp(String.raw`(?<=^|[\s"'])[${DASHES}]{1,2}(?=[a-z])`, 'g'), '--')
     .replaceAll(/\p{Zs}/gu, ' ')
     .replaceAll(/\p{Cf}/gu, '');
 

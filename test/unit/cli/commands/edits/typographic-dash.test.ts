@@ -112,6 +112,19 @@ describe('other commands with a typographic dash', () => {
     }
   });
 
+  it.each([
+    'get /none –user=root:hunter2 x',
+    'get –password hunter2 /app/a',
+    'get –password=hunter2*',
+    'export –password=hunter2.x',
+    'del /zoo –user=root:hunter2',
+    'del –user root:hunter2',
+  ])('on a terminal, no hint or warning of %s repeats the password', async (line) => {
+    const { code, err } = await new Cluster(keys).run(line, { tty: true });
+    expect([code, err]).toEqual([0, expect.stringContaining('begins with a typographic dash')]);
+    expect(err).not.toContain('hunter2');
+  });
+
   it('a value after -- is not taken for a flag', async () => {
     expect((await new Cluster(keys).run('put k -- –lease', { tty: true })).err).toBe('');
   });
