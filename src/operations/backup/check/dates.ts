@@ -129,6 +129,8 @@ export function findDate(name: string, writtenMs: number): NamedDate | undefined
   const text = withoutAddresses(name);
   const matches: Match[] = [];
   for (const { pattern, ...kind } of SPELLINGS) {
+    // matchAll copies its pattern, which takes much longer than a search that finds nothing.
+    if (text.search(pattern) < 0) continue;
     for (const { index: start, 0: found, groups = {} } of text.matchAll(pattern)) {
       const times = timesOf(groups, name, writtenMs);
       if (times) matches.push({ ...kind, ...times, start, end: start + found.length });
