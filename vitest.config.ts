@@ -86,6 +86,8 @@ const project = (name: string) => ({
     env: {
       SCENARIO_SERVERS: name === 'system' ? 'real' : 'own',
       TEST_DEPTH: process.env['TEST_DEPTH'] || (QUICK_PROJECTS.includes(name) ? 'gate' : 'full'),
+      // The quick tests need no network, and reading these certificates triples the time that Node.js takes to start.
+      ...(QUICK_PROJECTS.includes(name) && { NODE_EXTRA_CA_CERTS: '' }),
       ...(name === 'parity' && DEPTH === 'gate' && STANDALONE),
     },
   },

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { byDepth } from '../../../support/depth.ts';
 import { BackupBench, snapshotAfter } from './bench.ts';
 
 const EARLIER = ['a=1', 'a=1 a=2'].map((changes) => snapshotAfter(changes));
@@ -33,11 +34,12 @@ async function* failEachCall(count: number, isLasting: boolean, snapshot: Uint8A
 const backups = (bench: BackupBench, files = bench.files) =>
   bench.names(files).filter((name) => !name.endsWith('.part'));
 
-const CASES = [
+const ALL_CASES = [
   [1, false],
   [1, true],
   [2, true],
 ] as const;
+const CASES = byDepth({ gate: ALL_CASES.slice(1, 2), full: ALL_CASES.slice() });
 
 it.each(CASES)(
   'a failed file call never makes rotation report a restore or lose the last backup (backups: %i, lasting: %s)',

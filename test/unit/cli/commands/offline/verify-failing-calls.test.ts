@@ -3,7 +3,8 @@ import { utimesSync } from 'node:fs';
 import { gzipSync } from 'node:zlib';
 import { afterEach, expect, it } from 'vitest';
 import { runOffline } from '../../../../support/cli.ts';
-import { callsOf, withFailingCall } from '../../../../support/failing-calls.ts';
+import { byDepth } from '../../../../support/depth.ts';
+import { callsOf, type FileFault, withFailingCall } from '../../../../support/failing-calls.ts';
 import { flipped, snapshotAfter } from '../../../operations/backup/bench.ts';
 import { useScratch } from './scratch.ts';
 
@@ -28,11 +29,13 @@ function folder(newest: Uint8Array): string {
 
 const verify = (path: string) => runOffline('etcdutl', ['snapshot', 'verify', path]);
 
+const FAULTS: readonly FileFault[] = ['once', 'for good'];
+
 async function* failEachCall(path: string) {
   const calls = await callsOf(() => verify(path));
   expect(calls.length).toBeGreaterThan(5);
   for (const [at, call] of calls.entries()) {
-    for (const fault of ['once', 'for good'] as const) {
+    for (const fault of byDepth({ gate: FAULTS.slice(0, 1), full: FAULTS })) {
       const { result } = await withFailingCall({ at, fault }, () => verify(path));
       expect(result.err, call).not.toContain('is a bug');
       yield { ...result, call: `${at} ${call}, ${fault}` };
