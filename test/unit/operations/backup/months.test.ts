@@ -97,12 +97,13 @@ function exceptionsIn(situation: Situation): Exception[] {
     const runs = [...job.runs.values()];
     const [oldest, newest] = [runs[0]!, runs.at(-1)!];
     const identical = runs.filter(({ bytes }) => bytes.equals(newest.bytes));
+    const sound = runs.filter(({ failure }) => failure !== 'cut short');
     const wrong = runs.filter(isWrongCluster);
     const hasNoOrder = isCopied && scheme.includes('%a');
     const cases: [boolean, Exception][] = [
-      // An idle etcd 3.3 looks like a job that copies an old file.
+      // An idle etcd 3.3 looks like a job that copies an old file. Files that were cut short show no earlier content.
       [
-        release === '3.3' && identical.length > 1 && (identical.length === runs.length || identical.some(mayBeStale)),
+        release === '3.3' && identical.length > 1 && (identical.length === sound.length || identical.some(mayBeStale)),
         { codes: ['copy'], advice: ADVICE.idle },
       ],
       // Without its mtime, the newest backup looks like an older backup that has the same name. An mtime after the day
@@ -124,7 +125,7 @@ function exceptionsIn(situation: Situation): Exception[] {
       // files that were cut short do not show which cluster they come from.
       [
         twin !== undefined &&
-          runs.filter(({ failure }) => failure !== 'cut short').length === 1 &&
+          sound.length === 1 &&
           (!(twin + scheme).includes('/') || (!isCopied && mayBeStale(newest))),
         { codes: ['history', 'lost'], advice: ADVICE.twin },
       ],
@@ -171,7 +172,17 @@ const ONE_SOUND_TWIN = { scheme: 'etcd-%d%b%Y.db', release: '3.5', twin: 'twin-'
 /** A folder with a repeated file is copied in Tokyo's morning, when yesterday's name still has today's date in UTC. */
 const EARLY_COPY = { scheme: '%Y/%m/%d/snapshot.db', release: '3.3', twin: 'twin-', seed: 88_351_196_909 } as const;
 
-it.each(DEPTH === 'gate' ? CASES.slice(7, 8) : [...CASES, COPY_WITHOUT_TIME, ONE_SOUND_TWIN, EARLY_COPY])(
+/** Five files are cut short, and the only two sound backups are identical because the cluster was idle. */
+const IDLE_AFTER_DAMAGE = {
+  scheme: 'etcd-%Y-%m-%d_%H%M%z.db',
+  release: '3.3',
+  twin: 'twin/',
+  seed: 16_734_580_612,
+} as const;
+
+it.each(
+  DEPTH === 'gate' ? CASES.slice(7, 8) : [...CASES, COPY_WITHOUT_TIME, ONE_SOUND_TWIN, EARLY_COPY, IDLE_AFTER_DAMAGE],
+)(
   'the strict backup check passes no failed job, and fails no healthy job: $scheme, etcd $release, twin $twin, seed $seed',
   async ({ scheme, release, twin, seed }) => {
     const random = new Random(seed);
