@@ -14,7 +14,7 @@ import { builtFile } from './file.ts';
 const missing = ['xz', 'curl', 'tar'].filter((tool) => spawnSync(tool, ['--version']).error !== undefined);
 if (missing.length > 0) console.log(`*** SKIPPED: the packed executable: ${missing.join(' and ')} not installed ***`);
 
-/** Long enough to compress the executable on a busy machine. */
+/** Long enough to compress the executable, or to build its image, on a busy machine. */
 const LIMIT_MS = 300_000;
 
 const directory = mkdtempSync(join(tmpdir(), 'pack-'));
@@ -46,15 +46,19 @@ for (const [program, ...words] of [['bsdtar'], ['busybox', 'tar']] as const) {
   });
 }
 
-itWith('Buildah, as root')('Buildah builds an image from the Dockerfile, in which etcdctl runs', async () => {
-  const context = join(directory, 'context');
-  for (const name of ['Dockerfile', '.dockerignore']) cpSync(name, join(context, name));
-  const storage = ['--root', join(directory, 'root'), '--runroot', join(directory, 'run'), '--storage-driver=vfs'];
-  const buildah = (...words: string[]) => expectOutput('buildah', ...storage, ...words);
-  await buildah('build', '--isolation=chroot', '--pull-never', '--tag=trial', context);
-  const container = (await buildah('from', '--pull-never', 'trial')).trim();
-  expect(await buildah('run', '--isolation=chroot', container, 'etcdctl', 'version')).toMatch(/^etcdctl version/);
-});
+itWith('Buildah, as root')(
+  'Buildah builds an image from the Dockerfile, in which etcdctl runs',
+  async () => {
+    const context = join(directory, 'context');
+    for (const name of ['Dockerfile', '.dockerignore']) cpSync(name, join(context, name));
+    const storage = ['--root', join(directory, 'root'), '--runroot', join(directory, 'run'), '--storage-driver=vfs'];
+    const buildah = (...words: string[]) => expectOutput('buildah', ...storage, ...words);
+    await buildah('build', '--isolation=chroot', '--pull-never', '--tag=trial', context);
+    const container = (await buildah('from', '--pull-never', 'trial')).trim();
+    expect(await buildah('run', '--isolation=chroot', container, 'etcdctl', 'version')).toMatch(/^etcdctl version/);
+  },
+  LIMIT_MS,
+);
 
 it.skipIf(missing.length > 0)(
   'the packed executable is installed with one command, and runs as etcdctl and etcdutl',
