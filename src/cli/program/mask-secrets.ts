@@ -1,7 +1,7 @@
 import { quote } from '../../base/index.ts';
 import { secretFlags } from '../connection/index.ts';
 import { flagName } from '../flags/index.ts';
-import { DASHES } from '../flags/typographic-dash.ts';
+import { DASHES, looksLikeDashedFlag } from '../flags/typographic-dash.ts';
 
 /** A hyphen, or a typographic dash that was pasted in its place. */
 const DASH = `[${DASHES}-]`;
@@ -13,7 +13,7 @@ const SECRET_NAMES = secretFlags
   .map(flagName)
   .join('|');
 const WITH_SECRET = new RegExp(String.raw`(?:^|\s)${DASH}+(?:[a-z]+-)*((?:${SECRET_NAMES})[=:\s])(.+)`, 's');
-const BEFORE_SECRET = new RegExp(`^-+(?!-|no-)(?:[a-z]+-)*(?:${SECRET_NAMES})=?$`);
+const BEFORE_SECRET = new RegExp(`^${DASH}+(?!-|no-)(?:[a-z]+-)*(?:${SECRET_NAMES})=?$`);
 const PRIVATE_KEY = /-*BEGIN [A-Z ]*PRIVATE KEY-----.*?(?:PRIVATE KEY-----|$)/gs;
 
 /**
@@ -29,7 +29,7 @@ export function secretMask(argv: readonly string[], isUsageError = false): (text
     const matches = [/^([^:]*:)(.+)/s.exec(login ?? ''), WITH_SECRET.exec(word)];
     return matches.flatMap((match) => (match === null ? [] : [{ lead: match[1] ?? '', secret: match[2] ?? '' }]));
   });
-  const strays = isUsageError ? argv.filter((word, at) => word !== '' && isStray(argv, at)) : [];
+  const strays = argv.filter((word, at) => word !== '' && isStray(argv, at, isUsageError));
   return (text) =>
     secrets.reduce(
       (masked, { lead, secret }) => {
@@ -42,9 +42,12 @@ export function secretMask(argv: readonly string[], isUsageError = false): (text
 }
 
 /** Whether a word is a secret that its flag may not have received, as in `--user $UNSET --password secret`. */
-function isStray(argv: readonly string[], at: number): boolean {
+function isStray(argv: readonly string[], at: number, isUsageError: boolean): boolean {
   const [before = '', flag = ''] = [argv[at - 2], argv[at - 1]];
-  return BEFORE_SECRET.test(flag) && (/^-[^=]*$/.test(before) || /^-[^-]|=$/.test(flag));
+  if (!BEFORE_SECRET.test(flag)) return false;
+  // A flag with a typographic dash never receives its value, so any message may quote the value as an argument.
+  if (looksLikeDashedFlag(flag)) return true;
+  return isUsageError && (/^-[^=]*$/.test(before) || /^-[^-]|=$/.test(flag));
 }
 
 function withoutWord(text: string, word: string): string {

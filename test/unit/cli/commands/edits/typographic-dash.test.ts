@@ -119,6 +119,8 @@ describe('other commands with a typographic dash', () => {
     'export –password=hunter2.x',
     'del /zoo –user=root:hunter2',
     'del –user root:hunter2',
+    'del –password hunter2',
+    'del —auth-jwt-token hunter2',
   ])('on a terminal, no hint or warning of %s repeats the password', async (line) => {
     const { code, err } = await new Cluster(keys).run(line, { tty: true });
     expect([code, err]).toEqual([0, expect.stringContaining('begins with a typographic dash')]);
