@@ -204,6 +204,14 @@ class State {
     return result;
   }
 
+  read(into: Uint8Array, position: number): number {
+    const length = Math.max(0, Math.min(into.length, this.size - position));
+    const stored = this.#stored.subarray(position, position + length);
+    into.set(stored);
+    into.fill(0, stored.length, length);
+    return length;
+  }
+
   resize(size: number): State {
     return new State(this.#stored, size);
   }
@@ -288,9 +296,7 @@ class MemoryFile implements File {
 
   readAt(into: Uint8Array, position: number): number {
     this.#step('read');
-    const piece = this.#node.state.slice(position, position + into.length);
-    into.set(piece);
-    return piece.length;
+    return this.#node.state.read(into, position);
   }
 
   writeAt(bytes: Uint8Array, position: number): number {

@@ -2,16 +2,15 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import ts from 'typescript';
 
-function* nodesOf(node: ts.Node): Generator<ts.Node> {
-  yield node;
-  const children: ts.Node[] = [];
-  node.forEachChild((child) => void children.push(child));
-  for (const child of children) yield* nodesOf(child);
+export function parse(path: string, text: string): ts.Node[] {
+  const nodes: ts.Node[] = [];
+  const visit = (node: ts.Node): void => {
+    nodes.push(node);
+    node.forEachChild(visit);
+  };
+  visit(ts.createSourceFile(path, text, ts.ScriptTarget.Latest, true));
+  return nodes;
 }
-
-export const parse = (path: string, text: string): ts.Node[] => [
-  ...nodesOf(ts.createSourceFile(path, text, ts.ScriptTarget.Latest, true)),
-];
 
 /** Returns all nodes of the source files whose text matches. */
 export const sourceNodes = (filter: RegExp): ts.Node[] =>

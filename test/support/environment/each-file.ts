@@ -3,6 +3,7 @@ import { mkdtempSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { afterAll, afterEach, beforeEach } from 'vitest';
 import { cleanups } from '../cleanups.ts';
+import '../equal-bytes.ts';
 import { stderrOfChildren } from '../run.ts';
 import { confine, refusedAddresses } from './confine.ts';
 

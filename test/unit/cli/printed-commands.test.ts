@@ -83,7 +83,8 @@ const ADVICE =
 /** Finds messages that tell the user to add a flag which needs a value, but show neither a value nor a placeholder. */
 const flagsWithoutValue = (among: readonly ts.Node[]): string[] =>
   among.flatMap((node) => {
-    if (!(ts.isStringLiteral(node) || ts.isTemplateLiteralToken(node)) || isExempt(node)) return [];
+    if (!(ts.isStringLiteral(node) || ts.isTemplateLiteralToken(node)) || !node.text.includes('--') || isExempt(node))
+      return [];
     // An interpolated value follows the text, unless the text is the end of its template.
     const text = node.text + (ts.isTemplateHead(node) || ts.isTemplateMiddle(node) ? 'VALUE' : '');
     return [...text.matchAll(ADVICE)]

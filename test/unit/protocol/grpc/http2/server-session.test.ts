@@ -146,7 +146,7 @@ describe('limits', () => {
   });
 
   let streamId = 1;
-  const nameless = block({ ...callHeaders(''), ':path': '' });
+  const nameless = block({ ':path': '' });
   it.each([
     ['pings', () => rawFrame(Type.ping, 0, 0, Buffer.alloc(8))],
     ['settings', () => rawFrame(Type.settings, 0, 0)],
