@@ -21,7 +21,9 @@ async function tour(directory: string): Promise<void> {
   try {
     caption('A temporary cluster has started: three members, mutual TLS, and no Docker.');
     await runStep(launcher, directory, { ...connection, XDG_CONFIG_HOME: directory }, contextStep);
-    for (const step of everydaySteps) await runStep(launcher, directory, env, step);
+    // A busy machine needs more than the default. After the kill, doctor would wait this long for the dead member.
+    const patientEnv = { ...env, ETCDCTL_COMMAND_TIMEOUT: '30s' };
+    for (const step of everydaySteps) await runStep(launcher, directory, patientEnv, step);
     const killed = await cluster.waitForLeader();
     await killed.kill();
     const { name } = await cluster.waitForLeader();
