@@ -99,7 +99,7 @@ describe('beside our server', () => {
   it('doctor reports a lost quorum even though it cannot log in', async () => {
     const endpoint = `--endpoints=${cluster.endpoints[0]}`;
     for (const line of ['user add root:secret', 'user grant-role root root', 'auth enable']) {
-      expect((await etcdctl(endpoint, ...line.split(' '))).exitCode).toBe(0);
+      expect((await etcdctl(endpoint, LONG_TIMEOUT, ...line.split(' '))).exitCode).toBe(0);
     }
     for (const place of cluster.places.slice(1)) await cluster.kill(place);
     const probe = async () =>
