@@ -202,14 +202,14 @@ describeIncidents('memory grows', [
     code: 'leaked-leases',
     build: async (scene) => {
       const host = await scene.one();
-      await withClient(host, ({ lease }) =>
-        times(1010, (turn) => lease.leaseGrant({ ID: BigInt(turn + 1), TTL: 3600n })),
-      );
+      // etcd commits each grant and revocation separately. If all were sent at once, the last would time out on a busy machine.
+      await withClient(host, async ({ lease }) => {
+        for (let ID = 1n; ID <= 1010n; ID++) await lease.leaseGrant({ ID, TTL: 3600n });
+      });
       return [endpointsOf(host)];
     },
     cure: async (scene, fix) => {
       await scene.paste(printedCommands(fix)[0]?.replace(' ID', ' 1') ?? '');
-      // etcd commits each revocation separately. If all were sent at once, the last would time out on a busy machine.
       await withClient(scene.host(1), async ({ lease }) => {
         for (let ID = 2n; ID <= 1010n; ID++) await lease.leaseRevoke({ ID });
       });
