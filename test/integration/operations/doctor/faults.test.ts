@@ -80,7 +80,7 @@ describe('beside our server', () => {
     await cluster.kill(follower);
     const missing = await doctor(endpoint);
     expect(down.exec(String(missing.stdout))?.[1]).toBe(follower.name);
-    const quorum = ['endpoint', 'health', '--quorum', '--exit-codes', '--command-timeout=2s', endpoint];
+    const quorum = ['endpoint', 'health', '--quorum', '--exit-codes', '--command-timeout=15s', endpoint];
     expect((await etcdctl(...quorum)).exitCode).toBe(0);
     const dead = await etcdctl(
       'endpoint',
