@@ -2,6 +2,7 @@
 import { etcdctl, rawText } from '../../base/index.ts';
 import { formatRevisions, revisionsOf, undoScopes } from '../../operations/rollback/index.ts';
 import type { Connection } from '../../operations/guarded-writer/index.ts';
+import { looksLikeDashedFlag } from '../flags/typographic-dash.ts';
 import { showsRemarks } from '../io/audience.ts';
 import type { Context } from '../program/context.ts';
 
@@ -18,16 +19,23 @@ export const wordsFor = (key: Uint8Array, isPrefix: boolean): RangeWords => ({
   fromKey: false,
 });
 
+/**
+ * Returns the arguments with which a suggested command names a range. If the range end is a flag with a typographic dash,
+ * its value is left out, because the value may be a password. The range then ends slightly earlier, never later.
+ */
+export const suggestedRange = (args: readonly string[]): string[] =>
+  args.map((word, at) => (at === 1 && looksLikeDashedFlag(word) ? word.replace(/=.*/s, '') : word));
+
 export function showUndo(context: Context, revisions: readonly bigint[], { args, prefix, fromKey }: RangeWords): void {
   if (revisions.length === 0 || !showsRemarks(context.io)) return;
   const undone = formatRevisions(revisionsOf(revisions));
-  context.note(`to undo: ${etcdctl`rollback --undo-rev ${undone} ${{ prefix, fromKey }} ${args}`}`);
+  context.note(`to undo: ${etcdctl`rollback --undo-rev ${undone} ${{ prefix, fromKey }} ${suggestedRange(args)}`}`);
 }
 
 /** Shows the way back that needs no history. Unlike the undo, it also reverts later changes of the range. */
 export function showSavedState(context: Context, from: string, { args, prefix, fromKey }: RangeWords): void {
   if (!showsRemarks(context.io)) return;
-  const command = etcdctl`rollback ${{ from, prefix, fromKey }} ${args}`;
+  const command = etcdctl`rollback ${{ from, prefix, fromKey }} ${suggestedRange(args)}`;
   context.note(`after a compaction, to return the whole range to the saved state: ${command}`);
 }
 

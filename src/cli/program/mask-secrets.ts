@@ -54,5 +54,5 @@ function withoutWord(text: string, word: string): string {
   const pattern = word.replaceAll(/[$()*+.?[\\\]^{|}]/g, String.raw`\$&`);
   return text
     .replaceAll(quote(word), '"***"')
-    .replaceAll(new RegExp(String.raw`(?<![\w-])${pattern}(?![\w-])`, 'g'), '***');
+    .replaceAll(new RegExp(String.raw`(?<![\w${DASHES}-])${pattern}(?![\w-])`, 'g'), '***');
 }

@@ -1,7 +1,7 @@
 /** The rollback commands that a rollback suggests. */
 import { etcdctl } from '../../../base/index.ts';
 import { commonScope, formatRevisions, revisionsOf, type RollbackResult } from '../../../operations/rollback/index.ts';
-import { type RangeWords, wordsFor } from '../../command-parts/undo-hint.ts';
+import { type RangeWords, suggestedRange, wordsFor } from '../../command-parts/undo-hint.ts';
 import type { Options } from './options.ts';
 
 /**
@@ -29,9 +29,10 @@ export function rollbackCommand(options: Options, changes: Partial<Options> = {}
     maxRequestBytes: maxRequestBytes || undefined,
     dryRun,
   };
+  const range = suggestedRange(args);
   return undoRev.length > 0
-    ? etcdctl`rollback --undo-rev ${formatRevisions(undoRev)} ${{ prefix, fromKey }} ${args} ${{ ...rest }}`
-    : etcdctl`rollback ${{ toRev: toRev || undefined, prefix, fromKey }} ${args} ${{ ...rest }}`;
+    ? etcdctl`rollback --undo-rev ${formatRevisions(undoRev)} ${{ prefix, fromKey }} ${range} ${{ ...rest }}`
+    : etcdctl`rollback ${{ toRev: toRev || undefined, prefix, fromKey }} ${range} ${{ ...rest }}`;
 }
 
 /** Returns the command that reverts exactly the transactions that this rollback wrote. */

@@ -41,6 +41,17 @@ it('the undo command that rollback prints repeats the endpoints, lists only the 
   ]);
 });
 
+it.each([
+  ['–user=root:hunter2', '–user'],
+  ['z=1', 'z=1'],
+])('the undo of a rollback up to %s ends at %s, and reverts the rollback', async (typed, printed) => {
+  const store = new WatchedStore().write('a=1 z=1', 'a z');
+  const [undo = ''] = printedCommands((await rollback(store, `a ${typed} --to-rev=2`)).out);
+  expect([store.state, printedArguments(undo).at(-1)]).toEqual(['a=1 z=1', printed]);
+  await paste(store, undo);
+  expect(store.state).toBe('');
+});
+
 it('rollback prints the undo command when it is interrupted', async () => {
   const store = new WatchedStore().write('a=1 b=1 c=1', 'a b c');
   const io = fakeIo();

@@ -127,6 +127,17 @@ describe('other commands with a typographic dash', () => {
     expect(err).not.toContain('hunter2');
   });
 
+  it('the undo of a range that ends at a dashed flag leaves out the value of the flag', async () => {
+    const { err } = await new Cluster(keys).run('del /app/ –password=hunter2 --range', { tty: true });
+    expect(err).toContain("to undo: etcdctl rollback --undo-rev 6 /app/ '–password'\n");
+    expect(err).not.toContain('hunter2');
+  });
+
+  it('a password that equals the name of its flag is masked, and the flag is not', async () => {
+    const { err } = await new Cluster(keys).run('del –password password', { tty: true });
+    expect(err).toContain('Keys between "–password" and "***"');
+  });
+
   it('a value after -- is not taken for a flag', async () => {
     expect((await new Cluster(keys).run('put k -- –lease', { tty: true })).err).toBe('');
   });
