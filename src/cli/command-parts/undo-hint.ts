@@ -2,7 +2,7 @@
 import { etcdctl, rawText } from '../../base/index.ts';
 import { formatRevisions, revisionsOf, undoScopes } from '../../operations/rollback/index.ts';
 import type { Connection } from '../../operations/guarded-writer/index.ts';
-import { looksLikeDashedFlag } from '../flags/typographic-dash.ts';
+import { suggestedRange } from '../flags/typographic-dash.ts';
 import { showsRemarks } from '../io/audience.ts';
 import type { Context } from '../program/context.ts';
 
@@ -18,13 +18,6 @@ export const wordsFor = (key: Uint8Array, isPrefix: boolean): RangeWords => ({
   prefix: isPrefix && key.length > 0,
   fromKey: false,
 });
-
-/**
- * Returns the arguments with which a suggested command names a range. If the range end is a flag with a typographic dash,
- * its value is left out, because the value may be a password. The range then ends slightly earlier, never later.
- */
-export const suggestedRange = (args: readonly string[]): string[] =>
-  args.map((word, at) => (at === 1 && looksLikeDashedFlag(word) ? word.replace(/=.*/s, '') : word));
 
 export function showUndo(context: Context, revisions: readonly bigint[], { args, prefix, fromKey }: RangeWords): void {
   if (revisions.length === 0 || !showsRemarks(context.io)) return;

@@ -33,3 +33,11 @@ export const dashText = ({ typed, meant }: DashedFlag): string =>
 /** Returns a sentence for each of these words that is a flag with a typographic dash. */
 export const dashTexts = (words: readonly string[], specs: FlagSpecs): string[] =>
   words.flatMap((word) => dashedFlag(word, specs) ?? []).map(dashText);
+
+/**
+ * Returns the key and the range end for a suggested command. If the range end is a flag with a typographic dash, the flag's
+ * value is left out, because it may be a password. The range then ends slightly earlier, never later. Further arguments,
+ * which `get` ignores, are left out for the same reason.
+ */
+export const suggestedRange = (args: readonly string[]): string[] =>
+  args.slice(0, 2).map((word, at) => (at === 1 && looksLikeDashedFlag(word) ? word.replace(/=.*/s, '') : word));

@@ -1,7 +1,8 @@
 /** The rollback commands that a rollback suggests. */
 import { etcdctl } from '../../../base/index.ts';
 import { commonScope, formatRevisions, revisionsOf, type RollbackResult } from '../../../operations/rollback/index.ts';
-import { type RangeWords, suggestedRange, wordsFor } from '../../command-parts/undo-hint.ts';
+import { type RangeWords, wordsFor } from '../../command-parts/undo-hint.ts';
+import { suggestedRange } from '../../flags/typographic-dash.ts';
 import type { Options } from './options.ts';
 
 /**

@@ -7,6 +7,7 @@ import { scanProgress } from '../../io/long-work.ts';
 import type { Context } from '../../program/context.ts';
 import { badArgs } from '../../errors/errors.ts';
 import type { FlagValues } from '../../flags/index.ts';
+import { suggestedRange } from '../../flags/typographic-dash.ts';
 import { getFlags, type GetOptions, getOptions, globConflicts, mustExist, noSuchKey } from '../get/get.ts';
 import { globFlag, hintAtGlobSyntax, loadGlob, matching, patternOf } from '../../command-parts/glob.ts';
 import { countFilter } from '../../command-parts/revision-filters.ts';
@@ -85,6 +86,7 @@ async function getObjects(context: Context, database: Database, options: Options
   const { snapshotVersions } = await import('../../../operations/history/index.ts');
   const { printObjects } = await import('../../command-parts/values/objects.ts');
   const header = await headerOf(database);
+  const [file = '', ...keys] = options.typed.args;
   const source = {
     store: snapshotKeys(database, signal, options.revision, scanProgress(context.io)),
     current: undefined,
@@ -92,7 +94,8 @@ async function getObjects(context: Context, database: Database, options: Options
     revision: options.revision,
     range: options.range,
     versions: snapshotVersions(database, signal),
-    command: (form: PrintedFlags) => etcdutl`snapshot get ${options.typed.args} ${{ ...options.typed.flags, ...form }}`,
+    command: (form: PrintedFlags) =>
+      etcdutl`snapshot get ${file} ${suggestedRange(keys)} ${{ ...options.typed.flags, ...form }}`,
     header: () => header,
     readRange: (printRange: PrintRange) => print(context, database, options, { printRange, isStreamed: false }, signal),
   };

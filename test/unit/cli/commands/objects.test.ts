@@ -214,6 +214,17 @@ describe('get --manifest', () => {
     expect(script).toMatchObject({ code: 0, err: '', out: expect.stringContaining('\nrestore Secret.v1./x ') });
   });
 
+  it.each(['–password=hunter2', '–password hunter2'])(
+    'the restore commands that get --manifest suggests for a range up to %s have no password',
+    async (words) => {
+      const metadata = { name: 'x', annotations: { 'kubectl.kubernetes.io/last-applied-configuration': '{"a":1}' } };
+      const applied = kv('x', utf8(JSON.stringify({ apiVersion: 'v1', kind: 'Secret', metadata })));
+      const { err } = await runCli(['get', 'x', ...words.split(' '), '--manifest'], answering(applied));
+      expect(printedCommands(err)).toContain("etcdctl get x '–password' --rev=9 --field-managers | sh");
+      expect(err).not.toContain('hunter2');
+    },
+  );
+
   it('get --manifest warns about a custom resource whose status may be dropped', async () => {
     const value = utf8('{"apiVersion":"a.test/v1","kind":"A","status":{"id":1}}');
     const { err } = await runCli(['get', 'x', '--manifest'], answering(kv('/registry/a.test/as/shop/x', value)));
