@@ -4,6 +4,8 @@
 
 /** The folders of src/ that only group modules. Each other folder is a module. */
 const groups = {
+  ecosystem: ['distributions', 'kubernetes', 'shell', 'upgrade'],
+  host: ['machine', 'etcd-log'],
   offline: ['snapshot', 'rescue'],
   server: ['process', 'api', 'peer', 'member', 'mvcc', 'lease', 'auth', 'backend', 'raft', 'metrics', 'pki'],
   storage: ['bbolt', 'wal', 'schema'],
@@ -36,14 +38,14 @@ const mayUse = {
     'embed',
     'etcd-log',
     'kubernetes',
-    'node',
+    'machine',
     'operations',
     'process',
     'shell',
     'upgrade',
   ],
-  operations: ['client', 'distributions', 'etcd-log', 'grpc', 'kubernetes', 'node', 'snapshot', 'upgrade', 'wire'],
-  node: [
+  operations: ['client', 'distributions', 'etcd-log', 'grpc', 'kubernetes', 'machine', 'snapshot', 'upgrade', 'wire'],
+  machine: [
     'client',
     'distributions',
     'etcd-log',
@@ -124,16 +126,23 @@ const moduleRules = Object.entries(mayUse).map(([module, others]) => ({
  */
 const otherEntries = [
   // Files that `get` and other short commands do not need.
-  '^src/base/(as-user|client-records|exposition|file-lock|go-number|go-url|log-lock|member-ids|member-urls|peer-urls|rough-duration|search-domains|suggest)\\.ts$',
-  '^src/base/(background-writer|crc32c|early-sync|go-unquote|instruction|parse-json|passwords|recovery-plan|releases)\\.ts$',
-  '^src/client/(certificate-contents|discovery|foreign-pem|outcome|pages|proxies|tls|watch/(gaps|replica)|concurrency/index|inspect/index|v2/index)\\.ts$',
-  '^src/(base/(garbage|list|long-lists|merge-runs|spool|spooled-list|temporary-space)|client/(page-failures|range-windows|read-ahead|round-trip)|offline/snapshot/read/key-groups)\\.ts$',
+  '^src/base/(crc32c|exposition|list|long-lists|merge-runs|parse-json|passwords|rough-duration|search-domains|suggest)\\.ts$',
+  '^src/base/advice/(instruction|recovery-plan)\\.ts$',
+  '^src/base/etcd/(client-records|member-ids|member-urls|peer-urls|releases)\\.ts$',
+  '^src/base/files/(background-writer|early-sync|file-lock|log-lock|spool|spooled-list|temporary-space)\\.ts$',
+  '^src/base/go/(number|unquote|url)\\.ts$',
+  '^src/base/process/(as-user|garbage)\\.ts$',
+  '^src/client/(outcome|watch/(gaps|replica)|concurrency/index|inspect/index|v2/index)\\.ts$',
+  '^src/client/endpoints/(discovery|endpoints|proxies)\\.ts$',
+  '^src/client/pages/(page-failures|pages|range-windows|read-ahead|round-trip)\\.ts$',
+  '^src/client/tls/(certificate-contents|foreign-pem|tls|tls-file)\\.ts$',
+  '^src/offline/snapshot/read/key-groups\\.ts$',
   '^src/operations/[^/]+/index\\.ts$',
   '^src/operations/backlog/(backlog|receive-ahead)\\.ts$',
-  '^src/node/(examine|facts)/index\\.ts$',
+  '^src/host/machine/(examine|facts)/index\\.ts$',
   '^src/operations/backup/check/index\\.ts$',
   '^src/operations/(alarms|defrag)/report\\.ts$',
-  '^src/(client/(endpoints|tls-file)|protocol/grpc/tunnel|kubernetes/fields)\\.ts$',
+  '^src/(protocol/grpc/tunnel|ecosystem/kubernetes/fields)\\.ts$',
   '^src/protocol/grpc/server/index\\.ts$',
   '^src/embed/sandbox/index\\.ts$',
   // The index exports only types and enum values. Codecs, JSON and errors are imported directly where they are used.
@@ -141,7 +150,7 @@ const otherEntries = [
   // The offline commands that scripts run most often load only their own part.
   '^src/offline/snapshot/(read/(hash-kv|position|status)|source/(database-source|digest)|verify/verify)\\.ts$',
   // `--kube-pod` reads a pod's flags without loading the readers of a node's files.
-  '^src/node/pods/container\\.ts$',
+  '^src/host/machine/pods/container\\.ts$',
   // An embedded cluster opens clients with internal options.
   '^src/library/open\\.ts$',
   // The code that applies log entries, without the rest of the server.
@@ -187,9 +196,9 @@ const packagesOf = {
   'log-update': ['cli/browser'],
   'ansi-escapes': ['cli/browser'],
   'string-width': ['cli'],
-  unbash: ['node', 'shell'],
+  unbash: ['machine', 'shell'],
   'cli-table3': ['cli'],
-  'js-yaml': ['cli', 'kubernetes', 'node', 'operations', 'process'],
+  'js-yaml': ['cli', 'kubernetes', 'machine', 'operations', 'process'],
   etcd3: ['client', 'embed'],
   '@noble/ciphers': ['kubernetes'],
   diff: ['cli'],
@@ -248,27 +257,27 @@ module.exports = {
       comment: 'An operation gets the facts about a node from its caller, and does not read the node itself',
       severity: 'error',
       from: { path: '^src/operations/' },
-      to: { path: '^src/node/', pathNot: '^src/node/facts/' },
+      to: { path: '^src/host/machine/', pathNot: '^src/host/machine/facts/' },
     },
     {
       name: 'supervisor-hides-its-files',
-      comment: 'Add what is missing to the interfaces in src/node/supervisors/supervisor.ts',
+      comment: 'Add what is missing to the interfaces in src/host/machine/supervisors/supervisor.ts',
       severity: 'error',
-      from: { path: '^src/', pathNot: '^src/node/supervisors/([^/]+/|index\\.ts$)' },
-      to: { path: '^src/node/supervisors/[^/]+/' },
+      from: { path: '^src/', pathNot: '^src/host/machine/supervisors/([^/]+/|index\\.ts$)' },
+      to: { path: '^src/host/machine/supervisors/[^/]+/' },
     },
     {
       name: 'supervisor-imports-no-other',
       severity: 'error',
-      from: { path: '^src/node/supervisors/([^/]+)/' },
-      to: { path: '^src/node/supervisors/[^/]+/', pathNot: '^src/node/supervisors/$1/' },
+      from: { path: '^src/host/machine/supervisors/([^/]+)/' },
+      to: { path: '^src/host/machine/supervisors/[^/]+/', pathNot: '^src/host/machine/supervisors/$1/' },
     },
     {
       name: 'supervisors-are-not-named',
-      comment: 'Ask all supervisors through src/node/supervisors/registry.ts',
+      comment: 'Ask all supervisors through src/host/machine/supervisors/registry.ts',
       severity: 'error',
-      from: { pathNot: '^src/node/supervisors/registry\\.ts$' },
-      to: { path: '^src/node/supervisors/index\\.ts$' },
+      from: { pathNot: '^src/host/machine/supervisors/registry\\.ts$' },
+      to: { path: '^src/host/machine/supervisors/index\\.ts$' },
     },
     ...cliRules,
     {

@@ -27,10 +27,10 @@ export {
   prefixRange,
   rangeContains,
   singleKey,
-} from './key-range.ts';
-export { isExecutable } from './executable.ts';
-export { failUnlessFinished } from './exit-guard.ts';
-export type { File, FileInfo, FileSystem, OpenMode } from './files.ts';
+} from './etcd/key-range.ts';
+export { isExecutable } from './files/executable.ts';
+export { failUnlessFinished } from './process/exit-guard.ts';
+export type { File, FileInfo, FileSystem, OpenMode } from './files/files.ts';
 export {
   discardTree,
   FileError,
@@ -45,15 +45,15 @@ export {
   statIfPermitted,
   writeFully,
   writeFullyAsync,
-} from './files.ts';
-export { formatDuration, formatMs, parseDuration } from './go-duration.ts';
+} from './files/files.ts';
+export { formatDuration, formatMs, parseDuration } from './go/duration.ts';
 export { groupBy } from './group-by.ts';
-export { endFirstProcessOnSignals, isFirstProcess } from './first-process.ts';
-export { ignoresHangup, inheritingHangup, keepIgnoringHangup } from './hangup.ts';
+export { endFirstProcessOnSignals, isFirstProcess } from './process/first-process.ts';
+export { ignoresHangup, inheritingHangup, keepIgnoringHangup } from './process/hangup.ts';
 export { atTurnEnd, soon } from './soon.ts';
-export { formatJson, type JsonInput, quoteJson } from './go-json.ts';
-export { maxInt64, maxUint64, minInt64, parseBool, parseInt64, parseUint64 } from './go-number.ts';
-export { quote, quoteRune } from './go-quote.ts';
+export { formatJson, type JsonInput, quoteJson } from './go/json.ts';
+export { maxInt64, maxUint64, minInt64, parseBool, parseInt64, parseUint64 } from './go/number.ts';
+export { quote, quoteRune } from './go/quote.ts';
 export {
   atLeast,
   checkLimit,
@@ -67,9 +67,9 @@ export {
   readLimitedFile,
 } from './limited-input.ts';
 export { type LogEvent, logOf, type LogSink, type LogValue } from './log-event.ts';
-export { fileError, isPresent, nodeFiles, systemPath, unsyncedFiles } from './node-files.ts';
+export { fileError, isPresent, nodeFiles, systemPath, unsyncedFiles } from './files/node-files.ts';
 export { escapeControls, printable, unprintable } from './printable.ts';
-export { chain, group, pipeline } from './printed-chain.ts';
+export { chain, group, pipeline } from './advice/printed-chain.ts';
 export { decodeSavedText } from './saved-text.ts';
 export {
   etcdctl,
@@ -87,10 +87,10 @@ export {
   setPrintedV2Test,
   systemCommand,
   systemScript,
-} from './printed-command.ts';
-export { flagWord, isPowerShell, powerShellQuote, shellQuote, shellWord } from './shell-quote.ts';
+} from './advice/printed-command.ts';
+export { flagWord, isPowerShell, powerShellQuote, shellQuote, shellWord } from './advice/shell-quote.ts';
 export { childController, sharedSignal } from './signals.ts';
-export { formatSize, parseSize } from './si-size.ts';
+export { formatSize, parseSize } from './go/si-size.ts';
 export {
   exposureWarnings,
   readBytes,
@@ -98,12 +98,12 @@ export {
   replacePrivateText,
   restrictMode,
   writePrivateText,
-} from './text-files.ts';
+} from './files/text-files.ts';
 export { messageOf, TextError } from './text-error.ts';
-export { timeInName } from './time-in-name.ts';
+export { timeInName } from './files/time-in-name.ts';
 export { utf8Decode, utf8DecodeStrict, utf8Encode } from './utf8.ts';
 export { hasRawBytes, rawText, rawTextBytes } from './raw-text.ts';
-export { PROBE_NAME } from './probe-name.ts';
+export { PROBE_NAME } from './etcd/probe-name.ts';
 export { HIDDEN_CONTENT, withoutKeyText } from './key-text.ts';
-export { ignoreUnusedSignals } from './unused-signals.ts';
-export { compareReleases, seriesOf } from './releases.ts';
+export { ignoreUnusedSignals } from './process/unused-signals.ts';
+export { compareReleases, seriesOf } from './etcd/releases.ts';

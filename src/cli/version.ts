@@ -1,4 +1,4 @@
-import { IMITATED } from '../base/releases.ts';
+import { IMITATED } from '../base/etcd/releases.ts';
 
 /** The etcd release whose command line this package implements. */
 export const apiVersion: string = IMITATED.series;

@@ -52,7 +52,7 @@ function kvApi({ caller, callable, fail, etcd3 }: Parts): KvApi {
   return {
     ...etcd3.kv,
     packedRange: async (request, bounds = {}) => {
-      const { callPackedRange } = await import('./packed-call.ts');
+      const { callPackedRange } = await import('./pages/packed-call.ts');
       return callPackedRange((method) => callable.unary(method, request, bounds));
     },
     rangeStream: (request, bounds = {}) =>
@@ -81,7 +81,7 @@ function leaseApi({ caller, callable, fail, etcd3, streams }: Parts): LeaseApi {
       yield* (await streams()).keepAlive(id, bounds);
     },
     keepAliveOnce: async (id, bounds = {}) => {
-      const { keepAliveOnce } = await import('./lease-keepalive-once.ts');
+      const { keepAliveOnce } = await import('./lease/lease-keepalive-once.ts');
       const responded = caller.expectResponse(caller.currentNode, bounds.deadline?.remainingMs());
       return keepAliveOnce(id, { open, recovery: new StreamRetryPolicy(caller, false), fail }, bounds).finally(
         responded,

@@ -2,7 +2,7 @@ import type { ICallable, Services } from './etcd3-adapter.ts';
 import { GrpcError, type Metadata, type Method } from '../protocol/grpc/index.ts';
 import type { CallBounds } from './api.ts';
 import type { Caller, StreamBounds } from './caller.ts';
-import type { Node } from './node.ts';
+import type { Node } from './endpoints/node.ts';
 import { RpcStream } from './rpc-stream.ts';
 
 type ServiceName = keyof typeof Services;

@@ -1,8 +1,8 @@
 import { Deadline } from '../base/index.ts';
 import { type Call, GrpcError, type Metadata, type Method } from '../protocol/grpc/index.ts';
 import type { CallBounds } from './api.ts';
-import type { Balancer } from './balancer.ts';
-import type { Node } from './node.ts';
+import type { Balancer } from './endpoints/balancer.ts';
+import type { Node } from './endpoints/node.ts';
 import { jittered, pause } from './pause.ts';
 import { hasReason } from './reasons.ts';
 import {
@@ -17,7 +17,7 @@ import {
   waitsForLeader,
 } from './retry.ts';
 import type { Token } from './token.ts';
-import { IMITATED_SERIES } from '../base/releases.ts';
+import { IMITATED_SERIES } from '../base/etcd/releases.ts';
 
 /** The client API version that is sent with each call. etcd servers use it as a label in their request metrics. */
 const API_VERSION = { 'client-api-version': IMITATED_SERIES };
@@ -282,7 +282,7 @@ export class Caller {
     if (this.#probed.has(node) || !node.isConnected) return;
     this.#probed.add(node);
     try {
-      const { findReplacement } = await import('./liveness.ts');
+      const { findReplacement } = await import('./endpoints/liveness.ts');
       const replacement = await findReplacement(node, this.#balancer.nodes, graceMs, this.metadata());
       if (replacement === undefined || this.isClosed) return;
       this.#avoidsLeaderless ||= this.endpointCount === 1;

@@ -1,5 +1,5 @@
 import type { ClientConfig } from './config.ts';
-import type { BadEndpoint, Endpoint } from './endpoints.ts';
+import type { BadEndpoint, Endpoint } from './endpoints/endpoints.ts';
 import { type Explanation, explanationLines } from './errors.ts';
 import type { MemberAccess, Situation } from './explain/index.ts';
 

@@ -7,9 +7,9 @@ import type { CallBounds, KeepAliveBounds, WatchOptions, WatchSpec, WatchUpdate 
 import type { Callable, Fail } from './callable.ts';
 import type { Caller } from './caller.ts';
 import { etcd3Streams } from './etcd3-clients.ts';
-import { keepAlive } from './lease-keepalive.ts';
-import type { KeepAliveStream } from './lease-renewal.ts';
-import type { Node } from './node.ts';
+import { keepAlive } from './lease/lease-keepalive.ts';
+import type { KeepAliveStream } from './lease/lease-renewal.ts';
+import type { Node } from './endpoints/node.ts';
 import { within } from './pause.ts';
 import { hasReason } from './reasons.ts';
 import { NEEDS_LEADER } from './retry.ts';

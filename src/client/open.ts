@@ -3,16 +3,16 @@ import { type ChannelOptions, GrpcError } from '../protocol/grpc/index.ts';
 import type { AuthenticateRequest, AuthenticateResponse, Init } from '../protocol/wire/index.ts';
 import type { CallBounds, Client } from './api.ts';
 import { makeApis } from './apis.ts';
-import { Balancer } from './balancer.ts';
+import { Balancer } from './endpoints/balancer.ts';
 import { Callable, type Fail } from './callable.ts';
 import { Caller } from './caller.ts';
 import type { ClientConfig } from './config.ts';
-import { readEndpoints } from './endpoints.ts';
+import { readEndpoints } from './endpoints/endpoints.ts';
 import { ClientError, type Explanation, type Obstacle } from './errors.ts';
 import { DiagnosticContext, WaitingNotice } from './diagnostic-context.ts';
-import type { MemberEndpoints } from './member-endpoints.ts';
-import type { Node } from './node.ts';
-import { type MakeNodes, nodeMaker } from './node-maker.ts';
+import type { MemberEndpoints } from './endpoints/member-endpoints.ts';
+import type { Node } from './endpoints/node.ts';
+import { type MakeNodes, nodeMaker } from './endpoints/node-maker.ts';
 import type { StreamSettings } from './lasting-streams.ts';
 import { within } from './pause.ts';
 import { Token } from './token.ts';
@@ -58,7 +58,7 @@ export interface ClientDeps extends StreamSettings {
  * @throws ClientError of kind `config` or `construction`
  */
 export async function openClient(config: ClientConfig, deps: ClientDeps = {}): Promise<Client> {
-  const tls = config.tls && (await (await import('./tls.ts')).readTls(config.tls));
+  const tls = config.tls && (await (await import('./tls/tls.ts')).readTls(config.tls));
   for (const warning of tls?.warnings ?? []) deps.warn?.(warning);
   const endpoints = readEndpoints(config.endpoints, config.tls !== undefined);
   const makeNodes = nodeMaker(config, tls?.options ?? {}, {
@@ -148,7 +148,7 @@ function endpointsApi(
       connected: [balancer.next, ...balancer.nodes].find(({ isConnected }) => isConnected)?.endpoint.text,
     }),
     async syncEndpoints() {
-      const module = await import('./member-endpoints.ts');
+      const module = await import('./endpoints/member-endpoints.ts');
       members ??= new module.MemberEndpoints(balancer, caller, makeNodes);
       await members.sync().catch(async (error: unknown) => Promise.reject(await fail(error, {})));
     },

@@ -1,6 +1,6 @@
 import { inspect, types } from 'node:util';
 import { type ClusterOptions, StartError } from './options.ts';
-import { emulatedSeries } from '../base/releases.ts';
+import { emulatedSeries } from '../base/etcd/releases.ts';
 
 /** The values that an option accepts: a description for error messages, and a function that tests a value. */
 interface Rule {

@@ -1,6 +1,6 @@
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { messageOf, withoutKeyText } from '../base/index.ts';
-import { readTlsFile } from '../client/tls-file.ts';
+import { readTlsFile } from '../client/tls/tls-file.ts';
 import type { EtcdPki } from '../server/pki/index.ts';
 import type { ServerTls } from '../server/api/index.ts';
 import type { ClientTls } from './api.ts';

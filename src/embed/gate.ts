@@ -4,7 +4,7 @@ import type { ResponseHeader } from '../protocol/wire/index.ts';
 import type { ClientFaults } from './client-faults.ts';
 import { responseOf, type Series } from './emulation.ts';
 import { GatedWatch } from './gated-watch.ts';
-import { IMITATED_SERIES } from '../base/releases.ts';
+import { IMITATED_SERIES } from '../base/etcd/releases.ts';
 
 const NO_HEADER: ResponseHeader = { cluster_id: 0n, member_id: 0n, revision: 0n, raft_term: 0n };
 

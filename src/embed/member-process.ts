@@ -1,5 +1,5 @@
 import type { Clock, FileSystem, LogSink } from '../base/index.ts';
-import { formatId } from '../base/member-ids.ts';
+import { formatId } from '../base/etcd/member-ids.ts';
 import { Channel } from '../protocol/grpc/index.ts';
 import { Member } from '../server/member/index.ts';
 import { type Listener, serveMember, type Served, type ServeOptions, type ServerTls } from '../server/api/index.ts';
@@ -10,7 +10,7 @@ import { coversLocalhost } from './cluster-tls.ts';
 import { MemberClock } from './member-clock.ts';
 import type { MemberNetwork } from './network/index.ts';
 import type { ListenSettings, Settings } from './settings.ts';
-import { IMITATED_SERIES } from '../base/releases.ts';
+import { IMITATED_SERIES } from '../base/etcd/releases.ts';
 
 /** The configuration of a member, which stays the same across restarts. */
 export interface ProcessSetup {

@@ -2,7 +2,7 @@ import { checkOptions, LARGEST_SIZE } from './check-options.ts';
 import type { Series } from './emulation.ts';
 import { type ClusterOptions, StartError, type Storage } from './options.ts';
 import type { LogSink } from '../base/index.ts';
-import { IMITATED_SERIES } from '../base/releases.ts';
+import { IMITATED_SERIES } from '../base/etcd/releases.ts';
 
 /** The validated options, with defaults filled in. */
 export interface Settings {

@@ -1,7 +1,7 @@
 import { untilAnswered } from '../client/concurrency/index.ts';
 import { within } from '../client/index.ts';
-import { type KeyPages, type PagesRequest, readPages } from '../client/pages.ts';
-import { readAhead } from '../client/read-ahead.ts';
+import { type KeyPages, type PagesRequest, readPages } from '../client/pages/pages.ts';
+import { readAhead } from '../client/pages/read-ahead.ts';
 import {
   type Init,
   type KeyValue,

@@ -1,7 +1,7 @@
 import { inputLimits, messageOf, readLimitedFile, withoutKeyText } from '../base/index.ts';
-import { readForeignPem } from '../client/foreign-pem.ts';
+import { readForeignPem } from '../client/tls/foreign-pem.ts';
 import type { TlsFiles } from '../client/index.ts';
-import { materialOf, renewalOf } from '../client/tls.ts';
+import { materialOf, renewalOf } from '../client/tls/tls.ts';
 import type { TlsMaterial, TlsOptions } from '../protocol/grpc/index.ts';
 import { EtcdError } from './errors.ts';
 import type { ConnectOptions, Pem } from './options.ts';

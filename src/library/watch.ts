@@ -1,6 +1,6 @@
 import { childController, rawText } from '../base/index.ts';
 import type { WatchOptions as StreamOptions, WatchSpec, WatchUpdate } from '../client/index.ts';
-import { isFutureRevision } from '../client/pages.ts';
+import { isFutureRevision } from '../client/pages/pages.ts';
 import { type KeyEvent, putEvent } from '../client/watch/replica.ts';
 import { Event_EventType, WatchCreateRequest_FilterType as Filter } from '../protocol/wire/index.ts';
 import { BOOLEAN, CALL, checkFields, int64, oneOf, REVISION } from './check.ts';

@@ -1,5 +1,5 @@
 import { dlopen, read } from 'bun:ffi';
-import type { flock as flockByUtility } from '../base/flock.ts';
+import type { flock as flockByUtility } from '../base/files/flock.ts';
 
 interface Libc {
   flock(fd: number, operation: number): number;

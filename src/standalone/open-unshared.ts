@@ -1,6 +1,6 @@
 import { dlopen } from 'bun:ffi';
 import { toNamespacedPath } from 'node:path';
-import type { openUnshared as openWithLibuv } from '../base/open-unshared.ts';
+import type { openUnshared as openWithLibuv } from '../base/files/open-unshared.ts';
 
 interface Kernel32 {
   CreateFileW(

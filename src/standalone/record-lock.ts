@@ -1,5 +1,5 @@
 import { dlopen, read } from 'bun:ffi';
-import type { recordLock as lockByUtility } from '../base/record-lock.ts';
+import type { recordLock as lockByUtility } from '../base/files/record-lock.ts';
 
 interface Libc {
   fcntl(fd: number, command: number, lock: Int16Array): number;

@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { Deadline } from '../../src/base/index.ts';
 import { type Client, openClient } from '../../src/client/index.ts';
 import { defaultSettings } from '../../src/cli/connection/settings.ts';
-import type { EtcdRelease } from '../support/binaries.ts';
-import { type EtcdCluster, startCluster } from '../support/etcd-server.ts';
+import type { EtcdRelease } from '../support/servers/binaries.ts';
+import { type EtcdCluster, startCluster } from '../support/servers/etcd-server.ts';
 import { allTools, AS_GO, copyOf, nodeTool, type Tools } from './contenders.ts';
 import { inTurn, median, type Sample } from './measure.ts';
 import type { Report } from './report.ts';
@@ -64,7 +64,7 @@ export const rangeBench = (report: Report, release: EtcdRelease): Promise<void> 
 
 /** Benchmarks reading Kubernetes objects, both raw and decoded. */
 export async function objectsBench(report: Report, release: EtcdRelease): Promise<void> {
-  const lines = readFileSync('test/unit/kubernetes/testdata/objects.jsonl', 'utf8').split('\n');
+  const lines = readFileSync('test/unit/ecosystem/kubernetes/testdata/objects.jsonl', 'utf8').split('\n');
   const service = lines.find((line) => line.includes('"json":{"kind":"Service",')) ?? '';
   const value = Buffer.from(String(JSON.parse(service).value), 'base64');
   await onServer(release, async (endpoint, client) => {

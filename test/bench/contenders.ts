@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
-import type { EtcdRelease } from '../support/binaries.ts';
+import type { EtcdRelease } from '../support/servers/binaries.ts';
 import type { Contender } from './measure.ts';
 
 /** Returns one contender for each build that can run these arguments. */

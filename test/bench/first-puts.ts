@@ -1,7 +1,7 @@
 import { Deadline } from '../../src/base/index.ts';
 import { kv } from '../../src/protocol/wire/services/kv.ts';
-import type { EtcdRelease } from '../support/binaries.ts';
-import { OwnCluster } from '../support/own-cluster.ts';
+import type { EtcdRelease } from '../support/servers/binaries.ts';
+import { OwnCluster } from '../support/servers/own-cluster.ts';
 import { allServers, type Command } from './contenders.ts';
 import { cpuMsOfAll } from './measure.ts';
 import type { Point, Report } from './report.ts';

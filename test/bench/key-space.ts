@@ -1,5 +1,5 @@
-import type { EtcdRelease } from '../support/binaries.ts';
-import { Screen } from '../support/screen.ts';
+import type { EtcdRelease } from '../support/servers/binaries.ts';
+import { Screen } from '../support/processes/screen.ts';
 import { at, fill, onServer } from './bulk.ts';
 import { allTools, type Command } from './contenders.ts';
 import { inTurn, residentBytesOf } from './measure.ts';

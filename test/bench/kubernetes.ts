@@ -3,8 +3,8 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'n
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import type { EtcdRelease } from '../support/binaries.ts';
-import { shellQuote } from '../support/run.ts';
+import type { EtcdRelease } from '../support/servers/binaries.ts';
+import { shellQuote } from '../support/processes/run.ts';
 import { allServers, type Command } from './contenders.ts';
 import type { Point, Report } from './report.ts';
 

@@ -3,7 +3,7 @@ import { closeSync, openSync, readFileSync, readSync } from 'node:fs';
 import { arch, availableParallelism, cpus, platform, totalmem } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Worker } from 'node:worker_threads';
-import type { EtcdRelease } from '../support/binaries.ts';
+import type { EtcdRelease } from '../support/servers/binaries.ts';
 import type { Build } from './results.ts';
 
 export function machineName(): string {

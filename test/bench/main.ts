@@ -5,7 +5,7 @@
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { type EtcdRelease, findReleases } from '../support/binaries.ts';
+import { type EtcdRelease, findReleases } from '../support/servers/binaries.ts';
 import { confineChildren } from '../support/environment/confine.ts';
 import { bulkBench, objectsBench, rangeBench } from './bulk.ts';
 import { distanceBench } from './distance.ts';

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { nodeFiles } from '../../src/base/index.ts';
 import { BulkWriter } from '../../src/storage/bbolt/index.ts';
-import type { EtcdRelease } from '../support/binaries.ts';
+import type { EtcdRelease } from '../support/servers/binaries.ts';
 import { encodeKeyValue, revisionBytes } from '../unit/offline/snapshot/history.ts';
 import { AS_GO, copyOf, offlineTools, type Tools } from './contenders.ts';
 import { type Contender, inTurn, median } from './measure.ts';

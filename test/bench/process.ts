@@ -1,7 +1,7 @@
 import { Deadline } from '../../src/base/index.ts';
 import { kv } from '../../src/protocol/wire/services/kv.ts';
-import type { EtcdRelease } from '../support/binaries.ts';
-import { OwnCluster, type OwnClusterOptions } from '../support/own-cluster.ts';
+import type { EtcdRelease } from '../support/servers/binaries.ts';
+import { OwnCluster, type OwnClusterOptions } from '../support/servers/own-cluster.ts';
 import { allServers, type Command } from './contenders.ts';
 import { findLoadClients, type Load } from './load.ts';
 import { cpuMsOfAll } from './measure.ts';

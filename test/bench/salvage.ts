@@ -2,7 +2,7 @@ import { copyFileSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { ExitCode } from '../../src/cli/errors/exit-codes.ts';
-import type { EtcdRelease } from '../support/binaries.ts';
+import type { EtcdRelease } from '../support/servers/binaries.ts';
 import { goName, standalonePath } from './contenders.ts';
 import { Log, put, WAL } from '../unit/offline/rescue/fixture.ts';
 import { type Contender, inTurn } from './measure.ts';

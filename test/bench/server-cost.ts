@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { defaultSettings } from '../../src/cli/connection/settings.ts';
 import { type Client, openClient } from '../../src/client/index.ts';
-import type { EtcdCluster } from '../support/etcd-server.ts';
+import type { EtcdCluster } from '../support/servers/etcd-server.ts';
 import { type Contender, cpuMsOf, heapBytesOf, inTurn, type Sample } from './measure.ts';
 import type { Report } from './report.ts';
 

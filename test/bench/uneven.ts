@@ -1,7 +1,7 @@
 /** Benchmarks reading a store in which large values follow small values, as Secrets follow roles in Kubernetes. */
 import { forEachParallel } from '../../src/operations/keys/index.ts';
-import type { EtcdRelease } from '../support/binaries.ts';
-import { startCluster } from '../support/etcd-server.ts';
+import type { EtcdRelease } from '../support/servers/binaries.ts';
+import { startCluster } from '../support/servers/etcd-server.ts';
 import { at } from './bulk.ts';
 import { allTools } from './contenders.ts';
 import type { Report } from './report.ts';

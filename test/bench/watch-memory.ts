@@ -1,6 +1,6 @@
 import { Etcd3 } from 'etcd3';
-import type { EtcdRelease } from '../support/binaries.ts';
-import { startCluster } from '../support/etcd-server.ts';
+import type { EtcdRelease } from '../support/servers/binaries.ts';
+import { startCluster } from '../support/servers/etcd-server.ts';
 import { clientPackage } from './package.ts';
 import type { Point, Report } from './report.ts';
 

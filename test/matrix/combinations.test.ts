@@ -1,7 +1,7 @@
 /** Every row that writes meets the situations in which real etcd 3.3 and its proxy differ most from a plain cluster. */
 import { describe } from 'vitest';
-import { grpcProxy } from '../support/balancers.ts';
-import { findReleases } from '../support/binaries.ts';
+import { grpcProxy } from '../support/servers/balancers.ts';
+import { findReleases } from '../support/servers/binaries.ts';
 import { skipped } from '../support/skipped.ts';
 import { testCells } from './cell.ts';
 import { namespaceProxy, onlyThrough } from './routes.ts';

@@ -5,9 +5,9 @@ import { fileURLToPath } from 'node:url';
 import { etcdutlTree } from '../../src/cli/etcdutl-tree.ts';
 import { etcdctlTree } from '../../src/cli/etcdctl-tree.ts';
 import { main } from '../../src/cli/main.ts';
-import { fakeIo } from '../support/fake-io.ts';
-import { run } from '../support/run.ts';
-import { subject, type Tool } from '../support/subject.ts';
+import { fakeIo } from '../support/fakes/fake-io.ts';
+import { run } from '../support/processes/run.ts';
+import { subject, type Tool } from '../support/processes/subject.ts';
 import { wordsOf } from '../support/words.ts';
 
 export interface Result {

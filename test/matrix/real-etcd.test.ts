@@ -1,7 +1,7 @@
 /** Runs part of the matrix on the newest real etcd, both directly and behind real proxies. */
 import { beforeEach, describe } from 'vitest';
-import { grpcProxy, haproxy, missingHaproxy } from '../support/balancers.ts';
-import { describeNewestEtcd } from '../support/describe-etcd.ts';
+import { grpcProxy, haproxy, missingHaproxy } from '../support/servers/balancers.ts';
+import { describeNewestEtcd } from '../support/servers/describe-etcd.ts';
 import { testCells } from './cell.ts';
 import { onlyThrough, routes } from './routes.ts';
 import { onlineRows } from './rows/index.ts';

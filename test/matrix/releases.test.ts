@@ -1,6 +1,6 @@
 /** Runs part of the matrix on real etcd 3.3 and 3.4, and on a cluster in the middle of the upgrade between them. */
 import { beforeEach, describe } from 'vitest';
-import { findReleases, type Series } from '../support/binaries.ts';
+import { findReleases, type Series } from '../support/servers/binaries.ts';
 import { testCells } from './cell.ts';
 import { routes } from './routes.ts';
 import { onlineRows } from './rows/index.ts';

@@ -1,5 +1,5 @@
 /** A dimension of the matrix: how a command reaches the members. Without a route, each member has its own endpoint. */
-import { byConnection, byRequest, grpcProxy, type StartBalancer } from '../support/balancers.ts';
+import { byConnection, byRequest, grpcProxy, type StartBalancer } from '../support/servers/balancers.ts';
 import type { ServerOptions } from './servers.ts';
 import type { Condition } from './states.ts';
 

@@ -2,11 +2,11 @@
 import { join } from 'node:path';
 import { startCluster } from '../../src/embed/index.ts';
 import { Member } from '../../src/server/member/index.ts';
-import { grpcOnly } from '../support/balancers.ts';
-import type { EtcdRelease } from '../support/binaries.ts';
-import { EtcdMember } from '../support/etcd-member.ts';
-import { Link } from '../support/link.ts';
-import { lastingPorts } from '../support/ports.ts';
+import { grpcOnly } from '../support/servers/balancers.ts';
+import type { EtcdRelease } from '../support/servers/binaries.ts';
+import { EtcdMember } from '../support/servers/etcd-member.ts';
+import { Link } from '../support/servers/link.ts';
+import { lastingPorts } from '../support/servers/ports.ts';
 
 export interface ServerOptions {
   readonly size: number;

@@ -1,8 +1,8 @@
 /** The columns of the matrix: states of the cluster, and events while a command runs. */
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { base64 } from '../support/gateway.ts';
-import { lastingPorts } from '../support/ports.ts';
+import { base64 } from '../support/servers/gateway.ts';
+import { lastingPorts } from '../support/servers/ports.ts';
 import { eventually } from '../support/until.ts';
 import { type Result, runProcess, stepVariables } from './execute.ts';
 import type { ServerOptions } from './servers.ts';

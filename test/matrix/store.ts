@@ -1,5 +1,5 @@
 /** Prepares and reads a cluster through etcd's JSON gateway, so that the client under test does not check itself. */
-import { base64, Gateway, type GatewayUser, type Header } from '../support/gateway.ts';
+import { base64, Gateway, type GatewayUser, type Header } from '../support/servers/gateway.ts';
 import { eventually } from '../support/until.ts';
 import type { ServerOptions, Servers } from './servers.ts';
 

@@ -2,8 +2,8 @@
 import { existsSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { Balancer, StartBalancer } from '../support/balancers.ts';
-import type { GatewayUser } from '../support/gateway.ts';
+import type { Balancer, StartBalancer } from '../support/servers/balancers.ts';
+import type { GatewayUser } from '../support/servers/gateway.ts';
 import { eventually } from '../support/until.ts';
 import { type Result, runInProcess } from './execute.ts';
 import { embedded, type ServerOptions, type StartServers } from './servers.ts';

@@ -1,6 +1,6 @@
 /** The judge of test/slow/doctor, with the real Docker, kubelet and systemd in place of a supervisor that the test plays. */
 import { expect, it } from 'vitest';
-import { findReleases, SERIES } from '../support/binaries.ts';
+import { findReleases, SERIES } from '../support/servers/binaries.ts';
 import { SEED } from '../support/depth.ts';
 import { type Court, hear } from '../support/doctor-judge/hearing.ts';
 import { Ledger } from '../support/doctor-judge/ledger.ts';

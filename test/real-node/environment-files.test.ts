@@ -1,7 +1,7 @@
 /** Real systemd judges our reader of environment files. */
 import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { readEnvironmentFile } from '../../src/node/supervisors/systemd/environment-file.ts';
+import { readEnvironmentFile } from '../../src/host/machine/supervisors/systemd/environment-file.ts';
 import { describeOnNode } from '../support/real-node/index.ts';
 
 const FILES = 600;

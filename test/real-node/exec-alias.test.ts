@@ -3,10 +3,10 @@
  * A command has to work, or to fail without changing anything. The tests build on each other.
  */
 import { beforeAll, expect, it } from 'vitest';
-import { findRelease } from '../support/binaries.ts';
+import { findRelease } from '../support/servers/binaries.ts';
 import { printedCommands } from '../support/printed-commands.ts';
 import { describeOnNode } from '../support/real-node/index.ts';
-import { shellQuote } from '../support/run.ts';
+import { shellQuote } from '../support/processes/run.ts';
 import { GO } from './paste.ts';
 
 const PKI = '/etc/kubernetes/pki/etcd';

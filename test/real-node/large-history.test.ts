@@ -1,6 +1,6 @@
 /** The commands that read the past, on a kubeadm node with etcd 3.3 and a long history. The kubelet's probes judge them. */
 import { beforeAll, expect, it } from 'vitest';
-import { findRelease } from '../support/binaries.ts';
+import { findRelease } from '../support/servers/binaries.ts';
 import { describeOnNode, USER } from '../support/real-node/index.ts';
 import { GO } from './paste.ts';
 

@@ -4,11 +4,11 @@
  */
 import { readFileSync } from 'node:fs';
 import { beforeAll, expect, it } from 'vitest';
-import { findRelease } from '../support/binaries.ts';
+import { findRelease } from '../support/servers/binaries.ts';
 import { checkNamespaceComesBack } from '../support/deleted-namespace.ts';
 import { printedCommands } from '../support/printed-commands.ts';
 import { describeOnNode, KUBERNETES_MINOR, USER } from '../support/real-node/index.ts';
-import { shellQuote } from '../support/run.ts';
+import { shellQuote } from '../support/processes/run.ts';
 import { GO, OPERATORS, restoreByPrintedSteps } from './paste.ts';
 
 const PKI = '/etc/kubernetes/pki/etcd';

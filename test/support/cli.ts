@@ -2,8 +2,8 @@ import { etcdutlTree } from '../../src/cli/etcdutl-tree.ts';
 import { etcdctlTree } from '../../src/cli/etcdctl-tree.ts';
 import { main } from '../../src/cli/main.ts';
 import type { Client, ClientConfig } from '../../src/client/index.ts';
-import { type FakeIo, fakeIo, type FakeIoOptions } from './fake-io.ts';
-import { PATIENT_ENV } from './run.ts';
+import { type FakeIo, fakeIo, type FakeIoOptions } from './fakes/fake-io.ts';
+import { PATIENT_ENV } from './processes/run.ts';
 
 export interface CliRun {
   readonly code: number;

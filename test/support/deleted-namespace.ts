@@ -1,9 +1,9 @@
 /** Deletes a namespace of a real Kubernetes cluster, restores it by the printed steps, and asks that cluster's kubectl. */
 import { expect } from 'vitest';
 import type { JsonObject } from '../../src/base/parse-json.ts';
-import { nameOf, objectAt, objectsAt, remove, textAt } from '../../src/kubernetes/fields.ts';
+import { nameOf, objectAt, objectsAt, remove, textAt } from '../../src/ecosystem/kubernetes/fields.ts';
 import { printedCommands } from './printed-commands.ts';
-import { shellQuote } from './run.ts';
+import { shellQuote } from './processes/run.ts';
 import { eventually } from './until.ts';
 
 export interface Cluster {

@@ -1,8 +1,8 @@
 /** Finds the commands that a message suggests, and runs them as a user who pastes them would. */
 import { execFileSync } from 'node:child_process';
 import { rawText } from '../../src/base/index.ts';
-import { run, type RunOptions, shellQuote } from './run.ts';
-import { subject } from './subject.ts';
+import { run, type RunOptions, shellQuote } from './processes/run.ts';
+import { subject } from './processes/subject.ts';
 
 /** Returns the commands in a text. Each is in backticks, or follows `: ` or the indentation and ends its line. */
 export const printedCommands = (text: string): string[] =>

@@ -13,9 +13,9 @@ const FOREIGN: Readonly<Record<string, string>> = {
   'cli/commands/sandbox.ts': "the operating system's text for EADDRINUSE",
   'cli/commands/snapshot/old-failures.ts': "etcdutl's error for a used data directory",
   'cli/program/argument-count.ts': "Go's errors for a missing argument",
-  'client/tls-diagnostics.ts': "the prefix of Go's x509 errors",
+  'client/tls/tls-diagnostics.ts': "the prefix of Go's x509 errors",
   'server/process/auto-compaction.ts': "etcd's error for a compacted revision",
-  'shell/reader.ts': 'the errors of the package unbash',
+  'ecosystem/shell/reader.ts': 'the errors of the package unbash',
   'standalone/bun-socket.ts': "BoringSSL's errors",
 };
 

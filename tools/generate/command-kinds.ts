@@ -6,7 +6,7 @@ import { etcdctlTree } from '../../src/cli/etcdctl-tree.ts';
 import type { AnyCommand } from '../../src/cli/program/command.ts';
 import { aliasOf, type CommandNode } from '../../src/cli/program/command-node.ts';
 
-export const COMMAND_KINDS_FILE = 'src/base/gen/command-kinds.ts';
+export const COMMAND_KINDS_FILE = 'src/base/advice/gen/command-kinds.ts';
 
 type Condition = (command: AnyCommand) => boolean;
 

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import type { IBufferCell, Terminal } from '@xterm/headless';
 import { startCluster } from '../../src/embed/index.ts';
-import { Screen } from '../../test/support/screen.ts';
+import { Screen } from '../../test/support/processes/screen.ts';
 import { root } from '../project.ts';
 
 const [COLUMNS, ROWS] = [80, 14];

@@ -16,7 +16,7 @@ const TESTS = [
   'test/unit/cli/connection/contexts/*.test.ts',
   'test/unit/operations/doctor/causes/{endings,restart-loop}.test.ts',
   'test/unit/operations/doctor/histories.test.ts',
-  'test/unit/etcd-log/*.test.ts',
+  'test/unit/host/etcd-log/*.test.ts',
   // Much of the code is tested through its commands. These tests are slower, so they come last.
   'test/unit/cli/commands/edits/*.test.ts',
   'test/unit/cli/commands/doctor-{log-excerpts,log-runs,verdict}.test.ts',

@@ -17,11 +17,11 @@ const ALIASES = new Map([
   [resolve(root, 'src/server/process/service/send.ts'), resolve(root, 'src/standalone/send.ts')],
 ]);
 if (target.includes('linux')) {
-  ALIASES.set(resolve(root, 'src/base/flock.ts'), resolve(root, 'src/standalone/flock.ts'));
-  ALIASES.set(resolve(root, 'src/base/record-lock.ts'), resolve(root, 'src/standalone/record-lock.ts'));
+  ALIASES.set(resolve(root, 'src/base/files/flock.ts'), resolve(root, 'src/standalone/flock.ts'));
+  ALIASES.set(resolve(root, 'src/base/files/record-lock.ts'), resolve(root, 'src/standalone/record-lock.ts'));
 }
 if (target.includes('windows'))
-  ALIASES.set(resolve(root, 'src/base/open-unshared.ts'), resolve(root, 'src/standalone/open-unshared.ts'));
+  ALIASES.set(resolve(root, 'src/base/files/open-unshared.ts'), resolve(root, 'src/standalone/open-unshared.ts'));
 
 const aliases: BunPlugin = {
   name: 'aliases',

@@ -6,7 +6,7 @@
  *     etcdutl`salvage ${dataDir} ${{ walDir, allEntries }} --output=salvaged.db`
  */
 import { OFFLINE_COMMANDS, READING_COMMANDS } from './gen/command-kinds.ts';
-import { rawText } from './raw-text.ts';
+import { rawText } from '../raw-text.ts';
 import { shellWord } from './shell-quote.ts';
 
 type Word = string | Uint8Array | number | bigint;

@@ -1,4 +1,4 @@
-import { compareBytes, equalBytes, prefixEnd } from './bytes.ts';
+import { compareBytes, equalBytes, prefixEnd } from '../bytes.ts';
 
 /**
  * A key range as in etcd's requests. An empty `range_end` selects only `key`. A `range_end` of one zero byte selects

@@ -1,7 +1,7 @@
-import { compareBytes } from './bytes.ts';
-import { type GoUrl, parseGoUrl } from './go-url.ts';
-import { TextError } from './text-error.ts';
-import { utf8Encode } from './utf8.ts';
+import { compareBytes } from '../bytes.ts';
+import { type GoUrl, parseGoUrl } from '../go/url.ts';
+import { TextError } from '../text-error.ts';
+import { utf8Encode } from '../utf8.ts';
 
 /** The peer URLs of each member by name, each list sorted by text. */
 export type PeerUrlMap = ReadonlyMap<string, readonly GoUrl[]>;

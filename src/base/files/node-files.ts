@@ -1,9 +1,9 @@
 import fs from 'node:fs';
 import { dirname, resolve } from 'node:path';
-import { builtins } from './builtins.ts';
+import { builtins } from '../builtins.ts';
 import type { File, FileInfo, FileSystem, OpenMode } from './files.ts';
 import { FileError, isModeRefused, statIfPermitted } from './files.ts';
-import { hasRawBytes, rawText, rawTextBytes } from './raw-text.ts';
+import { hasRawBytes, rawText, rawTextBytes } from '../raw-text.ts';
 
 const OPEN_FLAGS: Record<OpenMode, string> = { read: 'r', update: 'r+', create: 'wx+', replace: 'w+' };
 

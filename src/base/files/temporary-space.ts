@@ -5,9 +5,9 @@
 import { accessSync, constants, statfsSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { attempt } from './attempt.ts';
+import { attempt } from '../attempt.ts';
 import { discardTree, type File, FileError, type FileSystem, readFully, writeFully, writeFullyAsync } from './files.ts';
-import { memoryGauge, type MemoryLimit } from './free-memory.ts';
+import { memoryGauge, type MemoryLimit } from '../process/free-memory.ts';
 import { nodeFiles } from './node-files.ts';
 
 const MIB = 1024 * 1024;

@@ -1,7 +1,7 @@
-import { checkLimit, inputLimits } from './limited-input.ts';
-import { builtins } from './builtins.ts';
+import { checkLimit, inputLimits } from '../limited-input.ts';
+import { builtins } from '../builtins.ts';
 import { discardTree, type FileSystem, isModeRefused, moveIntoPlace, readFully, writeFully } from './files.ts';
-import { utf8Decode, utf8Encode } from './utf8.ts';
+import { utf8Decode, utf8Encode } from '../utf8.ts';
 
 /** Reads a whole small file. @throws FileError, InputLimitError */
 export function readText(files: FileSystem, path: string): string {

@@ -1,7 +1,7 @@
 /** Finds the memory that is left before Linux kills a process, which may be a member that shares our limit. */
 import { readFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
-import { attempt } from './attempt.ts';
+import { attempt } from '../attempt.ts';
 
 export interface MemoryLimit {
   readonly limitBytes: number;

@@ -4,8 +4,8 @@
  */
 import { closeSync, fstatSync, openSync, readFileSync } from 'node:fs';
 import { basename, delimiter, join } from 'node:path';
-import { builtins } from './builtins.ts';
-import { isExecutable } from './executable.ts';
+import { builtins } from '../builtins.ts';
+import { isExecutable } from '../files/executable.ts';
 
 const IS_BUN = process.versions['bun'] !== undefined;
 const STREAMS = [0, 1, 2];

@@ -1,5 +1,5 @@
 import type { FileSystem } from '../../base/index.ts';
-import type { EncryptionConfig } from '../../kubernetes/index.ts';
+import type { EncryptionConfig } from '../../ecosystem/kubernetes/index.ts';
 import { sleep } from '../../operations/cluster/index.ts';
 import { Activity, type Change } from './activity.ts';
 import { findFirstLevel, type FirstLevel } from './first-level.ts';

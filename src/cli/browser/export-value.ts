@@ -1,7 +1,12 @@
 import { homedir } from 'node:os';
 import { resolve } from 'node:path';
 import { FileError, type FileSystem, formatSize, utf8DecodeStrict, utf8Encode, writeFully } from '../../base/index.ts';
-import { type DecodedValue, decryptValue, type EncryptionConfig, encryptedBy } from '../../kubernetes/index.ts';
+import {
+  type DecodedValue,
+  decryptValue,
+  type EncryptionConfig,
+  encryptedBy,
+} from '../../ecosystem/kubernetes/index.ts';
 import type { KeyValue } from '../../protocol/wire/index.ts';
 import { decodedText } from '../printers/decoded/text.ts';
 import { hasManagedFields, shownValue } from './shown-value.ts';

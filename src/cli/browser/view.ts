@@ -1,6 +1,6 @@
 import { type FileSystem, messageOf } from '../../base/index.ts';
 import { ClientError } from '../../client/index.ts';
-import type { EncryptionConfig } from '../../kubernetes/index.ts';
+import type { EncryptionConfig } from '../../ecosystem/kubernetes/index.ts';
 import type { Activity, Change } from './activity.ts';
 import { type Line, type Span, span, wrapLine } from './line.ts';
 import { Scroll } from './scroll.ts';

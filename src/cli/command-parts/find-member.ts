@@ -1,5 +1,5 @@
 import { printable } from '../../base/index.ts';
-import { formatId } from '../../base/member-ids.ts';
+import { formatId } from '../../base/etcd/member-ids.ts';
 import { ClientError } from '../../client/index.ts';
 import { listMembers } from '../../operations/cluster/index.ts';
 import type { ClusterAccess } from '../../operations/index.ts';

@@ -1,4 +1,4 @@
-import { unquote } from '../../base/go-unquote.ts';
+import { unquote } from '../../base/go/unquote.ts';
 import { closingQuote, messageOf, rawText } from '../../base/index.ts';
 import { invalidInput } from '../errors/errors.ts';
 

@@ -1,9 +1,9 @@
 import { attempt, etcdutl, type KeyRange, prefixRange, printable, utf8Decode, utf8Encode } from '../../base/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import type { List } from '../../base/list.ts';
-import { Spool } from '../../base/spool.ts';
+import { Spool } from '../../base/files/spool.ts';
 import { ClientError } from '../../client/index.ts';
-import { type Decoder, decoderFor, type EncryptionConfig, isKubernetes } from '../../kubernetes/index.ts';
+import { type Decoder, decoderFor, type EncryptionConfig, isKubernetes } from '../../ecosystem/kubernetes/index.ts';
 import type { HistoryOptions, KeyHistory } from '../../operations/history/index.ts';
 import type { Selection } from '../../operations/objects/index.ts';
 import type { KeySource } from '../../operations/source/index.ts';

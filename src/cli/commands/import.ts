@@ -1,5 +1,5 @@
 import { etcdctl, printable, rawText } from '../../base/index.ts';
-import { Spool } from '../../base/spool.ts';
+import { Spool } from '../../base/files/spool.ts';
 import { createInspector } from '../../operations/cluster/index.ts';
 import { asFolder } from '../../operations/keys/index.ts';
 import {

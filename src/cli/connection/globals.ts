@@ -1,4 +1,4 @@
-import { withoutPassword } from '../../client/endpoints.ts';
+import { withoutPassword } from '../../client/endpoints/endpoints.ts';
 import {
   bool,
   credentialFile,

@@ -1,5 +1,5 @@
 import { printable } from '../../base/index.ts';
-import { readEndpoints } from '../../client/endpoints.ts';
+import { readEndpoints } from '../../client/endpoints/endpoints.ts';
 
 /** Formats an endpoint for a message, without the password that its URL may have. */
 export const shownEndpoint = (endpoint: string): string => printable(readEndpoints([endpoint], false)[0]?.text ?? '');

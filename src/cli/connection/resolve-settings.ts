@@ -166,7 +166,7 @@ function tlsFiles(flags: GlobalValues): TlsFiles | undefined {
 
 async function endpoints(notices: Pick<Notices, 'add'>, flags: GlobalValues): Promise<readonly string[]> {
   if (flags.discoverySrv !== '' && flags.onlyEndpoints.length === 0) {
-    const { discoverEndpoints } = await import('../../client/discovery.ts');
+    const { discoverEndpoints } = await import('../../client/endpoints/discovery.ts');
     const found = await discoverEndpoints({
       domain: flags.discoverySrv,
       serviceName: flags.discoverySrvName,

@@ -3,7 +3,7 @@ import type { StoredContext } from './contexts/connection.ts';
 import { CliError } from '../errors/errors.ts';
 import { ExitCode } from '../errors/exit-codes.ts';
 import type { GlobalValues } from './globals.ts';
-import type { LocalMember } from '../../node/index.ts';
+import type { LocalMember } from '../../host/machine/index.ts';
 import type { Route } from './kubectl/route.ts';
 import { type Format, formats, METRICS_FORMAT } from '../printers/printer.ts';
 

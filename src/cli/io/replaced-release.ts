@@ -4,7 +4,7 @@ import { CliError } from '../errors/errors.ts';
 import { ExitCode } from '../errors/exit-codes.ts';
 import { apiVersion } from '../version.ts';
 import type { Io, ReplacedRelease } from './io.ts';
-import { REPLACEABLE } from '../../base/releases.ts';
+import { REPLACEABLE } from '../../base/etcd/releases.ts';
 
 const REPLACES_VARIABLE = 'ETCDCTL_REPLACES';
 

@@ -1,5 +1,5 @@
-import { Spool, type SpoolOptions } from '../../base/spool.ts';
-import { TemporarySpace } from '../../base/temporary-space.ts';
+import { Spool, type SpoolOptions } from '../../base/files/spool.ts';
+import { TemporarySpace } from '../../base/files/temporary-space.ts';
 import type { Io, Output } from './io.ts';
 
 const MEMORY_BYTES = 8 * 1024 * 1024;

@@ -4,7 +4,7 @@ import type { Io } from '../io/io.ts';
 import { styles, wantsColor } from '../io/colors.ts';
 import { isOldLayout, layoutHas, layoutOf, type Paint, type PrinterOptions } from './options.ts';
 import type { Format, Printer, PrinterFactory, PrinterMethod } from './printer.ts';
-import { IMITATED } from '../../base/releases.ts';
+import { IMITATED } from '../../base/etcd/releases.ts';
 
 /** The printer of an output format. */
 export interface FormatPrinter {

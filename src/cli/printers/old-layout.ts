@@ -9,7 +9,7 @@ import type { Printer } from './printer.ts';
 import { hashKvRows, healthRows, memberRows, type Rows, snapshotRows } from './rows.ts';
 import { type StatusColumn, statusRows } from './status-columns.ts';
 import { displayWidth } from './table/width.ts';
-import { IMITATED_SERIES, REPLACEABLE } from '../../base/releases.ts';
+import { IMITATED_SERIES, REPLACEABLE } from '../../base/etcd/releases.ts';
 
 const statusColumns = [
   'endpoint',

@@ -1,6 +1,6 @@
 import type { Io } from '../io/io.ts';
 import { imitates } from '../io/release-traits.ts';
-import { compareReleases, IMITATED, REPLACEABLE } from '../../base/releases.ts';
+import { compareReleases, IMITATED, REPLACEABLE } from '../../base/etcd/releases.ts';
 
 /** The options of a format's printer. */
 export interface PrinterOptions {

@@ -1,7 +1,7 @@
 import type { PrinterOptions } from './options.ts';
 import type { Facts, Report } from './report.ts';
 import type { JsonObject } from '../../base/parse-json.ts';
-import type { Decoder } from '../../kubernetes/index.ts';
+import type { Decoder } from '../../ecosystem/kubernetes/index.ts';
 import type { KeyChange, KvHash, SnapshotStatus } from '../../offline/snapshot/index.ts';
 import type * as pb from '../../protocol/wire/index.ts';
 import type { WatchUpdate } from '../../client/index.ts';

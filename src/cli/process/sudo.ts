@@ -6,7 +6,7 @@ import { existsSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { dirname, isAbsolute, join, resolve } from 'node:path';
 import { FileError, type FileSystem, nodeFiles } from '../../base/index.ts';
 import type { Io } from '../io/io.ts';
-import { asUser, isRoot, type UserIds } from '../../base/as-user.ts';
+import { asUser, isRoot, type UserIds } from '../../base/process/as-user.ts';
 
 type Session = Pick<Io, 'env' | 'userId'>;
 

@@ -1,6 +1,6 @@
 import { printable, rawTextBytes, utf8DecodeStrict, utf8Encode } from '../../base/index.ts';
 import type { Client } from '../../client/index.ts';
-import { RoundTrip } from '../../client/round-trip.ts';
+import { RoundTrip } from '../../client/pages/round-trip.ts';
 import { listKeys } from '../../operations/list/index.ts';
 import { globalFlags, loadResolver, onlyEndpoints, readEnvironment, variableName } from '../connection/index.ts';
 import { type FlagSpecs, type ParsedFlags, parseFlags } from '../flags/index.ts';

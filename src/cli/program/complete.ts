@@ -99,7 +99,7 @@ async function candidatesOf(
     words.filter((word) => word.startsWith(line.typed)).map((word) => ({ word }));
   if (typeof source === 'object') return fitting(source.words);
   if (source === 'contexts') return fitting(await contextNames(io));
-  if (source === 'kinds') return fitting((await import('../../kubernetes/index.ts')).builtInResources());
+  if (source === 'kinds') return fitting((await import('../../ecosystem/kubernetes/index.ts')).builtInResources());
   return (await import('./complete-names.ts')).completeNames(io, source, line, openClient);
 }
 

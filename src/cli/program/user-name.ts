@@ -1,8 +1,8 @@
 import { X509Certificate } from 'node:crypto';
 import type { ClientConfig } from '../../client/index.ts';
-import { readTls } from '../../client/tls.ts';
+import { readTls } from '../../client/tls/tls.ts';
 import { standardChain } from '../../protocol/grpc/index.ts';
-import { commonNameOf } from '../../client/certificate-contents.ts';
+import { commonNameOf } from '../../client/tls/certificate-contents.ts';
 
 /**
  * The name by which etcd knows this client: the given user name, or else the common name of the client certificate.

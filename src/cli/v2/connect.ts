@@ -1,5 +1,5 @@
 /** Opens the v2 client inside the steps of a v3 command, which choose the cluster and guard it. */
-import { readTls } from '../../client/tls.ts';
+import { readTls } from '../../client/tls/tls.ts';
 import { membersApi, TimedOut, Unavailable, V2Client, V2Error } from '../../client/v2/index.ts';
 import { globalFlags, type Settings } from '../connection/index.ts';
 import { CliError } from '../errors/errors.ts';

@@ -1,9 +1,9 @@
-import { Deadline } from '../base/index.ts';
-import { GrpcError, StatusCode } from '../protocol/grpc/index.ts';
-import type { CallBounds } from './api.ts';
+import { Deadline } from '../../base/index.ts';
+import { GrpcError, StatusCode } from '../../protocol/grpc/index.ts';
+import type { CallBounds } from '../api.ts';
 import type { Node } from './node.ts';
-import { boundsError, jittered, pause, within } from './pause.ts';
-import { clientClosed, misconfigured, needsOtherCertificate } from './retry.ts';
+import { boundsError, jittered, pause, within } from '../pause.ts';
+import { clientClosed, misconfigured, needsOtherCertificate } from '../retry.ts';
 
 /** How long to wait for one endpoint to connect before connecting to the next one in parallel. */
 const HEAD_START_MS = 50;

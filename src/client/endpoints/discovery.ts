@@ -1,7 +1,7 @@
 import type { SrvRecord } from 'node:dns';
-import { lookUpClientRecords, type RecordLookup } from '../base/client-records.ts';
-import { resolveSearched } from '../base/search-domains.ts';
-import { ClientError } from './errors.ts';
+import { lookUpClientRecords, type RecordLookup } from '../../base/etcd/client-records.ts';
+import { resolveSearched } from '../../base/search-domains.ts';
+import { ClientError } from '../errors.ts';
 
 /** The functions of node:dns that discovery uses. */
 export interface SrvResolver {

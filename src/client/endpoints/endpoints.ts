@@ -1,5 +1,5 @@
-import { builtins } from '../base/index.ts';
-import type { Address } from '../protocol/grpc/index.ts';
+import { builtins } from '../../base/index.ts';
+import type { Address } from '../../protocol/grpc/index.ts';
 
 /** An endpoint as configured, with its parsed address. */
 export interface Endpoint {

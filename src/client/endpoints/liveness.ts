@@ -1,12 +1,12 @@
 /**
  * Distinguishes a slow request from a dead connection or a member without a leader. Loaded when a response is overdue.
  */
-import { Deadline } from '../base/index.ts';
-import { GrpcError, type Metadata, type Method } from '../protocol/grpc/index.ts';
-import { kv } from '../protocol/wire/services/kv.ts';
+import { Deadline } from '../../base/index.ts';
+import { GrpcError, type Metadata, type Method } from '../../protocol/grpc/index.ts';
+import { kv } from '../../protocol/wire/services/kv.ts';
 import type { Link, Node } from './node.ts';
-import { pause } from './pause.ts';
-import { isEndpointFault, lacksAgreement } from './retry.ts';
+import { pause } from '../pause.ts';
+import { isEndpointFault, lacksAgreement } from '../retry.ts';
 
 const PROBE_TIMEOUT_MS = 3000;
 /**

@@ -1,8 +1,8 @@
 /** Keeps a client's endpoints in sync with the member list. Loaded only if the client uses `syncEndpoints`. */
-import { Deadline } from '../base/index.ts';
-import { cluster } from '../protocol/wire/services/cluster.ts';
+import { Deadline } from '../../base/index.ts';
+import { cluster } from '../../protocol/wire/services/cluster.ts';
 import type { Balancer } from './balancer.ts';
-import type { Caller } from './caller.ts';
+import type { Caller } from '../caller.ts';
 import { readEndpoints } from './endpoints.ts';
 import type { MakeNodes } from './node-maker.ts';
 import type { Node } from './node.ts';

@@ -1,7 +1,7 @@
-import { Channel, type ChannelOptions, type TlsOptions } from '../protocol/grpc/index.ts';
-import type { ClientConfig, Reach } from './config.ts';
+import { Channel, type ChannelOptions, type TlsOptions } from '../../protocol/grpc/index.ts';
+import type { ClientConfig, Reach } from '../config.ts';
 import type { BadEndpoint, Endpoint } from './endpoints.ts';
-import { ClientError } from './errors.ts';
+import { ClientError } from '../errors.ts';
 import { Node } from './node.ts';
 
 const DEFAULT_MAX_REQUEST_BYTES = 2 * 1024 * 1024;

@@ -1,5 +1,5 @@
-import { Deadline } from '../base/index.ts';
-import type { Channel } from '../protocol/grpc/index.ts';
+import { Deadline } from '../../base/index.ts';
+import type { Channel } from '../../protocol/grpc/index.ts';
 import type { Endpoint } from './endpoints.ts';
 
 /** The part of a gRPC channel that the client uses. */

@@ -1,6 +1,6 @@
 import { BlockList, isIP, isIPv4 } from 'node:net';
 import { domainToASCII } from 'node:url';
-import type { Proxy } from '../protocol/grpc/index.ts';
+import type { Proxy } from '../../protocol/grpc/index.ts';
 import type { Endpoint } from './endpoints.ts';
 
 type Variables = Readonly<Record<string, string>>;

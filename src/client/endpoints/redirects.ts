@@ -1,8 +1,8 @@
 /** Connects to another address than an endpoint names. TLS still verifies the endpoint's name. */
 import { once } from 'node:events';
 import { connect } from 'node:net';
-import type { Address, Tunnel } from '../protocol/grpc/index.ts';
-import type { Redirects } from './config.ts';
+import type { Address, Tunnel } from '../../protocol/grpc/index.ts';
+import type { Redirects } from '../config.ts';
 
 /** Returns undefined if the address is not redirected. */
 export function redirectOf(redirects: Redirects, address: Address): Tunnel | undefined {

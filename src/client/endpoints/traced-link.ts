@@ -2,8 +2,8 @@
  * Traces what happens on a channel, for --debug. A trace names endpoints, methods, revisions and errors. It never has
  * metadata, or any text of a request or response, because those hold tokens, passwords, keys and values.
  */
-import type { Call, CallOptions, Channel, Method } from '../protocol/grpc/index.ts';
-import type { Init, WatchRequest } from '../protocol/wire/index.ts';
+import type { Call, CallOptions, Channel, Method } from '../../protocol/grpc/index.ts';
+import type { Init, WatchRequest } from '../../protocol/wire/index.ts';
 import type { Endpoint } from './endpoints.ts';
 import type { Link } from './node.ts';
 

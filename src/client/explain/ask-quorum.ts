@@ -1,11 +1,11 @@
 import { Deadline } from '../../base/index.ts';
-import { withoutScheme } from '../../base/member-urls.ts';
+import { withoutScheme } from '../../base/etcd/member-urls.ts';
 import { GrpcError, type Metadata, StatusCode, TransportFailure } from '../../protocol/grpc/index.ts';
 import type { Member } from '../../protocol/wire/index.ts';
 import type { Reach } from '../config.ts';
-import type { Endpoint } from '../endpoints.ts';
+import type { Endpoint } from '../endpoints/endpoints.ts';
 import type { Sample } from '../inspect/index.ts';
-import type { Node } from '../node.ts';
+import type { Node } from '../endpoints/node.ts';
 import { lacksAgreement } from '../retry.ts';
 import type { Quorum, Voter } from './situation.ts';
 

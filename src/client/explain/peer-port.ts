@@ -1,6 +1,6 @@
 import { GrpcError, OwnFailureCode, TransportFailure } from '../../protocol/grpc/index.ts';
 import type { Reach } from '../config.ts';
-import type { Endpoint } from '../endpoints.ts';
+import type { Endpoint } from '../endpoints/endpoints.ts';
 import type { Explanation } from '../errors.ts';
 import { httpGet } from '../inspect/http.ts';
 import type { EndpointState, Situation } from './situation.ts';

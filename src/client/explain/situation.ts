@@ -1,5 +1,5 @@
 import type { Reach, TlsFiles } from '../config.ts';
-import type { BadEndpoint, Endpoint } from '../endpoints.ts';
+import type { BadEndpoint, Endpoint } from '../endpoints/endpoints.ts';
 
 /** The state of one endpoint when a call has failed. */
 export interface EndpointState {

@@ -1,10 +1,10 @@
 import { X509Certificate } from 'node:crypto';
 import { OwnFailureCode, type TransportFailure } from '../../protocol/grpc/index.ts';
-import { allows } from '../certificate-contents.ts';
-import type { Endpoint } from '../endpoints.ts';
+import { allows } from '../tls/certificate-contents.ts';
+import type { Endpoint } from '../endpoints/endpoints.ts';
 import type { Explanation } from '../errors.ts';
-import { readForeignPem } from '../foreign-pem.ts';
-import { readTlsFile } from '../tls-file.ts';
+import { readForeignPem } from '../tls/foreign-pem.ts';
+import { readTlsFile } from '../tls/tls-file.ts';
 import type { Situation } from './situation.ts';
 
 interface Problem {

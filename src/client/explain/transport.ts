@@ -1,5 +1,5 @@
 import { OwnFailureCode, type TransportFailure } from '../../protocol/grpc/index.ts';
-import type { Endpoint } from '../endpoints.ts';
+import type { Endpoint } from '../endpoints/endpoints.ts';
 import type { Explanation } from '../errors.ts';
 import { notEtcd } from './server.ts';
 import type { Situation } from './situation.ts';

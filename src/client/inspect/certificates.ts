@@ -1,11 +1,11 @@
 import { X509Certificate } from 'node:crypto';
 import type { TLSSocket } from 'node:tls';
 import { OwnFailureCode, presentedOn } from '../../protocol/grpc/index.ts';
-import { certificatesOf } from '../certificate-contents.ts';
+import { certificatesOf } from '../tls/certificate-contents.ts';
 import type { Reach } from '../config.ts';
-import { readEndpoints } from '../endpoints.ts';
-import { readForeignPem } from '../foreign-pem.ts';
-import { readTlsFile } from '../tls-file.ts';
+import { readEndpoints } from '../endpoints/endpoints.ts';
+import { readForeignPem } from '../tls/foreign-pem.ts';
+import { readTlsFile } from '../tls/tls-file.ts';
 import { fetchPage } from './metrics.ts';
 import { handshake, tlsOptionsOf, withSocket } from './socket.ts';
 

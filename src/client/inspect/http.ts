@@ -2,7 +2,7 @@ import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
 import type { Socket } from 'node:net';
 import { formatAddress } from '../../protocol/grpc/index.ts';
 import type { Reach } from '../config.ts';
-import type { Endpoint } from '../endpoints.ts';
+import type { Endpoint } from '../endpoints/endpoints.ts';
 
 export interface HttpRequest {
   readonly path: string;

@@ -1,8 +1,8 @@
 import { networkInterfaces } from 'node:os';
-import { isLoopback } from '../../base/member-urls.ts';
+import { isLoopback } from '../../base/etcd/member-urls.ts';
 import { formatAddress } from '../../protocol/grpc/index.ts';
 import type { ClientConfig } from '../config.ts';
-import { readEndpoints } from '../endpoints.ts';
+import { readEndpoints } from '../endpoints/endpoints.ts';
 
 /** Where a member may serve its metrics, other than at its client URL. */
 export interface MetricsUrls {

@@ -1,5 +1,5 @@
 import type { Reach } from '../config.ts';
-import { readEndpoints } from '../endpoints.ts';
+import { readEndpoints } from '../endpoints/endpoints.ts';
 import { PageError } from '../errors.ts';
 import { type HttpAnswer, httpGet } from './http.ts';
 

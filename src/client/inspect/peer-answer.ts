@@ -10,7 +10,7 @@ import { type ConnectFailure, connectFailureOf } from './failures.ts';
 import type { HttpAnswer } from './http.ts';
 import { fetchPage } from './metrics.ts';
 import { acceptsConnections } from './socket.ts';
-import { isPlaceholder } from '../../base/member-urls.ts';
+import { isPlaceholder } from '../../base/etcd/member-urls.ts';
 
 /** The cluster that the member at a peer URL belongs to, as that member knows it. */
 export interface PeerCluster {

@@ -5,11 +5,11 @@ import { MAX_TIMER_MS } from '../../base/index.ts';
 import { connectTls, OwnFailureCode, type TlsOptions } from '../../protocol/grpc/index.ts';
 import { openTunnel } from '../../protocol/grpc/tunnel.ts';
 import type { Reach } from '../config.ts';
-import { type Endpoint, readEndpoints } from '../endpoints.ts';
+import { type Endpoint, readEndpoints } from '../endpoints/endpoints.ts';
 import { PageError } from '../errors.ts';
-import { chooseProxy } from '../node-maker.ts';
+import { chooseProxy } from '../endpoints/node-maker.ts';
 import { within } from '../pause.ts';
-import { readTls } from '../tls.ts';
+import { readTls } from '../tls/tls.ts';
 
 /**
  * Connects by the same route as gRPC, and closes the socket after `use`, or when the time is up.

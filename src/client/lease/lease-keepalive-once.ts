@@ -1,6 +1,6 @@
-import { GrpcError, StatusCode } from '../protocol/grpc/index.ts';
-import type { LeaseKeepAliveResponse } from '../protocol/wire/index.ts';
-import type { CallBounds } from './api.ts';
+import { GrpcError, StatusCode } from '../../protocol/grpc/index.ts';
+import type { LeaseKeepAliveResponse } from '../../protocol/wire/index.ts';
+import type { CallBounds } from '../api.ts';
 import type { KeepAliveSource } from './lease-renewal.ts';
 
 /** Renews a lease once, on its own stream. @throws ClientError, also when the lease does not exist */

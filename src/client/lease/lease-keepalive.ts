@@ -1,6 +1,6 @@
-import { childController, Deadline } from '../base/index.ts';
-import type { LeaseKeepAliveResponse } from '../protocol/wire/index.ts';
-import type { KeepAliveBounds } from './api.ts';
+import { childController, Deadline } from '../../base/index.ts';
+import type { LeaseKeepAliveResponse } from '../../protocol/wire/index.ts';
+import type { KeepAliveBounds } from '../api.ts';
 import { type KeepAliveSource, Renewal } from './lease-renewal.ts';
 
 /**

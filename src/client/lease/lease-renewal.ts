@@ -1,10 +1,10 @@
-import { Deadline, MAX_TIMER_MS } from '../base/index.ts';
-import { GrpcError } from '../protocol/grpc/index.ts';
-import type { Init, LeaseKeepAliveRequest, LeaseKeepAliveResponse } from '../protocol/wire/index.ts';
-import type { CallBounds } from './api.ts';
-import { boundsError, pause } from './pause.ts';
-import { clientClosed } from './retry.ts';
-import type { DuplexStream, StreamSource } from './stream-source.ts';
+import { Deadline, MAX_TIMER_MS } from '../../base/index.ts';
+import { GrpcError } from '../../protocol/grpc/index.ts';
+import type { Init, LeaseKeepAliveRequest, LeaseKeepAliveResponse } from '../../protocol/wire/index.ts';
+import type { CallBounds } from '../api.ts';
+import { boundsError, pause } from '../pause.ts';
+import { clientClosed } from '../retry.ts';
+import type { DuplexStream, StreamSource } from '../stream-source.ts';
 
 /** A stream of the LeaseKeepAlive RPC. */
 export type KeepAliveStream = DuplexStream<Init<LeaseKeepAliveRequest>, LeaseKeepAliveResponse>;

@@ -2,10 +2,10 @@
  * Accepts a range response of any size. A client cannot know how large the next values are, and when a response
  * announces its length, etcd has already built it. Refusing it would make etcd build the same values again.
  */
-import { type Method, StatusCode } from '../protocol/grpc/index.ts';
-import type { Init, RangeRequest } from '../protocol/wire/index.ts';
-import { type PackedRange, packedRange } from '../protocol/wire/packed-range.ts';
-import { ClientError } from './errors.ts';
+import { type Method, StatusCode } from '../../protocol/grpc/index.ts';
+import type { Init, RangeRequest } from '../../protocol/wire/index.ts';
+import { type PackedRange, packedRange } from '../../protocol/wire/packed-range.ts';
+import { ClientError } from '../errors.ts';
 import type { RangeCollector } from './spooled-range.ts';
 
 /** A larger response goes to a temporary file. The largest pages that are planned stay below this size. */

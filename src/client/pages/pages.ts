@@ -19,16 +19,16 @@
  * - If the revision is compacted meanwhile, the iteration throws an error for which `isCompacted` is true. The caller
  *   must then start again at a later revision.
  */
-import { atTurnEnd, equalBytes, etcdctl, type KeyRange } from '../base/index.ts';
-import { StatusCode } from '../protocol/grpc/index.ts';
-import type { Init, KeyValue, RangeRequest, ResponseHeader } from '../protocol/wire/index.ts';
-import { ClientError } from './errors.ts';
+import { atTurnEnd, equalBytes, etcdctl, type KeyRange } from '../../base/index.ts';
+import { StatusCode } from '../../protocol/grpc/index.ts';
+import type { Init, KeyValue, RangeRequest, ResponseHeader } from '../../protocol/wire/index.ts';
+import { ClientError } from '../errors.ts';
 import { UnfinishedResponse } from './packed-call.ts';
 import { type Excess, PageFailures } from './page-failures.ts';
-import { pause } from './pause.ts';
+import { pause } from '../pause.ts';
 import { RangeWindows } from './range-windows.ts';
 import { RoundTrip } from './round-trip.ts';
-import { failedWith } from './reasons.ts';
+import { failedWith } from '../reasons.ts';
 
 /** The key-value pairs of one page, in ascending order of their keys: an array or a PackedKeyValues. */
 export interface PageOfKeys extends Iterable<KeyValue> {

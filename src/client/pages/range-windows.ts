@@ -1,4 +1,4 @@
-import { compareBytes } from '../base/index.ts';
+import { compareBytes } from '../../base/index.ts';
 
 /** Where a page ended, and how many keys it had. */
 interface Mark {

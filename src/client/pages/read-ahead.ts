@@ -1,6 +1,6 @@
-import { concatBytes } from '../base/index.ts';
-import { Spool, type SpoolOptions } from '../base/spool.ts';
-import { type PackedKeyValues, packedRange } from '../protocol/wire/packed-range.ts';
+import { concatBytes } from '../../base/index.ts';
+import { Spool, type SpoolOptions } from '../../base/files/spool.ts';
+import { type PackedKeyValues, packedRange } from '../../protocol/wire/packed-range.ts';
 
 /**
  * Fetches and buffers pages as fast as the server sends them, even if the consumer is slow. Otherwise the revision that

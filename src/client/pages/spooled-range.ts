@@ -1,9 +1,14 @@
 /** Keeps a very large range response in a temporary file, cut into parts that can be decoded separately. */
-import { Spool } from '../base/spool.ts';
-import { StatusCode } from '../protocol/grpc/index.ts';
-import type { KeyValueReader } from '../protocol/wire/key-value-reader.ts';
-import { completeFieldsLength, PackedKeyValues, type PackedRange, packedRange } from '../protocol/wire/packed-range.ts';
-import { ClientError } from './errors.ts';
+import { Spool } from '../../base/files/spool.ts';
+import { StatusCode } from '../../protocol/grpc/index.ts';
+import type { KeyValueReader } from '../../protocol/wire/key-value-reader.ts';
+import {
+  completeFieldsLength,
+  PackedKeyValues,
+  type PackedRange,
+  packedRange,
+} from '../../protocol/wire/packed-range.ts';
+import { ClientError } from '../errors.ts';
 
 const PART_BYTES = 1024 * 1024;
 

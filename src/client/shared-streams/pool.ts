@@ -1,6 +1,6 @@
 import type { CallBounds } from '../api.ts';
 import type { Caller } from '../caller.ts';
-import type { Node } from '../node.ts';
+import type { Node } from '../endpoints/node.ts';
 import { boundsError } from '../pause.ts';
 import type { DuplexStream } from '../stream-source.ts';
 import type { SharedStream } from './shared-stream.ts';

@@ -1,7 +1,7 @@
 /** Reads certificates for advice and diagnoses. Connections are verified in protocol/grpc/x509. */
 import { X509Certificate } from 'node:crypto';
-import { builtins } from '../base/index.ts';
-import { pemBlocks } from '../protocol/grpc/index.ts';
+import { builtins } from '../../base/index.ts';
+import { pemBlocks } from '../../protocol/grpc/index.ts';
 
 export type Use = 'serverAuth' | 'clientAuth';
 

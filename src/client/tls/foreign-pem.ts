@@ -1,5 +1,5 @@
 import { createPrivateKey, X509Certificate } from 'node:crypto';
-import { attempt } from '../base/index.ts';
+import { attempt } from '../../base/index.ts';
 
 /**
  * A file format that we cannot read, and the command that converts it to PEM. FILE in the command stands for the file

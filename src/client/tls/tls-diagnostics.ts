@@ -1,8 +1,14 @@
 import { createPrivateKey, X509Certificate } from 'node:crypto';
-import { InputLimitError, messageOf } from '../base/index.ts';
-import { checkAuthorities, pemBlocks, standardChain, standardKey, type TlsMaterial } from '../protocol/grpc/index.ts';
-import type { TlsFiles } from './config.ts';
-import { ClientError, type Explanation } from './errors.ts';
+import { InputLimitError, messageOf } from '../../base/index.ts';
+import {
+  checkAuthorities,
+  pemBlocks,
+  standardChain,
+  standardKey,
+  type TlsMaterial,
+} from '../../protocol/grpc/index.ts';
+import type { TlsFiles } from '../config.ts';
+import { ClientError, type Explanation } from '../errors.ts';
 import { type ForeignFormat, readForeignPem } from './foreign-pem.ts';
 import { readTlsFile } from './tls-file.ts';
 

@@ -1,5 +1,5 @@
 import { statSync } from 'node:fs';
-import { inputLimits, readLimitedFile } from '../base/index.ts';
+import { inputLimits, readLimitedFile } from '../../base/index.ts';
 
 /** The contents of the pipes that have been read, by path. */
 const pipes = new Map<string, Buffer>();

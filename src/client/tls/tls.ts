@@ -6,9 +6,9 @@ import {
   type TlsMaterial,
   type TlsOptions,
   type TlsRenewal,
-} from '../protocol/grpc/index.ts';
-import type { TlsFiles } from './config.ts';
-import { ClientError } from './errors.ts';
+} from '../../protocol/grpc/index.ts';
+import type { TlsFiles } from '../config.ts';
+import { ClientError } from '../errors.ts';
 import { readTlsFile } from './tls-file.ts';
 
 /** TLS options for a channel, already checked. The server name is the endpoint's unless `serverName` is set. */

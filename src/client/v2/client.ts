@@ -2,7 +2,7 @@
 import { STATUS_CODES } from 'node:http';
 import { Deadline, quote } from '../../base/index.ts';
 import type { ClientConfig } from '../config.ts';
-import { type Endpoint, readEndpoints } from '../endpoints.ts';
+import { type Endpoint, readEndpoints } from '../endpoints/endpoints.ts';
 import { EndpointFailure, TimedOut, Unavailable, V2Error } from './errors.ts';
 import { type Answer, DEADLINE_EXCEEDED, exchange, type ExchangeOptions } from './exchange.ts';
 import type { V2Request } from './request.ts';

@@ -4,7 +4,7 @@ import type { Socket } from 'node:net';
 import { childController, MAX_TIMER_MS, rawTextBytes, readLimited, utf8Decode } from '../../base/index.ts';
 import { formatAddress } from '../../protocol/grpc/index.ts';
 import type { Credentials, Reach } from '../config.ts';
-import type { Endpoint } from '../endpoints.ts';
+import type { Endpoint } from '../endpoints/endpoints.ts';
 import { handshake, tlsOptionsOf, withSocket } from '../inspect/socket.ts';
 import { EndpointFailure, type Progress } from './errors.ts';
 import { failureOf } from './failures.ts';

@@ -2,7 +2,7 @@
 import { messageOf } from '../../base/index.ts';
 import { formatAddress, TransportFailure, type TransportPhase } from '../../protocol/grpc/index.ts';
 import type { Reach } from '../config.ts';
-import type { Endpoint } from '../endpoints.ts';
+import type { Endpoint } from '../endpoints/endpoints.ts';
 import { explainTransport } from '../explain/transport.ts';
 import { EndpointFailure, type Progress } from './errors.ts';
 

@@ -1,5 +1,5 @@
 import type { JsonValue } from '../../base/parse-json.ts';
-import { parsePeerUrls } from '../../base/peer-urls.ts';
+import { parsePeerUrls } from '../../base/etcd/peer-urls.ts';
 import { bodyOf, foreignAnswer, listIn, objectIn, textIn, withStatus } from './answers.ts';
 import type { V2Client } from './client.ts';
 import { jsonBody, pathBelow } from './request.ts';

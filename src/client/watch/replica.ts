@@ -12,7 +12,7 @@ import {
 import type { Client, WatchOptions } from '../api.ts';
 import { untilAnswered } from '../concurrency/until-answered.ts';
 import { isListOfProxy } from '../grpc-proxy.ts';
-import type { KeyPages, PageOfKeys } from '../pages.ts';
+import type { KeyPages, PageOfKeys } from '../pages/pages.ts';
 import { pause } from '../pause.ts';
 
 const PROXY_CHECK_MS = 3000;

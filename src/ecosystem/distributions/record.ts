@@ -1,5 +1,5 @@
 /** The shape of the record that holds everything we know about one distribution. */
-import { type Instruction } from '../base/instruction.ts';
+import { type Instruction } from '../../base/advice/instruction.ts';
 
 export interface DistributionRecord {
   /** The name in messages. */

@@ -1,7 +1,7 @@
 /** Finds the distribution that issued a certificate, and so knows how to replace it. */
 import { type Distribution, distributionsByPrecedence, recordOf } from './catalogue.ts';
 import type { RenewalInput } from './record.ts';
-import { type Instruction, instruction } from '../base/instruction.ts';
+import { type Instruction, instruction } from '../../base/advice/instruction.ts';
 
 const BY_HAND = 'issue a new certificate for the same names';
 

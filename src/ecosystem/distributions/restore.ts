@@ -1,6 +1,6 @@
 /** Words the restore procedures of the distributions that have their own. */
 import { resolve } from 'node:path';
-import { type FileSystem, shellWord } from '../base/index.ts';
+import { type FileSystem, shellWord } from '../../base/index.ts';
 import { type Distribution, distributionsByPrecedence, recordOf } from './catalogue.ts';
 import { distributionOfData } from './recognize.ts';
 

@@ -1,5 +1,5 @@
-import type { JsonObject, JsonValue } from '../base/parse-json.ts';
-import { TextError, utf8Decode } from '../base/index.ts';
+import type { JsonObject, JsonValue } from '../../base/parse-json.ts';
+import { TextError, utf8Decode } from '../../base/index.ts';
 import { DecoderLimitError } from './decoder-limit.ts';
 
 const deepest = 500;

@@ -1,4 +1,4 @@
-import { TextError } from '../base/index.ts';
+import { TextError } from '../../base/index.ts';
 
 /**
  * The limits of our decoder that a valid object can exceed.

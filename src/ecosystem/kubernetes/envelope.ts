@@ -1,5 +1,5 @@
-import type { JsonObject } from '../base/parse-json.ts';
-import { TextError } from '../base/index.ts';
+import type { JsonObject } from '../../base/parse-json.ts';
+import { TextError } from '../../base/index.ts';
 import { knownReleases } from './gen/schema.ts';
 import { readMessage } from './message.ts';
 import { ProtobufReader, Wire } from './protobuf-reader.ts';

@@ -1,5 +1,5 @@
 /** Access to objects of any kind and version. A field that is missing or has another type reads as empty. */
-import type { JsonObject, JsonValue } from '../base/parse-json.ts';
+import type { JsonObject, JsonValue } from '../../base/parse-json.ts';
 
 type Value = JsonValue | undefined;
 

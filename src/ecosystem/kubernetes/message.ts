@@ -1,4 +1,4 @@
-import type { JsonObject, JsonValue } from '../base/parse-json.ts';
+import type { JsonObject, JsonValue } from '../../base/parse-json.ts';
 import { DecoderLimitError } from './decoder-limit.ts';
 import { plainReaders } from './plain-types.ts';
 import { ProtobufReader, Wire } from './protobuf-reader.ts';

@@ -1,5 +1,5 @@
-import { type JsonValue, parseJson } from '../base/parse-json.ts';
-import { formatDuration, utf8Decode } from '../base/index.ts';
+import { type JsonValue, parseJson } from '../../base/parse-json.ts';
+import { formatDuration, utf8Decode } from '../../base/index.ts';
 import { DecoderLimitError } from './decoder-limit.ts';
 import { type ProtobufReader, Wire } from './protobuf-reader.ts';
 import type { PlainType } from './schema.ts';

@@ -1,4 +1,4 @@
-import { TextError } from '../base/index.ts';
+import { TextError } from '../../base/index.ts';
 
 /** How a field is encoded, from the last three bits of its tag. */
 export const Wire = { Varint: 0, Fixed64: 1, Bytes: 2, Fixed32: 5 } as const;

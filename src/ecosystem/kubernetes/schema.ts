@@ -1,4 +1,4 @@
-import { assert } from '../base/index.ts';
+import { assert } from '../../base/index.ts';
 import { schemaText } from './gen/schema.ts';
 
 /** Scalars, and types with a custom JSON form. The comment in gen/schema.ts explains the codes. */

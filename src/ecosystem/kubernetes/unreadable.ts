@@ -1,7 +1,7 @@
 /**
  * Detects values that the API server could not read. A single such value makes every list request for its kind fail.
  */
-import { utf8DecodeStrict } from '../base/index.ts';
+import { utf8DecodeStrict } from '../../base/index.ts';
 import type { EncryptionConfig } from './encryption/config.ts';
 import { decryptValue, encryptedBy } from './encryption/decrypt.ts';
 import { ProtobufReader, Wire } from './protobuf-reader.ts';

@@ -1,6 +1,6 @@
 import { type AndOr, type Assignment, type Command, forEachChild, parse, type SyntaxNode } from 'unbash';
-import { shellQuote } from '../base/index.ts';
-import { pushAll } from '../base/long-lists.ts';
+import { shellQuote } from '../../base/index.ts';
+import { pushAll } from '../../base/long-lists.ts';
 import { builtins, splitAssignment } from './builtins.ts';
 import { Expander } from './expand.ts';
 import { type Call, findEtcdctl } from './programs.ts';

@@ -1,4 +1,4 @@
-import { OperationError } from '../base/operation-error.ts';
+import { OperationError } from '../../base/operation-error.ts';
 
 /**
  * Returns the placeholder for a value that only a running shell knows, such as `$(hostname)`. It is hex between two

@@ -1,4 +1,4 @@
-import { compareReleases, etcdctl, etcdctlAt, seriesOf } from '../base/index.ts';
+import { compareReleases, etcdctl, etcdctlAt, seriesOf } from '../../base/index.ts';
 import { isUnread, type MemberFacts, type Obstacle, type UpgradeFacts, type UpgradeReport } from './facts.ts';
 import { authObstacles, memberObstacles, needsDataDir } from './obstacles.ts';
 import { advisedRelease, dataFaultsOf, newest } from './releases.ts';

@@ -1,5 +1,5 @@
 /** Applies each upgrade rule to one member, and describes how to fix the obstacles found. */
-import { compareReleases, etcdctl, shellWord } from '../base/index.ts';
+import { compareReleases, etcdctl, shellWord } from '../../base/index.ts';
 import { isUnread, type MemberFacts, type Obstacle, type StoredState, type UpgradeFacts } from './facts.ts';
 import { DEFAULT_MAX_LEARNERS, REPAIRS_MEMBERS, type RuleName, SKIPS_V2_CHECK, type Step } from './rules.ts';
 import { withAdvice, valueIn } from './settings.ts';

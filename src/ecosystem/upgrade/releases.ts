@@ -1,5 +1,5 @@
 import { DATA_FAULTS, type DataFault, STEPS } from './rules.ts';
-import { compareReleases, seriesOf } from '../base/index.ts';
+import { compareReleases, seriesOf } from '../../base/index.ts';
 
 /** The minor releases for which there are upgrade rules. */
 export const TARGETS: readonly string[] = STEPS.map(({ to }) => to);

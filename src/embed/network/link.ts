@@ -1,5 +1,5 @@
 import type { Clock } from '../../base/index.ts';
-import { formatId } from '../../base/member-ids.ts';
+import { formatId } from '../../base/etcd/member-ids.ts';
 import type { PeerIdentity, PeerLink, PeerReceiver, PeerService, SnapshotImage } from '../../server/member/index.ts';
 import type { Message } from '../../server/raft/index.ts';
 import type { Delivery } from './delivery.ts';

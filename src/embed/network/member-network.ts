@@ -1,5 +1,5 @@
 import type { Clock } from '../../base/index.ts';
-import { formatId } from '../../base/member-ids.ts';
+import { formatId } from '../../base/etcd/member-ids.ts';
 import type { PeerIdentity, PeerLink, PeerNetwork, PeerReceiver, RemoteCluster } from '../../server/member/index.ts';
 import type { Random } from '../random.ts';
 import { Faults } from './faults.ts';

@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { mkdtemp } from 'node:fs/promises';
 import { join } from 'node:path';
-import { notLocked, tryLockFile } from '../../base/file-lock.ts';
+import { notLocked, tryLockFile } from '../../base/files/file-lock.ts';
 import {
   discardTree,
   exposureWarnings,

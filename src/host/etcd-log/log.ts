@@ -1,5 +1,5 @@
 /** What `readLog` returns. All texts in it are short, and have no control characters and no secrets. */
-import type { Distribution } from '../distributions/index.ts';
+import type { Distribution } from '../../ecosystem/distributions/index.ts';
 import type { LogCode, Problem, RuleName, Topic } from './rules.ts';
 
 export interface EtcdLog {

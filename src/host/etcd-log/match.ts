@@ -1,7 +1,7 @@
 import { completionsOf } from './cut-lines.ts';
 import type { Entry } from './entry.ts';
 import { type Marker, type Rule, type RuleName, rules } from './rules.ts';
-import { PROBE_NAME } from '../base/index.ts';
+import { PROBE_NAME } from '../../base/index.ts';
 
 export type Match =
   | { readonly name: RuleName; readonly rule: Rule; readonly marker?: undefined; readonly isCut?: true }

@@ -1,5 +1,5 @@
 /** Keeps what programs other than etcd have written: their decisive lines, and the signs of a distribution. */
-import { type Distribution, distributionOfLog } from '../distributions/index.ts';
+import { type Distribution, distributionOfLog } from '../../ecosystem/distributions/index.ts';
 import type { PlacedEntry } from './entries.ts';
 import type { LogLine, Position } from './log.ts';
 import { lineOf } from './run-record.ts';

@@ -1,4 +1,4 @@
-import { inputLimits, limited, nodeFiles } from '../base/index.ts';
+import { inputLimits, limited, nodeFiles } from '../../base/index.ts';
 
 import { EntryReader } from './entries.ts';
 import type { EtcdLog } from './log.ts';
@@ -24,7 +24,7 @@ export async function readLog(
   { signal, nowMs = Date.now(), names: inputNames = [] }: ReadLogOptions = {},
 ): Promise<EtcdLog> {
   // Most runs of doctor read no log, and should not load the code for archives.
-  const { contentsOf } = await import('../offline/snapshot/index.ts');
+  const { contentsOf } = await import('../../offline/snapshot/index.ts');
   const splitter = new RunSplitter(nowMs);
   let lineCount = 0;
   let hasUnreadTimes = false;

@@ -1,5 +1,5 @@
 /**
- * node/: finds the etcd members of a machine, and reads their settings from processes, units and manifests. It changes
+ * machine/: finds the etcd members of a machine, and reads their settings from processes, units and manifests. It changes
  * nothing on the machine. The readers that only `doctor` needs are in examine/.
  */
 export type { MemberDefinition } from './definition/definition.ts';

@@ -1,5 +1,5 @@
 import { messageOf } from '../../base/index.ts';
-import { certificatesOf } from '../../client/certificate-contents.ts';
+import { certificatesOf } from '../../client/tls/certificate-contents.ts';
 import { type ClientConfig, within } from '../../client/index.ts';
 import { createInspector, type FileCertificate } from '../../operations/cluster/index.ts';
 import { checkNames, loadEncryptionConfig, optionalChecks, runDoctor } from '../../operations/doctor/index.ts';

@@ -1,7 +1,13 @@
 /** The commands that reports and errors suggest. */
 import { etcdctlAt, etcdutl, type FileSystem } from '../../base/index.ts';
-import { ENSURE_OFF, IF_LOST, LAST_RESORT, type LogPosition, lookForIntactMember } from '../../base/recovery-plan.ts';
-import { ownRestoreSteps } from '../../distributions/index.ts';
+import {
+  ENSURE_OFF,
+  IF_LOST,
+  LAST_RESORT,
+  type LogPosition,
+  lookForIntactMember,
+} from '../../base/advice/recovery-plan.ts';
+import { ownRestoreSteps } from '../../ecosystem/distributions/index.ts';
 import { dataDirPaths, type MemberRecord } from '../../storage/schema/index.ts';
 import { unusedPath } from '../snapshot/index.ts';
 import { logExists } from '../../storage/wal/index.ts';

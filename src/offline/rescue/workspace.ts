@@ -1,4 +1,4 @@
-import type { TakeLock } from '../../base/file-lock.ts';
+import type { TakeLock } from '../../base/files/file-lock.ts';
 import type { FileSystem } from '../../base/index.ts';
 import { runSteps } from '../../storage/bbolt/index.ts';
 import { Input } from './input.ts';

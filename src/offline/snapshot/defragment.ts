@@ -7,7 +7,7 @@ import {
   type LogSink,
   nodeFiles,
 } from '../../base/index.ts';
-import { lockFile, NOT_LOCKED, type TakeLock } from '../../base/file-lock.ts';
+import { lockFile, NOT_LOCKED, type TakeLock } from '../../base/files/file-lock.ts';
 import { BboltError, copyCompacted, openDatabase, runSteps } from '../../storage/bbolt/index.ts';
 import { existingDataDir } from '../../storage/schema/index.ts';
 import { SnapshotError } from './errors.ts';

@@ -1,5 +1,5 @@
 import { assert, formatJson, type JsonInput } from '../../base/index.ts';
-import { formatId } from '../../base/member-ids.ts';
+import { formatId } from '../../base/etcd/member-ids.ts';
 import { type MemberRecord, type V2Node, v2Node } from '../../storage/schema/index.ts';
 
 /** The number of events that the history of etcd's v2 store can hold. */

@@ -1,5 +1,5 @@
-import { clusterId, formatId, memberId } from '../../base/member-ids.ts';
-import type { PeerUrlMap } from '../../base/peer-urls.ts';
+import { clusterId, formatId, memberId } from '../../base/etcd/member-ids.ts';
+import type { PeerUrlMap } from '../../base/etcd/peer-urls.ts';
 import type { MemberRecord } from '../../storage/schema/index.ts';
 import { SnapshotError } from './errors.ts';
 

@@ -10,7 +10,7 @@ import {
   parseVersion,
 } from '../../storage/schema/index.ts';
 import { formatMinor, V3_6, type Version, version } from './version.ts';
-import type { KnownFiles } from '../../base/releases.ts';
+import type { KnownFiles } from '../../base/etcd/releases.ts';
 
 /** Reads keys of the `meta` bucket, from a database or in a transaction. */
 export interface MetaReader {

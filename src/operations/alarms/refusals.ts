@@ -1,5 +1,5 @@
 import { etcdctl, etcdutl, formatSize, printable } from '../../base/index.ts';
-import { formatId } from '../../base/member-ids.ts';
+import { formatId } from '../../base/etcd/member-ids.ts';
 import { CORRUPT_TEXT, corruptHint, formerMemberFix, memberName } from '../cluster/index.ts';
 import type { Scope } from '../defrag/index.ts';
 import { OperationError } from '../../base/operation-error.ts';

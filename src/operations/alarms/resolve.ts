@@ -1,5 +1,5 @@
 import { Deadline } from '../../base/index.ts';
-import { formatId } from '../../base/member-ids.ts';
+import { formatId } from '../../base/etcd/member-ids.ts';
 import { AlarmRequest_AlarmAction, AlarmType } from '../../protocol/wire/index.ts';
 import {
   compactLatest,

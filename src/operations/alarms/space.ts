@@ -1,5 +1,5 @@
 import type { CallBounds } from '../../client/index.ts';
-import { isCompacted } from '../../client/pages.ts';
+import { isCompacted } from '../../client/pages/pages.ts';
 import { type AnsweringMember, isAnswering, problemText, quotaOf, sleep, surveyMembers } from '../cluster/index.ts';
 import { type DefragDependencies, localMembers, type Scope } from '../defrag/index.ts';
 import { OperationError } from '../../base/operation-error.ts';

@@ -1,7 +1,7 @@
-import { collectGarbage } from '../../base/garbage.ts';
+import { collectGarbage } from '../../base/process/garbage.ts';
 import { assert, formatSize } from '../../base/index.ts';
-import { Spool } from '../../base/spool.ts';
-import { TemporarySpace } from '../../base/temporary-space.ts';
+import { Spool } from '../../base/files/spool.ts';
+import { TemporarySpace } from '../../base/files/temporary-space.ts';
 
 const MIB = 1024 * 1024;
 const LENGTH_BYTES = 4;

@@ -1,5 +1,5 @@
 import { dirname } from 'node:path';
-import { EarlySync } from '../../base/early-sync.ts';
+import { EarlySync } from '../../base/files/early-sync.ts';
 import {
   discardTree,
   partFilesOf,

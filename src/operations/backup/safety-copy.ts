@@ -4,7 +4,7 @@
  */
 import { allKeys, equalBytes, type KeyRange, printable } from '../../base/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
-import { eachKey, keyAfter, readPages, usualSize } from '../../client/pages.ts';
+import { eachKey, keyAfter, readPages, usualSize } from '../../client/pages/pages.ts';
 import type { Database } from '../../offline/snapshot/index.ts';
 import type { KeyValue } from '../../protocol/wire/index.ts';
 import type { ClusterAccess } from '../cluster-access.ts';

@@ -1,7 +1,7 @@
 /** Finds out whether a cluster has keys of the v2 API, which are in no snapshot. */
 import { type JsonValue, parseJson } from '../../base/parse-json.ts';
 import { attempt, messageOf, quote } from '../../base/index.ts';
-import { objectsAt, textAt } from '../../kubernetes/fields.ts';
+import { objectsAt, textAt } from '../../ecosystem/kubernetes/fields.ts';
 import type { Inspector } from '../cluster/index.ts';
 
 /** The directories are listed one by one, because a recursive request would make etcd copy its whole v2 store. */

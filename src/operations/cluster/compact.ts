@@ -37,7 +37,7 @@ export async function compactTo(
   try {
     await kv.compact({ revision, physical }, freshBounds());
   } catch (error) {
-    const { isCompacted } = await import('../../client/pages.ts');
+    const { isCompacted } = await import('../../client/pages/pages.ts');
     if (!isCompacted(error)) throw error;
   }
   return revision;

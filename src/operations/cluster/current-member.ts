@@ -1,5 +1,5 @@
 import { childController } from '../../base/index.ts';
-import { formatId } from '../../base/member-ids.ts';
+import { formatId } from '../../base/etcd/member-ids.ts';
 import { type Client, ClientError } from '../../client/index.ts';
 import type { ResponseHeader } from '../../protocol/wire/index.ts';
 import type { ClusterAccess } from '../cluster-access.ts';

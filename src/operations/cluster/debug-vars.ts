@@ -1,7 +1,7 @@
 /** Reads a member's page /debug/vars. */
 import { type JsonValue, parseJson } from '../../base/parse-json.ts';
 import { attempt } from '../../base/index.ts';
-import { formatId } from '../../base/member-ids.ts';
+import { formatId } from '../../base/etcd/member-ids.ts';
 import type { MetricsDependencies } from './member-metrics.ts';
 
 export interface DebugVars {

@@ -3,7 +3,7 @@
  * member whose hash differs from its own, so a damaged leader names a sound follower. Only a majority of hashes counts.
  */
 import { etcdctl } from '../../base/index.ts';
-import { formatId } from '../../base/member-ids.ts';
+import { formatId } from '../../base/etcd/member-ids.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import { ClientError } from '../../client/index.ts';
 import { AlarmType, type Member } from '../../protocol/wire/index.ts';

@@ -3,8 +3,8 @@
  * ID.
  */
 import { messageOf } from '../../base/index.ts';
-import { formatId } from '../../base/member-ids.ts';
-import { withoutScheme } from '../../base/member-urls.ts';
+import { formatId } from '../../base/etcd/member-ids.ts';
+import { withoutScheme } from '../../base/etcd/member-urls.ts';
 import { PageError } from '../../client/index.ts';
 import type { Sample } from '../../client/inspect/index.ts';
 import type { ClusterAccess } from '../cluster-access.ts';

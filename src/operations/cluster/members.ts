@@ -1,5 +1,5 @@
 import { printable } from '../../base/index.ts';
-import { formatId } from '../../base/member-ids.ts';
+import { formatId } from '../../base/etcd/member-ids.ts';
 import { type CallBounds, type Client, ClientError, isListOfProxy } from '../../client/index.ts';
 import type { Member } from '../../protocol/wire/index.ts';
 import { supports } from '../../protocol/wire/releases.ts';

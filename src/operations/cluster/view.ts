@@ -1,6 +1,6 @@
 import { Deadline, sharedSignal } from '../../base/index.ts';
-import { formatId } from '../../base/member-ids.ts';
-import { withoutScheme } from '../../base/member-urls.ts';
+import { formatId } from '../../base/etcd/member-ids.ts';
+import { withoutScheme } from '../../base/etcd/member-urls.ts';
 import { type CallBounds, ClientError } from '../../client/index.ts';
 import type { Member } from '../../protocol/wire/index.ts';
 import type { ClusterAccess } from '../cluster-access.ts';

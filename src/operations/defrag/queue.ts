@@ -1,6 +1,6 @@
 import { assert } from '../../base/index.ts';
 import { type Client, ClientError } from '../../client/index.ts';
-import { isLate } from '../../client/pages.ts';
+import { isLate } from '../../client/pages/pages.ts';
 import type { Member } from '../../protocol/wire/index.ts';
 import {
   areFromSeveral,

@@ -1,5 +1,5 @@
 import { etcdctl, printable } from '../../base/index.ts';
-import { advisedRelease, dataFaultsOf } from '../../upgrade/index.ts';
+import { advisedRelease, dataFaultsOf } from '../../ecosystem/upgrade/index.ts';
 import { quotaOf, sleep, withSizes } from '../cluster/index.ts';
 import type { DefragDependencies } from './dependencies.ts';
 import { refusal } from './gate.ts';

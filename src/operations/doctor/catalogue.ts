@@ -1,5 +1,5 @@
 /** All causes, and which cause explains which symptom. */
-import { logCodes } from '../../etcd-log/index.ts';
+import { logCodes } from '../../host/etcd-log/index.ts';
 import { fromLog } from './advice/logged.ts';
 import type { Cause } from './cause.ts';
 import * as exported from './causes/index.ts';

@@ -1,6 +1,6 @@
 /** Runs the checks and the detectors of all causes, and gives the verdict. */
 import { messageOf } from '../../base/index.ts';
-import { formatId } from '../../base/member-ids.ts';
+import { formatId } from '../../base/etcd/member-ids.ts';
 import { ClientError } from '../../client/index.ts';
 import { followsLeader, hasNoLeader, type MemberState, metricValue } from '../cluster/index.ts';
 import { catalogue } from './catalogue.ts';

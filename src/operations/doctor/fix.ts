@@ -1,10 +1,10 @@
 /** A fix is data until the report is written, so that the screen, the trial and the tests do not depend on its wording. */
-import { type CommandPart, commandText, type Instruction } from '../../base/instruction.ts';
-import { wayOut } from '../../base/recovery-plan.ts';
-import type { ControlStep, Edits, EditStep } from '../../node/facts/index.ts';
+import { type CommandPart, commandText, type Instruction } from '../../base/advice/instruction.ts';
+import { wayOut } from '../../base/advice/recovery-plan.ts';
+import type { ControlStep, Edits, EditStep } from '../../host/machine/facts/index.ts';
 import type { FixLine, FixSpan, NextStep } from './report.ts';
 
-export { bare, inline } from '../../base/instruction.ts';
+export { bare, inline } from '../../base/advice/instruction.ts';
 
 /** A shell command. `changes` is set if it changes the data or the membership of the member that the fix is for. */
 interface CommandStep extends CommandPart {

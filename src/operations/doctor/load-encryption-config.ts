@@ -1,7 +1,7 @@
-import type { EncryptionConfig } from '../../kubernetes/index.ts';
+import type { EncryptionConfig } from '../../ecosystem/kubernetes/index.ts';
 
 /**
  * Parses an EncryptionConfiguration. The Kubernetes code is loaded lazily, because few runs need it. @throws TextError
  */
 export const loadEncryptionConfig = async (bytes: Uint8Array): Promise<EncryptionConfig> =>
-  (await import('../../kubernetes/index.ts')).parseEncryptionConfig(bytes);
+  (await import('../../ecosystem/kubernetes/index.ts')).parseEncryptionConfig(bytes);

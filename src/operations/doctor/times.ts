@@ -1,5 +1,5 @@
 /** Times in findings. */
-import type { Position } from '../../etcd-log/index.ts';
+import type { Position } from '../../host/etcd-log/index.ts';
 
 export const timeText = (time: Date): string => time.toISOString().replace(/\.\d+Z$/, 'Z');
 

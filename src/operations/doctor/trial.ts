@@ -10,7 +10,7 @@ import {
   type MemberSettings,
   valueOf,
   withEdits,
-} from '../../node/facts/index.ts';
+} from '../../host/machine/facts/index.ts';
 import { catalogue } from './catalogue.ts';
 import { listed } from './cause.ts';
 import type { FindingCode } from './codes.ts';

@@ -5,7 +5,7 @@
 import type { JsonValue } from '../../base/parse-json.ts';
 import { messageOf } from '../../base/index.ts';
 import { ClientError, failedWith } from '../../client/index.ts';
-import { objectsAt, valueAt } from '../../kubernetes/fields.ts';
+import { objectsAt, valueAt } from '../../ecosystem/kubernetes/fields.ts';
 import { DowngradeRequest_DowngradeAction } from '../../protocol/wire/index.ts';
 import { supports } from '../../protocol/wire/releases.ts';
 import {
@@ -18,7 +18,7 @@ import {
   type Unread,
   type UpgradeReport,
   type V2Api,
-} from '../../upgrade/index.ts';
+} from '../../ecosystem/upgrade/index.ts';
 import { type AnsweringMember, isAnswering, requestFailure } from '../cluster/index.ts';
 import { examine } from './engine.ts';
 import type { DoctorDependencies, Facts } from './evidence/facts.ts';

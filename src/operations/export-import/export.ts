@@ -1,7 +1,7 @@
 import { prefixRange } from '../../base/index.ts';
-import type { SpoolOptions } from '../../base/spool.ts';
-import { isCompacted, readPages } from '../../client/pages.ts';
-import { readAhead } from '../../client/read-ahead.ts';
+import type { SpoolOptions } from '../../base/files/spool.ts';
+import { isCompacted, readPages } from '../../client/pages/pages.ts';
+import { readAhead } from '../../client/pages/read-ahead.ts';
 import type { KeyValue } from '../../protocol/wire/index.ts';
 import { KeyValueReader } from '../../protocol/wire/key-value-reader.ts';
 import type { PackedKeyValues } from '../../protocol/wire/packed-range.ts';

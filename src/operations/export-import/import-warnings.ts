@@ -1,6 +1,6 @@
 /** Warnings about an import that is carried out, but may not do what the user intends. */
 import { quote } from '../../base/index.ts';
-import { isKubernetes } from '../../kubernetes/index.ts';
+import { isKubernetes } from '../../ecosystem/kubernetes/index.ts';
 import { isInRegistry } from '../guarded-writer/index.ts';
 import type { Entry } from './format.ts';
 import { latin1 } from './leases.ts';

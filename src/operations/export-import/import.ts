@@ -1,7 +1,7 @@
 import { assert, hasPrefix, prefixRange, quote } from '../../base/index.ts';
 import { List } from '../../base/list.ts';
-import type { Spool } from '../../base/spool.ts';
-import { type Packing, SpooledList } from '../../base/spooled-list.ts';
+import type { Spool } from '../../base/files/spool.ts';
+import { type Packing, SpooledList } from '../../base/files/spooled-list.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import { Renaming } from '../keys/index.ts';
 import {

@@ -1,6 +1,6 @@
 import { allKeys } from '../../base/index.ts';
 import type { Sample } from '../../client/inspect/index.ts';
-import { isCompacted } from '../../client/pages.ts';
+import { isCompacted } from '../../client/pages/pages.ts';
 import type { RangeResponse } from '../../protocol/wire/index.ts';
 import {
   type AnsweringMember,

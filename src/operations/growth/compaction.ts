@@ -1,6 +1,6 @@
 /** Finds out how far the history is compacted, and whether it is compacted automatically. */
 import { utf8Encode } from '../../base/index.ts';
-import { isCompacted } from '../../client/pages.ts';
+import { isCompacted } from '../../client/pages/pages.ts';
 import type { Sample } from '../../client/inspect/index.ts';
 import {
   type AnsweringMember,

@@ -1,6 +1,6 @@
 /** A change with the state that it expects, and the transaction that writes it only in that state. */
 import { equalBytes, type KeyRange } from '../../base/index.ts';
-import { keyAfter } from '../../client/pages.ts';
+import { keyAfter } from '../../client/pages/pages.ts';
 import {
   type Compare,
   Compare_CompareResult,

@@ -1,5 +1,5 @@
 import { rawText } from '../../base/index.ts';
-import { isKubernetes, rootOf } from '../../kubernetes/index.ts';
+import { isKubernetes, rootOf } from '../../ecosystem/kubernetes/index.ts';
 
 const OPENING_BRACE = 0x7b;
 

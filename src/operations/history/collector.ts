@@ -1,7 +1,7 @@
-import { collectGarbage } from '../../base/garbage.ts';
+import { collectGarbage } from '../../base/process/garbage.ts';
 import { List } from '../../base/list.ts';
-import { memorySpool, type Spool } from '../../base/spool.ts';
-import { SpooledList } from '../../base/spooled-list.ts';
+import { memorySpool, type Spool } from '../../base/files/spool.ts';
+import { SpooledList } from '../../base/files/spooled-list.ts';
 import type { Event, KeyValue, ResponseHeader } from '../../protocol/wire/index.ts';
 import { eventPacking } from './event-packing.ts';
 

@@ -1,4 +1,4 @@
-import type { FieldReader, Packing } from '../../base/spooled-list.ts';
+import type { FieldReader, Packing } from '../../base/files/spooled-list.ts';
 import { type Event, Event_EventType, type KeyValue } from '../../protocol/wire/index.ts';
 
 const pairOf = (fields: FieldReader, key: Uint8Array, value: Uint8Array | undefined): KeyValue | undefined =>

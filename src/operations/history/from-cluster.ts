@@ -1,7 +1,7 @@
 import { type KeyRange, rawText } from '../../base/index.ts';
-import { memorySpool } from '../../base/spool.ts';
-import { SpooledList } from '../../base/spooled-list.ts';
-import { eachKey } from '../../client/pages.ts';
+import { memorySpool } from '../../base/files/spool.ts';
+import { SpooledList } from '../../base/files/spooled-list.ts';
+import { eachKey } from '../../client/pages/pages.ts';
 import type { KeyValue } from '../../protocol/wire/index.ts';
 import type { ClusterAccess } from '../cluster-access.ts';
 import { Collector, DELETE, type HistoryOptions, type KeyHistory, PUT } from './collector.ts';

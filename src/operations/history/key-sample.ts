@@ -3,7 +3,7 @@
  * revision would take a certain space. The rest of the database is the most that later revisions can have written.
  */
 import { allKeys, prefixRange, rawText } from '../../base/index.ts';
-import { keyAfter } from '../../client/pages.ts';
+import { keyAfter } from '../../client/pages/pages.ts';
 import type { KeyValue } from '../../protocol/wire/index.ts';
 import { storedBytes } from '../guarded-writer/stored-bytes.ts';
 import type { Store } from './store.ts';

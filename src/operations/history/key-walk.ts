@@ -4,7 +4,7 @@
  * reads, so each function returns undefined unless it has proved that its result is complete.
  */
 import type { KeyRange } from '../../base/index.ts';
-import { eachKey, isCompacted, readPages } from '../../client/pages.ts';
+import { eachKey, isCompacted, readPages } from '../../client/pages/pages.ts';
 import type { KeyValue } from '../../protocol/wire/index.ts';
 import { PUT } from './collector.ts';
 import type { Route } from './route.ts';

@@ -11,7 +11,7 @@
 import { type KeyRange, messageOf, rawText } from '../../base/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import { ClientError } from '../../client/index.ts';
-import { isCompacted, keyAfter } from '../../client/pages.ts';
+import { isCompacted, keyAfter } from '../../client/pages/pages.ts';
 import type { Database } from '../../offline/snapshot/index.ts';
 import type { KeyValue } from '../../protocol/wire/index.ts';
 import { isDenied, isTransient, type MetricsDependencies } from '../cluster/index.ts';

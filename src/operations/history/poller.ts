@@ -1,6 +1,6 @@
 import type { KeyRange } from '../../base/index.ts';
 import type { CallBounds, Client, WatchUpdate } from '../../client/index.ts';
-import { keyAfter } from '../../client/pages.ts';
+import { keyAfter } from '../../client/pages/pages.ts';
 import { reachesGrpcProxy, sleep } from '../cluster/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import type { Store } from './store.ts';

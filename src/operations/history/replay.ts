@@ -6,7 +6,7 @@
  */
 import { allKeys, childController, formatMs, type KeyRange, rangeContains } from '../../base/index.ts';
 import { hasReason, type Client, type WatchUpdate } from '../../client/index.ts';
-import { isCompacted } from '../../client/pages.ts';
+import { isCompacted } from '../../client/pages/pages.ts';
 import type { Event, KeyValue } from '../../protocol/wire/index.ts';
 import { supports } from '../../protocol/wire/releases.ts';
 import { OperationError } from '../../base/operation-error.ts';

@@ -1,7 +1,7 @@
 /** Reads the history of a running cluster from a snapshot of that cluster. */
 import { equalBytes, type KeyRange } from '../../base/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
-import { isCompacted } from '../../client/pages.ts';
+import { isCompacted } from '../../client/pages/pages.ts';
 import type { Database } from '../../offline/snapshot/index.ts';
 import type { KeyValue } from '../../protocol/wire/index.ts';
 import { isBehindProxy, isTransient, type MetricsDependencies, probeNamespace } from '../cluster/index.ts';

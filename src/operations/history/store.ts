@@ -1,6 +1,6 @@
 import type { KeyRange } from '../../base/index.ts';
 import type { CallBounds, Client } from '../../client/index.ts';
-import { type PageSize, readPages, usualSize } from '../../client/pages.ts';
+import { type PageSize, readPages, usualSize } from '../../client/pages/pages.ts';
 import type { KeyValue, ResponseHeader } from '../../protocol/wire/index.ts';
 import type { ClusterAccess } from '../cluster-access.ts';
 import { isDenied, type MemberStatus, readStatus, requestFailure } from '../cluster/index.ts';

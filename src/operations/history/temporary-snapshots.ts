@@ -11,7 +11,7 @@ import {
 import { OperationError } from '../../base/operation-error.ts';
 import type { Client } from '../../client/index.ts';
 import type { Database } from '../../offline/snapshot/index.ts';
-import { TemporaryFileError, type TemporarySpace } from '../../base/temporary-space.ts';
+import { TemporaryFileError, type TemporarySpace } from '../../base/files/temporary-space.ts';
 
 interface Options {
   readonly space: TemporarySpace;

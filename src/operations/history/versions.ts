@@ -1,6 +1,6 @@
 /** Reads the versions of some keys that are scattered over a large range, such as the objects of one namespace. */
 import { compareBytes, type KeyRange, rawText, rawTextBytes } from '../../base/index.ts';
-import { eachKey } from '../../client/pages.ts';
+import { eachKey } from '../../client/pages/pages.ts';
 import type { Database } from '../../offline/snapshot/index.ts';
 import { DELETE } from './collector.ts';
 import type { PastReader } from './past-reader.ts';

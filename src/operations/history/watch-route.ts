@@ -3,7 +3,7 @@
  * deletion can replace gigabytes. So they are usually read afterwards, a few at a time.
  */
 import { rawText } from '../../base/index.ts';
-import { isCompacted } from '../../client/pages.ts';
+import { isCompacted } from '../../client/pages/pages.ts';
 import type { KeyValue } from '../../protocol/wire/index.ts';
 import { copyOf, DELETE, PUT } from './collector.ts';
 import { isCompactedAt, readCompacted, replay, type Visit } from './replay.ts';

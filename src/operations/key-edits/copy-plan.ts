@@ -1,9 +1,9 @@
 /** Decides what a copy or a move does with each key. It changes nothing. */
 import { type KeyRange, prefixRange, singleKey } from '../../base/index.ts';
 import type { List } from '../../base/list.ts';
-import type { Spool } from '../../base/spool.ts';
-import { type Packing, SpooledList } from '../../base/spooled-list.ts';
-import { eachKey, keyAfter, readPages } from '../../client/pages.ts';
+import type { Spool } from '../../base/files/spool.ts';
+import { type Packing, SpooledList } from '../../base/files/spooled-list.ts';
+import { eachKey, keyAfter, readPages } from '../../client/pages/pages.ts';
 import type { KeyValue } from '../../protocol/wire/index.ts';
 import { type KeyReader, openKeyReader, type ReadDependencies, Renaming } from '../keys/index.ts';
 import { isLockKey, latin1 } from '../export-import/index.ts';

@@ -1,5 +1,5 @@
 import type { List } from '../../base/list.ts';
-import type { Packing } from '../../base/spooled-list.ts';
+import type { Packing } from '../../base/files/spooled-list.ts';
 import {
   type Connection,
   type GuardedChange,

@@ -1,7 +1,7 @@
 /** Compares the keys and values of two clusters. Revisions and leases are not compared, because they differ in a copy. */
 import { equalBytes, type KeyRange } from '../../base/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
-import { eachKey, readPages } from '../../client/pages.ts';
+import { eachKey, readPages } from '../../client/pages/pages.ts';
 import type { KeyValue } from '../../protocol/wire/index.ts';
 import { identifyCluster, mayBeOneCluster, shareAddress } from '../cluster/index.ts';
 import { joinKeys } from './join.ts';

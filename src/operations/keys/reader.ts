@@ -1,7 +1,7 @@
 import { childController, Deadline, etcdctl } from '../../base/index.ts';
-import { formatId } from '../../base/member-ids.ts';
+import { formatId } from '../../base/etcd/member-ids.ts';
 import type { CallBounds, Client } from '../../client/index.ts';
-import { isFutureRevision, type ReadRange, retriedPage } from '../../client/pages.ts';
+import { isFutureRevision, type ReadRange, retriedPage } from '../../client/pages/pages.ts';
 import type { Init, RangeRequest, ResponseHeader } from '../../protocol/wire/index.ts';
 import type { PackedKeyValues, PackedRange } from '../../protocol/wire/packed-range.ts';
 import {

@@ -1,6 +1,6 @@
 import { concatBytes, prefixRange } from '../../base/index.ts';
-import type { PageOfKeys, ReadRange } from '../../client/pages.ts';
-import { RoundTrip } from '../../client/round-trip.ts';
+import type { PageOfKeys, ReadRange } from '../../client/pages/pages.ts';
+import { RoundTrip } from '../../client/pages/round-trip.ts';
 import { listKeys, type ListOptions, type ListPage } from './list-keys.ts';
 
 /**

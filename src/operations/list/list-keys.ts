@@ -1,6 +1,6 @@
 import { hasPrefix, type KeyRange, prefixEnd, prefixRange } from '../../base/index.ts';
-import type { PageOfKeys, ReadRange } from '../../client/pages.ts';
-import type { RoundTrip } from '../../client/round-trip.ts';
+import type { PageOfKeys, ReadRange } from '../../client/pages/pages.ts';
+import type { RoundTrip } from '../../client/pages/round-trip.ts';
 import { prefixLength } from '../../offline/snapshot/read/key-groups.ts';
 import { skipScan } from './skip-scan.ts';
 

@@ -1,7 +1,7 @@
 import type { KeyRange } from '../../base/index.ts';
-import { PageFailures } from '../../client/page-failures.ts';
-import { keyAfter, type PageOfKeys, pagesAfter, type ReadRange, readPage, sizeOf } from '../../client/pages.ts';
-import { RoundTrip } from '../../client/round-trip.ts';
+import { PageFailures } from '../../client/pages/page-failures.ts';
+import { keyAfter, type PageOfKeys, pagesAfter, type ReadRange, readPage, sizeOf } from '../../client/pages/pages.ts';
+import { RoundTrip } from '../../client/pages/round-trip.ts';
 import type { KeyValue, ResponseHeader } from '../../protocol/wire/index.ts';
 import { forEachParallel } from '../keys/index.ts';
 import { type Run, skipScan } from './skip-scan.ts';

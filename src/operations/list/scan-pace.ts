@@ -2,7 +2,7 @@
  * Chooses the page sizes of a `skipScan`. A short page skips a folder at the cost of a request. A long page reads
  * through many folders, but before 3.7, etcd loads every value of a page, even if it sends only the keys.
  */
-import type { RoundTrip } from '../../client/round-trip.ts';
+import type { RoundTrip } from '../../client/pages/round-trip.ts';
 
 /** The size of a page whose values may be very large. */
 export const SHORT_PAGE_KEYS = 5;

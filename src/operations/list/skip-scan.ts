@@ -3,7 +3,7 @@
  * folders and skips large folders, whichever costs etcd less.
  */
 import { compareBytes, equalBytes, type KeyRange } from '../../base/index.ts';
-import { PageFailures } from '../../client/page-failures.ts';
+import { PageFailures } from '../../client/pages/page-failures.ts';
 import {
   fromSameCluster,
   keyAfter,
@@ -12,9 +12,9 @@ import {
   type ReadRange,
   readPage,
   sizeOf,
-} from '../../client/pages.ts';
-import { isBeforeEnd, RangeWindows } from '../../client/range-windows.ts';
-import { RoundTrip } from '../../client/round-trip.ts';
+} from '../../client/pages/pages.ts';
+import { isBeforeEnd, RangeWindows } from '../../client/pages/range-windows.ts';
+import { RoundTrip } from '../../client/pages/round-trip.ts';
 import type { KeyValue, ResponseHeader } from '../../protocol/wire/index.ts';
 import { ScanPace, SHORT_PAGE_KEYS } from './scan-pace.ts';
 

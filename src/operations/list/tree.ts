@@ -1,6 +1,6 @@
 import { hasPrefix } from '../../base/index.ts';
-import { Spool } from '../../base/spool.ts';
-import { type Packing, SpooledList } from '../../base/spooled-list.ts';
+import { Spool } from '../../base/files/spool.ts';
+import { type Packing, SpooledList } from '../../base/files/spooled-list.ts';
 import { prefixLength } from '../../offline/snapshot/read/key-groups.ts';
 import type { ListEntry, ListOptions } from './list-keys.ts';
 

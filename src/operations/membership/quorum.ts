@@ -1,5 +1,5 @@
 import { Deadline, etcdctl } from '../../base/index.ts';
-import { formatId } from '../../base/member-ids.ts';
+import { formatId } from '../../base/etcd/member-ids.ts';
 import {
   CORRUPT_TEXT,
   connectToAny,

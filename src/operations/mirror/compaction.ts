@@ -4,7 +4,7 @@
  */
 import { quote } from '../../base/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
-import { isCompacted } from '../../client/pages.ts';
+import { isCompacted } from '../../client/pages/pages.ts';
 import { SideError } from './side.ts';
 
 export const MAX_ATTEMPTS = 5;

@@ -1,8 +1,8 @@
 /** The first copy of a mirror without a checkpoint. It is finished even if the source is compacted meanwhile. */
 import { quote } from '../../base/index.ts';
-import { Spool, type SpoolOptions } from '../../base/spool.ts';
-import { type Packing, SpooledList } from '../../base/spooled-list.ts';
-import { keyAfter } from '../../client/pages.ts';
+import { Spool, type SpoolOptions } from '../../base/files/spool.ts';
+import { type Packing, SpooledList } from '../../base/files/spooled-list.ts';
+import { keyAfter } from '../../client/pages/pages.ts';
 import type { KeyValue } from '../../protocol/wire/index.ts';
 import type { MemberStatus } from '../cluster/index.ts';
 import { forEachParallel } from '../keys/index.ts';

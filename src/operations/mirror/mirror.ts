@@ -1,6 +1,6 @@
-import { notLocked } from '../../base/file-lock.ts';
+import { notLocked } from '../../base/files/file-lock.ts';
 import { prefixRange } from '../../base/index.ts';
-import { isCompacted } from '../../client/pages.ts';
+import { isCompacted } from '../../client/pages/pages.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import { BacklogSpace } from '../backlog/backlog.ts';
 import { receiveAhead } from '../backlog/receive-ahead.ts';

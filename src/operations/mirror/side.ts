@@ -1,8 +1,8 @@
 import { type KeyRange, prefixRange } from '../../base/index.ts';
-import type { SpoolOptions } from '../../base/spool.ts';
+import type { SpoolOptions } from '../../base/files/spool.ts';
 import { type CallBounds, type Client, ClientError } from '../../client/index.ts';
-import { eachKey, isCompacted, isLate, type PagesRequest, readPages, retriedPage } from '../../client/pages.ts';
-import { readAhead } from '../../client/read-ahead.ts';
+import { eachKey, isCompacted, isLate, type PagesRequest, readPages, retriedPage } from '../../client/pages/pages.ts';
+import { readAhead } from '../../client/pages/read-ahead.ts';
 import type { KeyValue, ResponseHeader } from '../../protocol/wire/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
 

@@ -1,5 +1,5 @@
 import type { FileSystem } from '../../base/index.ts';
-import type { SpoolOptions } from '../../base/spool.ts';
+import type { SpoolOptions } from '../../base/files/spool.ts';
 import type { BacklogSpace } from '../backlog/backlog.ts';
 import type { ClusterAccess } from '../cluster-access.ts';
 import type { Inspector } from '../cluster/index.ts';

@@ -1,5 +1,5 @@
 import { utf8Encode } from '../../base/index.ts';
-import { decoderFor, type EncryptionConfig, registryRoots, textAt } from '../../kubernetes/index.ts';
+import { decoderFor, type EncryptionConfig, registryRoots, textAt } from '../../ecosystem/kubernetes/index.ts';
 import { isDenied, requestFailure } from '../cluster/index.ts';
 import type { KeySource } from '../source/index.ts';
 

@@ -13,7 +13,7 @@ import {
   namespaceOmissions,
   parseRegistryKey,
   whyNotRestorable,
-} from '../../kubernetes/index.ts';
+} from '../../ecosystem/kubernetes/index.ts';
 import type { ReadVersions, Versions } from '../history/index.ts';
 
 /**

@@ -1,6 +1,6 @@
 import type { JsonObject } from '../../base/parse-json.ts';
 import { printable } from '../../base/index.ts';
-import { type DecodedValue, decoderFor, type EncryptionConfig } from '../../kubernetes/index.ts';
+import { type DecodedValue, decoderFor, type EncryptionConfig } from '../../ecosystem/kubernetes/index.ts';
 import type { KeyValue } from '../../protocol/wire/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import { keyOf } from '../source/index.ts';

@@ -9,7 +9,7 @@ import {
   parseRegistryKey,
   registryRoots,
   rootOf,
-} from '../../kubernetes/index.ts';
+} from '../../ecosystem/kubernetes/index.ts';
 import { keyOf, type KeySource } from '../source/index.ts';
 import { declaredAs, hasPlace, type Selection } from './select.ts';
 

@@ -19,7 +19,7 @@ import {
   rootOf,
   textAt,
   whyNotRestorable,
-} from '../../kubernetes/index.ts';
+} from '../../ecosystem/kubernetes/index.ts';
 import type { KeyValue } from '../../protocol/wire/index.ts';
 import { keyOf, type KeySource } from '../source/index.ts';
 import { decodeEntries, type Entry, refusal } from './entries.ts';

@@ -8,7 +8,7 @@ import {
   type KubernetesRelease,
   releaseOfKubeadmConfig,
   releaseOfNodes,
-} from '../../kubernetes/index.ts';
+} from '../../ecosystem/kubernetes/index.ts';
 import type { KeyValue } from '../../protocol/wire/index.ts';
 import type { KeySource } from '../source/index.ts';
 

@@ -10,7 +10,7 @@ import {
   type RegistryKey,
   registryRoots,
   rootOf,
-} from '../../kubernetes/index.ts';
+} from '../../ecosystem/kubernetes/index.ts';
 import type { KeyValue } from '../../protocol/wire/index.ts';
 import type { KeySource } from '../source/index.ts';
 

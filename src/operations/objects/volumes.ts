@@ -1,6 +1,6 @@
 import type { JsonObject } from '../../base/parse-json.ts';
 import { utf8Encode } from '../../base/index.ts';
-import { type EncryptionConfig, groupKindOf, nameOf, rootOf, textAt } from '../../kubernetes/index.ts';
+import { type EncryptionConfig, groupKindOf, nameOf, rootOf, textAt } from '../../ecosystem/kubernetes/index.ts';
 import type { KeySource } from '../source/index.ts';
 import { decodeEntries, type Entry } from './entries.ts';
 

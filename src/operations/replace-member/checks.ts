@@ -1,5 +1,5 @@
 import { etcdctl, printable } from '../../base/index.ts';
-import { formatId } from '../../base/member-ids.ts';
+import { formatId } from '../../base/etcd/member-ids.ts';
 import type { Member } from '../../protocol/wire/index.ts';
 import { supports } from '../../protocol/wire/releases.ts';
 import { followsLeader, majorityOf, type MemberState, memberName, problemText } from '../cluster/index.ts';

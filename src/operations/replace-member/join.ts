@@ -1,6 +1,6 @@
 /** The steps by which the new member joins as a learner or, with etcd before 3.4, as a voter. */
 import { assert, Deadline, etcdctl, printable } from '../../base/index.ts';
-import { formatId } from '../../base/member-ids.ts';
+import { formatId } from '../../base/etcd/member-ids.ts';
 import type { Member } from '../../protocol/wire/index.ts';
 import {
   findRemoteMembers,

@@ -1,5 +1,5 @@
 import { etcdctl, printable } from '../../base/index.ts';
-import { formatId } from '../../base/member-ids.ts';
+import { formatId } from '../../base/etcd/member-ids.ts';
 import { failedWith } from '../../client/index.ts';
 import type { Member } from '../../protocol/wire/index.ts';
 import {

@@ -1,5 +1,5 @@
 import type { List } from '../../base/list.ts';
-import { SpooledList } from '../../base/spooled-list.ts';
+import { SpooledList } from '../../base/files/spooled-list.ts';
 import { type CallBounds, failedWith } from '../../client/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import { expiredLeases } from '../export-import/index.ts';

@@ -1,5 +1,5 @@
 import { compareBytes, equalBytes } from '../../base/index.ts';
-import type { Packing } from '../../base/spooled-list.ts';
+import type { Packing } from '../../base/files/spooled-list.ts';
 import type { KeyValue } from '../../protocol/wire/index.ts';
 
 export type Version = Pick<KeyValue, 'key' | 'value' | 'lease' | 'create_revision' | 'mod_revision'>;

@@ -1,9 +1,9 @@
 import { compareBytes, equalBytes, type KeyRange, prefixRange } from '../../base/index.ts';
 import type { List } from '../../base/list.ts';
-import { memorySpool, type Spool } from '../../base/spool.ts';
-import { SpooledList } from '../../base/spooled-list.ts';
+import { memorySpool, type Spool } from '../../base/files/spool.ts';
+import { SpooledList } from '../../base/files/spooled-list.ts';
 import { ClientError } from '../../client/index.ts';
-import { isKubernetes } from '../../kubernetes/index.ts';
+import { isKubernetes } from '../../ecosystem/kubernetes/index.ts';
 import { isDenied } from '../cluster/index.ts';
 import type { ClusterAccess } from '../cluster-access.ts';
 import { requireSnapshotNames } from '../cluster/index.ts';

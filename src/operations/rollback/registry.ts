@@ -1,7 +1,7 @@
 import type { JsonObject } from '../../base/parse-json.ts';
 import { prefixRange } from '../../base/index.ts';
 import type { List } from '../../base/list.ts';
-import { decoderFor, type EncryptionConfig } from '../../kubernetes/index.ts';
+import { decoderFor, type EncryptionConfig } from '../../ecosystem/kubernetes/index.ts';
 import type { Store } from '../history/index.ts';
 import { type Change, nameOf } from './changes.ts';
 

@@ -1,7 +1,7 @@
 /** Finds the keys that differ from the state that a rollback aims at. */
 import type { KeyRange } from '../../base/index.ts';
-import type { Spool } from '../../base/spool.ts';
-import { isCompacted } from '../../client/pages.ts';
+import type { Spool } from '../../base/files/spool.ts';
+import { isCompacted } from '../../client/pages/pages.ts';
 import { Event_EventType } from '../../protocol/wire/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import { clusterVersions, type PastReader, type Question, type ReadVersions } from '../history/index.ts';

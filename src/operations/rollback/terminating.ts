@@ -16,7 +16,7 @@ import {
   parseRegistryKey,
   rootOf,
   type KubernetesRelease,
-} from '../../kubernetes/index.ts';
+} from '../../ecosystem/kubernetes/index.ts';
 import { isDenied } from '../cluster/index.ts';
 import type { Store } from '../history/index.ts';
 import {

@@ -1,8 +1,8 @@
 /** Traces the changes of each key, starting at the first revision to undo. */
 import { equalBytes } from '../../base/index.ts';
-import { collectGarbage } from '../../base/garbage.ts';
-import type { Spool } from '../../base/spool.ts';
-import { type Packing, SpooledList } from '../../base/spooled-list.ts';
+import { collectGarbage } from '../../base/process/garbage.ts';
+import type { Spool } from '../../base/files/spool.ts';
+import { type Packing, SpooledList } from '../../base/files/spooled-list.ts';
 import { nameOf, type Version } from './changes.ts';
 import { includesRevision, type Revisions, spanOf } from './revisions.ts';
 import { UndoneKeys } from './undone-keys.ts';

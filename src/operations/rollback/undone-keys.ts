@@ -1,6 +1,6 @@
 /** The keys that the revisions to undo have written. Only these keys have to be read, however large their range is. */
 import { compareBytes } from '../../base/index.ts';
-import { keyAfter } from '../../client/pages.ts';
+import { keyAfter } from '../../client/pages/pages.ts';
 import type { PastReader } from '../history/index.ts';
 import { nameOf, type Pages } from './changes.ts';
 

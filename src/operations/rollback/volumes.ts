@@ -5,7 +5,7 @@
 import { printable } from '../../base/index.ts';
 import { pushAll } from '../../base/long-lists.ts';
 import type { List } from '../../base/list.ts';
-import type { EncryptionConfig } from '../../kubernetes/index.ts';
+import type { EncryptionConfig } from '../../ecosystem/kubernetes/index.ts';
 import { isDenied, requestFailure } from '../cluster/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import type { Store } from '../history/index.ts';

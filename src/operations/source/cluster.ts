@@ -1,5 +1,5 @@
 import { type KeyRange, prefixRange } from '../../base/index.ts';
-import { type ReadRange, readPages } from '../../client/pages.ts';
+import { type ReadRange, readPages } from '../../client/pages/pages.ts';
 import type { KeyValue } from '../../protocol/wire/index.ts';
 import { KeyValueReader } from '../../protocol/wire/key-value-reader.ts';
 import type { PackedKeyValues } from '../../protocol/wire/packed-range.ts';

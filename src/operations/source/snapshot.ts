@@ -35,7 +35,7 @@ export function snapshotKeys(
     const { groupKeys, groupKeysBy } = await loadSnapshots();
     const keys = await keysOf(prefixRange(prefix));
     if (by === 'prefix') return yield* groupKeys(keys, { skip: prefix.length, delimiter, depth });
-    const { parseRegistryKey } = await import('../../kubernetes/index.ts');
+    const { parseRegistryKey } = await import('../../ecosystem/kubernetes/index.ts');
     return yield* await groupKeysBy(keys, (key) => parseRegistryKey(key.toString('latin1'))?.[by]);
   };
 

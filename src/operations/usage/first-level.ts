@@ -1,6 +1,6 @@
 /** Without a prefix, `du` skips the levels that all keys share. On a Kubernetes cluster it begins below `/registry/`. */
 import { hasPrefix, prefixEnd, prefixRange } from '../../base/index.ts';
-import type { PageOfKeys, ReadRange } from '../../client/pages.ts';
+import type { PageOfKeys, ReadRange } from '../../client/pages/pages.ts';
 import type { UsageCounter } from './counter.ts';
 import { byPrefix, type Levels } from './grouping.ts';
 

@@ -11,7 +11,7 @@ export type Levels = GroupOptions & { readonly all?: boolean | undefined };
 /** @param options how deep the prefixes go. It is used only for grouping by prefix. */
 export async function grouperOf(by: Grouping, options: Levels): Promise<GroupOf> {
   if (by === 'prefix') return byPrefix(options);
-  const { parseRegistryKey } = await import('../../kubernetes/index.ts');
+  const { parseRegistryKey } = await import('../../ecosystem/kubernetes/index.ts');
   return (key) => parseRegistryKey(key)?.[by];
 }
 

@@ -1,5 +1,5 @@
 import { childController, prefixRange } from '../../base/index.ts';
-import { isCompacted } from '../../client/pages.ts';
+import { isCompacted } from '../../client/pages/pages.ts';
 import type { Database } from '../../offline/snapshot/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import { prefixLength } from '../../offline/snapshot/read/key-groups.ts';

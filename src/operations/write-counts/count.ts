@@ -1,5 +1,5 @@
 import type { KeyRange } from '../../base/index.ts';
-import { decoderForAny, type EncryptionConfig } from '../../kubernetes/index.ts';
+import { decoderForAny, type EncryptionConfig } from '../../ecosystem/kubernetes/index.ts';
 import type { KeyValue } from '../../protocol/wire/index.ts';
 import { type CounterOptions, WriteCounter } from './counter.ts';
 import { describeWrite } from './write.ts';

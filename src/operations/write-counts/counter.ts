@@ -1,4 +1,4 @@
-import { parseRegistryKey } from '../../kubernetes/index.ts';
+import { parseRegistryKey } from '../../ecosystem/kubernetes/index.ts';
 import { byPrefix } from '../usage/index.ts';
 import type { Write } from './write.ts';
 

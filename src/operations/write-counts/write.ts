@@ -1,5 +1,10 @@
 import { equalBytes } from '../../base/index.ts';
-import { type Decoder, differOnlyInBookkeeping, isKubernetes, managerOfWrite } from '../../kubernetes/index.ts';
+import {
+  type Decoder,
+  differOnlyInBookkeeping,
+  isKubernetes,
+  managerOfWrite,
+} from '../../ecosystem/kubernetes/index.ts';
 import type { KeyValue } from '../../protocol/wire/index.ts';
 
 /** One put or deletion, without its value. */

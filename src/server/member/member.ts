@@ -9,7 +9,7 @@ import type { Core } from './core.ts';
 import { watchCompactHashes } from './corruption/compact-hash-check.ts';
 import { watchCorruption } from './corruption/periodic-check.ts';
 import type { MemberStorage } from './storage/storage.ts';
-import { formatId } from '../../base/member-ids.ts';
+import { formatId } from '../../base/etcd/member-ids.ts';
 import type { PeerLink } from './network.ts';
 import type { MemberOptions } from './options.ts';
 import { authApi } from './rpc/auth.ts';

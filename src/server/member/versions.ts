@@ -1,5 +1,5 @@
 import { compareVersions, parseVersion as parseRelease, type VersionOf } from '../../storage/schema/index.ts';
-import { IMITATED } from '../../base/releases.ts';
+import { IMITATED } from '../../base/etcd/releases.ts';
 
 /** The etcd release whose behavior this server implements. */
 export const SERVER_VERSION: string = IMITATED.version;

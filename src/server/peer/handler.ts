@@ -4,7 +4,7 @@ import { decodeMessage } from './codec/raft-message.ts';
 import { MessageStreamDecoder } from './codec/message-stream.ts';
 import { MAX_MESSAGE_BYTES } from './codec/streams.ts';
 import { PeerError } from './errors.ts';
-import { formatId } from '../../base/member-ids.ts';
+import { formatId } from '../../base/etcd/member-ids.ts';
 import { header, incompatibility, parseId, PATHS } from './headers.ts';
 import type { StreamName } from './peer.ts';
 import { answer, type Host } from './host.ts';

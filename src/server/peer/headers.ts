@@ -1,5 +1,5 @@
 import type { IncomingHttpHeaders } from 'node:http';
-import { formatId } from '../../base/member-ids.ts';
+import { formatId } from '../../base/etcd/member-ids.ts';
 import { compareVersions, majorMinor, parseVersion, type Version } from '../member/index.ts';
 
 /** Paths that a member serves on its peer URLs. */

@@ -1,5 +1,5 @@
 import { type Clock, secondsSince } from '../../base/index.ts';
-import { formatId } from '../../base/member-ids.ts';
+import { formatId } from '../../base/etcd/member-ids.ts';
 import type { Metrics } from '../metrics/index.ts';
 
 /** Metrics about the traffic with one peer. */

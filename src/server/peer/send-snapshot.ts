@@ -3,7 +3,7 @@ import type { LogSink } from '../../base/index.ts';
 import type { SnapshotImage } from '../member/index.ts';
 import type { Message } from '../raft/index.ts';
 import { frameMessage } from './codec/message-stream.ts';
-import { formatId } from '../../base/member-ids.ts';
+import { formatId } from '../../base/etcd/member-ids.ts';
 import { PATHS, requestHeaders, type PeerInfo } from './headers.ts';
 import { checkPosted } from './pipeline.ts';
 import { type Dialer, readAll } from './request.ts';

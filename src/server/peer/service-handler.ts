@@ -9,7 +9,7 @@ import {
   LeaseTimeToLiveResponse,
 } from '../../protocol/wire/peer.ts';
 import { answer, type Host } from './host.ts';
-import { formatId } from '../../base/member-ids.ts';
+import { formatId } from '../../base/etcd/member-ids.ts';
 import { CLUSTER_MISMATCH, header, PATHS } from './headers.ts';
 import { formatHash, formatMembers, formatVersions, parseHashRequest } from './json.ts';
 import { readAll } from './request.ts';

@@ -1,6 +1,6 @@
 import type { Clock, LogSink } from '../../base/index.ts';
 import type { PeerMetrics } from './peer-metrics.ts';
-import { formatId } from '../../base/member-ids.ts';
+import { formatId } from '../../base/etcd/member-ids.ts';
 
 /**
  * Maximum number of different reasons that are logged while a peer is unreachable. Without this limit, an error text

@@ -3,7 +3,7 @@ import { type Clock, messageOf } from '../../base/index.ts';
 import type { Message } from '../raft/index.ts';
 import type { StreamDecoder } from './codec/streams.ts';
 import { PeerError } from './errors.ts';
-import { formatId } from '../../base/member-ids.ts';
+import { formatId } from '../../base/etcd/member-ids.ts';
 import { CLUSTER_MISMATCH, PATHS, requestHeaders, type PeerInfo, VERSION_MISMATCH } from './headers.ts';
 import { type Dialer, readAll } from './request.ts';
 import type { PeerStatus } from './status.ts';

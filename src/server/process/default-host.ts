@@ -1,6 +1,6 @@
 import { networkInterfaces } from 'node:os';
-import { parseGoUrl } from '../../base/go-url.ts';
-import { splitHostPort } from '../../base/peer-urls.ts';
+import { parseGoUrl } from '../../base/go/url.ts';
+import { splitHostPort } from '../../base/etcd/peer-urls.ts';
 
 /**
  * Returns the address at which other machines most likely reach this one. Like etcd, uses the interface of the default

@@ -1,8 +1,8 @@
 import { lookup, resolveSrv } from 'node:dns/promises';
 import { type LogSink, messageOf } from '../../base/index.ts';
-import { parseGoUrl } from '../../base/go-url.ts';
+import { parseGoUrl } from '../../base/go/url.ts';
 import { resolveSearched } from '../../base/search-domains.ts';
-import { splitHostPort } from '../../base/peer-urls.ts';
+import { splitHostPort } from '../../base/etcd/peer-urls.ts';
 import { SettingsError } from './check-settings.ts';
 import type { ServerSettings } from './settings.ts';
 

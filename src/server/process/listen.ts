@@ -1,5 +1,5 @@
-import { parseGoUrl } from '../../base/go-url.ts';
-import { splitHostPort } from '../../base/peer-urls.ts';
+import { parseGoUrl } from '../../base/go/url.ts';
+import { splitHostPort } from '../../base/etcd/peer-urls.ts';
 import type { Address } from '../../protocol/grpc/index.ts';
 
 /** The address to listen on for a URL. */

@@ -1,7 +1,7 @@
 import { isIP } from 'node:net';
 import type { LogEvent } from '../../base/index.ts';
 import type { ServerSettings } from './settings.ts';
-import { hostOf } from '../../base/member-urls.ts';
+import { hostOf } from '../../base/etcd/member-urls.ts';
 
 export interface LocalAddress {
   /** Undefined if the operating system chooses the address. */

@@ -1,6 +1,6 @@
 import { randomInt } from 'node:crypto';
 import { type FileSystem, type LogSink, systemClock } from '../../base/index.ts';
-import { parsePeerUrlMap } from '../../base/peer-urls.ts';
+import { parsePeerUrlMap } from '../../base/etcd/peer-urls.ts';
 import { type MemberOptions, SERVER_VERSION } from '../member/index.ts';
 import type { HttpPeers } from '../peer/index.ts';
 import type { ServerSettings } from './settings.ts';

@@ -1,4 +1,4 @@
-import { type KnownFiles, NEWEST_FILES } from '../../base/releases.ts';
+import { type KnownFiles, NEWEST_FILES } from '../../base/etcd/releases.ts';
 
 /** The points in which the releases of etcd differ when they read their log. */
 export interface ReadRules {

@@ -6,7 +6,7 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { openClient } from '../../../src/client/index.ts';
 import { startCluster } from '../../../src/embed/index.ts';
 import { runCli, runOffline } from '../../support/cli.ts';
-import type { FakeIoOptions } from '../../support/fake-io.ts';
+import type { FakeIoOptions } from '../../support/fakes/fake-io.ts';
 import { wordsOf } from '../../support/words.ts';
 
 interface Row {

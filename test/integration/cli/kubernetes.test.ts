@@ -7,9 +7,9 @@ import { defaultSettings } from '../../../src/cli/connection/settings.ts';
 import { type Client, openClient } from '../../../src/client/index.ts';
 import { startCluster as startOwnCluster } from '../../../src/embed/index.ts';
 import { type CliRun, runCli } from '../../support/cli.ts';
-import { describeEtcd } from '../../support/describe-etcd.ts';
-import { startCluster } from '../../support/etcd-server.ts';
-import { fakeIo } from '../../support/fake-io.ts';
+import { describeEtcd } from '../../support/servers/describe-etcd.ts';
+import { startCluster } from '../../support/servers/etcd-server.ts';
+import { fakeIo } from '../../support/fakes/fake-io.ts';
 import { until } from '../../support/until.ts';
 
 interface StoredObject {
@@ -19,7 +19,7 @@ interface StoredObject {
   readonly json: unknown;
 }
 
-const lines = readFileSync('test/unit/kubernetes/testdata/objects.jsonl', 'utf8').trim().split('\n');
+const lines = readFileSync('test/unit/ecosystem/kubernetes/testdata/objects.jsonl', 'utf8').trim().split('\n');
 /** One object of each kind, including a custom resource, in key order. */
 const objects: readonly StoredObject[] = lines.map((line, index) => {
   const { value, json }: { value: string; json: unknown } = JSON.parse(line);

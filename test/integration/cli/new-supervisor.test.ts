@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { appendFileSync, cpSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { NodeRoot } from '../../support/node-root.ts';
+import { NodeRoot } from '../../support/host/node-root.ts';
 import { databaseOf, someHistory, withDigest } from '../../unit/cli/commands/offline/scratch.ts';
 
 const PROJECT = join(import.meta.dirname, '../../..');
@@ -14,8 +14,8 @@ function sourceWithNanny(): NodeRoot {
     cpSync(join(PROJECT, name), copy.at(name), { recursive: true });
   copy.link('node_modules', join(PROJECT, 'node_modules'));
   const folder = readFileSync(join(PROJECT, 'test/support/made-up-supervisor/index.ts'), 'utf8');
-  copy.put('src/node/supervisors/nanny/index.ts', folder.replaceAll('../../../src/node/', '../../'));
-  appendFileSync(copy.at('src/node/supervisors/index.ts'), "export { nanny } from './nanny/index.ts';\n");
+  copy.put('src/host/machine/supervisors/nanny/index.ts', folder.replaceAll('../../../src/host/machine/', '../../'));
+  appendFileSync(copy.at('src/host/machine/supervisors/index.ts'), "export { nanny } from './nanny/index.ts';\n");
   return copy;
 }
 

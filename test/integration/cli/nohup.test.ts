@@ -5,8 +5,8 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'no
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { OwnEtcd, ownCommand } from '../../support/own-etcd.ts';
-import { run, shellQuote } from '../../support/run.ts';
+import { OwnEtcd, ownCommand } from '../../support/servers/own-etcd.ts';
+import { run, shellQuote } from '../../support/processes/run.ts';
 import { until } from '../../support/until.ts';
 import { builtFile, onNode } from '../package/standalone/file.ts';
 

@@ -4,11 +4,11 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { etcdctlTree } from '../../../src/cli/etcdctl-tree.ts';
 import { main } from '../../../src/cli/main.ts';
-import { findReleases } from '../../support/binaries.ts';
-import { describeReleases } from '../../support/describe-etcd.ts';
-import { type EtcdCluster, startCluster } from '../../support/etcd-server.ts';
-import { fakeIo } from '../../support/fake-io.ts';
-import { run } from '../../support/run.ts';
+import { findReleases } from '../../support/servers/binaries.ts';
+import { describeReleases } from '../../support/servers/describe-etcd.ts';
+import { type EtcdCluster, startCluster } from '../../support/servers/etcd-server.ts';
+import { fakeIo } from '../../support/fakes/fake-io.ts';
+import { run } from '../../support/processes/run.ts';
 
 const commands = ['endpoint status', 'endpoint hashkv', 'member list', 'snapshot status FILE'];
 const lines = commands.flatMap((command) =>

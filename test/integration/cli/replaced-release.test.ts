@@ -6,8 +6,8 @@ import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import { type ClientConfig, ClientError, openClient } from '../../../src/client/index.ts';
 import { startCluster } from '../../../src/embed/index.ts';
 import { runCli } from '../../support/cli.ts';
-import { fakeClient } from '../../support/fake-client.ts';
-import type { FakeIoOptions } from '../../support/fake-io.ts';
+import { fakeClient } from '../../support/fakes/fake-client.ts';
+import type { FakeIoOptions } from '../../support/fakes/fake-io.ts';
 
 let cluster: Awaited<ReturnType<typeof startCluster>>;
 beforeAll(async () => void (cluster = await startCluster()));

@@ -7,7 +7,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { openClient } from '../../../src/client/index.ts';
 import { startCluster } from '../../../src/embed/index.ts';
 import { type CliRun, runPatiently } from '../../support/cli.ts';
-import type { FakeIoOptions } from '../../support/fake-io.ts';
+import type { FakeIoOptions } from '../../support/fakes/fake-io.ts';
 import { wordsOf } from '../../support/words.ts';
 
 const KEYS = ['/app/', '/app/a', '/app/db/', '/app/db/host', '/app/db/x/y', '/app/e/', '/gone/k', 'top'];

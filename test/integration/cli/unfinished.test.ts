@@ -6,8 +6,8 @@ import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { Dialer } from '../../../src/server/peer/request.ts';
-import { run } from '../../support/run.ts';
-import { serverSubject, subject } from '../../support/subject.ts';
+import { run } from '../../support/processes/run.ts';
+import { serverSubject, subject } from '../../support/processes/subject.ts';
 
 const SWITCHING = 'HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n\r\n';
 const UNFINISHED = 'Error: the command ended before it had finished';

@@ -18,7 +18,7 @@ import Module from 'node:module';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { run } from '../../support/run.ts';
+import { run } from '../../support/processes/run.ts';
 
 /** Prints whether V8 was given a code cache for the tool's script, and whether it accepted the cache. */
 const REPORT = `const vm = require('node:vm');

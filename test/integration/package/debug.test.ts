@@ -1,7 +1,7 @@
 /** What --debug shows in both builds, and how a process reports an error that nothing has caught. */
 import { describe, expect, it } from 'vitest';
 import { startCluster } from '../../../src/embed/index.ts';
-import { run, type RunOptions } from '../../support/run.ts';
+import { run, type RunOptions } from '../../support/processes/run.ts';
 import { builtFile, onNode } from './standalone/file.ts';
 
 async function start(argv: RunOptions['argv'], options: Omit<RunOptions, 'argv'> = {}) {

@@ -2,8 +2,8 @@ import { cp, mkdtemp, rm, symlink } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { type OneKeyServer, startOneKeyServer } from '../../support/one-key-server.ts';
-import { run } from '../../support/run.ts';
+import { type OneKeyServer, startOneKeyServer } from '../../support/servers/one-key-server.ts';
+import { run } from '../../support/processes/run.ts';
 
 /** Uses a copy of the build without the lazily loaded script, so any command that needs that script fails. */
 describe('at start', () => {

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { openClient } from '../../../src/client/index.ts';
 import { type CliRun, runPatiently } from '../../support/cli.ts';
-import type { FakeIoOptions } from '../../support/fake-io.ts';
+import type { FakeIoOptions } from '../../support/fakes/fake-io.ts';
 import { wordsOf } from '../../support/words.ts';
 import { describeTogether } from './harness/scenario.ts';
 

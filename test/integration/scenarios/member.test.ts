@@ -1,6 +1,6 @@
 /** Members: listing, adding, learners, promoting, updating, removing; leadership and quorum. */
 import { expect, it } from 'vitest';
-import { compareReleases } from '../../../src/base/releases.ts';
+import { compareReleases } from '../../../src/base/etcd/releases.ts';
 import { bounds, type Kit, refusal } from './harness/kit.ts';
 import { describeAlone, type Scene } from './harness/scenario.ts';
 import { until } from '../../support/until.ts';

@@ -4,7 +4,7 @@ import { command } from '../../../src/cli/commands/watch/watch.ts';
 import { type Client, openClient } from '../../../src/client/index.ts';
 import { utf8 } from '../../support/bytes.ts';
 import { runPatiently } from '../../support/cli.ts';
-import { fakeIo } from '../../support/fake-io.ts';
+import { fakeIo } from '../../support/fakes/fake-io.ts';
 import { until } from '../../support/until.ts';
 import { describeTogether } from './harness/scenario.ts';
 

@@ -9,8 +9,8 @@ import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { type Client, openClient } from '../../../src/client/index.ts';
 import { type CliRun, runPatiently } from '../../support/cli.ts';
-import type { FakeIoOptions } from '../../support/fake-io.ts';
-import { denied, text } from '../../support/key-store.ts';
+import type { FakeIoOptions } from '../../support/fakes/fake-io.ts';
+import { denied, text } from '../../support/fakes/key-store.ts';
 import type { Kit } from './harness/kit.ts';
 import { describeAlone, describeTogether, type Scene } from './harness/scenario.ts';
 

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
 import { openClient } from '../../../src/client/index.ts';
 import { runPatiently } from '../../support/cli.ts';
-import { fakeIo, type FakeIoOptions } from '../../support/fake-io.ts';
+import { fakeIo, type FakeIoOptions } from '../../support/fakes/fake-io.ts';
 import { until } from '../../support/until.ts';
 import { wordsOf } from '../../support/words.ts';
 import { describeTogether } from './harness/scenario.ts';

@@ -1,7 +1,7 @@
 /** Commands that change keys. After each change, the cell also runs the printed undo. */
 import { writeFileSync } from 'node:fs';
 import { expect } from 'vitest';
-import { base64 } from '../../support/gateway.ts';
+import { base64 } from '../../support/servers/gateway.ts';
 import type { Job, Row, Rows } from '../row.ts';
 import type { Condition } from '../states.ts';
 import { type Keys, under } from '../store.ts';

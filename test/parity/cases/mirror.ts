@@ -1,5 +1,5 @@
 import type { Case } from '../harness/case.ts';
-import type { Step } from '../../support/steps.ts';
+import type { Step } from '../../support/processes/steps.ts';
 
 const SEED = 'etcdctl put src/a 1; etcdctl put src/b 2';
 const STOP = { signal: 'SIGINT' } as const;

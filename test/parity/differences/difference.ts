@@ -1,4 +1,4 @@
-import type { Series } from '../../support/binaries.ts';
+import type { Series } from '../../support/servers/binaries.ts';
 import type { Aspect } from '../harness/view.ts';
 
 export interface DeliberateDifference {

@@ -3,7 +3,7 @@
  * that is not listed fails the suite, and so does a listed one that no longer
  * shows.
  */
-import type { Series } from '../../support/binaries.ts';
+import type { Series } from '../../support/servers/binaries.ts';
 import type { DeliberateDifference } from './difference.ts';
 import { environment } from './environment.ts';
 import { failures } from './failures.ts';

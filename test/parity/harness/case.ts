@@ -1,5 +1,5 @@
 /** The shape of a parity case: one command line, run through both tools. */
-import type { Step } from '../../support/steps.ts';
+import type { Step } from '../../support/processes/steps.ts';
 import type { Topology } from './topology.ts';
 import type { RuleName } from './rules.ts';
 import type { VersionDifference } from './versions.ts';

@@ -1,5 +1,5 @@
 /** Compares the normalised results of both tools for one case, and lists the aspects that differ. */
-import type { Series } from '../../support/binaries.ts';
+import type { Series } from '../../support/servers/binaries.ts';
 import type { Case, Expected, Since } from './case.ts';
 import { withoutExplanations } from './messages.ts';
 import { versionDifference } from './versions.ts';

@@ -7,7 +7,7 @@ import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { connectionFlags as flagsOfConnections } from '../../../src/cli/connection/contexts/connection.ts';
 import { flagName } from '../../../src/cli/flags/index.ts';
-import type { EtcdCluster } from '../../support/etcd-server.ts';
+import type { EtcdCluster } from '../../support/servers/etcd-server.ts';
 import type { Case } from './case.ts';
 import { connectionFlags, variableOf } from './topology.ts';
 

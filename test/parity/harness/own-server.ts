@@ -4,8 +4,8 @@
  * and server are compared together.
  */
 import { SERVER_VERSION } from '../../../src/server/member/versions.ts';
-import type { EtcdRelease } from '../../support/binaries.ts';
-import { serverSubject } from '../../support/subject.ts';
+import type { EtcdRelease } from '../../support/servers/binaries.ts';
+import { serverSubject } from '../../support/processes/subject.ts';
 import { mapTexts, type View } from './view.ts';
 
 const OTHER_SERVER = process.env.ETCD_PARITY_SERVER;

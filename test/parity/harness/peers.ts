@@ -1,8 +1,8 @@
 /** What our etcdctl is compared with: the real tools of a release, or the recording of 3.7. */
 import { expect } from 'vitest';
 import { SERVER_VERSION } from '../../../src/server/member/versions.ts';
-import type { EtcdRelease, Series } from '../../support/binaries.ts';
-import { serverSubject, subject } from '../../support/subject.ts';
+import type { EtcdRelease, Series } from '../../support/servers/binaries.ts';
+import { serverSubject, subject } from '../../support/processes/subject.ts';
 import { as34, isLackingIn33 } from '../differences/release-33.ts';
 import type { Case } from './case.ts';
 import { olderThan, withoutApiWarning, withoutProgress } from './compare.ts';

@@ -1,7 +1,7 @@
 /** Brings a cluster back to the state in which every case begins. */
-import { ALICE, ROOT } from '../../support/etcd-auth.ts';
-import type { EtcdCluster } from '../../support/etcd-server.ts';
-import { base64, type Gateway, type Header } from '../../support/gateway.ts';
+import { ALICE, ROOT } from '../../support/servers/etcd-auth.ts';
+import type { EtcdCluster } from '../../support/servers/etcd-server.ts';
+import { base64, type Gateway, type Header } from '../../support/servers/gateway.ts';
 
 /** Empties a cluster, and returns a response header from the emptied cluster. */
 export async function resetCluster(cluster: EtcdCluster): Promise<Header> {

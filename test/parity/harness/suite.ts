@@ -1,6 +1,6 @@
 /** Turns cases into vitest suites: one per peer and topology, a test per case. */
 import { afterAll, describe, it } from 'vitest';
-import { findReleases, SERIES } from '../../support/binaries.ts';
+import { findReleases, SERIES } from '../../support/servers/binaries.ts';
 import { byDepth } from '../../support/depth.ts';
 import { skipped } from '../../support/skipped.ts';
 import { suites, type SuiteName } from '../cases/index.ts';

@@ -1,5 +1,5 @@
 /** The kinds of clusters that cases run on, with the variables and flags for each kind. */
-import type { ClusterOptions, EtcdCluster } from '../../support/etcd-server.ts';
+import type { ClusterOptions, EtcdCluster } from '../../support/servers/etcd-server.ts';
 
 const LAYOUTS = {
   plain: {},

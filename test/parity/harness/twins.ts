@@ -4,8 +4,8 @@
  * replaces Go's side, only our cluster runs.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { EtcdRelease } from '../../support/binaries.ts';
-import { startCluster } from '../../support/etcd-server.ts';
+import type { EtcdRelease } from '../../support/servers/binaries.ts';
+import { startCluster } from '../../support/servers/etcd-server.ts';
 import type { Case } from './case.ts';
 import { isTypicalMemberId } from './ids.ts';
 import { alignClusters, resetCluster, type Start } from './reset.ts';

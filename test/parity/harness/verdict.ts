@@ -1,6 +1,6 @@
 /** The assertions of a parity case. */
 import { expect } from 'vitest';
-import type { Series } from '../../support/binaries.ts';
+import type { Series } from '../../support/servers/binaries.ts';
 import { claimants, type DeliberateDifference } from '../differences/index.ts';
 import { nameOf, type Case } from './case.ts';
 import { compare, compareExpected, staleVersions, type Mismatch } from './compare.ts';

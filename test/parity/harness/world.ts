@@ -2,16 +2,16 @@
 import { chmod, copyFile, mkdir, mkdtemp, readdir, readFile, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
-import { ROOT } from '../../support/etcd-auth.ts';
-import type { EtcdCluster } from '../../support/etcd-server.ts';
+import { ROOT } from '../../support/servers/etcd-auth.ts';
+import type { EtcdCluster } from '../../support/servers/etcd-server.ts';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { run, shellQuote, type RunResult } from '../../support/run.ts';
+import { run, shellQuote, type RunResult } from '../../support/processes/run.ts';
 import type { Case } from './case.ts';
 import { olderThan } from './compare.ts';
 import { chooseContext, usesContext, writeCurrentContext } from './context.ts';
 import { LINE_SCRIPTS, SETUP_SCRIPTS } from './scripts.ts';
 import { addressVariables, connectionFlags, variableOf } from './topology.ts';
-import { IMITATED_SERIES } from '../../../src/base/releases.ts';
+import { IMITATED_SERIES } from '../../../src/base/etcd/releases.ts';
 
 /** The results of running a case once. */
 export interface Outcome {

@@ -1,6 +1,6 @@
 import { it } from 'vitest';
-import { findReleases } from '../../support/binaries.ts';
-import { describeReleases } from '../../support/describe-etcd.ts';
+import { findReleases } from '../../support/servers/binaries.ts';
+import { describeReleases } from '../../support/servers/describe-etcd.ts';
 import { eventually } from '../../support/until.ts';
 import { AUTH, MEMBER_DOWN, MEMBERS, NEW_MEMBER, NO_QUORUM } from './lines.ts';
 import { expectSame, Pair } from './pair.ts';

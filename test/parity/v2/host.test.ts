@@ -1,10 +1,10 @@
 /** Old jobs on a host whose file names 3.3, with no variables, as under cron. */
 import { dirname } from 'node:path';
 import { expect, it } from 'vitest';
-import { findReleases } from '../../support/binaries.ts';
-import { describeReleases } from '../../support/describe-etcd.ts';
-import { NamespacedNode, whyNoNamespaces } from '../../support/node-namespaces.ts';
-import { subject } from '../../support/subject.ts';
+import { findReleases } from '../../support/servers/binaries.ts';
+import { describeReleases } from '../../support/servers/describe-etcd.ts';
+import { NamespacedNode, whyNoNamespaces } from '../../support/host/node-namespaces.ts';
+import { subject } from '../../support/processes/subject.ts';
 import { eventually } from '../../support/until.ts';
 
 const HEALTH = `

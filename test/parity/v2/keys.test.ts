@@ -1,6 +1,6 @@
 import { it } from 'vitest';
-import { findReleases } from '../../support/binaries.ts';
-import { describeReleases } from '../../support/describe-etcd.ts';
+import { findReleases } from '../../support/servers/binaries.ts';
+import { describeReleases } from '../../support/servers/describe-etcd.ts';
 import { KEYS, MUTUAL_TLS, ODD_INPUT } from './lines.ts';
 import { expectSame, Pair } from './pair.ts';
 

@@ -2,10 +2,10 @@
 import { mkdirSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished } from 'vitest';
-import { type ClusterOptions, type EtcdCluster, startCluster } from '../../support/etcd-server.ts';
-import { run } from '../../support/run.ts';
-import type { Step } from '../../support/steps.ts';
-import { subject } from '../../support/subject.ts';
+import { type ClusterOptions, type EtcdCluster, startCluster } from '../../support/servers/etcd-server.ts';
+import { run } from '../../support/processes/run.ts';
+import type { Step } from '../../support/processes/steps.ts';
+import { subject } from '../../support/processes/subject.ts';
 
 export class Pair {
   readonly clusters: readonly [go: EtcdCluster, ours: EtcdCluster];

@@ -1,9 +1,9 @@
 import { expect, it, onTestFinished } from 'vitest';
-import { findReleases } from '../../support/binaries.ts';
-import { describeReleases } from '../../support/describe-etcd.ts';
-import { startCluster } from '../../support/etcd-server.ts';
-import { serveHttp } from '../../support/http-server.ts';
-import { run } from '../../support/run.ts';
+import { findReleases } from '../../support/servers/binaries.ts';
+import { describeReleases } from '../../support/servers/describe-etcd.ts';
+import { startCluster } from '../../support/servers/etcd-server.ts';
+import { serveHttp } from '../../support/servers/http-server.ts';
+import { run } from '../../support/processes/run.ts';
 import { AUTH, KEYS, MEMBERS } from './lines.ts';
 import { readRecording, type Recorded, writeRecording } from './recording.ts';
 

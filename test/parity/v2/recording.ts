@@ -1,6 +1,6 @@
 /** The HTTP exchanges of etcdctl 3.3.15 with etcd, for the tests that have neither program. */
 import { readFileSync, writeFileSync } from 'node:fs';
-import type { Reply, Seen } from '../../support/http-server.ts';
+import type { Reply, Seen } from '../../support/servers/http-server.ts';
 
 export interface Recorded {
   readonly words: readonly string[];

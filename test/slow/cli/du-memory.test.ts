@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { openClient } from '../../../src/client/index.ts';
 import { type Cluster, startCluster } from '../../../src/embed/index.ts';
-import { run } from '../../support/run.ts';
-import { subject } from '../../support/subject.ts';
+import { run } from '../../support/processes/run.ts';
+import { subject } from '../../support/processes/subject.ts';
 
 describe('du of a store of 120 MB', () => {
   let cluster: Cluster;
@@ -23,7 +23,7 @@ describe('du of a store of 120 MB', () => {
   afterAll(() => cluster?.stop());
 
   it('du of a 120 MB store uses much less than 120 MB of memory', async () => {
-    const helper = new URL('../../support/peak-memory.mjs', import.meta.url);
+    const helper = new URL('../../support/processes/peak-memory.mjs', import.meta.url);
     const tellMemory = `import { peakKib } from '${helper.href}'; process.on('exit', () => console.error(peakKib()));`;
     const peakKb = async (prefix: string): Promise<number> => {
       const argv = [subject('etcdctl'), 'du', prefix, '--depth=0', `--endpoints=${cluster.endpoints.join()}`] as const;

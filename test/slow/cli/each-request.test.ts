@@ -6,7 +6,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { expect, it } from 'vitest';
 import { openClient } from '../../../src/client/index.ts';
 import { runCli } from '../../support/cli.ts';
-import { FailingRequests, REQUEST_FAULTS, type RequestFault } from '../../support/failing-requests.ts';
+import { FailingRequests, REQUEST_FAULTS, type RequestFault } from '../../support/fakes/failing-requests.ts';
 import { setUp } from '../../unit/library/support.ts';
 
 type Keys = Readonly<Record<string, string>>;

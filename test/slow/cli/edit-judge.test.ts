@@ -4,12 +4,12 @@
  */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Client } from '../../../src/client/index.ts';
-import { findReleases, lastOrEach } from '../../support/binaries.ts';
+import { findReleases, lastOrEach } from '../../support/servers/binaries.ts';
 import { runCli } from '../../support/cli.ts';
 import { byDepth, seeds } from '../../support/depth.ts';
 import { type Job, NEW_TEXT, type Observed, saysUnknown, violationsOf } from '../../support/edit-judge/model.ts';
 import { Court, ourEtcdctl, type Subject } from '../../support/edit-judge/trial.ts';
-import { bytes } from '../../support/key-store.ts';
+import { bytes } from '../../support/fakes/key-store.ts';
 import { skipped } from '../../support/skipped.ts';
 
 const SEEDS = seeds(byDepth({ gate: 3, full: 20, soak: 100 }));

@@ -8,12 +8,12 @@ import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { endpointsOf, Scene } from '../../integration/operations/doctor/incidents/scene.ts';
-import { startProgram } from '../../support/balancers.ts';
-import type { EtcdRelease } from '../../support/binaries.ts';
-import { describeNewestEtcd } from '../../support/describe-etcd.ts';
+import { startProgram } from '../../support/servers/balancers.ts';
+import type { EtcdRelease } from '../../support/servers/binaries.ts';
+import { describeNewestEtcd } from '../../support/servers/describe-etcd.ts';
 import { issueAuthority, writePair } from '../../support/pki.ts';
 import { runPrinted } from '../../support/printed-commands.ts';
-import { run, shellQuote } from '../../support/run.ts';
+import { run, shellQuote } from '../../support/processes/run.ts';
 import { skipped } from '../../support/skipped.ts';
 
 const { PROMTOOL = 'promtool', NODE_EXPORTER = 'prometheus-node-exporter' } = process.env;

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { readPages } from '../../../src/client/pages.ts';
+import { readPages } from '../../../src/client/pages/pages.ts';
 import { listInParts, listKeys } from '../../../src/operations/list/index.ts';
-import { countingIndex } from '../../support/counting-index.ts';
-import { bytes, text } from '../../support/key-store.ts';
+import { countingIndex } from '../../support/fakes/counting-index.ts';
+import { bytes, text } from '../../support/fakes/key-store.ts';
 import { Random } from '../../support/random.ts';
 
 const KEYS = 100_000;

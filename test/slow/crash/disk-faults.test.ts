@@ -12,7 +12,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { Deadline } from '../../../src/base/index.ts';
 import { kv } from '../../../src/protocol/wire/services/kv.ts';
 import { maintenance } from '../../../src/protocol/wire/services/maintenance.ts';
-import { OwnCluster } from '../../support/own-cluster.ts';
+import { OwnCluster } from '../../support/servers/own-cluster.ts';
 import type { Fault } from './faulty-files.ts';
 import { type Revision, EventHistory, type Write } from './event-history.ts';
 import { Watchers } from './watchers.ts';

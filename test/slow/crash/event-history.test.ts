@@ -1,7 +1,7 @@
 /** Tests that the crash test's checker detects the faults that it is meant to detect. */
 import { describe, expect, it } from 'vitest';
 import type { Event } from '../../../src/protocol/wire/index.ts';
-import { event } from '../../support/event.ts';
+import { event } from '../../support/fakes/event.ts';
 import { EventHistory, type Write } from './event-history.ts';
 
 function historyOf(...events: readonly Event[]): EventHistory {

@@ -8,7 +8,7 @@ import { Deadline } from '../../../src/base/index.ts';
 import type { RangeResponse } from '../../../src/protocol/wire/index.ts';
 import { kv } from '../../../src/protocol/wire/services/kv.ts';
 import { maintenance } from '../../../src/protocol/wire/services/maintenance.ts';
-import { OwnCluster, type Place } from '../../support/own-cluster.ts';
+import { OwnCluster, type Place } from '../../support/servers/own-cluster.ts';
 import { Random } from '../../support/random.ts';
 import { Watchers } from './watchers.ts';
 import { Writers } from './writers.ts';

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { watch } from '../../../src/protocol/wire/services/watch.ts';
-import type { OwnCluster, Place } from '../../support/own-cluster.ts';
+import type { OwnCluster, Place } from '../../support/servers/own-cluster.ts';
 import type { Random } from '../../support/random.ts';
 import { type Revision, EventHistory } from './event-history.ts';
 

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Deadline } from '../../../src/base/index.ts';
 import { kv } from '../../../src/protocol/wire/services/kv.ts';
-import type { OwnCluster } from '../../support/own-cluster.ts';
+import type { OwnCluster } from '../../support/servers/own-cluster.ts';
 import { Random } from '../../support/random.ts';
 import type { Revision, Write } from './event-history.ts';
 

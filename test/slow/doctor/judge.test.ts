@@ -4,7 +4,7 @@
  */
 import { describe, expect, it, vi } from 'vitest';
 import { endpointsOf } from '../../integration/operations/doctor/incidents/scene.ts';
-import { type EtcdRelease, findReleases, SERIES } from '../../support/binaries.ts';
+import { type EtcdRelease, findReleases, SERIES } from '../../support/servers/binaries.ts';
 import { byDepth, seeds } from '../../support/depth.ts';
 import { type Court, hear } from '../../support/doctor-judge/hearing.ts';
 import { record } from '../../support/doctor-judge/recorded.ts';
@@ -12,9 +12,9 @@ import { Tally } from '../../support/doctor-judge/tally.ts';
 import { type Checkpoint, FAULTS, type Setup, WRAPPERS } from '../../support/doctor-judge/truth.ts';
 import { titleOf } from '../../support/doctor-judge/verdict.ts';
 import { Random } from '../../support/random.ts';
-import { run } from '../../support/run.ts';
+import { run } from '../../support/processes/run.ts';
 import { skipped } from '../../support/skipped.ts';
-import { subject } from '../../support/subject.ts';
+import { subject } from '../../support/processes/subject.ts';
 import { written } from './diary.ts';
 import { canStall, GOALS, takeStep } from './steps.ts';
 import { World } from './world.ts';

@@ -5,7 +5,7 @@ import { shellWord } from '../../../src/base/index.ts';
 import { commandOf, put } from '../../integration/operations/doctor/incidents/on-node.ts';
 import type { Host, Scene } from '../../integration/operations/doctor/incidents/scene.ts';
 import type { Setup, Truth } from '../../support/doctor-judge/truth.ts';
-import { shellQuote } from '../../support/run.ts';
+import { shellQuote } from '../../support/processes/run.ts';
 import { type Diary, written } from './diary.ts';
 
 export const UNIT = 'etcd.service';

@@ -2,7 +2,7 @@
 import type { ChildProcess } from 'node:child_process';
 import type { Server } from 'node:net';
 import { type Host, initialCluster, Scene } from '../../integration/operations/doctor/incidents/scene.ts';
-import type { EtcdRelease } from '../../support/binaries.ts';
+import type { EtcdRelease } from '../../support/servers/binaries.ts';
 import { Ledger } from '../../support/doctor-judge/ledger.ts';
 import type { Setup, Truth } from '../../support/doctor-judge/truth.ts';
 import { eventually } from '../../support/until.ts';

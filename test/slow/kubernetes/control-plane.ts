@@ -4,10 +4,10 @@ import { generateKeyPairSync, randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { closeSync, existsSync, openSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { kubernetesFolder, WITHOUT_CLOUD } from '../../support/kubernetes.ts';
+import { kubernetesFolder, WITHOUT_CLOUD } from '../../support/servers/kubernetes.ts';
 import { issueAuthority, writePair } from '../../support/pki.ts';
-import { lastingPorts } from '../../support/ports.ts';
-import { run } from '../../support/run.ts';
+import { lastingPorts } from '../../support/servers/ports.ts';
+import { run } from '../../support/processes/run.ts';
 import { eventually as repeat } from '../../support/until.ts';
 import { wordsOf } from '../../support/words.ts';
 

@@ -3,10 +3,10 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { describeNewestEtcd } from '../../support/describe-etcd.ts';
-import { startCluster } from '../../support/etcd-server.ts';
+import { describeNewestEtcd } from '../../support/servers/describe-etcd.ts';
+import { startCluster } from '../../support/servers/etcd-server.ts';
 import { printedCommands, runPrinted } from '../../support/printed-commands.ts';
-import { shellQuote } from '../../support/run.ts';
+import { shellQuote } from '../../support/processes/run.ts';
 import { skipped } from '../../support/skipped.ts';
 import { ControlPlane, eventually, hasKubernetes } from './control-plane.ts';
 

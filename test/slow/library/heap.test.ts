@@ -5,7 +5,7 @@ import { runInNewContext } from 'node:vm';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import { connect, type Etcd } from '../../../src/library/index.ts';
 import { byDepth, DEPTH } from '../../support/depth.ts';
-import { OwnCluster } from '../../support/own-cluster.ts';
+import { OwnCluster } from '../../support/servers/own-cluster.ts';
 
 const ROUNDS = byDepth({ full: 400, soak: 10_000 });
 const WORKERS = 50;

@@ -5,7 +5,7 @@ import { runInNewContext } from 'node:vm';
 import { expect, it } from 'vitest';
 import { connect, type Etcd } from '../../../src/library/index.ts';
 import { byDepth } from '../../support/depth.ts';
-import { OwnCluster } from '../../support/own-cluster.ts';
+import { OwnCluster } from '../../support/servers/own-cluster.ts';
 
 const EVENTS_PER_SECOND = 500;
 const SECONDS = byDepth({ full: 0, soak: 600 });

@@ -3,7 +3,7 @@ import { buffer } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import type { Etcd, Held } from '../../../src/library/index.ts';
-import { byConnection, recodingProxy } from '../../support/balancers.ts';
+import { byConnection, recodingProxy } from '../../support/servers/balancers.ts';
 import { byDepth, seeds } from '../../support/depth.ts';
 import { Random } from '../../support/random.ts';
 import { all, eventually, open } from '../../unit/library/support.ts';

@@ -9,12 +9,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { vi } from 'vitest';
-import { findReleases } from '../../support/binaries.ts';
-import { EtcdMember } from '../../support/etcd-member.ts';
-import { Gateway } from '../../support/gateway.ts';
-import { lastingPorts } from '../../support/ports.ts';
-import { Link } from '../../support/link.ts';
-import { serverSubject } from '../../support/subject.ts';
+import { findReleases } from '../../support/servers/binaries.ts';
+import { EtcdMember } from '../../support/servers/etcd-member.ts';
+import { Gateway } from '../../support/servers/gateway.ts';
+import { lastingPorts } from '../../support/servers/ports.ts';
+import { Link } from '../../support/servers/link.ts';
+import { serverSubject } from '../../support/processes/subject.ts';
 
 /** Real etcd, and ours, which takes the same flags. */
 export const servers: readonly { readonly name: string; readonly binary: string }[] = [

@@ -1,7 +1,7 @@
 /** Tests that the Kubernetes test's checker detects the faults that it is meant to detect. */
 import { describe, expect, it } from 'vitest';
 import type { Event } from '../../../src/protocol/wire/index.ts';
-import { event } from '../../support/event.ts';
+import { event } from '../../support/fakes/event.ts';
 import { Replacements } from './kubernetes/controllers.ts';
 import { History } from './kubernetes/history.ts';
 

@@ -8,7 +8,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { maintenance } from '../../../src/protocol/wire/services/maintenance.ts';
 import { watch } from '../../../src/protocol/wire/services/watch.ts';
 import { byDepth } from '../../support/depth.ts';
-import { OwnCluster } from '../../support/own-cluster.ts';
+import { OwnCluster } from '../../support/servers/own-cluster.ts';
 import { Random } from '../../support/random.ts';
 import { ApiServer, isCompacted, isUnavailable } from './kubernetes/apiserver.ts';
 import { Controller, Replacements, RESOURCES } from './kubernetes/controllers.ts';

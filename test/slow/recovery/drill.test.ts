@@ -2,10 +2,10 @@ import { copyFileSync, writeFileSync } from 'node:fs';
 import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
-import { findReleases, lastOrEach } from '../../support/binaries.ts';
-import { type Host, Hosts } from '../../support/hosts.ts';
-import { lastingPorts } from '../../support/ports.ts';
-import { ownCommand } from '../../support/own-etcd.ts';
+import { findReleases, lastOrEach } from '../../support/servers/binaries.ts';
+import { type Host, Hosts } from '../../support/servers/hosts.ts';
+import { lastingPorts } from '../../support/servers/ports.ts';
+import { ownCommand } from '../../support/servers/own-etcd.ts';
 
 const servers: readonly (readonly [string, readonly [string, ...string[]]])[] = [
   ...findReleases()

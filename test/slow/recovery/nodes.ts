@@ -8,10 +8,10 @@ import {
   initialCluster,
   type Scene,
 } from '../../integration/operations/doctor/incidents/scene.ts';
-import { manifest } from '../../support/node-layouts.ts';
-import { run, type RunOptions, shellQuote } from '../../support/run.ts';
-import { finalScreen } from '../../support/screen.ts';
-import { subject } from '../../support/subject.ts';
+import { manifest } from '../../support/host/node-layouts.ts';
+import { run, type RunOptions, shellQuote } from '../../support/processes/run.ts';
+import { finalScreen } from '../../support/processes/screen.ts';
+import { subject } from '../../support/processes/subject.ts';
 
 const PKI = '/etc/kubernetes/pki/etcd';
 const MANIFEST = '/etc/kubernetes/manifests/etcd.yaml';

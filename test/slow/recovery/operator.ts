@@ -9,7 +9,7 @@ import { editsIn } from '../../integration/operations/doctor/incidents/on-node.t
 import { fixOn } from '../../integration/operations/doctor/incidents/read-screen.ts';
 import type { Scene } from '../../integration/operations/doctor/incidents/scene.ts';
 import { printedCommands } from '../../support/printed-commands.ts';
-import { shellQuote } from '../../support/run.ts';
+import { shellQuote } from '../../support/processes/run.ts';
 import { eventually } from '../../support/until.ts';
 import type { Node } from './nodes.ts';
 

@@ -1,7 +1,7 @@
 /** The other clients of the judge, and its view of the history. They use etcd's JSON gateway, not our client. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { EtcdCluster } from '../etcd-server.ts';
-import { base64, type Header } from '../gateway.ts';
+import type { EtcdCluster } from '../servers/etcd-server.ts';
+import { base64, type Header } from '../servers/gateway.ts';
 
 export interface Version {
   readonly value: string;

@@ -5,7 +5,7 @@
 import { chmodSync, existsSync, mkdirSync, mkdtempSync, readdirSync, realpathSync, rmSync, symlinkSync } from 'node:fs';
 import { homedir, tmpdir } from 'node:os';
 import { delimiter, dirname, isAbsolute, join } from 'node:path';
-import { DIRECTORY_VARIABLES, type Environment, findReleases, SERIES } from '../binaries.ts';
+import { DIRECTORY_VARIABLES, type Environment, findReleases, SERIES } from '../servers/binaries.ts';
 
 /** This zone is 12:45 hours ahead of UTC, and has its summer time in January. */
 const TIME_ZONE = 'Pacific/Chatham';

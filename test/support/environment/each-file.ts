@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path';
 import { afterAll, afterEach, beforeEach } from 'vitest';
 import { cleanups } from '../cleanups.ts';
 import '../equal-bytes.ts';
-import { stderrOfChildren } from '../run.ts';
+import { stderrOfChildren } from '../processes/run.ts';
 import { confine, refusedAddresses } from './confine.ts';
 
 confine();

@@ -1,5 +1,5 @@
-import { ClientError } from '../../src/client/errors.ts';
-import type { ReadRange } from '../../src/client/pages.ts';
+import { ClientError } from '../../../src/client/errors.ts';
+import type { ReadRange } from '../../../src/client/pages/pages.ts';
 
 const textOf = (bytes: Uint8Array | undefined): string => Buffer.from(bytes ?? []).toString('latin1');
 

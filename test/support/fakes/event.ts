@@ -1,4 +1,4 @@
-import type { Event } from '../../src/protocol/wire/index.ts';
+import type { Event } from '../../../src/protocol/wire/index.ts';
 
 /** Builds a watch event for a key at a revision: a put of `value`, or a delete if there is no value. */
 export const event = (revision: number, key: string, value?: string): Event => ({

@@ -1,6 +1,6 @@
 /** Fails one request of a client that talks to a real server. */
-import { type Client, ClientError } from '../../src/client/index.ts';
-import { StatusCode } from '../../src/protocol/grpc/index.ts';
+import { type Client, ClientError } from '../../../src/client/index.ts';
+import { StatusCode } from '../../../src/protocol/grpc/index.ts';
 
 const error = (message: string, code: number) => () => new ClientError('rpc', message, { code });
 

@@ -13,10 +13,10 @@
  * Answers are partial messages, filled up with the wire's zero values. The
  * answer of a stream is `stream([...])`; an Error among its items ends it.
  */
-import type * as api from '../../src/client/api.ts';
-import type { Init } from '../../src/protocol/wire/index.ts';
-import { RangeResponse } from '../../src/protocol/wire/gen/rpc/kv.ts';
-import { type PackedRange, packedRange } from '../../src/protocol/wire/packed-range.ts';
+import type * as api from '../../../src/client/api.ts';
+import type { Init } from '../../../src/protocol/wire/index.ts';
+import { RangeResponse } from '../../../src/protocol/wire/gen/rpc/kv.ts';
+import { type PackedRange, packedRange } from '../../../src/protocol/wire/packed-range.ts';
 import { fillers } from './fake-messages.ts';
 
 /** The items that a stubbed stream yields, in order. An Error in the list is thrown at its position. */

@@ -1,5 +1,5 @@
-import { childController } from '../../src/base/index.ts';
-import type { ChildExit, ChildOptions, Interrupt, Io } from '../../src/cli/io/io.ts';
+import { childController } from '../../../src/base/index.ts';
+import type { ChildExit, ChildOptions, Interrupt, Io } from '../../../src/cli/io/io.ts';
 
 export interface FakeIoOptions {
   readonly env?: Readonly<Record<string, string>>;

@@ -1,12 +1,12 @@
 /** Fills in the missing fields of partial responses, for each client method. Used by fake-client.ts. */
-import * as auth from '../../src/protocol/wire/gen/rpc/auth.ts';
-import * as cluster from '../../src/protocol/wire/gen/rpc/cluster.ts';
-import { ResponseHeader } from '../../src/protocol/wire/gen/rpc/header.ts';
-import * as kv from '../../src/protocol/wire/gen/rpc/kv.ts';
-import * as lease from '../../src/protocol/wire/gen/rpc/lease.ts';
-import * as maintenance from '../../src/protocol/wire/gen/rpc/maintenance.ts';
-import { Event } from '../../src/protocol/wire/gen/rpc/mvcc.ts';
-import type { WatchUpdate } from '../../src/client/api.ts';
+import * as auth from '../../../src/protocol/wire/gen/rpc/auth.ts';
+import * as cluster from '../../../src/protocol/wire/gen/rpc/cluster.ts';
+import { ResponseHeader } from '../../../src/protocol/wire/gen/rpc/header.ts';
+import * as kv from '../../../src/protocol/wire/gen/rpc/kv.ts';
+import * as lease from '../../../src/protocol/wire/gen/rpc/lease.ts';
+import * as maintenance from '../../../src/protocol/wire/gen/rpc/maintenance.ts';
+import { Event } from '../../../src/protocol/wire/gen/rpc/mvcc.ts';
+import type { WatchUpdate } from '../../../src/client/api.ts';
 
 type Fill = (partial: object) => unknown;
 

@@ -1,9 +1,9 @@
 /** A one-member cluster in memory, for tests of operations on keys: the server's real key space behind a Client. */
 import { vi } from 'vitest';
-import { type Client, ClientError, type WatchUpdate } from '../../src/client/index.ts';
-import { OperationError } from '../../src/base/operation-error.ts';
-import type { ClusterAccess } from '../../src/operations/index.ts';
-import { DeleteRangeRequest, PutRequest, RangeRequest, TxnRequest } from '../../src/protocol/wire/gen/rpc/kv.ts';
+import { type Client, ClientError, type WatchUpdate } from '../../../src/client/index.ts';
+import { OperationError } from '../../../src/base/operation-error.ts';
+import type { ClusterAccess } from '../../../src/operations/index.ts';
+import { DeleteRangeRequest, PutRequest, RangeRequest, TxnRequest } from '../../../src/protocol/wire/gen/rpc/kv.ts';
 import {
   bytes,
   del,
@@ -16,7 +16,7 @@ import {
   text,
   txn,
   opPut,
-} from '../unit/server/mvcc/harness.ts';
+} from '../../unit/server/mvcc/harness.ts';
 import { type FakeClient, fakeClient, stream } from './fake-client.ts';
 import { MadeUpMachine } from './temporary-space.ts';
 

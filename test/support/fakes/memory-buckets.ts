@@ -1,5 +1,5 @@
-import type { BucketReader, Capture, Journal, Record } from '../../src/server/backend/index.ts';
-import type { BucketName } from '../../src/storage/schema/index.ts';
+import type { BucketReader, Capture, Journal, Record } from '../../../src/server/backend/index.ts';
+import type { BucketName } from '../../../src/storage/schema/index.ts';
 
 /** An in-memory database. Everything written through its Journal interface can be read back through BucketReader. */
 export class MemoryBuckets implements Journal, BucketReader {

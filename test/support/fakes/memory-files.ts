@@ -1,5 +1,5 @@
 import { basename, dirname, resolve } from 'node:path';
-import { type File, FileError, type FileInfo, type FileSystem, type OpenMode } from '../../src/base/index.ts';
+import { type File, FileError, type FileInfo, type FileSystem, type OpenMode } from '../../../src/base/index.ts';
 
 /**
  * An in-memory file system that tracks which data is durable, so that a test can simulate a power failure after any

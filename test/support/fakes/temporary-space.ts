@@ -1,6 +1,6 @@
 import { onTestFinished, vi } from 'vitest';
 import { dirname } from 'node:path';
-import { type Machine, TemporarySpace, thisMachine, type Volume } from '../../src/base/temporary-space.ts';
+import { type Machine, TemporarySpace, thisMachine, type Volume } from '../../../src/base/files/temporary-space.ts';
 import { MemoryFiles } from './memory-files.ts';
 
 export const MIB = 1024 * 1024;

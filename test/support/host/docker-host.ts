@@ -4,7 +4,7 @@
  * member that advertises 127.0.0.1:2379 and publishes that port as 12379.
  */
 import { readFileSync } from 'node:fs';
-import { type Mapping, mappingOf, textOf } from '../../src/node/definition/mapping.ts';
+import { type Mapping, mappingOf, textOf } from '../../../src/host/machine/definition/mapping.ts';
 import { NodeRoot } from './node-root.ts';
 
 export type Name = 'app-e1-1' | 'app-e2-1' | 'app-e3-1' | 'milvus-etcd';

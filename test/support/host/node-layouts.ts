@@ -1,6 +1,6 @@
 /** The files that each Kubernetes distribution uses to run etcd, in that distribution's format and at its paths. */
 import { dump } from 'js-yaml';
-import { type Authority, issueAuthority } from '../../src/server/pki/index.ts';
+import { type Authority, issueAuthority } from '../../../src/server/pki/index.ts';
 import type { NodeRoot } from './node-root.ts';
 
 /** Flags of etcd, without dashes in front. */

@@ -3,8 +3,8 @@ import { once } from 'node:events';
 import { chmodSync, mkdirSync, readFileSync } from 'node:fs';
 import { onTestFinished } from 'vitest';
 import { NodeRoot } from './node-root.ts';
-import { run } from './run.ts';
-import { subject } from './subject.ts';
+import { run } from '../processes/run.ts';
+import { subject } from '../processes/subject.ts';
 
 /** The node's address. It is on the loopback device of the node's own network. kubeadm refuses 127.0.0.0/8. */
 export const NODE_ADDRESS = '192.0.2.10';

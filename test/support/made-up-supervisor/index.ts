@@ -1,14 +1,14 @@
 /**
  * nanny is a supervisor that does not exist. /etc/nanny/etcd.json has etcd's arguments, and /var/lib/nanny/etcd.json has
- * its runs. A test copies this folder into src/node/supervisors.
+ * its runs. A test copies this folder into src/host/machine/supervisors.
  */
-import { definitionOf } from '../../../src/node/definition/definition.ts';
-import { filesNamedIn } from '../../../src/node/definition/read-definition.ts';
-import type { SupervisorAdvice } from '../../../src/node/facts/index.ts';
-import { below, exists, readLines } from '../../../src/node/files/node-root.ts';
-import { readEnd } from '../../../src/node/logs/found-logs.ts';
-import { NamedFiles } from '../../../src/node/files/named-files.ts';
-import type { MemberFinder, Supervisor } from '../../../src/node/supervisors/supervisor.ts';
+import { definitionOf } from '../../../src/host/machine/definition/definition.ts';
+import { filesNamedIn } from '../../../src/host/machine/definition/read-definition.ts';
+import type { SupervisorAdvice } from '../../../src/host/machine/facts/index.ts';
+import { below, exists, readLines } from '../../../src/host/machine/files/node-root.ts';
+import { readEnd } from '../../../src/host/machine/logs/found-logs.ts';
+import { NamedFiles } from '../../../src/host/machine/files/named-files.ts';
+import type { MemberFinder, Supervisor } from '../../../src/host/machine/supervisors/supervisor.ts';
 
 const command = (verb: string) => ['nannyctl', verb, 'etcd'] as const;
 

@@ -3,9 +3,9 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { closeSync, mkdtempSync, openSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { attempt } from '../../src/base/index.ts';
+import { attempt } from '../../../src/base/index.ts';
 import { PYTHON, showOnFailure } from './run.ts';
-import { tiedToTests } from './system.ts';
+import { tiedToTests } from '../system.ts';
 
 /** broken-output.py describes the kinds. */
 export type Breakage = readonly [

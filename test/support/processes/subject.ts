@@ -4,14 +4,14 @@
  */
 import { dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { byDepth } from './depth.ts';
+import { byDepth } from '../depth.ts';
 
 export type Tool = 'etcdctl' | 'etcdutl';
 
 /** The server. ETCD_UNDER_TEST names another build of it, such as the standalone file. */
 export function serverSubject(): string {
   const named = process.env.ETCD_UNDER_TEST ?? '';
-  return named === '' ? fileURLToPath(new URL('../../bin/etcd.js', import.meta.url)) : resolve(named);
+  return named === '' ? fileURLToPath(new URL('../../../bin/etcd.js', import.meta.url)) : resolve(named);
 }
 
 /** Returns the absolute path of the tool's executable. */

@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { text } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
 import { vi } from 'vitest';
-import { run, type RunOptions, shellQuote } from '../run.ts';
+import { run, type RunOptions, shellQuote } from '../processes/run.ts';
 import { type Build, hostKindOf, mountsOf, type NodeOptions, toolsOf } from './programs.ts';
 
 /** An ordinary user, who may use sudo without a password. On a kubeadm node, this user also has a kubeconfig. */

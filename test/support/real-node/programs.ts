@@ -2,8 +2,8 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { type EtcdRelease, findRelease, findReleases, SERIES } from '../binaries.ts';
-import { kubernetesFolder, minorReleaseIn } from '../kubernetes.ts';
+import { type EtcdRelease, findRelease, findReleases, SERIES } from '../servers/binaries.ts';
+import { kubernetesFolder, minorReleaseIn } from '../servers/kubernetes.ts';
 
 export interface NodeOptions {
   /**

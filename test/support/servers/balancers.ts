@@ -10,7 +10,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { lastingPorts, portOf } from './ports.ts';
-import { tiedToTests } from './system.ts';
+import { tiedToTests } from '../system.ts';
 
 export interface Balancer {
   readonly url: string;

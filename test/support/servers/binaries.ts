@@ -5,8 +5,8 @@
 import { spawnSync } from 'node:child_process';
 import { accessSync, constants } from 'node:fs';
 import { delimiter, join } from 'node:path';
-import { IMITATED_SERIES, compareReleases, RELEASES, seriesOf } from '../../src/base/releases.ts';
-import { depthOf } from './depth.ts';
+import { IMITATED_SERIES, compareReleases, RELEASES, seriesOf } from '../../../src/base/etcd/releases.ts';
+import { depthOf } from '../depth.ts';
 
 export type Series = (typeof RELEASES)[number]['series'];
 export const SERIES: readonly Series[] = RELEASES.map(({ series }) => series);

@@ -1,7 +1,7 @@
 import { describe } from 'vitest';
 import { findReleases, lastOrEach, type EtcdRelease } from './binaries.ts';
-import { byDepth } from './depth.ts';
-import { skipped } from './skipped.ts';
+import { byDepth } from '../depth.ts';
+import { skipped } from '../skipped.ts';
 
 /**
  * Defines a suite that runs once for each installed real etcd. Without any etcd, it is skipped, and global-setup.ts

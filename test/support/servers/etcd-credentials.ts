@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import type { Series } from './binaries.ts';
 import type { Transport } from './etcd-server.ts';
 import type { GatewayTls } from './gateway.ts';
-import { issueAuthority, writePair, type CertificatePair } from './pki.ts';
+import { issueAuthority, writePair, type CertificatePair } from '../pki.ts';
 
 const HOSTS = ['localhost', 'etcd.test', '127.0.0.1', '::1'];
 

@@ -3,7 +3,7 @@ import { spawn, type ChildProcess } from 'node:child_process';
 import { closeSync, openSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { has, tiedToTests } from './system.ts';
+import { has, tiedToTests } from '../system.ts';
 
 export interface MemberSpec {
   readonly binary: string;

@@ -17,7 +17,7 @@ import { EtcdMember } from './etcd-member.ts';
 import { makeCredentials, serverTlsFlags, type Credentials } from './etcd-credentials.ts';
 import { Gateway } from './gateway.ts';
 import { lastingPorts } from './ports.ts';
-import { until } from './until.ts';
+import { until } from '../until.ts';
 
 /** `tls` does not ask for a client certificate. `mtls` requires a client certificate. */
 export type Transport = 'plain' | 'tls' | 'mtls';

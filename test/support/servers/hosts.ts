@@ -2,12 +2,12 @@
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { Deadline } from '../../src/base/index.ts';
+import { Deadline } from '../../../src/base/index.ts';
 import { OwnEtcd } from './own-etcd.ts';
-import { issueAuthority, writePair } from './pki.ts';
+import { issueAuthority, writePair } from '../pki.ts';
 import { lastingPorts } from './ports.ts';
-import { run } from './run.ts';
-import { subject } from './subject.ts';
+import { run } from '../processes/run.ts';
+import { subject } from '../processes/subject.ts';
 
 const ADDRESSES = ['localhost', '127.0.0.1'];
 const READY_MS = 60_000;

@@ -1,7 +1,7 @@
 /** A gRPC server that answers every call with the key foo, which has the value bar. */
 import { createSecureServer, createServer, type SecureServerOptions } from 'node:http2';
 import { type AddressInfo, type Server } from 'node:net';
-import { RangeResponse } from '../../src/protocol/wire/codecs.ts';
+import { RangeResponse } from '../../../src/protocol/wire/codecs.ts';
 
 export interface OneKeyServer {
   readonly endpoint: string;

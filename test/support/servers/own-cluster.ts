@@ -3,9 +3,9 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Channel, type ChannelOptions } from '../../src/protocol/grpc/index.ts';
+import { Channel, type ChannelOptions } from '../../../src/protocol/grpc/index.ts';
 import { type Ended, OwnEtcd } from './own-etcd.ts';
-import { issueAuthority, writePair } from './pki.ts';
+import { issueAuthority, writePair } from '../pki.ts';
 import { lastingPorts } from './ports.ts';
 
 export interface Place {

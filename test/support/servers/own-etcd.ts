@@ -1,8 +1,8 @@
 /** Our own server as a process, started by flags as etcd is. */
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
-import { serverSubject } from './subject.ts';
-import { until } from './until.ts';
+import { serverSubject } from '../processes/subject.ts';
+import { until } from '../until.ts';
 
 const binary = serverSubject();
 export const ownCommand: readonly [string, ...string[]] = binary.endsWith('.js')

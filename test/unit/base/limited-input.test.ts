@@ -1,10 +1,10 @@
 import { Readable } from 'node:stream';
 import { describe, expect, it } from 'vitest';
 import { LineSplitter, peek, readLimited } from '../../../src/base/index.ts';
-import { Spool } from '../../../src/base/spool.ts';
-import { TemporarySpace } from '../../../src/base/temporary-space.ts';
+import { Spool } from '../../../src/base/files/spool.ts';
+import { TemporarySpace } from '../../../src/base/files/temporary-space.ts';
 import { LineReader } from '../../../src/cli/io/input.ts';
-import { parseEncryptionConfig } from '../../../src/kubernetes/index.ts';
+import { parseEncryptionConfig } from '../../../src/ecosystem/kubernetes/index.ts';
 import { readInput } from '../../../src/operations/export-import/index.ts';
 
 const limit = { name: 'the input', maxBytes: 4 };

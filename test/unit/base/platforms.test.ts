@@ -6,7 +6,7 @@ import fs from 'node:fs';
 import { Readable } from 'node:stream';
 import tls from 'node:tls';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { tryLockFile } from '../../../src/base/file-lock.ts';
+import { tryLockFile } from '../../../src/base/files/file-lock.ts';
 import { shellWord } from '../../../src/base/index.ts';
 import { configFolder } from '../../../src/cli/connection/contexts/choose.ts';
 import { readSecret } from '../../../src/cli/process/secret.ts';

@@ -7,7 +7,7 @@ import { TreeCommand } from '../../../src/cli/program/program.ts';
 import { formatOf } from '../../../src/cli/connection/settings.ts';
 import { runOffline } from '../../support/cli.ts';
 import { allCommands } from '../../support/command-tree.ts';
-import { fakeIo } from '../../support/fake-io.ts';
+import { fakeIo } from '../../support/fakes/fake-io.ts';
 
 const tools = [etcdctlTree, etcdutlTree];
 

@@ -7,7 +7,7 @@ import { etcdctlTree } from '../../../src/cli/etcdctl-tree.ts';
 import { readReplacedRelease } from '../../../src/cli/io/replaced-release.ts';
 import { withImitation } from '../../../src/cli/program/imitation.ts';
 import { runCli } from '../../support/cli.ts';
-import { fakeIo } from '../../support/fake-io.ts';
+import { fakeIo } from '../../support/fakes/fake-io.ts';
 import { Home } from '../../support/home.ts';
 
 const home = new Home();

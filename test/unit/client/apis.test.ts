@@ -1,7 +1,7 @@
 import { build } from 'esbuild';
 import { describe, expect, it } from 'vitest';
 import { makeApis } from '../../../src/client/apis.ts';
-import { Balancer } from '../../../src/client/balancer.ts';
+import { Balancer } from '../../../src/client/endpoints/balancer.ts';
 import { Caller } from '../../../src/client/caller.ts';
 import { Token } from '../../../src/client/token.ts';
 import { auth } from '../../../src/protocol/wire/services/auth.ts';

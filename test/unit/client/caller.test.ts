@@ -1,6 +1,6 @@
 import { describe, expect, it, vi } from 'vitest';
 import { Deadline } from '../../../src/base/index.ts';
-import { Balancer } from '../../../src/client/balancer.ts';
+import { Balancer } from '../../../src/client/endpoints/balancer.ts';
 import { Caller } from '../../../src/client/caller.ts';
 import type { ClientConfig } from '../../../src/client/index.ts';
 import { MAX_ATTEMPTS } from '../../../src/client/retry.ts';

@@ -2,7 +2,7 @@ import { describe, expect, it, vi } from 'vitest';
 import { Deadline } from '../../../src/base/index.ts';
 import type { Explanation } from '../../../src/client/index.ts';
 import { StatusCode } from '../../../src/protocol/grpc/index.ts';
-import { lastingPorts } from '../../support/ports.ts';
+import { lastingPorts } from '../../support/servers/ports.ts';
 import { EtcdDouble, StatusError } from './support/etcd-double.ts';
 import { cleanups, deadEndpoint, double, failureOf, open } from './support/opening.ts';
 

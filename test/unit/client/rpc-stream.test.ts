@@ -1,10 +1,10 @@
 import { LeaseClient, WatchClient } from 'etcd3/lib/rpc.js';
 import { afterEach, describe, expect, it } from 'vitest';
-import { Balancer } from '../../../src/client/balancer.ts';
+import { Balancer } from '../../../src/client/endpoints/balancer.ts';
 import { Callable } from '../../../src/client/callable.ts';
 import { Caller } from '../../../src/client/caller.ts';
-import { readEndpoints } from '../../../src/client/endpoints.ts';
-import { Node } from '../../../src/client/node.ts';
+import { readEndpoints } from '../../../src/client/endpoints/endpoints.ts';
+import { Node } from '../../../src/client/endpoints/node.ts';
 import { Token } from '../../../src/client/token.ts';
 import { Channel, StatusCode } from '../../../src/protocol/grpc/index.ts';
 import { EtcdDouble, StatusError } from './support/etcd-double.ts';

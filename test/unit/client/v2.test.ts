@@ -4,9 +4,9 @@ import { expect, it, onTestFinished } from 'vitest';
 import { usersApi } from '../../../src/client/v2/auth.ts';
 import { V2Client } from '../../../src/client/v2/client.ts';
 import { membersApi } from '../../../src/client/v2/members.ts';
-import { serveHttp } from '../../support/http-server.ts';
+import { serveHttp } from '../../support/servers/http-server.ts';
 import { issueAuthority } from '../../support/pki.ts';
-import { portOf } from '../../support/ports.ts';
+import { portOf } from '../../support/servers/ports.ts';
 import { configFor } from './support/config.ts';
 
 const clientOf = (url: string, changes = {}): V2Client =>

@@ -3,7 +3,7 @@ import { createServer } from 'node:http';
 import { expect, it, onTestFinished } from 'vitest';
 import { startCluster } from '../../../src/embed/index.ts';
 import { doctor } from '../../../src/library/operations/index.ts';
-import { portOf } from '../../support/ports.ts';
+import { portOf } from '../../support/servers/ports.ts';
 
 async function started() {
   const cluster = await startCluster({ size: 3, listen: { host: '127.0.0.1', port: 0 } });

@@ -3,7 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { type Cluster, startCluster } from '../../../src/embed/index.ts';
 import { type Change, connect, type Etcd, type Held } from '../../../src/library/index.ts';
-import { Link } from '../../support/link.ts';
+import { Link } from '../../support/servers/link.ts';
 import { until } from '../../support/until.ts';
 
 let cluster: Cluster;

@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { runOffline } from '../../support/cli.ts';
-import type { Link } from '../../support/link.ts';
-import { lastingPorts } from '../../support/ports.ts';
+import type { Link } from '../../support/servers/link.ts';
+import { lastingPorts } from '../../support/servers/ports.ts';
 import { linkTo, open, setUp } from './support.ts';
 
 const TIMEOUT_MS = 1000;

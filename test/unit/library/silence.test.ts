@@ -2,8 +2,8 @@
 import { once } from 'node:events';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { keyRange, PermissionType } from '../../../src/library/index.ts';
-import { byConnection, byRequest, recodingProxy } from '../../support/balancers.ts';
-import { lastingPorts } from '../../support/ports.ts';
+import { byConnection, byRequest, recodingProxy } from '../../support/servers/balancers.ts';
+import { lastingPorts } from '../../support/servers/ports.ts';
 import { eventually, linkTo, open, setUp } from './support.ts';
 
 /** A user who may use the keys under `app/`. */

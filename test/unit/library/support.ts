@@ -1,7 +1,7 @@
 import { onTestFinished } from 'vitest';
 import { type ClusterOptions, startCluster } from '../../../src/embed/index.ts';
 import { connect, type ConnectOptions, type Etcd } from '../../../src/library/index.ts';
-import { Link } from '../../support/link.ts';
+import { Link } from '../../support/servers/link.ts';
 import { eventually as repeat } from '../../support/until.ts';
 
 /** Opens a client that is closed after the test. */

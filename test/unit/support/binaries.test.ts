@@ -2,7 +2,7 @@ import { chmod, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
-import { describeReleases, findReleases } from '../../support/binaries.ts';
+import { describeReleases, findReleases } from '../../support/servers/binaries.ts';
 
 const made: string[] = [];
 

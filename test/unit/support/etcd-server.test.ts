@@ -1,11 +1,11 @@
 import { existsSync } from 'node:fs';
 import { afterEach, expect, it } from 'vitest';
-import { describeEtcd } from '../../support/describe-etcd.ts';
-import { ALICE } from '../../support/etcd-auth.ts';
-import { SETTLED_TERM } from '../../support/etcd-leader.ts';
-import { startCluster, type ClusterOptions, type EtcdCluster } from '../../support/etcd-server.ts';
-import { base64, Gateway } from '../../support/gateway.ts';
-import { run } from '../../support/run.ts';
+import { describeEtcd } from '../../support/servers/describe-etcd.ts';
+import { ALICE } from '../../support/servers/etcd-auth.ts';
+import { SETTLED_TERM } from '../../support/servers/etcd-leader.ts';
+import { startCluster, type ClusterOptions, type EtcdCluster } from '../../support/servers/etcd-server.ts';
+import { base64, Gateway } from '../../support/servers/gateway.ts';
+import { run } from '../../support/processes/run.ts';
 
 const started: EtcdCluster[] = [];
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { fakeClient, stream } from '../../support/fake-client.ts';
+import { fakeClient, stream } from '../../support/fakes/fake-client.ts';
 
 const key = new TextEncoder().encode('k');
 

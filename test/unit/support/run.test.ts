@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { run, shellQuote, type RunOptions, type RunResult } from '../../support/run.ts';
+import { run, shellQuote, type RunOptions, type RunResult } from '../../support/processes/run.ts';
 import { itWith, needs } from '../../support/skipped.ts';
 
 function sh(script: string, options: Omit<RunOptions, 'argv'> = {}): Promise<RunResult> {

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { type FileResult, isAllowedSkip, type Stage, summarise } from '../../../tools/ci/results.ts';
-import { run } from '../../support/run.ts';
+import { run } from '../../support/processes/run.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'ci-results-'));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));

@@ -1,4 +1,5 @@
-// Writes an object of every kind for the tests of src/kubernetes, a line each: as the API server stores it, and its JSON.
+// Writes an object of every kind for the tests of src/ecosystem/kubernetes, a line each: as the API server stores it,
+// and its JSON.
 package main
 
 import (

@@ -1,6 +1,6 @@
 import { childController, etcdctl, printable } from '../../../base/index.ts';
 import type { WatchSpec } from '../../../client/index.ts';
-import { decoderForAny } from '../../../kubernetes/index.ts';
+import { decoderForAny } from '../../../ecosystem/kubernetes/index.ts';
 import { describeWrite } from '../../../operations/write-counts/index.ts';
 import { WatchCreateRequest_FilterType as Filter } from '../../../protocol/wire/index.ts';
 import type { Activity, Change } from '../activity.ts';

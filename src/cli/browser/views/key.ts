@@ -1,5 +1,5 @@
 import { formatSize, messageOf, printable, singleKey } from '../../../base/index.ts';
-import { type DecodedValue, type Decoder, decoderFor } from '../../../kubernetes/index.ts';
+import { type DecodedValue, type Decoder, decoderFor } from '../../../ecosystem/kubernetes/index.ts';
 import type { KeyHistory } from '../../../operations/history/index.ts';
 import type { Event, KeyValue } from '../../../protocol/wire/index.ts';
 import { managerText, valueChanges } from '../../printers/decoded/changes.ts';

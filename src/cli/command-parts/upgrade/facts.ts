@@ -10,7 +10,7 @@ import {
   type StoredState,
   type Unread,
   type UpgradeReport,
-} from '../../../upgrade/index.ts';
+} from '../../../ecosystem/upgrade/index.ts';
 import {
   adviceFor,
   definitionOfCommandLine,
@@ -21,7 +21,7 @@ import {
   type MemberDefinition,
   readDefinition,
   givenValueOf,
-} from '../../../node/index.ts';
+} from '../../../host/machine/index.ts';
 
 /** @param local this host's member, with `--local` */
 export const upgradeRequest = (target: string, local: LocalMember | undefined): UpgradeRequest => ({

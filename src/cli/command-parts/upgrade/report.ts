@@ -1,5 +1,5 @@
 import { assert, printable } from '../../../base/index.ts';
-import type { Obstacle, UpgradeReport } from '../../../upgrade/index.ts';
+import type { Obstacle, UpgradeReport } from '../../../ecosystem/upgrade/index.ts';
 import type { Report, View } from '../../printers/report.ts';
 import { metricFinding } from '../doctor/metrics.ts';
 import { jsonObject, Struct } from '../../printers/shapes/struct.ts';

@@ -1,5 +1,5 @@
 /** The `--upgrade-to` flag, which `doctor` and `inspect` share. */
-import { parseTarget, TARGETS } from '../../../upgrade/index.ts';
+import { parseTarget, TARGETS } from '../../../ecosystem/upgrade/index.ts';
 import { badFeature } from '../../errors/errors.ts';
 import { string } from '../../flags/index.ts';
 

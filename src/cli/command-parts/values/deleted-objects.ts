@@ -1,6 +1,6 @@
 /** Tells at which revision the history still has objects that a read does not find. */
 import { prefixRange, printable, utf8Encode } from '../../../base/index.ts';
-import { type EncryptionConfig, parseRegistryKey } from '../../../kubernetes/index.ts';
+import { type EncryptionConfig, parseRegistryKey } from '../../../ecosystem/kubernetes/index.ts';
 import {
   type DeletedObjects,
   findDeletedNamespace,

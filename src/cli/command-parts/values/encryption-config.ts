@@ -1,5 +1,5 @@
 import { inputLimits, messageOf, nodeFiles, readBytes, readLimited } from '../../../base/index.ts';
-import { type EncryptionConfig, parseEncryptionConfig } from '../../../kubernetes/index.ts';
+import { type EncryptionConfig, parseEncryptionConfig } from '../../../ecosystem/kubernetes/index.ts';
 import { CliError } from '../../errors/errors.ts';
 import { ExitCode } from '../../errors/exit-codes.ts';
 import { pipeAt } from '../../process/pipes.ts';

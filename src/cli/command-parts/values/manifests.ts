@@ -8,7 +8,7 @@ import {
   parseRelease,
   releaseHas,
   rootOf,
-} from '../../../kubernetes/index.ts';
+} from '../../../ecosystem/kubernetes/index.ts';
 import { keyOf } from '../../../operations/source/index.ts';
 import {
   buildManifests,

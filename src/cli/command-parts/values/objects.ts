@@ -1,4 +1,4 @@
-import type { EncryptionConfig } from '../../../kubernetes/index.ts';
+import type { EncryptionConfig } from '../../../ecosystem/kubernetes/index.ts';
 import { selectObjects } from '../../../operations/objects/index.ts';
 import type { Context } from '../../program/context.ts';
 import { readEncryptionConfig } from './encryption-config.ts';

@@ -1,5 +1,5 @@
 import { utf8DecodeStrict } from '../../../base/index.ts';
-import { type Decoder, decoderFor, type EncryptionConfig, isKubernetes } from '../../../kubernetes/index.ts';
+import { type Decoder, decoderFor, type EncryptionConfig, isKubernetes } from '../../../ecosystem/kubernetes/index.ts';
 import type { WatchUpdate } from '../../../client/index.ts';
 import type { KeyValue, RangeResponse } from '../../../protocol/wire/index.ts';
 import type { Context } from '../../program/context.ts';

@@ -10,7 +10,12 @@ import {
   type PrintedFlags,
   shellQuote,
 } from '../../../base/index.ts';
-import { type KubernetesRelease, releaseHas, releaseText, RESTORE_MANAGER } from '../../../kubernetes/index.ts';
+import {
+  type KubernetesRelease,
+  releaseHas,
+  releaseText,
+  RESTORE_MANAGER,
+} from '../../../ecosystem/kubernetes/index.ts';
 import type { ClaimedVolume } from '../../../operations/objects/index.ts';
 
 /** The release of the cluster that the commands are for. Undefined if it is unknown. */

@@ -8,7 +8,7 @@ import {
   targetFlags,
   variableName,
 } from '../../connection/index.ts';
-import { distributions, recordOf } from '../../../distributions/index.ts';
+import { distributions, recordOf } from '../../../ecosystem/distributions/index.ts';
 import { readPastedText } from '../../connection/pasted/index.ts';
 import type { Context } from '../../program/context.ts';
 import { CliError } from '../../errors/errors.ts';

@@ -1,5 +1,5 @@
 import { printable } from '../../../base/index.ts';
-import { Spool } from '../../../base/spool.ts';
+import { Spool } from '../../../base/files/spool.ts';
 import { createInspector } from '../../../operations/cluster/index.ts';
 import {
   applyCopy,

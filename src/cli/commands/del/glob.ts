@@ -1,6 +1,6 @@
 import { compareBytes, etcdctl, quote, rawText } from '../../../base/index.ts';
-import { Spool } from '../../../base/spool.ts';
-import { SpooledList } from '../../../base/spooled-list.ts';
+import { Spool } from '../../../base/files/spool.ts';
+import { SpooledList } from '../../../base/files/spooled-list.ts';
 import { createInspector } from '../../../operations/cluster/index.ts';
 import { type Deletion, deleteUnchanged, deletionPacking } from '../../../operations/key-edits/index.ts';
 import { parseGlob } from '../../../operations/glob/index.ts';

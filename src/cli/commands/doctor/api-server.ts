@@ -2,7 +2,7 @@
 import { attempt, Deadline, PROBE_NAME } from '../../../base/index.ts';
 import { type ClientConfig, ClientError, openClient, type TlsFiles } from '../../../client/index.ts';
 import { acceptsConnections } from '../../../client/inspect/index.ts';
-import { findApiServer, isInNodeNetwork } from '../../../node/examine/index.ts';
+import { findApiServer, isInNodeNetwork } from '../../../host/machine/examine/index.ts';
 import type { DoctorDependencies } from '../../../operations/doctor/index.ts';
 import { standardChain, standardKey } from '../../../protocol/grpc/index.ts';
 

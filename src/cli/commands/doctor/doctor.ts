@@ -122,7 +122,7 @@ const withoutAnswer =
     target === undefined ? own : withUpgrade(own, upgradeWithoutAnswer('no member was asked', target));
 
 function recordsReader({ settings: { local, route } }: Context): DoctorDependencies['records'] {
-  if (local) return async () => [await (await import('../../../node/examine/index.ts')).nodeRecords(local)];
+  if (local) return async () => [await (await import('../../../host/machine/examine/index.ts')).nodeRecords(local)];
   return route && (async () => (await import('./pod-records.ts')).podRecords(route.kubectl, route.pods));
 }
 

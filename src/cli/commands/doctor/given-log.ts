@@ -1,7 +1,7 @@
 /** Reads the log that `--log` names. */
 import { checkLimit, inputLimits, nodeFiles } from '../../../base/index.ts';
-import type { MemberRecords } from '../../../node/facts/index.ts';
-import { readLog } from '../../../etcd-log/index.ts';
+import type { MemberRecords } from '../../../host/machine/facts/index.ts';
+import { readLog } from '../../../host/etcd-log/index.ts';
 import { badArgs } from '../../errors/errors.ts';
 import type { Context } from '../../program/context.ts';
 import { chunksOf } from '../../process/pipes.ts';

@@ -1,6 +1,6 @@
 /** A plain `doctor` asks only the endpoints, so it can call a cluster healthy while this host shows a fault. */
 import { etcdctlAt } from '../../../base/index.ts';
-import { findInstallation } from '../../../node/index.ts';
+import { findInstallation } from '../../../host/machine/index.ts';
 import { isPersonAtShell } from '../../io/audience.ts';
 import type { Io } from '../../io/io.ts';
 

@@ -1,11 +1,11 @@
 /** Builds the advice on how to reconfigure, stop and start this node's member. */
 import { basename } from 'node:path';
 import { systemCommand } from '../../../base/index.ts';
-import { recordOf } from '../../../distributions/index.ts';
+import { recordOf } from '../../../ecosystem/distributions/index.ts';
 import type { ClientConfig } from '../../../client/index.ts';
-import { localNode } from '../../../node/examine/index.ts';
-import type { Edits, EditStep, LocalNode, NodeAdvice } from '../../../node/facts/index.ts';
-import type { DefinitionAdvice } from '../../../upgrade/index.ts';
+import { localNode } from '../../../host/machine/examine/index.ts';
+import type { Edits, EditStep, LocalNode, NodeAdvice } from '../../../host/machine/facts/index.ts';
+import type { DefinitionAdvice } from '../../../ecosystem/upgrade/index.ts';
 import {
   type Command,
   controlOf,
@@ -13,8 +13,8 @@ import {
   type MemberDefinition,
   settingKindOf,
   valueOf,
-} from '../../../node/index.ts';
-import { inline, type Instruction, instruction } from '../../../base/instruction.ts';
+} from '../../../host/machine/index.ts';
+import { inline, type Instruction, instruction } from '../../../base/advice/instruction.ts';
 
 /** Reads the node for `doctor`, and adds the advice. Undefined if the member's settings are unknown. */
 export function advisedNode(local: LocalMember, config: ClientConfig, requestTimeoutMs: number): LocalNode | undefined {

@@ -1,9 +1,9 @@
 /** Reads the logs and the status of etcd's pods through kubectl. Loaded only with `--kube-pod`. */
 import type { JsonObject } from '../../../base/parse-json.ts';
 import { kubectl as kubectlCommand } from '../../../base/index.ts';
-import { objectAt, objectsAt, textAt } from '../../../kubernetes/fields.ts';
-import type { MemberRecords, StopReason, SupervisedRun, SupervisorRecords } from '../../../node/facts/index.ts';
-import { quoteLine } from '../../../etcd-log/index.ts';
+import { objectAt, objectsAt, textAt } from '../../../ecosystem/kubernetes/fields.ts';
+import type { MemberRecords, StopReason, SupervisedRun, SupervisorRecords } from '../../../host/machine/facts/index.ts';
+import { quoteLine } from '../../../host/etcd-log/index.ts';
 import { getJson, type Kubectl, type Pod, type Pods } from '../../connection/kubectl/index.ts';
 import {
   containerEnd,
@@ -12,7 +12,7 @@ import {
   limitsOf,
   listenersOf,
   recordsOfPod,
-} from '../../../node/examine/index.ts';
+} from '../../../host/machine/examine/index.ts';
 
 type Runner = Pick<Kubectl, 'output'>;
 

@@ -1,7 +1,7 @@
 /** What `doctor --local` can tell if the node has no member, or a member that cannot be reached from the node. */
 import { attempt, etcdctlAt } from '../../../base/index.ts';
 import { OperationError } from '../../../base/operation-error.ts';
-import { findApiServer } from '../../../node/examine/index.ts';
+import { findApiServer } from '../../../host/machine/examine/index.ts';
 import { createInspector } from '../../../operations/cluster/index.ts';
 import { type DoctorOptions, type DoctorReport, diagnoseNode } from '../../../operations/doctor/index.ts';
 import { clusterAccess } from '../../command-parts/cluster-access.ts';

@@ -1,5 +1,5 @@
 import { formatJson } from '../../../base/index.ts';
-import { decoderFor } from '../../../kubernetes/index.ts';
+import { decoderFor } from '../../../ecosystem/kubernetes/index.ts';
 import { type DecodedLines, escapeNonAscii } from '../../../operations/export-import/index.ts';
 import { entryOf, type Members } from '../../printers/decoded/entry.ts';
 import type { DecodedExportJson } from '../../printers/documents/decoded.ts';

@@ -1,4 +1,4 @@
-import { readPages } from '../../../client/pages.ts';
+import { readPages } from '../../../client/pages/pages.ts';
 import type { Init, RangeRequest, RangeResponse } from '../../../protocol/wire/index.ts';
 import { countFilter } from '../../command-parts/revision-filters.ts';
 import type { Context } from '../../program/context.ts';

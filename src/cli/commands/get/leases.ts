@@ -1,7 +1,7 @@
 /** etcd 3.7 answers a keys-only request from its index, which has no leases. This file reads the missing leases. */
 import { compareBytes, type KeyRange, singleKey } from '../../../base/index.ts';
 import { ClientError } from '../../../client/index.ts';
-import { eachKey, keyAfter, readPages } from '../../../client/pages.ts';
+import { eachKey, keyAfter, readPages } from '../../../client/pages/pages.ts';
 import { requestFailure } from '../../../operations/cluster/index.ts';
 import type { Init, KeyValue, RangeRequest, RangeResponse } from '../../../protocol/wire/index.ts';
 import { supports } from '../../../protocol/wire/releases.ts';

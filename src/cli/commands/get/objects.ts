@@ -1,6 +1,6 @@
 import { etcdctl } from '../../../base/index.ts';
 import { ClientError } from '../../../client/index.ts';
-import { isCompacted, type ReadRange } from '../../../client/pages.ts';
+import { isCompacted, type ReadRange } from '../../../client/pages/pages.ts';
 import { clusterVersions, connectCurrent, PastReader } from '../../../operations/history/index.ts';
 import { clusterKeys, type KeySource } from '../../../operations/source/index.ts';
 import type { Init, RangeRequest, ResponseHeader } from '../../../protocol/wire/index.ts';

@@ -1,5 +1,5 @@
 import { allKeys } from '../../../base/index.ts';
-import { PageFailures } from '../../../client/page-failures.ts';
+import { PageFailures } from '../../../client/pages/page-failures.ts';
 import {
   excessOf,
   type FirstPage,
@@ -9,7 +9,7 @@ import {
   pagesAfter,
   readPage,
   readPages,
-} from '../../../client/pages.ts';
+} from '../../../client/pages/pages.ts';
 import type { Init, KeyValue, RangeRequest } from '../../../protocol/wire/index.ts';
 import type { PackedKeyValues } from '../../../protocol/wire/packed-range.ts';
 import type { Context } from '../../program/context.ts';

@@ -17,7 +17,7 @@ export async function printRange(context: Context, request: Init<RangeRequest>, 
   try {
     response = await kv.packedRange({ ...request, limit: BigInt(firstKeys) }, context.bounds);
   } catch (error) {
-    const { isTooLarge } = await import('../../../client/pages.ts');
+    const { isTooLarge } = await import('../../../client/pages/pages.ts');
     if (!isTooLarge(error)) throw error;
     return (await import('./pages.ts')).printPages(context, request, output, { error, limit: firstKeys });
   }

@@ -1,6 +1,6 @@
 /** How the forms of `get` that need several requests deal with timeouts and compactions. */
 import { ClientError } from '../../../client/index.ts';
-import { isCompacted, isLate, type ReadRange, retriedPage } from '../../../client/pages.ts';
+import { isCompacted, isLate, type ReadRange, retriedPage } from '../../../client/pages/pages.ts';
 import type { Init, RangeRequest } from '../../../protocol/wire/index.ts';
 import type { PackedKeyValues } from '../../../protocol/wire/packed-range.ts';
 import { CliError } from '../../errors/errors.ts';

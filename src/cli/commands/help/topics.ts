@@ -7,9 +7,9 @@ import {
   IF_LOST,
   LAST_RESORT,
   START_FIRST,
-} from '../../../base/recovery-plan.ts';
-import { ownRestoreHelp } from '../../../distributions/index.ts';
-import { differenceText, findInstallation, type Installation, supervisionOf } from '../../../node/index.ts';
+} from '../../../base/advice/recovery-plan.ts';
+import { ownRestoreHelp } from '../../../ecosystem/distributions/index.ts';
+import { differenceText, findInstallation, type Installation, supervisionOf } from '../../../host/machine/index.ts';
 import { localDistribution } from '../../connection/local/index.ts';
 import type { Io } from '../../io/io.ts';
 import { wrapWords } from '../../printers/wrap-advice.ts';

@@ -1,4 +1,4 @@
-import { parsePeerUrls } from '../../../base/peer-urls.ts';
+import { parsePeerUrls } from '../../../base/etcd/peer-urls.ts';
 import { badArgs } from '../../errors/errors.ts';
 import { string } from '../../flags/index.ts';
 

@@ -1,5 +1,5 @@
 import { etcdctl, messageOf } from '../../../base/index.ts';
-import { formatId } from '../../../base/member-ids.ts';
+import { formatId } from '../../../base/etcd/member-ids.ts';
 import { ClientError } from '../../../client/index.ts';
 import {
   createInspector,

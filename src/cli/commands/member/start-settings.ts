@@ -7,7 +7,7 @@ import {
   readDebugVars,
 } from '../../../operations/cluster/index.ts';
 import type { MemberAddResponse } from '../../../protocol/wire/index.ts';
-import type { LocalMember, MemberSetting } from '../../../node/index.ts';
+import type { LocalMember, MemberSetting } from '../../../host/machine/index.ts';
 
 export type SettingKind = MemberSetting['kind'];
 
@@ -23,7 +23,7 @@ export async function findSettingKind(
   old: MemberState | undefined,
   local: LocalMember | undefined,
 ): Promise<SettingKind> {
-  const { definitionOfCommandLine, settingKindOf } = await import('../../../node/index.ts');
+  const { definitionOfCommandLine, settingKindOf } = await import('../../../host/machine/index.ts');
   const asked = [...(old ? [old] : []), ...states].find(isAnswering);
   const seen = definitionOfCommandLine(asked ? (await readDebugVars(deps, asked.endpoint)).commandLine : []);
   const own = local?.nextStart ?? local?.running;

@@ -1,4 +1,4 @@
-import { encryptedBy, whyUnreadable } from '../../../kubernetes/index.ts';
+import { encryptedBy, whyUnreadable } from '../../../ecosystem/kubernetes/index.ts';
 import type { Context } from '../../program/context.ts';
 import { invalidInput } from '../../errors/errors.ts';
 import { readEncryptionConfig } from '../../command-parts/values/encryption-config.ts';

@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { isPresent, printable } from '../../../base/index.ts';
-import { Spool } from '../../../base/spool.ts';
+import { Spool } from '../../../base/files/spool.ts';
 import { createInspector } from '../../../operations/cluster/index.ts';
 import {
   applyRollback,

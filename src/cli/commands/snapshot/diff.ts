@@ -76,7 +76,7 @@ type Print = (changes: readonly KeyChange[]) => void | Promise<void>;
 /** Returns the printer for changes. With --decode it also prints their values. */
 async function printerOf({ print }: Context, { form, encryptionConfig }: ValueOptions): Promise<Print> {
   if (form !== 'decoded') return (changes) => print.report(diffReport(changes));
-  const { decoderFor } = await import('../../../kubernetes/index.ts');
+  const { decoderFor } = await import('../../../ecosystem/kubernetes/index.ts');
   const { readEncryptionConfig } = await import('../../command-parts/values/encryption-config.ts');
   const encryption = await readEncryptionConfig(encryptionConfig);
   return async (changes) => {

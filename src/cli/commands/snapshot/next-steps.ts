@@ -1,5 +1,5 @@
 import { printable, quote, systemCommand } from '../../../base/index.ts';
-import { BRING_BACK, bringBackCommand } from '../../../base/recovery-plan.ts';
+import { BRING_BACK, bringBackCommand } from '../../../base/advice/recovery-plan.ts';
 import {
   type MemberRestoreOptions,
   REVISION_STEP,
@@ -12,7 +12,7 @@ import { factTable, type Report } from '../../printers/report.ts';
 import { jsonObject } from '../../printers/shapes/struct.ts';
 import { hex } from '../../printers/text.ts';
 import type { Target } from './restore-target.ts';
-import { hostOf } from '../../../base/member-urls.ts';
+import { hostOf } from '../../../base/etcd/member-urls.ts';
 import type { RestoreJson } from '../../printers/documents/snapshots.ts';
 
 /** The arguments of `snapshot restore` that must be the same on every host of the cluster. */

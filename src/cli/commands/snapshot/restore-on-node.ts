@@ -3,7 +3,12 @@ import { dirname, resolve } from 'node:path';
 import { etcdctl, etcdctlAt, ifReadable, nodeFiles, printable, setPrintedLauncher } from '../../../base/index.ts';
 import { accessProblem, SnapshotError } from '../../../offline/snapshot/index.ts';
 import { dataDirPaths } from '../../../offline/rescue/index.ts';
-import { findInstallation, type Installation, type InstalledMember, supervisionOf } from '../../../node/index.ts';
+import {
+  findInstallation,
+  type Installation,
+  type InstalledMember,
+  supervisionOf,
+} from '../../../host/machine/index.ts';
 import { printedConnection, type SettingsSource } from '../../connection/index.ts';
 import { CliError } from '../../errors/errors.ts';
 import { ExitCode } from '../../errors/exit-codes.ts';

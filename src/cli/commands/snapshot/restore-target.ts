@@ -1,7 +1,7 @@
 /** Compares the target of a restore with the directories from which this node's etcd reads its data. */
 import { join, resolve, sep } from 'node:path';
 import { etcdutl, printable } from '../../../base/index.ts';
-import { recordOf } from '../../../distributions/index.ts';
+import { recordOf } from '../../../ecosystem/distributions/index.ts';
 import {
   adviceFor,
   differenceText,
@@ -10,7 +10,7 @@ import {
   isSameFile,
   resolveLinks,
   settingOf,
-} from '../../../node/index.ts';
+} from '../../../host/machine/index.ts';
 import { CliError } from '../../errors/errors.ts';
 import { ExitCode } from '../../errors/exit-codes.ts';
 import { canAsk, confirm } from '../../io/confirm.ts';

@@ -1,5 +1,5 @@
 import { formatSize, type LogSink, nodeFiles } from '../../../base/index.ts';
-import { ownRestoreSteps } from '../../../distributions/index.ts';
+import { ownRestoreSteps } from '../../../ecosystem/distributions/index.ts';
 import type { MemberRestoreOptions, RestoreOptions } from '../../../offline/snapshot/index.ts';
 import { type AnyCommand, defineCommand, type Invocation } from '../../program/command.ts';
 import { consoleLog } from '../../io/console-log.ts';

@@ -1,4 +1,4 @@
-import { scanQuoted } from '../../../base/go-unquote.ts';
+import { scanQuoted } from '../../../base/go/unquote.ts';
 import { parseInt64, quote } from '../../../base/index.ts';
 import { type Compare, Compare_CompareResult, Compare_CompareTarget, type Init } from '../../../protocol/wire/index.ts';
 import { invalidInput } from '../../errors/errors.ts';

@@ -1,4 +1,4 @@
-import { lockFile } from '../../../base/file-lock.ts';
+import { lockFile } from '../../../base/files/file-lock.ts';
 import { formatSize, parseSize, printable } from '../../../base/index.ts';
 import type { Compacted } from '../../../offline/rescue/index.ts';
 import { defineCommand } from '../../program/command.ts';

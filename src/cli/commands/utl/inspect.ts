@@ -4,7 +4,7 @@ import { ExitCode } from '../../errors/exit-codes.ts';
 import { stringSlice } from '../../flags/index.ts';
 import { inspectionReport } from './reports.ts';
 import { lockFlags, lockTimeoutMs } from '../../command-parts/lock-flags.ts';
-import { hasPassed } from '../../../upgrade/index.ts';
+import { hasPassed } from '../../../ecosystem/upgrade/index.ts';
 import { withUpgrade } from '../../command-parts/upgrade/report.ts';
 import { upgradeTarget, upgradeToFlag } from '../../command-parts/upgrade/target.ts';
 import { withProgress } from './rescue.ts';

@@ -11,7 +11,7 @@ import type {
   SalvageJson,
   WalJson,
 } from '../../printers/documents/rescue.ts';
-import { laterReleaseText } from '../../../base/releases.ts';
+import { laterReleaseText } from '../../../base/etcd/releases.ts';
 
 /**
  * Text output is shortened: `salvage` lists only this many keys or revision ranges per warning, and long values are

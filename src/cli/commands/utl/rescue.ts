@@ -1,4 +1,4 @@
-import { lockFile } from '../../../base/file-lock.ts';
+import { lockFile } from '../../../base/files/file-lock.ts';
 import { nodeFiles } from '../../../base/index.ts';
 import type { RescueDependencies } from '../../../offline/rescue/index.ts';
 import { string } from '../../flags/index.ts';

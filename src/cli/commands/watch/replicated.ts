@@ -4,7 +4,7 @@ import zlib from 'node:zlib';
 import { Deadline, type KeyRange } from '../../../base/index.ts';
 import { untilAnswered } from '../../../client/concurrency/index.ts';
 import { type Client, ClientError, pause, type WatchSpec, type WatchUpdate } from '../../../client/index.ts';
-import { isCompacted, isFutureRevision, readPages } from '../../../client/pages.ts';
+import { isCompacted, isFutureRevision, readPages } from '../../../client/pages/pages.ts';
 import { isUnfinished } from '../../../client/watch/gaps.ts';
 import {
   deleteEvent,

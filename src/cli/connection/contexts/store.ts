@@ -110,7 +110,7 @@ export class ContextStore {
     const path = this.#path(name);
     makeDirectoriesDurably(this.#files, dirname(path));
     // Without the lock, another process could protect the context between the read and the write.
-    const { lockFile, notLocked } = await import('../../../base/file-lock.ts');
+    const { lockFile, notLocked } = await import('../../../base/files/file-lock.ts');
     const lock = await lockFile(dirname(path), 'exclusive', LOCK_TIMEOUT_MS);
     if (!lock.held) this.warnings.push(notLocked('the contexts', 'a concurrent change of this context may be lost'));
     try {

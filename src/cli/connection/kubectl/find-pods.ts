@@ -1,5 +1,5 @@
 import type { JsonObject } from '../../../base/parse-json.ts';
-import { objectsAt } from '../../../kubernetes/fields.ts';
+import { objectsAt } from '../../../ecosystem/kubernetes/fields.ts';
 import type { Io } from '../../io/io.ts';
 import { KubectlError, routeError } from './errors.ts';
 import { Kubectl } from './kubectl.ts';

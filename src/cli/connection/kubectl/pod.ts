@@ -1,8 +1,8 @@
 import type { JsonObject } from '../../../base/parse-json.ts';
-import { nameOf, objectsAt, textAt, valueAt } from '../../../kubernetes/fields.ts';
-import { etcdContainerOf } from '../../../node/pods/container.ts';
+import { nameOf, objectsAt, textAt, valueAt } from '../../../ecosystem/kubernetes/fields.ts';
+import { etcdContainerOf } from '../../../host/machine/pods/container.ts';
 import { routeError } from './errors.ts';
-import { hostOf } from '../../../base/member-urls.ts';
+import { hostOf } from '../../../base/etcd/member-urls.ts';
 
 export interface Pod {
   /** The pod as the API server has returned it. */

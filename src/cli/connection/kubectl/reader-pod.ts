@@ -3,7 +3,7 @@ import { randomBytes } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { JsonObject } from '../../../base/parse-json.ts';
 import { messageOf, printable } from '../../../base/index.ts';
-import { objectsAt, textAt } from '../../../kubernetes/fields.ts';
+import { objectsAt, textAt } from '../../../ecosystem/kubernetes/fields.ts';
 import { readFromPod } from './certificates.ts';
 import { atExit, deferSignals } from './children.ts';
 import { routeError } from './errors.ts';

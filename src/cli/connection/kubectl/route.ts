@@ -111,9 +111,9 @@ export async function openRoute(
     readCertificates(kubectl, named, connection, contextName),
     import('./pod-tunnel.ts'),
     import('../../../client/index.ts'),
-    import('../../../client/tls-file.ts'),
+    import('../../../client/tls/tls-file.ts'),
     named,
-    config.tls && import('../../../client/tls.ts'),
+    config.tls && import('../../../client/tls/tls.ts'),
     config.tls && import('node:tls'),
   ]);
   for (const [source, content] of certificates) provideTlsFile(source, content);

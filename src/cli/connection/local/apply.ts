@@ -1,5 +1,5 @@
 import { etcdutl, setPrintedConnection } from '../../../base/index.ts';
-import { type LocalMember, valueOf } from '../../../node/index.ts';
+import { type LocalMember, valueOf } from '../../../host/machine/index.ts';
 import { localFlagsOf } from '../contexts/choose.ts';
 import { type Connection, connectionFlags, kubeFlags, secretFlags, targetFlags } from '../contexts/connection.ts';
 import { badArgs } from '../../errors/errors.ts';

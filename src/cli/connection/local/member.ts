@@ -1,7 +1,7 @@
 /** Finds this node's member for the values of the command line's flags. */
 import { resolve } from 'node:path';
 import { printable } from '../../../base/index.ts';
-import { findLocalMember, type LocalMember, type Search, statOf } from '../../../node/index.ts';
+import { findLocalMember, type LocalMember, type Search, statOf } from '../../../host/machine/index.ts';
 import { badArgs } from '../../errors/errors.ts';
 import type { Io } from '../../io/io.ts';
 import { type Connection, withoutOverridden } from '../contexts/connection.ts';

@@ -1,6 +1,6 @@
 import { includesEndpoint } from '../hosts.ts';
-import type { Distribution } from '../../../distributions/index.ts';
-import { candidatesOf, choose, findLocalMember, valueOf } from '../../../node/index.ts';
+import type { Distribution } from '../../../ecosystem/distributions/index.ts';
+import { candidatesOf, choose, findLocalMember, valueOf } from '../../../host/machine/index.ts';
 import { rootOf } from './member.ts';
 
 /**

@@ -1,5 +1,5 @@
 import { basename } from 'node:path';
-import { type Scope, splitAssignment, unknownIn } from '../../../shell/index.ts';
+import { type Scope, splitAssignment, unknownIn } from '../../../ecosystem/shell/index.ts';
 
 type Field = 'pod' | 'namespace' | 'context' | 'kubeconfig' | 'container';
 

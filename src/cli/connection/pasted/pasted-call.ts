@@ -17,7 +17,7 @@ import {
   type Scope,
   startsUnknown,
   unknownIn,
-} from '../../../shell/index.ts';
+} from '../../../ecosystem/shell/index.ts';
 
 /** Connection flags by their names, including those of the v2 API. */
 const connectionNames: ReadonlyMap<string, ConnectionFlag> = new Map([

@@ -11,7 +11,7 @@ import {
   foreignWrapper,
   MAX_TEXT_LENGTH,
   refusal,
-} from '../../../shell/index.ts';
+} from '../../../ecosystem/shell/index.ts';
 
 /** The connection settings found in a pasted shell text. */
 export interface PastedText {

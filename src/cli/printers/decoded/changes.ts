@@ -11,7 +11,7 @@ import {
   objectsAt,
   textAt,
   withoutBookkeeping,
-} from '../../../kubernetes/index.ts';
+} from '../../../ecosystem/kubernetes/index.ts';
 import type { KeyChange } from '../../../offline/snapshot/index.ts';
 import type { Event, KeyValue } from '../../../protocol/wire/index.ts';
 import type { PrinterOptions } from '../options.ts';

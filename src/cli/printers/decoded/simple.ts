@@ -1,4 +1,4 @@
-import type { Decoder } from '../../../kubernetes/index.ts';
+import type { Decoder } from '../../../ecosystem/kubernetes/index.ts';
 import type { KeyValue } from '../../../protocol/wire/index.ts';
 import type { PrinterOptions } from '../options.ts';
 import type { Printer } from '../printer.ts';

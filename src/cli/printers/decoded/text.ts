@@ -1,4 +1,4 @@
-import type { DecodedValue } from '../../../kubernetes/index.ts';
+import type { DecodedValue } from '../../../ecosystem/kubernetes/index.ts';
 import { yamlText } from './yaml-text.ts';
 
 /**

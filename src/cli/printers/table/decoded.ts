@@ -1,5 +1,5 @@
 import { utf8Encode } from '../../../base/index.ts';
-import type { Decoder } from '../../../kubernetes/index.ts';
+import type { Decoder } from '../../../ecosystem/kubernetes/index.ts';
 import { decodedText } from '../decoded/text.ts';
 import type { PrinterOptions } from '../options.ts';
 import type { Printer } from '../printer.ts';

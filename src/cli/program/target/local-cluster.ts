@@ -3,11 +3,11 @@
  * down. But they may also come from an alias, and lead to a cluster that has nothing to do with this node.
  */
 import { Deadline } from '../../../base/index.ts';
-import { formatId } from '../../../base/member-ids.ts';
-import { isLoopback } from '../../../base/member-urls.ts';
+import { formatId } from '../../../base/etcd/member-ids.ts';
+import { isLoopback } from '../../../base/etcd/member-urls.ts';
 import { ClientError } from '../../../client/index.ts';
-import { initialCluster, listOf } from '../../../node/facts/index.ts';
-import type { LocalMember } from '../../../node/index.ts';
+import { initialCluster, listOf } from '../../../host/machine/facts/index.ts';
+import type { LocalMember } from '../../../host/machine/index.ts';
 import { type ClusterIdentity, identifyCluster, mayBeOneCluster } from '../../../operations/cluster/index.ts';
 import { includesEndpoint, type Settings, shownEndpoint, tcpAddressOf } from '../../connection/index.ts';
 import { CliError } from '../../errors/errors.ts';
@@ -78,7 +78,7 @@ async function relationToFiles(local: LocalMember, endpoint: string, answer: Ans
   // Default settings give the same peer URL and IDs on every host, so these prove nothing about another host.
   const isTelling = isOnLoopback(endpoint) || !answer.peerUrls.every(isOnLoopback);
   if (isTelling && sharesPeer(local, answer)) return 'this-cluster';
-  const { dataDirectoryOf } = await import('../../../node/examine/index.ts');
+  const { dataDirectoryOf } = await import('../../../host/machine/examine/index.ts');
   const stored = local.definition && dataDirectoryOf(local.definition, local.root)?.read();
   if (stored?.kind !== 'member') return 'unconfirmed';
   if (stored.clusterId !== answer.clusterId) return 'other-cluster';

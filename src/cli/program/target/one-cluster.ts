@@ -1,6 +1,6 @@
 /** Asks whether repeated `--endpoints` name one cluster, before one of our own commands acts on any of them. */
 import { printable } from '../../../base/index.ts';
-import { formatId } from '../../../base/member-ids.ts';
+import { formatId } from '../../../base/etcd/member-ids.ts';
 import { ClientError } from '../../../client/index.ts';
 import {
   distinctEndpoints,

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { formatId } from '../../../base/member-ids.ts';
+import { formatId } from '../../../base/etcd/member-ids.ts';
 import { within } from '../../../client/index.ts';
 import { isHealthy, membersApi, NoV2Api, type V2Client, V2Error, type V2Member } from '../../../client/v2/index.ts';
 import { SilentExit } from '../../errors/errors.ts';

@@ -1,5 +1,5 @@
 import { posix } from 'node:path';
-import { shellWord } from '../../base/index.ts';
+import { shellWord } from '../../../base/index.ts';
 import type { DistributionRecord } from '../record.ts';
 
 function dataDirFlag(dataDir: string | undefined): string {

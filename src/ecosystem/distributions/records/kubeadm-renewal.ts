@@ -1,6 +1,6 @@
 /** How the certificates of a kubeadm node are renewed. */
-import { systemCommand, systemScript } from '../../base/index.ts';
-import { bare, type Instruction, instruction } from '../../base/instruction.ts';
+import { systemCommand, systemScript } from '../../../base/index.ts';
+import { bare, type Instruction, instruction } from '../../../base/advice/instruction.ts';
 import type { Renewal, RenewalInput } from '../record.ts';
 
 export const KUBELET_CONF = '/etc/kubernetes/kubelet.conf';

@@ -1,5 +1,5 @@
 import type { DistributionRecord } from '../record.ts';
-import { bare, instruction } from '../../base/instruction.ts';
+import { bare, instruction } from '../../../base/advice/instruction.ts';
 
 export const openshift: DistributionRecord = {
   title: 'OpenShift',

@@ -1,7 +1,7 @@
 /** k3s, and RKE2, which is built from k3s and has the same files and flags. */
-import { chain, shellWord } from '../../base/index.ts';
+import { chain, shellWord } from '../../../base/index.ts';
 import type { DistributionRecord, GeneratedSettings, OwnRestore, Renewal } from '../record.ts';
-import { inline, instruction } from '../../base/instruction.ts';
+import { inline, instruction } from '../../../base/advice/instruction.ts';
 
 type Program = 'k3s' | 'rke2';
 

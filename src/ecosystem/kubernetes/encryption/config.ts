@@ -1,5 +1,5 @@
 import { createSecretKey, type KeyObject } from 'node:crypto';
-import { decodeSavedText, quote, TextError } from '../../base/index.ts';
+import { decodeSavedText, quote, TextError } from '../../../base/index.ts';
 
 /** A key of the API server's EncryptionConfiguration. */
 export interface EncryptionKey {

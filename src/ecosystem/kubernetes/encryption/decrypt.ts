@@ -1,6 +1,6 @@
 import { createDecipheriv, type KeyObject } from 'node:crypto';
 import { xsalsa20poly1305 } from '@noble/ciphers/salsa.js';
-import { quote } from '../../base/index.ts';
+import { quote } from '../../../base/index.ts';
 import type { EncryptionConfig, KeyProvider } from './config.ts';
 
 /** The provider and key that encrypted a value, according to its prefix, such as `k8s:enc:aescbc:v1:key1:`. */

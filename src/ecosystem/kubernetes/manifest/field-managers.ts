@@ -5,8 +5,8 @@
  * the API server assigns all fields to whoever creates the object. A patch therefore restores them after the object has
  * been created.
  */
-import type { JsonObject } from '../../base/parse-json.ts';
-import { formatJson, shellQuote } from '../../base/index.ts';
+import type { JsonObject } from '../../../base/parse-json.ts';
+import { formatJson, shellQuote } from '../../../base/index.ts';
 import { nameOf, objectsAt, textAt, valueAt } from '../fields.ts';
 import { type KubernetesRelease, releaseHas } from '../release.ts';
 

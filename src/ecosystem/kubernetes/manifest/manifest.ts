@@ -1,5 +1,5 @@
-import type { JsonObject, JsonValue } from '../../base/parse-json.ts';
-import { formatJson } from '../../base/index.ts';
+import type { JsonObject, JsonValue } from '../../../base/parse-json.ts';
+import { formatJson } from '../../../base/index.ts';
 import { groupKindOf, isObject, objectAt, objectsAt, remove, textAt, textsAt } from '../fields.ts';
 import { releaseText } from '../release.ts';
 import { type Draft, type ManifestOptions, removeAnnotations } from './draft.ts';

@@ -1,5 +1,5 @@
-import { type JsonObject, type JsonValue, parseJson } from '../../base/parse-json.ts';
-import { formatJson } from '../../base/index.ts';
+import { type JsonObject, type JsonValue, parseJson } from '../../../base/parse-json.ts';
+import { formatJson } from '../../../base/index.ts';
 import { objectAt, objectsAt, remove, textAt } from '../fields.ts';
 import { releaseHas } from '../release.ts';
 import { type Draft, isSetByClient, removeAnnotations } from './draft.ts';

@@ -1,7 +1,7 @@
-import { pushAll } from '../../base/long-lists.ts';
+import { pushAll } from '../../../base/long-lists.ts';
 import { posix } from 'node:path';
 import { forEachChild, parse, type SyntaxNode } from 'unbash';
-import { Expander, Scope, splitAssignment } from '../../shell/index.ts';
+import { Expander, Scope, splitAssignment } from '../../../ecosystem/shell/index.ts';
 import type { Variables } from './definition.ts';
 
 /** The arguments and variables with which a command runs an etcd member. */

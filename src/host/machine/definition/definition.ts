@@ -1,6 +1,6 @@
 import { posix } from 'node:path';
-import { TextError } from '../../base/index.ts';
-import { unknownIn } from '../../shell/index.ts';
+import { TextError } from '../../../base/index.ts';
+import { unknownIn } from '../../../ecosystem/shell/index.ts';
 import type { NamedFiles } from '../files/named-files.ts';
 import type { NodeUser } from '../files/users.ts';
 import { isMapping, listOf, type Mapping, textOf } from './mapping.ts';

@@ -1,5 +1,5 @@
 import { posix } from 'node:path';
-import { type Distribution, distributionOfMember } from '../../distributions/index.ts';
+import { type Distribution, distributionOfMember } from '../../../ecosystem/distributions/index.ts';
 import type { MemberDefinition } from './definition.ts';
 import { exists } from '../files/node-root.ts';
 import { givenValueOf } from '../facts/index.ts';

@@ -1,4 +1,4 @@
-import { TextError } from '../../base/index.ts';
+import { TextError } from '../../../base/index.ts';
 import { NamedFiles } from '../files/named-files.ts';
 import { below, readLines } from '../files/node-root.ts';
 import { isEtcdProgram, startsMember } from './command-line.ts';

@@ -1,5 +1,5 @@
 import { FAILSAFE_SCHEMA, loadAll, Type, YAMLException } from 'js-yaml';
-import { TextError } from '../../base/index.ts';
+import { TextError } from '../../../base/index.ts';
 import { type Mapping, mappingOf } from './mapping.ts';
 
 /** Every scalar stays text, so that numbers keep their digits. */

@@ -1,8 +1,8 @@
 /** Finds the files that the member's user cannot read or write, from their owners and modes. */
 import { basename, dirname } from 'node:path';
-import { ifReadable, nodeFiles } from '../../base/index.ts';
-import { dataDirPaths } from '../../offline/rescue/index.ts';
-import { accessProblem } from '../../offline/snapshot/index.ts';
+import { ifReadable, nodeFiles } from '../../../base/index.ts';
+import { dataDirPaths } from '../../../offline/rescue/index.ts';
+import { accessProblem } from '../../../offline/snapshot/index.ts';
 import type { WriteProblem } from '../facts/index.ts';
 import type { MemberDefinition } from '../definition/definition.ts';
 import type { LocalMember } from '../member/local-member.ts';

@@ -1,6 +1,6 @@
 /** Finds how the API server of this node connects to etcd. */
 import { basename, join, posix } from 'node:path';
-import { ifReadable } from '../../base/index.ts';
+import { ifReadable } from '../../../base/index.ts';
 import type { ApiServer } from '../facts/index.ts';
 import { flagSettings, type Launch } from '../definition/definition.ts';
 import { commandOf, processFolders, startTimeMs } from '../files/proc.ts';

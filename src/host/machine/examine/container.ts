@@ -1,6 +1,6 @@
 /** What `/proc` and the manifest show about the file systems and the program of a member. */
 import { basename, dirname, join } from 'node:path';
-import { attempt } from '../../base/index.ts';
+import { attempt } from '../../../base/index.ts';
 import { findEtcd } from '../definition/command-line.ts';
 import type { MemberDefinition } from '../definition/definition.ts';
 import { type LocalNode, valueOf } from '../facts/index.ts';

@@ -1,8 +1,8 @@
 /** Reads the member's data directory, and the free space of the file systems that hold it. */
 import { lstatSync, readdirSync, readFileSync, type Stats, statfsSync, statSync } from 'node:fs';
 import { basename, dirname, join, relative } from 'node:path';
-import { attempt, FileError, groupBy, messageOf, nodeFiles } from '../../base/index.ts';
-import { distributions, recordOf } from '../../distributions/index.ts';
+import { attempt, FileError, groupBy, messageOf, nodeFiles } from '../../../base/index.ts';
+import { distributions, recordOf } from '../../../ecosystem/distributions/index.ts';
 import {
   dataDirPaths,
   type DataDirPaths,
@@ -11,7 +11,7 @@ import {
   readStoredIdentity,
   readStoredMembers,
   readStoredState,
-} from '../../offline/rescue/index.ts';
+} from '../../../offline/rescue/index.ts';
 import {
   type DataContents,
   type DataDirectory,

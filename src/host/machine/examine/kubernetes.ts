@@ -1,8 +1,8 @@
 /** Reads the release of a node's Kubernetes, and the certificate with which its kubelet connects to the API server. */
 import { basename, posix } from 'node:path';
-import { attempt } from '../../base/index.ts';
-import { KUBELET_CONF, ROTATED_KUBELET_CERTIFICATE } from '../../distributions/index.ts';
-import { type KubernetesRelease, releaseOfImage } from '../../kubernetes/index.ts';
+import { attempt } from '../../../base/index.ts';
+import { KUBELET_CONF, ROTATED_KUBELET_CERTIFICATE } from '../../../ecosystem/distributions/index.ts';
+import { type KubernetesRelease, releaseOfImage } from '../../../ecosystem/kubernetes/index.ts';
 import { listOf, type Mapping, mappingOf, textOf } from '../definition/mapping.ts';
 import { parseMapping } from '../definition/yaml.ts';
 import type { KubeletCertificate } from '../facts/index.ts';

@@ -1,13 +1,13 @@
 /** Collects the facts about this node that `doctor` checks. Loaded only with `--local`. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join, posix } from 'node:path';
-import { attempt, ifReadable, PROBE_NAME } from '../../base/index.ts';
-import type { ClientConfig } from '../../client/index.ts';
-import { askPeer, tryCertificate } from '../../client/inspect/index.ts';
-import { recordOf } from '../../distributions/index.ts';
+import { attempt, ifReadable, PROBE_NAME } from '../../../base/index.ts';
+import type { ClientConfig } from '../../../client/index.ts';
+import { askPeer, tryCertificate } from '../../../client/inspect/index.ts';
+import { recordOf } from '../../../ecosystem/distributions/index.ts';
 import { dialingPair, type LocalNode, type MemberSettings, type PairFiles, valueOf } from '../facts/index.ts';
-import { standardChain, standardKey } from '../../protocol/grpc/index.ts';
-import { refusedSettings } from '../../upgrade/index.ts';
+import { standardChain, standardKey } from '../../../protocol/grpc/index.ts';
+import { refusedSettings } from '../../../ecosystem/upgrade/index.ts';
 import type { MemberDefinition } from '../definition/definition.ts';
 import { startBeforeChange } from '../member/differences.ts';
 import type { LocalMember } from '../member/local-member.ts';

@@ -4,8 +4,8 @@ import { lookup } from 'node:dns/promises';
 import { once } from 'node:events';
 import { createServer, isIPv6 } from 'node:net';
 import { networkInterfaces } from 'node:os';
-import { within } from '../../client/index.ts';
-import { acceptsConnections } from '../../client/inspect/index.ts';
+import { within } from '../../../client/index.ts';
+import { acceptsConnections } from '../../../client/inspect/index.ts';
 import type { NodeNetwork } from '../facts/index.ts';
 
 export function nodeNetwork(timeoutMs: number): NodeNetwork {

@@ -1,7 +1,7 @@
 /** Finds out from /proc which processes listen at the member's ports. It opens no connection. */
 import { SocketAddress } from 'node:net';
 import { basename, join } from 'node:path';
-import { attempt } from '../../base/index.ts';
+import { attempt } from '../../../base/index.ts';
 import type { PortHolder } from '../facts/index.ts';
 import { below, linkTarget, namesIn } from '../files/node-root.ts';
 import { cgroupsOf, processFolders, textIn } from '../files/proc.ts';

@@ -1,5 +1,5 @@
-import { addressOf } from '../../base/member-urls.ts';
-import { bypassesProxy } from '../../client/proxies.ts';
+import { addressOf } from '../../../base/etcd/member-urls.ts';
+import { bypassesProxy } from '../../../client/endpoints/proxies.ts';
 
 /**
  * If Go's net/http would send etcd's requests to this peer URL through a proxy, returns the name of the environment

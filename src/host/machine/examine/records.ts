@@ -1,7 +1,7 @@
 /** Finds the log of this node's member, and what its supervisor has recorded. Loaded only with `--local`. */
 import { readFileSync } from 'node:fs';
-import { attempt, systemCommand } from '../../base/index.ts';
-import { logPlaceOf, recordOf } from '../../distributions/index.ts';
+import { attempt, systemCommand } from '../../../base/index.ts';
+import { logPlaceOf, recordOf } from '../../../ecosystem/distributions/index.ts';
 import { givenValueOf, type MemberRecords, type SupervisorRecords } from '../facts/index.ts';
 import { purposeIn } from '../find/candidate.ts';
 import type { LocalMember } from '../member/local-member.ts';

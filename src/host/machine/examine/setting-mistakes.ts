@@ -1,12 +1,12 @@
 /** Compares a member's settings with the flags that etcd 3.3 to 3.7 have, and with the types of their values. */
-import { TextError } from '../../base/index.ts';
+import { TextError } from '../../../base/index.ts';
 import type { MemberSetting, SettingMistake } from '../facts/index.ts';
-import { checkValue } from '../../server/process/flags/check-value.ts';
-import { everyFlag, findFlag, OBSOLETE_FLAGS } from '../../server/process/flags/table.ts';
-import { REMOVED_FLAGS } from '../../upgrade/index.ts';
+import { checkValue } from '../../../server/process/flags/check-value.ts';
+import { everyFlag, findFlag, OBSOLETE_FLAGS } from '../../../server/process/flags/table.ts';
+import { REMOVED_FLAGS } from '../../../ecosystem/upgrade/index.ts';
 import type { MemberDefinition } from '../definition/definition.ts';
 import { exists } from '../files/node-root.ts';
-import { editDistance, nearestFlag } from '../../base/suggest.ts';
+import { editDistance, nearestFlag } from '../../../base/suggest.ts';
 
 const KNOWN = [...Array.from(everyFlag(), ({ name }) => name), ...REMOVED_FLAGS, 'config-file', 'version', 'help', 'h'];
 

@@ -1,5 +1,5 @@
 /** The settings that will change when a member starts again. */
-import { printable } from '../../base/index.ts';
+import { printable } from '../../../base/index.ts';
 
 /** A setting as it is written, such as `--name=m1`, or only its name if it is not set. A secret is hidden. */
 export type Spelling = { readonly written: string } | { readonly missing: string };

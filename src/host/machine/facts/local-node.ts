@@ -1,15 +1,15 @@
 /**
  * The types for the information that `doctor --local` reads on a member's node. Nothing here changes the node.
  */
-import type { AccessProblem } from '../../offline/snapshot/index.ts';
-import type { RenewalRequest } from '../../distributions/index.ts';
-import type { ConnectFailure, Reception } from '../../client/inspect/index.ts';
-import type { Member } from '../../protocol/wire/index.ts';
-import type { RefusedSetting, Setting } from '../../upgrade/index.ts';
+import type { AccessProblem } from '../../../offline/snapshot/index.ts';
+import type { RenewalRequest } from '../../../ecosystem/distributions/index.ts';
+import type { ConnectFailure, Reception } from '../../../client/inspect/index.ts';
+import type { Member } from '../../../protocol/wire/index.ts';
+import type { RefusedSetting, Setting } from '../../../ecosystem/upgrade/index.ts';
 import type { Difference } from './differences.ts';
 import type { MemberSettings, PairFiles } from './settings.ts';
 import type { Edits } from './edits.ts';
-import { type Instruction } from '../../base/instruction.ts';
+import { type Instruction } from '../../../base/advice/instruction.ts';
 
 export interface ApiServer {
   /** The API server's `--etcd-servers`. */

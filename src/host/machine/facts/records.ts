@@ -3,7 +3,7 @@
  * kubectl. Texts that come from a log or a supervisor have passed `quoteLine`.
  */
 import type { EtcdLog, LogLine, SupervisedEnd } from '../../etcd-log/index.ts';
-import { type Instruction } from '../../base/instruction.ts';
+import { type Instruction } from '../../../base/advice/instruction.ts';
 
 export type { SupervisedEnd };
 

@@ -1,5 +1,5 @@
 /** The model of a member's settings: their values, where each value comes from, and etcd's defaults. */
-import { addressOf, isWildcard } from '../../base/member-urls.ts';
+import { addressOf, isWildcard } from '../../../base/etcd/member-urls.ts';
 
 /** One flag, `ETCD_*` variable or key of a configuration file. */
 export interface MemberSetting {

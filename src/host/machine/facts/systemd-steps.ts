@@ -2,9 +2,9 @@
  * The steps at which systemd can fail before it runs a unit's program, with the statuses of systemd.exec(5). They are
  * here and not in systemd's folder, because a log that the user gives has the same messages.
  */
-import { systemCommand } from '../../base/index.ts';
+import { systemCommand } from '../../../base/index.ts';
 import type { StartProblem } from './records.ts';
-import { inline, type Instruction, instruction } from '../../base/instruction.ts';
+import { inline, type Instruction, instruction } from '../../../base/advice/instruction.ts';
 
 const STEPS = [
   {

@@ -1,7 +1,7 @@
 import { closeSync, constants, fstatSync, openSync } from 'node:fs';
 import { join } from 'node:path';
-import { FileError, fileError, inputLimits, readLimitedFile } from '../../base/index.ts';
-import { isRoot } from '../../base/as-user.ts';
+import { FileError, fileError, inputLimits, readLimitedFile } from '../../../base/index.ts';
+import { isRoot } from '../../../base/process/as-user.ts';
 import { linesOf, namesIn, readBytes, resolveLinks, statOf } from './node-root.ts';
 import { checkAs, type Controller, openAs } from './open-as.ts';
 import { writersOf } from './users.ts';

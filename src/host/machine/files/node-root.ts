@@ -8,8 +8,8 @@ import {
   messageOf,
   readLimitedFile,
   TextError,
-} from '../../base/index.ts';
-import { isRoot } from '../../base/as-user.ts';
+} from '../../../base/index.ts';
+import { isRoot } from '../../../base/process/as-user.ts';
 import { checkAs, type Controller } from './open-as.ts';
 import { userWithId } from './users.ts';
 
@@ -138,4 +138,4 @@ export function linesOf(bytes: Buffer, path: string): string {
   }
 }
 
-export { isDeniedFile as isDenied } from '../../base/index.ts';
+export { isDeniedFile as isDenied } from '../../../base/index.ts';

@@ -1,7 +1,7 @@
 import { closeSync, constants, fstatSync, lstatSync, openSync } from 'node:fs';
 import { join } from 'node:path';
-import { FileError, fileError } from '../../base/index.ts';
-import { asUser } from '../../base/as-user.ts';
+import { FileError, fileError } from '../../../base/index.ts';
+import { asUser } from '../../../base/process/as-user.ts';
 import { type NodeUser, userText } from './users.ts';
 
 /** An unprivileged user who can influence which file this process opens as root. */

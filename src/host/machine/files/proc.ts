@@ -1,7 +1,7 @@
 /** Reads the files of a process in /proc. Each function takes the folder `/proc/PID`. The process may end at any time. */
 import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { attempt } from '../../base/index.ts';
+import { attempt } from '../../../base/index.ts';
 import { isWithin, namesIn, readBytes } from './node-root.ts';
 
 export const processFolders = (proc: string): string[] =>

@@ -4,7 +4,7 @@
  */
 import { readFileSync, type Stats } from 'node:fs';
 import { join } from 'node:path';
-import type { UserIds } from '../../base/as-user.ts';
+import type { UserIds } from '../../../base/process/as-user.ts';
 
 export interface NodeUser extends UserIds {
   /** Undefined if /etc/passwd does not list the user. */

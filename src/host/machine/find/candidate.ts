@@ -1,10 +1,10 @@
 import { join } from 'node:path';
 import type { MemberDefinition } from '../definition/definition.ts';
-import type { Distribution } from '../../distributions/index.ts';
+import type { Distribution } from '../../../ecosystem/distributions/index.ts';
 import { exists } from '../files/node-root.ts';
 import type { Candidate, Place } from '../supervisors/supervisor.ts';
 import { defaultOf, givenValueOf } from '../facts/index.ts';
-import { addressOf } from '../../base/member-urls.ts';
+import { addressOf } from '../../../base/etcd/member-urls.ts';
 
 export const nameOf = ({ distribution, purpose }: Candidate): string =>
   purpose === undefined ? distribution : `${distribution}-${purpose}`;

@@ -1,7 +1,7 @@
 import { statSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { recordOf } from '../../distributions/index.ts';
-import { splitAssignment } from '../../shell/index.ts';
+import { recordOf } from '../../../ecosystem/distributions/index.ts';
+import { splitAssignment } from '../../../ecosystem/shell/index.ts';
 import { isEtcdProgram, startsMember } from '../definition/command-line.ts';
 import { definitionOf, type MemberDefinition, type Variables } from '../definition/definition.ts';
 import { distributionOf } from '../definition/distributions.ts';

@@ -1,5 +1,5 @@
 /** Finds the stopped members that cannot start, because another member of the node listens at their ports. */
-import { isWildcard } from '../../base/member-urls.ts';
+import { isWildcard } from '../../../base/etcd/member-urls.ts';
 import { isComplete } from '../facts/index.ts';
 import type { Candidate, Place } from '../supervisors/supervisor.ts';
 import { listenersOf } from './candidate.ts';

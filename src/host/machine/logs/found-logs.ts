@@ -2,7 +2,7 @@
 import { closeSync, fstatSync, readSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { Readable } from 'node:stream';
-import { attempt, FileError, inputLimits, messageOf } from '../../base/index.ts';
+import { attempt, FileError, inputLimits, messageOf } from '../../../base/index.ts';
 import type { MemberRecords, UnreadPlace } from '../facts/index.ts';
 import { type EtcdLog, readLog } from '../../etcd-log/index.ts';
 import type { NamedFiles } from '../files/named-files.ts';

@@ -1,7 +1,7 @@
 /** Runs `journalctl` and `systemctl`, the only programs that `doctor --local` runs. */
 import { execFile } from 'node:child_process';
 import { statSync } from 'node:fs';
-import { attempt, InputLimitError, inputLimits, TextError } from '../../base/index.ts';
+import { attempt, InputLimitError, inputLimits, TextError } from '../../../base/index.ts';
 import { quoteLine } from '../../etcd-log/index.ts';
 
 /** Returns the program's stdout. @throws {TextError} if the program is missing, fails, or exceeds a limit */

@@ -1,7 +1,7 @@
 /** Builds the advice on how to change an etcd setting, depending on which file or tool defines the member. */
-import { shellWord } from '../../base/index.ts';
-import { type Distribution, recordOf } from '../../distributions/index.ts';
-import type { DefinitionAdvice } from '../../upgrade/index.ts';
+import { shellWord } from '../../../base/index.ts';
+import { type Distribution, recordOf } from '../../../ecosystem/distributions/index.ts';
+import type { DefinitionAdvice } from '../../../ecosystem/upgrade/index.ts';
 import type { MemberDefinition } from '../definition/definition.ts';
 import { type MemberSetting, newSetting, settingOf } from '../facts/index.ts';
 

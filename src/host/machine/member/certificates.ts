@@ -1,9 +1,9 @@
 import { createPrivateKey, type X509Certificate } from 'node:crypto';
 import { dirname, join, posix } from 'node:path';
-import { attempt, FileError, TextError } from '../../base/index.ts';
-import { allows, certificatesOf } from '../../client/certificate-contents.ts';
+import { attempt, FileError, TextError } from '../../../base/index.ts';
+import { allows, certificatesOf } from '../../../client/tls/certificate-contents.ts';
 import type { MemberDefinition } from '../definition/definition.ts';
-import { type Distribution, recordOf } from '../../distributions/index.ts';
+import { type Distribution, recordOf } from '../../../ecosystem/distributions/index.ts';
 import { apiServerPair } from '../pods/manifests.ts';
 import { below, exists, isDenied } from '../files/node-root.ts';
 import { RightsError } from '../files/open-as.ts';

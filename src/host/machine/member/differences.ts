@@ -1,5 +1,5 @@
 import type { MemberDefinition } from '../definition/definition.ts';
-import { type Distribution, recordOf } from '../../distributions/index.ts';
+import { type Distribution, recordOf } from '../../../ecosystem/distributions/index.ts';
 import type { Difference, Spelling } from '../facts/differences.ts';
 import { startTimeMs } from '../files/proc.ts';
 import { isSameFile, statOf } from '../files/node-root.ts';

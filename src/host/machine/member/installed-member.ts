@@ -1,7 +1,7 @@
 /** Finds the members that this node is set up to run, for commands that work while etcd is stopped. */
 import { resolve } from 'node:path';
-import { attempt, messageOf, type PrintedFlags } from '../../base/index.ts';
-import type { Distribution } from '../../distributions/index.ts';
+import { attempt, messageOf, type PrintedFlags } from '../../../base/index.ts';
+import type { Distribution } from '../../../ecosystem/distributions/index.ts';
 import type { MemberDefinition } from '../definition/definition.ts';
 import { containerNameOf, hasData, nameOf } from '../find/candidate.ts';
 import { candidatesOf, choose, type Search } from '../find/choose.ts';

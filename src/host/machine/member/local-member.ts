@@ -1,13 +1,13 @@
-import { attempt, messageOf, printable } from '../../base/index.ts';
-import { addressOf, isLoopback } from '../../base/member-urls.ts';
-import { OperationError } from '../../base/operation-error.ts';
-import type { DefinitionAdvice } from '../../upgrade/index.ts';
+import { attempt, messageOf, printable } from '../../../base/index.ts';
+import { addressOf, isLoopback } from '../../../base/etcd/member-urls.ts';
+import { OperationError } from '../../../base/operation-error.ts';
+import type { DefinitionAdvice } from '../../../ecosystem/upgrade/index.ts';
 import { adviceFor } from './advice.ts';
 import { authorityFile, clientPair, filesBesidePlainUrl, serverCertificate } from './certificates.ts';
 import type { MemberDefinition } from '../definition/definition.ts';
 import { type Difference, differenceText, fileOf, givenValueOf } from '../facts/index.ts';
 import { differencesOf, editedConfig } from './differences.ts';
-import { type Distribution, recordOf } from '../../distributions/index.ts';
+import { type Distribution, recordOf } from '../../../ecosystem/distributions/index.ts';
 import { containerNameOf, nameOf } from '../find/candidate.ts';
 import { candidatesOf, choose, type Search } from '../find/choose.ts';
 import { NamedFiles } from '../files/named-files.ts';

@@ -1,7 +1,7 @@
 /** Works out how this process reaches a member that has a network of its own, or whose container is stopped. */
 import { join } from 'node:path';
-import { isLoopback, isWildcard } from '../../base/member-urls.ts';
-import type { Redirects } from '../../client/index.ts';
+import { isLoopback, isWildcard } from '../../../base/etcd/member-urls.ts';
+import type { Redirects } from '../../../client/index.ts';
 import { below, linkTarget } from '../files/node-root.ts';
 import { addressesOf, isNeighbour } from '../files/proc.ts';
 import type { Candidate, Place } from '../supervisors/supervisor.ts';

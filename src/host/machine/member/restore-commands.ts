@@ -1,7 +1,7 @@
 /** Builds the commands that stop and start this node's member around a restore. */
 import { basename, join } from 'node:path';
-import { ifReadable, systemCommand } from '../../base/index.ts';
-import { recordOf } from '../../distributions/index.ts';
+import { ifReadable, systemCommand } from '../../../base/index.ts';
+import { recordOf } from '../../../ecosystem/distributions/index.ts';
 import { manifestFolders } from '../pods/manifests.ts';
 import type { Command } from '../supervisors/supervisor.ts';
 import type { InstalledMember } from './installed-member.ts';

@@ -1,7 +1,7 @@
 import type { X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
-import { TextError } from '../../base/index.ts';
-import { isLoopback, isWildcard, urlOf } from '../../base/member-urls.ts';
+import { TextError } from '../../../base/index.ts';
+import { isLoopback, isWildcard, urlOf } from '../../../base/etcd/member-urls.ts';
 import type { MemberDefinition } from '../definition/definition.ts';
 import type { Reach } from './reach.ts';
 import { DEFAULTS, givenValueOf, isComplete, settingOf } from '../facts/index.ts';

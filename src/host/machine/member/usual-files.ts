@@ -1,6 +1,6 @@
 import { hostname } from 'node:os';
-import { type Distribution, recordOf } from '../../distributions/index.ts';
-import { findCalls, requireKnown } from '../../shell/index.ts';
+import { type Distribution, recordOf } from '../../../ecosystem/distributions/index.ts';
+import { findCalls, requireKnown } from '../../../ecosystem/shell/index.ts';
 import { below, exists, namesIn, readLines } from '../files/node-root.ts';
 import type { NodeConnection } from './connection.ts';
 

@@ -1,7 +1,7 @@
 /** Reads the containers of a pod, from a manifest on the node or from the object that the API server returns. */
 import { posix } from 'node:path';
-import { attempt, checkLimit, inputLimits } from '../../base/index.ts';
-import { unknown, withUnknownAs } from '../../shell/index.ts';
+import { attempt, checkLimit, inputLimits } from '../../../base/index.ts';
+import { unknown, withUnknownAs } from '../../../ecosystem/shell/index.ts';
 import { type EtcdCall, findEtcd, startsMember } from '../definition/command-line.ts';
 import { flagSettings, type Variables, variableSettings } from '../definition/definition.ts';
 import { listOf, type Mapping, mappingOf, textOf } from '../definition/mapping.ts';

@@ -1,5 +1,5 @@
 /** What a pod's specification and a container's status say about etcd's runs, for manifests and API objects alike. */
-import { parseSize } from '../../base/index.ts';
+import { parseSize } from '../../../base/index.ts';
 import { defaultOf, type Listeners, type Probe, type ProbeDeadline } from '../facts/index.ts';
 import { listOf, type Mapping, mappingOf, textOf } from '../definition/mapping.ts';
 import { etcdContainerOf } from './container.ts';

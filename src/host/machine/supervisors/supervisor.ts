@@ -1,6 +1,6 @@
 /** What every supervisor offers. A supervisor is the program that starts etcd, and starts it again. */
-import type { Address } from '../../base/member-urls.ts';
-import type { Distribution } from '../../distributions/index.ts';
+import type { Address } from '../../../base/etcd/member-urls.ts';
+import type { Distribution } from '../../../ecosystem/distributions/index.ts';
 import type { Launch, MemberDefinition } from '../definition/definition.ts';
 import type { ContainerAdvice, SupervisedRun, SupervisorRecords } from '../facts/index.ts';
 import type { FoundLogs } from '../logs/found-logs.ts';

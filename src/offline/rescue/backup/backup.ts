@@ -5,7 +5,7 @@
 import { randomBytes } from 'node:crypto';
 import { dirname, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { lockFile, NOT_LOCKED } from '../../../base/file-lock.ts';
+import { lockFile, NOT_LOCKED } from '../../../base/files/file-lock.ts';
 import {
   discardTree,
   encodeUint64,
@@ -14,7 +14,7 @@ import {
   makeDirectoriesDurably,
   quote,
 } from '../../../base/index.ts';
-import { formatId } from '../../../base/member-ids.ts';
+import { formatId } from '../../../base/etcd/member-ids.ts';
 import { OperationError } from '../../../base/operation-error.ts';
 import { EntryType } from '../../../protocol/wire/disk.ts';
 import { BulkWriter, copyCompacted, Database, openDatabase, runSteps, update } from '../../../storage/bbolt/index.ts';

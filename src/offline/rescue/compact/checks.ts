@@ -1,6 +1,6 @@
 /** Checks that refuse an offline compaction when it is unsafe. Each check throws an `OperationError`. */
 import { etcdutl, printable } from '../../../base/index.ts';
-import { formatId } from '../../../base/member-ids.ts';
+import { formatId } from '../../../base/etcd/member-ids.ts';
 import { OperationError } from '../../../base/operation-error.ts';
 import { AlarmType } from '../../../protocol/wire/index.ts';
 import { dataDirPaths } from '../../../storage/schema/index.ts';

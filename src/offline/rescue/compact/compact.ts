@@ -1,5 +1,5 @@
 import { dirname } from 'node:path';
-import { NOT_LOCKED } from '../../../base/file-lock.ts';
+import { NOT_LOCKED } from '../../../base/files/file-lock.ts';
 import { discardTree, FileError, formatSize } from '../../../base/index.ts';
 import { OperationError } from '../../../base/operation-error.ts';
 import { openDatabase } from '../../../storage/bbolt/index.ts';

@@ -13,7 +13,7 @@ import {
 import { checkEntry, ENTRY_CHECKS, isUnknownKey } from '../../snapshot/index.ts';
 import { AlarmMember, UserRecord } from '../../../protocol/wire/disk.ts';
 import { max } from '../ranges.ts';
-import { laterReleaseOf } from '../../../base/releases.ts';
+import { laterReleaseOf } from '../../../base/etcd/releases.ts';
 
 type Key = Uint8Array | string;
 

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { printable } from '../../../base/index.ts';
-import { formatId } from '../../../base/member-ids.ts';
+import { formatId } from '../../../base/etcd/member-ids.ts';
 import { AlarmRequest_AlarmAction, AlarmType } from '../../../protocol/wire/index.ts';
 import { BboltError, Checker, Database } from '../../../storage/bbolt/index.ts';
 import { CLUSTER, isSnapFileName, KEY_BUCKET, snapDatabaseName } from '../../../storage/schema/index.ts';

@@ -3,7 +3,7 @@
  * just been upgraded, while its files still show the old release.
  */
 import { etcdutl, type FileSystem } from '../../../base/index.ts';
-import { assessFiles, TARGETS } from '../../../upgrade/index.ts';
+import { assessFiles, TARGETS } from '../../../ecosystem/upgrade/index.ts';
 import { readStoredState } from '../upgrade/stored-state.ts';
 
 export interface NextRelease {

@@ -1,9 +1,9 @@
 /** Chooses the advice for a data directory on which etcd should not be started. */
 import { join } from 'node:path';
 import { etcdctlAt, etcdutl, type FileSystem } from '../../../base/index.ts';
-import { formatId } from '../../../base/member-ids.ts';
-import { IF_LOST, type LogPosition, lookForIntactMember, START_FIRST } from '../../../base/recovery-plan.ts';
-import { ownRestoreSteps } from '../../../distributions/index.ts';
+import { formatId } from '../../../base/etcd/member-ids.ts';
+import { IF_LOST, type LogPosition, lookForIntactMember, START_FIRST } from '../../../base/advice/recovery-plan.ts';
+import { ownRestoreSteps } from '../../../ecosystem/distributions/index.ts';
 import { type DataDirPaths, META, type MemberRecord, snapDatabaseName } from '../../../storage/schema/index.ts';
 import { unusedPath } from '../../snapshot/index.ts';
 import { otherVoterNames, resolveStep, salvageCommand } from '../advice.ts';

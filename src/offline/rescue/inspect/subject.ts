@@ -5,7 +5,7 @@ import type { Remains } from '../database/remains.ts';
 import type { SurvivingLog } from '../log/surviving-log.ts';
 import type { V2Store } from '../log/v2-store.ts';
 import type { Workspace } from '../workspace.ts';
-import { rulesReleaseOf } from '../../../base/releases.ts';
+import { rulesReleaseOf } from '../../../base/etcd/releases.ts';
 
 export interface Finding {
   readonly part: 'database' | 'log' | 'snap';

@@ -1,5 +1,5 @@
 import { etcdutl, type KeyOrRange, rangeContains, utf8Decode } from '../../../base/index.ts';
-import { formatId } from '../../../base/member-ids.ts';
+import { formatId } from '../../../base/etcd/member-ids.ts';
 import { refusePackedFile, unusedPath } from '../../snapshot/index.ts';
 import { salvageCommand } from '../advice.ts';
 import { findLog } from '../paths.ts';

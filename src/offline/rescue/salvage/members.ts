@@ -1,4 +1,4 @@
-import { formatId } from '../../../base/member-ids.ts';
+import { formatId } from '../../../base/etcd/member-ids.ts';
 import { encodeMemberRecord, type MemberRecord } from '../../../storage/schema/index.ts';
 import type { Buckets } from '../database/buckets.ts';
 import type { Job } from './replay.ts';

@@ -1,5 +1,5 @@
 import { createHash, type Hash, randomBytes } from 'node:crypto';
-import { BackgroundWriter } from '../../../base/background-writer.ts';
+import { BackgroundWriter } from '../../../base/files/background-writer.ts';
 import {
   partFilesOf,
   discardTree,

@@ -19,7 +19,7 @@ import { correctMembers } from './members.ts';
 import { compactHistory, FileSpool, refuseExisting, writeSnapshot } from './output.ts';
 import type { Job } from './replay.ts';
 import { type Doubt, doubtAbout, type Salvaged, type SalvageOptions } from './result.ts';
-import { laterReleaseText } from '../../../base/releases.ts';
+import { laterReleaseText } from '../../../base/etcd/releases.ts';
 
 export interface SalvageDependencies extends RescueDependencies {
   /** Whether an existing directory is `ancestor` or below it, also through symbolic links. */

@@ -1,5 +1,5 @@
 import { FileError, type FileSystem, TextError } from '../../../base/index.ts';
-import { formatId } from '../../../base/member-ids.ts';
+import { formatId } from '../../../base/etcd/member-ids.ts';
 import { OperationError } from '../../../base/operation-error.ts';
 import { BboltError, Database } from '../../../storage/bbolt/index.ts';
 import {
@@ -13,7 +13,7 @@ import {
   type MemberRecord,
 } from '../../../storage/schema/index.ts';
 import { decodeMemberIds, WalError } from '../../../storage/wal/index.ts';
-import type { StoredState, Unread } from '../../../upgrade/index.ts';
+import type { StoredState, Unread } from '../../../ecosystem/upgrade/index.ts';
 import { readMembers } from '../../snapshot/index.ts';
 import { findDataDir } from '../paths.ts';
 import { readV2Content } from './v2-content.ts';

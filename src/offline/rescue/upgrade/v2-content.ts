@@ -17,10 +17,10 @@ import {
   parseSegmentFileName,
 } from '../../../storage/schema/index.ts';
 import { findLogStart, readLog, readRulesOf, CURRENT_RULES } from '../../../storage/wal/index.ts';
-import type { StoredState } from '../../../upgrade/index.ts';
+import type { StoredState } from '../../../ecosystem/upgrade/index.ts';
 import { decodeLogEntry, type LogEntry } from '../log/requests.ts';
 import { max } from '../ranges.ts';
-import { rulesReleaseOf } from '../../../base/releases.ts';
+import { rulesReleaseOf } from '../../../base/etcd/releases.ts';
 
 export interface V2Content extends Pick<StoredState, 'v2Paths' | 'v2Methods' | 'v2MemberRequests'> {
   readonly metadata: Uint8Array | undefined;

@@ -9,7 +9,7 @@
 import { randomBytes } from 'node:crypto';
 import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { FileLock, TakeLock } from '../../../base/file-lock.ts';
+import type { FileLock, TakeLock } from '../../../base/files/file-lock.ts';
 import { discardTree, type File, FileError, type FileSystem, quote, writeFully } from '../../../base/index.ts';
 import { BboltError, Database, META_PAGE_BYTES } from '../../../storage/bbolt/index.ts';
 import { SnapshotError } from '../errors.ts';

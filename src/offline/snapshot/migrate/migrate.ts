@@ -1,4 +1,4 @@
-import { type FileLock, lockFile, NOT_LOCKED } from '../../../base/file-lock.ts';
+import { type FileLock, lockFile, NOT_LOCKED } from '../../../base/files/file-lock.ts';
 import { type FileSystem, type LogSink, nodeFiles } from '../../../base/index.ts';
 import { EntryType, RequestVersion } from '../../../protocol/wire/disk.ts';
 import { BboltError, openDatabase, updateFile } from '../../../storage/bbolt/index.ts';

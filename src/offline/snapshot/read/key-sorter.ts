@@ -1,5 +1,5 @@
 import { mergeRuns } from '../../../base/merge-runs.ts';
-import type { Spool } from '../../../base/spool.ts';
+import type { Spool } from '../../../base/files/spool.ts';
 import type { RevisionKey } from '../../../storage/schema/index.ts';
 
 /** Approximate memory for a key in the map, in addition to its own bytes. */

@@ -1,6 +1,6 @@
 import { setImmediate } from 'node:timers/promises';
 import { allKeys, type KeyRange, rangeContains } from '../../../base/index.ts';
-import { Spool } from '../../../base/spool.ts';
+import { Spool } from '../../../base/files/spool.ts';
 import type { KeyValue } from '../../../protocol/wire/index.ts';
 import { type Bucket, type Cursor, type Database, StepCounter, runSteps } from '../../../storage/bbolt/index.ts';
 import { SnapshotError } from '../errors.ts';

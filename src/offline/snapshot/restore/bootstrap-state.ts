@@ -2,7 +2,7 @@ import { encodeUint64, type LogSink, maxInt64 } from '../../../base/index.ts';
 import type { Database, WriteBucket } from '../../../storage/bbolt/index.ts';
 import { SnapshotError } from '../errors.ts';
 import type { BootstrapPoint } from './bootstrap-log.ts';
-import { formatId } from '../../../base/member-ids.ts';
+import { formatId } from '../../../base/etcd/member-ids.ts';
 import type { Membership } from '../membership.ts';
 import {
   CLUSTER_BUCKET,

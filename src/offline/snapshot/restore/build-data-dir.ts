@@ -1,4 +1,4 @@
-import type { TakeLock } from '../../../base/file-lock.ts';
+import type { TakeLock } from '../../../base/files/file-lock.ts';
 import { exposureWarnings, type FileSystem, type LogSink, nodeFiles } from '../../../base/index.ts';
 import { BboltError, Database, update } from '../../../storage/bbolt/index.ts';
 import { KEY_BUCKET, META_BUCKET } from '../../../storage/schema/index.ts';

@@ -1,4 +1,4 @@
-import { BackgroundWriter } from '../../../base/background-writer.ts';
+import { BackgroundWriter } from '../../../base/files/background-writer.ts';
 import { equalBytes, type File, FileError, type FileSystem, readFullyAsync } from '../../../base/index.ts';
 import { DIGEST_BYTES, hasDigest, TrailingDigest } from '../source/digest.ts';
 import { SnapshotError } from '../errors.ts';

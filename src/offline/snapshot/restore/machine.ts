@@ -1,8 +1,8 @@
 import fs from 'node:fs';
 import { dirname, resolve } from 'node:path';
-import { lockFile, type TakeLock } from '../../../base/file-lock.ts';
+import { lockFile, type TakeLock } from '../../../base/files/file-lock.ts';
 import { isPresent } from '../../../base/index.ts';
-import { isLogInUse } from '../../../base/log-lock.ts';
+import { isLogInUse } from '../../../base/files/log-lock.ts';
 
 /** The system functions, other than file access, that replacing a data directory needs. Tests replace them. */
 export interface Machine {

@@ -9,7 +9,7 @@ import {
   systemCommand,
   TextError,
 } from '../../../base/index.ts';
-import type { PeerUrlMap } from '../../../base/peer-urls.ts';
+import type { PeerUrlMap } from '../../../base/etcd/peer-urls.ts';
 import { BboltError, type Database, openDatabase } from '../../../storage/bbolt/index.ts';
 import type { DataDirPaths, MemberRecord } from '../../../storage/schema/index.ts';
 import { readMemberIds, WalError } from '../../../storage/wal/index.ts';

@@ -1,7 +1,7 @@
 import { resolve } from 'node:path';
-import { NOT_LOCKED } from '../../../base/file-lock.ts';
+import { NOT_LOCKED } from '../../../base/files/file-lock.ts';
 import { etcdctl, type FileSystem, formatSize, nodeFiles, quote, timeInName } from '../../../base/index.ts';
-import { compareText } from '../../../base/peer-urls.ts';
+import { compareText } from '../../../base/etcd/peer-urls.ts';
 import { AlarmMember } from '../../../protocol/wire/disk.ts';
 import { AlarmType } from '../../../protocol/wire/index.ts';
 import { BboltError, type Database, openDatabase } from '../../../storage/bbolt/index.ts';

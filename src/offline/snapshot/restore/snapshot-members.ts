@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { etcdctl, formatJson, quote, shellWord, utf8Encode } from '../../../base/index.ts';
-import { compareText, formatPeerUrlMap, parsePeerUrls, type PeerUrlMap } from '../../../base/peer-urls.ts';
+import { compareText, formatPeerUrlMap, parsePeerUrls, type PeerUrlMap } from '../../../base/etcd/peer-urls.ts';
 import type { Database } from '../../../storage/bbolt/index.ts';
 import {
   CLUSTER,

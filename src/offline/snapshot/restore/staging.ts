@@ -1,5 +1,5 @@
 import { dirname, join, relative, resolve } from 'node:path';
-import type { FileLock, TakeLock } from '../../../base/file-lock.ts';
+import type { FileLock, TakeLock } from '../../../base/files/file-lock.ts';
 import { FileError, type FileSystem, ifReadable, makeDirectoriesDurably, quote } from '../../../base/index.ts';
 import { type DataDirPaths, dataDirPaths, isOccupied } from '../../../storage/schema/index.ts';
 import { SnapshotError } from '../errors.ts';

@@ -1,6 +1,6 @@
 import { FileError, type FileSystem, nodeFiles } from '../../../base/index.ts';
-import { lockFile, type TakeLock } from '../../../base/file-lock.ts';
-import type { TemporarySpace } from '../../../base/temporary-space.ts';
+import { lockFile, type TakeLock } from '../../../base/files/file-lock.ts';
+import type { TemporarySpace } from '../../../base/files/temporary-space.ts';
 import type { SnapshotSource } from './stream.ts';
 import { dataDirPaths, existingDataDir, KEY_BUCKET } from '../../../storage/schema/index.ts';
 import { openDatabase } from '../../../storage/bbolt/index.ts';

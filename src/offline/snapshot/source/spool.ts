@@ -1,5 +1,5 @@
 import { type FileSystem, writeFullyAsync } from '../../../base/index.ts';
-import { TemporarySpace } from '../../../base/temporary-space.ts';
+import { TemporarySpace } from '../../../base/files/temporary-space.ts';
 import { temporaryCopies } from './temporary-copy.ts';
 
 /** A stream that was written to a temporary file, because reading a database needs random access. */

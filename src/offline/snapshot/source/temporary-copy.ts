@@ -1,5 +1,5 @@
 import { assert, type File, type FileSystem } from '../../../base/index.ts';
-import type { TemporaryFile, TemporarySpace } from '../../../base/temporary-space.ts';
+import type { TemporaryFile, TemporarySpace } from '../../../base/files/temporary-space.ts';
 
 const BLOCK_BYTES = 1024 * 1024;
 /** At most this much of a copy stays in memory if its file has no room. */

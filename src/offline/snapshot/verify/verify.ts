@@ -10,7 +10,7 @@ import { BUCKETS, CLUSTER, CLUSTER_BUCKET, KEY_BUCKET, META, META_BUCKET } from 
 import { hasLiveKeys } from '../read/live-keys.ts';
 import type { StatusOptions } from '../read/status.ts';
 import { quoteStart } from '../quote-start.ts';
-import { laterReleaseOf, laterReleaseText } from '../../../base/releases.ts';
+import { laterReleaseOf, laterReleaseText } from '../../../base/etcd/releases.ts';
 
 const CHUNK_BYTES = 1024 * 1024;
 const MAX_UNCHECKED = 5;

@@ -3,7 +3,7 @@ import { isUtf8 } from 'node:buffer';
 import { createHash } from 'node:crypto';
 import { basename } from 'node:path';
 import { FileError, InputLimitError, messageOf } from '../../../base/index.ts';
-import { TemporaryFileError } from '../../../base/temporary-space.ts';
+import { TemporaryFileError } from '../../../base/files/temporary-space.ts';
 import {
   type Content,
   checkedSnapshotStream,

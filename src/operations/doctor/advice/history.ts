@@ -1,6 +1,6 @@
 /** Tells what has happened to a member before: how its runs ended, and its stalls, alarms and rejections. */
 import { groupBy } from '../../../base/index.ts';
-import { type LogEvent, type Position, ruleOf } from '../../../etcd-log/index.ts';
+import { type LogEvent, type Position, ruleOf } from '../../../host/etcd-log/index.ts';
 import type { Observation } from '../checks/observation.ts';
 import type { History } from '../evidence/histories.ts';
 import { endTimeOf } from '../evidence/past-runs.ts';

@@ -1,5 +1,5 @@
 /** Says where etcd's own log is, to a user who has given the log of another program. */
-import { type Distribution, type LogPlace, recordOf } from '../../../distributions/index.ts';
+import { type Distribution, type LogPlace, recordOf } from '../../../ecosystem/distributions/index.ts';
 import { type Fix, inline, phrase } from '../fix.ts';
 
 function placeText(place: LogPlace): Fix {

@@ -1,6 +1,6 @@
 /** Turns what a log shows into detections. */
 import { etcdutl, formatMs, formatSize } from '../../../base/index.ts';
-import type { LogEvent, LogLine } from '../../../etcd-log/index.ts';
+import type { LogEvent, LogLine } from '../../../host/etcd-log/index.ts';
 import { type Detection, type Detector, forEach } from '../cause.ts';
 import type { FindingCode } from '../codes.ts';
 import type { History } from '../evidence/histories.ts';

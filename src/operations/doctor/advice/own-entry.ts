@@ -1,5 +1,5 @@
 /** How to make a member's name and peer URL agree with its `--initial-cluster`, without losing another member's entry. */
-import { type Edits, initialCluster, listOf, type MemberSettings } from '../../../node/facts/index.ts';
+import { type Edits, initialCluster, listOf, type MemberSettings } from '../../../host/machine/facts/index.ts';
 import type { OwnEntry } from '../evidence/node/membership.ts';
 
 export const SAME_LIST = 'give the other members the same --initial-cluster';

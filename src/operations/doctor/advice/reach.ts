@@ -1,6 +1,6 @@
 /** How to reach a member, and how to let the members reach each other. */
 import { isIP } from 'node:net';
-import { hostOf } from '../../../base/member-urls.ts';
+import { hostOf } from '../../../base/etcd/member-urls.ts';
 import { etcdctlAt, etcdutl, flagWord } from '../../../base/index.ts';
 import type { ConnectFailure } from '../../../client/inspect/index.ts';
 import { bare, type Fix, inline, onHost, onOtherHosts, orRecover, phrase, variant } from '../fix.ts';

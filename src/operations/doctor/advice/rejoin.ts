@@ -1,14 +1,14 @@
 /** The fixes that bring a member into the cluster of the other members. None of them deletes data. */
 import { join } from 'node:path';
 import { chain, etcdctl, etcdctlAt, flagWord, printable, systemCommand, timeInName } from '../../../base/index.ts';
-import { formatId } from '../../../base/member-ids.ts';
-import { START_FIRST } from '../../../base/recovery-plan.ts';
+import { formatId } from '../../../base/etcd/member-ids.ts';
+import { START_FIRST } from '../../../base/advice/recovery-plan.ts';
 import type { Member } from '../../../protocol/wire/index.ts';
 import { memberName as printableName } from '../../cluster/index.ts';
 import type { Facts } from '../evidence/facts.ts';
 import { hasFormed, type ListAccess } from '../evidence/list-change.ts';
 import { hasStarted } from '../evidence/node/identity.ts';
-import { initialCluster, listOf, valueOf } from '../../../node/facts/index.ts';
+import { initialCluster, listOf, valueOf } from '../../../host/machine/facts/index.ts';
 import { endpointsOf, hasQuorum, type OtherCluster, type Situation } from '../evidence/node/situation.ts';
 import { haveSameItems, isLocalhost } from '../evidence/urls.ts';
 import {

@@ -1,8 +1,8 @@
 /** Instructions for replacing a certificate, which depend on the program that issued it. */
 import type { X509Certificate } from 'node:crypto';
-import { commonNameOf } from '../../../client/certificate-contents.ts';
-import { renewalAdvice, type RenewalRequest } from '../../../distributions/index.ts';
-import { releaseHas, releaseText } from '../../../kubernetes/index.ts';
+import { commonNameOf } from '../../../client/tls/certificate-contents.ts';
+import { renewalAdvice, type RenewalRequest } from '../../../ecosystem/distributions/index.ts';
+import { releaseHas, releaseText } from '../../../ecosystem/kubernetes/index.ts';
 import { supports } from '../../../protocol/wire/releases.ts';
 import { type Classified, type Detections, type Detector, when } from '../cause.ts';
 import { isDue, lifetimes } from '../evidence/certificates/lifetimes.ts';

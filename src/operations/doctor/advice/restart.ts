@@ -1,5 +1,5 @@
 /** How to start the node's member, and what to do about settings that its release may refuse. */
-import { type RefusedSetting, TARGETS } from '../../../upgrade/index.ts';
+import { type RefusedSetting, TARGETS } from '../../../ecosystem/upgrade/index.ts';
 import type { Situation } from '../evidence/node/situation.ts';
 import { fallback, type Fix, inTurn, phrase } from '../fix.ts';
 

@@ -1,8 +1,8 @@
 /** Describes the settings that make every release of etcd exit at its start, and how to correct them. */
 import { isIP } from 'node:net';
 import { systemCommand } from '../../../base/index.ts';
-import { addressOf, isWildcard } from '../../../base/member-urls.ts';
-import type { Setting } from '../../../upgrade/index.ts';
+import { addressOf, isWildcard } from '../../../base/etcd/member-urls.ts';
+import type { Setting } from '../../../ecosystem/upgrade/index.ts';
 import {
   isComplete,
   isOn,
@@ -12,10 +12,10 @@ import {
   type SettingMistake,
   settingOf,
   valueOf,
-} from '../../../node/facts/index.ts';
+} from '../../../host/machine/facts/index.ts';
 import { type Fix, inline, phrase } from '../fix.ts';
 import { LISTEN_FLAGS } from '../evidence/node/ports.ts';
-import { IMITATED_SERIES } from '../../../base/releases.ts';
+import { IMITATED_SERIES } from '../../../base/etcd/releases.ts';
 
 export interface Refusal {
   readonly text: string;

@@ -1,6 +1,6 @@
 /** Endpoints and settings with addresses that do not lead to the member. */
 import { etcdctl, systemCommand } from '../../../base/index.ts';
-import { hostOf, isLoopback, isPlaceholder, isWildcard } from '../../../base/member-urls.ts';
+import { hostOf, isLoopback, isPlaceholder, isWildcard } from '../../../base/etcd/member-urls.ts';
 import { ClientError } from '../../../client/index.ts';
 import { isDenied } from '../../cluster/index.ts';
 import { SAME_LIST } from '../advice/own-entry.ts';
@@ -10,7 +10,7 @@ import { listAccess } from '../evidence/list-change.ts';
 import { areAllVotersWell, voterConditions } from '../evidence/member-conditions.ts';
 import { addressFaults, hostsOf, type Move, URL_FLAGS } from '../evidence/node/addresses.ts';
 import { hasStarted } from '../evidence/node/identity.ts';
-import { initialCluster, listOf, type PortHolder } from '../../../node/facts/index.ts';
+import { initialCluster, listOf, type PortHolder } from '../../../host/machine/facts/index.ts';
 import type { Situation } from '../evidence/node/situation.ts';
 import { peerUrlFaults } from '../evidence/peers.ts';
 import { addressOf, isLocalhost, withHost } from '../evidence/urls.ts';

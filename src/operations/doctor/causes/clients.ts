@@ -1,8 +1,8 @@
 /** Clients on other hosts fail, although etcd works from its own host, where every address leads to it. */
 import { etcdctlAt, flagWord } from '../../../base/index.ts';
-import { addressOf, hostOf, isLoopback, isWildcard, urlOf, withoutScheme } from '../../../base/member-urls.ts';
+import { addressOf, hostOf, isLoopback, isWildcard, urlOf, withoutScheme } from '../../../base/etcd/member-urls.ts';
 import { ClientError } from '../../../client/index.ts';
-import { isSet, listOf } from '../../../node/facts/index.ts';
+import { isSet, listOf } from '../../../host/machine/facts/index.ts';
 import { type Detections, failure, forEach, warning } from '../cause.ts';
 import { ownServers } from '../evidence/certificates/roles.ts';
 import { answeringStates, type Facts } from '../evidence/facts.ts';

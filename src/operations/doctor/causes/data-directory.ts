@@ -5,7 +5,7 @@ import { andStart } from '../advice/restart.ts';
 import { createFolderCommand } from '../advice/settings.ts';
 import { type Detection, failure, forEach, warning, when } from '../cause.ts';
 import { ownServers } from '../evidence/certificates/roles.ts';
-import type { SpaceUser, Volume } from '../../../node/facts/index.ts';
+import type { SpaceUser, Volume } from '../../../host/machine/facts/index.ts';
 import { hasQuorum, type Situation, situations } from '../evidence/node/situation.ts';
 import { SEGMENT_BYTES, USUAL_WAL_BYTES, volumes } from '../evidence/node/volumes.ts';
 import { timeText } from '../times.ts';

@@ -1,6 +1,6 @@
 /** Settings that keep the node's member from starting, or that make its next start differ from its last start. */
 import { systemCommand } from '../../../base/index.ts';
-import { differenceText, isOn, isSet, type SettingMistake, settingOf } from '../../../node/facts/index.ts';
+import { differenceText, isOn, isSet, type SettingMistake, settingOf } from '../../../host/machine/facts/index.ts';
 import { fromLog } from '../advice/logged.ts';
 import { andStart, stepsAhead, storedSeries } from '../advice/restart.ts';
 import { type Refusal, refusalOf, refusedCombinations, refusedListeners, renameFix } from '../advice/settings.ts';
@@ -10,7 +10,7 @@ import { loggedProblems } from '../evidence/logged.ts';
 import { GATEWAY_FLAG, isOffByDefault } from '../evidence/node/gateway.ts';
 import { type Situation, situations } from '../evidence/node/situation.ts';
 import { inline, inTurn, phrase } from '../fix.ts';
-import { laterReleaseOf } from '../../../base/releases.ts';
+import { laterReleaseOf } from '../../../base/etcd/releases.ts';
 
 function refusals({ node, isRunning }: Situation, refused: readonly Refusal[], suffix = ''): Detections {
   const text = `${isRunning ? 'its next start fails: ' : ''}${refused.map((each) => each.text).join('; ')}${suffix}`;

@@ -1,7 +1,7 @@
 /** The causes that end etcd from outside, or keep it from being started. etcd's own log says little about them. */
 import { formatSize } from '../../../base/index.ts';
 import { roughDuration } from '../../../base/rough-duration.ts';
-import { isLoopback, urlOf } from '../../../base/member-urls.ts';
+import { isLoopback, urlOf } from '../../../base/etcd/member-urls.ts';
 import { endFix, endText, thenStart } from '../advice/endings.ts';
 import {
   atEnd,
@@ -28,7 +28,7 @@ import {
   runSystemctl,
   type StopReason,
   unitStartProblem,
-} from '../../../node/facts/index.ts';
+} from '../../../host/machine/facts/index.ts';
 import { isSeriesOfProbes, isUnderPresentSettings, type RestartLoop } from '../evidence/restart-loop.ts';
 import { type Fix, phrase } from '../fix.ts';
 

@@ -1,6 +1,6 @@
 /** Why the node's member cannot join: its data directory or its `--initial-*` flags do not fit the member list. */
 import { etcdctl } from '../../../base/index.ts';
-import { formatId } from '../../../base/member-ids.ts';
+import { formatId } from '../../../base/etcd/member-ids.ts';
 import { supports } from '../../../protocol/wire/releases.ts';
 import { followsLeader, majorityOf, memberName } from '../../cluster/index.ts';
 import { ownEntryRepair } from '../advice/own-entry.ts';
@@ -8,7 +8,7 @@ import { rejoinHere, startJoining } from '../advice/rejoin.ts';
 import { restoreOneFile, unlessRestoring } from '../advice/restore.ts';
 import { type Detection, failure, when } from '../cause.ts';
 import { type Facts, voterStates } from '../evidence/facts.ts';
-import { type StoredMember, valueOf } from '../../../node/facts/index.ts';
+import { type StoredMember, valueOf } from '../../../host/machine/facts/index.ts';
 import { hasFormed } from '../evidence/list-change.ts';
 import { membershipFaults } from '../evidence/node/membership.ts';
 import type { OtherCluster, Situation } from '../evidence/node/situation.ts';

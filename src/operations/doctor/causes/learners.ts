@@ -1,6 +1,6 @@
 /** Learners that do not work, or that could vote. */
 import { etcdctl } from '../../../base/index.ts';
-import { formatId } from '../../../base/member-ids.ts';
+import { formatId } from '../../../base/etcd/member-ids.ts';
 import { removeCommand, startOrRemove } from '../advice/rejoin.ts';
 import { failure, forEach, warning, when } from '../cause.ts';
 import { learnerStates } from '../evidence/facts.ts';

@@ -1,6 +1,6 @@
 /** Members that do not run, or that run and serve no clients. Most of these findings are symptoms. */
 import { etcdctl, etcdutl } from '../../../base/index.ts';
-import { formatId } from '../../../base/member-ids.ts';
+import { formatId } from '../../../base/etcd/member-ids.ts';
 import { majorityOf, votersOf } from '../../cluster/index.ts';
 import { endFix, endText, thenStart } from '../advice/endings.ts';
 import { stopOf } from '../advice/logged.ts';

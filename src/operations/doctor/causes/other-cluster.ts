@@ -1,7 +1,7 @@
 /** Members that belong to another cluster than the other members. etcd logs "cluster ID mismatch". */
 import { etcdctl, etcdctlAt } from '../../../base/index.ts';
-import { formatId } from '../../../base/member-ids.ts';
-import type { ClusterList } from '../../../node/facts/index.ts';
+import { formatId } from '../../../base/etcd/member-ids.ts';
+import type { ClusterList } from '../../../host/machine/facts/index.ts';
 import type { Member } from '../../../protocol/wire/index.ts';
 import { followsLeader, memberName } from '../../cluster/index.ts';
 import { quoted } from '../advice/logged.ts';

@@ -1,6 +1,6 @@
 /** Members that run, but cannot connect to each other. */
 import { etcdctl } from '../../../base/index.ts';
-import { formatId } from '../../../base/member-ids.ts';
+import { formatId } from '../../../base/etcd/member-ids.ts';
 import type { Member } from '../../../protocol/wire/index.ts';
 import { followsLeader } from '../../cluster/index.ts';
 import { listenFlag, startOthersFix, withFailure } from '../advice/reach.ts';
@@ -9,14 +9,14 @@ import { andStart } from '../advice/restart.ts';
 import { failure, forEach, warning, when } from '../cause.ts';
 import { listAccess } from '../evidence/list-change.ts';
 import { addressFaults } from '../evidence/node/addresses.ts';
-import { listOf } from '../../../node/facts/index.ts';
+import { listOf } from '../../../host/machine/facts/index.ts';
 import { endpointsOf, hasQuorum, hearsNoPeer, type Situation, situations } from '../evidence/node/situation.ts';
 import { memberClocks, peerUrlFaults } from '../evidence/peers.ts';
 import { silentConditions } from '../evidence/silent-cluster.ts';
 import { idOf, memberName } from '../evidence/subject.ts';
 import { isLocalhost, withOtherScheme } from '../evidence/urls.ts';
 import { filterAsync } from '../lists.ts';
-import { hostOf } from '../../../base/member-urls.ts';
+import { hostOf } from '../../../base/etcd/member-urls.ts';
 import { bare, command, type Fix, inline, inTurn, onHost, phrase, variant } from '../fix.ts';
 import { lifetimes } from '../evidence/certificates/lifetimes.ts';
 

@@ -1,5 +1,5 @@
 /** The quorum and the leader. */
-import { formatId } from '../../../base/member-ids.ts';
+import { formatId } from '../../../base/etcd/member-ids.ts';
 import { ClientError } from '../../../client/index.ts';
 import {
   followsLeader,
@@ -20,7 +20,7 @@ import { type Attendance, silentConditions } from '../evidence/silent-cluster.ts
 import { memberName } from '../evidence/subject.ts';
 import { isLocalhost } from '../evidence/urls.ts';
 import { filterAsync } from '../lists.ts';
-import { hostOf } from '../../../base/member-urls.ts';
+import { hostOf } from '../../../base/etcd/member-urls.ts';
 import { type Fix, orRecover } from '../fix.ts';
 
 /** Some elections are normal, because starting the cluster and restarting members cause them. */

@@ -1,6 +1,6 @@
 /** etcd supports members that are one minor version apart, but only during an upgrade or a downgrade. */
 import { etcdctl } from '../../../base/index.ts';
-import { advisedRelease, dataFaultsOf } from '../../../upgrade/index.ts';
+import { advisedRelease, dataFaultsOf } from '../../../ecosystem/upgrade/index.ts';
 import { advisory, forEach, warning } from '../cause.ts';
 import { answeringStates, type Facts } from '../evidence/facts.ts';
 import { memberName } from '../evidence/subject.ts';

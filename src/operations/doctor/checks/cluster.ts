@@ -1,5 +1,5 @@
 /** The figures and gaps of the checks that concern the members and their agreement. */
-import { formatId } from '../../../base/member-ids.ts';
+import { formatId } from '../../../base/etcd/member-ids.ts';
 import { hasReason } from '../../../client/index.ts';
 import { followsLeader, isAnswering } from '../../cluster/index.ts';
 import { activeAlarms } from '../evidence/databases.ts';

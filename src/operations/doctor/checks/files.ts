@@ -1,5 +1,5 @@
 /** The figures and gaps of the checks that read certificates, the node's files, and Kubernetes' objects. */
-import { formatId } from '../../../base/member-ids.ts';
+import { formatId } from '../../../base/etcd/member-ids.ts';
 import { ClientError } from '../../../client/index.ts';
 import { onItsHost } from '../advice/reach.ts';
 import { unloadedTitle } from '../causes/certificates/titles.ts';
@@ -78,7 +78,7 @@ export const objects: Observer = async (facts) => {
     return [unknown('permission-denied', `not checked: ${survey.message}`, undefined, fix)];
   }
   if (survey === undefined) {
-    const { registryRoots } = await import('../../../kubernetes/index.ts');
+    const { registryRoots } = await import('../../../ecosystem/kubernetes/index.ts');
     return [skipped('no-objects', `there are no Kubernetes objects under ${registryRoots.join(', ')}`)];
   }
   const { terminatingNamespaces } = await import('../causes/objects/namespaces.ts');

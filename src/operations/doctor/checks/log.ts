@@ -5,7 +5,7 @@ import { quoted } from '../advice/logged.ts';
 import type { Facts } from '../evidence/facts.ts';
 import { histories } from '../evidence/histories.ts';
 import { type LoggedMember, loggedMembers, loggedProblems } from '../evidence/logged.ts';
-import type { MemberRecords } from '../../../node/facts/index.ts';
+import type { MemberRecords } from '../../../host/machine/facts/index.ts';
 import { MAX_PERIOD_MS, MIN_FAILURES } from '../evidence/restart-loop.ts';
 import { counted } from '../lists.ts';
 import { atTime } from '../times.ts';

@@ -2,9 +2,9 @@
  * Finds out what a client needs to connect. It tries no connection and no login that must fail, because etcd would log
  * the attempt, and a later run of doctor would report it.
  */
-import { isLoopback, hostOf } from '../../../base/member-urls.ts';
+import { isLoopback, hostOf } from '../../../base/etcd/member-urls.ts';
 import { ClientError, failedWith } from '../../../client/index.ts';
-import { isOn, isSet } from '../../../node/facts/index.ts';
+import { isOn, isSet } from '../../../host/machine/facts/index.ts';
 import { supports } from '../../../protocol/wire/releases.ts';
 import { type AnsweringMember, isDenied, requestFailure } from '../../cluster/index.ts';
 import type { ClientNeeds } from '../report.ts';

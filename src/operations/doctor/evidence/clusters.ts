@@ -3,7 +3,7 @@
  * peer URLs, so all hosts that were restored or started with the default flags have the same IDs. --force-new-cluster
  * keeps the IDs too.
  */
-import { withoutScheme } from '../../../base/member-urls.ts';
+import { withoutScheme } from '../../../base/etcd/member-urls.ts';
 import { type Client, ClientError } from '../../../client/index.ts';
 import type { Member } from '../../../protocol/wire/index.ts';
 import {

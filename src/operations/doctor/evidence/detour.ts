@@ -2,13 +2,13 @@
  * Finds other members to ask if the given endpoints run, but do not return the member list. A learner refuses that
  * request, and from etcd 3.6 on a member that is being defragmented does not answer it.
  */
-import { withoutScheme } from '../../../base/member-urls.ts';
+import { withoutScheme } from '../../../base/etcd/member-urls.ts';
 import { filterAsync } from '../lists.ts';
 import { type Client, ClientError } from '../../../client/index.ts';
 import { isFromLearner, type MetricsDependencies, readDebugVars } from '../../cluster/index.ts';
 import type { ClusterAccess } from '../../cluster-access.ts';
 import { isDefragmenting, isUnanswered } from './metrics.ts';
-import { listOf, type LocalNode } from '../../../node/facts/index.ts';
+import { listOf, type LocalNode } from '../../../host/machine/facts/index.ts';
 import { usualPeerUrls } from './urls.ts';
 
 type Dependencies = MetricsDependencies & { readonly node?: LocalNode | undefined };

@@ -2,7 +2,7 @@
 import { messageOf } from '../../../base/index.ts';
 import { type Client, ClientError } from '../../../client/index.ts';
 import type { ClockOffset, PeerAnswer, ServedCertificate } from '../../../client/inspect/index.ts';
-import type { EncryptionConfig, KubernetesRelease } from '../../../kubernetes/index.ts';
+import type { EncryptionConfig, KubernetesRelease } from '../../../ecosystem/kubernetes/index.ts';
 import type { HashKVResponse, Member } from '../../../protocol/wire/index.ts';
 import {
   type AnsweringMember,
@@ -32,7 +32,7 @@ import { memoize } from '../memoize.ts';
 import { type ClusterGroup, groupByCluster } from './clusters.ts';
 import { findDetour } from './detour.ts';
 import { isDefragmenting, type MemberMetrics, readLeaderGauges, readMetricsOfEach } from './metrics.ts';
-import type { LocalNode, MemberRecords } from '../../../node/facts/index.ts';
+import type { LocalNode, MemberRecords } from '../../../host/machine/facts/index.ts';
 import type { Survey } from './objects.ts';
 import { createProbes, type Probes } from './probes.ts';
 import { findHiddenPeers, type HiddenPeer, surveyBehindProxy } from './proxy.ts';

@@ -1,10 +1,10 @@
 /** For each member whose log or supervisor was read: how its runs ended, and whether it runs now. */
 import { followsLeader } from '../../cluster/index.ts';
-import type { MemberLog } from '../../../etcd-log/index.ts';
+import type { MemberLog } from '../../../host/etcd-log/index.ts';
 import { derived, type Facts } from './facts.ts';
 import { type Situation, situations } from './node/situation.ts';
 import { endedWithoutRecord, type PastRun, pastRuns } from './past-runs.ts';
-import type { MemberRecords, MemoryLimit, RestartCounter } from '../../../node/facts/index.ts';
+import type { MemberRecords, MemoryLimit, RestartCounter } from '../../../host/machine/facts/index.ts';
 import { type EndedRun, isUnderPresentSettings, type RestartLoop, restartLoopOf, type Runs } from './restart-loop.ts';
 import type { Subject } from './subject.ts';
 

@@ -2,7 +2,7 @@
  * Compares the histograms of disk and network with their limits. A disk can be slow all the time, be slow only lately,
  * or stall now and then. Each case shows differently in the histograms.
  */
-import { formatId } from '../../../base/member-ids.ts';
+import { formatId } from '../../../base/etcd/member-ids.ts';
 import type { Sample } from '../../../client/inspect/index.ts';
 import type { AnsweringMember } from '../../cluster/index.ts';
 import { uptimeHours } from '../../growth/index.ts';

@@ -5,7 +5,7 @@ import { derived, type Facts, hasQuorumIn } from './facts.ts';
 import { hasStarted } from './node/identity.ts';
 import { askPeerUrls } from './peers.ts';
 import { haveSameItems, isLocalhost } from './urls.ts';
-import { hostOf } from '../../../base/member-urls.ts';
+import { hostOf } from '../../../base/etcd/member-urls.ts';
 
 export interface ListAccess {
   /** Without a quorum, the member list cannot be changed. */

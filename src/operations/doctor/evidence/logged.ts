@@ -1,9 +1,16 @@
 /** What a member's log proposes, after the present state has confirmed or refuted it. */
 import { isIP } from 'node:net';
-import { formatId } from '../../../base/member-ids.ts';
+import { formatId } from '../../../base/etcd/member-ids.ts';
 import { groupBy } from '../../../base/index.ts';
 import { followsLeader } from '../../cluster/index.ts';
-import { type Assessment, assess, type LogEvent, type LogLine, type Run, ruleOf } from '../../../etcd-log/index.ts';
+import {
+  type Assessment,
+  assess,
+  type LogEvent,
+  type LogLine,
+  type Run,
+  ruleOf,
+} from '../../../host/etcd-log/index.ts';
 import type { Level } from '../report.ts';
 import { derived, type Facts } from './facts.ts';
 import { type History, histories } from './histories.ts';
@@ -11,7 +18,7 @@ import type { KnownMember } from './reach.ts';
 import { isUnderPresentSettings } from './restart-loop.ts';
 import { isSameSubject, type Subject } from './subject.ts';
 import { addressOf } from './urls.ts';
-import { isComplete, isSet } from '../../../node/facts/index.ts';
+import { isComplete, isSet } from '../../../host/machine/facts/index.ts';
 
 export interface LoggedMember extends History, Assessment {
   /** The member's own answer. Undefined for a log that the user has given. */

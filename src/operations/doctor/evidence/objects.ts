@@ -2,7 +2,7 @@
 import type { JsonObject } from '../../../base/parse-json.ts';
 import { prefixRange, rawText, utf8Encode } from '../../../base/index.ts';
 import { ClientError } from '../../../client/index.ts';
-import { eachKey, readPages } from '../../../client/pages.ts';
+import { eachKey, readPages } from '../../../client/pages/pages.ts';
 import {
   builtInGroupOf,
   definitionsPath,
@@ -15,7 +15,7 @@ import {
   registryRoots,
   textAt,
   textsAt,
-} from '../../../kubernetes/index.ts';
+} from '../../../ecosystem/kubernetes/index.ts';
 import type { KeyValue } from '../../../protocol/wire/index.ts';
 import { isDenied, requestFailure } from '../../cluster/index.ts';
 import type { ClusterAccess } from '../../cluster-access.ts';

@@ -1,7 +1,7 @@
 /** The list of a member's runs. It combines etcd's log with its supervisor's records, wherever they were read. */
 import { groupBy } from '../../../base/index.ts';
-import type { SupervisedRun, SupervisorRecords } from '../../../node/facts/index.ts';
-import type { Position, Run, SupervisedEnd } from '../../../etcd-log/index.ts';
+import type { SupervisedRun, SupervisorRecords } from '../../../host/machine/facts/index.ts';
+import type { Position, Run, SupervisedEnd } from '../../../host/etcd-log/index.ts';
 
 export type End =
   | Exclude<SupervisedEnd, { readonly kind: 'exited' }>

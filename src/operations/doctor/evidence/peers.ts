@@ -1,5 +1,5 @@
 /** Asks the peer URLs in the member list whether they really lead to their members, and reads the members' clocks. */
-import { formatId } from '../../../base/member-ids.ts';
+import { formatId } from '../../../base/etcd/member-ids.ts';
 import type { ConnectFailure, PeerAnswer } from '../../../client/inspect/index.ts';
 import type { Member } from '../../../protocol/wire/index.ts';
 import { type AnsweringMember, followsLeader, isAnswering } from '../../cluster/index.ts';
@@ -7,7 +7,7 @@ import { flatMapAsync } from '../lists.ts';
 import { answeringStates, classified, type Facts } from './facts.ts';
 import type { MemberMetrics } from './metrics.ts';
 import { addressOf, isLocalhost, usualPeerUrls, withBothSchemes, withOtherScheme } from './urls.ts';
-import { hostOf, isPlaceholder } from '../../../base/member-urls.ts';
+import { hostOf, isPlaceholder } from '../../../base/etcd/member-urls.ts';
 
 /** The kinds of answer, the most informative first. */
 const KINDS: readonly PeerAnswer['kind'][] = ['etcd', 'locked', 'hangs', 'other-service', 'unknown', 'closed'];

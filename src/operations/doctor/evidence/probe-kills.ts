@@ -1,5 +1,5 @@
 /** Recognizes the runs that a probe has ended. At its usual log level, the kubelet leaves no record of that on the node. */
-import type { SupervisorRecords } from '../../../node/facts/index.ts';
+import type { SupervisorRecords } from '../../../host/machine/facts/index.ts';
 import type { PastRun } from './past-runs.ts';
 
 /** The kubelet counts a probe's delay in whole seconds, and may begin the liveness probe one period of the startup probe late. */

@@ -2,7 +2,7 @@
  * Finds the members behind `etcd grpc-proxy`, whose member list contains only the proxy itself. The members are known
  * only from their answers and metrics.
  */
-import { formatId } from '../../../base/member-ids.ts';
+import { formatId } from '../../../base/etcd/member-ids.ts';
 import type { Member } from '../../../protocol/wire/index.ts';
 import {
   connectToAny,

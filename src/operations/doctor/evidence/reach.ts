@@ -2,7 +2,7 @@
  * Distinguishes a member that is down from a member that only this host cannot reach, for example through a tunnel or
  * on k0s.
  */
-import { withoutScheme } from '../../../base/member-urls.ts';
+import { withoutScheme } from '../../../base/etcd/member-urls.ts';
 import {
   type AnsweringMember,
   followsLeader,

@@ -2,8 +2,8 @@
  * Decides whether a member's latest runs form a restart loop, and whether that loop is over. A log may be missing or cut,
  * so the supervisor's counter says how often etcd has ended, and the log only says when and why.
  */
-import { type Run, ruleOf } from '../../../etcd-log/index.ts';
-import type { RestartCounter, SupervisorRecords } from '../../../node/facts/index.ts';
+import { type Run, ruleOf } from '../../../host/etcd-log/index.ts';
+import type { RestartCounter, SupervisorRecords } from '../../../host/machine/facts/index.ts';
 import type { End, PastRun } from './past-runs.ts';
 import { isEndedByProbe } from './probe-kills.ts';
 

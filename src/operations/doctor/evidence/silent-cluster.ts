@@ -1,5 +1,5 @@
 /** Examines a cluster in which no endpoint serves clients. The peer ports and the metrics answer without a quorum. */
-import { formatId } from '../../../base/member-ids.ts';
+import { formatId } from '../../../base/etcd/member-ids.ts';
 import { ClientError } from '../../../client/index.ts';
 import type { PeerCluster } from '../../../client/inspect/index.ts';
 import type { Member } from '../../../protocol/wire/index.ts';

@@ -1,4 +1,4 @@
-import { formatId } from '../../../base/member-ids.ts';
+import { formatId } from '../../../base/etcd/member-ids.ts';
 import type { Values } from '../report.ts';
 
 /** The member that a finding is about. An entry of the member list is a subject. Other evidence may know only a name. */

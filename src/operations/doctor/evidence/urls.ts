@@ -1,5 +1,5 @@
 /** Parses member URLs and endpoints. */
-import { addressOf, hostOf, urlOf } from '../../../base/member-urls.ts';
+import { addressOf, hostOf, urlOf } from '../../../base/etcd/member-urls.ts';
 
 export { addressOf };
 

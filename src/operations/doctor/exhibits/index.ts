@@ -1,6 +1,6 @@
 /** exhibits/: chooses the evidence that the report shows. It never asks the catalogue of causes. */
-import { quoteLine, type Run } from '../../../etcd-log/index.ts';
-import type { PortHolder } from '../../../node/facts/index.ts';
+import { quoteLine, type Run } from '../../../host/etcd-log/index.ts';
+import type { PortHolder } from '../../../host/machine/facts/index.ts';
 import { followsLeader } from '../../cluster/index.ts';
 import { activeAlarms } from '../evidence/databases.ts';
 import type { Facts } from '../evidence/facts.ts';

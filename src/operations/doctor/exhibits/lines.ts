@@ -1,5 +1,5 @@
 /** Chooses the lines of one run that the report quotes. */
-import { type ErrorLine, isSevere, type LogLine, ruleOf, type Run } from '../../../etcd-log/index.ts';
+import { type ErrorLine, isSevere, type LogLine, ruleOf, type Run } from '../../../host/etcd-log/index.ts';
 import type { History } from '../evidence/histories.ts';
 import { mayBeOwnProbe } from '../evidence/logged.ts';
 import type { PastRun } from '../evidence/past-runs.ts';

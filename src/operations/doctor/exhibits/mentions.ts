@@ -1,8 +1,14 @@
 /** Finds the settings that quoted lines mention, by name or by value. This needs no knowledge of etcd's messages. */
 import { isIP } from 'node:net';
-import { addressOf, hostOf, isLoopback } from '../../../base/member-urls.ts';
-import { quoteLine, quoteValue, type Run } from '../../../etcd-log/index.ts';
-import { DEFAULTS, isComplete, isSet, type MemberSettings, type NodeNetwork } from '../../../node/facts/index.ts';
+import { addressOf, hostOf, isLoopback } from '../../../base/etcd/member-urls.ts';
+import { quoteLine, quoteValue, type Run } from '../../../host/etcd-log/index.ts';
+import {
+  DEFAULTS,
+  isComplete,
+  isSet,
+  type MemberSettings,
+  type NodeNetwork,
+} from '../../../host/machine/facts/index.ts';
 import type { MemberEvidence, MentionedSetting, QuotedLine } from '../member-evidence.ts';
 
 type Setting = MentionedSetting & { readonly flag: string };

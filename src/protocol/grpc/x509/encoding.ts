@@ -1,5 +1,5 @@
 /** Detects malformed certificates that OpenSSL accepts but Go's x509.ParseCertificate rejects. */
-import { parseGoUrl } from '../../../base/go-url.ts';
+import { parseGoUrl } from '../../../base/go/url.ts';
 import type { DerElement } from '../../../base/index.ts';
 import {
   type Certificate,

@@ -1,5 +1,5 @@
 import { attempt, formatJson, messageOf } from '../../../base/index.ts';
-import { formatId } from '../../../base/member-ids.ts';
+import { formatId } from '../../../base/etcd/member-ids.ts';
 import { alarmName, type MemberApi } from '../../member/index.ts';
 import type { Metrics } from '../../metrics/index.ts';
 import { metricsHandler, type MetricsSources } from '../metrics/handler.ts';

@@ -1,4 +1,4 @@
-import { formatId } from '../../../base/member-ids.ts';
+import { formatId } from '../../../base/etcd/member-ids.ts';
 import type { Family } from '../../metrics/index.ts';
 import { alarmName, type MemberApi } from '../../member/index.ts';
 import type { StatusResponse } from '../../../protocol/wire/index.ts';

@@ -1,6 +1,6 @@
 import { type JsonObject, type JsonValue, parseJson } from '../../../base/parse-json.ts';
 import { concatBytes, formatJson, TextError } from '../../../base/index.ts';
-import { formatId } from '../../../base/member-ids.ts';
+import { formatId } from '../../../base/etcd/member-ids.ts';
 import { InternalRaftRequest, StoreRequest } from '../../../protocol/wire/disk.ts';
 import type { Content } from './kind.ts';
 

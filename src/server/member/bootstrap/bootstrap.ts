@@ -1,6 +1,6 @@
 import { messageOf } from '../../../base/index.ts';
-import { parsePeerUrls } from '../../../base/peer-urls.ts';
-import { clusterId, formatId, memberId } from '../../../base/member-ids.ts';
+import { parsePeerUrls } from '../../../base/etcd/peer-urls.ts';
+import { clusterId, formatId, memberId } from '../../../base/etcd/member-ids.ts';
 import { MemberStartError } from '../errors.ts';
 import { fromInfo } from '../membership/record.ts';
 import type { PeerLink, PeerNetwork } from '../network.ts';

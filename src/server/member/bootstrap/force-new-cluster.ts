@@ -1,5 +1,5 @@
 import type { LogSink } from '../../../base/index.ts';
-import { formatId } from '../../../base/member-ids.ts';
+import { formatId } from '../../../base/etcd/member-ids.ts';
 import { type ConfChangeV1, decodeConfChange, encodeConfChange, type Entry, NO_BYTES } from '../../raft/index.ts';
 import type { LogStore } from '../consensus/log-store.ts';
 import { decodeMemberRecord, encodeMemberRecord, encodePromotion } from '../../../storage/schema/index.ts';

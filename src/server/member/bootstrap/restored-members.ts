@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import type { Backend } from '../../backend/index.ts';
 import { type FileSystem, type LogSink } from '../../../base/index.ts';
-import { formatId } from '../../../base/member-ids.ts';
+import { formatId } from '../../../base/etcd/member-ids.ts';
 import { decodeConfChange } from '../../raft/index.ts';
 import { type MemberRecord, snapFileName } from '../../../storage/schema/index.ts';
 import { readSnapFile } from '../../../storage/wal/index.ts';

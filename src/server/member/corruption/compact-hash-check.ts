@@ -1,4 +1,4 @@
-import { formatId } from '../../../base/member-ids.ts';
+import { formatId } from '../../../base/etcd/member-ids.ts';
 import type { StoredHash } from '../../mvcc/index.ts';
 import type { Core } from '../core.ts';
 import { repeat } from '../tasks/repeat.ts';

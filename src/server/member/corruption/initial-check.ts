@@ -1,4 +1,4 @@
-import { formatId } from '../../../base/member-ids.ts';
+import { formatId } from '../../../base/etcd/member-ids.ts';
 import type { LogEvent } from '../../../base/index.ts';
 import { etcdErrors } from '../../../protocol/wire/etcd-error.ts';
 import { MemberStartError } from '../errors.ts';

@@ -1,4 +1,4 @@
-import { formatId } from '../../../base/member-ids.ts';
+import { formatId } from '../../../base/etcd/member-ids.ts';
 import { type LogSink, messageOf } from '../../../base/index.ts';
 import { AlarmType, type HashKVResponse } from '../../../protocol/wire/index.ts';
 import type { Core } from '../core.ts';

@@ -1,4 +1,4 @@
-import { formatId } from '../../../base/member-ids.ts';
+import { formatId } from '../../../base/etcd/member-ids.ts';
 import { type LogEvent, messageOf } from '../../../base/index.ts';
 import type { StoreHash } from '../../mvcc/index.ts';
 import type { Core } from '../core.ts';

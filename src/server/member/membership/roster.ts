@@ -3,7 +3,7 @@ import { type JsonValue, parseJson } from '../../../base/parse-json.ts';
 import { compareBytes, formatJson, utf8Decode, utf8Encode } from '../../../base/index.ts';
 import type { DowngradeState } from '../cluster-version.ts';
 import { parseVersion, type Version } from '../versions.ts';
-import { formatId } from '../../../base/member-ids.ts';
+import { formatId } from '../../../base/etcd/member-ids.ts';
 import {
   CLUSTER,
   decodeMemberRecord,

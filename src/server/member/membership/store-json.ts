@@ -1,6 +1,6 @@
 import { formatJson, utf8Encode } from '../../../base/index.ts';
 import { formatVersion, type MemberRecord, type V2Node, v2Node } from '../../../storage/schema/index.ts';
-import { formatId } from '../../../base/member-ids.ts';
+import { formatId } from '../../../base/etcd/member-ids.ts';
 import type { Roster } from './roster.ts';
 
 /**

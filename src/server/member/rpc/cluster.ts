@@ -1,10 +1,10 @@
 import { messageOf, TextError } from '../../../base/index.ts';
-import { parsePeerUrls } from '../../../base/peer-urls.ts';
+import { parsePeerUrls } from '../../../base/etcd/peer-urls.ts';
 import type { ConfChangeType } from '../../raft/index.ts';
 import { EtcdError, etcdErrors } from '../../../protocol/wire/etcd-error.ts';
 import type { Member as MemberInfo } from '../../../protocol/wire/index.ts';
 import type { Caller, MemberApi } from '../api.ts';
-import { memberId } from '../../../base/member-ids.ts';
+import { memberId } from '../../../base/etcd/member-ids.ts';
 import { toInfo } from '../membership/record.ts';
 import { checkMayAdd, checkMayPromote, checkMayRemove, type Situation } from '../membership/strict.ts';
 import { tokenForLeader } from './auth.ts';

@@ -8,7 +8,7 @@ import {
   makeDirectoriesDurably,
   nodeFiles,
 } from '../../../base/index.ts';
-import { notLocked, tryLockFile } from '../../../base/file-lock.ts';
+import { notLocked, tryLockFile } from '../../../base/files/file-lock.ts';
 import { EMPTY_CONF_STATE } from '../../raft/index.ts';
 import { type DataDirPaths, dataDirPaths } from '../../../storage/schema/index.ts';
 import { logExists } from '../../../storage/wal/index.ts';

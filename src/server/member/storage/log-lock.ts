@@ -1,5 +1,5 @@
 import { dirname } from 'node:path';
-import { LogLock } from '../../../base/log-lock.ts';
+import { LogLock } from '../../../base/files/log-lock.ts';
 import { MemberStartError } from '../errors.ts';
 
 export class MemberLogLock extends LogLock {

@@ -6,7 +6,7 @@ import type { LogStore } from '../consensus/log-store.ts';
 import type { MemberStorage } from './storage.ts';
 import type { Limits } from '../limits.ts';
 import { membershipJson } from '../membership/store-json.ts';
-import { formatId } from '../../../base/member-ids.ts';
+import { formatId } from '../../../base/etcd/member-ids.ts';
 import type { PeerLink } from '../network.ts';
 import type { State } from '../state.ts';
 

@@ -1,6 +1,6 @@
 import { messageOf } from '../../../base/index.ts';
 import type { Core } from '../core.ts';
-import { formatId } from '../../../base/member-ids.ts';
+import { formatId } from '../../../base/etcd/member-ids.ts';
 
 /**
  * Publishes this member's name and client URLs to the cluster. Retries until it succeeds or the member stops. Returns

@@ -1,8 +1,8 @@
 import { parseBool, parseDuration, parseInt64, parseUint64, quote, TextError } from '../../../base/index.ts';
-import { parsePeerUrls } from '../../../base/peer-urls.ts';
+import { parsePeerUrls } from '../../../base/etcd/peer-urls.ts';
 import type { Flag } from './flag.ts';
 import { parseGates } from './gates.ts';
-import { NumberError } from '../../../base/go-number.ts';
+import { NumberError } from '../../../base/go/number.ts';
 
 /**
  * Runs `parse` and replaces its error with the message of Go's flag package for a number or duration: "value out of

@@ -1,5 +1,5 @@
 import { flagGroup } from './flag.ts';
-import { emulatedSeries } from '../../../base/releases.ts';
+import { emulatedSeries } from '../../../base/etcd/releases.ts';
 
 const NO_TRACING = 'tracing is not implemented';
 const idleTracing = { support: { ignored: 'it applies only to tracing, which is not implemented' } } as const;

@@ -1,5 +1,5 @@
 import { assert, parseBool, parseDuration, parseInt64, parseUint64, withoutKeyText } from '../../../base/index.ts';
-import { parsePeerUrls } from '../../../base/peer-urls.ts';
+import { parsePeerUrls } from '../../../base/etcd/peer-urls.ts';
 import { type GateValues, parseGates } from './gates.ts';
 import { replacementFor, withPresentNames } from './former.ts';
 import { findFlag } from './table.ts';

@@ -4,9 +4,9 @@
  */
 import { lookup } from 'node:dns/promises';
 import { createServer, type Server } from 'node:net';
-import { parseGoUrl } from '../../../base/go-url.ts';
+import { parseGoUrl } from '../../../base/go/url.ts';
 import { type LogSink, messageOf, parseDuration, systemClock, TextError } from '../../../base/index.ts';
-import { splitHostPort } from '../../../base/peer-urls.ts';
+import { splitHostPort } from '../../../base/etcd/peer-urls.ts';
 import { openListener } from '../../api/index.ts';
 import { discoverEndpoints } from './discover.ts';
 import { addressOf, type Endpoint, Endpoints } from './endpoints.ts';

@@ -1,5 +1,5 @@
 import { resolveSrv } from 'node:dns/promises';
-import { lookUpClientRecords } from '../../../base/client-records.ts';
+import { lookUpClientRecords } from '../../../base/etcd/client-records.ts';
 import { inputLimits, type LogSink, messageOf, readLimitedFile } from '../../../base/index.ts';
 import { connectTls } from '../../../protocol/grpc/index.ts';
 import { addressOf, type Endpoint } from './endpoints.ts';

@@ -2,9 +2,9 @@
 import { spawnSync } from 'node:child_process';
 import { createServer } from 'node:net';
 import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
-import { findRelease } from '../../../support/binaries.ts';
+import { findRelease } from '../../../support/servers/binaries.ts';
 import { byDepth } from '../../../support/depth.ts';
-import { portOf } from '../../../support/ports.ts';
+import { portOf } from '../../../support/servers/ports.ts';
 import { skipped } from '../../../support/skipped.ts';
 import { parse, sourceNodes } from '../../../support/source-nodes.ts';
 import { count, Desk, empty, put, SHELLS } from './desk.ts';
@@ -28,7 +28,7 @@ const WITH_ETCDCTL = {
 /** These chains have only other programs, which no alias of etcdctl changes. */
 const WITHOUT_ETCDCTL = {
   'cli/commands/snapshot/get.ts': 4,
-  'distributions/records/rancher.ts': 1,
+  'ecosystem/distributions/records/rancher.ts': 1,
   'offline/rescue/inspect/unfinished.ts': 2,
   'offline/snapshot/member-files/access.ts': 1,
   'offline/snapshot/source/packed/snapshot.ts': 1,

@@ -12,12 +12,12 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import type { EtcdRelease } from '../../../support/binaries.ts';
-import { EtcdCluster, startCluster } from '../../../support/etcd-server.ts';
-import { base64 } from '../../../support/gateway.ts';
-import { lastingPorts } from '../../../support/ports.ts';
-import { run, shellQuote } from '../../../support/run.ts';
-import { quickSubject } from '../../../support/subject.ts';
+import type { EtcdRelease } from '../../../support/servers/binaries.ts';
+import { EtcdCluster, startCluster } from '../../../support/servers/etcd-server.ts';
+import { base64 } from '../../../support/servers/gateway.ts';
+import { lastingPorts } from '../../../support/servers/ports.ts';
+import { run, shellQuote } from '../../../support/processes/run.ts';
+import { quickSubject } from '../../../support/processes/subject.ts';
 
 /** The text of each alias before its connection flags. */
 export const ALIASES = {

@@ -3,8 +3,8 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { runPrinted } from '../../../support/printed-commands.ts';
-import { run } from '../../../support/run.ts';
-import { Screen } from '../../../support/screen.ts';
+import { run } from '../../../support/processes/run.ts';
+import { Screen } from '../../../support/processes/screen.ts';
 import { builds, commandOn, DOWN, ENTER, ESC, LEFT, SECRET, setUpFor, temporaryFile } from './set-up.ts';
 
 /** The texts that were sent to the clipboard. */

@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { onTestFinished } from 'vitest';
 import { type ClusterOptions, startCluster } from '../../../../src/embed/index.ts';
-import { Screen } from '../../../support/screen.ts';
-import { subject } from '../../../support/subject.ts';
+import { Screen } from '../../../support/processes/screen.ts';
+import { subject } from '../../../support/processes/subject.ts';
 
 export const [ENTER, ESC, DOWN, LEFT] = ['\r', '\x1b', '\x1b[B', '\x1b[D'];
 export const SECRET = 'hunter2';

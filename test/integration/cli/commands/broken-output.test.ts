@@ -4,10 +4,10 @@ import { basename } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { connect, type Etcd } from '../../../../src/library/index.ts';
-import { Background, type Breakage } from '../../../support/background.ts';
-import { OwnCluster } from '../../../support/own-cluster.ts';
+import { Background, type Breakage } from '../../../support/processes/background.ts';
+import { OwnCluster } from '../../../support/servers/own-cluster.ts';
 import { needs } from '../../../support/skipped.ts';
-import { subject } from '../../../support/subject.ts';
+import { subject } from '../../../support/processes/subject.ts';
 
 needs('Linux with Python');
 

@@ -1,9 +1,9 @@
 import { once } from 'node:events';
 import { createServer } from 'node:http2';
 import { expect, it, onTestFinished } from 'vitest';
-import { portOf } from '../../../support/ports.ts';
-import { run } from '../../../support/run.ts';
-import { subject } from '../../../support/subject.ts';
+import { portOf } from '../../../support/servers/ports.ts';
+import { run } from '../../../support/processes/run.ts';
+import { subject } from '../../../support/processes/subject.ts';
 
 /** The units of the header grpc-timeout. */
 const MS_PER_UNIT: Readonly<Record<string, number>> = { n: 1e-6, u: 1e-3, m: 1, S: 1000, M: 60_000, H: 3_600_000 };

@@ -5,13 +5,13 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { ClientError, openClient } from '../../../../src/client/index.ts';
 import { runCli } from '../../../support/cli.ts';
-import { describeNewestEtcd } from '../../../support/describe-etcd.ts';
-import { type EtcdCluster, startCluster } from '../../../support/etcd-server.ts';
-import { fakeIo, type FakeIoOptions } from '../../../support/fake-io.ts';
+import { describeNewestEtcd } from '../../../support/servers/describe-etcd.ts';
+import { type EtcdCluster, startCluster } from '../../../support/servers/etcd-server.ts';
+import { fakeIo, type FakeIoOptions } from '../../../support/fakes/fake-io.ts';
 import { printedCommands, runPrinted } from '../../../support/printed-commands.ts';
-import { run } from '../../../support/run.ts';
-import { Screen } from '../../../support/screen.ts';
-import { subject } from '../../../support/subject.ts';
+import { run } from '../../../support/processes/run.ts';
+import { Screen } from '../../../support/processes/screen.ts';
+import { subject } from '../../../support/processes/subject.ts';
 import { wordsOf } from '../../../support/words.ts';
 
 const widget = (manager: string, second: number): string =>

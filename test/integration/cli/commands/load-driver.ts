@@ -9,7 +9,7 @@ import { runSpread } from '../../../../src/cli/commands/check/threads.ts';
 import { LiveContext } from '../../../../src/cli/program/live-context.ts';
 import { openFormat } from '../../../../src/cli/printers/create.ts';
 import { defaultSettings } from '../../../../src/cli/connection/settings.ts';
-import { fakeIo } from '../../../support/fake-io.ts';
+import { fakeIo } from '../../../support/fakes/fake-io.ts';
 
 const [endpoint = '', threads = '', kind = '', amount = '', forMs = '', ending] = process.argv.slice(2);
 

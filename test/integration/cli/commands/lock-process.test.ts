@@ -3,12 +3,12 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, beforeEach, expect, it, onTestFinished } from 'vitest';
-import { Background } from '../../../support/background.ts';
-import { describeEtcd } from '../../../support/describe-etcd.ts';
-import { type EtcdCluster, startCluster } from '../../../support/etcd-server.ts';
-import { run, type RunResult } from '../../../support/run.ts';
-import type { Step } from '../../../support/steps.ts';
-import { subject } from '../../../support/subject.ts';
+import { Background } from '../../../support/processes/background.ts';
+import { describeEtcd } from '../../../support/servers/describe-etcd.ts';
+import { type EtcdCluster, startCluster } from '../../../support/servers/etcd-server.ts';
+import { run, type RunResult } from '../../../support/processes/run.ts';
+import type { Step } from '../../../support/processes/steps.ts';
+import { subject } from '../../../support/processes/subject.ts';
 import { until } from '../../../support/until.ts';
 
 const WITH_PID_FILE = ['sh', '-c', 'echo $$ >pid; exec "$@"', 'sh'] as const;

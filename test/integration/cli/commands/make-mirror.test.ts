@@ -4,10 +4,10 @@ import { afterEach, beforeEach, expect, it } from 'vitest';
 import { type Client, openClient } from '../../../../src/client/index.ts';
 import type { RangeResponse } from '../../../../src/protocol/wire/index.ts';
 import { defaultSettings } from '../../../../src/cli/connection/settings.ts';
-import { findReleases, SERIES } from '../../../support/binaries.ts';
+import { findReleases, SERIES } from '../../../support/servers/binaries.ts';
 import { type CliRun, runCli, runOffline } from '../../../support/cli.ts';
-import { describeReleases } from '../../../support/describe-etcd.ts';
-import { type EtcdCluster, startCluster } from '../../../support/etcd-server.ts';
+import { describeReleases } from '../../../support/servers/describe-etcd.ts';
+import { type EtcdCluster, startCluster } from '../../../support/servers/etcd-server.ts';
 import { until } from '../../../support/until.ts';
 
 const bytes = (text: string): Uint8Array => new Uint8Array(Buffer.from(text));

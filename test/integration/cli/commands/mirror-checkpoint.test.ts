@@ -5,9 +5,9 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { type Client, openClient } from '../../../../src/client/index.ts';
 import { defaultSettings } from '../../../../src/cli/connection/settings.ts';
 import { type CliRun, runCli } from '../../../support/cli.ts';
-import { describeEtcd } from '../../../support/describe-etcd.ts';
-import { type EtcdCluster, startCluster } from '../../../support/etcd-server.ts';
-import { lastingPorts } from '../../../support/ports.ts';
+import { describeEtcd } from '../../../support/servers/describe-etcd.ts';
+import { type EtcdCluster, startCluster } from '../../../support/servers/etcd-server.ts';
+import { lastingPorts } from '../../../support/servers/ports.ts';
 import { until } from '../../../support/until.ts';
 
 const bytes = (text: string): Uint8Array => new Uint8Array(Buffer.from(text));

@@ -10,8 +10,8 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { etcdutlTree } from '../../../../src/cli/etcdutl-tree.ts';
 import { etcdctlTree } from '../../../../src/cli/etcdctl-tree.ts';
 import { startCluster, type Cluster } from '../../../../src/embed/index.ts';
-import { run } from '../../../support/run.ts';
-import { subject } from '../../../support/subject.ts';
+import { run } from '../../../support/processes/run.ts';
+import { subject } from '../../../support/processes/subject.ts';
 import { unlistedExamples } from '../../../support/command-tree.ts';
 
 const stopped = (line: string): string => `timeout 2 ${line}; [ $? = 124 ]`;

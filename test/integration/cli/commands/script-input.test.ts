@@ -6,7 +6,7 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vites
 import { openClient } from '../../../../src/client/index.ts';
 import { type Cluster, startCluster } from '../../../../src/embed/index.ts';
 import { runCli } from '../../../support/cli.ts';
-import type { FakeIoOptions } from '../../../support/fake-io.ts';
+import type { FakeIoOptions } from '../../../support/fakes/fake-io.ts';
 
 let cluster: Cluster;
 beforeAll(async () => void (cluster = await startCluster()));

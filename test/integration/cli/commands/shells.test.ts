@@ -6,9 +6,9 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vites
 import { type Cluster, startCluster } from '../../../../src/embed/index.ts';
 import { Home } from '../../../support/home.ts';
 import { runPrinted } from '../../../support/printed-commands.ts';
-import { Screen } from '../../../support/screen.ts';
+import { Screen } from '../../../support/processes/screen.ts';
 import { skipped } from '../../../support/skipped.ts';
-import { subject } from '../../../support/subject.ts';
+import { subject } from '../../../support/processes/subject.ts';
 
 const isMissing = (shell: string): boolean => spawnSync(shell, ['-c', ':']).status !== 0;
 

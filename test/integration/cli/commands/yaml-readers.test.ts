@@ -6,7 +6,7 @@ import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { yamlText } from '../../../../src/cli/printers/decoded/yaml-text.ts';
 import { yamlPrinter } from '../../../../src/cli/printers/yaml.ts';
-import { fakeIo } from '../../../support/fake-io.ts';
+import { fakeIo } from '../../../support/fakes/fake-io.ts';
 import { skipped } from '../../../support/skipped.ts';
 
 const known =

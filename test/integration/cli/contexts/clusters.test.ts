@@ -14,7 +14,7 @@ import { etcdctlTree } from '../../../../src/cli/etcdctl-tree.ts';
 import { main } from '../../../../src/cli/main.ts';
 import { RangeResponse } from '../../../../src/protocol/wire/codecs.ts';
 import { AuthenticateRequest, AuthenticateResponse } from '../../../../src/protocol/wire/gen/rpc/auth.ts';
-import { fakeIo } from '../../../support/fake-io.ts';
+import { fakeIo } from '../../../support/fakes/fake-io.ts';
 import { Home } from '../../../support/home.ts';
 import { issueAuthority, writePair } from '../../../support/pki.ts';
 

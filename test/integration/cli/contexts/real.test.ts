@@ -1,11 +1,11 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { etcdctlTree } from '../../../../src/cli/etcdctl-tree.ts';
 import { main } from '../../../../src/cli/main.ts';
-import { describeEtcd } from '../../../support/describe-etcd.ts';
-import { type EtcdCluster, startCluster } from '../../../support/etcd-server.ts';
-import { fakeIo } from '../../../support/fake-io.ts';
+import { describeEtcd } from '../../../support/servers/describe-etcd.ts';
+import { type EtcdCluster, startCluster } from '../../../support/servers/etcd-server.ts';
+import { fakeIo } from '../../../support/fakes/fake-io.ts';
 import { Home } from '../../../support/home.ts';
-import { shellQuote } from '../../../support/run.ts';
+import { shellQuote } from '../../../support/processes/run.ts';
 
 describeEtcd('contexts of two clusters that require certificates', (release) => {
   const home = new Home();

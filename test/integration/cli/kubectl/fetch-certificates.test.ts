@@ -14,11 +14,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, it, vi } from 'vitest';
 import { runCli } from '../../../support/cli.ts';
-import { OwnEtcd } from '../../../support/own-etcd.ts';
+import { OwnEtcd } from '../../../support/servers/own-etcd.ts';
 import { issueAuthority, writePair } from '../../../support/pki.ts';
-import { lastingPorts } from '../../../support/ports.ts';
+import { lastingPorts } from '../../../support/servers/ports.ts';
 import { printedArguments, printedCommands, runPrinted } from '../../../support/printed-commands.ts';
-import { subject } from '../../../support/subject.ts';
+import { subject } from '../../../support/processes/subject.ts';
 import { installKubectl } from './pods.ts';
 import type { Script } from './scripted-kubectl.ts';
 

@@ -2,9 +2,9 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { transformSync } from 'esbuild';
-import { OwnEtcd } from '../../../support/own-etcd.ts';
+import { OwnEtcd } from '../../../support/servers/own-etcd.ts';
 import { issueAuthority, writePair } from '../../../support/pki.ts';
-import { lastingPorts } from '../../../support/ports.ts';
+import { lastingPorts } from '../../../support/servers/ports.ts';
 import type { Script } from './scripted-kubectl.ts';
 
 export interface Pods {

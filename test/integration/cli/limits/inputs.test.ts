@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type Cluster, startCluster } from '../../../../src/embed/index.ts';
 import { keyPemOf, pemOf } from '../../../support/certificate-builder.ts';
-import { lastingPorts } from '../../../support/ports.ts';
-import { serverSubject } from '../../../support/subject.ts';
+import { lastingPorts } from '../../../support/servers/ports.ts';
+import { serverSubject } from '../../../support/processes/subject.ts';
 import { root } from '../certificates/parts.ts';
 import { Place } from '../scripts/place.ts';
 

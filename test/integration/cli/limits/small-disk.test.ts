@@ -7,13 +7,13 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { attempt } from '../../../../src/base/index.ts';
 import { connect, type Etcd } from '../../../../src/library/index.ts';
-import { Background } from '../../../support/background.ts';
-import { describeNewestEtcd } from '../../../support/describe-etcd.ts';
-import { type EtcdCluster, startCluster } from '../../../support/etcd-server.ts';
-import { PATIENT_ENV, run } from '../../../support/run.ts';
+import { Background } from '../../../support/processes/background.ts';
+import { describeNewestEtcd } from '../../../support/servers/describe-etcd.ts';
+import { type EtcdCluster, startCluster } from '../../../support/servers/etcd-server.ts';
+import { PATIENT_ENV, run } from '../../../support/processes/run.ts';
 import { needs } from '../../../support/skipped.ts';
-import { subject } from '../../../support/subject.ts';
-import { MIB, RESERVE_BYTES } from '../../../support/temporary-space.ts';
+import { subject } from '../../../support/processes/subject.ts';
+import { MIB, RESERVE_BYTES } from '../../../support/fakes/temporary-space.ts';
 
 /** Every command needs more than this. */
 const ROOM_BYTES = 2 * MIB;

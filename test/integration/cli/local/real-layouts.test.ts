@@ -5,9 +5,9 @@ import { hostname } from 'node:os';
 import { dirname, join } from 'node:path';
 import { load } from 'js-yaml';
 import { describe, expect, it, type TestContext } from 'vitest';
-import { type EtcdRelease, findReleases } from '../../../support/binaries.ts';
-import { NamespacedNode, NODE_ADDRESS, whyNoNamespaces } from '../../../support/node-namespaces.ts';
-import { subject } from '../../../support/subject.ts';
+import { type EtcdRelease, findReleases } from '../../../support/servers/binaries.ts';
+import { NamespacedNode, NODE_ADDRESS, whyNoNamespaces } from '../../../support/host/node-namespaces.ts';
+import { subject } from '../../../support/processes/subject.ts';
 
 const PLACES = ['node', 'container'] as const;
 const ETCD_USER = 64321;

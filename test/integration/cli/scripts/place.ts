@@ -2,8 +2,8 @@
 import { mkdtempSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
-import { run, type RunOptions } from '../../../support/run.ts';
-import { subject } from '../../../support/subject.ts';
+import { run, type RunOptions } from '../../../support/processes/run.ts';
+import { subject } from '../../../support/processes/subject.ts';
 
 export interface Said {
   readonly code: number;

@@ -3,14 +3,14 @@
  * how often they are requested.
  */
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
-import { findReleases } from '../../../support/binaries.ts';
-import type { Step } from '../../../support/steps.ts';
+import { findReleases } from '../../../support/servers/binaries.ts';
+import type { Step } from '../../../support/processes/steps.ts';
 import type { CommonCluster } from '../../scenarios/harness/cluster.ts';
 import { embeddedBackend } from '../../scenarios/harness/embedded.ts';
 import { realBackend } from '../../scenarios/harness/real.ts';
 import { Place, type Said } from './place.ts';
 import { startSecure } from './secure.ts';
-import { asTyped, shellQuote } from '../../../support/run.ts';
+import { asTyped, shellQuote } from '../../../support/processes/run.ts';
 
 const real = findReleases().find(({ series }) => series === '3.5');
 const servers = [

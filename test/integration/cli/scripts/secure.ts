@@ -2,8 +2,8 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { startCluster } from '../../../../src/embed/index.ts';
-import type { EtcdRelease } from '../../../support/binaries.ts';
-import { startCluster as startReal } from '../../../support/etcd-server.ts';
+import type { EtcdRelease } from '../../../support/servers/binaries.ts';
+import { startCluster as startReal } from '../../../support/servers/etcd-server.ts';
 
 export interface SecureServer {
   readonly endpoint: string;

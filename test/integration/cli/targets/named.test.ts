@@ -4,10 +4,10 @@ import { existsSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { etcdctlTree } from '../../../../src/cli/etcdctl-tree.ts';
 import { main } from '../../../../src/cli/main.ts';
-import { fakeIo, type FakeIoOptions } from '../../../support/fake-io.ts';
+import { fakeIo, type FakeIoOptions } from '../../../support/fakes/fake-io.ts';
 import { Home } from '../../../support/home.ts';
-import { run } from '../../../support/run.ts';
-import { serverSubject } from '../../../support/subject.ts';
+import { run } from '../../../support/processes/run.ts';
+import { serverSubject } from '../../../support/processes/subject.ts';
 import { wordsOf } from '../../../support/words.ts';
 import { nodeOf, type Server, startServers } from './servers.ts';
 

@@ -6,7 +6,7 @@ import { etcdctlTree } from '../../../../src/cli/etcdctl-tree.ts';
 import { flagName } from '../../../../src/cli/flags/index.ts';
 import { main } from '../../../../src/cli/main.ts';
 import { variablesOf } from '../../../../src/embed/sandbox/variables.ts';
-import { fakeIo, type FakeIoOptions } from '../../../support/fake-io.ts';
+import { fakeIo, type FakeIoOptions } from '../../../support/fakes/fake-io.ts';
 import { Home } from '../../../support/home.ts';
 import { installKubectl } from '../kubectl/pods.ts';
 import { nodeOf, type Server, startServers } from './servers.ts';
@@ -17,7 +17,7 @@ type Name = (typeof NAMES)[number];
 const home = new Home();
 const servers = {} as Record<Name, Server>;
 
-vi.mock('../../../../src/client/discovery.ts', () => ({ discoverEndpoints: async () => [servers.dns.url] }));
+vi.mock('../../../../src/client/endpoints/discovery.ts', () => ({ discoverEndpoints: async () => [servers.dns.url] }));
 
 beforeAll(async () => {
   await Promise.all(NAMES.map(async (name) => ([servers[name]] = (await startServers(1)) as [Server])));

@@ -2,12 +2,12 @@
 import { cpSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { findRelease } from '../../../support/binaries.ts';
-import { EtcdMember } from '../../../support/etcd-member.ts';
-import { NodeRoot } from '../../../support/node-root.ts';
-import { lastingPorts } from '../../../support/ports.ts';
-import { shellQuote } from '../../../support/run.ts';
-import { serverSubject } from '../../../support/subject.ts';
+import { findRelease } from '../../../support/servers/binaries.ts';
+import { EtcdMember } from '../../../support/servers/etcd-member.ts';
+import { NodeRoot } from '../../../support/host/node-root.ts';
+import { lastingPorts } from '../../../support/servers/ports.ts';
+import { shellQuote } from '../../../support/processes/run.ts';
+import { serverSubject } from '../../../support/processes/subject.ts';
 import { eventually } from '../../../support/until.ts';
 
 export type Server = Awaited<ReturnType<typeof startServers>>[number];

@@ -1,8 +1,8 @@
 import { expect, it, vi } from 'vitest';
 import { Deadline } from '../../../../src/base/index.ts';
 import type { ClientConfig, ClientError } from '../../../../src/client/index.ts';
-import { describeEtcd } from '../../../support/describe-etcd.ts';
-import { ALICE, ROOT } from '../../../support/etcd-auth.ts';
+import { describeEtcd } from '../../../support/servers/describe-etcd.ts';
+import { ALICE, ROOT } from '../../../support/servers/etcd-auth.ts';
 import { bytes, clientOf, cluster, failureOf } from './support.ts';
 
 const soon = (ms = 20_000) => ({ deadline: Deadline.after(ms) });

@@ -5,8 +5,8 @@
 import { spawn } from 'node:child_process';
 import { openClient } from '../../../../src/client/index.ts';
 import { type CliRun, runCli } from '../../../support/cli.ts';
-import type { EtcdCluster } from '../../../support/etcd-server.ts';
-import { fakeIo } from '../../../support/fake-io.ts';
+import type { EtcdCluster } from '../../../support/servers/etcd-server.ts';
+import { fakeIo } from '../../../support/fakes/fake-io.ts';
 import { until } from '../../../support/until.ts';
 
 /** A running `lock` or `elect`. */

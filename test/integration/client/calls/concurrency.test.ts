@@ -5,8 +5,8 @@ import { afterEach, expect, it } from 'vitest';
 import { Deadline } from '../../../../src/base/index.ts';
 import { Election, Mutex, observe, openSession } from '../../../../src/client/concurrency/index.ts';
 import type { Client } from '../../../../src/client/index.ts';
-import type { EtcdRelease } from '../../../support/binaries.ts';
-import { describeEtcd } from '../../../support/describe-etcd.ts';
+import type { EtcdRelease } from '../../../support/servers/binaries.ts';
+import { describeEtcd } from '../../../support/servers/describe-etcd.ts';
 import { bytes, clientOf, cluster, text } from './support.ts';
 
 const children: ChildProcess[] = [];

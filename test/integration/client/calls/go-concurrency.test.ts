@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { describeEtcd } from '../../../support/describe-etcd.ts';
-import { type EtcdCluster, startCluster } from '../../../support/etcd-server.ts';
-import { base64 } from '../../../support/gateway.ts';
+import { describeEtcd } from '../../../support/servers/describe-etcd.ts';
+import { type EtcdCluster, startCluster } from '../../../support/servers/etcd-server.ts';
+import { base64 } from '../../../support/servers/gateway.ts';
 import { until } from '../../../support/until.ts';
 import { ours, type Start, theirs } from './concurrency-peers.ts';
 

@@ -7,7 +7,7 @@ import {
   ClientError,
   openClient,
 } from '../../../../src/client/index.ts';
-import { type ClusterOptions, type EtcdCluster, startCluster } from '../../../support/etcd-server.ts';
+import { type ClusterOptions, type EtcdCluster, startCluster } from '../../../support/servers/etcd-server.ts';
 
 const clients: Client[] = [];
 const clusters: EtcdCluster[] = [];

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { Deadline } from '../../../../src/base/index.ts';
 import type { Client, WatchSpec, WatchUpdate } from '../../../../src/client/index.ts';
-import { describeEtcd } from '../../../support/describe-etcd.ts';
+import { describeEtcd } from '../../../support/servers/describe-etcd.ts';
 import { bytes, clientOf, cluster, text } from './support.ts';
 
 const soon = (ms = 20_000) => ({ deadline: Deadline.after(ms) });

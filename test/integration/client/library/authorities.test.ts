@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { root } from '../../../../tools/project.ts';
 import { keyPemOf, pemOf } from '../../../support/certificate-builder.ts';
-import { startOneKeyServer } from '../../../support/one-key-server.ts';
-import { run } from '../../../support/run.ts';
+import { startOneKeyServer } from '../../../support/servers/one-key-server.ts';
+import { run } from '../../../support/processes/run.ts';
 import { authority, direct } from '../../cli/certificates/parts.ts';
 
 it('the library trusts NODE_EXTRA_CA_CERTS unless tls.ca is given', async () => {

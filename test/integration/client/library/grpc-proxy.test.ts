@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, it, onTestFinished } from 'vitest';
-import { grpcProxy } from '../../../support/balancers.ts';
-import { describeEtcd } from '../../../support/describe-etcd.ts';
-import { lastingPorts } from '../../../support/ports.ts';
+import { grpcProxy } from '../../../support/servers/balancers.ts';
+import { describeEtcd } from '../../../support/servers/describe-etcd.ts';
+import { lastingPorts } from '../../../support/servers/ports.ts';
 import { eventually, open, setUp } from '../../../unit/library/support.ts';
 
 describeEtcd('the library behind the gRPC proxy of etcd', ({ etcd: binary }) => {

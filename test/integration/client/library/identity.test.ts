@@ -1,9 +1,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, it, onTestFinished } from 'vitest';
 import { doctor } from '../../../../src/library/operations/index.ts';
-import { describeEtcd } from '../../../support/describe-etcd.ts';
-import { ALICE, enableAuth } from '../../../support/etcd-auth.ts';
-import { startCluster } from '../../../support/etcd-server.ts';
+import { describeEtcd } from '../../../support/servers/describe-etcd.ts';
+import { ALICE, enableAuth } from '../../../support/servers/etcd-auth.ts';
+import { startCluster } from '../../../support/servers/etcd-server.ts';
 import { open } from '../../../unit/library/support.ts';
 
 describeEtcd("a user with root's client certificate, on etcd", (release) => {

@@ -3,8 +3,8 @@ import { spawn, type ChildProcess } from 'node:child_process';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { run } from '../../../support/run.ts';
-import { subject } from '../../../support/subject.ts';
+import { run } from '../../../support/processes/run.ts';
+import { subject } from '../../../support/processes/subject.ts';
 import type { Scene } from './scene.ts';
 
 const PATIENCE_MS = 60_000;

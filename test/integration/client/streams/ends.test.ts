@@ -1,8 +1,8 @@
 import { mkdir } from 'node:fs/promises';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { type EtcdRelease, findReleases } from '../../../support/binaries.ts';
-import { startCluster } from '../../../support/etcd-server.ts';
-import { serverSubject } from '../../../support/subject.ts';
+import { type EtcdRelease, findReleases } from '../../../support/servers/binaries.ts';
+import { startCluster } from '../../../support/servers/etcd-server.ts';
+import { serverSubject } from '../../../support/processes/subject.ts';
 import { BEGINNING, GOES_ON, longCommands, type Outcome, Running, save } from './commands.ts';
 import { type End, ends } from './ends.ts';
 import { FaultyProxy } from './faulty-proxy.ts';

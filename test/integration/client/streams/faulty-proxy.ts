@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import http2, { type ClientHttp2Session, type Http2Server, type ServerHttp2Stream } from 'node:http2';
-import { portOf } from '../../../support/ports.ts';
+import { portOf } from '../../../support/servers/ports.ts';
 
 /** A fault that the proxy applies to all open streams, and to the next stream of every method. */
 export interface StreamFault {

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { EtcdCluster } from '../../../support/etcd-server.ts';
+import type { EtcdCluster } from '../../../support/servers/etcd-server.ts';
 import type { FaultyProxy } from './faulty-proxy.ts';
 
 const PATIENCE_MS = 60_000;

@@ -3,10 +3,10 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, it } from 'vitest';
 import { byDepth } from '../../../support/depth.ts';
-import { describeEtcd } from '../../../support/describe-etcd.ts';
-import { startCluster } from '../../../support/etcd-server.ts';
-import { run } from '../../../support/run.ts';
-import { subject } from '../../../support/subject.ts';
+import { describeEtcd } from '../../../support/servers/describe-etcd.ts';
+import { startCluster } from '../../../support/servers/etcd-server.ts';
+import { run } from '../../../support/processes/run.ts';
+import { subject } from '../../../support/processes/subject.ts';
 import { Scene } from './scene.ts';
 
 const SECONDS = byDepth({ full: 10, soak: 60 });

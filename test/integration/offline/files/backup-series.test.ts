@@ -6,10 +6,10 @@ import { copyFileSync, mkdirSync } from 'node:fs';
 import { expect, it, onTestFinished } from 'vitest';
 import { openClient } from '../../../../src/client/index.ts';
 import { startCluster as startOwnCluster } from '../../../../src/embed/index.ts';
-import { findReleases, SERIES } from '../../../support/binaries.ts';
+import { findReleases, SERIES } from '../../../support/servers/binaries.ts';
 import { runCli, runOffline } from '../../../support/cli.ts';
-import { describeReleases } from '../../../support/describe-etcd.ts';
-import { startCluster } from '../../../support/etcd-server.ts';
+import { describeReleases } from '../../../support/servers/describe-etcd.ts';
+import { startCluster } from '../../../support/servers/etcd-server.ts';
 import { useScratch } from '../../../unit/cli/commands/offline/scratch.ts';
 
 const scratch = useScratch();

@@ -13,12 +13,12 @@ import {
   snapshotStatus,
   verifySnapshot,
 } from '../../../../src/offline/snapshot/index.ts';
-import type { EtcdRelease } from '../../../support/binaries.ts';
+import type { EtcdRelease } from '../../../support/servers/binaries.ts';
 import { byDepth } from '../../../support/depth.ts';
-import { describeEtcd } from '../../../support/describe-etcd.ts';
-import { ROOT } from '../../../support/etcd-auth.ts';
-import { type EtcdCluster, startCluster } from '../../../support/etcd-server.ts';
-import { base64, Gateway } from '../../../support/gateway.ts';
+import { describeEtcd } from '../../../support/servers/describe-etcd.ts';
+import { ROOT } from '../../../support/servers/etcd-auth.ts';
+import { type EtcdCluster, startCluster } from '../../../support/servers/etcd-server.ts';
+import { base64, Gateway } from '../../../support/servers/gateway.ts';
 import { BUSY_TIMEOUTS, hashKv, saveSnapshot, startSource, tool, visibleState } from './source-cluster.ts';
 
 const TIMEOUT_MS = 180_000;

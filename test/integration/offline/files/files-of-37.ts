@@ -4,7 +4,7 @@ import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
 import { dirname, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { gunzipSync, gzipSync } from 'node:zlib';
-import type { EtcdRelease } from '../../../support/binaries.ts';
+import type { EtcdRelease } from '../../../support/servers/binaries.ts';
 import { saveSnapshot, startSource } from './source-cluster.ts';
 
 const FOLDER = fileURLToPath(new URL('testdata/etcd-3.7', import.meta.url));

@@ -13,8 +13,8 @@ import {
 } from '../../../../src/offline/snapshot/index.ts';
 import { EMPTY_SNAPSHOT, readLog, readSnapFile, repairLog, WalError } from '../../../../src/storage/wal/index.ts';
 import { byDepth } from '../../../support/depth.ts';
-import { describeEtcd } from '../../../support/describe-etcd.ts';
-import { MemoryFiles } from '../../../support/memory-files.ts';
+import { describeEtcd } from '../../../support/servers/describe-etcd.ts';
+import { MemoryFiles } from '../../../support/fakes/memory-files.ts';
 import { saveSnapshot, startSource } from './source-cluster.ts';
 
 /** Multiplies the number of damaged files. */

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { Store, StoreHash } from '../../../../src/server/mvcc/index.ts';
-import { describeEtcd } from '../../../support/describe-etcd.ts';
-import { type EtcdCluster, startCluster } from '../../../support/etcd-server.ts';
+import { describeEtcd } from '../../../support/servers/describe-etcd.ts';
+import { type EtcdCluster, startCluster } from '../../../support/servers/etcd-server.ts';
 import { del, FakeLeases, opDel, openWorld, opPut, put, txn, type World } from '../../../unit/server/mvcc/harness.ts';
 import { skipped } from '../../../support/skipped.ts';
 

@@ -2,9 +2,9 @@ import { cp, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { describeEtcd } from '../../../support/describe-etcd.ts';
-import { type EtcdCluster, startCluster } from '../../../support/etcd-server.ts';
-import { base64 } from '../../../support/gateway.ts';
+import { describeEtcd } from '../../../support/servers/describe-etcd.ts';
+import { type EtcdCluster, startCluster } from '../../../support/servers/etcd-server.ts';
+import { base64 } from '../../../support/servers/gateway.ts';
 import { databaseText } from './database-text.ts';
 import { databaseOf, migrateByOurs, migrateByTheirs, TARGETS } from './migrations.ts';
 

@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import type { LogEvent } from '../../../../src/base/index.ts';
 import { migrate, parseTargetVersion } from '../../../../src/offline/snapshot/index.ts';
-import { run } from '../../../support/run.ts';
+import { run } from '../../../support/processes/run.ts';
 import { databaseText } from './database-text.ts';
 
 /** Target versions for a data directory of 3.7, and whether the migration is forced. */

@@ -1,7 +1,7 @@
 /** Runs the offline commands of both implementations: etcd's tools as child processes, and ours in this process. */
-import type { EtcdRelease } from '../../../support/binaries.ts';
+import type { EtcdRelease } from '../../../support/servers/binaries.ts';
 import { runOffline } from '../../../support/cli.ts';
-import { run } from '../../../support/run.ts';
+import { run } from '../../../support/processes/run.ts';
 
 export interface Answer {
   readonly code: number;

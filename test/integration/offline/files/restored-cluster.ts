@@ -4,10 +4,10 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { messageOf } from '../../../../src/base/index.ts';
 import { restore, type RestoreOptions } from '../../../../src/offline/snapshot/index.ts';
-import type { EtcdRelease } from '../../../support/binaries.ts';
-import { ROOT } from '../../../support/etcd-auth.ts';
-import { EtcdCluster } from '../../../support/etcd-server.ts';
-import { lastingPorts } from '../../../support/ports.ts';
+import type { EtcdRelease } from '../../../support/servers/binaries.ts';
+import { ROOT } from '../../../support/servers/etcd-auth.ts';
+import { EtcdCluster } from '../../../support/servers/etcd-server.ts';
+import { lastingPorts } from '../../../support/servers/ports.ts';
 import { tool } from './source-cluster.ts';
 
 /** The settings with which a member is restored. */

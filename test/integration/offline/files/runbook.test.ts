@@ -3,9 +3,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { describeEtcd } from '../../../support/describe-etcd.ts';
-import { startCluster } from '../../../support/etcd-server.ts';
-import { run, shellQuote } from '../../../support/run.ts';
+import { describeEtcd } from '../../../support/servers/describe-etcd.ts';
+import { startCluster } from '../../../support/servers/etcd-server.ts';
+import { run, shellQuote } from '../../../support/processes/run.ts';
 
 const bin = fileURLToPath(new URL('../../../../bin', import.meta.url));
 

@@ -1,9 +1,9 @@
 /** Snapshots of every kind, taken by a release's own client from its own server. */
 import { cp } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { EtcdRelease } from '../../../support/binaries.ts';
-import { type EtcdCluster, startCluster } from '../../../support/etcd-server.ts';
-import { base64, type Gateway } from '../../../support/gateway.ts';
+import type { EtcdRelease } from '../../../support/servers/binaries.ts';
+import { type EtcdCluster, startCluster } from '../../../support/servers/etcd-server.ts';
+import { base64, type Gateway } from '../../../support/servers/gateway.ts';
 import { saveSnapshot, startSource } from './source-cluster.ts';
 
 export const WITH_AUTH = 'authentication, leases, some deleted and compacted';

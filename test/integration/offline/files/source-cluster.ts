@@ -1,9 +1,9 @@
 import { join } from 'node:path';
-import type { EtcdRelease } from '../../../support/binaries.ts';
-import { ROOT } from '../../../support/etcd-auth.ts';
-import { type EtcdCluster, startCluster } from '../../../support/etcd-server.ts';
-import { base64, type Gateway } from '../../../support/gateway.ts';
-import { run } from '../../../support/run.ts';
+import type { EtcdRelease } from '../../../support/servers/binaries.ts';
+import { ROOT } from '../../../support/servers/etcd-auth.ts';
+import { type EtcdCluster, startCluster } from '../../../support/servers/etcd-server.ts';
+import { base64, type Gateway } from '../../../support/servers/gateway.ts';
+import { run } from '../../../support/processes/run.ts';
 
 /** Starts a member with every kind of data: overwritten, deleted and compacted keys, leases, users, and an alarm. */
 export async function startSource(release: EtcdRelease, flags: readonly string[] = []): Promise<EtcdCluster> {

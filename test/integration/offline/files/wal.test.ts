@@ -17,9 +17,9 @@ import {
   WalError,
 } from '../../../../src/storage/wal/index.ts';
 import { byDepth } from '../../../support/depth.ts';
-import { describeEtcd } from '../../../support/describe-etcd.ts';
-import { type EtcdCluster, startCluster } from '../../../support/etcd-server.ts';
-import { base64 } from '../../../support/gateway.ts';
+import { describeEtcd } from '../../../support/servers/describe-etcd.ts';
+import { type EtcdCluster, startCluster } from '../../../support/servers/etcd-server.ts';
+import { base64 } from '../../../support/servers/gateway.ts';
 
 const KILLS = byDepth({ gate: 2, full: 5, soak: 100 });
 const TIMEOUT_MS = 180_000 + KILLS * 5000;

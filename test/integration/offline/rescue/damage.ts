@@ -1,6 +1,6 @@
 /** Pseudo-random damage to a data directory, reproducible from a seed. */
 import { type Database, openDatabase } from '../../../../src/storage/bbolt/index.ts';
-import { MemoryFiles } from '../../../support/memory-files.ts';
+import { MemoryFiles } from '../../../support/fakes/memory-files.ts';
 import type { Random } from '../../../support/random.ts';
 import { DB, FREE_LOG_BYTES, type History, type Tree, WAL } from './history.ts';
 

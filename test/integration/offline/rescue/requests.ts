@@ -1,5 +1,5 @@
 /** Pseudo-random requests for the histories. */
-import { base64, type Gateway } from '../../../support/gateway.ts';
+import { base64, type Gateway } from '../../../support/servers/gateway.ts';
 import type { Random } from '../../../support/random.ts';
 
 export type Writer = (gateway: Gateway, random: Random) => Promise<unknown>;

@@ -3,11 +3,11 @@ import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { inspectDataDirs, listEntries } from '../../../../src/offline/rescue/index.ts';
-import { findRelease, findReleases } from '../../../support/binaries.ts';
+import { findRelease, findReleases } from '../../../support/servers/binaries.ts';
 import { byDepth, DEPTH, SEED } from '../../../support/depth.ts';
-import { describeReleases } from '../../../support/describe-etcd.ts';
-import { type EtcdCluster, startCluster } from '../../../support/etcd-server.ts';
-import { peakKib } from '../../../support/peak-memory.mjs';
+import { describeReleases } from '../../../support/servers/describe-etcd.ts';
+import { type EtcdCluster, startCluster } from '../../../support/servers/etcd-server.ts';
+import { peakKib } from '../../../support/processes/peak-memory.mjs';
 import { Random } from '../../../support/random.ts';
 import {
   changeValue,

@@ -3,7 +3,7 @@ import { openDatabase } from '../../../../src/storage/bbolt/index.ts';
 import { salvage, type Salvaged, type SalvageOptions } from '../../../../src/offline/rescue/index.ts';
 import { KeyValueReader } from '../../../../src/storage/schema/index.ts';
 import { verifySnapshot } from '../../../../src/offline/snapshot/index.ts';
-import { MemoryFiles } from '../../../support/memory-files.ts';
+import { MemoryFiles } from '../../../support/fakes/memory-files.ts';
 import type { Model, Tree } from './history.ts';
 
 export const noLock = async () => ({ held: true, release: () => undefined });

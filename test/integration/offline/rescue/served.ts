@@ -4,11 +4,11 @@ import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect } from 'vitest';
 import { runOffline } from '../../../support/cli.ts';
-import { ROOT } from '../../../support/etcd-auth.ts';
-import type { EtcdCluster } from '../../../support/etcd-server.ts';
-import { base64, Gateway } from '../../../support/gateway.ts';
+import { ROOT } from '../../../support/servers/etcd-auth.ts';
+import type { EtcdCluster } from '../../../support/servers/etcd-server.ts';
+import { base64, Gateway } from '../../../support/servers/gateway.ts';
 import { printedArguments, printedCommands } from '../../../support/printed-commands.ts';
-import { shellQuote } from '../../../support/run.ts';
+import { shellQuote } from '../../../support/processes/run.ts';
 import { type History, type Model, readModel, type Tree } from './history.ts';
 
 export function writeTree({ members, directory }: EtcdCluster, tree: Tree): void {

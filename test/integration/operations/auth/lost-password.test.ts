@@ -1,9 +1,9 @@
 /** The recipes of docs/guides/recovery.md for a lost root password, on real etcd. The commands are read from that page. */
 import { readFileSync } from 'node:fs';
 import { expect, it, onTestFinished } from 'vitest';
-import { type EtcdRelease, findRelease, findReleases, lastOrEach } from '../../../support/binaries.ts';
-import { describeReleases } from '../../../support/describe-etcd.ts';
-import { shellQuote } from '../../../support/run.ts';
+import { type EtcdRelease, findRelease, findReleases, lastOrEach } from '../../../support/servers/binaries.ts';
+import { describeReleases } from '../../../support/servers/describe-etcd.ts';
+import { shellQuote } from '../../../support/processes/run.ts';
 import { eventually, type Host, Scene } from '../doctor/incidents/scene.ts';
 
 const section = readFileSync('docs/guides/recovery.md', 'utf8')

@@ -1,7 +1,7 @@
 /** The last note of a report without a failure says what a client needs. Real etcd is the judge. */
 import { expect, it, onTestFinished } from 'vitest';
-import { type EtcdRelease, findReleases, SERIES } from '../../../support/binaries.ts';
-import { describeReleases } from '../../../support/describe-etcd.ts';
+import { type EtcdRelease, findReleases, SERIES } from '../../../support/servers/binaries.ts';
+import { describeReleases } from '../../../support/servers/describe-etcd.ts';
 import { endpointsOf, type Host, Scene } from './incidents/scene.ts';
 
 function sceneOf(release: EtcdRelease): Scene {

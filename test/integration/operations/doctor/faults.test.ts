@@ -2,11 +2,11 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { defaultSettings } from '../../../../src/cli/connection/settings.ts';
 import { openClient } from '../../../../src/client/index.ts';
-import { findReleases } from '../../../support/binaries.ts';
-import { type EtcdCluster, startCluster } from '../../../support/etcd-server.ts';
-import { OwnCluster } from '../../../support/own-cluster.ts';
-import { run, type RunResult } from '../../../support/run.ts';
-import { subject } from '../../../support/subject.ts';
+import { findReleases } from '../../../support/servers/binaries.ts';
+import { type EtcdCluster, startCluster } from '../../../support/servers/etcd-server.ts';
+import { OwnCluster } from '../../../support/servers/own-cluster.ts';
+import { run, type RunResult } from '../../../support/processes/run.ts';
+import { subject } from '../../../support/processes/subject.ts';
 
 /** All checks except those that depend on the speed of this machine. */
 const checks = 'members,leader,certificates,alarms,quota,space,versions,learners,lag,files,transport,hash';

@@ -1,8 +1,8 @@
 /** `doctor` on real etcd in each layout: no false alarm while it is healthy, and no false ok once a member has failed. */
 import { describe, it } from 'vitest';
-import { type EtcdRelease, findRelease, findReleases, lastOrEach, SERIES } from '../../../support/binaries.ts';
-import { run } from '../../../support/run.ts';
-import { subject } from '../../../support/subject.ts';
+import { type EtcdRelease, findRelease, findReleases, lastOrEach, SERIES } from '../../../support/servers/binaries.ts';
+import { run } from '../../../support/processes/run.ts';
+import { subject } from '../../../support/processes/subject.ts';
 import { layouts } from './layouts.ts';
 import { Nodes } from './nodes.ts';
 import { skipped } from '../../../support/skipped.ts';

@@ -6,7 +6,7 @@ import {
   haproxy,
   missingHaproxy,
   type StartBalancer,
-} from '../../../support/balancers.ts';
+} from '../../../support/servers/balancers.ts';
 import { commandLine, type Flags, type Node, type Nodes, type Setup } from './nodes.ts';
 
 export interface Layout extends Setup {

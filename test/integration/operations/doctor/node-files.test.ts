@@ -2,10 +2,10 @@
 import { spawnSync } from 'node:child_process';
 import { chmodSync, mkdirSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { NodeRoot } from '../../../support/node-root.ts';
-import { lastingPorts } from '../../../support/ports.ts';
-import { shellQuote } from '../../../support/run.ts';
-import { subject } from '../../../support/subject.ts';
+import { NodeRoot } from '../../../support/host/node-root.ts';
+import { lastingPorts } from '../../../support/servers/ports.ts';
+import { shellQuote } from '../../../support/processes/run.ts';
+import { subject } from '../../../support/processes/subject.ts';
 
 /** Returns a node whose unit starts etcd as the given user, and the shell command that examines it. */
 async function stoppedNode(user: string): Promise<{ root: NodeRoot; doctor: string }> {

@@ -6,13 +6,13 @@ import { transformSync } from 'esbuild';
 import { etcdctlTree } from '../../../../src/cli/etcdctl-tree.ts';
 import { main } from '../../../../src/cli/main.ts';
 import { issueAuthority } from '../../../../src/server/pki/index.ts';
-import type { Balancer } from '../../../support/balancers.ts';
-import type { EtcdRelease } from '../../../support/binaries.ts';
+import type { Balancer } from '../../../support/servers/balancers.ts';
+import type { EtcdRelease } from '../../../support/servers/binaries.ts';
 import { claimEtcdPorts } from '../../../support/environment/confine.ts';
-import { EtcdMember } from '../../../support/etcd-member.ts';
-import { fakeIo } from '../../../support/fake-io.ts';
+import { EtcdMember } from '../../../support/servers/etcd-member.ts';
+import { fakeIo } from '../../../support/fakes/fake-io.ts';
 import { writePair } from '../../../support/pki.ts';
-import { lastingPorts } from '../../../support/ports.ts';
+import { lastingPorts } from '../../../support/servers/ports.ts';
 import { wordsOf } from '../../../support/words.ts';
 import type { Script } from '../../cli/kubectl/scripted-kubectl.ts';
 

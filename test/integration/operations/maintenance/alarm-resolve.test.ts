@@ -3,9 +3,9 @@ import { randomBytes } from 'node:crypto';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { Deadline, messageOf } from '../../../../src/base/index.ts';
 import { type Client, openClient } from '../../../../src/client/index.ts';
-import { lastOrEach } from '../../../support/binaries.ts';
-import { run } from '../../../support/run.ts';
-import { subject } from '../../../support/subject.ts';
+import { lastOrEach } from '../../../support/servers/binaries.ts';
+import { run } from '../../../support/processes/run.ts';
+import { subject } from '../../../support/processes/subject.ts';
 import { until } from '../../../support/until.ts';
 import { kinds, type Servers } from './servers.ts';
 

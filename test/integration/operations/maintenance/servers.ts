@@ -1,8 +1,8 @@
 /** Clusters of server processes whose logs tell when a member was defragmented. */
 import { readFileSync } from 'node:fs';
-import { findReleases, type EtcdRelease } from '../../../support/binaries.ts';
-import { startCluster } from '../../../support/etcd-server.ts';
-import { OwnCluster } from '../../../support/own-cluster.ts';
+import { findReleases, type EtcdRelease } from '../../../support/servers/binaries.ts';
+import { startCluster } from '../../../support/servers/etcd-server.ts';
+import { OwnCluster } from '../../../support/servers/own-cluster.ts';
 
 export interface Servers {
   /** host:port of each member, in the order of their names. */

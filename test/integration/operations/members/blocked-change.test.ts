@@ -1,7 +1,7 @@
 /** `member add` and `member remove` on real etcd, when a member is down or the change costs the quorum. */
 import { expect, it, onTestFinished } from 'vitest';
-import { findRelease, findReleases, lastOrEach } from '../../../support/binaries.ts';
-import { describeReleases } from '../../../support/describe-etcd.ts';
+import { findRelease, findReleases, lastOrEach } from '../../../support/servers/binaries.ts';
+import { describeReleases } from '../../../support/servers/describe-etcd.ts';
 import { printedCommands, runPrinted } from '../../../support/printed-commands.ts';
 import { endpointsOf, eventually, Scene } from '../doctor/incidents/scene.ts';
 

@@ -5,10 +5,10 @@ import { etcdctlTree } from '../../../../src/cli/etcdctl-tree.ts';
 import { main } from '../../../../src/cli/main.ts';
 import { defaultSettings } from '../../../../src/cli/connection/settings.ts';
 import { type Client, openClient } from '../../../../src/client/index.ts';
-import { findReleases } from '../../../support/binaries.ts';
-import { fakeIo } from '../../../support/fake-io.ts';
-import { OwnCluster } from '../../../support/own-cluster.ts';
-import { lastingPorts } from '../../../support/ports.ts';
+import { findReleases } from '../../../support/servers/binaries.ts';
+import { fakeIo } from '../../../support/fakes/fake-io.ts';
+import { OwnCluster } from '../../../support/servers/own-cluster.ts';
+import { lastingPorts } from '../../../support/servers/ports.ts';
 import { printedArguments } from '../../../support/printed-commands.ts';
 import { until } from '../../../support/until.ts';
 

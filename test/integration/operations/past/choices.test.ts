@@ -2,11 +2,11 @@
 import { readdirSync, rmSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Client } from '../../../../src/client/index.ts';
-import { fakeIo } from '../../../support/fake-io.ts';
-import { denied, rpcError, unavailable } from '../../../support/key-store.ts';
+import { fakeIo } from '../../../support/fakes/fake-io.ts';
+import { denied, rpcError, unavailable } from '../../../support/fakes/key-store.ts';
 import { type Disguise, LARGE as large, snapshotOf } from './spy.ts';
 import { ownStore, REVISIONS, startStore, temporaryDirectory } from './store.ts';
-import { useUpMemory } from '../../../support/temporary-space.ts';
+import { useUpMemory } from '../../../support/fakes/temporary-space.ts';
 
 let store: Awaited<ReturnType<typeof startStore>>;
 beforeAll(async () => void (store = await startStore()));

@@ -11,12 +11,12 @@ import { main } from '../../../../src/cli/main.ts';
 import { type Client, openClient } from '../../../../src/client/index.ts';
 import { connect } from '../../../../src/library/index.ts';
 import { supports } from '../../../../src/protocol/wire/releases.ts';
-import { findRelease, findReleases, lastOrEach, SERIES } from '../../../support/binaries.ts';
+import { findRelease, findReleases, lastOrEach, SERIES } from '../../../support/servers/binaries.ts';
 import { runCli } from '../../../support/cli.ts';
-import { describeReleases } from '../../../support/describe-etcd.ts';
-import { type EtcdCluster, startCluster } from '../../../support/etcd-server.ts';
-import { fakeIo } from '../../../support/fake-io.ts';
-import { Link } from '../../../support/link.ts';
+import { describeReleases } from '../../../support/servers/describe-etcd.ts';
+import { type EtcdCluster, startCluster } from '../../../support/servers/etcd-server.ts';
+import { fakeIo } from '../../../support/fakes/fake-io.ts';
+import { Link } from '../../../support/servers/link.ts';
 import { wordsOf } from '../../../support/words.ts';
 import { LARGE, runSpied } from './spy.ts';
 

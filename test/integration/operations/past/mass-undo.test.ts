@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { denied } from '../../../support/key-store.ts';
+import { denied } from '../../../support/fakes/key-store.ts';
 import { LARGE } from './spy.ts';
 import { ownStore } from './store.ts';
 

@@ -3,11 +3,11 @@ import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { openClient } from '../../../../src/client/index.ts';
-import { findRelease, findReleases, lastOrEach, SERIES } from '../../../support/binaries.ts';
+import { findRelease, findReleases, lastOrEach, SERIES } from '../../../support/servers/binaries.ts';
 import { runCli } from '../../../support/cli.ts';
-import { describeReleases } from '../../../support/describe-etcd.ts';
-import { startCluster } from '../../../support/etcd-server.ts';
-import { run } from '../../../support/run.ts';
+import { describeReleases } from '../../../support/servers/describe-etcd.ts';
+import { startCluster } from '../../../support/servers/etcd-server.ts';
+import { run } from '../../../support/processes/run.ts';
 import { wordsOf } from '../../../support/words.ts';
 
 const releases = [findRelease('3.3') ?? [], lastOrEach(findReleases(process.env, SERIES.slice(1)))].flat();

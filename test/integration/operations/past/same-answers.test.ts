@@ -7,7 +7,7 @@ import { prefixEnd } from '../../../../src/base/index.ts';
 import type { Client } from '../../../../src/client/index.ts';
 import type { Init, RequestOp } from '../../../../src/protocol/wire/index.ts';
 import { byDepth, seeds } from '../../../support/depth.ts';
-import { denied } from '../../../support/key-store.ts';
+import { denied } from '../../../support/fakes/key-store.ts';
 import { Random } from '../../../support/random.ts';
 import { until } from '../../../support/until.ts';
 import { connect, members, proxies, type Server } from '../undo/servers.ts';

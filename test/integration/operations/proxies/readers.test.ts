@@ -6,12 +6,12 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'v
 import { defaultSettings } from '../../../../src/cli/connection/settings.ts';
 import { type Client, openClient } from '../../../../src/client/index.ts';
 import { type Cluster, startCluster } from '../../../../src/embed/index.ts';
-import { byConnection, byRequest, grpcProxy } from '../../../support/balancers.ts';
+import { byConnection, byRequest, grpcProxy } from '../../../support/servers/balancers.ts';
 import { runCli, runOffline } from '../../../support/cli.ts';
-import { describeNewestEtcd } from '../../../support/describe-etcd.ts';
-import { type EtcdCluster, startCluster as startEtcd } from '../../../support/etcd-server.ts';
-import { bytes } from '../../../support/key-store.ts';
-import { subject } from '../../../support/subject.ts';
+import { describeNewestEtcd } from '../../../support/servers/describe-etcd.ts';
+import { type EtcdCluster, startCluster as startEtcd } from '../../../support/servers/etcd-server.ts';
+import { bytes } from '../../../support/fakes/key-store.ts';
+import { subject } from '../../../support/processes/subject.ts';
 import { wordsOf } from '../../../support/words.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'readers-'));

@@ -1,8 +1,8 @@
 import { copyFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { describeNewestEtcd } from '../../../support/describe-etcd.ts';
-import { type Host, Hosts } from '../../../support/hosts.ts';
+import { describeNewestEtcd } from '../../../support/servers/describe-etcd.ts';
+import { type Host, Hosts } from '../../../support/servers/hosts.ts';
 import { until } from '../../../support/until.ts';
 
 /** Two of three hosts lose their disks; the steps of `etcdctl help recovery` bring the cluster back. */

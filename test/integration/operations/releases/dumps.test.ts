@@ -2,10 +2,10 @@
 import { execFileSync } from 'node:child_process';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { openClient } from '../../../../src/client/index.ts';
-import { findRelease, findReleases } from '../../../support/binaries.ts';
+import { findRelease, findReleases } from '../../../support/servers/binaries.ts';
 import { runCli } from '../../../support/cli.ts';
-import { describeReleases } from '../../../support/describe-etcd.ts';
-import { type EtcdCluster, startCluster } from '../../../support/etcd-server.ts';
+import { describeReleases } from '../../../support/servers/describe-etcd.ts';
+import { type EtcdCluster, startCluster } from '../../../support/servers/etcd-server.ts';
 
 const releases = [findRelease('3.3') ?? [], findReleases()].flat();
 const allBytes = Buffer.from(Array.from({ length: 256 }, (_, byte) => byte));

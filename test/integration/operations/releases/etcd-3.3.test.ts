@@ -6,8 +6,8 @@ import { mkdir, readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { connect } from '../../../../src/library/index.ts';
-import { findRelease } from '../../../support/binaries.ts';
-import { base64 } from '../../../support/gateway.ts';
+import { findRelease } from '../../../support/servers/binaries.ts';
+import { base64 } from '../../../support/servers/gateway.ts';
 import { QUOTA_BYTES, startKubeadmCluster } from './kubeadm-cluster.ts';
 
 const release = findRelease('3.3');

@@ -6,10 +6,10 @@ import { defaultSettings } from '../../../../src/cli/connection/settings.ts';
 import { openClient } from '../../../../src/client/index.ts';
 import { v2KeysWarnings } from '../../../../src/operations/backup/v2-keys.ts';
 import { createInspector } from '../../../../src/operations/cluster/index.ts';
-import { findRelease } from '../../../support/binaries.ts';
+import { findRelease } from '../../../support/servers/binaries.ts';
 import { runCli, runOffline } from '../../../support/cli.ts';
-import { describeReleases } from '../../../support/describe-etcd.ts';
-import { type EtcdCluster, startCluster } from '../../../support/etcd-server.ts';
+import { describeReleases } from '../../../support/servers/describe-etcd.ts';
+import { type EtcdCluster, startCluster } from '../../../support/servers/etcd-server.ts';
 
 describeReleases([findRelease('3.3') ?? []].flat(), 'the v2 keys of etcd', (release) => {
   let cluster: EtcdCluster;

@@ -6,7 +6,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { etcdctlTree } from '../../../../src/cli/etcdctl-tree.ts';
 import { main } from '../../../../src/cli/main.ts';
 import { startCluster } from '../../../../src/embed/index.ts';
-import { fakeIo } from '../../../support/fake-io.ts';
+import { fakeIo } from '../../../support/fakes/fake-io.ts';
 import { printedCommands, runPrinted } from '../../../support/printed-commands.ts';
 
 it('the suggested commands recover a deleted key, even if its revision is compacted and the snapshot is damaged', async () => {

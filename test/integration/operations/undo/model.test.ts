@@ -4,7 +4,7 @@ import { prefixEnd } from '../../../../src/base/index.ts';
 import { type Client, ClientError, openClient } from '../../../../src/client/index.ts';
 import { runCli } from '../../../support/cli.ts';
 import { byDepth, seeds } from '../../../support/depth.ts';
-import { fakeIo } from '../../../support/fake-io.ts';
+import { fakeIo } from '../../../support/fakes/fake-io.ts';
 import { runPrinted } from '../../../support/printed-commands.ts';
 import { Random } from '../../../support/random.ts';
 import { connect, members, proxies, type Server } from './servers.ts';

@@ -4,11 +4,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeAll, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { type Client, openClient } from '../../../../src/client/index.ts';
-import { grpcProxy } from '../../../support/balancers.ts';
-import { findRelease, findReleases, lastOrEach, SERIES } from '../../../support/binaries.ts';
+import { grpcProxy } from '../../../support/servers/balancers.ts';
+import { findRelease, findReleases, lastOrEach, SERIES } from '../../../support/servers/binaries.ts';
 import { runCli } from '../../../support/cli.ts';
-import { describeNewestEtcd, describeReleases } from '../../../support/describe-etcd.ts';
-import { startCluster } from '../../../support/etcd-server.ts';
+import { describeNewestEtcd, describeReleases } from '../../../support/servers/describe-etcd.ts';
+import { startCluster } from '../../../support/servers/etcd-server.ts';
 import { wordsOf } from '../../../support/words.ts';
 
 /** Such a proxy passes the member list on, and so looks like a member. */

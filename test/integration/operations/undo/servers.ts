@@ -2,9 +2,9 @@
 import { openClient } from '../../../../src/client/index.ts';
 import { defaultSettings } from '../../../../src/cli/connection/settings.ts';
 import { startCluster as startEmbedded } from '../../../../src/embed/index.ts';
-import { byRequest, grpcProxy, type StartBalancer } from '../../../support/balancers.ts';
-import { type EtcdRelease, findRelease, findReleases, lastOrEach, SERIES } from '../../../support/binaries.ts';
-import { startCluster } from '../../../support/etcd-server.ts';
+import { byRequest, grpcProxy, type StartBalancer } from '../../../support/servers/balancers.ts';
+import { type EtcdRelease, findRelease, findReleases, lastOrEach, SERIES } from '../../../support/servers/binaries.ts';
+import { startCluster } from '../../../support/servers/etcd-server.ts';
 
 export interface Server {
   /** The endpoint that the commands under test use. */

@@ -6,12 +6,12 @@ import { join } from 'node:path';
 import { expect } from 'vitest';
 import { etcdctlTree } from '../../../../src/cli/etcdctl-tree.ts';
 import { main } from '../../../../src/cli/main.ts';
-import type { UpgradeReport } from '../../../../src/upgrade/index.ts';
-import type { EtcdRelease } from '../../../support/binaries.ts';
+import type { UpgradeReport } from '../../../../src/ecosystem/upgrade/index.ts';
+import type { EtcdRelease } from '../../../support/servers/binaries.ts';
 import { runOffline } from '../../../support/cli.ts';
-import { EtcdMember } from '../../../support/etcd-member.ts';
-import { fakeIo } from '../../../support/fake-io.ts';
-import { lastingPorts } from '../../../support/ports.ts';
+import { EtcdMember } from '../../../support/servers/etcd-member.ts';
+import { fakeIo } from '../../../support/fakes/fake-io.ts';
+import { lastingPorts } from '../../../support/servers/ports.ts';
 import { eventually } from '../../../support/until.ts';
 import { wordsOf } from '../../../support/words.ts';
 

@@ -4,7 +4,7 @@ import { resolve } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { parse } from 'yaml';
 import { Home } from '../../../support/home.ts';
-import { run } from '../../../support/run.ts';
+import { run } from '../../../support/processes/run.ts';
 
 const blocksIn = (path: string, language: string): string[] =>
   readFileSync(path, 'utf8')

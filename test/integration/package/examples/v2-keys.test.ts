@@ -2,11 +2,11 @@
 import { mkdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { findRelease } from '../../../support/binaries.ts';
-import { describeReleases } from '../../../support/describe-etcd.ts';
-import { startCluster } from '../../../support/etcd-server.ts';
-import { run } from '../../../support/run.ts';
-import { subject } from '../../../support/subject.ts';
+import { findRelease } from '../../../support/servers/binaries.ts';
+import { describeReleases } from '../../../support/servers/describe-etcd.ts';
+import { startCluster } from '../../../support/servers/etcd-server.ts';
+import { run } from '../../../support/processes/run.ts';
+import { subject } from '../../../support/processes/subject.ts';
 import { blocksOf } from './pages/blocks.ts';
 
 const { steps } = blocksOf(readFileSync('docs/guides/recovery.md', 'utf8')).find(({ notRun }) =>

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { expect, it } from 'vitest';
 import { root } from '../../../../tools/project.ts';
-import { shellQuote } from '../../../support/run.ts';
+import { shellQuote } from '../../../support/processes/run.ts';
 import { Project } from './project.ts';
 
 const TIMEOUT_MS = 900_000;

@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { buildSync } from 'esbuild';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { buildStandalone } from '../../../../tools/standalone/build.ts';
-import { run } from '../../../support/run.ts';
+import { run } from '../../../support/processes/run.ts';
 
 const { WINE: wine = '', WINDOWS_NODE_DIR: nodeDirectory = '', QEMU_AARCH64: qemu = '' } = process.env;
 const hasWine = wine !== '' && nodeDirectory !== '';

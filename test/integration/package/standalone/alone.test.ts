@@ -2,8 +2,8 @@ import { copyFile, link, mkdtemp, rm, symlink, writeFile } from 'node:fs/promise
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { run, type RunOptions, type RunResult, shellQuote } from '../../../support/run.ts';
-import type { Tool } from '../../../support/subject.ts';
+import { run, type RunOptions, type RunResult, shellQuote } from '../../../support/processes/run.ts';
+import type { Tool } from '../../../support/processes/subject.ts';
 import { builtFile, onNode } from './file.ts';
 
 let directory: string;

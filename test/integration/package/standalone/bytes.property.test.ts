@@ -9,10 +9,10 @@ import { join } from 'node:path';
 import { load } from 'js-yaml';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { byDepth, SEED } from '../../../support/depth.ts';
-import { describeNewestEtcd } from '../../../support/describe-etcd.ts';
-import { type EtcdCluster, startCluster, type Transport } from '../../../support/etcd-server.ts';
+import { describeNewestEtcd } from '../../../support/servers/describe-etcd.ts';
+import { type EtcdCluster, startCluster, type Transport } from '../../../support/servers/etcd-server.ts';
 import { Random } from '../../../support/random.ts';
-import { run, type RunResult, shellQuote } from '../../../support/run.ts';
+import { run, type RunResult, shellQuote } from '../../../support/processes/run.ts';
 import { builtFile, onNode } from './file.ts';
 
 const ROUNDS = byDepth({ full: 1, soak: 20 });

@@ -1,9 +1,9 @@
 import { createServer, type Server } from 'node:net';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { describeEtcd } from '../../../support/describe-etcd.ts';
-import { type EtcdCluster, startCluster } from '../../../support/etcd-server.ts';
-import { portOf } from '../../../support/ports.ts';
-import { run } from '../../../support/run.ts';
+import { describeEtcd } from '../../../support/servers/describe-etcd.ts';
+import { type EtcdCluster, startCluster } from '../../../support/servers/etcd-server.ts';
+import { portOf } from '../../../support/servers/ports.ts';
+import { run } from '../../../support/processes/run.ts';
 import { builtFile, onNode } from './file.ts';
 
 type Seen = readonly [exitCode: number | null, stdout: string, stderr: string];

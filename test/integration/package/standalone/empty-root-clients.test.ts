@@ -1,7 +1,7 @@
 /** Runs client commands in a chroot that contains only the standalone executable, certificates and /etc/resolv.conf. */
 import { afterAll, beforeAll, describe, expect, it, type TestContext } from 'vitest';
-import { describeEtcd } from '../../../support/describe-etcd.ts';
-import { type EtcdCluster, startCluster, type Transport } from '../../../support/etcd-server.ts';
+import { describeEtcd } from '../../../support/servers/describe-etcd.ts';
+import { type EtcdCluster, startCluster, type Transport } from '../../../support/servers/etcd-server.ts';
 import { NameServer } from './name-server.ts';
 import { Root, whyNoRoot } from './root.ts';
 

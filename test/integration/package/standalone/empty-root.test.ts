@@ -1,9 +1,9 @@
 /** Runs the standalone executable in an otherwise empty chroot: no C library, no /proc, no /dev and no environment. */
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { OwnEtcd } from '../../../support/own-etcd.ts';
-import { lastingPorts } from '../../../support/ports.ts';
-import { run, shellQuote } from '../../../support/run.ts';
+import { OwnEtcd } from '../../../support/servers/own-etcd.ts';
+import { lastingPorts } from '../../../support/servers/ports.ts';
+import { run, shellQuote } from '../../../support/processes/run.ts';
 import { builtFile } from './file.ts';
 import { Root, rootEnv, whyNoRoot } from './root.ts';
 

@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { root } from '../../../../tools/project.ts';
 import { buildStandalone } from '../../../../tools/standalone/build.ts';
 import { hostTarget } from '../../../../tools/standalone/targets.ts';
-import type { Tool } from '../../../support/subject.ts';
+import type { Tool } from '../../../support/processes/subject.ts';
 
 /** The names under which the executable can be called. */
 type Name = Tool | 'etcd';

@@ -3,9 +3,9 @@ import { mkdtemp, rm, stat } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { describeEtcd } from '../../../support/describe-etcd.ts';
-import { type EtcdCluster, startCluster, type Transport } from '../../../support/etcd-server.ts';
-import { run } from '../../../support/run.ts';
+import { describeEtcd } from '../../../support/servers/describe-etcd.ts';
+import { type EtcdCluster, startCluster, type Transport } from '../../../support/servers/etcd-server.ts';
+import { run } from '../../../support/processes/run.ts';
 import { builtFile } from './file.ts';
 
 const VALUES = 24;

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import process from 'node:process';
 import { describe, expect, it } from 'vitest';
 import { HEADER_BYTES, offsetOf, readElf } from '../../../../tools/standalone/loader/elf.ts';
-import { run, shellQuote } from '../../../support/run.ts';
+import { run, shellQuote } from '../../../support/processes/run.ts';
 import { builtFile } from './file.ts';
 
 const why = process.platform === 'linux' && process.arch === 'x64' ? undefined : 'it is not linux-x64';

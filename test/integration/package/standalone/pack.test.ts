@@ -7,7 +7,7 @@ import { pathToFileURL } from 'node:url';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { version } from '../../../../tools/project.ts';
 import { pack } from '../../../../tools/standalone/pack.ts';
-import { run, shellQuote } from '../../../support/run.ts';
+import { run, shellQuote } from '../../../support/processes/run.ts';
 import { itWith } from '../../../support/skipped.ts';
 import { builtFile } from './file.ts';
 

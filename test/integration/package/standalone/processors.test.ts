@@ -1,6 +1,6 @@
 /** Runs the executable for linux-x64 on the processors that QEMU emulates. */
 import { describe, expect, it } from 'vitest';
-import { run } from '../../../support/run.ts';
+import { run } from '../../../support/processes/run.ts';
 import { skipped } from '../../../support/skipped.ts';
 import { builtFile } from './file.ts';
 

@@ -4,7 +4,7 @@ import { copyFile, mkdir, mkdtemp, readdir, rm, writeFile } from 'node:fs/promis
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import process from 'node:process';
-import { run, type RunResult } from '../../../support/run.ts';
+import { run, type RunResult } from '../../../support/processes/run.ts';
 import { builtFile } from './file.ts';
 
 interface RunInside {

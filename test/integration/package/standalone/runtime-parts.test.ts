@@ -5,9 +5,9 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import process from 'node:process';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
-import { OwnEtcd } from '../../../support/own-etcd.ts';
-import { lastingPorts } from '../../../support/ports.ts';
-import { asTyped, run, type RunOptions } from '../../../support/run.ts';
+import { OwnEtcd } from '../../../support/servers/own-etcd.ts';
+import { lastingPorts } from '../../../support/servers/ports.ts';
+import { asTyped, run, type RunOptions } from '../../../support/processes/run.ts';
 import { wordsOf } from '../../../support/words.ts';
 import { buildWithBytecode, builtFile } from './file.ts';
 

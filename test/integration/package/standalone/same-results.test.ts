@@ -10,7 +10,7 @@ import { tarOf, zipOf, zstdOf } from '../../../support/archives.ts';
 import { runCli } from '../../../support/cli.ts';
 import { allCommands } from '../../../support/command-tree.ts';
 import { RECORDED_RELEASES, recordedLogs } from '../../../support/etcd-logs/recorded.ts';
-import { run, shellQuote } from '../../../support/run.ts';
+import { run, shellQuote } from '../../../support/processes/run.ts';
 import { needs } from '../../../support/skipped.ts';
 import { normalized } from '../examples/pages/shown-output.ts';
 import { builtFile } from './file.ts';

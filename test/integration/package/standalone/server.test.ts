@@ -4,10 +4,10 @@ import { createConnection } from 'node:net';
 import { join } from 'node:path';
 import { connect } from 'node:tls';
 import { expect, it } from 'vitest';
-import { OwnEtcd } from '../../../support/own-etcd.ts';
+import { OwnEtcd } from '../../../support/servers/own-etcd.ts';
 import { issueAuthority } from '../../../support/pki.ts';
-import { lastingPorts } from '../../../support/ports.ts';
-import { run } from '../../../support/run.ts';
+import { lastingPorts } from '../../../support/servers/ports.ts';
+import { run } from '../../../support/processes/run.ts';
 import { builtFile } from './file.ts';
 
 it('the standalone executable runs a server when it is called as etcd, and keeps its data', async () => {

@@ -11,8 +11,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import process from 'node:process';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { type OneKeyServer, startOneKeyServer } from '../../../support/one-key-server.ts';
-import { run } from '../../../support/run.ts';
+import { type OneKeyServer, startOneKeyServer } from '../../../support/servers/one-key-server.ts';
+import { run } from '../../../support/processes/run.ts';
 import { buildWithBytecode, builtFile } from './file.ts';
 
 const isTraced = process.platform === 'linux' && spawnSync('strace', ['-f', 'true']).status === 0;

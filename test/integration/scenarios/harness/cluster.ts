@@ -1,5 +1,5 @@
 /** The cluster interface for scenarios. They use nothing else, so they run unchanged on every backend. */
-import type { Series } from '../../../support/binaries.ts';
+import type { Series } from '../../../support/servers/binaries.ts';
 
 export interface ClusterSpec {
   readonly members?: 1 | 3;

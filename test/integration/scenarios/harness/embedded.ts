@@ -2,7 +2,7 @@
 import { type ClusterOptions, startCluster } from '../../../../src/embed/index.ts';
 import { SERVER_VERSION } from '../../../../src/server/member/versions.ts';
 import type { Backend, ClusterSpec, CommonCluster } from './cluster.ts';
-import { IMITATED_SERIES } from '../../../../src/base/releases.ts';
+import { IMITATED_SERIES } from '../../../../src/base/etcd/releases.ts';
 
 /** Our server follows the behaviour of the release named in `series`. */
 export const embeddedBackend: Backend = {

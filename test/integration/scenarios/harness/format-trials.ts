@@ -3,7 +3,7 @@
  * examples.
  */
 import { expect } from 'vitest';
-import type { Series } from '../../../support/binaries.ts';
+import type { Series } from '../../../support/servers/binaries.ts';
 
 const digits = expect.stringMatching(/^\d+$/);
 const hex = expect.stringMatching(/^[\da-f]+$/);

@@ -1,10 +1,10 @@
 /** Real etcd members as a backend. */
-import type { EtcdRelease } from '../../../support/binaries.ts';
-import { startCluster } from '../../../support/etcd-server.ts';
-import type { Gateway } from '../../../support/gateway.ts';
+import type { EtcdRelease } from '../../../support/servers/binaries.ts';
+import { startCluster } from '../../../support/servers/etcd-server.ts';
+import type { Gateway } from '../../../support/servers/gateway.ts';
 import { until } from '../../../support/until.ts';
 import type { Backend, ClusterSpec, CommonCluster } from './cluster.ts';
-import { compareReleases } from '../../../../src/base/releases.ts';
+import { compareReleases } from '../../../../src/base/etcd/releases.ts';
 
 export function realBackend(release: EtcdRelease): Backend {
   const { series, version } = release;

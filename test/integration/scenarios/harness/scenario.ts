@@ -2,8 +2,8 @@
 import { afterAll, afterEach, beforeAll, describe } from 'vitest';
 import { type ClientConfig, openClient } from '../../../../src/client/index.ts';
 import { Channel } from '../../../../src/protocol/grpc/index.ts';
-import { findReleases, SERIES, type Series } from '../../../support/binaries.ts';
-import { describeReleases } from '../../../support/describe-etcd.ts';
+import { findReleases, SERIES, type Series } from '../../../support/servers/binaries.ts';
+import { describeReleases } from '../../../support/servers/describe-etcd.ts';
 import type { Backend, ClusterSpec, CommonCluster } from './cluster.ts';
 import { embeddedBackend } from './embedded.ts';
 import { Kit } from './kit.ts';

@@ -2,9 +2,9 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { systemClock } from '../../../../src/base/index.ts';
 import { Member, type PeerNetwork } from '../../../../src/server/member/index.ts';
 import { RangeRequest } from '../../../../src/protocol/wire/gen/rpc/kv.ts';
-import { describeEtcd } from '../../../support/describe-etcd.ts';
-import { type EtcdCluster, startCluster } from '../../../support/etcd-server.ts';
-import { base64 } from '../../../support/gateway.ts';
+import { describeEtcd } from '../../../support/servers/describe-etcd.ts';
+import { type EtcdCluster, startCluster } from '../../../support/servers/etcd-server.ts';
+import { base64 } from '../../../support/servers/gateway.ts';
 
 const TIMEOUT_MS = 180_000;
 const KEYS = 300;

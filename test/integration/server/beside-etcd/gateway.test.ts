@@ -9,13 +9,13 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { SERVER_VERSION } from '../../../../src/server/member/versions.ts';
-import type { EtcdRelease } from '../../../support/binaries.ts';
-import { describeEtcd } from '../../../support/describe-etcd.ts';
-import { type EtcdCluster, startCluster } from '../../../support/etcd-server.ts';
-import { base64, type GatewayTls } from '../../../support/gateway.ts';
+import type { EtcdRelease } from '../../../support/servers/binaries.ts';
+import { describeEtcd } from '../../../support/servers/describe-etcd.ts';
+import { type EtcdCluster, startCluster } from '../../../support/servers/etcd-server.ts';
+import { base64, type GatewayTls } from '../../../support/servers/gateway.ts';
 import { CASES, type GatewayCase } from './gateway/requests.ts';
 import { skipped } from '../../../support/skipped.ts';
-import { serverSubject } from '../../../support/subject.ts';
+import { serverSubject } from '../../../support/processes/subject.ts';
 
 const TIMEOUT_MS = 180_000;
 const ours: EtcdRelease = {

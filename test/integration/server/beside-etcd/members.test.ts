@@ -3,10 +3,10 @@ import { spawnSync } from 'node:child_process';
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { describeEtcd } from '../../../support/describe-etcd.ts';
-import { base64, Gateway } from '../../../support/gateway.ts';
-import { OwnCluster, type Place } from '../../../support/own-cluster.ts';
-import { ownCommand } from '../../../support/own-etcd.ts';
+import { describeEtcd } from '../../../support/servers/describe-etcd.ts';
+import { base64, Gateway } from '../../../support/servers/gateway.ts';
+import { OwnCluster, type Place } from '../../../support/servers/own-cluster.ts';
+import { ownCommand } from '../../../support/servers/own-etcd.ts';
 import { eventually } from '../../../support/until.ts';
 
 const canLock =

@@ -3,12 +3,12 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { Channel, GrpcError } from '../../../../src/protocol/grpc/index.ts';
 import { SERVER_VERSION } from '../../../../src/server/member/versions.ts';
 import { byDepth, SEED } from '../../../support/depth.ts';
-import { describeEtcd } from '../../../support/describe-etcd.ts';
-import { type EtcdCluster, startCluster } from '../../../support/etcd-server.ts';
+import { describeEtcd } from '../../../support/servers/describe-etcd.ts';
+import { type EtcdCluster, startCluster } from '../../../support/servers/etcd-server.ts';
 import { Random } from '../../../support/random.ts';
 import { type RandomRequest, RandomRequests } from './random-requests.ts';
 import { skipped } from '../../../support/skipped.ts';
-import { serverSubject } from '../../../support/subject.ts';
+import { serverSubject } from '../../../support/processes/subject.ts';
 
 const COUNT = byDepth({ full: 2_000, soak: 50_000 });
 const TIMEOUT_MS = 180_000 + COUNT * 50;

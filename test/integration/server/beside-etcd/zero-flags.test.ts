@@ -8,10 +8,10 @@ import { cluster as clusterService } from '../../../../src/protocol/wire/service
 import { kv } from '../../../../src/protocol/wire/services/kv.ts';
 import { maintenance } from '../../../../src/protocol/wire/services/maintenance.ts';
 import { watch } from '../../../../src/protocol/wire/services/watch.ts';
-import { describeEtcd } from '../../../support/describe-etcd.ts';
-import { type EtcdCluster, startCluster } from '../../../support/etcd-server.ts';
+import { describeEtcd } from '../../../support/servers/describe-etcd.ts';
+import { type EtcdCluster, startCluster } from '../../../support/servers/etcd-server.ts';
 import { skipped } from '../../../support/skipped.ts';
-import { serverSubject } from '../../../support/subject.ts';
+import { serverSubject } from '../../../support/processes/subject.ts';
 
 const TIMEOUT_MS = 180_000;
 const ours = {

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { run } from '../../../support/run.ts';
+import { run } from '../../../support/processes/run.ts';
 
 it.each([true, false])(
   'a program exits after stopping its cluster, even with an open watcher (listen: %s)',

@@ -2,7 +2,7 @@ import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { PATIENT_ENV, run as runProcess, shellQuote } from '../../../support/run.ts';
+import { PATIENT_ENV, run as runProcess, shellQuote } from '../../../support/processes/run.ts';
 import { needs } from '../../../support/skipped.ts';
 
 const scratch = mkdtempSync(join(tmpdir(), 'sandbox-test-'));

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { startCluster, startMember } from '../../../../src/embed/index.ts';
-import { describeEtcd } from '../../../support/describe-etcd.ts';
+import { describeEtcd } from '../../../support/servers/describe-etcd.ts';
 
 describeEtcd('the snapshot of a test cluster', ({ etcdctl, etcdutl = etcdctl }) => {
   it('etcdutl restores the snapshot of a test cluster, and a member started from the result has its keys', async () => {

@@ -2,10 +2,10 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { FAULTS, FaultyLink } from '../../../support/faulty-link.ts';
-import { base64, Gateway } from '../../../support/gateway.ts';
-import { OwnCluster, type Place } from '../../../support/own-cluster.ts';
-import { lastingPorts } from '../../../support/ports.ts';
+import { FAULTS, FaultyLink } from '../../../support/servers/faulty-link.ts';
+import { base64, Gateway } from '../../../support/servers/gateway.ts';
+import { OwnCluster, type Place } from '../../../support/servers/own-cluster.ts';
+import { lastingPorts } from '../../../support/servers/ports.ts';
 import { eventually } from '../../../support/until.ts';
 
 const SNAPSHOT = /^\/raft\/snapshot/;

@@ -12,10 +12,10 @@ import { text } from 'node:stream/consumers';
 import { connect as connectTls } from 'node:tls';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { connect } from '../../../../src/library/index.ts';
-import { base64 } from '../../../support/gateway.ts';
-import { OwnEtcd } from '../../../support/own-etcd.ts';
+import { base64 } from '../../../support/servers/gateway.ts';
+import { OwnEtcd } from '../../../support/servers/own-etcd.ts';
 import { issueAuthority } from '../../../support/pki.ts';
-import { lastingPorts } from '../../../support/ports.ts';
+import { lastingPorts } from '../../../support/servers/ports.ts';
 
 const host = '127.0.0.1';
 const folder = mkdtempSync(join(tmpdir(), 'http-'));

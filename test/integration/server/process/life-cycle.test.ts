@@ -9,10 +9,10 @@ import { afterEach, describe, expect, it } from 'vitest';
 import { Channel } from '../../../../src/protocol/grpc/index.ts';
 import { kv } from '../../../../src/protocol/wire/services/kv.ts';
 import { watch } from '../../../../src/protocol/wire/services/watch.ts';
-import { OwnCluster } from '../../../support/own-cluster.ts';
-import { OwnEtcd } from '../../../support/own-etcd.ts';
-import { lastingPorts, portOf } from '../../../support/ports.ts';
-import { shellQuote } from '../../../support/run.ts';
+import { OwnCluster } from '../../../support/servers/own-cluster.ts';
+import { OwnEtcd } from '../../../support/servers/own-etcd.ts';
+import { lastingPorts, portOf } from '../../../support/servers/ports.ts';
+import { shellQuote } from '../../../support/processes/run.ts';
 import { eventually, until } from '../../../support/until.ts';
 import { builtFile, onNode } from '../../package/standalone/file.ts';
 

@@ -5,9 +5,9 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { issueAuthority, writePair } from '../../../support/pki.ts';
-import { OwnEtcd } from '../../../support/own-etcd.ts';
-import { lastingPorts } from '../../../support/ports.ts';
-import { run } from '../../../support/run.ts';
+import { OwnEtcd } from '../../../support/servers/own-etcd.ts';
+import { lastingPorts } from '../../../support/servers/ports.ts';
+import { run } from '../../../support/processes/run.ts';
 import { until } from '../../../support/until.ts';
 
 const HOSTS = ['localhost', '127.0.0.1', '::1'];

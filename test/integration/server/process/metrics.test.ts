@@ -5,9 +5,9 @@ import { kv } from '../../../../src/protocol/wire/services/kv.ts';
 import { lease } from '../../../../src/protocol/wire/services/lease.ts';
 import { maintenance } from '../../../../src/protocol/wire/services/maintenance.ts';
 import { watch } from '../../../../src/protocol/wire/services/watch.ts';
-import { describeEtcd } from '../../../support/describe-etcd.ts';
-import { startCluster } from '../../../support/etcd-server.ts';
-import { OwnCluster } from '../../../support/own-cluster.ts';
+import { describeEtcd } from '../../../support/servers/describe-etcd.ts';
+import { startCluster } from '../../../support/servers/etcd-server.ts';
+import { OwnCluster } from '../../../support/servers/own-cluster.ts';
 import { until } from '../../../support/until.ts';
 
 const GO = 'of the Go runtime';

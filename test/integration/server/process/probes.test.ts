@@ -3,9 +3,9 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { Gateway } from '../../../support/gateway.ts';
-import { OwnEtcd } from '../../../support/own-etcd.ts';
-import { lastingPorts } from '../../../support/ports.ts';
+import { Gateway } from '../../../support/servers/gateway.ts';
+import { OwnEtcd } from '../../../support/servers/own-etcd.ts';
+import { lastingPorts } from '../../../support/servers/ports.ts';
 
 describe('a process that asks for users', () => {
   const folder = mkdtempSync(join(tmpdir(), 'probes-'));

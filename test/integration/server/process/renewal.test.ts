@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { dirname } from 'node:path';
 import { connect } from 'node:tls';
 import { expect, it, onTestFinished } from 'vitest';
-import { OwnCluster } from '../../../support/own-cluster.ts';
+import { OwnCluster } from '../../../support/servers/own-cluster.ts';
 import { issueAuthority, writePair } from '../../../support/pki.ts';
 
 async function nameAt(port: number): Promise<unknown> {

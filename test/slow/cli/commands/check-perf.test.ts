@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { ClientError } from '../../../../src/client/index.ts';
 import { type CliRun, runCli } from '../../../support/cli.ts';
-import { type FakeClient, fakeClient, type Stubs } from '../../../support/fake-client.ts';
-import { type FakeIo, fakeIo } from '../../../support/fake-io.ts';
+import { type FakeClient, fakeClient, type Stubs } from '../../../support/fakes/fake-client.ts';
+import { type FakeIo, fakeIo } from '../../../support/fakes/fake-io.ts';
 import { bytes, firstOf } from '../../../unit/cli/commands/sessions.ts';
 
 /** Answers after 20 ms on the fake clock. */

@@ -4,7 +4,7 @@ import { Channel } from '../../../../src/protocol/grpc/index.ts';
 import type { Init, WatchRequest, WatchResponse } from '../../../../src/protocol/wire/index.ts';
 import { kv } from '../../../../src/protocol/wire/services/kv.ts';
 import { watch } from '../../../../src/protocol/wire/services/watch.ts';
-import type { OwnCluster } from '../../../support/own-cluster.ts';
+import type { OwnCluster } from '../../../support/servers/own-cluster.ts';
 
 const CONNECTING_AT_ONCE = 50;
 const PUTS_IN_TXN = 100;

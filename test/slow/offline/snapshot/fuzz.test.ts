@@ -6,7 +6,7 @@ import { hashKv } from '../../../../src/offline/snapshot/read/hash-kv.ts';
 import { liveKeys } from '../../../../src/offline/snapshot/read/live-keys.ts';
 import { snapshotStatus } from '../../../../src/offline/snapshot/read/status.ts';
 import { verifySnapshot } from '../../../../src/offline/snapshot/verify/verify.ts';
-import { MemoryFiles } from '../../../support/memory-files.ts';
+import { MemoryFiles } from '../../../support/fakes/memory-files.ts';
 import { History } from '../../../unit/offline/snapshot/history.ts';
 
 const PATH = '/db';

@@ -4,13 +4,13 @@ import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { defaultSettings } from '../../../../src/cli/connection/settings.ts';
 import { openClient } from '../../../../src/client/index.ts';
-import { findRelease, findReleases, lastOrEach, SERIES } from '../../../support/binaries.ts';
+import { findRelease, findReleases, lastOrEach, SERIES } from '../../../support/servers/binaries.ts';
 import { byDepth, seeds } from '../../../support/depth.ts';
-import { startCluster } from '../../../support/etcd-server.ts';
+import { startCluster } from '../../../support/servers/etcd-server.ts';
 import { Random } from '../../../support/random.ts';
-import { run } from '../../../support/run.ts';
+import { run } from '../../../support/processes/run.ts';
 import { skipped } from '../../../support/skipped.ts';
-import { subject } from '../../../support/subject.ts';
+import { subject } from '../../../support/processes/subject.ts';
 import { Shape } from './shapes.ts';
 
 const MIB = 1024 * 1024;

@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import { Member, type MemberOptions } from '../../../../src/server/member/index.ts';
 import { byDepth, seeds } from '../../../support/depth.ts';
-import { MemoryFiles } from '../../../support/memory-files.ts';
+import { MemoryFiles } from '../../../support/fakes/memory-files.ts';
 import { ANYONE, Lab, put, randomFrom, range, settle } from '../../../unit/server/member/support.ts';
 
 const SEEDS = seeds(byDepth({ full: 6, soak: 100 }));

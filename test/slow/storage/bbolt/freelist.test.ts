@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { Checker } from '../../../../src/storage/bbolt/index.ts';
 import { encodeFreelist, readFreelist } from '../../../../src/storage/bbolt/freelist.ts';
 import { encodeMeta } from '../../../../src/storage/bbolt/meta.ts';
-import { MemoryFiles } from '../../../support/memory-files.ts';
+import { MemoryFiles } from '../../../support/fakes/memory-files.ts';
 import { DamagedFile } from '../../../unit/storage/bbolt/damage.ts';
 import { databaseOf, fileWith, PATH, problemsOf } from '../../../unit/storage/bbolt/trees.ts';
 

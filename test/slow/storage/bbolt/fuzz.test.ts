@@ -8,7 +8,7 @@ import {
   Database,
   updateFile,
 } from '../../../../src/storage/bbolt/index.ts';
-import { MemoryFiles } from '../../../support/memory-files.ts';
+import { MemoryFiles } from '../../../support/fakes/memory-files.ts';
 import { encodeMeta } from '../../../../src/storage/bbolt/meta.ts';
 import { anyOptions, anyTree, fileWith, PATH, type Tree } from '../../../unit/storage/bbolt/trees.ts';
 

@@ -2,7 +2,7 @@ import { array, assert, boolean, integer, property, tuple } from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { Updater, type WriteBucket } from '../../../../src/storage/bbolt/index.ts';
 import { FreePages } from '../../../../src/storage/bbolt/free-pages.ts';
-import type { MemoryFiles } from '../../../support/memory-files.ts';
+import type { MemoryFiles } from '../../../support/fakes/memory-files.ts';
 import { databaseOf, fileWith, PATH, problemsOf, readTree, type Tree } from '../../../unit/storage/bbolt/trees.ts';
 
 /** A put of `size` bytes, or a deletion, for one of a few keys. */

@@ -2,7 +2,7 @@ import { assert, asyncProperty, infiniteStream, boolean, nat } from 'fast-check'
 import { describe, expect, it } from 'vitest';
 import { FileError } from '../../../../src/base/index.ts';
 import { EMPTY_SNAPSHOT, LogWriter, logExists, readLog, repairLog } from '../../../../src/storage/wal/index.ts';
-import { MemoryFiles } from '../../../support/memory-files.ts';
+import { MemoryFiles } from '../../../support/fakes/memory-files.ts';
 import {
   DIRECTORY,
   entriesOf,

@@ -3,7 +3,7 @@ import { beforeAll, describe, expect, it } from 'vitest';
 import { equalBytes, type File } from '../../../../src/base/index.ts';
 import { EMPTY_SNAPSHOT, type Entry, LogWriter, readLog, repairLog } from '../../../../src/storage/wal/index.ts';
 import { SegmentReader } from '../../../../src/storage/wal/segment-reader.ts';
-import { MemoryFiles } from '../../../support/memory-files.ts';
+import { MemoryFiles } from '../../../support/fakes/memory-files.ts';
 import {
   DIRECTORY,
   entriesOf,

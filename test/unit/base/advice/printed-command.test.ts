@@ -1,7 +1,7 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { etcdctl, etcdctlAt, etcdutl, rawTextBytes } from '../../../src/base/index.ts';
-import { printedArguments } from '../../support/printed-commands.ts';
+import { etcdctl, etcdctlAt, etcdutl, rawTextBytes } from '../../../../src/base/index.ts';
+import { printedArguments } from '../../../support/printed-commands.ts';
 
 describe('a printed command', () => {
   it('a suggested command includes only the flags that are set', () => {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { hexOf, prefixRange, rangeContains } from '../../../src/base/index.ts';
+import { hexOf, prefixRange, rangeContains } from '../../../../src/base/index.ts';
 
 describe('key ranges', () => {
   it.each([

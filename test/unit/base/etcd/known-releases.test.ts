@@ -9,17 +9,17 @@ import {
   NEWEST_FILES,
   RELEASES,
   REPLACEABLE,
-} from '../../../src/base/releases.ts';
-import { supports } from '../../../src/protocol/wire/releases.ts';
-import { TARGETS } from '../../../src/upgrade/index.ts';
-import { RECORDED_SERIES } from '../../parity/harness/recording.ts';
-import { runOffline } from '../../support/cli.ts';
+} from '../../../../src/base/etcd/releases.ts';
+import { supports } from '../../../../src/protocol/wire/releases.ts';
+import { TARGETS } from '../../../../src/ecosystem/upgrade/index.ts';
+import { RECORDED_SERIES } from '../../../parity/harness/recording.ts';
+import { runOffline } from '../../../support/cli.ts';
 
 it('we know the files of the imitated release, because our server writes them', () => {
   expect(compareReleases(NEWEST_FILES, IMITATED_SERIES)).toBeGreaterThanOrEqual(0);
 });
 
-it('src/upgrade/rules.ts has a step to each release after the first', () => {
+it('src/ecosystem/upgrade/rules.ts has a step to each release after the first', () => {
   expect(TARGETS).toEqual(RELEASES.slice(1).map(({ series }) => series));
 });
 

@@ -4,9 +4,9 @@ import fs, { chmodSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
-import { lockFile, tryLockFile } from '../../../src/base/file-lock.ts';
-import { lockingDescriptors, nodeFiles } from '../../../src/base/node-files.ts';
-import { needs } from '../../support/skipped.ts';
+import { lockFile, tryLockFile } from '../../../../src/base/files/file-lock.ts';
+import { lockingDescriptors, nodeFiles } from '../../../../src/base/files/node-files.ts';
+import { needs } from '../../../support/skipped.ts';
 
 let dir: string;
 let path: string;

@@ -12,8 +12,8 @@ import {
   unsyncedFiles,
   writeFully,
   writeFullyAsync,
-} from '../../../src/base/index.ts';
-import { itWith } from '../../support/skipped.ts';
+} from '../../../../src/base/index.ts';
+import { itWith } from '../../../support/skipped.ts';
 
 declare const WebAssembly: { Memory: new (pages: { initial: number }) => { buffer: ArrayBuffer } };
 

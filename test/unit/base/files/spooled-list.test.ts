@@ -1,8 +1,8 @@
 import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { Spool } from '../../../src/base/spool.ts';
-import { type Packing, SpooledList } from '../../../src/base/spooled-list.ts';
-import { MadeUpMachine } from '../../support/temporary-space.ts';
+import { Spool } from '../../../../src/base/files/spool.ts';
+import { type Packing, SpooledList } from '../../../../src/base/files/spooled-list.ts';
+import { MadeUpMachine } from '../../../support/fakes/temporary-space.ts';
 
 interface Item {
   readonly text: string | undefined;

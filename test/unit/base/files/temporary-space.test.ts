@@ -1,15 +1,15 @@
 /** Temporary files leave a member on the same disk, or under the same memory limit, its room and its time. */
 import * as fc from 'fast-check';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { memoryGauge } from '../../../src/base/free-memory.ts';
-import { FileError, readFully } from '../../../src/base/index.ts';
-import { Spool } from '../../../src/base/spool.ts';
-import { TemporarySpace } from '../../../src/base/temporary-space.ts';
-import { temporaryCopies } from '../../../src/offline/snapshot/index.ts';
-import { TemporarySnapshots } from '../../../src/operations/history/index.ts';
-import { fakeClient, stream } from '../../support/fake-client.ts';
-import { MadeUpMachine, MIB, RESERVE_BYTES, withRoom } from '../../support/temporary-space.ts';
-import { databaseOf, someHistory, withDigest } from '../cli/commands/offline/scratch.ts';
+import { memoryGauge } from '../../../../src/base/process/free-memory.ts';
+import { FileError, readFully } from '../../../../src/base/index.ts';
+import { Spool } from '../../../../src/base/files/spool.ts';
+import { TemporarySpace } from '../../../../src/base/files/temporary-space.ts';
+import { temporaryCopies } from '../../../../src/offline/snapshot/index.ts';
+import { TemporarySnapshots } from '../../../../src/operations/history/index.ts';
+import { fakeClient, stream } from '../../../support/fakes/fake-client.ts';
+import { MadeUpMachine, MIB, RESERVE_BYTES, withRoom } from '../../../support/fakes/temporary-space.ts';
+import { databaseOf, someHistory, withDigest } from '../../cli/commands/offline/scratch.ts';
 
 const GIB = 1024 * MIB;
 const block = new Uint8Array(MIB);

@@ -2,7 +2,7 @@ import { chmodSync, mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { nodeFiles, readText, replacePrivateText, writePrivateText } from '../../../src/base/index.ts';
+import { nodeFiles, readText, replacePrivateText, writePrivateText } from '../../../../src/base/index.ts';
 
 let directory: string;
 beforeEach(() => {

@@ -1,7 +1,7 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { AssertionFailure, formatJson, quoteJson } from '../../../src/base/index.ts';
-import { fromHex, recorded } from './testdata.ts';
+import { AssertionFailure, formatJson, quoteJson } from '../../../../src/base/index.ts';
+import { fromHex, recorded } from '../testdata.ts';
 
 describe('quoteJson', () => {
   it.each(recorded<[string, string]>('quote-json'))('quoteJson turns the hex bytes %s into %s', (hex, quoted) => {

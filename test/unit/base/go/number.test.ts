@@ -9,8 +9,8 @@ import {
   parseInt64,
   parseUint64,
   TextError,
-} from '../../../src/base/index.ts';
-import { messageOf, recorded } from './testdata.ts';
+} from '../../../../src/base/index.ts';
+import { messageOf, recorded } from '../testdata.ts';
 
 interface IntCase {
   readonly in: string;

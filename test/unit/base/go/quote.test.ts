@@ -1,10 +1,10 @@
 import { createHash } from 'node:crypto';
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { isPrint } from '../../../src/base/go-print.ts';
-import { scanQuoted, unquote } from '../../../src/base/go-unquote.ts';
-import { hexOf, quote, quoteRune, TextError } from '../../../src/base/index.ts';
-import { fromHex, messageOf, recorded } from './testdata.ts';
+import { isPrint } from '../../../../src/base/go/print.ts';
+import { scanQuoted, unquote } from '../../../../src/base/go/unquote.ts';
+import { hexOf, quote, quoteRune, TextError } from '../../../../src/base/index.ts';
+import { fromHex, messageOf, recorded } from '../testdata.ts';
 
 describe('isPrint', () => {
   it('isPrint agrees with Go on every code point', () => {

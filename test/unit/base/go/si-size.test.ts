@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { formatSize } from '../../../src/base/index.ts';
-import { recorded } from './testdata.ts';
+import { formatSize } from '../../../../src/base/index.ts';
+import { recorded } from '../testdata.ts';
 
 describe('formatSize', () => {
   it.each(recorded<[string, string]>('si-size'))('formatSize formats %s bytes as %s', (bytes, text) => {

@@ -1,7 +1,7 @@
 import { assert, property, string, webUrl } from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { TextError } from '../../../src/base/index.ts';
-import { parseGoUrl } from '../../../src/base/go-url.ts';
+import { TextError } from '../../../../src/base/index.ts';
+import { parseGoUrl } from '../../../../src/base/go/url.ts';
 
 // The scheme, host and text that net/url of Go 1.26 returns.
 describe('a URL', () => {

@@ -6,7 +6,7 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { type FileSystem, nodeFiles } from '../../../../src/base/index.ts';
 import { exportedValue, forClipboard, saveValue } from '../../../../src/cli/browser/export-value.ts';
 import { isSecret } from '../../../../src/cli/browser/shown-value.ts';
-import { decoderFor } from '../../../../src/kubernetes/index.ts';
+import { decoderFor } from '../../../../src/ecosystem/kubernetes/index.ts';
 
 const stored = (value: string | Buffer) => ({
   key: Buffer.from('config'),

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { runCli } from '../../../support/cli.ts';
-import { portOf } from '../../../support/ports.ts';
+import { portOf } from '../../../support/servers/ports.ts';
 import { ModelCluster } from './model-cluster.ts';
 
 /** The members' URLs point to this server, because `alarm resolve` requests their metrics. It answers 404. */

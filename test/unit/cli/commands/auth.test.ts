@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { ClientError } from '../../../../src/client/index.ts';
 import { utf8 } from '../../../support/bytes.ts';
 import { runCli } from '../../../support/cli.ts';
-import { fakeClient } from '../../../support/fake-client.ts';
+import { fakeClient } from '../../../support/fakes/fake-client.ts';
 
 const failure = (message: string): ClientError => new ClientError('rpc', message);
 

@@ -2,9 +2,9 @@ import { createServer, type Server } from 'node:http';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { ClientError } from '../../../../src/client/index.ts';
 import { type CliRun, runCli } from '../../../support/cli.ts';
-import { type FakeClient, fakeClient, type Stubs } from '../../../support/fake-client.ts';
-import { type FakeIo, fakeIo } from '../../../support/fake-io.ts';
-import { portOf } from '../../../support/ports.ts';
+import { type FakeClient, fakeClient, type Stubs } from '../../../support/fakes/fake-client.ts';
+import { type FakeIo, fakeIo } from '../../../support/fakes/fake-io.ts';
+import { portOf } from '../../../support/servers/ports.ts';
 import { bytes } from './sessions.ts';
 
 const prefix = '/etcdctl-check-datascale/';

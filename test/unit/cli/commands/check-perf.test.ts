@@ -2,8 +2,8 @@ import { setImmediate } from 'node:timers/promises';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { ClientError } from '../../../../src/client/index.ts';
 import { runCli } from '../../../support/cli.ts';
-import { fakeClient, type Stubs } from '../../../support/fake-client.ts';
-import { fakeIo } from '../../../support/fake-io.ts';
+import { fakeClient, type Stubs } from '../../../support/fakes/fake-client.ts';
+import { fakeIo } from '../../../support/fakes/fake-io.ts';
 import { bytes } from './sessions.ts';
 
 const refused = new ClientError('rpc', 'etcdserver: too many requests');

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { ClientError } from '../../../../src/client/index.ts';
 import { runCli } from '../../../support/cli.ts';
-import { fakeIo } from '../../../support/fake-io.ts';
+import { fakeIo } from '../../../support/fakes/fake-io.ts';
 import { connectionLost, ModelCluster, timeout } from './model-cluster.ts';
 
 const env = { ETCDCTL_ENDPOINTS: 'http://m1:1' };

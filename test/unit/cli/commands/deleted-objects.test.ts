@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { runCli, runOffline } from '../../../support/cli.ts';
-import { stream } from '../../../support/fake-client.ts';
-import { NodeRoot } from '../../../support/node-root.ts';
+import { stream } from '../../../support/fakes/fake-client.ts';
+import { NodeRoot } from '../../../support/host/node-root.ts';
 import { printedArguments, printedCommands } from '../../../support/printed-commands.ts';
 import { History } from '../../offline/snapshot/history.ts';
 import { WatchedStore } from '../../operations/rollback/store.ts';

@@ -2,9 +2,9 @@ import { chmodSync, mkdirSync, mkdtempSync, rmSync, statSync, writeFileSync } fr
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { deniedReader, writeProblem } from '../../../../src/node/examine/access.ts';
-import type { MemberDefinition } from '../../../../src/node/definition/definition.ts';
-import type { LocalMember } from '../../../../src/node/member/local-member.ts';
+import { deniedReader, writeProblem } from '../../../../src/host/machine/examine/access.ts';
+import type { MemberDefinition } from '../../../../src/host/machine/definition/definition.ts';
+import type { LocalMember } from '../../../../src/host/machine/member/local-member.ts';
 
 let root: string;
 beforeEach(() => void (root = mkdtempSync(join(tmpdir(), 'access-'))));

@@ -3,9 +3,9 @@ import { once } from 'node:events';
 import { createServer } from 'node:net';
 import { expect, it, onTestFinished } from 'vitest';
 import { runCli } from '../../../support/cli.ts';
-import { DockerHost } from '../../../support/docker-host.ts';
-import { manifest } from '../../../support/node-layouts.ts';
-import { NodeRoot } from '../../../support/node-root.ts';
+import { DockerHost } from '../../../support/host/docker-host.ts';
+import { manifest } from '../../../support/host/node-layouts.ts';
+import { NodeRoot } from '../../../support/host/node-root.ts';
 import { startCluster } from '../../../../src/embed/index.ts';
 
 async function doctor(root: NodeRoot) {

@@ -2,7 +2,7 @@
 import { expect, it } from 'vitest';
 import { issueAuthority } from '../../../../src/server/pki/index.ts';
 import { runCli } from '../../../support/cli.ts';
-import { manifest } from '../../../support/node-layouts.ts';
+import { manifest } from '../../../support/host/node-layouts.ts';
 import { node } from '../connection/local/node.ts';
 
 const ROTATED = '/var/lib/kubelet/pki/kubelet-client-current.pem';

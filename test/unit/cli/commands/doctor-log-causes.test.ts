@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { examine } from '../../../../src/operations/doctor/engine.ts';
 import { factsOf } from '../../operations/doctor/facts.ts';
-import { goodStart, read, zap } from '../../etcd-log/read.ts';
+import { goodStart, read, zap } from '../../host/etcd-log/read.ts';
 
 async function findingsOf(...parts: string[]) {
   const known = { name: undefined, isGiven: true, isRunning: undefined, logCommand: undefined, supervisor: undefined };

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { ClientError } from '../../../../src/client/index.ts';
 import { runCli } from '../../../support/cli.ts';
 import { RECORDED_RELEASES, recordedLog } from '../../../support/etcd-logs/recorded.ts';
-import { eachLine, goodStart, onlyMember, rulesOf, zap } from '../../etcd-log/read.ts';
+import { eachLine, goodStart, onlyMember, rulesOf, zap } from '../../host/etcd-log/read.ts';
 import { node } from '../connection/local/node.ts';
 
 const doctor = (stdin: string) => runCli(['doctor', '--log', '-'], undefined, { stdin });

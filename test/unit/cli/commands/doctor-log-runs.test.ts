@@ -1,8 +1,8 @@
 /** How `doctor --log` follows one member through its runs: its names, its zone, its counter and its cured alarms. */
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { runCli } from '../../../support/cli.ts';
-import { NodeRoot } from '../../../support/node-root.ts';
-import { eachLine, goodStart, zap } from '../../etcd-log/read.ts';
+import { NodeRoot } from '../../../support/host/node-root.ts';
+import { eachLine, goodStart, zap } from '../../host/etcd-log/read.ts';
 
 /** The time of `zap(0)`. */
 const START_MS = Date.UTC(2030, 0, 1);

@@ -1,7 +1,7 @@
 import { mkdirSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { NodeRoot } from '../../../support/node-root.ts';
+import { NodeRoot } from '../../../support/host/node-root.ts';
 import { CONTAINER, etcdLine, journalOf, nodeOf, podLog, recordsOf, timeAt, UID } from './node-records.ts';
 
 describe("a static pod's log that is rotated, or that Docker keeps", () => {

@@ -4,11 +4,11 @@ import { chmodSync, chownSync, lchownSync } from 'node:fs';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { inputLimits } from '../../../../src/base/index.ts';
 import { podRecords } from '../../../../src/cli/commands/doctor/pod-records.ts';
-import { Journal } from '../../../../src/node/logs/journal.ts';
-import { systemTools } from '../../../../src/node/logs/system-tools.ts';
-import { readUnit, runsOfUnit } from '../../../../src/node/supervisors/systemd/records.ts';
+import { Journal } from '../../../../src/host/machine/logs/journal.ts';
+import { systemTools } from '../../../../src/host/machine/logs/system-tools.ts';
+import { readUnit, runsOfUnit } from '../../../../src/host/machine/supervisors/systemd/records.ts';
 import { readPod } from '../../../../src/cli/connection/kubectl/pod.ts';
-import { NodeRoot } from '../../../support/node-root.ts';
+import { NodeRoot } from '../../../support/host/node-root.ts';
 import { edit, MANIFEST } from '../connection/local/node.ts';
 import {
   CONTAINER,

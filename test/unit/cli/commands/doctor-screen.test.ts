@@ -1,13 +1,13 @@
 /** A reader who sees only the screen has to find the cause, even if doctor does not know it. */
 import { describe, expect, it } from 'vitest';
-import { PROBE_NAME } from '../../../../src/base/probe-name.ts';
+import { PROBE_NAME } from '../../../../src/base/etcd/probe-name.ts';
 import { doctorReport } from '../../../../src/cli/command-parts/doctor/report.ts';
-import { assess } from '../../../../src/etcd-log/index.ts';
-import type { LocalNode, SupervisorRecords } from '../../../../src/node/facts/index.ts';
+import { assess } from '../../../../src/host/etcd-log/index.ts';
+import type { LocalNode, SupervisorRecords } from '../../../../src/host/machine/facts/index.ts';
 import { diagnose, type DoctorOptions } from '../../../../src/operations/doctor/engine.ts';
 import type { Facts } from '../../../../src/operations/doctor/evidence/facts.ts';
 import { RECORDED_RELEASES, recordedLog, recordedLogs } from '../../../support/etcd-logs/recorded.ts';
-import { goodStart, read, zap } from '../../etcd-log/read.ts';
+import { goodStart, read, zap } from '../../host/etcd-log/read.ts';
 import {
   given,
   logOf,

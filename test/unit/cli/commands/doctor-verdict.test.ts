@@ -2,7 +2,7 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { runCli } from '../../../support/cli.ts';
 import { recordedLog } from '../../../support/etcd-logs/recorded.ts';
-import { eachLine, goodStart, zap } from '../../etcd-log/read.ts';
+import { eachLine, goodStart, zap } from '../../host/etcd-log/read.ts';
 
 const doctor = (stdin: string, ...more: string[]) => runCli(['doctor', '--log=-', ...more], undefined, { stdin });
 

@@ -3,8 +3,8 @@ import type { AddressInfo } from 'node:net';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type ClientConfig, ClientError } from '../../../../src/client/index.ts';
 import { runCli } from '../../../support/cli.ts';
-import { fakeClient } from '../../../support/fake-client.ts';
-import { NodeRoot } from '../../../support/node-root.ts';
+import { fakeClient } from '../../../support/fakes/fake-client.ts';
+import { NodeRoot } from '../../../support/host/node-root.ts';
 import { WHY_DOWN } from '../../operations/doctor/wording.ts';
 
 let isHanging = false;

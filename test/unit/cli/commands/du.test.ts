@@ -6,7 +6,7 @@ import type { View } from '../../../../src/cli/printers/report.ts';
 import type { UsageRow } from '../../../../src/operations/usage/index.ts';
 import type { Init, RangeRequest } from '../../../../src/protocol/wire/index.ts';
 import { runCli } from '../../../support/cli.ts';
-import { type FakeClient, fakeClient, stream } from '../../../support/fake-client.ts';
+import { type FakeClient, fakeClient, stream } from '../../../support/fakes/fake-client.ts';
 import { History } from '../../offline/snapshot/history.ts';
 import { databaseOf, withDigest } from './offline/scratch.ts';
 

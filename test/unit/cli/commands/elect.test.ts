@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { ClientError } from '../../../../src/client/index.ts';
 import { runCli } from '../../../support/cli.ts';
-import { fakeClient, stream, type Stubs } from '../../../support/fake-client.ts';
-import { fakeIo } from '../../../support/fake-io.ts';
+import { fakeClient, stream, type Stubs } from '../../../support/fakes/fake-client.ts';
+import { fakeIo } from '../../../support/fakes/fake-io.ts';
 import { until } from '../../../support/until.ts';
 import { bytes, firstOf, LEASE, leaseStubs, nothingUntil, written } from './sessions.ts';
 

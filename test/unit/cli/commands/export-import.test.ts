@@ -4,9 +4,9 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { utf8 } from '../../../support/bytes.ts';
 import { runCli } from '../../../support/cli.ts';
-import { fakeClient } from '../../../support/fake-client.ts';
-import { fakeIo } from '../../../support/fake-io.ts';
-import { denied, KeyStore } from '../../../support/key-store.ts';
+import { fakeClient } from '../../../support/fakes/fake-client.ts';
+import { fakeIo } from '../../../support/fakes/fake-io.ts';
+import { denied, KeyStore } from '../../../support/fakes/key-store.ts';
 
 const status = { maintenance: { status: {} } };
 const header = { cluster_id: 0xabcn, revision: 7n };

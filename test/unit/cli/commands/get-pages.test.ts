@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { type Client, ClientError } from '../../../../src/client/index.ts';
 import type { Init, KeyValue, RangeRequest } from '../../../../src/protocol/wire/index.ts';
 import { runCli } from '../../../support/cli.ts';
-import { type FakeClient, fakeClient } from '../../../support/fake-client.ts';
+import { type FakeClient, fakeClient } from '../../../support/fakes/fake-client.ts';
 
 const MANY = 2500;
 const mebibyte = 1024 * 1024;

@@ -3,7 +3,7 @@ import { getFlags, getOptions } from '../../../../src/cli/commands/get/get.ts';
 import { parseFlags } from '../../../../src/cli/flags/index.ts';
 import { utf8 } from '../../../support/bytes.ts';
 import { runCli } from '../../../support/cli.ts';
-import { fakeClient, stream } from '../../../support/fake-client.ts';
+import { fakeClient, stream } from '../../../support/fakes/fake-client.ts';
 
 /** Returns the request for a `get` command line, with bytes converted to text. */
 function requestOf(...argv: string[]): Record<string, unknown> {

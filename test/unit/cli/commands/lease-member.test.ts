@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { ClientError } from '../../../../src/client/index.ts';
 import { runCli } from '../../../support/cli.ts';
-import { fakeClient, stream } from '../../../support/fake-client.ts';
+import { fakeClient, stream } from '../../../support/fakes/fake-client.ts';
 
 const notFound = new ClientError('rpc', 'etcdserver: requested lease not found');
 

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { runCli } from '../../../support/cli.ts';
-import { KeyStore } from '../../../support/key-store.ts';
+import { KeyStore } from '../../../support/fakes/key-store.ts';
 
 const member = () => new KeyStore({ '/a/': '', '/a/x/1': '', '/a/y/1': '', '/b': '' }).client;
 const never = (): Promise<never> => new Promise(() => undefined);

@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { Init, RangeRequest } from '../../../../src/protocol/wire/index.ts';
 import { runCli } from '../../../support/cli.ts';
-import { fakeClient, type Stubs } from '../../../support/fake-client.ts';
-import { fakeIo } from '../../../support/fake-io.ts';
+import { fakeClient, type Stubs } from '../../../support/fakes/fake-client.ts';
+import { fakeIo } from '../../../support/fakes/fake-io.ts';
 import { broken, destination, header, mirror, pair, putEvent, source, text, type WatchItem } from './mirrors.ts';
 import { bytes, firstOf } from './sessions.ts';
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { ClientError } from '../../../../src/client/index.ts';
 import { runCli } from '../../../support/cli.ts';
-import { fakeClient } from '../../../support/fake-client.ts';
+import { fakeClient } from '../../../support/fakes/fake-client.ts';
 
 const members = [
   { ID: 0xa1n, name: 'm1', peerURLs: ['http://a:1'], clientURLs: ['http://a:2'] },

@@ -2,7 +2,7 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { ClientError } from '../../../../src/client/index.ts';
 import * as inspect from '../../../../src/client/inspect/index.ts';
 import { runCli } from '../../../support/cli.ts';
-import { type FakeClient, fakeClient, type Stubs } from '../../../support/fake-client.ts';
+import { type FakeClient, fakeClient, type Stubs } from '../../../support/fakes/fake-client.ts';
 
 const member = (ID: bigint, name: string) => ({
   ID,

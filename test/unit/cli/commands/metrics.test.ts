@@ -5,7 +5,7 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { doctorMetrics } from '../../../../src/cli/command-parts/doctor/metrics.ts';
 import { type Client, ClientError } from '../../../../src/client/index.ts';
 import { type CliRun, runCli, runOffline } from '../../../support/cli.ts';
-import { fakeClient } from '../../../support/fake-client.ts';
+import { fakeClient } from '../../../support/fakes/fake-client.ts';
 import { ago, named, useBackupChecks } from './offline/backup-checks.ts';
 import { databaseOf, someHistory, withDigest } from './offline/scratch.ts';
 

@@ -2,8 +2,8 @@
 import { type ClientConfig } from '../../../../src/client/index.ts';
 import type { Event, Init, KeyValue } from '../../../../src/protocol/wire/index.ts';
 import { type CliRun, runCli } from '../../../support/cli.ts';
-import { type FakeClient, fakeClient, stream, type Stubs } from '../../../support/fake-client.ts';
-import type { FakeIoOptions } from '../../../support/fake-io.ts';
+import { type FakeClient, fakeClient, stream, type Stubs } from '../../../support/fakes/fake-client.ts';
+import type { FakeIoOptions } from '../../../support/fakes/fake-io.ts';
 import { bytes } from './sessions.ts';
 
 export interface WatchItem {

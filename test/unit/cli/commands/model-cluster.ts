@@ -5,7 +5,7 @@ import { type Client, type ClientConfig, ClientError } from '../../../../src/cli
 import { StatusCode } from '../../../../src/protocol/grpc/index.ts';
 import { isLockAlarm } from '../../../../src/operations/cluster/index.ts';
 import type { AlarmMember, Member, StatusResponse } from '../../../../src/protocol/wire/index.ts';
-import { fakeClient, type Stubs } from '../../../support/fake-client.ts';
+import { fakeClient, type Stubs } from '../../../support/fakes/fake-client.ts';
 
 export interface ModelMember {
   readonly id: bigint;

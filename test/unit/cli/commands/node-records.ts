@@ -1,9 +1,9 @@
 /** Builds the files of a node that has logs and records of etcd, and reads them as `doctor --local` does. */
 import { utimesSync } from 'node:fs';
-import { nodeRecords } from '../../../../src/node/examine/records.ts';
-import type { SystemTools } from '../../../../src/node/logs/system-tools.ts';
-import { findLocalMember } from '../../../../src/node/member/local-member.ts';
-import { NodeRoot } from '../../../support/node-root.ts';
+import { nodeRecords } from '../../../../src/host/machine/examine/records.ts';
+import type { SystemTools } from '../../../../src/host/machine/logs/system-tools.ts';
+import { findLocalMember } from '../../../../src/host/machine/member/local-member.ts';
+import { NodeRoot } from '../../../support/host/node-root.ts';
 import { edit, type Layout, MANIFEST, node } from '../connection/local/node.ts';
 
 export const START_MS = Date.UTC(2026, 0, 1);

@@ -3,11 +3,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { valueLines } from '../../../../src/cli/printers/decoded/changes.ts';
-import { decoderFor } from '../../../../src/kubernetes/index.ts';
+import { decoderFor } from '../../../../src/ecosystem/kubernetes/index.ts';
 import { utf8 } from '../../../support/bytes.ts';
 import { runCli } from '../../../support/cli.ts';
 import { printedArguments, printedCommands } from '../../../support/printed-commands.ts';
-import { type FakeClient, fakeClient, stream } from '../../../support/fake-client.ts';
+import { type FakeClient, fakeClient, stream } from '../../../support/fakes/fake-client.ts';
 import { answering, kv, objectOf, scale } from './stored-objects.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'objects-'));
@@ -89,7 +89,7 @@ ${damaged.toString('base64')}
 
   /** Values that k8s.io/apiserver encrypted for one etcd key. The encryption keys have the bytes 1, 2, 3, … */
   const encrypted: readonly { readonly name: string; readonly stored: string }[] = JSON.parse(
-    readFileSync(new URL('../../kubernetes/testdata/encrypted.json', import.meta.url), 'utf8'),
+    readFileSync(new URL('../../ecosystem/kubernetes/testdata/encrypted.json', import.meta.url), 'utf8'),
   );
   const secretOf = (length: number): string => Buffer.from(Array.from({ length }, (_, n) => n + 1)).toString('base64');
   const keys = `[{name: key1, secret: ${secretOf(32)}}, {name: short, secret: ${secretOf(16)}}]`;

@@ -4,7 +4,7 @@ import { ClientError } from '../../../../src/client/index.ts';
 import { StatusCode } from '../../../../src/protocol/grpc/index.ts';
 import { StatusResponse } from '../../../../src/protocol/wire/gen/rpc/maintenance.ts';
 import { runCli } from '../../../support/cli.ts';
-import { fakeClient, type Stubs } from '../../../support/fake-client.ts';
+import { fakeClient, type Stubs } from '../../../support/fakes/fake-client.ts';
 
 const run = (line: string, stubs: Stubs) => runCli([...line.split(' '), '--endpoints=a'], fakeClient(stubs));
 const rpcError = (message: string, code?: number) => new ClientError('rpc', message, code ? { code } : {});

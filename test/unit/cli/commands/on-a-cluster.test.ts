@@ -6,7 +6,7 @@ import { describe, expect, it } from 'vitest';
 import { openClient } from '../../../../src/client/index.ts';
 import type { ClusterOptions } from '../../../../src/embed/index.ts';
 import { runCli } from '../../../support/cli.ts';
-import type { FakeIoOptions } from '../../../support/fake-io.ts';
+import type { FakeIoOptions } from '../../../support/fakes/fake-io.ts';
 import { setUp } from '../../library/support.ts';
 
 const data = { 'app/a': '1', 'app/b': '2' };

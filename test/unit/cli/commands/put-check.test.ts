@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { runCli } from '../../../support/cli.ts';
-import { fakeClient } from '../../../support/fake-client.ts';
+import { fakeClient } from '../../../support/fakes/fake-client.ts';
 import { answering, kv, objectOf, scale, stored } from './stored-objects.ts';
 
 describe('put of an object from stdin', () => {

@@ -4,8 +4,8 @@ import { ClientError } from '../../../../src/client/index.ts';
 import { StatusCode } from '../../../../src/protocol/grpc/index.ts';
 import { utf8 } from '../../../support/bytes.ts';
 import { runCli } from '../../../support/cli.ts';
-import { fakeIo } from '../../../support/fake-io.ts';
-import { type FakeClient, fakeClient } from '../../../support/fake-client.ts';
+import { fakeIo } from '../../../support/fakes/fake-io.ts';
+import { type FakeClient, fakeClient } from '../../../support/fakes/fake-client.ts';
 import { Home } from '../../../support/home.ts';
 
 /**

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { openClient } from '../../../../src/client/index.ts';
 import { runCli } from '../../../support/cli.ts';
-import { FailingRequests } from '../../../support/failing-requests.ts';
+import { FailingRequests } from '../../../support/fakes/failing-requests.ts';
 import { setUp } from '../../library/support.ts';
 
 it.each([

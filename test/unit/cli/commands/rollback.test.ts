@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { ClientError } from '../../../../src/client/index.ts';
 import { runCli } from '../../../support/cli.ts';
-import { fakeIo } from '../../../support/fake-io.ts';
+import { fakeIo } from '../../../support/fakes/fake-io.ts';
 import { printedArguments, printedCommands } from '../../../support/printed-commands.ts';
 import { wordsOf } from '../../../support/words.ts';
 import { WatchedStore } from '../../operations/rollback/store.ts';

@@ -8,7 +8,7 @@ import type { CommandNode } from '../../../../src/cli/program/command-node.ts';
 import type { ChildExit, ChildOptions } from '../../../../src/cli/io/io.ts';
 import { main } from '../../../../src/cli/main.ts';
 import type { RunningSandbox, SandboxOptions } from '../../../../src/embed/sandbox/index.ts';
-import { type FakeIo, fakeIo, type FakeIoOptions } from '../../../support/fake-io.ts';
+import { type FakeIo, fakeIo, type FakeIoOptions } from '../../../support/fakes/fake-io.ts';
 
 interface Run {
   readonly code: number;

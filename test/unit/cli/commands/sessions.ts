@@ -2,8 +2,8 @@
  * Helpers for the lock and elect tests: a fake lease that lives until the test ends it, and waits that need no timers.
  */
 import type { CallBounds } from '../../../../src/client/index.ts';
-import type { FakeIo } from '../../../support/fake-io.ts';
-import { stream, type Stubs } from '../../../support/fake-client.ts';
+import type { FakeIo } from '../../../support/fakes/fake-io.ts';
+import { stream, type Stubs } from '../../../support/fakes/fake-client.ts';
 import { until } from '../../../support/until.ts';
 
 /** Returns the bytes of a text as a plain Uint8Array, as in requests. A Buffer would not compare equal. */

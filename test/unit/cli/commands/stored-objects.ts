@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs';
 import { utf8 } from '../../../support/bytes.ts';
-import { type FakeClient, fakeClient } from '../../../support/fake-client.ts';
+import { type FakeClient, fakeClient } from '../../../support/fakes/fake-client.ts';
 
 /** Objects as the API server stores them, by kind. */
 export const stored = new Map(
-  readFileSync(new URL('../../kubernetes/testdata/objects.jsonl', import.meta.url), 'utf8')
+  readFileSync(new URL('../../ecosystem/kubernetes/testdata/objects.jsonl', import.meta.url), 'utf8')
     .trim()
     .split('\n')
     .map((line) => {

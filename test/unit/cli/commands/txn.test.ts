@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { Init, TxnRequest } from '../../../../src/protocol/wire/index.ts';
 import { utf8 } from '../../../support/bytes.ts';
 import { runCli } from '../../../support/cli.ts';
-import { fakeClient } from '../../../support/fake-client.ts';
+import { fakeClient } from '../../../support/fakes/fake-client.ts';
 
 const txn = (stdin: string | Buffer, ...argv: string[]) => {
   const client = fakeClient({ kv: { txn: { succeeded: true } } });

@@ -1,8 +1,8 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { utf8 } from '../../../support/bytes.ts';
 import { runCli } from '../../../support/cli.ts';
-import { fakeClient, stream } from '../../../support/fake-client.ts';
-import { KeyStore, unavailable } from '../../../support/key-store.ts';
+import { fakeClient, stream } from '../../../support/fakes/fake-client.ts';
+import { KeyStore, unavailable } from '../../../support/fakes/key-store.ts';
 
 const put = { type: 0 as const, kv: { key: utf8('w1'), value: utf8('z y'), mod_revision: 7n } };
 

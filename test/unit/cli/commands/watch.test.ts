@@ -3,9 +3,9 @@ import { systemClock } from '../../../../src/base/index.ts';
 import type { WatchUpdate } from '../../../../src/client/index.ts';
 import { utf8 } from '../../../support/bytes.ts';
 import { runCli } from '../../../support/cli.ts';
-import { fakeClient, stream } from '../../../support/fake-client.ts';
-import { fakeIo } from '../../../support/fake-io.ts';
-import { KeyStore } from '../../../support/key-store.ts';
+import { fakeClient, stream } from '../../../support/fakes/fake-client.ts';
+import { fakeIo } from '../../../support/fakes/fake-io.ts';
+import { KeyStore } from '../../../support/fakes/key-store.ts';
 
 const canceled: Partial<WatchUpdate> = {
   canceled: true,

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { ClientError, type ClientConfig } from '../../../../src/client/index.ts';
 import { runCli } from '../../../support/cli.ts';
-import { fakeClient } from '../../../support/fake-client.ts';
-import type { FakeIoOptions } from '../../../support/fake-io.ts';
+import { fakeClient } from '../../../support/fakes/fake-client.ts';
+import type { FakeIoOptions } from '../../../support/fakes/fake-io.ts';
 
 /**
  * The members a, b and c form one cluster, and c is down. `tunnel` leads to b. x is another cluster. p and q are two

@@ -11,8 +11,8 @@ import type { GlobalValues } from '../../../../src/cli/connection/globals.ts';
 import { printedConnection } from '../../../../src/cli/connection/printed-connection.ts';
 import { ClientError } from '../../../../src/client/index.ts';
 import { runCli } from '../../../support/cli.ts';
-import { fakeClient } from '../../../support/fake-client.ts';
-import { fakeIo } from '../../../support/fake-io.ts';
+import { fakeClient } from '../../../support/fakes/fake-client.ts';
+import { fakeIo } from '../../../support/fakes/fake-io.ts';
 import { Home } from '../../../support/home.ts';
 import { printedArguments, printedCommands } from '../../../support/printed-commands.ts';
 

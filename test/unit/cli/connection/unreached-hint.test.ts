@@ -4,7 +4,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { etcdctlTree } from '../../../../src/cli/etcdctl-tree.ts';
 import { main } from '../../../../src/cli/main.ts';
 import { openClient } from '../../../../src/client/index.ts';
-import { fakeIo } from '../../../support/fake-io.ts';
+import { fakeIo } from '../../../support/fakes/fake-io.ts';
 
 /** Returns the hint that the client would add if it reached no endpoint. */
 async function hintFor(env: Record<string, string>, ...flags: string[]): Promise<string | undefined> {

@@ -6,7 +6,7 @@ import { flagName, type FlagSpec } from '../../../../src/cli/flags/index.ts';
 import type { CommandNode } from '../../../../src/cli/program/command-node.ts';
 import { flagsInGo } from '../../../../src/cli/program/go-commands.ts';
 import { runCli, runOffline } from '../../../support/cli.ts';
-import { fakeClient } from '../../../support/fake-client.ts';
+import { fakeClient } from '../../../support/fakes/fake-client.ts';
 
 interface Flag {
   readonly command: string;

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { fromProc, fromPs, isShellJob, type ProcessFacts } from '../../../../src/cli/process/shell-job.ts';
 import { isGoCommandLine } from '../../../../src/cli/program/go-commands.ts';
 import { runCli } from '../../../support/cli.ts';
-import { fakeClient } from '../../../support/fake-client.ts';
+import { fakeClient } from '../../../support/fakes/fake-client.ts';
 
 const client = () =>
   fakeClient({

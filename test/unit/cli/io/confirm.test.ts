@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { confirm, type Question } from '../../../../src/cli/io/confirm.ts';
-import { type FakeIoOptions, fakeIo } from '../../../support/fake-io.ts';
+import { type FakeIoOptions, fakeIo } from '../../../support/fakes/fake-io.ts';
 
 const ask = async (question: Question, options: FakeIoOptions, yes = false): Promise<object> => {
   const io = fakeIo(options);

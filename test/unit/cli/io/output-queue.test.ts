@@ -4,7 +4,7 @@ import { ATOMIC_WRITE_BYTES } from '../../../../src/cli/io/io.ts';
 import { OutputQueue } from '../../../../src/cli/io/output-queue.ts';
 import { printTo } from '../../../../src/cli/printers/sink.ts';
 import { Backlog, BacklogSpace } from '../../../../src/operations/backlog/backlog.ts';
-import { MadeUpMachine } from '../../../support/temporary-space.ts';
+import { MadeUpMachine } from '../../../support/fakes/temporary-space.ts';
 
 /** A queue whose reader is always behind. */
 function slowQueue(space = new BacklogSpace()) {

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { formatSize } from '../../../../src/base/index.ts';
 import { progressBar } from '../../../../src/cli/io/progress.ts';
-import { fakeIo } from '../../../support/fake-io.ts';
+import { fakeIo } from '../../../support/fakes/fake-io.ts';
 
 /** What is left on the line after everything written so far. */
 const visible = (written: string): string => written.split('\r').at(-1)!.replace('\u001b[K', '');

@@ -1,14 +1,14 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
-import { Spool } from '../../../../src/base/spool.ts';
+import { Spool } from '../../../../src/base/files/spool.ts';
 import { withSpooledOutput } from '../../../../src/cli/io/spooled-output.ts';
-import { eachKey, readPages } from '../../../../src/client/pages.ts';
-import { readAhead } from '../../../../src/client/read-ahead.ts';
+import { eachKey, readPages } from '../../../../src/client/pages/pages.ts';
+import { readAhead } from '../../../../src/client/pages/read-ahead.ts';
 import { runCli } from '../../../support/cli.ts';
-import { fakeIo } from '../../../support/fake-io.ts';
-import { bytes, KeyStore, memorySpool, text } from '../../../support/key-store.ts';
+import { fakeIo } from '../../../support/fakes/fake-io.ts';
+import { bytes, KeyStore, memorySpool, text } from '../../../support/fakes/key-store.ts';
 import { until } from '../../../support/until.ts';
-import { MadeUpMachine, MIB, useUpMemory } from '../../../support/temporary-space.ts';
+import { MadeUpMachine, MIB, useUpMemory } from '../../../support/fakes/temporary-space.ts';
 
 const storeOf = (length: number): KeyStore =>
   new KeyStore(Object.fromEntries(Array.from({ length }, (_, n) => [`k${1000 + n}`, 'v'])));

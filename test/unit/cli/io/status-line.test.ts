@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { statusLine } from '../../../../src/cli/io/status-line.ts';
-import { fakeIo } from '../../../support/fake-io.ts';
+import { fakeIo } from '../../../support/fakes/fake-io.ts';
 
 const draws = (written: string): string[] =>
   written

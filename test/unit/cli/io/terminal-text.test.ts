@@ -10,8 +10,8 @@ import { defaultSettings } from '../../../../src/cli/connection/settings.ts';
 import { statusLine } from '../../../../src/cli/io/status-line.ts';
 import type { KeyGroup } from '../../../../src/offline/snapshot/index.ts';
 import { runCli } from '../../../support/cli.ts';
-import { fakeClient } from '../../../support/fake-client.ts';
-import { fakeIo } from '../../../support/fake-io.ts';
+import { fakeClient } from '../../../support/fakes/fake-client.ts';
+import { fakeIo } from '../../../support/fakes/fake-io.ts';
 
 const name = 'é\u001b[9m\r\u009b\u202e';
 const escaped = String.raw`é\x1b[9m\r\u009b\u202e`;

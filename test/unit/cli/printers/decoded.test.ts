@@ -2,7 +2,7 @@ import * as fc from 'fast-check';
 import { load } from 'js-yaml';
 import { describe, expect, it } from 'vitest';
 import { valueChanges } from '../../../../src/cli/printers/decoded/changes.ts';
-import { type Decoder, decoderForAny } from '../../../../src/kubernetes/index.ts';
+import { type Decoder, decoderForAny } from '../../../../src/ecosystem/kubernetes/index.ts';
 import type { KeyValue } from '../../../../src/protocol/wire/index.ts';
 import { yamlText } from '../../../../src/cli/printers/decoded/yaml-text.ts';
 import { diffLines } from '../../../../src/cli/printers/decoded/line-diff.ts';

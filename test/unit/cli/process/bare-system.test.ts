@@ -6,7 +6,7 @@ import { expect, it, vi } from 'vitest';
 import { nodeFiles } from '../../../../src/base/index.ts';
 import { endTree } from '../../../../src/cli/process/end-tree.ts';
 import { runCli } from '../../../support/cli.ts';
-import { fakeIo } from '../../../support/fake-io.ts';
+import { fakeIo } from '../../../support/fakes/fake-io.ts';
 
 vi.mock('node:fs', async (original) => {
   const fs = await original<{ existsSync(path: string): boolean; readdirSync(path: string): string[] }>();

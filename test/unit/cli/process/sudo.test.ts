@@ -4,7 +4,7 @@ import { beforeEach, describe, expect, it } from 'vitest';
 import { ContextStore } from '../../../../src/cli/connection/contexts/store.ts';
 import { cacheVariables, callerFiles } from '../../../../src/cli/process/sudo.ts';
 import { runCli } from '../../../support/cli.ts';
-import { NodeRoot } from '../../../support/node-root.ts';
+import { NodeRoot } from '../../../support/host/node-root.ts';
 
 const [UID, GID] = [64321, 64322];
 

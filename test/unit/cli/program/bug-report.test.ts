@@ -3,7 +3,7 @@ import { AssertionFailure } from '../../../../src/base/assert.ts';
 import { CliError } from '../../../../src/cli/errors/errors.ts';
 import { reportError } from '../../../../src/cli/program/report-error.ts';
 import { reportFailure, serverError } from '../../../../src/cli/v2/failures.ts';
-import { fakeIo } from '../../../support/fake-io.ts';
+import { fakeIo } from '../../../support/fakes/fake-io.ts';
 
 const BUG = 'This is a bug in this program.';
 

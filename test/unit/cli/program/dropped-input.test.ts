@@ -4,7 +4,7 @@ import { etcdutlTree } from '../../../../src/cli/etcdutl-tree.ts';
 import { argumentCount } from '../../../../src/cli/program/argument-count.ts';
 import { runCli, runOffline } from '../../../support/cli.ts';
 import { allCommands } from '../../../support/command-tree.ts';
-import { fakeClient } from '../../../support/fake-client.ts';
+import { fakeClient } from '../../../support/fakes/fake-client.ts';
 
 const errorsOf = async (line: string, options = {}) => (await runCli(line.split(' '), undefined, options)).err;
 

@@ -2,10 +2,10 @@ import { expect, it } from 'vitest';
 import { flagName } from '../../../../src/cli/flags/index.ts';
 import { v2Globals } from '../../../../src/cli/v2/globals.ts';
 import { runCli } from '../../../support/cli.ts';
-import { fakeClient } from '../../../support/fake-client.ts';
+import { fakeClient } from '../../../support/fakes/fake-client.ts';
 import { Home } from '../../../support/home.ts';
-import { serveHttp } from '../../../support/http-server.ts';
-import { KeyStore } from '../../../support/key-store.ts';
+import { serveHttp } from '../../../support/servers/http-server.ts';
+import { KeyStore } from '../../../support/fakes/key-store.ts';
 
 const OLD = { ETCDCTL_REPLACES: '3.3' };
 

@@ -4,8 +4,8 @@ import type { ConfigChanges } from '../../../../src/cli/program/context.ts';
 import { type ClientNotices, LiveContext } from '../../../../src/cli/program/live-context.ts';
 import { openFormat } from '../../../../src/cli/printers/create.ts';
 import { defaultSettings, type Settings } from '../../../../src/cli/connection/settings.ts';
-import { fakeClient } from '../../../support/fake-client.ts';
-import { fakeIo } from '../../../support/fake-io.ts';
+import { fakeClient } from '../../../support/fakes/fake-client.ts';
+import { fakeIo } from '../../../support/fakes/fake-io.ts';
 import { until } from '../../../support/until.ts';
 
 async function makeContext(settings: Partial<Settings> = {}, waits = false, tty = false) {

@@ -6,7 +6,7 @@ import { KubectlError } from '../../../../src/cli/connection/kubectl/errors.ts';
 import { etcdutlTree } from '../../../../src/cli/etcdutl-tree.ts';
 import { main } from '../../../../src/cli/main.ts';
 import { etcdctlTree } from '../../../../src/cli/etcdctl-tree.ts';
-import { fakeIo } from '../../../support/fake-io.ts';
+import { fakeIo } from '../../../support/fakes/fake-io.ts';
 import { runCli } from '../../../support/cli.ts';
 import { Home } from '../../../support/home.ts';
 

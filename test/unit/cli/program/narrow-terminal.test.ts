@@ -4,7 +4,7 @@ import { etcdctlTree } from '../../../../src/cli/etcdctl-tree.ts';
 import { etcdutlTree } from '../../../../src/cli/etcdutl-tree.ts';
 import { runCli, runOffline } from '../../../support/cli.ts';
 import { allCommands } from '../../../support/command-tree.ts';
-import { fakeClient } from '../../../support/fake-client.ts';
+import { fakeClient } from '../../../support/fakes/fake-client.ts';
 
 const terminal = { tty: true, columns: 80, env: { NO_COLOR: '1' } };
 /** A single word is never broken, so that it can be copied. */

@@ -5,7 +5,7 @@ import { main } from '../../../../src/cli/main.ts';
 import { defineCommand } from '../../../../src/cli/program/command.ts';
 import type { CommandNode } from '../../../../src/cli/program/command-node.ts';
 import { findCommand } from '../../../../src/cli/program/program.ts';
-import { fakeIo } from '../../../support/fake-io.ts';
+import { fakeIo } from '../../../support/fakes/fake-io.ts';
 import { recorded } from '../flags/recorded.ts';
 
 const leaves = (...names: readonly string[]): CommandNode[] =>

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { runCli } from '../../../support/cli.ts';
-import { KeyStore } from '../../../support/key-store.ts';
+import { KeyStore } from '../../../support/fakes/key-store.ts';
 
 const SANDBOX = { SANDBOX_ETCD_ENDPOINTS: 'http://127.0.0.1:1', SANDBOX_ETCD_SHELL: '1' };
 

@@ -7,7 +7,7 @@ import { v2Hints } from '../../../../src/cli/program/v2-hints.ts';
 import { v2Commands } from '../../../../src/cli/v2/commands/index.ts';
 import { v2Globals } from '../../../../src/cli/v2/globals.ts';
 import { runCli } from '../../../support/cli.ts';
-import { fakeClient } from '../../../support/fake-client.ts';
+import { fakeClient } from '../../../support/fakes/fake-client.ts';
 
 const run = (line: string, env = {}) => runCli(line.split(' '), fakeClient(), { env });
 

@@ -1,7 +1,7 @@
 /** The exit codes by which old scripts decide, in states that the recorded exchanges do not have. */
 import { expect, it } from 'vitest';
 import { runCli } from '../../../support/cli.ts';
-import { serveHttp } from '../../../support/http-server.ts';
+import { serveHttp } from '../../../support/servers/http-server.ts';
 
 const answering = (body: object, status = 200) => serveHttp(() => ({ status, body: JSON.stringify(body) }));
 const at = (url: string): string[] => ['--timeout=0', '--total-timeout=0', '--no-sync', '-C', url];

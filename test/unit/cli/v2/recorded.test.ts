@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { readRecording } from '../../../parity/v2/recording.ts';
 import { runCli } from '../../../support/cli.ts';
-import { type Seen, serveHttp } from '../../../support/http-server.ts';
+import { type Seen, serveHttp } from '../../../support/servers/http-server.ts';
 
 /** Go's JSON has empty fields that etcd ignores. */
 const essence = ({ body, ...rest }: Seen) => ({

@@ -2,7 +2,7 @@ import type { ServerResponse } from 'node:http';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { runCli } from '../../../support/cli.ts';
 import { Home } from '../../../support/home.ts';
-import { serveHttp } from '../../../support/http-server.ts';
+import { serveHttp } from '../../../support/servers/http-server.ts';
 
 const KEY = {
   status: 200,

@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { openSession } from '../../../../src/client/concurrency/index.ts';
-import { fakeClient, stream } from '../../../support/fake-client.ts';
+import { fakeClient, stream } from '../../../support/fakes/fake-client.ts';
 import { TinyEtcd } from '../support/tiny-etcd.ts';
 
 let etcd: TinyEtcd;

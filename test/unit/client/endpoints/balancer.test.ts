@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { Deadline } from '../../../src/base/index.ts';
-import { Balancer } from '../../../src/client/balancer.ts';
-import { GrpcError, StatusCode } from '../../../src/protocol/grpc/index.ts';
-import { FakeServer, type Reach, unavailable } from './support/links.ts';
+import { Deadline } from '../../../../src/base/index.ts';
+import { Balancer } from '../../../../src/client/endpoints/balancer.ts';
+import { GrpcError, StatusCode } from '../../../../src/protocol/grpc/index.ts';
+import { FakeServer, type Reach, unavailable } from '../support/links.ts';
 
 beforeEach(() => {
   vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'performance'] });

@@ -1,7 +1,7 @@
 import type { SrvRecord } from 'node:dns';
 import { describe, expect, it, vi } from 'vitest';
-import { discoverEndpoints, type DiscoveryOptions } from '../../../src/client/discovery.ts';
-import { ClientError, explanationLines } from '../../../src/client/index.ts';
+import { discoverEndpoints, type DiscoveryOptions } from '../../../../src/client/endpoints/discovery.ts';
+import { ClientError, explanationLines } from '../../../../src/client/index.ts';
 
 const record = (name: string, port = 2379, priority = 0, weight = 0): SrvRecord => ({ name, port, priority, weight });
 const missing = (code = 'ENOTFOUND'): Error => Object.assign(new Error(`querySrv ${code}`), { code });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { readEndpoints } from '../../../src/client/endpoints.ts';
+import { readEndpoints } from '../../../../src/client/endpoints/endpoints.ts';
 
 const tcp = (host: string, port: number) => ({ kind: 'tcp', host, port });
 const unix = (path: string) => ({ kind: 'unix', path });

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { readEndpoints } from '../../../src/client/endpoints.ts';
-import { MemberEndpoints } from '../../../src/client/member-endpoints.ts';
+import { readEndpoints } from '../../../../src/client/endpoints/endpoints.ts';
+import { MemberEndpoints } from '../../../../src/client/endpoints/member-endpoints.ts';
 
 it.each([
   ['a voter', {}, ['asked', 'added']],

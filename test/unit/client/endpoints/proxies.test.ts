@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { type Endpoint, readEndpoints } from '../../../src/client/endpoints.ts';
-import { chooseProxies } from '../../../src/client/proxies.ts';
+import { type Endpoint, readEndpoints } from '../../../../src/client/endpoints/endpoints.ts';
+import { chooseProxies } from '../../../../src/client/endpoints/proxies.ts';
 
 /** The proxy of the last endpoint, as `credentials@host:port`. */
 function proxyOf(endpoints: string, variables: Record<string, string>): string | undefined {

@@ -2,7 +2,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { readEndpoints } from '../../../../src/client/endpoints.ts';
+import { readEndpoints } from '../../../../src/client/endpoints/endpoints.ts';
 import { explainEndpoints } from '../../../../src/client/explain/index.ts';
 import { certificateProblem } from '../../../../src/client/explain/tls.ts';
 import { TransportFailure } from '../../../../src/protocol/grpc/index.ts';

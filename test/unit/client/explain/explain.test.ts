@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { Deadline } from '../../../../src/base/index.ts';
-import { readEndpoints } from '../../../../src/client/endpoints.ts';
+import { readEndpoints } from '../../../../src/client/endpoints/endpoints.ts';
 import { explainCall, explainEndpoints, type Situation } from '../../../../src/client/explain/index.ts';
 import type { TlsFiles } from '../../../../src/client/index.ts';
 import { GrpcError, StatusCode, TransportFailure } from '../../../../src/protocol/grpc/index.ts';

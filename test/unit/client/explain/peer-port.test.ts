@@ -1,7 +1,7 @@
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { afterEach, describe, expect, it } from 'vitest';
-import { readEndpoints } from '../../../../src/client/endpoints.ts';
+import { readEndpoints } from '../../../../src/client/endpoints/endpoints.ts';
 import { explainEndpoints, type Situation, withPeerPorts } from '../../../../src/client/explain/index.ts';
 import { OwnFailureCode, TransportFailure } from '../../../../src/protocol/grpc/index.ts';
 

@@ -1,10 +1,10 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { Deadline } from '../../../src/base/index.ts';
-import { keepAlive } from '../../../src/client/lease-keepalive.ts';
-import { keepAliveOnce } from '../../../src/client/lease-keepalive-once.ts';
-import { openSession } from '../../../src/client/concurrency/index.ts';
-import { GrpcError, StatusCode } from '../../../src/protocol/grpc/index.ts';
-import { type Answer, FakeLeases, follow, times, unavailable } from './support/fake-leases.ts';
+import { Deadline } from '../../../../src/base/index.ts';
+import { keepAlive } from '../../../../src/client/lease/lease-keepalive.ts';
+import { keepAliveOnce } from '../../../../src/client/lease/lease-keepalive-once.ts';
+import { openSession } from '../../../../src/client/concurrency/index.ts';
+import { GrpcError, StatusCode } from '../../../../src/protocol/grpc/index.ts';
+import { type Answer, FakeLeases, follow, times, unavailable } from '../support/fake-leases.ts';
 
 beforeEach(() => {
   vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'performance'] });

@@ -1,9 +1,9 @@
 import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { allKeys } from '../../../src/base/index.ts';
-import { UnfinishedResponse } from '../../../src/client/packed-call.ts';
-import { type ReadRange, readPages, retriedPage, usualSize } from '../../../src/client/pages.ts';
-import { countingIndex } from '../../support/counting-index.ts';
+import { allKeys } from '../../../../src/base/index.ts';
+import { UnfinishedResponse } from '../../../../src/client/pages/packed-call.ts';
+import { type ReadRange, readPages, retriedPage, usualSize } from '../../../../src/client/pages/pages.ts';
+import { countingIndex } from '../../../support/fakes/counting-index.ts';
 
 const largePages = { keys: 500_000, bytes: 32 * 1024 * 1024 };
 const pageSizes = fc.constantFrom(usualSize, largePages);

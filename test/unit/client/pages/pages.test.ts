@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { ClientError } from '../../../src/client/errors.ts';
-import { eachKey, isCompacted, readPages, type ReadRange } from '../../../src/client/pages.ts';
-import type { Init, KeyValue, RangeRequest } from '../../../src/protocol/wire/index.ts';
-import { fakeClient } from '../../support/fake-client.ts';
+import { ClientError } from '../../../../src/client/errors.ts';
+import { eachKey, isCompacted, readPages, type ReadRange } from '../../../../src/client/pages/pages.ts';
+import type { Init, KeyValue, RangeRequest } from '../../../../src/protocol/wire/index.ts';
+import { fakeClient } from '../../../support/fakes/fake-client.ts';
 
 const all = { key: Uint8Array.of(0), range_end: Uint8Array.of(0) };
 const header = { cluster_id: 1n, member_id: 2n, revision: 77n, raft_term: 3n };

@@ -1,8 +1,8 @@
 import { afterEach, expect, it, vi } from 'vitest';
-import { type ReadRange, readPages } from '../../../src/client/pages.ts';
-import { listInParts } from '../../../src/operations/list/index.ts';
-import { countingIndex } from '../../support/counting-index.ts';
-import { bytes } from '../../support/key-store.ts';
+import { type ReadRange, readPages } from '../../../../src/client/pages/pages.ts';
+import { listInParts } from '../../../../src/operations/list/index.ts';
+import { countingIndex } from '../../../support/fakes/counting-index.ts';
+import { bytes } from '../../../support/fakes/key-store.ts';
 
 afterEach(() => void vi.useRealTimers());
 

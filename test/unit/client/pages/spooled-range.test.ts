@@ -1,14 +1,14 @@
 import * as fc from 'fast-check';
 import { expect, it, vi } from 'vitest';
-import { Spool } from '../../../src/base/spool.ts';
-import { ClientError } from '../../../src/client/errors.ts';
-import { callPackedRange } from '../../../src/client/packed-call.ts';
-import { isLate, isTooLarge, readPages } from '../../../src/client/pages.ts';
-import { RangeCollector } from '../../../src/client/spooled-range.ts';
-import { Deframer, encodeFrame } from '../../../src/protocol/grpc/framing.ts';
-import { RangeResponse } from '../../../src/protocol/wire/gen/rpc/kv.ts';
-import { type PackedRange, packedRange } from '../../../src/protocol/wire/packed-range.ts';
-import { memorySpool } from '../../support/key-store.ts';
+import { Spool } from '../../../../src/base/files/spool.ts';
+import { ClientError } from '../../../../src/client/errors.ts';
+import { callPackedRange } from '../../../../src/client/pages/packed-call.ts';
+import { isLate, isTooLarge, readPages } from '../../../../src/client/pages/pages.ts';
+import { RangeCollector } from '../../../../src/client/pages/spooled-range.ts';
+import { Deframer, encodeFrame } from '../../../../src/protocol/grpc/framing.ts';
+import { RangeResponse } from '../../../../src/protocol/wire/gen/rpc/kv.ts';
+import { type PackedRange, packedRange } from '../../../../src/protocol/wire/packed-range.ts';
+import { memorySpool } from '../../../support/fakes/key-store.ts';
 
 function encoded(sizes: readonly number[], more = false): Uint8Array {
   const kvs = sizes.map((size, n) => ({ key: Buffer.from(`k${n}`), value: Buffer.alloc(size, n) }));

@@ -1,7 +1,7 @@
 import { expect } from 'vitest';
 import { Deadline } from '../../../../src/base/index.ts';
-import { keepAlive } from '../../../../src/client/lease-keepalive.ts';
-import type { KeepAliveSource, KeepAliveStream } from '../../../../src/client/lease-renewal.ts';
+import { keepAlive } from '../../../../src/client/lease/lease-keepalive.ts';
+import type { KeepAliveSource, KeepAliveStream } from '../../../../src/client/lease/lease-renewal.ts';
 import { GrpcError, StatusCode } from '../../../../src/protocol/grpc/index.ts';
 import type { LeaseKeepAliveResponse } from '../../../../src/protocol/wire/index.ts';
 

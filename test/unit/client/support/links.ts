@@ -1,5 +1,5 @@
-import { type Endpoint, readEndpoints } from '../../../../src/client/endpoints.ts';
-import { type Link, Node } from '../../../../src/client/node.ts';
+import { type Endpoint, readEndpoints } from '../../../../src/client/endpoints/endpoints.ts';
+import { type Link, Node } from '../../../../src/client/endpoints/node.ts';
 import {
   type Call,
   type CallOptions,

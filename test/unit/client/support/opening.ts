@@ -6,7 +6,7 @@ import {
   openClient,
 } from '../../../../src/client/index.ts';
 import { cleanups } from '../../../support/cleanups.ts';
-import { lastingPorts } from '../../../support/ports.ts';
+import { lastingPorts } from '../../../support/servers/ports.ts';
 import { configFor } from './config.ts';
 import { EtcdDouble } from './etcd-double.ts';
 

@@ -1,7 +1,7 @@
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { readForeignPem } from '../../../src/client/foreign-pem.ts';
-import { type CertificatePair, issueAuthority } from '../../support/pki.ts';
+import { readForeignPem } from '../../../../src/client/tls/foreign-pem.ts';
+import { type CertificatePair, issueAuthority } from '../../../support/pki.ts';
 
 let pair: CertificatePair;
 let other: CertificatePair;

@@ -6,12 +6,12 @@ import { join } from 'node:path';
 import type { SecureContextOptions, TlsOptions } from 'node:tls';
 import tls from 'node:tls';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { Deadline } from '../../../src/base/index.ts';
-import { openClient, type TlsFiles } from '../../../src/client/index.ts';
-import { explanationLines } from '../../../src/client/index.ts';
-import { type Authority, issueAuthority, writePair } from '../../support/pki.ts';
-import { portOf } from '../../support/ports.ts';
-import { configFor } from './support/config.ts';
+import { Deadline } from '../../../../src/base/index.ts';
+import { openClient, type TlsFiles } from '../../../../src/client/index.ts';
+import { explanationLines } from '../../../../src/client/index.ts';
+import { type Authority, issueAuthority, writePair } from '../../../support/pki.ts';
+import { portOf } from '../../../support/servers/ports.ts';
+import { configFor } from '../support/config.ts';
 
 let directory: string;
 let authority: Authority;

@@ -3,12 +3,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ServerCredentials } from '@grpc/grpc-js';
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
-import type { TlsFiles } from '../../../src/client/index.ts';
-import { readTls } from '../../../src/client/tls.ts';
-import { type Authority, issueAuthority } from '../../support/pki.ts';
-import { startEchoServer } from '../protocol/grpc/echo-server.ts';
-import { channelTo } from '../protocol/grpc/harness.ts';
-import { echo, rejection } from '../protocol/grpc/methods.ts';
+import type { TlsFiles } from '../../../../src/client/index.ts';
+import { readTls } from '../../../../src/client/tls/tls.ts';
+import { type Authority, issueAuthority } from '../../../support/pki.ts';
+import { startEchoServer } from '../../protocol/grpc/echo-server.ts';
+import { channelTo } from '../../protocol/grpc/harness.ts';
+import { echo, rejection } from '../../protocol/grpc/methods.ts';
 
 let directory: string;
 let files: TlsFiles;

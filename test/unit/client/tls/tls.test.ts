@@ -3,11 +3,11 @@ import { chmod, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { TlsFiles } from '../../../src/client/index.ts';
-import { ClientError } from '../../../src/client/index.ts';
-import { readTls } from '../../../src/client/tls.ts';
-import { issueAuthority } from '../../support/pki.ts';
-import { itWith } from '../../support/skipped.ts';
+import type { TlsFiles } from '../../../../src/client/index.ts';
+import { ClientError } from '../../../../src/client/index.ts';
+import { readTls } from '../../../../src/client/tls/tls.ts';
+import { issueAuthority } from '../../../support/pki.ts';
+import { itWith } from '../../../support/skipped.ts';
 
 let directory: string;
 const none: TlsFiles = { certFile: '', keyFile: '', caFile: '', serverName: '', skipVerify: false };

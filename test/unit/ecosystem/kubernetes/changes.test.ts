@@ -1,5 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { type DecodedValue, differOnlyInBookkeeping, managerOfWrite } from '../../../src/kubernetes/index.ts';
+import {
+  type DecodedValue,
+  differOnlyInBookkeeping,
+  managerOfWrite,
+} from '../../../../src/ecosystem/kubernetes/index.ts';
 
 const entry = (manager: string, second: number, fieldsV1: object = {}, more = {}) => ({
   manager,

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { readabilityChecker, whyUnreadable } from '../../../src/kubernetes/index.ts';
+import { readabilityChecker, whyUnreadable } from '../../../../src/ecosystem/kubernetes/index.ts';
 
 const KEY = Buffer.from('/registry/configmaps/default/x');
 

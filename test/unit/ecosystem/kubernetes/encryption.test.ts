@@ -1,9 +1,12 @@
 import { readFileSync } from 'node:fs';
 import { inspect } from 'node:util';
 import { describe, expect, it } from 'vitest';
-import { type EncryptionConfig, parseEncryptionConfig } from '../../../src/kubernetes/encryption/config.ts';
-import { decryptValue, encryptedBy } from '../../../src/kubernetes/encryption/decrypt.ts';
-import { parseJson } from '../../../src/base/parse-json.ts';
+import {
+  type EncryptionConfig,
+  parseEncryptionConfig,
+} from '../../../../src/ecosystem/kubernetes/encryption/config.ts';
+import { decryptValue, encryptedBy } from '../../../../src/ecosystem/kubernetes/encryption/decrypt.ts';
+import { parseJson } from '../../../../src/base/parse-json.ts';
 
 const key = (first: number, length: number): string =>
   Buffer.from(Array.from({ length }, (_, n) => first + n)).toString('base64');

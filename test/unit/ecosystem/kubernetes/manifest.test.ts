@@ -1,7 +1,12 @@
 import { spawnSync } from 'node:child_process';
 import { describe, expect, it } from 'vitest';
-import type { JsonObject } from '../../../src/base/parse-json.ts';
-import { fieldManagerScript, manifestOf, namespaceOmissions, whyNotRestorable } from '../../../src/kubernetes/index.ts';
+import type { JsonObject } from '../../../../src/base/parse-json.ts';
+import {
+  fieldManagerScript,
+  manifestOf,
+  namespaceOmissions,
+  whyNotRestorable,
+} from '../../../../src/ecosystem/kubernetes/index.ts';
 
 const object = (apiVersion: string, kind: string, rest: JsonObject = {}): JsonObject => ({ apiVersion, kind, ...rest });
 const specOf = (stored: JsonObject): unknown => manifestOf(stored, {}).object?.['spec'];

@@ -1,10 +1,10 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { type JsonObject, type JsonValue, parseJson } from '../../../src/base/parse-json.ts';
-import { formatJson } from '../../../src/base/index.ts';
-import { type DecodedValue, decoderFor } from '../../../src/kubernetes/index.ts';
-import { skipped } from '../../support/skipped.ts';
+import { type JsonObject, type JsonValue, parseJson } from '../../../../src/base/parse-json.ts';
+import { formatJson } from '../../../../src/base/index.ts';
+import { type DecodedValue, decoderFor } from '../../../../src/ecosystem/kubernetes/index.ts';
+import { skipped } from '../../../support/skipped.ts';
 
 /** The objects of k8s.io/api's testdata, which are not part of this project: see docs/internals/testing.md. */
 const theirs = process.env['KUBERNETES_TESTDATA'];

@@ -1,8 +1,8 @@
 /** Tests which objects an encryption configuration is held responsible for, when several API servers share one etcd. */
 import { createCipheriv } from 'node:crypto';
 import { expect, it } from 'vitest';
-import { parseEncryptionConfig } from '../../../src/kubernetes/encryption/config.ts';
-import { parseRegistryKey, readabilityChecker } from '../../../src/kubernetes/index.ts';
+import { parseEncryptionConfig } from '../../../../src/ecosystem/kubernetes/encryption/config.ts';
+import { parseRegistryKey, readabilityChecker } from '../../../../src/ecosystem/kubernetes/index.ts';
 
 const [OWN_SECRET, OTHER_SECRET] = [Buffer.alloc(32, 1), Buffer.alloc(32, 2)];
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { parseRegistryKey } from '../../../src/kubernetes/registry-keys.ts';
+import { parseRegistryKey } from '../../../../src/ecosystem/kubernetes/registry-keys.ts';
 
 describe('parseRegistryKey', () => {
   it.each([

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import type { JsonObject } from '../../../src/base/parse-json.ts';
-import { loadTarget, manifestOf, releaseOfImage } from '../../../src/kubernetes/index.ts';
+import type { JsonObject } from '../../../../src/base/parse-json.ts';
+import { loadTarget, manifestOf, releaseOfImage } from '../../../../src/ecosystem/kubernetes/index.ts';
 
 async function manifestFor(release: number | undefined, type: string, rest: JsonObject = {}) {
   const [apiVersion = '', kind = ''] = type.split(' ');

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { utf8Encode } from '../../../src/base/index.ts';
-import { type DecodedValue, decoderFor } from '../../../src/kubernetes/index.ts';
+import { utf8Encode } from '../../../../src/base/index.ts';
+import { type DecodedValue, decoderFor } from '../../../../src/ecosystem/kubernetes/index.ts';
 
 describe('a value is recognised by its content', async () => {
   const decoder = await decoderFor([]);

@@ -10,7 +10,7 @@ import {
   type StoredState,
   type UpgradeFacts,
   type UpgradeReport,
-} from '../../../src/upgrade/index.ts';
+} from '../../../../src/ecosystem/upgrade/index.ts';
 
 const clean: StoredState = {
   memberId: 1n,

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { readDefinition } from '../../../src/node/supervisors/registry.ts';
-import { assessUpgrade } from '../../../src/upgrade/index.ts';
-import { STEPS } from '../../../src/upgrade/rules.ts';
-import { NodeRoot } from '../../support/node-root.ts';
+import { readDefinition } from '../../../../src/host/machine/supervisors/registry.ts';
+import { assessUpgrade } from '../../../../src/ecosystem/upgrade/index.ts';
+import { STEPS } from '../../../../src/ecosystem/upgrade/rules.ts';
+import { NodeRoot } from '../../../support/host/node-root.ts';
 
 /** Returns the level and the fix of each obstacle that a member's definition has for an upgrade to a release. */
 function obstaclesOf(target: string, text: string): string[] {

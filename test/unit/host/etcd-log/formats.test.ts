@@ -1,8 +1,8 @@
 import { Readable } from 'node:stream';
 import { gzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
-import { quoteLine, readLog } from '../../../src/etcd-log/index.ts';
-import { recordedLog } from '../../support/etcd-logs/recorded.ts';
+import { quoteLine, readLog } from '../../../../src/host/etcd-log/index.ts';
+import { recordedLog } from '../../../support/etcd-logs/recorded.ts';
 import { eachLine, goodStart, onlyMember, read, rulesOf, zap } from './read.ts';
 
 const TIME = '2030-01-01T10:00:00.123456789Z';

@@ -1,5 +1,5 @@
 import { Readable } from 'node:stream';
-import { assess, type EtcdLog, type MemberLog, readLog } from '../../../src/etcd-log/index.ts';
+import { assess, type EtcdLog, type MemberLog, readLog } from '../../../../src/host/etcd-log/index.ts';
 
 export const read = (input: string | Uint8Array): Promise<EtcdLog> => readLog(Readable.from([Buffer.from(input)]));
 

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { assess, type RuleName } from '../../../src/etcd-log/index.ts';
-import { isRuleName } from '../../../src/etcd-log/match.ts';
-import { rules } from '../../../src/etcd-log/rules.ts';
-import { RECORDED_RELEASES, recordedLog, recordedLogs } from '../../support/etcd-logs/recorded.ts';
+import { assess, type RuleName } from '../../../../src/host/etcd-log/index.ts';
+import { isRuleName } from '../../../../src/host/etcd-log/match.ts';
+import { rules } from '../../../../src/host/etcd-log/rules.ts';
+import { RECORDED_RELEASES, recordedLog, recordedLogs } from '../../../support/etcd-logs/recorded.ts';
 import { goodStart, localLogTime, onlyMember, rulesOf, zap } from './read.ts';
 
 /** The rules that the recorder cannot provoke. Each is tested with the message as it stands in the program's source. */

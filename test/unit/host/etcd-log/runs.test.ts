@@ -1,7 +1,7 @@
 import { Readable } from 'node:stream';
 import { describe, expect, it } from 'vitest';
-import { assess, readLog } from '../../../src/etcd-log/index.ts';
-import { recordedLog } from '../../support/etcd-logs/recorded.ts';
+import { assess, readLog } from '../../../../src/host/etcd-log/index.ts';
+import { recordedLog } from '../../../support/etcd-logs/recorded.ts';
 import { eachLine, goodStart, onlyMember, read, rulesOf, zap } from './read.ts';
 
 const failure = (seconds: number, fields: object = {}): string =>

@@ -1,7 +1,7 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { LineTimes } from '../../../src/etcd-log/line-times.ts';
-import { unwrap } from '../../../src/etcd-log/wrappers.ts';
-import { runCli } from '../../support/cli.ts';
+import { LineTimes } from '../../../../src/host/etcd-log/line-times.ts';
+import { unwrap } from '../../../../src/host/etcd-log/wrappers.ts';
+import { runCli } from '../../../support/cli.ts';
 
 const lineAt = (time: string): string => `${time} node1 etcd[7]: ready to serve client requests`;
 const NEW_YEARS_EVE = Date.parse('2026-12-31T17:00:00Z');

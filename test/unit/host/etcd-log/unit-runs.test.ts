@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { UnitRuns } from '../../../src/etcd-log/unit-runs.ts';
+import { UnitRuns } from '../../../../src/host/etcd-log/unit-runs.ts';
 
 const MESSAGES: Record<string, string> = {
   starting: 'Starting etcd.service - etcd...',

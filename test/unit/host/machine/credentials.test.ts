@@ -1,10 +1,10 @@
 /** Which login and which certificates `--local` takes for a member. */
 import { expect, it } from 'vitest';
-import { findLocalMember } from '../../../src/node/member/local-member.ts';
-import { isInNodeNetwork } from '../../../src/node/member/reach.ts';
-import { NodeRoot } from '../../support/node-root.ts';
-import { issueAuthority } from '../../support/pki.ts';
-import { itWith } from '../../support/skipped.ts';
+import { findLocalMember } from '../../../../src/host/machine/member/local-member.ts';
+import { isInNodeNetwork } from '../../../../src/host/machine/member/reach.ts';
+import { NodeRoot } from '../../../support/host/node-root.ts';
+import { issueAuthority } from '../../../support/pki.ts';
+import { itWith } from '../../../support/skipped.ts';
 
 const BITNAMI = { BITNAMI_APP_NAME: 'etcd' };
 const SHELL = { ETCD_ROOT_PASSWORD: 'of the shell' };

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import type { MemberDefinition } from '../../../src/node/definition/definition.ts';
-import { readDefinition } from '../../../src/node/supervisors/registry.ts';
-import { NodeRoot } from '../../support/node-root.ts';
-import { givenValueOf } from '../../../src/node/facts/index.ts';
+import type { MemberDefinition } from '../../../../src/host/machine/definition/definition.ts';
+import { readDefinition } from '../../../../src/host/machine/supervisors/registry.ts';
+import { NodeRoot } from '../../../support/host/node-root.ts';
+import { givenValueOf } from '../../../../src/host/machine/facts/index.ts';
 
 const written = ({ settings }: MemberDefinition): string[] => settings.map(({ name, value }) => `${name}=${value}`);
 

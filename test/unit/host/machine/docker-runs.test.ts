@@ -1,8 +1,8 @@
 import { utimesSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { nodeRecords } from '../../../src/node/examine/index.ts';
-import { findLocalMember } from '../../../src/node/index.ts';
-import { type Changes, DockerHost } from '../../support/docker-host.ts';
+import { nodeRecords } from '../../../../src/host/machine/examine/index.ts';
+import { findLocalMember } from '../../../../src/host/machine/index.ts';
+import { type Changes, DockerHost } from '../../../support/host/docker-host.ts';
 
 const find = (host: DockerHost) => findLocalMember({ env: {}, userId: 0 }, { root: host.path, member: '' });
 

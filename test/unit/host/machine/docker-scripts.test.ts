@@ -1,10 +1,10 @@
 /** Containers whose settings depend on the scripts and files of their image. */
 import { utimesSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { findInstallation, findLocalMember, givenValueOf } from '../../../src/node/index.ts';
-import { bitnami } from '../../support/bitnami-container.ts';
-import { runOffline } from '../../support/cli.ts';
-import { type Changes, DockerHost, STOPPED } from '../../support/docker-host.ts';
+import { findInstallation, findLocalMember, givenValueOf } from '../../../../src/host/machine/index.ts';
+import { bitnami } from '../../../support/host/bitnami-container.ts';
+import { runOffline } from '../../../support/cli.ts';
+import { type Changes, DockerHost, STOPPED } from '../../../support/host/docker-host.ts';
 
 const CONFIG = '/opt/bitnami/etcd/conf/etcd.yaml';
 const MOUNTS = { '/bitnami/etcd': '/srv/usual', '/store': '/srv/store' };

@@ -1,10 +1,10 @@
 import { chmodSync, chownSync, lchownSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { findInstallation, findLocalMember, supervisionOf } from '../../../src/node/index.ts';
-import { nodeLayouts } from '../../support/node-layouts.ts';
-import { connect, ports } from '../cli/connection/local/node.ts';
-import { type Changes, DockerHost, type Name, STOPPED } from '../../support/docker-host.ts';
-import { needs } from '../../support/skipped.ts';
+import { findInstallation, findLocalMember, supervisionOf } from '../../../../src/host/machine/index.ts';
+import { nodeLayouts } from '../../../support/host/node-layouts.ts';
+import { connect, ports } from '../../cli/connection/local/node.ts';
+import { type Changes, DockerHost, type Name, STOPPED } from '../../../support/host/docker-host.ts';
+import { needs } from '../../../support/skipped.ts';
 
 const VOLUME = '/var/lib/docker/volumes/mm/_data';
 const GUEST = 64321;

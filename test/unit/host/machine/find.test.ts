@@ -3,11 +3,19 @@ import { webcrypto } from 'node:crypto';
 import { existsSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import * as x509 from '@peculiar/x509';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import * as limitedInput from '../../../src/base/limited-input.ts';
-import { suggestLocal } from '../../../src/cli/connection/local/suggestion.ts';
-import { asArgs, authority, DEBIAN_UNIT, issue, manifest, NODE_IP, nodeLayouts } from '../../support/node-layouts.ts';
-import { NodeRoot } from '../../support/node-root.ts';
-import { connect, edit, MANIFEST, node, PKI, ports } from '../cli/connection/local/node.ts';
+import * as limitedInput from '../../../../src/base/limited-input.ts';
+import { suggestLocal } from '../../../../src/cli/connection/local/suggestion.ts';
+import {
+  asArgs,
+  authority,
+  DEBIAN_UNIT,
+  issue,
+  manifest,
+  NODE_IP,
+  nodeLayouts,
+} from '../../../support/host/node-layouts.ts';
+import { NodeRoot } from '../../../support/host/node-root.ts';
+import { connect, edit, MANIFEST, node, PKI, ports } from '../../cli/connection/local/node.ts';
 
 describe('several members', () => {
   it('--local refuses a node with several members, and each suggested --local-member selects one of them', async () => {

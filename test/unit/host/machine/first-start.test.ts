@@ -2,8 +2,8 @@ import { mkdirSync, mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { choose } from '../../../src/node/find/choose.ts';
-import type { Candidate } from '../../../src/node/supervisors/supervisor.ts';
+import { choose } from '../../../../src/host/machine/find/choose.ts';
+import type { Candidate } from '../../../../src/host/machine/supervisors/supervisor.ts';
 
 it.each([1, 2, 3, 4])('the only member is found if etcd creates its data just before disk access %i', (look) => {
   const folder = mkdtempSync(join(tmpdir(), 'first-start-'));

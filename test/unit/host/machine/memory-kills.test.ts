@@ -5,18 +5,18 @@
  */
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { nodeRecords } from '../../../src/node/examine/index.ts';
-import { findLocalMember } from '../../../src/node/index.ts';
-import { datedLimit, memoryKillsIn } from '../../../src/node/logs/memory-kills.ts';
-import type { SystemTools } from '../../../src/node/logs/system-tools.ts';
-import type { NodeRoot } from '../../support/node-root.ts';
-import { node } from '../cli/connection/local/node.ts';
-import { DockerHost } from '../../support/docker-host.ts';
+import { nodeRecords } from '../../../../src/host/machine/examine/index.ts';
+import { findLocalMember } from '../../../../src/host/machine/index.ts';
+import { datedLimit, memoryKillsIn } from '../../../../src/host/machine/logs/memory-kills.ts';
+import type { SystemTools } from '../../../../src/host/machine/logs/system-tools.ts';
+import type { NodeRoot } from '../../../support/host/node-root.ts';
+import { node } from '../../cli/connection/local/node.ts';
+import { DockerHost } from '../../../support/host/docker-host.ts';
 
 type Entry = Readonly<Record<string, string>>;
 
 const recorded: readonly Entry[] = readFileSync(
-  new URL('../../support/recorded-node/memory-kills.jsonl', import.meta.url),
+  new URL('../../../support/host/recorded-node/memory-kills.jsonl', import.meta.url),
   'utf8',
 )
   .trim()

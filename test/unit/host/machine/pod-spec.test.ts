@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { limitsOf } from '../../../src/node/pods/pod-spec.ts';
+import { limitsOf } from '../../../../src/host/machine/pods/pod-spec.ts';
 
 it("a pod's memory limit and probes are read with Kubernetes' units, named ports and defaults", () => {
   const container = {

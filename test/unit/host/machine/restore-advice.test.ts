@@ -2,15 +2,15 @@ import { mkdirSync, rmSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
-import { nodeFiles } from '../../../src/base/index.ts';
-import { ownRestoreSteps } from '../../../src/distributions/index.ts';
-import { nodeAdvice } from '../../../src/cli/commands/doctor/node-advice.ts';
-import { findLocalMember } from '../../../src/node/member/local-member.ts';
-import { runOffline } from '../../support/cli.ts';
-import { NodeRoot } from '../../support/node-root.ts';
-import { databaseOf, someHistory, withDigest } from '../cli/commands/offline/scratch.ts';
-import { node } from '../cli/connection/local/node.ts';
-import { fixText } from '../../../src/operations/doctor/fix.ts';
+import { nodeFiles } from '../../../../src/base/index.ts';
+import { ownRestoreSteps } from '../../../../src/ecosystem/distributions/index.ts';
+import { nodeAdvice } from '../../../../src/cli/commands/doctor/node-advice.ts';
+import { findLocalMember } from '../../../../src/host/machine/member/local-member.ts';
+import { runOffline } from '../../../support/cli.ts';
+import { NodeRoot } from '../../../support/host/node-root.ts';
+import { databaseOf, someHistory, withDigest } from '../../cli/commands/offline/scratch.ts';
+import { node } from '../../cli/connection/local/node.ts';
+import { fixText } from '../../../../src/operations/doctor/fix.ts';
 
 describe("a distribution's own restore command", () => {
   it.each([

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { findInstallation, supervisionOf } from '../../../src/node/index.ts';
-import { MANIFEST, node } from '../cli/connection/local/node.ts';
+import { findInstallation, supervisionOf } from '../../../../src/host/machine/index.ts';
+import { MANIFEST, node } from '../../cli/connection/local/node.ts';
 
 it("the steps of a restore move a second manifest of etcd out of the kubelet's folder, and do not move it back", async () => {
   const root = await node('kubeadm');

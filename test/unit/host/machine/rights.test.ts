@@ -3,12 +3,12 @@ import { execFileSync } from 'node:child_process';
 import { chmodSync, chownSync, lchownSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { beforeEach, describe, expect, it, onTestFinished } from 'vitest';
-import { upgradeRequest } from '../../../src/cli/command-parts/upgrade/facts.ts';
-import { findLocalMember } from '../../../src/node/member/local-member.ts';
-import { asArgs, nodeLayouts } from '../../support/node-layouts.ts';
-import { NodeRoot } from '../../support/node-root.ts';
-import { connect, PKI, ports } from '../cli/connection/local/node.ts';
-import { needs } from '../../support/skipped.ts';
+import { upgradeRequest } from '../../../../src/cli/command-parts/upgrade/facts.ts';
+import { findLocalMember } from '../../../../src/host/machine/member/local-member.ts';
+import { asArgs, nodeLayouts } from '../../../support/host/node-layouts.ts';
+import { NodeRoot } from '../../../support/host/node-root.ts';
+import { connect, PKI, ports } from '../../cli/connection/local/node.ts';
+import { needs } from '../../../support/skipped.ts';
 
 const USER = 64321;
 const UNIT = '/etc/systemd/system/etcd.service';

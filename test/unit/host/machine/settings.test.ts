@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import { DEFAULTS, givenValueOf, settingOf, valueOf, withEdits } from '../../../src/node/facts/index.ts';
-import { readDefinition } from '../../../src/node/index.ts';
-import { findFlag } from '../../../src/server/process/flags/table.ts';
-import { NodeRoot } from '../../support/node-root.ts';
+import { DEFAULTS, givenValueOf, settingOf, valueOf, withEdits } from '../../../../src/host/machine/facts/index.ts';
+import { readDefinition } from '../../../../src/host/machine/index.ts';
+import { findFlag } from '../../../../src/server/process/flags/table.ts';
+import { NodeRoot } from '../../../support/host/node-root.ts';
 
 function settingsIn(text: string) {
   const root = new NodeRoot({ '/etcd': text });

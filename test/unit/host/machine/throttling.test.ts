@@ -1,7 +1,7 @@
 /** The files of the throttled cgroups were recorded on Linux 6.1, with CPUQuota=2% and with MemoryHigh=9M. */
 import { expect, it } from 'vitest';
-import { throttlingOf } from '../../../src/node/examine/throttling.ts';
-import { NodeRoot } from '../../support/node-root.ts';
+import { throttlingOf } from '../../../../src/host/machine/examine/throttling.ts';
+import { NodeRoot } from '../../../support/host/node-root.ts';
 
 const UNIT = '/system.slice/etcd.service';
 

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { Journal } from '../../../src/node/logs/journal.ts';
-import { readUnit } from '../../../src/node/supervisors/systemd/records.ts';
+import { Journal } from '../../../../src/host/machine/logs/journal.ts';
+import { readUnit } from '../../../../src/host/machine/supervisors/systemd/records.ts';
 
 const BOOT_MS = 1_000_000;
 

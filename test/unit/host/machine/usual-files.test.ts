@@ -2,8 +2,8 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { hostname, tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { Home } from '../../support/home.ts';
-import { runCli } from '../../support/cli.ts';
+import { Home } from '../../../support/home.ts';
+import { runCli } from '../../../support/cli.ts';
 
 let root: string;
 beforeEach(() => {

@@ -1,13 +1,13 @@
 import { readFileSync, rmSync, utimesSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { differenceText } from '../../../src/node/index.ts';
-import { adviceFor } from '../../../src/node/member/advice.ts';
-import { upgradeRequest } from '../../../src/cli/command-parts/upgrade/facts.ts';
-import { findLocalMember } from '../../../src/node/member/local-member.ts';
-import { assessUpgrade } from '../../../src/upgrade/index.ts';
-import { asArgs, DEBIAN_UNIT, manifest, nodeLayouts } from '../../support/node-layouts.ts';
-import { NodeRoot } from '../../support/node-root.ts';
-import { connect, edit, MANIFEST, node, ports } from '../cli/connection/local/node.ts';
+import { differenceText } from '../../../../src/host/machine/index.ts';
+import { adviceFor } from '../../../../src/host/machine/member/advice.ts';
+import { upgradeRequest } from '../../../../src/cli/command-parts/upgrade/facts.ts';
+import { findLocalMember } from '../../../../src/host/machine/member/local-member.ts';
+import { assessUpgrade } from '../../../../src/ecosystem/upgrade/index.ts';
+import { asArgs, DEBIAN_UNIT, manifest, nodeLayouts } from '../../../support/host/node-layouts.ts';
+import { NodeRoot } from '../../../support/host/node-root.ts';
+import { connect, edit, MANIFEST, node, ports } from '../../cli/connection/local/node.ts';
 
 const UNIT = '/etc/systemd/system/etcd.service';
 const PACKAGED_UNIT = '/usr/lib/systemd/system/etcd.service';

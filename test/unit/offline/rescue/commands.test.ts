@@ -20,7 +20,7 @@ import { segmentFileName } from '../../../../src/storage/schema/index.ts';
 import { writeSnapFile } from '../../../../src/storage/wal/index.ts';
 import { runOffline } from '../../../support/cli.ts';
 import { printedArguments, printedCommands } from '../../../support/printed-commands.ts';
-import { shellQuote } from '../../../support/run.ts';
+import { shellQuote } from '../../../support/processes/run.ts';
 import { ENABLE_AUTH, Log, put, WAL } from './fixture.ts';
 
 const root = mkdtempSync(join(tmpdir(), 'rescue-'));

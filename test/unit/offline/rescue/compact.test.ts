@@ -5,7 +5,7 @@ import { compact, type CompactOptions, inspectDataDirs } from '../../../../src/o
 import { AlarmType } from '../../../../src/protocol/wire/index.ts';
 import { openDatabase, updateFile } from '../../../../src/storage/bbolt/index.ts';
 import { EMPTY_SNAPSHOT, readLog } from '../../../../src/storage/wal/index.ts';
-import type { MemoryFiles } from '../../../support/memory-files.ts';
+import type { MemoryFiles } from '../../../support/fakes/memory-files.ts';
 import { Random } from '../../../support/random.ts';
 import { corrupt, DB, dependenciesOf, ENABLE_AUTH, Log, put, run, WAL } from './fixture.ts';
 import { alarm, del, fullLog } from './full-log.ts';

@@ -3,7 +3,7 @@ import { openDatabase } from '../../../../src/storage/bbolt/index.ts';
 import { inspectDataDirs } from '../../../../src/offline/rescue/index.ts';
 import { liveKeys } from '../../../../src/offline/snapshot/index.ts';
 import { Compare_CompareTarget } from '../../../../src/protocol/wire/index.ts';
-import type { MemoryFiles } from '../../../support/memory-files.ts';
+import type { MemoryFiles } from '../../../support/fakes/memory-files.ts';
 import { Random } from '../../../support/random.ts';
 import { corrupt, DB, dependenciesOf, ENABLE_AUTH, Log, put, type Request, run, WAL } from './fixture.ts';
 import { randomRequests } from './random-requests.ts';

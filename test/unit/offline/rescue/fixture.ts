@@ -9,7 +9,7 @@ import {
 } from '../../../../src/storage/wal/messages.ts';
 import { RecordEncoder, RecordType } from '../../../../src/storage/wal/records.ts';
 import { EntryType, InternalRaftRequest, StoreRequest } from '../../../../src/protocol/wire/disk.ts';
-import { MemoryFiles } from '../../../support/memory-files.ts';
+import { MemoryFiles } from '../../../support/fakes/memory-files.ts';
 
 export const DB = '/data/member/snap/db';
 export const WAL = `/data/member/wal/${segmentFileName(0n, 0n)}`;

@@ -1,13 +1,13 @@
 /** The files of a made-up later release of etcd have additions, which are no damage. */
 import { describe, expect, it } from 'vitest';
-import { NEWEST_FILES } from '../../../../src/base/releases.ts';
+import { NEWEST_FILES } from '../../../../src/base/etcd/releases.ts';
 import { inspectDataDirs } from '../../../../src/offline/rescue/index.ts';
 import { readStoredIdentity, readStoredMembers } from '../../../../src/offline/rescue/stored-member.ts';
 import { openDatabase, update, type WriteBucket } from '../../../../src/storage/bbolt/index.ts';
 import { dataDirPaths, segmentFileName } from '../../../../src/storage/schema/index.ts';
 import { writeSnapFile } from '../../../../src/storage/wal/index.ts';
 import { runOffline } from '../../../support/cli.ts';
-import type { MemoryFiles } from '../../../support/memory-files.ts';
+import type { MemoryFiles } from '../../../support/fakes/memory-files.ts';
 import { MEMBER, someHistory, useScratch, withDigest } from '../../cli/commands/offline/scratch.ts';
 import { BackupBench } from '../../operations/backup/bench.ts';
 import { DB, dependenciesOf, Log, put, run, WAL } from './fixture.ts';

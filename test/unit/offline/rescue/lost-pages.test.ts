@@ -5,7 +5,7 @@ import { Compare_CompareTarget } from '../../../../src/protocol/wire/index.ts';
 import { openDatabase } from '../../../../src/storage/bbolt/index.ts';
 import { readSnapshot } from '../../../integration/offline/rescue/salvaged.ts';
 import { byDepth, seeds } from '../../../support/depth.ts';
-import type { MemoryFiles } from '../../../support/memory-files.ts';
+import type { MemoryFiles } from '../../../support/fakes/memory-files.ts';
 import { Random } from '../../../support/random.ts';
 import { DB, ENABLE_AUTH, Log, put, type Request, run } from './fixture.ts';
 import { randomRequests } from './random-requests.ts';

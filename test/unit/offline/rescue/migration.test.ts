@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { encodeUint64 } from '../../../../src/base/index.ts';
 import { Compare_CompareTarget } from '../../../../src/protocol/wire/index.ts';
 import { BUCKETS, META } from '../../../../src/storage/schema/index.ts';
-import type { MemoryFiles } from '../../../support/memory-files.ts';
+import type { MemoryFiles } from '../../../support/fakes/memory-files.ts';
 import { encodeKeyValue, History, type KeyValueFields } from '../snapshot/history.ts';
 import { DB, Log, put, type Request, run, WAL } from './fixture.ts';
 

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { findSource } from '../../../../src/offline/rescue/paths.ts';
-import { MemoryFiles } from '../../../support/memory-files.ts';
+import { MemoryFiles } from '../../../support/fakes/memory-files.ts';
 
 function copyWithUnlistable(directory: string): MemoryFiles {
   const files = new MemoryFiles();

@@ -12,7 +12,7 @@ import {
   Compare_CompareTarget as Target,
 } from '../../../../src/protocol/wire/index.ts';
 import { readDatabase } from '../../../../src/server/backend/image.ts';
-import { MemoryFiles } from '../../../support/memory-files.ts';
+import { MemoryFiles } from '../../../support/fakes/memory-files.ts';
 import { DB, ENABLE_AUTH, Log, put, type Request } from './fixture.ts';
 
 const RESULTS = [Result.EQUAL, Result.NOT_EQUAL, Result.LESS, Result.GREATER];

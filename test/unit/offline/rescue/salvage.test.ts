@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { FileError } from '../../../../src/base/index.ts';
 import { salvage } from '../../../../src/offline/rescue/index.ts';
 import { Input } from '../../../../src/offline/rescue/input.ts';
-import { MemoryFiles } from '../../../support/memory-files.ts';
+import { MemoryFiles } from '../../../support/fakes/memory-files.ts';
 import { corrupt, DB, dependenciesOf, ENABLE_AUTH, Log, put, run, WAL } from './fixture.ts';
 
 const abc = (): Log => new Log().add(put('a'), put('b'), put('c')).commit();

@@ -6,7 +6,7 @@ import { customPathsOf } from '../../../../src/server/member/offline.ts';
 import { updateFile } from '../../../../src/storage/bbolt/index.ts';
 import { encodeMemberRecord } from '../../../../src/storage/schema/index.ts';
 import { runCli, runOffline } from '../../../support/cli.ts';
-import { NodeRoot } from '../../../support/node-root.ts';
+import { NodeRoot } from '../../../support/host/node-root.ts';
 import { printedArguments, printedCommands } from '../../../support/printed-commands.ts';
 import { DB, Log, put, WAL } from './fixture.ts';
 

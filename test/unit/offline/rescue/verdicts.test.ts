@@ -10,7 +10,7 @@ import {
 } from '../../../../src/offline/rescue/index.ts';
 import { updateFile } from '../../../../src/storage/bbolt/index.ts';
 import { segmentFileName, snapDatabaseName } from '../../../../src/storage/schema/index.ts';
-import { MemoryFiles } from '../../../support/memory-files.ts';
+import { MemoryFiles } from '../../../support/fakes/memory-files.ts';
 import { corrupt, DB, dependenciesOf, ENABLE_AUTH, Log, put, run, WAL } from './fixture.ts';
 
 const PATHS = dataDirPaths('/data');

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { LogEvent } from '../../../../src/base/index.ts';
 import { checkBootstrap } from '../../../../src/offline/snapshot/restore/bootstrap-check.ts';
-import { parsePeerUrlMap, parsePeerUrls } from '../../../../src/base/peer-urls.ts';
+import { parsePeerUrlMap, parsePeerUrls } from '../../../../src/base/etcd/peer-urls.ts';
 import type { Resolver } from '../../../../src/offline/snapshot/source/resolve.ts';
 
 /** A resolver that knows a few names and does not really wait. */

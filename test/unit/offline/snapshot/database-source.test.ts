@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { readText } from '../../../../src/base/index.ts';
 import { openSource, type SourceOptions } from '../../../../src/offline/snapshot/index.ts';
 import { databaseBytes, withDigest } from './sample-snapshot.ts';
-import { MadeUpMachine } from '../../../support/temporary-space.ts';
+import { MadeUpMachine } from '../../../support/fakes/temporary-space.ts';
 
 const database = databaseBytes();
 

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { LogEvent } from '../../../../src/base/index.ts';
 import { updateFile } from '../../../../src/storage/bbolt/index.ts';
 import { defragment, type DefragmentOptions } from '../../../../src/offline/snapshot/index.ts';
-import { MemoryFiles } from '../../../support/memory-files.ts';
+import { MemoryFiles } from '../../../support/fakes/memory-files.ts';
 import { contentOf, databaseBytes, sampleContent } from './sample-snapshot.ts';
 
 const DATABASE = '/data/member/snap/db';

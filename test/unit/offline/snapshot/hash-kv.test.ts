@@ -2,7 +2,7 @@ import { assert, asyncProperty } from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { crc32c } from '../../../../src/base/crc32c.ts';
 import { hashKv } from '../../../../src/offline/snapshot/read/hash-kv.ts';
-import { MemoryFiles } from '../../../support/memory-files.ts';
+import { MemoryFiles } from '../../../support/fakes/memory-files.ts';
 import { BulkWriter } from '../../../../src/storage/bbolt/index.ts';
 import { anyHistory } from './histories.ts';
 import { History } from './history.ts';

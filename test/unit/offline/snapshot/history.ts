@@ -5,7 +5,7 @@
 import { Buffer } from 'node:buffer';
 import { BulkWriter } from '../../../../src/storage/bbolt/index.ts';
 import { crc32c } from '../../../../src/base/crc32c.ts';
-import { MemoryFiles } from '../../../support/memory-files.ts';
+import { MemoryFiles } from '../../../support/fakes/memory-files.ts';
 
 export interface StoredRecord {
   readonly key: string;

@@ -13,7 +13,7 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it, onTestFinished } from 'vitest';
-import type { TakeLock } from '../../../../src/base/file-lock.ts';
+import type { TakeLock } from '../../../../src/base/files/file-lock.ts';
 import { FileError, type FileSystem, nodeFiles } from '../../../../src/base/index.ts';
 import { LockedDatabase, tryLink } from '../../../../src/offline/snapshot/member-files/locked-database.ts';
 import { META_PAGE_BYTES } from '../../../../src/storage/bbolt/index.ts';

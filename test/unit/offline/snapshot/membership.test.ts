@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { memberStoreJson } from '../../../../src/offline/snapshot/member-store.ts';
-import { formatId } from '../../../../src/base/member-ids.ts';
+import { formatId } from '../../../../src/base/etcd/member-ids.ts';
 import { initialMembership } from '../../../../src/offline/snapshot/membership.ts';
 import { encodeMemberRecord, type MemberRecord } from '../../../../src/storage/schema/index.ts';
-import { parsePeerUrlMap } from '../../../../src/base/peer-urls.ts';
+import { parsePeerUrlMap } from '../../../../src/base/etcd/peer-urls.ts';
 
 const found = (cluster: string, token = 'etcd-cluster') => initialMembership(parsePeerUrlMap(cluster), token);
 const ids = (cluster: string, token?: string) => {

@@ -4,7 +4,7 @@ import { updateFile } from '../../../../src/storage/bbolt/index.ts';
 import { migrate, type MigrateOptions, parseTargetVersion, restore } from '../../../../src/offline/snapshot/index.ts';
 import { EMPTY_SNAPSHOT, type Entry, LogWriter, readSnapshotMarks } from '../../../../src/storage/wal/index.ts';
 import { RequestVersion } from '../../../../src/protocol/wire/disk.ts';
-import { MemoryFiles } from '../../../support/memory-files.ts';
+import { MemoryFiles } from '../../../support/fakes/memory-files.ts';
 import { contentOf, databaseBytes, SAMPLE, uint64, withDigest } from './sample-snapshot.ts';
 
 const DATA = '/data';

@@ -1,6 +1,6 @@
 import type { LogEvent } from '../../../../src/base/index.ts';
 import { restore, type Restored, type RestoreOptions } from '../../../../src/offline/snapshot/index.ts';
-import { MemoryFiles } from '../../../support/memory-files.ts';
+import { MemoryFiles } from '../../../support/fakes/memory-files.ts';
 import { databaseBytes, withDigest } from './sample-snapshot.ts';
 
 export const SNAPSHOT = '/in/snap.db';

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { isRestoreUnfinished } from '../../../../src/offline/snapshot/index.ts';
 import { writePlaceholder } from '../../../../src/offline/snapshot/member-files/placeholder.ts';
-import { MemoryFiles } from '../../../support/memory-files.ts';
+import { MemoryFiles } from '../../../support/fakes/memory-files.ts';
 import { DATA, RestoreBench } from './restore-bench.ts';
 
 it.each([`${DATA}/member/wal/1.wal`, '/logs/wal/1.wal'])(

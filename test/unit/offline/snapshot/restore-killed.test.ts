@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { FileError } from '../../../../src/base/index.ts';
 import { restoreMember } from '../../../../src/offline/snapshot/index.ts';
-import type { MemoryFiles } from '../../../support/memory-files.ts';
+import type { MemoryFiles } from '../../../support/fakes/memory-files.ts';
 import { DATA, DATABASE, RestoreBench, SNAPSHOT } from './restore-bench.ts';
 import { MEMBERS, snapshotOf } from './sample-members.ts';
 

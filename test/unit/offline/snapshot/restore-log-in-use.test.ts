@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { restoreMember } from '../../../../src/offline/snapshot/index.ts';
-import { MemoryFiles } from '../../../support/memory-files.ts';
+import { MemoryFiles } from '../../../support/fakes/memory-files.ts';
 import { MEMBERS, snapshotOf } from './sample-members.ts';
 
 const machine = {

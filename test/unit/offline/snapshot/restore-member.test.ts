@@ -4,7 +4,7 @@ import {
   type RestoredMember,
   restoreMember,
 } from '../../../../src/offline/snapshot/index.ts';
-import { MemoryFiles } from '../../../support/memory-files.ts';
+import { MemoryFiles } from '../../../support/fakes/memory-files.ts';
 import { MEMBERS, record, snapshotOf } from './sample-members.ts';
 import { contentOf, databaseBytes, SAMPLE } from './sample-snapshot.ts';
 

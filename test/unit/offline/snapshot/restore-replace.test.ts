@@ -1,6 +1,6 @@
 import { dirname } from 'node:path';
 import { beforeEach, describe, expect, it, vi } from 'vitest';
-import { NOT_LOCKED } from '../../../../src/base/file-lock.ts';
+import { NOT_LOCKED } from '../../../../src/base/files/file-lock.ts';
 import { FileError } from '../../../../src/base/index.ts';
 import {
   isRestoreUnfinished,
@@ -8,7 +8,7 @@ import {
   type RestoredMember,
   restoreMember,
 } from '../../../../src/offline/snapshot/index.ts';
-import { MemoryFiles } from '../../../support/memory-files.ts';
+import { MemoryFiles } from '../../../support/fakes/memory-files.ts';
 import { MEMBERS, snapshotOf } from './sample-members.ts';
 import { contentOf } from './sample-snapshot.ts';
 

@@ -4,7 +4,7 @@ import {
   type RestoredMember,
   restoreMember,
 } from '../../../../src/offline/snapshot/index.ts';
-import { MemoryFiles } from '../../../support/memory-files.ts';
+import { MemoryFiles } from '../../../support/fakes/memory-files.ts';
 import { contentOf, databaseBytes, revisionKey, SAMPLE, uint64, withDigest } from './sample-snapshot.ts';
 
 const SNAPSHOT = '/in/snap.db';

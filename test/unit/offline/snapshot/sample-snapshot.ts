@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { utf8Encode } from '../../../../src/base/index.ts';
 import { BulkWriter, Database } from '../../../../src/storage/bbolt/index.ts';
-import { MemoryFiles } from '../../../support/memory-files.ts';
+import { MemoryFiles } from '../../../support/fakes/memory-files.ts';
 
 type Content = Readonly<Record<string, Readonly<Record<string, Uint8Array | string>>>>;
 

@@ -7,7 +7,7 @@ import { countLiveKeys } from '../../../../src/offline/snapshot/read/live-keys-c
 import { snapshotStatus } from '../../../../src/offline/snapshot/read/status.ts';
 import { anyHistory } from './histories.ts';
 import { encodeKeyValue, History, revisionBytes } from './history.ts';
-import { MemoryFiles } from '../../../support/memory-files.ts';
+import { MemoryFiles } from '../../../support/fakes/memory-files.ts';
 import { DamagedFile } from '../../storage/bbolt/damage.ts';
 
 const PATH = '/db';

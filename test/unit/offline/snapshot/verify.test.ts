@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { assert, asyncProperty, nat } from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { verifySnapshot } from '../../../../src/offline/snapshot/verify/verify.ts';
-import type { MemoryFiles } from '../../../support/memory-files.ts';
+import type { MemoryFiles } from '../../../support/fakes/memory-files.ts';
 import { DamagedFile } from '../../storage/bbolt/damage.ts';
 import { anyHistory } from './histories.ts';
 import { encodeKeyValue, History, lengthField, numberField, revisionBytes, type StoredRecord } from './history.ts';

@@ -5,7 +5,7 @@ import { batchOf } from '../../../../src/cli/commands/watch/replicated.ts';
 import { deleteEvent } from '../../../../src/client/watch/replica.ts';
 import { Backlog, BacklogSpace } from '../../../../src/operations/backlog/backlog.ts';
 import { receiveAhead } from '../../../../src/operations/backlog/receive-ahead.ts';
-import { withRoom } from '../../../support/temporary-space.ts';
+import { withRoom } from '../../../support/fakes/temporary-space.ts';
 
 const limits = { blockBytes: 100, spoolBytes: 300, memoryBytes: 200, diskBytes: 5000, maxMemoryBytes: 1000 };
 

@@ -1,8 +1,8 @@
 import { basename } from 'node:path';
 import { ClientError } from '../../../../src/client/index.ts';
 import { type BackupOptions, saveBackup } from '../../../../src/operations/backup/index.ts';
-import { type FakeClient, fakeClient, stream } from '../../../support/fake-client.ts';
-import { MemoryFiles } from '../../../support/memory-files.ts';
+import { type FakeClient, fakeClient, stream } from '../../../support/fakes/fake-client.ts';
+import { MemoryFiles } from '../../../support/fakes/memory-files.ts';
 import { History } from '../../offline/snapshot/history.ts';
 import { uint64, withDigest } from '../../offline/snapshot/sample-snapshot.ts';
 

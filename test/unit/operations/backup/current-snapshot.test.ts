@@ -4,7 +4,7 @@ import { downloadCurrent } from '../../../../src/operations/backup/current-snaps
 import { download } from '../../../../src/operations/backup/index.ts';
 import { PartFile } from '../../../../src/operations/backup/part-file.ts';
 import type { SourceMember } from '../../../../src/operations/cluster/index.ts';
-import { fakeClient, stream } from '../../../support/fake-client.ts';
+import { fakeClient, stream } from '../../../support/fakes/fake-client.ts';
 import { BackupBench, snapshotAfter } from './bench.ts';
 
 let bench: BackupBench;

@@ -5,7 +5,7 @@ import { setImmediate as turn } from 'node:timers/promises';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { nodeFiles } from '../../../../src/base/index.ts';
 import { PartFile } from '../../../../src/operations/backup/index.ts';
-import { MemoryFiles } from '../../../support/memory-files.ts';
+import { MemoryFiles } from '../../../support/fakes/memory-files.ts';
 import { useScratch } from '../../cli/commands/offline/scratch.ts';
 
 const scratch = useScratch();

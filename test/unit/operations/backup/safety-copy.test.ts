@@ -3,8 +3,8 @@ import { describe, expect, it } from 'vitest';
 import { prefixRange } from '../../../../src/base/index.ts';
 import { type Database, withDatabase } from '../../../../src/offline/snapshot/index.ts';
 import { requireSameHistory, savedKeys } from '../../../../src/operations/backup/index.ts';
-import { fakeClient } from '../../../support/fake-client.ts';
-import { bytes, KeyStore, refusalOf } from '../../../support/key-store.ts';
+import { fakeClient } from '../../../support/fakes/fake-client.ts';
+import { bytes, KeyStore, refusalOf } from '../../../support/fakes/key-store.ts';
 import { History } from '../../offline/snapshot/history.ts';
 import { uint64 } from '../../offline/snapshot/sample-snapshot.ts';
 

@@ -4,7 +4,7 @@ import { listMembers } from '../../../../src/operations/cluster/index.ts';
 import type { ClusterAccess } from '../../../../src/operations/index.ts';
 import { ClientError } from '../../../../src/client/index.ts';
 import type { Member } from '../../../../src/protocol/wire/index.ts';
-import { fakeClient, type Stubs } from '../../../support/fake-client.ts';
+import { fakeClient, type Stubs } from '../../../support/fakes/fake-client.ts';
 
 const timeout = new ClientError('rpc', 'context deadline exceeded');
 

@@ -2,8 +2,8 @@ import { expect, it } from 'vitest';
 import { type Client, ClientError } from '../../../../src/client/index.ts';
 import { probeNamespace, requireSnapshotNames } from '../../../../src/operations/cluster/index.ts';
 import { GrpcError } from '../../../../src/protocol/grpc/index.ts';
-import { fakeClient } from '../../../support/fake-client.ts';
-import { rpcError } from '../../../support/key-store.ts';
+import { fakeClient } from '../../../support/fakes/fake-client.ts';
+import { rpcError } from '../../../support/fakes/key-store.ts';
 
 const EMPTY_KEY = 'etcdserver: key is not provided';
 const on = (client: Client) => ({ client, bounds: () => ({}) });

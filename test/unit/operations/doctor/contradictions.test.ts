@@ -1,6 +1,6 @@
 /** Facts that contradict "ok" fail it, although a member answers. */
 import { expect } from 'vitest';
-import type { PortHolder } from '../../../../src/node/facts/index.ts';
+import type { PortHolder } from '../../../../src/host/machine/facts/index.ts';
 import { describeCause } from './causes/describe-cause.ts';
 import { ago, NO_RECORDS, pod, runsOf, SIGNAL, times, under, unit } from './causes/past-runs.ts';
 import { clientUrl, cluster, stoppedNode } from './causes/scenes.ts';

@@ -1,13 +1,13 @@
 /** Causes that lie in a member's definition and surroundings, and alarms that need no data to be removed. */
 import { statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { dataDirectoryOf } from '../../../../src/node/examine/data-directory.ts';
-import { proxyVariable } from '../../../../src/node/examine/proxy-variable.ts';
-import { definitionOf } from '../../../../src/node/definition/definition.ts';
-import { unitLaunch } from '../../../../src/node/supervisors/systemd/unit.ts';
+import { dataDirectoryOf } from '../../../../src/host/machine/examine/data-directory.ts';
+import { proxyVariable } from '../../../../src/host/machine/examine/proxy-variable.ts';
+import { definitionOf } from '../../../../src/host/machine/definition/definition.ts';
+import { unitLaunch } from '../../../../src/host/machine/supervisors/systemd/unit.ts';
 import { type AnsweringMember, isAnswering, type MemberState } from '../../../../src/operations/cluster/index.ts';
-import type { LocalNode } from '../../../../src/node/facts/local-node.ts';
-import { NodeRoot } from '../../../support/node-root.ts';
+import type { LocalNode } from '../../../../src/host/machine/facts/local-node.ts';
+import { NodeRoot } from '../../../support/host/node-root.ts';
 import { down, examine, factsOf, up } from './facts.ts';
 import { nodeWithUnit } from './node-with-unit.ts';
 import { dataOf, nodeOf, settingsOf, three } from './node-facts.ts';

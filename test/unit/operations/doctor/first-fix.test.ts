@@ -1,9 +1,9 @@
 /** The first fix has to cure the incident at the first try. */
 import { expect, it } from 'vitest';
 import { examine } from '../../../../src/operations/doctor/engine.ts';
-import type { LocalNode, Volume } from '../../../../src/node/facts/index.ts';
+import type { LocalNode, Volume } from '../../../../src/host/machine/facts/index.ts';
 import { recordedLog } from '../../../support/etcd-logs/recorded.ts';
-import { read, zap } from '../../etcd-log/read.ts';
+import { read, zap } from '../../host/etcd-log/read.ts';
 import { factsOf, up, withoutList } from './facts.ts';
 import { dataOf, nodeOf, settingsOf } from './node-facts.ts';
 

@@ -1,9 +1,9 @@
 /** How the log, the supervisor's records, the process and the member's answer combine into its runs and its state. */
 import { describe, expect, it } from 'vitest';
-import type { SupervisedRun } from '../../../../src/node/facts/index.ts';
+import type { SupervisedRun } from '../../../../src/host/machine/facts/index.ts';
 import { histories } from '../../../../src/operations/doctor/evidence/histories.ts';
 import { pastRuns } from '../../../../src/operations/doctor/evidence/past-runs.ts';
-import { onlyMember, read } from '../../etcd-log/read.ts';
+import { onlyMember, read } from '../../host/etcd-log/read.ts';
 import { ago, HOUR, logOf, NO_RECORDS, READY, TERMINATED, unit } from './causes/past-runs.ts';
 import { factsOf, up } from './facts.ts';
 

@@ -1,11 +1,11 @@
 /** Members that look healthy or merely stopped, although they cannot serve their clients. */
 import { describe, expect, it } from 'vitest';
-import { refusedSettings } from '../../../../src/upgrade/index.ts';
-import { adviceFor } from '../../../../src/node/member/advice.ts';
+import { refusedSettings } from '../../../../src/ecosystem/upgrade/index.ts';
+import { adviceFor } from '../../../../src/host/machine/member/advice.ts';
 import { ClientError } from '../../../../src/client/index.ts';
 import type { PeerAnswer } from '../../../../src/client/inspect/index.ts';
 import type { MemberState } from '../../../../src/operations/cluster/index.ts';
-import type { LocalNode } from '../../../../src/node/facts/local-node.ts';
+import type { LocalNode } from '../../../../src/host/machine/facts/local-node.ts';
 import { down, examine, factsOf, memberOf, probesOf, up, withoutList } from './facts.ts';
 import { dataOf, networkOf, nodeOf, settingsOf, three } from './node-facts.ts';
 

@@ -1,7 +1,7 @@
 import { X509Certificate } from 'node:crypto';
 import { beforeAll, describe, expect, it } from 'vitest';
 import type { Facts } from '../../../../src/operations/doctor/evidence/facts.ts';
-import type { LocalNode } from '../../../../src/node/facts/local-node.ts';
+import type { LocalNode } from '../../../../src/host/machine/facts/local-node.ts';
 import { type Authority, issueAuthority, type Subject } from '../../../../src/server/pki/index.ts';
 import { examine, factsOf, now, up } from './facts.ts';
 import { type Flags, nodeOf, settingsOf } from './node-facts.ts';

@@ -1,8 +1,8 @@
 /** Builds a fake node for the tests. By default it is the healthy node of m1 in a cluster of three members. */
 import { FileError } from '../../../../src/base/index.ts';
-import type { DataDirectory, LocalNode, NodeNetwork } from '../../../../src/node/facts/local-node.ts';
+import type { DataDirectory, LocalNode, NodeNetwork } from '../../../../src/host/machine/facts/local-node.ts';
 import { memberOf } from './facts.ts';
-import type { MemberSettings } from '../../../../src/node/facts/settings.ts';
+import type { MemberSettings } from '../../../../src/host/machine/facts/settings.ts';
 
 export type Flags = Readonly<Record<string, string | undefined>>;
 

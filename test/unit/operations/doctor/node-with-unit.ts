@@ -1,10 +1,10 @@
-import { settingsOf } from '../../../../src/node/examine/local-node.ts';
-import { settingMistakes } from '../../../../src/node/examine/setting-mistakes.ts';
-import { adviceFor } from '../../../../src/node/member/advice.ts';
-import { definitionOf } from '../../../../src/node/definition/definition.ts';
-import { unitLaunch } from '../../../../src/node/supervisors/systemd/unit.ts';
-import type { LocalNode } from '../../../../src/node/facts/index.ts';
-import { NodeRoot } from '../../../support/node-root.ts';
+import { settingsOf } from '../../../../src/host/machine/examine/local-node.ts';
+import { settingMistakes } from '../../../../src/host/machine/examine/setting-mistakes.ts';
+import { adviceFor } from '../../../../src/host/machine/member/advice.ts';
+import { definitionOf } from '../../../../src/host/machine/definition/definition.ts';
+import { unitLaunch } from '../../../../src/host/machine/supervisors/systemd/unit.ts';
+import type { LocalNode } from '../../../../src/host/machine/facts/index.ts';
+import { NodeRoot } from '../../../support/host/node-root.ts';
 import { nodeOf } from './node-facts.ts';
 
 /** The parts of a node that come from a real systemd unit with these arguments and directives. */

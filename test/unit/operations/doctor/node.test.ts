@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { MemberState } from '../../../../src/operations/cluster/index.ts';
-import type { LocalNode, Volume } from '../../../../src/node/facts/local-node.ts';
+import type { LocalNode, Volume } from '../../../../src/host/machine/facts/local-node.ts';
 import type { Member } from '../../../../src/protocol/wire/index.ts';
 import { examine, factsOf, memberOf, up } from './facts.ts';
 import { dataOf, type Flags, networkOf, nodeOf, settingsOf, three } from './node-facts.ts';

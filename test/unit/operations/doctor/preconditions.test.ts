@@ -1,6 +1,6 @@
 /** A fix that changes the member list or moves data is printed only if its preconditions hold. */
 import { describe, expect, it } from 'vitest';
-import type { LocalNode } from '../../../../src/node/facts/index.ts';
+import type { LocalNode } from '../../../../src/host/machine/facts/index.ts';
 import type { FindingCode } from '../../../../src/operations/doctor/codes.ts';
 import { examine } from '../../../../src/operations/doctor/engine.ts';
 import type { Facts } from '../../../../src/operations/doctor/evidence/facts.ts';

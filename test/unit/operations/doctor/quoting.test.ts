@@ -1,6 +1,6 @@
 /** A member chooses its own name and URLs, so they must stay text when a user pastes a printed flag. */
 import { expect, it } from 'vitest';
-import { adviceFor } from '../../../../src/node/member/advice.ts';
+import { adviceFor } from '../../../../src/host/machine/member/advice.ts';
 import { down, examine, factsOf, up } from './facts.ts';
 
 it("a member's name is quoted in the flags with which a learner has to be started", async () => {

@@ -4,7 +4,7 @@ import { catalogue } from '../../../../src/operations/doctor/catalogue.ts';
 import type { FindingCode } from '../../../../src/operations/doctor/codes.ts';
 import { diagnose, examine } from '../../../../src/operations/doctor/engine.ts';
 import type { Facts } from '../../../../src/operations/doctor/evidence/facts.ts';
-import type { Volume } from '../../../../src/node/facts/local-node.ts';
+import type { Volume } from '../../../../src/host/machine/facts/local-node.ts';
 import { type Found, merge } from '../../../../src/operations/doctor/ranking.ts';
 import { type CheckName, hasPassed } from '../../../../src/operations/doctor/report.ts';
 import {

@@ -2,8 +2,8 @@
 import { expect, it } from 'vitest';
 import { examine } from '../../../../src/operations/doctor/engine.ts';
 import type { Facts } from '../../../../src/operations/doctor/evidence/facts.ts';
-import type { LocalNode } from '../../../../src/node/facts/index.ts';
-import { read } from '../../etcd-log/read.ts';
+import type { LocalNode } from '../../../../src/host/machine/facts/index.ts';
+import { read } from '../../host/etcd-log/read.ts';
 import { NO_RECORDS } from './causes/past-runs.ts';
 import { clientUrl, closed, failedWith, failing, locked, peerUrl, ports } from './causes/scenes.ts';
 import { factsOf, now, up, withoutList } from './facts.ts';

@@ -1,6 +1,6 @@
 /** A fix that edits the definition is printed only if the edited copy passes the checks of a definition. */
 import { describe, expect, it } from 'vitest';
-import type { Edits } from '../../../../src/node/facts/index.ts';
+import type { Edits } from '../../../../src/host/machine/facts/index.ts';
 import type { FindingCode } from '../../../../src/operations/doctor/codes.ts';
 import { examine } from '../../../../src/operations/doctor/engine.ts';
 import { tried } from '../../../../src/operations/doctor/trial.ts';

@@ -7,7 +7,7 @@ import {
   gatherFacts,
   type UpgradeRequest,
 } from '../../../../src/operations/doctor/index.ts';
-import type { StoredState } from '../../../../src/upgrade/index.ts';
+import type { StoredState } from '../../../../src/ecosystem/upgrade/index.ts';
 import { finish, SimulatedCluster } from '../cluster/simulated-cluster.ts';
 import { doctor } from './run-doctor.ts';
 

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { exportKeys } from '../../../../src/operations/export-import/index.ts';
-import { bytes, denied, KeyStore, memorySpool, refusalOf } from '../../../support/key-store.ts';
+import { bytes, denied, KeyStore, memorySpool, refusalOf } from '../../../support/fakes/key-store.ts';
 
 function exporting(store: KeyStore, revision = 0n, more: object = {}) {
   let out = '';

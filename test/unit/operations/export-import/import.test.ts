@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it, vi } from 'vitest';
-import { fakeClient } from '../../../support/fake-client.ts';
-import { bytes, denied, KeyStore, refusalOf, text } from '../../../support/key-store.ts';
+import { fakeClient } from '../../../support/fakes/fake-client.ts';
+import { bytes, denied, KeyStore, refusalOf, text } from '../../../support/fakes/key-store.ts';
 import { importInto } from './importing.ts';
 
 const fileOf = (...entries: object[]): string =>

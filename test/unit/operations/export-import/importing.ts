@@ -1,5 +1,5 @@
 import { Readable } from 'node:stream';
-import { memorySpool } from '../../../../src/base/spool.ts';
+import { memorySpool } from '../../../../src/base/files/spool.ts';
 import { defaultSettings } from '../../../../src/cli/connection/settings.ts';
 import { createInspector } from '../../../../src/operations/cluster/index.ts';
 import {
@@ -9,7 +9,7 @@ import {
   planImport,
   readInput,
 } from '../../../../src/operations/export-import/index.ts';
-import { bytes, type KeyStore } from '../../../support/key-store.ts';
+import { bytes, type KeyStore } from '../../../support/fakes/key-store.ts';
 
 /** Imports a file, which arrives in several chunks. Returns the numbers of added, replaced, equal and skipped keys. */
 export async function importInto(

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { SavedLines } from '../../../../src/operations/export-import/saved-lines.ts';
-import { KeyStore, refusalOf } from '../../../support/key-store.ts';
+import { KeyStore, refusalOf } from '../../../support/fakes/key-store.ts';
 import { importInto } from './importing.ts';
 
 const linesOf = async (text: string) => [

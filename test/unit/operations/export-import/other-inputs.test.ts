@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { KeyStore, refusalOf } from '../../../support/key-store.ts';
+import { KeyStore, refusalOf } from '../../../support/fakes/key-store.ts';
 import { databaseOf, someHistory } from '../../cli/commands/offline/scratch.ts';
 import { importInto } from './importing.ts';
 

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { ConflictError } from '../../../../src/operations/guarded-writer/index.ts';
 import type { ImportOptions } from '../../../../src/operations/export-import/index.ts';
-import { bytes, KeyStore, refusalOf } from '../../../support/key-store.ts';
+import { bytes, KeyStore, refusalOf } from '../../../support/fakes/key-store.ts';
 import { importInto } from './importing.ts';
 
 const fileOf = (entries: readonly object[]): string =>

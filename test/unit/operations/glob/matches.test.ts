@@ -2,8 +2,8 @@ import * as fc from 'fast-check';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { parseGlob } from '../../../../src/operations/glob/index.ts';
 import { readMatches } from '../../../../src/operations/list/index.ts';
-import { countingIndex } from '../../../support/counting-index.ts';
-import { bytes, text } from '../../../support/key-store.ts';
+import { countingIndex } from '../../../support/fakes/counting-index.ts';
+import { bytes, text } from '../../../support/fakes/key-store.ts';
 
 // On a busy machine, the real clock would make the server seem distant.
 beforeEach(() => void vi.useFakeTimers({ toFake: ['performance'] }));

@@ -6,7 +6,7 @@ import { findOutlook } from '../../../../src/operations/alarms/outlook.ts';
 import type { MetricsDependencies } from '../../../../src/operations/cluster/index.ts';
 import { explainGrowth } from '../../../../src/operations/growth/index.ts';
 import { StatusCode } from '../../../../src/protocol/grpc/index.ts';
-import { fakeClient, stream } from '../../../support/fake-client.ts';
+import { fakeClient, stream } from '../../../support/fakes/fake-client.ts';
 import { up } from '../doctor/facts.ts';
 
 /** A database of 1 MB at revision 500. Each of the latest revisions is one write. */

@@ -4,7 +4,7 @@ import { prefixRange } from '../../../../src/base/index.ts';
 import { List } from '../../../../src/base/list.ts';
 import { deleteSaved } from '../../../../src/operations/key-edits/delete-saved.ts';
 import { type GuardedChange, openStore, writeChanges } from '../../../../src/operations/guarded-writer/index.ts';
-import { bytes, KeyStore, unavailable } from '../../../support/key-store.ts';
+import { bytes, KeyStore, unavailable } from '../../../support/fakes/key-store.ts';
 
 const KEYS = ['a', 'b', 'c'];
 

@@ -5,8 +5,8 @@ import type { ClientError } from '../../../../src/client/index.ts';
 import { createInspector } from '../../../../src/operations/cluster/index.ts';
 import { checkSpace, NoSpaceError, totalCost } from '../../../../src/operations/guarded-writer/space.ts';
 import type { Init, StatusResponse } from '../../../../src/protocol/wire/index.ts';
-import { fakeClient } from '../../../support/fake-client.ts';
-import { denied, KeyStore, refusalOf, unavailable } from '../../../support/key-store.ts';
+import { fakeClient } from '../../../support/fakes/fake-client.ts';
+import { denied, KeyStore, refusalOf, unavailable } from '../../../support/fakes/key-store.ts';
 import { importInto } from '../export-import/importing.ts';
 
 const QUOTA = 10_000_000;

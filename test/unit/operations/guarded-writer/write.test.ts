@@ -5,7 +5,7 @@ import { List } from '../../../../src/base/list.ts';
 import { defaultSettings } from '../../../../src/cli/connection/settings.ts';
 import { createInspector } from '../../../../src/operations/cluster/index.ts';
 import { type GuardedChange, preflight, writeChanges } from '../../../../src/operations/guarded-writer/index.ts';
-import { bytes, denied, KeyStore, refusalOf, rpcError } from '../../../support/key-store.ts';
+import { bytes, denied, KeyStore, refusalOf, rpcError } from '../../../support/fakes/key-store.ts';
 
 const storeOf = ({ client, revision }: KeyStore) => ({
   client,

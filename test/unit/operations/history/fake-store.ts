@@ -2,7 +2,7 @@ import { ClientError } from '../../../../src/client/index.ts';
 import { StatusCode } from '../../../../src/protocol/grpc/index.ts';
 import type { ClusterAccess } from '../../../../src/operations/index.ts';
 import type { Init, KeyValue, RangeRequest, TxnRequest } from '../../../../src/protocol/wire/index.ts';
-import { fakeClient, type Stubs } from '../../../support/fake-client.ts';
+import { fakeClient, type Stubs } from '../../../support/fakes/fake-client.ts';
 
 export const text = (bytes: Uint8Array = new Uint8Array(0)): string => Buffer.from(bytes).toString();
 export const ALL = { key: Uint8Array.of(0), range_end: Uint8Array.of(0) };

@@ -10,7 +10,7 @@ import {
   readSnapshotHistory,
 } from '../../../../src/operations/history/index.ts';
 import { openDatabase } from '../../../../src/offline/snapshot/index.ts';
-import { stream } from '../../../support/fake-client.ts';
+import { stream } from '../../../support/fakes/fake-client.ts';
 import { History } from '../../offline/snapshot/history.ts';
 import { ALL, FakeStore, text } from './fake-store.ts';
 

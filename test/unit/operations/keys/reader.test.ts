@@ -1,7 +1,7 @@
 import { describe, expect, it, vi } from 'vitest';
 import type { ClusterAccess } from '../../../../src/operations/index.ts';
 import { connectToCurrent, openKeyReader } from '../../../../src/operations/keys/index.ts';
-import { bytes, KeyStore, refusalOf, rpcError, text, unavailable } from '../../../support/key-store.ts';
+import { bytes, KeyStore, refusalOf, rpcError, text, unavailable } from '../../../support/fakes/key-store.ts';
 
 const key = bytes('k');
 const withoutQuorum: KeyStore['before'] = (method, request) =>

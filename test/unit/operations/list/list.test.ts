@@ -8,8 +8,8 @@ import {
   type ListOptions,
   treeOf,
 } from '../../../../src/operations/list/index.ts';
-import { countingIndex } from '../../../support/counting-index.ts';
-import { bytes, text } from '../../../support/key-store.ts';
+import { countingIndex } from '../../../support/fakes/counting-index.ts';
+import { bytes, text } from '../../../support/fakes/key-store.ts';
 
 const all = { prefix: bytes(''), delimiter: bytes('/'), counts: true };
 const shown = ({ name, isPrefix, keys }: ListEntry): string => `${text(name)}${isPrefix ? '*' : ''}=${keys}`;

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { CheckpointFile } from '../../../../src/operations/mirror/checkpoint.ts';
-import { MemoryFiles } from '../../../support/memory-files.ts';
+import { MemoryFiles } from '../../../support/fakes/memory-files.ts';
 
 it.each([2n, undefined])(
   'a checkpoint with the destination revision %s is read back with each number in its own field',

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { denied, KeyStore, refusalOf, rpcError, text, unavailable } from '../../../support/key-store.ts';
+import { denied, KeyStore, refusalOf, rpcError, text, unavailable } from '../../../support/fakes/key-store.ts';
 import { scene, watchEnded } from './scene.ts';
 
 const plain = { checkpoint: undefined };

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { bytes, denied, KeyStore, refusalOf, rpcError } from '../../../support/key-store.ts';
+import { bytes, denied, KeyStore, refusalOf, rpcError } from '../../../support/fakes/key-store.ts';
 import { afterFirstRun, copied, original, type Scene, scene, watchEnded } from './scene.ts';
 
 const stopped = (evidence: string, cause = 'it was restored, wiped or replaced'): string[] => [

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { bytes, denied, KeyStore, refusalOf, rpcError, unavailable } from '../../../support/key-store.ts';
+import { bytes, denied, KeyStore, refusalOf, rpcError, unavailable } from '../../../support/fakes/key-store.ts';
 import { afterFirstRun, copied, original, scene, watchEnded } from './scene.ts';
 
 const plain = { checkpoint: undefined };

@@ -3,7 +3,7 @@ import type { Client } from '../../../../src/client/index.ts';
 import type { Init, RangeRequest } from '../../../../src/protocol/wire/index.ts';
 import { checkedRename } from '../../../../src/operations/mirror/rename.ts';
 import { Side, type SideName } from '../../../../src/operations/mirror/side.ts';
-import { bytes, KeyStore, memorySpool, refusalOf, rpcError } from '../../../support/key-store.ts';
+import { bytes, KeyStore, memorySpool, refusalOf, rpcError } from '../../../support/fakes/key-store.ts';
 
 /** What the check of an overlap sees of `etcd grpc-proxy --namespace`. */
 function behind({ client }: KeyStore, namespace: string): Client {

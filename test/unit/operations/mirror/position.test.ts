@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
 import { observe } from '../../../../src/operations/mirror/position.ts';
 import { Side } from '../../../../src/operations/mirror/side.ts';
-import { fakeClient } from '../../../support/fake-client.ts';
-import { bytes, memorySpool } from '../../../support/key-store.ts';
+import { fakeClient } from '../../../support/fakes/fake-client.ts';
+import { bytes, memorySpool } from '../../../support/fakes/key-store.ts';
 
 it.each([
   [[3n, 2n], 15n],

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { KeyStore, refusalOf } from '../../../support/key-store.ts';
+import { KeyStore, refusalOf } from '../../../support/fakes/key-store.ts';
 import { scene } from './scene.ts';
 
 const QUOTA = 1_000_000n;

@@ -3,8 +3,8 @@ import { readText } from '../../../../src/base/index.ts';
 import { defaultSettings } from '../../../../src/cli/connection/settings.ts';
 import { createInspector } from '../../../../src/operations/cluster/index.ts';
 import { type MirrorOptions, runMirror } from '../../../../src/operations/mirror/index.ts';
-import { bytes, KeyStore, memorySpool, refusalOf } from '../../../support/key-store.ts';
-import { MemoryFiles } from '../../../support/memory-files.ts';
+import { bytes, KeyStore, memorySpool, refusalOf } from '../../../support/fakes/key-store.ts';
+import { MemoryFiles } from '../../../support/fakes/memory-files.ts';
 
 export const original = { 'p/a': '1', 'p/b': '2', 'p/c': '3' };
 export const copied = { 'q/a': '1', 'q/b': '2', 'q/c': '3' };

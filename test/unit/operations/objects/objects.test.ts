@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { ClientError } from '../../../../src/client/index.ts';
-import type { ReadRange } from '../../../../src/client/pages.ts';
+import type { ReadRange } from '../../../../src/client/pages/pages.ts';
 import { clusterKeys, keyOf, type KeySource } from '../../../../src/operations/source/index.ts';
 import { StatusCode } from '../../../../src/protocol/grpc/index.ts';
 import {
@@ -13,7 +13,7 @@ import {
 import { RangeResponse } from '../../../../src/protocol/wire/gen/rpc/kv.ts';
 import type { KeyValue } from '../../../../src/protocol/wire/index.ts';
 import { type PackedKeyValues, packedRange } from '../../../../src/protocol/wire/packed-range.ts';
-import { KeyStore } from '../../../support/key-store.ts';
+import { KeyStore } from '../../../support/fakes/key-store.ts';
 
 type Values = Record<string, unknown>;
 const text = (bytes: Uint8Array = Buffer.of()): string => Buffer.from(bytes).toString();

@@ -4,7 +4,7 @@ import { defaultSettings } from '../../../../src/cli/connection/settings.ts';
 import { ClientError } from '../../../../src/client/index.ts';
 import { createInspector } from '../../../../src/operations/cluster/index.ts';
 import { applyRollback, changeKind } from '../../../../src/operations/rollback/index.ts';
-import { fakeClient } from '../../../support/fake-client.ts';
+import { fakeClient } from '../../../support/fakes/fake-client.ts';
 import { text } from '../history/fake-store.ts';
 import { checkRollback, key, plan, to, undo } from './plans.ts';
 import { WatchedStore } from './store.ts';

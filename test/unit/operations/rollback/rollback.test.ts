@@ -10,7 +10,7 @@ import {
   planRollback,
 } from '../../../../src/operations/rollback/index.ts';
 import { OperationError } from '../../../../src/base/operation-error.ts';
-import { fakeClient } from '../../../support/fake-client.ts';
+import { fakeClient } from '../../../support/fakes/fake-client.ts';
 import { text } from '../history/fake-store.ts';
 import { defaults, key, plan, to, undo, checkRollback } from './plans.ts';
 import { WatchedStore } from './store.ts';

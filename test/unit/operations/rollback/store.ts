@@ -1,6 +1,6 @@
 import type { ClusterAccess } from '../../../../src/operations/index.ts';
 import { Event_EventType } from '../../../../src/protocol/wire/index.ts';
-import { stream, type Stubs } from '../../../support/fake-client.ts';
+import { stream, type Stubs } from '../../../support/fakes/fake-client.ts';
 import { FakeStore, text } from '../history/fake-store.ts';
 
 /** A FakeStore whose watches deliver its history. */

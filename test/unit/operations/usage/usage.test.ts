@@ -9,10 +9,10 @@ import {
   type Usage,
   type UsageOptions,
 } from '../../../../src/operations/usage/index.ts';
-import { TemporarySpace } from '../../../../src/base/temporary-space.ts';
+import { TemporarySpace } from '../../../../src/base/files/temporary-space.ts';
 import { TemporarySnapshots } from '../../../../src/operations/history/index.ts';
-import { fakeClient, stream } from '../../../support/fake-client.ts';
-import { bytes, denied, KeyStore, refusalOf, text } from '../../../support/key-store.ts';
+import { fakeClient, stream } from '../../../support/fakes/fake-client.ts';
+import { bytes, denied, KeyStore, refusalOf, text } from '../../../support/fakes/key-store.ts';
 import { databaseOf, withDigest } from '../../cli/commands/offline/scratch.ts';
 import { History } from '../../offline/snapshot/history.ts';
 

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { decoderForAny } from '../../../../src/kubernetes/index.ts';
+import { decoderForAny } from '../../../../src/ecosystem/kubernetes/index.ts';
 import type { CounterOptions } from '../../../../src/operations/write-counts/counter.ts';
 import { describeWrite, type Write, WriteCounter } from '../../../../src/operations/write-counts/index.ts';
 import type { KeyValue } from '../../../../src/protocol/wire/index.ts';

@@ -1,8 +1,8 @@
 /** Counts of writes, also while the history changes under them. */
 import { expect, it } from 'vitest';
 import { countNewWrites, countPastWrites, type CountOptions } from '../../../../src/operations/write-counts/index.ts';
-import { stream } from '../../../support/fake-client.ts';
-import { unavailable } from '../../../support/key-store.ts';
+import { stream } from '../../../support/fakes/fake-client.ts';
+import { unavailable } from '../../../support/fakes/key-store.ts';
 import { ALL, FakeStore } from '../history/fake-store.ts';
 
 const options: CountOptions = {

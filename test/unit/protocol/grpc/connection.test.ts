@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { Deadline } from '../../../../src/base/index.ts';
 import { StatusCode, TransportFailure } from '../../../../src/protocol/grpc/index.ts';
-import { lastingPorts } from '../../../support/ports.ts';
+import { lastingPorts } from '../../../support/servers/ports.ts';
 import { emptySettings, serveTcp } from './bad-server.ts';
 import { against, channelTo, toServer } from './harness.ts';
 import { drain, echo, rejection } from './methods.ts';

@@ -8,7 +8,7 @@ import { ServerCredentials } from '@grpc/grpc-js';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { connectTls, StatusCode, type TlsOptions } from '../../../../src/protocol/grpc/index.ts';
 import { type Authority, type CertificatePair, issueAuthority } from '../../../support/pki.ts';
-import { portOf } from '../../../support/ports.ts';
+import { portOf } from '../../../support/servers/ports.ts';
 import { serveTcp } from './bad-server.ts';
 import { type EchoServer, startEchoServer } from './echo-server.ts';
 import { channelTo, toServer } from './harness.ts';

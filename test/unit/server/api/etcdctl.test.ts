@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { type Served, serveMember } from '../../../../src/server/api/index.ts';
-import { describeEtcd } from '../../../support/describe-etcd.ts';
+import { describeEtcd } from '../../../support/servers/describe-etcd.ts';
 import { until } from '../../../support/until.ts';
 import { header } from './fake-member.ts';
 import { TinyMember } from './tiny-member.ts';

@@ -7,7 +7,7 @@ import {
 import type { TokenProvider } from '../../../../src/server/auth/index.ts';
 import { type LogEvent, VirtualClock } from '../../../../src/base/index.ts';
 import { type Permission, Permission_Type } from '../../../../src/protocol/wire/index.ts';
-import { MemoryBuckets } from '../../../support/memory-buckets.ts';
+import { MemoryBuckets } from '../../../support/fakes/memory-buckets.ts';
 
 export interface AuthWorld {
   readonly clock: VirtualClock;

@@ -2,7 +2,7 @@ import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { AuthStore } from '../../../../src/server/auth/index.ts';
 import { etcdErrors } from '../../../../src/protocol/wire/etcd-error.ts';
-import { dumpOf, MemoryBuckets } from '../../../support/memory-buckets.ts';
+import { dumpOf, MemoryBuckets } from '../../../support/fakes/memory-buckets.ts';
 import { addUser, authWorld, type AuthWorld, bytes, enabledWorld, newUser, permission } from './auth-world.ts';
 
 describe('enable and disable', () => {

@@ -6,7 +6,7 @@ import {
   readDatabase,
 } from '../../../../src/server/backend/index.ts';
 import { VirtualClock } from '../../../../src/base/index.ts';
-import { MemoryFiles } from '../../../support/memory-files.ts';
+import { MemoryFiles } from '../../../support/fakes/memory-files.ts';
 
 const PATH = '/snap/db';
 const bytes = (text: string): Uint8Array => Buffer.from(text);

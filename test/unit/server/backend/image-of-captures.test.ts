@@ -3,7 +3,7 @@ import { type Capture, piecesOf, readDatabase, writeImage } from '../../../../sr
 import { compareBytes } from '../../../../src/base/index.ts';
 import { Checker, Database } from '../../../../src/storage/bbolt/index.ts';
 import { BUCKETS } from '../../../../src/storage/schema/index.ts';
-import { MemoryFiles } from '../../../support/memory-files.ts';
+import { MemoryFiles } from '../../../support/fakes/memory-files.ts';
 
 describe('an image', () => {
   const capture = (records: readonly (readonly [string, string])[]): Capture => {

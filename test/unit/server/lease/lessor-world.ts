@@ -1,6 +1,6 @@
 import { VirtualClock } from '../../../../src/base/index.ts';
 import { type LeaseCheckpoint, Lessor, type LessorOptions } from '../../../../src/server/lease/index.ts';
-import { MemoryBuckets } from '../../../support/memory-buckets.ts';
+import { MemoryBuckets } from '../../../support/fakes/memory-buckets.ts';
 
 /** A lessor with its clock and its database; checkpoints that it proposes are applied at once. */
 export interface World {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { Lessor } from '../../../../src/server/lease/index.ts';
-import { dumpOf, MemoryBuckets } from '../../../support/memory-buckets.ts';
+import { dumpOf, MemoryBuckets } from '../../../support/fakes/memory-buckets.ts';
 import { lessorWorld } from './lessor-world.ts';
 
 /** Ids with the key and the value of their records, as etcd writes them. */

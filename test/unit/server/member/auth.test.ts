@@ -2,7 +2,7 @@ import { afterEach, describe, expect, it } from 'vitest';
 import type { Caller, Member, WatchSink } from '../../../../src/server/member/index.ts';
 import type { WatchResponse } from '../../../../src/protocol/wire/index.ts';
 import type { Message } from '../../../../src/server/raft/index.ts';
-import { MemoryFiles } from '../../../support/memory-files.ts';
+import { MemoryFiles } from '../../../support/fakes/memory-files.ts';
 import { until } from '../../../support/until.ts';
 import { ANYONE, bytes, Lab, peerUrl, put, range, text, valueOf } from './support.ts';
 

@@ -2,7 +2,7 @@ import { afterEach, describe, expect, it } from 'vitest';
 import type { LogEvent } from '../../../../src/base/index.ts';
 import { Member, MemberStartError, type PeerService } from '../../../../src/server/member/index.ts';
 import { etcdErrors } from '../../../../src/protocol/wire/etcd-error.ts';
-import { MemoryFiles } from '../../../support/memory-files.ts';
+import { MemoryFiles } from '../../../support/fakes/memory-files.ts';
 import { ANYONE, Lab, peerUrl, put, type SomeOptions } from './support.ts';
 
 let lab: Lab;

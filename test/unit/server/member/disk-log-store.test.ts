@@ -3,7 +3,7 @@ import { DiskLogStore, fromDisk } from '../../../../src/server/member/consensus/
 import { LogStorage } from '../../../../src/server/member/consensus/log-store.ts';
 import { EMPTY_CONF_STATE, type Entry, NO_BYTES } from '../../../../src/server/raft/index.ts';
 import { encodeMemberIds, LogWriter, readLog, readSnapshotMarks } from '../../../../src/storage/wal/index.ts';
-import { MemoryFiles } from '../../../support/memory-files.ts';
+import { MemoryFiles } from '../../../support/fakes/memory-files.ts';
 
 const WAL = '/wal';
 const SNAP = '/snap';

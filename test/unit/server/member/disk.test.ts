@@ -3,7 +3,7 @@ import { readDatabase } from '../../../../src/server/backend/index.ts';
 import { Checker, Database } from '../../../../src/storage/bbolt/index.ts';
 import { utf8Decode } from '../../../../src/base/index.ts';
 import { Member } from '../../../../src/server/member/index.ts';
-import { MemoryFiles } from '../../../support/memory-files.ts';
+import { MemoryFiles } from '../../../support/fakes/memory-files.ts';
 import { ANYONE, Lab, put, range, type SomeOptions, valueOf } from './support.ts';
 
 let lab: Lab;

@@ -2,7 +2,7 @@ import { mkdtempSync, readdirSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished } from 'vitest';
-import { isLogInUse } from '../../../../src/base/log-lock.ts';
+import { isLogInUse } from '../../../../src/base/files/log-lock.ts';
 import { itWith } from '../../../support/skipped.ts';
 import { LOCKS } from '../../../support/system.ts';
 import { Lab } from './support.ts';

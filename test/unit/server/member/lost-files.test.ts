@@ -2,7 +2,7 @@ import { afterEach, describe, expect, it } from 'vitest';
 import type { LogEvent } from '../../../../src/base/index.ts';
 import { Member } from '../../../../src/server/member/index.ts';
 import { restore } from '../../../../src/offline/snapshot/index.ts';
-import { MemoryFiles } from '../../../support/memory-files.ts';
+import { MemoryFiles } from '../../../support/fakes/memory-files.ts';
 import { ANYONE, Lab, peerUrl, put, range, type SomeOptions, valueOf } from './support.ts';
 
 let lab: Lab;

@@ -3,7 +3,7 @@ import { checkCompatible, bootstrapMember } from '../../../../src/server/member/
 import { MemberStartError } from '../../../../src/server/member/index.ts';
 import { purgeFiles } from '../../../../src/server/member/storage/purge.ts';
 import { dataDirPaths } from '../../../../src/storage/schema/index.ts';
-import { MemoryFiles } from '../../../support/memory-files.ts';
+import { MemoryFiles } from '../../../support/fakes/memory-files.ts';
 import { ANYONE, Lab, peerUrl, put, type SomeOptions } from './support.ts';
 
 let lab: Lab;

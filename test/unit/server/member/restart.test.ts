@@ -1,6 +1,6 @@
 /** A member starts on files that a crash or an operator has left in an unusual state. */
 import { afterEach, expect, it } from 'vitest';
-import { MemoryFiles } from '../../../support/memory-files.ts';
+import { MemoryFiles } from '../../../support/fakes/memory-files.ts';
 import { ANYONE, Lab, peerUrl, put, range, type SomeOptions, valueOf } from './support.ts';
 
 const DB = '/data/member/snap/db';

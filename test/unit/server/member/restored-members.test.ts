@@ -3,7 +3,7 @@ import type { LogEvent } from '../../../../src/base/index.ts';
 import { Updater } from '../../../../src/storage/bbolt/index.ts';
 import type { Member } from '../../../../src/server/member/index.ts';
 import { encodeMemberRecord } from '../../../../src/storage/schema/index.ts';
-import { MemoryFiles } from '../../../support/memory-files.ts';
+import { MemoryFiles } from '../../../support/fakes/memory-files.ts';
 import { ANYONE, bytes, Lab, put, range, valueOf } from './support.ts';
 
 let lab: Lab;

@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import type { LogEvent, LogSink } from '../../../../src/base/index.ts';
-import { formatId } from '../../../../src/base/member-ids.ts';
+import { formatId } from '../../../../src/base/etcd/member-ids.ts';
 import type { Member, WatchSink } from '../../../../src/server/member/index.ts';
 import type { WatchResponse } from '../../../../src/protocol/wire/index.ts';
 import { ANYONE, bytes, Lab, put, range, type SomeOptions, text, valueOf } from './support.ts';

@@ -4,7 +4,7 @@ import { Member, type MemberOptions } from '../../../../src/server/member/index.
 import { RangeRequest as RangeCodec } from '../../../../src/protocol/wire/gen/rpc/kv.ts';
 import type { PutRequest, RangeRequest, RangeResponse } from '../../../../src/protocol/wire/index.ts';
 import { LoopBack } from './loop-back.ts';
-import { MemoryFiles } from '../../../support/memory-files.ts';
+import { MemoryFiles } from '../../../support/fakes/memory-files.ts';
 
 export const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
 export const text = (value: Uint8Array | undefined): string => new TextDecoder().decode(value);

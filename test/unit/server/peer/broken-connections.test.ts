@@ -2,7 +2,7 @@
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { PeerError } from '../../../../src/server/peer/index.ts';
 import { EMPTY_CONF_STATE, message } from '../../../../src/server/raft/index.ts';
-import { FAULTS, FaultyLink } from '../../../support/faulty-link.ts';
+import { FAULTS, FaultyLink } from '../../../support/servers/faulty-link.ts';
 import { eventually } from '../../../support/until.ts';
 import { service } from './answers.ts';
 import { CLUSTER, Side } from './side.ts';

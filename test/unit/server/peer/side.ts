@@ -7,7 +7,7 @@ import type { PeerLink, PeerReceiver, PeerService } from '../../../../src/server
 import { Metrics } from '../../../../src/server/metrics/index.ts';
 import { HttpPeers } from '../../../../src/server/peer/index.ts';
 import type { Message } from '../../../../src/server/raft/index.ts';
-import { portOf } from '../../../support/ports.ts';
+import { portOf } from '../../../support/servers/ports.ts';
 
 /** The cluster id of the stateless test members. */
 export const CLUSTER = 0xc1n;

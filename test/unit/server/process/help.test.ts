@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { helpText } from '../../../../src/server/process/index.ts';
 import { FLAGS, OBSOLETE_FLAGS } from '../../../../src/server/process/flags/table.ts';
-import { findReleases } from '../../../support/binaries.ts';
-import { run } from '../../../support/run.ts';
+import { findReleases } from '../../../support/servers/binaries.ts';
+import { run } from '../../../support/processes/run.ts';
 
 describe('the help of the server', () => {
   it("the server's help lists every flag once and says whether it is supported", () => {

@@ -10,7 +10,7 @@ import { configure, parseCommandLine } from '../../../../src/server/process/inde
 import { listenForPeers, type PeerListenerOptions } from '../../../../src/server/process/peer-listener.ts';
 import { tlsFiles } from '../../../../src/server/process/tls/material.ts';
 import { type Authority, issueAuthority } from '../../../support/pki.ts';
-import { lastingPorts } from '../../../support/ports.ts';
+import { lastingPorts } from '../../../support/servers/ports.ts';
 
 let folder = '';
 let authority: Authority;

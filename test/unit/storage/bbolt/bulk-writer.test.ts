@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { type Bucket, BulkWriter, type BulkWriterOptions, type Database } from '../../../../src/storage/bbolt/index.ts';
 import { Page } from '../../../../src/storage/bbolt/page.ts';
 import { errorOf } from './damage.ts';
-import { MemoryFiles } from '../../../support/memory-files.ts';
+import { MemoryFiles } from '../../../support/fakes/memory-files.ts';
 import { anyOptions, anyTree, databaseOf, fileWith, PATH, problemsOf, readTree, type Tree } from './trees.ts';
 
 const hex = (text: string): string => Buffer.from(text).toString('hex');

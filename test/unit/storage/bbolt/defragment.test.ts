@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { copyCompacted, openDatabase, runSteps, updateFile } from '../../../../src/storage/bbolt/index.ts';
-import type { MemoryFiles } from '../../../support/memory-files.ts';
+import type { MemoryFiles } from '../../../support/fakes/memory-files.ts';
 import { databaseOf, fileWith, PATH, problemsOf, readTree, type Tree } from './trees.ts';
 
 const tree: Tree = {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { BboltError, openDatabase } from '../../../../src/storage/bbolt/index.ts';
 import { encodeMeta } from '../../../../src/storage/bbolt/meta.ts';
-import { MemoryFiles } from '../../../support/memory-files.ts';
+import { MemoryFiles } from '../../../support/fakes/memory-files.ts';
 import { DamagedFile, errorOf } from './damage.ts';
 import { fileWith, PATH } from './trees.ts';
 

@@ -7,7 +7,7 @@ import {
   Checker,
   Database,
 } from '../../../../src/storage/bbolt/index.ts';
-import { MemoryFiles } from '../../../support/memory-files.ts';
+import { MemoryFiles } from '../../../support/fakes/memory-files.ts';
 
 /** Keys in hex, each with a value in hex or a bucket. */
 export interface Tree {

@@ -1,7 +1,7 @@
 import { array, assert, constantFrom, integer, oneof, property, record, type Arbitrary } from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { Database, openDatabase, updateFile, type WriteBucket } from '../../../../src/storage/bbolt/index.ts';
-import { MemoryFiles } from '../../../support/memory-files.ts';
+import { MemoryFiles } from '../../../support/fakes/memory-files.ts';
 import {
   anyKey,
   anyOptions,

@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { dataDirPaths, existingDataDir, isOccupied } from '../../../../src/storage/schema/index.ts';
-import { MemoryFiles } from '../../../support/memory-files.ts';
+import { MemoryFiles } from '../../../support/fakes/memory-files.ts';
 
 let files: MemoryFiles;
 beforeEach(() => {

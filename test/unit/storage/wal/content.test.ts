@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { EMPTY_SNAPSHOT, LogWriter, readLog, repairLog } from '../../../../src/storage/wal/index.ts';
 import { frame } from '../../../../src/storage/wal/frame.ts';
 import { RecordEncoder, RecordType } from '../../../../src/storage/wal/records.ts';
-import { MemoryFiles } from '../../../support/memory-files.ts';
+import { MemoryFiles } from '../../../support/fakes/memory-files.ts';
 import { DIRECTORY, entriesOf, METADATA, outcome } from './sample-log.ts';
 
 const encode = (...records: readonly (readonly [number, Uint8Array])[]): MemoryFiles => {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { listSegments, logExists, parseSegment, selectSegments } from '../../../../src/storage/wal/names.ts';
 import { segmentFileName } from '../../../../src/storage/schema/index.ts';
-import { MemoryFiles } from '../../../support/memory-files.ts';
+import { MemoryFiles } from '../../../support/fakes/memory-files.ts';
 
 const name = (sequence: number, index: number) => segmentFileName(BigInt(sequence), BigInt(index));
 

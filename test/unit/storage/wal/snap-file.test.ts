@@ -8,7 +8,7 @@ import {
   writeSnapFile,
 } from '../../../../src/storage/wal/index.ts';
 import { snapFileName } from '../../../../src/storage/schema/index.ts';
-import { MemoryFiles } from '../../../support/memory-files.ts';
+import { MemoryFiles } from '../../../support/fakes/memory-files.ts';
 
 const DIRECTORY = '/data/member/snap';
 

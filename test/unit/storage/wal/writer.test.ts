@@ -14,7 +14,7 @@ import {
 } from '../../../../src/storage/wal/index.ts';
 import { listSegments } from '../../../../src/storage/wal/names.ts';
 import { type LogRecord, RecordReader } from '../../../../src/storage/wal/record-reader.ts';
-import { MemoryFiles } from '../../../support/memory-files.ts';
+import { MemoryFiles } from '../../../support/fakes/memory-files.ts';
 import {
   DIRECTORY,
   entriesOf,

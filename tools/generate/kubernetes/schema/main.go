@@ -1,4 +1,4 @@
-// Writes the table from which src/kubernetes decodes Kubernetes' protobuf objects: see docs/internals/releasing.md.
+// Writes the table from which src/ecosystem/kubernetes decodes Kubernetes' protobuf objects: see docs/internals/releasing.md.
 package main
 
 import (

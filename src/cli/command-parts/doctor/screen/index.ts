@@ -16,7 +16,7 @@ import { adviceRows, conclusionOf, isGap, labelOf, opinionRows } from './opinion
 import { linesOfFix } from './fix-lines.ts';
 import { fixRows, layOut, MARKS, NEED, type Row } from './rows.ts';
 import { badVerdict, goodVerdict, nameOf } from './verdict.ts';
-import { addressOf } from '../../../../base/member-urls.ts';
+import { addressOf } from '../../../../base/etcd/member-urls.ts';
 
 export interface ScreenOptions {
   /** Whether doctor had no way to the node or to the log. */

@@ -3,7 +3,7 @@
  * daemon hangs or is stopped. Their format is private, so every field is optional.
  */
 import { join, posix } from 'node:path';
-import { attempt, systemCommand } from '../../../base/index.ts';
+import { attempt, systemCommand } from '../../../../base/index.ts';
 import { listOf, type Mapping, mappingOf, textOf } from '../../definition/mapping.ts';
 import { below, exists, namesIn, readBytes, statOf } from '../../files/node-root.ts';
 import { cgroupsOf, commandOf } from '../../files/proc.ts';

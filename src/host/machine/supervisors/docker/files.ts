@@ -1,6 +1,6 @@
 /** Finds the files of a container on its node. */
 import { join, posix } from 'node:path';
-import { attempt } from '../../../base/index.ts';
+import { attempt } from '../../../../base/index.ts';
 import { mappingOf, textOf } from '../../definition/mapping.ts';
 import { below, exists, followLinks, isWithin, linkTarget, readLines, statOf } from '../../files/node-root.ts';
 import type { NodeUser } from '../../files/users.ts';

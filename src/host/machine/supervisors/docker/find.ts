@@ -1,7 +1,7 @@
 /** Finds the containers that run etcd, and reads how they start it. */
-import { attempt } from '../../../base/index.ts';
-import { recordOf } from '../../../distributions/index.ts';
-import { splitAssignment } from '../../../shell/index.ts';
+import { attempt } from '../../../../base/index.ts';
+import { recordOf } from '../../../../ecosystem/distributions/index.ts';
+import { splitAssignment } from '../../../../ecosystem/shell/index.ts';
 import { findEtcd } from '../../definition/command-line.ts';
 import { definitionOf, type MemberDefinition, type Variables } from '../../definition/definition.ts';
 import { distributionOf } from '../../definition/distributions.ts';

@@ -1,5 +1,5 @@
 /** Finds the addresses at which the node reaches the ports of a container. */
-import { isLoopback, isWildcard } from '../../../base/member-urls.ts';
+import { isLoopback, isWildcard } from '../../../../base/etcd/member-urls.ts';
 import { listOf, type Mapping, mappingOf, textOf } from '../../definition/mapping.ts';
 import { containerWithId, type DockerContainer, runSettingsOf, shortId, textsOf } from './containers.ts';
 import type { ContainerNetwork, Place } from '../supervisor.ts';

@@ -1,6 +1,6 @@
 /** Reads the containers that Docker runs for a kubelet, as it does with dockershim and cri-dockerd. */
 import { join, posix } from 'node:path';
-import { attempt } from '../../../base/index.ts';
+import { attempt } from '../../../../base/index.ts';
 import { mappingOf, textOf } from '../../definition/mapping.ts';
 import type { SupervisedRun } from '../../facts/index.ts';
 import { below, linkTarget, namesIn } from '../../files/node-root.ts';

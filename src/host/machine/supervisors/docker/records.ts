@@ -1,6 +1,6 @@
 /** Reads a container's log, and what Docker has recorded about its runs. */
 import { join } from 'node:path';
-import { attempt, systemCommand } from '../../../base/index.ts';
+import { attempt, systemCommand } from '../../../../base/index.ts';
 import { quoteLine, type Run } from '../../../etcd-log/index.ts';
 import { listOf, mappingOf, textOf } from '../../definition/mapping.ts';
 import type { SupervisedEnd, SupervisedRun, SupervisorAdvice, SupervisorRecords } from '../../facts/index.ts';
@@ -12,7 +12,7 @@ import { containerEnd, KILLED_STATUS } from '../../logs/container-end.ts';
 import type { Reading } from '../supervisor.ts';
 import { type DockerContainer, timeMsOf } from './containers.ts';
 import { cgroupsOf, textIn } from '../../files/proc.ts';
-import { inline, instruction } from '../../../base/instruction.ts';
+import { inline, instruction } from '../../../../base/advice/instruction.ts';
 
 /** Docker notes a start, and writes its files, some time after the event. */
 const RECORDING_MS = 10_000;

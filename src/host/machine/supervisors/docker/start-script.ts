@@ -1,7 +1,7 @@
 /** Works out how etcd is started in a container whose entry point is a script. The script is not read or run. */
 import { join, posix } from 'node:path';
-import { attempt } from '../../../base/index.ts';
-import { distributionOfMember, type DistributionRecord, recordOf } from '../../../distributions/index.ts';
+import { attempt } from '../../../../base/index.ts';
+import { distributionOfMember, type DistributionRecord, recordOf } from '../../../../ecosystem/distributions/index.ts';
 import { type EtcdCall, findEtcd, isEtcdProgram } from '../../definition/command-line.ts';
 import type { Launch, MemberDefinition, Variables } from '../../definition/definition.ts';
 import type { MemberSetting } from '../../facts/index.ts';

@@ -1,5 +1,5 @@
 /** Describes a container of Docker in the terms that all supervisors share. */
-import { systemCommand } from '../../../base/index.ts';
+import { systemCommand } from '../../../../base/index.ts';
 import { mappingOf } from '../../definition/mapping.ts';
 import type { Container, ContainerRecord, Control, Supervisor } from '../supervisor.ts';
 import { containerWithId, type DockerContainer, logCommandOf, runSettingsOf, shortId } from './containers.ts';

@@ -1,5 +1,5 @@
 import { basename, join } from 'node:path';
-import { distributionOfManifest } from '../../../distributions/index.ts';
+import { distributionOfManifest } from '../../../../ecosystem/distributions/index.ts';
 import { definitionOf } from '../../definition/definition.ts';
 import { podLaunch } from '../../pods/launch.ts';
 import { mappingOf, textOf } from '../../definition/mapping.ts';

@@ -1,5 +1,5 @@
 /** The kubelet, which runs etcd as a static pod. */
-import { logPlaceOf, recordOf } from '../../../distributions/index.ts';
+import { logPlaceOf, recordOf } from '../../../../ecosystem/distributions/index.ts';
 import type { Candidate, MemberFinder, Supervisor } from '../supervisor.ts';
 import { staticPods, stoppedPods } from './find.ts';
 

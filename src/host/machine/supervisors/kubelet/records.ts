@@ -1,6 +1,6 @@
 /** Reads what the kubelet and the container runtime have recorded on the node about etcd's static pod. */
 import { basename, dirname, join } from 'node:path';
-import { attempt, shellWord, systemScript } from '../../../base/index.ts';
+import { attempt, shellWord, systemScript } from '../../../../base/index.ts';
 import { cgroupsOf, processFolders } from '../../files/proc.ts';
 import { givenValueOf, type SupervisedRun } from '../../facts/index.ts';
 import { quoteLine } from '../../../etcd-log/index.ts';

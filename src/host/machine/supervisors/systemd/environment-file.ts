@@ -1,7 +1,7 @@
 /** Reads `NAME=value` lines as systemd's `EnvironmentFile=` does. It expands nothing, and has no comments after a value. */
 import { isUtf8 } from 'node:buffer';
-import { attempt, TextError } from '../../../base/index.ts';
-import { unknown } from '../../../shell/index.ts';
+import { attempt, TextError } from '../../../../base/index.ts';
+import { unknown } from '../../../../ecosystem/shell/index.ts';
 import type { Variables } from '../../definition/definition.ts';
 import { below, namesIn } from '../../files/node-root.ts';
 

@@ -2,7 +2,7 @@ import { basename, join } from 'node:path';
 import { definitionOf, type MemberDefinition } from '../../definition/definition.ts';
 import { unitFolders, unitLaunch } from './unit.ts';
 import { distributionOf } from '../../definition/distributions.ts';
-import { type Distribution, distributionsByPrecedence, recordOf } from '../../../distributions/index.ts';
+import { type Distribution, distributionsByPrecedence, recordOf } from '../../../../ecosystem/distributions/index.ts';
 import { below, exists, namesIn, readLines, resolveLinks } from '../../files/node-root.ts';
 import { candidatesOrError, hasData, purposeIn } from '../../find/candidate.ts';
 import { settingOf } from '../../facts/index.ts';

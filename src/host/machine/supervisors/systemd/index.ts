@@ -1,5 +1,5 @@
 /** systemd, which runs etcd as a unit of its own, or within the unit of a distribution. */
-import { logPlaceOf, recordOf } from '../../../distributions/index.ts';
+import { logPlaceOf, recordOf } from '../../../../ecosystem/distributions/index.ts';
 import type { MemberFinder } from '../supervisor.ts';
 import { services } from './find.ts';
 import { rancherMembers } from './rancher.ts';

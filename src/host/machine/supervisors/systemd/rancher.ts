@@ -1,4 +1,4 @@
-import { recordOf } from '../../../distributions/index.ts';
+import { recordOf } from '../../../../ecosystem/distributions/index.ts';
 import { textOf } from '../../definition/mapping.ts';
 import { parseMapping } from '../../definition/yaml.ts';
 import { below, exists, namesIn, readLines } from '../../files/node-root.ts';

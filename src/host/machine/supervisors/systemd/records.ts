@@ -1,5 +1,5 @@
 /** Reads what systemd has recorded about the unit that runs etcd. */
-import { attempt, shellWord, systemCommand } from '../../../base/index.ts';
+import { attempt, shellWord, systemCommand } from '../../../../base/index.ts';
 import {
   type MemoryLimit,
   type RestartCounter,
@@ -12,7 +12,7 @@ import {
 import { type UnitRun, UnitRuns } from '../../../etcd-log/index.ts';
 import { readLines, statOf } from '../../files/node-root.ts';
 import type { Journal, JournalEntry } from '../../logs/journal.ts';
-import { inline, instruction } from '../../../base/instruction.ts';
+import { inline, instruction } from '../../../../base/advice/instruction.ts';
 
 export function runsOfUnit(entries: readonly JournalEntry[]): SupervisedRun[] {
   const unit = new UnitRuns<JournalEntry>();

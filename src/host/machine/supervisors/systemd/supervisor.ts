@@ -1,6 +1,6 @@
 /** Stops, starts and reads one unit. */
-import { systemCommand } from '../../../base/index.ts';
-import { recordOf } from '../../../distributions/index.ts';
+import { systemCommand } from '../../../../base/index.ts';
+import { recordOf } from '../../../../ecosystem/distributions/index.ts';
 import type { MemberDefinition } from '../../definition/definition.ts';
 import type { Control, Supervisor } from '../supervisor.ts';
 import { startTimeMs } from '../../files/proc.ts';

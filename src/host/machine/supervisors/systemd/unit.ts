@@ -1,7 +1,7 @@
 import { hostname } from 'node:os';
 import { basename, posix } from 'node:path';
-import { TextError } from '../../../base/index.ts';
-import { splitAssignment, unknown, unknownIn } from '../../../shell/index.ts';
+import { TextError } from '../../../../base/index.ts';
+import { splitAssignment, unknown, unknownIn } from '../../../../ecosystem/shell/index.ts';
 import { NamedFiles } from '../../files/named-files.ts';
 import { below, exists, namesIn, readLines } from '../../files/node-root.ts';
 import { userNamed } from '../../files/users.ts';

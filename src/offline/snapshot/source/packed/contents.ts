@@ -9,7 +9,7 @@ import {
   messageOf,
   peek,
 } from '../../../../base/index.ts';
-import type { TemporarySpace } from '../../../../base/temporary-space.ts';
+import type { TemporarySpace } from '../../../../base/files/temporary-space.ts';
 import { SnapshotError } from '../../errors.ts';
 import { untilAborted } from '../../until-aborted.ts';
 import { spool } from '../spool.ts';

@@ -10,7 +10,7 @@ import { voterConditions } from '../../evidence/member-conditions.ts';
 import { currentSettings } from '../../evidence/node/identity.ts';
 import { timeText } from '../../times.ts';
 import { fileTitle, unloadedTitle } from './titles.ts';
-import { isSet } from '../../../../node/facts/index.ts';
+import { isSet } from '../../../../host/machine/facts/index.ts';
 import { bare, phrase } from '../../fix.ts';
 
 export const certificateInvalid = failure('certificate-invalid', {

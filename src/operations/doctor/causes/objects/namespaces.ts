@@ -12,7 +12,7 @@ import {
   shellWord,
   timeInName,
 } from '../../../../base/index.ts';
-import { isTerminating, nameOf, objectsAt, textAt, textsAt } from '../../../../kubernetes/index.ts';
+import { isTerminating, nameOf, objectsAt, textAt, textsAt } from '../../../../ecosystem/kubernetes/index.ts';
 import type { Detection } from '../../cause.ts';
 import type { Leftover, Survey } from '../../evidence/objects.ts';
 import { counted, listSome, MAX_NAMED } from '../../lists.ts';

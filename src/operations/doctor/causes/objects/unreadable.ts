@@ -1,7 +1,7 @@
 /** Findings about values that the API server cannot read. One such value makes every list of its resource fail. */
 import { etcdctl, groupBy, kubectl, rawText, timeInName } from '../../../../base/index.ts';
 import { commandLine } from './namespaces.ts';
-import { isCompacted } from '../../../../client/pages.ts';
+import { isCompacted } from '../../../../client/pages/pages.ts';
 import type { Detection } from '../../cause.ts';
 import type { Survey, Suspect } from '../../evidence/objects.ts';
 import { counted, listSome, MAX_NAMED } from '../../lists.ts';

@@ -1,8 +1,8 @@
 /** The kubelet's client certificate. A kubelet does not start with an expired certificate, and then nothing starts etcd. */
 import type { X509Certificate } from 'node:crypto';
 import { attempt } from '../../../../base/index.ts';
-import { certificatesOf } from '../../../../client/certificate-contents.ts';
-import { KUBELET_CONF, ROTATED_KUBELET_CERTIFICATE } from '../../../../distributions/index.ts';
+import { certificatesOf } from '../../../../client/tls/certificate-contents.ts';
+import { KUBELET_CONF, ROTATED_KUBELET_CERTIFICATE } from '../../../../ecosystem/distributions/index.ts';
 import { derived } from '../facts.ts';
 import { localSubject } from '../node/identity.ts';
 

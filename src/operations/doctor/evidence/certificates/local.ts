@@ -1,7 +1,7 @@
 /** Compares the certificate files of a node with what its member serves and accepts, and with what its peers accept. */
 import type { X509Certificate } from 'node:crypto';
 import { groupBy } from '../../../../base/index.ts';
-import { allows } from '../../../../client/certificate-contents.ts';
+import { allows } from '../../../../client/tls/certificate-contents.ts';
 import { ClientError } from '../../../../client/index.ts';
 import { supports } from '../../../../protocol/wire/releases.ts';
 import { isAnswering } from '../../../cluster/index.ts';
@@ -9,8 +9,8 @@ import { flatMapAsync } from '../../lists.ts';
 import { derived, type Facts } from '../facts.ts';
 import { hasGateway } from '../node/gateway.ts';
 import { localSubject, peerUrlsOf } from '../node/identity.ts';
-import { dialingPair, isOn, type LocalNode, settingOf } from '../../../../node/facts/index.ts';
-import { hostOf } from '../../../../base/member-urls.ts';
+import { dialingPair, isOn, type LocalNode, settingOf } from '../../../../host/machine/facts/index.ts';
+import { hostOf } from '../../../../base/etcd/member-urls.ts';
 import { isCurrent, isFor, isSame, pathToAuthority } from './chains.ts';
 import {
   checkAuthorityFile,

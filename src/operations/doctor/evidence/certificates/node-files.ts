@@ -1,9 +1,9 @@
 /** Checks a node's certificate files in the same way as clients and peers will check them at their next connection. */
 import { createPrivateKey, type X509Certificate } from 'node:crypto';
 import { FileError, messageOf } from '../../../../base/index.ts';
-import { allows, certificatesOf, commonNameOf, type Use } from '../../../../client/certificate-contents.ts';
+import { allows, certificatesOf, commonNameOf, type Use } from '../../../../client/tls/certificate-contents.ts';
 import { standardKey } from '../../../../protocol/grpc/index.ts';
-import type { LocalNode } from '../../../../node/facts/index.ts';
+import type { LocalNode } from '../../../../host/machine/facts/index.ts';
 import { type Chain, isFor, pathToAuthority } from './chains.ts';
 import type { Role, Verifier } from './roles.ts';
 

@@ -3,11 +3,11 @@
  * open, so a cluster with an unacceptable peer certificate works until a member restarts.
  */
 import type { X509Certificate } from 'node:crypto';
-import { allows } from '../../../../client/certificate-contents.ts';
+import { allows } from '../../../../client/tls/certificate-contents.ts';
 import { supports } from '../../../../protocol/wire/releases.ts';
 import { followsLeader, isAnswering } from '../../../cluster/index.ts';
 import { classified, derived, type Facts } from '../facts.ts';
-import { dialingPair, type LocalNode } from '../../../../node/facts/index.ts';
+import { dialingPair, type LocalNode } from '../../../../host/machine/facts/index.ts';
 import { isExcused } from '../reach.ts';
 import { isSameSubject } from '../subject.ts';
 import { type Chain, isAutoTls, isFor, isSame, isSelfSigned, pathToAuthority } from './chains.ts';

@@ -1,6 +1,6 @@
 /** Lists the certificate files of a node, and what the clients or peers that see each certificate require of it. */
-import { isLoopback } from '../../../../base/member-urls.ts';
-import type { Use } from '../../../../client/certificate-contents.ts';
+import { isLoopback } from '../../../../base/etcd/member-urls.ts';
+import type { Use } from '../../../../client/tls/certificate-contents.ts';
 import {
   type ApiServer,
   dialingPair,
@@ -14,7 +14,7 @@ import {
   pairOf,
   tlsHosts,
   valueOf,
-} from '../../../../node/facts/index.ts';
+} from '../../../../host/machine/facts/index.ts';
 import { addressOf } from '../urls.ts';
 import type { PeerUrls } from '../node/identity.ts';
 

@@ -9,7 +9,7 @@ import type { Subject } from '../subject.ts';
 import { usualPeerUrls } from '../urls.ts';
 import type { Chain } from './chains.ts';
 import type { MemberPart } from './roles.ts';
-import { hostOf } from '../../../../base/member-urls.ts';
+import { hostOf } from '../../../../base/etcd/member-urls.ts';
 
 interface Source {
   readonly use: 'client' | 'peer';

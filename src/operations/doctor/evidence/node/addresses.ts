@@ -1,11 +1,17 @@
 /** Compares the node's addresses with the addresses in the member's settings and in the member list. */
 import { isIP } from 'node:net';
-import { hostOf, isLoopback, isWildcard } from '../../../../base/member-urls.ts';
+import { hostOf, isLoopback, isWildcard } from '../../../../base/etcd/member-urls.ts';
 import type { Member } from '../../../../protocol/wire/index.ts';
 import { filterAsync } from '../../lists.ts';
 import { classified, type Facts } from '../facts.ts';
 import { addressOf, haveSameItems, withOtherScheme } from '../urls.ts';
-import { isSet, listOf, type MemberSettings, type NodeNetwork, type PortHolder } from '../../../../node/facts/index.ts';
+import {
+  isSet,
+  listOf,
+  type MemberSettings,
+  type NodeNetwork,
+  type PortHolder,
+} from '../../../../host/machine/facts/index.ts';
 import { type Situation, situations } from './situation.ts';
 import { blocks, LISTEN_FLAGS, listenUrls, portHolders, rivalsOfFailedUnit } from './ports.ts';
 

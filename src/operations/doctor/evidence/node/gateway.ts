@@ -1,6 +1,6 @@
 /** Works out whether a member serves etcd's JSON gateway, which clients that cannot use gRPC depend on. */
 import { supports } from '../../../../protocol/wire/releases.ts';
-import { isComplete, isOn, isSet, type MemberSettings } from '../../../../node/facts/index.ts';
+import { isComplete, isOn, isSet, type MemberSettings } from '../../../../host/machine/facts/index.ts';
 
 export const GATEWAY_FLAG = 'enable-grpc-gateway';
 

@@ -2,7 +2,13 @@
 import type { Member } from '../../../../protocol/wire/index.ts';
 import type { Facts } from '../facts.ts';
 import type { Subject } from '../subject.ts';
-import { initialCluster, listOf, type LocalNode, type MemberSettings, valueOf } from '../../../../node/facts/index.ts';
+import {
+  initialCluster,
+  listOf,
+  type LocalNode,
+  type MemberSettings,
+  valueOf,
+} from '../../../../host/machine/facts/index.ts';
 
 /** The settings in effect. If the member is running, these are the settings of its process. */
 export const currentSettings = ({ process, settings }: LocalNode): MemberSettings => process ?? settings;

@@ -11,10 +11,10 @@ import {
   type MemberSettings,
   type StoredMember,
   valueOf,
-} from '../../../../node/facts/index.ts';
+} from '../../../../host/machine/facts/index.ts';
 import { isDataHidden, type OtherCluster, type Situation, situations } from './situation.ts';
 import { leadsHere } from './addresses.ts';
-import { hostOf, isWildcard } from '../../../../base/member-urls.ts';
+import { hostOf, isWildcard } from '../../../../base/etcd/member-urls.ts';
 
 /** `entry` is the entry of the other members' list that the member's settings refer to. */
 interface Compared {

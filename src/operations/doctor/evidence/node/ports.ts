@@ -1,6 +1,6 @@
 /** Who listens at the addresses that the member needs. */
-import { addressOf, isWildcard } from '../../../../base/member-urls.ts';
-import { listOf, type MemberSettings, type PortHolder } from '../../../../node/facts/index.ts';
+import { addressOf, isWildcard } from '../../../../base/etcd/member-urls.ts';
+import { listOf, type MemberSettings, type PortHolder } from '../../../../host/machine/facts/index.ts';
 import { derived } from '../facts.ts';
 import { currentSettings } from './identity.ts';
 

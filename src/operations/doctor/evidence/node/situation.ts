@@ -18,8 +18,8 @@ import {
   type StoredData,
   type StoredList,
   type UnreadData,
-} from '../../../../node/facts/index.ts';
-import { hostOf } from '../../../../base/member-urls.ts';
+} from '../../../../host/machine/facts/index.ts';
+import { hostOf } from '../../../../base/etcd/member-urls.ts';
 import { rivalsOfFailedUnit } from './ports.ts';
 
 /** The cluster as the other members know it. */

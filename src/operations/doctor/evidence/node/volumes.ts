@@ -1,7 +1,7 @@
 /** Judges the free space on the file systems of the member's database and write-ahead log. */
 import { sizeInUseOf } from '../databases.ts';
 import { classified } from '../facts.ts';
-import { valueOf, type Volume } from '../../../../node/facts/index.ts';
+import { valueOf, type Volume } from '../../../../host/machine/facts/index.ts';
 import { type Situation, situations } from './situation.ts';
 
 /** The size of a write-ahead log file. etcd preallocates each file, and exits if it cannot. */

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Background, Breakage } from '../../../../support/background.ts';
-import type { Link } from '../../../../support/link.ts';
+import type { Background, Breakage } from '../../../../support/processes/background.ts';
+import type { Link } from '../../../../support/servers/link.ts';
 import type { Scene } from '../scene.ts';
 
 export interface Day {

@@ -1,6 +1,6 @@
 /** The jobs that run for long, each with the outcomes that its user cares about. */
 import { createHash } from 'node:crypto';
-import type { Background } from '../../../../support/background.ts';
+import type { Background } from '../../../../support/processes/background.ts';
 import type { Scene } from '../scene.ts';
 
 /** One job of one tool. */

@@ -2,7 +2,7 @@
 import { rmSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'vitest';
-import { manifest } from '../../../../support/node-layouts.ts';
+import { manifest } from '../../../../support/host/node-layouts.ts';
 import { describeIncidents, firstCommandOf } from './incident.ts';
 import { MANIFESTS, onNode, put, putProcess } from './on-node.ts';
 import type { Scene } from './scene.ts';

@@ -1,9 +1,9 @@
 /** Whether etcd serves its JSON gateway depends on its release if it reads a configuration file. Real etcd is the judge. */
 import { dump } from 'js-yaml';
 import { it } from 'vitest';
-import { findReleases, SERIES } from '../../../../support/binaries.ts';
-import { describeReleases } from '../../../../support/describe-etcd.ts';
-import { Gateway } from '../../../../support/gateway.ts';
+import { findReleases, SERIES } from '../../../../support/servers/binaries.ts';
+import { describeReleases } from '../../../../support/servers/describe-etcd.ts';
+import { Gateway } from '../../../../support/servers/gateway.ts';
 import { put, putProcess } from './on-node.ts';
 import { eventually, type Host, Scene } from './scene.ts';
 

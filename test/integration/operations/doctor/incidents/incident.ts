@@ -3,9 +3,9 @@
  * terminal of 80 by 24. After two screens at most, Go's etcdctl must find the cluster healthy, with its keys.
  */
 import { describe, expect, it } from 'vitest';
-import { findReleases, SERIES, type Series } from '../../../../support/binaries.ts';
+import { findReleases, SERIES, type Series } from '../../../../support/servers/binaries.ts';
 import { DEPTH } from '../../../../support/depth.ts';
-import { describeReleases } from '../../../../support/describe-etcd.ts';
+import { describeReleases } from '../../../../support/servers/describe-etcd.ts';
 import { printedCommands } from '../../../../support/printed-commands.ts';
 import { GATE_INCIDENTS } from '../../../../tiers.ts';
 import { fixOn } from './read-screen.ts';

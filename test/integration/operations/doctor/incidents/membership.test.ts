@@ -2,7 +2,7 @@
 import { renameSync } from 'node:fs';
 import { expect } from 'vitest';
 import { printedCommands } from '../../../../support/printed-commands.ts';
-import { shellQuote } from '../../../../support/run.ts';
+import { shellQuote } from '../../../../support/processes/run.ts';
 import { commandIn, describeIncidents, type Incident, nextFix } from './incident.ts';
 import { follow, onNode } from './on-node.ts';
 import { replaceAsTold } from './replace.ts';

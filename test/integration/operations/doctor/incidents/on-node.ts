@@ -2,7 +2,7 @@
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect } from 'vitest';
-import { manifest } from '../../../../support/node-layouts.ts';
+import { manifest } from '../../../../support/host/node-layouts.ts';
 import { eventually, type Flags, type Host, type Scene } from './scene.ts';
 
 export const MANIFESTS = '/etc/kubernetes/manifests';

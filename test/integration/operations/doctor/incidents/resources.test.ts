@@ -3,7 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { expect } from 'vitest';
 import { allKeys } from '../../../../../src/base/index.ts';
 import { Histogram } from '../../../../../src/operations/doctor/evidence/histogram.ts';
-import { SERIES } from '../../../../support/binaries.ts';
+import { SERIES } from '../../../../support/servers/binaries.ts';
 import { printedCommands } from '../../../../support/printed-commands.ts';
 import { describeIncidents, type Incident } from './incident.ts';
 import {

@@ -4,12 +4,12 @@ import { randomInt } from 'node:crypto';
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { EtcdRelease } from '../../../../support/binaries.ts';
-import { EtcdMember } from '../../../../support/etcd-member.ts';
+import type { EtcdRelease } from '../../../../support/servers/binaries.ts';
+import { EtcdMember } from '../../../../support/servers/etcd-member.ts';
 import { runPrinted } from '../../../../support/printed-commands.ts';
-import { run, type RunOptions, shellQuote } from '../../../../support/run.ts';
-import { finalScreen } from '../../../../support/screen.ts';
-import { subject } from '../../../../support/subject.ts';
+import { run, type RunOptions, shellQuote } from '../../../../support/processes/run.ts';
+import { finalScreen } from '../../../../support/processes/screen.ts';
+import { subject } from '../../../../support/processes/subject.ts';
 import { eventually, until } from '../../../../support/until.ts';
 
 /** etcd's flags without their dashes. Undefined removes a flag. */

@@ -1,7 +1,7 @@
 /** A cluster with mutual TLS, whose certificates look like kubeadm's. */
 import { join } from 'node:path';
 import { type Authority, issueAuthority, type Subject } from '../../../../../src/server/pki/index.ts';
-import { manifest } from '../../../../support/node-layouts.ts';
+import { manifest } from '../../../../support/host/node-layouts.ts';
 import { MANIFESTS, put } from './on-node.ts';
 import { type Flags, type Host, initialCluster, type Scene } from './scene.ts';
 

@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import { expect } from 'vitest';
 import { printedCommands } from '../../../../support/printed-commands.ts';
-import { shellQuote } from '../../../../support/run.ts';
+import { shellQuote } from '../../../../support/processes/run.ts';
 import { describeIncidents, writeKeptKey } from './incident.ts';
 import { endpointsOf, eventually, type Host, initialCluster, type Scene } from './scene.ts';
 

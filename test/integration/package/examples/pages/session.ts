@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { mkdirSync, mkdtempSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
-import { shellQuote } from '../../../../support/run.ts';
+import { shellQuote } from '../../../../support/processes/run.ts';
 import { builtFile } from '../../standalone/file.ts';
 import type { Step } from './blocks.ts';
 

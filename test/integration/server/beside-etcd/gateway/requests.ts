@@ -1,4 +1,4 @@
-import { base64 } from '../../../../support/gateway.ts';
+import { base64 } from '../../../../support/servers/gateway.ts';
 
 /** One request: its path below /v3/, its body, and who sends it. */
 export interface GatewayCase {

@@ -7,7 +7,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import type { TlsFiles } from '../../../../../src/client/index.ts';
 import { type MetricsTarget, residentMemory } from '../../../../../src/cli/commands/check/datascale.ts';
 import { type Authority, type CertificatePair, issueAuthority, writePair } from '../../../../support/pki.ts';
-import { portOf } from '../../../../support/ports.ts';
+import { portOf } from '../../../../support/servers/ports.ts';
 
 const page = (value: string): string =>
   `# HELP process_resident_memory_bytes Resident memory size in bytes.\n# TYPE process_resident_memory_bytes gauge\nprocess_resident_memory_bytes${value}\nprocess_start_time_seconds 1.7e+09\n`;

@@ -2,7 +2,7 @@
 import type { Client } from '../../../../../src/client/index.ts';
 import type { Init, TxnRequest, TxnResponse } from '../../../../../src/protocol/wire/index.ts';
 import { type CliRun, runCli } from '../../../../support/cli.ts';
-import { bytes, denied, KeyStore, rpcError } from '../../../../support/key-store.ts';
+import { bytes, denied, KeyStore, rpcError } from '../../../../support/fakes/key-store.ts';
 import { wordsOf } from '../../../../support/words.ts';
 
 type Send = () => Promise<TxnResponse>;

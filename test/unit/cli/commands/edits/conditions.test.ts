@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { denied, rpcError } from '../../../../support/key-store.ts';
+import { denied, rpcError } from '../../../../support/fakes/key-store.ts';
 import { Cluster, timedOut } from './cluster.ts';
 
 /** The key `k` has the mod revision 2. */

@@ -1,7 +1,7 @@
 /** cp and mv while other clients write, and while requests fail. */
 import { describe, expect, it } from 'vitest';
-import { fakeIo } from '../../../../support/fake-io.ts';
-import { denied } from '../../../../support/key-store.ts';
+import { fakeIo } from '../../../../support/fakes/fake-io.ts';
+import { denied } from '../../../../support/fakes/key-store.ts';
 import { Cluster, numbered, timedOut, withoutBars } from './cluster.ts';
 
 const two = { '/a/1': 'x', '/a/2': 'y' };

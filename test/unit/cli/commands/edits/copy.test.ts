@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { denied, text } from '../../../../support/key-store.ts';
+import { denied, text } from '../../../../support/fakes/key-store.ts';
 import { Cluster, numbered, withoutBars } from './cluster.ts';
 
 const two = { '/a/1': 'x', '/a/2': 'y' };

@@ -3,8 +3,8 @@ import { tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import type { ChildExit, ChildOptions } from '../../../../../src/cli/io/io.ts';
-import { type FakeIo, fakeIo, type FakeIoOptions } from '../../../../support/fake-io.ts';
-import { bytes, denied } from '../../../../support/key-store.ts';
+import { type FakeIo, fakeIo, type FakeIoOptions } from '../../../../support/fakes/fake-io.ts';
+import { bytes, denied } from '../../../../support/fakes/key-store.ts';
 import { Cluster } from './cluster.ts';
 
 type Editor = (path: string, io: FakeIo, options: ChildOptions) => ChildExit | void;

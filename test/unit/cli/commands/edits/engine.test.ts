@@ -5,7 +5,7 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { prefixRange } from '../../../../../src/base/index.ts';
 import { deleteSaved } from '../../../../../src/operations/key-edits/index.ts';
 import type { Init, TxnRequest } from '../../../../../src/protocol/wire/index.ts';
-import { bytes, denied, rpcError, text } from '../../../../support/key-store.ts';
+import { bytes, denied, rpcError, text } from '../../../../support/fakes/key-store.ts';
 import { printedCommands } from '../../../../support/printed-commands.ts';
 import { Cluster, numbered, timedOut } from './cluster.ts';
 

@@ -3,8 +3,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import type { RangeRequest } from '../../../../../src/protocol/wire/index.ts';
-import { fakeIo } from '../../../../support/fake-io.ts';
-import { denied, text } from '../../../../support/key-store.ts';
+import { fakeIo } from '../../../../support/fakes/fake-io.ts';
+import { denied, text } from '../../../../support/fakes/key-store.ts';
 import { Cluster, numbered } from './cluster.ts';
 
 const services = {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { denied } from '../../../../support/key-store.ts';
+import { denied } from '../../../../support/fakes/key-store.ts';
 import { Cluster, withoutBars } from './cluster.ts';
 
 const keys = { '/app/host': 'db1', '/app/port': '1', '/one/a': '', 'keys.json': '' };

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { runCli } from '../../../../support/cli.ts';
-import { fakeClient } from '../../../../support/fake-client.ts';
-import { bytes, denied } from '../../../../support/key-store.ts';
+import { fakeClient } from '../../../../support/fakes/fake-client.ts';
+import { bytes, denied } from '../../../../support/fakes/key-store.ts';
 import { Cluster } from './cluster.ts';
 
 const keys = { '/app/a': '1', '/app/a/b': '2', '/registry/pods/x': '3', '/registry/pods/y': '4' };

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { type Client, type ClientConfig, ClientError, type Obstacle } from '../../../../../src/client/index.ts';
 import { runCli } from '../../../../support/cli.ts';
-import { fakeClient, type Stubs } from '../../../../support/fake-client.ts';
+import { fakeClient, type Stubs } from '../../../../support/fakes/fake-client.ts';
 
 const healthy: Stubs = { kv: { range: {} }, maintenance: { alarm: {} } };
 const failure = (message: string, obstacle?: Obstacle): ClientError =>

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { type ClientConfig, ClientError } from '../../../../../src/client/index.ts';
 import { runCli } from '../../../../support/cli.ts';
-import { fakeClient, type Stubs } from '../../../../support/fake-client.ts';
+import { fakeClient, type Stubs } from '../../../../support/fakes/fake-client.ts';
 
 const refused = new ClientError('rpc', 'context deadline exceeded', {
   explanations: [{ endpoint: 'http://b', cause: 'connection refused' }],

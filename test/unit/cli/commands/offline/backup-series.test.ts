@@ -7,7 +7,7 @@ import type { Members } from '../../../../support/archives.ts';
 import { runOffline } from '../../../../support/cli.ts';
 import { ClusterModel } from '../../../operations/backup/cluster-model.ts';
 import { ago, clusterOf, named, stamp, useBackupChecks } from './backup-checks.ts';
-import { useUpMemory } from '../../../../support/temporary-space.ts';
+import { useUpMemory } from '../../../../support/fakes/temporary-space.ts';
 
 const { scratch, folderOf, run, verdict } = useBackupChecks();
 const encrypted = (bytes = 5000): Buffer => Buffer.concat([Buffer.from('age-encryption.org/v1\n'), randomBytes(bytes)]);

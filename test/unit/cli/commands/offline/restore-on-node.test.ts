@@ -6,9 +6,9 @@ import { memberStoreJson } from '../../../../../src/offline/snapshot/member-stor
 import { v2Node } from '../../../../../src/storage/schema/index.ts';
 import { writeSnapFile } from '../../../../../src/storage/wal/index.ts';
 import { runOffline } from '../../../../support/cli.ts';
-import type { FakeIoOptions } from '../../../../support/fake-io.ts';
-import { DEBIAN_UNIT, manifest } from '../../../../support/node-layouts.ts';
-import { NodeRoot } from '../../../../support/node-root.ts';
+import type { FakeIoOptions } from '../../../../support/fakes/fake-io.ts';
+import { DEBIAN_UNIT, manifest } from '../../../../support/host/node-layouts.ts';
+import { NodeRoot } from '../../../../support/host/node-root.ts';
 import { printedArguments, printedCommands } from '../../../../support/printed-commands.ts';
 import { databaseOf, someHistory, withDigest } from './scratch.ts';
 

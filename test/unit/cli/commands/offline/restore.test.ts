@@ -1,7 +1,7 @@
 import { chmodSync, mkdirSync, statSync } from 'node:fs';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { runOffline } from '../../../../support/cli.ts';
-import { fakeIo } from '../../../../support/fake-io.ts';
+import { fakeIo } from '../../../../support/fakes/fake-io.ts';
 import { itWith } from '../../../../support/skipped.ts';
 import { databaseOf, someHistory, useScratch, withDigest } from './scratch.ts';
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { tryLockFile } from '../../../../../src/base/file-lock.ts';
+import { tryLockFile } from '../../../../../src/base/files/file-lock.ts';
 import { runOffline } from '../../../../support/cli.ts';
 import { History } from '../../../offline/snapshot/history.ts';
 import { dataDirectory, databaseOf, someHistory, useScratch, withDigest } from './scratch.ts';

@@ -4,7 +4,7 @@ import { gzipSync } from 'node:zlib';
 import { afterEach, expect, it } from 'vitest';
 import { runOffline } from '../../../../support/cli.ts';
 import { byDepth } from '../../../../support/depth.ts';
-import { callsOf, type FileFault, withFailingCall } from '../../../../support/failing-calls.ts';
+import { callsOf, type FileFault, withFailingCall } from '../../../../support/fakes/failing-calls.ts';
 import { flipped, snapshotAfter } from '../../../operations/backup/bench.ts';
 import { useScratch } from './scratch.ts';
 

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { runCli } from '../../../../support/cli.ts';
-import { fakeClient, stream } from '../../../../support/fake-client.ts';
+import { fakeClient, stream } from '../../../../support/fakes/fake-client.ts';
 
 let directory: string;
 beforeEach(() => {

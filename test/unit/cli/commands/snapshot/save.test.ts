@@ -9,8 +9,8 @@ import type { ClientNotices } from '../../../../../src/cli/program/live-context.
 import { main } from '../../../../../src/cli/main.ts';
 import { ClientError } from '../../../../../src/client/index.ts';
 import { runCli } from '../../../../support/cli.ts';
-import { fakeClient, stream } from '../../../../support/fake-client.ts';
-import { fakeIo } from '../../../../support/fake-io.ts';
+import { fakeClient, stream } from '../../../../support/fakes/fake-client.ts';
+import { fakeIo } from '../../../../support/fakes/fake-io.ts';
 
 let dir: string;
 beforeEach(() => {

@@ -1,8 +1,8 @@
 import fs, { existsSync, readFileSync } from 'node:fs';
 import { afterEach, expect, it, onTestFinished, vi } from 'vitest';
 import { runCli } from '../../../../support/cli.ts';
-import { callsOf, withFailingCall } from '../../../../support/failing-calls.ts';
-import { fakeClient } from '../../../../support/fake-client.ts';
+import { callsOf, withFailingCall } from '../../../../support/fakes/failing-calls.ts';
+import { fakeClient } from '../../../../support/fakes/fake-client.ts';
 import { Home } from '../../../../support/home.ts';
 
 afterEach(() => vi.restoreAllMocks());

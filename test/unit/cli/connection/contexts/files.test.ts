@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { runCli } from '../../../../support/cli.ts';
-import { fakeClient } from '../../../../support/fake-client.ts';
-import type { FakeIoOptions } from '../../../../support/fake-io.ts';
+import { fakeClient } from '../../../../support/fakes/fake-client.ts';
+import type { FakeIoOptions } from '../../../../support/fakes/fake-io.ts';
 import { Home } from '../../../../support/home.ts';
 import { itWith } from '../../../../support/skipped.ts';
 

@@ -3,8 +3,8 @@ import { etcdctlTree } from '../../../../../src/cli/etcdctl-tree.ts';
 import { ClientError } from '../../../../../src/client/index.ts';
 import { runCli } from '../../../../support/cli.ts';
 import { unlistedExamples } from '../../../../support/command-tree.ts';
-import { fakeClient } from '../../../../support/fake-client.ts';
-import type { FakeIoOptions } from '../../../../support/fake-io.ts';
+import { fakeClient } from '../../../../support/fakes/fake-client.ts';
+import type { FakeIoOptions } from '../../../../support/fakes/fake-io.ts';
 import { Home } from '../../../../support/home.ts';
 
 let home: Home;

@@ -1,6 +1,6 @@
 import { afterAll, beforeEach, describe, expect, it } from 'vitest';
 import { runCli } from '../../../../support/cli.ts';
-import { fakeClient } from '../../../../support/fake-client.ts';
+import { fakeClient } from '../../../../support/fakes/fake-client.ts';
 import { Home } from '../../../../support/home.ts';
 
 const home = new Home();

@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { ClientConfig } from '../../../../../src/client/index.ts';
 import { runCli } from '../../../../support/cli.ts';
-import { fakeClient } from '../../../../support/fake-client.ts';
-import type { FakeIoOptions } from '../../../../support/fake-io.ts';
+import { fakeClient } from '../../../../support/fakes/fake-client.ts';
+import type { FakeIoOptions } from '../../../../support/fakes/fake-io.ts';
 import { Home } from '../../../../support/home.ts';
 
 const home = new Home();

@@ -1,12 +1,12 @@
 import { mkdirSync, readFileSync } from 'node:fs';
 import { basename } from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { tryLockFile } from '../../../../../src/base/file-lock.ts';
+import { tryLockFile } from '../../../../../src/base/files/file-lock.ts';
 import { type FileSystem, nodeFiles } from '../../../../../src/base/index.ts';
 import { readEntry } from '../../../../../src/cli/connection/contexts/entry.ts';
 import { ContextStore } from '../../../../../src/cli/connection/contexts/store.ts';
 import { runCli } from '../../../../support/cli.ts';
-import { fakeClient } from '../../../../support/fake-client.ts';
+import { fakeClient } from '../../../../support/fakes/fake-client.ts';
 import { Home } from '../../../../support/home.ts';
 import { itWith } from '../../../../support/skipped.ts';
 import { LOCKS } from '../../../../support/system.ts';

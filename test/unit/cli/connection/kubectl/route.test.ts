@@ -9,8 +9,8 @@ import { Kubectl } from '../../../../../src/cli/connection/kubectl/kubectl.ts';
 import { withOwnUrls } from '../../../../../src/cli/connection/kubectl/route.ts';
 import { defaultEndpoint, type Pod, podOfHost, readPod } from '../../../../../src/cli/connection/kubectl/pod.ts';
 import { runCli } from '../../../../support/cli.ts';
-import { fakeIo } from '../../../../support/fake-io.ts';
-import { shellQuote } from '../../../../support/run.ts';
+import { fakeIo } from '../../../../support/fakes/fake-io.ts';
+import { shellQuote } from '../../../../support/processes/run.ts';
 
 const pod = (name: string, podIP: string, spec: JsonObject = {}): Pod => {
   const env = [

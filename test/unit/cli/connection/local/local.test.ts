@@ -1,8 +1,8 @@
 import { rmSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { runCli } from '../../../../support/cli.ts';
-import { type Built, nodeLayouts, ROOT_PASSWORD } from '../../../../support/node-layouts.ts';
-import { NodeRoot } from '../../../../support/node-root.ts';
+import { type Built, nodeLayouts, ROOT_PASSWORD } from '../../../../support/host/node-layouts.ts';
+import { NodeRoot } from '../../../../support/host/node-root.ts';
 import { connect, edit, home, type Layout, MANIFEST, node, PKI, ports } from './node.ts';
 
 describe.each(Object.keys(nodeLayouts) as Layout[])('on %s', (layout) => {

@@ -4,8 +4,8 @@ import { etcdctl } from '../../../../../src/base/index.ts';
 import { ClientError } from '../../../../../src/client/index.ts';
 import { runCli } from '../../../../support/cli.ts';
 import { Home } from '../../../../support/home.ts';
-import { nodeLayouts } from '../../../../support/node-layouts.ts';
-import { NodeRoot } from '../../../../support/node-root.ts';
+import { nodeLayouts } from '../../../../support/host/node-layouts.ts';
+import { NodeRoot } from '../../../../support/host/node-root.ts';
 import { wordsOf } from '../../../../support/words.ts';
 
 export type Layout = keyof typeof nodeLayouts;

@@ -1,5 +1,5 @@
 import { expect } from 'vitest';
-import type { LocalNode } from '../../../../../src/node/facts/index.ts';
+import type { LocalNode } from '../../../../../src/host/machine/facts/index.ts';
 import { withoutList } from '../facts.ts';
 import { dataOf, type Flags, networkOf, nodeOf, settingsOf } from '../node-facts.ts';
 import { describeCause } from './describe-cause.ts';

@@ -1,5 +1,5 @@
 import { expect } from 'vitest';
-import type { LocalNode, Volume } from '../../../../../src/node/facts/local-node.ts';
+import type { LocalNode, Volume } from '../../../../../src/host/machine/facts/local-node.ts';
 import { now, up } from '../facts.ts';
 import { dataOf, settingsOf, three } from '../node-facts.ts';
 import { describeCause } from './describe-cause.ts';

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { unmountedData } from '../../../../../src/node/examine/container.ts';
-import type { LocalMember } from '../../../../../src/node/member/local-member.ts';
+import { unmountedData } from '../../../../../src/host/machine/examine/container.ts';
+import type { LocalMember } from '../../../../../src/host/machine/member/local-member.ts';
 import { examine } from '../../../../../src/operations/doctor/engine.ts';
-import type { LocalNode } from '../../../../../src/node/facts/index.ts';
-import { NodeRoot } from '../../../../support/node-root.ts';
+import type { LocalNode } from '../../../../../src/host/machine/facts/index.ts';
+import { NodeRoot } from '../../../../support/host/node-root.ts';
 import { factsOf } from '../facts.ts';
 import { dataOf, nodeOf, settingsOf } from '../node-facts.ts';
 import { describeCause } from './describe-cause.ts';

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { diagnose, examine } from '../../../../../src/operations/doctor/engine.ts';
-import type { Probe } from '../../../../../src/node/facts/index.ts';
+import type { Probe } from '../../../../../src/host/machine/facts/index.ts';
 import { factsOf, up, withMetrics } from '../facts.ts';
 import { describeCause } from './describe-cause.ts';
 import {
@@ -19,7 +19,7 @@ import {
   under,
   unit,
 } from './past-runs.ts';
-import type { PodState } from '../../../../../src/node/pods/supervisor-records.ts';
+import type { PodState } from '../../../../../src/host/machine/pods/supervisor-records.ts';
 
 const MIB = 2 ** 20;
 const matching = (pattern: RegExp): unknown => expect.stringMatching(pattern);

@@ -3,11 +3,11 @@ import { wordings } from '../../../../../src/operations/doctor/advice/log-wordin
 import { catalogue } from '../../../../../src/operations/doctor/catalogue.ts';
 import { examine } from '../../../../../src/operations/doctor/engine.ts';
 import type { Facts } from '../../../../../src/operations/doctor/evidence/facts.ts';
-import type { LocalNode } from '../../../../../src/node/facts/local-node.ts';
-import type { MemberRecords } from '../../../../../src/node/facts/records.ts';
-import { rules } from '../../../../../src/etcd-log/rules.ts';
+import type { LocalNode } from '../../../../../src/host/machine/facts/local-node.ts';
+import type { MemberRecords } from '../../../../../src/host/machine/facts/records.ts';
+import { rules } from '../../../../../src/host/etcd-log/rules.ts';
 import { recordedLog } from '../../../../support/etcd-logs/recorded.ts';
-import { goodStart, read, zap } from '../../../etcd-log/read.ts';
+import { goodStart, read, zap } from '../../../host/etcd-log/read.ts';
 import { factsOf, now, withoutList } from '../facts.ts';
 import { dataOf, networkOf, nodeOf, settingsOf } from '../node-facts.ts';
 import { describeCause } from './describe-cause.ts';

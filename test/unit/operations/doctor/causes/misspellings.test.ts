@@ -1,6 +1,6 @@
 /** Misspelt names and invalid values in a member's definition. */
 import { expect } from 'vitest';
-import type { LocalNode } from '../../../../../src/node/facts/index.ts';
+import type { LocalNode } from '../../../../../src/host/machine/facts/index.ts';
 import { factsOf } from '../facts.ts';
 import { nodeOf, settingsOf } from '../node-facts.ts';
 import { nodeWithUnit } from '../node-with-unit.ts';

@@ -6,12 +6,12 @@ import type {
   SupervisedEnd,
   SupervisedRun,
   SupervisorRecords,
-} from '../../../../../src/node/facts/index.ts';
-import { readLog } from '../../../../../src/etcd-log/index.ts';
-import { localLogTime } from '../../../etcd-log/read.ts';
+} from '../../../../../src/host/machine/facts/index.ts';
+import { readLog } from '../../../../../src/host/etcd-log/index.ts';
+import { localLogTime } from '../../../host/etcd-log/read.ts';
 import { factsOf, now, up } from '../facts.ts';
-import { recordsOfUnit, type UnitState } from '../../../../../src/node/supervisors/systemd/records.ts';
-import { type PodState, recordsOfPod } from '../../../../../src/node/pods/supervisor-records.ts';
+import { recordsOfUnit, type UnitState } from '../../../../../src/host/machine/supervisors/systemd/records.ts';
+import { type PodState, recordsOfPod } from '../../../../../src/host/machine/pods/supervisor-records.ts';
 
 export const HOUR = 3600;
 export const KILLED = { kind: 'killed' } as const;

@@ -1,6 +1,6 @@
 import { expect, it, vi } from 'vitest';
 import { parseMetrics } from '../../../../../src/client/inspect/index.ts';
-import type { LocalNode } from '../../../../../src/node/facts/local-node.ts';
+import type { LocalNode } from '../../../../../src/host/machine/facts/local-node.ts';
 import { peerUrlFaults } from '../../../../../src/operations/doctor/evidence/peers.ts';
 import { factsOf, memberOf, up, withMetrics } from '../facts.ts';
 import { dataOf, networkOf, settingsOf } from '../node-facts.ts';

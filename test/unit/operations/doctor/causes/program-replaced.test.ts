@@ -1,9 +1,9 @@
 import { symlinkSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { replacedProgram } from '../../../../../src/node/examine/container.ts';
-import type { LocalMember } from '../../../../../src/node/member/local-member.ts';
+import { replacedProgram } from '../../../../../src/host/machine/examine/container.ts';
+import type { LocalMember } from '../../../../../src/host/machine/member/local-member.ts';
 import { examine } from '../../../../../src/operations/doctor/engine.ts';
-import { NodeRoot } from '../../../../support/node-root.ts';
+import { NodeRoot } from '../../../../support/host/node-root.ts';
 import { factsOf, up } from '../facts.ts';
 import { dataOf, nodeOf } from '../node-facts.ts';
 import { describeCause } from './describe-cause.ts';

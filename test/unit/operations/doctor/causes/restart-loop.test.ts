@@ -1,6 +1,6 @@
 import { expect } from 'vitest';
 import { RECORDED_RELEASES, recordedLog } from '../../../../support/etcd-logs/recorded.ts';
-import { zap } from '../../../etcd-log/read.ts';
+import { zap } from '../../../host/etcd-log/read.ts';
 import { describeCause } from './describe-cause.ts';
 import {
   ago,

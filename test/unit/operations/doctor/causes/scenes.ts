@@ -4,7 +4,7 @@ import { parseMetrics, type PeerAnswer } from '../../../../../src/client/inspect
 import type { MemberState } from '../../../../../src/operations/cluster/index.ts';
 import type { ClusterGroup } from '../../../../../src/operations/doctor/evidence/clusters.ts';
 import type { Facts } from '../../../../../src/operations/doctor/evidence/facts.ts';
-import type { LocalNode } from '../../../../../src/node/facts/local-node.ts';
+import type { LocalNode } from '../../../../../src/host/machine/facts/local-node.ts';
 import type { KnownMember } from '../../../../../src/operations/doctor/evidence/reach.ts';
 import type { Member } from '../../../../../src/protocol/wire/index.ts';
 import { down, factsOf, now, probesOf, up, withoutList } from '../facts.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { clusterId, memberId } from '../../../../../src/base/member-ids.ts';
+import { clusterId, memberId } from '../../../../../src/base/etcd/member-ids.ts';
 import { RequestIds } from '../../../../../src/server/member/requests/request-ids.ts';
 
 describe('ids', () => {

@@ -1,7 +1,7 @@
 /** Certificates for the tests of the causes, in a node's files or served by a member. */
 import { X509Certificate } from 'node:crypto';
 import type { Facts } from '../../../../../../src/operations/doctor/evidence/facts.ts';
-import type { LocalNode } from '../../../../../../src/node/facts/local-node.ts';
+import type { LocalNode } from '../../../../../../src/host/machine/facts/local-node.ts';
 import { issueAuthority, type Subject } from '../../../../../../src/server/pki/index.ts';
 import { factsOf, now, up } from '../../facts.ts';
 import { nodeOf, settingsOf } from '../../node-facts.ts';
