@@ -136,7 +136,7 @@ async function print(
   let kvs: KeyValue[] = [];
   let held = 0;
   let isFound = false;
-  const totals = { count: 0n, more: false };
+  const totals = { more: false, count: 0n };
   const isCounted = countFilter(request, context.settings);
   const flush = async (): Promise<void> => {
     await printRange({ header, kvs, ...totals });

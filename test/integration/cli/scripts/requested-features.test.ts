@@ -2,7 +2,7 @@
  * The features that etcdctl users request most often, each tested once with real command lines. They are numbered by
  * how often they are requested.
  */
-import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
+import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
 import { findReleases } from '../../../support/servers/binaries.ts';
 import type { Step } from '../../../support/processes/steps.ts';
 import type { CommonCluster } from '../../scenarios/harness/cluster.ts';
@@ -49,6 +49,11 @@ describe.each(servers)('users of etcdctl, on $name', ({ backend, release }) => {
   const typed = (line: string, ...steps: Step[]): Promise<Said> =>
     place.sh(line, { terminal: true, steps, env: { TERM: 'xterm' } });
 
+  // The tests share the cluster, so each test leaves it without keys and with all members in service.
+  afterEach(async () => {
+    await ok("etcdctl endpoint health --cluster --wait=60s 2>/dev/null && etcdctl del '' --prefix");
+  });
+
   it('1. an error names the cause of a failure, and the flag that corrects it', async () => {
     expect((await fails('etcdctl get k --endpoints=https://$EP')).err).toMatch(/plaintext\n  hint: use http:\/\//);
     const secure = await startSecure(release, `${place.path}/secure`);
@@ -80,11 +85,14 @@ describe.each(servers)('users of etcdctl, on $name', ({ backend, release }) => {
 
   it('4. JSON output is usable by programs, and its IDs are not rounded', async () => {
     await ok('etcdctl put json \'{"a":[1]}\'');
+    // The gateway gives IDs as decimal strings, and its answer passes through none of our client's code.
+    const answer = await fetch(`http://${cluster.endpoints[0]}/v3/maintenance/status`, { method: 'POST', body: '{}' });
+    const id = BigInt(JSON.parse(await answer.text()).header.cluster_id);
     expect(JSON.parse(await ok('etcdctl get json --decode -w json'))).toMatchObject({
-      header: { cluster_id: expect.stringMatching(/^[0-9a-f]{10,16}$/) },
+      header: { cluster_id: id.toString(16) },
       kvs: [{ key: 'json', value_type: 'json', value: { a: [1] } }],
     });
-    expect(await ok('etcdctl get json -w json')).toContain('"key":"anNvbg==",');
+    expect(await ok('etcdctl get json -w json')).toMatch(new RegExp(`"cluster_id":${id},.*"key":"anNvbg==",`));
     expect(await ok('etcdctl get json -w yaml')).toContain('key: json\n');
   });
 
@@ -244,6 +252,7 @@ describe.each(servers)('users of etcdctl, on $name', ({ backend, release }) => {
   });
 
   it('22. commands accept member names in place of IDs', async () => {
+    await ok('etcdctl move-leader m1');
     expect(await ok('etcdctl move-leader m2 && etcdctl move-leader m1')).toMatch(
       /^Leadership transferred.*\nLeadership transferred.*\n$/,
     );

@@ -4,7 +4,7 @@ import { entriesReport } from '../../../../src/cli/commands/ls/report.ts';
 import { diffReport } from '../../../../src/cli/commands/snapshot/diff.ts';
 import { verificationReport } from '../../../../src/cli/commands/snapshot/verify.ts';
 import type { LiveKey } from '../../../../src/offline/snapshot/index.ts';
-import { describePrinting, describeReport, refused, renderText } from './render.ts';
+import { describePrinting, describeReport, refused, render } from './render.ts';
 
 const status = {
   hash: 0xc30cfbeb,
@@ -242,10 +242,10 @@ describeReport(groupsReport, [
 
 describe('names in simple', () => {
   it('the simple format prints key names byte for byte', async () => {
-    const text = await renderText('simple', (printer) => {
+    const { out } = await render('simple', (printer) => {
       printer.report(entriesReport([pods]));
       printer.report(entriesReport([single]));
     });
-    expect(text).toBe('/pods/\n/�\n');
+    expect(out).toEqual(Buffer.from('/pods/\n/\xff\n', 'latin1'));
   });
 });

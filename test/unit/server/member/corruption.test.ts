@@ -49,6 +49,7 @@ describe('hashes of compactions', () => {
   it("once the members' hashes for a compaction have matched, they are not compared again", async () => {
     await compacted(3);
     await lab.pass(11_000);
+    expect(messages()).toContain('starting compact hash check');
     expect(messages().filter((each) => each === 'successfully checked hash on whole cluster')).toHaveLength(1);
     expect(events).toContainEqual({
       level: 'info',
@@ -160,6 +161,7 @@ describe('a check of hashes before the start', () => {
     const member = await restart();
     lab.members.push(member);
     await lab.wait(member.whenReady);
+    expect(messages()).toContain('starting initial corruption check');
     expect(messages()).toContain('initial corruption checking passed; no corruption');
   });
 

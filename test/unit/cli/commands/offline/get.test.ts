@@ -1,6 +1,11 @@
-import { beforeAll, describe, expect, it } from 'vitest';
+import { inspect } from 'node:util';
+import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { formats } from '../../../../../src/cli/printers/index.ts';
+import { openClient } from '../../../../../src/client/index.ts';
+import { startCluster } from '../../../../../src/embed/index.ts';
 import { RangeResponse } from '../../../../../src/protocol/wire/gen/rpc/kv.ts';
-import { runOffline } from '../../../../support/cli.ts';
+import { runOffline, runPatiently } from '../../../../support/cli.ts';
+import type { FakeIo } from '../../../../support/fakes/fake-io.ts';
 import { History } from '../../../offline/snapshot/history.ts';
 import { dataDirectory, databaseOf, someHistory, useScratch, withDigest } from './scratch.ts';
 
@@ -74,7 +79,33 @@ describe('snapshot get', () => {
     });
   });
 
-  it('snapshot get prints the same output as get in every format', async () => {
+  it('snapshot get prints the same output as get in every format, apart from the IDs of the cluster', async () => {
+    const cluster = await startCluster();
+    onTestFinished(() => cluster.stop());
+    const live = (...argv: string[]) =>
+      runPatiently([`--endpoints=${cluster.endpoints.join()}`, ...argv], (config) => openClient(config));
+    const lease = (await live('lease', 'grant', '600')).out.split(' ')[1];
+    await live('put', 'a/1', 'one');
+    await live('put', 'a/2', 'two\nlines', `--lease=${lease}`);
+    await live('put', 'a/3', 'three');
+    const saved = scratch.path('saved.db');
+    await live('snapshot', 'save', saved);
+    const withoutIds = ({ io }: { io: FakeIo }, format: string) => {
+      if (format !== 'protobuf')
+        return io.out().replaceAll(/^.*(Cluster|Member)ID.*\n|"?(cluster|member)_id"?:.*?(,|\n *)/gm, '');
+      const { header, ...rest } = RangeResponse.decode(Uint8Array.from(io.outBytes()));
+      return inspect({ ...rest, header: { ...header, cluster_id: 0n, member_id: 0n } }, { depth: 3 });
+    };
+    for (const format of formats) {
+      const argv = ['a/', '--prefix', '--limit=2', '-w', format];
+      const expected = await live('get', ...argv);
+      expect([expected.code, expected.out.includes('a/2') || expected.out.includes('YS8y')]).toEqual([0, true]);
+      const actual = await runOffline('etcdutl', ['snapshot', 'get', saved, ...argv]);
+      expect(withoutIds(actual, format)).toBe(withoutIds(expected, format));
+    }
+  });
+
+  it('snapshot get prints the header, the lease and the count in every format that has them', async () => {
     const kv = '{"key":"YS8y","create_revision":3,"mod_revision":3,"version":1,"value":"dHdv","lease":4660}';
     expect((await get('a/2', '-w', 'json')).out).toBe(
       `{"header":{"revision":6,"raft_term":2},"kvs":[${kv}],"count":1}\n`,
