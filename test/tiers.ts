@@ -8,25 +8,29 @@ const inFolder = (folder: string, ...names: string[]): string[] =>
 export const isListed = (paths: readonly string[], file: string): boolean =>
   paths.some((path) => (path.endsWith('/') ? file.startsWith(path) : file === path));
 
-/** These files run twice: on our server in `npm test`, and on real etcd in the full run. */
+/** These files run twice: on our server in `npm test` or among the heavy files, and on real etcd in the full run. */
 export const SCENARIOS = 'test/integration/scenarios/';
 
-/** The files of `npm test`. They take seconds, and need nothing but the Node build: no real etcd, and no network. */
+/**
+ * The files of `npm test`, unless they are heavy. They need nothing but the Node build: no real etcd, and no network.
+ */
 export const QUICK = [
   'test/unit/',
   SCENARIOS,
   'test/integration/server/embed/',
-  ...inFolder('integration/server/process', 'http', 'manifest', 'probes', 'renewal', 'slow-requests'),
-  ...inFolder('integration/cli', 'commands/command-timeout', 'contexts/clusters', 'replaced-release', 'twins'),
-  ...inFolder('integration/cli/commands', 'broken-output'),
-  ...inFolder('integration/package', 'code-cache'),
+  ...inFolder('integration/cli', 'commands/command-timeout', 'contexts/clusters', 'core-commands'),
   ...inFolder('integration/package/examples', 'node-test', 'test-clusters', 'use-cluster', 'vitest'),
-  ...inFolder('integration/offline/files', 'recorded'),
 ];
 
 /**
- * The files that the gate runs after `npm test`. The gate has a time limit, so a file belongs here only if it guards data,
- * compares our output with Go's, or is the one quick test of something that every user meets.
+ * A heavy file needs no more than a file of `npm test`, but takes a second of CPU time or more. `npm run test:heavy`
+ * runs these files, and so does the gate.
+ */
+export const isHeavy = (file: string): boolean => file.endsWith('.heavy.test.ts');
+
+/**
+ * The files that the gate runs after `npm test` and the heavy files. The gate has a time limit, so a file belongs here only
+ * if it guards data, compares our output with Go's, or is the one quick test of something that every user meets.
  */
 export const GATE = [
   // The output of Go's tools.

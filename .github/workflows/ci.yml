@@ -102,6 +102,7 @@ jobs:
       - run: npm ci
       - run: npm start
       - run: npm test
+      - run: npm run test:heavy
 
   platform:
     strategy:
@@ -121,7 +122,7 @@ jobs:
       - run: npm ci
       - run: npm start
       - if: runner.os == 'macOS'
-        run: npm test
+        run: npm test && npm run test:heavy
       - run: npm run test:platform
       - run: npm run build:standalone
       - run: npm run test:platform -- dist/standalone

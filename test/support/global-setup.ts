@@ -19,9 +19,14 @@ declare module 'vitest' {
   }
 }
 
+/** The other projects have only single tests for real etcd, and the closing list of skips names those. */
+const usesRealEtcd = ({ vitest }: TestProject): boolean =>
+  vitest.projects.some(({ name }) => !/^(unit|integration)/.test(name));
+
 /** Returns the teardown function, which runs after the last test. */
 export default async function setup(project: TestProject): Promise<() => void> {
-  console.log(describeReleases());
+  const releases = describeReleases();
+  if (usesRealEtcd(project)) console.log(releases);
   const leaveEnvironment = enterEnvironment();
   const budget = join(tmpdir(), 'budget');
   const closeBudget = await serveBudget(budget, SERVERS_PER_CORE * availableParallelism());

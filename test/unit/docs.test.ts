@@ -3,8 +3,10 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { basename, dirname, join, relative } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { groupBy } from '../../src/base/index.ts';
 import { version } from '../../tools/project.ts';
 import { anchorOf } from '../../tools/site/anchors.ts';
+import { isHeavy, isListed, QUICK } from '../tiers.ts';
 
 const pages = [
   'README.md',
@@ -45,10 +47,12 @@ it('the changelog begins with the release number of package.json, and its headin
 });
 
 it('the index lists every page, except the pages that the list of commands links to', () => {
-  const isListed = (path: string): boolean =>
+  const isInIndex = (path: string): boolean =>
     textOf('docs/README.md').includes(`](${relative('docs', path)})`) ||
     textOf('docs/reference/commands.md').includes(`](${relative('docs/reference', path)}`);
-  expect(pages.map(({ path }) => path).filter((path) => /^docs\/(?!README)/.test(path) && !isListed(path))).toEqual([]);
+  expect(pages.map(({ path }) => path).filter((path) => /^docs\/(?!README)/.test(path) && !isInIndex(path))).toEqual(
+    [],
+  );
 });
 
 it('docs/internals/architecture.md lists each module with the modules that it may import', () => {
@@ -84,6 +88,26 @@ it('docs/internals/architecture.md lists each module with the modules that it ma
     folders.includes(name) ? name : readdirSync(`src/${name}`).map((module) => `${name}/${module}`),
   );
   expect(folders.sort()).toEqual(modules.sort());
+});
+
+it('each safety rule in docs/internals/architecture.md names a test that npm test runs', () => {
+  const [table = ''] =
+    /(?<=^## Safety rules\n[^]*?\|---\|\n)(\|.*\n)+/m.exec(textOf('docs/internals/architecture.md')) ?? [];
+  const hasQuickTest = (row: string): boolean =>
+    (row.match(/test\/[\w./-]+\.test\.ts/g) ?? []).some((file) => isListed(QUICK, file) && !isHeavy(file));
+  expect(
+    table
+      .trimEnd()
+      .split('\n')
+      .filter((row) => !hasQuickTest(row)),
+  ).toEqual([]);
+});
+
+it('src has at most 13 folders, and no folder below it has more than 40 files of its own', () => {
+  const files = readdirSync('src', { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());
+  const folders = [...groupBy(files, ({ parentPath }) => parentPath)];
+  expect(readdirSync('src').length).toBeLessThanOrEqual(13);
+  expect(folders.filter(([, own]) => own.length > 40).map(([folder]) => folder)).toEqual([]);
 });
 
 it('docs/internals/testing.md lists every environment variable that the tests read', () => {

@@ -14,8 +14,8 @@ const FOREIGN: Readonly<Record<string, string>> = {
   'cli/commands/snapshot/old-failures.ts': "etcdutl's error for a used data directory",
   'cli/program/argument-count.ts': "Go's errors for a missing argument",
   'client/tls/tls-diagnostics.ts': "the prefix of Go's x509 errors",
-  'server/process/auto-compaction.ts': "etcd's error for a compacted revision",
   'ecosystem/shell/reader.ts': 'the errors of the package unbash',
+  'server/process/auto-compaction.ts': "etcd's error for a compacted revision",
   'standalone/bun-socket.ts': "BoringSSL's errors",
 };
 

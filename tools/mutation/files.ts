@@ -5,9 +5,12 @@ const files = ['src', 'test/unit'].flatMap((directory) =>
   readdirSync(directory, { recursive: true, encoding: 'utf8' }).map((name) => `${directory}/${name}`),
 );
 
-/** Throws if nothing matches, so that a folder which has moved does not drop out unnoticed. */
+/**
+ * A pattern also matches a test file that is marked as heavy. Throws if nothing matches, so that a folder which has
+ * moved does not drop out unnoticed.
+ */
 export function matching(pattern: string): string[] {
-  const found = files.filter((path) => matchesGlob(path, pattern));
+  const found = files.filter((path) => matchesGlob(path.replace('.heavy.test.ts', '.test.ts'), pattern));
   if (found.length === 0) throw new Error(`no file matches ${pattern}`);
   return found;
 }

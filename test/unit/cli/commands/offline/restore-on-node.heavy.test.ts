@@ -177,7 +177,8 @@ describe('a restore on a node', () => {
     const help = (await run(['help', 'recovery'])).out;
     expect(help).toContain(`restore now.db --as m --data-dir '${root.at('/mnt/etcd')}' --replace`);
     const stop = help.slice(help.indexOf('\n2. '), help.indexOf('\n3. ')).match(/^ {5}.*/gm) ?? [];
-    execSync(stop.join('\n'));
+    // No member runs here, and the tests have no etcdctl on PATH.
+    execSync(stop.filter((line) => !line.includes('etcdctl ')).join('\n'));
     expect(existsSync(root.at(`${MANIFESTS}/etcd.yaml`))).toBe(false);
     expect(await restore('/var/lib/etcd', '--as=m')).toMatchObject({ code: 1 });
     const { out } = await restore('/mnt/etcd', '--as=m');
