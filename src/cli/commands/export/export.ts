@@ -3,7 +3,6 @@ import { defineCommand } from '../../program/command.ts';
 import type { Context } from '../../program/context.ts';
 import { badArgs, badFeature } from '../../errors/errors.ts';
 import { bool, flagName, type FlagValues, int64, string, stringSlice } from '../../flags/index.ts';
-import { type ProgressBar, progressBar } from '../../io/progress.ts';
 import { spoolOptions, withSpooledOutput } from '../../io/spooled-output.ts';
 import { hintAtExportArgument } from '../../command-parts/argument-hints.ts';
 import { prefixArgument, prefixFlag } from '../../command-parts/arguments.ts';
@@ -32,15 +31,6 @@ function otherCluster(flags: FlagValues<typeof compareFlags>, given: ReadonlySet
   return flag === 'compareContext' ? { context: flags.compareContext } : { endpoints: flags.compareEndpoints };
 }
 
-/** A person may read an export of this many keys through tee or less. */
-const MAX_KEYS_ON_SCREEN = 100;
-
-/** A larger export in a pipe is on its way to a file or another cluster, so only then the bar goes on beside it. */
-function barOf(io: Context['io']): ProgressBar {
-  const bar = progressBar({ ...io, stdout: undefined }, 'keys');
-  return { ...bar, update: (done, total) => (total > MAX_KEYS_ON_SCREEN ? bar.update(done, total) : undefined) };
-}
-
 async function run(context: Context, { values, other, ...options }: Options): Promise<void> {
   if (other !== undefined) return (await import('./compare.ts')).compareWith(context, other, options.prefix);
   const { io, settings } = context;
@@ -52,7 +42,7 @@ async function run(context: Context, { values, other, ...options }: Options): Pr
     const output = { write: out.write, ready: out.ready, spool: spoolOptions(io), decodedLines };
     // Show no progress bar if the keys are printed to the terminal, because the two would be mixed up.
     if (out.isTty) return exportKeys({ ...readDependencies(context), ...output }, options);
-    return readWithProgress(context, (dependencies) => exportKeys({ ...dependencies, ...output }, options), barOf(io));
+    return readWithProgress(context, (dependencies) => exportKeys({ ...dependencies, ...output }, options));
   });
   await hintAtExportArgument(context, options.prefix);
 }

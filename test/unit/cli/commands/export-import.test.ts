@@ -42,12 +42,16 @@ describe('export', () => {
   });
 
   it.each([
-    [100, false],
-    [101, true],
-  ])('export of %i keys into a pipe shows its progress to a person: %s', async (count, isShown) => {
-    const keys = Object.fromEntries(Array.from({ length: count }, (_, at) => [`k${at}`, '']));
+    ['a pipe', false],
+    ['a file', true],
+  ])('export into %s shows its progress to a person: %s', async (target, isShown) => {
+    const keys = Object.fromEntries(Array.from({ length: 101 }, (_, at) => [`k${at}`, '']));
     const io = fakeIo({ tty: true });
-    const stdout = { ...io.stdout, isTty: false, onPipedData: (listener: () => void) => listener() };
+    const stdout = {
+      ...io.stdout,
+      isTty: false,
+      onPipedData: (listener: () => void) => target === 'a pipe' && listener(),
+    };
     const { err } = await runCli(['export'], new KeyStore(keys).client, { io: { ...io, stdout } });
     expect(/keys .*% of/.test(err)).toBe(isShown);
   });
