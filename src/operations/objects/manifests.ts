@@ -1,10 +1,11 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { JsonObject } from '../../base/parse-json.ts';
-import { groupBy, printable, utf8Encode } from '../../base/index.ts';
+import { groupBy, type KeyRange, prefixRange, printable, utf8Encode } from '../../base/index.ts';
 import { ClientError } from '../../client/index.ts';
 import { StatusCode } from '../../protocol/grpc/index.ts';
 import {
   decoderFor,
+  DEFAULT_ROOT,
   definitionsPath,
   type EncryptionConfig,
   groupKindOf,
@@ -23,6 +24,7 @@ import {
 import type { KeyValue } from '../../protocol/wire/index.ts';
 import { keyOf, type KeySource } from '../source/index.ts';
 import { decodeEntries, type Entry, refusal } from './entries.ts';
+import { releaseRanges } from './release.ts';
 import { currentBindings, volumeKeyOf, volumesOf } from './volumes.ts';
 
 interface Dependencies {
@@ -57,6 +59,13 @@ export interface Manifests {
   readonly needsTarget: boolean;
   /** Whether applying the objects resets the binding of existing volumes. */
   readonly rebindsVolumes: boolean;
+}
+
+/** The keys that manifests may need besides their own objects: the release, the volumes and the definitions. */
+export function manifestRanges(objects: KeyRange): KeyRange[] {
+  const root = rootOf(keyOf(objects)) ?? DEFAULT_ROOT;
+  const prefixes = ['persistentvolumes/', definitionsPath].map((path) => prefixRange(utf8Encode(root + path)));
+  return [...releaseRanges(root), ...prefixes];
 }
 
 /**

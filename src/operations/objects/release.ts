@@ -15,6 +15,12 @@ import type { KeySource } from '../source/index.ts';
 /** A large cluster has thousands of Nodes. */
 const MAX_NODES = 5;
 
+/** The keys from which the release is read. */
+export const releaseRanges = (root: string): [config: KeyRange, nodes: KeyRange] => [
+  singleKey(utf8Encode(`${root}configmaps/kube-system/kubeadm-config`)),
+  prefixRange(utf8Encode(`${root}minions/`)),
+];
+
 /** Returns the first keys of a range with their values. */
 type ReadFirst = (range: KeyRange, limit: number) => Promise<Iterable<KeyValue>>;
 
@@ -36,11 +42,9 @@ export async function storedRelease(
     const decode = await decoderFor(kvs, encryption);
     return kvs.map(decode).flatMap(({ type, value }) => (type === 'kubernetes' ? [value] : []));
   }
-  const [config = {}] = await objectsIn(singleKey(utf8Encode(`${root}configmaps/kube-system/kubeadm-config`)), 1);
-  return (
-    releaseOfKubeadmConfig(config) ??
-    releaseOfNodes(await objectsIn(prefixRange(utf8Encode(`${root}minions/`)), MAX_NODES))
-  );
+  const [configKey, nodeKeys] = releaseRanges(root);
+  const [config = {}] = await objectsIn(configKey, 1);
+  return releaseOfKubeadmConfig(config) ?? releaseOfNodes(await objectsIn(nodeKeys, MAX_NODES));
 }
 
 export const firstKeysOf =

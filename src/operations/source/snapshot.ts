@@ -1,5 +1,5 @@
-import { allKeys, type KeyRange, prefixRange, singleKey } from '../../base/index.ts';
-import type { Database, LiveKey, LiveKeysOptions } from '../../offline/snapshot/index.ts';
+import { compareBytes, type KeyRange, prefixRange, singleKey } from '../../base/index.ts';
+import type { Database, LiveKey, LiveKeysOptions, Prefetch } from '../../offline/snapshot/index.ts';
 import type { KeyValue } from '../../protocol/wire/index.ts';
 import { readSnapshotHistory } from '../history/index.ts';
 import { treeOf } from '../list/index.ts';
@@ -19,9 +19,10 @@ export function snapshotKeys(
   signal: AbortSignal,
   revision = 0n,
   onProgress?: LiveKeysOptions['onProgress'],
+  prefetch?: Prefetch,
 ): KeySource {
   const keysOf = async (range: KeyRange): Promise<AsyncIterable<LiveKey>> =>
-    (await loadSnapshots()).liveKeys(database, { range, revision, signal, onProgress });
+    (await loadSnapshots()).liveKeys(database, { range, revision, signal, onProgress, prefetch });
 
   async function select(range: KeyRange, matches: (key: Buffer) => boolean, keysOnly: boolean): Promise<KeyValue[]> {
     const kvs: KeyValue[] = [];
@@ -55,10 +56,11 @@ export function snapshotKeys(
       for await (const live of await keysOf(range)) if (matches(live.key)) yield live;
     },
     async get(keys) {
-      const [first] = keys;
-      if (first === undefined) return [];
+      const sorted = keys.toSorted(compareBytes);
+      const [first, last] = [sorted[0], sorted.at(-1)];
+      if (first === undefined || last === undefined) return [];
       const names = new Set(keys.map((key) => Buffer.from(key).toString('latin1')));
-      const range = keys.length === 1 ? singleKey(first) : allKeys();
+      const range = keys.length === 1 ? singleKey(first) : { key: first, range_end: Uint8Array.of(...last, 0) };
       return select(range, (key) => names.has(key.toString('latin1')), false);
     },
     filter: (range, matches, keysOnly) => select(range, (key) => matches(keyOf({ key })), keysOnly),

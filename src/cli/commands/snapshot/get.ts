@@ -1,6 +1,6 @@
 import { chain, etcdutl, group, type KeyRange, pipeline, type PrintedFlags } from '../../../base/index.ts';
 import type { Selection } from '../../../operations/objects/index.ts';
-import type { Database } from '../../../offline/snapshot/index.ts';
+import type { Database, Prefetch } from '../../../offline/snapshot/index.ts';
 import type { KeyValue, ResponseHeader } from '../../../protocol/wire/index.ts';
 import { defineCommand, type Invocation } from '../../program/command.ts';
 import { scanProgress } from '../../io/long-work.ts';
@@ -85,10 +85,12 @@ async function getObjects(context: Context, database: Database, options: Options
   const { snapshotKeys } = await import('../../../operations/source/index.ts');
   const { snapshotVersions } = await import('../../../operations/history/index.ts');
   const { printObjects } = await import('../../command-parts/values/objects.ts');
+  const { manifestRanges } = await import('../../../operations/objects/index.ts');
+  const prefetch = options.values.form === 'manifest' ? { ranges: manifestRanges(options.range) } : undefined;
   const header = await headerOf(database);
   const [file = '', ...keys] = options.typed.args;
   const source = {
-    store: snapshotKeys(database, signal, options.revision, scanProgress(context.io)),
+    store: snapshotKeys(database, signal, options.revision, scanProgress(context.io), prefetch),
     current: undefined,
     isSnapshot: true,
     revision: options.revision,
@@ -97,7 +99,8 @@ async function getObjects(context: Context, database: Database, options: Options
     command: (form: PrintedFlags) =>
       etcdutl`snapshot get ${file} ${suggestedRange(keys)} ${{ ...options.typed.flags, ...form }}`,
     header: () => header,
-    readRange: (printRange: PrintRange) => print(context, database, options, { printRange, isStreamed: false }, signal),
+    readRange: (printRange: PrintRange) =>
+      print(context, database, options, { printRange, isStreamed: false, prefetch }, signal),
   };
   const found = await printObjects(context, source, options);
   if (options.mustExist && !found) throw noSuchKey();
@@ -107,6 +110,7 @@ interface Target {
   readonly printRange: PrintRange;
   /** Whether the response can be printed in parts. */
   readonly isStreamed: boolean;
+  readonly prefetch?: Prefetch | undefined;
 }
 
 /** In formats that can print in parts, values are printed whenever this many bytes have been collected. */
@@ -120,7 +124,7 @@ async function print(
   context: Context,
   database: Database,
   options: Options,
-  { printRange, isStreamed }: Target,
+  { printRange, isStreamed, prefetch }: Target,
   signal: AbortSignal,
 ): Promise<void> {
   const { liveKeys } = await import('../../../offline/snapshot/index.ts');
@@ -132,6 +136,7 @@ async function print(
     revision,
     signal,
     onProgress: scanProgress(context.io),
+    prefetch,
   });
   let kvs: KeyValue[] = [];
   let held = 0;

@@ -1,5 +1,5 @@
 import { setImmediate } from 'node:timers/promises';
-import { allKeys, type KeyRange, rangeContains } from '../../../base/index.ts';
+import { allKeys, equalBytes, type KeyRange, rangeContains } from '../../../base/index.ts';
 import { Spool } from '../../../base/files/spool.ts';
 import type { KeyValue } from '../../../protocol/wire/index.ts';
 import { type Bucket, type Cursor, type Database, StepCounter, runSteps } from '../../../storage/bbolt/index.ts';
@@ -33,6 +33,17 @@ export interface LiveKeysOptions {
   readonly budget?: number;
   /** Reports the scan before the first key. However the scan ends, the last call has equal numbers. */
   readonly onProgress?: ((doneBytes: number, totalBytes: number) => void) | undefined;
+  readonly prefetch?: Prefetch | undefined;
+}
+
+/**
+ * Small ranges that the first scan collects besides its own range, so that later reads within them need no scan. Only
+ * reads of the same database at the same revision may share it.
+ */
+export interface Prefetch {
+  readonly ranges: readonly KeyRange[];
+  /** Set by the first scan. */
+  keys?: readonly LiveKey[];
 }
 
 /** A key at a certain revision. */
@@ -56,20 +67,27 @@ export interface LiveKey {
  * @throws SnapshotError `argument` for a compacted or future revision, `invalid`; BboltError; FileError
  */
 export async function* liveKeys(database: Database, options: LiveKeysOptions = {}): AsyncGenerator<LiveKey> {
-  const { range = allKeys(), revision = 0n, signal, onProgress, budget = DEFAULT_BUDGET } = options;
+  const { range = allKeys(), revision = 0n, signal, onProgress, budget = DEFAULT_BUDGET, prefetch } = options;
+  if (prefetch?.keys && prefetch.ranges.some((outer) => isWithin(range, outer))) {
+    yield* prefetch.keys.filter(({ key }) => rangeContains(range, key));
+    return;
+  }
   const { revision: at } = revisionBounds(database, revision);
   const bucket = database.bucket(KEY_BUCKET);
   if (!bucket) return;
   const cursor = bucket.cursor();
   const spool = new Spool({ memoryBytes: SPOOL_MEMORY_BYTES });
   try {
-    const scan = { sorter: new KeySorter(budget, spool), range, pages: 0 };
+    const asked = { sorter: new KeySorter(budget, spool), ranges: [range] };
+    const extra = prefetch && !prefetch.keys ? { sorter: new KeySorter(budget, spool), ...prefetch } : undefined;
+    const scan = { targets: extra ? [asked, extra] : [asked], pages: 0 };
     const onTurn = (): void => onProgress?.(scan.pages * database.meta.pageSize, database.size);
     await runSteps(fill(scan, bucket, revisionLimit(at)), { signal, onTurn }).finally(() =>
       onProgress?.(database.size, database.size),
     );
+    if (prefetch && extra) prefetch.keys = Array.from(extra.sorter.entries(), (entry) => liveKey(cursor, ...entry));
     let count = 0;
-    for (const [key, place] of scan.sorter.entries()) {
+    for (const [key, place] of asked.sorter.entries()) {
       // A restore with --bump-revision writes a record with an empty key, which clients cannot write.
       if (key.length > 0) yield liveKey(cursor, key, place);
       if (++count % KEYS_PER_TURN > 0) continue;
@@ -101,9 +119,12 @@ export async function hasLiveKeys(database: Database, signal?: AbortSignal): Pro
   return hasKeysIn(database, { signal });
 }
 
+const isWithin = ({ key, range_end: end }: KeyRange, outer: KeyRange): boolean =>
+  rangeContains(outer, key) && (end.length === 0 || equalBytes(end, outer.range_end) || rangeContains(outer, end));
+
 interface Scan {
-  readonly sorter: KeySorter;
-  readonly range: KeyRange;
+  /** Each sorter gets the records of its ranges. */
+  readonly targets: readonly { readonly sorter: KeySorter; readonly ranges: readonly KeyRange[] }[];
   /** The number of pages that have been read. */
   pages: number;
 }
@@ -118,7 +139,10 @@ function* fill(scan: Scan, bucket: Bucket, last: RevisionLimit): Generator<void>
       if (revision.isAfter(last)) return;
       record.decode();
       const key = leaf.bytes.subarray(keyValue.keyStart, keyValue.keyEnd);
-      if (rangeContains(scan.range, key)) scan.sorter.add(key, revision, keyValue.valueEnd - keyValue.valueStart);
+      for (const { sorter, ranges } of scan.targets) {
+        for (const range of ranges)
+          if (rangeContains(range, key)) sorter.add(key, revision, keyValue.valueEnd - keyValue.valueStart);
+      }
     }
     scan.pages += leaf.overflow + 1;
     if (counter.isStep(leaf)) yield;
