@@ -12,7 +12,7 @@ export { compact, type Compacted, type CompactOptions } from './compact/compact.
 export { findDatabaseGap } from './database-gap.ts';
 export { type Inspection, inspectDataDirs, type Inspections } from './inspect/inspect.ts';
 export { type ListedEntry, listEntries, type ListOptions } from './log/list.ts';
-export { type BeyondDatabase, readBeyondDatabase } from './log/beyond-database.ts';
+export { readV2Keys } from './log/v2-store.ts';
 export type { Doubt, Salvaged, SalvageOptions } from './salvage/result.ts';
 export { salvage } from './salvage/salvage.ts';
 export { readStoredAlarms, readStoredIdentity, readStoredMembers } from './stored-member.ts';

@@ -1,4 +1,4 @@
-import { FileError, utf8Encode } from '../../base/index.ts';
+import { utf8Encode } from '../../base/index.ts';
 import { Cursor } from './cursor.ts';
 import { BboltError } from './errors.ts';
 import { BUCKET_HEADER_SIZE } from './format.ts';
@@ -72,24 +72,6 @@ export class Bucket {
     const walker = new TreeWalker(this.#reader, this.header.root);
     let leaf: Page | undefined = from ? walker.seek(from) : walker.first();
     for (; leaf; leaf = walker.next()) yield leaf;
-  }
-
-  /** Like `leaves`, but passes over each page that cannot be read, and over the pages below it. */
-  *readableLeaves(): Generator<Page, void> {
-    const walker = new TreeWalker(this.#reader, this.header.root);
-    for (let move: 'first' | 'next' | 'skipPage' = 'first'; ; ) {
-      let leaf: Page | undefined;
-      try {
-        leaf = walker[move]();
-      } catch (error) {
-        if (!(error instanceof BboltError || error instanceof FileError)) throw error;
-        move = 'skipPage';
-        continue;
-      }
-      if (leaf === undefined) return;
-      yield leaf;
-      move = 'next';
-    }
   }
 }
 

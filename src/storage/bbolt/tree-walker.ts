@@ -56,12 +56,6 @@ export class TreeWalker {
     return undefined;
   }
 
-  /** After a move has failed, goes on behind the page that could not be read. */
-  skipPage(): Page | undefined {
-    this.#depth++;
-    return this.next();
-  }
-
   #fromRoot(choose: (branch: Page) => number): Page {
     this.#depth = 0;
     this.#loads = 0;

@@ -46,13 +46,11 @@ export function nextSteps(
   repeated: Repeated,
   start: Start,
 ): string[] {
-  const { name, members, learners, movedAside } = restored;
+  const { name, members, learners } = restored;
   const bump = restored.revisionNow - restored.revision;
   const others = members.filter((member) => member.name !== name);
-  const moved = Object.values(movedAside).map((path) => `the old data is in ${path}`);
   const hosts = new Set(members.map(({ peerUrls }) => placeOf(peerUrls)));
   return [
-    ...moved,
     ...(restored.hasV2Keys ? ['keep the old data: the restored member has none of its v2 keys'] : []),
     ...(learners.length > 0
       ? [`left out: ${learners.map(printable).join(', ')} (learners: add them anew when the cluster runs)`]

@@ -154,9 +154,8 @@ async function run(tool: string, context: Context, chosen: Options): Promise<voi
   if (own) context.note(`Warning: a distribution manages this directory: ${own.join('\n  ')}`);
   const node = await checkTarget(tool, context, chosen);
   const oldMember = node.oldMember(member?.how.replace === true);
-  const { v2Keys = [], lastWriteIndex } =
-    (oldMember && (await (await import('./v2-keys.ts')).warnAboutV2Keys(context, oldMember))) ?? {};
-  const hasV2Keys = v2Keys.length > 0;
+  const hasV2Keys =
+    oldMember !== undefined && (await (await import('./v2-keys.ts')).warnAboutV2Keys(context, oldMember));
   const signal = io.interrupts();
   const bar = progressBar(io, 'restoring', formatSize);
   const log = consoleLog(io.stderr);
@@ -192,15 +191,13 @@ async function run(tool: string, context: Context, chosen: Options): Promise<voi
       const restored = await withHints(() => restoreMember({ ...member.how, ...common, log: withoutInfoLines(log) }));
       const { nextSteps, restoreReport } = await import('./next-steps.ts');
       const start = node.start(restored.movedAside.dataDir !== undefined);
-      print.report(
-        restoreReport(restored, nextSteps(tool, { ...restored, hasV2Keys }, { ...member.repeated, path }, start)),
-      );
-      const { givenUpWarnings } = await import('./given-up.ts');
-      const target = dataDir || `${member.how.name}.etcd`;
-      warnings.push(
-        ...restored.warnings,
-        ...(await givenUpWarnings(restored, { path, dataDir: target, lastWriteIndex, signal })),
-      );
+      const { oldDataLines } = await import('./old-data.ts');
+      const oldData = oldDataLines(restored, path, dataDir || `${restored.name}.etcd`);
+      const steps = nextSteps(tool, { ...restored, hasV2Keys }, { ...member.repeated, path }, start);
+      print.report(restoreReport(restored, [...oldData, ...steps]));
+      // The other formats name the directory too, but have no place for sentences.
+      if (context.settings.format !== 'simple') for (const line of oldData) context.note(line);
+      warnings.push(...restored.warnings);
     }
     for (const warning of warnings) context.note(`Warning: ${warning}`);
   });

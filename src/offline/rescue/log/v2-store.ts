@@ -3,13 +3,13 @@
  * store.
  */
 import { join } from 'node:path';
-import { FileError, TextError } from '../../../base/index.ts';
+import { FileError, maxUint64, TextError } from '../../../base/index.ts';
 import { applyMemberChange, emptyRoster, pathsOf, rosterOf } from '../../../server/member/offline.ts';
-import { isSnapFileName, type MemberRecord } from '../../../storage/schema/index.ts';
+import { dataDirPaths, isSnapFileName, type MemberRecord } from '../../../storage/schema/index.ts';
 import { readSnapFile, WalError } from '../../../storage/wal/index.ts';
 import type { StoreRequest } from '../../../protocol/wire/disk.ts';
-import type { Steps, Workspace } from '../workspace.ts';
-import type { SurvivingLog } from './surviving-log.ts';
+import { type RescueDependencies, type Steps, Workspace } from '../workspace.ts';
+import { SurvivingLog } from './surviving-log.ts';
 
 export interface V2Store {
   /** Undefined if some membership changes are missing from the .snap files and the log. */
@@ -49,6 +49,26 @@ export function* readV2Store(
     removed: roster.removedIds,
     keys: names.map((path) => Buffer.from(path.slice(KEYS_PREFIX.length))),
   };
+}
+
+/**
+ * Returns the v2 keys in the surviving files of a member, which may be running. They include the keys of entries that
+ * are not known to be committed.
+ * @throws FileError, OperationError
+ */
+export async function readV2Keys(
+  dependencies: RescueDependencies,
+  dataDir: string,
+  walDir: string | undefined,
+): Promise<readonly Uint8Array[]> {
+  const paths = dataDirPaths(dataDir, walDir);
+  const work = new Workspace(dependencies);
+  try {
+    const log = await work.run(SurvivingLog.read(work, paths.walDir));
+    return (await work.run(readV2Store(work, log, paths.snapDir, maxUint64))).keys;
+  } finally {
+    work.close();
+  }
 }
 
 function newestSnapFile({ files }: Workspace, directory: string | undefined, maxIndex: bigint) {

@@ -71,7 +71,7 @@ then start etcd on all 3; etcdctl endpoint health --cluster --wait=2m
       expect(await replace()).toMatchObject({ code: 1, err: expect.stringContaining('which does not exist') });
       renameSync(`${dataDir}.unmounted`, `${dataDir}.real`);
       const run = await replace('-w', 'json');
-      expect(run).toMatchObject({ code: 0, err: '' });
+      expect(run).toMatchObject({ code: 0, err: expect.not.stringContaining('Warning') });
       expect(readlinkSync(join(dataDir, name))).toBe(`${dataDir}.real`);
       const inspect = async (path: string) => (await runOffline('etcdutl', ['inspect', path])).out;
       expect(await inspect(dataDir)).toMatch(/will start.*revision 1000000006,/s);
