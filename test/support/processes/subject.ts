@@ -18,7 +18,7 @@ export function serverSubject(): string {
 export function subject(tool: Tool): string {
   const named = process.env.ETCDCTL_UNDER_TEST ?? '';
   if (named !== '') return join(dirname(resolve(named)), tool);
-  return fileURLToPath(new URL(`../../bin/${tool}.js`, import.meta.url));
+  return fileURLToPath(new URL(`../../../bin/${tool}.js`, import.meta.url));
 }
 
 /** For a long suite that starts hundreds of commands. The gate runs the standalone executable, which starts faster. */
