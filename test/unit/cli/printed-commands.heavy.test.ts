@@ -44,7 +44,7 @@ async function problems(among: readonly ts.Node[]): Promise<string[]> {
 
 /** Help texts are exempt because they refer to no particular cluster, and so is the command builder itself. */
 const isExempt = (node: ts.Node): boolean =>
-  /^src\/(base\/printed-(command|chain)|cli\/(connection\/globals|program\/go-commands|commands\/help\/topics)\.ts)/.test(
+  /^src\/(base\/advice\/printed-(command|chain)|cli\/(connection\/globals|program\/go-commands|commands\/help\/topics)\.ts)/.test(
     node.getSourceFile().fileName,
   ) ||
   ts.findAncestor(node, (each) => ts.isPropertyAssignment(each) && /^(examples|long)$/.test(each.name.getText())) !==

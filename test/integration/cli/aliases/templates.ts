@@ -7,7 +7,7 @@ const fileOf = (node: ts.Node): string => node.getSourceFile().fileName.replace(
 
 /** These files hold the builder, whole shell scripts, or text that is no command. */
 const NO_TEMPLATES =
-  /^(server|storage|protocol|etcd-log|shell|embed)\/|^base\/(printed-chain|shell-quote)|^cli\/(printers\/|commands\/(completion|sandbox-shell|snapshot\/browse|watch\/watch)|connection\/kubectl\/certificates)|manifest\/field-managers|^operations\/export-import\/(input-kind|mapping\/yaml-checks)/;
+  /^(server|storage|protocol|host\/etcd-log|ecosystem\/shell|embed)\/|^base\/advice\/(printed-chain|shell-quote)|^cli\/(printers\/|commands\/(completion|sandbox-shell|snapshot\/browse|watch\/watch)|connection\/kubectl\/certificates)|manifest\/field-managers|^operations\/export-import\/(input-kind|mapping\/yaml-checks)/;
 
 /** Returns the texts that join commands without the builder. No alias of etcdctl changes `$(date …)` or `$(id …)`. */
 export const joinedByHand = (nodes: readonly ts.Node[]): string[] =>

@@ -42,7 +42,7 @@ it.each(REPLACEABLE)('ETCDCTL_REPLACES=$series and its layout are accepted', asy
 
 it('outside the tables of releases, no source file has the imitated release as a string', () => {
   const tables =
-    /^(base\/releases|storage\/wal\/rules|offline\/snapshot\/storage-version|upgrade\/rules|embed\/options)\.ts$/;
+    /^(base\/etcd\/releases|storage\/wal\/rules|offline\/snapshot\/storage-version|ecosystem\/upgrade\/rules|embed\/options)\.ts$/;
   const files = readdirSync('src', { recursive: true, encoding: 'utf8' }).filter((name) => name.endsWith('.ts'));
   const has = (name: string) => readFileSync(`src/${name}`, 'utf8').includes(`'${IMITATED_SERIES}'`);
   expect(files.filter((name) => !tables.test(name) && has(name))).toEqual([]);
