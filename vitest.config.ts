@@ -59,11 +59,12 @@ const project = (name: string) => ({
   test: {
     name,
     include: filesOf(name),
-    // With a pattern, the watch mode also finds a new file.
-    ...(name === 'unit' && {
-      include: ['test/unit/**/*.test.ts'],
-      exclude: ['unit-timers', 'unit-isolated'].flatMap(filesOf),
-    }),
+    // With a pattern, the watch mode also finds a new file. A single run has no `exclude`, which would replace the flag.
+    ...(name === 'unit' &&
+      !process.argv.includes('run') && {
+        include: ['test/unit/**/*.test.ts'],
+        exclude: ['unit-timers', 'unit-isolated'].flatMap(filesOf),
+      }),
     isolate: !SHARED_PROJECTS.includes(name),
     // Only ends what hangs: a busy machine takes many times as long as an idle one.
     testTimeout: 180_000,
