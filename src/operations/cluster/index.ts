@@ -36,6 +36,15 @@ export {
   shareAddress,
   compareKeyNames,
 } from './same-cluster.ts';
+export {
+  addToGroups,
+  type ClusterGroup,
+  clusterIdOf,
+  describeGroup,
+  type EndpointView,
+  groupByCluster,
+  viewEndpoint,
+} from './separate-clusters.ts';
 export { sleep } from './sleep.ts';
 export { type MemberStatus, memberStatus, quotaOf, readStatus, withAlarms, withMetrics, withSizes } from './status.ts';
 export { corruptIds, formerMemberFix } from './status-alarms.ts';

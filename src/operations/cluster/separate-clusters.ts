@@ -3,27 +3,25 @@
  * peer URLs, so all hosts that were restored or started with the default flags have the same IDs. --force-new-cluster
  * keeps the IDs too.
  */
-import { withoutScheme } from '../../../base/etcd/member-urls.ts';
-import { type Client, ClientError } from '../../../client/index.ts';
-import type { Member } from '../../../protocol/wire/index.ts';
-import {
-  connectTo,
-  isAnswering,
-  type MemberState,
-  type MemberStatus,
-  type MetricsDependencies,
-  metricValue,
-  readLinearizable,
-  readMetricsOf,
-  readStatus,
-  requestFailure,
-} from '../../cluster/index.ts';
+import { formatId } from '../../base/etcd/member-ids.ts';
+import { withoutScheme } from '../../base/etcd/member-urls.ts';
+import { type Client, ClientError } from '../../client/index.ts';
+import type { Member } from '../../protocol/wire/index.ts';
+import { connectTo } from './connections.ts';
+import { isDenied, requestFailure } from './failures.ts';
+import { metricValue } from './inspector.ts';
+import { type MetricsDependencies, readMetricsOf } from './member-metrics.ts';
+import { memberName } from './members.ts';
+import { readLinearizable } from './probe.ts';
+import { type MemberStatus, readStatus } from './status.ts';
+import { isAnswering, type MemberState } from './view.ts';
 
 /** What one endpoint says about itself and its cluster. */
 export interface EndpointView {
   readonly endpoint: string;
   readonly client: Client;
-  readonly status: MemberStatus;
+  /** If the user may not read the status, this has only the header of the member list. */
+  readonly status: Pick<MemberStatus, 'header'> & Partial<MemberStatus>;
   /** The endpoint's member list. Undefined for a learner, which refuses to list the members. */
   readonly members: readonly Member[] | undefined;
 }
@@ -53,16 +51,36 @@ export async function groupByCluster(
     survey.then((states) => Promise.all(states.map(ofMember))),
     Promise.all(unlisted.map((endpoint) => viewAt(deps, endpoint))),
   ]);
-  const groups: [EndpointView, ...EndpointView[]][] = [];
-  for (const view of [...listed.flat(), ...others.flat()]) {
-    const areApart = await Promise.all(
-      groups.map((group) => areSeparate(deps, group.find((each) => idOf(each) === idOf(view)) ?? group[0], view)),
-    );
-    const own = groups[areApart.indexOf(false)];
-    if (own === undefined) groups.push([view]);
-    else own.push(view);
-  }
+  let groups: ClusterGroup[] = [];
+  for (const view of [...listed.flat(), ...others.flat()]) groups = await addToGroups(deps, groups, view);
   return groups;
+}
+
+/** Adds an endpoint to the group of its cluster, or to a new group. If all endpoints agree, this sends no request. */
+export async function addToGroups(
+  deps: MetricsDependencies,
+  groups: readonly ClusterGroup[],
+  view: EndpointView,
+): Promise<ClusterGroup[]> {
+  const isApartFrom = async (group: ClusterGroup): Promise<boolean> => {
+    // A proxy and a learner have no member list, so they alone cannot represent a group.
+    const withList = group.find(({ members }) => members !== undefined) ?? group[0];
+    const sameMember = group.find((each) => idOf(each) === idOf(view)) ?? withList;
+    if (await areSeparate(deps, sameMember, view)) return true;
+    return sameMember !== withList && areSeparate(deps, withList, view);
+  };
+  const own = (await Promise.all(groups.map(isApartFrom))).indexOf(false);
+  return own < 0 ? [...groups, [view]] : groups.map((group, at) => (at === own ? [...group, view] : group));
+}
+
+/** Names the endpoints of a group, and the ID, the members and the revision of their cluster. */
+export function describeGroup(group: ClusterGroup): string {
+  const [view] = group;
+  const endpoints = [...new Set(group.map(({ endpoint }) => endpoint))].join(', ');
+  const names = view.members === undefined ? '' : ` with ${view.members.map(memberName).toSorted().join(', ')}`;
+  const { revision = 0n } = view.status.header ?? {};
+  // The header of a member list has no revision.
+  return `${endpoints} (cluster ${formatId(clusterIdOf(view))}${names}${revision === 0n ? '' : `, revision ${revision}`})`;
 }
 
 const idOf = ({ status }: Pick<EndpointView, 'status'>): bigint => status.header?.member_id ?? 0n;
@@ -71,15 +89,31 @@ export const clusterIdOf = ({ status }: EndpointView): bigint => status.header?.
 async function viewAt(deps: MetricsDependencies, endpoint: string): Promise<EndpointView[]> {
   const client = await connectTo(deps.access, endpoint).catch(requestFailure);
   if (client instanceof ClientError) return [];
-  const status = await readStatus(client, deps.access.freshBounds()).catch(requestFailure);
-  return status instanceof ClientError ? [] : [{ endpoint, client, status, members: await listAt(deps, client) }];
+  const view = await viewEndpoint(deps, endpoint, client);
+  return view instanceof ClientError ? [] : [view];
 }
 
-async function listAt({ access }: MetricsDependencies, { cluster }: Client): Promise<readonly Member[] | undefined> {
+/** Asks an endpoint for its status and its member list. Returns the error if it does not say who it is. */
+export async function viewEndpoint(
+  deps: MetricsDependencies,
+  endpoint: string,
+  client: Client,
+): Promise<EndpointView | ClientError> {
+  const status = await readStatus(client, deps.access.freshBounds()).catch(requestFailure);
+  if (status instanceof ClientError && !isDenied(status)) return status;
+  const list = await readList(deps, client);
+  if (!(status instanceof ClientError)) return { endpoint, client, status, members: list?.members };
+  return list === undefined ? status : { endpoint, client, status: { header: list.header }, members: list.members };
+}
+
+async function readList({ access }: MetricsDependencies, { cluster }: Client) {
   const answer = await cluster.memberList({ linearizable: false }, access.freshBounds()).catch(requestFailure);
   // A gRPC proxy lists itself, without an ID.
-  return answer instanceof ClientError || answer.members.every(({ ID }) => ID === 0n) ? undefined : answer.members;
+  return answer instanceof ClientError || answer.members.every(({ ID }) => ID === 0n) ? undefined : answer;
 }
+
+const listAt = async (deps: MetricsDependencies, client: Client): Promise<readonly Member[] | undefined> =>
+  (await readList(deps, client))?.members;
 
 async function areSeparate(deps: MetricsDependencies, a: EndpointView, b: EndpointView): Promise<boolean> {
   if (clusterIdOf(a) !== clusterIdOf(b)) return true;

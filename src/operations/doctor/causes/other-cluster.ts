@@ -3,12 +3,11 @@ import { etcdctl, etcdctlAt } from '../../../base/index.ts';
 import { formatId } from '../../../base/etcd/member-ids.ts';
 import type { ClusterList } from '../../../host/machine/facts/index.ts';
 import type { Member } from '../../../protocol/wire/index.ts';
-import { followsLeader, memberName } from '../../cluster/index.ts';
+import { type ClusterGroup, clusterIdOf, describeGroup, followsLeader, memberName } from '../../cluster/index.ts';
 import { quoted } from '../advice/logged.ts';
 import { awaitQuorum, joinStep, MOVE_DATA, rejoinHere, rejoinThere, stepsBeforeAdding } from '../advice/rejoin.ts';
 import { PARTIAL_RESTORE, unlessRestoring } from '../advice/restore.ts';
 import { type Detection, type Detections, failure, forEach, when } from '../cause.ts';
-import { type ClusterGroup, clusterIdOf } from '../evidence/clusters.ts';
 import type { Facts } from '../evidence/facts.ts';
 import { endpointsIn, wronglyListed } from '../evidence/list-change.ts';
 import { type LoggedProblem, loggedProblems } from '../evidence/logged.ts';
@@ -22,13 +21,6 @@ import { listSome } from '../lists.ts';
 import { bare, type Fix, inline, inTurn, joined, listChange, orRecover, phrase, stop } from '../fix.ts';
 
 const peerUrls = (members: readonly Member[] = []): string[] => members.flatMap(({ peerURLs }) => peerURLs);
-
-function describeGroup(group: ClusterGroup): string {
-  const [view] = group;
-  const endpoints = [...new Set(group.map(({ endpoint }) => endpoint))].join(', ');
-  const names = view.members === undefined ? '' : ` with ${view.members.map(memberName).toSorted().join(', ')}`;
-  return `${endpoints} (cluster ${formatId(clusterIdOf(view))}${names}, revision ${view.status.header?.revision ?? 0n})`;
-}
 
 /** The operator chooses the cluster to keep, so the commands have placeholders. */
 async function joinSteps(facts: Facts, groups: readonly ClusterGroup[]): Promise<Fix> {

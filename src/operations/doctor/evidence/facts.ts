@@ -13,6 +13,8 @@ import {
   hasNoLeader,
   type Inspector,
   isAnswering,
+  type ClusterGroup,
+  groupByCluster,
   isProxy,
   majorityOf,
   type MemberDirectory,
@@ -29,7 +31,6 @@ import {
 import type { ClusterAccess } from '../../cluster-access.ts';
 import { flatMapAsync } from '../lists.ts';
 import { memoize } from '../memoize.ts';
-import { type ClusterGroup, groupByCluster } from './clusters.ts';
 import { findDetour } from './detour.ts';
 import { isDefragmenting, type MemberMetrics, readLeaderGauges, readMetricsOfEach } from './metrics.ts';
 import type { LocalNode, MemberRecords } from '../../../host/machine/facts/index.ts';

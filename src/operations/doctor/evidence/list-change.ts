@@ -1,6 +1,6 @@
 /** The preconditions for a change of a member list: a quorum, the right endpoints, and peer URLs that work. */
 import type { Member } from '../../../protocol/wire/index.ts';
-import { type ClusterGroup, clusterIdOf, type EndpointView } from './clusters.ts';
+import { type ClusterGroup, clusterIdOf, type EndpointView } from '../../cluster/index.ts';
 import { derived, type Facts, hasQuorumIn } from './facts.ts';
 import { hasStarted } from './node/identity.ts';
 import { askPeerUrls } from './peers.ts';

@@ -2,7 +2,7 @@
 import { ClientError } from '../../../../../src/client/index.ts';
 import { parseMetrics, type PeerAnswer } from '../../../../../src/client/inspect/index.ts';
 import type { MemberState } from '../../../../../src/operations/cluster/index.ts';
-import type { ClusterGroup } from '../../../../../src/operations/doctor/evidence/clusters.ts';
+import type { ClusterGroup } from '../../../../../src/operations/cluster/index.ts';
 import type { Facts } from '../../../../../src/operations/doctor/evidence/facts.ts';
 import type { LocalNode } from '../../../../../src/host/machine/facts/local-node.ts';
 import type { KnownMember } from '../../../../../src/operations/doctor/evidence/reach.ts';
