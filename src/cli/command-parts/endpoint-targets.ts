@@ -15,8 +15,10 @@ import { ExitCode } from '../errors/exit-codes.ts';
 import type { Context } from '../program/context.ts';
 import { type Answered, missedMembers } from './endpoint-coverage.ts';
 
-interface Targets {
+export interface Targets {
   readonly endpoints: readonly string[];
+  /** With `--cluster`, the member list. */
+  readonly directory?: MemberDirectory;
   /** True if the member list came from a gRPC proxy, which lists only itself instead of the members. */
   readonly isProxy?: boolean;
   /** Describes the members that were not checked even though no request failed, such as unstarted members. */
@@ -40,6 +42,7 @@ export async function findTargets(
   if (endpoints.length === 0) throw new ClientError('rpc', 'no member has a client URL yet: nothing was checked');
   return {
     endpoints,
+    directory,
     isProxy: isProxy(directory),
     missed: (answers) => missedMembers(directory, answers),
   };

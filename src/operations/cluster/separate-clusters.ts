@@ -56,6 +56,10 @@ export async function groupByCluster(
   return groups;
 }
 
+/** A proxy and a learner have no member list, so another endpoint represents their group if there is one. */
+const representativeOf = (group: ClusterGroup): EndpointView =>
+  group.find(({ members }) => members !== undefined) ?? group[0];
+
 /** Adds an endpoint to the group of its cluster, or to a new group. If all endpoints agree, this sends no request. */
 export async function addToGroups(
   deps: MetricsDependencies,
@@ -63,8 +67,7 @@ export async function addToGroups(
   view: EndpointView,
 ): Promise<ClusterGroup[]> {
   const isApartFrom = async (group: ClusterGroup): Promise<boolean> => {
-    // A proxy and a learner have no member list, so they alone cannot represent a group.
-    const withList = group.find(({ members }) => members !== undefined) ?? group[0];
+    const withList = representativeOf(group);
     const sameMember = group.find((each) => idOf(each) === idOf(view)) ?? withList;
     if (await areSeparate(deps, sameMember, view)) return true;
     return sameMember !== withList && areSeparate(deps, withList, view);
@@ -74,9 +77,9 @@ export async function addToGroups(
 }
 
 /** Names the endpoints of a group, and the ID, the members and the revision of their cluster. */
-export function describeGroup(group: ClusterGroup): string {
-  const [view] = group;
-  const endpoints = [...new Set(group.map(({ endpoint }) => endpoint))].join(', ');
+export function describeGroup(group: ClusterGroup, show = (endpoint: string) => endpoint): string {
+  const view = representativeOf(group);
+  const endpoints = [...new Set(group.map(({ endpoint }) => show(endpoint)))].join(', ');
   const names = view.members === undefined ? '' : ` with ${view.members.map(memberName).toSorted().join(', ')}`;
   const { revision = 0n } = view.status.header ?? {};
   // The header of a member list has no revision.

@@ -22,7 +22,17 @@ export interface Finding extends EndpointHealth {
 }
 
 /** Clients by endpoint, so that repeated checks open no further connections. */
-export type Clients = Map<string, Client>;
+export type Clients = Map<string, Promise<Client>>;
+
+/** A client that could not be created is not kept, so that `--wait` repeats a failed login. */
+export function clientOf(access: ClusterAccess, clients: Clients, endpoint: string): Promise<Client> {
+  const known = clients.get(endpoint);
+  if (known !== undefined) return known;
+  const client = access.connect({ endpoints: [endpoint] });
+  clients.set(endpoint, client);
+  client.catch(() => clients.delete(endpoint));
+  return client;
+}
 
 /** Sends a request, either once or with retries. */
 type Sender = <T>(bounds: CallBounds, request: (bounds: CallBounds) => Promise<T>) => Promise<T>;
@@ -37,8 +47,7 @@ export async function checkEndpoint(
 ): Promise<Finding> {
   let client: Client;
   try {
-    client = clients.get(endpoint) ?? (await access.connect({ endpoints: [endpoint] }));
-    clients.set(endpoint, client);
+    client = await clientOf(access, clients, endpoint);
   } catch (error) {
     if (!(error instanceof ClientError) || error.kind === 'config') throw error;
     return failed(endpoint, error, undefined);

@@ -2,7 +2,7 @@ import { Deadline } from '../../../base/index.ts';
 import { type Client, ClientError, hasReason } from '../../../client/index.ts';
 import { hasNoLeader, isDenied } from '../../../operations/cluster/index.ts';
 import { ExitCode } from '../../errors/exit-codes.ts';
-import type { Finding } from './check-endpoint.ts';
+import type { Clients, Finding } from './check-endpoint.ts';
 
 /** The exit codes of `endpoint health --exit-codes`. Scripts depend on them. */
 const healthCodes = {
@@ -21,15 +21,22 @@ const statusTimeoutMs = 1000;
 /**
  * Returns the exit code for all endpoints together: the code of their common problem, or 1 if they have different
  * problems.
+ * @param needsQuorum whether the check is about the quorum, whose loss nearly always comes with unreachable members
  */
-export async function healthCode(findings: readonly Finding[], clients: ReadonlyMap<string, Client>): Promise<number> {
+export async function healthCode(
+  findings: readonly Finding[],
+  clients: Clients,
+  needsQuorum: boolean,
+): Promise<number> {
   const troubles = await Promise.all(
     findings
       .filter(({ health }) => !health)
       .map(async ({ endpoint, failure, hasAlarm }) =>
-        hasAlarm ? 'alarm' : failure && troubleOf(failure, clients.get(endpoint)),
+        hasAlarm ? 'alarm' : failure && troubleOf(failure, await clients.get(endpoint)?.catch(() => undefined)),
       ),
   );
+  if (needsQuorum && troubles.includes('noLeader') && !findings.some(({ hasQuorum }) => hasQuorum))
+    return healthCodes.noLeader;
   const [first, ...others] = new Set(troubles);
   return first === undefined || others.length > 0 ? ExitCode.Error : healthCodes[first];
 }

@@ -1,5 +1,6 @@
 import type { Deadline } from '../../../base/index.ts';
-import { type Client, ClientError } from '../../../client/index.ts';
+import { type Client, ClientError, hasReason } from '../../../client/index.ts';
+import { createInspector, type MemberDirectory } from '../../../operations/cluster/index.ts';
 import type { ClusterAccess } from '../../../operations/index.ts';
 import { clusterAccess } from '../../command-parts/cluster-access.ts';
 import { defineCommand } from '../../program/command.ts';
@@ -11,7 +12,7 @@ import { clusterFlag, includesEndpoint, shownEndpoint } from '../../connection/i
 import { checkEndpoint, type Clients, type Finding } from './check-endpoint.ts';
 import { asReplacedRelease } from './old-verdict.ts';
 import { repeatRounds, type Round } from './rounds.ts';
-import { clusterMembers, findTargets } from '../../command-parts/endpoint-targets.ts';
+import { clusterMembers, findTargets, type Targets } from '../../command-parts/endpoint-targets.ts';
 
 const flags = {
   ...clusterFlag,
@@ -42,10 +43,11 @@ async function run(context: Context, options: Options): Promise<void> {
     });
     context.print.endpointHealth(round.findings);
     for (const text of round.missed) context.note(`Warning: ${text}`);
-    if (round.isHealthy) return await noteUnlistedEndpoints(context, round.findings);
-    const code = options.hasExitCodes
-      ? await (await import('./health-codes.ts')).healthCode(round.findings, clients)
-      : ExitCode.Error;
+    if (round.isHealthy) return await noteUnlistedEndpoints(context, round, clients);
+    const code =
+      options.hasExitCodes && !round.hasSeveralClusters
+        ? await (await import('./health-codes.ts')).healthCode(round.findings, clients, options.needsQuorum)
+        : ExitCode.Error;
     throw new CliError(code, 'unhealthy cluster', { details: [...new Set(round.details)] });
   } catch (error) {
     if (!options.hasExitCodes || !(error instanceof ClientError) || error.kind === 'config') throw error;
@@ -58,14 +60,18 @@ async function run(context: Context, options: Options): Promise<void> {
  * `--cluster` and `--quorum` use the given endpoints only to find the members, and check the members' own URLs. A given
  * endpoint that leads to no healthy member is named, but says nothing against the cluster.
  */
-async function noteUnlistedEndpoints(context: Context, findings: readonly Finding[]): Promise<void> {
+async function noteUnlistedEndpoints(context: Context, { findings, failures }: Round, clients: Clients): Promise<void> {
   const given = context.settings.client.endpoints.filter((endpoint) => endpoint !== '');
   if (given.length < 2) return; // The only endpoint has returned the member list.
   const checked = findings.map(({ endpoint }) => endpoint);
   const unlisted = given.filter((endpoint) => !includesEndpoint(checked, endpoint));
-  const answers = unlisted.map((endpoint) =>
-    checkEndpoint(clusterAccess(context), new Map(), endpoint, context.freshBounds()),
-  );
+  const answers = unlisted.map(async (endpoint): Promise<Pick<Finding, 'endpoint' | 'error' | 'header'>> => {
+    // Do not wait a second time for an endpoint that has not answered in this round.
+    const failure = failures?.get(endpoint);
+    if (failure !== undefined && hasReason(failure.message, 'deadline-exceeded'))
+      return { endpoint, error: failure.message };
+    return checkEndpoint(clusterAccess(context), clients, endpoint, context.freshBounds());
+  });
   const clusterId = findings.find(({ header }) => header !== undefined)?.header?.cluster_id;
   for (const { endpoint, error, header } of await Promise.all(answers)) {
     const isOfOtherCluster = header !== undefined && clusterId !== undefined && header.cluster_id !== clusterId;
@@ -86,22 +92,42 @@ function limitedAccess(context: Context, end: Deadline): ClusterAccess {
   };
 }
 
+/** Whether Go's etcdctl accepts the flags of a check without `--quorum`. Such a check keeps Go's verdict. */
+const hasOnlyGoFlags = ({ waitMs, hasExitCodes }: Options): boolean => waitMs <= 0 && !hasExitCodes;
+
 async function checkAll(context: Context, access: ClusterAccess, clients: Clients, options: Options): Promise<Round> {
+  const asOneCluster = async (directory: MemberDirectory, check: () => Promise<Round>): Promise<Round> => {
+    const { withGivenEndpoints } = await import('./given-endpoints.ts');
+    const inspector = createInspector(context.settings.client);
+    return withGivenEndpoints({ access, inspector }, directory, clients, check);
+  };
+  if (options.needsQuorum) {
+    const { checkQuorum } = await import('./quorum.ts');
+    const directory = await clusterMembers(access);
+    return asOneCluster(directory, () => checkQuorum(access, directory, clients));
+  }
+  const targets = await findTargets(context, options.wholeCluster, access);
+  const check = (): Promise<Round> => checkTargets(context, access, clients, targets, options);
+  return targets.directory === undefined || hasOnlyGoFlags(options) ? check() : asOneCluster(targets.directory, check);
+}
+
+async function checkTargets(
+  context: Context,
+  access: ClusterAccess,
+  clients: Clients,
+  targets: Targets,
+  options: Options,
+): Promise<Round> {
   const findings: Finding[] = []; // in order of completion, as etcdctl prints them
   const check = async (endpoint: string): Promise<void> =>
     void findings.push(
       asReplacedRelease(context, await checkEndpoint(access, clients, endpoint, access.freshBounds()), options),
     );
-  if (options.needsQuorum) {
-    const { checkQuorum } = await import('./quorum.ts');
-    return checkQuorum(access, await clusterMembers(access), clients);
-  }
-  const targets = await findTargets(context, options.wholeCluster, access);
   await Promise.all(targets.endpoints.map(check));
   const missed = targets.missed(findings);
   // Go's etcdctl exits with 0 even if some members were not checked. We do the same for compatibility, unless `--wait`
   // or `--exit-codes` is given.
-  const isGoCommandLine = options.waitMs <= 0 && !options.hasExitCodes;
+  const isGoCommandLine = hasOnlyGoFlags(options);
   const isComplete = missed.length === 0 || isGoCommandLine;
   // A gRPC proxy hides the members behind it. That causes a warning but no failure, because `--wait` could otherwise
   // never succeed.

@@ -85,7 +85,7 @@ async function checkAnyMember(access: ClusterAccess, clients: Clients, endpoint:
       if (finding.failure !== undefined) throw finding.failure;
       return finding;
     } finally {
-      own.get(endpoint)?.close();
+      (await own.get(endpoint))?.close();
     }
   });
 }

@@ -13,6 +13,10 @@ export interface Round {
   readonly missed: readonly string[];
   /** Human-readable lines that explain why the round is not healthy. */
   readonly details: readonly string[];
+  /** Whether the given endpoints serve several clusters. */
+  readonly hasSeveralClusters?: boolean;
+  /** The errors of the given endpoints that were asked for their cluster in vain. */
+  readonly failures?: ReadonlyMap<string, ClientError>;
 }
 
 const everyMs = 1000;
@@ -31,12 +35,16 @@ export async function repeatRounds(io: Io, waitMs: number, check: (end: Deadline
   if (waitMs <= 0) return check(Deadline.never);
   const end = Deadline.after(waitMs);
   const line = statusLine(io);
+  let previous: Round | undefined;
   try {
     for (;;) {
       const next = Deadline.after(everyMs);
       const isLast = (): boolean => end.remainingMs() <= next.remainingMs() + shortestRoundMs;
       try {
         const round = await check(end);
+        // The end of the time may have cut off the answers that show the other cluster.
+        if (previous?.hasSeveralClusters === true && end.remainingMs() < shortestRoundMs) return previous;
+        previous = round;
         // Waiting cannot make an empty entry healthy.
         if (round.isHealthy || isLast() || round.findings.some(({ endpoint }) => endpoint === '')) return round;
         line.show(

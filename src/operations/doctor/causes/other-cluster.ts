@@ -58,7 +58,7 @@ async function fromEndpoints(facts: Facts): Promise<Detections> {
     ? unlessRestoring(join)
     : phrase`correct --endpoints if these clusters are meant to be separate. Otherwise ${join}`;
   return {
-    text: `the endpoints belong to ${groups.length} separate clusters, which share no writes: ${groups.map(describeGroup).join('; ')}. ${cause}`,
+    text: `the endpoints belong to ${groups.length} separate clusters, which share no writes: ${groups.map((group) => describeGroup(group)).join('; ')}. ${cause}`,
     fix: haveOneId ? join : otherwise,
     values: { clusters: groups.length },
   };
