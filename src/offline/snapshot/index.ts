@@ -35,6 +35,7 @@ export { type MemberRestoreOptions, type RestoredMember, restoreMember } from '.
 export { type RevisionBounds, revisionBounds } from './verify/revision-bounds.ts';
 export { snapshotStatus, type SnapshotStatus, type StatusOptions } from './read/status.ts';
 export {
+  digestOf,
   hasValidDigest,
   isOtherDatabase,
   laterReleaseNote,

@@ -71,15 +71,36 @@ async function run(context: Context, options: Options): Promise<void> {
   const { format } = context.settings;
   if (options.valueOnly && format !== 'simple') throw badArgs('print-value-only is only for `--write-out=simple`');
   if (options.selection !== undefined || options.values.form === 'manifest') {
-    await withKeys(context, options, (database, signal) => getObjects(context, database, options, signal));
+    await withCheckedKeys(context, options, (database, signal) => getObjects(context, database, options, signal));
     return;
   }
   const printRange = await rangePrinter(context, options.values, options);
   const isStreamed = format === 'simple' && options.values.form !== 'raw';
-  await withKeys(context, options, (database, signal) =>
+  await withCheckedKeys(context, options, (database, signal) =>
     print(context, database, options, { printRange, isStreamed }, signal),
   );
 }
+
+/**
+ * Checks the digest if the output is meant to go back into a cluster. A damaged file is still read, because it may be
+ * the only copy.
+ */
+function withCheckedKeys(
+  context: Context,
+  options: Options,
+  work: (database: Database, signal: AbortSignal) => Promise<void>,
+): Promise<void> {
+  return withKeys(context, options, async (database, signal) => {
+    if (options.values.form === 'manifest' || options.values.form === 'raw') {
+      const { digestOf } = await import('../../../offline/snapshot/index.ts');
+      if ((await digestOf(database.file, signal)) === 'differs') context.note(OTHER_DIGEST);
+    }
+    return work(database, signal);
+  });
+}
+
+const OTHER_DIGEST = `Warning: the snapshot's digest differs from its content, so the printed values may be altered
+  hint: use another copy of the snapshot, or check the output before you write it to a cluster`;
 
 async function getObjects(context: Context, database: Database, options: Options, signal: AbortSignal): Promise<void> {
   const { snapshotKeys } = await import('../../../operations/source/index.ts');

@@ -88,17 +88,16 @@ export async function verifySnapshot(path: string, options: StatusOptions = {}):
 export const isOtherDatabase = ({ digest, missingBuckets, problemCount }: Verification): boolean =>
   digest === 'absent' && missingBuckets > 0 && missingBuckets === problemCount;
 
+/** Compares the digest of an open file with its content. @throws FileError, the signal's reason */
+export const digestOf = (file: File, signal?: AbortSignal): Promise<Verification['digest']> =>
+  runSteps(
+    checkDigest(file, () => undefined),
+    { signal },
+  );
+
 /** Whether a file ends with the digest of its content. @throws FileError, the signal's reason */
 export const hasValidDigest = (files: FileSystem, path: string, signal?: AbortSignal): Promise<boolean> =>
-  withFile(
-    files,
-    path,
-    async (file) =>
-      (await runSteps(
-        checkDigest(file, () => undefined),
-        { signal },
-      )) === 'matches',
-  );
+  withFile(files, path, async (file) => (await digestOf(file, signal)) === 'matches');
 
 async function withFile<T>(files: FileSystem, path: string, run: (file: File) => Promise<T>): Promise<T> {
   const file = files.open(path, 'read');
