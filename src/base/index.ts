@@ -77,6 +77,7 @@ export {
   etcdutl,
   flagsForV3,
   isConnectedThroughKubectl,
+  keepingContext,
   kubectl,
   kubectlScriptRunner,
   type PrintedConnection,

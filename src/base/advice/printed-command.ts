@@ -32,6 +32,8 @@ export interface PrintedConnection {
    * endpoints of an alias would otherwise overrule the context.
    */
   readonly contextEndpoints?: string;
+  /** The context in use, if the command line lacks `--context`. A connection flag would then replace that context. */
+  readonly implicitContext?: string;
   /**
    * Set only for a connection through kubectl. `launcher` is the part of the command line before `kubectl`, and `flags`
    * select the Kubernetes cluster.
@@ -59,6 +61,18 @@ let inEffect: PrintedConnection = { flags: {} };
  */
 export function setPrintedConnection(connection: PrintedConnection = { flags: {} }): void {
   inEffect = connection;
+}
+
+/**
+ * Puts `--context=NAME` before the first connection flag that a hint asks for, if that flag alone would replace the
+ * context in use. The variables are left out then, because `--context` overrides them.
+ */
+export function keepingContext(hint: string): string {
+  const { implicitContext: name } = inEffect;
+  const at = hint.search(/--(user|password|cacert|cert|key|endpoints|kube-pod)[= ][A-Z]/);
+  // A whole command in a hint already has the connection that it needs.
+  if (name === undefined || at < 0 || hint.includes('etcdctl ')) return hint;
+  return `${hint.slice(0, at)}--context=${shellWord(name)} ${hint.slice(at).replaceAll(/ \(ETCDCTL_[\w, ]+\)/g, '')}`;
 }
 
 let launcherInEffect: readonly string[] = [];

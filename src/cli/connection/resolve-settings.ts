@@ -37,7 +37,11 @@ export async function resolveSettings(
     const isNamed = typed.has('context') || io.env['ETCDCTL_CONTEXT'] === name;
     const { endpoints: own } = context.connection;
     const isPinned = isNamed && own !== undefined && !targetFlags.some((flag) => typed.has(flag));
-    setPrintedConnection({ ...printed, ...(isPinned && { contextEndpoints: formatCsvLine(own) }) });
+    setPrintedConnection({
+      ...printed,
+      ...(isPinned && { contextEndpoints: formatCsvLine(own) }),
+      ...(!typed.has('context') && { implicitContext: name }),
+    });
     const isUnchanged = !accessFlags.some((flag) => typed.has(flag));
     return { ...(await settingsOf(io, notices, { ...source, ...applied }, isUnchanged ? name : undefined)), context };
   }

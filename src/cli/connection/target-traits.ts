@@ -14,6 +14,8 @@ export interface TargetTraits {
   readonly surveysMembers?: boolean;
   /** The command saves the cluster's data or gives a verdict, so its result would mislead if it were about another cluster. */
   readonly savesOrJudges?: boolean;
+  /** The command copies the cluster's data, so that a mix-up of clusters may show only when the copy is needed. */
+  readonly savesData?: boolean;
   /** The command prints the member list, so `--kube-pod` must leave the advertised URLs unchanged. */
   readonly printsMemberUrls?: boolean;
   /** The command also runs if the pod of `--kube-pod` is not running. */

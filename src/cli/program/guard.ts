@@ -1,4 +1,4 @@
-import { nodeFiles, statIfPermitted } from '../../base/index.ts';
+import { nodeFiles, shellWord, statIfPermitted } from '../../base/index.ts';
 import { ClientError } from '../../client/index.ts';
 import type { Mutation } from './command.ts';
 import { canAsk, confirm } from '../io/confirm.ts';
@@ -6,19 +6,23 @@ import type { Context } from './context.ts';
 import {
   accessFlags,
   type BypassedContext,
+  bypassedContext,
   configFolder,
+  globalFlags,
+  hasOnlyCredentials,
   hostsOf,
   includesEndpoint,
   shownEndpoint,
   type StoredContext,
   targetFlags,
+  type TargetTraits,
   variableName,
 } from '../connection/index.ts';
 import { CliError } from '../errors/errors.ts';
 import { ExitCode } from '../errors/exit-codes.ts';
 import { flagName } from '../flags/index.ts';
 import { ContextStore, readAnyEntry } from '../connection/contexts/index.ts';
-import { showsRemarks } from '../io/audience.ts';
+import { isPersonAtShell, showsRemarks } from '../io/audience.ts';
 import { guardSandbox } from './target/sandbox-guard.ts';
 
 interface Guarded {
@@ -52,6 +56,43 @@ export async function runGuarded<Result>(
   }
 }
 
+/**
+ * Runs a read whose credentials make it pass over the current context, if there is one. A script that succeeds hears of
+ * that only if it saves data, because the context may be the same cluster under another address.
+ */
+export async function readBesideContext(
+  context: Context,
+  { savesData }: TargetTraits,
+  given: ReadonlySet<string>,
+  run: () => Promise<number>,
+): Promise<number> {
+  if (savesData === true || isPersonAtShell(context.io)) {
+    warnOfCurrentContext(context, given);
+    return run();
+  }
+  let exitCode: number | undefined;
+  try {
+    return (exitCode = await run());
+  } finally {
+    if (exitCode !== ExitCode.Success) warnOfCurrentContext(context, given);
+  }
+}
+
+function warnOfCurrentContext(context: Context, given: ReadonlySet<string>): void {
+  const { io, settings } = context;
+  // The kubectl plugin and the flags for this node's member say which cluster they mean.
+  if (io.isKubectlPlugin === true || (settings.local !== undefined && LOCAL_FLAGS.some((flag) => given.has(flag))))
+    return;
+  const name = bypassedContext(io, given)?.name;
+  if (name === undefined) return;
+  const selected = readAnyEntry(new ContextStore(io), name);
+  const usesDefault = selected.problem === '' && targetFlags.every((flag) => !selected.connection[flag]);
+  const connection = usesDefault ? { endpoints: globalFlags.endpoints.default } : selected.connection;
+  warnOfBypass(context, { ...selected, connection }, given, 'reading from');
+}
+
+const LOCAL_FLAGS = ['local', 'localMember', 'localRoot'];
+
 type Action = 'reading from' | 'writing to';
 
 const typedName = (flag: string, given: ReadonlySet<string>): string =>
@@ -79,31 +120,42 @@ async function guardBypassed(
   given: ReadonlySet<string>,
   action: Action,
 ): Promise<void> {
-  const { io, settings } = context;
+  const { settings } = context;
   const { name, isScripted } = bypassed;
   const selected: StoredContext = storedContexts(context).find((each) => each.name === name) ?? {
     name,
     connection: {},
     isProtected: false,
   };
-  const causes = [...(settings.local ? ['local', 'localMember', 'localRoot'] : []), ...accessFlags]
-    .filter((flag) => given.has(flag) || io.env[variableName(flag)])
-    .map((flag) => (given.has(flag) ? typedName(flag, given) : variableName(flag)));
-  // To recognize the local member in the selected context, compare its advertised URLs too. --local connects through
-  // loopback if it can, but a context stores the advertised URL.
-  const advertised = given.has('endpoints') ? [] : (settings.local?.advertisedUrls ?? []);
-  const isMember = foreignEndpoints(selected, advertised).length < advertised.length;
-  // If the user typed --local, the target is intended, so do not warn that it is outside the selected context. A
-  // protected context still requires confirmation.
-  if (!isMember && (!settings.local || !given.has('local'))) {
-    const cause = causes.length === 0 ? "the plugin uses kubectl's context" : `${causes.join(', ')} is set`;
-    warnOfRedirect(context, selected, action, cause);
-  }
+  warnOfBypass(context, selected, given, action);
   if (action === 'reading from') return;
   const { endpoints } = settings.client;
   const mayBeSamePod = selected.isProtected && settings.route?.hasPod(selected.connection.kubePod ?? '') === true;
-  if (!isScripted && (mayBeSamePod || protects(selected, [...endpoints, ...advertised])))
+  if (!isScripted && (mayBeSamePod || protects(selected, [...endpoints, ...advertisedUrls(context, given)])))
     await announceChange(context, selected, endpoints);
+}
+
+/**
+ * The URLs by which a context may know the local member. --local connects through loopback if it can, but a context
+ * stores the advertised URL.
+ */
+const advertisedUrls = ({ settings }: Context, given: ReadonlySet<string>): readonly string[] =>
+  given.has('endpoints') ? [] : (settings.local?.advertisedUrls ?? []);
+
+function warnOfBypass(context: Context, selected: StoredContext, given: ReadonlySet<string>, action: Action): void {
+  const { io, settings } = context;
+  const advertised = advertisedUrls(context, given);
+  if (foreignEndpoints(selected, advertised).length < advertised.length) return;
+  // If the user typed --local, the target is intended, so do not warn that it is outside the selected context. A
+  // protected context still requires confirmation.
+  if (settings.local && given.has('local')) return;
+  const causes = [...(settings.local ? LOCAL_FLAGS : []), ...accessFlags]
+    .filter((flag) => given.has(flag) || io.env[variableName(flag)])
+    .map((flag) => (given.has(flag) ? typedName(flag, given) : variableName(flag)));
+  const cause = causes.length === 0 ? "the plugin uses kubectl's context" : `${causes.join(', ')} is set`;
+  const hint = `hint: add --context=${shellWord(selected.name)} to use that context, or --context="" to silence this warning`;
+  const isUnintended = !settings.local && hasOnlyCredentials(io.env, given);
+  warnOfRedirect(context, selected, action, isUnintended ? `${cause}\n  ${hint}` : cause);
 }
 
 /** Checks whether endpoints that were given directly belong to a protected context. */

@@ -1,4 +1,4 @@
-import { Deadline } from '../../base/index.ts';
+import { Deadline, keepingContext } from '../../base/index.ts';
 import type { CallBounds, Client, ClientConfig, ClientDeps, Explanation } from '../../client/index.ts';
 import type { ConfigChanges, Context } from './context.ts';
 import type { Io } from '../io/io.ts';
@@ -131,7 +131,7 @@ export class LiveContext implements Context {
 
   note(text: string): void {
     this.#notices.drop(text);
-    this.io.stderr.write(safeFor(this.io.stderr, `${text}\n`));
+    this.io.stderr.write(safeFor(this.io.stderr, `${text.replaceAll(/hint: .*/g, keepingContext)}\n`));
   }
 
   inform(text: string): void {

@@ -1,5 +1,5 @@
 import { OperationError } from '../../base/operation-error.ts';
-import { messageOf } from '../../base/index.ts';
+import { keepingContext, messageOf } from '../../base/index.ts';
 import { CliError, SilentExit } from '../errors/errors.ts';
 import { ExitCode } from '../errors/exit-codes.ts';
 import { FlagError, UnknownCommandError } from '../flags/index.ts';
@@ -34,7 +34,10 @@ export async function reportError(
   // Colour the whole line at once, so that no escape code interrupts `Error: …` when a script searches terminal output.
   const paint = await errorPaint(io);
   io.stderr.write(`${paint(`Error: ${shown(failure.message)}`)}\n`);
-  const details = [...remarks.filter((remark) => !failure.details.includes(remark)), ...failure.details];
+  const details = [
+    ...remarks.filter((remark) => !failure.details.includes(remark)),
+    ...failure.details.map(keepingContext),
+  ];
   for (const line of await fitted(io, failure, details.map(shown))) io.stderr.write(`  ${line}\n`);
   const hasStack = wantsStack(argv, io.env);
   // An error of no known class may be a bug too, although it is not called one.

@@ -1,5 +1,12 @@
 /** Runs a command that contacts a cluster, in three steps: resolve its target, check the target, and run. */
-import { bypassedContext, defaultSettings, formatOf, isDocument, type Settings } from '../connection/index.ts';
+import {
+  bypassedContext,
+  defaultSettings,
+  formatOf,
+  hasOnlyCredentials,
+  isDocument,
+  type Settings,
+} from '../connection/index.ts';
 import { ExitCode } from '../errors/exit-codes.ts';
 import type { Printer } from '../printers/printer.ts';
 import { type AnyCommand, outputUseOf } from './command.ts';
@@ -72,7 +79,11 @@ async function runOnTarget(
   const { io, settings } = context;
   const mayBeBypassed = !settings.context && (mutation === true || Boolean(io.env['ETCDCTL_CONTEXT']));
   const bypassed = mayBeBypassed ? bypassedContext(io, given) : undefined;
-  const run = async (): Promise<number> => (await command.run(context, options)) ?? ExitCode.Success;
+  const runAlone = async (): Promise<number> => (await command.run(context, options)) ?? ExitCode.Success;
+  const run =
+    mayBeBypassed || settings.context || !hasOnlyCredentials(io.env, given)
+      ? runAlone
+      : async () => (await import('./guard.ts')).readBesideContext(context, command, given, runAlone);
   try {
     const mayLeaveSandbox = mutation !== false && Boolean(io.env['SANDBOX_ETCD_ENDPOINTS']);
     if (!settings.context && !bypassed && !mayLeaveSandbox && typeof mutation === 'boolean') return await run();

@@ -37,7 +37,7 @@ import { withoutPasswords } from '../../../base/passwords.ts';
 import { withObjectCounts } from '../../command-parts/values/object-counts.ts';
 import { localDoctorCommand } from './local-hint.ts';
 import { doctorTarget } from './metrics-target.ts';
-import { pipeline } from '../../../base/index.ts';
+import { keepingContext, pipeline } from '../../../base/index.ts';
 
 const flags = {
   hash: bool(false, "also compare the members' data (reads each entire database)"),
@@ -188,7 +188,11 @@ async function run(context: Context, options: Options): Promise<number> {
     ? await readClientNeeds(deps, facts, client.user !== undefined || client.jwt !== undefined).catch(() => undefined)
     : undefined;
   const refusal = (options.checks?.includes('leader') ?? true) ? await readRefusal(deps, facts) : undefined;
-  const screen = { clientNeeds, refusal: refusal && REFUSALS[refusal], linesAfter: options.objects ? 2 : 0 };
+  const screen = {
+    clientNeeds,
+    refusal: refusal && keepingContext(REFUSALS[refusal]),
+    linesAfter: options.objects ? 2 : 0,
+  };
   show(context, options, report, screen, (own) =>
     upgrade ? withUpgrade(withObjectCounts(own, report), upgrade) : withObjectCounts(own, report),
   );
@@ -214,7 +218,9 @@ function reportFailure(context: Context, report: DoctorReport, options: Options,
     // The hints are about this client's settings, which do not matter while the member does not serve.
     const mayServe = report.evidence?.some(({ state }) => state === 'serving') ?? true;
     const explanations = mayServe && !namesCause(report) && failure instanceof ClientError ? failure.explanations : [];
-    const notices = [...new Set(explanations.flatMap(({ hint }) => (hint === undefined ? [] : `hint: ${hint}`)))];
+    const notices = [
+      ...new Set(explanations.flatMap(({ hint }) => (hint === undefined ? [] : `hint: ${keepingContext(hint)}`))),
+    ];
     show(context, options, report, { notices }, withoutAnswer(options));
     return ExitCode.BadConnection;
   }

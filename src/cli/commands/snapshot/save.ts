@@ -274,6 +274,7 @@ export const command = defineCommand({
   usage: '[options] <filename>',
   endpointUse: 'one',
   savesOrJudges: true,
+  savesData: true,
   mutatesCluster: false,
   onlyReports: ({ path }) => path !== '-',
   runsLong: true,

@@ -22,6 +22,12 @@ export function chooseContext(env: Environment, typed: ReadonlyMap<string, unkno
 export const localFlagsOf = (typed: ReadonlyMap<string, unknown>): string[] =>
   typed.get('local') === false ? [] : ['local', 'localMember', 'localRoot'].filter((flag) => typed.get(flag));
 
+/** Whether flags or variables replace the current context although they do not say which cluster to use instead. */
+export function hasOnlyCredentials(env: Environment, given: ReadonlySet<string>): boolean {
+  const isSet = (flag: string): boolean => given.has(flag) || Boolean(env[variableName(flag)]);
+  return !targetFlags.some(isSet) && accessFlags.some(isSet);
+}
+
 /** A selected context that a command does not use, because of other flags or variables. */
 export interface BypassedContext {
   readonly name: string;

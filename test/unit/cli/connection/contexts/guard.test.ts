@@ -60,6 +60,8 @@ describe('a command that changes something', () => {
   });
 });
 
+const HINT = '  hint: add --context=dev to use that context, or --context="" to silence this warning\n';
+
 describe('a write that does not go to the selected context', () => {
   const local = '127.0.0.1:2379';
   it.each([
@@ -72,9 +74,10 @@ describe('a write that does not go to the selected context', () => {
     'a write to an endpoint outside the current context prints a warning, even in a script: %j %j',
     async (argv, env, to, cause) => {
       home.use('dev');
-      const err = `Warning: writing to ${to}, which is not in the context dev: ${cause} is set\n`;
+      const hint = to === local ? HINT : '';
+      const err = `Warning: writing to ${to}, which is not in the context dev: ${cause} is set\n${hint}`;
       expect(await run(['put', 'a', 'b', ...argv], { env })).toEqual({ code: 0, calls: 1, err });
-      // A read warns only if the user has named the context.
+      // In a script, a read that succeeds warns only if the user has named the context.
       const isNamed = argv.join().includes('--context') || 'ETCDCTL_CONTEXT' in env;
       const ofRead = isNamed ? err.replace('writing to', 'reading from') : '';
       expect(await run(['get', 'a', ...argv], { env })).toEqual({ code: 0, calls: 1, err: ofRead });
