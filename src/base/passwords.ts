@@ -5,7 +5,8 @@ const NAME = String.raw`[^\s:'"/@]{0,100}`;
 /** Our own hints have the word PASSWORD, and Docker's `--user` takes two numbers. */
 const LOGIN = String.raw`(?!\d+:\d+(?:\s|$))${NAME}:(?!PASSWORD\b)`;
 const BEFORE_LOGIN = String.raw`(?:(?:^|\s)-u ?|-user(?:name)?[ =]|_USER(?:NAME)?=|\buser add )`;
-const WORD = String.raw`(?:"[^"]*"?|'[^']*'?|[^\s'"])+`;
+/** Only the last quote may be unclosed. Otherwise a row of quotes could be read in exponentially many ways. */
+const WORD = String.raw`(?:"[^"]*"|'[^']*'|[^\s'"])*(?:"[^"]*"?|'[^']*'?|[^\s'"])`;
 
 /** The first group of each pattern is the text before the password. */
 const PASSWORDS = [

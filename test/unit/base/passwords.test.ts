@@ -9,6 +9,7 @@ it.each([
   ['ETCDCTL_USER=root:secret ROOT_PASS=secret x', 'ETCDCTL_USER=root:*** ROOT_PASS=*** x'],
   ['etcdctl user add root:secret failed', 'etcdctl user add root:*** failed'],
   ['echo secret | etcdctl user add root', 'echo *** | etcdctl user add root'],
+  ['echo "a"b"c| etcdctl user add root', 'echo ***| etcdctl user add root'],
 ])('the password in %s is masked', (text, masked) => {
   expect(maskPasswords(text)).toBe(masked);
 });
@@ -18,6 +19,7 @@ it.each([
   'docker run --user 1001:1001 etcd',
   'journalctl -u etcd: no lines',
   'http://a:2379/x@y',
+  `echo ${'"'.repeat(60)}`,
 ])('%s has no password', (text) => {
   expect(maskPasswords(text)).toBe(text);
 });
