@@ -41,7 +41,7 @@ export class Scope {
 
   set(name: string, values: readonly string[], exports = false): void {
     if (name === 'IFS') throw refusal('the text sets IFS, which is not supported');
-    const wasExported = this.variables.get(name)?.isExported ?? this.inherited[name] !== undefined;
+    const wasExported = this.variables.get(name)?.isExported ?? typeof this.inherited[name] === 'string';
     this.variables.set(name, { values, isExported: exports || wasExported || this.exportsAll });
   }
 

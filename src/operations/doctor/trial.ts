@@ -68,7 +68,7 @@ async function objectionTo(edits: Edits, code: FindingCode, facts: Facts): Promi
 /** The value of a placeholder is not known, so no check judges it. */
 function withoutPlaceholders(member: MemberSettings, edits: Edits): MemberSettings {
   const settings = member.settings.map((each) =>
-    PLACEHOLDER.test(edits[each.flag] ?? '') ? { ...each, value: undefined } : each,
+    Object.hasOwn(edits, each.flag) && PLACEHOLDER.test(edits[each.flag] ?? '') ? { ...each, value: undefined } : each,
   );
   return { ...member, settings };
 }

@@ -42,9 +42,9 @@ export function parseCompare(line: string): Init<Compare> {
   if (paren < 0) throw invalidInput(`malformed comparison: ${line}`);
   const targetText = line.slice(0, paren);
   const { key, operator, value } = scanCompare(line, targetText, paren + 1);
-  const target = targets[targetText];
+  const target = Object.hasOwn(targets, targetText) ? targets[targetText] : undefined;
   if (target === undefined) throw invalidInput(`malformed comparison: ${line} (unknown target ${targetText})`);
-  const result = results[operator];
+  const result = Object.hasOwn(results, operator) ? results[operator] : undefined;
   if (result === undefined) {
     throw invalidInput(`malformed comparison: ${line} (unknown operator ${operator}, want one of = != < >)`);
   }

@@ -38,7 +38,7 @@ export const ENTRY_CHECKS: Readonly<Record<string, EntryCheck>> = {
     else if (text(key) === CLUSTER.downgrade) parseJson(text(value));
     return undefined;
   },
-  meta: (key, value) => META_CHECKS[text(key)]?.(value),
+  meta: (key, value) => (Object.hasOwn(META_CHECKS, text(key)) ? META_CHECKS[text(key)]?.(value) : undefined),
 };
 
 const META_CHECKS: Readonly<Record<string, (value: Uint8Array) => string | undefined>> = {

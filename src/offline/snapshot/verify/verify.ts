@@ -197,7 +197,7 @@ class Pass {
 
   #checkOf(name: string): (page: Page) => void {
     if (name === KEY_BUCKET) return (page) => this.#audit.add(page);
-    const check = ENTRY_CHECKS[name];
+    const check = Object.hasOwn(ENTRY_CHECKS, name) ? ENTRY_CHECKS[name] : undefined;
     if (!BUCKETS.some((known) => known === name)) this.#leaveUnchecked(`the bucket ${quoteStart(Buffer.from(name))}`);
     return (page) => {
       for (let i = 0; i < page.count; i++) {

@@ -46,7 +46,7 @@ export function parseGates(text: string): GateValues {
   const stages = new Map<Stage, boolean>();
   for (const pair of text.split(',').filter((word) => word !== '')) {
     const { name, value } = parsePair(pair);
-    const stage = ALL_OF[name];
+    const stage = Object.hasOwn(ALL_OF, name) ? ALL_OF[name] : undefined;
     if (stage !== undefined) stages.set(stage, value);
     else if (isGate(name)) named.set(name, value);
     else throw new TextError(`unrecognized feature gate: ${name}`);

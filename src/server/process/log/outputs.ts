@@ -12,7 +12,7 @@ const STREAMS: Readonly<Record<string, number>> = {
 };
 
 /** Whether a value of --log-outputs names a file. */
-export const isLogFile = (output: string): boolean => STREAMS[output] === undefined;
+export const isLogFile = (output: string): boolean => !Object.hasOwn(STREAMS, output);
 
 /**
  * Opens each destination in --log-outputs once. Returns a function that writes a line to all of them.
@@ -25,7 +25,7 @@ export function openOutputs(
 ): (line: string) => void {
   const writers = new Map<number | string, (line: string) => void>();
   for (const output of outputs) {
-    const place = STREAMS[output] ?? output.replace(/^file:\/\//, '');
+    const place = (isLogFile(output) ? undefined : STREAMS[output]) ?? output.replace(/^file:\/\//, '');
     if (!writers.has(place)) writers.set(place, open(place, rotation, wallMs));
   }
   return (line) => {

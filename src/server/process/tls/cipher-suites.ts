@@ -42,7 +42,7 @@ export function cipherList(names: readonly string[]): string | undefined {
   if (names.length === 0) return undefined;
   const offered = new Set(getCiphers());
   const chosen = names.map((name) => {
-    const openssl = OPENSSL_NAMES[name];
+    const openssl = Object.hasOwn(OPENSSL_NAMES, name) ? OPENSSL_NAMES[name] : undefined;
     if (openssl === undefined) throw new SettingsError(`unexpected TLS cipher suite ${quote(name)}`);
     if (!offered.has(openssl.toLowerCase())) {
       throw new SettingsError(`TLS cipher suite ${quote(name)} is not offered by the OpenSSL of this machine`);

@@ -35,6 +35,8 @@ describe('txn: compares', () => {
     ['mod("k") =', 'malformed comparison: mod("k") =; got mod("k") = ""'],
     ['mod("k") = 0', 'malformed comparison: mod("k") = 0; got mod("k") = ""'],
     ['foo("k1") = "1"', 'malformed comparison: foo("k1") = "1" (unknown target foo)'],
+    ['constructor("k") = "1"', 'malformed comparison: constructor("k") = "1" (unknown target constructor)'],
+    ['c("k") valueOf "1"', 'malformed comparison: c("k") valueOf "1" (unknown operator valueOf, want one of = != < >)'],
     ['mod("k1") = "abc"', 'invalid txn compare request: mod("k1") = "abc"'],
     ['mod("k") >= "1"', 'malformed comparison: mod("k") >= "1" (unknown operator >=, want one of = != < >)'],
   ])('txn refuses the comparison %s', async (line, message) => {

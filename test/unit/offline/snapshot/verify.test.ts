@@ -74,6 +74,11 @@ describe('verifying a snapshot', () => {
     });
   });
 
+  it('snapshot verify takes a bucket or key named like a property of objects for an unknown one', async () => {
+    const odd = { ...sound, constructor: { a: text('b') }, meta: { ...sound['meta'], constructor: text('b') } };
+    expect((await verifySnapshot(PATH, { files: sample().write(PATH, odd) })).problems).toEqual([]);
+  });
+
   it('snapshot verify finds no problem in any valid history', async () => {
     await assert(
       asyncProperty(anyHistory, async (history) => {

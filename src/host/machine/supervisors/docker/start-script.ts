@@ -59,7 +59,7 @@ function withDefaults(env: Variables, defaults: Scripts['defaults'], file: strin
 }
 
 function variablesOf({ fixed, defaults }: Scripts, { env, source }: Entry): Pick<Call, 'env' | 'warnings'> {
-  const others = new Map([...env].filter(([name]) => !(name in fixed)));
+  const others = new Map([...env].filter(([name]) => !Object.hasOwn(fixed, name)));
   const warnings = Object.entries(fixed).flatMap(([name, value]) => {
     const given = env.get(name)?.value;
     const isInVain = given && posix.resolve('/', given) !== value;
