@@ -18,7 +18,7 @@ function integerOf(text: string, least: bigint, most: bigint): bigint | undefine
   const match = NUMBER.exec(text);
   if (match === null || text.trimEnd() !== text) return undefined;
   const [, sign = '', whole = '', decimals = '', power = '0'] = match;
-  const fraction = decimals.replace(/0+$/, '');
+  const fraction = decimals.replace(/(?<!0)0+$/, '');
   if (whole === '' && fraction === '') return 0n;
   const exponent = Number(power);
   // Once the exponent is applied, all digits after the decimal point must be 0.

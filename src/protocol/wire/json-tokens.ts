@@ -10,6 +10,9 @@ export interface Token {
   readonly text: string;
 }
 
+/** An item takes 3 bytes as `{}`, and far more as a message. */
+const MAX_ITEMS = 250_000;
+
 const KINDS: Readonly<Record<string, Token['kind']>> = {
   '{': 'object',
   '[': 'array',
@@ -26,6 +29,7 @@ const KINDS: Readonly<Record<string, Token['kind']>> = {
 export class JsonTokens {
   readonly #source: string;
   #at = 0;
+  #items = 0;
 
   constructor(source: string) {
     this.#source = source;
@@ -51,7 +55,9 @@ export class JsonTokens {
 
   /** Whether the current array has another item. */
   hasItem(): boolean {
-    return this.#take(/[\s,]*\]/y) === '';
+    if (this.#take(/[\s,]*\]/y) !== '') return false;
+    if (++this.#items > MAX_ITEMS) throw new TextError(`the lists of the request have more than ${MAX_ITEMS} items`);
+    return true;
   }
 
   /** Skips a value with its content. */
@@ -95,8 +101,10 @@ export class JsonTokens {
   }
 
   #place(at: number): string {
-    const lines = this.#source.slice(0, at).split('\n');
-    return `line ${lines.length}:${utf8Of(lines.at(-1) ?? '').length + 1}`;
+    const before = this.#source.slice(0, at);
+    let line = 1;
+    for (let end = before.indexOf('\n'); end >= 0; end = before.indexOf('\n', end + 1)) line++;
+    return `line ${line}:${utf8Of(before.slice(before.lastIndexOf('\n') + 1)).length + 1}`;
   }
 
   /** Returns the match of a sticky pattern at the current position, or an empty string. */

@@ -14,6 +14,9 @@ export const END: State = () => END;
  */
 export const END_BEFORE: State = () => END_BEFORE;
 
+/** The limit of Go's encoding/json. */
+const MAX_DEPTH = 10_000;
+
 const isSpace = (character: string): boolean => /[ \t\r\n]/.test(character);
 const isDigit = (character: string): boolean => /\d/.test(character);
 
@@ -27,6 +30,7 @@ export class JsonGrammar {
 
   readonly value: State = (character) => {
     if (isSpace(character)) return this.value;
+    if (this.#open.length === MAX_DEPTH && '{['.includes(character)) throw unexpected(character, 'exceeded max depth');
     switch (character) {
       case '{':
         this.#open.push('member');

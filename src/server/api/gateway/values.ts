@@ -25,14 +25,16 @@ const NO_PLAIN_TEXT = /["\\]|\p{Cc}/gu;
 
 /** Splits a stream of text into JSON values by finding the end of each value. */
 class ValueScanner {
+  /** The part of the value that earlier chunks had. It is kept apart, because reading a joined string copies it. */
+  #before = '';
   #text = '';
   #at = 0;
   #grammar = new JsonGrammar();
   #state: State = this.#grammar.value;
 
   *push(more: string): Generator<string> {
-    this.#text += more;
-    if (this.#text.length > MAX_TEXT_BYTES) throw new TextError('http: request body too large');
+    [this.#before, this.#text, this.#at] = [this.#before + this.#text, more, 0];
+    if (this.#before.length + more.length > MAX_TEXT_BYTES) throw new TextError('http: request body too large');
     while (this.#at < this.#text.length) {
       if (this.#state === this.#grammar.text) this.#skipPlainText();
       this.#state = this.#state(this.#text.charAt(this.#at));
@@ -43,7 +45,7 @@ class ValueScanner {
 
   /** Call this at the end of the body. Only then is a trailing number known to be complete. */
   *finish(): Generator<string> {
-    if (/^[ \t\r\n]*$/.test(this.#text)) return;
+    if (/^[ \t\r\n]*$/.test(this.#before + this.#text)) return;
     if (!this.#isNumberOver()) throw new TextError('unexpected EOF');
     yield this.#take();
   }
@@ -67,7 +69,8 @@ class ValueScanner {
   }
 
   #take(): string {
-    const value = this.#text.slice(0, this.#at).replace(/^[ \t\r\n]+/, '');
+    const value = (this.#before + this.#text.slice(0, this.#at)).replace(/^[ \t\r\n]+/, '');
+    this.#before = '';
     this.#text = this.#text.slice(this.#at);
     this.#at = 0;
     this.#grammar = new JsonGrammar();
