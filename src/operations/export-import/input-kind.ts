@@ -26,6 +26,9 @@ const JSON_STARTS = [
 /** A file with such a line first is YAML, whatever its name says. */
 const PLAIN_KEY = /^[^\n"{}[\]]+:(?:\s|$)/;
 
+/** If a value has a colon, the name has to be a variable's. The YAML reader warns of other keys, such as `CN=admin`. */
+const ASSIGNMENT = /^(?:export[ \t]+[\w./-]+|[A-Z_][A-Z\d_]{2,})[ \t]*=|^[\w./-]+ ?=(?!.*:(?:\s|$))/;
+
 /** Other files that people keep keys in, with what to do about them. */
 const OTHER_FILES: readonly (readonly [start: RegExp, what: string, hint: string])[] = [
   [
@@ -35,7 +38,7 @@ const OTHER_FILES: readonly (readonly [start: RegExp, what: string, hint: string
   ],
   [/^\[\[?[A-Za-z_][\w. /-]*\]\]?[ \t]*[\r\n]+\s*[^\s=]+ *=/, 'TOML or an INI file', 'convert it to YAML or JSON'],
   [/^```/, 'a code block of Markdown', 'remove the lines with ```'],
-  [/^(?:export )?[\w./-]+ ?=(?!.*:(?:\s|$))/, 'lines of the form KEY=VALUE', 'write each line as KEY: VALUE'],
+  [ASSIGNMENT, 'lines of the form KEY=VALUE', 'write each line as KEY: VALUE'],
 ];
 
 /**

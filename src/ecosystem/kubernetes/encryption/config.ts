@@ -1,5 +1,6 @@
 import { createSecretKey, type KeyObject } from 'node:crypto';
-import { decodeSavedText, quote, TextError } from '../../../base/index.ts';
+import { decodeSavedText, messageOf, quote, TextError } from '../../../base/index.ts';
+import { checkExpansion, exceededYamlLimit, yamlLimits } from '../../../base/yaml-limits.ts';
 
 /** A key of the API server's EncryptionConfiguration. */
 export interface EncryptionKey {
@@ -67,6 +68,7 @@ export async function parseEncryptionConfig(bytes: Uint8Array): Promise<Encrypti
       hasIdentity: providers.some(([each]) => fieldOf(each, 'identity') !== undefined),
     };
   });
+  checkExpansion(root);
   return { keys: rules.flatMap(({ keys }) => keys), rules };
 }
 
@@ -93,11 +95,11 @@ export function providersFor({ rules }: EncryptionConfig, plural: string, group:
 async function parse(text: string): Promise<unknown> {
   const { load, YAMLException } = await import('js-yaml');
   try {
-    return load(text);
+    return load(text, yamlLimits);
   } catch (error) {
     // Do not use the parser's message, because it quotes the lines around the error, which may contain keys.
     const line = error instanceof YAMLException ? ` (line ${error.mark.line + 1})` : '';
-    throw new TextError(`the file is neither valid YAML nor JSON${line}`);
+    throw new TextError(`${exceededYamlLimit(messageOf(error)) ?? 'the file is neither valid YAML nor JSON'}${line}`);
   }
 }
 

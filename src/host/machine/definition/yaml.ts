@@ -1,5 +1,6 @@
 import { FAILSAFE_SCHEMA, loadAll, Type, YAMLException } from 'js-yaml';
 import { TextError } from '../../../base/index.ts';
+import { checkExpansion, exceededYamlLimit, yamlLimits } from '../../../base/yaml-limits.ts';
 import { type Mapping, mappingOf } from './mapping.ts';
 
 /** Every scalar stays text, so that numbers keep their digits. */
@@ -18,10 +19,13 @@ const schema = FAILSAFE_SCHEMA.extend({
 export function parseMapping(text: string, file: string): Mapping {
   try {
     // As in Go, the last of several duplicate keys wins.
-    return mappingOf(loadAll(text, null, { schema, json: true }).find((document) => document !== null));
+    const document = loadAll(text, null, { ...yamlLimits, schema, json: true }).find((each) => each !== null);
+    checkExpansion(document, file);
+    return mappingOf(document);
   } catch (error) {
     if (!(error instanceof YAMLException)) throw error;
     // The parser's message quotes the text, which may hold a password.
-    throw new TextError(`read ${file}: invalid YAML in line ${error.mark.line + 1}`);
+    const problem = exceededYamlLimit(error.reason) ?? 'invalid YAML';
+    throw new TextError(`read ${file}: ${problem} in line ${error.mark.line + 1}`);
   }
 }

@@ -33,6 +33,7 @@ const lowerOf = (a: Continuation | undefined, b: Continuation | undefined): Cont
 /** Stands for the key `<<` without quotes among the children of a map. */
 const MERGE = Symbol('merge');
 const QUOTE_IT = 'if that is meant as text, put it in quotes';
+const KEY_WITH_EQUALS = 'the key ends at the colon, not at "="; write KEY=VALUE as KEY: VALUE, or quote the key';
 
 const JSON_WORD = `(?:${JSON_NUMBER}|true|false|null)`;
 const FOREIGN_COMMENT = /^\/[/*]\s|\s\/\/|\s\/\*/;
@@ -60,6 +61,8 @@ export class YamlChecks {
   readonly #orders = new Map<YamlMap, readonly string[]>();
   /** The maps and lists with an anchor that have been read to their end. */
   readonly #anchored = new Set<unknown>();
+  /** The place of the last alias of each anchor. */
+  #lastAliases: Map<string, number> | undefined;
   #hasDocument = false;
 
   constructor(text: string, firstLine: number, onWarning: Warn) {
@@ -125,11 +128,16 @@ export class YamlChecks {
 
   #checkEmpty({ start }: Frame, { tag, anchor }: ParserState): void {
     if (tag === '!') throw this.#error(start, 'YAML reads "!" as a tag, and the value as empty', QUOTE_IT);
-    if (typeof anchor === 'string' && !this.#text.includes(`*${anchor}`, start)) {
+    if (typeof anchor === 'string' && this.#lastAliasOf(anchor) < start) {
       throw this.#error(start, 'YAML reads a word that begins with "&" as an anchor, and the value as empty', QUOTE_IT);
     }
     if (!this.#matches(/[ \t]+#[^\s#]/y, start)) return;
     this.#onWarning(`"#" begins a comment, so the value is empty; ${QUOTE_IT}`, () => this.#lineOf(start));
+  }
+
+  #lastAliasOf(anchor: string): number {
+    this.#lastAliases ??= new Map(Array.from(this.#text.matchAll(/\*[^\s,[\]{}]+/g), (at) => [at[0], at.index]));
+    return this.#lastAliases.get(`*${anchor}`) ?? -1;
   }
 
   #checkString(frame: Frame, text: string, { tag, position }: ParserState): void {
@@ -238,6 +246,7 @@ export class YamlChecks {
 
   #checkPlainKey(name: string, start: number): void {
     if (/^(?:\/[/*]\s|\/[/*]+["'])/.test(name)) throw this.#foreignComment(start);
+    if (this.#frames.length === 0 && name.includes('=')) this.#onWarning(KEY_WITH_EQUALS, () => this.#lineOf(start));
     if (!/^[\s\u200b]/.test(name)) return;
     const problem = 'a key begins with an invisible character, such as a no-break space or a byte order mark';
     throw this.#error(start, problem, 'remove that character, and indent with spaces');

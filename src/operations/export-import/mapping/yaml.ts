@@ -1,9 +1,10 @@
 import { loadAll, YAMLException } from 'js-yaml';
-import { checkLimit, inputLimits } from '../../../base/index.ts';
+import { inputLimits } from '../../../base/index.ts';
+import { checkExpansion, exceededYamlLimit, yamlLimits } from '../../../base/yaml-limits.ts';
 import { duplicateKey, END, MappingError, type Part, type Warn } from './parts.ts';
 import { YamlChecks } from './yaml-checks.ts';
 import { parseSections } from './yaml-sections.ts';
-import { isCollection, isMap, Literal, schema, textOf, type YamlMap } from './yaml-tree.ts';
+import { isCollection, isMap, Literal, schema, textOf } from './yaml-tree.ts';
 
 /**
  * Reads a YAML mapping. Empty documents, as after a final `---`, are ignored.
@@ -18,7 +19,7 @@ export function* yamlParts(text: string, onWarning: Warn): Generator<Part, undef
   yield { kind: 'map', name: undefined };
   for (const { checks, root } of sections) {
     if (root === undefined) throw new MappingError(undefined, 'it has only comments');
-    if (checks.hasAliases) checkExpansion(root, checks);
+    if (checks.hasAliases) checkExpansion(root, undefined, inputLimits.testData.maxBytes);
     for (const name of checks.namesOf(root)) {
       if (names.has(name)) throw duplicateKey(undefined, name);
       names.add(name);
@@ -30,11 +31,13 @@ export function* yamlParts(text: string, onWarning: Warn): Generator<Part, undef
 
 function documentsOf(text: string, firstLine: number, checks: YamlChecks): unknown[] {
   try {
-    return loadAll(text, undefined, { schema, listener: checks.follow });
+    return loadAll(text, undefined, { ...yamlLimits, schema, listener: checks.follow });
   } catch (error) {
     if (!(error instanceof YAMLException)) throw error;
     // The message of js-yaml quotes the file, and so does its reason for a password that begins with ! or *.
     const { reason, mark } = error;
+    const limit = exceededYamlLimit(reason);
+    if (limit !== undefined) throw new MappingError(firstLine + mark.line, limit, 'split or simplify the file');
     const sign = /\btag\b/.test(reason) ? '!' : /\balias\b/.test(reason) ? '*' : undefined;
     if (sign === undefined) throw new MappingError(firstLine + mark.line, reason);
     const problem = `YAML reads a word that begins with "${sign}" as ${sign === '!' ? 'a tag' : 'an alias'}, and this one is unknown or misplaced`;
@@ -52,22 +55,3 @@ function* partsOf(name: string | undefined, node: unknown, checks: YamlChecks): 
 
 const jsonOf = (scalar: unknown): string | undefined =>
   scalar === null ? 'null' : scalar instanceof Literal ? scalar.json : undefined;
-
-/**
- * Limits the size of the document after its aliases are expanded, because a small file can expand to any size. Each
- * shared value is measured only once.
- */
-function checkExpansion(root: YamlMap, checks: YamlChecks): void {
-  const sizes = new Map<object, number>();
-  const sizeOf = (value: unknown): number => {
-    if (!isCollection(value)) return textOf(value).length + 1;
-    const known = sizes.get(value);
-    if (known !== undefined) return known;
-    let size = 1;
-    if (Array.isArray(value)) for (const item of value) size += sizeOf(item);
-    else for (const key of checks.namesOf(value)) size += key.length + sizeOf(value[key]);
-    sizes.set(value, size);
-    return size;
-  };
-  checkLimit(sizeOf(root), { ...inputLimits.testData, name: 'the document with its aliases expanded' });
-}

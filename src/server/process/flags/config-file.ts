@@ -1,5 +1,6 @@
 import { load } from 'js-yaml';
 import { type LogEvent, messageOf, quote, TextError } from '../../../base/index.ts';
+import { checkExpansion, exceededYamlLimit, yamlLimits } from '../../../base/yaml-limits.ts';
 import { checkValue } from './check-value.ts';
 import type { Flag } from './flag.ts';
 import { findFlag } from './table.ts';
@@ -50,7 +51,7 @@ export function readConfigFile(text: string): FileValues {
   const values = new Map<string, string>();
   const unknown: string[] = [];
   for (const [field, value] of Object.entries(root)) {
-    const section = SECTIONS[field];
+    const section = Object.hasOwn(SECTIONS, field) ? SECTIONS[field] : undefined;
     if (section !== undefined) readSection(field, section, value, values, unknown);
     else readField(field, field, value, values, unknown);
   }
@@ -61,9 +62,12 @@ export function readConfigFile(text: string): FileValues {
 function parseYaml(text: string): object {
   let root: unknown;
   try {
-    root = load(text);
+    root = load(text, yamlLimits);
+    checkExpansion(root);
   } catch (error) {
-    throw new ConfigFileError(`error converting YAML to JSON: ${messageOf(error)}`);
+    throw new ConfigFileError(
+      `error converting YAML to JSON: ${exceededYamlLimit(messageOf(error)) ?? messageOf(error)}`,
+    );
   }
   if (root === undefined || root === null) return {};
   if (typeof root !== 'object' || Array.isArray(root)) {
@@ -82,7 +86,7 @@ function readSection(
   if (section === null) return;
   if (typeof section !== 'object' || Array.isArray(section)) throw new ConfigFileError(`invalid ${name}`);
   for (const [field, value] of Object.entries(section)) {
-    const flag = fields[field];
+    const flag = Object.hasOwn(fields, field) ? fields[field] : undefined;
     if (flag === undefined) unknown.push(`${name}.${field}`);
     else readField(`${name}.${field}`, flag, value, values, unknown);
   }
@@ -124,8 +128,7 @@ function asTyped(flag: Flag, field: string, value: unknown): string {
       if (typeof value === 'number' && Number.isSafeInteger(value)) return `${value}ns`;
       throw mismatch(field, value, 'whole nanoseconds, such as 600000000000 for 10m');
     case 'list':
-      // Reject nested lists, because YAML aliases could make them expand to a huge size.
-      if (Array.isArray(value) && !value.some(Array.isArray)) return value.map(String).join(',');
+      if (Array.isArray(value) && !value.some((item) => item instanceof Object)) return value.map(String).join(',');
       if (typeof value === 'string') return value;
       break;
     case 'text':

@@ -159,6 +159,8 @@ describe('a mapping that would not be stored as it is written', () => {
     ['[\n\t{\n\t\t"key": "a",\n\t\t"flags": 0,\n\t\t"value": "MQ=="\n\t}\n]', "a list of Consul's keys"],
     ['```yaml\na: 1\n```', 'a code block of Markdown'],
     ['[db]\nhost = "db1"\n', 'TOML or an INI file'],
+    ['AUTH_HEADER=Authorization: Bearer abc\n', 'lines of the form KEY=VALUE'],
+    ['export motd=Note: closed\n', 'lines of the form KEY=VALUE'],
     ['# env\nHOST=db1:5432\n', 'lines of the form KEY=VALUE'],
     [Buffer.from('fffe000061000000', 'hex'), 'UTF-32'],
   ])('import names the output of another program that it refuses (%#)', async (file, what) => {
@@ -235,4 +237,36 @@ it('two different keys with the same checksum are no duplicates', () => {
   expect(new Set(keys.map(({ key }) => crc32c(key))).size).toBe(1);
   expect(() => requireUniqueKeys(keys)).not.toThrow();
   expect(() => requireUniqueKeys([...keys, ...keys])).toThrow('twice');
+});
+
+it.each([
+  ['motd=Note: closed', 1],
+  ['a: 1\nMOTD=Note: closed', 1],
+  ['"CN=admin": 1', 0],
+  ['a:\n  CN=admin: 1', 0],
+])('import warns of a line of the document that may mean KEY=VALUE: %j', async (file, count) => {
+  const warnings: string[] = [];
+  await pairsOf(file, { onWarning: (text) => warnings.push(text) });
+  expect(warnings).toEqual(Array.from({ length: count }, () => expect.stringContaining('KEY=VALUE')));
+});
+
+describe('the limits of YAML', () => {
+  const lines = (count: number, line: (at: number) => string): string =>
+    Array.from({ length: count }, (_, at) => `${line(at)}\n`).join('');
+  const defaults = (count: number): string => `d: &d\n${lines(count, (at) => `  s${at}: 1`)}`;
+
+  it('600 entries may merge 20 defaults each', async () => {
+    expect(await pairsOf(defaults(20) + lines(600, (at) => `e${at}: {<<: *d}`), { flatten: true })).toHaveLength(
+      12_020,
+    );
+  });
+
+  it.each([
+    [defaults(1000) + lines(10, (at) => `e${at}: {<<: [${'*d,'.repeat(100)}]}`), 'more than 1,000,000 keys are merged'],
+    [`${defaults(1)}e: {<<: [${'*d,'.repeat(101)}]}`, 'more than 100 mappings are merged'],
+    [`a: ${'['.repeat(101)}`, 'nested deeper than 100 levels'],
+    [`<<:\n x:\n - &a0 []\n${lines(600, (at) => ` - &a${at + 1} [*a${at}]`)}x: *a600`, 'deeper than 500 levels'],
+  ])('the refusal of a file names the limit that it exceeds (%#)', async (file, limit) => {
+    await expect(pairsOf(file)).rejects.toThrow(limit);
+  });
 });
