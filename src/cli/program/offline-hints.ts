@@ -19,6 +19,7 @@ export function damageOf(error: unknown): string | undefined {
   for (let at = error; at instanceof Error; at = at.cause) {
     const fault = textOf(at, 'fault') ?? '';
     if (textOf(at, 'hint') !== undefined) return undefined;
+    if (at.name === 'DecodeError') return 'corrupt';
     if (DAMAGES[at.name]?.includes(fault)) return fault;
   }
   return undefined;

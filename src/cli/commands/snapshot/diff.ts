@@ -124,7 +124,7 @@ async function blameEither(error: unknown, paths: readonly string[]): Promise<ne
   const { damageOf } = await import('../../program/offline-hints.ts');
   if (damageOf(error) === undefined) throw error;
   const details = paths.map(
-    (path) => `hint: check whether this file is the damaged one: ${etcdutl`snapshot verify ${path}`}`,
+    (path) => `hint: check whether this file is damaged, and how to salvage it: ${etcdutl`snapshot verify ${path}`}`,
   );
   throw new CliError(ExitCode.Error, messageOf(error), { details, cause: error });
 }

@@ -1,5 +1,5 @@
 import type { Database } from '../../../storage/bbolt/index.ts';
-import { SnapshotError } from '../errors.ts';
+import { damagedRecord } from './key-records.ts';
 import { META, META_BUCKET, RevisionKey } from '../../../storage/schema/index.ts';
 
 /** The compactions of a database's history. */
@@ -18,7 +18,7 @@ export function readCompactions(database: Database): Compactions {
     if (!bytes) return undefined;
     const revision = new RevisionKey();
     const problem = revision.read(bytes, 0, bytes.length);
-    if (problem) throw new SnapshotError('invalid', `cannot parse ${name}: ${problem}`);
+    if (problem) throw damagedRecord(`cannot parse ${name}: ${problem}`);
     return revision.main;
   };
   return { finished: read(META.finishedCompaction), scheduled: read(META.scheduledCompaction) };

@@ -1,5 +1,5 @@
 import { quoteStart } from '../quote-start.ts';
-import type { Bucket, Page } from '../../../storage/bbolt/index.ts';
+import { BboltError, type Bucket, type Page } from '../../../storage/bbolt/index.ts';
 import { SnapshotError } from '../errors.ts';
 import { DecodeError, KeyValueReader, RevisionKey } from '../../../storage/schema/index.ts';
 
@@ -33,7 +33,7 @@ export class KeyRecord {
     } catch (error) {
       if (!(error instanceof DecodeError)) throw error;
       const { main, sub } = this.revision;
-      throw new SnapshotError('invalid', `cannot unmarshal value of revision ${main}_${sub}: ${error.message}`);
+      throw damagedRecord(`cannot unmarshal value of revision ${main}_${sub}: ${error.message}`);
     }
   }
 }
@@ -51,6 +51,9 @@ export function lastRevision(bucket: Bucket | undefined): bigint {
   return revision.main;
 }
 
-function unreadableKey(key: Uint8Array, problem: string): SnapshotError {
-  return new SnapshotError('invalid', `cannot parse revision key: ${quoteStart(key)} err: ${problem}`);
-}
+const unreadableKey = (key: Uint8Array, problem: string): SnapshotError =>
+  damagedRecord(`cannot parse revision key: ${quoteStart(key)} err: ${problem}`);
+
+/** The cause marks the file as damaged, so that the error gets the advice for a damaged file. */
+export const damagedRecord = (message: string): SnapshotError =>
+  new SnapshotError('invalid', message, { cause: new BboltError('corrupt', message) });

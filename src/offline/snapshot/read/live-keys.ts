@@ -3,8 +3,7 @@ import { allKeys, equalBytes, type KeyRange, rangeContains } from '../../../base
 import { Spool } from '../../../base/files/spool.ts';
 import type { KeyValue } from '../../../protocol/wire/index.ts';
 import { type Bucket, type Cursor, type Database, StepCounter, runSteps } from '../../../storage/bbolt/index.ts';
-import { SnapshotError } from '../errors.ts';
-import { KeyRecord } from './key-records.ts';
+import { damagedRecord, KeyRecord } from './key-records.ts';
 import {
   encodeRevisionKey,
   KEY_BUCKET,
@@ -162,7 +161,7 @@ function liveKey(cursor: Cursor, key: Buffer, place: KeyPlace): LiveKey {
 /** Reads the put at a revision. Its value is a view that is valid until the cursor moves. */
 export function peekRecord(cursor: Cursor, key: Buffer, { main, sub }: Pick<KeyPlace, 'main' | 'sub'>): KeyValue {
   if (!cursor.find(encodeRevisionKey(main, Number(sub), false))) {
-    throw new SnapshotError('invalid', `the record of revision ${main}_${sub} is gone`);
+    throw damagedRecord(`the record of revision ${main}_${sub} is gone`);
   }
   const record = new KeyValueReader();
   const bytes = cursor.value;

@@ -10,9 +10,8 @@ import {
   type StepOptions,
 } from '../../../storage/bbolt/index.ts';
 import { readCompactions } from './compactions.ts';
-import { SnapshotError } from '../errors.ts';
 import { integrityError } from '../verify/integrity.ts';
-import { KeyRecord, lastRevision } from './key-records.ts';
+import { damagedRecord, KeyRecord, lastRevision } from './key-records.ts';
 import { countLiveKeys, LiveKeyCount } from './live-keys-count.ts';
 import { formatVersion, KEY_BUCKET, META, META_BUCKET, parseVersion } from '../../../storage/schema/index.ts';
 import { quoteStart } from '../quote-start.ts';
@@ -136,7 +135,7 @@ class Summary {
 /** The root of a database must contain only buckets. */
 function refuseKeys(page: Page): void {
   for (let i = 0; i < page.count; i++) {
-    if (!page.isBucket(i)) throw new SnapshotError('invalid', `nil bucket: ${quoteStart(page.key(i))}`);
+    if (!page.isBucket(i)) throw damagedRecord(`nil bucket: ${quoteStart(page.key(i))}`);
   }
 }
 

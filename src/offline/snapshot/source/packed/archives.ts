@@ -2,7 +2,7 @@
 import { Readable } from 'node:stream';
 import { callbackify } from 'node:util';
 import zlib from 'node:zlib';
-import { type File, printable, readFully, readFullyAsync } from '../../../../base/index.ts';
+import { type File, messageOf, printable, readFully, readFullyAsync } from '../../../../base/index.ts';
 import { SnapshotError } from '../../errors.ts';
 import { paxSparseFile, withoutGnuSparse } from './sparse.ts';
 
@@ -48,6 +48,19 @@ export async function* inflate(
   } finally {
     source.destroy();
   }
+}
+
+/** The limits of the tar decoder, by the messages of its errors. */
+const TAR_LIMITS: ReadonlyMap<string, string> = new Map([
+  ['Too many global attributes.', 'a global header of the tar archive has more than 512 entries'],
+  ['Tar metadata entry exceeds maximum size.', 'a header of the tar archive is larger than 8 MiB'],
+]);
+
+/** Returns the error for a decoder's failure. An archive that exceeds a limit is not damaged. */
+export function unpackingError(cause: unknown): SnapshotError {
+  const limit = TAR_LIMITS.get(messageOf(cause));
+  if (limit !== undefined) return new SnapshotError('packed', limit, { hint: 'extract the snapshot first, with tar' });
+  return new SnapshotError('archive', `the packed file is cut short or damaged: ${messageOf(cause)}`, { cause });
 }
 
 export async function* filesInTar(input: AsyncIterable<Uint8Array>): AsyncGenerator<ArchivedFile, undefined> {

@@ -6,7 +6,6 @@ import {
   type InputLimit,
   InputLimitError,
   inputLimits,
-  messageOf,
   peek,
 } from '../../../../base/index.ts';
 import type { TemporarySpace } from '../../../../base/files/temporary-space.ts';
@@ -14,7 +13,7 @@ import { SnapshotError } from '../../errors.ts';
 import { untilAborted } from '../../until-aborted.ts';
 import { spool } from '../spool.ts';
 import { type SnapshotSource, META_BYTES, statedSize } from '../stream.ts';
-import { type ArchivedFile, chunksOf, filesInTar, filesInZip, gunzip } from './archives.ts';
+import { type ArchivedFile, chunksOf, filesInTar, filesInZip, gunzip, unpackingError } from './archives.ts';
 import { filesInCutZip } from './cut-zip.ts';
 import { formatOf, startsLikeDatabase } from './formats.ts';
 
@@ -190,9 +189,7 @@ class Unpacker {
       signal?.throwIfAborted();
       const isKnown = [SnapshotError, FileError, InputLimitError].some((type) => cause instanceof type);
       if (isKnown || cause === this.#sourceError) throw cause;
-      const error = new SnapshotError('archive', `the packed file is cut short or damaged: ${messageOf(cause)}`, {
-        cause,
-      });
+      const error = unpackingError(cause);
       if (!this.#options.onDamage) throw error;
       this.#options.onDamage(error);
     }
