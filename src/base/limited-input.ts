@@ -22,6 +22,7 @@ export const inputLimits = {
   tlsFile: { name: 'the file', maxBytes: 4 * MIB },
   revocationList: { name: 'the file', maxBytes: 16 * MIB },
   configFile: { name: 'the file', maxBytes: MIB },
+  expandedVariables: { name: 'the text of the expanded variables', maxBytes: MIB },
   kubectlOutput: { name: 'the output', maxBytes: 64 * MIB },
   systemToolOutput: { name: 'the output', maxBytes: 32 * MIB },
   logEnd: { name: 'the end of a log', maxBytes: 4 * MIB },

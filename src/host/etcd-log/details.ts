@@ -1,4 +1,5 @@
 /** Takes names and figures out of an entry, from zap's fields or from the text of older releases. */
+import { numberOf } from '../../base/index.ts';
 import type { Entry } from './entry.ts';
 import type { Details } from './log.ts';
 import { quoteLine } from './quote.ts';
@@ -85,11 +86,11 @@ export function isQuorumRead({ fields: { request, response }, text }: Entry): bo
 
 /** A negative quota means that there is none. */
 export const reachesQuota = ({ fields }: Entry, quotaBytes: number = -1): boolean =>
-  quotaBytes > 0 && Number(fields['backend-size-bytes']) >= quotaBytes;
+  quotaBytes > 0 && numberOf(fields['backend-size-bytes']) >= quotaBytes;
 
 /** A database that has raised the alarm was nearly full, so it has been defragmented or restored since. */
 export const isFarBelowQuota = ({ fields }: Entry, quotaBytes: number = -1): boolean =>
-  Number(fields['backend-size-bytes']) < quotaBytes / 2;
+  numberOf(fields['backend-size-bytes']) < quotaBytes / 2;
 
 /** What an entry says about the process that wrote it. */
 export interface Identity {

@@ -1,4 +1,5 @@
 /** Parses the formats of etcd's loggers, and tells etcd's lines from the lines of other programs. */
+import { numberOf } from '../../base/index.ts';
 import { distinctive, packageName } from './rules.ts';
 import { FULL_TIME, hasZone, parseFullTime } from './times.ts';
 import { parseObject, type Unwrapped, unescaped } from './wrappers.ts';
@@ -174,8 +175,8 @@ function zapEntry(fields: Record<string, unknown>, prefix: string, isCut: boolea
   return {
     writer: isOther ? 'other' : 'etcd',
     level: levelOf(stringOf(level) || undefined),
-    timeMs: Math.floor(Number(ts) * 1000) || parseFullTime(stringOf(ts)),
-    lacksZone: Number.isNaN(Number(ts)) && !hasZone(stringOf(ts)),
+    timeMs: Math.floor(numberOf(ts) * 1000) || parseFullTime(stringOf(ts)),
+    lacksZone: Number.isNaN(numberOf(ts)) && !hasZone(stringOf(ts)),
     text: (error === '' || message === '' ? message + error : `${message}: ${error}`).slice(0, MAX_TEXT_LENGTH),
     fields,
     prefix,

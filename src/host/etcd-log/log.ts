@@ -14,6 +14,8 @@ export interface EtcdLog {
   readonly distribution: Distribution | undefined;
   /** Whether a line of the journal has a time that cannot be read, such as a month in an unknown language. */
   readonly hasUnreadTimes?: boolean;
+  /** The first line whose time was ignored because it is out of range, such as `line 3 of etcd.log`. */
+  readonly impossibleTime?: string;
   /** Why a part of the input was not read. */
   readonly gap: 'damaged-archive' | 'too-many-members' | undefined;
 }

@@ -2,8 +2,10 @@ import { inputLimits, limited, nodeFiles } from '../../base/index.ts';
 
 import { EntryReader } from './entries.ts';
 import type { EtcdLog } from './log.ts';
+import { quoteLine } from './quote.ts';
 import { RunSplitter } from './splitter.ts';
 import { eachLine } from './text-lines.ts';
+import { isPossibleTime } from './times.ts';
 
 export interface ReadLogOptions {
   readonly signal?: AbortSignal | undefined;
@@ -28,6 +30,7 @@ export async function readLog(
   const splitter = new RunSplitter(nowMs);
   let lineCount = 0;
   let hasUnreadTimes = false;
+  let impossibleTime: string | undefined;
   let gap: EtcdLog['gap'];
   const unpacking = {
     files: nodeFiles,
@@ -43,9 +46,11 @@ export async function readLog(
       const name = names.at(-1) ?? inputNames[at] ?? '';
       splitter.endFile(seriesOf(name), restartsBefore(name));
       const reader = new EntryReader(nowMs, (placed) => {
-        hasUnreadTimes ||=
-          placed.wrapper.pid !== undefined && (placed.wrapper.timeMs ?? placed.entry.timeMs) === undefined;
-        splitter.add(placed);
+        const { entry, wrapper, number } = placed;
+        hasUnreadTimes ||= wrapper.pid !== undefined && (wrapper.timeMs ?? entry.timeMs) === undefined;
+        if (isPossibleTime(entry.timeMs) && isPossibleTime(wrapper.timeMs)) return splitter.add(placed);
+        impossibleTime ??= `line ${number}${name && ` of ${quoteLine(name)}`}`;
+        splitter.add({ number, entry: { ...entry, timeMs: undefined }, wrapper: { ...wrapper, timeMs: undefined } });
       });
       await eachLine(chunks, (line) => reader.add(line));
       reader.flush();
@@ -65,6 +70,7 @@ export async function readLog(
     distribution: others.distribution,
     gap,
     ...(hasUnreadTimes ? { hasUnreadTimes } : {}),
+    ...(impossibleTime && { impossibleTime }),
   };
 }
 

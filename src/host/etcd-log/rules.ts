@@ -705,7 +705,7 @@ export const crash = {
   start: /^(?:panic: |fatal error: |unexpected fault address|SIG(?:SEGV|BUS|ILL|ABRT): |runtime: out of memory)/,
 
   etcdFrame:
-    /^(?:\S{1,100}\/vendor\/)?(?:go\.etcd\.io|github\.com\/(?:coreos|etcd-io|boltdb))\/(?!\S*(?:zap|capnslog))[^\s(]+\S*\(/,
+    /^(?:\S{1,100}\/vendor\/)?(?:go\.etcd\.io|github\.com\/(?:coreos|etcd-io|boltdb))\/(?!\S*(?:zap|capnslog))[^\s(]+\(/,
   /** If the innermost frame of etcd matches, the crash happened while bbolt read a page. */
   databaseFrame: /\/b?bolt(?:@[^/]*)?[./]/,
   /** Crashes in bbolt that are not explained by the content of the file. */

@@ -33,7 +33,7 @@ interface Stream {
 
 const MAX_STREAMS = 64;
 const MAX_MIXED_MEMBERS = 8;
-const NOT_A_LABEL = new RegExp(String.raw`${FULL_TIME}|\S*\d\d:\d\d:\d\d\S*`, 'g');
+const NOT_A_LABEL = new RegExp(String.raw`${FULL_TIME}|(?<!\S)\S*\d\d:\d\d:\d\d\S*`, 'g');
 
 export class RunSplitter {
   readonly members = new MemberRuns();

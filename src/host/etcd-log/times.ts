@@ -5,6 +5,7 @@ import { monthOf } from './months.ts';
 export const FULL_TIME = String.raw`\d{4}[-/]\d\d[-/]\d\d[T ]\d\d:\d\d:\d\d(?:[.,]\d{1,9})?(?:Z|[+-]\d\d:?\d\d)?`;
 const TIME_PARTS = /^(\d{4}).(\d\d).(\d\d).(\d\d:\d\d:\d\d)(?:[.,](\d{1,3})\d*)?(?:([+-]\d\d):?(\d\d))?/;
 const DAY_MS = 24 * 3600 * 1000;
+const YEAR_10000_MS = Date.UTC(10_000, 0);
 
 /** Returns milliseconds since 1970. A time without a zone is read as UTC. */
 export function parseFullTime(text: string): number | undefined {
@@ -12,6 +13,9 @@ export function parseFullTime(text: string): number | undefined {
   if (year === undefined) return undefined;
   return Date.parse(`${year}-${month}-${day}T${clock}.${fraction.padEnd(3, '0')}${hours}:${minutes}`) || undefined;
 }
+
+/** Whether a time is missing, or within the years that a log can have. */
+export const isPossibleTime = (timeMs: number = 0): boolean => Math.abs(timeMs) < YEAR_10000_MS;
 
 export const hasZone = (time: string): boolean => /(?:Z|[+-]\d\d:?\d\d)$/.test(time);
 

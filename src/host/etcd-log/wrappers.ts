@@ -1,4 +1,5 @@
 /** Removes the layers that runtimes, the journal, log viewers and people put around a line. */
+import { numberOf } from '../../base/index.ts';
 import { FULL_TIME, hasZone, parseFullTime, parseSyslogTime } from './times.ts';
 
 export interface Unwrapped {
@@ -86,19 +87,19 @@ const jsonRecord: Layer = (line) => {
   if (!line.text.startsWith('{') || !/"(?:log|MESSAGE|message|line)" ?:/.test(line.text)) return false;
   const record = parseObject(line.text.trimEnd());
   if (record === undefined) {
-    const cut = /^\{"log":"(.*?)(?:\\n)?(?:","stream.*)?$/.exec(line.text)?.[1];
+    const cut = /^\{"log":"(.*?)(?:\\n)?(?:","stream.*)?$/s.exec(line.text)?.[1];
     if (cut !== undefined) Object.assign(line, { text: unescaped(cut), isFramed: true });
     return cut !== undefined;
   }
   const { log, MESSAGE, message, time, timestamp, __REALTIME_TIMESTAMP: micros, PRIORITY } = record;
   // The journal gives a message with control characters as an array of bytes.
   const text = Array.isArray(MESSAGE)
-    ? Buffer.from(MESSAGE.map(Number)).toString()
+    ? Buffer.from(MESSAGE.map(numberOf)).toString()
     : textOf(log ?? MESSAGE ?? message ?? record['line']);
   if (text === undefined || 'msg' in record) return false;
   line.text = plain(text.trimEnd());
   line.isFramed = true;
-  line.timeMs ??= Math.floor(Number(micros) / 1000) || undefined;
+  line.timeMs ??= Math.floor(numberOf(micros) / 1000) || undefined;
   setTime(line, textOf(time ?? timestamp) ?? '');
   if (MESSAGE === undefined) return true;
   line.origin = textOf(record['_HOSTNAME']) ?? '';
@@ -107,7 +108,7 @@ const jsonRecord: Layer = (line) => {
   line.unit = textOf(record['UNIT'] ?? record['_SYSTEMD_UNIT']);
   line.bootId = textOf(record['_BOOT_ID']);
   // Everything that a service writes to stderr gets the priority 6, so only other priorities mean something.
-  if (PRIORITY !== undefined && PRIORITY !== '6') line.priority = Number(PRIORITY);
+  if (PRIORITY !== undefined && PRIORITY !== '6') line.priority = numberOf(PRIORITY);
   return true;
 };
 

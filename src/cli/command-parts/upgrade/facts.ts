@@ -123,7 +123,10 @@ export function assessInspected(
     return { name: dataDir, stored: readStoredState(nodeFiles, dataDir, walDir), definition, advice };
   });
   const foreign = members.flatMap((member, at) => foreignDefinition(member, definitions[at]));
-  return assessFiles(facts, [...damaged, ...foreign, notInFiles], target);
+  const misread = definitions
+    .flatMap(({ warnings = [] }) => warnings)
+    .map((text): Obstacle => ({ level: 'skipped', code: 'not-checked', text }));
+  return assessFiles(facts, [...damaged, ...foreign, ...misread, notInFiles], target);
 }
 
 /**

@@ -23,8 +23,10 @@ export async function givenRecords(context: Context, paths: readonly string[]): 
     paths.map((path) => (path === '-' ? io.stdin : chunksOf(path))),
     { names: paths.length > 1 ? paths : [] },
   );
-  // A script needs this warning even if the run passes.
-  if (log.hasUnreadTimes) context[io.stderr.isTty ? 'inform' : 'note'](UNREAD_TIMES);
+  // A script needs these warnings even if the run passes.
+  const warn = io.stderr.isTty ? 'inform' : 'note';
+  if (log.hasUnreadTimes) context[warn](UNREAD_TIMES);
+  if (log.impossibleTime) context[warn](`Warning: doctor ignores impossible times, as in ${log.impossibleTime}`);
   return {
     name: undefined,
     isGiven: true,

@@ -1,3 +1,4 @@
+import { checkLimit, inputLimits } from '../../../base/index.ts';
 import { pushAll } from '../../../base/long-lists.ts';
 import { posix } from 'node:path';
 import { forEachChild, parse, type SyntaxNode } from 'unbash';
@@ -20,6 +21,15 @@ export const isEtcdProgram = (word: string): boolean => /^([^=]*\/)?etcd(-v?[\d.
 /** The subcommands of etcd start a proxy instead of a member. */
 export const startsMember = (args: readonly string[]): boolean => !['grpc-proxy', 'gateway'].includes(args[0] ?? '');
 
+/** Returns a function that passes the values of expanded variables through, until their total exceeds the limit. */
+export function expansionCounter(file: string): (value: string) => string {
+  let bytes = 0;
+  return (value) => {
+    checkLimit((bytes += value.length), inputLimits.expandedVariables, file);
+    return value;
+  };
+}
+
 /**
  * Finds etcd in a command, also behind programs such as `nice`, and in the script of `sh -c`, which is not run.
  * @param file the file that contains the command
@@ -27,7 +37,7 @@ export const startsMember = (args: readonly string[]): boolean => !['grpc-proxy'
 export function findEtcd(words: readonly string[], env: Variables, file: string, depth = 0): EtcdCall | undefined {
   const program = posix.basename(words[0] ?? '');
   if (/^(ba|da|a)?sh$/.test(program)) {
-    const at = words.findIndex((word) => /^-[a-z]*c[a-z]*$/.test(word));
+    const at = words.findIndex((word) => /^-[abd-z]*c[a-z]*$/.test(word));
     return at < 0 ? undefined : inScript(words[at + 1] ?? '', env, file, depth + 1);
   }
   const at = words.findIndex(isEtcdProgram);
@@ -38,6 +48,7 @@ export function findEtcd(words: readonly string[], env: Variables, file: string,
 }
 
 function inScript(script: string, env: Variables, file: string, depth: number): EtcdCall | undefined {
+  checkLimit(script.length, { ...inputLimits.pastedText, name: 'the script of sh -c' }, file);
   let found: EtcdCall | undefined;
   const visit = (node: SyntaxNode, scope: Scope, level: number): void => {
     if (found !== undefined || level > MAX_DEPTH) return;
@@ -56,6 +67,7 @@ function inScript(script: string, env: Variables, file: string, depth: number): 
       }
     }
     if (words[0] === 'export') for (const name of words.slice(1)) scope.set(name, scope.get(name) ?? [], true);
+    if (!words.some((word) => /etcd|sh$/.test(word))) return;
     const exported = [...inner.variables].filter(([, { isExported }]) => isExported);
     const set = exported.map(([name, { values }]) => [name, { value: values.join(' '), file }] as const);
     found = findEtcd(words, new Map([...env, ...set]), file, level);

@@ -21,7 +21,7 @@ export function definitionOfCommandLine([program = '', ...args]: readonly string
 /** A YAML file is recognized as an etcd configuration file if it has at least one of these keys. */
 const configKey = /^(name|data-dir|(listen|advertise|initial|experimental|enable|log)-.*|.*-transport-security)$/;
 
-export const looksLikeYaml = (text: string): boolean => /^(\s*\{|["']?[a-z][\w-]*["']?:(\s|$))/m.test(text);
+export const looksLikeYaml = (text: string): boolean => /^([ \t]*\{|["']?[a-z][\w-]*["']?:(\s|$))/m.test(text);
 
 export const filesNamedIn = (file: string, root: string): Pick<Launch, 'source' | 'files' | 'pathOf'> => ({
   source: file,

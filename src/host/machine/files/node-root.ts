@@ -15,6 +15,7 @@ import { userWithId } from './users.ts';
 
 /** The maximum number of symbolic links that Linux follows in one path. */
 const MAX_LINKS = 40;
+const MAX_PATH_LENGTH = 4095;
 
 /**
  * Returns the path at which this process finds a file of a node. Absolute symbolic links stay below the root, as they
@@ -59,6 +60,7 @@ export function followLinks(
   targetOf: (path: string) => string | undefined,
   shown: string = path,
 ): string {
+  if (path.length > MAX_PATH_LENGTH) throw new FileError('open', shown, 'ENAMETOOLONG', 'file name too long');
   const parts = path.split('/');
   let resolved = '/';
   let links = 0;

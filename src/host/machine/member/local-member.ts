@@ -282,6 +282,6 @@ function userOf(definition: MemberDefinition, shell: Caller['env']): NodeConnect
   const ofRoot =
     file === undefined
       ? (env.get('ETCD_ROOT_PASSWORD') ?? shell['ETCD_ROOT_PASSWORD'])
-      : definition.files.readLines(definition.pathOf(file)).replace(/\n+$/, '');
+      : definition.files.readLines(definition.pathOf(file)).replace(/(?<!\n)\n+$/, '');
   return ofRoot ? { user: 'root', password: ofRoot } : {};
 }

@@ -1,8 +1,8 @@
 /** Reads the containers of a pod, from a manifest on the node or from the object that the API server returns. */
 import { posix } from 'node:path';
-import { attempt, checkLimit, inputLimits } from '../../../base/index.ts';
+import { attempt } from '../../../base/index.ts';
 import { unknown, withUnknownAs } from '../../../ecosystem/shell/index.ts';
-import { type EtcdCall, findEtcd, startsMember } from '../definition/command-line.ts';
+import { type EtcdCall, expansionCounter, findEtcd, startsMember } from '../definition/command-line.ts';
 import { flagSettings, type Variables, variableSettings } from '../definition/definition.ts';
 import { listOf, type Mapping, mappingOf, textOf } from '../definition/mapping.ts';
 import { settingOf } from '../facts/index.ts';
@@ -27,6 +27,7 @@ export function podSpecOf(manifest: Mapping): Mapping {
 export function readContainers(manifest: Mapping, file: string, fields: Mapping = {}): Container[] {
   const pod = podSpecOf(manifest);
   const volumes = listOf(pod['volumes']).map(mappingOf);
+  const counted = expansionCounter(file);
   return listOf(pod['containers'])
     .map(mappingOf)
     .map((spec) => {
@@ -34,7 +35,7 @@ export function readContainers(manifest: Mapping, file: string, fields: Mapping 
       for (const { name, value, valueFrom } of listOf(spec['env']).map(mappingOf)) {
         const text = valueFrom
           ? fieldOf(fields, valueFrom) || unknown(textOf(name))
-          : expanded(textOf(value), env, file);
+          : expanded(textOf(value), env, counted);
         env.set(textOf(name), { value: text, file });
       }
       const words = [...listOf(spec['command']), ...listOf(spec['args'])];
@@ -42,7 +43,7 @@ export function readContainers(manifest: Mapping, file: string, fields: Mapping 
       return {
         name: textOf(spec['name']),
         spec,
-        words: words.map((word) => expanded(textOf(word), env, file)),
+        words: words.map((word) => expanded(textOf(word), env, counted)),
         env,
         hostPath(path) {
           const mount = mounts.find(({ inner }) => `${path}/`.startsWith(`${inner}/`));
@@ -100,14 +101,8 @@ function fieldOf(pod: Mapping, valueFrom: unknown): string {
 }
 
 /** Replaces `$(NAME)` as the kubelet does. */
-function expanded(text: string, env: Variables, file: string): string {
-  let bytes = 0;
-  return text.replaceAll(/\$\$|\$\(([\w.-]+)\)/g, (match, name?: string) => {
-    const value = name === undefined ? '$' : (env.get(name)?.value ?? match);
-    checkLimit((bytes += value.length), { ...inputLimits.pastedText, name: 'an expanded value' }, file);
-    return value;
-  });
-}
+const expanded = (text: string, env: Variables, counted: (value: string) => string): string =>
+  text.replaceAll(/\$\$|\$\(([\w.-]+)\)/g, (all, name?: string) => (name ? counted(env.get(name)?.value ?? all) : '$'));
 
 /**
  * Returns the container's mounts. Only a hostPath volume has an `outer` path. The longest mount path comes first, so

@@ -116,6 +116,21 @@ ExecStart=/bin/bash -c "GOMAXPROCS=$(nproc) /usr/bin/etcd --name=\"${'$'}{ETCD_N
     expect(written(definition)).toEqual(['ETCD_A=b', 'ETCD_B=a']);
   });
 
+  it.each([
+    ['[a-Z]*', [], 'has a reversed range'],
+    ['[z-0a]*', ['ETCD_A=a'], 'has a reversed range'],
+    ['a'.repeat(256), [], 'its path is too long'],
+    [`${'*a'.repeat(30)}*b`, [], undefined],
+    ['*a*1*.e?v', ['ETCD_A=a'], undefined],
+    ['*.env\0b', ['ETCD_A=a'], undefined],
+  ])('an odd pattern of EnvironmentFile= leaves the rest of the unit readable (%#)', (pattern, variables, warning) => {
+    const { definition } = read(`[Service]\nEnvironmentFile=-/env/${pattern}\nExecStart=etcd --name=m`, {
+      [`/env/${'a'.repeat(100)}1.env`]: 'ETCD_A=a',
+    });
+    expect(written(definition)).toEqual(['--name=m', ...variables]);
+    expect(definition.warnings).toEqual(warning === undefined ? [] : [expect.stringContaining(warning)]);
+  });
+
   it('the systemd unit reader drops variables listed in UnsetEnvironment, and ignores lines that start with export', () => {
     const { definition } = read(
       '[Service]\nUnsetEnvironment=ETCD_A ETCD_B=1 ETCD_C=2\nEnvironmentFile=/env\nExecStart=/usr/bin/etcd',
@@ -201,12 +216,22 @@ describe('a file that cannot be used', () => {
     ['name: a\npassword: [hunter2\n', 'invalid YAML in line 3'],
     [
       pod({ env: Array.from({ length: 40 }, () => ({ name: 'A', value: '$(A)$(A)' })) }),
-      'an expanded value is larger than 64 KiB',
+      'the text of the expanded variables is larger than 1 MiB',
     ],
+    [
+      `[Service]\nEnvironment=A=${'a'.repeat(2000)}\nExecStart=etcd${' $A'.repeat(600)}`,
+      'variables is larger than 1 MiB',
+    ],
+    [`[Service]\n${'EnvironmentFile=/e\n'.repeat(257)}`, 'more than 256 environment files'],
+    [pod({ command: ['sh', '-c', 'a'.repeat(65_537)] }), 'the script of sh -c is larger than 64 KiB'],
+    [`[Service]\nExecStart=etcd --data-dir=${'/a'.repeat(2048)}`, 'file name too long'],
+    [`name: &a ${'a'.repeat(3000)}\nb: [${'*a,'.repeat(700)}]`, 'with its aliases expanded is larger than 2 MiB'],
+    ['name: &a [*a]', 'deeper than 500 levels'],
+    [`name: ${'['.repeat(101)}`, 'deeper than 100 levels in line 1'],
     ['hunter2', 'not the definition of an etcd member'],
     [pod({ command: ['etcd', 'grpc-proxy', 'start'] }), 'not the definition of an etcd member'],
   ])('an invalid member definition is refused without quoting its content (%#)', (text, message) => {
-    expect(() => read(text)).toThrow(message);
+    expect(() => read(text, { '/e': '' })).toThrow(message);
     expect(() => read(text)).not.toThrow('hunter2');
   });
 });

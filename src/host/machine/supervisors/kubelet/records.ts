@@ -173,7 +173,7 @@ async function kubeletError(
     pid === last.pid && /certificate.* is expired/.test(message);
   const entry = (last.message.includes('bootstrap') && entries.findLast(isExpiry)) || last;
   const error = /\b(?:err|msg)="((?:[^"\\]|\\.)*)/.exec(entry.message)?.[1] ?? entry.message;
-  return quoteLine(error.replaceAll(/\\+"/g, '"'));
+  return quoteLine(error.replaceAll(/(?<!\\)\\+"/g, '"'));
 }
 
 function listenersOfManifest({ nextStart }: Supervised): PodState['listeners'] {

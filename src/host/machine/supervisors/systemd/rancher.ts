@@ -30,7 +30,7 @@ function dataDirOf(distribution: 'k3s' | 'rke2', root: string): string {
     orNothing(() => textOf(parseMapping(readLines(below(root, file)), file)['data-dir'])),
   );
   return (
-    orNothing(() => flag.exec(readLines(below(root, unit)).replaceAll(/^\s*#.*/gm, ''))?.[1]) ??
+    orNothing(() => flag.exec(readLines(below(root, unit)).replaceAll(/^[ \t]*#.*/gm, ''))?.[1]) ??
     configured.findLast(Boolean) ??
     `/var/lib/rancher/${distribution}`
   );

@@ -83,7 +83,8 @@ function memoryLimitOf(
   // No limit is `infinity`, or the largest 64-bit number in older releases.
   const setting = ['MemoryMax', 'MemoryLimit'].find((name) => Number.isSafeInteger(Number(properties.get(name))));
   if (setting === undefined) return undefined;
-  const file = files.findLast((each) => attempt(() => new RegExp(`^\\s*${setting}\\s*=`, 'm').test(readLines(each))));
+  const assignment = new RegExp(`^[ \\t]*${setting}\\s*=`, 'm');
+  const file = files.findLast((each) => attempt(() => assignment.test(readLines(each))));
   const changedMs = file === undefined ? undefined : changedMsOf(file);
   return { bytes: Number(properties.get(setting)), setting, place: file ?? unit, changedMs };
 }

@@ -1,11 +1,12 @@
 import { hostname } from 'node:os';
 import { basename, posix } from 'node:path';
 import { TextError } from '../../../../base/index.ts';
+import { pushAll } from '../../../../base/long-lists.ts';
 import { splitAssignment, unknown, unknownIn } from '../../../../ecosystem/shell/index.ts';
 import { NamedFiles } from '../../files/named-files.ts';
 import { below, exists, namesIn, readLines } from '../../files/node-root.ts';
 import { userNamed } from '../../files/users.ts';
-import { findEtcd } from '../../definition/command-line.ts';
+import { expansionCounter, findEtcd } from '../../definition/command-line.ts';
 import type { Launch, Variables } from '../../definition/definition.ts';
 import { readEnvironmentFile } from './environment-file.ts';
 
@@ -17,6 +18,10 @@ export const unitFolders = [
   '/usr/lib/systemd/system',
   '/lib/systemd/system',
 ];
+
+const MAX_ENVIRONMENT_FILES = 256;
+/** Linux allows 4,095 bytes in a path, and 255 in a name. */
+const TOO_LONG = /^.{4096}|(?:^|\/)[^/]{256}/s;
 
 interface Directive {
   readonly value: string;
@@ -50,25 +55,24 @@ export function unitLaunch(
     const pattern = value.replace(/^-/, '');
     const isKnown = unknownIn(pattern) === undefined;
     if (!isKnown) gaps.push(`${unit} has an environment file whose name is known only when etcd starts`);
-    for (const path of isKnown ? pathsMatching(pattern, root).map((each) => below(root, each)) : []) {
+    const isTooLong = TOO_LONG.test(pattern);
+    if (isTooLong) warnings.push(`systemd ignores an EnvironmentFile= in ${unit}, because its path is too long`);
+    else if ([...pattern.matchAll(SET_OR_SIGN)].some(([, , set = '']) => withoutReversedRanges(set) !== set))
+      warnings.push(`${pattern} in ${unit} has a reversed range, which matches nothing`);
+    for (const path of isKnown && !isTooLong ? pathsMatching(pattern, root).map((each) => below(root, each)) : []) {
       if (value.startsWith('-') && !exists(path)) continue;
-      environmentFiles.push(path);
+      if (environmentFiles.push(path) > MAX_ENVIRONMENT_FILES)
+        throw new TextError(`read ${unit}: the unit has more than ${MAX_ENVIRONMENT_FILES} environment files`);
       const read = readEnvironmentFile(ofUnit.read(path), path, root);
       if (read === undefined && !value.startsWith('-'))
         throw new TextError(`read ${path}: systemd refuses this file, because it is not UTF-8 text`);
-      warnings.push(...(read?.warnings ?? [`systemd ignores ${path}, because it is not UTF-8 text`]));
+      pushAll(warnings, read?.warnings ?? [`systemd ignores ${path}, because it is not UTF-8 text`]);
       for (const variable of read?.env ?? []) env.set(...variable);
     }
   }
 
   const start = directives.get('ExecStart')?.at(-1) ?? { value: '', file };
-  const argFiles = new Map<string, string>();
-  const words = wordsOf(start.value.replace(/^[-:+!]+/, '')).flatMap((word) => {
-    const whole = /^\$\w+$/.test(word) ? (env.get(word.slice(1)) ?? { value: '', file }) : undefined;
-    const parts = whole === undefined ? [substituted(word, env)] : wordsOf(whole.value);
-    for (const part of parts) argFiles.set(part, (whole ?? start).file);
-    return parts;
-  });
+  const { words, argFiles } = commandOf(start, env);
   for (const word of (directives.get('UnsetEnvironment') ?? []).flatMap(({ value }) => wordsOf(value))) {
     const [variable, value] = splitAssignment(word);
     if (value === undefined || value === env.get(variable)?.value) env.delete(variable);
@@ -92,6 +96,19 @@ export function unitLaunch(
   };
 }
 
+/** Returns the words of ExecStart= with their variables expanded, and the file that each word comes from. */
+function commandOf(start: Directive, env: Variables) {
+  const argFiles = new Map<string, string>();
+  const counted = expansionCounter(start.file);
+  const words = wordsOf(start.value.replace(/^[-:+!]+/, '')).flatMap((word) => {
+    const whole = /^\$\w+$/.test(word) ? (env.get(word.slice(1)) ?? { ...start, value: '' }) : undefined;
+    const parts = whole === undefined ? [substituted(word, env, counted)] : wordsOf(counted(whole.value));
+    for (const part of parts) argFiles.set(part, (whole ?? start).file);
+    return parts;
+  });
+  return { words, argFiles };
+}
+
 function placeOf(file: string): string {
   // Upgrading a package overwrites the unit that it has installed.
   if (/\/lib\/systemd\/system\/[^/]+\.service$/.test(file)) return `a drop-in file (systemctl edit ${basename(file)})`;
@@ -112,19 +129,26 @@ function requiredFolder(directives: ReadonlyMap<string, readonly Directive[]>): 
 function pathsMatching(pattern: string, root: string): string[] {
   let paths = ['/'];
   for (const part of pattern.split('/')) {
-    const source = part.replaceAll(/\[([!^]?)((?:\w-\w|\w)+)\]|\*+|\W/g, (match, not?: string, set?: string) => {
-      if (set !== undefined) return `[${not ? '^' : ''}${set}]`;
-      return match === '?' ? '.' : match.startsWith('*') ? '.*' : `\\${match}`;
-    });
-    const isMatch = (name: string): boolean =>
-      name.startsWith('.') === part.startsWith('.') && new RegExp(`^${source}$`).test(name);
-    paths = paths.flatMap((folder) => {
-      const names = /[*?[]/.test(part) ? namesIn(below(root, folder)).filter(isMatch) : [part];
-      return names.map((name) => posix.join(folder, name));
-    });
+    const [first, ...others] = part.split(/\*+/).map(expressionOf);
+    // A lookahead is never tried again, so that the stars do not try each way to share a name among them.
+    const rest = others.map((each, at) => (at < others.length - 1 ? `(?=(.*?${each}))\\${at + 1}` : `.*${each}`));
+    const expression = new RegExp(`^${first}${rest.join('')}$`);
+    const isMatch = (name: string): boolean => name.startsWith('.') === part.startsWith('.') && expression.test(name);
+    const namesOf = (folder: string) => (/[*?[]/.test(part) ? namesIn(below(root, folder)).filter(isMatch) : [part]);
+    paths = [...new Set(paths.flatMap((folder) => namesOf(folder).map((name) => posix.join(folder, name))))];
   }
   return paths;
 }
+
+const SET_OR_SIGN = /\[([!^]?)((?:\w-\w|\w)+)\]|\W/g;
+
+const expressionOf = (withoutStars: string): string =>
+  withoutStars.replaceAll(SET_OR_SIGN, (sign, not?: string, set?: string) =>
+    set === undefined ? (sign === '?' ? '.' : `\\${sign}`) : `[${not ? '^' : ''}${withoutReversedRanges(set)}]`,
+  );
+
+const withoutReversedRanges = (set: string): string =>
+  set.replaceAll(/(\w)-(\w)/g, (range, first: string, last: string) => (first > last ? '' : range));
 
 function dropIns(names: readonly string[], folders: readonly string[]): string[] {
   const paths = names
@@ -142,18 +166,22 @@ function dropIns(names: readonly string[], folders: readonly string[]): string[]
  */
 function directivesOf(files: readonly string[], name: string, root: string): Map<string, Directive[]> {
   const directives = new Map<string, Directive[]>();
+  let host: string | undefined;
   for (const file of files) {
     let section = '';
     const lines = readLines(file)
-      .split('\n')
+      // systemd ends a line at a zero byte too.
+      .split(/[\n\0]/)
       .map((line) => line.trim())
       .filter((line) => !/^[#;]/.test(line));
     for (const line of lines.join('\n').replaceAll('\\\n', ' ').split('\n')) {
       if (line.startsWith('[')) section = line;
       const [key, text] = splitAssignment(line);
       if (section !== '[Service]' || text === undefined) continue;
-      const value = withSpecifiers(text.trim(), name, root);
-      directives.set(key.trim(), value === '' ? [] : [...(directives.get(key.trim()) ?? []), { value, file }]);
+      const value = text.includes('%') ? withSpecifiers(text.trim(), name, (host ??= hostNameOf(root))) : text.trim();
+      const values = value === '' ? [] : (directives.get(key.trim()) ?? []);
+      if (value !== '') values.push({ value, file });
+      directives.set(key.trim(), values);
     }
   }
   return directives;
@@ -165,9 +193,7 @@ function hostNameOf(root: string): string {
   return (root !== '' && exists(file) && /^[^#\s]+/m.exec(readLines(file))?.[0]) || hostname();
 }
 
-function withSpecifiers(text: string, name: string, root: string): string {
-  if (!text.includes('%')) return text;
-  const host = hostNameOf(root);
+function withSpecifiers(text: string, name: string, host: string): string {
   const stem = posix.basename(name, '.service');
   const specifiers: Record<string, string> = {
     '%': '%',
@@ -182,8 +208,8 @@ function withSpecifiers(text: string, name: string, root: string): string {
   return text.replaceAll(/%([%a-zA-Z])/g, (match, letter: string) => specifiers[letter] ?? unknown(match));
 }
 
-const substituted = (word: string, env: Variables): string =>
-  word.replaceAll(/\$\$|\$\{(\w+)\}/g, (_, name?: string) => (name === undefined ? '$' : (env.get(name)?.value ?? '')));
+const substituted = (word: string, env: Variables, counted: (value: string) => string): string =>
+  word.replaceAll(/\$\$|\$\{(\w+)\}/g, (_, name?: string) => (name ? counted(env.get(name)?.value ?? '') : '$'));
 
 /** Splits at spaces outside of quotes, and removes quotes and backslashes. */
 export const wordsOf = (text: string): string[] =>
