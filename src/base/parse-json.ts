@@ -12,6 +12,11 @@ export interface JsonObject {
 }
 
 const MAX_DEPTH = 500;
+/** The time to convert an integer can grow with the square of its length. */
+const MAX_DIGITS = 10_000;
+
+/** The text may be valid JSON, but it exceeds a limit of this parser. */
+export class JsonLimitError extends TextError {}
 
 /**
  * Parses JSON without losing digits of 64-bit integers, which JSON.parse rounds.
@@ -25,6 +30,13 @@ export function parseJson(text: string): JsonValue {
   return value;
 }
 
+function parseNumber(text: string): number | bigint {
+  if (text.length > MAX_DIGITS) throw new JsonLimitError(`a number has more than ${MAX_DIGITS} characters`);
+  if (!/[.eE]/.test(text)) return BigInt(text);
+  if (!Number.isFinite(Number(text))) throw new JsonLimitError('a number is too large for a 64-bit float');
+  return Number(text);
+}
+
 class JsonParser {
   readonly #text: string;
   #at = 0;
@@ -34,14 +46,14 @@ class JsonParser {
   }
 
   value(depth: number): JsonValue {
-    if (depth > MAX_DEPTH) throw this.#fault(`the value is nested deeper than ${MAX_DEPTH} levels`);
+    if (depth > MAX_DEPTH) throw new JsonLimitError(`the value is nested deeper than ${MAX_DEPTH} levels`);
     this.#take(/[ \t\r\n]*/y);
     if (this.#take(/\{/y) !== undefined) return this.#object(depth);
     if (this.#take(/\[/y) !== undefined) return this.#array(depth);
     const word = this.#take(/true|false|null/y);
     if (word !== undefined) return word === 'null' ? null : word === 'true';
     const number = this.#take(/-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?/y);
-    if (number !== undefined) return /[.eE]/.test(number) ? Number(number) : BigInt(number);
+    if (number !== undefined) return parseNumber(number);
     return this.#string('a value is missing');
   }
 

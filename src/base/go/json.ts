@@ -63,8 +63,12 @@ export function formatJson(value: JsonInput): string {
   if (value instanceof Uint8Array) {
     return `"${Buffer.from(value.buffer, value.byteOffset, value.length).toString('base64')}"`;
   }
-  if (isList(value)) return `[${value.map(formatJson).join(',')}]`;
   let members = '';
+  if (isList(value)) {
+    // `join` would copy the text of an item once for each list around it.
+    for (const item of value) members += `${members === '' ? '' : ','}${formatJson(item)}`;
+    return `[${members}]`;
+  }
   for (const [name, member] of Object.entries(value)) {
     if (member !== undefined) members += `${members === '' ? '' : ','}${quoteJson(name)}:${formatJson(member)}`;
   }

@@ -29,7 +29,8 @@ export async function createPrinter(
   const { format } = settings;
   const hasOwnText = isOwn || wanted.some((method) => method.startsWith('decoded') || method === 'endpointColumns');
   const isColouredText = wanted.some((method) => coloured.includes(method));
-  const escapes = (format === 'json' || (format === 'simple' && hasOwnText && !isColouredText)) && io.stdout.isTty;
+  const isOwnText = !isColouredText && (format === 'yaml' || (format === 'simple' && hasOwnText));
+  const escapes = (format === 'json' || isOwnText) && io.stdout.isTty;
   const layout = layoutOf(io);
   const options: PrinterOptions = {
     isOldLayout: isOldLayout(layout),

@@ -1,8 +1,7 @@
 import type { JsonObject, JsonValue } from '../../base/parse-json.ts';
 import { TextError, utf8Decode } from '../../base/index.ts';
-import { DecoderLimitError } from './decoder-limit.ts';
+import { checkDepth, finite } from './decoder-limit.ts';
 
-const deepest = 500;
 const base64Tag = 22;
 
 /**
@@ -32,7 +31,7 @@ class CborReader {
   }
 
   value(depth: number, isBase64 = false): JsonValue {
-    if (depth > deepest) throw new DecoderLimitError('depth', `it nests deeper than ${deepest} levels`);
+    checkDepth(depth);
     const first = this.#bytes[this.#take(1)] ?? 0;
     const major = first >> 5;
     const minor = first & 0x1f;
@@ -47,12 +46,19 @@ class CborReader {
       case 3:
         return this.#text(argument, isBase64);
       case 4:
-        return Array.from({ length: this.#count(argument) }, () => this.value(depth + 1));
+        return this.#list(this.#count(argument), depth);
       case 5:
         return this.#map(this.#count(argument), depth);
       default:
         return this.value(depth + 1, argument === BigInt(base64Tag));
     }
+  }
+
+  /** The list grows with its items, because each of several nested lists can claim all remaining bytes. */
+  #list(length: number, depth: number): JsonValue[] {
+    const items: JsonValue[] = [];
+    while (items.length < length) items.push(this.value(depth + 1));
+    return items;
   }
 
   #map(length: number, depth: number): JsonObject {
@@ -75,9 +81,9 @@ class CborReader {
   #simple(minor: number): JsonValue {
     if (minor === 20 || minor === 21) return minor === 21;
     if (minor === 22) return null;
-    if (minor === 25) return halfFloat(this.#view.getUint16(this.#take(2)));
-    if (minor === 26) return this.#view.getFloat32(this.#take(4));
-    if (minor === 27) return this.#view.getFloat64(this.#take(8));
+    if (minor === 25) return finite(halfFloat(this.#view.getUint16(this.#take(2))));
+    if (minor === 26) return finite(this.#view.getFloat32(this.#take(4)));
+    if (minor === 27) return finite(this.#view.getFloat64(this.#take(8)));
     throw new TextError(`there is no simple value ${minor}`);
   }
 
@@ -107,6 +113,7 @@ class CborReader {
 function halfFloat(bits: number): number {
   const exponent = (bits >> 10) & 0x1f;
   const fraction = bits & 0x3ff;
+  if (exponent === 0x1f) return (bits & 0x8000 ? -1 : 1) * (fraction === 0 ? Infinity : Number.NaN);
   const size = exponent === 0 ? fraction * 2 ** -24 : (1 + fraction / 1024) * 2 ** (exponent - 15);
   return bits & 0x8000 ? -size : size;
 }

@@ -1,7 +1,7 @@
 import type { JsonObject } from '../../base/parse-json.ts';
 import { TextError } from '../../base/index.ts';
 import { knownReleases } from './gen/schema.ts';
-import { readMessage } from './message.ts';
+import { MAX_UNKNOWN_FIELDS, readMessage } from './message.ts';
 import { ProtobufReader, Wire } from './protobuf-reader.ts';
 import { releaseText } from './release.ts';
 import { kindType, type MessageType } from './schema.ts';
@@ -62,7 +62,10 @@ function readObject(apiVersion: string, kind: string, object: Buffer): StoredObj
   const unknown: string[] = [];
   const value = readMessage(type, new ProtobufReader(object), unknown, { apiVersion, kind });
   const unknownFields = [...new Set(unknown)];
-  const notice = unknown.length === 0 ? undefined : `the fields ${unknownFields.join(', ')} are left out: ${known}`;
+  const more =
+    unknown.length < MAX_UNKNOWN_FIELDS ? '' : ` and any after the first ${MAX_UNKNOWN_FIELDS} unknown fields`;
+  const notice =
+    unknown.length === 0 ? undefined : `the fields ${unknownFields.join(', ')}${more} are left out: ${known}`;
   return { value, unknownFields, notice, undecoded: undefined };
 }
 

@@ -1,8 +1,12 @@
 import type { JsonObject, JsonValue } from '../../base/parse-json.ts';
 import { DecoderLimitError } from './decoder-limit.ts';
+import { isObject } from './fields.ts';
 import { plainReaders } from './plain-types.ts';
 import { ProtobufReader, Wire } from './protobuf-reader.ts';
 import { type Field, type MessageType, messageType } from './schema.ts';
+
+/** Each message around an unknown field adds to the field's path, so only this many occurrences get a path. */
+export const MAX_UNKNOWN_FIELDS = 1000;
 
 /**
  * Converts a protobuf message to the JSON object that Kubernetes would produce, without null fields.
@@ -20,7 +24,7 @@ export function readMessage(
     const { number, wire } = reader.tag();
     const field = type.get(number);
     if (field === undefined) {
-      unknown.push(String(number));
+      if (unknown.length < MAX_UNKNOWN_FIELDS) unknown.push(String(number));
       reader.skip(wire);
     } else if (wire === wireOf(field)) {
       readField(field, reader, unknown, into);
@@ -61,8 +65,6 @@ function readField(field: Field, reader: ProtobufReader, unknown: string[], into
     into[name] = value;
   }
 }
-
-const isObject = (value: JsonValue): value is JsonObject => typeof value === 'object' && !Array.isArray(value);
 
 const isZero = (value: JsonValue): boolean => value === '' || value === 0 || value === 0n || value === false;
 

@@ -1,6 +1,6 @@
-import { type JsonValue, parseJson } from '../../base/parse-json.ts';
+import { JsonLimitError, type JsonValue, parseJson } from '../../base/parse-json.ts';
 import { formatDuration, utf8Decode } from '../../base/index.ts';
-import { DecoderLimitError } from './decoder-limit.ts';
+import { DecoderLimitError, finite } from './decoder-limit.ts';
 import { type ProtobufReader, Wire } from './protobuf-reader.ts';
 import type { PlainType } from './schema.ts';
 
@@ -14,7 +14,7 @@ export const plainReaders: Readonly<Record<PlainType, (reader: ProtobufReader) =
   b: (reader) => reader.int64() !== 0n,
   i: (reader) => reader.int32(),
   l: (reader) => reader.int64(),
-  f: (reader) => reader.double(),
+  f: (reader) => finite(reader.double()),
   e: (reader) => readStrings(reader.message()),
   '@time': (reader) => {
     const time = reader.message();
@@ -79,7 +79,8 @@ function embeddedJson(bytes: Uint8Array): JsonValue {
   if (bytes.length === 0) return null;
   try {
     return parseJson(utf8Decode(bytes));
-  } catch {
+  } catch (error) {
+    if (error instanceof JsonLimitError) throw new DecoderLimitError('json', error.message);
     return Buffer.from(bytes).toString('base64');
   }
 }

@@ -1,4 +1,5 @@
 import { TextError } from '../../base/index.ts';
+import { checkDepth } from './decoder-limit.ts';
 
 /** How a field is encoded, from the last three bits of its tag. */
 export const Wire = { Varint: 0, Fixed64: 1, Bytes: 2, Fixed32: 5 } as const;
@@ -7,9 +8,12 @@ export const Wire = { Varint: 0, Fixed64: 1, Bytes: 2, Fixed32: 5 } as const;
 export class ProtobufReader {
   readonly #buffer: Buffer;
   readonly #end: number;
+  readonly #depth: number;
   #at: number;
 
-  constructor(buffer: Buffer, start = 0, end = buffer.length) {
+  constructor(buffer: Buffer, start = 0, end = buffer.length, depth = 0) {
+    checkDepth(depth);
+    this.#depth = depth;
     this.#buffer = buffer;
     this.#at = start;
     this.#end = end;
@@ -61,7 +65,7 @@ export class ProtobufReader {
   message(): ProtobufReader {
     const length = this.#size();
     const start = this.#take(length);
-    return new ProtobufReader(this.#buffer, start, start + length);
+    return new ProtobufReader(this.#buffer, start, start + length, this.#depth + 1);
   }
 
   skip(wire: number): void {

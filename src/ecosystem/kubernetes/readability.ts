@@ -130,14 +130,15 @@ function judgeDecoded(
 ): Readability {
   const damaged = (reason: string): Readability => ({ state: 'damaged', reason, encryptedBy: by });
   if (decoded.type === 'damaged') {
-    const mayBeValid = decoded.limit === 'depth' || (decoded.limit !== undefined && isComplete(bytes));
+    const mayBeValid = decoded.limit === 'json' || (decoded.limit !== undefined && isComplete(bytes));
     return mayBeValid ? { state: 'not-decoded', reason: decoded.reason, encryptedBy: by } : damaged(decoded.reason);
   }
   if (decoded.type !== 'kubernetes') {
     if (!isKubernetes(bytes)) return by ? damaged('it decrypts to no object') : { state: 'foreign', encryptedBy: by };
     if (!isJson(bytes)) return damaged('it is not valid JSON');
     if (decoded.type === 'json') return { state: 'foreign', encryptedBy: by };
-    return { state: 'not-decoded', reason: 'it nests too deeply, or is not UTF-8', encryptedBy: by };
+    const limit = decoded.type === 'text' ? decoded.reason : undefined;
+    return { state: 'not-decoded', reason: limit ?? 'it is not UTF-8', encryptedBy: by };
   }
   const object = decoded.value;
   const kind = textAt(object, 'kind');

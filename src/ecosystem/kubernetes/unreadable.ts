@@ -38,7 +38,7 @@ export async function whyUnreadable(
   const decode = await decoderFor([{ key, value }]);
   const decoded = decode({ key, value });
   if (decoded.type === 'damaged' && (isObjectKey || isProtobuf(value))) {
-    if (decoded.limit === 'depth') return undefined;
+    if (decoded.limit === 'json') return undefined;
     const isIntact = (each: Buffer): boolean => isComplete(each) || decode({ key, value: each }).type !== 'damaged';
     if (withoutLineBreaks(value).some(isIntact)) return addedLineBreak;
     // A real protobuf object has the byte 0x0a after `k8s\0`, which a terminal may have turned into CR LF. A value that

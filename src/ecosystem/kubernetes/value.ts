@@ -1,4 +1,4 @@
-import { type JsonObject, type JsonValue, parseJson } from '../../base/parse-json.ts';
+import { JsonLimitError, type JsonObject, type JsonValue, parseJson } from '../../base/parse-json.ts';
 import { messageOf, utf8DecodeStrict } from '../../base/index.ts';
 import { type DecoderLimit, DecoderLimitError } from './decoder-limit.ts';
 import type { EncryptionConfig } from './encryption/config.ts';
@@ -21,7 +21,8 @@ export type DecodedValue =
       readonly undecoded?: Uint8Array | undefined;
     }
   | { readonly type: 'json'; readonly value: JsonValue }
-  | { readonly type: 'text'; readonly value: string }
+  /** `reason` names the limit that keeps the text from being decoded as JSON. */
+  | { readonly type: 'text'; readonly value: string; readonly reason?: string }
   /** If an encryption configuration was given, `reason` says why it could not decrypt the value. */
   | { readonly type: 'encrypted'; readonly value: EncryptedBy; readonly reason?: string }
   | { readonly type: 'base64'; readonly value: Uint8Array }
@@ -102,15 +103,10 @@ function decodeStored(value: Uint8Array, decodeBinary: BinaryDecoder | undefined
   if (decodeBinary !== undefined && (isProtobuf(value) || isCbor(value))) return decodeBinary(value);
   const text = utf8DecodeStrict(value);
   if (text === undefined) return { type: 'base64', value };
-  const json = text.startsWith('{') ? jsonOf(text) : undefined;
-  return json === undefined ? { type: 'text', value: text } : ofJson(json);
-}
-
-function jsonOf(text: string): JsonValue | undefined {
   try {
-    return parseJson(text);
-  } catch {
-    return undefined;
+    return text.startsWith('{') ? ofJson(parseJson(text)) : { type: 'text', value: text };
+  } catch (error) {
+    return { type: 'text', value: text, ...(error instanceof JsonLimitError && { reason: error.message }) };
   }
 }
 

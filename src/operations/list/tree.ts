@@ -13,6 +13,9 @@ export interface TreeEntry extends ListEntry {
 
 type TreeOptions = Required<Pick<ListOptions, 'prefix' | 'delimiter' | 'depth'>>;
 
+/** Each level repeats the levels above it. An entry of the last level has the whole rest of its key. */
+const MAX_TREE_DEPTH = 100;
+
 const MEMORY_BYTES = 4 * 1024 * 1024;
 
 /** An entry without children in the tree. */
@@ -83,7 +86,7 @@ class Tree {
     const sharedFolders = open.length;
     const bytes = Buffer.from(name.buffer, name.byteOffset, name.length);
     const hasNext = (length: number): boolean => next !== undefined && hasPrefix(next.name, name.subarray(0, length));
-    while (open.length + 1 < depth) {
+    while (open.length + 1 < Math.min(depth, MAX_TREE_DEPTH)) {
       const nameLength = prefixLength(bytes, { skip: open.at(-1)?.nameLength ?? prefix.length, delimiter, depth: 1 });
       // A key such as `a/` is a folder only if more keys begin with it.
       if (nameLength === undefined || (nameLength === name.length && !hasNext(nameLength))) break;

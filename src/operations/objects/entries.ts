@@ -16,7 +16,7 @@ export interface Entry {
 export const refusal = (key: string, problem: string, ...details: readonly string[]): OperationError =>
   new OperationError('not-restorable', `${printable(key)}: ${problem}`, { details });
 
-/** @throws {OperationError} unless every value is a readable object */
+/** @throws {OperationError} `unreadable-object` unless every value is a readable object */
 export async function decodeEntries(
   kvs: readonly KeyValue[],
   encryption: EncryptionConfig | undefined,
@@ -24,7 +24,8 @@ export async function decodeEntries(
   const decode = await decoderFor(kvs, encryption);
   return kvs.map((kv) => {
     const decoded = decode(kv);
-    if (decoded.type !== 'kubernetes' || decoded.undecoded !== undefined) throw refusal(keyOf(kv), problemOf(decoded));
+    if (decoded.type !== 'kubernetes' || decoded.undecoded !== undefined)
+      throw new OperationError('unreadable-object', `${printable(keyOf(kv))}: ${problemOf(decoded)}`);
     return { key: keyOf(kv), object: decoded.value, notice: decoded.notice };
   });
 }
@@ -32,6 +33,7 @@ export async function decodeEntries(
 function problemOf(decoded: DecodedValue): string {
   if (decoded.type === 'kubernetes') return decoded.notice ?? 'unknown kind';
   if (decoded.type === 'damaged') return `the object is damaged: ${decoded.reason}`;
+  if (decoded.type === 'text' && decoded.reason !== undefined) return decoded.reason;
   if (decoded.type !== 'encrypted') return 'the value is not a Kubernetes object';
   const { provider, key } = decoded.value;
   return (

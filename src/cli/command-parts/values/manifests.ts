@@ -35,6 +35,7 @@ import {
   targetFlags,
 } from './restore-commands.ts';
 import { isPersonAtShell } from '../../io/audience.ts';
+import { safeFor } from '../../io/terminal-text.ts';
 
 const MAX_LISTED_NAMES = 10;
 
@@ -68,8 +69,12 @@ export function manifestPrinter(
       targetRelease,
       ownRelease: releaseHas(release, 'serverSideApply') ? release : undefined,
     }).catch(async (error: unknown) => {
-      if (place === undefined || !(error instanceof OperationError)) throw error;
-      const details = [...error.details, ...(await namespaceInHistory(source, place, encryption))];
+      if (!(error instanceof OperationError)) throw error;
+      const details = [
+        ...error.details,
+        ...(error.reason === 'unreadable-object' && kvs.length > 1 ? [othersHint(read)] : []),
+        ...(place ? await namespaceInHistory(source, place, encryption) : []),
+      ];
       throw new OperationError(error.reason, error.message, { details, cause: error });
     });
     const fitting = manifests.needsTarget ? forRelease : source;
@@ -82,7 +87,7 @@ export function manifestPrinter(
           `Warning: this script is for a current cluster. For the release that stored the objects: ${again}`,
         ]);
       }
-      return context.io.stdout.write(fieldManagerScript(manifests.objects, targetRelease));
+      return context.io.stdout.write(safeFor(context.io.stdout, fieldManagerScript(manifests.objects, targetRelease)));
     }
     const notes = [
       ...manifests.warnings.map((warning) => `Warning: ${warning}`),
@@ -100,6 +105,9 @@ export function manifestPrinter(
     context.print.decodedManifests(manifests.objects.map(({ manifest }) => manifest));
   };
 }
+
+const othersHint = (read: ObjectSource): string =>
+  `hint: to get the other objects, select them by their keys or with --kind=KIND. To list the keys: ${read.command({ keysOnly: true, kubernetesVersion: undefined })}`;
 
 function targetReleaseOf(flag = ''): KubernetesRelease | undefined {
   const release = parseRelease(flag);

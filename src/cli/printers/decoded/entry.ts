@@ -46,7 +46,7 @@ export function differenceOf(change: KeyChange, decode: Decoder): Members<Decode
 
 /** Returns additional fields that explain why a value is incomplete or could not be decoded. */
 function remarks(decoded: DecodedValue): Members<DecodedPairJson> {
-  if (decoded.type === 'encrypted' || decoded.type === 'damaged') return { reason: decoded.reason };
+  if ('reason' in decoded) return { reason: decoded.reason };
   if (decoded.type !== 'kubernetes') return {};
   const { unknownFields = [], undecoded } = decoded;
   return { unknown_fields: unknownFields.length === 0 ? undefined : unknownFields, undecoded };

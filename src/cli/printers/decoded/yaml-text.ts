@@ -1,4 +1,4 @@
-import type { JsonInput } from '../../../base/index.ts';
+import { formatJson, type JsonInput } from '../../../base/index.ts';
 import { readsAsOtherType } from '../yaml-quoting.ts';
 
 /**
@@ -25,18 +25,23 @@ function isBlock(value: JsonInput | undefined): value is Collection {
   return false;
 }
 
-function block(value: Collection, indent: string): string {
+/** Deeper values are written as JSON. Each line repeats the indentation, so a megabyte could become a gigabyte. */
+const MAX_INDENT = 100;
+
+/** @param firstIndent is empty if the first line continues after the dash of a list's item */
+function block(value: Collection, indent: string, firstIndent = indent): string {
+  if (indent.length >= MAX_INDENT) return `${firstIndent}${escaped(formatJson(value))}\n`;
   const deeper = `${indent}  `;
   let text = '';
   if (isList(value)) {
     for (const item of value) {
-      text += `${indent}- ${isBlock(item) ? block(item, deeper).slice(deeper.length) : `${scalar(item, indent)}\n`}`;
+      text += `${text === '' ? firstIndent : indent}- ${isBlock(item) ? block(item, deeper, '') : `${scalar(item, indent)}\n`}`;
     }
     return text;
   }
   for (const [name, member] of Object.entries(value)) {
     if (member === undefined) continue;
-    text += `${indent}${nameText(name)}:`;
+    text += `${text === '' ? firstIndent : indent}${nameText(name)}:`;
     text += isBlock(member) ? `\n${block(member, isList(member) ? indent : deeper)}` : ` ${scalar(member, indent)}\n`;
   }
   return text;
@@ -56,8 +61,8 @@ function scalar(value: JsonInput, indent: string): string {
 function stringText(text: string, indent: string): string {
   if (isPlain(text)) return text;
   if (!text.includes('\n') || !isLiteral(text)) return quoted(text);
-  const [, body = '', end = ''] = /^(.*?)(\n*)$/s.exec(text) ?? [];
-  const lines = body.replace(/\n(?!\n)/g, `\n${indent}  `);
+  const end = /(?<!\n)\n+$/.exec(text)?.[0] ?? '';
+  const lines = text.slice(0, text.length - end.length).replace(/\n(?!\n)/g, `\n${indent}  `);
   const chomping = end === '' ? '-' : end === '\n' ? '' : '+';
   return `|${chomping}\n${indent}  ${lines}${end.slice(1)}`;
 }
@@ -82,9 +87,11 @@ const isPlain = (text: string): boolean =>
 const isLiteral = (text: string): boolean =>
   !/^(?!\S)|(?!\n)[\p{Cc}\p{Cs}\p{Cn}\u2028\u2029\ufeff]/u.test(text) && !/[ \t]\n|[ \t]$/.test(text);
 
-/** YAML accepts JSON strings, but requires some additional characters to be escaped. */
-const quoted = (text: string): string =>
-  JSON.stringify(text).replace(
+const quoted = (text: string): string => escaped(JSON.stringify(text));
+
+/** YAML accepts JSON, but requires some additional characters to be escaped. */
+const escaped = (json: string): string =>
+  json.replace(
     /[\u007f-\u009f\u2028\u2029\ufeff\ufffe\uffff]/g,
     (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`,
   );

@@ -17,7 +17,7 @@ export interface DecodedPairJson {
   readonly value_type: 'kubernetes' | 'json' | 'text' | 'base64' | 'encrypted' | 'damaged';
   /** The decoded value. */
   readonly value: unknown;
-  /** Why the value is damaged, or was not decrypted. */
+  /** Why the value is damaged, or was not decoded or decrypted. */
   readonly reason?: string;
   /** The paths of a Kubernetes object's fields that could not be decoded, such as `spec.42`. */
   readonly unknown_fields?: readonly string[];

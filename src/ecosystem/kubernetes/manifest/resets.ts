@@ -1,6 +1,6 @@
 import { type JsonObject, type JsonValue, parseJson } from '../../../base/parse-json.ts';
-import { formatJson } from '../../../base/index.ts';
-import { objectAt, objectsAt, remove, textAt } from '../fields.ts';
+import { formatJson, numberOf } from '../../../base/index.ts';
+import { objectAt, objectsAt, remove, textAt, valueAt } from '../fields.ts';
 import { releaseHas } from '../release.ts';
 import { type Draft, isSetByClient, removeAnnotations } from './draft.ts';
 import { lastAppliedOf } from './field-managers.ts';
@@ -43,7 +43,7 @@ function resetJob(draft: Draft): void {
 /** No release starts a Pod for a Job whose parallelism is 0. */
 function stopJobWithoutSuspending({ stored, spec, warnings }: Draft): void {
   const { suspend } = remove(spec, 'suspend');
-  const parallelism = Number(spec['parallelism'] ?? 1);
+  const parallelism = numberOf(spec['parallelism'] ?? 1);
   if (parallelism === 0 || (suspend !== true && !isFinished(stored))) return;
   spec['parallelism'] = 0;
   const state = isFinished(stored) ? 'had finished' : 'was suspended';
@@ -84,11 +84,15 @@ function resetService(draft: Draft): void {
     );
   if (spec['clusterIP'] !== 'None' && !addresses.some(isChosen)) remove(spec, ...addresses);
   if (!isChosen('healthCheckNodePort')) remove(spec, 'healthCheckNodePort');
-  const appliedPorts = objectsAt(applied, 'ports').map((port) => Number(port['nodePort']));
+  const appliedPorts = new Set(objectsAt(applied, 'ports').map((port) => numberOf(port['nodePort'])));
+  const managedPorts = new Set(
+    objectsAt(draft.stored, 'metadata', 'managedFields')
+      .flatMap((manager) => Object.entries(objectAt(manager, 'fieldsV1', 'f:spec', 'f:ports')))
+      .flatMap(([entry, fields]) => (valueAt(fields, 'f:nodePort') === undefined ? [] : entry)),
+  );
   for (const port of objectsAt(spec, 'ports')) {
     const entry = `k:${formatJson({ port: port['port'], protocol: port['protocol'] })}`;
-    if (appliedPorts.includes(Number(port['nodePort']))) continue;
-    if (!isSetByClient(draft, 'f:ports', entry, 'f:nodePort')) remove(port, 'nodePort');
+    if (!appliedPorts.has(numberOf(port['nodePort'])) && !managedPorts.has(entry)) remove(port, 'nodePort');
   }
 }
 
