@@ -242,7 +242,8 @@ describe('get --manifest', () => {
     ['a damaged one', [kv('x', objectOf('Pod').subarray(0, 40))], 'x: the object is damaged: unexpected end'],
   ])('get --manifest prints nothing and fails if there is %s', async (_, kvs, message) => {
     const run = await runCli(['get', 'x', '--manifest'], answering(...kvs));
-    expect(run).toMatchObject({ code: 1, out: '', err: `Error: ${message}\n` });
+    expect(run).toMatchObject({ code: 1, out: '' });
+    expect(run.err.replace(/ {2}hint: to get the other objects.*\n/, '')).toBe(`Error: ${message}\n`);
   });
 });
 
