@@ -129,7 +129,7 @@ const otherEntries = [
   '^src/base/(crc32c|exposition|list|long-lists|merge-runs|parse-json|passwords|rough-duration|search-domains|suggest|yaml-limits)\\.ts$',
   '^src/base/advice/(instruction|recovery-plan)\\.ts$',
   '^src/base/etcd/(client-records|member-ids|member-urls|peer-urls|releases)\\.ts$',
-  '^src/base/files/(background-writer|early-sync|file-lock|log-lock|spool|spooled-list|temporary-space)\\.ts$',
+  '^src/base/files/(background-writer|early-sync|file-lock|log-lock|spool|spooled-list|temporary-space|volume)\\.ts$',
   '^src/base/go/(number|unquote|url)\\.ts$',
   '^src/base/process/(as-user|garbage)\\.ts$',
   '^src/client/(outcome|watch/(gaps|replica)|concurrency/index|inspect/index|v2/index)\\.ts$',

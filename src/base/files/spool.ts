@@ -28,7 +28,8 @@ export class Spool {
   readonly #space: TemporarySpace;
   #chunks: (Uint8Array | Extent)[] = [];
   #heldBytes = 0;
-  #file: TemporaryFile | undefined;
+  /** The final size is unknown, so a full file is continued in another directory. */
+  readonly #files: TemporaryFile[] = [];
   #canSpill = true;
   #unmeasuredBytes = 0;
   /** The number of held bytes at which the memory was found to be short. */
@@ -81,15 +82,20 @@ export class Spool {
     this.#chunks = [];
     this.#heldBytes = 0;
     this.#canSpill = false;
-    this.#file?.close();
-    this.#file = undefined;
+    for (const file of this.#files.splice(0)) file.close();
   }
 
   #spill(chunk: Uint8Array): Extent | undefined {
-    const file = (this.#file ??= this.#space.create());
-    if (file?.append(chunk)) return { file, position: file.size - chunk.length, length: chunk.length };
+    for (let file = this.#files.at(-1) ?? this.#addFile(); file !== undefined; file = this.#addFile())
+      if (file.append(chunk)) return { file, position: file.size - chunk.length, length: chunk.length };
     this.#canSpill = false;
     return undefined;
+  }
+
+  #addFile(): TemporaryFile | undefined {
+    const file = this.#space.create(undefined, this.#files);
+    if (file !== undefined) this.#files.push(file);
+    return file;
   }
 
   #checkMemory(newBytes: number): void {
@@ -101,9 +107,9 @@ export class Spool {
     }
     const { maxMemoryBytes: maxBytes = Infinity, producerWaits } = this.#options;
     if (producerWaits || !this.isFull) return;
-    const name = `the input that cannot be written to ${this.#space.directory} (TMPDIR)`;
-    checkLimit(this.#heldBytes, { name, maxBytes });
-    throw this.#space.noRoomError();
+    const error = this.#space.noRoomError(this.#files[0]);
+    checkLimit(this.#heldBytes, { name: `the input that cannot be written to ${error.directory} (TMPDIR)`, maxBytes });
+    throw error;
   }
 }
 

@@ -2,13 +2,14 @@
  * The only source of temporary files for data. A member may have its data on the same disk, or share our memory limit, so
  * every file leaves the member room and time.
  */
-import { accessSync, constants, statfsSync } from 'node:fs';
+import { accessSync, constants } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { attempt } from '../attempt.ts';
 import { discardTree, type File, FileError, type FileSystem, readFully, writeFully, writeFullyAsync } from './files.ts';
 import { memoryGauge, type MemoryLimit } from '../process/free-memory.ts';
 import { nodeFiles } from './node-files.ts';
+import { type Volume, volumeOf } from './volume.ts';
 
 const MIB = 1024 * 1024;
 /**
@@ -33,20 +34,12 @@ const SYNC_BYTES = 4 * MIB;
 const RELEASE_BYTES = 16 * MIB;
 /** It is on a disk even on the systems whose /tmp is in memory. */
 const LARGE_DIRECTORY = '/var/tmp';
-const MEMORY_FILE_SYSTEMS = { tmpfs: 0x0102_1994, ramfs: 0x8584_58f6 };
-
-export interface Volume {
-  readonly totalBytes: number;
-  readonly freeBytes: number;
-  /** Whether its files take memory instead of disk space. */
-  readonly isMemory: boolean;
-}
 
 /** What a temporary space needs from the system. */
 export interface Machine {
   readonly files: FileSystem;
   /** Returns undefined if the directory cannot be written. */
-  volumeOf(directory: string): Volume | undefined;
+  volumeOf(directory: string): Pick<Volume, 'totalBytes' | 'freeBytes' | 'isMemory'> | undefined;
   memoryLimits(): readonly MemoryLimit[];
 }
 
@@ -57,10 +50,7 @@ export const thisMachine: Machine = {
   volumeOf: (directory) =>
     attempt(() => {
       accessSync(directory, constants.W_OK);
-      const { type, bavail, blocks, bsize } = statfsSync(directory);
-      // A file system without a size, such as a ramfs, reports no blocks at all.
-      const freeBytes = blocks === 0 ? Infinity : bavail * bsize;
-      return { totalBytes: blocks * bsize, freeBytes, isMemory: Object.values(MEMORY_FILE_SYSTEMS).includes(type) };
+      return volumeOf(directory);
     }),
   memoryLimits: () => (gauge ??= memoryGauge())(),
 };
@@ -96,9 +86,18 @@ export class TemporarySpace {
     return this.#choose(expectedBytes)?.bytes ?? 0;
   }
 
-  /** Returns undefined if no directory can be written, or if only the reserves are left. */
-  create(expectedBytes = USUAL_BYTES): TemporaryFile | undefined {
-    const { directory, bytes = 0 } = this.#choose(expectedBytes) ?? {};
+  /** The directory that a new file would get. */
+  directoryFor(expectedBytes = USUAL_BYTES): string {
+    return this.#choose(expectedBytes)?.directory ?? this.directory;
+  }
+
+  /**
+   * Returns undefined if no directory can be written, or if only the reserves are left.
+   * @param full the files that take no more data. The new file goes to another directory.
+   */
+  create(expectedBytes = USUAL_BYTES, full: readonly TemporaryFile[] = []): TemporaryFile | undefined {
+    const others = this.#directories.filter((each) => !full.some((file) => file.directory === each));
+    const { directory, bytes = 0 } = this.#choose(expectedBytes, others) ?? {};
     if (directory === undefined || bytes === 0) return undefined;
     const { files } = this.#machine;
     const file = attempt(() => files.open(join(directory, `etcdctl-${crypto.randomUUID()}`), 'create'));
@@ -114,17 +113,18 @@ export class TemporarySpace {
     return this.#machine.memoryLimits().some(({ freeBytes }) => freeBytes < neededBytes);
   }
 
-  /** The refusal of a job whose data fits neither a file nor the memory. */
-  noRoomError(): TemporaryFileError {
+  /** The refusal of a job whose data fits neither its file, if it has got a file, nor the memory. */
+  noRoomError(file: TemporaryFile | undefined): TemporaryFileError {
+    const directory = file?.directory ?? this.directoryFor();
     const reason = this.#choose(0) === undefined ? 'it cannot be written' : 'too little space is left there';
-    return new TemporaryFileError('write', this.directory, 'ENOSPC', `${reason}, and the data does not fit in memory`);
+    return new TemporaryFileError('write', directory, 'ENOSPC', `${reason}, and the data does not fit in memory`);
   }
 
   /** Prefers a disk, because a member on the same machine may need the memory. */
-  #choose(expectedBytes: number): Room | undefined {
+  #choose(expectedBytes: number, directories = this.#directories): Room | undefined {
     const { files } = this.#machine;
     attempt(() => files.stat(this.directory) ?? files.makeDirectories(this.directory));
-    const rooms = this.#directories.flatMap((directory) => this.#roomIn(directory) ?? []);
+    const rooms = directories.flatMap((directory) => this.#roomIn(directory) ?? []);
     const roomy = rooms.filter(({ bytes }) => bytes >= expectedBytes);
     return roomy.find(({ isMemory }) => !isMemory) ?? roomy[0] ?? rooms.sort((a, b) => b.bytes - a.bytes)[0];
   }
@@ -153,9 +153,9 @@ interface Room {
  * even a killed process leaves it behind.
  */
 class TemporaryFile {
+  readonly directory: string;
   readonly #files: FileSystem;
   readonly #file: File;
-  readonly #directory: string;
   readonly #measureRoom: () => number;
   #size = 0;
   #syncedBytes = 0;
@@ -167,7 +167,7 @@ class TemporaryFile {
   constructor(files: FileSystem, file: File, directory: string, measureRoom: () => number) {
     this.#files = files;
     this.#file = file;
-    this.#directory = directory;
+    this.directory = directory;
     this.#measureRoom = measureRoom;
     discardTree(files, file.path);
   }
@@ -210,9 +210,9 @@ class TemporaryFile {
     } catch (error) {
       if (!(error instanceof FileError)) throw error;
       const reason = error.message.slice(`${error.operation} ${error.path}: `.length);
-      throw new TemporaryFileError('read', this.#directory, error.code, reason, error);
+      throw new TemporaryFileError('read', this.directory, error.code, reason, error);
     }
-    throw new TemporaryFileError('read', this.#directory, 'EIO', 'unexpected EOF');
+    throw new TemporaryFileError('read', this.directory, 'EIO', 'unexpected EOF');
   }
 
   /** Discards the data. It never fails, because the job's result does not depend on it. */

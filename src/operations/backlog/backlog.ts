@@ -59,7 +59,7 @@ export class BacklogSpace {
   /** The warning of a watch that has to wait for its consumer. */
   get warning(): string {
     const size = formatSize(this.memoryBytes + this.diskBytes);
-    return `the backlog has reached its limit at ${size} (TMPDIR is ${this.#space.directory}). The watch now waits, and a compaction may end it`;
+    return `the backlog has reached its limit at ${size} (TMPDIR is ${this.#space.directoryFor()}). The watch now waits, and a compaction may end it`;
   }
 }
 

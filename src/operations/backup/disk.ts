@@ -1,4 +1,5 @@
-import { statfsSync, statSync } from 'node:fs';
+import { statSync } from 'node:fs';
+import { volumeOf } from '../../base/files/volume.ts';
 import { systemPath } from '../../base/index.ts';
 
 /** The disk operations that a backup needs and that `FileSystem` does not offer. */
@@ -9,9 +10,6 @@ export interface Disk {
 }
 
 export const localDisk: Disk = {
-  freeBytes(directory) {
-    const { bavail, bsize } = statfsSync(directory);
-    return bavail * bsize;
-  },
+  freeBytes: (directory) => volumeOf(directory).freeBytes,
   modifiedMs: (path) => statSync(systemPath(path), { throwIfNoEntry: false })?.mtimeMs,
 };

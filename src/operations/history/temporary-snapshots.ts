@@ -62,7 +62,7 @@ export class TemporarySnapshots {
     try {
       // Only the first response says how large the snapshot is.
       const { value: first = { blob: new Uint8Array(0), totalBytes: 0 } } = await parts.next();
-      const noRoom = new NoRoomError(space.directory, first.totalBytes);
+      const noRoom = new NoRoomError(space.directoryFor(first.totalBytes), first.totalBytes);
       if (!hasRoomForCopy(space, first.totalBytes)) throw noRoom;
       const options = { temporarySpace: space, expectedBytes: first.totalBytes };
       const file = await spool(nodeFiles, verified(first, parts), options).catch((error: unknown) => {

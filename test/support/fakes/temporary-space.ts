@@ -1,7 +1,9 @@
 import { onTestFinished, vi } from 'vitest';
 import { dirname } from 'node:path';
-import { type Machine, TemporarySpace, thisMachine, type Volume } from '../../../src/base/files/temporary-space.ts';
+import { type Machine, TemporarySpace, thisMachine } from '../../../src/base/files/temporary-space.ts';
 import { MemoryFiles } from './memory-files.ts';
+
+type Volume = NonNullable<ReturnType<Machine['volumeOf']>>;
 
 export const MIB = 1024 * 1024;
 /** What is left free on a small disk. */

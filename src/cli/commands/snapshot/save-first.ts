@@ -1,6 +1,6 @@
 /** `--save-first=FILE`: the snapshot that a command saves and verifies before it removes anything. */
-import { statfsSync } from 'node:fs';
 import { resolve } from 'node:path';
+import { volumeOf } from '../../../base/files/volume.ts';
 import { attempt, isPresent, messageOf, nodeFiles, printable } from '../../../base/index.ts';
 import { type Database, verifySnapshot, withDatabase } from '../../../offline/snapshot/index.ts';
 import { requireSameHistory } from '../../../operations/backup/index.ts';
@@ -11,9 +11,6 @@ import { ExitCode } from '../../errors/exit-codes.ts';
 import type { Context } from '../../program/context.ts';
 import { asSaveFailure, saveFile } from './save.ts';
 import { orInterrupted } from '../../command-parts/interruptible.ts';
-
-/** The number by which statfs(2) names overlayfs, the usual file system of a container's own files. */
-const OVERLAY_MAGIC = 0x794c_7630;
 
 async function requireSound(path: string, signal: AbortSignal): Promise<void> {
   const problem = await verifySnapshot(path, { signal }).then(
@@ -51,7 +48,7 @@ export async function withSavedFirst<T>(
     context.note(
       `${exists ? 'verified the existing' : 'saved and verified the'} snapshot ${file} (revision ${revision})`,
     );
-    if (attempt(() => statfsSync(path).type) === OVERLAY_MAGIC)
+    if (attempt(() => volumeOf(path).isOverlay))
       context.note(`Warning: ${file} seems to be inside a container, and is lost when the container is removed`);
     return work(database, revision);
   });

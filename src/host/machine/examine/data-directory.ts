@@ -1,6 +1,7 @@
 /** Reads the member's data directory, and the free space of the file systems that hold it. */
-import { lstatSync, readdirSync, readFileSync, type Stats, statfsSync, statSync } from 'node:fs';
+import { lstatSync, readdirSync, readFileSync, type Stats, statSync } from 'node:fs';
 import { basename, dirname, join, relative } from 'node:path';
+import { volumeOf } from '../../../base/files/volume.ts';
 import { attempt, FileError, groupBy, messageOf, nodeFiles } from '../../../base/index.ts';
 import { distributions, recordOf } from '../../../ecosystem/distributions/index.ts';
 import {
@@ -28,9 +29,6 @@ import { userWithId } from '../files/users.ts';
 const LEFTOVER_AGE_MS = 60 * 60 * 1000;
 /** Smaller files are not reported, because deleting them would free too little space. */
 const MIN_NAMED_BYTES = 1_000_000;
-
-/** The numbers by which statfs(2) names tmpfs and ramfs. */
-const MEMORY_TYPES = [0x01_02_19_94, 0x85_84_58_f6];
 
 /** @param isMember whether a process that was not found with the member is the member too, as after a restart */
 export function dataDirectoryOf(
@@ -149,19 +147,17 @@ function volumesOf(view: MemberDefinition, paths: DataDirPaths, root: string): V
     path === undefined ? undefined : tryStat(path)?.dev;
   const places = deviceOf(ofDatabase) === deviceOf(ofWal) ? [ofDatabase] : [ofDatabase, ofWal];
   return places.flatMap((path) => {
-    const stats = path === undefined ? undefined : attempt(() => statfsSync(path));
-    if (path === undefined || stats === undefined || stats.blocks === 0) return [];
+    const volume = path === undefined ? undefined : attempt(() => volumeOf(path));
+    if (path === undefined || volume === undefined || volume.totalBytes === 0) return [];
     const device = deviceOf(path);
     return {
       path: deviceOf(dataDir) === device ? dataDir : path,
-      totalBytes: stats.blocks * stats.bsize,
-      // The blocks reserved for root are not counted as free, because programs that do not run as root cannot use them.
-      freeBytes: stats.bavail * stats.bsize,
-      // Some file systems, such as btrfs, report 0 inodes in total.
-      hasFreeInodes: stats.files === 0 || stats.ffree > 0,
+      totalBytes: volume.totalBytes,
+      freeBytes: volume.freeBytes,
+      hasFreeInodes: volume.hasFreeInodes,
       // If the --local-root folder is itself on this in-memory file system, it is only a copy of the node's files. The
       // member's real data may well be on a disk.
-      isInMemory: MEMORY_TYPES.includes(stats.type) && (root === '' || deviceOf(root) !== device),
+      isInMemory: volume.isMemory && (root === '' || deviceOf(root) !== device),
       databaseBytes: deviceOf(database) === device ? (tryStat(database)?.size ?? 0) : 0,
       walBytes: deviceOf(walDir) === device ? pathsIn(walDir).reduce((sum, each) => sum + bytesOf(each), 0) : 0,
       spaceUsers: () => spaceUsers(view, paths, root).filter((each) => deviceOf(each.path) === device),

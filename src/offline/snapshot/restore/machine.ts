@@ -1,8 +1,8 @@
-import fs from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { lockFile, type TakeLock } from '../../../base/files/file-lock.ts';
 import { isPresent } from '../../../base/index.ts';
 import { isLogInUse } from '../../../base/files/log-lock.ts';
+import { volumeOf } from '../../../base/files/volume.ts';
 
 /** The system functions, other than file access, that replacing a data directory needs. Tests replace them. */
 export interface Machine {
@@ -20,7 +20,6 @@ export const thisMachine: Machine = {
   freeBytes(directory) {
     let at = resolve(directory);
     while (!isPresent(at)) at = dirname(at);
-    const { bavail, bsize } = fs.statfsSync(at);
-    return bavail * bsize;
+    return volumeOf(at).freeBytes;
   },
 };

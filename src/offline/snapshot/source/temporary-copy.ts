@@ -1,5 +1,6 @@
 import { assert, type File, type FileSystem } from '../../../base/index.ts';
 import type { TemporaryFile, TemporarySpace } from '../../../base/files/temporary-space.ts';
+import { statedSize } from './stream.ts';
 
 const BLOCK_BYTES = 1024 * 1024;
 /** At most this much of a copy stays in memory if its file has no room. */
@@ -15,13 +16,14 @@ export function hasRoomForCopy(space: TemporarySpace, bytes: number): boolean {
 class TemporaryCopy {
   size = 0;
   readonly #space: TemporarySpace;
-  readonly #file: TemporaryFile | undefined;
+  readonly #expectedBytes: number | undefined;
+  #file: TemporaryFile | undefined;
   #blocks: Uint8Array[] = [];
   #users = 1;
 
   constructor(space: TemporarySpace, expectedBytes: number | undefined) {
     this.#space = space;
-    this.#file = space.create(expectedBytes);
+    this.#expectedBytes = expectedBytes;
   }
 
   /** The copy is discarded when it has been released, and every file that was opened on it is closed. */
@@ -38,8 +40,9 @@ class TemporaryCopy {
       size: () => this.size,
       readAt: (into, position) => this.#read(into, position),
       readAtAsync: async (into, position) => this.#read(into, position),
-      writeAt: (bytes, position) => appended(bytes, position, this.#growingFile?.append(bytes)),
-      writeAtAsync: async (bytes, position) => appended(bytes, position, await this.#growingFile?.appendAsync(bytes)),
+      writeAt: (bytes, position) => appended(bytes, position, this.#fileFor(bytes)?.append(bytes)),
+      writeAtAsync: async (bytes, position) =>
+        appended(bytes, position, await this.#fileFor(bytes)?.appendAsync(bytes)),
       truncate: () => assert(false, 'a temporary copy only grows'),
       // A file without a name cannot survive a crash, so it need not be durable.
       fsync() {},
@@ -55,7 +58,9 @@ class TemporaryCopy {
     this.#blocks = [];
   }
 
-  get #growingFile(): TemporaryFile | undefined {
+  /** The first bytes of a database state its size, so the directory is chosen only when they have arrived. */
+  #fileFor(bytes: Uint8Array): TemporaryFile | undefined {
+    if (this.size === 0) this.#file ??= this.#space.create(this.#expectedBytes ?? (statedSize(bytes) || undefined));
     return this.#blocks.length === 0 ? this.#file : undefined;
   }
 
@@ -68,7 +73,8 @@ class TemporaryCopy {
       const heldBytes = this.size - this.#fileBytes;
       const offset = heldBytes % BLOCK_BYTES;
       if (offset === 0) {
-        if (heldBytes >= MAX_MEMORY_BYTES || this.#space.isMemoryShort(heldBytes)) throw this.#space.noRoomError();
+        if (heldBytes >= MAX_MEMORY_BYTES || this.#space.isMemoryShort(heldBytes))
+          throw this.#space.noRoomError(this.#file);
         this.#blocks.push(new Uint8Array(BLOCK_BYTES));
       }
       const part = bytes.subarray(at, at + BLOCK_BYTES - offset);

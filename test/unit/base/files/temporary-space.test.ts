@@ -7,6 +7,7 @@ import { Spool } from '../../../../src/base/files/spool.ts';
 import { TemporarySpace } from '../../../../src/base/files/temporary-space.ts';
 import { temporaryCopies } from '../../../../src/offline/snapshot/index.ts';
 import { TemporarySnapshots } from '../../../../src/operations/history/index.ts';
+import { decodeMeta, encodeMeta } from '../../../../src/storage/bbolt/meta.ts';
 import { fakeClient, stream } from '../../../support/fakes/fake-client.ts';
 import { MadeUpMachine, MIB, RESERVE_BYTES, withRoom } from '../../../support/fakes/temporary-space.ts';
 import { databaseOf, someHistory, withDigest } from '../../cli/commands/offline/scratch.ts';
@@ -237,5 +238,48 @@ describe('the free memory', () => {
 
   it('a system without /proc has no limit', () => {
     expect(memoryGauge(() => undefined)()).toEqual([]);
+  });
+});
+
+describe('with /tmp in memory and a small disk at /var/tmp', () => {
+  function setUp(diskBytes: number, memoryBytes: number) {
+    for (const name of ['TMPDIR', 'TMP', 'TEMP']) vi.stubEnv(name, undefined);
+    onTestFinished(() => void vi.unstubAllEnvs());
+    const machine = new MadeUpMachine({
+      '/tmp': { isMemory: true, freeBytes: RESERVE_BYTES + memoryBytes },
+      '/var/tmp': { freeBytes: RESERVE_BYTES + diskBytes },
+    });
+    return { machine, space: new TemporarySpace(undefined, machine) };
+  }
+
+  it.each([
+    [1100, '/var/tmp'],
+    [2300, '/tmp'],
+  ])('the copy of a database that states a size of %i MiB goes to %s', (mebibytes, chosen) => {
+    const { machine, space } = setUp(1200 * MIB, 4096 * MIB);
+    const head = encodeMeta({ ...decodeMeta(databaseOf(someHistory())), pageSize: 4096, pageCount: mebibytes * 256 });
+    const { path, files } = temporaryCopies(machine.disk, space);
+    files.open(path, 'create').writeAt(head, 0);
+    expect(machine.fileBytes(chosen)).toBe(head.length);
+  });
+
+  it('a spool continues in the other directory when its file is full, and keeps the order', () => {
+    const { machine, space } = setUp(2.5 * MIB, 2.25 * MIB);
+    const spool = new Spool({ space, memoryBytes: 0 });
+    const isKept = [1, 2, 3, 4].map((byte) => spool.push(new Uint8Array(MIB).fill(byte)));
+    expect(isKept).not.toContain(true);
+    expect([machine.fileBytes('/var/tmp'), machine.fileBytes('/tmp')]).toEqual([2 * MIB, 2 * MIB]);
+    expect(isKept.map(() => spool.shift()?.at(-1))).toEqual([1, 2, 3, 4]);
+    spool.close();
+    expect(machine.open.size).toBe(0);
+  });
+
+  it('the error of a copy without room names the directory that was used', () => {
+    const { machine, space } = setUp(2 * MIB, MIB);
+    const { path, files } = temporaryCopies(machine.disk, space);
+    const file = files.open(path, 'create');
+    file.writeAt(new Uint8Array(2 * MIB), 0);
+    vi.spyOn(space, 'isMemoryShort').mockReturnValue(true);
+    expect(() => file.writeAt(new Uint8Array(MIB), 2 * MIB)).toThrow('cannot write a temporary file in /var/tmp:');
   });
 });
