@@ -3,7 +3,7 @@ import { attempt, etcdctl, nodeFiles, prefixRange, printable, quote, rawText, sh
 import { hasDigest } from '../../offline/snapshot/source/digest.ts';
 import type { Init, RangeRequest } from '../../protocol/wire/index.ts';
 import type { Context } from '../program/context.ts';
-import { looksLikeDashedFlag } from '../flags/typographic-dash.ts';
+import { mistypedFlag } from '../flags/typographic-dash.ts';
 import { isPersonAtShell, showsRemarks } from '../io/audience.ts';
 
 const [ASTERISK, SLASH] = [0x2a, 0x2f];
@@ -22,7 +22,7 @@ const countKeys = (context: Context, range: Init<RangeRequest>): Promise<bigint 
     .catch(() => undefined);
 
 /** A flag with a typographic dash has its own warning. A hint would repeat the flag's value, which may be a password. */
-const hasDashedFlag = (...words: string[]): boolean => words.some(looksLikeDashedFlag);
+const hasDashedFlag = (...words: string[]): boolean => words.some(mistypedFlag);
 
 /** For a key that has matched nothing, tells a person that `*` is a wildcard only with `--glob`. */
 export function hintAtWildcard(context: Context, key: Uint8Array, command: 'get' | 'del' | 'ls' = 'ls'): void {

@@ -1,4 +1,6 @@
-import { allKeys, type KeyRange, prefixRange, rawTextBytes } from '../../base/index.ts';
+import { allKeys, type KeyRange, prefixRange, printable, rawTextBytes, singleKey } from '../../base/index.ts';
+import { badArgs } from '../errors/errors.ts';
+import { dashText, type MistypedFlag, mistypedFlag } from '../flags/typographic-dash.ts';
 
 /**
  * A single zero byte. As a key it is the smallest possible key; as a range end it means "to the end
@@ -9,18 +11,50 @@ export const zeroByte = Uint8Array.of(0);
 /** Converts an argument to the bytes that the user typed. */
 export const keyBytes = rawTextBytes;
 
+interface RangeFlags {
+  readonly prefix: boolean;
+  readonly fromKey: boolean;
+}
+
 /**
  * Builds the range from a key argument and the range flags. An empty key with --prefix or
  * --from-key selects all keys, because etcd does not allow empty keys.
  */
-export function keyRange(
-  key: string,
-  flags: { readonly prefix: boolean; readonly fromKey: boolean },
-  rangeEnd = '',
-): KeyRange {
+export function keyRange(key: string, flags: RangeFlags): KeyRange {
   if (key === '' && (flags.prefix || flags.fromKey)) return allKeys();
   const bytes = keyBytes(key);
   if (flags.prefix) return prefixRange(bytes);
-  if (flags.fromKey) return { key: bytes, range_end: zeroByte };
-  return { key: bytes, range_end: keyBytes(rangeEnd) };
+  return flags.fromKey ? { key: bytes, range_end: zeroByte } : singleKey(bytes);
+}
+
+/** The range of the arguments `<key> [range_end]`. */
+export interface TypedRange {
+  readonly range: KeyRange;
+  /**
+   * The arguments for a suggested command. They lack the value of a mistyped flag, which may be a password, so the range
+   * may end slightly earlier. They also lack further arguments, which `get` ignores.
+   */
+  readonly args: readonly string[];
+  /** Set if the range end is a mistyped flag, such as `–prefix`. Such a word sorts after all ASCII keys. */
+  readonly mistypedEnd: MistypedFlag | undefined;
+}
+
+/**
+ * Builds the range from a key, a range end and the range flags. Callers refuse a range end together with these flags.
+ * @param ifMistyped only a command that changes no key, or that checks `mistypedEnd` itself, may accept such a range end
+ * @throws {CliError} exit code 128
+ */
+export function typedRange(
+  args: readonly string[],
+  flags: RangeFlags,
+  ifMistyped: 'refuse' | 'accept' = 'refuse',
+): TypedRange {
+  const [key = '', end] = args;
+  if (end === undefined) return { range: keyRange(key, flags), args, mistypedEnd: undefined };
+  const mistypedEnd = mistypedFlag(end);
+  if (mistypedEnd && ifMistyped === 'refuse')
+    throw badArgs(`${printable(mistypedEnd.typed)} is refused as the end of a range`, [dashText(mistypedEnd)]);
+  // If the key begins with the same text, both words are real keys, and a shorter end would empty the range.
+  const shownEnd = mistypedEnd && !key.startsWith(mistypedEnd.typed) ? mistypedEnd.typed : end;
+  return { range: { key: keyBytes(key), range_end: keyBytes(end) }, args: [key, shownEnd], mistypedEnd };
 }

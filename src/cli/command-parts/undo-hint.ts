@@ -2,13 +2,12 @@
 import { etcdctl, rawText } from '../../base/index.ts';
 import { formatRevisions, revisionsOf, undoScopes } from '../../operations/rollback/index.ts';
 import type { Connection } from '../../operations/guarded-writer/index.ts';
-import { suggestedRange } from '../flags/typographic-dash.ts';
 import { showsRemarks } from '../io/audience.ts';
 import type { Context } from '../program/context.ts';
+import type { TypedRange } from './ranges.ts';
 
 /** A range of keys, as a command line names it. */
-export interface RangeWords {
-  readonly args: readonly string[];
+export interface RangeWords extends Pick<TypedRange, 'args' | 'mistypedEnd'> {
   readonly prefix: boolean;
   readonly fromKey: boolean;
 }
@@ -17,18 +16,24 @@ export const wordsFor = (key: Uint8Array, isPrefix: boolean): RangeWords => ({
   args: key.length > 0 ? [rawText(key)] : [],
   prefix: isPrefix && key.length > 0,
   fromKey: false,
+  mistypedEnd: undefined,
 });
 
 export function showUndo(context: Context, revisions: readonly bigint[], { args, prefix, fromKey }: RangeWords): void {
   if (revisions.length === 0 || !showsRemarks(context.io)) return;
   const undone = formatRevisions(revisionsOf(revisions));
-  context.note(`to undo: ${etcdctl`rollback --undo-rev ${undone} ${{ prefix, fromKey }} ${suggestedRange(args)}`}`);
+  context.note(`to undo: ${etcdctl`rollback --undo-rev ${undone} ${{ prefix, fromKey }} ${args}`}`);
 }
 
 /** Shows the way back that needs no history. Unlike the undo, it also reverts later changes of the range. */
-export function showSavedState(context: Context, from: string, { args, prefix, fromKey }: RangeWords): void {
-  if (!showsRemarks(context.io)) return;
-  const command = etcdctl`rollback ${{ from, prefix, fromKey }} ${suggestedRange(args)}`;
+export function showSavedState(
+  context: Context,
+  from: string,
+  { args, prefix, fromKey, mistypedEnd }: RangeWords,
+): void {
+  // `rollback --from` refuses a mistyped range end.
+  if (!showsRemarks(context.io) || mistypedEnd) return;
+  const command = etcdctl`rollback ${{ from, prefix, fromKey }} ${args}`;
   context.note(`after a compaction, to return the whole range to the saved state: ${command}`);
 }
 

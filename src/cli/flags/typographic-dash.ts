@@ -1,43 +1,49 @@
-/** Web pages and word processors turn `--` into a typographic dash. A flag that is pasted from there is an argument. */
-import { indexFlags, type NamedFlag } from './names.ts';
+/**
+ * Web pages and word processors turn `--` into a typographic dash, or put an invisible space before it. A flag that is
+ * pasted from there is an argument.
+ */
+import { printable } from '../../base/index.ts';
+import { indexFlags } from './names.ts';
 import type { FlagSpecs } from './spec.ts';
 
-/** The typographic dashes, for a character class of a regular expression. */
-export const DASHES = String.raw`\u2010-\u2015\u2212`;
+/** The look-alikes of a hyphen, for a character class of a regular expression. They are no letters of any alphabet. */
+export const DASHES = String.raw`\u00ad\u02d7\u2010-\u2015\u2043\u207b\u208b\u2212\u2500\u2796\u2e3a\u2e3b\ufe58\ufe63\uff0d`;
+/** Spaces and characters without a width, in the same form. */
+export const INVISIBLES = String.raw`\s\u180e\u200b-\u200f\u202a-\u202e\u2060-\u2069`;
 
-const DASHED_WORD = new RegExp(String.raw`^(-?[${DASHES}][${DASHES}-]?)([a-zA-Z][a-z\d-]*)(?:=|\s*$)`);
+/** A Japanese keyboard types this letter for a hyphen. Before another Japanese letter, it is part of a word. */
+const LONG_VOWEL_MARK = String.raw`[\u30fc\uff70]+(?=[a-z])`;
+const LEAD = `(?:[${INVISIBLES}]+[${DASHES}-]|-?[${DASHES}])[${DASHES}-]*|${LONG_VOWEL_MARK}`;
+const MISTYPED_FLAG = new RegExp(String.raw`^(${LEAD})([^=:\s]*)`);
 
-export interface DashedFlag {
-  /** The key of the flag in its `FlagSpecs`. */
-  readonly key: string;
+export interface MistypedFlag {
   /** The word without its value, which may be a secret. */
   readonly typed: string;
-  /** The flag with hyphens. */
-  readonly meant: string;
+  /** The text after the dashes, which need not be the name of any flag. */
+  readonly name: string;
 }
 
-export const looksLikeDashedFlag = (word: string): boolean => DASHED_WORD.test(word);
+/** Returns undefined unless a word begins with a look-alike of a hyphen, or with an invisible space and a hyphen. */
+export function mistypedFlag(word: string): MistypedFlag | undefined {
+  const [typed, , name = ''] = MISTYPED_FLAG.exec(word) ?? [];
+  return typed === undefined ? undefined : { typed, name };
+}
 
-/** Returns the flag that a word would be if it began with hyphens instead of a typographic dash. */
-export function dashedFlag(word: string, specs: FlagSpecs): DashedFlag | undefined {
-  const [, dash, name] = DASHED_WORD.exec(word) ?? [];
-  if (name === undefined) return undefined;
+/** Returns the key in `specs` of the flag that has this name or shorthand. */
+export function flagKeyOf({ name }: MistypedFlag, specs: FlagSpecs): string | undefined {
   const { byName, byShort } = indexFlags(specs);
-  const flag: NamedFlag | undefined = byName.get(name) ?? byShort.get(name);
-  return flag && { key: flag.key, typed: dash + name, meant: `${name.length === 1 ? '-' : '--'}${name}` };
+  return (byName.get(name) ?? byShort.get(name))?.key;
 }
 
-export const dashText = ({ typed, meant }: DashedFlag): string =>
-  `${typed} begins with a typographic dash, so it is not a flag. If you mean the flag, type it again as ${meant}`;
+export function dashText({ typed, name }: MistypedFlag): string {
+  const start = new RegExp(`^[${INVISIBLES}]`).test(typed) ? 'an invisible space' : 'a typographic dash';
+  const meant = printable(`${name.length === 1 ? '-' : '--'}${name}`);
+  return `${printable(typed)} begins with ${start}, so it is not a flag. If you mean the flag, type it again as ${meant}`;
+}
 
-/** Returns a sentence for each of these words that is a flag with a typographic dash. */
+/** Returns a sentence for each of these words that is a mistyped flag of `specs`. Any other word may be a value. */
 export const dashTexts = (words: readonly string[], specs: FlagSpecs): string[] =>
-  words.flatMap((word) => dashedFlag(word, specs) ?? []).map(dashText);
-
-/**
- * Returns the key and the range end for a suggested command. If the range end is a flag with a typographic dash, the flag's
- * value is left out, because it may be a password. The range then ends slightly earlier, never later. Further arguments,
- * which `get` ignores, are left out for the same reason.
- */
-export const suggestedRange = (args: readonly string[]): string[] =>
-  args.slice(0, 2).map((word, at) => (at === 1 && looksLikeDashedFlag(word) ? word.replace(/=.*/s, '') : word));
+  words.flatMap((word) => {
+    const flag = mistypedFlag(word);
+    return flag && flagKeyOf(flag, specs) ? dashText(flag) : [];
+  });

@@ -1,19 +1,20 @@
 import { quote } from '../../base/index.ts';
 import { secretFlags } from '../connection/index.ts';
 import { flagName } from '../flags/index.ts';
-import { DASHES, looksLikeDashedFlag } from '../flags/typographic-dash.ts';
+import { DASHES, INVISIBLES, mistypedFlag } from '../flags/typographic-dash.ts';
 
 /** A hyphen, or a typographic dash that was pasted in its place. */
 const DASH = `[${DASHES}-]`;
+const START = `(?:^|[${INVISIBLES}])`;
 /** `--user`, `--dest-user` and `-u` of the v2 tool, with any number of dashes, and with or without a value. */
-const USER_FLAG = new RegExp(String.raw`(?:^|\s)(?:${DASH}+(?:dest-)?user(?:name)?|-u)[=:\s]?(.*)`, 's');
+const USER_FLAG = new RegExp(String.raw`${START}(?:${DASH}+(?:dest-)?user(?:name)?|-u)[=:\s]?(.*)`, 's');
 /** The other secret flags, also with a prefix as in `--dest-password` and `--new-user-password`. */
 const SECRET_NAMES = secretFlags
   .filter((name) => name !== 'user')
   .map(flagName)
   .join('|');
-const WITH_SECRET = new RegExp(String.raw`(?:^|\s)${DASH}+(?:[a-z]+-)*((?:${SECRET_NAMES})[=:\s])(.+)`, 's');
-const BEFORE_SECRET = new RegExp(`^${DASH}+(?!-|no-)(?:[a-z]+-)*(?:${SECRET_NAMES})=?$`);
+const WITH_SECRET = new RegExp(String.raw`${START}${DASH}+(?:[a-z]+-)*((?:${SECRET_NAMES})[=:\s])(.+)`, 's');
+const BEFORE_SECRET = new RegExp(`^[${INVISIBLES}]*${DASH}+(?!-|no-)(?:[a-z]+-)*(?:${SECRET_NAMES})=?$`);
 const PRIVATE_KEY = /-*BEGIN [A-Z ]*PRIVATE KEY-----.*?(?:PRIVATE KEY-----|$)/gs;
 
 /**
@@ -46,7 +47,7 @@ function isStray(argv: readonly string[], at: number, isUsageError: boolean): bo
   const [before = '', flag = ''] = [argv[at - 2], argv[at - 1]];
   if (!BEFORE_SECRET.test(flag)) return false;
   // A flag with a typographic dash never receives its value, so any message may quote the value as an argument.
-  if (looksLikeDashedFlag(flag)) return true;
+  if (mistypedFlag(flag)) return true;
   return isUsageError && (/^-[^=]*$/.test(before) || /^-[^-]|=$/.test(flag));
 }
 

@@ -91,6 +91,7 @@ export function objectOptions(flags: ObjectFlags, given: ReadonlySet<string>): V
 
 /** The arguments and flags with which the user selected keys. */
 export interface TypedRead {
+  /** The `args` of a `TypedRange`. */
   readonly args: readonly string[];
   readonly flags: PrintedFlags;
 }

@@ -1,10 +1,10 @@
 /** In `del /app/ –prefix`, the range end sorts after all ASCII keys, so Go's etcdctl deletes every key from /app/ on. */
-import { allKeys, equalBytes, type KeyRange, prefixEnd, printable, rawText } from '../../../base/index.ts';
+import { allKeys, equalBytes, type KeyRange, prefixEnd, printable } from '../../../base/index.ts';
 import { failedWith } from '../../../client/index.ts';
 import { connectionFlags, globalFlags, localSpecs } from '../../connection/index.ts';
 import { badArgs } from '../../errors/errors.ts';
 import type { FlagSpecs } from '../../flags/index.ts';
-import { dashedFlag, dashText } from '../../flags/typographic-dash.ts';
+import { dashText, flagKeyOf, type MistypedFlag } from '../../flags/typographic-dash.ts';
 import type { Context } from '../../program/context.ts';
 import { helpFlag } from '../../program/program.ts';
 
@@ -15,27 +15,36 @@ const HOLDING_FLAGS = new Set<string>([
   ...connectionFlags,
 ]);
 
-/** Returns the first key after the keys that `del KEY` certainly deletes with a flag, or undefined if there is none. */
-function endOfSelection(key: Uint8Array, flag: string): Uint8Array | undefined {
+/**
+ * Returns the first key after the keys that `del KEY` certainly deletes with a flag, or undefined if there is none.
+ * @param flag undefined for an unknown flag, with which `del` would have failed
+ */
+function endOfSelection(key: Uint8Array, flag: string | undefined): Uint8Array | undefined {
+  if (flag === undefined || HOLDING_FLAGS.has(flag)) return key;
   if (flag === 'fromKey') return undefined;
-  if (flag !== 'prefix') return HOLDING_FLAGS.has(flag) ? key : Buffer.concat([key, Uint8Array.of(0)]);
+  if (flag !== 'prefix') return Buffer.concat([key, Uint8Array.of(0)]);
   const end = prefixEnd(key);
   return equalBytes(end, allKeys().range_end) ? undefined : end;
 }
 
 /**
- * Returns the range to delete. If its end is a flag with a typographic dash, the range is cut back to the keys that the
- * flag selects, so that a key that is created after the check is safe too.
+ * Returns the range to delete. Its end is a mistyped flag, so the range is cut back to the keys that the flag
+ * selects, so that a key that is created after the check is safe too.
  * @throws {CliError} exit code 128 if the range holds other keys, or if the user may not read whether it does
  */
-export async function withoutExtraKeys(context: Context, range: KeyRange, own: FlagSpecs): Promise<KeyRange> {
+export async function withoutExtraKeys(
+  context: Context,
+  range: KeyRange,
+  flag: MistypedFlag,
+  own: FlagSpecs,
+): Promise<KeyRange> {
   const { key, range_end } = range;
-  const flag = dashedFlag(rawText(range_end), { ...globalFlags, ...own, ...helpFlag('del') });
-  const end = flag && key.length > 0 ? endOfSelection(key, flag.key) : undefined;
-  if (flag === undefined || end === undefined || Buffer.compare(end, range_end) >= 0) return range;
+  const meant = flagKeyOf(flag, { ...globalFlags, ...own, ...helpFlag('del') });
+  const end = key.length > 0 ? endOfSelection(key, meant) : undefined;
+  if (end === undefined || Buffer.compare(end, range_end) >= 0) return range;
   const extra = await describeKeys(context, { key: end, range_end });
   if (extra === undefined) return { key, range_end: end };
-  throw badArgs(`del takes ${flag.typed} as the end of a range, and that range ${extra}`, [
+  throw badArgs(`del takes ${printable(flag.typed)} as the end of a range, and that range ${extra}`, [
     dashText(flag),
     'nothing was deleted. If you mean the range, add --range',
   ]);

@@ -1,15 +1,15 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { KeyRange } from '../../../base/index.ts';
+import { equalBytes, type KeyRange, prefixEnd } from '../../../base/index.ts';
 import type { Condition } from '../../../operations/key-edits/index.ts';
 import type { DeleteRangeRequest } from '../../../protocol/wire/index.ts';
-import { defineCommand, type Invocation } from '../../program/command.ts';
+import { defineCommand } from '../../program/command.ts';
 import { canAsk } from '../../io/confirm.ts';
 import type { Context } from '../../program/context.ts';
 import { badArgs } from '../../errors/errors.ts';
 import { bool, type FlagValues, string } from '../../flags/index.ts';
 import { conditionFlags, conditionOf } from '../../command-parts/conditions.ts';
 import { globFlag, patternOf } from '../../command-parts/glob.ts';
-import { keyRange } from '../../command-parts/ranges.ts';
+import { typedRange } from '../../command-parts/ranges.ts';
 import type { RangeWords } from '../../command-parts/undo-hint.ts';
 import { showsRemarks } from '../../io/audience.ts';
 
@@ -24,6 +24,7 @@ type DelFlags = FlagValues<typeof delFlags>;
 
 export interface DelOptions {
   readonly request: KeyRange & Pick<DeleteRangeRequest, 'prev_kv'>;
+  readonly words: RangeWords;
   /** Whether the user confirmed with --range that a range should be deleted. */
   readonly isAnnounced: boolean;
   /** The key and range end to warn about, if a range was given without --range. */
@@ -41,8 +42,11 @@ export function delOptions(flags: DelFlags, args: readonly string[]): DelOptions
   if (rangeEnd !== undefined && (flags.prefix || flags.fromKey)) {
     throw badArgs('too many arguments, only accept one argument when `--prefix` or `--from-key` is set');
   }
+  // `checkedRequest` deals with a mistyped range end.
+  const { range, ...typed } = typedRange(args, flags, 'accept');
   return {
-    request: { ...keyRange(key, flags, rangeEnd), prev_kv: flags.prevKv },
+    request: { ...range, prev_kv: flags.prevKv },
+    words: { ...typed, prefix: flags.prefix, fromKey: flags.fromKey },
     isAnnounced: flags.range,
     unannouncedRange: rangeEnd !== undefined && !flags.range ? [key, rangeEnd] : undefined,
   };
@@ -61,13 +65,13 @@ const allFlags = {
 
 /**
  * Returns the request to send.
- * @throws {CliError} if the range end is a flag with a typographic dash, and the range holds more than the flag selects
+ * @throws {CliError} if the range end is a mistyped flag, and the range holds more than the flag selects
  */
 export async function checkedRequest(context: Context, options: DelOptions): Promise<DelOptions['request']> {
-  const { request, unannouncedRange } = options;
-  if (unannouncedRange === undefined) return request;
+  const { request, words, isAnnounced } = options;
+  if (words.mistypedEnd === undefined || isAnnounced) return request;
   const { withoutExtraKeys } = await import('./dashed-range-end.ts');
-  return { ...request, ...(await withoutExtraKeys(context, request, allFlags)) };
+  return { ...request, ...(await withoutExtraKeys(context, request, words.mistypedEnd, allFlags)) };
 }
 
 const graceMs = 2000;
@@ -93,8 +97,6 @@ interface Options extends DelOptions {
   readonly dryRun: boolean;
   /** The file for a snapshot before the deletion; empty for none. */
   readonly saveFirst: string;
-  readonly flags: DelFlags;
-  readonly invocation: Invocation;
   readonly condition: Condition | undefined;
   /** The key argument, with --glob. */
   readonly pattern: string | undefined;
@@ -102,7 +104,7 @@ interface Options extends DelOptions {
 
 async function run(context: Context, options: Options): Promise<void> {
   const { dryRun, condition, pattern } = options;
-  const request = dryRun ? options.request : await checkedRequest(context, options);
+  const request = await checkedRequest(context, options);
   const how = { ...options, key: request.key, prevKv: request.prev_kv };
   if (pattern !== undefined) return (await import('./glob.ts')).deleteMatches(context, pattern, how);
   if (condition !== undefined) return (await import('./conditional.ts')).deleteIf(context, condition, how);
@@ -117,12 +119,19 @@ async function run(context: Context, options: Options): Promise<void> {
   // Scripts for Go's etcdctl also run on terminals, so only a protected context prompts for confirmation.
   if (context.settings.context?.isProtected !== true || !canAsk(context.io)) await warnOfRange(context, options);
   else if (!options.isAnnounced) await (await import('./confirm.ts')).confirmRange(context, request);
-  const words = { ...options.flags, args: options.invocation.args };
+  const words = wordsOf(request, options);
   const deleted =
     options.saveFirst === ''
       ? await deleteRange(context, request, words)
       : await (await import('./save-first.ts')).deleteAfterSave(context, request, options.saveFirst, words);
   if (deleted === 0n) await hintAtMeaning(context, request);
+}
+
+/** A range that `checkedRequest` has cut back is the prefix or the key alone. */
+function wordsOf({ key, range_end }: KeyRange, { request, words }: DelOptions): RangeWords {
+  if (equalBytes(range_end, request.range_end)) return words;
+  const prefix = equalBytes(range_end, prefixEnd(key));
+  return { args: words.args.slice(0, 1), prefix, fromKey: false, mistypedEnd: undefined };
 }
 
 async function deleteRange(context: Context, request: DelOptions['request'], words: RangeWords): Promise<bigint> {
@@ -165,7 +174,7 @@ export const command = defineCommand({
     if (saveFirst === '-') throw badArgs('--save-first needs a filename');
     if (saveFirst !== '' && (pattern ?? condition) !== undefined)
       throw badArgs('--save-first cannot be combined with --glob or a condition');
-    return { ...options, dryRun, saveFirst, flags, invocation, condition, pattern };
+    return { ...options, dryRun, saveFirst, condition, pattern };
   },
   run,
 });

@@ -13,7 +13,7 @@ import { bool, type FlagValues, int64, string } from '../../flags/index.ts';
 import { printOne, printRange } from './range.ts';
 import { mergeRangeStream } from './stream.ts';
 import { globFlag, patternOf } from '../../command-parts/glob.ts';
-import { keyRange } from '../../command-parts/ranges.ts';
+import { typedRange } from '../../command-parts/ranges.ts';
 import {
   objectFlags,
   objectOptions,
@@ -86,7 +86,7 @@ export function getOptions(flags: GetFlags, args: readonly string[]): GetOptions
   checkBounds('CreateRev', flags.minCreateRev, flags.maxCreateRev);
   checkBounds('ModRev', flags.minModRev, flags.maxModRev);
   const request: Init<RangeRequest> = {
-    ...keyRange(key, flags, rangeEnd),
+    ...typedRange(args, flags, 'accept').range,
     ...sort,
     serializable,
     limit: flags.limit,
@@ -144,6 +144,7 @@ interface Options extends GetOptions {
   readonly mustExist: boolean;
   readonly values: ValueOptions;
   readonly selection: Selection | undefined;
+  readonly args: readonly string[];
   readonly typed: TypedRead;
   /** The key argument, with --glob. */
   readonly pattern: string | undefined;
@@ -160,14 +161,14 @@ async function run(context: Context, options: Options): Promise<void> {
           options,
           addingLeases(context, options, await rangePrinter(context, options.values, options)),
         );
-  if ((!found || options.typed.args.length > 2) && showsRemarks(context.io)) await hintAtMeaning(context, options);
+  if ((!found || options.args.length > 2) && showsRemarks(context.io)) await hintAtMeaning(context, options);
   if (options.mustExist && !found) throw noSuchKey();
 }
 
-async function hintAtMeaning(context: Context, { request, typed, pattern, selection }: Options): Promise<void> {
+async function hintAtMeaning(context: Context, { request, args, pattern, selection }: Options): Promise<void> {
   if (pattern !== undefined || selection !== undefined) return;
   const { hintAtMissingKey, hintAtRange } = await import('../../command-parts/argument-hints.ts');
-  if (typed.args.length > 1) hintAtRange(context, typed.args);
+  if (args.length > 1) hintAtRange(context, args);
   else await hintAtMissingKey(context, 'get', request);
 }
 
@@ -235,13 +236,17 @@ export const command = defineCommand({
   mutatesCluster: false,
   flags: { ...getFlags, ...globFlag, ...objectFlags, mustExist },
   prints: ({ values }) => [rangeMethod(values)],
-  options: (flags, { args, given }): Options => ({
-    pattern: flags.glob ? patternOf({ args, given }, globConflicts) : undefined,
-    ...getOptions(flags, args.length === 0 && selectsObjects(given) ? [''] : args),
-    selection: objectSelectionOf(flags, given, args[0] === undefined ? undefined : keyRange(args[0], flags, args[1])),
-    typed: { args, flags: readingFlags(flags, given) },
-    mustExist: flags.mustExist,
-    values: objectOptions(flags, given),
-  }),
+  options(flags, { args, given }): Options {
+    const { range, args: suggested } = typedRange(args, flags, 'accept');
+    return {
+      pattern: flags.glob ? patternOf({ args, given }, globConflicts) : undefined,
+      ...getOptions(flags, args.length === 0 && selectsObjects(given) ? [''] : args),
+      selection: objectSelectionOf(flags, given, args.length === 0 ? undefined : range),
+      args,
+      typed: { args: suggested, flags: readingFlags(flags, given) },
+      mustExist: flags.mustExist,
+      values: objectOptions(flags, given),
+    };
+  },
   run,
 });

@@ -8,7 +8,6 @@ import type { PackedKeyValues } from '../../../protocol/wire/packed-range.ts';
 import type { Context } from '../../program/context.ts';
 import { CliError } from '../../errors/errors.ts';
 import { ExitCode } from '../../errors/exit-codes.ts';
-import { suggestedRange } from '../../flags/typographic-dash.ts';
 import { clusterAccess } from '../../command-parts/cluster-access.ts';
 import { withPast } from '../../command-parts/past-reading.ts';
 import type { TypedRead, ValueOptions } from '../../command-parts/values/flags.ts';
@@ -41,8 +40,7 @@ export function clusterSource(
     },
     // The suggested command includes `--rev`, so that it still reads the original objects after the user has recreated
     // them.
-    command: (form) =>
-      etcdctl`get ${suggestedRange(args)} ${{ ...flags, rev: revision > 0n ? revision : header?.revision, ...form }}`,
+    command: (form) => etcdctl`get ${args} ${{ ...flags, rev: revision > 0n ? revision : header?.revision, ...form }}`,
     header: () => header,
     readRange: (receive) =>
       readRange((response) => {
@@ -59,7 +57,7 @@ export function clusterSource(
 export function withBackupHint(error: unknown, { args, flags }: TypedRead, values: ValueOptions): unknown {
   if (values.form !== 'manifest' || !(error instanceof ClientError) || !isCompacted(error)) return error;
   const form = values.isFieldManagers ? { fieldManagers: true } : { manifest: true };
-  const command = etcdctl`snapshot get BACKUP ${suggestedRange(args)} ${{ ...flags, rev: undefined, ...form }}`;
+  const command = etcdctl`snapshot get BACKUP ${args} ${{ ...flags, rev: undefined, ...form }}`;
   const details = [
     ...error.explanations.map(({ cause }) => cause),
     `hint: read the objects from a backup of that time: ${command}`,

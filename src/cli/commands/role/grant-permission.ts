@@ -1,3 +1,4 @@
+import { printable } from '../../../base/index.ts';
 import { Permission_Type } from '../../../protocol/wire/index.ts';
 import { defineCommand } from '../../program/command.ts';
 import { badArgs } from '../../errors/errors.ts';
@@ -23,9 +24,16 @@ export const command = defineCommand({
     if (name === undefined || type === undefined || key === undefined) {
       throw badArgs('role grant command requires role name, permission type, and key [endkey] as its argument');
     }
-    return { name, perm: { permType: permissionType(type), ...permissionRange(flags, key, end) } };
+    const permType = permissionType(type);
+    const { range, mistypedEnd } = permissionRange(flags, key, end);
+    return { request: { name, perm: { permType, ...range } }, mistypedEnd };
   },
-  run: async (context, request) => {
+  run: async (context, { request, mistypedEnd }) => {
+    if (mistypedEnd) {
+      context.note(
+        `Warning: ${printable(mistypedEnd.typed)} looks like a flag, but does not begin with a hyphen. The permission covers all keys from ${printable(request.perm.key)} up to that word`,
+      );
+    }
     const { auth } = await context.client();
     context.print.roleGrantPermission(request.name, await auth.roleGrantPermission(request, context.bounds));
   },

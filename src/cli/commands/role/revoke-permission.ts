@@ -15,7 +15,7 @@ export const command = defineCommand({
     if (role === undefined || key === undefined) {
       throw badArgs('role revoke-permission command requires role name and key [endkey] as its argument');
     }
-    return { typedKey: key, request: { role, ...permissionRange(flags, key, end) } };
+    return { typedKey: key, request: { role, ...permissionRange(flags, key, end).range } };
   },
   run: async (context, { typedKey, request }) => {
     const { auth } = await context.client();

@@ -77,7 +77,8 @@ export function requireHistory(options: Options, compacted: bigint): void {
 }
 
 function backupHints(options: Options): string[] {
-  const range = options.args.length > 0 ? {} : { args: ['PREFIX'], prefix: true, fromKey: false };
+  const range =
+    options.args.length > 0 && !options.mistypedEnd ? {} : { args: ['PREFIX'], prefix: true, fromKey: false };
   const revision = neededRevision(options);
   const fromBackup = rollbackCommand(options, { ...range, undoRev: [], toRev: 0n, from: 'BACKUP' });
   return [

@@ -2,7 +2,6 @@
 import { etcdctl } from '../../../base/index.ts';
 import { commonScope, formatRevisions, revisionsOf, type RollbackResult } from '../../../operations/rollback/index.ts';
 import { type RangeWords, wordsFor } from '../../command-parts/undo-hint.ts';
-import { suggestedRange } from '../../flags/typographic-dash.ts';
 import type { Options } from './options.ts';
 
 /**
@@ -30,10 +29,9 @@ export function rollbackCommand(options: Options, changes: Partial<Options> = {}
     maxRequestBytes: maxRequestBytes || undefined,
     dryRun,
   };
-  const range = suggestedRange(args);
   return undoRev.length > 0
-    ? etcdctl`rollback --undo-rev ${formatRevisions(undoRev)} ${{ prefix, fromKey }} ${range} ${{ ...rest }}`
-    : etcdctl`rollback ${{ toRev: toRev || undefined, prefix, fromKey }} ${range} ${{ ...rest }}`;
+    ? etcdctl`rollback --undo-rev ${formatRevisions(undoRev)} ${{ prefix, fromKey }} ${args} ${{ ...rest }}`
+    : etcdctl`rollback ${{ toRev: toRev || undefined, prefix, fromKey }} ${args} ${{ ...rest }}`;
 }
 
 /** Returns the command that reverts exactly the transactions that this rollback wrote. */
@@ -53,5 +51,5 @@ export function undoCommand(options: Options, result: RollbackResult): string {
 }
 
 /** Returns the user's range, or else the common prefix of the written keys, which needs no permission to read other keys. */
-export const writtenRange = ({ args, prefix, fromKey }: Options, { written }: RollbackResult): RangeWords =>
-  args.length > 0 ? { args, prefix, fromKey } : wordsFor(commonScope(written.map(({ key }) => key)).key, true);
+export const writtenRange = (options: Options, { written }: RollbackResult): RangeWords =>
+  options.args.length > 0 ? options : wordsFor(commonScope(written.map(({ key }) => key)).key, true);

@@ -1,9 +1,8 @@
-import type { KeyRange } from '../../../base/index.ts';
 import { parseRevisions, type Revisions, spanOf } from '../../../operations/rollback/index.ts';
 import type { Invocation } from '../../program/command.ts';
 import { badArgs } from '../../errors/errors.ts';
 import { bool, type FlagSpec, type FlagValues, int64, string } from '../../flags/index.ts';
-import { keyRange } from '../../command-parts/ranges.ts';
+import { type TypedRange, typedRange } from '../../command-parts/ranges.ts';
 import { valueFlags } from '../../command-parts/values/flags.ts';
 
 const undoRev: FlagSpec<Revisions> = {
@@ -49,10 +48,9 @@ export const flags = {
   encryptionConfig: valueFlags.encryptionConfig,
 } as const;
 
-export interface Options extends FlagValues<typeof flags>, Pick<Invocation, 'args'> {
+export interface Options extends FlagValues<typeof flags>, TypedRange {
   /** The value of the global flag `--max-request-bytes`. */
   readonly maxRequestBytes?: number;
-  readonly range: KeyRange;
 }
 
 export function options(values: FlagValues<typeof flags>, { args, given }: Invocation): Options {
@@ -73,5 +71,6 @@ export function options(values: FlagValues<typeof flags>, { args, given }: Invoc
   if (Number(prefix) + Number(fromKey) + rangeEnd.length > 1)
     throw badArgs('give only one of --prefix, --from-key and range_end');
   if (key === '' && !prefix && !fromKey) throw badArgs('the key is empty: add --prefix for all keys');
-  return { ...values, range: keyRange(key, { prefix, fromKey }, rangeEnd[0]), args };
+  // An undo reverts only what its revisions have changed, and has to reach as far as the `del` that it reverts.
+  return { ...values, ...typedRange(args, { prefix, fromKey }, isUndo ? 'accept' : 'refuse') };
 }

@@ -7,11 +7,10 @@ import { scanProgress } from '../../io/long-work.ts';
 import type { Context } from '../../program/context.ts';
 import { badArgs } from '../../errors/errors.ts';
 import type { FlagValues } from '../../flags/index.ts';
-import { suggestedRange } from '../../flags/typographic-dash.ts';
 import { getFlags, type GetOptions, getOptions, globConflicts, mustExist, noSuchKey } from '../get/get.ts';
 import { globFlag, hintAtGlobSyntax, loadGlob, matching, patternOf } from '../../command-parts/glob.ts';
 import { countFilter } from '../../command-parts/revision-filters.ts';
-import { keyRange } from '../../command-parts/ranges.ts';
+import { typedRange } from '../../command-parts/ranges.ts';
 import {
   objectFlags,
   objectOptions,
@@ -46,12 +45,12 @@ interface Options extends SourceOptions, GetOptions {
 
 /** Validates the arguments with the same messages as `get`. */
 function options(values: FlagValues<typeof flags>, { args, given }: Invocation): Options {
-  const [path, key, rangeEnd, ...more] = args;
-  if (path === undefined || (key === undefined && !selectsObjects(given)) || more.length > 0) {
+  const [path, key] = args;
+  if (path === undefined || (key === undefined && !selectsObjects(given)) || args.length > 3) {
     throw badArgs('snapshot get needs a filename and a key as arguments, and an optional argument as range_end');
   }
   const read = getOptions({ ...values, consistency: 'l', stream: false }, key === undefined ? [''] : args.slice(1));
-  const range = keyRange(key ?? '', values, rangeEnd);
+  const { range, args: suggested } = typedRange(args.slice(1), values, 'accept');
   return {
     ...read,
     path,
@@ -59,7 +58,7 @@ function options(values: FlagValues<typeof flags>, { args, given }: Invocation):
     range,
     pattern: values.glob ? patternOf({ args: args.slice(1), given }, globConflicts) : undefined,
     selection: objectSelectionOf(values, given, key === undefined ? undefined : range),
-    typed: { args, flags: readingFlags(values, given) },
+    typed: { args: suggested, flags: readingFlags(values, given) },
     revision: values.rev > 0n ? values.rev : 0n,
     limit: values.limit > 0n ? values.limit : 0n,
     mustExist: values.mustExist,
@@ -109,7 +108,6 @@ async function getObjects(context: Context, database: Database, options: Options
   const { manifestRanges } = await import('../../../operations/objects/index.ts');
   const prefetch = options.values.form === 'manifest' ? { ranges: manifestRanges(options.range) } : undefined;
   const header = await headerOf(database);
-  const [file = '', ...keys] = options.typed.args;
   const source = {
     store: snapshotKeys(database, signal, options.revision, scanProgress(context.io), prefetch),
     current: undefined,
@@ -118,7 +116,7 @@ async function getObjects(context: Context, database: Database, options: Options
     range: options.range,
     versions: snapshotVersions(database, signal),
     command: (form: PrintedFlags) =>
-      etcdutl`snapshot get ${file} ${suggestedRange(keys)} ${{ ...options.typed.flags, ...form }}`,
+      etcdutl`snapshot get ${options.path} ${options.typed.args} ${{ ...options.typed.flags, ...form }}`,
     header: () => header,
     readRange: (printRange: PrintRange) =>
       print(context, database, options, { printRange, isStreamed: false, prefetch }, signal),

@@ -46,11 +46,21 @@ it.each([
   ['z=1', 'z=1'],
 ])('the undo of a rollback up to %s ends at %s, and reverts the rollback', async (typed, printed) => {
   const store = new WatchedStore().write('a=1 z=1', 'a z');
-  const [undo = ''] = printedCommands((await rollback(store, `a ${typed} --to-rev=2`)).out);
+  const [undo = ''] = printedCommands((await rollback(store, `a ${typed} --undo-rev=3`)).out);
   expect([store.state, printedArguments(undo).at(-1)]).toEqual(['a=1 z=1', printed]);
   await paste(store, undo);
   expect(store.state).toBe('');
 });
+
+it.each(['–prefix', '–recursive', '\u200b--prefix', '–user=root:hunter2'])(
+  'rollback --to-rev refuses the range end %j',
+  async (word) => {
+    const store = new WatchedStore().write('a=1 z=1', 'a z');
+    const { code, err } = await rollback(store, `a ${word} --to-rev=2`);
+    expect([code, store.state, err]).toEqual([128, '', expect.stringContaining('is refused as the end of a range')]);
+    expect(err).not.toContain('hunter2');
+  },
+);
 
 it('rollback prints the undo command when it is interrupted', async () => {
   const store = new WatchedStore().write('a=1 b=1 c=1', 'a b c');

@@ -49,12 +49,42 @@ describe('del with a typographic dash', () => {
     ['/registry/pods/y –prev-kv', 1],
     ['/app/ –from-key', 4],
     ['/app/ –prefix --range', 4],
-    ['/app/ –suffix', 4],
+    ['/app/ あ', 4],
+    ['/app/ ーん', 4],
+    ['/app/ 一', 4],
     ['–prefix /app/', 0],
   ])('del %s deletes %i keys in silence, as Go does', async (line, count) => {
     const cluster = new Cluster(keys);
     expect(await cluster.run(`del ${line}`)).toMatchObject({ code: 0, out: `${count}\n`, err: '' });
     expect(await remaining(cluster)).toHaveLength(4 - count);
+  });
+
+  it.each([
+    '–recursive',
+    '–wjson',
+    '–',
+    '–Prefix',
+    '\uff0dprefix',
+    '\u00adprefix',
+    'ーprefix',
+    '\u00a0--prefix',
+    '\u200b-r',
+    '\ufeff–x',
+  ])('del /app/ %j is refused, and so is its dry run', async (word) => {
+    const cluster = new Cluster(keys);
+    const real = await cluster.run(['del', '/app/', word]);
+    expect([real.code, await remaining(cluster)]).toEqual([128, Object.keys(keys)]);
+    expect(await cluster.run(['del', '/app/', word, '--dry-run'])).toMatchObject({ code: 128, err: real.err });
+  });
+
+  it('the undo of a range that was cut back to the prefix names that prefix', async () => {
+    const { err } = await new Cluster(keys).run('del /registry/ –prefix --yes', { tty: true });
+    expect(err).toContain('to undo: etcdctl rollback --undo-rev 6 --prefix /registry/\n');
+  });
+
+  it('the undo of a range between two keys that begin with a dash keeps the whole range end', async () => {
+    const { err } = await new Cluster({ '–a:1': '' }).run('del –a:1 –a:9 --range', { tty: true });
+    expect(err).toContain(" '–a:1' '–a:9'\n");
   });
 
   it('a key that is created outside the prefix after the check is not deleted', async () => {
@@ -137,6 +167,16 @@ describe('other commands with a typographic dash', () => {
     const { err } = await new Cluster(keys).run('del –password password', { tty: true });
     expect(err).toContain('Keys between "–password" and "***"');
   });
+
+  it.each(['–prefix', '\u200b--password=hunter2'])(
+    'role grant-permission warns a script of the range end %j',
+    async (word) => {
+      const client = fakeClient({ auth: { roleGrantPermission: {} } });
+      const { code, err } = await runCli(['role', 'grant-permission', 'app', 'read', '/app/', word], client);
+      expect([code, err]).toEqual([0, expect.stringContaining('covers all keys from /app/ up to that word')]);
+      expect(err).not.toContain('hunter2');
+    },
+  );
 
   it('a value after -- is not taken for a flag', async () => {
     expect((await new Cluster(keys).run('put k -- –lease', { tty: true })).err).toBe('');
