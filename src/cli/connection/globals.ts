@@ -1,4 +1,4 @@
-import { withoutPassword } from '../../client/endpoints/endpoints.ts';
+import { withoutPassword, withoutSplitPasswords } from '../../base/passwords.ts';
 import {
   bool,
   credentialFile,
@@ -12,7 +12,8 @@ import {
 } from '../flags/index.ts';
 
 /** A password is hidden as soon as it is read, so that no message and no suggested command can show it. */
-const parseEndpoints = (text: string): readonly string[] => parseCsvLine(text).map(withoutPassword);
+const parseEndpoints = (text: string): readonly string[] =>
+  parseCsvLine(withoutSplitPasswords(text)).map(withoutPassword);
 
 /** The global flags that say which cluster is meant and how to connect to it. A context holds values for them. */
 export const connectionSpecs = {

@@ -1,4 +1,5 @@
 import { formatMs } from '../../base/index.ts';
+import { withoutPassword } from '../../base/passwords.ts';
 import type { Io } from '../io/io.ts';
 import { kubeFlags } from './contexts/connection.ts';
 import { variableName } from './environment.ts';
@@ -26,10 +27,8 @@ export function printEffective(io: Io, flags: GlobalValues): void {
 
 /** Formats a value as Go does: a list in brackets, a duration such as `5s`. */
 function valueText(value: unknown, typeName: string): string {
-  if (Array.isArray(value)) return `[${value.map(withoutLogin).join(' ')}]`;
+  if (Array.isArray(value)) return `[${value.map(String).map(withoutPassword).join(' ')}]`;
   return typeName === 'duration' ? formatMs(Number(value)) : String(value);
 }
 
 const isSecret = (name: string): boolean => name === 'password' || name === 'authJwtToken' || name === 'user';
-
-const withoutLogin = (url: unknown): string => String(url).replace(/^(?!unixs?:)(\s*\w+:\/\/)?.*@/s, '$1***@');

@@ -1,4 +1,5 @@
 import { quote } from '../../base/index.ts';
+import { withoutPassword } from '../../base/passwords.ts';
 import { secretFlags } from '../connection/index.ts';
 import { flagName } from '../flags/index.ts';
 import { DASHES, INVISIBLES, mistypedFlag } from '../flags/typographic-dash.ts';
@@ -15,6 +16,8 @@ const SECRET_NAMES = secretFlags
   .join('|');
 const WITH_SECRET = new RegExp(String.raw`${START}${DASH}+(?:[a-z]+-)*((?:${SECRET_NAMES})[=:\s])(.+)`, 's');
 const BEFORE_SECRET = new RegExp(`^[${INVISIBLES}]*${DASH}+(?!-|no-)(?:[a-z]+-)*(?:${SECRET_NAMES})=?$`);
+/** A URL, or the value of a flag such as `--endpoints`, which needs no scheme. */
+const WITH_ENDPOINT = new RegExp(String.raw`${START}${DASH}+[a-z-]*(?:endpoints?|peers)[=\s](.+)|([a-z]+://.+)`, 'is');
 const PRIVATE_KEY = /-*BEGIN [A-Z ]*PRIVATE KEY-----.*?(?:PRIVATE KEY-----|$)/gs;
 
 /**
@@ -24,22 +27,32 @@ const PRIVATE_KEY = /-*BEGIN [A-Z ]*PRIVATE KEY-----.*?(?:PRIVATE KEY-----|$)/gs
  * @param isUsageError whether to mask a secret that stands alone too. In other errors, the same word may be a key or a name.
  */
 export function secretMask(argv: readonly string[], isUsageError = false): (text: string) => string {
-  const secrets = argv.flatMap((word, at) => {
-    const joined = USER_FLAG.exec(word)?.[1];
-    const login = joined === '' ? argv[at + 1] : joined;
-    const matches = [/^([^:]*:)(.+)/s.exec(login ?? ''), WITH_SECRET.exec(word)];
-    return matches.flatMap((match) => (match === null ? [] : [{ lead: match[1] ?? '', secret: match[2] ?? '' }]));
-  });
+  const replacements = argv.flatMap((word, at) => [
+    ...maskedLogins(word, argv[at + 1]),
+    ...maskedEndpoint(word, argv[at + 1]),
+  ]);
   const strays = argv.filter((word, at) => word !== '' && isStray(argv, at, isUsageError));
   return (text) =>
-    secrets.reduce(
-      (masked, { lead, secret }) => {
-        // The text before the password is matched too, so that a short password does not mask unrelated text.
-        const spellings = [lead + secret, quote(lead + secret).slice(1, -1)];
-        return spellings.reduce((rest, spelling) => rest.replaceAll(spelling, () => `${lead}***`), masked);
-      },
+    replacements.reduce(
+      (rest, [typed, masked]) =>
+        [typed, quote(typed).slice(1, -1)].reduce((each, spelling) => each.replaceAll(spelling, () => masked), rest),
       strays.reduce(withoutWord, text.replaceAll(PRIVATE_KEY, '<a private key>')),
     );
+}
+
+type Replacement = readonly [typed: string, masked: string];
+
+/** The text before a password is matched too, so that a short password does not mask unrelated text. */
+function maskedLogins(word: string, next = ''): Replacement[] {
+  const joined = USER_FLAG.exec(word)?.[1];
+  const matches = [/^([^:]*:)(.+)/s.exec(joined === '' ? next : (joined ?? '')), WITH_SECRET.exec(word)];
+  return matches.flatMap((match) => (match === null ? [] : [[`${match[1]}${match[2]}`, `${match[1]}***`] as const]));
+}
+
+function maskedEndpoint(word: string, next = ''): Replacement[] {
+  const match = WITH_ENDPOINT.exec(word) ?? WITH_ENDPOINT.exec(`${word} ${next}`);
+  const endpoint = match?.[1] ?? match?.[2];
+  return endpoint?.includes('@') ? [[endpoint, withoutPassword(endpoint)]] : [];
 }
 
 /** Whether a word is a secret that its flag may not have received, as in `--user $UNSET --password secret`. */

@@ -1,4 +1,5 @@
 import { builtins } from '../../base/index.ts';
+import { withoutPassword } from '../../base/passwords.ts';
 import type { Address } from '../../protocol/grpc/index.ts';
 
 /** An endpoint as configured, with its parsed address. */
@@ -36,7 +37,7 @@ const DEFAULT_PORT = 2379;
  */
 export function readEndpoints(texts: readonly string[], hasTls: boolean): (Endpoint | BadEndpoint)[] {
   const entries = texts.map((text) => text.trim()).filter((text) => text !== '');
-  const parsed = entries.map((text) => ({ text: withoutPassword(text), ...parseEndpoint(text) }));
+  const parsed = entries.map(withoutPassword).map((text) => ({ text, ...parseEndpoint(text) }));
   const first = parsed[0];
   const fallback = (first !== undefined && 'secure' in first ? first.secure : undefined) ?? hasTls;
   return parsed.map((entry) => ('problem' in entry ? entry : { ...entry, secure: entry.secure ?? fallback }));
@@ -57,13 +58,6 @@ function parseEndpoint(text: string): Parsed | { problem: string } {
   return parseHostPort(authority.slice(authority.lastIndexOf('@') + 1), name === 'https');
 }
 
-/**
- * etcd ignores user info in an endpoint URL. Hide a password in it, because messages print the endpoint.
- * The result still leads to the same place, so the path of a socket is left as it is.
- */
-export const withoutPassword = (text: string): string =>
-  text.replace(/^(\s*(?!unixs?:)[a-z][a-z0-9+.-]*:\/\/)[^/?#]*@/i, '$1***@');
-
 function parseUnix(path: string, isSecure: boolean): Parsed | { problem: string } {
   if (path === '') return { problem: 'missing socket path' };
   // Like etcd, use the socket's file name as the server name, so that a certificate can be issued for it.
@@ -81,6 +75,8 @@ function parseUnix(path: string, isSecure: boolean): Parsed | { problem: string 
 const isHostLike = (file: string): boolean => /^[\w.:-]+$/.test(file);
 
 function parseHostPort(text: string, secure: boolean | undefined): Parsed | { problem: string } {
+  if (text.includes('***'))
+    return { problem: 'the login cannot be told from the address; give it with --user=NAME:PASSWORD' };
   const [host, port] = splitHostPort(text);
   if (/[\s[\]]/.test(host) || (host.includes(':') && !builtins.net.isIPv6(host)))
     return { problem: 'not an address of the form host:port' };

@@ -3,6 +3,7 @@
  * ID.
  */
 import { messageOf } from '../../base/index.ts';
+import { withoutPassword } from '../../base/passwords.ts';
 import { formatId } from '../../base/etcd/member-ids.ts';
 import { withoutScheme } from '../../base/etcd/member-urls.ts';
 import { PageError } from '../../client/index.ts';
@@ -80,7 +81,7 @@ export async function findMetrics(
   const broken = given.find((url) => !(failures.get(url) instanceof ForeignMetricsError));
   if (broken !== undefined)
     return {
-      error: `${broken.replace(/\/\/[^/]*@/, '//***@')}: ${messageOf(failures.get(broken))}`,
+      error: `${withoutPassword(broken)}: ${messageOf(failures.get(broken))}`,
       isRuledOut: false,
     };
   const failure = failures.get(endpoint);

@@ -1,5 +1,5 @@
 /** `export --compare-context` and `--compare-endpoints`: lists the keys in which another cluster differs. */
-import { withoutPassword } from '../../../client/endpoints/endpoints.ts';
+import { withoutPassword } from '../../../base/passwords.ts';
 import { prefixRange, quote } from '../../../base/index.ts';
 import type { KeyChange, LiveKey } from '../../../offline/snapshot/index.ts';
 import { type Comparison, compareClusters } from '../../../operations/keys/index.ts';
