@@ -19,7 +19,13 @@ const REJECTIONS: ReadonlySet<number> = new Set([
 
 const OF_LOGIN: ServerReason[] = ['permission-denied', 'no-user', 'user-not-found', 'wrong-password', 'invalid-token'];
 const OF_FORM: ServerReason[] = ['empty-key', 'invalid-put'];
-const OF_SIZE: ServerReason[] = ['too-many-operations', 'request-too-large', 'send-limit', 'receive-limit'];
+const OF_SIZE: ServerReason[] = [
+  'too-many-operations',
+  'request-too-large',
+  'send-limit',
+  'receive-limit',
+  'proxy-limit',
+];
 const OF_STATE: ServerReason[] = ['overloaded', 'learner', 'unhealthy', 'lease-not-found', 'old-auth-revision'];
 
 function statusOf(error: ClientError): GrpcError {

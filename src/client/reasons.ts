@@ -45,6 +45,9 @@ const TEXTS = {
   'send-limit': /trying to send message larger than max/,
   /** gRPC's receive limit, on the client or on the server. */
   'receive-limit': /received message larger than max/,
+  /** An HTTP proxy has refused the request's body, so etcd has not received the whole request. */
+  'proxy-limit': /HTTP status (code received from server: )?413 /,
+  'bad-gateway': /HTTP status (code received from server: )?50[234] /,
   'lease-not-found': /requested lease not found/,
   'lease-exists': /lease already exists/,
   'ttl-too-large': /too large lease TTL$/,

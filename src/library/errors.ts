@@ -113,7 +113,7 @@ export function reasonOfText(message: string): EtcdErrorReason | undefined {
   if (hasReason(message, 'no-space')) return 'full';
   if (hasReason(message, 'permission-denied', 'invalid-token', 'wrong-password', 'no-user', 'old-auth-revision'))
     return 'denied';
-  return hasReason(message, 'send-limit', 'receive-limit') ? 'refused' : undefined;
+  return hasReason(message, 'send-limit', 'receive-limit', 'proxy-limit') ? 'refused' : undefined;
 }
 
 function reasonOf({ kind, code, message, obstacle }: ClientError): EtcdErrorReason {

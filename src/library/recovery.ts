@@ -83,7 +83,15 @@ export class Recovery {
     if (reason === 'denied') return !hasReason(message, 'old-auth-revision');
     return (
       error instanceof MisuseError ||
-      hasReason(message, 'empty-key', 'request-too-large', 'send-limit', 'receive-limit', 'too-many-operations')
+      hasReason(
+        message,
+        'empty-key',
+        'request-too-large',
+        'send-limit',
+        'receive-limit',
+        'proxy-limit',
+        'too-many-operations',
+      )
     );
   }
 

@@ -3,7 +3,7 @@ import { type GrpcError, ReceiveLimitError, StatusCode } from '../../protocol/gr
 import { type Feature, firstRelease } from '../../protocol/wire/releases.ts';
 import type { Explanation } from '../errors.ts';
 import type { Situation } from './situation.ts';
-import { reasonIn, type ServerReason } from '../reasons.ts';
+import { hasReason, reasonIn, type ServerReason } from '../reasons.ts';
 
 /** Explains a gRPC error status from a server, with a fix. Returns undefined if its message needs no explanation. */
 export function explainServer(error: GrpcError, situation: Situation): Explanation | undefined {
@@ -227,10 +227,25 @@ function explainAccess(
   }
 }
 
-export const notEtcd: Explanation = {
-  cause: 'the answer is not from etcd: a proxy or another server is in between',
-  hint: 'check --endpoints (ETCDCTL_ENDPOINTS)',
-};
+/** Explains an answer that is HTTP, but not gRPC. @param text a message with its HTTP status */
+export function explainHttpAnswer(text: string): Explanation {
+  if (hasReason(text, 'proxy-limit')) {
+    return {
+      cause: 'the request is larger than the limit of an HTTP proxy in front of etcd (HTTP status 413)',
+      hint: "raise the proxy's limit for the body of a request; in nginx, that is client_max_body_size (1 MiB unless set)",
+    };
+  }
+  if (hasReason(text, 'bad-gateway')) {
+    return {
+      cause: `an HTTP proxy got no answer from etcd (HTTP status ${/\b50[234]\b/.exec(text)?.[0]})`,
+      hint: "is etcd running behind the proxy? The proxy's log has the cause",
+    };
+  }
+  return {
+    cause: 'the answer is not from etcd: a proxy or another server is in between',
+    hint: 'check --endpoints (ETCDCTL_ENDPOINTS)',
+  };
+}
 
 /** The RPCs that older etcd releases do not implement. */
 const METHODS: readonly (readonly [string, Feature, string])[] = [
@@ -250,5 +265,5 @@ function explainCode({ code, details }: GrpcError): Explanation | undefined {
       hint: showVersion(),
     };
   }
-  return /HTTP|content-type/.test(details) ? notEtcd : undefined;
+  return /HTTP|content-type/.test(details) ? explainHttpAnswer(details) : undefined;
 }

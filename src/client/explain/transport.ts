@@ -1,7 +1,7 @@
 import { OwnFailureCode, type TransportFailure } from '../../protocol/grpc/index.ts';
 import type { Endpoint } from '../endpoints/endpoints.ts';
 import type { Explanation } from '../errors.ts';
-import { notEtcd } from './server.ts';
+import { explainHttpAnswer } from './server.ts';
 import type { Situation } from './situation.ts';
 import { explainTls } from './tls.ts';
 
@@ -104,7 +104,9 @@ function explainHttp2(endpoint: Endpoint, failure: TransportFailure, situation: 
 }
 
 const explainStream = ({ code, message }: TransportFailure): Explanation =>
-  code === OwnFailureCode.ForeignResponse ? notEtcd : { cause: `the request was not answered: ${message}` };
+  code === OwnFailureCode.ForeignResponse
+    ? explainHttpAnswer(message)
+    : { cause: `the request was not answered: ${message}` };
 
 function goAway({ message }: TransportFailure): Explanation {
   if (!message.includes('too_many_pings')) return { cause: `the server ended the connection: ${message}` };

@@ -30,7 +30,7 @@ interface Batch<Item> {
 const hasTooManyOps = (error: unknown): boolean => failedWith(error, 'too-many-operations');
 
 export const hasTooManyBytes = (error: unknown): boolean =>
-  failedWith(error, 'request-too-large', 'send-limit', 'receive-limit');
+  failedWith(error, 'request-too-large', 'send-limit', 'receive-limit', 'proxy-limit');
 
 /**
  * Sends items in order, in batches. A server does not report its limits, but it rejects a request that exceeds them
