@@ -24,7 +24,7 @@ export {
 export { isBehindProxy, isProxy, listMembers, type MemberDirectory, memberName, votersOf } from './members.ts';
 export { probeNamespace, requireSnapshotNames } from './namespace.ts';
 export { observePeers, peersIn, type Witness } from './peers.ts';
-export { readStatuses, takesReadingTxns } from './quotas.ts';
+export { readStatuses, surveyingOnce, takesReadingTxns } from './quotas.ts';
 export { readLinearizable } from './probe.ts';
 export { limitToWait, promoteMember } from './promote.ts';
 export { findRemoteMembers, majorityOf, provesQuorum, servingVoters } from './quorum.ts';

@@ -9,6 +9,22 @@ import { isAnswering, viewCluster } from './view.ts';
 export interface Connection {
   readonly client: Client;
   readonly bounds: () => CallBounds;
+  /** Set by `surveyingOnce`. */
+  readonly survey?: () => Promise<Survey>;
+}
+
+interface Survey {
+  readonly statuses: readonly MemberStatus[];
+  readonly reachesAll: boolean;
+}
+
+/**
+ * Returns a connection that asks all members at most once, because each survey waits for a frozen member until the
+ * timeout. It is for a dry run, which changes no member's size.
+ */
+export function surveyingOnce<Store extends Connection>(deps: MetricsDependencies, store: Store): Store {
+  let survey: Promise<Survey> | undefined;
+  return { ...store, survey: () => (survey ??= readStatuses(deps, store, true)) };
 }
 
 /**
@@ -31,11 +47,8 @@ const hasRoom = ({ dbSize, dbSizeQuota = 0n }: MemberStatus): boolean => dbSizeQ
 /**
  * Returns the status of each member that this user can query, because sizes differ and any member can raise the alarm.
  */
-export async function readStatuses(
-  deps: MetricsDependencies,
-  store: Connection,
-  isThorough: boolean,
-): Promise<{ statuses: MemberStatus[]; reachesAll: boolean }> {
+export async function readStatuses(deps: MetricsDependencies, store: Connection, isThorough: boolean): Promise<Survey> {
+  if (isThorough && store.survey) return store.survey();
   const status = await readStatus(store.client, store.bounds()).catch(requestFailure);
   if (status instanceof ClientError) return { statuses: [], reachesAll: false };
   if (!isThorough) return { statuses: [status], reachesAll: false };

@@ -13,7 +13,7 @@ import {
   writeChanges,
   type WriteStore,
 } from '../guarded-writer/index.ts';
-import { takesReadingTxns } from '../cluster/index.ts';
+import { surveyingOnce, takesReadingTxns } from '../cluster/index.ts';
 import type { Entry } from './format.ts';
 import { isKubernetesObject, kubernetesWarning, lockWarning, looksLikeLock } from './import-warnings.ts';
 import { guardLeases, type LeaseOptions } from './leases.ts';
@@ -92,7 +92,8 @@ export async function planImport(
   const { access, spool, onWarning, onProgress } = dependencies;
   const { all, hasLocks, hasLeaseIds, hasObjects, nested, renaming } = await collect(input, spool, options);
   const [first = prefixRange(options.toPrefix)] = all;
-  const store = await openStore({ access, onWarning }, first.key);
+  const opened = await openStore({ access, onWarning }, first.key);
+  const store = options.dryRun ? surveyingOnce(dependencies, opened) : opened;
   const { entries, expired, warnings } = hasLeaseIds
     ? await guardLeases(store, all, options)
     : { entries: all, expired: 0, warnings: [] };

@@ -4,7 +4,7 @@
  */
 import type { List } from '../../base/list.ts';
 import { Compare_CompareTarget, type Init, type TxnRequest } from '../../protocol/wire/index.ts';
-import { takesReadingTxns } from '../cluster/index.ts';
+import { surveyingOnce, takesReadingTxns } from '../cluster/index.ts';
 import { MAX_TXN_OPS, sendInBatches } from './batches.ts';
 import { type GuardedChange, requestOf, sizeOf, txnOf, writesOf } from './change.ts';
 import { alarmError, checkDemand, Demand, isNoSpace, type Space, type SpaceDependencies } from './space.ts';
@@ -35,10 +35,11 @@ const EMPTY = new Uint8Array(0);
  */
 export async function preflight(
   deps: PreflightDependencies,
-  store: Connection,
+  connection: Connection,
   changes: List<GuardedChange>,
   options: PreflightOptions = {},
 ): Promise<Space> {
+  const store = options.isDryRun ? surveyingOnce(deps, connection) : connection;
   const demand = new Demand();
   let largest: GuardedChange | undefined;
   for (const change of changes) {
