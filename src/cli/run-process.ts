@@ -8,6 +8,7 @@ import { ExitCode } from './errors/exit-codes.ts';
 import { originalArguments, originalEnvironment } from './process/arguments.ts';
 import type { CommandNode } from './program/command-node.ts';
 import { main } from './main.ts';
+import { outputFailed } from './process/outputs.ts';
 import { prepareExit, processIo } from './process/process-io.ts';
 
 /** Other commands need not spend time on their descriptors. An argument with one of these names costs only that time. */
@@ -30,7 +31,8 @@ async function runAndExit(tool: CommandNode): Promise<never> {
   process.on('unhandledRejection', onCrash);
   let exitCode: number;
   try {
-    exitCode = await main(tool, originalArguments(process.argv.slice(2)), processIo(originalEnvironment(process.env)));
+    const command = main(tool, originalArguments(process.argv.slice(2)), processIo(originalEnvironment(process.env)));
+    exitCode = await Promise.race([command, outputFailed]);
   } catch (error) {
     const { reportError } = await import('./program/report-error.ts');
     ({ exitCode } = await reportError(processIo(), error, process.argv.slice(2)));

@@ -4,6 +4,7 @@
  */
 import { closeSync, fstatSync, write, writeSync } from 'node:fs';
 import { attempt, builtins, FileError, fileError, messageOf } from '../../base/index.ts';
+import { SilentExit } from '../errors/errors.ts';
 import { ExitCode, interruptExitCode } from '../errors/exit-codes.ts';
 import type { Output, OutputUse } from '../io/io.ts';
 import type { QueuedOutputs } from './queued-outputs.ts';
@@ -18,8 +19,11 @@ let hasLostReport = false;
 /** Undefined once stdout has been written. */
 let beforeFirstData: (() => void)[] | undefined = [];
 let queued: QueuedOutputs | undefined;
-/** A queued write of the result has failed, and the command has not got that error yet. */
+/** The error of a queued write of the result. */
 let lateFailure: unknown;
+let endCommand: (exitCode: number) => void;
+/** Resolves with an exit code when such a write fails. A command that waits for events might never write again. */
+export const outputFailed = new Promise<number>((resolve) => (endCommand = resolve));
 let onBlockingWrite: (() => void) | undefined;
 
 /** Sets the one listener that runs before the next direct write to stdout, if a reader can block that write. */
@@ -35,7 +39,10 @@ export async function useOutput(use: OutputUse): Promise<void> {
   queued = new QueuedOutputs({
     canBlock,
     isReport,
-    onFailure: (descriptor, error) => void (lateFailure ??= fatalError(descriptor, error)),
+    onFailure(descriptor, error) {
+      lateFailure ??= fatalError(descriptor, error);
+      if (lateFailure !== undefined) endCommand(ExitCode.Error);
+    },
   });
 }
 
@@ -134,11 +141,8 @@ function announceData(): void {
 function writeChunk(descriptor: 1 | 2, chunk: string | Uint8Array): void {
   if (descriptor === 1) announceData();
   const bytes = typeof chunk === 'string' ? Buffer.from(chunk) : chunk;
-  if (descriptor === 1 && lateFailure !== undefined) {
-    const failure = lateFailure;
-    lateFailure = undefined;
-    throw failure;
-  }
+  // No output may follow the gap. `finishOutput` reports the failure.
+  if (descriptor === 1 && lateFailure !== undefined) throw new SilentExit(ExitCode.Error);
   try {
     if (queued?.write(descriptor, bytes) !== true) writeAll(descriptor, bytes);
   } catch (error) {
