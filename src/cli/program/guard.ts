@@ -1,4 +1,4 @@
-import { nodeFiles, shellWord, statIfPermitted } from '../../base/index.ts';
+import { attempt, nodeFiles, shellWord, statIfPermitted } from '../../base/index.ts';
 import { ClientError } from '../../client/index.ts';
 import type { Mutation } from './command.ts';
 import { canAsk, confirm } from '../io/confirm.ts';
@@ -21,7 +21,7 @@ import {
 import { CliError } from '../errors/errors.ts';
 import { ExitCode } from '../errors/exit-codes.ts';
 import { flagName } from '../flags/index.ts';
-import { ContextStore, readAnyEntry } from '../connection/contexts/index.ts';
+import { ContextStore, declinesContexts, readAnyEntry, readingContexts } from '../connection/contexts/index.ts';
 import { isPersonAtShell, showsRemarks } from '../io/audience.ts';
 import { guardSandbox } from './target/sandbox-guard.ts';
 
@@ -48,7 +48,11 @@ export async function runGuarded<Result>(
   const action = mutation === true ? 'writing to' : 'reading from';
   if (bypassed !== undefined) await guardBypassed(context, bypassed, given, action);
   else if (used !== undefined) await guardUsed(context, used, given, action);
-  if (typeof mutation === 'object') await guardDestination(context, mutation.endpoints);
+  if (typeof mutation === 'object') {
+    // A destination is checked even if the source uses no context. If that cannot be done, the user may decline it.
+    const isDeclined = used === undefined && declinesContexts(context.io.env, given);
+    if (!isDeclined || attempt(() => storedContexts(context))) await guardDestination(context, mutation.endpoints);
+  }
   try {
     return await run();
   } catch (error) {
@@ -166,9 +170,11 @@ async function guardDestination(context: Context, endpoints: readonly string[]):
 
 function storedContexts({ io }: Context): readonly StoredContext[] {
   const folder = configFolder(io.env);
-  if (folder === undefined || !statIfPermitted(nodeFiles, `${folder}/contexts`)) return [];
-  const store = new ContextStore(io);
-  return store.names().map((name) => readAnyEntry(store, name));
+  return readingContexts(() => {
+    if (folder === undefined || !statIfPermitted(nodeFiles, `${folder}/contexts`)) return [];
+    const store = new ContextStore(io);
+    return store.names().map((name) => readAnyEntry(store, name));
+  });
 }
 
 const foreignEndpoints = ({ connection }: StoredContext, endpoints: readonly string[]): readonly string[] =>

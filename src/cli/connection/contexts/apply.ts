@@ -3,6 +3,7 @@ import { globalFlags } from '../globals.ts';
 import type { Io } from '../../io/io.ts';
 import type { Notices } from '../../io/notices.ts';
 import type { SettingsSource } from '../settings.ts';
+import { readingContexts } from './choose.ts';
 import { withoutOverridden, connectionFlags, fileFlags, type StoredContext } from './connection.ts';
 import { ContextStore } from './store.ts';
 
@@ -18,7 +19,7 @@ export function applyContext(
   { flags, set }: SettingsSource,
   typed: ReadonlyMap<string, unknown>,
 ): SettingsSource & { readonly context: StoredContext } {
-  const { context, warnings } = new ContextStore(io).read(name);
+  const { context, warnings } = readingContexts(() => new ContextStore(io).read(name));
   for (const warning of warnings) notices.add(`Warning: ${warning}`);
   // Collect the flags whose environment variables the context overrides. ETCDCTL_METRICS_URLS is the exception: it
   // still applies when a context is used.

@@ -1,6 +1,8 @@
 import { isAbsolute, join } from 'node:path';
-import { decodeSavedText, fileError, inputLimits, isPresent, readLimitedFile } from '../../../base/index.ts';
+import { decodeSavedText, FileError, fileError, inputLimits, isPresent, readLimitedFile } from '../../../base/index.ts';
 import { homeDirectory, variableName } from '../environment.ts';
+import { CliError } from '../../errors/errors.ts';
+import { ExitCode } from '../../errors/exit-codes.ts';
 import type { Io } from '../../io/io.ts';
 import { accessFlags, targetFlags } from './connection.ts';
 
@@ -15,8 +17,27 @@ type Environment = Readonly<Record<string, string | undefined>>;
 export function chooseContext(env: Environment, typed: ReadonlyMap<string, unknown>): string {
   if (typed.has('context')) return String(typed.get('context'));
   if (accessFlags.some((flag) => typed.has(flag) || env[variableName(flag)])) return '';
-  return env['ETCDCTL_CONTEXT'] ?? currentContext(env);
+  return env['ETCDCTL_CONTEXT'] ?? readingContexts(() => currentContext(env));
 }
+
+/**
+ * Runs `read`. If it cannot read the files, as on a dead mount, the command must stop, because a context may select or
+ * protect a cluster. The error then shows the way on.
+ */
+export function readingContexts<Result>(read: () => Result): Result {
+  try {
+    return read();
+  } catch (error) {
+    if (!(error instanceof FileError)) throw error;
+    const hint =
+      'hint: to go on without contexts and their protection, add --context="" or set ETCDCTL_CONTEXT="". Only flags and variables then select the cluster';
+    throw new CliError(ExitCode.Error, error.message, { details: [hint], cause: error });
+  }
+}
+
+/** Whether the user has turned contexts off with an empty name, if a command uses no context. */
+export const declinesContexts = (env: Environment, given: ReadonlySet<string>): boolean =>
+  given.has('context') || env['ETCDCTL_CONTEXT'] === '';
 
 /** Returns the flags on the command line that ask for this node's member. */
 export const localFlagsOf = (typed: ReadonlyMap<string, unknown>): string[] =>
@@ -41,7 +62,7 @@ export interface BypassedContext {
 /** For a command line that uses no context, returns the context that the user may have expected it to use. */
 export function bypassedContext({ env, stderr }: Io, given: ReadonlySet<string>): BypassedContext | undefined {
   const named = env['ETCDCTL_CONTEXT'];
-  if (given.has('context') || named === '') return undefined;
+  if (declinesContexts(env, given)) return undefined;
   if (named !== undefined) return { name: named, isScripted: false };
   if (targetFlags.some((flag) => given.has(flag))) return undefined;
   const isScripted = targetFlags.some((flag) => env[variableName(flag)]);
