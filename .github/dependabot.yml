@@ -7,10 +7,10 @@ updates:
       interval: weekly
     groups:
       bun:
-        patterns: ['@oven/bun-*']
+        patterns: [bun, '@oven/bun-*']
       packages:
         patterns: ['*']
-        exclude-patterns: ['@oven/bun-*']
+        exclude-patterns: [bun, '@oven/bun-*']
         update-types: [minor, patch]
   - package-ecosystem: github-actions
     directory: /

@@ -45,7 +45,9 @@ jobs:
         with:
           name: release
           path: release
+      # A private repository can attest only with GitHub Enterprise Cloud, so a failure must not stop its release.
       - uses: actions/attest@v4
+        continue-on-error: ${{ github.event.repository.private }}
         with:
           subject-path: release/*
       - run: bash .ci/release publish "$GITHUB_REF_NAME"

@@ -17,8 +17,8 @@ export interface Output {
   readonly lacksSize?: boolean | undefined;
 }
 
-/** Linux does not mix a write to a pipe with the writes of other processes, up to this size. */
-export const ATOMIC_WRITE_BYTES = 4096;
+/** The system does not mix a write to a pipe with the writes of other processes, up to this size. */
+export const ATOMIC_WRITE_BYTES = process.platform === 'darwin' ? 512 : 4096;
 
 /** The output of a long command that its reader has not taken yet. */
 export interface PendingOutput {

@@ -12,6 +12,10 @@ export interface ReadRules {
 
 const OLD_RULES: ReadRules = { endsAtShortenedRecord: true, refusedRecordBytes: Infinity, needsSnapFile: true };
 
+/**
+ * Files do not show a patch release, so these patch releases are not predicted. 3.3.23 and later, and 3.5.0 to 3.5.4, also
+ * refuse a record of 10 MiB, and 3.4.0 to 3.4.9 do not. 3.5.5 and 3.5.6 fail on a record that overruns its file.
+ */
 const RULES: Readonly<Record<KnownFiles, ReadRules>> = {
   '3.3': OLD_RULES,
   '3.4': { ...OLD_RULES, refusedRecordBytes: 10 * 1024 * 1024 },
