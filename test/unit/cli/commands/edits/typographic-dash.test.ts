@@ -83,7 +83,9 @@ describe('del with a typographic dash', () => {
   });
 
   it('the undo of a range between two keys that begin with a dash keeps the whole range end', async () => {
-    const { err } = await new Cluster({ '–a:1': '' }).run('del –a:1 –a:9 --range', { tty: true });
+    const cluster = new Cluster({});
+    await cluster.run('put –a:1 v');
+    const { err } = await cluster.run('del –a:1 –a:9 --range', { tty: true });
     expect(err).toContain(" '–a:1' '–a:9'\n");
   });
 

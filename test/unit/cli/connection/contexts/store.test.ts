@@ -114,7 +114,7 @@ it('the context store lists only context files', () => {
 it('a command does not fall back to the default endpoint if the name of the current context cannot be read', async () => {
   mkdirSync(`${home.path}/.config/etcdctl/context`, { recursive: true });
   const client = fakeClient({ kv: { put: {} } });
-  const err = `Error: open ${home.path}/.config/etcdctl/context: is a directory\n`;
+  const err = expect.stringContaining(`Error: open ${home.path}/.config/etcdctl/context: is a directory\n  hint: `);
   expect(await runCli(['put', 'a', 'b'], client, home)).toMatchObject({ code: 1, configs: [], err });
   expect(await runCli(['put', 'a', 'b', '--user=a:b'], client, home)).toMatchObject({ code: 0 });
 });

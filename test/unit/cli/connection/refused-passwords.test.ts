@@ -1,0 +1,47 @@
+import { expect, it } from 'vitest';
+import { withoutPassword, withoutSplitPasswords } from '../../../../src/base/passwords.ts';
+import { readEndpoints } from '../../../../src/client/endpoints/endpoints.ts';
+import { runCli } from '../../../support/cli.ts';
+import { fakeClient } from '../../../support/fakes/fake-client.ts';
+
+const REFUSED = [
+  ...['/', '#', '?', ',', ',s3cret,', '@s3cret/'].map((sign) => `http://bob:s3cret${sign}s3cret@127.0.0.1:1`),
+  'bob:s3cret@127.0.0.1:1',
+  'tcp://bob:s3cret@127.0.0.1:1',
+];
+
+it.each(REFUSED)('the endpoint %s loses its password when it is read, and stays invalid', async (url) => {
+  const { configs } = await runCli(['get', 'a', `--endpoints=${url}`], fakeClient({ kv: { range: {} } }));
+  const endpoints = readEndpoints(configs[0]!.endpoints, false);
+  expect(endpoints).toEqual([expect.objectContaining({ problem: expect.any(String) })]);
+  expect(JSON.stringify([configs[0]!.endpoints, endpoints])).not.toContain('s3cret');
+});
+
+it.each([
+  '–endpoints=http://bob:s3cret@127.0.0.1:1 get a',
+  '–endpoints=bob:s3cret@127.0.0.1:1 get a',
+  '-endpoints=http://bob:a/s3cret@127.0.0.1:1 get a',
+  '--endpoints=http://bob:"s3cret@127.0.0.1:1 get a',
+  '--dial-timeout --endpoints=bob:s3cret@127.0.0.1:1 get a',
+  'http://bob:s3cret@127.0.0.1:1 get a',
+])('the usage error of `%s` has no password', async (line) => {
+  const { code, err } = await runCli(line.split(' '), undefined);
+  expect(code).toBe(1);
+  expect(err).not.toContain('s3cret');
+});
+
+it.each([
+  ['http://a:1/b@c', 'http://a:1/***@c'],
+  ['http://u:p@a:1/b@c', 'http://***@a:1/***@c'],
+  ['http://[::1]/b@c', 'http://[::1]/***@c'],
+  ['unix:///run/a@b', 'unix:///run/a@b'],
+])('the valid endpoint %s becomes %s, which has the same address', (endpoint, masked) => {
+  expect([withoutPassword(endpoint), withoutPassword(masked)]).toEqual([masked, masked]);
+});
+
+it.each([
+  'http://a:1,http://u:p@b:1',
+  'http://u:p@a:1,http://u:p@b:1',
+  'http://a:x,http://u:p@b',
+  'unix://a:b,unix:@c',
+])('the list %s keeps its commas', (list) => expect(withoutSplitPasswords(list)).toBe(list));
