@@ -1,9 +1,9 @@
-import { prefixEnd, quote } from '../../../base/index.ts';
+import { quote } from '../../../base/index.ts';
 import type { WatchSpec } from '../../../client/index.ts';
 import { badArgs, CliError } from '../../errors/errors.ts';
 import { ExitCode } from '../../errors/exit-codes.ts';
 import { bool, type FlagValues, int64 } from '../../flags/index.ts';
-import { keyBytes, zeroByte } from '../../command-parts/ranges.ts';
+import { typedRange } from '../../command-parts/ranges.ts';
 
 /** The flags of one watch. In interactive mode, each line has its own. */
 export const watchFlags = {
@@ -66,7 +66,9 @@ export function watchOrder(
   if (flags.fromKey && (flags.prefix || rangeEnd !== undefined)) {
     throw new InvalidRange(`\`${flags.prefix ? '--prefix' : 'range_end'}\` and \`--from-key\` are mutually exclusive`);
   }
-  return { exec, spec: { ...rangeOf(key, rangeEnd, flags), ...conditions(flags) } };
+  const { range } = typedRange(rangeEnd === undefined ? [key] : ranges, flags, 'accept');
+  const end = range.range_end.length > 0 && { rangeEnd: range.range_end };
+  return { exec, spec: { key: range.key, ...end, ...conditions(flags) } };
 }
 
 function keyWords(given: readonly string[], env: Environment, mayJoin: boolean): readonly string[] {
@@ -82,18 +84,6 @@ export function checkEnvironment(env: Environment): void {
   if (key === '' && rangeEnd !== '') {
     throw badArgs(`ETCDCTL_WATCH_KEY is empty but got ETCDCTL_WATCH_RANGE_END=${quote(rangeEnd)}`);
   }
-}
-
-function rangeOf(
-  key: string,
-  rangeEnd: string | undefined,
-  { prefix, fromKey }: Pick<FlagValues<typeof watchFlags>, 'prefix' | 'fromKey'>,
-): Pick<WatchSpec, 'key'> & Partial<WatchSpec> {
-  if ((prefix || fromKey) && key === '') return { key: zeroByte, rangeEnd: zeroByte };
-  const bytes = keyBytes(key);
-  if (prefix) return { key: bytes, rangeEnd: prefixEnd(bytes) };
-  if (fromKey) return { key: bytes, rangeEnd: zeroByte };
-  return rangeEnd === undefined ? { key: bytes } : { key: bytes, rangeEnd: keyBytes(rangeEnd) };
 }
 
 const conditions = (flags: FlagValues<typeof watchFlags>): Omit<WatchSpec, 'key' | 'rangeEnd'> => ({
