@@ -4,7 +4,7 @@
  */
 import { GrpcError, ReceiveLimitError, StatusCode, TransportFailure } from '../protocol/grpc/index.ts';
 import { ClientError } from './errors.ts';
-import { hasReason, type ServerReason } from './reasons.ts';
+import { hasReason, type ServerReason, TOO_MANY_BYTES } from './reasons.ts';
 import { isClientClosed, isMisconfigured, isRepeatable, isTemporary } from './retry.ts';
 
 const REJECTIONS: ReadonlySet<number> = new Set([
@@ -19,13 +19,7 @@ const REJECTIONS: ReadonlySet<number> = new Set([
 
 const OF_LOGIN: ServerReason[] = ['permission-denied', 'no-user', 'user-not-found', 'wrong-password', 'invalid-token'];
 const OF_FORM: ServerReason[] = ['empty-key', 'invalid-put'];
-const OF_SIZE: ServerReason[] = [
-  'too-many-operations',
-  'request-too-large',
-  'send-limit',
-  'receive-limit',
-  'proxy-limit',
-];
+const OF_SIZE: ServerReason[] = ['too-many-operations', ...TOO_MANY_BYTES];
 const OF_STATE: ServerReason[] = ['overloaded', 'learner', 'unhealthy', 'lease-not-found', 'old-auth-revision'];
 
 function statusOf(error: ClientError): GrpcError {

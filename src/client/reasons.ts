@@ -75,6 +75,9 @@ const TEXTS = {
 
 export type ServerReason = keyof typeof TEXTS;
 
+/** The refusals of a message for its size, by etcd, by gRPC or by a proxy. */
+export const TOO_MANY_BYTES: ServerReason[] = ['request-too-large', 'send-limit', 'receive-limit', 'proxy-limit'];
+
 /** @param text the details of a status, the reason of a cancelled watch, or the message of a ClientError */
 export const hasReason = (text: string, ...reasons: readonly ServerReason[]): boolean =>
   reasons.some((reason) => TEXTS[reason].test(text));

@@ -2,7 +2,7 @@
  * The retry policy shared by the long-running helpers: `lead`, `register`, live maps, `observe` and waiting for a lock.
  */
 import { Deadline } from '../base/index.ts';
-import { type CallBounds, hasReason, isTemporary, pause } from '../client/index.ts';
+import { type CallBounds, hasReason, isTemporary, pause, TOO_MANY_BYTES } from '../client/index.ts';
 import { GrpcError } from '../protocol/grpc/index.ts';
 import { EtcdError, isOutage, reportError, toEtcdError } from './errors.ts';
 
@@ -81,18 +81,7 @@ export class Recovery {
     if (this.#hasStarted) return false;
     const { reason, message } = error;
     if (reason === 'denied') return !hasReason(message, 'old-auth-revision');
-    return (
-      error instanceof MisuseError ||
-      hasReason(
-        message,
-        'empty-key',
-        'request-too-large',
-        'send-limit',
-        'receive-limit',
-        'proxy-limit',
-        'too-many-operations',
-      )
-    );
+    return error instanceof MisuseError || hasReason(message, 'empty-key', 'too-many-operations', ...TOO_MANY_BYTES);
   }
 
   #report(error: EtcdError): void {

@@ -1,5 +1,5 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { failedWith } from '../../client/index.ts';
+import { failedWith, TOO_MANY_BYTES } from '../../client/index.ts';
 
 /** etcd's default for `--max-txn-ops`. */
 export const MAX_TXN_OPS = 128;
@@ -29,8 +29,7 @@ interface Batch<Item> {
 
 const hasTooManyOps = (error: unknown): boolean => failedWith(error, 'too-many-operations');
 
-export const hasTooManyBytes = (error: unknown): boolean =>
-  failedWith(error, 'request-too-large', 'send-limit', 'receive-limit', 'proxy-limit');
+export const hasTooManyBytes = (error: unknown): boolean => failedWith(error, ...TOO_MANY_BYTES);
 
 /**
  * Sends items in order, in batches. A server does not report its limits, but it rejects a request that exceeds them
