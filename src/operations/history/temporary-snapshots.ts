@@ -64,8 +64,7 @@ export class TemporarySnapshots {
       const { value: first = { blob: new Uint8Array(0), totalBytes: 0 } } = await parts.next();
       const noRoom = new NoRoomError(space.directoryFor(first.totalBytes), first.totalBytes);
       if (!hasRoomForCopy(space, first.totalBytes)) throw noRoom;
-      const options = { temporarySpace: space, expectedBytes: first.totalBytes };
-      const file = await spool(nodeFiles, verified(first, parts), options).catch((error: unknown) => {
+      const file = await spool(nodeFiles, verified(first, parts), { temporarySpace: space }).catch((error: unknown) => {
         throw error instanceof TemporaryFileError ? noRoom : error;
       });
       try {

@@ -14,17 +14,15 @@ export interface Spool {
 export interface SpoolOptions {
   /** Default: the space of this process's TMPDIR. */
   readonly temporarySpace?: TemporarySpace | undefined;
-  /** The size of the stream, if it is known. */
-  readonly expectedBytes?: number;
 }
 
 /** @throws TemporaryFileError, the stream's own error */
 export async function spool(
   disk: FileSystem,
   chunks: AsyncIterable<Uint8Array>,
-  { temporarySpace = new TemporarySpace(), expectedBytes }: SpoolOptions,
+  { temporarySpace = new TemporarySpace() }: SpoolOptions,
 ): Promise<Spool> {
-  const { path, files } = temporaryCopies(disk, temporarySpace, expectedBytes);
+  const { path, files } = temporaryCopies(disk, temporarySpace);
   const file = files.open(path, 'create');
   try {
     for await (const chunk of chunks) await writeFullyAsync(file, chunk, file.size());

@@ -16,14 +16,12 @@ export function hasRoomForCopy(space: TemporarySpace, bytes: number): boolean {
 class TemporaryCopy {
   size = 0;
   readonly #space: TemporarySpace;
-  readonly #expectedBytes: number | undefined;
   #file: TemporaryFile | undefined;
   #blocks: Uint8Array[] = [];
   #users = 1;
 
-  constructor(space: TemporarySpace, expectedBytes: number | undefined) {
+  constructor(space: TemporarySpace) {
     this.#space = space;
-    this.#expectedBytes = expectedBytes;
   }
 
   /** The copy is discarded when it has been released, and every file that was opened on it is closed. */
@@ -60,7 +58,7 @@ class TemporaryCopy {
 
   /** The first bytes of a database state its size, so the directory is chosen only when they have arrived. */
   #fileFor(bytes: Uint8Array): TemporaryFile | undefined {
-    if (this.size === 0) this.#file ??= this.#space.create(this.#expectedBytes ?? (statedSize(bytes) || undefined));
+    if (this.size === 0) this.#file ??= this.#space.create(statedSize(bytes) || undefined);
     return this.#blocks.length === 0 ? this.#file : undefined;
   }
 
@@ -111,12 +109,12 @@ export interface TemporaryCopies {
 }
 
 /** Writing a copy, and reading it, may throw TemporaryFileError. */
-export function temporaryCopies(files: FileSystem, space: TemporarySpace, expectedBytes?: number): TemporaryCopies {
+export function temporaryCopies(files: FileSystem, space: TemporarySpace): TemporaryCopies {
   const prefix = `${space.directory}/etcd-snapshot-${crypto.randomUUID()}`;
   const copies = new Map<string, TemporaryCopy>();
   const withCopies: FileSystem = {
     open(path, mode) {
-      if (mode === 'create' && path.startsWith(prefix)) copies.set(path, new TemporaryCopy(space, expectedBytes));
+      if (mode === 'create' && path.startsWith(prefix)) copies.set(path, new TemporaryCopy(space));
       return copies.get(path)?.open(path) ?? files.open(path, mode);
     },
     stat(path) {
