@@ -12,12 +12,14 @@ import {
 } from '../flags/index.ts';
 
 /** A password is hidden as soon as it is read, so that no message and no suggested command can show it. */
-const parseEndpoints = (text: string): readonly string[] =>
-  parseCsvLine(withoutSplitPasswords(text)).map(withoutPassword);
+export const endpointList = (initial: string[], usage: string, empty: 'meaningful' | 'refused') => ({
+  ...stringSlice(initial, usage, { empty }),
+  parse: (text: string): readonly string[] => parseCsvLine(withoutSplitPasswords(text)).map(withoutPassword),
+});
 
 /** The global flags that say which cluster is meant and how to connect to it. A context holds values for them. */
 export const connectionSpecs = {
-  endpoints: { ...stringSlice(['127.0.0.1:2379'], 'gRPC endpoints', { empty: 'meaningful' }), parse: parseEndpoints },
+  endpoints: endpointList(['127.0.0.1:2379'], 'gRPC endpoints', 'meaningful'),
   insecureTransport: bool(true, 'use plaintext for endpoints without a scheme; false uses TLS'),
   insecureDiscovery: bool(true, 'accept insecure SRV records describing cluster endpoints'),
   insecureSkipTlsVerify: bool(false, 'skip server certificate verification (insecure: only for tests)'),
@@ -67,12 +69,13 @@ const lastList = (spec: FlagSpec<readonly string[]>): FlagSpec<readonly string[]
 export const globalFlags = {
   ...connectionSpecs,
   ...localSpecs,
-  onlyEndpoints: lastList({
-    ...stringSlice([], 'use exactly these endpoints, instead of those of --endpoints, a variable or a context', {
-      empty: 'refused',
-    }),
-    parse: parseEndpoints,
-  }),
+  onlyEndpoints: lastList(
+    endpointList(
+      [],
+      'use exactly these endpoints, instead of those of --endpoints, a variable or a context',
+      'refused',
+    ),
+  ),
   debug: bool(false, 'print the effective settings and what the client does to stderr'),
   writeOut: string('simple', 'set the output format (fields, json, protobuf, simple, table, yaml)', {
     short: 'w',

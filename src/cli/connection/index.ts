@@ -27,7 +27,7 @@ export {
 export { readCredentials } from './credentials.ts';
 export { addedUp, distinctEndpoints, type EndpointList, narrowed, onlyEndpoints } from './endpoint-lists.ts';
 export { expandHome, homeDirectory, readEnvironment, variableName } from './environment.ts';
-export { clusterFlag, connectionSpecs, globalFlags, type GlobalValues, localSpecs } from './globals.ts';
+export { clusterFlag, connectionSpecs, endpointList, globalFlags, type GlobalValues, localSpecs } from './globals.ts';
 export { hostsOf, includesEndpoint, shownEndpoint, tcpAddressOf } from './hosts.ts';
 export { printedConnection } from './printed-connection.ts';
 export {

@@ -1,5 +1,4 @@
 /** `export --compare-context` and `--compare-endpoints`: lists the keys in which another cluster differs. */
-import { withoutPassword } from '../../../base/passwords.ts';
 import { prefixRange, quote } from '../../../base/index.ts';
 import type { KeyChange, LiveKey } from '../../../offline/snapshot/index.ts';
 import { type Comparison, compareClusters } from '../../../operations/keys/index.ts';
@@ -17,7 +16,7 @@ import { diffReport } from '../snapshot/diff.ts';
 export type OtherCluster = { readonly context: string } | { readonly endpoints: readonly string[] };
 
 async function connectionTo(context: Context, other: OtherCluster): Promise<ConfigChanges> {
-  if ('endpoints' in other) return { endpoints: other.endpoints.map(withoutPassword) };
+  if ('endpoints' in other) return other;
   const { context: stored, warnings } = new ContextStore(context.io).read(other.context);
   for (const warning of warnings) context.inform(`Warning: ${warning}`);
   return configOf(context, stored.connection);

@@ -1,8 +1,9 @@
 import { exportKeys, type ExportOptions } from '../../../operations/export-import/index.ts';
 import { defineCommand } from '../../program/command.ts';
 import type { Context } from '../../program/context.ts';
+import { endpointList } from '../../connection/index.ts';
 import { badArgs, badFeature } from '../../errors/errors.ts';
-import { bool, flagName, type FlagValues, int64, string, stringSlice } from '../../flags/index.ts';
+import { bool, flagName, type FlagValues, int64, string } from '../../flags/index.ts';
 import { spoolOptions, withSpooledOutput } from '../../io/spooled-output.ts';
 import { hintAtExportArgument } from '../../command-parts/argument-hints.ts';
 import { prefixArgument, prefixFlag } from '../../command-parts/arguments.ts';
@@ -17,9 +18,11 @@ const compareFlags = {
   compareContext: string('', "instead of exporting, list the keys that differ in this context's cluster", {
     empty: 'refused',
   }),
-  compareEndpoints: stringSlice([], 'like --compare-context, for a cluster that takes the same certificates and user', {
-    empty: 'refused',
-  }),
+  compareEndpoints: endpointList(
+    [],
+    'like --compare-context, for a cluster that takes the same certificates and user',
+    'refused',
+  ),
 } as const;
 
 function otherCluster(flags: FlagValues<typeof compareFlags>, given: ReadonlySet<string>): OtherCluster | undefined {

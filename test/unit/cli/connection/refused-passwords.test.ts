@@ -3,6 +3,7 @@ import { withoutPassword, withoutSplitPasswords } from '../../../../src/base/pas
 import { readEndpoints } from '../../../../src/client/endpoints/endpoints.ts';
 import { runCli } from '../../../support/cli.ts';
 import { fakeClient } from '../../../support/fakes/fake-client.ts';
+import { KeyStore } from '../../../support/fakes/key-store.ts';
 
 const REFUSED = [
   ...['/', '#', '?', ',', ',s3cret,', '@s3cret/'].map((sign) => `http://bob:s3cret${sign}s3cret@127.0.0.1:1`),
@@ -15,6 +16,12 @@ it.each(REFUSED)('the endpoint %s loses its password when it is read, and stays 
   const endpoints = readEndpoints(configs[0]!.endpoints, false);
   expect(endpoints).toEqual([expect.objectContaining({ problem: expect.any(String) })]);
   expect(JSON.stringify([configs[0]!.endpoints, endpoints])).not.toContain('s3cret');
+});
+
+it('export --compare-endpoints masks a password with a comma too', async () => {
+  const argv = ['export', '--compare-endpoints=http://bob:s3cret,a@127.0.0.1:1'];
+  const { configs } = await runCli(argv, new KeyStore().client);
+  expect(configs.map(({ endpoints }) => endpoints)).toContainEqual(['http://***/***@127.0.0.1:1']);
 });
 
 it.each([
