@@ -24,3 +24,15 @@ export const inline = (text: string): CommandPart => ({ kind: 'command', text, f
 export const bare = (text: string): CommandPart => ({ kind: 'command', text, form: 'bare' });
 
 export const commandText = ({ text, form }: CommandPart): string => (form === 'bare' ? text : `\`${text}\``);
+
+/**
+ * Renders an instruction as text, with a new line for each step.
+ * @param form `inline` keeps all commands in their sentences, where a user who pastes whole lines does not run them
+ */
+export function instructionText(text: Instruction, form?: 'inline'): string {
+  const textOf = (part: string | CommandPart): string => {
+    if (typeof part === 'string') return part.replace(/^; (?=then )/, '\n');
+    return (form ?? part.form) === 'inline' ? commandText(inline(part.text)) : part.text;
+  };
+  return typeof text === 'string' ? text : text.parts.map(textOf).join('');
+}

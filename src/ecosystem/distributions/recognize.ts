@@ -30,6 +30,12 @@ export function distributionOfMember(member: MemberTraits): Distribution | undef
   return found === 'rke2' ? k3sOrRke2(dataDir, runsApart) : found;
 }
 
+/** Recognizes a distribution by the command line that a member publishes. */
+export function distributionOfCommandLine(words: readonly string[]): Distribution | undefined {
+  const valueOf = (flag: string) => words.findLast((word) => word.startsWith(`--${flag}=`))?.slice(flag.length + 3);
+  return distributionOfMember({ dataDir: valueOf('data-dir'), certFile: valueOf('cert-file'), runsApart: true });
+}
+
 /** Recognizes a distribution by the file name of a static pod. Most static pods of etcd come from kubeadm. */
 export const distributionOfManifest = (fileName: string): Distribution =>
   firstWith(({ manifestName }) => manifestName === fileName) ?? 'kubeadm';

@@ -141,6 +141,10 @@ export interface RenewalInput {
   readonly mayBeOldKubeadm: boolean;
   /** The release of Kubernetes as kubeadm takes it, such as `v1.16.0`, if it is known. */
   readonly kubernetesVersion?: string | undefined;
+  /** The version of kubeadm's configuration, such as `v1beta2`, if the release is known. */
+  readonly configVersion?: string | undefined;
+  /** The node's address, from the member's settings or the member list. */
+  readonly address?: string | undefined;
   /** Undefined if the kubelet's certificate has not been read. */
   readonly kubelet?:
     | {

@@ -20,6 +20,9 @@ const FIRST_RELEASES = {
   suspendedJobs: 22,
   /** CustomResourceDefinitions are no longer served as v1beta1. */
   onlyStableDefinitions: 22,
+  /** The versions of kubeadm's configuration. Before them, it has v1beta2. */
+  kubeadmV1beta3: 22,
+  kubeadmV1beta4: 31,
   /** Every beta version that is still served has to be enabled. */
   optionalBetas: 32,
 } as const;

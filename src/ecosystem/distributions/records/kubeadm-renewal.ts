@@ -1,5 +1,6 @@
 /** How the certificates of a kubeadm node are renewed. */
-import { systemCommand, systemScript } from '../../../base/index.ts';
+import { shellWord, systemCommand, systemScript } from '../../../base/index.ts';
+import { addressOf } from '../../../base/etcd/member-urls.ts';
 import { bare, type Instruction, instruction } from '../../../base/advice/instruction.ts';
 import type { Renewal, RenewalInput } from '../record.ts';
 
@@ -43,7 +44,7 @@ const useRotatedCertificate = () =>
   );
 
 /** Returns the step that gives the kubelet a lasting certificate, or undefined if it needs no step. */
-function kubeletStep({ kubelet, kubernetesVersion }: RenewalInput): Instruction | undefined {
+function kubeletStep({ kubelet, kubernetesVersion, address }: RenewalInput): Instruction | undefined {
   if (kubelet === undefined) {
     const condition = `if ${KUBELET_CONF} has client-certificate-data, which kubeadm does not renew`;
     return instruction(`${condition}, make it use the certificate that the kubelet rotates: `, useRotatedCertificate());
@@ -51,11 +52,15 @@ function kubeletStep({ kubelet, kubernetesVersion }: RenewalInput): Instruction 
   if (kubelet.need === 'nothing') return undefined;
   if (kubelet.need === 'rotated-file')
     return instruction('make kubelet.conf use the certificate that the kubelet rotates: ', useRotatedCertificate());
+  const { host, port } = addressOf(kubelet.server) ?? {};
   const flags = [
     `--node-name=${kubelet.node}`,
     `--control-plane-endpoint=${kubelet.server.replace(/^https:\/\//, '')}`,
     // Without a version, kubeadm would look one up on the internet.
     ...(kubernetesVersion === undefined ? [] : [`--kubernetes-version=${kubernetesVersion}`]),
+    // Later releases ignore that endpoint for kubelet.conf. Without an address, all releases need a default route.
+    `--apiserver-advertise-address=${address ?? 'ADDRESS'}`,
+    ...(host === address && port !== undefined && port !== '6443' ? [`--apiserver-bind-port=${port}`] : []),
   ];
   return instruction(
     'move kubelet.conf away: ',
@@ -97,12 +102,22 @@ function renewAll(input: RenewalInput): Instruction {
   );
 }
 
-/** kubeadm puts only the node's name and addresses into a certificate, unless its configuration names more. */
-function addName(part: string, name: string): Instruction {
-  const names = `etcd.local.${part === 'etcd-peer' ? 'peer' : 'server'}CertSANs`;
+/**
+ * `kubeadm certs renew` would copy the old names and key usages, and `kubeadm init phase` keeps existing files. That phase
+ * takes the node's address only from a file. Otherwise it uses the address of the default route, and fails without one.
+ */
+function reissue(input: RenewalInput): Instruction {
+  const { missingName, memberPart, address = 'ADDRESS', configVersion = 'VERSION' } = input;
+  const names = `etcd.local.${memberPart === 'etcd-peer' ? 'peer' : 'server'}CertSANs`;
+  const isNameNeeded = missingName !== undefined && memberPart !== undefined && missingName !== address;
+  const own = `\\n---\\napiVersion: kubeadm.k8s.io/${configVersion}\\nkind: InitConfiguration\\nlocalAPIEndpoint: {advertiseAddress: "${address}"}\\n`;
   return instruction(
-    `save the ClusterConfiguration of the ConfigMap kube-system/kubeadm-config as FILE, and add ${name} to ${names} in both. Move the certificate and its key away, and run: `,
-    bare(`kubeadm init phase certs ${part} --config=FILE`),
+    'save the ClusterConfiguration of the ConfigMap kube-system/kubeadm-config as FILE',
+    isNameNeeded ? `, and add ${missingName} to ${names} in both` : ', if you can read it',
+    `. Add the node's address${input.configVersion ? '' : ", with the VERSION of FILE's apiVersion"}: `,
+    bare(`printf ${shellWord(own)} >>FILE`),
+    '; then move the certificate and its key away, and run: ',
+    bare(systemCommand('kubeadm', 'init', 'phase', 'certs', partOf(input) ?? '', '--config=FILE')),
   );
 }
 
@@ -113,12 +128,5 @@ export const kubeadmRenewal: Renewal = {
       ? instruction(kubeletStep(input) ?? '', restartKubelet())
       : renewCommand(input, partOf(input)),
   renewAll,
-  // `kubeadm certs renew` would copy the old names and key usages, and `kubeadm init phase` keeps existing files.
-  reissue: (input) =>
-    input.missingName !== undefined && input.memberPart !== undefined
-      ? addName(input.memberPart, input.missingName)
-      : instruction(
-          'move the certificate and its key away, and run this (add --config=FILE if the cluster has a kubeadm configuration file): ',
-          bare(`kubeadm init phase certs ${partOf(input)}`),
-        ),
+  reissue,
 };
