@@ -373,6 +373,7 @@ export const rules = {
     code: 'release-refuses-data',
     effect: 'stops',
   },
+  'v2-requests': { pattern: /detected disallowed v2 WAL/, code: 'release-refuses-data', effect: 'stops' },
 
   // The data.
   'database-locked': {

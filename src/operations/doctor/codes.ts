@@ -90,6 +90,7 @@ export type FindingCode =
   | 'objects-without-namespace'
   | 'out-of-memory'
   | 'peer-name-unresolved'
+  | 'peer-not-connected'
   | 'peer-url-differs'
   | 'peer-url-unreachable'
   | 'peers-behind-proxy'

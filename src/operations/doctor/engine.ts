@@ -170,7 +170,7 @@ async function run(facts: Facts, check: CheckName, causes: readonly Cause[] = ca
               cause,
               code: cause.code,
               level: each.level ?? cause.level,
-              isLocal: await isLocalMember(facts, each.subject),
+              isLocal: await isLocalMember(facts, check, each.subject),
             }),
           ),
         ),
@@ -183,10 +183,15 @@ async function run(facts: Facts, check: CheckName, causes: readonly Cause[] = ca
   return { check, found: await found, observations: distinct([...observations, ...errors]) };
 }
 
-async function isLocalMember(facts: Facts, subject: Subject | undefined): Promise<boolean> {
+async function isLocalMember(facts: Facts, check: CheckName, subject: Subject | undefined): Promise<boolean> {
   // The check `node` reports it if the node cannot be read.
   const [own] = await situations(facts).catch(() => []);
-  return own !== undefined && isSameSubject(own.subject, subject);
+  if (own !== undefined && isSameSubject(own.subject, subject)) return true;
+  if (facts.host === undefined) return false;
+  if (check === 'log') return true;
+  // Several members can share a host, so the address decides only if the host's member is unknown, or gave no ID.
+  if (subject === undefined || (own?.subject.ID !== undefined && subject.ID !== undefined)) return false;
+  return facts.host.has(subject.peerURLs?.[0] ?? subject.name);
 }
 
 /** Removes repetitions, which arise for example when one authority has signed several certificates. */

@@ -132,9 +132,12 @@ function piecesOf(part: Part): readonly Piece[] {
   return [part.text, ...(part.list ?? []).map((text, at) => ({ kind: 'item', text: `(${at + 1}) ${text}` }) as const)];
 }
 
-function textOf(piece: Piece): string {
+function textOf(piece: Piece, at: number, all: readonly Piece[]): string {
   if (typeof piece === 'string') return piece;
-  return piece.kind === 'item' ? ` ${piece.text}` : commandText(piece);
+  if (piece.kind === 'item') return ` ${piece.text}`;
+  // A full stop would be copied as a part of the command.
+  const next = all[at + 1];
+  return commandText(typeof next === 'string' && next.startsWith('.') ? { ...piece, form: 'inline' } : piece);
 }
 
 /** Renders a fix as one line. */

@@ -191,6 +191,15 @@ const data: Record<string, Scene> = {
     await member.stop();
     return member.start().exits();
   },
+  'v2-requests': async (lab, release) => {
+    const programs = lab.releases.get('3.5');
+    if (programs === undefined || release !== '3.6') return undefined;
+    const member = await lab.member().start({ 'enable-v2': true }, { programs }).logs(READY);
+    for (const method of ['PUT', 'DELETE']) await fetch(`${member.clientUrl}/v2/keys/old?value=1`, { method });
+    await member.put(1);
+    await member.stop();
+    return member.start().exits();
+  },
 };
 
 export const startScenes = { ...data, ...system, ...settings };

@@ -171,6 +171,7 @@ async function run(context: Context, options: Options): Promise<number> {
     access,
     inspector: createInspector(client),
     node: local && (await import('./node-advice.ts')).advisedNode(local, client, access.requestTimeoutMs),
+    host: local && (await import('./local-host.ts')).localHost(local.root, local),
     apiServer: local && (await import('./api-server.ts')).apiServerTargets(local.root),
     records: await withGivenLog(context, options),
     encryption: options.encryptionConfig === '' ? undefined : await readEncryption(options.encryptionConfig),

@@ -24,7 +24,7 @@ export function advisedNode(local: LocalMember, config: ClientConfig, requestTim
 }
 
 export function nodeAdvice(local: LocalMember, definition: MemberDefinition, advice: DefinitionAdvice): NodeAdvice {
-  const { title, managesMembers, settings } = recordOf(local.distribution);
+  const { settings } = recordOf(local.distribution);
   const texts = recordOf(local.distribution).controls ?? controls(local, definition);
   return {
     ...texts,
@@ -43,9 +43,6 @@ export function nodeAdvice(local: LocalMember, definition: MemberDefinition, adv
         lasts && settings?.regenerated === 'at-upgrades' ? advice.origin(settingKindOf(definition)) : undefined;
       return instructionsFor(flags, advice, origin === undefined ? '' : ` (${origin})`);
     },
-    rejoin: managesMembers
-      ? `${title} manages the members itself: follow its procedure to remove this node and to join it anew, and keep a copy of the data directory`
-      : undefined,
   };
 }
 

@@ -1,6 +1,8 @@
 /** What `doctor --local` can tell if the node has no member, or a member that cannot be reached from the node. */
 import { attempt, etcdctlAt } from '../../../base/index.ts';
 import { OperationError } from '../../../base/operation-error.ts';
+import { instructionText } from '../../../base/advice/instruction.ts';
+import { wayBack } from '../../../ecosystem/distributions/index.ts';
 import { findApiServer } from '../../../host/machine/examine/index.ts';
 import { createInspector } from '../../../operations/cluster/index.ts';
 import { type DoctorOptions, type DoctorReport, diagnoseNode } from '../../../operations/doctor/index.ts';
@@ -8,6 +10,7 @@ import { clusterAccess } from '../../command-parts/cluster-access.ts';
 import { localMemberOf, rootOf } from '../../connection/local/index.ts';
 import type { Context } from '../../program/context.ts';
 import { advisedNode } from './node-advice.ts';
+import { localHost } from './local-host.ts';
 import { apiServerTargets } from './api-server.ts';
 
 const CONNECT_TIMEOUT_MS = 1500;
@@ -30,7 +33,7 @@ export async function examineWithoutMember(
   const node = local?.isIsolated ? advisedNode(local, client, CONNECT_TIMEOUT_MS) : undefined;
   const apiServer =
     error instanceof OperationError && error.reason === 'no-member' ? apiServerTargets(root) : undefined;
-  const deps = { access: clusterAccess(context), inspector: createInspector(client), apiServer };
+  const deps = { access: clusterAccess(context), inspector: createInspector(client), apiServer, host: localHost(root) };
   const report = await diagnoseNode(
     { ...deps, node: node && { ...node, askPeer: async () => undefined } },
     error,
@@ -39,6 +42,7 @@ export async function examineWithoutMember(
   );
   if (report.findings.some(({ fix }) => fix !== undefined)) return report;
   if (apiServer !== undefined && apiServer.servers.length > 0) context.note(`hint: ${apiServerHint(root)}`);
+  else if (error instanceof OperationError && error.reason === 'no-member') context.note(`hint: ${newHostHint()}`);
   return undefined;
 }
 
@@ -49,6 +53,11 @@ function failureOf(search: () => unknown): unknown {
   } catch (error) {
     return error;
   }
+}
+
+function newHostHint(): string {
+  const { steps } = wayBack({ entry: { id: 'ID', hasStarted: true } }, 'new', etcdctlAt({}));
+  return `if this host was installed again, run doctor on another member's host, which fills in these steps:\n${instructionText(steps)}`;
 }
 
 function apiServerHint(root: string): string {

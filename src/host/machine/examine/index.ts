@@ -7,4 +7,6 @@ export { isInNodeNetwork } from '../member/reach.ts';
 export { findApiServer } from './api-server.ts';
 export { dataDirectoryOf } from './data-directory.ts';
 export { localNode } from './local-node.ts';
+export { isAddressOfNode } from './network.ts';
+export { manifestFolders } from '../pods/manifests.ts';
 export { nodeRecords } from './records.ts';

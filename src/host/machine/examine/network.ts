@@ -8,6 +8,11 @@ import { within } from '../../../client/index.ts';
 import { acceptsConnections } from '../../../client/inspect/index.ts';
 import type { NodeNetwork } from '../facts/index.ts';
 
+/** Whether an interface of this machine has the address. */
+export const isAddressOfNode = (host: string): boolean =>
+  host === 'localhost' ||
+  Object.values(networkInterfaces()).some((list) => list?.some(({ address }) => address === host));
+
 export function nodeNetwork(timeoutMs: number): NodeNetwork {
   const resolve = (host: string): Promise<string[]> =>
     within(lookup(host, { all: true }), { signal: AbortSignal.timeout(timeoutMs) }).then(

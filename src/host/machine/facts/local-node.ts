@@ -185,13 +185,8 @@ export interface NodeAdvice {
   readonly restart: ControlStep;
   /** The step that makes the supervisor read an edited definition, if it needs such a step. */
   readonly reload?: Instruction;
-  /** The member's distribution and data directory, for the advice on renewing certificates. */
+  /** The member's distribution and data directory, for the advice on rejoining and on renewing certificates. */
   readonly installation?: RenewalRequest['local'];
-  /**
-   * If a distribution manages the members itself, its instructions for making a member rejoin the cluster. They replace
-   * doctor's usual instructions.
-   */
-  readonly rejoin: string | undefined;
 }
 
 /** The member's user, by name or ID, cannot open a file of the data or cannot create the data directory. */

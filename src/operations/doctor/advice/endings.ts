@@ -2,7 +2,7 @@
 import { etcdctlAt, systemCommand } from '../../../base/index.ts';
 import type { History } from '../evidence/histories.ts';
 import { type End, signalOf } from '../evidence/past-runs.ts';
-import { type Fix, inline, inTurn, phrase } from '../fix.ts';
+import { type Fix, inline, inTurn, phrase, variant } from '../fix.ts';
 
 /** Returns the rest of a sentence whose subject is a run. */
 export function endText(end: End): string {
@@ -77,7 +77,7 @@ function signalFix({ supervisor, ended }: History): Fix {
       ? 'etcd never had a quorum in its last run, so a probe has probably failed: start the other members at the same time'
       : "check whether a probe of the pod fails, and whether the kubelet's and the container runtime's cgroup drivers differ";
   if (supervisor === undefined)
-    return phrase`unless these restarts were planned, find out what sends the signal: run ${inline(etcdctlAt({})`doctor --local`)} on the member's node. Under a kubelet: ${probes}`;
+    return phrase`unless these restarts were planned, find out what sends the signal${variant(phrase`: run ${inline(etcdctlAt({})`doctor --local`)} on the member's node`, 'local', '')}. Under a kubelet: ${probes}`;
   return supervisor.probing === undefined
     ? supervisor.advice.findSender
     : phrase`${probes}. ${supervisor.advice.findSender}`;

@@ -33,6 +33,7 @@ function describe(problem: LoggedProblem): Detection {
     setting: details.setting ?? 'a setting',
     who: listSome(parties) || (rule.startsWith('caller') ? 'a caller' : 'a peer'),
     release: details.release,
+    ownRelease: /^\d+\.\d+/.exec(member.last.version ?? '')?.[0],
     inspect: inspectCommand(member),
   });
   const members = member.situation?.own?.cluster.members ?? member.situation?.storedList?.members;

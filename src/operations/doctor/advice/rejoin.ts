@@ -1,11 +1,18 @@
-/** The fixes that bring a member into the cluster of the other members. None of them deletes data. */
+/** Turns a member's way back into fixes, with the steps that have to come first. None of them deletes data. */
 import { join } from 'node:path';
 import { chain, etcdctl, etcdctlAt, flagWord, printable, systemCommand, timeInName } from '../../../base/index.ts';
 import { formatId } from '../../../base/etcd/member-ids.ts';
 import { START_FIRST } from '../../../base/advice/recovery-plan.ts';
+import {
+  distributionOfCommandLine,
+  type Returning,
+  RUN_AND_START,
+  type WayBack,
+  wayBack,
+} from '../../../ecosystem/distributions/index.ts';
 import type { Member } from '../../../protocol/wire/index.ts';
 import { memberName as printableName } from '../../cluster/index.ts';
-import type { Facts } from '../evidence/facts.ts';
+import { answeringStates, type Facts } from '../evidence/facts.ts';
 import { hasFormed, type ListAccess } from '../evidence/list-change.ts';
 import { hasStarted } from '../evidence/node/identity.ts';
 import { initialCluster, listOf, valueOf } from '../../../host/machine/facts/index.ts';
@@ -40,10 +47,6 @@ function joinFlags(members: readonly Member[], { ID }: Member): string {
   return `--initial-cluster-state=existing ${flagWord('initial-cluster', entriesOf(named).join(','))}`;
 }
 
-/** @param endpoints the endpoints of the member's cluster, if the current connection may lead elsewhere */
-const replaceCommand = ({ ID, peerURLs }: Member, endpoints?: string): string =>
-  etcdctl`member replace ${formatId(ID)} --peer-urls=${peerURLs.join(',')} ${{ endpoints }}`;
-
 export const removeCommand = ({ ID }: Member, endpoints?: string): string =>
   etcdctl`member remove ${formatId(ID)} ${{ endpoints }}`;
 
@@ -52,12 +55,35 @@ export const updateCommand = ({ ID }: Member, urls: string, endpoints?: string):
 
 export const MOVE_DATA = change('move its data directory away', 'data');
 
-export const joinStep = (listCommand: string): Fix =>
-  phrase`run this command, and start etcd with the settings that it prints: ${listChange(listCommand)}`;
+/** Describes a member of the member list. @param endpoints see `Returning` */
+export const returning = (member: Member, endpoints?: string): Returning => ({
+  entry: { id: member.ID, hasStarted: hasStarted(member) },
+  name: member.name,
+  peerUrls: member.peerURLs,
+  endpoints,
+});
 
-/** The step that replaces a stopped member. It ends with a command. */
-export const replaceStep = (member: Member, endpoints: string | undefined): Fix =>
-  joinStep(replaceCommand(member, endpoints));
+/** The steps of a way back that follow when etcd has been stopped, and its data has been moved away. */
+export function joinStep(way: WayBack): Fix {
+  if ('command' in way) return phrase`${RUN_AND_START}: ${listChange(way.command)}`;
+  return 'steps' in way ? way.steps : 'start etcd';
+}
+
+/** Nothing shows from here what is left on the host of a member that is down, so each case stands under its condition. */
+export async function waysBack(facts: Facts, member: Member, endpoints: string | undefined) {
+  const [other] = await answeringStates(facts);
+  const distribution =
+    facts.node?.advice.installation?.distribution ??
+    (other && distributionOfCommandLine(await facts.commandLine(other)));
+  const known = { ...returning(member, endpoints), distribution };
+  const way = wayBack(known, 'defined');
+  if (way.kind === 'managed')
+    return { ifDataLost: '', ifHostNew: phrase`. If its data or its host is lost, ${way.steps}` };
+  return {
+    ifDataLost: phrase`. If only its data is lost, ${stop('stop etcd there')}, ${MOVE_DATA}, ${joinStep(way)}`,
+    ifHostNew: phrase`. If its host was installed again, or is gone, ${wayBack(known, 'new').steps}`,
+  };
+}
 
 /** The way back to a quorum, if a member that counts for it cannot run. */
 function withoutNewMember(members: readonly Member[]): Fix {
@@ -88,21 +114,19 @@ export function startOrRemove({ members }: Facts, member: Member, access: ListAc
   return phrase`${start}; it cannot be removed without a quorum. If it cannot run at that peer URL, ${withoutNewMember(members)}`;
 }
 
-/**
- * Returns the steps that make a member on another host join again without its current data. A member that has run
- * before must be replaced, because it cannot come back under its old ID without its log.
- */
+/** Returns the steps that make a member on another host join again without its current data. */
 export function rejoinThere({ node }: Facts, members: readonly Member[], member: Member, access: ListAccess): Fix {
   if (hasStarted(member) && !access.hasQuorum)
     return orRecover('start it with its own data directory, or start the other members');
-  if (node?.advice.rejoin !== undefined)
-    return access.hasQuorum ? onHost(node.advice.rejoin, 'on its host: ') : regainQuorum(members);
+  const distribution = node?.advice.installation?.distribution;
+  const way = wayBack({ ...returning(member, access.endpoints), distribution }, 'defined');
+  if (way.kind === 'managed') return access.hasQuorum ? onHost(way.steps, 'on its host: ') : regainQuorum(members);
   // Of separate clusters, the operator may keep the cluster in which this member runs.
   const condition =
     access.endpoints === undefined ? '' : `only if you keep the cluster at ${printable(access.endpoints)}: `;
   const clear = phrase`${condition}${onHost(stop(), 'on its host, ')} and ${MOVE_DATA}`;
-  if (!hasStarted(member)) return phrase`${clear}. Then start etcd with ${joinFlags(members, member)}`;
-  return phrase`${clear}. Then ${replaceStep(member, access.endpoints)}`;
+  if (way.kind === 'start-empty') return phrase`${clear}. Then start etcd with ${joinFlags(members, member)}`;
+  return phrase`${clear}. Then ${joinStep(way)}`;
 }
 
 const missingVoters = ({ members, answering }: OtherCluster, except?: Member): Member[] =>
@@ -163,7 +187,7 @@ export function startJoining(
  * Returns the instructions to move the member's data aside, or undefined if it has no data. The data directory itself
  * stays, because it may be a mount point.
  */
-function setDataAside({ node, stored, now }: Situation): Fix | undefined {
+function setDataAside({ node, stored, now }: Situation, compare: Fix | undefined): Fix | undefined {
   if (node.data === undefined || stored?.kind === 'empty') return undefined;
   const { path, walDir } = node.data;
   const member = join(path, 'member');
@@ -171,8 +195,10 @@ function setDataAside({ node, stored, now }: Situation): Fix | undefined {
   const moves = [member, ...(isLogApart ? [walDir] : [])].map((from) =>
     systemCommand('mv', from, `${from}.old-${timeInName(now)}`),
   );
-  return inTurn(node.advice.stop, phrase`set its data aside with ${command(chain(...moves), 'data')}`);
+  return inTurn(node.advice.stop, compare, phrase`set its data aside with ${command(chain(...moves), 'data')}`);
 }
+
+const RUN_AGAIN = 'run doctor here again, which then prints the steps for joining';
 
 /** The screen has little room for the steps of a static pod, whose manifest an earlier step has moved away. */
 const startAfterStop = ({ node: { settings, advice } }: Situation): Fix =>
@@ -183,41 +209,41 @@ const startAfterStop = ({ node: { settings, advice } }: Situation): Fix =>
 /**
  * Returns the steps that make the node's member join again without its current data.
  * @param entry the entry of the member list that has the member's peer URL
+ * @param compare the steps that save and compare the data of the stopped member, if it belongs to another cluster
  */
-export function rejoinHere(situation: Situation, other: OtherCluster, entry: Member | undefined): Fix {
+export function rejoinHere(situation: Situation, other: OtherCluster, entry: Member | undefined, compare?: Fix): Fix {
   const { advice, settings } = situation.node;
   // Only a member that has served can give the data back.
   if (!hasFormed(other) && !holdsNoData(situation))
     return phrase`keep its data: the other members have never had a quorum, so this may be the only copy. Find out why they differ: on their hosts, run: ${bare(etcdctlAt({})`doctor --local`)}`;
-  // A distribution's procedure removes the member even if it has never started, so the procedure always needs a quorum.
-  if (advice.rejoin !== undefined) return hasQuorum(other) ? advice.rejoin : regainQuorum(other.members);
-  const aside = setDataAside(situation);
-  const start = startAfterStop(situation);
-  if (entry !== undefined && !hasStarted(entry))
-    return inTurn(aside, startJoining(situation, other, entry, aside && start));
-  if (!hasQuorum(other)) return awaitQuorum(other, entry);
   const ownUrls = listOf(settings, 'initial-advertise-peer-urls');
+  const own = { name: valueOf(settings, 'name'), peerUrls: ownUrls, endpoints: endpointsOf(other) };
+  const distribution = advice.installation?.distribution;
+  const way = wayBack({ entry: entry && returning(entry).entry, ...own, distribution }, 'defined');
+  // A distribution's procedure removes the member even if it has never started, so the procedure always needs a quorum.
+  if ('steps' in way)
+    return hasQuorum(other) ? inTurn(compare && advice.stop, compare, way.steps) : regainQuorum(other.members);
+  // The member list would get a peer URL at which the member cannot listen.
+  if (situation.lostPeerUrls.length > 0) return inTurn('correct its address, but do not start etcd yet', RUN_AGAIN);
+  const aside = setDataAside(situation, compare);
+  const start = startAfterStop(situation);
+  if (!('command' in way)) return inTurn(aside, startJoining(situation, other, entry, aside && start));
+  if (!hasQuorum(other)) return awaitQuorum(other, entry);
   const before = stepsBeforeAdding(other, ownUrls, entry);
   // These steps change the member list, and with it the value that --initial-cluster needs.
-  if (before.length > 0) return inTurn(...before, 'run doctor here again, which then prints the steps for joining');
-  const peerUrls = ownUrls.join(',') || 'URL';
-  const endpoints = endpointsOf(other);
-  const enrol =
-    entry === undefined
-      ? etcdctl`member add ${valueOf(settings, 'name') ?? 'NAME'} --peer-urls=${peerUrls} --only-endpoints=${endpoints}`
-      : replaceCommand({ ...entry, peerURLs: [peerUrls] }, endpoints);
+  if (before.length > 0) return inTurn(...before, RUN_AGAIN);
   // A supervisor that starts etcd between these steps would write new data under the wrong member ID.
   const cleared = aside ?? advice.stop;
-  if (entry === undefined)
+  if (way.kind === 'add')
     return inTurn(
       cleared,
-      phrase`add it with ${command(enrol, 'membership')}`,
+      phrase`add it with ${command(way.command, 'membership')}`,
       startJoining(situation, other, undefined, start),
     );
   const rest = { ...other, members: other.members.filter((member) => member !== entry) };
   return inTurn(
     cleared,
-    phrase`run ${command(enrol, 'membership')}`,
+    phrase`run ${command(way.command, 'membership')}`,
     phrase`${variant('once that command has printed the settings of the new member, and while it waits', 'screen', 'once it waits for the new member')}, ${startJoining(situation, rest, undefined, start)}`,
   );
 }

@@ -5,9 +5,9 @@ import { type Fix, inline, phrase, variant } from '../fix.ts';
 export const PARTIAL_RESTORE = 'a restore from a snapshot has reached only some of the members';
 
 const FINISH_RESTORE = variant(
-  'keep the restored data, and restore the same snapshot on the remaining members',
+  'keep the restored data, and restore the same snapshot on the remaining members with --replace, which keeps their old data and its later writes',
   'screen',
-  'finish it with the same snapshot',
+  'finish it with the same snapshot and --replace',
 );
 
 /** Puts the harmless cause before a fix that sets a member's data aside. */

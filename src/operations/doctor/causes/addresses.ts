@@ -1,7 +1,8 @@
 /** Endpoints and settings with addresses that do not lead to the member. */
-import { etcdctl, systemCommand } from '../../../base/index.ts';
+import { printable, systemCommand } from '../../../base/index.ts';
 import { hostOf, isLoopback, isPlaceholder, isWildcard } from '../../../base/etcd/member-urls.ts';
 import { ClientError } from '../../../client/index.ts';
+import { wayBack } from '../../../ecosystem/distributions/index.ts';
 import { isDenied } from '../../cluster/index.ts';
 import { SAME_LIST } from '../advice/own-entry.ts';
 import { type Detection, failure, warning, when } from '../cause.ts';
@@ -20,7 +21,7 @@ import { joinStep, MOVE_DATA } from '../advice/rejoin.ts';
 import { onItsHost } from '../advice/reach.ts';
 
 /** Returns the fix that replaces an old address in all URLs of the settings. */
-function moveFix({ node: { settings, advice }, isRunning, stored }: Situation, { host, candidates }: Move): Fix {
+function moveFix({ node: { settings, advice }, isRunning, stored }: Situation, { host, candidates, owner }: Move): Fix {
   const [only] = candidates.length === 1 ? candidates : [];
   const written = only === undefined ? 'ADDRESS' : only.includes(':') ? `[${only}]` : only;
   const moved = (url: string): string =>
@@ -29,13 +30,17 @@ function moveFix({ node: { settings, advice }, isRunning, stored }: Situation, {
     (flag) => [flag, [...new Set(listOf(settings, flag).map(moved))].join(',')] as const,
   );
   // A member without data starts only if --initial-cluster has its peer URL.
-  const entries = stored?.kind === 'member' ? [] : initialCluster(settings);
+  const entries = stored?.kind === 'member' || owner !== undefined ? [] : initialCluster(settings);
   const isListed = entries.some(({ url }) => hostOf(url) === host);
   const list = isListed && { 'initial-cluster': entries.map(({ name, url }) => `${name}=${moved(url)}`).join(',') };
   const edits = advice.change({ ...Object.fromEntries(changes), ...list });
   const same = isListed && entries.length > 1 ? `; ${SAME_LIST}` : '';
   const choice = candidates.length > 1 ? `with one of ${candidates.join(', ')} as ADDRESS, ` : '';
-  return phrase`give the node its address ${host} back, or else: ${choice}${edits}${same}; then ${isRunning ? advice.restart : advice.start}; then run doctor again, to check the member list and the certificates`;
+  const lead =
+    owner === undefined
+      ? `give the node its address ${host} back, or else:`
+      : `${host} belongs to ${printable(owner)}, so`;
+  return phrase`${lead} ${choice}${edits}${same}; then ${isRunning ? advice.restart : advice.start}; then run doctor again, to check the member list and the certificates`;
 }
 
 const isForOtherHosts = (url: string): boolean => !isLoopback(hostOf(url)) && !isWildcard(hostOf(url));
@@ -103,7 +108,7 @@ async function unlistedFix(facts: Facts): Promise<Fix> {
   const { hasQuorum, endpoints } = await listAccess(facts);
   if (!hasQuorum || !(await areAllVotersWell(facts)) || (await peerUrlFaults(facts)).length > 0)
     return `${correct}. If it belongs to a member that was removed, follow the other findings first, and run doctor again`;
-  const comeBack = phrase`. A member that was removed ("permanently removed") can come back. ${stop('Stop etcd there')}, ${MOVE_DATA}, ${joinStep(etcdctl`member add NAME --peer-urls=PEER-URL ${{ endpoints }}`)}`;
+  const comeBack = phrase`. A member that was removed ("permanently removed") can come back. ${stop('Stop etcd there')}, ${MOVE_DATA}, ${joinStep(wayBack({ entry: undefined, endpoints }, 'defined'))}`;
   const look = phrase`. If a member should run there, then ${onItsHost()}`;
   return phrase`${correct}${variant(comeBack, 'screen', look)}`;
 }

@@ -31,7 +31,10 @@ export const clientUrlLocal = warning('client-url-local', {
     const [first] = wrong;
     if (first === undefined || facts.isBehindProxy) return false;
     const [situation] = (await situations(facts)).filter(({ subject }) => isSameSubject(subject, member));
-    const [only, ...more] = situation?.node.network?.addresses().filter((each) => !each.includes(':')) ?? [];
+    const listened = situation ? listOf(situation.settings, 'listen-client-urls') : [];
+    const known = [...listened, ...member.peerURLs].find((url) => addressOf(url) && !isLocalhost(url));
+    const ofNode = situation?.node.network?.addresses().filter((each) => !each.includes(':')) ?? [];
+    const [only, ...more] = known === undefined ? ofNode : [hostOf(known)];
     const { scheme = addressOf(first)?.scheme ?? 'http', ...place } = addressOf(outside ?? '') ?? {};
     const suggested =
       'host' in place
@@ -140,14 +143,14 @@ async function refusingServers({ apiServer }: Facts, urls: readonly string[]): P
 }
 
 async function unansweredServers(facts: Facts): Promise<Detections> {
-  const { apiServer } = facts;
+  const { apiServer, host } = facts;
   if (apiServer === undefined) return false;
   const [situation] = await situations(facts);
   const servers = apiServer.servers.filter((url) => addressOf(url) !== undefined);
   // A member that does not serve has its own findings.
   const isExplained =
     situation !== undefined && situation.own === undefined && ownServers({ servers }, situation.settings).length > 0;
-  if (isExplained) return false;
+  if (isExplained || (host?.missingManifest && servers.every((url) => host.has(url)))) return false;
   const dead = await filterAsync(servers, async (url) => !(await apiServer.acceptsConnections(url)));
   const listed = facts.members.flatMap(({ clientURLs }) => clientURLs);
   const isCutOff = dead.length === servers.length;
@@ -157,6 +160,7 @@ async function unansweredServers(facts: Facts): Promise<Detections> {
     servers.filter((url) => !dead.includes(url)),
   );
   if (refused || named.length === 0) return refused;
+  const whyDown = phrase`: on that host, ${inline(etcdctlAt({})`doctor --local`)} tells why it is down`;
   const where = `--etcd-servers in the API server's manifest or unit`;
   return {
     level: isCutOff ? 'fail' : 'warn',
@@ -164,7 +168,7 @@ async function unansweredServers(facts: Facts): Promise<Detections> {
     fix:
       listed.length > 0
         ? `if it should use this cluster, set ${where} to ${listed.join(',')}. Otherwise start etcd at that address`
-        : phrase`start etcd there: on that host, ${inline(etcdctlAt({})`doctor --local`)} tells why it is down. If etcd has moved, correct ${where}`,
+        : phrase`start etcd there${named.some((url) => host?.has(url)) ? '' : whyDown}. If etcd has moved, correct ${where}`,
     values: { servers: named.join(',') },
   };
 }

@@ -6,6 +6,7 @@ import { followsLeader, majorityOf, memberName } from '../../cluster/index.ts';
 import { ownEntryRepair } from '../advice/own-entry.ts';
 import { rejoinHere, startJoining } from '../advice/rejoin.ts';
 import { restoreOneFile, unlessRestoring } from '../advice/restore.ts';
+import { saveAndCompare, sidesHere } from '../advice/two-clusters.ts';
 import { type Detection, failure, when } from '../cause.ts';
 import { type Facts, voterStates } from '../evidence/facts.ts';
 import { type StoredMember, valueOf } from '../../../host/machine/facts/index.ts';
@@ -59,9 +60,14 @@ export const foreignData = failure('foreign-data', {
         fix: phrase`${saveFirst(fault, facts)}. If the directory has the data that you want, ${node.advice.restart}`,
       };
     }),
-    when(membershipFaults, 'foreign', (fault) => {
+    when(membershipFaults, 'foreign', async (fault, facts) => {
       const { restoredAt } = fault.stored;
-      const rejoin = rejoinHere(fault, fault.other, fault.entry);
+      const rejoin = rejoinHere(
+        fault,
+        fault.other,
+        fault.entry,
+        saveAndCompare(await sidesHere(facts, fault, fault.other)),
+      );
       // A restore that is under way would list this member. A cluster that serves without it has left it out.
       if (fault.entry === undefined && hasFormed(fault.other))
         return {

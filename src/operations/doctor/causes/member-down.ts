@@ -1,6 +1,7 @@
 /** Members that do not run, or that run and serve no clients. Most of these findings are symptoms. */
-import { etcdctl, etcdutl } from '../../../base/index.ts';
+import { etcdctl, etcdutl, systemCommand } from '../../../base/index.ts';
 import { formatId } from '../../../base/etcd/member-ids.ts';
+import { ClientError } from '../../../client/index.ts';
 import { majorityOf, votersOf } from '../../cluster/index.ts';
 import { endFix, endText, thenStart } from '../advice/endings.ts';
 import { stopOf } from '../advice/logged.ts';
@@ -17,7 +18,7 @@ import {
   REACH_FIX,
   startThere,
 } from '../advice/reach.ts';
-import { removeCommand, replaceStep, startOrRemove } from '../advice/rejoin.ts';
+import { startOrRemove, waysBack } from '../advice/rejoin.ts';
 import { startFix } from '../advice/restart.ts';
 import { type Detection, type Detections, failure, forEach, when } from '../cause.ts';
 import { type Facts, voterStates } from '../evidence/facts.ts';
@@ -33,12 +34,13 @@ import { hearsNoPeer, type Situation, situations } from '../evidence/node/situat
 import { silentConditions } from '../evidence/silent-cluster.ts';
 import { idOf } from '../evidence/subject.ts';
 import { atTime } from '../times.ts';
-import { bare, fallback, type Fix, inline, onHost, orRecover, phrase, stop as stopEtcd } from '../fix.ts';
+import { bare, command, fallback, type Fix, inline, onHost, orRecover, phrase, variant } from '../fix.ts';
 import { readLog } from '../advice/restart-loop.ts';
 import { isUnderPresentSettings } from '../evidence/restart-loop.ts';
 
 export const memberStopped = failure('member-stopped', {
-  summary: 'etcd does not run on this node, or is down at the end of its log, and no cause was found.',
+  summary:
+    'etcd does not run on this node, or is down at the end of its log, and no cause was found other than a missing manifest.',
   explains: ['member-down', 'member-unreachable', 'member-not-started', 'learner-not-started', 'learner-unreachable'],
   isLastResort: true,
   node: forEach(situations, async (situation, facts) => {
@@ -67,8 +69,28 @@ export const memberStopped = failure('member-stopped', {
       brief: stop === undefined ? undefined : { text: 'etcd was stopped, and did not fail by itself', quotes: [] },
     };
   }),
+  members: withoutManifest,
   log: forEach(histories, downWithoutCause),
 });
+
+async function withoutManifest(facts: Facts): Promise<Detections> {
+  const { host, listError } = facts;
+  if (host?.missingManifest === undefined) return false;
+  const down = (await voterConditions(facts)).find(({ member }) => member.peerURLs.some((url) => host.has(url)));
+  // In a container, the manifest and the process of a member that runs may be hidden.
+  if (down === undefined && !(listError instanceof ClientError && listError.obstacle === 'connection')) return false;
+  const { path, movedTo } = host.missingManifest;
+  const putBack =
+    movedTo === undefined
+      ? `put etcd's manifest back. If it is lost, copy it from another control plane node, and give it this node's name and address. Then run doctor here again`
+      : phrase`move it back with ${command(systemCommand('mv', movedTo, path))}`;
+  return {
+    subject: down?.subject,
+    text: `etcd does not run on this node, because its manifest ${path} is missing${movedTo ? `. It was moved to ${movedTo}` : ''}`,
+    fix: phrase`if you are in the middle of a restore or a replacement, finish its steps. Otherwise ${putBack}`,
+    explainsEnd: true,
+  };
+}
 
 /** Members that are started without their data can form an empty cluster, so the start is only for a new member. */
 function withoutData(situation: Situation): Fix {
@@ -108,21 +130,21 @@ export const memberStopping = failure('member-stopping', {
 
 const noAnswer = ({ endpoint, error }: MemberCondition): string => `does not answer at ${endpoint}: ${error.summary()}`;
 
-function silent(member: MemberCondition): Detection {
+async function silent(member: MemberCondition, facts: Facts): Promise<Detection> {
   const { subject, peer, hasQuorum, endpoints } = member;
-  const remove = phrase`If its host is gone for good, remove it with ${inline(removeCommand(subject, endpoints))}`;
-  if (member.failure !== undefined && member.failure in BLOCKED)
-    return {
-      text: noAnswer(member),
-      fix: hasQuorum ? phrase`${FIREWALL_FIX}${fallback(phrase`. ${remove}`)}` : orRecover(FIREWALL_FIX),
-    };
-  const hangs = peer.kind === 'hangs';
-  const start = hangs ? onHost('check the disk and the memory of its host, and restart etcd there') : startThere();
-  const ifLost = phrase`${hangs ? '' : phrase`${remove}. `}If its data is lost, ${stopEtcd('stop etcd there')}, ${replaceStep(subject, endpoints)}`;
-  return {
-    text: `${noAnswer(member)}${hangs ? '; its peer port also accepts connections without answering, so the process hangs' : ''}`,
-    fix: hasQuorum ? phrase`${start}${fallback(phrase`. ${ifLost}`)}` : orRecover(start),
-  };
+  const isBlocked = member.failure !== undefined && member.failure in BLOCKED;
+  const hangs = !isBlocked && peer.kind === 'hangs';
+  const text = `${noAnswer(member)}${hangs ? '; its peer port also accepts connections without answering, so the process hangs' : ''}`;
+  const restart = onHost('check the disk and the memory of its host, and restart etcd there');
+  const first = isBlocked ? FIREWALL_FIX : hangs ? restart : startThere();
+  if (!hasQuorum) return { text, fix: orRecover(first) };
+  const { ifDataLost, ifHostNew } = await waysBack(facts, subject, endpoints);
+  if (isBlocked) return { text, fix: phrase`${first}${ifHostNew}` };
+  const onScreen =
+    ifDataLost && phrase`. If only its data is lost, that prints the steps of ${inline('member replace')}`;
+  const both = phrase`${variant(ifDataLost, 'screen', onScreen)}${ifHostNew}`;
+  // A host with a process of etcd is not new, and neither is the host that doctor has examined.
+  return { text, fix: phrase`${first}${hangs ? fallback(ifDataLost) : variant(both, 'local', fallback(ifDataLost))}` };
 }
 
 /** The members behind a gRPC proxy that have not answered, and that are known to be down or not known to be up. */
@@ -135,8 +157,8 @@ export const memberDown = failure('member-down', {
   summary: 'A voter does not answer, and another member has no connection to it either.',
   explains: ['no-leader', 'read-failed'],
   members: [
-    when(voterConditions, 'down', (member) => {
-      const { text, fix } = silent(member);
+    when(voterConditions, 'down', async (member, facts) => {
+      const { text, fix } = await silent(member, facts);
       const either = member.isIndirect ? '' : ' either';
       return { text: `${text}; ${member.connection?.witness} has no connection to it${either}`, fix };
     }),

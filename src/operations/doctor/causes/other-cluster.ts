@@ -1,15 +1,25 @@
 /** Members that belong to another cluster than the other members. etcd logs "cluster ID mismatch". */
-import { etcdctl, etcdctlAt } from '../../../base/index.ts';
+import { etcdctl } from '../../../base/index.ts';
 import { formatId } from '../../../base/etcd/member-ids.ts';
+import { wayBack } from '../../../ecosystem/distributions/index.ts';
 import type { ClusterList } from '../../../host/machine/facts/index.ts';
 import type { Member } from '../../../protocol/wire/index.ts';
 import { type ClusterGroup, clusterIdOf, describeGroup, followsLeader, memberName } from '../../cluster/index.ts';
 import { quoted } from '../advice/logged.ts';
-import { awaitQuorum, joinStep, MOVE_DATA, rejoinHere, rejoinThere, stepsBeforeAdding } from '../advice/rejoin.ts';
+import {
+  awaitQuorum,
+  joinStep,
+  MOVE_DATA,
+  rejoinHere,
+  rejoinThere,
+  returning,
+  stepsBeforeAdding,
+} from '../advice/rejoin.ts';
 import { PARTIAL_RESTORE, unlessRestoring } from '../advice/restore.ts';
+import { chooseSide, isBlank, saveAndCompare, type Side, sideAt, sidesHere } from '../advice/two-clusters.ts';
 import { type Detection, type Detections, failure, forEach, when } from '../cause.ts';
-import type { Facts } from '../evidence/facts.ts';
-import { endpointsIn, wronglyListed } from '../evidence/list-change.ts';
+import { answeringStates, type Facts } from '../evidence/facts.ts';
+import { endpointsIn, hasFormed, listedByOthers, wronglyListed } from '../evidence/list-change.ts';
 import { type LoggedProblem, loggedProblems } from '../evidence/logged.ts';
 import { learnerConditions, type MemberCondition, voterConditions } from '../evidence/member-conditions.ts';
 import { hasStarted } from '../evidence/node/identity.ts';
@@ -18,7 +28,7 @@ import { endpointsOf, hasQuorum, type OtherCluster } from '../evidence/node/situ
 import { type SilentCondition, silentConditions } from '../evidence/silent-cluster.ts';
 import { haveSameItems } from '../evidence/urls.ts';
 import { listSome } from '../lists.ts';
-import { bare, type Fix, inline, inTurn, joined, listChange, orRecover, phrase, stop } from '../fix.ts';
+import { bare, change, type Fix, inline, inTurn, joined, onHost, orRecover, phrase, stop } from '../fix.ts';
 
 const peerUrls = (members: readonly Member[] = []): string[] => members.flatMap(({ peerURLs }) => peerURLs);
 
@@ -33,7 +43,7 @@ async function joinSteps(facts: Facts, groups: readonly ClusterGroup[]): Promise
   const when = groups.every((group) => wrong.some((each) => each.group === group))
     ? 'First'
     : `If you keep ${places.join(' or ')}, first`;
-  const add = etcdctl`member add NAME --peer-urls=PEER-URL --only-endpoints=KEPT-ENDPOINT`;
+  const sides = groups.map(([{ endpoint, status }]) => ({ endpoint, revision: status.header?.revision }));
   const choice = joined('. ', [
     'keep the cluster that has the right data',
     ...(leaderless.length === 0 ? [] : [needsQuorum]),
@@ -41,8 +51,20 @@ async function joinSteps(facts: Facts, groups: readonly ClusterGroup[]): Promise
       ? []
       : [phrase`${when} correct its listed peer URL, or adding a member stops it: ${inline(update)}`]),
   ]);
-  return phrase`${choice}. On each other host, save a snapshot, ${stop()} and ${MOVE_DATA}. Then add and start one host at a time: ${listChange(add)}`;
+  const listed = listedByOthers(groups).map(({ group, member }) => {
+    const way = wayBack(returning(member, endpointsIn(group)), 'defined');
+    return phrase`If you keep ${group[0].endpoint}, which lists ${memberName(member)}, ${joinStep(way)}. `;
+  });
+  const add = joinStep(wayBack({ entry: undefined, endpoints: 'KEPT-ENDPOINT' }, 'defined'));
+  const others = phrase` bring back one host at a time. ${joined('', listed)}For a host that the kept cluster does not list,`;
+  const lead = listed.length > 0 ? others : ' for one host at a time,';
+  const steps = phrase`${choice}. On each other host, ${stop()} and ${MOVE_DATA}. Then${lead} ${add}`;
+  return chooseSide(sides, steps, sides.filter((side) => !isBlank(side)).length < 2 && steps);
 }
+
+/** For a cluster that does not list the hosts of the other side. */
+const addOthers = (endpoints: string): Fix =>
+  phrase`${stop('stop etcd on all other hosts')}, and ${change('move their data directories away', 'data')}. Then for one host at a time, ${joinStep(wayBack({ entry: undefined, endpoints }, 'defined'))}`;
 
 async function fromEndpoints(facts: Facts): Promise<Detections> {
   const groups = await facts.clusters();
@@ -83,14 +105,17 @@ export const separateClusters = failure('separate-clusters', {
   // All other findings describe only one of the clusters.
   comesFirst: true,
   leader: fromEndpoints,
-  node: when(membershipFaults, 'own-cluster', (fault) => {
+  node: when(membershipFaults, 'own-cluster', async (fault, facts) => {
     const { strangers, own, other, entry } = fault;
+    const sides = await sidesHere(facts, fault, other);
     const text = `it is a cluster of its own, with its own data: ${strangers.join(' and ')} of its --initial-cluster ${strangers.length > 1 ? 'are' : 'is'} not in its member list`;
     if (entry !== undefined) {
-      const fix = phrase`if the other members have the data that you want, ${rejoinHere(fault, other, entry)}`;
+      const rejoin = phrase`if the other members have the data that you want, ${rejoinHere(fault, other, entry)}`;
+      const steps = phrase`${rejoin}. To keep this member's data instead, ${addOthers(own?.endpoint ?? 'URL')}`;
+      const fix = chooseSide(sides, steps, isBlank(sides[0]) && rejoin);
       return { text: `${text}, although their member list includes it`, fix };
     }
-    const fix = phrase`save a snapshot of the member whose data you want, and restore it on every node with the same --initial-cluster: ${bare(etcdctl`help recovery`)}`;
+    const fix = phrase`${saveAndCompare(sides)}. Restore the snapshot that you want on every node with the same --initial-cluster: ${bare(etcdctl`help recovery`)}`;
     // If the other members have a different cluster ID, only warn. An unrelated cluster may have taken over their
     // addresses since this member first started.
     return { level: other.clusterId === own?.cluster.clusterId ? 'fail' : 'warn', text, fix };
@@ -99,51 +124,79 @@ export const separateClusters = failure('separate-clusters', {
 });
 
 /**
- * A restore is ruled out only for a member that has no name in this member list, and that has never had a quorum with
- * others in its own cluster. A restored list has no name for the members that the restore has not reached.
+ * No restore is under way if all members of both clusters have started. Otherwise it is ruled out only for a member that
+ * has no name in this member list, and that has never had a quorum with others in its own cluster. A restored list has no
+ * name for the members that the restore has not reached.
  */
-const mayBeRestoring = ({ name }: Member, { members }: ClusterList): boolean =>
-  name !== '' || (members.length > 1 && members.some(({ clientURLs }) => clientURLs.length > 0));
+const mayBeRestoring = ({ name }: Member, other: ClusterList, listed: readonly Member[]): boolean =>
+  ![...other.members, ...listed].every(hasStarted) && (name !== '' || (other.members.length > 1 && hasFormed(other)));
 
 /** Describes `member`, which is in the member list `listed`, but runs in the cluster `other`. */
 function otherClusterText(other: ClusterList, listed: readonly Member[], member: Member): string {
   const started = haveSameItems(peerUrls(other.members), peerUrls(listed))
     ? 'was started with --initial-cluster-state=new and without data, so it created that cluster'
     : "was started with that cluster's data directory, or without data and with another --initial-cluster";
-  const cause = mayBeRestoring(member, other)
-    ? `Either ${PARTIAL_RESTORE}, or this member ${started}. On the host of a restored member, \`${etcdctlAt({})`doctor --local`}\` shows the time of the restore`
-    : `It ${started}`;
+  const cause = mayBeRestoring(member, other, listed)
+    ? `Either ${PARTIAL_RESTORE}, or this member ${started}. On the host of a restored member, the check "node" shows the time of the restore`
+    : `It ${hasFormed(other) ? 'was restored without the other members, or it ' : ''}${started}`;
   const names = other.members.map(memberName).toSorted().join(', ');
   return `runs as a member of another cluster (${formatId(other.clusterId)}, with ${names}), and etcd logs "cluster ID mismatch". ${cause}`;
 }
 
-function inOtherCluster(found: MemberCondition & { readonly kind: 'in-other-cluster' }, facts: Facts): Detection {
-  const { subject, cluster } = found;
+/** A member that serves no clients gives no snapshot. */
+const STOPPED: Side = { dataDir: 'DATA-DIR' };
+
+const afterStop = (compare: Fix | undefined, rejoin: Fix): Fix =>
+  inTurn(compare && onHost(stop(), 'on its host, '), compare, rejoin);
+
+/** Lets the operator choose between the examined cluster and the cluster that answers at a member's client URL. */
+async function beforeRejoining(found: MemberCondition, facts: Facts, rejoin: Fix, keepOther: Fix): Promise<Fix> {
+  const [here] = await answeringStates(facts);
+  const own = { endpoint: here?.endpoint ?? 'URL', revision: here?.status.header?.revision };
+  if (found.problem !== 'other-cluster') return afterStop(saveAndCompare([own, STOPPED]), rejoin);
+  const other = await sideAt(facts, found.endpoint ?? 'URL');
+  const steps = phrase`to give up the side of ${memberName(found.subject)}: ${rejoin}${keepOther}`;
+  return chooseSide([own, other], steps, isBlank(other) && rejoin);
+}
+
+async function inOtherCluster(
+  found: MemberCondition & { readonly kind: 'in-other-cluster' },
+  facts: Facts,
+): Promise<Detection> {
+  const { subject, cluster, endpoint = 'URL' } = found;
   const rejoin = rejoinThere(facts, facts.members, subject, found);
+  const listsUs = cluster.members.some(({ peerURLs }) =>
+    facts.members.some((each) => each !== subject && each.peerURLs.some((url) => peerURLs.includes(url))),
+  );
+  const askThere = phrase`ask it for the steps: ${bare(etcdctl`doctor --only-endpoints=${endpoint}`)}`;
+  const keepOther = phrase`. To keep that side instead, ${listsUs ? askThere : addOthers(endpoint)}`;
+  // A cluster that has never had a quorum has taken no write.
+  const fix = hasFormed(cluster) ? await beforeRejoining(found, facts, rejoin, keepOther) : rejoin;
   return {
     level: subject.isLearner ? 'warn' : 'fail',
     text: otherClusterText(cluster, facts.members, subject),
-    fix: mayBeRestoring(subject, cluster) ? unlessRestoring(rejoin) : rejoin,
+    fix: mayBeRestoring(subject, cluster, facts.members) ? unlessRestoring(fix) : fix,
   };
 }
 
 /** The etcd that answers may be this member with other data, or a member that another cluster needs. */
-function otherClusterAnswers(found: MemberCondition, facts: Facts): Detection {
+async function otherClusterAnswers(found: MemberCondition, facts: Facts): Promise<Detection> {
   const { subject, endpoint, error } = found;
   const check =
     'check its data directory and --advertise-client-urls, and that no member was left out of a restore. If the other cluster needs that URL, leave its etcd running, and give this member another client URL';
+  const rejoin = rejoinThere(facts, facts.members, subject, found);
   return {
     text: `does not answer at ${endpoint}: ${error.summary()}`,
-    fix: found.hasQuorum
-      ? phrase`${check}. If this member's data is lost, ${rejoinThere(facts, facts.members, subject, found)}`
-      : check,
+    fix: found.hasQuorum ? phrase`${check}. Otherwise ${await beforeRejoining(found, facts, rejoin, '')}` : check,
   };
 }
 
-const addThere = (other: OtherCluster, url: string): Fix =>
+const addThere = (other: OtherCluster, url: string, compare: Fix | undefined): Fix =>
   inTurn(
     ...stepsBeforeAdding(other, [url]),
-    phrase`${stop('stop etcd there')}, and ${MOVE_DATA}. Then ${joinStep(etcdctl`member add NAME --peer-urls=${url} --only-endpoints=${endpointsOf(other)}`)}`,
+    stop('stop etcd there'),
+    compare,
+    phrase`${MOVE_DATA}. Then ${joinStep(wayBack({ entry: undefined, peerUrls: [url], endpoints: endpointsOf(other) }, 'defined'))}`,
   );
 
 function withoutClients(
@@ -159,20 +212,24 @@ function withoutClients(
         orRecover(`start ${memberName(peer)} with its own data directory, or start the other members`),
       ),
     };
+  const compare = hasFormed(cluster)
+    ? saveAndCompare([STOPPED, { endpoint: endpointsOf(theirs).replace(/,.*/, '') }])
+    : undefined;
   if (listed === undefined)
     return {
       text: `is not in the member list of the cluster that it tries to join: it has the cluster ID ${formatId(cluster.clusterId)}, and ${memberName(peer)} has ${formatId(theirs.clusterId)}, and etcd logs "cluster ID mismatch"`,
-      fix: hasQuorum(theirs) ? addThere(theirs, url) : awaitQuorum(theirs),
+      fix: hasQuorum(theirs) ? addThere(theirs, url, compare) : awaitQuorum(theirs),
     };
   const askThem = phrase`ask the other members: ${bare(etcdctl`doctor --only-endpoints=${endpointsOf({ ...theirs, answering: theirs.members })}`)}`;
   // Only the other members can tell whether they have the quorum that a change of the member list needs.
-  const changesList = hasStarted(listed) || facts.node?.advice.rejoin !== undefined;
+  const distribution = facts.node?.advice.installation?.distribution;
+  const changesList = wayBack({ ...returning(listed), distribution }, 'defined').kind !== 'start-empty';
   const fix = changesList
     ? askThem
-    : rejoinThere(facts, theirs.members, listed, { hasQuorum: false, endpoints: undefined });
+    : afterStop(compare, rejoinThere(facts, theirs.members, listed, { hasQuorum: false, endpoints: undefined }));
   return {
     text: otherClusterText(cluster, theirs.members, listed),
-    fix: mayBeRestoring(listed, cluster) ? unlessRestoring(fix) : fix,
+    fix: mayBeRestoring(listed, cluster, theirs.members) ? unlessRestoring(fix) : fix,
   };
 }
 

@@ -7,6 +7,7 @@ import { listenFlag, startOthersFix, withFailure } from '../advice/reach.ts';
 import { updateCommand } from '../advice/rejoin.ts';
 import { andStart } from '../advice/restart.ts';
 import { failure, forEach, warning, when } from '../cause.ts';
+import { missingLinks } from '../evidence/links.ts';
 import { listAccess } from '../evidence/list-change.ts';
 import { addressFaults } from '../evidence/node/addresses.ts';
 import { listOf } from '../../../host/machine/facts/index.ts';
@@ -95,6 +96,18 @@ export const peerUrlUnreachable = failure('peer-url-unreachable', {
       values: idOf(subject),
     };
   }),
+});
+
+export const peerNotConnected = warning('peer-not-connected', {
+  summary: "A member's metrics show no connection to a working voter. etcd 3.3 is not covered.",
+  members: forEach(missingLinks, ({ subject, peer }) => ({
+    text: `has no connection to ${memberName(peer)}, although both work. The cluster tolerates fewer failures than its size suggests`,
+    fix: `check the firewalls, routes and peer certificates between ${[subject, peer]
+      .map(({ peerURLs }) => peerURLs.join(','))
+      .toSorted()
+      .join(' and ')}, in both directions`,
+    values: { ...idOf(subject), peer_id: formatId(peer.ID) },
+  })),
 });
 
 const hasLeader = ({ own }: Situation): boolean => own !== undefined && followsLeader(own);

@@ -47,7 +47,7 @@ export const node: Observer = async (facts) => {
   const [situation] = await situations(facts);
   if (situation === undefined) {
     const text = 'not checked: it needs the definition or the process of a member';
-    return [unknown('not-checked', text, undefined, "run doctor --local on a member's node")];
+    return [unknown('not-checked', text, undefined, facts.host ? undefined : "run doctor --local on a member's node")];
   }
   const { subject, stored } = situation;
   const roomy = (await volumes(facts)).filter(({ kind }) => kind === 'enough');

@@ -53,12 +53,21 @@ export interface ApiServerTargets {
   refusal?(url: string): Promise<string | undefined>;
 }
 
+/** What is known about the host of `--local`, even if it has no definition of a member. */
+export interface LocalHost {
+  /** Whether a URL or an endpoint has an address of this host. */
+  has(url: string): boolean;
+  /** Set if the host has kubeadm's certificates of etcd, but neither its manifest nor its process. */
+  readonly missingManifest?: { readonly path: string; readonly movedTo: string | undefined } | undefined;
+}
+
 export interface DoctorDependencies {
   readonly access: ClusterAccess;
   readonly inspector: Inspector;
   /** The node that doctor runs on. Set only with `--local`. */
   readonly node?: LocalNode | undefined;
-  /** Set only with `--local`, also on a node without a member. */
+  /** These two are set only with `--local`, also on a node without a member. */
+  readonly host?: LocalHost | undefined;
   readonly apiServer?: ApiServerTargets | undefined;
   /** Reads the logs, and what the supervisors have recorded. Set with `--local` and `--kube-pod`. */
   readonly records?: (() => Promise<readonly MemberRecords[]>) | undefined;
@@ -76,6 +85,7 @@ export type Answer<Value> = { readonly member: Member } & (
 export interface Facts {
   readonly now: Date;
   readonly node?: LocalNode | undefined;
+  readonly host?: LocalHost | undefined;
   readonly apiServer?: ApiServerTargets | undefined;
   /** Whether doctor has a way to get logs. */
   readonly hasRecords?: boolean;
@@ -96,6 +106,8 @@ export interface Facts {
   reads(): Promise<readonly Answer<unknown>[]>;
   /** The given endpoints that no member advertises, each with its status or the reason why it has none. */
   unlisted(): Promise<readonly { readonly endpoint: string; readonly answer: MemberStatus | ClientError }[]>;
+  /** The status of whichever server answers at an endpoint. */
+  statusAt?(endpoint: string): Promise<MemberStatus | ClientError>;
   /** The endpoints and members that answer, grouped by the cluster that they belong to. */
   clusters(): Promise<readonly ClusterGroup[]>;
   /** Finds out which server answers at a peer URL. */
@@ -218,6 +230,7 @@ function collectFacts(deps: DoctorDependencies, directory: MemberDirectory, prox
   return {
     now: new Date(),
     node: deps.node,
+    host: deps.host,
     apiServer: deps.apiServer,
     hasRecords: deps.records !== undefined,
     records: memoize(async () => deps.records?.() ?? []),
@@ -237,6 +250,7 @@ function collectFacts(deps: DoctorDependencies, directory: MemberDirectory, prox
     unlisted: memoize(async () =>
       Promise.all(unlistedEndpoints(access, directory).map((each) => statusAt(access, each))),
     ),
+    statusAt: async (endpoint) => (await statusAt(access, endpoint)).answer,
     clusters: memoize(() => groupByCluster(deps, survey(), unlistedEndpoints(access, directory))),
     peer: memoize((url: string) => inspector.peer(url, peerTimeoutMs)),
     peerClock: (url) => inspector.peerClock(url, peerTimeoutMs),

@@ -56,5 +56,16 @@ export async function wronglyListed(facts: Facts, groups: readonly ClusterGroup[
   return (await Promise.all(checked)).flat();
 }
 
+/** Finds the entries that a cluster still has for members which now run in another of the clusters. */
+export const listedByOthers = (groups: readonly ClusterGroup[]) =>
+  groups.flatMap((group) => {
+    const own = group.map(({ status }) => status.header?.member_id);
+    const elsewhere = groups.flatMap((each) => (each === group ? [] : each.flatMap((view) => ownEntry(view) ?? [])));
+    const isElsewhere = ({ name, peerURLs }: Member): boolean =>
+      elsewhere.some((each) => each.name === name || haveSameItems(each.peerURLs, peerURLs));
+    const members = group[0].members ?? [];
+    return members.flatMap((member) => (!own.includes(member.ID) && isElsewhere(member) ? { group, member } : []));
+  });
+
 /** Whether any member has ever been part of a quorum. Otherwise the cluster has accepted no write. */
 export const hasFormed = ({ members }: { readonly members: readonly Member[] }): boolean => members.some(hasStarted);

@@ -24,12 +24,12 @@ const failures = (count: number): Finding[] =>
     fix: 'renew them',
   }));
 
-it('the screen for a member that is down is short, and leaves its removal to the whole fix', async () => {
+it('the screen for a member that is down begins with the step that changes nothing, and has each way back under its condition', async () => {
   const report = await diagnose(withThird(failing(3))(), QUORUM, 0);
   const screen = smallScreen(report);
-  expect(screen).toMatch(/^members [^]*^FAIL +m3: [^]*^fix +on m3: .*\n +etcdctl doctor --local\n.*other fixes$/m);
-  expect(screen.split('\n').length).toBeLessThanOrEqual(14);
-  expect(report.findings[0]?.fix).toMatch(/member remove.*member replace/);
+  expect(screen).toMatch(/^members [^]*^FAIL +m3: [^]*^fix +on m3: .*\n +etcdctl doctor --local\n/m);
+  expect(screen).toMatch(/If only its data is lost.*member replace[^]*installed again.*\n +etcdctl member remove 3\n/);
+  expect(screen.split('\n').length).toBeLessThanOrEqual(20);
 });
 
 it('doctor --local does not advise doctor --local for the member of its own host', async () => {

@@ -85,6 +85,7 @@ const DECIDING: Readonly<Record<string, RegExp>> = {
   'tls-without-certificate': /cannot listen on TLS/,
   'unknown-flag': /not defined: -\w/,
   'v2-data': /v2store/,
+  'v2-requests': /disallowed v2 WAL/,
   'variable-and-flag': /conflicting environment variable.*ETCD_/,
   'wal-damaged': /crc mismatch|wal|WAL/,
   'wal-locked': /file already locked/,

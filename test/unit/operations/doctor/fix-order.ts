@@ -11,7 +11,8 @@ const CHANGE = /etcdctl member (?:add|replace) |data director(?:y|ies) away|mv \
 /** Says why a fix could change a member's data or membership while etcd runs, or while its supervisor may start it. */
 export function faultInOrder(fix: Fix): string | undefined {
   let isStopped = false;
-  let undeclared = fixText(fix);
+  // A new host has no etcd that could be stopped.
+  let undeclared = fixText(fix).replace(/(installed again, or is gone, .*member remove .*)member add /, '$1');
   for (const step of stepsOf(fix)) {
     if (['stop', 'start', 'restart'].includes(step.kind)) isStopped = step.kind === 'stop';
     if (!('changes' in step) || step.changes === undefined) continue;

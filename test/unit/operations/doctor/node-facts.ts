@@ -80,7 +80,6 @@ export const nodeOf = (
     stop: { kind: 'stop', text: 'stop' },
     start: { kind: 'start', text: 'start' },
     restart: { kind: 'restart', text: 'restart' },
-    rejoin: undefined,
   },
   readFile(path) {
     const text = files.get(path);

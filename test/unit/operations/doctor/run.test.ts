@@ -103,7 +103,7 @@ describe('runDoctor', () => {
       'correct its --advertise-client-urls, or name each member in --endpoints',
       'id 3',
       'fail wrong-cluster m2: does not answer at c2: a member of another cluster (8) answers there',
-      "check its data directory and --advertise-client-urls, and that no member was left out of a restore. If the other cluster needs that URL, leave its etcd running, and give this member another client URL. If this member's data is lost, on its host, stop etcd and move its data directory away. Then run this command, and start etcd with the settings that it prints: etcdctl member replace 2 --peer-urls=p2",
+      'check its data directory and --advertise-client-urls, and that no member was left out of a restore. If the other cluster needs that URL, leave its etcd running, and give this member another client URL. Otherwise save and compare both sides, because each may have writes of its own: `etcdctl snapshot save side1-rev50.db --only-endpoints=c1`, `etcdctl snapshot save side2-rev50.db --only-endpoints=c2`, `etcdutl snapshot diff side1-rev50.db side2-rev50.db`; then to give up the side of m2: on its host, stop etcd and move its data directory away. Then run this command, and start etcd with the settings that it prints: etcdctl member replace 2 --peer-urls=p2',
       'id 2',
     ]);
   });

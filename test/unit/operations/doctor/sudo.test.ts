@@ -22,7 +22,7 @@ it("under sudo, each command in doctor's fixes for a node begins with sudo", asy
   );
   const programs = commands.map((command) => command.split(' ', 2).join(' '));
   expect(new Set(programs)).toEqual(
-    new Set(['mv', 'etcdctl', 'kill', 'ss', 'install'].map((program) => `sudo ${program}`)),
+    new Set(['mv', 'etcdctl', 'etcdutl', 'kill', 'ss', 'install'].map((program) => `sudo ${program}`)),
   );
 });
 

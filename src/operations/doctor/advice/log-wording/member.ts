@@ -1,7 +1,7 @@
 /** The rules about a member's own settings, system, membership and data. */
 import { etcdctl, etcdctlAt } from '../../../../base/index.ts';
 import { CERTIFICATES, certificate, MEMBERSHIP, type Wording, type Wordings, type Words } from './wording.ts';
-import { bare, type Fix, inline, phrase } from '../../fix.ts';
+import { bare, type Fix, inline, phrase, variant } from '../../fix.ts';
 
 const askOthers = (): Fix =>
   phrase`run ${inline(etcdctl`doctor --only-endpoints=${'URL'}`)} with the URL of a member that works. It shows whether the other members have a quorum, and how this member can join them again`;
@@ -132,7 +132,7 @@ export const memberWordings = {
   'not-added': () =>
     membership(
       "it wants to join, but its --initial-cluster differs from the cluster's member list. It was not added or was removed again, or that flag lacks or misspells a member",
-      phrase`make --initial-cluster name exactly the members and peer URLs of ${inline(etcdctl`member list`)}. If that list lacks this member, ${inline(etcdctlAt({})`doctor --local`)} on its node shows how to add it safely`,
+      phrase`make --initial-cluster name exactly the members and peer URLs of ${inline(etcdctl`member list`)}. If that list lacks this member, ${variant(phrase`${inline(etcdctlAt({})`doctor --local`)} on its node shows how to add it safely`, 'local', askOthers())}`,
     ),
   'no-peer-answers': () => ({
     says: 'it has no data and wants to join an existing cluster, but no member of its --initial-cluster has answered',
@@ -187,6 +187,11 @@ export const memberWordings = {
   'v2-data': () => ({
     says: 'its data still has keys of the v2 API, which this release refuses',
     fix: phrase`start it with the previous release again, and follow the steps that ${inline(etcdctl`doctor --upgrade-to=3.6`)} prints`,
+    examines: true,
+  }),
+  'v2-requests': ({ inspect, ownRelease = '3.6' }) => ({
+    says: 'its write-ahead log still has requests of the v2 API, on which this release crashes',
+    fix: phrase`start it once with the previous release and --snapshot-count=1, which drops them from the log. This prints all steps: ${bare(`${inspect} --upgrade-to=${ownRelease}`)}`,
     examines: true,
   }),
 

@@ -8,6 +8,8 @@ export interface Words {
   readonly who: string;
   /** The release that the line names for the data or the cluster, such as `3.5`. */
   readonly release: string | undefined;
+  /** The minor release that has written the log, if the log names it. */
+  readonly ownRelease?: string | undefined;
   /** The command that examines the data directory. */
   readonly inspect: string;
 }

@@ -42,10 +42,10 @@ function describe(origin: Origin, renew: Renew): { readonly title: string; reado
 
 /** Certificates that were issued together expire together. They then share one fix that renews all of them. */
 async function describeDue(origin: Origin, facts: Facts): Promise<ReturnType<typeof describe>> {
-  const renew = await renewalFor(facts);
+  const renew = await renewalFor(facts, origin.subject);
   const due = (await lifetimes(facts)).filter(isDue);
   const commands = due.flatMap((each) => stepsOf(describe(each, renew).fix)[0]?.text ?? []);
-  return describe(origin, await renewalFor(facts, new Set(commands).size > 1));
+  return describe(origin, await renewalFor(facts, origin.subject, new Set(commands).size > 1));
 }
 
 const daysText = (days: number): string => (days === 0 ? 'less than a day' : counted(days, 'day'));

@@ -2,16 +2,40 @@
 import { chain, systemCommand } from '../../../../base/index.ts';
 import { onItsHost } from '../../advice/reach.ts';
 import { withRenewal } from '../../advice/renewal.ts';
-import { failure, forEach, when } from '../../cause.ts';
+import { type Detection, failure, forEach, when } from '../../cause.ts';
 import { isCurrent } from '../../evidence/certificates/chains.ts';
 import { certificateFiles } from '../../evidence/certificates/local.ts';
+import { hasKeyOf, type Unloaded } from '../../evidence/certificates/node-files.ts';
 import { servedReadings } from '../../evidence/certificates/served.ts';
 import { voterConditions } from '../../evidence/member-conditions.ts';
 import { currentSettings } from '../../evidence/node/identity.ts';
 import { timeText } from '../../times.ts';
 import { fileTitle, unloadedTitle } from './titles.ts';
-import { isSet } from '../../../../host/machine/facts/index.ts';
-import { bare, phrase } from '../../fix.ts';
+import { fileOf, isSet, type LocalNode } from '../../../../host/machine/facts/index.ts';
+import { bare, inTurn, phrase } from '../../fix.ts';
+
+/** The file is sound, so the setting that names it is more likely wrong than the file. */
+function misnamedFile({ holds, path, role }: Unloaded, node: LocalNode): Detection | false {
+  const { settings, advice } = node;
+  const flags = holds === 'certificate' ? /key-file$/ : /(cert|ca)-file$/;
+  const setting = settings.settings.findLast(({ flag }) => flags.test(flag) && fileOf(settings, flag) === path);
+  if (holds === undefined || setting === undefined) return false;
+  const stem = setting.value?.replace(/\.\w+$/, '');
+  const beside = holds === 'certificate' ? [`${stem}.key`, `${stem}-key.pem`] : [];
+  const key = beside.find((each) => role && hasKeyOf(node, role, settings.pathOf(each)));
+  const correct = inTurn(
+    advice.change({ [setting.flag]: key ?? 'FILE' }),
+    advice.reload,
+    node.process ? advice.restart : advice.start,
+  );
+  const wanted = holds === 'certificate' ? 'key' : 'certificate';
+  return {
+    text: `${setting.name} names ${path}, which has a ${holds} and no ${wanted}`,
+    fix: key
+      ? correct
+      : phrase`if that file was overwritten, restore it. Otherwise, with the ${wanted}'s file as FILE, ${correct}`,
+  };
+}
 
 export const certificateInvalid = failure('certificate-invalid', {
   summary: "A certificate or key file is missing, is not in PEM format, or cannot be read by etcd's user.",
@@ -23,10 +47,12 @@ export const certificateInvalid = failure('certificate-invalid', {
         fix: bare(chain(systemCommand('chown', fault.user, fault.path), systemCommand('chmod', 'u+r', fault.path))),
       };
     if (fault.kind !== 'missing' && fault.kind !== 'malformed') return false;
-    return {
-      text: `${unloadedTitle(fault)} ${fault.path} ${fault.kind === 'missing' ? 'does not exist' : `cannot be loaded: ${fault.error}`}`,
-      fix: 'restore the file in PEM format, or issue a new certificate',
-    };
+    return (
+      misnamedFile(fault, fault.node) || {
+        text: `${unloadedTitle(fault)} ${fault.path} ${fault.kind === 'missing' ? 'does not exist' : `cannot be loaded: ${fault.error}`}`,
+        fix: 'restore the file in PEM format, or issue a new certificate',
+      }
+    );
   }),
 });
 

@@ -7,9 +7,10 @@ import { supports } from '../../../../protocol/wire/releases.ts';
 import { isAnswering } from '../../../cluster/index.ts';
 import { flatMapAsync } from '../../lists.ts';
 import { derived, type Facts } from '../facts.ts';
+import { addressFaults } from '../node/addresses.ts';
 import { hasGateway } from '../node/gateway.ts';
 import { localSubject, peerUrlsOf } from '../node/identity.ts';
-import { dialingPair, isOn, type LocalNode, settingOf } from '../../../../host/machine/facts/index.ts';
+import { dialingPair, isOn, listOf, type LocalNode, settingOf } from '../../../../host/machine/facts/index.ts';
 import { hostOf } from '../../../../base/etcd/member-urls.ts';
 import { isCurrent, isFor, isSame, pathToAuthority } from './chains.ts';
 import {
@@ -45,7 +46,10 @@ interface NewAuthority {
 export const localRoles = derived(async (facts) => {
   const { node } = facts;
   if (node === undefined) return undefined;
-  const peers = peerUrlsOf(facts, node);
+  // A certificate need not name a peer URL that is known to be out of date.
+  const hasMoved = (await addressFaults(facts).catch(() => [])).some(({ kind }) => kind === 'listed-elsewhere');
+  const advertised = listOf(node.settings, 'initial-advertise-peer-urls');
+  const peers = { ...peerUrlsOf(facts, node), ...(hasMoved && { own: advertised }) };
   const shown = await shownCertificates(facts);
   const answering = (await facts.states()).filter(isAnswering);
   const own = answering.filter(({ member }) => member.peerURLs.some((url) => peers.own.includes(url)));

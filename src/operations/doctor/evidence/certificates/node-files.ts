@@ -1,6 +1,6 @@
 /** Checks a node's certificate files in the same way as clients and peers will check them at their next connection. */
 import { createPrivateKey, type X509Certificate } from 'node:crypto';
-import { FileError, messageOf } from '../../../../base/index.ts';
+import { attempt, FileError, messageOf } from '../../../../base/index.ts';
 import { allows, certificatesOf, commonNameOf, type Use } from '../../../../client/tls/certificate-contents.ts';
 import { standardKey } from '../../../../protocol/grpc/index.ts';
 import type { LocalNode } from '../../../../host/machine/facts/index.ts';
@@ -14,6 +14,8 @@ export interface Unloaded {
   readonly error: string;
   /** Undefined for the file of an authority. */
   readonly role: Role | undefined;
+  /** Set if the file is sound, but has a certificate in place of a key, or a key in place of a certificate. */
+  readonly holds?: 'certificate' | 'key' | undefined;
 }
 
 type Loaded<Value> =
@@ -26,9 +28,24 @@ function load<Value>(node: LocalNode, path: string, parse: (pem: Uint8Array) => 
   } catch (error) {
     const code = error instanceof FileError ? error.code : '';
     const kind = ['EACCES', 'EPERM', 'ERIGHTS'].includes(code) ? 'denied' : code === 'ENOENT' ? 'missing' : 'malformed';
-    return { fault: { kind, path, error: messageOf(error), role } };
+    const holds = kind === 'malformed' ? attempt(() => onlyContentOf(node.readFile(path))) : undefined;
+    return { fault: { kind, path, error: messageOf(error), role, holds } };
   }
 }
+
+/** Returns what a file has, if it has only a certificate or only a key, and that can be loaded. */
+function onlyContentOf(pem: Uint8Array): Unloaded['holds'] {
+  const text = Buffer.from(pem).toString('latin1');
+  if (!text.includes('PRIVATE KEY')) return certificatesOf(pem).length > 0 ? 'certificate' : undefined;
+  return !text.includes('CERTIFICATE') && privateKeyOf(pem) ? 'key' : undefined;
+}
+
+/** Passes an empty passphrase, or OpenSSL would prompt for a passphrase on the terminal. */
+const privateKeyOf = (pem: Uint8Array) => createPrivateKey({ key: standardKey(pem), passphrase: '' });
+
+/** Whether a file has the key of a role's certificate. */
+export const hasKeyOf = (node: LocalNode, { cert }: Role, path: string): boolean =>
+  attempt(() => isKeyOf(parseChain(node.readFile(cert))[0], node.readFile(path))) === true;
 
 function parseChain(pem: Uint8Array): Chain {
   const [first, ...rest] = certificatesOf(pem);
@@ -40,8 +57,7 @@ export const loadCertificates = (node: LocalNode, path: string): Loaded<Chain> =
 
 function isKeyOf(leaf: X509Certificate, pem: Uint8Array): boolean {
   try {
-    // Pass an empty passphrase, or OpenSSL would prompt for a passphrase on the terminal.
-    return leaf.checkPrivateKey(createPrivateKey({ key: standardKey(pem), passphrase: '' }));
+    return leaf.checkPrivateKey(privateKeyOf(pem));
   } catch (cause) {
     throw new Error('it has no unencrypted private key in PEM format', { cause });
   }

@@ -6,11 +6,13 @@ import { filterAsync } from '../../lists.ts';
 import { classified, type Facts } from '../facts.ts';
 import { addressOf, haveSameItems, withOtherScheme } from '../urls.ts';
 import {
+  initialCluster,
   isSet,
   listOf,
   type MemberSettings,
   type NodeNetwork,
   type PortHolder,
+  valueOf,
 } from '../../../../host/machine/facts/index.ts';
 import { type Situation, situations } from './situation.ts';
 import { blocks, LISTEN_FLAGS, listenUrls, portHolders, rivalsOfFailedUnit } from './ports.ts';
@@ -26,6 +28,8 @@ export const URL_FLAGS = [...LISTEN_FLAGS, ...ADVERTISE_FLAGS.map(({ flag }) => 
 export interface Move {
   readonly host: string;
   readonly candidates: readonly string[];
+  /** The name of another member that has the address, which this node then never had. */
+  readonly owner: string | undefined;
 }
 
 type Fault =
@@ -46,7 +50,7 @@ async function classify(situation: Situation, facts: Facts): Promise<Fault[]> {
   // settings have the right address.
   if (missing.length > 0)
     return Promise.all(
-      missing.map(async (host) => ({ kind: 'cannot-listen', ...(await moveOf(settings, network, host)) })),
+      missing.map(async (host) => ({ kind: 'cannot-listen', ...(await moveOf(situation, network, host)) })),
     );
   const found = [takenPorts(situation, network, facts), listedElsewhere(situation), deadUrls(situation, network)];
   return (await Promise.all(found)).flat();
@@ -56,11 +60,22 @@ export const hostsOf = (settings: MemberSettings, flags: readonly string[]): str
   ...new Set(flags.flatMap((flag) => listOf(settings, flag).flatMap((url) => addressOf(url)?.host ?? []))),
 ];
 
-async function moveOf(settings: MemberSettings, network: NodeNetwork, host: string): Promise<Move> {
+async function moveOf(situation: Situation, network: NodeNetwork, host: string): Promise<Move> {
+  const { node, own, other, storedList } = situation;
+  const { settings } = node;
+  const members = (own?.cluster ?? other ?? storedList)?.members ?? [];
+  const listed = members.flatMap(({ name, peerURLs }) => peerURLs.map((url) => ({ name, url })));
+  // The member list is more recent than --initial-cluster.
+  const entries = listed.some(({ name }) => name === valueOf(settings, 'name')) ? listed : initialCluster(settings);
+  const ownHosts = entries.flatMap(({ name, url }) => (name === valueOf(settings, 'name') ? hostOf(url) : []));
   const isCandidate = (each: string): boolean => isIP(each) === isIP(host) && !isWildcard(each) && each !== '127.0.0.1';
-  // Look for the node's new address in the settings first, because the user may already have updated some of them.
-  const given = await filterAsync(hostsOf(settings, URL_FLAGS).filter(isCandidate), (each) => network.hasAddress(each));
-  return { host, candidates: given.length > 0 ? given : network.addresses().filter(isCandidate) };
+  // The settings and the member list come first, because some of them may have the right address already.
+  const named = [...new Set([...hostsOf(settings, URL_FLAGS), ...ownHosts])].filter(isCandidate);
+  const given = await filterAsync(named, (each) => network.hasAddress(each));
+  // Without an entry under the member's own name, the member may have been renamed.
+  const isOfOther = ownHosts.length > 0 && !ownHosts.includes(host);
+  const owner = isOfOther ? entries.find(({ url }) => hostOf(url) === host)?.name || undefined : undefined;
+  return { host, owner, candidates: given.length > 0 ? given : network.addresses().filter(isCandidate) };
 }
 
 async function takenPorts({ node, isRunning }: Situation, network: NodeNetwork, facts: Facts): Promise<Fault[]> {
@@ -95,7 +110,7 @@ export async function leadsHere(
  * Tries to connect to each advertised address that is not the node's own, because it may belong to a router or a proxy.
  */
 async function deadUrls(situation: Situation, network: NodeNetwork): Promise<Fault[]> {
-  const { settings, isRunning, node } = situation;
+  const { settings, isRunning } = situation;
   if (!isRunning) return [];
   const listed = ownEntry(situation)?.entry.peerURLs;
   const found = ADVERTISE_FLAGS.flatMap(({ flag, listenFlag }) =>
@@ -108,7 +123,7 @@ async function deadUrls(situation: Situation, network: NodeNetwork): Promise<Fau
       if (await network.acceptsConnections(url)) return [];
       const host = hostOf(url);
       const isGone = isIP(host) !== 0 && !(await network.hasAddress(host));
-      const move = isGone ? await moveOf(node.settings, network, host) : undefined;
+      const move = isGone ? await moveOf(situation, network, host) : undefined;
       return [{ kind: 'advertised-dead', flag, listenFlag, url, move }];
     }),
   );

@@ -37,6 +37,13 @@ export function claimedEntry(settings: MemberSettings, members: readonly Member[
   );
 }
 
+/** Whether `--initial-cluster` gives a peer URL to another member, and has a different entry for this member. */
+export function isOfOtherMember(settings: MemberSettings, url: string): boolean {
+  const entries = initialCluster(settings);
+  const own = entries.filter(({ name }) => name === valueOf(settings, 'name'));
+  return own.length > 0 && !own.some((each) => each.url === url) && entries.some((each) => each.url === url);
+}
+
 /** A member that was added has no client URL until it has started. */
 export const hasStarted = ({ clientURLs }: Member): boolean => clientURLs.length > 0;
 

@@ -2,7 +2,7 @@
 import type { Member } from '../../../../protocol/wire/index.ts';
 import { classified, type Facts } from '../facts.ts';
 import { haveSameItems, isLocalhost } from '../urls.ts';
-import { claimedEntry, hasStarted } from './identity.ts';
+import { claimedEntry, hasStarted, isOfOtherMember } from './identity.ts';
 import {
   initialCluster,
   isComplete,
@@ -51,7 +51,9 @@ export interface OwnEntry {
 export const membershipFaults = classified(situations, classify);
 
 async function classify(situation: Situation, facts: Facts): Promise<Fault[]> {
-  const { own, stored } = situation;
+  const { own, stored, settings, lostPeerUrls } = situation;
+  // The settings would lead to the entry of another member, so the address has to be corrected first.
+  if (lostPeerUrls.some((url) => isOfOtherMember(settings, url))) return [];
   if (own !== undefined) return [...replacedData(situation, own), ...ownCluster(situation, own)];
   if (stored?.kind === 'empty') return isDataHidden(situation) ? [] : withoutData(situation);
   return stored?.kind === 'member' ? withData(situation, stored, facts) : [];

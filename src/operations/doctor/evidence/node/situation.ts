@@ -1,13 +1,15 @@
 /**
  * Collects three independent views of the node's member: its own answers, its files, and the other members' answers.
  */
+import { isIP } from 'node:net';
 import type { ConnectFailure } from '../../../../client/inspect/index.ts';
 import type { Member } from '../../../../protocol/wire/index.ts';
 import { type AnsweringMember, followsLeader, isAnswering, majorityOf, votersOf } from '../../../cluster/index.ts';
+import { filterAsync } from '../../lists.ts';
 import { derived, type Facts } from '../facts.ts';
 import type { Subject } from '../subject.ts';
 import { isLocalhost, withHost } from '../urls.ts';
-import { currentSettings, localSubject } from './identity.ts';
+import { currentSettings, isOfOtherMember, localSubject } from './identity.ts';
 import {
   type ClusterList,
   initialCluster,
@@ -36,6 +38,8 @@ export interface Situation {
   readonly now: Date;
   /** The settings in effect. */
   readonly settings: MemberSettings;
+  /** The member's advertised peer URLs at which it should listen too, although the node lacks their address. */
+  readonly lostPeerUrls: readonly string[];
   /** The contents of the member's data directory. Undefined if the directory's path is unknown. */
   readonly stored: StoredData | undefined;
   /** The member list in the data directory. It is read only if the member has a log and serves no clients. */
@@ -77,7 +81,11 @@ async function surveyNode(facts: Facts, node: LocalNode): Promise<Situation> {
   const { now, clusterId, members } = facts;
   const settings = currentSettings(node);
   const stored = node.data?.read();
-  const advertised = listOf(settings, 'initial-advertise-peer-urls');
+  const lostPeerUrls = await lostPeerUrlsOf(settings, node);
+  // Whatever answers at such a URL is another member.
+  const advertised = listOf(settings, 'initial-advertise-peer-urls').filter(
+    (url) => !lostPeerUrls.includes(url) || !isOfOtherMember(settings, url),
+  );
   const self = { node, stored, advertised };
   const [states, rivals] = await Promise.all([facts.states(), rivalsOfFailedUnit(facts)]);
   const isDisplaced = rivals.some(({ process }) => !process?.isMember);
@@ -109,6 +117,7 @@ async function surveyNode(facts: Facts, node: LocalNode): Promise<Situation> {
     node,
     now,
     settings,
+    lostPeerUrls,
     stored,
     storedList,
     unread,
@@ -119,6 +128,14 @@ async function surveyNode(facts: Facts, node: LocalNode): Promise<Situation> {
     failures,
     other,
   };
+}
+
+function lostPeerUrlsOf(settings: MemberSettings, { network }: LocalNode): Promise<string[]> {
+  const listened = listOf(settings, 'listen-peer-urls').map(hostOf);
+  return filterAsync(listOf(settings, 'initial-advertise-peer-urls'), async (url) => {
+    const host = hostOf(url);
+    return isIP(host) !== 0 && listened.includes(host) && (await network?.hasAddress(host)) === false;
+  });
 }
 
 function isOwn(self: Self, { member, endpoint }: AnsweringMember, cluster: ClusterList): boolean {

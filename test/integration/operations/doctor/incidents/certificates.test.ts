@@ -51,7 +51,13 @@ describeIncidents("certificates other than the caller's", [
   {
     cause: 'a peer certificate without the use clientAuth, from outside',
     code: 'certificate-wrong-use',
-    ...replaced('m2/peer', 3, 'outside', () => ({ usages: ['server'] }), /kubeadm init phase certs etcd-peer$/),
+    ...replaced(
+      'm2/peer',
+      3,
+      'outside',
+      () => ({ usages: ['server'] }),
+      /kubeadm init phase certs etcd-peer --config=FILE$/,
+    ),
   },
   {
     cause: 'a cluster that has ended at a restart because its peer certificates expired, from outside',
@@ -87,7 +93,13 @@ describeIncidents("certificates other than the caller's", [
   {
     cause: 'a server certificate without the use clientAuth, which the JSON gateway needs',
     code: 'certificate-wrong-use',
-    ...replaced('m1/server', 1, 'node', () => ({ usages: ['server'] }), /kubeadm init phase certs etcd-server$/),
+    ...replaced(
+      'm1/server',
+      1,
+      'node',
+      () => ({ usages: ['server'] }),
+      /kubeadm init phase certs etcd-server --config=FILE$/,
+    ),
   },
   {
     cause: 'a peer certificate without the address from which the member connects',

@@ -21,7 +21,7 @@ export interface Incident {
   /** Why this machine cannot build the incident. */
   readonly obstacle?: string | undefined;
   /**
-   * Set if only the operator can know that a member is gone for good. The screen must then not advise its removal, and
+   * Set if only the operator can know that a learner is gone for good. The screen must then not advise its removal, and
    * the cure gets the whole fix, which `--verbose` prints.
    */
   readonly isGoneForGood?: true;
@@ -122,7 +122,9 @@ async function checkIncident(incident: Incident, scene: Scene): Promise<void> {
   if (found !== undefined) expectOnScreen(screen, found);
   if (args.includes('--local')) expect(fixOn(screen)).not.toContain('doctor --local');
   if (incident.isGoneForGood) expect(screen).not.toMatch(/member (remove|replace)/);
-  const fix = incident.isGoneForGood ? firstFix : fixOn(screen);
+  // Between two clusters that have taken writes, the screen has only the comparison, and then leads to the whole fix.
+  const isChoice = fixOn(screen).includes('doctor --verbose shows how');
+  const fix = incident.isGoneForGood || isChoice ? firstFix : fixOn(screen);
   if (found?.level !== 'warn') expect(exitCode, output).not.toBe(0);
   const changed = incident.cure ? await incident.cure(scene, fix) : void (await scene.paste(firstCommandOf(fix)));
   // If each member has the fault, each member needs its own screen.

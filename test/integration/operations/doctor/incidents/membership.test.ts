@@ -54,7 +54,6 @@ async function withRunningLearner(scene: Scene): Promise<[Host, Host]> {
 describeIncidents('a member is gone for good, or does not vote', [
   {
     cause: 'a member whose host is gone',
-    isGoneForGood: true,
     code: 'member-down',
     build: async (scene) => {
       const [first, , third] = await scene.three();

@@ -3,7 +3,6 @@ import { spawnSync } from 'node:child_process';
 import { readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'vitest';
-import { printedCommands } from '../../../../support/printed-commands.ts';
 import { describeIncidents, firstCommandOf, nextFix } from './incident.ts';
 import { failsToStart, follow, MANIFESTS, onNode } from './on-node.ts';
 import { hostsIn } from './read-screen.ts';
@@ -25,7 +24,7 @@ const OUTER_ADDRESS = '192.0.2.10';
 /** Follows a fix that leads to the third host, and returns the fix that `doctor` prints there. */
 function goToThirdHost(scene: Scene, fix: string): Promise<string> {
   expect(hostsIn(fix)).toEqual(['m3']);
-  expect(printedCommands(fix)).toEqual(['etcdctl doctor --local']);
+  expect(firstCommandOf(fix)).toBe('etcdctl doctor --local');
   // The scene's API server belongs to the first host.
   rmSync(join(scene.directory, MANIFESTS, 'kube-apiserver.yaml'));
   return nextFix(scene, onNode(scene, scene.host(3)));

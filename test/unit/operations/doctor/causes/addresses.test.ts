@@ -1,12 +1,13 @@
-import { expect } from 'vitest';
+import { expect, it } from 'vitest';
 import type { Facts } from '../../../../../src/operations/doctor/evidence/facts.ts';
 import { denied } from '../../cluster/simulated-cluster.ts';
-import { factsOf, statusOf, up } from '../facts.ts';
+import { examine, factsOf, statusOf, up } from '../facts.ts';
 import { networkOf, settingsOf } from '../node-facts.ts';
 import { describeCause } from './describe-cause.ts';
 import {
   clientUrl,
   cluster,
+  emptyData,
   failedWith,
   failing,
   fails,
@@ -25,6 +26,7 @@ describeCause('plaintext', {
   ignores: { 'a peer URL without TLS on loopback': withPeerUrl('http://127.0.1.1:2380') },
 });
 
+const LOOPBACK = 'https://127.0.0.1:2379';
 const listensAt = (host: string) =>
   stoppedNode({ settings: settingsOf({ 'listen-peer-urls': `https://${host}:2380` }) });
 const behindRouter = (isForwarded: boolean) =>
@@ -33,9 +35,38 @@ const behindRouter = (isForwarded: boolean) =>
     network: networkOf({ acceptsConnections: async () => isForwarded }),
   });
 
+/** The node has two networks, and no data yet. */
+const withAddressOfSecond = stoppedNode({
+  data: emptyData,
+  network: networkOf({ addresses: () => ['198.51.100.10', '10.0.0.1'] }),
+  settings: settingsOf({
+    'listen-client-urls': LOOPBACK,
+    'advertise-client-urls': LOOPBACK,
+    'listen-peer-urls': peerUrl(2),
+    'initial-advertise-peer-urls': peerUrl(2),
+    'initial-cluster-state': 'existing',
+  }),
+});
+
+it("doctor does not take a node with another member's address for that member", async () => {
+  const { findings } = await examine(withAddressOfSecond(), 'node');
+  expect(findings.map(({ code }) => code)).toEqual(['address-not-on-node']);
+  expect(findings[0]?.fix).toMatch(/^10\.0\.0\.2 belongs to m2/);
+});
+
+it('doctor does not replace a member under a peer URL whose address the node has lost', async () => {
+  const network = networkOf({ hasAddress: async (address) => address !== '10.0.0.1', addresses: () => ['10.0.0.9'] });
+  const { findings } = await examine(stoppedNode({ data: emptyData, network })(), 'node');
+  expect(findings.find(({ code }) => code === 'data-lost')?.fix).toMatch(/correct its address.*run doctor here again/);
+});
+
 describeCause('address-not-on-node', {
   reports: {
     'a listen address that the node lacks': [listensAt('10.0.0.9'), fails('m1', { host: '10.0.0.9' })],
+    "another member's address, which the fix leaves to that member": [
+      withAddressOfSecond,
+      { edits: ['listen-peer-urls', 'initial-advertise-peer-urls'].map((flag) => ({ flag, value: peerUrl(1) })) },
+    ],
     'an advertised address at which nothing answers': [behindRouter(false), warns('m1', { host: '203.0.113.5' })],
   },
   ignores: {
@@ -65,7 +96,7 @@ describeCause('client-url-local', {
     "a remote member that advertises only IPv6's wildcard": [advertises(['https://[::]:2379']), warns('m1')],
     "a member that advertises 0.0.0.0, seen from the member's own host": [
       advertises([WILDCARD], WILDCARD),
-      { level: 'warn', fix: expect.stringContaining('https://ADDRESS:2379') },
+      { level: 'warn', fix: expect.stringContaining(`=${clientUrl(1)}`) },
     ],
     'a member that advertises 0.0.0.0 beside its address': [
       advertises([WILDCARD, clientUrl(1)]),

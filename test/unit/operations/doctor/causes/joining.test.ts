@@ -31,7 +31,7 @@ describeCause('foreign-data', {
   reports: {
     "a distribution's node, which may be removed because the other members have a quorum": [
       stoppedNode({ ...managed, data: dataOf(8n) }),
-      { fix: expect.stringMatching(/remove the node$/) },
+      { fix: expect.stringMatching(/k3s manages the members itself/) },
     ],
     "a distribution's node, which must stay because the other members have no quorum": [
       stoppedNode({

@@ -38,6 +38,10 @@ describeCause('release-refuses-data', {
       { fix: expect.stringMatching(/^install etcd 3\.\d\b/) },
     ],
     'keys of the v2 API': given('v2-data'),
+    'requests of the v2 API in the write-ahead log': [
+      given('v2-requests'),
+      { fix: expect.stringMatching(/inspect \S+ --upgrade-to=3\.6$/) },
+    ],
   },
   ignores: { 'a damaged database': given('database-damaged') },
 });

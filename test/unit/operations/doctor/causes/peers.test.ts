@@ -1,15 +1,20 @@
 import { expect, it, vi } from 'vitest';
 import { parseMetrics } from '../../../../../src/client/inspect/index.ts';
 import type { LocalNode } from '../../../../../src/host/machine/facts/local-node.ts';
+import type { Facts } from '../../../../../src/operations/doctor/evidence/facts.ts';
+import type { KnownMember } from '../../../../../src/operations/doctor/evidence/reach.ts';
 import { peerUrlFaults } from '../../../../../src/operations/doctor/evidence/peers.ts';
-import { factsOf, memberOf, up, withMetrics } from '../facts.ts';
+import { factsOf, memberOf, probesOf, up, withMetrics } from '../facts.ts';
 import { dataOf, networkOf, settingsOf } from '../node-facts.ts';
 import { describeCause } from './describe-cause.ts';
 import {
   closed,
   cluster,
   etcdOf,
+  failedWith,
+  failing,
   fails,
+  neverStarted,
   noPeerAnswers,
   peersList,
   peerUrl,
@@ -17,6 +22,7 @@ import {
   servingNode,
   silentNode,
   stoppedNode,
+  uptime,
   warns,
   withoutService,
   withThird,
@@ -161,4 +167,59 @@ it("doctor does not look for a peer port on the host of a sandbox's member that 
   const peer = vi.fn((asked: string) => factsOf().peer(asked));
   await peerUrlFaults(factsOf([up(3, {}, { peerURLs: [url] })], { ...dialled(0), peer }));
   expect(peer.mock.calls.map(([asked]) => asked)).toEqual([]);
+});
+
+interface Links {
+  /** The gauges of m2, by peer. A peer that has never connected has no gauge. */
+  readonly gauges: Readonly<Record<number, number>>;
+  readonly later?: Links['gauges'];
+  readonly third?: KnownMember;
+  readonly uptimeSeconds?: Readonly<Record<number, number>>;
+  readonly facts?: Partial<Facts>;
+}
+
+function linksOfSecond({ gauges, later = gauges, third = up(3), uptimeSeconds = {}, facts }: Links) {
+  const samplesOf = (id: number, values: Links['gauges']) =>
+    parseMetrics(
+      [
+        uptime((uptimeSeconds[id] ?? 60) / 3600),
+        ...Object.entries(values).map(([peer, value]) => `etcd_network_active_peers{Remote="${peer}"} ${value}`),
+      ].join('\n'),
+    );
+  const metrics = [2, 3].map((id) => ({
+    state: up(id),
+    metrics: { url: '', samples: samplesOf(id, id === 2 ? gauges : {}) },
+  }));
+  const probes = probesOf({ laterMetrics: async () => samplesOf(2, later) });
+  return withThird(third, { metrics: async () => metrics, probes, ...ports({ [peerUrl(3)]: etcdOf(0n) }), ...facts });
+}
+
+const CUT = { 1: 1, 3: 0 };
+
+describeCause('peer-not-connected', {
+  reports: {
+    'a follower that has lost its connection to another follower': [
+      linksOfSecond({ gauges: CUT }),
+      warns('m2', { id: '2', peer_id: '3' }),
+    ],
+    'a follower that has never had that connection': linksOfSecond({ gauges: { 1: 1 } }),
+    'a peer that only the leader reaches': linksOfSecond({
+      gauges: CUT,
+      third: failing(3, { connection: { witness: 'm1', isUp: true } }),
+    }),
+  },
+  ignores: {
+    'a removed member that is still in the metrics': linksOfSecond({ gauges: { 1: 1, 3: 1, 9: 0 } }),
+    'etcd 3.3, which lacks the metric': linksOfSecond({ gauges: {} }),
+    'a peer that is down': linksOfSecond({ gauges: CUT, third: failing(3), facts: ports({}) }),
+    'a peer that has never started': linksOfSecond({ gauges: CUT, third: neverStarted(3) }),
+    'a learner': linksOfSecond({ gauges: CUT, third: up(3, {}, { isLearner: true }) }),
+    'a member that has just started': linksOfSecond({ gauges: CUT, uptimeSeconds: { 2: 2 } }),
+    'a peer that has just started': linksOfSecond({ gauges: CUT, uptimeSeconds: { 3: 2 } }),
+    'a peer that connects a moment later': linksOfSecond({ gauges: CUT, later: { 1: 1, 3: 1 } }),
+    'a peer that was stopped after it had answered': linksOfSecond({
+      gauges: CUT,
+      facts: { statusOf: () => Promise.reject(failedWith('connection refused')) },
+    }),
+  },
 });

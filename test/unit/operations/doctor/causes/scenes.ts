@@ -74,7 +74,9 @@ export const peersList = (members: readonly Member[] = three, clusterId = 0n): P
 });
 
 /** A distribution such as k3s adds and removes the members. */
-export const managed: Partial<LocalNode> = { advice: { ...nodeOf({}).advice, rejoin: 'remove the node' } };
+export const managed: Partial<LocalNode> = {
+  advice: { ...nodeOf({}).advice, installation: { distribution: 'k3s', dataDir: undefined } },
+};
 
 export const noPeerAnswers: Partial<LocalNode> = { askPeer: async () => undefined };
 

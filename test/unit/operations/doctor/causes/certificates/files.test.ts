@@ -1,3 +1,4 @@
+import { settingsOf } from '../../node-facts.ts';
 import { describeCause } from '../describe-cause.ts';
 import { clientUrl, cluster, failedWith, failing, fails, isUnknown, peerUrl, warns, withThird } from '../scenes.ts';
 import { issue, serving, sound, withFiles } from './pki.ts';
@@ -8,6 +9,21 @@ describeCause('certificate-invalid', {
   reports: {
     'a missing file': [withFiles({ 'peer.crt': undefined }), fails('m1', { path: 'peer.crt' })],
     'a file that is not in PEM format': [withFiles({ 'peer.crt': 'text' }), fails('m1', { path: 'peer.crt' })],
+    'a setting for the key that names the certificate': [
+      withFiles({}, { settings: settingsOf({ 'cert-file': 'server.crt', 'key-file': 'server.crt' }) }),
+      { edits: [{ flag: 'key-file', value: 'server.key' }] },
+    ],
+    'such a setting, if the key beside the certificate belongs to another certificate': [
+      withFiles(
+        { 'server.key': renewed.key },
+        { settings: settingsOf({ 'cert-file': 'server.crt', 'key-file': 'server.crt' }) },
+      ),
+      { edits: [{ flag: 'key-file', value: 'FILE' }] },
+    ],
+    'a setting for the certificate that names a key': [
+      withFiles({ 'peer.crt': sound.key }),
+      { text: '--peer-cert-file names peer.crt, which has a key and no certificate' },
+    ],
     'a key that the user of etcd cannot read': [
       withFiles({}, { deniedReader: (path) => (path === 'peer.key' ? 'etcd' : undefined) }),
       {

@@ -1,0 +1,36 @@
+/** `doctor --local` on a host that has no definition of etcd. */
+import { readFileSync, rmSync } from 'node:fs';
+import { expect, it } from 'vitest';
+import { ClientError } from '../../../../src/client/index.ts';
+import { runCli } from '../../../support/cli.ts';
+import { NodeRoot } from '../../../support/host/node-root.ts';
+import { MANIFEST, node } from '../connection/local/node.ts';
+
+const STOPPED = '/etc/kubernetes/manifests.stopped/etcd.yaml';
+
+async function screenOn(root: NodeRoot, ...flags: string[]): Promise<string> {
+  const refuse = () => Promise.reject(new ClientError('rpc', 'context deadline exceeded', { obstacle: 'connection' }));
+  const words = ['doctor', '--local', `--local-root=${root.path}`, '--command-timeout=100ms', ...flags];
+  const { out, err } = await runCli(words, refuse, { tty: true });
+  return `${out}${err}`.replaceAll(/[\s\\']+/g, ' ').replaceAll(root.path, '');
+}
+
+it.each([
+  ['in the folder of help recovery', STOPPED, `mv ${STOPPED} ${MANIFEST}`],
+  ['elsewhere', '/root/etcd.yaml', 'manifest back. If it is lost'],
+])('doctor says that the manifest is missing if it is %s', async (_, path, fix) => {
+  const root = await node('kubeadm');
+  root.put(path, readFileSync(root.at(MANIFEST), 'utf8'));
+  rmSync(root.at(MANIFEST));
+  // The endpoint keeps doctor away from etcd's usual port.
+  const screen = await screenOn(root, '--only-endpoints=https://127.0.0.1:1');
+  expect(screen).toContain(`its manifest ${MANIFEST} is missing`);
+  expect(screen).toContain(fix);
+  expect(screen).not.toContain('doctor --local');
+});
+
+it('on a host without any trace of etcd, doctor says how its old member comes back', async () => {
+  expect(await screenOn(new NodeRoot())).toMatch(
+    /installed again.*member remove ID.*kubeadm join.*no etcd member was found/,
+  );
+});
