@@ -29,19 +29,18 @@ const wide = (id = 0n): string => hex(id).padStart(16);
 
 const clusterOf = ({ header }: Answer): string => `cluster ${wide(header?.cluster_id)}`;
 
+/** The value of `--initial-cluster` for the new member. */
+export const initialClusterOf = ({ member, members }: MemberAddResponse, name: string): string =>
+  members
+    .flatMap(({ ID, name: known, peerURLs }) => peerURLs.map((url) => `${ID === member?.ID ? name : known}=${url}`))
+    .join(',');
+
 /** The environment variables for starting the new member. */
-export function startSettings(
-  { member, members }: MemberAddResponse,
-  name: string,
-  peerUrls: string | undefined,
-): string {
-  const cluster = members.flatMap(({ ID, name: known, peerURLs }) =>
-    peerURLs.map((url) => `${ID === member?.ID ? name : known}=${url}`),
-  );
+export function startSettings(response: MemberAddResponse, name: string, peerUrls: string | undefined): string {
   return [
     `ETCD_NAME=${quoteTyped(name)}`,
-    `ETCD_INITIAL_CLUSTER=${quoteTyped(cluster.join(','))}`,
-    `ETCD_INITIAL_ADVERTISE_PEER_URLS=${quoteTyped(peerUrls ?? member?.peerURLs.join(',') ?? '')}`,
+    `ETCD_INITIAL_CLUSTER=${quoteTyped(initialClusterOf(response, name))}`,
+    `ETCD_INITIAL_ADVERTISE_PEER_URLS=${quoteTyped(peerUrls ?? response.member?.peerURLs.join(',') ?? '')}`,
     'ETCD_INITIAL_CLUSTER_STATE="existing"',
   ].join('\n');
 }

@@ -1,5 +1,8 @@
 import { etcdctl, messageOf } from '../../../base/index.ts';
 import { formatId } from '../../../base/etcd/member-ids.ts';
+import { instructionText } from '../../../base/advice/instruction.ts';
+import { wayBack } from '../../../ecosystem/distributions/index.ts';
+import type { Member } from '../../../protocol/wire/index.ts';
 import { ClientError } from '../../../client/index.ts';
 import {
   createInspector,
@@ -38,7 +41,7 @@ import { type StatusLine, statusLine } from '../../io/status-line.ts';
 import { memberIdArgument, only } from '../../command-parts/arguments.ts';
 import { findMember } from '../../command-parts/find-member.ts';
 import { peerUrls, peerUrlsFlag } from './peer-urls.ts';
-import { findSettingKind, type SettingKind, startSettingsAs } from './start-settings.ts';
+import { findSetup, type SettingKind, startSettingsAs } from './start-settings.ts';
 import type { ReplaceJson } from '../../printers/documents/maintenance.ts';
 
 const flags = {
@@ -91,8 +94,15 @@ async function plan(context: Context, options: Options) {
   const replacement = await planReplacement(deps, view, old, wanted).catch((error: unknown) => {
     throw error instanceof OperationError && error.reason === 'name-needed' ? badArgs(error.message) : error;
   });
-  const kind = options.isDryRun ? 'variable' : await findSettingKind(deps, view.states, old, context.settings.local);
-  return { old, replacement, kind };
+  return { old, replacement, ...(await findSetup(deps, view.states, old, context.settings.local)) };
+}
+
+/** Only the operator knows whether the host is new. @param dead the old member, unless it runs or was removed */
+function newNodeNote(dead: Member | undefined, peerUrls: readonly string[]): string {
+  const entry = dead && { id: dead.ID, hasStarted: true };
+  const { steps } = wayBack({ entry, peerUrls, distribution: 'kubeadm' }, 'new');
+  return `Note: go on only if the new member's host has etcd's manifest and certificates. A kubeadm node that is new, or was installed again, needs kubeadm join, which fails after member replace.
+For such a node, ${instructionText(steps)}`;
 }
 
 /** @param rest the plan for the case that an earlier run has removed the member */
@@ -106,9 +116,11 @@ function noSuchMember(text: string, found: CliError | undefined, rest: Replaceme
 }
 
 async function run(context: Context, options: Options): Promise<void> {
-  const { old, replacement, kind } = await plan(context, options);
+  const { old, replacement, kind, distribution } = await plan(context, options);
   const state = old && (replacement.isRunning ? `${memberName(old.member)} is running` : problemText(old));
   if (!state) context.note(`Warning: there is no member ${options.text}: assuming that an earlier run has removed it`);
+  if (distribution === 'kubeadm')
+    context.note(newNodeNote(replacement.isRunning ? undefined : old?.member, options.peerURLs));
   const question = state ? `${state}. Replace it?` : 'Add the new member?';
   if (!options.isDryRun) await confirm(context.io, context.settings.yes, { text: question });
   const signal = context.io.interrupts();

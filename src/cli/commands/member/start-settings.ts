@@ -1,5 +1,7 @@
 /** Formats the start settings of a new member in the form that the other members use: flags, variables or a file. */
 import { shellWord } from '../../../base/index.ts';
+import { type Distribution, distributionOfCommandLine } from '../../../ecosystem/distributions/index.ts';
+import { initialClusterOf } from '../../printers/member-text.ts';
 import {
   isAnswering,
   type MemberState,
@@ -12,41 +14,41 @@ import type { LocalMember, MemberSetting } from '../../../host/machine/index.ts'
 export type SettingKind = MemberSetting['kind'];
 
 /**
- * Finds out whether the members are configured by flags, variables or a file. The new member's settings must have the
- * same form: etcd refuses to start if a setting is given both as a flag and as a variable, and ignores flags and
- * variables if it has a configuration file.
+ * Finds out which distribution has installed the members, and whether they are configured by flags, variables or a file.
+ * The new member's settings must have the same form: etcd refuses to start if a setting is given both as a flag and as a
+ * variable, and ignores flags and variables if it has a configuration file.
  * @param old the member that is replaced. If it is down, another member is inspected instead.
  */
-export async function findSettingKind(
+export async function findSetup(
   deps: MetricsDependencies,
   states: readonly MemberState[],
   old: MemberState | undefined,
   local: LocalMember | undefined,
-): Promise<SettingKind> {
+): Promise<{ readonly kind: SettingKind; readonly distribution: Distribution | undefined }> {
   const { definitionOfCommandLine, settingKindOf } = await import('../../../host/machine/index.ts');
   const asked = [...(old ? [old] : []), ...states].find(isAnswering);
-  const seen = definitionOfCommandLine(asked ? (await readDebugVars(deps, asked.endpoint)).commandLine : []);
+  const words = asked ? (await readDebugVars(deps, asked.endpoint)).commandLine : [];
+  const distribution = local?.distribution ?? distributionOfCommandLine(words);
+  const seen = definitionOfCommandLine(words);
   const own = local?.nextStart ?? local?.running;
   // The best evidence is the command line of the replaced member. If that member did not report it, go by the settings
   // of this node's member.
-  if (own !== undefined && (seen === undefined || asked !== old)) return settingKindOf(own);
-  if (seen?.configFile !== undefined) return 'key';
-  return seen?.settings.some(({ flag }) => flag === 'name' || flag.startsWith('initial-')) ? 'flag' : 'variable';
+  if (own !== undefined && (seen === undefined || asked !== old)) return { kind: settingKindOf(own), distribution };
+  if (seen?.configFile !== undefined) return { kind: 'key', distribution };
+  const hasFlags = seen?.settings.some(({ flag }) => flag === 'name' || flag.startsWith('initial-'));
+  return { kind: hasFlags ? 'flag' : 'variable', distribution };
 }
 
 /** Returns the settings as flags or as keys of a configuration file, below a line that says where they belong. */
 export function startSettingsAs(
   kind: 'flag' | 'key',
-  { member, members }: MemberAddResponse,
+  response: MemberAddResponse,
   name: string,
   peerUrls: string,
 ): string {
-  const cluster = members.flatMap(({ ID, name: known, peerURLs }) =>
-    peerURLs.map((url) => `${ID === member?.ID ? name : known}=${url}`),
-  );
   const settings = Object.entries({
     name,
-    'initial-cluster': cluster.join(','),
+    'initial-cluster': initialClusterOf(response, name),
     'initial-advertise-peer-urls': peerUrls,
     'initial-cluster-state': 'existing',
   });

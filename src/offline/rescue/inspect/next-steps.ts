@@ -1,9 +1,8 @@
 /** Chooses the advice for a data directory on which etcd should not be started. */
 import { join } from 'node:path';
 import { etcdctlAt, etcdutl, type FileSystem } from '../../../base/index.ts';
-import { formatId } from '../../../base/etcd/member-ids.ts';
 import { IF_LOST, type LogPosition, lookForIntactMember, START_FIRST } from '../../../base/advice/recovery-plan.ts';
-import { ownRestoreSteps } from '../../../ecosystem/distributions/index.ts';
+import { ownRestoreSteps, wayBack } from '../../../ecosystem/distributions/index.ts';
 import { type DataDirPaths, META, type MemberRecord, snapDatabaseName } from '../../../storage/schema/index.ts';
 import { unusedPath } from '../../snapshot/index.ts';
 import { otherVoterNames, resolveStep, salvageCommand } from '../advice.ts';
@@ -137,14 +136,14 @@ function rejoinStep({ members, memberId, isRemoved, walDir }: Situation): string
   const endpoints = others?.flatMap(({ clientUrls }) => clientUrls) ?? [];
   const etcdctl = etcdctlAt({ endpoints: memberId === undefined ? undefined : endpoints.join(',') || undefined });
   const tls = endpoints.some((url) => url.startsWith('https:')) ? ', with the flags for your certificates' : '';
-  if (isRemoved)
-    return `to join the cluster again, move ${old} away and add a member${tls}: ${etcdctl`member add NAME --peer-urls=URL`}`;
+  const entry = isRemoved ? undefined : { id: memberId ?? 'MEMBER', hasStarted: true };
+  const way = wayBack({ entry, name: self?.name, peerUrls: self?.peerUrls }, 'defined', etcdctl);
+  if (!('command' in way)) return undefined;
+  if (way.kind === 'add') return `to join the cluster again, move ${old} away and add a member${tls}: ${way.command}`;
   const voters = (others?.length ?? 0) + Number(self !== undefined && !self.isLearner);
   if (others && (others.length <= voters / 2 || (memberId === undefined && voters < 3))) return undefined;
-  const member = memberId === undefined ? 'MEMBER' : formatId(memberId);
-  const command = etcdctl`member replace ${member} --peer-urls=${self?.peerUrls.join(',') ?? 'URL'}`;
   const condition = others ? 'if the other members have a quorum' : 'if there are other members with a quorum';
-  return `${condition}, stop etcd, move ${old} away, and replace this member${tls}: ${command}`;
+  return `${condition}, stop etcd, move ${old} away, and replace this member${tls}: ${way.command}`;
 }
 
 function salvageSteps(files: FileSystem, own: Situation, all: readonly Situation[]): string[] {

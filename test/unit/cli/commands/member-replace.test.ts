@@ -172,3 +172,16 @@ describe('member replace of a member that is not in the list of two healthy vote
     expect(await replaceAbsent('8e9e05c52164694d', '--name=m3')).toMatchObject({ code: 0, additions: 1 });
   });
 });
+
+describe('on kubeadm', () => {
+  it('member replace says before its first change that a new node needs member remove and kubeadm join', async () => {
+    startedAs('etcd', '--name=m1', '--cert-file=/etc/kubernetes/pki/etcd/server.crt');
+    const { code, out, err } = await run(['--yes']);
+    expect(err).toMatch(/^Note: go on only if [^]*member remove c3\n.*kubeadm join --control-plane[^]*^1\/3 /m);
+    expect([code, out.includes('kubeadm')]).toEqual([0, false]);
+  });
+
+  it('member replace does not speak of kubeadm for other members', async () => {
+    expect((await run(['--yes'])).err).not.toContain('kubeadm');
+  });
+});
