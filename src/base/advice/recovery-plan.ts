@@ -27,6 +27,10 @@ export const ENSURE_OFF =
 export const BEST_MEMBER =
   'an intact member, for which inspect says "etcd will start". Among several, take the highest term, and then the highest last entry of the log';
 
+/** A leader logs a write before it asks the others, so the last entries of a surviving leader are often uncommitted. */
+export const HARMLESS_DOUBT =
+  'if the verdict is "doubtful" (exit code 7) only because the last entries "may not be committed", take the file. That doubt loses nothing: the file may just have writes that no client saw acknowledged';
+
 export const LAST_RESORT =
   'a doubtful salvage may lack the data that its doubts name, and a backup lacks every write since it was taken';
 

@@ -113,8 +113,9 @@ export class Operator {
     const commandsOf = (node: Node, step: number): string[] => pages.get(node)?.[step]?.commands ?? [];
     for (const node of this.#reachable) {
       const [save = 'false', ...stop] = commandsOf(node, 2);
-      const answers = node.isRunning && (await node.type('etcdctl endpoint status --local')).code === 0;
-      for (const command of answers ? [save, ...stop] : stop) await this.type(node, command);
+      // The first line fails at a member that serves nobody.
+      await this.type(node, save, [0, 1]);
+      for (const command of stop) await this.type(node, command);
     }
     const best = await this.#bestNode((node) => commandsOf(node, 3)[0] ?? 'false');
     const salvaged = await this.type(best, commandsOf(best, 3)[1] ?? 'false', [0, 6]);
@@ -147,7 +148,11 @@ export class Operator {
     const fix = fixOn(await this.doctor(node, '--local'));
     expect(fix).toMatch(/^on \w+: if that cluster is the right one, stop etcd/);
     await node.host.stop();
-    const [moveData = 'false', add = 'false'] = [...fix.matchAll(/`([^`]+)`/g)].map(([, command]) => command);
+    const commands = [...fix.matchAll(/`([^`]+)`/g)].map(([, command]) => command);
+    const [salvage = 'false', save = 'false', diff = 'false', moveData = 'false', add = 'false'] = commands;
+    await this.type(node, salvage, [0, 6, 7]);
+    await this.type(node, save);
+    await this.type(node, diff);
     await this.type(node, moveData);
     // etcd refuses a new member for some seconds after another member has connected.
     await eventually(() => this.type(node, add));

@@ -1,18 +1,20 @@
-import { etcdctlAt, etcdutl, printable, setPrintedLauncher, systemCommand } from '../../../base/index.ts';
+import { instructionText } from '../../../base/advice/instruction.ts';
+import { chain, etcdctlAt, etcdutl, printable, setPrintedLauncher, systemCommand } from '../../../base/index.ts';
 import {
   BEST_MEMBER,
   BRING_BACK,
   bringBackCommand,
   ENSURE_OFF,
+  HARMLESS_DOUBT,
   IF_LOST,
   LAST_RESORT,
   START_FIRST,
 } from '../../../base/advice/recovery-plan.ts';
-import { ownRestoreHelp } from '../../../ecosystem/distributions/index.ts';
+import { ownRestoreHelp, wayBack } from '../../../ecosystem/distributions/index.ts';
 import { differenceText, findInstallation, type Installation, supervisionOf } from '../../../host/machine/index.ts';
 import { localDistribution } from '../../connection/local/index.ts';
 import type { Io } from '../../io/io.ts';
-import { wrapWords } from '../../printers/wrap-advice.ts';
+import { wrapAdvice, wrapWords } from '../../printers/wrap-advice.ts';
 
 export type Topic = (tool: string, io: Pick<Io, 'env' | 'nodeRoot' | 'userId'>) => string;
 
@@ -44,6 +46,9 @@ function recovery(tool: string, { env, nodeRoot, userId }: Parameters<Topic>[1])
   const controlPlane = supervision?.startControlPlane ?? [];
   // A node whose supervisor is known has no use for the list of other distributions' commands.
   const ownRestore = supervision ? '' : `${ownRestoreHelp(root === undefined ? undefined : localDistribution(root))}\n`;
+  // The restore has dropped the members that were left out.
+  const { steps } = wayBack({ entry: undefined, distribution: member?.distribution }, 'new', etcdctl);
+  const newHost = `If a host was installed again, and lacks etcd's settings: ${instructionText(steps, 'inline')}.`;
   return `Recover a cluster that has lost its quorum
 
 ${paragraph('', `while half or more of the voting members are down, the others accept no writes and no linearizable reads. First ${START_FIRST}. On each host, this says why its member is down:`)}
@@ -58,8 +63,9 @@ ${paragraph('1. ', `${ENSURE_OFF}. A timeout proves nothing, so look at their ho
 
 2. Stop etcd on every host that is left. A member that still answers will serve no requests after a restart,
    so first save its data as a precaution. That works without a quorum, unless it needs a password.
+   A member that was restarted without a quorum answers nobody. This line then fails, and you can go on.
 
-     ${etcdctl`snapshot save running.db`}
+     ${chain(etcdctl`member list --consistency=s --command-timeout=5s`, etcdctl`snapshot save running.db`)}
 
    On Kubernetes, move the files of kube-apiserver, kube-controller-manager, kube-scheduler and etcd out of
    the kubelet's folder of manifests.${block(supervision?.stop ?? [])}
@@ -73,8 +79,9 @@ ${paragraph('   ', `choose ${BEST_MEMBER}. Pass over a member that was wiped and
      ${etcdutl`salvage ${dataDir} ${{ walDir }} --all-entries --output now.db`}
 
    The verdicts "exact" and "unverified" (exit code 6) both mean that nothing is known to be missing.
-${paragraph('   - ', 'if a damaged member has later entries, salvage it too, with that snapshot as --base and another --output. Take the new result as now.db, unless it is doubtful.')}
-${paragraph('   - ', `if no member is intact, salvage each member, and take the latest result that is not doubtful. If there is none, choose: ${LAST_RESORT}.`)}
+${paragraph('   ', `${HARMLESS_DOUBT}.`)}
+${paragraph('   - ', 'if a damaged member has later entries, salvage it too, with that snapshot as --base and another --output. Take the new result as now.db, unless it has other doubts.')}
+${paragraph('   - ', `if no member is intact, salvage each member, and take the latest result without other doubts. If there is none, choose: ${LAST_RESORT}.`)}
 
 ${ownRestore}4. Copy now.db to every host that is left, because all need the same file. On each, restore its member:
 
@@ -98,8 +105,7 @@ ${paragraph('6. ', `if you have left members out, ${BRING_BACK}:`)}
 
      ${bringBackCommand()}
 
-   A new host without etcd's settings needs \`${etcdctl`member add NAME --peer-urls=URL`}\`.
-   With kubeadm, \`kubeadm join --control-plane\` does that itself.
+   ${wrapAdvice(newHost, PAGE_WIDTH - 3).join('\n   ')}
 
 Writes that the chosen member had not received are lost. The revision is raised by 1000000000 or more, and all
 history before it is compacted, so that watching clients, such as Kubernetes controllers, read everything again.

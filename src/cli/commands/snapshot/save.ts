@@ -1,5 +1,6 @@
 import {
   chain,
+  etcdctl,
   exposureWarnings,
   type FileSystem,
   formatSize,
@@ -30,6 +31,7 @@ import {
   type SourceMember,
 } from '../../../operations/cluster/index.ts';
 import { OperationError } from '../../../base/operation-error.ts';
+import { isPersonAtShell } from '../../io/audience.ts';
 import { imitates } from '../../io/release-traits.ts';
 import { factTable, type Report } from '../../printers/report.ts';
 import { jsonObject } from '../../printers/shapes/struct.ts';
@@ -222,16 +224,21 @@ async function pickSource(context: Context, signal: AbortSignal): Promise<Source
   const { length } = access.endpoints;
   if (length === 0) throw new Error('snapshot must be requested to one selected node, not multiple []');
   const waits = length === 1 && !context.settings.hasExplicitTimeout;
-  for (;;) {
+  for (let isFirst = true; ; isFirst = false) {
     try {
       return await pickOnce(context, signal, access);
     } catch (error) {
       if (!waits || !isTransient(error) || requestFailure(error).kind !== 'rpc') throw error;
+      if (isFirst && isPersonAtShell(context.io)) context.note(waitingText(requestFailure(error)));
     }
     // An overloaded member refuses at once.
     await sleep(RETRY_MS, signal);
   }
 }
+
+const waitingText = (error: ClientError): string =>
+  `Warning: still waiting for an answer: ${error.summary()}
+  hint: if the member was started without a quorum, it serves no clients. To save its data, see: ${etcdctl`help recovery`}`;
 
 function warnIfExposed(context: Context, path: string): void {
   for (const warning of exposureWarnings(nodeFiles, path)) context.note(`Warning: ${warning}`);

@@ -19,6 +19,7 @@ const WITH_ETCDCTL = {
   'cli/command-parts/values/restore-commands.ts': 5,
   'cli/commands/auth/enable.ts': 1,
   'cli/commands/doctor/doctor.ts': 1,
+  'cli/commands/help/topics.ts': 1,
   'cli/commands/snapshot/diff.ts': 1,
   'cli/commands/snapshot/save.ts': 1,
   'cli/commands/txn/txn.ts': 1,

@@ -218,6 +218,16 @@ export const PASTES: readonly Paste[] = [
     },
   },
   {
+    title: 'the line of help recovery that saves a running member',
+    covers: ['cli/commands/help/topics.ts'],
+    expected: 'works',
+    async run(desk) {
+      // On a node, the line has --local, and the desk has no node.
+      const line = commandIn(await desk.type('etcdctl help recovery'), /running\.db/).replaceAll(' --local', '');
+      return judge(await desk.type(line), (await desk.type('etcdctl snapshot status running.db')).code === 0);
+    },
+  },
+  {
     title: 'the example that pipes a transaction',
     covers: ['cli/commands/txn/txn.ts'],
     expected: 'works',

@@ -79,6 +79,23 @@ describe('snapshot save to a file', () => {
     expect({ code, isTold: notices?.onRetry !== undefined }).toEqual({ code: 0, isTold });
   });
 
+  it.each([
+    ['an interactive shell', {}, true],
+    ['a script with a terminal', { isBehindExec: true }, false],
+  ])('snapshot save waits for a member that does not answer, and tells %s why: %j %j', async (_, options, isTold) => {
+    let calls = 0;
+    const silence = new ClientError('rpc', 'context deadline exceeded', { code: 4 });
+    const client = fakeClient({
+      kv: { range: {} },
+      maintenance: {
+        status: () => (++calls <= 20 ? silence : { leader: 1n }),
+        snapshot: stream([{ blob: whole, remaining_bytes: 0n, version: '' }]),
+      },
+    });
+    const { code, err } = await runCli(['snapshot', 'save', join(dir, 's.db')], client, { tty: true, ...options });
+    expect([code, err.split('still waiting').length - 1]).toEqual([0, Number(isTold)]);
+  });
+
   it('snapshot save reports a path that it cannot write', async () => {
     const nowhere = join(dir, 'no/s.db');
     const reason = `could not open ${nowhere}.part (open ${nowhere}.part: no such file or directory)`;
