@@ -4,7 +4,7 @@
  */
 import { Deadline } from '../../../base/index.ts';
 import { formatId } from '../../../base/etcd/member-ids.ts';
-import { isLoopback } from '../../../base/etcd/member-urls.ts';
+import { hostOf, isLoopback } from '../../../base/etcd/member-urls.ts';
 import { ClientError } from '../../../client/index.ts';
 import { initialCluster, listOf } from '../../../host/machine/facts/index.ts';
 import type { LocalMember } from '../../../host/machine/index.ts';
@@ -78,7 +78,10 @@ async function relationToFiles(local: LocalMember, endpoint: string, answer: Ans
   // Default settings give the same peer URL and IDs on every host, so these prove nothing about another host.
   const isTelling = isOnLoopback(endpoint) || !answer.peerUrls.every(isOnLoopback);
   if (isTelling && sharesPeer(local, answer)) return 'this-cluster';
-  const { dataDirectoryOf } = await import('../../../host/machine/examine/index.ts');
+  const { dataDirectoryOf, isAddressOfNode } = await import('../../../host/machine/examine/index.ts');
+  // A static pod is stopped by moving its manifest away. The node's address then shows that the cluster lists it.
+  const isListed = answer.peerUrls.some((url) => !isOnLoopback(url) && isAddressOfNode(hostOf(url)));
+  if (local.definition === undefined && isListed) return 'this-cluster';
   const stored = local.definition && dataDirectoryOf(local.definition, local.root)?.read();
   if (stored?.kind !== 'member') return 'unconfirmed';
   if (stored.clusterId !== answer.clusterId) return 'other-cluster';
@@ -145,6 +148,8 @@ function judge(context: Context, line: CommandLine, local: LocalMember, placed: 
   // A node without data joins through such an endpoint. Then the user has named it, or the node's own CA vouches for it.
   const mayBeJoining =
     typed.has('onlyEndpoints') || local.connection.cacert !== undefined || command.endpointUse === 'compared';
+  // doctor's steps add a member while its manifest is away. Nothing then tells which entry would be this node's.
+  if (other === undefined && local.definition === undefined && typed.has('onlyEndpoints')) return;
   if (other === undefined && mayBeJoining) return context.inform(`Warning: ${finding.text}`);
   if (mutation === false && !command.savesOrJudges) return context.note(`Warning: ${finding.text}`);
   if (command.reportsOtherCluster === undefined)

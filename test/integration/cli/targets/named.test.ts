@@ -1,6 +1,6 @@
 /** A command acts on what the user has named, or says that it does not. */
 import { generateKeyPairSync } from 'node:crypto';
-import { existsSync } from 'node:fs';
+import { existsSync, rmSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { etcdctlTree } from '../../../../src/cli/etcdctl-tree.ts';
 import { main } from '../../../../src/cli/main.ts';
@@ -9,6 +9,7 @@ import { Home } from '../../../support/home.ts';
 import { run } from '../../../support/processes/run.ts';
 import { serverSubject } from '../../../support/processes/subject.ts';
 import { wordsOf } from '../../../support/words.ts';
+import { MANIFEST, node } from '../../../unit/cli/connection/local/node.ts';
 import { nodeOf, type Server, startServers } from './servers.ts';
 
 const DEAD = 'http://127.0.0.1:1';
@@ -192,6 +193,13 @@ describe('--local with endpoints', () => {
       err: expect.stringContaining(`The snapshot is taken from ${cluster[2]!.url}`),
     });
     expect((await onNode(`endpoint status --endpoints=${all()}`)).out.trim().split('\n')).toHaveLength(3);
+  });
+
+  it("while a kubeadm node's manifest is away, --local does not doubt the cluster that the user has named", async () => {
+    const root = await node('kubeadm');
+    rmSync(root.at(MANIFEST));
+    const words = ['member', 'list', '--local', `--local-root=${root.path}`, `--only-endpoints=${cluster[0]!.url}`];
+    expect(await etcdctl(words, { tty: true })).toMatchObject({ code: 0, err: expect.not.stringContaining('Warning') });
   });
 
   it("while the node's member is down, its files tell its cluster from another cluster", async () => {
