@@ -17,6 +17,7 @@ import { skipped } from '../../support/skipped.ts';
 import { subject } from '../../support/processes/subject.ts';
 import { written } from './diary.ts';
 import { canStall, GOALS, takeStep } from './steps.ts';
+import { WAYS_BACK } from './ways-back.ts';
 import { World } from './world.ts';
 
 // etcd has to log in UTC, because the diary moves its times into the zone of each set-up.
@@ -57,15 +58,20 @@ const doctorIn =
     return { exitCode, output: String(stdout) };
   };
 
-async function judgeStep(world: World, steps: readonly string[], tail: number): Promise<string[]> {
+/** @param isCounted whether the step belongs to the seeded sequences, which are counted and recorded */
+async function judgeStep(world: World, steps: readonly string[], tail: number, isCounted = true): Promise<string[]> {
   const { setup, member } = world;
   const truth = await world.settle();
   const epoch = await world.epoch();
   member.collect();
   const log = written(member.diary.current, setup.wrapper, setup.zone);
   const at = { setup, steps: [...steps], nowMs: Date.now(), truth, log, tails: [10, tail] };
-  checkpoints.push(at);
-  return hear(at, { doctor: doctorIn(world), truthNow: () => world.truthAfter(truth, epoch) }, tally);
+  if (isCounted) checkpoints.push(at);
+  return hear(
+    at,
+    { doctor: doctorIn(world), truthNow: () => world.truthAfter(truth, epoch) },
+    isCounted ? tally : new Tally(),
+  );
 }
 
 async function faultsIn(world: World, random: Random): Promise<string[]> {
@@ -108,3 +114,24 @@ else
       expect(tally.overused()).toEqual([]);
     });
   });
+
+const oldest = releases.find(({ series }) => series === '3.3');
+if (oldest === undefined) skipped("a member comes back by doctor's screens", 'needs a real etcd 3.3');
+else
+  for (const [title, way] of Object.entries(WAYS_BACK)) {
+    it.concurrent(`on etcd 3.3, ${title}`, { timeout: 600_000 }, async (test) => {
+      const node = { wrapper: 'cri', supervisor: 'kubelet', isSupervisorReal: false, zone: 'UTC' } as const;
+      const world = new World({ ...node, seed: 0, release: '3.3', size: 3, isQuiet: false }, oldest);
+      test.onTestFinished(() => world.end());
+      const third = world.scene.host(3);
+      await world.begin();
+      await third.go('put', 'kept', 'value');
+      await way.cause(world, third);
+      test.expect(await judgeStep(world, [title], 20, false)).toEqual([]);
+      await way.cure(world, third);
+      await third.serves();
+      world.ledger.cure('peer');
+      test.expect(await judgeStep(world, [title, 'follow the screens'], 20, false)).toEqual([]);
+      test.expect(await third.go('get', 'kept', '--consistency=s')).toContain('value');
+    });
+  }
