@@ -73,7 +73,8 @@ const ROWS: readonly Row[] = [
   },
 ];
 
-function lookUp(results: Results, row: Row) {
+/** @param isTime whether to show requests per second as the time for 1,000 requests, so that less is better in all rows */
+function lookUp(results: Results, row: Row, isTime = false) {
   const run = Object.values(results).find(({ sections }) => sections.some(({ title }) => title === row.section));
   const section = run?.sections.find(({ title }) => title === row.section);
   const figure = section?.figures.find(({ label }) => label === (row.figure ?? ''));
@@ -84,11 +85,13 @@ function lookUp(results: Results, row: Row) {
   if (!run || !figure || !ours || !against) return undefined;
   const { base, ratio, cpuRatio } = against;
   const peer = figure.contenders.find(({ name }) => name === base)!;
+  const isRate = isTime && figure.unit === '/s';
+  const shown = (value: number): string => (isRate ? amount(1_000_000 / value, 'ms') : amount(value, figure.unit));
   const cells = [
-    row.label,
+    isRate ? `${row.label}, per 1,000` : row.label,
     row.isOnNode ? 'Node.js' : 'standalone',
-    amount(ours.value.median, figure.unit),
-    amount(peer.value.median, figure.unit),
+    shown(ours.value.median),
+    shown(peer.value.median),
     ratio.median.toFixed(2),
     cpuRatio?.median.toFixed(2) ?? '',
   ];
@@ -149,7 +152,7 @@ function serverFigures(results: Results, { title, peer, commands, sectionOf }: (
 }
 
 export function readmeFigures(results: Results): string {
-  const rows = ROWS.filter(({ isInReadme }) => isInReadme).flatMap((row) => lookUp(results, row) ?? []);
+  const rows = ROWS.filter(({ isInReadme }) => isInReadme).flatMap((row) => lookUp(results, row, true) ?? []);
   return table(
     ['', 'build', 'ours', rows[0]!.peer, 'time ratio', 'CPU ratio'],
     rows.map(({ cells }) => cells),
