@@ -175,6 +175,7 @@ describe.each(servers)('users of etcdctl, on $name', ({ backend, release }) => {
   });
 
   it('13. snapshot save writes to a pipe, and shows its progress on a terminal', async () => {
+    await ok('etcdctl put saved 1');
     expect(await ok('etcdctl snapshot save - | gzip | gunzip | etcdutl snapshot verify -')).toMatch(
       /^sound: digest matches/,
     );
