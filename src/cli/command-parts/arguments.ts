@@ -23,12 +23,16 @@ export const decimalIdHint = (text: string): string[] =>
     ? [`hint: if that ID is decimal, as in the JSON output, write it as ${BigInt(text).toString(16)}`]
     : [];
 
-/** Parses a lease ID: signed hexadecimal without 0x. */
-export function leaseIdArgument(text: string): bigint {
+/**
+ * Parses a lease ID: signed hexadecimal without 0x.
+ * @param hintForKey is for a text that is no number at all, and so may be a key
+ */
+export function leaseIdArgument(text: string, hintForKey?: () => string): bigint {
   try {
     return parseInt64(text, 16);
   } catch (error) {
-    throw badArgs(`bad lease ID arg (${messageOf(error)}), expecting ID in Hex`, decimalIdHint(text));
+    const hints = hintForKey === undefined || /^(0x)?[\da-f]*$/i.test(text) ? decimalIdHint(text) : [hintForKey()];
+    throw badArgs(`bad lease ID arg (${messageOf(error)}), expecting ID in Hex`, hints);
   }
 }
 

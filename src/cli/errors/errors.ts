@@ -20,6 +20,13 @@ export class CliError extends Error {
   }
 }
 
+/** A read that needs a key has found none. */
+export class NoSuchKeyError extends CliError {
+  constructor(details: readonly string[] = []) {
+    super(ExitCode.Error, 'no such key', { details });
+  }
+}
+
 /** Ends the command with an exit code but no `Error:` line, because the failure has already been reported. */
 export class SilentExit extends Error {
   readonly exitCode: number;

@@ -11,6 +11,7 @@ import { flagLines, flagUsages } from '../flags/usage.ts';
 import { fitCommand, reflow, twoColumns } from './help-layout.ts';
 import type { Io } from '../io/io.ts';
 import { FlagOption, hasOptionsCommand, helpFlag, shownInheritedFlags, type TreeCommand } from './program.ts';
+import { recipeInHelp } from './recipes.ts';
 import { wrappingWidth } from '../io/audience.ts';
 
 const smallestNameColumn = 11; // cobra pads command names to at least this width
@@ -34,7 +35,7 @@ export function printHelp(io: Io, command: TreeCommand): void {
   configure(io, command, (helper) => {
     const examples = definition === undefined ? '' : examplesBlock(examplesOf(path, definition), width);
     const description = helpProse(helper.commandDescription(command), width);
-    const usage = usageBlock(command, helper, examples, width).trimEnd();
+    const usage = usageBlock(command, helper, examples + recipeBlock(path, width), width).trimEnd();
     return `${description}\n\n${usage}\n${helpProse(optionsLine(path), width)}${firstStepsBlock(command.node, width)}`;
   });
   command.outputHelp();
@@ -153,9 +154,17 @@ const forV3 = (example: string): string =>
     [tool, ...flagsForV3(rest.split(' '))].join(' '),
   );
 
-function examplesBlock(examples: readonly string[], width: Width): string {
-  const lines = indented(examples.map(forV3).join('\n')).split('\n');
-  return `\nExamples:\n${lines.flatMap((line) => fitCommand(line, width ?? Infinity)).join('\n')}\n`;
+function commandsBlock(heading: string, commands: readonly string[], width: Width): string {
+  const lines = indented(commands.join('\n')).split('\n');
+  return `\n${heading}:\n${lines.flatMap((line) => fitCommand(line, width ?? Infinity)).join('\n')}\n`;
+}
+
+const examplesBlock = (examples: readonly string[], width: Width): string =>
+  commandsBlock('Examples', examples.map(forV3), width);
+
+function recipeBlock(path: readonly CommandNode[], width: Width): string {
+  const recipe = recipeInHelp(names(path));
+  return recipe === undefined ? '' : commandsBlock(helpProse(recipe.heading, width), recipe.commands, width);
 }
 
 const optionsLine = ([root]: readonly CommandNode[]): string =>

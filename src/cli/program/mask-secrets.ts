@@ -19,6 +19,8 @@ const BEFORE_SECRET = new RegExp(`^[${INVISIBLES}]*${DASH}+(?!-|no-)(?:[a-z]+-)*
 /** A URL, or the value of a flag such as `--endpoints`, which needs no scheme. */
 const WITH_ENDPOINT = new RegExp(String.raw`${START}${DASH}+[a-z-]*(?:endpoints?|peers)[=\s](.+)|([a-z]+://.+)`, 'is');
 const PRIVATE_KEY = /-*BEGIN [A-Z ]*PRIVATE KEY-----.*?(?:PRIVATE KEY-----|$)/gs;
+/** A usage error repeats a value that was taken for a flag. All of it is masked, because a key may follow a certificate. */
+const PEM_VALUE = /-----BEGIN [A-Z\d ]+-----.*/s;
 
 /**
  * Returns a function that masks the command line's passwords, tokens and private keys in a message. Error messages quote
@@ -36,8 +38,13 @@ export function secretMask(argv: readonly string[], isUsageError = false): (text
     replacements.reduce(
       (rest, [typed, masked]) =>
         [typed, quote(typed).slice(1, -1)].reduce((each, spelling) => each.replaceAll(spelling, () => masked), rest),
-      strays.reduce(withoutWord, text.replaceAll(PRIVATE_KEY, '<a private key>')),
+      strays.reduce(withoutWord, withoutPem(text, isUsageError)),
     );
+}
+
+function withoutPem(text: string, isUsageError: boolean): string {
+  const withoutKeys = text.replaceAll(PRIVATE_KEY, '<a private key>');
+  return isUsageError ? withoutKeys.replace(PEM_VALUE, '<a PEM value>') : withoutKeys;
 }
 
 type Replacement = readonly [typed: string, masked: string];

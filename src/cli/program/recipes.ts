@@ -1,11 +1,19 @@
 /** Jobs that users try as a command or a flag of their own, and how each job is done. docs/guides/keys.md has the recipes. */
-import { etcdctl, pipeline } from '../../base/index.ts';
+import { chain, etcdctl, pipeline } from '../../base/index.ts';
 import type { FlagSpecs } from '../flags/index.ts';
+
+const search = (): string => pipeline(etcdctl`export PREFIX --decode`, 'grep -F TEXT');
+
+export const ttlOfKeyHint = (): string =>
+  `hint: on a terminal, this shows the time that a key has left: ${etcdctl`get KEY -w table`}`;
 
 /** The recipes by the words that users try. */
 const recipes = (): Readonly<Record<string, readonly string[]>> => ({
-  'grep search find': [
-    `hint: to search in keys and values: ${pipeline(etcdctl`export PREFIX --decode`, 'grep -F TEXT')}`,
+  'grep search find': [`hint: to search in keys and values: ${search()}`],
+  'ttl expiry': [ttlOfKeyHint(), `hint: to write a key that expires: ${etcdctl`put KEY VALUE --ttl=10m`}`],
+  'wait await': [
+    `hint: to wait for a key: ${etcdctl`watch KEY --until=exists --timeout=1m`}`,
+    `hint: to wait for a healthy cluster: ${etcdctl`endpoint health --cluster --wait=1m`}`,
   ],
   'diff compare': [
     `hint: to compare two clusters: ${etcdctl`export --compare-endpoints=URLS`}`,
@@ -16,6 +24,28 @@ const recipes = (): Readonly<Record<string, readonly string[]>> => ({
 /** Returns the lines of the recipe for a word that is not a command of etcdctl. They are empty if there is no recipe. */
 export const recipeFor = (word: string): readonly string[] =>
   Object.entries(recipes()).find(([words]) => words.split(' ').includes(word))?.[1] ?? [];
+
+interface HelpRecipe {
+  readonly heading: string;
+  readonly commands: readonly string[];
+}
+
+/** Returns the recipe for a job that people look for in the help of this command, but that needs other commands too. */
+export function recipeInHelp(command: string): HelpRecipe | undefined {
+  if (command === 'etcdctl get') return { heading: 'To search in values', commands: [search()] };
+  if (command !== 'etcdctl auth') return undefined;
+  return {
+    heading: 'To turn on authentication, after which every client needs a user',
+    commands: [
+      etcdctl`role add app`,
+      etcdctl`role grant-permission app readwrite /app/ --prefix`,
+      etcdctl`user add app`,
+      etcdctl`user grant-role app app`,
+      chain(etcdctl`user add root`, etcdctl`auth enable`),
+      etcdctl`get /app/ --prefix --user=app`,
+    ],
+  };
+}
 
 const TIME_FLAGS = new Set(['since', 'after', 'before', 'at', 'time', 'to-time', 'newer-than']);
 

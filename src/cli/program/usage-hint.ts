@@ -20,6 +20,7 @@ export function withUsageHint(
 ): Error {
   if (error instanceof UnknownCommandError) return unknownCommand(error, command, argv);
   if (error.fault === 'argument-invalid') return usageError(error, valueHint(error, command));
+  if (isValueWithDash(error, command)) return usageError(error, valueHints());
   if (!error.fault.startsWith('unknown')) return error;
   const waiting = waitFlagHint(error.flag, command.definition?.flags ?? {});
   // v2 has a --timeout too, but none of the commands that can wait.
@@ -68,6 +69,15 @@ function shorthandHint({ fault, flag }: FlagError, { flags, words }: TreeCommand
   const format = flags[meant]?.values?.find((known) => known === typed) ?? 'json';
   return [`hint: -w (--write-out) sets the output format, as in -w ${format}`];
 }
+
+/** No flag begins with three dashes or has a space after its dash, but a certificate and YAML do. */
+const isValueWithDash = ({ fault, flag }: FlagError, { path }: TreeCommand): boolean =>
+  path[1]?.name === 'put' && (fault === 'bad-syntax' || (fault === 'unknown-shorthand' && flag === ' '));
+
+const valueHints = (): string[] => [
+  `hint: give the value on stdin: ${etcdctl`put KEY`} <FILE`,
+  'hint: or write -- before the value, and all flags before --',
+];
 
 /** Returns a hint to use `--` if a word that was meant as an argument has been parsed as a flag. */
 function dashesHint({ fault, flag }: FlagError, { definition }: TreeCommand): string[] {

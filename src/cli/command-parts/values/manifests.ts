@@ -21,7 +21,7 @@ import {
 } from '../../../operations/objects/index.ts';
 import type { KeyValue } from '../../../protocol/wire/index.ts';
 import type { Context } from '../../program/context.ts';
-import { badArgs, CliError } from '../../errors/errors.ts';
+import { badArgs, CliError, NoSuchKeyError } from '../../errors/errors.ts';
 import { ExitCode } from '../../errors/exit-codes.ts';
 import type { ObjectOptions, ObjectSource } from './object-source.ts';
 import type { PrintRange } from './print.ts';
@@ -189,10 +189,10 @@ function wholeNamespace(selection: Selection | undefined, kvs: readonly KeyValue
 
 /** @param inHistory the hints on where the history has the objects, if it has them */
 function notFound(namespace: string | undefined, { isSnapshot }: ObjectSource, inHistory: readonly string[]): CliError {
-  if (namespace === undefined) return new CliError(ExitCode.Error, 'no such key', { details: inHistory });
+  if (namespace === undefined) return new NoSuchKeyError(inHistory);
   const hint = isSnapshot
     ? 'if it was deleted, use an earlier snapshot'
-    : `if it was deleted, use --rev=REVISION; to list its revisions: ${etcdctl`history /registry/namespaces/${namespace}`}`;
+    : `if it was deleted, use a backup, or --rev=REVISION; to list its revisions: ${etcdctl`history /registry/namespaces/${namespace}`}`;
   const details = inHistory.length > 0 ? inHistory : [hint];
   return new CliError(ExitCode.Error, `found no such objects in the namespace ${namespace}`, { details });
 }

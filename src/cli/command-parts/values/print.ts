@@ -3,7 +3,7 @@ import { type Decoder, decoderFor, type EncryptionConfig, isKubernetes } from '.
 import type { WatchUpdate } from '../../../client/index.ts';
 import type { KeyValue, RangeResponse } from '../../../protocol/wire/index.ts';
 import type { Context } from '../../program/context.ts';
-import { badArgs, CliError } from '../../errors/errors.ts';
+import { badArgs, CliError, NoSuchKeyError } from '../../errors/errors.ts';
 import { ExitCode } from '../../errors/exit-codes.ts';
 import type { GetPrintOptions, RemainingTtls } from '../../printers/index.ts';
 import type { ValueForm, ValueOptions } from './flags.ts';
@@ -71,8 +71,8 @@ function rawPrinter({ io, settings }: Context): PrintRange {
   }
   return ({ kvs }: RangeResponse) => {
     const [kv] = kvs;
-    if (kv === undefined || kvs.length > 1)
-      throw failure(kv === undefined ? 'no such key' : `--raw prints one value, and the range has ${kvs.length}`);
+    if (kv === undefined) throw new NoSuchKeyError();
+    if (kvs.length > 1) throw failure(`--raw prints one value, and the range has ${kvs.length}`);
     io.stdout.write(kv.value);
   };
 }

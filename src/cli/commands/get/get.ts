@@ -7,9 +7,9 @@ import {
 } from '../../../protocol/wire/index.ts';
 import { defineCommand } from '../../program/command.ts';
 import type { Context } from '../../program/context.ts';
-import { badArgs, badFeature, CliError } from '../../errors/errors.ts';
-import { ExitCode } from '../../errors/exit-codes.ts';
+import { badArgs, badFeature, NoSuchKeyError } from '../../errors/errors.ts';
 import { bool, type FlagValues, int64, string } from '../../flags/index.ts';
+import type { Read } from '../../command-parts/values/missing-objects.ts';
 import { printOne, printRange } from './range.ts';
 import { mergeRangeStream } from './stream.ts';
 import { globFlag, patternOf } from '../../command-parts/glob.ts';
@@ -57,7 +57,25 @@ type GetFlags = FlagValues<typeof getFlags>;
 /** The `--must-exist` flag of commands that print keys. The `get` lines in txn do not accept it. */
 export const mustExist = bool(false, 'fail with exit code 1 if no key was found');
 
-export const noSuchKey = (): CliError => new CliError(ExitCode.Error, 'no such key');
+const loadMissingObjects = () => import('../../command-parts/values/missing-objects.ts');
+
+/**
+ * Runs a read. If the read finds no key, this applies `--must-exist`, and says where a Kubernetes object may still be.
+ * @param read returns whether it has found a key
+ */
+export async function reportingMissingKey(
+  context: Context,
+  options: Read & { readonly mustExist: boolean },
+  read: () => Promise<boolean>,
+): Promise<void> {
+  try {
+    if (await read()) return;
+    if (options.mustExist) throw new NoSuchKeyError();
+  } catch (error) {
+    throw error instanceof NoSuchKeyError ? (await loadMissingObjects()).withMissingObjectHint(error, options) : error;
+  }
+  if (showsRemarks(context.io)) (await loadMissingObjects()).hintAtMissingObject(context, options);
+}
 
 export interface GetOptions {
   readonly request: Init<RangeRequest>;
@@ -150,7 +168,8 @@ interface Options extends GetOptions {
   readonly pattern: string | undefined;
 }
 
-async function run(context: Context, options: Options): Promise<void> {
+/** Returns whether it has found a key. */
+async function read(context: Context, options: Options): Promise<boolean> {
   const { format } = context.settings;
   if (options.valueOnly && format !== 'simple') throw badArgs('print-value-only is only for `--write-out=simple`');
   const found =
@@ -162,7 +181,7 @@ async function run(context: Context, options: Options): Promise<void> {
           addingLeases(context, options, await rangePrinter(context, options.values, options)),
         );
   if ((!found || options.args.length > 2) && showsRemarks(context.io)) await hintAtMeaning(context, options);
-  if (options.mustExist && !found) throw noSuchKey();
+  return found;
 }
 
 async function hintAtMeaning(context: Context, { request, args, pattern, selection }: Options): Promise<void> {
@@ -235,7 +254,7 @@ export const command = defineCommand({
   takesKey: true,
   mutatesCluster: false,
   flags: { ...getFlags, ...globFlag, ...objectFlags, mustExist },
-  prints: ({ values }) => [rangeMethod(values)],
+  prints: ({ values }: Options) => [rangeMethod(values)],
   options(flags, { args, given }): Options {
     const { range, args: suggested } = typedRange(args, flags, 'accept');
     return {
@@ -248,5 +267,5 @@ export const command = defineCommand({
       values: objectOptions(flags, given),
     };
   },
-  run,
+  run: (context, options: Options) => reportingMissingKey(context, options, () => read(context, options)),
 });

@@ -1,6 +1,7 @@
 import { defineCommand } from '../../program/command.ts';
 import { bool } from '../../flags/index.ts';
 import { leaseIdArgument, only } from '../../command-parts/arguments.ts';
+import { ttlOfKeyHint } from '../../program/recipes.ts';
 import { asBadConnection } from './failures.ts';
 
 const flags = {
@@ -15,7 +16,7 @@ export const command = defineCommand({
   flags,
   prints: () => ['leaseTimeToLive'],
   options: ({ keys }, invocation) => ({
-    ID: leaseIdArgument(only(invocation, 'lease timetolive command needs lease ID as argument')),
+    ID: leaseIdArgument(only(invocation, 'lease timetolive command needs lease ID as argument'), ttlOfKeyHint),
     keys,
   }),
   run: async (context, request) => {

@@ -122,10 +122,13 @@ async function valueFromStdin(context: Context): Promise<Uint8Array> {
 
 export const command = defineCommand({
   usage: '[options] <key> <value> (<value> can also be given from stdin)',
+  long: `Write a value to a key. Without a value, put reads the value from stdin.
+If a value begins with a dash, as a certificate does, give it on stdin, or write -- before it and after all flags.`,
   completions: 'keys',
   examples: [
     'etcdctl put /app/mode fast',
     'etcdctl put /app/config < config.json',
+    'etcdctl put /app/offset -- -5',
     'etcdctl put /app/maintenance on --ttl=10m',
     'etcdctl put /app/owner host1 --if-absent --ttl=60',
     'etcdctl put /app/mode slow --if-value=fast',

@@ -7,7 +7,7 @@ import { scanProgress } from '../../io/long-work.ts';
 import type { Context } from '../../program/context.ts';
 import { badArgs } from '../../errors/errors.ts';
 import type { FlagValues } from '../../flags/index.ts';
-import { getFlags, type GetOptions, getOptions, globConflicts, mustExist, noSuchKey } from '../get/get.ts';
+import { getFlags, type GetOptions, getOptions, globConflicts, mustExist, reportingMissingKey } from '../get/get.ts';
 import { globFlag, hintAtGlobSyntax, loadGlob, matching, patternOf } from '../../command-parts/glob.ts';
 import { countFilter } from '../../command-parts/revision-filters.ts';
 import { typedRange } from '../../command-parts/ranges.ts';
@@ -49,10 +49,10 @@ function options(values: FlagValues<typeof flags>, { args, given }: Invocation):
   if (path === undefined || (key === undefined && !selectsObjects(given)) || args.length > 3) {
     throw badArgs('snapshot get needs a filename and a key as arguments, and an optional argument as range_end');
   }
-  const read = getOptions({ ...values, consistency: 'l', stream: false }, key === undefined ? [''] : args.slice(1));
+  const asGet = getOptions({ ...values, consistency: 'l', stream: false }, key === undefined ? [''] : args.slice(1));
   const { range, args: suggested } = typedRange(args.slice(1), values, 'accept');
   return {
-    ...read,
+    ...asGet,
     path,
     timeout: values.timeout,
     range,
@@ -66,16 +66,16 @@ function options(values: FlagValues<typeof flags>, { args, given }: Invocation):
   };
 }
 
-async function run(context: Context, options: Options): Promise<void> {
+/** Returns whether it has found a key. */
+async function read(context: Context, options: Options): Promise<boolean> {
   const { format } = context.settings;
   if (options.valueOnly && format !== 'simple') throw badArgs('print-value-only is only for `--write-out=simple`');
   if (options.selection !== undefined || options.values.form === 'manifest') {
-    await withCheckedKeys(context, options, (database, signal) => getObjects(context, database, options, signal));
-    return;
+    return withCheckedKeys(context, options, (database, signal) => getObjects(context, database, options, signal));
   }
   const printRange = await rangePrinter(context, options.values, options);
   const isStreamed = format === 'simple' && options.values.form !== 'raw';
-  await withCheckedKeys(context, options, (database, signal) =>
+  return withCheckedKeys(context, options, (database, signal) =>
     print(context, database, options, { printRange, isStreamed }, signal),
   );
 }
@@ -87,8 +87,8 @@ async function run(context: Context, options: Options): Promise<void> {
 function withCheckedKeys(
   context: Context,
   options: Options,
-  work: (database: Database, signal: AbortSignal) => Promise<void>,
-): Promise<void> {
+  work: (database: Database, signal: AbortSignal) => Promise<boolean>,
+): Promise<boolean> {
   return withKeys(context, options, async (database, signal) => {
     if (options.values.form === 'manifest' || options.values.form === 'raw') {
       const { digestOf } = await import('../../../offline/snapshot/index.ts');
@@ -101,7 +101,12 @@ function withCheckedKeys(
 const OTHER_DIGEST = `Warning: the snapshot's digest differs from its content, so the printed values may be altered
   hint: use another copy of the snapshot, or check the output before you write it to a cluster`;
 
-async function getObjects(context: Context, database: Database, options: Options, signal: AbortSignal): Promise<void> {
+async function getObjects(
+  context: Context,
+  database: Database,
+  options: Options,
+  signal: AbortSignal,
+): Promise<boolean> {
   const { snapshotKeys } = await import('../../../operations/source/index.ts');
   const { snapshotVersions } = await import('../../../operations/history/index.ts');
   const { printObjects } = await import('../../command-parts/values/objects.ts');
@@ -121,8 +126,7 @@ async function getObjects(context: Context, database: Database, options: Options
     readRange: (printRange: PrintRange) =>
       print(context, database, options, { printRange, isStreamed: false, prefetch }, signal),
   };
-  const found = await printObjects(context, source, options);
-  if (options.mustExist && !found) throw noSuchKey();
+  return printObjects(context, source, options);
 }
 
 interface Target {
@@ -137,7 +141,7 @@ const batchBytes = 1 << 20;
 
 /**
  * Prints the response that a member with this database would send. `simple` prints only keys and
- * values, so it can print them in parts.
+ * values, so it can print them in parts. Returns whether it has found a key.
  */
 async function print(
   context: Context,
@@ -145,7 +149,7 @@ async function print(
   options: Options,
   { printRange, isStreamed, prefetch }: Target,
   signal: AbortSignal,
-): Promise<void> {
+): Promise<boolean> {
   const { liveKeys } = await import('../../../offline/snapshot/index.ts');
   const header = await headerOf(database);
   const { revision, request, pattern } = options;
@@ -176,7 +180,7 @@ async function print(
   }
   await flush();
   if (glob && !isFound && totals.count === 0n) hintAtGlobSyntax(context);
-  if (options.mustExist && !(options.countOnly ? totals.count > 0n : isFound)) throw noSuchKey();
+  return options.countOnly ? totals.count > 0n : isFound;
 }
 
 /**
@@ -214,5 +218,5 @@ The database of a member that was killed may lack the last changes, which are in
   offline: true,
   prints: ({ values }) => [rangeMethod(values)],
   options,
-  run,
+  run: (context, options) => reportingMissingKey(context, options, () => read(context, options)),
 });

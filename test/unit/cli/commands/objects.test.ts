@@ -243,7 +243,9 @@ describe('get --manifest', () => {
   ])('get --manifest prints nothing and fails if there is %s', async (_, kvs, message) => {
     const run = await runCli(['get', 'x', '--manifest'], answering(...kvs));
     expect(run).toMatchObject({ code: 1, out: '' });
-    expect(run.err.replace(/ {2}hint: to get the other objects.*\n/, '')).toBe(`Error: ${message}\n`);
+    expect(run.err.replace(/ {2}hint: (to get the other objects|if an object was deleted).*\n/, '')).toBe(
+      `Error: ${message}\n`,
+    );
   });
 });
 

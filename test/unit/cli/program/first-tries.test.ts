@@ -1,0 +1,143 @@
+/** A natural guess that fails names the command that works. Each test runs that command on a cluster. */
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { openClient } from '../../../../src/client/index.ts';
+import { type Cluster, startCluster } from '../../../../src/embed/index.ts';
+import { runCli, runOffline, runPatiently } from '../../../support/cli.ts';
+import { fakeClient } from '../../../support/fakes/fake-client.ts';
+import type { FakeIoOptions } from '../../../support/fakes/fake-io.ts';
+import { printedArguments, printedCommands } from '../../../support/printed-commands.ts';
+import { databaseOf, someHistory, useScratch, withDigest } from '../commands/offline/scratch.ts';
+
+let cluster: Cluster;
+beforeAll(async () => void (cluster = await startCluster()));
+afterAll(() => cluster?.stop());
+
+const etcdctl = (argv: readonly string[], options: FakeIoOptions = {}, on = cluster) =>
+  runPatiently(argv, (config) => openClient(config), { ...options, env: { ETCDCTL_ENDPOINTS: on.endpoints.join() } });
+
+/** The arguments of the first command in a message, with a key in place of the placeholder. */
+const suggestedIn = (text: string, key: string): string[] =>
+  printedArguments(printedCommands(text)[0] ?? '').map((word) => (word === 'KEY' ? key : word));
+
+const PEM = '-----BEGIN CERTIFICATE-----\nc2VjcmV0\n-----END CERTIFICATE-----';
+
+it.each([
+  [PEM, 'Error: bad flag syntax: <a PEM value>\n'],
+  [`${PEM}\n${PEM.replaceAll('CERTIFICATE', 'PGP PRIVATE KEY BLOCK')}`, 'Error: bad flag syntax: <a PEM value>\n'],
+  ['---\nstages: [a]', 'Error: bad flag syntax: ---\nstages: [a]\n'],
+  ['- a\n- b', "Error: unknown shorthand flag: ' ' in - a\n- b\n"],
+])('put of the value %j fails, and both ways in the hints write it', async (value, error) => {
+  const { code, err } = await etcdctl(['put', 'dashed', value]);
+  expect([code, err.slice(0, error.length), err.includes('c2VjcmV0')]).toEqual([1, error, false]);
+  expect(err).toContain('on stdin: etcdctl put KEY <FILE\n  hint: or write -- before the value');
+  await etcdctl(['put', 'by-stdin'], { stdin: value });
+  await etcdctl(['put', 'by-dashes', '--', value]);
+  expect((await etcdctl(['get', 'by-', '--prefix', '--print-value-only'])).out).toBe(`${value}\n${value}\n`);
+});
+
+it('the help of put says how to write a value that begins with a dash', async () => {
+  expect((await runOffline('etcdctl', ['put', '--help'])).out).toMatch(/begins with a dash.* stdin, or write -- /);
+});
+
+it.each(['ttl', 'lease timetolive'])(
+  '%s KEY names a command that shows the time that the key has left',
+  async (guess) => {
+    await etcdctl(['put', '/token', 'x', '--ttl=1h']);
+    const { code, err } = await etcdctl([...guess.split(' '), '/token']);
+    expect(code).not.toBe(0);
+    expect((await etcdctl(suggestedIn(err, '/token'), { tty: true, columns: 200 })).out).toMatch(
+      /\/token.*(59m|1h|3[56]\d\ds)/,
+    );
+  },
+);
+
+it('lease timetolive does not take a malformed number for a key', async () => {
+  expect((await etcdctl(['lease', 'timetolive', '0x1f'])).err).not.toContain('hint');
+});
+
+it('wait KEY names a command that ends when the key exists', async () => {
+  const waiting = etcdctl(suggestedIn((await etcdctl(['wait', '/ready'])).err, '/ready'));
+  await etcdctl(['put', '/ready', 'yes']);
+  expect(await waiting).toMatchObject({ code: 0 });
+});
+
+it('the help of get shows the search in values', async () => {
+  expect((await runOffline('etcdctl', ['get', '--help'])).out).toContain(
+    'To search in values:\n  etcdctl export PREFIX --decode | grep -F TEXT\n',
+  );
+});
+
+it("the recipe in the help of auth turns authentication on, and leaves the application's user its prefix", async () => {
+  const own = await startCluster();
+  try {
+    const [recipe = ''] =
+      /(?<=needs a user:\n)( {2}.*\n)+/.exec((await runOffline('etcdctl', ['auth', '--help'])).out) ?? [];
+    for (const command of recipe.match(/etcdctl [^\n&;]*[^\s&;]/g) ?? [])
+      expect(await etcdctl(command.split(' ').slice(1), { tty: true, secrets: ['pw', 'pw'] }, own)).toMatchObject({
+        code: 0,
+      });
+    const put = async (key: string, ...flags: string[]) => (await etcdctl(['put', key, 'v', ...flags], {}, own)).code;
+    expect([await put('/app/a', '--user=app:pw'), await put('/b', '--user=app:pw'), await put('/app/a')]).toEqual([
+      0, 1, 1,
+    ]);
+  } finally {
+    await own.stop();
+  }
+});
+
+describe('a Kubernetes object that is gone', () => {
+  const KEY = '/registry/configmaps/shop/settings';
+  const HINT = 'hint: if an object was deleted, a backup or the history may have it: etcdctl history';
+  const FAILING = ['--manifest', '--field-managers', '--raw', '--must-exist', '--decode --must-exist'].map(
+    (flags) => `${KEY} ${flags}`,
+  );
+  const EMPTY = [
+    `${KEY} --decode`,
+    `${KEY} -w yaml`,
+    '/registry/configmaps/shop/ --prefix --decode',
+    '--namespace=shop',
+    '--kind=configmaps --decode',
+  ];
+  /** The fake client has no watch and no snapshot, so a read of the history would fail. */
+  const get = (line: string, options: FakeIoOptions = {}) =>
+    runCli(['get', ...line.split(' ')], fakeClient({ kv: { range: {} } }), options);
+
+  it.each([...FAILING, '--kind=configmaps --manifest'])(
+    'the error of get %s mentions the history and backups',
+    async (line) => {
+      expect(await get(line)).toMatchObject({
+        code: 1,
+        err: expect.stringMatching(`Error: no such key\n  ${HINT}.*\n$`),
+      });
+    },
+  );
+
+  const withoutHint = { code: 0, err: expect.not.stringContaining('hint') };
+  it.each(EMPTY)('get %s mentions the history and backups only at an interactive shell', async (line) => {
+    expect(await get(line, { tty: true })).toMatchObject({ code: 0, err: expect.stringContaining(HINT) });
+    expect(await get(line, { tty: true, isBehindExec: true })).toMatchObject(withoutHint);
+    expect(await get(line)).toMatchObject(withoutHint);
+  });
+
+  it.each([KEY, '/app/key --decode', '/app/key --must-exist'])('get %s does not mention the history', async (line) => {
+    expect((await get(line, { tty: true })).err).not.toContain('history');
+  });
+
+  it('the suggested command shows the deleted object', async () => {
+    await etcdctl(['put', KEY, '{"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"settings"}}']);
+    await etcdctl(['del', KEY]);
+    const { err } = await etcdctl(['get', KEY, '--manifest']);
+    expect((await etcdctl(suggestedIn(err, ''))).out).toMatch(/DELETE[^]*ConfigMap|ConfigMap[^]*DELETE/);
+  });
+
+  const scratch = useScratch();
+  it.each([...FAILING, ...EMPTY])('snapshot get %s mentions earlier backups', async (line) => {
+    const file = scratch.put('snap.db', withDigest(databaseOf(someHistory())));
+    const { err } = await runOffline('etcdutl', ['snapshot', 'get', file, ...line.split(' ')], {
+      tty: !line.includes('--raw'),
+    });
+    expect(err.match(/an earlier backup or this file's history may have it: etcdutl snapshot history /g)).toHaveLength(
+      1,
+    );
+  });
+});
