@@ -27,7 +27,10 @@ const connection = async (argv: readonly string[], env: object = {}): Promise<Pa
   const options: FakeIoOptions = { env: { ...home.env, ...env } };
   const { configs, code, err } = await runCli(['get', 'k', ...argv], fakeClient({ kv: { range: {} } }), options);
   // guard.test.ts checks the warning about an overruled context.
-  expect({ code, err: err.replace(/^Warning: reading from .*\n/, '') }).toEqual({ code: 0, err: '' });
+  expect({ code, err: err.replace(/^Warning: reading from .*\n( {2}hint: add --context=.*\n)?/, '') }).toEqual({
+    code: 0,
+    err: '',
+  });
   const { endpoints, tls, user, jwt } = configs[0]!;
   return { endpoints, ...(tls && { tls }), ...(user && { user }), ...(jwt !== undefined && { jwt }) };
 };
