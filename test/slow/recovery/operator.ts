@@ -148,11 +148,7 @@ export class Operator {
     const fix = fixOn(await this.doctor(node, '--local'));
     expect(fix).toMatch(/^on \w+: if that cluster is the right one, stop etcd/);
     await node.host.stop();
-    const commands = [...fix.matchAll(/`([^`]+)`/g)].map(([, command]) => command);
-    const [salvage = 'false', save = 'false', diff = 'false', moveData = 'false', add = 'false'] = commands;
-    await this.type(node, salvage, [0, 6, 7]);
-    await this.type(node, save);
-    await this.type(node, diff);
+    const [moveData = 'false', add = 'false'] = [...fix.matchAll(/`([^`]+)`/g)].map(([, command]) => command);
     await this.type(node, moveData);
     // etcd refuses a new member for some seconds after another member has connected.
     await eventually(() => this.type(node, add));

@@ -16,7 +16,7 @@ import type { OtherCluster, Situation } from '../evidence/node/situation.ts';
 import { type SilentCondition, silentConditions } from '../evidence/silent-cluster.ts';
 import { haveSameItems } from '../evidence/urls.ts';
 import { timeText } from '../times.ts';
-import { bare, change, type Fix, inline, inTurn, phrase, stop } from '../fix.ts';
+import { bare, change, type Fix, inline, inTurn, phrase, stop, variant } from '../fix.ts';
 
 const explains = ['member-stopped', 'member-not-serving', 'wrong-cluster'] as const;
 
@@ -62,12 +62,10 @@ export const foreignData = failure('foreign-data', {
     }),
     when(membershipFaults, 'foreign', async (fault, facts) => {
       const { restoredAt } = fault.stored;
-      const rejoin = rejoinHere(
-        fault,
-        fault.other,
-        fault.entry,
-        saveAndCompare(await sidesHere(facts, fault, fault.other)),
-      );
+      // The steps keep the data, and the commands of the comparison would push their conditions off the screen.
+      const inShort = 'compare the sides as --verbose shows, because each may have writes of its own';
+      const compare = variant(saveAndCompare(await sidesHere(facts, fault, fault.other)), 'screen', inShort);
+      const rejoin = rejoinHere(fault, fault.other, fault.entry, compare);
       // A restore that is under way would list this member. A cluster that serves without it has left it out.
       if (fault.entry === undefined && hasFormed(fault.other))
         return {

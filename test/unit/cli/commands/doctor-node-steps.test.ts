@@ -62,10 +62,10 @@ it.each([
   expect(screen.replaceAll(/[\s\\]+/g, ' ')).toMatch(
     /etcdctl member (add|replace) .*--initial-cluster=.*manifest back/,
   );
-  // The commands that save and compare two clusters stay on the screen, even if the verdict then scrolls away.
-  const comparison = /save\s+and\s+compare[^]*side2\.db`?(?=\s+then\s+set)/.exec(screen)?.[0].split('\n').length ?? 0;
-  expect(comparison > 0).toBe(code === 'foreign-data');
-  expect(screen.match(/.{1,80}|^$/gm)!.length - comparison, screen).toBeLessThanOrEqual(23);
+  // With the flags of an alias, the sentence about the other cluster's writes costs the screen its verdict.
+  const hasComparison = /compare\s+the\s+sides/.test(screen);
+  expect(hasComparison).toBe(code === 'foreign-data');
+  expect(screen.match(/.{1,80}|^$/gm)!.length, screen).toBeLessThanOrEqual(hasComparison ? 25 : 23);
 });
 
 it('evidence gives way to a long fix before the verdict scrolls off the screen', () => {
