@@ -126,10 +126,10 @@ const moduleRules = Object.entries(mayUse).map(([module, others]) => ({
  */
 const otherEntries = [
   // Files that `get` and other short commands do not need.
-  '^src/base/(crc32c|exposition|list|long-lists|merge-runs|parse-json|passwords|rough-duration|search-domains|suggest|yaml-limits)\\.ts$',
+  '^src/base/(crc32c|exposition|list|long-lists|merge-runs|parse-json|passwords|rough-duration|search-domains|suggest|virtual-clock|yaml-limits)\\.ts$',
   '^src/base/advice/(instruction|recovery-plan)\\.ts$',
-  '^src/base/etcd/(client-records|member-ids|member-urls|peer-urls|releases)\\.ts$',
-  '^src/base/files/(background-writer|early-sync|file-lock|log-lock|spool|spooled-list|temporary-space|volume)\\.ts$',
+  '^src/base/etcd/(client-records|endpoint-passwords|member-ids|member-urls|peer-urls|releases)\\.ts$',
+  '^src/base/files/(background-writer|early-sync|file-lock|log-lock|spool|spooled-list|temporary-space|text-files|volume)\\.ts$',
   '^src/base/go/(number|unquote|url)\\.ts$',
   '^src/base/process/(as-user|garbage)\\.ts$',
   '^src/client/(outcome|watch/(gaps|replica)|concurrency/index|inspect/index|v2/index)\\.ts$',

@@ -15,7 +15,7 @@ export {
   prefixEnd,
 } from './bytes.ts';
 export type { CancelSignal } from './cancel-signal.ts';
-export { type Clock, type Repetition, secondsSince, systemClock, VirtualClock } from './clock.ts';
+export { type Clock, type Repetition, secondsSince, systemClock } from './clock.ts';
 export { closingQuote } from './closing-quote.ts';
 export { Deadline, MAX_TIMER_MS } from './deadline.ts';
 export { type DerElement, parseDer } from './der.ts';
@@ -93,14 +93,6 @@ export {
 export { flagWord, isPowerShell, powerShellQuote, shellQuote, shellWord } from './advice/shell-quote.ts';
 export { childController, sharedSignal } from './signals.ts';
 export { formatSize, parseSize } from './go/si-size.ts';
-export {
-  exposureWarnings,
-  readBytes,
-  readText,
-  replacePrivateText,
-  restrictMode,
-  writePrivateText,
-} from './files/text-files.ts';
 export { messageOf, TextError } from './text-error.ts';
 export { timeInName } from './files/time-in-name.ts';
 export { utf8Decode, utf8DecodeStrict, utf8Encode } from './utf8.ts';

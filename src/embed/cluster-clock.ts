@@ -1,4 +1,5 @@
-import { type Clock, type Repetition, systemClock, VirtualClock } from '../base/index.ts';
+import { type Clock, type Repetition, systemClock } from '../base/index.ts';
+import { VirtualClock } from '../base/virtual-clock.ts';
 import type { ClusterClock } from './api.ts';
 import { StartError } from './options.ts';
 

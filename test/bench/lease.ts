@@ -3,7 +3,7 @@
  * JSON for each. Run: node --expose-gc --import tsx test/bench/lease.ts [leases]
  */
 import { NO_JOURNAL, NO_RECORDS } from '../../src/server/backend/index.ts';
-import { VirtualClock } from '../../src/base/index.ts';
+import { VirtualClock } from '../../src/base/virtual-clock.ts';
 import { Lessor } from '../../src/server/lease/index.ts';
 import { say } from './each.ts';
 

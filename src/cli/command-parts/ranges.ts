@@ -1,4 +1,4 @@
-import { allKeys, type KeyRange, prefixRange, printable, rawTextBytes, singleKey } from '../../base/index.ts';
+import { allKeys, type KeyRange, prefixRange, printable, rawTextBytes } from '../../base/index.ts';
 import { badArgs } from '../errors/errors.ts';
 import { dashText, type MistypedFlag, mistypedFlag } from '../flags/typographic-dash.ts';
 
@@ -24,7 +24,7 @@ export function keyRange(key: string, flags: RangeFlags): KeyRange {
   if (key === '' && (flags.prefix || flags.fromKey)) return allKeys();
   const bytes = keyBytes(key);
   if (flags.prefix) return prefixRange(bytes);
-  return flags.fromKey ? { key: bytes, range_end: zeroByte } : singleKey(bytes);
+  return { key: bytes, range_end: flags.fromKey ? zeroByte : new Uint8Array(0) };
 }
 
 /** The range of the arguments `<key> [range_end]`. */

@@ -1,4 +1,4 @@
-import { withoutPassword, withoutSplitPasswords } from '../../base/passwords.ts';
+import { withoutPassword, withoutSplitPasswords } from '../../base/etcd/endpoint-passwords.ts';
 import {
   bool,
   credentialFile,

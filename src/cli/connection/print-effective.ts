@@ -1,5 +1,5 @@
 import { formatMs } from '../../base/index.ts';
-import { withoutPassword } from '../../base/passwords.ts';
+import { withoutPassword } from '../../base/etcd/endpoint-passwords.ts';
 import type { Io } from '../io/io.ts';
 import { kubeFlags } from './contexts/connection.ts';
 import { variableName } from './environment.ts';

@@ -101,12 +101,12 @@ export async function settingsOf(
     notices.release();
     (await import('./print-effective.ts')).printEffective(io, flags);
   }
-  const found = await endpoints(notices, flags);
+  const found = flags.discoverySrv !== '' && flags.onlyEndpoints.length === 0 ? await discovered(notices, flags) : [];
   const tls = tlsFiles(flags);
   const user = flags.authJwtToken === '' ? await readCredentials(io, flags, 'Password: ') : undefined;
   const metricsUrls = flags.metricsUrls.map((url) => url.trim()).filter((url) => url !== '');
   const client: ClientConfig = {
-    endpoints: found,
+    endpoints: found.length > 0 ? found : flags.endpoints.map((endpoint) => endpoint.trim()),
     dialTimeoutMs: flags.dialTimeout,
     keepAliveTimeMs: flags.keepaliveTime,
     keepAliveTimeoutMs: flags.keepaliveTimeout,
@@ -118,6 +118,7 @@ export async function settingsOf(
     ...(user && { user }),
     ...(flags.authJwtToken !== '' && { jwt: flags.authJwtToken }),
   };
+  const usesKubectl = kubeFlags.some((flag) => flags[flag] || set.has(flag));
   return {
     format: formatOf(flags.writeOut, source.hasMetrics),
     hex: flags.hex,
@@ -125,7 +126,7 @@ export async function settingsOf(
     commandTimeoutMs: flags.commandTimeout,
     hasExplicitTimeout: set.has('commandTimeout'),
     yes: flags.yes,
-    ...(await routed(io, source, client, contextName)),
+    ...(usesKubectl ? await routed(io, source, client, contextName) : { client }),
   };
 }
 
@@ -135,7 +136,6 @@ async function routed(
   client: ClientConfig,
   contextName: string | undefined,
 ): Promise<Pick<Settings, 'client' | 'route'>> {
-  if (!kubeFlags.some((flag) => flags[flag] || set.has(flag))) return { client };
   const { openRoute } = await import('./kubectl/route.ts');
   const { endpoints: _, ...withoutEndpoints } = flags;
   return openRoute(
@@ -168,16 +168,12 @@ function tlsFiles(flags: GlobalValues): TlsFiles | undefined {
   };
 }
 
-async function endpoints(notices: Pick<Notices, 'add'>, flags: GlobalValues): Promise<readonly string[]> {
-  if (flags.discoverySrv !== '' && flags.onlyEndpoints.length === 0) {
-    const { discoverEndpoints } = await import('../../client/endpoints/discovery.ts');
-    const found = await discoverEndpoints({
-      domain: flags.discoverySrv,
-      serviceName: flags.discoverySrvName,
-      acceptInsecure: flags.insecureDiscovery,
-      warn: (line) => notices.add(line),
-    });
-    if (found.length > 0) return found;
-  }
-  return flags.endpoints.map((endpoint) => endpoint.trim());
+async function discovered(notices: Pick<Notices, 'add'>, flags: GlobalValues): Promise<readonly string[]> {
+  const { discoverEndpoints } = await import('../../client/endpoints/discovery.ts');
+  return discoverEndpoints({
+    domain: flags.discoverySrv,
+    serviceName: flags.discoverySrvName,
+    acceptInsecure: flags.insecureDiscovery,
+    warn: (line) => notices.add(line),
+  });
 }

@@ -7,14 +7,14 @@ import { indexFlags } from './names.ts';
 import type { FlagSpecs } from './spec.ts';
 
 /** The look-alikes of a hyphen, for a character class of a regular expression. They are no letters of any alphabet. */
-export const DASHES = String.raw`\u00ad\u02d7\u2010-\u2015\u2043\u207b\u208b\u2212\u2500\u2796\u2e3a\u2e3b\ufe58\ufe63\uff0d`;
+export const DASHES = '\u00ad\u02d7\u2010-\u2015\u2043\u207b\u208b\u2212\u2500\u2796\u2e3a\u2e3b\ufe58\ufe63\uff0d';
 /** Spaces and characters without a width, in the same form. */
-export const INVISIBLES = String.raw`\s\u180e\u200b-\u200f\u202a-\u202e\u2060-\u2069`;
+export const INVISIBLES = '\\s\u180e\u200b-\u200f\u202a-\u202e\u2060-\u2069';
 
 /** A Japanese keyboard types this letter for a hyphen. Before another Japanese letter, it is part of a word. */
-const LONG_VOWEL_MARK = String.raw`[\u30fc\uff70]+(?=[a-z])`;
+const LONG_VOWEL_MARK = '[\u30fc\uff70]+(?=[a-z])';
 const LEAD = `(?:[${INVISIBLES}]+[${DASHES}-]|-?[${DASHES}])[${DASHES}-]*|${LONG_VOWEL_MARK}`;
-const MISTYPED_FLAG = new RegExp(String.raw`^(${LEAD})([^=:\s]*)`);
+const MISTYPED_FLAG = new RegExp(`^(${LEAD})([^=:\\s]*)`);
 
 export interface MistypedFlag {
   /** The word without its value, which may be a secret. */

@@ -1,5 +1,5 @@
 import { quote } from '../../base/index.ts';
-import { withoutPassword } from '../../base/passwords.ts';
+import { withoutPassword } from '../../base/etcd/endpoint-passwords.ts';
 import { secretFlags } from '../connection/index.ts';
 import { flagName } from '../flags/index.ts';
 import { DASHES, INVISIBLES, mistypedFlag } from '../flags/typographic-dash.ts';

@@ -74,14 +74,14 @@ async function failWithoutTarget(run: Run, line: CommandLine, error: unknown, st
 
 async function runOnTarget(
   context: Context,
-  { command, options, mutation, invocation: { given } }: CommandLine,
+  { command, options, mutation, set, invocation: { given } }: CommandLine,
 ): Promise<number> {
   const { io, settings } = context;
   const mayBeBypassed = !settings.context && (mutation === true || Boolean(io.env['ETCDCTL_CONTEXT']));
   const bypassed = mayBeBypassed ? bypassedContext(io, given) : undefined;
   const runAlone = async (): Promise<number> => (await command.run(context, options)) ?? ExitCode.Success;
   const run =
-    mayBeBypassed || settings.context || !hasOnlyCredentials(io.env, given)
+    mayBeBypassed || settings.context || set.has('endpoints') || !hasOnlyCredentials(io.env, given)
       ? runAlone
       : async () => (await import('./guard.ts')).readBesideContext(context, command, given, runAlone);
   try {

@@ -1,5 +1,5 @@
 import { builtins } from '../../base/index.ts';
-import { withoutPassword } from '../../base/passwords.ts';
+import { withoutPassword } from '../../base/etcd/endpoint-passwords.ts';
 import type { Address } from '../../protocol/grpc/index.ts';
 
 /** An endpoint as configured, with its parsed address. */

@@ -2,16 +2,8 @@ import { randomBytes } from 'node:crypto';
 import { mkdtemp } from 'node:fs/promises';
 import { join } from 'node:path';
 import { notLocked, tryLockFile } from '../../base/files/file-lock.ts';
-import {
-  discardTree,
-  exposureWarnings,
-  type FileSystem,
-  isPowerShell,
-  makeDirectoriesDurably,
-  nodeFiles,
-  readText,
-  writePrivateText,
-} from '../../base/index.ts';
+import { discardTree, type FileSystem, isPowerShell, makeDirectoriesDurably, nodeFiles } from '../../base/index.ts';
+import { exposureWarnings, readText, writePrivateText } from '../../base/files/text-files.ts';
 import type { EtcdPki, PkiPaths } from '../../server/pki/index.ts';
 import { launch } from '../launch.ts';
 import { StartError } from '../options.ts';

@@ -3,7 +3,7 @@
  * ID.
  */
 import { messageOf } from '../../base/index.ts';
-import { withoutPassword } from '../../base/passwords.ts';
+import { withoutPassword } from '../../base/etcd/endpoint-passwords.ts';
 import { formatId } from '../../base/etcd/member-ids.ts';
 import { withoutScheme } from '../../base/etcd/member-urls.ts';
 import { PageError } from '../../client/index.ts';

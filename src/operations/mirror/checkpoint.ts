@@ -1,12 +1,6 @@
 import { type JsonValue, parseJson } from '../../base/parse-json.ts';
-import {
-  decodeSavedText,
-  type FileSystem,
-  formatJson,
-  messageOf,
-  readBytes,
-  replacePrivateText,
-} from '../../base/index.ts';
+import { decodeSavedText, type FileSystem, formatJson, messageOf } from '../../base/index.ts';
+import { readBytes, replacePrivateText } from '../../base/files/text-files.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import type { Position } from './position.ts';
 

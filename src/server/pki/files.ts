@@ -1,6 +1,7 @@
 import { X509Certificate } from 'node:crypto';
 import { dirname, join } from 'node:path';
-import { type FileSystem, makeDirectoriesDurably, readText, writePrivateText } from '../../base/index.ts';
+import { type FileSystem, makeDirectoriesDurably } from '../../base/index.ts';
+import { readText, writePrivateText } from '../../base/files/text-files.ts';
 import type { EtcdPki, PkiPart } from './etcd-pki.ts';
 
 export interface CertificatePaths {

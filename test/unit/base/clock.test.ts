@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { secondsSince, systemClock, VirtualClock } from '../../../src/base/index.ts';
+import { secondsSince, systemClock } from '../../../src/base/index.ts';
+import { VirtualClock } from '../../../src/base/virtual-clock.ts';
 
 describe('a virtual clock', () => {
   it('a virtual clock does not move until it is advanced', () => {

@@ -6,7 +6,7 @@ import { isPersonAtShell } from '../../io/audience.ts';
 import type { Context } from '../../program/context.ts';
 import type { ObjectOptions } from './object-source.ts';
 
-export interface Read extends Pick<ObjectOptions, 'selection' | 'values'> {
+interface Read extends Pick<ObjectOptions, 'selection' | 'values'> {
   readonly request: Partial<KeyOrRange>;
   readonly pattern: string | undefined;
   /** The file, if a snapshot was read. */

@@ -9,7 +9,6 @@ import { defineCommand } from '../../program/command.ts';
 import type { Context } from '../../program/context.ts';
 import { badArgs, badFeature, NoSuchKeyError } from '../../errors/errors.ts';
 import { bool, type FlagValues, int64, string } from '../../flags/index.ts';
-import type { Read } from '../../command-parts/values/missing-objects.ts';
 import { printOne, printRange } from './range.ts';
 import { mergeRangeStream } from './stream.ts';
 import { globFlag, patternOf } from '../../command-parts/glob.ts';
@@ -57,25 +56,7 @@ type GetFlags = FlagValues<typeof getFlags>;
 /** The `--must-exist` flag of commands that print keys. The `get` lines in txn do not accept it. */
 export const mustExist = bool(false, 'fail with exit code 1 if no key was found');
 
-const loadMissingObjects = () => import('../../command-parts/values/missing-objects.ts');
-
-/**
- * Runs a read. If the read finds no key, this applies `--must-exist`, and says where a Kubernetes object may still be.
- * @param read returns whether it has found a key
- */
-export async function reportingMissingKey(
-  context: Context,
-  options: Read & { readonly mustExist: boolean },
-  read: () => Promise<boolean>,
-): Promise<void> {
-  try {
-    if (await read()) return;
-    if (options.mustExist) throw new NoSuchKeyError();
-  } catch (error) {
-    throw error instanceof NoSuchKeyError ? (await loadMissingObjects()).withMissingObjectHint(error, options) : error;
-  }
-  if (showsRemarks(context.io)) (await loadMissingObjects()).hintAtMissingObject(context, options);
-}
+export const loadMissingObjects = () => import('../../command-parts/values/missing-objects.ts');
 
 export interface GetOptions {
   readonly request: Init<RangeRequest>;
@@ -168,20 +149,24 @@ interface Options extends GetOptions {
   readonly pattern: string | undefined;
 }
 
-/** Returns whether it has found a key. */
-async function read(context: Context, options: Options): Promise<boolean> {
+async function run(context: Context, options: Options): Promise<void> {
   const { format } = context.settings;
   if (options.valueOnly && format !== 'simple') throw badArgs('print-value-only is only for `--write-out=simple`');
-  const found =
-    options.selection !== undefined || options.values.form === 'manifest'
-      ? await getObjects(context, options)
-      : await getRange(
-          context,
-          options,
-          addingLeases(context, options, await rangePrinter(context, options.values, options)),
-        );
-  if ((!found || options.args.length > 2) && showsRemarks(context.io)) await hintAtMeaning(context, options);
-  return found;
+  try {
+    const found =
+      options.selection !== undefined || options.values.form === 'manifest'
+        ? await getObjects(context, options)
+        : await getRange(
+            context,
+            options,
+            addingLeases(context, options, await rangePrinter(context, options.values, options)),
+          );
+    if ((!found || options.args.length > 2) && showsRemarks(context.io)) await hintAtMeaning(context, options);
+    if (options.mustExist && !found) throw new NoSuchKeyError();
+    if (!found && showsRemarks(context.io)) (await loadMissingObjects()).hintAtMissingObject(context, options);
+  } catch (error) {
+    throw error instanceof NoSuchKeyError ? (await loadMissingObjects()).withMissingObjectHint(error, options) : error;
+  }
 }
 
 async function hintAtMeaning(context: Context, { request, args, pattern, selection }: Options): Promise<void> {
@@ -254,7 +239,7 @@ export const command = defineCommand({
   takesKey: true,
   mutatesCluster: false,
   flags: { ...getFlags, ...globFlag, ...objectFlags, mustExist },
-  prints: ({ values }: Options) => [rangeMethod(values)],
+  prints: ({ values }) => [rangeMethod(values)],
   options(flags, { args, given }): Options {
     const { range, args: suggested } = typedRange(args, flags, 'accept');
     return {
@@ -267,5 +252,5 @@ export const command = defineCommand({
       values: objectOptions(flags, given),
     };
   },
-  run: (context, options: Options) => reportingMissingKey(context, options, () => read(context, options)),
+  run,
 });

@@ -1,7 +1,7 @@
 import { tryLockFile } from '../../../base/files/file-lock.ts';
 import { redirectCommands } from '../../../base/index.ts';
 import { callerFiles } from '../../process/sudo.ts';
-import { withoutPassword } from '../../../base/passwords.ts';
+import { withoutPassword } from '../../../base/etcd/endpoint-passwords.ts';
 import { type ClientConfig, ClientError, type TlsFiles } from '../../../client/index.ts';
 import { createInspector, type Inspector, sleep } from '../../../operations/cluster/index.ts';
 import { type MirrorOptions, runMirror, SideError } from '../../../operations/mirror/index.ts';

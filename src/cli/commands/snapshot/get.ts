@@ -4,10 +4,11 @@ import type { Database, Prefetch } from '../../../offline/snapshot/index.ts';
 import type { KeyValue, ResponseHeader } from '../../../protocol/wire/index.ts';
 import { defineCommand, type Invocation } from '../../program/command.ts';
 import { scanProgress } from '../../io/long-work.ts';
+import { showsRemarks } from '../../io/audience.ts';
 import type { Context } from '../../program/context.ts';
-import { badArgs } from '../../errors/errors.ts';
+import { badArgs, NoSuchKeyError } from '../../errors/errors.ts';
 import type { FlagValues } from '../../flags/index.ts';
-import { getFlags, type GetOptions, getOptions, globConflicts, mustExist, reportingMissingKey } from '../get/get.ts';
+import { getFlags, type GetOptions, getOptions, globConflicts, loadMissingObjects, mustExist } from '../get/get.ts';
 import { globFlag, hintAtGlobSyntax, loadGlob, matching, patternOf } from '../../command-parts/glob.ts';
 import { countFilter } from '../../command-parts/revision-filters.ts';
 import { typedRange } from '../../command-parts/ranges.ts';
@@ -64,6 +65,16 @@ function options(values: FlagValues<typeof flags>, { args, given }: Invocation):
     mustExist: values.mustExist,
     values: objectOptions(values, given),
   };
+}
+
+async function run(context: Context, options: Options): Promise<void> {
+  try {
+    if (await read(context, options)) return;
+    if (options.mustExist) throw new NoSuchKeyError();
+    if (showsRemarks(context.io)) (await loadMissingObjects()).hintAtMissingObject(context, options);
+  } catch (error) {
+    throw error instanceof NoSuchKeyError ? (await loadMissingObjects()).withMissingObjectHint(error, options) : error;
+  }
 }
 
 /** Returns whether it has found a key. */
@@ -218,5 +229,5 @@ The database of a member that was killed may lack the last changes, which are in
   offline: true,
   prints: ({ values }) => [rangeMethod(values)],
   options,
-  run: (context, options) => reportingMissingKey(context, options, () => read(context, options)),
+  run,
 });

@@ -1,13 +1,5 @@
-import {
-  chain,
-  etcdctl,
-  exposureWarnings,
-  type FileSystem,
-  formatSize,
-  messageOf,
-  nodeFiles,
-  systemClock,
-} from '../../../base/index.ts';
+import { chain, etcdctl, type FileSystem, formatSize, messageOf, nodeFiles, systemClock } from '../../../base/index.ts';
+import { exposureWarnings } from '../../../base/files/text-files.ts';
 import { type CallBounds, ClientError } from '../../../client/index.ts';
 import {
   BackupError,

@@ -1,7 +1,7 @@
 import { basename, dirname, resolve } from 'node:path';
 import { type JsonObject, type JsonValue, parseJson } from '../../../base/parse-json.ts';
 import { decodeSavedText, etcdctl, formatJson, messageOf } from '../../../base/index.ts';
-import { withoutPassword } from '../../../base/passwords.ts';
+import { withoutPassword } from '../../../base/etcd/endpoint-passwords.ts';
 import { expandHome } from '../environment.ts';
 import { CliError } from '../../errors/errors.ts';
 import { ExitCode } from '../../errors/exit-codes.ts';

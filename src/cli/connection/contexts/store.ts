@@ -4,18 +4,15 @@ import {
   builtins,
   decodeSavedText,
   etcdctl,
-  exposureWarnings,
   FileError,
   fileError,
   type FileSystem,
   inputLimits,
   makeDirectoriesDurably,
-  readBytes,
   readLimitedFile,
-  replacePrivateText,
-  restrictMode,
   shellWord,
 } from '../../../base/index.ts';
+import { exposureWarnings, readBytes, replacePrivateText, restrictMode } from '../../../base/files/text-files.ts';
 import { homeDirectory } from '../environment.ts';
 import { badArgs, CliError } from '../../errors/errors.ts';
 import { ExitCode } from '../../errors/exit-codes.ts';

@@ -3,15 +3,8 @@
  * can open.
  */
 import { basename, dirname, join, resolve } from 'node:path';
-import {
-  chain,
-  type FileInfo,
-  type FileSystem,
-  ifReadable,
-  inputLimits,
-  readText,
-  systemCommand,
-} from '../../../base/index.ts';
+import { chain, type FileInfo, type FileSystem, ifReadable, inputLimits, systemCommand } from '../../../base/index.ts';
+import { readText } from '../../../base/files/text-files.ts';
 import { type DataDirPaths, isLogFileName, isSnapFileName } from '../../../storage/schema/index.ts';
 
 export interface EtcdUser {

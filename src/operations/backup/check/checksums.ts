@@ -3,7 +3,8 @@
  */
 import { createHash } from 'node:crypto';
 import { basename, dirname, join, resolve } from 'node:path';
-import { decodeSavedText, messageOf, rawText, readBytes } from '../../../base/index.ts';
+import { decodeSavedText, messageOf, rawText } from '../../../base/index.ts';
+import { readBytes } from '../../../base/files/text-files.ts';
 import { chunksOf, contentsOf, entryName, type UnpackOptions } from '../../../offline/snapshot/index.ts';
 import { withoutPacking } from './names.ts';
 import type { BackupWarning, ExaminedFile } from './results.ts';

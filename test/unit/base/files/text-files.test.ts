@@ -2,7 +2,8 @@ import { chmodSync, mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { nodeFiles, readText, replacePrivateText, writePrivateText } from '../../../../src/base/index.ts';
+import { nodeFiles } from '../../../../src/base/index.ts';
+import { readText, replacePrivateText, writePrivateText } from '../../../../src/base/files/text-files.ts';
 
 let directory: string;
 beforeEach(() => {

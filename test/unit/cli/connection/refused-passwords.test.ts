@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { withoutPassword, withoutSplitPasswords } from '../../../../src/base/passwords.ts';
+import { withoutPassword, withoutSplitPasswords } from '../../../../src/base/etcd/endpoint-passwords.ts';
 import { readEndpoints } from '../../../../src/client/endpoints/endpoints.ts';
 import { runCli } from '../../../support/cli.ts';
 import { fakeClient } from '../../../support/fakes/fake-client.ts';

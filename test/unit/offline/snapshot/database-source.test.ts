@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { readText } from '../../../../src/base/index.ts';
+import { readText } from '../../../../src/base/files/text-files.ts';
 import { openSource, type SourceOptions } from '../../../../src/offline/snapshot/index.ts';
 import { databaseBytes, withDigest } from './sample-snapshot.ts';
 import { MadeUpMachine } from '../../../support/fakes/temporary-space.ts';

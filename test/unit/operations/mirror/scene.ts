@@ -1,5 +1,5 @@
 import { vi } from 'vitest';
-import { readText } from '../../../../src/base/index.ts';
+import { readText } from '../../../../src/base/files/text-files.ts';
 import { defaultSettings } from '../../../../src/cli/connection/settings.ts';
 import { createInspector } from '../../../../src/operations/cluster/index.ts';
 import { type MirrorOptions, runMirror } from '../../../../src/operations/mirror/index.ts';

@@ -5,7 +5,8 @@ import {
   openTokenProvider,
 } from '../../../../src/server/auth/index.ts';
 import type { TokenProvider } from '../../../../src/server/auth/index.ts';
-import { type LogEvent, VirtualClock } from '../../../../src/base/index.ts';
+import type { LogEvent } from '../../../../src/base/index.ts';
+import { VirtualClock } from '../../../../src/base/virtual-clock.ts';
 import { type Permission, Permission_Type } from '../../../../src/protocol/wire/index.ts';
 import { MemoryBuckets } from '../../../support/fakes/memory-buckets.ts';
 

@@ -1,7 +1,7 @@
 import { SignJWT } from 'jose';
 import { describe, expect, it } from 'vitest';
 import { AuthOptionsError } from '../../../../src/server/auth/index.ts';
-import { VirtualClock } from '../../../../src/base/index.ts';
+import { VirtualClock } from '../../../../src/base/virtual-clock.ts';
 import { etcdErrors } from '../../../../src/protocol/wire/etcd-error.ts';
 import { type KeyFiles, openJwt, pairFor, pem } from './jwt-files.ts';
 

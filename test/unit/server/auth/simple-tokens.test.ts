@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { SimpleTokens } from '../../../../src/server/auth/simple-tokens.ts';
-import { AssertionFailure, VirtualClock } from '../../../../src/base/index.ts';
+import { AssertionFailure } from '../../../../src/base/index.ts';
+import { VirtualClock } from '../../../../src/base/virtual-clock.ts';
 
 function made(waitForLogin = async (_index: bigint): Promise<void> => {}) {
   const clock = new VirtualClock();

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { AuthOptionsError, openTokenProvider } from '../../../../src/server/auth/index.ts';
-import { VirtualClock } from '../../../../src/base/index.ts';
+import { VirtualClock } from '../../../../src/base/virtual-clock.ts';
 import { etcdErrors } from '../../../../src/protocol/wire/etcd-error.ts';
 
 const clock = new VirtualClock();

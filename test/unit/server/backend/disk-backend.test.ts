@@ -5,7 +5,7 @@ import {
   type LogPosition,
   readDatabase,
 } from '../../../../src/server/backend/index.ts';
-import { VirtualClock } from '../../../../src/base/index.ts';
+import { VirtualClock } from '../../../../src/base/virtual-clock.ts';
 import { MemoryFiles } from '../../../support/fakes/memory-files.ts';
 
 const PATH = '/snap/db';

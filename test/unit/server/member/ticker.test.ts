@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, it } from 'vitest';
-import { VirtualClock } from '../../../../src/base/index.ts';
+import { VirtualClock } from '../../../../src/base/virtual-clock.ts';
 import { Ticker } from '../../../../src/server/member/consensus/ticker.ts';
 
 let clock: VirtualClock;

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { VirtualClock } from '../../../../src/base/index.ts';
+import { VirtualClock } from '../../../../src/base/virtual-clock.ts';
 import { WaitRegistry } from '../../../../src/server/member/requests/wait-registry.ts';
 
 describe('those who wait', () => {

@@ -1,4 +1,4 @@
-import { VirtualClock } from '../../../../src/base/index.ts';
+import { VirtualClock } from '../../../../src/base/virtual-clock.ts';
 import { type BucketReader, NO_RECORDS, type Record } from '../../../../src/server/backend/index.ts';
 import { compareBytes, hexOf } from '../../../../src/base/index.ts';
 import { type LeaseBook, Store, type StoreDeps, type WatchSession } from '../../../../src/server/mvcc/index.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { NO_JOURNAL } from '../../../../src/server/backend/index.ts';
-import { VirtualClock } from '../../../../src/base/index.ts';
+import { VirtualClock } from '../../../../src/base/virtual-clock.ts';
 import { Store } from '../../../../src/server/mvcc/index.ts';
 import { KeyValue } from '../../../../src/protocol/wire/gen/rpc/mvcc.ts';
 import { bytes, FakeDisk, FakeLeases, del, openWorld, put, range, read, shownAll } from './harness.ts';
