@@ -82,6 +82,9 @@ export function restoreSteps(files: FileSystem, salvage: Salvage, paths: SourceP
   return [...precaution, `${voters.length > 1 ? 'if the cluster has no quorum, ' : ''}${first}`, ...rest];
 }
 
+/** etcd never starts from a directory that a restore has set aside, so the data has to go back to where it came from. */
+const originalPath = (path: string): string => path.replace(/(?<=[^/])(\.old-\d{8}T\d{6}Z)+\/?$/, '');
+
 function restoreChoices(
   files: FileSystem,
   { output, walDir }: Salvage,
@@ -109,10 +112,11 @@ function restoreChoices(
   }
   // If the old member has no write-ahead log, add `--wal-dir`. Without that flag, the restore refuses to replace such a
   // member.
-  const own = dataDirPaths(dataDir).walDir;
-  const flags = { walDir: walDir ?? (logExists(files, own) ? undefined : own) };
+  const target = originalPath(dataDir);
+  const own = dataDirPaths(target).walDir;
+  const flags = { walDir: walDir === undefined ? (logExists(files, own) ? undefined : own) : originalPath(walDir) };
   const without = (gone: readonly string[]): string =>
-    etcdutl`snapshot restore ${output} --as=${self.name} --data-dir=${dataDir} ${flags} ${{ peer: gone.map((name) => `${name}=`) }} --replace`;
+    etcdutl`snapshot restore ${output} --as=${self.name} --data-dir=${target} ${flags} ${{ peer: gone.map((name) => `${name}=`) }} --replace`;
   if (voters.length === 1) return [`restore it; the old files are kept: ${without([])}`];
   const names = otherVoterNames(voters, self.id);
   return [

@@ -44,3 +44,19 @@ it.each([true, false])('the printed salvage names the old --wal-dir only if it h
   expect(salvage).toContain('salvage');
   expect(salvage.includes(`--wal-dir=${walDir}.old-`)).toBe(hasLog);
 });
+
+it.each([false, true])(
+  'the salvage of the old data leads back to the directory that etcd uses, with --wal-dir: %s',
+  async (isApart) => {
+    const walDir = scratch.path('log-back');
+    const flags = isApart ? [`--wal-dir=${walDir}`] : [];
+    const { dataDir, run } = await restoreOver(`back-${isApart}`, ...flags);
+    if (isApart) renameSync(join(dataDir, 'member/wal'), walDir);
+    const salvage = printedArguments(printedCommands((await run()).out)[0] ?? '').slice(0, -1);
+    const { out } = await runOffline('etcdutl', [...salvage, `--output=${dataDir}.db`]);
+    const restore = printedArguments(printedCommands(out).at(-1) ?? '');
+    expect(restore.slice(3)).toEqual(['--as=m', `--data-dir=${dataDir}`, ...flags, '--replace']);
+    expect(await runOffline('etcdutl', restore)).toMatchObject({ code: 0 });
+    expect((await runOffline('etcdutl', ['snapshot', 'get', dataDir, 'later'])).out).toBe('later\nv\n');
+  },
+);
