@@ -16,8 +16,14 @@ const SECRET_NAMES = secretFlags
   .join('|');
 const WITH_SECRET = new RegExp(String.raw`${START}${DASH}+(?:[a-z]+-)*((?:${SECRET_NAMES})[=:\s])(.+)`, 's');
 const BEFORE_SECRET = new RegExp(`^[${INVISIBLES}]*${DASH}+(?!-|no-)(?:[a-z]+-)*(?:${SECRET_NAMES})=?$`);
-/** A URL, or the value of a flag such as `--endpoints`, which needs no scheme. */
-const WITH_ENDPOINT = new RegExp(String.raw`${START}${DASH}+[a-z-]*(?:endpoints?|peers)[=\s](.+)|([a-z]+://.+)`, 'is');
+/**
+ * The value of a flag such as `--endpoints`, which needs no scheme, or a URL with a password. Any other URL with an `@`
+ * may be a key, such as `sip://al@example.com`.
+ */
+const WITH_ENDPOINT = new RegExp(
+  String.raw`${START}${DASH}+[a-z-]*(?:endpoints?|peers)[=\s](.+)|((?<![a-z])[a-z]+://[^/:@]*:(?!\d+/).+)`,
+  'is',
+);
 const PRIVATE_KEY = /-*BEGIN [A-Z ]*PRIVATE KEY-----.*?(?:PRIVATE KEY-----|$)/gs;
 /** A usage error repeats a value that was taken for a flag. All of it is masked, because a key may follow a certificate. */
 const PEM_VALUE = /-----BEGIN [A-Z\d ]+-----.*/s;

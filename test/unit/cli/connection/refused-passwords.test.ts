@@ -52,3 +52,17 @@ it.each([
   'http://a:x,http://u:p@b',
   'unix://a:b,unix:@c',
 ])('the list %s keeps its commas', (list) => expect(withoutSplitPasswords(list)).toBe(list));
+
+it.each([
+  'sip://al@example.com',
+  'https://example.com/@bob',
+  'https://example.com:8080/@bob',
+  '/img/docker://nginx@sha256:ab',
+])('an error names the key %s as it is, because it has no password', async (key) => {
+  const { client } = new KeyStore();
+  await runCli(['put', key, '1'], client);
+  expect(await runCli(['put', key, '2', '--if-absent'], client)).toMatchObject({
+    code: 8,
+    err: expect.stringContaining(key),
+  });
+});
