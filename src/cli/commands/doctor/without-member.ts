@@ -7,6 +7,7 @@ import { findApiServer } from '../../../host/machine/examine/index.ts';
 import { createInspector } from '../../../operations/cluster/index.ts';
 import { type DoctorOptions, type DoctorReport, diagnoseNode } from '../../../operations/doctor/index.ts';
 import { clusterAccess } from '../../command-parts/cluster-access.ts';
+import { isDocument } from '../../connection/index.ts';
 import { localMemberOf, rootOf } from '../../connection/local/index.ts';
 import type { Context } from '../../program/context.ts';
 import { advisedNode } from './node-advice.ts';
@@ -15,7 +16,10 @@ import { apiServerTargets } from './api-server.ts';
 
 const CONNECT_TIMEOUT_MS = 1500;
 
-/** Returns undefined if nothing on the node explains why no member can be reached. */
+/**
+ * Returns undefined if nothing on the node explains why no member can be reached.
+ * @throws OperationError `no-member` with a further hint
+ */
 export async function examineWithoutMember(
   context: Context,
   options: DoctorOptions,
@@ -42,7 +46,13 @@ export async function examineWithoutMember(
   );
   if (report.findings.some(({ fix }) => fix !== undefined)) return report;
   if (apiServer !== undefined && apiServer.servers.length > 0) context.note(`hint: ${apiServerHint(root)}`);
-  else if (error instanceof OperationError && error.reason === 'no-member') context.note(`hint: ${newHostHint()}`);
+  else if (error instanceof OperationError && error.reason === 'no-member') {
+    // Most hosts without a member never had one, so this hint comes last. A document still has to be printed for the error.
+    const hint = `hint: ${newHostHint()}`.split('\n');
+    if (!isDocument(context.settings.format))
+      throw new OperationError(error.reason, error.message, { details: [...error.details, ...hint], cause: error });
+    context.note(hint.join('\n'));
+  }
   return undefined;
 }
 

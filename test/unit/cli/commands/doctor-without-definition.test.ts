@@ -31,6 +31,6 @@ it.each([
 
 it('on a host without any trace of etcd, doctor says how its old member comes back', async () => {
   expect(await screenOn(new NodeRoot())).toMatch(
-    /installed again.*member remove ID.*kubeadm join.*no etcd member was found/,
+    /no etcd member was found.*--local-root.*installed again.*member remove ID.*kubeadm join/,
   );
 });
