@@ -51,10 +51,13 @@ export function typedRange(
 ): TypedRange {
   const [key = '', end] = args;
   if (end === undefined) return { range: keyRange(key, flags), args, mistypedEnd: undefined };
-  const mistypedEnd = mistypedFlag(end);
+  // If the key begins with the same dash, both words are real keys, and the range has no key without that dash.
+  const mistypedEnd = key.startsWith(end.slice(0, 1)) ? undefined : mistypedFlag(end);
   if (mistypedEnd && ifMistyped === 'refuse')
     throw badArgs(`${printable(mistypedEnd.typed)} is refused as the end of a range`, [dashText(mistypedEnd)]);
-  // If the key begins with the same text, both words are real keys, and a shorter end would empty the range.
-  const shownEnd = mistypedEnd && !key.startsWith(mistypedEnd.typed) ? mistypedEnd.typed : end;
-  return { range: { key: keyBytes(key), range_end: keyBytes(end) }, args: [key, shownEnd], mistypedEnd };
+  return {
+    range: { key: keyBytes(key), range_end: keyBytes(end) },
+    args: [key, mistypedEnd?.typed ?? end],
+    mistypedEnd,
+  };
 }

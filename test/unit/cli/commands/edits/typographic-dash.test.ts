@@ -89,6 +89,13 @@ describe('del with a typographic dash', () => {
     expect(err).toContain(" '–a:1' '–a:9'\n");
   });
 
+  it('del and rollback take a range between two keys that begin with the same dash', async () => {
+    const cluster = new Cluster({ other: 'v' });
+    for (const key of ['−1', '−5']) await cluster.run(`put ${key} v`);
+    expect(await cluster.run('del −1 −9')).toMatchObject({ code: 0, out: '2\n' });
+    expect((await cluster.run('rollback −1 −9 --to-rev=1 --dry-run')).err).not.toContain('refused');
+  });
+
   it('a key that is created outside the prefix after the check is not deleted', async () => {
     const cluster = new Cluster(keys);
     const { kv } = cluster.client;
