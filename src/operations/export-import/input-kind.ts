@@ -38,7 +38,11 @@ const OTHER_FILES: readonly (readonly [start: RegExp, what: string, hint: string
   ],
   [/^\[\[?[A-Za-z_][\w. /-]*\]\]?[ \t]*[\r\n]+\s*[^\s=]+ *=/, 'TOML or an INI file', 'convert it to YAML or JSON'],
   [/^```/, 'a code block of Markdown', 'remove the lines with ```'],
-  [ASSIGNMENT, 'lines of the form KEY=VALUE', 'write each line as KEY: VALUE'],
+  [
+    ASSIGNMENT,
+    'lines of the form KEY=VALUE',
+    'write each line as KEY: VALUE; if "=" is part of a key, put that key in quotes',
+  ],
 ];
 
 /**

@@ -246,7 +246,8 @@ export class YamlChecks {
 
   #checkPlainKey(name: string, start: number): void {
     if (/^(?:\/[/*]\s|\/[/*]+["'])/.test(name)) throw this.#foreignComment(start);
-    if (this.#frames.length === 0 && name.includes('=')) this.#onWarning(KEY_WITH_EQUALS, () => this.#lineOf(start));
+    if (this.#frames.length === 0 && name.includes('=') && !name.startsWith('/'))
+      this.#onWarning(KEY_WITH_EQUALS, () => this.#lineOf(start));
     if (!/^[\s\u200b]/.test(name)) return;
     const problem = 'a key begins with an invisible character, such as a no-break space or a byte order mark';
     throw this.#error(start, problem, 'remove that character, and indent with spaces');

@@ -244,6 +244,7 @@ it.each([
   ['a: 1\nMOTD=Note: closed', 1],
   ['"CN=admin": 1', 0],
   ['a:\n  CN=admin: 1', 0],
+  ['/data/year=2020: 1\n', 0],
 ])('import warns of a line of the document that may mean KEY=VALUE: %j', async (file, count) => {
   const warnings: string[] = [];
   await pairsOf(file, { onWarning: (text) => warnings.push(text) });
