@@ -163,7 +163,7 @@ const examplesBlock = (examples: readonly string[], width: Width): string =>
   commandsBlock('Examples', examples.map(forV3), width);
 
 function recipeBlock(path: readonly CommandNode[], width: Width): string {
-  const recipe = recipeInHelp(names(path));
+  const recipe = recipeInHelp(names(path.slice(1)));
   return recipe === undefined ? '' : commandsBlock(helpProse(recipe.heading, width), recipe.commands, width);
 }
 

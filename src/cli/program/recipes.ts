@@ -32,8 +32,8 @@ interface HelpRecipe {
 
 /** Returns the recipe for a job that people look for in the help of this command, but that needs other commands too. */
 export function recipeInHelp(command: string): HelpRecipe | undefined {
-  if (command === 'etcdctl get') return { heading: 'To search in values', commands: [search()] };
-  if (command !== 'etcdctl auth') return undefined;
+  if (command === 'get') return { heading: 'To search in values', commands: [search()] };
+  if (command !== 'auth') return undefined;
   return {
     heading: 'To turn on authentication, after which every client needs a user',
     commands: [
