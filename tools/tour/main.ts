@@ -32,7 +32,7 @@ async function tour(directory: string): Promise<void> {
   } finally {
     await cluster.stop();
   }
-  caption('The tour is over. To try the commands yourself, open a shell that has etcdctl and a temporary cluster:');
+  caption('The tour is over. Try the commands yourself, in a shell with a cluster:');
   suggest('node bin/etcdctl.js sandbox');
   caption('To examine your own cluster, give its address and certificates (see docs/guides/connect.md):');
   suggest('node bin/etcdctl.js doctor --endpoints=HOST:2379 --cacert=FILE --cert=FILE --key=FILE');

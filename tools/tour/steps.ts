@@ -31,12 +31,11 @@ export const everydaySteps: readonly Step[] = [
     isEndless: true,
   },
   {
-    about: 'List the members, check their health, and see which member leads.',
+    about: 'List the members, and check their health.',
     line: 'member list',
     expect: /(started[^]*){3}/,
   },
-  { line: 'endpoint health', expect: /(is healthy[^]*){3}/ },
-  { line: 'endpoint status -w table --columns=name,version,size,leader', expect: /true/ },
+  { line: 'endpoint health -w table', expect: /(true[^]*){3}/ },
   { about: 'Save a backup of the whole cluster.', line: 'snapshot save backup.db', expect: /Snapshot saved/ },
   { about: 'Now make a mistake: delete all keys of the application.', line: 'del /app/ --prefix', expect: /^2$/m },
   {
