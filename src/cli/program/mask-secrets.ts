@@ -65,8 +65,18 @@ function maskedLogins(word: string, next = ''): Replacement[] {
 function maskedEndpoint(word: string, next = ''): Replacement[] {
   const match = WITH_ENDPOINT.exec(word) ?? WITH_ENDPOINT.exec(`${word} ${next}`);
   const endpoint = match?.[1] ?? match?.[2];
-  return endpoint?.includes('@') ? [[endpoint, withoutPassword(endpoint)]] : [];
+  if (!endpoint?.includes('@')) return [];
+  // An error quotes either a whole list of URLs, or only the URL that it refuses.
+  const urls = [endpoint, ...endpoint.split(/,(?=[a-z]+:\/\/)/)].filter((url) => url.includes('@'));
+  return urls.flatMap(maskedUrl);
 }
+
+/** Go's URL parser quotes a URL without its fragment, and takes a password up to its `/`, `?` or `#` for a port. */
+const maskedUrl = (url: string): Replacement[] => [
+  [url, withoutPassword(url)],
+  [`parse ${quote(url.replace(/#.*/s, ''))}`, `parse ${quote(withoutPassword(url))}`],
+  ...(url.match(/:[^:/?#]+(?=[/?#])/g) ?? []).map((port): Replacement => [`port ${quote(port)}`, 'port ":***"']),
+];
 
 /** Whether a word is a secret that its flag may not have received, as in `--user $UNSET --password secret`. */
 function isStray(argv: readonly string[], at: number, isUsageError: boolean): boolean {

@@ -38,6 +38,17 @@ it.each([
 });
 
 it.each([
+  ...['/', '#', '?'].map((sign) => `member add m --peer-urls=http://bob:s3cret${sign}s3cret@127.0.0.1:1`),
+  'member update 1 --peer-urls http://bob:s3cret/s3cret@127.0.0.1:1',
+  'member add m --peer-urls=http://127.0.0.1:2,http://bob:s3cret/s3cret@127.0.0.1:1',
+])('the error of `%s` names the URL without its password', async (line) => {
+  const { code, err } = await runCli(line.split(' '), undefined);
+  expect(code).toBe(1);
+  expect(err).toContain('@127.0.0.1:1');
+  expect(err).not.toContain('s3cret');
+});
+
+it.each([
   ['http://a:1/b@c', 'http://a:1/***@c'],
   ['http://u:p@a:1/b@c', 'http://***@a:1/***@c'],
   ['http://[::1]/b@c', 'http://[::1]/***@c'],
