@@ -41,10 +41,12 @@ export function createEnvironment(caller: Environment): { variables: Environment
     ...Object.fromEntries(Object.entries(caller).filter(([name]) => KEPT_VARIABLES.some((kept) => kept.test(name)))),
     ...Object.fromEntries(releases.map(({ series, etcd }) => [DIRECTORY_VARIABLES[series], dirname(etcd)])),
     ...npmSettings(caller, home),
+    // The cache of .ci/fetch stays in the caller's home folder.
     TEST_DOWNLOADS: join(caller['XDG_CACHE_HOME'] || join(home, '.cache'), 'etcdctl-ci'),
     // Without KUBECONFIG and the XDG variables, the kubeconfig and the contexts are looked for in this folder.
     HOME: folder('home'),
     TMPDIR: folder('tmp'),
+    // Our tools look in this folder for the host's member, and for the host's file that sets ETCDCTL_REPLACES.
     TEST_ETCD_HOST_ROOT: folder('root'),
     PATH: pathOf(caller['PATH'] ?? '', folder),
     TZ: TIME_ZONE,
