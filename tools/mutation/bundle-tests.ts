@@ -10,7 +10,8 @@ const SOURCES: string[] = JSON.parse(readFileSync('tools/mutation/stryker.config
 const TESTS = [
   'test/unit/operations/backup/check/*.test.ts',
   // The simulation of months of backups takes over a minute, which is too long to repeat for each mutant.
-  'test/unit/operations/{backup,glob,mirror,rollback,export-import,guarded-writer}/!(months).test.ts',
+  // The test of dry runs needs vi.mock, which mocha lacks.
+  'test/unit/operations/{backup,glob,mirror,rollback,export-import,guarded-writer}/!(months|dry-run).test.ts',
   'test/unit/offline/snapshot/{access,bootstrap*,failing-disk,hash-kv,locked-database,membership,restore*,status,verify}.test.ts',
   'test/unit/offline/rescue/decide-*.test.ts',
   'test/unit/cli/connection/contexts/*.test.ts',
