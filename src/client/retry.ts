@@ -86,6 +86,10 @@ export const isEndpointFault = (error: GrpcError): boolean =>
 export const isUnanswered = ({ cause }: GrpcError): boolean =>
   cause instanceof TransportFailure && cause.phase === 'stream' && cause.code !== OwnFailureCode.ForeignResponse;
 
+/** Whether a deadline has ended the call. etcd 3.4 sends the code Unknown if it notices the deadline first. */
+export const isTimedOut = ({ code, details }: GrpcError): boolean =>
+  code === StatusCode.DeadlineExceeded || (code === StatusCode.Unknown && hasReason(details, 'deadline-exceeded'));
+
 /**
  * Whether the error says that the call was cancelled or timed out. That can come from the caller's own deadline or
  * signal, but also from the server or a proxy.

@@ -1,12 +1,12 @@
 import { Deadline } from '../../base/index.ts';
 import { withoutScheme } from '../../base/etcd/member-urls.ts';
-import { GrpcError, type Metadata, StatusCode, TransportFailure } from '../../protocol/grpc/index.ts';
+import { GrpcError, type Metadata, TransportFailure } from '../../protocol/grpc/index.ts';
 import type { Member } from '../../protocol/wire/index.ts';
 import type { Reach } from '../config.ts';
 import type { Endpoint } from '../endpoints/endpoints.ts';
 import type { Sample } from '../inspect/index.ts';
 import type { Node } from '../endpoints/node.ts';
-import { lacksAgreement } from '../retry.ts';
+import { isTimedOut, lacksAgreement } from '../retry.ts';
 import type { Quorum, Voter } from './situation.ts';
 
 /** The timeout for the diagnostic requests. It is short, because they delay the report of the original error. */
@@ -30,8 +30,7 @@ export interface MemberAccess {
 }
 
 /** Whether a call may have failed because the cluster has no quorum. */
-export const mayLackQuorum = (error: GrpcError): boolean =>
-  error.code === StatusCode.DeadlineExceeded || lacksAgreement(error);
+export const mayLackQuorum = (error: GrpcError): boolean => isTimedOut(error) || lacksAgreement(error);
 
 /**
  * If a connected endpoint reports that it has no leader, finds out which voting members answer. That endpoint can list
@@ -180,6 +179,4 @@ async function askLeader({ link }: Node, id: bigint, deadline: Deadline): Promis
 }
 
 const isRefusal = (error: unknown): boolean =>
-  error instanceof GrpcError &&
-  error.code !== StatusCode.DeadlineExceeded &&
-  !(error.cause instanceof TransportFailure);
+  error instanceof GrpcError && !isTimedOut(error) && !(error.cause instanceof TransportFailure);

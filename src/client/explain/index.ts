@@ -7,7 +7,7 @@ import { GrpcError, OwnFailureCode, StatusCode, TransportFailure } from '../../p
 import type { CallBounds } from '../api.ts';
 import { ClientError, type Explanation, type Obstacle } from '../errors.ts';
 import { mayHaveBeenApplied } from '../outcome.ts';
-import { isMisconfigured, needsOtherCertificate } from '../retry.ts';
+import { isMisconfigured, isTimedOut, needsOtherCertificate } from '../retry.ts';
 import { goMessage } from './message.ts';
 import { explainPeerPort, mentionPeerPort } from './peer-port.ts';
 import { explainServer } from './server.ts';
@@ -25,7 +25,7 @@ export type { EndpointState, Situation } from './situation.ts';
 export function explainCall(error: GrpcError, bounds: CallBounds, situation: Situation): ClientError {
   const message = goMessage(error, bounds);
   return new ClientError('rpc', message, {
-    code: error.code,
+    code: isTimedOut(error) ? StatusCode.DeadlineExceeded : error.code,
     explanations: causesOf(error, bounds, situation),
     obstacle: obstacleOf(situation),
     cause: error,
@@ -56,8 +56,7 @@ export function explainEndpoints(situation: Situation): Explanation[] {
 
 function causesOf(error: GrpcError, bounds: CallBounds, situation: Situation): Explanation[] {
   if (error.code === StatusCode.Canceled && bounds.signal?.aborted) return [];
-  if (error.code === StatusCode.DeadlineExceeded || isMisconfigured(error) || situation.quorum !== undefined)
-    return explainEndpoints(situation);
+  if (isTimedOut(error) || isMisconfigured(error) || situation.quorum !== undefined) return explainEndpoints(situation);
   if (error.cause instanceof TransportFailure) return [...explainEndpoints(situation), ...uncertain(error)];
   const cause = explainServer(error, situation);
   return cause === undefined ? [] : [cause];

@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { explanationLines } from '../../../../src/client/errors.ts';
-import { askQuorum, explainCall, type MemberAccess } from '../../../../src/client/explain/index.ts';
+import { askQuorum, explainCall, mayLackQuorum, type MemberAccess } from '../../../../src/client/explain/index.ts';
 import { parseMetrics } from '../../../../src/client/inspect/index.ts';
+import { isLate } from '../../../../src/client/pages/pages.ts';
 import { Deadline } from '../../../../src/base/index.ts';
 import { GrpcError, StatusCode } from '../../../../src/protocol/grpc/index.ts';
 import { FakeServer, type Reach, type Serve } from '../support/links.ts';
@@ -57,6 +58,22 @@ async function explained(
 }
 
 const down: Told = { reach: 'refused' };
+
+describe('a deadline that etcd notices before the client does', () => {
+  const reported = new GrpcError(StatusCode.Unknown, 'context deadline exceeded');
+
+  it('the client asks about the quorum, but not after another error with the code Unknown', () => {
+    expect([reported, new GrpcError(StatusCode.Unknown, 'something else')].map(mayLackQuorum)).toEqual([true, false]);
+  });
+
+  it("the error keeps Go's message, and says that the request was not answered in time", () => {
+    const endpoints = [{ endpoint: new FakeServer('m1').node.endpoint, failure: undefined, isConnected: true }];
+    const error = explainCall(reported, { deadline: Deadline.after(0) }, { endpoints });
+    expect(error.message).toBe('rpc error: code = Unknown desc = context deadline exceeded');
+    expect(error.lines()[0]).toBe('m1:1: connected, but the request was not answered in time');
+    expect(isLate(error)).toBe(true);
+  });
+});
 
 describe('a call that timed out without a leader', () => {
   it('the error for a lost quorum says which members answer and how many are needed', async () => {
