@@ -24,6 +24,18 @@ export const GO = {
 export const indentedLines = (text: string, spaces: number): string[] =>
   text.split('\n').flatMap((line) => (line.search(/\S/) === spaces ? line.trim() : []));
 
+/** The label of a command that compares the old data with the restored data. */
+const COMPARING = /^(read the old data|then compare)[^:]*: /;
+
+/** The commands that a restore has printed, by their purpose. */
+export function stepsAfterRestore(printed: string): { compare: string[]; start: string[] } {
+  const lines = indentedLines(printed, 2);
+  return {
+    compare: lines.filter((line) => COMPARING.test(line)).map((line) => line.replace(COMPARING, '')),
+    start: lines.filter((line) => !COMPARING.test(line)),
+  };
+}
+
 /** The commands of `help recovery`, by their purpose. */
 export async function recoverySteps(node: RealNode, { user, sudo }: Operator) {
   const help = await node.must(`${sudo}etcdctl help recovery`, { user });
@@ -53,5 +65,5 @@ export async function restoreByPrintedSteps(
   const { user } = operator;
   await paste(node, stop, { user });
   const printed = await node.must(restore, { user });
-  await paste(node, startFrom === 'help' ? start : indentedLines(printed, 2), { user });
+  await paste(node, startFrom === 'help' ? start : stepsAfterRestore(printed).start, { user });
 }

@@ -1,7 +1,16 @@
 /** Each printed step of a restore is pasted under the real systemd and kubelet. Go's etcdctl then reads the data. */
 import { beforeEach, describe, expect, it } from 'vitest';
 import { BUILDS, describeOnNode, type RealNode, USER } from '../support/real-node/index.ts';
-import { GO, indentedLines, type Operator, OPERATORS, paste, recoverySteps, restoreByPrintedSteps } from './paste.ts';
+import {
+  GO,
+  indentedLines,
+  type Operator,
+  OPERATORS,
+  paste,
+  recoverySteps,
+  restoreByPrintedSteps,
+  stepsAfterRestore,
+} from './paste.ts';
 
 /** Saves a snapshot with the printed command while `state` is `good`, and then sets `state` to `bad`. */
 async function saveAndSpoil(node: RealNode, go: string, operator: Operator): Promise<void> {
@@ -32,6 +41,21 @@ describeOnNode("a restore on a node with Debian's package", { kind: 'systemd' },
         },
       );
 
+      it('the commands that the restore prints show a key that only the old data has', async () => {
+        await saveAndSpoil(node, go, operator);
+        const key = `written-later-${build}-${who}`;
+        await node.must(`${go} put ${key} value`);
+        const { stop, restore } = await recoverySteps(node, operator);
+        await paste(node, stop, { user });
+        const { compare, start } = stepsAfterRestore(await node.must(restore, { user }));
+        await paste(node, start, { user });
+
+        const [salvage = 'false', diff = 'false'] = compare;
+        const salvaged = await node.run(salvage, { user });
+        expect([0, 6, 7], salvaged.err).toContain(salvaged.code);
+        expect((await node.run(diff, { user })).out).toContain(`+ ${key}`);
+      });
+
       it("a restore beside the member's directory is refused, and the hints lead to a restore that takes effect", async () => {
         await saveAndSpoil(node, go, operator);
         const beside = `${sudo}etcdutl snapshot restore now.db --as "$(hostname)" --data-dir /var/lib/etcd --replace`;
@@ -43,7 +67,7 @@ describeOnNode("a restore on a node with Debian's package", { kind: 'systemd' },
         const running = await node.run(corrected, { user });
         expect(running).toMatchObject({ code: 1, err: expect.stringContaining('etcd runs on data-dir') });
         await paste(node, indentedLines(running.err, 4), { user });
-        await paste(node, indentedLines(await node.must(corrected, { user }), 2), { user });
+        await paste(node, stepsAfterRestore(await node.must(corrected, { user })).start, { user });
         expect(await stateOf(node, go)).toBe('good\n');
       });
     },
