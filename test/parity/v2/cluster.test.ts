@@ -10,7 +10,9 @@ const MEMBER_EFFECT = '$GO --no-sync --endpoints $FIRST member list | cut -d" " 
 describeReleases(findReleases(process.env, ['3.3']), 'the v2 members and users, compared with etcdctl', (release) => {
   it("users, roles and passwords equal Go's", async () => {
     const pair = await Pair.start({ release });
-    pair.effect = 'for c in "ls -r" "user list" "user get ann" "role get app"; do $GO -u root:secret $c; done 2>&1';
+    // etcd checks the password of each request, which can exceed Go's timeout of one second on a busy machine.
+    const go = '$GO --timeout=30s --total-timeout=60s -u root:secret';
+    pair.effect = `for c in "ls -r" "user list" "user get ann" "role get app"; do ${go} $c; done 2>&1`;
     await expectSame(pair, AUTH);
   });
 
