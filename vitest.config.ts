@@ -1,34 +1,22 @@
-import { readdirSync, readFileSync } from 'node:fs';
+import { readdirSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { defineConfig } from 'vitest/config';
 import { DEPTH } from './test/support/depth.ts';
-import { ALONE, GATE, isHeavy, isListed, QUICK, SCENARIOS } from './test/tiers.ts';
+import { ALONE, GATE, isHeavy, isListed, QUICK, SCENARIOS, workerOf } from './test/tiers.ts';
 
 const root = import.meta.dirname;
 
-/**
- * The quick tests share the modules of a worker, because most of their time would go into loading them anew for each file.
- * The exceptions replace or measure what belongs to the whole process.
- */
-const NEEDS_OWN_PROCESS = /stubGlobal|vi\.mock\(|spyOn\((Math|performance)|memoryUsage|getActiveResourcesInfo/;
-
-/**
- * A socket of an earlier file may still be closing, and would start fake timers. So the files that fake timers share
- * workers only with each other, and only if they are outside the folders whose tests use real connections.
- */
-const FAKES_TIMERS = /useFakeTimers|\/(simulated-cluster|run-defrag|run-doctor)\.ts/;
-const HAS_CONNECTIONS = /^test\/(integration|unit\/(embed|library|protocol|server))\//;
-
+/** The quick tests share the modules of a worker, because most of their time would go into loading them anew for each file. */
 const SHARED_PROJECTS = ['unit', 'unit-timers', 'integration'];
 const QUICK_PROJECTS = [...SHARED_PROJECTS, 'unit-isolated', 'integration-isolated'];
 const FOLDER_PROJECTS = ['parity', 'slow', 'matrix', 'real-node'];
 
 function quickProjectOf(file: string, folder: string): string {
-  const text = readFileSync(join(root, file), 'utf8');
-  if (NEEDS_OWN_PROCESS.test(text)) return `${folder}-isolated`;
-  if (!FAKES_TIMERS.test(text)) return folder;
-  return HAS_CONNECTIONS.test(file) ? `${folder}-isolated` : 'unit-timers';
+  const worker = workerOf(file);
+  if (worker === 'shared') return folder;
+  // Only unit tests can do without real connections, as the files that share fake timers must.
+  return folder === 'unit' ? `unit-${worker}` : `${folder}-isolated`;
 }
 
 /** test/tiers.ts says when a file runs. Its project only says how. */
@@ -48,6 +36,13 @@ const files = readdirSync(join(root, 'test'), { recursive: true, encoding: 'utf8
 const filesOf = (name: string): string[] =>
   files.filter(({ projects }) => projects.includes(name)).map(({ path }) => path);
 
+/** With patterns, the watch mode also finds a new file. A single run has no `exclude`, which would replace the flag. */
+const WATCHED: Record<string, { include: string[]; exclude?: string[] }> = {
+  unit: { include: ['test/unit/**/*.test.ts'], exclude: ['**/*.{timers,isolated}.*'] },
+  'unit-timers': { include: ['test/unit/**/*.timers{,.heavy}.test.ts'] },
+  'unit-isolated': { include: ['test/unit/**/*.isolated{,.heavy}.test.ts'] },
+};
+
 /** In the gate, the parity suites run the standalone executable. They start thousands of commands, and it starts faster. */
 const STANDALONE = { ETCDCTL_UNDER_TEST: 'dist/standalone/etcdctl', ETCD_UNDER_TEST: 'dist/standalone/etcd' };
 
@@ -59,12 +54,7 @@ const project = (name: string) => ({
   test: {
     name,
     include: filesOf(name),
-    // With a pattern, the watch mode also finds a new file. A single run has no `exclude`, which would replace the flag.
-    ...(name === 'unit' &&
-      !process.argv.includes('run') && {
-        include: ['test/unit/**/*.test.ts'],
-        exclude: ['unit-timers', 'unit-isolated'].flatMap(filesOf),
-      }),
+    ...(!process.argv.includes('run') && WATCHED[name]),
     isolate: !SHARED_PROJECTS.includes(name),
     // Only ends what hangs: a busy machine takes many times as long as an idle one.
     testTimeout: 180_000,
@@ -79,6 +69,7 @@ const project = (name: string) => ({
     setupFiles: [
       'test/support/environment/each-file.ts',
       ...(name.startsWith('unit') ? [] : ['test/support/budget/each-file.ts']),
+      ...(SHARED_PROJECTS.includes(name) ? ['test/support/environment/shared-worker.ts'] : []),
       'test/support/seed.ts',
       'test/support/cpu-time.ts',
     ],

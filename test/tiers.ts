@@ -29,6 +29,18 @@ export const QUICK = [
 export const isHeavy = (file: string): boolean => file.endsWith('.heavy.test.ts');
 
 /**
+ * Which worker a quick or heavy file gets. The mark stands before `.heavy`, if the name has both.
+ *
+ * - `*.isolated.test.ts` replaces or measures what belongs to the whole process, and so has a process of its own.
+ * - `*.timers.test.ts` fakes timers. It shares a worker only with other such files, and must open no real connection,
+ *   because a socket that is still closing would start the fake timers of the next file.
+ */
+export function workerOf(file: string): 'isolated' | 'timers' | 'shared' {
+  if (/\.isolated(\.heavy)?\.test\.ts$/.test(file)) return 'isolated';
+  return /\.timers(\.heavy)?\.test\.ts$/.test(file) ? 'timers' : 'shared';
+}
+
+/**
  * The files that the gate runs after `npm test` and the heavy files. The gate has a time limit, so a file belongs here only
  * if it guards data, compares our output with Go's, or is the one quick test of something that every user meets.
  */
