@@ -13,7 +13,8 @@ permissions:
   contents: read
 
 jobs:
-  # The gate is one job. The full run has a job for each of its stages.
+  # The gate is one job. The full run has a job for each of its stages, except for real-node-1.16:
+  # Kubernetes 1.16 needs cgroup v1, and the runners have only cgroup v2.
   plan:
     runs-on: ubuntu-latest
     timeout-minutes: 5
@@ -25,7 +26,7 @@ jobs:
           persist-credentials: false
       - id: list
         if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
-        run: echo "stages=$(bash .ci/run --list | jq --raw-input --null-input --compact-output '[inputs]')" >>"$GITHUB_OUTPUT"
+        run: echo "stages=$(bash .ci/run --list | grep -vxF real-node-1.16 | jq --raw-input --null-input --compact-output '[inputs]')" >>"$GITHUB_OUTPUT"
 
   test:
     needs: plan

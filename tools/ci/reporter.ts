@@ -1,5 +1,5 @@
 // A reporter for vitest that writes the results of a stage of .ci/run to the file that STAGE_RESULTS names. It fails the
-// stage if a test is skipped that .ci/allowed-skips does not list.
+// stage if no test passes, or if a test is skipped that .ci/allowed-skips does not list.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { relative } from 'node:path';
 import process from 'node:process';
@@ -44,15 +44,12 @@ function resultOf(file: TestModule): FileResult {
 
 export default class StageReporter implements Reporter {
   onTestRunEnd(modules: readonly TestModule[], unhandled: readonly SerializedError[]): void {
-    const outside = {
-      path: '',
-      seconds: 0,
-      passed: 0,
-      skipped: [],
-      failures: failuresOf('unhandled errors', unhandled),
-    };
-    const files: FileResult[] = [...modules.map(resultOf), outside];
-    if (files.some(({ failures }) => failures.length > 0)) process.exitCode = 1;
+    const results = modules.map(resultOf);
+    const failures = failuresOf('unhandled errors', unhandled);
+    if (results.every((file) => file.passed === 0 && file.failures.length === 0))
+      failures.push({ title: 'no test has passed', message: 'The stage has no tests, or all of them were skipped.' });
+    const files: FileResult[] = [...results, { path: '', seconds: 0, passed: 0, skipped: [], failures }];
+    if (files.some((file) => file.failures.length > 0)) process.exitCode = 1;
     const path = process.env['STAGE_RESULTS'];
     if (path !== undefined) writeFileSync(path, `${JSON.stringify(files, undefined, 1)}\n`);
   }

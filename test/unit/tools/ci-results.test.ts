@@ -63,6 +63,12 @@ describe('the last lines of .ci/run', () => {
     expect(summary).toMatch(/\n0 passed, 2 failed, 1 skipped\n$/);
   });
 
+  it('a stage of CI fails if all its tests are skipped, even for an allowed reason', async () => {
+    const { exitCodes, summary } = await runStage(`it('a one', ({ skip }) => skip('needs etcdutl 3.7'));`);
+    expect(exitCodes).toEqual([1, 1]);
+    expect(summary).toContain('failed (server): no test has passed');
+  });
+
   it('the CI summary counts a step without results as a failure', () => {
     const { lines, hasFailed } = summarise([stage('install', 0), stage('lint', 1)]);
     expect([lines.at(-1), hasFailed]).toEqual(['0 passed, 1 failed, 0 skipped', true]);
