@@ -1,5 +1,6 @@
 // The part of vitest's API that the unit tests use, on mocha's globals. `expect` and `vi` are vitest's own.
 import { cleanups } from '../../test/support/cleanups.ts';
+import { removerOfNewFolders } from '../../test/support/temporary-folder.ts';
 
 type Body = (...args: unknown[]) => unknown;
 type Define = (name: string, body: Body) => void;
@@ -51,6 +52,12 @@ function withVariants(define: Define) {
   const skipIf = (isSkipped: boolean): Define => (isSkipped ? () => undefined : plain);
   return Object.assign(plain, { each, skipIf, runIf: (isRun: boolean) => skipIf(!isRun) });
 }
+
+// The folders that the files make while they load have to last through all runs.
+process.once('exit', removerOfNewFolders());
+let removeFoldersOfRun: () => void;
+mocha.before(() => void (removeFoldersOfRun = removerOfNewFolders()));
+mocha.after(() => removeFoldersOfRun());
 
 mocha.afterEach(async () => {
   for (const cleanUp of cleanups.splice(0).reverse()) await cleanUp();

@@ -5,6 +5,7 @@ import { afterAll, afterEach, beforeEach } from 'vitest';
 import { cleanups } from '../cleanups.ts';
 import '../equal-bytes.ts';
 import { stderrOfChildren } from '../processes/run.ts';
+import { removerOfNewFolders } from '../temporary-folder.ts';
 import { confine, refusedAddresses } from './confine.ts';
 
 confine();
@@ -24,6 +25,12 @@ beforeEach(({ onTestFailed }) => {
     const [error] = task.result?.errors ?? [];
     if (error) error.message += stderrOfChildren.map((text) => `\n\nstderr of ${text}`).join('');
   });
+});
+
+// These hooks are registered first, and so run last, when the servers that use the folders have stopped.
+afterAll(removerOfNewFolders());
+beforeEach(({ task, onTestFinished }) => {
+  if (!task.concurrent) onTestFinished(removerOfNewFolders());
 });
 
 afterEach(reportRefused);
