@@ -66,6 +66,7 @@ const project = (name: string) => ({
     // Keeps compiled modules between runs, by their content: `npx vitest --clearCache` removes them.
     // Only the projects have this cache. vitest's main process crashes when it formats a stack with a cached module.
     experimental: { fsModuleCache: true },
+    globalSetup: name.startsWith('unit') ? [] : ['test/support/build-first.ts'],
     setupFiles: [
       'test/support/environment/each-file.ts',
       ...(name.startsWith('unit') ? [] : ['test/support/budget/each-file.ts']),

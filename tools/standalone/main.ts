@@ -4,6 +4,7 @@ import { statSync } from 'node:fs';
 import { relative } from 'node:path';
 import process from 'node:process';
 import { parseArgs } from 'node:util';
+import { standaloneStamp } from '../build/stamps.ts';
 import { root } from '../project.ts';
 import { writeNotices } from '../release/notices.ts';
 import { buildStandalone, toolFiles } from './build.ts';
@@ -19,9 +20,11 @@ try {
   for (const target of targets.length > 0 ? targets : [hostTarget()]) {
     const isDefault = target === hostTarget() && !values.bytecode;
     const directory = `${root}dist/standalone${isDefault ? '' : `/${target}`}`;
-    const { form, glibcVersion } = buildStandalone({ target, directory, bytecode: values.bytecode });
-    const library = glibcVersion === undefined ? 'no C library inside' : `glibc ${glibcVersion} inside`;
     const files = toolFiles(target);
+    const stamp = standaloneStamp(`${directory}/${files[0]}`);
+    const { form, glibcVersion } = buildStandalone({ target, directory, bytecode: values.bytecode });
+    stamp.write();
+    const library = glibcVersion === undefined ? 'no C library inside' : `glibc ${glibcVersion} inside`;
     const facts = [target, megabytes(`${directory}/${files[0]}`), `Bun ${bunVersion}`, form, library];
     console.log(`${relative(root, directory)}/{${files.join()}}: ${facts.join(', ')}`);
     if (!values.pack) continue;

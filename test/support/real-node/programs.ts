@@ -2,6 +2,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { currentProgram } from '../current-build.ts';
 import { type EtcdRelease, findRelease, findReleases, SERIES } from '../servers/binaries.ts';
 import { kubernetesFolder, minorReleaseIn } from '../servers/kubernetes.ts';
 
@@ -62,6 +63,8 @@ export function toolsOf(build: Build): Readonly<Record<'etcdctl' | 'etcdutl', st
 }
 
 export function mountsOf(options: NodeOptions): Mount[] {
+  // The node runs the executable by its path below the mount, where nothing could check it.
+  currentProgram(join(PROJECT, 'dist/standalone/etcdctl'));
   const ours: Mount[] = [
     [process.execPath, '/usr/local/bin/node'],
     ...['package.json', 'bin', 'dist', 'node_modules'].map(

@@ -5,5 +5,5 @@ it('a file that fakes timers in a shared worker is told which name it needs', ()
 });
 
 it.each(['mock', 'doMock', 'stubGlobal'])('a file that calls vi.%s in a shared worker is told which name it needs', (call) => {
-  expect(() => vi[call]('node:os')).toThrow('Name this file *.isolated.test.ts');
+  expect(() => Reflect.get(vi, call)('node:os')).toThrow('Name this file *.isolated.test.ts');
 });

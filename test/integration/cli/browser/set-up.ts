@@ -5,7 +5,7 @@ import { join, resolve } from 'node:path';
 import { onTestFinished } from 'vitest';
 import { type ClusterOptions, startCluster } from '../../../../src/embed/index.ts';
 import { Screen } from '../../../support/processes/screen.ts';
-import { subject } from '../../../support/processes/subject.ts';
+import { builtFile, subject } from '../../../support/processes/subject.ts';
 
 export const [ENTER, ESC, DOWN, LEFT] = ['\r', '\x1b', '\x1b[B', '\x1b[D'];
 export const SECRET = 'hunter2';
@@ -34,7 +34,7 @@ export function commandOn(text: string): string {
 
 export const builds = [
   ['Node', subject('etcdctl')],
-  ['standalone', resolve('dist/standalone/etcdctl')],
+  ['standalone', builtFile()],
 ] as const;
 
 export const setUpFor =

@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { expect, it } from 'vitest';
+import { commitOf } from '../../../../tools/build/commit.ts';
 import { root } from '../../../../tools/project.ts';
 import { shellQuote } from '../../../support/processes/run.ts';
 import { Project } from './project.ts';
@@ -16,6 +17,7 @@ const PROGRAM = `require('etcdctl/client');
 
 /** Runs the command in a row of the manual's table. A global installation goes into the project's folder `global`. */
 function install(project: Project, row: string, npm: string, node: string): void {
+  expect(commitOf(root)?.isModified, 'Git would install older source. Run: git commit').toBe(false);
   const lines = readFileSync(`${root}docs/start/install.md`, 'utf8').split('\n');
   const command = lines.find((line) => line.startsWith(`| ${row} |`))?.split('`')[1] ?? '';
   expect(command).toContain('GIT_URL');

@@ -1,5 +1,4 @@
-/** Provides the standalone executable, and builds it if it does not exist. */
-import { existsSync } from 'node:fs';
+/** The builds that the tests compare. */
 import { root } from '../../../../tools/project.ts';
 import { buildStandalone } from '../../../../tools/standalone/build.ts';
 import { hostTarget } from '../../../../tools/standalone/targets.ts';
@@ -10,11 +9,7 @@ type Name = Tool | 'etcd';
 
 const directory = `${root}dist/standalone`;
 
-export function builtFile(tool: Name = 'etcdctl'): string {
-  const path = `${directory}/${tool}`;
-  if (!existsSync(path)) buildStandalone({ target: hostTarget(), directory });
-  return path;
-}
+export { builtFile } from '../../../support/processes/subject.ts';
 
 /** Builds the executable with bytecode, as is done for the other targets, and returns its directory. */
 export function buildWithBytecode(): string {
