@@ -1,30 +1,26 @@
 /** Packs files for tests. CI has tar, but neither zip nor zstd. */
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { crc32, deflateRawSync, gzipSync } from 'node:zlib';
+import { temporaryFolder } from './temporary-folder.ts';
 
 export type Members = Readonly<Record<string, Buffer | string>>;
 
 export function tarOf(members: Members, ...flags: string[]): Buffer {
-  const directory = mkdtempSync(join(tmpdir(), 'tar-'));
-  try {
-    for (const [name, content] of Object.entries(members)) {
-      mkdirSync(dirname(join(directory, name)), { recursive: true });
-      writeFileSync(join(directory, name), content);
-    }
-    // BSD's tar pads its compressed output, and on macOS it adds files with metadata unless this variable is set.
-    const others = flags.filter((flag) => flag !== '-z');
-    const archive = execFileSync('tar', [...others, '-cf', '-', '--', ...Object.keys(members)], {
-      cwd: directory,
-      env: { ...process.env, COPYFILE_DISABLE: '1' },
-      maxBuffer: 1e8,
-    });
-    return flags.includes('-z') ? gzipSync(archive) : archive;
-  } finally {
-    rmSync(directory, { recursive: true });
+  const directory = temporaryFolder('tar-');
+  for (const [name, content] of Object.entries(members)) {
+    mkdirSync(dirname(join(directory, name)), { recursive: true });
+    writeFileSync(join(directory, name), content);
   }
+  // BSD's tar pads its compressed output, and on macOS it adds files with metadata unless this variable is set.
+  const others = flags.filter((flag) => flag !== '-z');
+  const archive = execFileSync('tar', [...others, '-cf', '-', '--', ...Object.keys(members)], {
+    cwd: directory,
+    env: { ...process.env, COPYFILE_DISABLE: '1' },
+    maxBuffer: 1e8,
+  });
+  return flags.includes('-z') ? gzipSync(archive) : archive;
 }
 
 type Field = readonly [bytes: number, value: number];

@@ -1,10 +1,10 @@
 /** A home directory with contexts, for commands that read them. */
-import { chmodSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { chmodSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { temporaryFolder } from './temporary-folder.ts';
 
 export class Home {
-  readonly path = mkdtempSync(join(tmpdir(), 'home-'));
+  readonly path = temporaryFolder('home-');
   readonly #folder = join(this.path, '.config/etcdctl');
 
   /** The environment variables that make a command use this home directory. */
@@ -36,9 +36,5 @@ export class Home {
   /** The names of all files, below the folder of the configuration. */
   files(): string[] {
     return readdirSync(this.#folder, { recursive: true, encoding: 'utf8' }).sort();
-  }
-
-  remove(): void {
-    rmSync(this.path, { recursive: true, force: true });
   }
 }

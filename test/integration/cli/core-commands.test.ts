@@ -1,15 +1,15 @@
 /** Runs each of the main commands as a script does, on a cluster in this process that demands client certificates. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type Client, type ClientConfig, openClient } from '../../../src/client/index.ts';
 import { type Cluster, startCluster } from '../../../src/embed/index.ts';
 import { runOffline, runPatiently } from '../../support/cli.ts';
 import { fakeIo } from '../../support/fakes/fake-io.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 let cluster: Cluster;
-let folder: string;
+const folder = temporaryFolder('core-');
 let settings: Record<'endpoints' | 'cacert' | 'cert' | 'key', string>;
 
 function save(name: 'ca' | 'cert' | 'key'): string {
@@ -19,14 +19,10 @@ function save(name: 'ca' | 'cert' | 'key'): string {
 }
 
 beforeAll(async () => {
-  folder = mkdtempSync(join(tmpdir(), 'core-'));
   cluster = await startCluster({ size: 3, tls: true });
   settings = { endpoints: cluster.endpoints.join(), cacert: save('ca'), cert: save('cert'), key: save('key') };
 });
-afterAll(async () => {
-  await cluster?.stop();
-  rmSync(folder, { recursive: true, force: true });
-});
+afterAll(() => cluster?.stop());
 
 const asFlags = (given: object) => ({
   flags: Object.entries(given).map(([name, value]) => `--${name}=${value}`),

@@ -1,12 +1,12 @@
 /** Compares what our own commands print with the tables of docs/reference/json.md, as a reader of that page would. */
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { openClient } from '../../../src/client/index.ts';
 import { startCluster } from '../../../src/embed/index.ts';
 import { runCli, runOffline } from '../../support/cli.ts';
 import type { FakeIoOptions } from '../../support/fakes/fake-io.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
 import { wordsOf } from '../../support/words.ts';
 
 interface Row {
@@ -69,7 +69,7 @@ function mismatches(value: unknown, rows: ReadonlyMap<string, Row>, parent = '')
 }
 
 let cluster: Awaited<ReturnType<typeof startCluster>>;
-let folder: string;
+const folder = temporaryFolder('json-reference-');
 
 async function run(line: string) {
   const [tool, ...args] = wordsOf(line.replaceAll('DIR', folder));
@@ -86,7 +86,6 @@ async function run(line: string) {
 }
 
 beforeAll(async () => {
-  folder = mkdtempSync(join(tmpdir(), 'json-reference-'));
   mkdirSync(join(folder, 'backups'));
   writeFileSync(join(folder, 'backups', 'notes.txt'), 'not a backup');
   writeFileSync(join(folder, 'keys.json'), '{"/imported":"1"}');
@@ -106,10 +105,7 @@ beforeAll(async () => {
   }
 });
 
-afterAll(async () => {
-  await cluster.stop();
-  rmSync(folder, { recursive: true });
-});
+afterAll(() => cluster.stop());
 
 it.each([
   ['etcdctl ls /app/', 'LsJson'],

@@ -1,5 +1,4 @@
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { Deadline } from '../../../src/base/index.ts';
@@ -10,6 +9,7 @@ import { type CliRun, runCli } from '../../support/cli.ts';
 import { describeEtcd } from '../../support/servers/describe-etcd.ts';
 import { startCluster } from '../../support/servers/etcd-server.ts';
 import { fakeIo } from '../../support/fakes/fake-io.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
 import { until } from '../../support/until.ts';
 
 interface StoredObject {
@@ -61,7 +61,7 @@ describe('Kubernetes objects in our server', () => {
 });
 
 function readsObjects(start: () => Promise<{ endpoint: string; stop: () => Promise<void> }>): void {
-  const directory = mkdtempSync(join(tmpdir(), 'kubernetes-'));
+  const directory = temporaryFolder('kubernetes-');
   const snapshot = join(directory, 'monday.db');
   let endpoint = '';
   let stop = (): Promise<void> => Promise.resolve();
@@ -76,10 +76,7 @@ function readsObjects(start: () => Promise<{ endpoint: string; stop: () => Promi
     client.close();
     await etcdctl('snapshot', 'save', snapshot);
   });
-  afterAll(async () => {
-    await stop();
-    rmSync(directory, { recursive: true });
-  });
+  afterAll(() => stop());
 
   const connect = (): Promise<Client> =>
     openClient({ ...defaultSettings.client, endpoints: [endpoint] }, { warn: () => {} });

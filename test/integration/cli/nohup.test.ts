@@ -1,16 +1,16 @@
 /** A shell that loses its terminal sends SIGHUP to the process group of each job. `nohup` protects a job from that. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { OwnEtcd, ownCommand } from '../../support/servers/own-etcd.ts';
 import { run, shellQuote } from '../../support/processes/run.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
 import { until } from '../../support/until.ts';
 import { builtFile, onNode } from '../package/standalone/file.ts';
 
-const directory = mkdtempSync(join(tmpdir(), 'nohup-'));
+const directory = temporaryFolder('nohup-');
 const ANY_PORT = 'http://127.0.0.1:0';
 const JOB = 'echo $$ >pid; until [ -e finish ]; do sleep 0.05; done; echo "$KEPT" >done';
 let server: OwnEtcd;
@@ -27,10 +27,7 @@ beforeAll(async () => {
   await server.says('ready to serve client requests');
   endpoint = loggedAddress('serving client traffic');
 });
-afterAll(async () => {
-  await server.stop('SIGKILL');
-  rmSync(directory, { recursive: true });
-});
+afterAll(() => server.stop('SIGKILL'));
 
 it('a server on port 0 logs the ports that it has bound', async () => {
   expect((await fetch(`http://${endpoint}/health`)).status).toBe(200);

@@ -1,5 +1,3 @@
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { etcdctlTree } from '../../../src/cli/etcdctl-tree.ts';
@@ -9,6 +7,7 @@ import { describeReleases } from '../../support/servers/describe-etcd.ts';
 import { type EtcdCluster, startCluster } from '../../support/servers/etcd-server.ts';
 import { fakeIo } from '../../support/fakes/fake-io.ts';
 import { run } from '../../support/processes/run.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 const commands = ['endpoint status', 'endpoint hashkv', 'member list', 'snapshot status FILE'];
 const lines = commands.flatMap((command) =>
@@ -35,14 +34,11 @@ describeReleases(releases, 'ETCDCTL_LAYOUT prints the bytes of etcdctl', (releas
   };
 
   beforeAll(async () => {
-    folder = mkdtempSync(join(tmpdir(), 'layout-'));
+    folder = temporaryFolder('layout-');
     cluster = await startCluster({ release });
     for (const line of ['put a 1', 'put a 2', 'snapshot save FILE']) await theirs(line);
   });
-  afterAll(async () => {
-    await cluster.stop();
-    rmSync(folder, { recursive: true });
-  });
+  afterAll(() => cluster.stop());
 
   it.each(lines)('with ETCDCTL_LAYOUT, %s prints the same as the old etcdctl', async (line) => {
     expect(await ours(line)).toEqual({ code: 0, out: withAsciiBorders(await theirs(line)) });

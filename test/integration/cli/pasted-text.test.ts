@@ -1,10 +1,10 @@
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it } from 'vitest';
 import { readPastedText } from '../../../src/cli/connection/pasted/pasted-text.ts';
 import { pastedForms } from '../../support/pasted-forms.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 /** A fake etcdctl that records the connection settings that it receives. */
 const recorder = `#!/bin/bash
@@ -23,8 +23,7 @@ printf %s "\${endpoints:-$ETCDCTL_ENDPOINTS}|$cacert|$cert|$key|$user" >received
 it.each(pastedForms)(
   'context add extracts the same connection settings that bash would pass to etcdctl: %s',
   (...[, text = '', use = '']) => {
-    const cwd = mkdtempSync(join(tmpdir(), 'pasted-'));
-    onTestFinished(() => rmSync(cwd, { recursive: true }));
+    const cwd = temporaryFolder('pasted-');
     writeFileSync(join(cwd, 'etcdctl'), recorder, { mode: 0o755 });
     const env = { PATH: `${cwd}:/usr/bin:/bin` };
     spawnSync('bash', ['--norc', '-O', 'expand_aliases', '-c', `${text}\n${use}`], { cwd, env, stdio: 'ignore' });

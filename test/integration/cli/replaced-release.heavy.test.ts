@@ -1,6 +1,5 @@
 /** Which command lines imitate a replaced release. test/parity compares the imitation with the real releases. */
-import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import { type ClientConfig, ClientError, openClient } from '../../../src/client/index.ts';
@@ -8,12 +7,13 @@ import { startCluster } from '../../../src/embed/index.ts';
 import { runCli } from '../../support/cli.ts';
 import { fakeClient } from '../../support/fakes/fake-client.ts';
 import type { FakeIoOptions } from '../../support/fakes/fake-io.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 let cluster: Awaited<ReturnType<typeof startCluster>>;
 beforeAll(async () => void (cluster = await startCluster()));
 afterAll(() => cluster.stop());
 
-const folder = mkdtempSync(join(tmpdir(), 'replaced-'));
+const folder = temporaryFolder('replaced-');
 
 /** `@` in the line stands for a temporary folder. */
 function run(

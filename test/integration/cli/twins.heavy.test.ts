@@ -1,6 +1,5 @@
 /** The commands that read a cluster or a snapshot, on the same keys in both. */
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { load } from 'js-yaml';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -8,6 +7,7 @@ import { openClient } from '../../../src/client/index.ts';
 import { startCluster } from '../../../src/embed/index.ts';
 import { type CliRun, runPatiently } from '../../support/cli.ts';
 import type { FakeIoOptions } from '../../support/fakes/fake-io.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
 import { wordsOf } from '../../support/words.ts';
 
 const KEYS = ['/app/', '/app/a', '/app/db/', '/app/db/host', '/app/db/x/y', '/app/e/', '/gone/k', 'top'];
@@ -15,7 +15,7 @@ const BEFORE_DELETION = `--rev=${KEYS.length + 1}`;
 const TERMINAL = { tty: true, columns: 50 };
 
 let cluster: Awaited<ReturnType<typeof startCluster>>;
-let directory: string;
+const directory = temporaryFolder('twins-');
 let file: string;
 
 const live = (line: string, options?: FakeIoOptions): Promise<CliRun> =>
@@ -30,7 +30,6 @@ const save = (...args: string[]): Promise<CliRun> =>
   runPatiently([`--endpoints=${cluster.endpoints.join()}`, 'snapshot', 'save', ...args], openClient);
 
 beforeAll(async () => {
-  directory = mkdtempSync(join(tmpdir(), 'twins-'));
   file = join(directory, 'now.db');
   cluster = await startCluster();
   await save(join(directory, 'empty.db'));
@@ -39,10 +38,7 @@ beforeAll(async () => {
   await save(file);
 });
 
-afterAll(async () => {
-  await cluster.stop();
-  rmSync(directory, { recursive: true });
-});
+afterAll(() => cluster.stop());
 
 describe.each([
   ['a cluster', live],

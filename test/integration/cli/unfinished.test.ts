@@ -1,13 +1,13 @@
 /** A program that has not finished its command never exits with 0. */
 import { once } from 'node:events';
-import { mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { symlinkSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
-import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { Dialer } from '../../../src/server/peer/request.ts';
 import { run } from '../../support/processes/run.ts';
 import { serverSubject, subject } from '../../support/processes/subject.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 const SWITCHING = 'HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n\r\n';
 const UNFINISHED = 'Error: the command ended before it had finished';
@@ -20,11 +20,10 @@ require('node:net').Server.prototype.listen = function () { return this; };
 `;
 
 const bridge = createServer((socket) => socket.on('error', () => undefined).once('data', () => socket.end(SWITCHING)));
-let directory: string;
+const directory = temporaryFolder('unfinished-');
 let url: string;
 
 beforeAll(async () => {
-  directory = mkdtempSync(join(tmpdir(), 'unfinished-'));
   writeFileSync(join(directory, 'preload.cjs'), NEVER_SETTLES);
   const etcdctl = subject('etcdctl');
   const programs = { etcdctl, etcdutl: subject('etcdutl'), etcd: serverSubject(), 'kubectl-etcdctl': etcdctl };
@@ -33,10 +32,7 @@ beforeAll(async () => {
   const address = bridge.address();
   url = `http://127.0.0.1:${typeof address === 'object' ? address?.port : 0}`;
 });
-afterAll(() => {
-  bridge.close();
-  rmSync(directory, { recursive: true, force: true });
-});
+afterAll(() => bridge.close());
 
 async function start(line: string): Promise<{ exitCode: number; text: string }> {
   const [program = '', ...words] = line.replaceAll('URL', url).split(' ');

@@ -4,10 +4,8 @@ import {
   cpSync,
   existsSync,
   mkdirSync,
-  mkdtempSync,
   readdirSync,
   readFileSync,
-  rmSync,
   statSync,
   symlinkSync,
   truncateSync,
@@ -15,10 +13,10 @@ import {
   writeFileSync,
 } from 'node:fs';
 import Module from 'node:module';
-import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it } from 'vitest';
 import { run } from '../../support/processes/run.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 /** Prints whether V8 was given a code cache for the tool's script, and whether it accepted the cache. */
 const REPORT = `const vm = require('node:vm');
@@ -34,15 +32,13 @@ let directory: string;
 const at = (...names: string[]): string => join(directory, ...names);
 
 beforeEach(() => {
-  directory = mkdtempSync(join(tmpdir(), 'code-cache-'));
+  directory = temporaryFolder('code-cache-');
   cpSync('bin', at('bin'), { recursive: true });
   cpSync('dist/etcdutl.cjs', at('dist', 'etcdutl.cjs'));
   symlinkSync(resolve('node_modules'), at('node_modules'));
   mkdirSync(at('home'), { mode: 0o700 });
   writeFileSync(at('report.cjs'), REPORT);
 });
-
-afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
 /** Runs `etcdutl version`, and returns the output of the REPORT script. */
 async function start(flags: readonly string[] = [], env: Record<string, string> = {}): Promise<string> {

@@ -1,9 +1,9 @@
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));
 
@@ -15,12 +15,8 @@ function generated(folder: string): ReadonlyMap<string, string> {
 
 describe('generated codecs', () => {
   it('the committed codecs match the code generated from the .proto files', () => {
-    const scratch = mkdtempSync(join(tmpdir(), 'codecs-'));
-    try {
-      execFileSync(process.execPath, ['--import=tsx', 'tools/generate/main.ts', scratch], { cwd: root });
-      expect(generated(scratch)).toEqual(generated(join(root, 'src/protocol/wire/gen')));
-    } finally {
-      rmSync(scratch, { recursive: true, force: true });
-    }
+    const scratch = temporaryFolder('codecs-');
+    execFileSync(process.execPath, ['--import=tsx', 'tools/generate/main.ts', scratch], { cwd: root });
+    expect(generated(scratch)).toEqual(generated(join(root, 'src/protocol/wire/gen')));
   }, 300_000); // The first run installs the generator.
 });

@@ -1,16 +1,13 @@
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it } from 'vitest';
 import { etcdctlTree } from '../../../src/cli/etcdctl-tree.ts';
 import { flagName } from '../../../src/cli/flags/index.ts';
 import { writeManPages } from '../../../tools/release/man-pages.ts';
 import { allCommands } from '../../support/command-tree.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 it('groff renders a man page for each command without warnings, with examples that can be copied', async (context) => {
-  const cwd = mkdtempSync(join(tmpdir(), 'man-'));
-  onTestFinished(() => rmSync(cwd, { recursive: true }));
+  const cwd = temporaryFolder('man-');
   const files = await writeManPages(cwd);
   const commands = await allCommands(etcdctlTree, 'etcdctl');
   const expected = ['etcdctl.1', 'etcdutl-snapshot.1', ...commands.map(([name]) => `${name.replaceAll(' ', '-')}.1`)];

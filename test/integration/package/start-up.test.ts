@@ -1,9 +1,9 @@
-import { cp, mkdtemp, rm, symlink } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { cp, rm, symlink } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type OneKeyServer, startOneKeyServer } from '../../support/servers/one-key-server.ts';
 import { run } from '../../support/processes/run.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 /** Uses a copy of the build without the lazily loaded script, so any command that needs that script fails. */
 describe('at start', () => {
@@ -11,7 +11,7 @@ describe('at start', () => {
   let server: OneKeyServer;
 
   beforeAll(async () => {
-    directory = await mkdtemp(join(tmpdir(), 'start-'));
+    directory = temporaryFolder('start-');
     for (const name of ['bin', 'dist']) {
       const filter = (path: string): boolean => !/(standalone|cache)$/.test(path);
       await cp(name, join(directory, name), { recursive: true, filter });
@@ -21,10 +21,7 @@ describe('at start', () => {
     server = await startOneKeyServer();
   });
 
-  afterAll(async () => {
-    server.close();
-    await rm(directory, { recursive: true, force: true });
-  });
+  afterAll(() => server.close());
 
   const start = async (tool: string, ...words: string[]): Promise<object> => {
     const { exitCode, stdout, stderr } = await run({

@@ -1,29 +1,18 @@
 /** Saves snapshots of a running cluster into a directory, verifies them, and replaces older snapshots. */
 import { createHash } from 'node:crypto';
-import {
-  copyFileSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  renameSync,
-  rmSync,
-  truncateSync,
-  utimesSync,
-  writeFileSync,
-} from 'node:fs';
-import { tmpdir } from 'node:os';
+import { copyFileSync, readdirSync, readFileSync, renameSync, truncateSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { beforeAll, expect, it } from 'vitest';
 import { openClient } from '../../../src/client/index.ts';
 import { runPatiently } from '../../support/cli.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
 import { describeTogether } from './harness/scenario.ts';
 
 describeTogether('snapshot save --dir', {}, (scene) => {
   let directory: string;
   beforeAll(() => {
-    directory = mkdtempSync(join(tmpdir(), 'backup-'));
+    directory = temporaryFolder('backup-');
   });
-  afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
   const save = async (...flags: string[]): Promise<string> => {
     const argv = ['snapshot', 'save', `--dir=${directory}`, `--endpoints=${scene.cluster.endpoints.join()}`, ...flags];
@@ -38,7 +27,7 @@ describeTogether('snapshot save --dir', {}, (scene) => {
     ['--keep-daily=3', ['15T12', '14T12']],
     ['--keep-weekly=3', ['15T12', '08T12']],
   ])('`snapshot save --dir %s` keeps the new snapshot, and the snapshots of January %j', async (flag, kept) => {
-    const folder = mkdtempSync(join(tmpdir(), 'retention-'));
+    const folder = temporaryFolder('retention-');
     const argv = ['snapshot', 'save', `--dir=${folder}`, `--endpoints=${scene.cluster.endpoints.join()}`];
     for (const time of ['01T12', '08T12', '14T12', '15T11', '15T12']) {
       const path = (await runPatiently(argv, openClient)).out.trim();

@@ -1,9 +1,7 @@
 /** Every command that prints a result prints it as a table and as YAML, with the right values. */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { loadAll } from 'js-yaml';
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { etcdutlTree } from '../../../src/cli/etcdutl-tree.ts';
 import { etcdctlTree } from '../../../src/cli/etcdctl-tree.ts';
 import { openClient } from '../../../src/client/index.ts';
@@ -11,6 +9,7 @@ import { runPatiently, runOffline } from '../../support/cli.ts';
 import { fakeIo } from '../../support/fakes/fake-io.ts';
 import { lastingPorts } from '../../support/servers/ports.ts';
 import { cellsOf } from '../../support/table-cells.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
 import { eventually, until } from '../../support/until.ts';
 import { wordsOf } from '../../support/words.ts';
 import { etcdctlTrials, etcdutlTrials, type Names, others, type Trial } from './harness/format-trials.ts';
@@ -42,8 +41,7 @@ for (const [tool, tree, trials] of tools) {
 }
 
 async function namesOf(scene: Scene, format: string): Promise<Names> {
-  const directory = mkdtempSync(join(tmpdir(), 'formats-'));
-  onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
+  const directory = temporaryFolder('formats-');
   const { raw } = await scene.client();
   const lease = 0x77n;
   await raw.lease.leaseGrant({ TTL: 600n, ID: lease });

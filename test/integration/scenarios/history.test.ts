@@ -1,11 +1,9 @@
 /** The flags of `history` that select changes, on a cluster and on its snapshot. */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it } from 'vitest';
 import { openClient } from '../../../src/client/index.ts';
 import { type CliRun, runPatiently } from '../../support/cli.ts';
 import type { FakeIoOptions } from '../../support/fakes/fake-io.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
 import { wordsOf } from '../../support/words.ts';
 import { describeTogether } from './harness/scenario.ts';
 
@@ -23,8 +21,7 @@ describeTogether('history', {}, (scene) => {
 
   /** Saves a snapshot. The returned function runs `history` and its twin, which must print the same. */
   async function twins() {
-    const directory = mkdtempSync(join(tmpdir(), 'history-'));
-    onTestFinished(() => rmSync(directory, { recursive: true }));
+    const directory = temporaryFolder('history-');
     await live(`snapshot save ${directory}/db`);
     return async (line: string, options?: FakeIoOptions) => {
       const { code, out, err } = await live(`history ${line}`, options);

@@ -1,13 +1,12 @@
 /** history and rollback on random histories. The server's own `get --rev` is the reference. */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { expect, it, onTestFinished } from 'vitest';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { expect, it } from 'vitest';
 import { prefixEnd } from '../../../src/base/index.ts';
 import { type Client, openClient } from '../../../src/client/index.ts';
 import { runPatiently } from '../../support/cli.ts';
 import { byDepth, seeds } from '../../support/depth.ts';
 import { Random } from '../../support/random.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
 import { wordsOf } from '../../support/words.ts';
 import { describeTogether } from './harness/scenario.ts';
 
@@ -60,8 +59,7 @@ describeTogether('history and rollback', {}, (scene) => {
   const run = (line: string, options = {}, open = openClient) =>
     runPatiently([`--endpoints=${scene.cluster.endpoints.join()}`, ...wordsOf(line)], open, options);
   async function snapshot(): Promise<string> {
-    const directory = mkdtempSync(join(tmpdir(), 'undo-'));
-    onTestFinished(() => rmSync(directory, { recursive: true }));
+    const directory = temporaryFolder('undo-');
     await run(`snapshot save ${directory}/db`);
     return `${directory}/db`;
   }

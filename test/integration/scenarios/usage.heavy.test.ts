@@ -1,18 +1,13 @@
 /** Compares the output of `du` and `top` for a running cluster with the contents of its snapshot. */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
 import { type Client, openClient } from '../../../src/client/index.ts';
 import { runPatiently } from '../../support/cli.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
 import type { Kit } from './harness/kit.ts';
 import { describeTogether } from './harness/scenario.ts';
 
-let directory: string;
-beforeAll(() => {
-  directory = mkdtempSync(join(tmpdir(), 'usage-'));
-});
-afterAll(() => rmSync(directory, { recursive: true, force: true }));
+const directory = temporaryFolder('usage-');
 
 const name = (n: number): string => String(n).padStart(4, '0');
 

@@ -3,14 +3,14 @@
  * unless the table gives a reason.
  */
 import { once } from 'node:events';
-import { appendFileSync, mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { appendFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it } from 'vitest';
 import { type Client, openClient } from '../../../src/client/index.ts';
 import { type CliRun, runPatiently } from '../../support/cli.ts';
 import type { FakeIoOptions } from '../../support/fakes/fake-io.ts';
 import { denied, text } from '../../support/fakes/key-store.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
 import type { Kit } from './harness/kit.ts';
 import { describeAlone, describeTogether, type Scene } from './harness/scenario.ts';
 
@@ -248,8 +248,7 @@ async function tryHazard(scene: Scene, hazard: Hazard, name: WriterName) {
   const writer: Writer = writers[name];
   const kit = await scene.client();
   const prefix = `${hazard.folder ?? '/'}trial${++trials}-`;
-  const directory = mkdtempSync(join(tmpdir(), 'write-back-'));
-  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const directory = temporaryFolder('write-back-');
   const endpoint = scene.cluster.endpoints.join();
   let said = '';
   const etcdctl: Etcdctl = async (argv, stdin = '', runChild?) => {

@@ -1,17 +1,15 @@
 /** Counts known writes with `top --by=writes`, in a cluster and in its snapshot. The tests build on each other. */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
 import { openClient } from '../../../src/client/index.ts';
 import { runPatiently } from '../../support/cli.ts';
 import { fakeIo, type FakeIoOptions } from '../../support/fakes/fake-io.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
 import { until } from '../../support/until.ts';
 import { wordsOf } from '../../support/words.ts';
 import { describeTogether } from './harness/scenario.ts';
 
-const directory = mkdtempSync(join(tmpdir(), 'writes-'));
-afterAll(() => rmSync(directory, { recursive: true, force: true }));
+const directory = temporaryFolder('writes-');
 
 const objectOf = (manager: string, second: number, size: number): string =>
   JSON.stringify({

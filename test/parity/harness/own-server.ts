@@ -4,6 +4,7 @@
  * and server are compared together.
  */
 import { SERVER_VERSION } from '../../../src/server/member/versions.ts';
+import { currentProgram } from '../../support/current-build.ts';
 import type { EtcdRelease } from '../../support/servers/binaries.ts';
 import { serverSubject } from '../../support/processes/subject.ts';
 import { mapTexts, type View } from './view.ts';
@@ -15,7 +16,7 @@ export const hasOtherServer = OTHER_SERVER !== undefined;
 /** Returns the release with its server replaced, if ETCD_PARITY_SERVER is set. */
 export function withOtherServer(release: EtcdRelease): EtcdRelease {
   if (OTHER_SERVER === undefined) return release;
-  return { ...release, etcd: OTHER_SERVER === 'own' ? serverSubject() : OTHER_SERVER };
+  return { ...release, etcd: OTHER_SERVER === 'own' ? serverSubject() : currentProgram(OTHER_SERVER) };
 }
 
 /** Whether our server must report the version of the release that it is compared with. */

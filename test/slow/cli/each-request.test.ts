@@ -1,12 +1,12 @@
 /** Fails each request of the commands that write, in each way, and judges the keys and the members afterwards. */
-import { mkdtempSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { expect, it } from 'vitest';
 import { openClient } from '../../../src/client/index.ts';
 import { runCli } from '../../support/cli.ts';
 import { FailingRequests, REQUEST_FAULTS, type RequestFault } from '../../support/fakes/failing-requests.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
 import { setUp } from '../../unit/library/support.ts';
 
 type Keys = Readonly<Record<string, string>>;
@@ -55,7 +55,7 @@ it.each(LINES)(
       for (const { ID } of (await etcd.rpc.lease.leaseLeases({})).leases) await etcd.rpc.lease.leaseRevoke({ ID });
       const { header } = await etcd.rpc.kv.put({ key: Buffer.from('a/1'), value: Buffer.from('older') });
       for (const [key, value] of Object.entries(BEFORE)) await etcd.put(key, value);
-      const folder = mkdtempSync(join(tmpdir(), 'each-request-'));
+      const folder = temporaryFolder('each-request-');
       writeFileSync(join(folder, 'in.yaml'), 'a/1: new\nb: new\n');
       const fill = (word: string) =>
         word.replace('FOLDER', folder).replace('ENDPOINT', endpoint).replace('REV', String(header?.revision));

@@ -2,24 +2,24 @@
  * Makes the disk fail under a busy server. Every acknowledged write must be there after the disk is repaired, and the
  * server must log why it exited.
  */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { beforeAll, describe, expect, it } from 'vitest';
 import { Deadline } from '../../../src/base/index.ts';
 import { kv } from '../../../src/protocol/wire/services/kv.ts';
 import { maintenance } from '../../../src/protocol/wire/services/maintenance.ts';
 import { OwnCluster } from '../../support/servers/own-cluster.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
 import type { Fault } from './faulty-files.ts';
 import { type Revision, EventHistory, type Write } from './event-history.ts';
 import { Watchers } from './watchers.ts';
 import { Writers } from './writers.ts';
 import { Random } from '../../support/random.ts';
 
-const scratch = mkdtempSync(join(tmpdir(), 'faulty-etcd-'));
+const scratch = temporaryFolder('faulty-etcd-');
 const faulty = join(scratch, 'etcd.cjs');
 const command = [process.execPath, faulty] as const;
 
@@ -28,7 +28,6 @@ beforeAll(async () => {
   const entryPoints = [fileURLToPath(new URL('faulty-etcd.ts', import.meta.url))];
   await build({ entryPoints, outfile: faulty, bundle: true, platform: 'node', target: 'node20' });
 });
-afterAll(() => rmSync(scratch, { recursive: true }));
 
 const FLAGS = ['--snapshot-count=100', '--snapshot-catchup-entries=20'];
 const WORKING_MS = 300;

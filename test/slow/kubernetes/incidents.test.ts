@@ -1,13 +1,11 @@
 /** Causes incidents on a real control plane, and repairs each by running the commands that etcdctl prints. */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { describeNewestEtcd } from '../../support/servers/describe-etcd.ts';
 import { startCluster } from '../../support/servers/etcd-server.ts';
 import { printedCommands, runPrinted } from '../../support/printed-commands.ts';
 import { shellQuote } from '../../support/processes/run.ts';
 import { skipped } from '../../support/skipped.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
 import { ControlPlane, eventually, hasKubernetes } from './control-plane.ts';
 
 const SLOW = { timeout: 400_000 };
@@ -67,7 +65,7 @@ const colourIn = (name: string): Promise<string> =>
 
 function suite(release: Parameters<Parameters<typeof describeNewestEtcd>[1]>[0]): void {
   beforeAll(async () => {
-    directory = mkdtempSync(join(tmpdir(), 'control-plane-'));
+    directory = temporaryFolder('control-plane-');
     plane = new ControlPlane(directory);
     etcd = await startCluster({ release });
     await plane.startApiServer(`http://${etcd.endpoints[0]?.replace('http://', '')}`);
@@ -78,7 +76,6 @@ function suite(release: Parameters<Parameters<typeof describeNewestEtcd>[1]>[0])
   afterAll(async () => {
     await plane.stop();
     await etcd.stop();
-    rmSync(directory, { recursive: true });
   });
 
   it(

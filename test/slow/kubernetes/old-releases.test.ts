@@ -1,7 +1,4 @@
 /** Restores objects into the API servers of old Kubernetes releases, each with its own kubectl and etcd 3.3. */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type EtcdRelease, findRelease } from '../../support/servers/binaries.ts';
 import { checkNamespaceComesBack } from '../../support/deleted-namespace.ts';
@@ -9,6 +6,7 @@ import { startCluster } from '../../support/servers/etcd-server.ts';
 import { kubernetesFolder, minorReleaseIn } from '../../support/servers/kubernetes.ts';
 import { runPrinted } from '../../support/printed-commands.ts';
 import { skipped } from '../../support/skipped.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
 import { ControlPlane, eventually } from './control-plane.ts';
 
 const TIMEOUT_MS = 600_000;
@@ -54,7 +52,7 @@ function suite(folder: string, minor: number, release: EtcdRelease): void {
   };
 
   beforeAll(async () => {
-    directory = mkdtempSync(join(tmpdir(), 'control-plane-'));
+    directory = temporaryFolder('control-plane-');
     plane = new ControlPlane(directory, { folder, isOld: true });
     etcd = await startCluster({ release });
     await plane.startApiServer(`http://${etcd.endpoints[0]?.replace('http://', '')}`);
@@ -67,7 +65,6 @@ function suite(folder: string, minor: number, release: EtcdRelease): void {
   afterAll(async () => {
     await plane.stop();
     await etcd.stop();
-    rmSync(directory, { recursive: true });
   });
 
   it.each(['snapshot', 'history'] as const)('the printed steps restore a deleted namespace from the %s', (source) =>

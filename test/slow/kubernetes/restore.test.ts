@@ -1,6 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { JsonObject } from '../../../src/base/parse-json.ts';
@@ -11,6 +10,7 @@ import { startCluster } from '../../support/servers/etcd-server.ts';
 import { printedCommands, runPrinted } from '../../support/printed-commands.ts';
 import { run, shellQuote } from '../../support/processes/run.ts';
 import { subject } from '../../support/processes/subject.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
 import { ControlPlane, eventually, hasKubernetes } from './control-plane.ts';
 import { helmOwner, kubectlOwners, type Owner } from './owners.ts';
 import { skipped } from '../../support/skipped.ts';
@@ -128,7 +128,7 @@ async function awaitGarbageCollector(): Promise<void> {
 
 function suite(start: () => Promise<Etcd>, source: 'history' | 'snapshot'): void {
   beforeAll(async () => {
-    directory = mkdtempSync(join(tmpdir(), 'control-plane-'));
+    directory = temporaryFolder('control-plane-');
     plane = new ControlPlane(directory);
     etcd = await start();
     await plane.startApiServer(`http://${etcd.endpoints[0]?.replace('http://', '')}`);
@@ -137,7 +137,6 @@ function suite(start: () => Promise<Etcd>, source: 'history' | 'snapshot'): void
   afterAll(async () => {
     await plane.stop();
     await etcd.stop();
-    rmSync(directory, { recursive: true });
   });
 
   it('there is a fixture for every Kubernetes kind that can be created', async () => {

@@ -1,8 +1,5 @@
 /** Three clients write through a real API server. Go's `watch` says how often, and `top` and `browse` must agree. */
 import { spawn } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import type { EtcdRelease } from '../../support/servers/binaries.ts';
 import { describeNewestEtcd } from '../../support/servers/describe-etcd.ts';
@@ -12,6 +9,7 @@ import { shellQuote } from '../../support/processes/run.ts';
 import { Screen } from '../../support/processes/screen.ts';
 import { skipped } from '../../support/skipped.ts';
 import { subject } from '../../support/processes/subject.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
 import { until } from '../../support/until.ts';
 import { ControlPlane, hasKubernetes } from './control-plane.ts';
 
@@ -60,7 +58,7 @@ function suite(release: EtcdRelease): void {
   }
 
   beforeAll(async () => {
-    directory = mkdtempSync(join(tmpdir(), 'writers-'));
+    directory = temporaryFolder('writers-');
     plane = new ControlPlane(directory);
     etcd = await startCluster({ release });
     await plane.startApiServer(`http://${etcd.endpoints[0]}`);
@@ -92,7 +90,6 @@ function suite(release: EtcdRelease): void {
     await screen.close();
     await plane.stop();
     await etcd.stop();
-    rmSync(directory, { recursive: true });
   });
 
   it('the browser shows each writer with its count in a terminal of 80 by 24', SLOW, async () => {

@@ -1,5 +1,5 @@
 /** Runs before each test file that shares its worker, and refuses the calls that would affect the other files. */
-import { afterAll, expect, vi } from 'vitest';
+import { expect, vi } from 'vitest';
 import { workerOf } from '../../tiers.ts';
 
 const OWN_PROCESS = '*.isolated.test.ts';
@@ -8,9 +8,6 @@ const FAKE_TIMERS = `*.timers.test.ts, or ${OWN_PROCESS} if it opens real connec
 const refusing = (call: string, name: string) => (): never => {
   throw new Error(`vi.${call} would affect the other test files of this worker. Name this file ${name}.`);
 };
-
-const original = { ...vi };
-afterAll(() => void Object.assign(vi, original));
 
 for (const call of ['mock', 'doMock', 'stubGlobal'] as const) vi[call] = refusing(call, OWN_PROCESS);
 if (workerOf(expect.getState().testPath ?? '') !== 'timers') vi.useFakeTimers = refusing('useFakeTimers', FAKE_TIMERS);

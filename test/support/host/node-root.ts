@@ -1,14 +1,12 @@
-import { mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, realpathSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { onTestFinished } from 'vitest';
+import { temporaryFolder } from '../temporary-folder.ts';
 
 /** A folder that represents the root directory of a node. It is removed when the test ends. */
 export class NodeRoot {
-  readonly path = realpathSync(mkdtempSync(join(tmpdir(), 'node-')));
+  readonly path = realpathSync(temporaryFolder('node-'));
 
   constructor(files: Readonly<Record<string, string | Buffer>> = {}) {
-    onTestFinished(() => rmSync(this.path, { recursive: true, force: true }));
     for (const [path, content] of Object.entries(files)) this.put(path, content);
   }
 

@@ -27,5 +27,4 @@ export const builtFile = (tool: Tool | 'etcd' = 'etcdctl'): string =>
   currentProgram(fileURLToPath(new URL(`../../../dist/standalone/${tool}`, import.meta.url)));
 
 /** For a long suite that starts hundreds of commands. The gate runs the standalone executable, which starts faster. */
-export const quickSubject = (tool: Tool): string =>
-  byDepth({ gate: builtFile, full: subject })(tool);
+export const quickSubject = (tool: Tool): string => byDepth({ gate: builtFile, full: subject })(tool);

@@ -1,11 +1,10 @@
-import { chmodSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { chmodSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
 import { runStorageTests } from '../../bench/kubernetes.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
 
-const directory = mkdtempSync(join(tmpdir(), 'storage-tests-'));
-afterAll(() => rmSync(directory, { recursive: true }));
+const directory = temporaryFolder('storage-tests-');
 
 /** Writes a script that stands in for Kubernetes' storage tests. */
 function script(name: string, text: string): string {

@@ -1,8 +1,8 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { linkageOf, type ProcessorTime, Quiet } from '../../bench/machine.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 describe('whether a machine is quiet', () => {
   const quietFor = (...times: readonly ProcessorTime[]): Quiet => {
@@ -36,8 +36,7 @@ describe('whether a machine is quiet', () => {
 });
 
 describe('how an executable is linked', () => {
-  const directory = mkdtempSync(join(tmpdir(), 'bench-'));
-  afterAll(() => rmSync(directory, { recursive: true }));
+  const directory = temporaryFolder('bench-');
   const file = (types: readonly number[]): string => {
     const head = Buffer.alloc(64 + 56 * types.length);
     head.write('\x7fELF\x02\x01', 'latin1');

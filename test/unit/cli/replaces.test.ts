@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { etcdctl } from '../../../src/base/index.ts';
 import { withChoiceOfApi } from '../../../src/cli/dispatch.ts';
 import { etcdctlTree } from '../../../src/cli/etcdctl-tree.ts';
@@ -12,7 +12,6 @@ import { Home } from '../../support/home.ts';
 
 const home = new Home();
 const replacesFile = join(home.path, 'replaces');
-afterAll(() => home.remove());
 
 function onHost(content: string | Buffer, line: string, env = {}) {
   writeFileSync(replacesFile, content);

@@ -1,11 +1,11 @@
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { type ClusterOptions, startCluster, startMember } from '../../../src/embed/index.ts';
 import { startSandbox } from '../../../src/embed/sandbox/index.ts';
 import { connect, EtcdError, json } from '../../../src/library/index.ts';
 import { issueAuthority, writePair } from '../../support/pki.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 async function started(options: ClusterOptions) {
   const cluster = await startCluster(options);
@@ -14,8 +14,7 @@ async function started(options: ClusterOptions) {
 }
 
 async function ownCertificates(hosts: readonly string[]) {
-  const directory = mkdtempSync(join(tmpdir(), 'own-tls-'));
-  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const directory = temporaryFolder('own-tls-');
   const authority = await issueAuthority('own');
   const ca = (await writePair(directory, 'ca', authority)).cert;
   const server = await writePair(directory, 'server', await authority.issue({ commonName: 'server', hosts }));

@@ -1,7 +1,6 @@
-import { mkdtempSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { firstKeys } from '../../../src/embed/data/first-keys.ts';
 import { startCluster } from '../../../src/embed/index.ts';
 import { Channel } from '../../../src/protocol/grpc/index.ts';
@@ -9,11 +8,11 @@ import { ResponseStream } from '../../../src/protocol/grpc/server/responses.ts';
 import type { Init, TxnRequest } from '../../../src/protocol/wire/index.ts';
 import { kv } from '../../../src/protocol/wire/services/kv.ts';
 import { watch } from '../../../src/protocol/wire/services/watch.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 describe('the file of the option data', () => {
-  const directory = mkdtempSync(join(tmpdir(), 'limits-'));
+  const directory = temporaryFolder('limits-');
   const path = join(directory, 'data');
-  afterAll(() => rmSync(directory, { recursive: true }));
 
   it("a text file for startCluster's data option may be up to 64 MiB", async () => {
     // Not UTF-8, so that it is refused right after it has been read.

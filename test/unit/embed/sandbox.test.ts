@@ -1,13 +1,12 @@
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { afterAll, describe, expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { startSandbox } from '../../../src/embed/sandbox/index.ts';
 import { StartError } from '../../../src/embed/index.ts';
 import { issueAuthority, writePair } from '../../support/pki.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
 
-const scratch = mkdtempSync(join(tmpdir(), 'sandbox-test-'));
-afterAll(() => rmSync(scratch, { recursive: true, force: true }));
+const scratch = temporaryFolder('sandbox-test-');
 
 const options = { size: 1, port: 0, dataDir: undefined, tls: false, auth: false, tmpDir: scratch };
 

@@ -1,13 +1,13 @@
 /** Runs the examples of docs/guides/library.md, each with a client of its own. */
 import { EventEmitter } from 'node:events';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { type Cluster, startCluster } from '../../../src/embed/index.ts';
 import { connect, keyRange, PermissionType } from '../../../src/library/index.ts';
 import { doctor, saveBackup } from '../../../src/library/operations/index.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
 import { eventually } from './support.ts';
 
 const AsyncFunction: new (...words: string[]) => (...values: unknown[]) => Promise<void> = Object.getPrototypeOf(
@@ -21,8 +21,7 @@ const examples = [
   [],
 );
 
-const directory = mkdtempSync(join(tmpdir(), 'examples-'));
-afterAll(() => rmSync(directory, { recursive: true }));
+const directory = temporaryFolder('examples-');
 
 let cluster: Cluster;
 beforeAll(async () => {

@@ -1,12 +1,12 @@
 /** A watch with `initial` reads most of the existing keys after it has resolved, so those reads must outlast faults too. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { expect, it, onTestFinished, vi } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { runOffline } from '../../support/cli.ts';
 import type { Link } from '../../support/servers/link.ts';
 import { lastingPorts } from '../../support/servers/ports.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
 import { linkTo, open, setUp } from './support.ts';
 
 const TIMEOUT_MS = 1000;
@@ -68,8 +68,7 @@ it('a watch ends as compacted if the cluster is restored to a revision before it
 
 it('a watch ends as compacted if a restore with --bump-revision has passed the revision of its existing keys', async () => {
   const { cluster, link, port, keysUpTo } = await startWatch();
-  const dataDir = mkdtempSync(join(tmpdir(), 'initial-keys-'));
-  onTestFinished(() => rmSync(dataDir, { recursive: true }));
+  const dataDir = temporaryFolder('initial-keys-');
   const snapshot = join(dataDir, 'backup.db');
   writeFileSync(snapshot, await cluster.snapshot());
   link.close();

@@ -1,19 +1,12 @@
-import { chmod, mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { chmod, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { afterEach, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { describeReleases, findReleases } from '../../support/servers/binaries.ts';
-
-const made: string[] = [];
-
-afterEach(async () => {
-  await Promise.all(made.splice(0).map((directory) => rm(directory, { recursive: true, force: true })));
-});
+import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 /** A directory with tools that print the version as etcd does. */
 async function toolDirectory(version: string, tools = ['etcd', 'etcdctl', 'etcdutl']): Promise<string> {
-  const directory = await mkdtemp(join(tmpdir(), 'tools-'));
-  made.push(directory);
+  const directory = temporaryFolder('tools-');
   for (const tool of tools) {
     await writeFile(join(directory, tool), `#!/bin/sh\nprintf 'etcd Version: ${version}\\nGo Version: go1.22\\n'\n`);
     await chmod(join(directory, tool), 0o755);

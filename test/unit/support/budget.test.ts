@@ -1,13 +1,12 @@
-import { mkdtempSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, it, onTestFinished } from 'vitest';
 import { claimServers, ConcurrentTests, serveBudget } from '../../support/budget/budget.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
 import { until } from '../../support/until.ts';
 
 async function budgetOf(total: number) {
-  const path = join(mkdtempSync(join(tmpdir(), 'budget-')), 'socket');
+  const path = join(temporaryFolder('budget-'), 'socket');
   onTestFinished(await serveBudget(path, total));
   return (servers: number) => claimServers(path, servers);
 }

@@ -1,6 +1,6 @@
 import { execFile, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdtempSync, readdirSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { homedir, tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -8,6 +8,7 @@ import { promisify } from 'node:util';
 import { expect, it, onTestFinished } from 'vitest';
 import { refusedAddresses } from '../../support/environment/confine.ts';
 import { createEnvironment } from '../../support/environment/create.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 function variablesFor(caller: Record<string, string>) {
   const { variables, remove } = createEnvironment(caller);
@@ -37,7 +38,7 @@ it("the caller's cluster, locale and terminal do not reach a test, but the calle
 });
 
 it("the PATH of a test has the caller's programs, except for the tools of etcd and kubectl", () => {
-  const folder = mkdtempSync(join(tmpdir(), 'bin-'));
+  const folder = temporaryFolder('bin-');
   const names = ['etcdctl', 'kubectl', 'some-utility'];
   for (const name of names) writeFileSync(join(folder, name), '');
   const path = variablesFor({ PATH: folder })['PATH']!.split(':');

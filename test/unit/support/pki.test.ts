@@ -1,11 +1,11 @@
 import { X509Certificate } from 'node:crypto';
-import { mkdtemp, readFile, rm, stat } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { readFile, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { connect, createServer, type TLSSocket } from 'node:tls';
 import { once } from 'node:events';
 import { describe, expect, it } from 'vitest';
 import { issueAuthority, writePair, type CertificatePair } from '../../support/pki.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 const SERVER_AUTH = '1.3.6.1.5.5.7.3.1';
 const CLIENT_AUTH = '1.3.6.1.5.5.7.3.2';
@@ -73,16 +73,12 @@ describe('handshake', () => {
 
 describe('writePair', () => {
   it('writePair makes the certificate and key readable only by their owner', async () => {
-    const directory = await mkdtemp(join(tmpdir(), 'pki-'));
-    try {
-      const pair = await (await issueAuthority('test-ca')).issue({ commonName: 'leaf' });
-      const paths = await writePair(join(directory, 'deep'), 'leaf', pair);
-      expect(await readFile(paths.cert, 'utf8')).toBe(pair.cert);
-      expect(await readFile(paths.key, 'utf8')).toBe(pair.key);
-      for (const path of [paths.cert, paths.key]) expect((await stat(path)).mode & 0o777).toBe(0o600);
-    } finally {
-      await rm(directory, { recursive: true, force: true });
-    }
+    const directory = temporaryFolder('pki-');
+    const pair = await (await issueAuthority('test-ca')).issue({ commonName: 'leaf' });
+    const paths = await writePair(join(directory, 'deep'), 'leaf', pair);
+    expect(await readFile(paths.cert, 'utf8')).toBe(pair.cert);
+    expect(await readFile(paths.key, 'utf8')).toBe(pair.key);
+    for (const path of [paths.cert, paths.key]) expect((await stat(path)).mode & 0o777).toBe(0o600);
   });
 });
 

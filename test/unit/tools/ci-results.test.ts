@@ -1,12 +1,11 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { afterAll, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { type FileResult, isAllowedSkip, type Stage, summarise } from '../../../tools/ci/results.ts';
 import { run } from '../../support/processes/run.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
 
-const directory = mkdtempSync(join(tmpdir(), 'ci-results-'));
-afterAll(() => rmSync(directory, { recursive: true, force: true }));
+const directory = temporaryFolder('ci-results-');
 
 const file = (path: string, seconds = 1): FileResult => ({ path, seconds, passed: 2, skipped: [], failures: [] });
 const stage = (name: string, exitCode: number, ...files: FileResult[]): Stage => ({

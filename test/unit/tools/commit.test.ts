@@ -1,9 +1,9 @@
 import { execFileSync, spawnSync } from 'node:child_process';
-import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { cpSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, it } from 'vitest';
+import { beforeEach, expect, it } from 'vitest';
 import { commitOf } from '../../../tools/build/commit.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 const date = '2024-03-01T10:20:30Z';
 let clone: string;
@@ -16,7 +16,7 @@ function git(...args: readonly string[]): string {
 }
 
 beforeEach(({ skip }) => {
-  clone = mkdtempSync(join(tmpdir(), 'commit-'));
+  clone = temporaryFolder('commit-');
   skip(spawnSync('git', ['--version']).status !== 0, 'git is not installed');
   mkdirSync(join(clone, 'tools/build'), { recursive: true });
   cpSync('.gitattributes', join(clone, '.gitattributes'));
@@ -27,8 +27,6 @@ beforeEach(({ skip }) => {
   git('commit', '--quiet', '--message=first');
   id = git('rev-parse', 'HEAD');
 });
-
-afterEach(() => rmSync(clone, { recursive: true }));
 
 it('for a git clone, commitOf returns the commit, its date in UTC, and whether the source was modified', () => {
   writeFileSync(join(clone, 'package-lock.json'), '{}');

@@ -1,11 +1,11 @@
-import { mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { fingerprintOf } from '../../../tools/build/fingerprint.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 it("the build's fingerprint changes when a file is edited, renamed or deleted, unless that file is ignored", () => {
-  const folder = mkdtempSync(join(tmpdir(), 'fingerprint-'));
+  const folder = temporaryFolder('fingerprint-');
   const at = (name: string): string => join(folder, 'src/deep', name);
   mkdirSync(at(''), { recursive: true });
   const changes = [

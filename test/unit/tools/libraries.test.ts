@@ -1,18 +1,17 @@
-import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it } from 'vitest';
 import { readElf } from '../../../tools/standalone/loader/elf.ts';
 import { librariesFor, UnfitMachine } from '../../../tools/standalone/loader/libraries.ts';
 import { elfFile, ET_DYN, ET_EXEC } from '../../integration/package/standalone/made-up-elf.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 let directory: string;
 let loader: string;
 beforeEach(() => {
-  directory = mkdtempSync(join(tmpdir(), 'libraries-'));
+  directory = temporaryFolder('libraries-');
   loader = join(directory, 'ld.so');
 });
-afterEach(() => rmSync(directory, { recursive: true }));
 
 function library(path: string, needed: readonly string[] = [], text = ''): void {
   const segments = [{ flags: 4, address: 0, bytes: Buffer.from(text) }];

@@ -1,11 +1,10 @@
 /** A cluster with a few keys, and the browser on it in a pseudo-terminal of 80x24. */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
 import { type ClusterOptions, startCluster } from '../../../../src/embed/index.ts';
 import { Screen } from '../../../support/processes/screen.ts';
 import { builtFile, subject } from '../../../support/processes/subject.ts';
+import { temporaryFolder } from '../../../support/temporary-folder.ts';
 
 export const [ENTER, ESC, DOWN, LEFT] = ['\r', '\x1b', '\x1b[B', '\x1b[D'];
 export const SECRET = 'hunter2';
@@ -21,8 +20,7 @@ const data = {
 };
 
 export function temporaryFile(name: string): string {
-  const directory = mkdtempSync(join(tmpdir(), 'browse-'));
-  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const directory = temporaryFolder('browse-');
   return join(directory, name);
 }
 

@@ -4,14 +4,14 @@
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { connect } from 'node:tls';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import { findReleases } from '../../../support/servers/binaries.ts';
 import { keyPemOf, pemOf } from '../../../support/certificate-builder.ts';
 import { lastingPorts } from '../../../support/servers/ports.ts';
+import { temporaryFolder } from '../../../support/temporary-folder.ts';
 import { builtFile, onNode } from '../../package/standalone/file.ts';
 import { direct, of, type SetUp, setUp } from './parts.ts';
 import { ACCEPTED, refusedFrom } from './set-ups.ts';
@@ -23,7 +23,7 @@ if (release === undefined)
 const REFUSED = refusedFrom('client');
 const own = direct();
 const withIntermediate = of(({ ofMiddle, middle, top }) => setUp([ofMiddle, middle], [top]));
-const directory = mkdtempSync(join(tmpdir(), 'servers-'));
+const directory = temporaryFolder('servers-');
 const children: ChildProcess[] = [];
 const ports: Record<string, readonly number[]> = {};
 
@@ -90,10 +90,7 @@ beforeAll(async () => {
   ]);
 }, 240_000);
 
-afterAll(async () => {
-  await Promise.all(children.filter((child) => child.kill('SIGKILL')).map((child) => once(child, 'exit')));
-  rmSync(directory, { recursive: true });
-});
+afterAll(() => Promise.all(children.filter((child) => child.kill('SIGKILL')).map((child) => once(child, 'exit'))));
 
 /** Returns whether each server accepts the certificate on its client port (0) or its peer port (1). */
 async function verdicts(client: SetUp, port = 0): Promise<Record<string, boolean>> {

@@ -1,13 +1,13 @@
 /** Go's etcdctl and both builds connect to a server with each set-up. */
 import { execFile } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { beforeAll, expect, it } from 'vitest';
 import { findReleases } from '../../../support/servers/binaries.ts';
 import { keyPemOf, pemOf } from '../../../support/certificate-builder.ts';
 import { startOneKeyServer } from '../../../support/servers/one-key-server.ts';
 import { run } from '../../../support/processes/run.ts';
+import { temporaryFolder } from '../../../support/temporary-folder.ts';
 import { builtFile, onNode } from '../../package/standalone/file.ts';
 import { ACCEPTED_FILES, REFUSED_FILES } from './files.ts';
 import { root, type SetUp } from './parts.ts';
@@ -17,9 +17,8 @@ const release = findReleases().at(-1);
 if (release === undefined) console.log("*** SKIPPED: Go's verdicts on certificates: there is no real etcdctl ***");
 
 const ANSWER = 'foo\nbar\n';
-const directory = mkdtempSync(join(tmpdir(), 'certificates-'));
+const directory = temporaryFolder('certificates-');
 beforeAll(() => void builtFile());
-afterAll(() => rmSync(directory, { recursive: true }));
 
 let files = 0;
 function save(text: string): string {

@@ -1,6 +1,4 @@
 import { execFile } from 'node:child_process';
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
@@ -10,6 +8,7 @@ import { runCli } from '../../../support/cli.ts';
 import { describeEtcd } from '../../../support/servers/describe-etcd.ts';
 import { type EtcdCluster, startCluster } from '../../../support/servers/etcd-server.ts';
 import { base64 } from '../../../support/servers/gateway.ts';
+import { temporaryFolder } from '../../../support/temporary-folder.ts';
 
 interface Outcome {
   readonly puts: number;
@@ -34,13 +33,10 @@ describeEtcd('check, on etcd', (release) => {
   let cluster: EtcdCluster;
   let directory: string;
   beforeAll(async () => {
-    directory = await mkdtemp(join(tmpdir(), 'check-'));
+    directory = temporaryFolder('check-');
     [cluster] = await Promise.all([startCluster({ release }), bundle(directory)]);
   });
-  afterAll(async () => {
-    await cluster?.stop();
-    await rm(directory, { recursive: true, force: true });
-  });
+  afterAll(() => cluster?.stop());
 
   /** How many keys there are under a prefix. */
   async function countKeys(prefix: string): Promise<number> {

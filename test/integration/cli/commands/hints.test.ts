@@ -7,7 +7,7 @@ import { printedCommands, runPrinted } from '../../../support/printed-commands.t
 async function shellFor(options: ClusterOptions) {
   const cluster = await startCluster(options);
   const home = new Home();
-  onTestFinished(() => cluster.stop().finally(() => home.remove()));
+  onTestFinished(() => cluster.stop());
   const timeouts = { ETCDCTL_DIAL_TIMEOUT: '40s', ETCDCTL_COMMAND_TIMEOUT: '40s' };
   const env = { ETCDCTL_ENDPOINTS: cluster.endpoints.join(), ...timeouts };
   return (line: string) => runPrinted(line, { env, cwd: home.path });

@@ -4,14 +4,14 @@ import { afterEach, beforeEach, expect, it } from 'vitest';
 import { type Client, openClient } from '../../../../src/client/index.ts';
 import type { RangeResponse } from '../../../../src/protocol/wire/index.ts';
 import { defaultSettings } from '../../../../src/cli/connection/settings.ts';
+import { utf8 } from '../../../support/bytes.ts';
 import { findReleases, SERIES } from '../../../support/servers/binaries.ts';
 import { type CliRun, runCli, runOffline } from '../../../support/cli.ts';
 import { describeReleases } from '../../../support/servers/describe-etcd.ts';
 import { type EtcdCluster, startCluster } from '../../../support/servers/etcd-server.ts';
 import { until } from '../../../support/until.ts';
 
-const bytes = (text: string): Uint8Array => new Uint8Array(Buffer.from(text));
-const all = { key: bytes('\0'), range_end: bytes('\0') };
+const all = { key: utf8('\0'), range_end: utf8('\0') };
 
 /** Keys and values, `key=value`, in key order. */
 const pairs = ({ kvs }: RangeResponse): string[] =>
@@ -19,7 +19,7 @@ const pairs = ({ kvs }: RangeResponse): string[] =>
 
 const key = (n: number): string => `k${String(n).padStart(5, '0')}`;
 const clientOf = ({ endpoints }: EtcdCluster): Promise<Client> => openClient({ ...defaultSettings.client, endpoints });
-const op = (name: string) => ({ request_put: { key: bytes(`p/${name}`), value: bytes(name) } });
+const op = (name: string) => ({ request_put: { key: utf8(`p/${name}`), value: utf8(name) } });
 
 describeReleases(findReleases(process.env, SERIES), 'make-mirror, on etcd', (release) => {
   let clusters: readonly EtcdCluster[];
@@ -37,8 +37,8 @@ describeReleases(findReleases(process.env, SERIES), 'make-mirror, on etcd', (rel
     await Promise.all(clusters.map((cluster) => cluster.stop()));
   });
 
-  const put = (key: string, value: string) => source.kv.put({ key: bytes(key), value: bytes(value) });
-  const del = (key: string) => source.kv.deleteRange({ key: bytes(key) });
+  const put = (key: string, value: string) => source.kv.put({ key: utf8(key), value: utf8(value) });
+  const del = (key: string) => source.kv.deleteRange({ key: utf8(key) });
   const atTarget = async (): Promise<string[]> => pairs(await target.kv.range(all));
 
   /** Starts a mirror, which ends only when the source goes away. */

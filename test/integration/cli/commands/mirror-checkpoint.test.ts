@@ -1,16 +1,15 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { type Client, openClient } from '../../../../src/client/index.ts';
 import { defaultSettings } from '../../../../src/cli/connection/settings.ts';
+import { utf8 } from '../../../support/bytes.ts';
 import { type CliRun, runCli } from '../../../support/cli.ts';
 import { describeEtcd } from '../../../support/servers/describe-etcd.ts';
 import { type EtcdCluster, startCluster } from '../../../support/servers/etcd-server.ts';
 import { lastingPorts } from '../../../support/servers/ports.ts';
+import { temporaryFolder } from '../../../support/temporary-folder.ts';
 import { until } from '../../../support/until.ts';
-
-const bytes = (text: string): Uint8Array => new Uint8Array(Buffer.from(text));
 
 describeEtcd('make-mirror --once and --checkpoint, on etcd', (release) => {
   let clusters: readonly EtcdCluster[];
@@ -19,7 +18,7 @@ describeEtcd('make-mirror --once and --checkpoint, on etcd', (release) => {
   let directory: string;
 
   beforeAll(async () => {
-    directory = mkdtempSync(join(tmpdir(), 'mirror-'));
+    directory = temporaryFolder('mirror-');
     clusters = await Promise.all([startCluster({ release }), startCluster({ release })]);
     const open = ({ endpoints }: EtcdCluster): Promise<Client> => openClient({ ...defaultSettings.client, endpoints });
     [source, target] = await Promise.all([open(clusters[0]!), open(clusters[1]!)]);
@@ -28,13 +27,12 @@ describeEtcd('make-mirror --once and --checkpoint, on etcd', (release) => {
     source.close();
     target.close();
     await Promise.all(clusters.map((cluster) => cluster.stop()));
-    rmSync(directory, { recursive: true, force: true });
   });
 
-  const put = (key: string, value: string, client = source) => client.kv.put({ key: bytes(key), value: bytes(value) });
-  const del = (key: string) => source.kv.deleteRange({ key: bytes(key) });
+  const put = (key: string, value: string, client = source) => client.kv.put({ key: utf8(key), value: utf8(value) });
+  const del = (key: string) => source.kv.deleteRange({ key: utf8(key) });
   const pairs = async (client: Client, prefix: string): Promise<string[]> => {
-    const { kvs } = await client.kv.range({ key: bytes(prefix), range_end: bytes(`${prefix.slice(0, -1)}0`) });
+    const { kvs } = await client.kv.range({ key: utf8(prefix), range_end: utf8(`${prefix.slice(0, -1)}0`) });
     return kvs.map(
       ({ key, value }) => `${Buffer.from(key).toString().slice(prefix.length)}=${Buffer.from(value).toString()}`,
     );

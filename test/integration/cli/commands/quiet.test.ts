@@ -3,8 +3,7 @@
  * output, and scripts treat it as a failure. All commands of both tools are tested, with the variables that CI systems
  * and runbooks typically set.
  */
-import { mkdtempSync, rmSync, symlinkSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { symlinkSync } from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { etcdutlTree } from '../../../../src/cli/etcdutl-tree.ts';
@@ -13,6 +12,7 @@ import { startCluster, type Cluster } from '../../../../src/embed/index.ts';
 import { run } from '../../../support/processes/run.ts';
 import { subject } from '../../../support/processes/subject.ts';
 import { unlistedExamples } from '../../../support/command-tree.ts';
+import { temporaryFolder } from '../../../support/temporary-folder.ts';
 
 const stopped = (line: string): string => `timeout 2 ${line}; [ $? = 124 ]`;
 /** Stops a command after its first output, because a signal makes `lock` and `elect` fail while they still wait. */
@@ -140,7 +140,7 @@ for (const [tree, listed] of LISTED) {
 }
 
 describe('a command that succeeds, without a terminal', () => {
-  const folder = mkdtempSync(join(tmpdir(), 'quiet-'));
+  const folder = temporaryFolder('quiet-');
   let cluster: Cluster;
   let env: Record<string, string>;
 
@@ -166,10 +166,7 @@ describe('a command that succeeds, without a terminal', () => {
     };
   });
 
-  afterAll(async () => {
-    await cluster.stop();
-    rmSync(folder, { recursive: true, force: true });
-  });
+  afterAll(() => cluster.stop());
 
   const shell = async (line: string): Promise<{ exitCode: number; out: string; err: string }> => {
     const { exitCode, stdout, stderr } = await run({ argv: ['sh', '-c', line], cwd: folder, env, timeoutMs: 60_000 });

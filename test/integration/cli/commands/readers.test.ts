@@ -1,6 +1,4 @@
 /** A protected context lets a command through if it declares `mutatesCluster: false`. This test checks that claim. */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { etcdctlTree } from '../../../../src/cli/etcdctl-tree.ts';
@@ -8,6 +6,7 @@ import { openClient } from '../../../../src/client/index.ts';
 import { type Cluster, startCluster } from '../../../../src/embed/index.ts';
 import { type CliRun, runCli } from '../../../support/cli.ts';
 import { unlistedExamples } from '../../../support/command-tree.ts';
+import { temporaryFolder } from '../../../support/temporary-folder.ts';
 
 /** The examples of these commands need a terminal, a signal, a lease or an old revision. */
 const NOT_TRIED = ['browse', 'export', 'watch', 'lease keep-alive', 'lease timetolive'];
@@ -17,7 +16,7 @@ const readers = await unlistedExamples(
   (name, { mutatesCluster }) => mutatesCluster !== false || NOT_TRIED.includes(name),
 );
 
-const folder = mkdtempSync(join(tmpdir(), 'readers-'));
+const folder = temporaryFolder('readers-');
 let cluster: Cluster;
 
 const etcdctl = (line: string): Promise<CliRun> => {
@@ -44,10 +43,7 @@ beforeAll(async () => {
   for (const line of ['put /app/config on', 'role add app', 'user add alice:secret']) await etcdctl(line);
 });
 
-afterAll(async () => {
-  await cluster.stop();
-  rmSync(folder, { recursive: true, force: true });
-});
+afterAll(() => cluster.stop());
 
 it.each(readers.map(({ line }) => line))('"%s" succeeds and leaves the cluster as it was', async (line) => {
   const before = await contents();

@@ -1,18 +1,16 @@
 /** Input that scripts give by mistake, or that Go's etcdctl tolerates. */
-import { mkdtempSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { openClient } from '../../../../src/client/index.ts';
 import { type Cluster, startCluster } from '../../../../src/embed/index.ts';
 import { runCli } from '../../../support/cli.ts';
 import type { FakeIoOptions } from '../../../support/fakes/fake-io.ts';
+import { temporaryFolder } from '../../../support/temporary-folder.ts';
 
 let cluster: Cluster;
 beforeAll(async () => void (cluster = await startCluster()));
 afterAll(() => cluster.stop());
 
-const folder = mkdtempSync(join(tmpdir(), 'input-'));
+const folder = temporaryFolder('input-');
 
 /** URL stands for the member, and DIR for a temporary folder. */
 function run(line: string, { env, ...options }: FakeIoOptions = {}, url = cluster.endpoints.join()) {

@@ -58,7 +58,6 @@ for (const shell of ['bash', 'zsh'] as const) {
     afterAll(async () => {
       await screen.close();
       await cluster.stop();
-      home.remove();
     });
 
     /** Types a line with its Tabs, and returns the last argument that the shell makes of the completed line. */
@@ -114,7 +113,7 @@ for (const shell of ['bash', 'zsh', 'sh'] as const) {
     const history = 'an old command\n'.repeat(1000);
     writeFileSync(join(home.path, '.bash_history'), history);
     const screen = new Screen([subject('etcdctl'), 'sandbox'], env, 200, 50);
-    onTestFinished(() => screen.close().finally(() => home.remove()));
+    onTestFinished(() => screen.close());
     expect(await screen.shows('(sandbox) $')).toContain('Type exit to leave the shell');
     await screen.type('echo "<$ETCDCTL_ENDPOINTS>"\r', /^<127\.0\.0\.1:\d+>\n\(sandbox\) \$/m);
     if (shell !== 'sh') await screen.type('etcdctl vers\t\r', /API version.*\n\(sandbox\) \$/);

@@ -127,7 +127,6 @@ beforeAll(async () => {
 afterAll(() => {
   a.stop();
   b.stop();
-  home.remove();
 });
 beforeEach(() => {
   a.visits = [];

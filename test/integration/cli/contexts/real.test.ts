@@ -16,7 +16,6 @@ describeEtcd('contexts of two clusters that require certificates', (release) => 
   });
   afterAll(async () => {
     await Promise.all(clusters.map((cluster) => cluster.stop()));
-    home.remove();
   });
 
   const etcdctl = async (...argv: string[]): Promise<{ code: number; out: string; err: string }> => {

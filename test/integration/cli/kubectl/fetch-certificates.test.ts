@@ -1,28 +1,19 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import {
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  statSync,
-  writeFileSync,
-} from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, afterEach, beforeAll, beforeEach, expect, it, vi } from 'vitest';
+import { afterEach, beforeAll, beforeEach, expect, it, vi } from 'vitest';
 import { runCli } from '../../../support/cli.ts';
 import { OwnEtcd } from '../../../support/servers/own-etcd.ts';
 import { issueAuthority, writePair } from '../../../support/pki.ts';
 import { lastingPorts } from '../../../support/servers/ports.ts';
 import { printedArguments, printedCommands, runPrinted } from '../../../support/printed-commands.ts';
 import { subject } from '../../../support/processes/subject.ts';
+import { temporaryFolder } from '../../../support/temporary-folder.ts';
 import { installKubectl } from './pods.ts';
 import type { Script } from './scripted-kubectl.ts';
 
-const home = mkdtempSync(join(tmpdir(), 'fetch-'));
+const home = temporaryFolder('fetch-');
 const env = { HOME: home, PATH: `${home}/bin:${process.env.PATH}` };
 const certificates = join(home, '.config/etcdctl/certificates');
 const add = ['context', 'add', 'prod', '--fetch-certificates'];
@@ -89,7 +80,6 @@ beforeEach(() => {
   script({});
 });
 afterEach(() => expect(readdirSync(join(home, 'running')), 'pods that are left').toEqual([]));
-afterAll(() => rmSync(home, { recursive: true }));
 
 it('--fetch-certificates needs only a kubeconfig to fetch the certificate files and set up a working connection', async () => {
   const [port, peerPort] = await lastingPorts(2);

@@ -1,7 +1,6 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, it } from 'vitest';
 import { startCluster } from '../../../../src/embed/index.ts';
@@ -9,12 +8,13 @@ import { runCli } from '../../../support/cli.ts';
 import { runPrinted } from '../../../support/printed-commands.ts';
 import { run } from '../../../support/processes/run.ts';
 import { subject } from '../../../support/processes/subject.ts';
+import { temporaryFolder } from '../../../support/temporary-folder.ts';
 import { eventually } from '../../../support/until.ts';
 import { wordsOf } from '../../../support/words.ts';
 import { type Pods, startPods } from './pods.ts';
 import type { Script } from './scripted-kubectl.ts';
 
-const home = mkdtempSync(join(tmpdir(), 'kubectl-'));
+const home = temporaryFolder('kubectl-');
 const env = { HOME: home, PATH: `${home}/bin:${process.env.PATH}`, ETCDCTL_COMMAND_TIMEOUT: '30s' };
 const filesIn = (folder: string): string =>
   `--cacert=${folder}/ca.crt --cert=${folder}/client.crt --key=${folder}/client.key`;
@@ -67,10 +67,7 @@ beforeEach(() => {
   writeFileSync(join(home, 'calls'), '');
 });
 afterEach(() => eventually(() => expect(calls().filter(({ pid }) => isRunning(pid))).toEqual([])));
-afterAll(async () => {
-  await Promise.all(pods.members.map((member) => member.stop('SIGKILL')));
-  rmSync(home, { recursive: true });
-});
+afterAll(() => Promise.all(pods.members.map((member) => member.stop('SIGKILL'))));
 
 it('--kube-pod connects to the named pod first, and passes neither stdin nor ETCDCTL variables to kubectl', async () => {
   expect(await etcdctl(`${pod(1)} ${filesIn(home)} --endpoints=${pods.urls.join()} put b`, { text: '2' })).toEqual({

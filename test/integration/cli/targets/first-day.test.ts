@@ -84,7 +84,7 @@ async function openShell(shell: keyof typeof SHELLS, startUp: string) {
     npm_config_update_notifier: 'false',
   };
   const screen = new Screen([SHELLS[shell], '-i'], env, 200, 60);
-  onTestFinished(() => screen.close().then(() => home.remove()));
+  onTestFinished(() => screen.close());
   await screen.shows('ready>');
   /** Types a line, and returns the screen at the next prompt or question. */
   const enter = async (line: string): Promise<string> => {

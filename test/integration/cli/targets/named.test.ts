@@ -23,7 +23,6 @@ beforeAll(async () => {
 
 afterAll(async () => {
   await Promise.all([...cluster, other].map((server) => server.stop()));
-  home.remove();
 });
 
 async function etcdctl(line: string | readonly string[], options: FakeIoOptions = {}) {

@@ -36,7 +36,6 @@ beforeAll(async () => {
 
 afterAll(async () => {
   await Promise.all(Object.values(servers).map((server) => server.stop()));
-  home.remove();
 });
 
 const sandboxVariables = () =>

@@ -1,21 +1,18 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { root } from '../../../../tools/project.ts';
 import { keyPemOf, pemOf } from '../../../support/certificate-builder.ts';
 import { startOneKeyServer } from '../../../support/servers/one-key-server.ts';
 import { run } from '../../../support/processes/run.ts';
+import { temporaryFolder } from '../../../support/temporary-folder.ts';
 import { authority, direct } from '../../cli/certificates/parts.ts';
 
 it('the library trusts NODE_EXTRA_CA_CERTS unless tls.ca is given', async () => {
   const { sent, trusted } = direct();
   const server = await startOneKeyServer({ cert: pemOf(sent), key: keyPemOf(sent[0]!) });
-  const directory = mkdtempSync(join(tmpdir(), 'authorities-'));
-  onTestFinished(() => {
-    server.close();
-    rmSync(directory, { recursive: true });
-  });
+  const directory = temporaryFolder('authorities-');
+  onTestFinished(() => server.close());
   const extra = { NODE_EXTRA_CA_CERTS: join(directory, 'extra.pem') };
   writeFileSync(extra.NODE_EXTRA_CA_CERTS, pemOf(trusted));
   const outcome = async (env: Record<string, string>, tls?: object): Promise<string> => {

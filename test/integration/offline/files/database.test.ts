@@ -1,5 +1,4 @@
-import { copyFile, mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { copyFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -19,6 +18,7 @@ import { describeEtcd } from '../../../support/servers/describe-etcd.ts';
 import { ROOT } from '../../../support/servers/etcd-auth.ts';
 import { type EtcdCluster, startCluster } from '../../../support/servers/etcd-server.ts';
 import { base64, Gateway } from '../../../support/servers/gateway.ts';
+import { temporaryFolder } from '../../../support/temporary-folder.ts';
 import { BUSY_TIMEOUTS, hashKv, saveSnapshot, startSource, tool, visibleState } from './source-cluster.ts';
 
 const TIMEOUT_MS = 180_000;
@@ -86,15 +86,12 @@ describeEtcd('the database of etcd', (release) => {
   let snapshot: string;
 
   beforeAll(async () => {
-    scratch = await mkdtemp(join(tmpdir(), 'database-'));
+    scratch = temporaryFolder('database-');
     source = await startSource(release);
     snapshot = await saveSnapshot(source);
   }, TIMEOUT_MS);
 
-  afterAll(async () => {
-    await source?.stop();
-    await rm(scratch, { recursive: true, force: true });
-  });
+  afterAll(() => source?.stop());
 
   it("our status of a snapshot equals the status that etcd's own tool prints", async () => {
     expect(await ourStatus(release, snapshot)).toEqual(await theirStatus(release, snapshot));

@@ -1,10 +1,10 @@
-import { cp, mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { cp, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { describeEtcd } from '../../../support/servers/describe-etcd.ts';
 import { type EtcdCluster, startCluster } from '../../../support/servers/etcd-server.ts';
 import { base64 } from '../../../support/servers/gateway.ts';
+import { temporaryFolder } from '../../../support/temporary-folder.ts';
 import { databaseText } from './database-text.ts';
 import { databaseOf, migrateByOurs, migrateByTheirs, TARGETS } from './migrations.ts';
 
@@ -19,16 +19,13 @@ describeEtcd('a data directory of etcd', (release) => {
   let live: string;
 
   beforeAll(async () => {
-    scratch = await mkdtemp(join(tmpdir(), 'migrate-'));
+    scratch = temporaryFolder('migrate-');
     cluster = await startCluster({ release, flags: ['--snapshot-count=20'] });
     live = cluster.members[0]!.dataDirectory;
     for (let i = 0; i < 50; i++) await cluster.gateway.call('kv/put', { key: base64(`key ${i}`), value: base64('v') });
   }, TIMEOUT_MS);
 
-  afterAll(async () => {
-    await cluster?.stop();
-    await rm(scratch, { recursive: true, force: true });
-  });
+  afterAll(() => cluster?.stop());
 
   it('migrate does not change the data directory of a running member', async () => {
     const before = versionLines(databaseText(databaseOf(live)));

@@ -1,11 +1,11 @@
 import { randomBytes } from 'node:crypto';
-import { cp, mkdtemp, rm, stat } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { cp, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { beforeAll, expect, it } from 'vitest';
 import { describeNewestEtcd } from '../../../support/servers/describe-etcd.ts';
 import { startCluster } from '../../../support/servers/etcd-server.ts';
 import { base64 } from '../../../support/servers/gateway.ts';
+import { temporaryFolder } from '../../../support/temporary-folder.ts';
 import { ask, commonFacts, FORMATS, ours } from './offline-peers.ts';
 import { byOurs, byTheirs, startRestored } from './restored-cluster.ts';
 import { hashKv, saveSnapshot } from './source-cluster.ts';
@@ -20,7 +20,7 @@ describeNewestEtcd('a snapshot of 300 MB, etcd', (release) => {
   let sourceHash: number[];
 
   beforeAll(async () => {
-    scratch = await mkdtemp(join(tmpdir(), 'offline-'));
+    scratch = temporaryFolder('offline-');
     snapshot = join(scratch, 'large.db');
     const source = await startCluster({ release });
     try {
@@ -35,8 +35,6 @@ describeNewestEtcd('a snapshot of 300 MB, etcd', (release) => {
     }
     expect((await stat(snapshot)).size).toBeGreaterThan(VALUES * VALUE_BYTES);
   }, TIMEOUT_MS);
-
-  afterAll(() => rm(scratch, { recursive: true, force: true }));
 
   it(
     "our status of a 300 MB snapshot equals the status from etcd's own tool in every output format",

@@ -1,11 +1,11 @@
-import { cp, mkdtemp, readdir, readFile, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { cp, readdir, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { beforeAll, describe, expect, it } from 'vitest';
 import { findReleases } from '../../../support/servers/binaries.ts';
 import { runOffline } from '../../../support/cli.ts';
 import { describeEtcd } from '../../../support/servers/describe-etcd.ts';
 import type { EtcdCluster } from '../../../support/servers/etcd-server.ts';
+import { temporaryFolder } from '../../../support/temporary-folder.ts';
 import { ask, commonFacts, FORMATS, ours } from './offline-peers.ts';
 import { byOurs, byTheirs, startRestored } from './restored-cluster.ts';
 import { takeSnapshots, WITH_AUTH } from './snapshot-kinds.ts';
@@ -17,11 +17,9 @@ describeEtcd("snapshot status by our tool and by etcd's tool, etcd", (release) =
   let taken: readonly string[];
 
   beforeAll(async () => {
-    scratch = await mkdtemp(join(tmpdir(), 'offline-'));
+    scratch = temporaryFolder('offline-');
     taken = await takeSnapshots(release, scratch);
   }, TIMEOUT_MS);
-
-  afterAll(() => rm(scratch, { recursive: true, force: true }));
 
   it.each(FORMATS)(
     "our snapshot status agrees with etcd's own tool in the format %s",

@@ -1,5 +1,4 @@
-import { cp, mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { cp, mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { openClient } from '../../../../src/client/index.ts';
@@ -7,6 +6,7 @@ import { runCli, runOffline } from '../../../support/cli.ts';
 import { describeEtcd } from '../../../support/servers/describe-etcd.ts';
 import { ROOT } from '../../../support/servers/etcd-auth.ts';
 import type { EtcdCluster } from '../../../support/servers/etcd-server.ts';
+import { temporaryFolder } from '../../../support/temporary-folder.ts';
 import { type Answer, ask, ours } from './offline-peers.ts';
 import { startRestored } from './restored-cluster.ts';
 import { BUSY_TIMEOUTS, hashKv, saveSnapshot, startSource, tool, visibleState } from './source-cluster.ts';
@@ -29,7 +29,7 @@ describeEtcd("bad input to our tool and to etcd's tool, etcd", (release) => {
   let source: EtcdCluster;
 
   beforeAll(async () => {
-    scratch = await mkdtemp(join(tmpdir(), 'offline-'));
+    scratch = temporaryFolder('offline-');
     source = await startSource(release);
     const whole = await readFile(await saveSnapshot(source));
     await source.members[0]!.stop();
@@ -51,10 +51,7 @@ describeEtcd("bad input to our tool and to etcd's tool, etcd", (release) => {
     await cp(join(wal, segment), join(scratch, 'log.wal'));
   }, TIMEOUT_MS);
 
-  afterAll(async () => {
-    await source?.stop();
-    await rm(scratch, { recursive: true, force: true });
-  });
+  afterAll(() => source?.stop());
 
   /**
    * Our exit codes match Go's tool whenever it exits normally. The messages match too, unless Go's tool names a
@@ -136,7 +133,7 @@ describeEtcd('a snapshot through pipes, from and to etcd', (release) => {
   let piped: Buffer;
 
   beforeAll(async () => {
-    scratch = await mkdtemp(join(tmpdir(), 'offline-'));
+    scratch = temporaryFolder('offline-');
     source = await startSource(release);
     const argv = ['snapshot', 'save', '-', `--endpoints=${source.endpoints[0]}`, ...BUSY_TIMEOUTS, credentials];
     const saved = await runCli(argv, openClient);
@@ -144,10 +141,7 @@ describeEtcd('a snapshot through pipes, from and to etcd', (release) => {
     piped = saved.io.outBytes();
   }, TIMEOUT_MS);
 
-  afterAll(async () => {
-    await source?.stop();
-    await rm(scratch, { recursive: true, force: true });
-  });
+  afterAll(() => source?.stop());
 
   it("a snapshot saved to a pipe matches the snapshot that etcd's own client saves", async () => {
     const path = join(scratch, 'piped.db');

@@ -4,13 +4,13 @@
  */
 import { createHash } from 'node:crypto';
 import { readFileSync, writeFileSync } from 'node:fs';
-import { mkdtemp, readFile, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { findReleases } from '../../../support/servers/binaries.ts';
 import { runOffline } from '../../../support/cli.ts';
 import { run } from '../../../support/processes/run.ts';
+import { temporaryFolder } from '../../../support/temporary-folder.ts';
 import { databaseText } from './database-text.ts';
 import { createMissingFiles, filesBelow, unpackFiles } from './files-of-37.ts';
 import { databaseOf, migrateByOurs, migrateByTheirs, type Migration, TARGETS } from './migrations.ts';
@@ -94,13 +94,9 @@ const trials: (readonly [name: string, trial: Trial])[] = [
 ];
 
 async function resultOf(trial: Trial, tool: Etcdutl): Promise<object> {
-  const folder = await mkdtemp(join(tmpdir(), 'recorded-'));
-  try {
-    await unpackFiles(folder);
-    return await trial(tool, folder);
-  } finally {
-    await rm(folder, { recursive: true, force: true });
-  }
+  const folder = temporaryFolder('recorded-');
+  await unpackFiles(folder);
+  return await trial(tool, folder);
 }
 
 let recorded: Record<string, object> = {};

@@ -1,11 +1,11 @@
-import { cp, mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { cp } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { describeEtcd } from '../../../support/servers/describe-etcd.ts';
 import { ROOT } from '../../../support/servers/etcd-auth.ts';
 import type { EtcdCluster } from '../../../support/servers/etcd-server.ts';
 import { base64, Gateway } from '../../../support/servers/gateway.ts';
+import { temporaryFolder } from '../../../support/temporary-folder.ts';
 import { databaseText } from './database-text.ts';
 import { byOurs, byTheirs, type Place, startRestored } from './restored-cluster.ts';
 import { hashKv, saveSnapshot, startSource, tool, type VisibleState, visibleState } from './source-cluster.ts';
@@ -38,7 +38,7 @@ describeEtcd('a snapshot restored by our tool, with etcd', (release) => {
   const started: EtcdCluster[] = [];
 
   beforeAll(async () => {
-    scratch = await mkdtemp(join(tmpdir(), 'restore-'));
+    scratch = temporaryFolder('restore-');
     source = await startSource(release);
     expected = await visibleState(source.gateway);
     const { header } = await source.gateway.call<{ header: { revision: string } }>('kv/range', { key: base64('x') });
@@ -53,10 +53,7 @@ describeEtcd('a snapshot restored by our tool, with etcd', (release) => {
     for (const cluster of started.splice(0)) await cluster.stop();
   });
 
-  afterAll(async () => {
-    await source?.stop();
-    await rm(scratch, { recursive: true, force: true });
-  });
+  afterAll(() => source?.stop());
 
   const start = async (...[members, restorer]: [1 | 3, ReturnType<typeof byOurs>]): Promise<EtcdCluster> => {
     const cluster = await startRestored(release, snapshot, members, restorer);

@@ -1,11 +1,11 @@
-import { mkdtemp, mkdir, rm, symlink } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { mkdir, symlink } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { beforeAll, expect, it } from 'vitest';
 import { describeEtcd } from '../../../support/servers/describe-etcd.ts';
 import { startCluster } from '../../../support/servers/etcd-server.ts';
 import { run, shellQuote } from '../../../support/processes/run.ts';
+import { temporaryFolder } from '../../../support/temporary-folder.ts';
 
 const bin = fileURLToPath(new URL('../../../../bin', import.meta.url));
 
@@ -19,7 +19,7 @@ describeEtcd('runbook lines on the snapshot of', (release) => {
     run({ argv: ['sh', '-c', line], cwd: directory, env: { PATH: `${directory}/bin:${process.env['PATH'] ?? ''}` } });
 
   beforeAll(async () => {
-    directory = await mkdtemp(join(tmpdir(), 'runbook-'));
+    directory = temporaryFolder('runbook-');
     await mkdir(join(directory, 'bin'));
     for (const tool of ['etcdctl', 'etcdutl']) await symlink(join(bin, `${tool}.js`), join(directory, 'bin', tool));
     const cluster = await startCluster({ release });
@@ -30,7 +30,6 @@ describeEtcd('runbook lines on the snapshot of', (release) => {
       await cluster.stop();
     }
   });
-  afterAll(() => rm(directory, { recursive: true, force: true }));
 
   it('the runbook command that prints the snapshot status as a table works', async () => {
     const { stdout, exitCode } = await shell('ETCDCTL_API=3 etcdctl --write-out=table snapshot status snapshotdb');

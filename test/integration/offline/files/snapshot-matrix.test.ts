@@ -2,15 +2,15 @@
  * Restores a snapshot of each release and lets our server write to the new cluster's log. A real member of each later
  * release must then read that log, both on the same data directory and as another member of the cluster.
  */
-import { cp, mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { cp, mkdtemp } from 'node:fs/promises';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { beforeAll, describe, expect, it } from 'vitest';
 import { DIRECTORY_VARIABLES, type EtcdRelease, findReleases, SERIES } from '../../../support/servers/binaries.ts';
 import { EtcdMember } from '../../../support/servers/etcd-member.ts';
 import { startCluster } from '../../../support/servers/etcd-server.ts';
 import { base64, Gateway } from '../../../support/servers/gateway.ts';
 import { lastingPorts } from '../../../support/servers/ports.ts';
+import { temporaryFolder } from '../../../support/temporary-folder.ts';
 import { until } from '../../../support/until.ts';
 import { serverSubject } from '../../../support/processes/subject.ts';
 import { byOurs, byTheirs } from './restored-cluster.ts';
@@ -25,9 +25,8 @@ for (const series of TRIED) {
   console.log(`*** SKIPPED: no etcd ${series} (${DIRECTORY_VARIABLES[series]}=<directory>) to try snapshots with ***`);
 }
 
-let directory: string;
+const directory = temporaryFolder('matrix-');
 beforeAll(async () => {
-  directory = await mkdtemp(join(tmpdir(), 'matrix-'));
   for (const release of releases) {
     const source = await startCluster({ release });
     try {
@@ -38,7 +37,6 @@ beforeAll(async () => {
     }
   }
 }, TIMEOUT_MS);
-afterAll(() => rm(directory, { recursive: true, force: true }));
 
 /** Members restored from one snapshot. Each can be run by our server or by real etcd. */
 class Restored {

@@ -1,5 +1,4 @@
-import { cp, mkdtemp, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { cp, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, it } from 'vitest';
@@ -20,6 +19,7 @@ import { byDepth } from '../../../support/depth.ts';
 import { describeEtcd } from '../../../support/servers/describe-etcd.ts';
 import { type EtcdCluster, startCluster } from '../../../support/servers/etcd-server.ts';
 import { base64 } from '../../../support/servers/gateway.ts';
+import { temporaryFolder } from '../../../support/temporary-folder.ts';
 
 const KILLS = byDepth({ gate: 2, full: 5, soak: 100 });
 const TIMEOUT_MS = 180_000 + KILLS * 5000;
@@ -113,7 +113,7 @@ describeEtcd('the log of a killed etcd', (release) => {
 
   beforeAll(async () => {
     cluster = await startCluster({ release, flags: [`--snapshot-count=${SNAPSHOT_COUNT}`] });
-    keep = await mkdtemp(join(tmpdir(), 'wal-'));
+    keep = temporaryFolder('wal-');
     for (let round = 0; round < KILLS; round++) {
       if (round > 0) expect(await starts(cluster)).toBe(true);
       acknowledged.push(...(await killWhileWriting(cluster, round)));
@@ -125,10 +125,7 @@ describeEtcd('the log of a killed etcd', (release) => {
     await cp(cluster.members[0]!.dataDirectory, join(keep, 'data'), { recursive: true });
   }, TIMEOUT_MS);
 
-  afterAll(async () => {
-    await cluster?.stop();
-    await rm(keep, { recursive: true, force: true });
-  });
+  afterAll(() => cluster?.stop());
 
   /** Resets the files to their state after the last kill. */
   async function rewind(): Promise<void> {

@@ -1,11 +1,9 @@
 /** A small store with a known history, on which commands run through a spy. */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
 import { defaultSettings } from '../../../../src/cli/connection/settings.ts';
 import { openClient } from '../../../../src/client/index.ts';
 import { startCluster } from '../../../../src/embed/index.ts';
+import { temporaryFolder } from '../../../support/temporary-folder.ts';
 import { wordsOf } from '../../../support/words.ts';
 import { type Disguise, runSpied } from './spy.ts';
 
@@ -37,8 +35,4 @@ export async function ownStore(value?: string) {
   return own;
 }
 
-export function temporaryDirectory(): string {
-  const directory = mkdtempSync(join(tmpdir(), 'past-'));
-  onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
-  return directory;
-}
+export const temporaryDirectory = (): string => temporaryFolder('past-');

@@ -1,6 +1,5 @@
 import { spawn } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { defaultSettings } from '../../../../src/cli/connection/settings.ts';
@@ -12,10 +11,10 @@ import { describeNewestEtcd } from '../../../support/servers/describe-etcd.ts';
 import { type EtcdCluster, startCluster as startEtcd } from '../../../support/servers/etcd-server.ts';
 import { bytes } from '../../../support/fakes/key-store.ts';
 import { subject } from '../../../support/processes/subject.ts';
+import { temporaryFolder } from '../../../support/temporary-folder.ts';
 import { wordsOf } from '../../../support/words.ts';
 
-const directory = mkdtempSync(join(tmpdir(), 'readers-'));
-afterAll(() => rmSync(directory, { recursive: true, force: true }));
+const directory = temporaryFolder('readers-');
 
 async function etcdctl(url: string, line: string) {
   const run = await runCli([`--endpoints=${url}`, '--command-timeout=20s', ...wordsOf(line)], (config) =>

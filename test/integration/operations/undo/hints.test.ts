@@ -1,5 +1,5 @@
 /** Runs the commands from the hints about files and compacted revisions in a real shell. */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
@@ -8,11 +8,12 @@ import { main } from '../../../../src/cli/main.ts';
 import { startCluster } from '../../../../src/embed/index.ts';
 import { fakeIo } from '../../../support/fakes/fake-io.ts';
 import { printedCommands, runPrinted } from '../../../support/printed-commands.ts';
+import { temporaryFolder } from '../../../support/temporary-folder.ts';
 
 it('the suggested commands recover a deleted key, even if its revision is compacted and the snapshot is damaged', async () => {
   const cluster = await startCluster({ data: { '/a b': 'kept' } });
-  const cwd = mkdtempSync(join(tmpdir(), 'hints-'));
-  onTestFinished(() => (rmSync(cwd, { recursive: true }), cluster.stop()));
+  const cwd = temporaryFolder('hints-');
+  onTestFinished(() => cluster.stop());
   const typed = (line: string) => runPrinted(line, { cwd, env: { ETCDCTL_ENDPOINTS: cluster.endpoints.join() } });
   const pasted = (line: string) => runPrinted(line, { cwd });
   const file = join(cwd, "-it's.db");
@@ -31,8 +32,8 @@ it('the suggested commands recover a deleted key, even if its revision is compac
 /** Returns a function that runs etcdctl on a new cluster, in a directory for its snapshots. */
 async function shellOn(data: Record<string, string>) {
   const cluster = await startCluster({ data });
-  const cwd = mkdtempSync(join(tmpdir(), 'hints-'));
-  onTestFinished(() => (rmSync(cwd, { recursive: true }), cluster.stop()));
+  const cwd = temporaryFolder('hints-');
+  onTestFinished(() => cluster.stop());
   const etcdctl = async (line: string) => {
     const io = fakeIo();
     const words = line.split(' ').map((word) => (word === 'FILE' ? join(cwd, 's.db') : word));

@@ -1,6 +1,4 @@
 /** `etcd grpc-proxy --namespace` renames the keys everywhere except in snapshots. */
-import { mkdtempSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeAll, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { type Client, openClient } from '../../../../src/client/index.ts';
@@ -9,6 +7,7 @@ import { findRelease, findReleases, lastOrEach, SERIES } from '../../../support/
 import { runCli } from '../../../support/cli.ts';
 import { describeNewestEtcd, describeReleases } from '../../../support/servers/describe-etcd.ts';
 import { startCluster } from '../../../support/servers/etcd-server.ts';
+import { temporaryFolder } from '../../../support/temporary-folder.ts';
 import { wordsOf } from '../../../support/words.ts';
 
 /** Such a proxy passes the member list on, and so looks like a member. */
@@ -86,7 +85,7 @@ describeNewestEtcd('behind grpc-proxy --namespace', (release) => {
   });
 });
 
-const newFile = (): string => join(mkdtempSync(join(tmpdir(), 'namespace-')), 'backup.db');
+const newFile = (): string => join(temporaryFolder('namespace-'), 'backup.db');
 const REFUSED = { code: 1, err: expect.stringContaining('the endpoint is a gRPC proxy with a namespace') };
 const releases = [findRelease('3.3') ?? [], lastOrEach(findReleases(process.env, SERIES.slice(1)))].flat();
 

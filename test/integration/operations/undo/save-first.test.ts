@@ -1,10 +1,10 @@
 /** `del --save-first` deletes only what its snapshot has. */
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { type Client, type ClientConfig, openClient } from '../../../../src/client/index.ts';
 import { runCli } from '../../../support/cli.ts';
+import { temporaryFolder } from '../../../support/temporary-folder.ts';
 import { until } from '../../../support/until.ts';
 import { connect, members } from './servers.ts';
 
@@ -12,8 +12,8 @@ describe.each(members)('del --save-first on %s', (_name, start) => {
   async function setUp() {
     const server = await start(2_000_000);
     const client = await connect(server);
-    const directory = mkdtempSync(join(tmpdir(), 'save-first-'));
-    onTestFinished(() => (client.close(), rmSync(directory, { recursive: true }), server.stop()));
+    const directory = temporaryFolder('save-first-');
+    onTestFinished(() => (client.close(), server.stop()));
     const file = join(directory, 'before.db');
     const put = (key: string, value: string) => client.kv.put({ key: Buffer.from(key), value: Buffer.from(value) });
     await put('/app/a', 'precious');

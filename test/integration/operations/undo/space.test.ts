@@ -1,12 +1,12 @@
 /** Keys that fill 60% of the quota are deleted by mistake. Their only copy is the history. */
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { type Client, openClient } from '../../../../src/client/index.ts';
 import { AlarmRequest_AlarmAction, AlarmType } from '../../../../src/protocol/wire/index.ts';
 import { runCli } from '../../../support/cli.ts';
 import { printedCommands, runPrinted } from '../../../support/printed-commands.ts';
+import { temporaryFolder } from '../../../support/temporary-folder.ts';
 import { until } from '../../../support/until.ts';
 import { connect, members } from './servers.ts';
 
@@ -26,8 +26,8 @@ describe.each(members)('a rollback that does not fit on %s', (_name, start) => {
   async function accident(laterKey = '/app/0') {
     const server = await start(4_000_000);
     const client = await connect(server);
-    const cwd = mkdtempSync(join(tmpdir(), 'undo-'));
-    onTestFinished(() => (client.close(), rmSync(cwd, { recursive: true }), server.stop()));
+    const cwd = temporaryFolder('undo-');
+    onTestFinished(() => (client.close(), server.stop()));
     await fill(client);
     const { header } = await client.kv.deleteRange(all);
     await client.kv.put({ key: Buffer.from(laterKey), value: Buffer.from('later') });

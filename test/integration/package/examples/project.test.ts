@@ -1,7 +1,7 @@
 /** Runs README's test and the jobs of docs/guides/ci.md, in a project that has this package. */
 import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { Home } from '../../../support/home.ts';
 import { run } from '../../../support/processes/run.ts';
@@ -14,7 +14,6 @@ const blocksIn = (path: string, language: string): string[] =>
 
 async function runInProject(command: string, test: string): Promise<string> {
   const home = new Home();
-  onTestFinished(() => home.remove());
   mkdirSync(`${home.path}/node_modules/.bin`, { recursive: true });
   symlinkSync(resolve('.'), `${home.path}/node_modules/etcdctl`);
   symlinkSync(resolve('bin/etcdctl.js'), `${home.path}/node_modules/.bin/etcdctl`);

@@ -3,13 +3,13 @@
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { closeSync, mkdtempSync, openSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { closeSync, mkdtempSync, openSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { buildSync } from 'esbuild';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { beforeAll, describe, expect, it } from 'vitest';
 import { buildStandalone } from '../../../../tools/standalone/build.ts';
 import { run } from '../../../support/processes/run.ts';
+import { temporaryFolder } from '../../../support/temporary-folder.ts';
 
 const { WINE: wine = '', WINDOWS_NODE_DIR: nodeDirectory = '', QEMU_AARCH64: qemu = '' } = process.env;
 const hasWine = wine !== '' && nodeDirectory !== '';
@@ -17,7 +17,7 @@ if (!hasWine) console.log('SKIPPED: Windows under Wine needs WINE and WINDOWS_NO
 if (qemu === '') console.log('SKIPPED: linux-arm64 under qemu-user needs QEMU_AARCH64; .ci/platforms provides it');
 
 const TIMEOUT_MS = 900_000;
-const directory = mkdtempSync(join(tmpdir(), 'emulated-'));
+const directory = temporaryFolder('emulated-');
 const mainJob = join(directory, 'main-job.cjs');
 
 beforeAll(() => {
@@ -28,8 +28,6 @@ beforeAll(() => {
     outfile: mainJob,
   });
 });
-
-afterAll(() => rmSync(directory, { recursive: true }));
 
 /** The output goes through a file, because Node.js under Wine cannot use a Linux socket as its stdout. */
 async function outputOf([file = '', ...args]: readonly string[], env: NodeJS.ProcessEnv): Promise<string> {

@@ -1,15 +1,14 @@
 /** No test runs on macOS here, so LLVM's tools judge the structure of the executable for darwin-x64. */
 import { execFileSync, spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync, statSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { buildStandalone } from '../../../../tools/standalone/build.ts';
+import { temporaryFolder } from '../../../support/temporary-folder.ts';
 
-it('the executable for darwin-x64 is a valid Mach-O file without a signature', ({ skip, onTestFinished }) => {
+it('the executable for darwin-x64 is a valid Mach-O file without a signature', ({ skip }) => {
   skip(spawnSync('llvm-objdump', ['--version']).error !== undefined, 'llvm-objdump is not installed');
-  const directory = mkdtempSync(join(tmpdir(), 'darwin-'));
-  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const directory = temporaryFolder('darwin-');
   buildStandalone({ target: 'darwin-x64', directory });
   const file = join(directory, 'etcdctl');
 

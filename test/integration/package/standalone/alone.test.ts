@@ -1,17 +1,15 @@
-import { copyFile, link, mkdtemp, rm, symlink, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { copyFile, link, rm, symlink, writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { beforeAll, describe, expect, it } from 'vitest';
 import { run, type RunOptions, type RunResult, shellQuote } from '../../../support/processes/run.ts';
 import type { Tool } from '../../../support/processes/subject.ts';
+import { temporaryFolder } from '../../../support/temporary-folder.ts';
 import { builtFile, onNode } from './file.ts';
 
-let directory: string;
+const directory = temporaryFolder('standalone-');
 beforeAll(async () => {
-  directory = await mkdtemp(join(tmpdir(), 'standalone-'));
   builtFile();
 });
-afterAll(() => rm(directory, { recursive: true }));
 
 type Seen = readonly [exitCode: number, stdout: string, stderr: string];
 const seen = ({ exitCode, stdout, stderr }: RunResult): Seen => [exitCode, stdout.toString(), stderr.toString()];

@@ -3,8 +3,7 @@
  * unchanged.
  */
 import { createHash } from 'node:crypto';
-import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { load } from 'js-yaml';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -13,6 +12,7 @@ import { describeNewestEtcd } from '../../../support/servers/describe-etcd.ts';
 import { type EtcdCluster, startCluster, type Transport } from '../../../support/servers/etcd-server.ts';
 import { Random } from '../../../support/random.ts';
 import { run, type RunResult, shellQuote } from '../../../support/processes/run.ts';
+import { temporaryFolder } from '../../../support/temporary-folder.ts';
 import { builtFile, onNode } from './file.ts';
 
 const ROUNDS = byDepth({ full: 1, soak: 20 });
@@ -95,8 +95,7 @@ function randomPuts(random: Random, prefix: string): Put[] {
 const digest = (bytes: Uint8Array | string): string =>
   `${Buffer.byteLength(bytes)} bytes ${createHash('sha1').update(bytes).digest('hex')}`;
 
-const directory = mkdtempSync(join(tmpdir(), 'bytes-'));
-afterAll(() => rmSync(directory, { recursive: true }));
+const directory = temporaryFolder('bytes-');
 
 /** Node cannot pass invalid UTF-8 to a child, so bash does. */
 const bash = (script: string, argv: readonly string[]): Promise<RunResult> =>

@@ -1,6 +1,5 @@
 /** Both builds on hosts that differ from a plain Linux. strace imitates the answers of shares and of failing disks. */
-import { mkdirSync, mkdtempSync, readdirSync, symlinkSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, readdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { type Cluster, startCluster } from '../../../../src/embed/index.ts';
@@ -8,6 +7,7 @@ import { OwnEtcd } from '../../../support/servers/own-etcd.ts';
 import { lastingPorts } from '../../../support/servers/ports.ts';
 import { run } from '../../../support/processes/run.ts';
 import { itWith, needs } from '../../../support/skipped.ts';
+import { temporaryFolder } from '../../../support/temporary-folder.ts';
 import { builtFile, onNode } from './file.ts';
 import { whyNoRoot } from './root.ts';
 
@@ -19,7 +19,7 @@ afterAll(() => cluster.stop());
 
 /** A folder with the tools of a build and Node.js in `bin`, and a function that runs a script there. */
 function hostWith(programOf: typeof onNode) {
-  const cwd = mkdtempSync(join(tmpdir(), 'host-'));
+  const cwd = temporaryFolder('host-');
   mkdirSync(join(cwd, 'bin'));
   for (const tool of ['etcdctl', 'etcdutl'] as const) symlinkSync(programOf(tool), join(cwd, 'bin', tool));
   symlinkSync(process.execPath, join(cwd, 'bin/node'));

@@ -1,11 +1,11 @@
 import { createHash } from 'node:crypto';
-import { mkdtemp, rm, stat } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { describeEtcd } from '../../../support/servers/describe-etcd.ts';
 import { type EtcdCluster, startCluster, type Transport } from '../../../support/servers/etcd-server.ts';
 import { run } from '../../../support/processes/run.ts';
+import { temporaryFolder } from '../../../support/temporary-folder.ts';
 import { builtFile } from './file.ts';
 
 const VALUES = 24;
@@ -18,17 +18,14 @@ describeEtcd('large answers in the standalone file, from etcd', (release) => {
     let directory: string;
     beforeAll(async () => {
       builtFile();
-      directory = await mkdtemp(join(tmpdir(), 'large-'));
+      directory = temporaryFolder('large-');
       cluster = await startCluster({ release, transport });
       for (let index = 0; index < VALUES; index += 1) {
         const put = await etcdctl(['put', `big/${String(index).padStart(2, '0')}`], value(index));
         expect(put.stdout.toString()).toBe('OK\n');
       }
     });
-    afterAll(async () => {
-      await cluster.stop();
-      await rm(directory, { recursive: true });
-    });
+    afterAll(() => cluster.stop());
 
     const value = (index: number): Buffer => Buffer.alloc(VALUE_BYTES, `${index} value `);
     const allValues = (): Buffer =>

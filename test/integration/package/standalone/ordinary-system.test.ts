@@ -1,12 +1,12 @@
 /** On a system with glibc, the standalone executable uses that glibc and behaves like an ordinary program. */
 import { spawnSync } from 'node:child_process';
-import { copyFileSync, mkdtempSync, readFileSync, realpathSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { copyFileSync, readFileSync, realpathSync } from 'node:fs';
 import { join } from 'node:path';
 import process from 'node:process';
 import { describe, expect, it } from 'vitest';
 import { HEADER_BYTES, offsetOf, readElf } from '../../../../tools/standalone/loader/elf.ts';
 import { run, shellQuote } from '../../../support/processes/run.ts';
+import { temporaryFolder } from '../../../support/temporary-folder.ts';
 import { builtFile } from './file.ts';
 
 const why = process.platform === 'linux' && process.arch === 'x64' ? undefined : 'it is not linux-x64';
@@ -79,8 +79,7 @@ describe.skipIf(why !== undefined)('on an ordinary system', () => {
   );
 
   it.for(['strip', 'llvm-strip'])('the standalone executable still works after %s', async (strip, context) => {
-    const directory = mkdtempSync(join(tmpdir(), 'strip-'));
-    context.onTestFinished(() => rmSync(directory, { recursive: true }));
+    const directory = temporaryFolder('strip-');
     const copy = join(directory, 'etcdctl');
     copyFileSync(builtFile(), copy);
     if (spawnSync(strip, [copy]).error) context.skip(`${strip} is not installed`);

@@ -1,14 +1,14 @@
 /** Installs the packed executable with the command from docs/start/install.md. */
 import { spawnSync } from 'node:child_process';
-import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { beforeAll, expect, it } from 'vitest';
 import { version } from '../../../../tools/project.ts';
 import { pack } from '../../../../tools/standalone/pack.ts';
 import { run, shellQuote } from '../../../support/processes/run.ts';
 import { itWith } from '../../../support/skipped.ts';
+import { temporaryFolder } from '../../../support/temporary-folder.ts';
 import { builtFile } from './file.ts';
 
 const missing = ['xz', 'curl', 'tar'].filter((tool) => spawnSync(tool, ['--version']).error !== undefined);
@@ -17,8 +17,7 @@ if (missing.length > 0) console.log(`*** SKIPPED: the packed executable: ${missi
 /** Long enough to compress the executable, or to build its image, on a busy machine. */
 const LIMIT_MS = 300_000;
 
-const directory = mkdtempSync(join(tmpdir(), 'pack-'));
-afterAll(() => rmSync(directory, { recursive: true }));
+const directory = temporaryFolder('pack-');
 
 const release = join(directory, 'context/release');
 const archive = join(release, `etcdctl-${version}-linux-x64.tar.xz`);

@@ -1,8 +1,8 @@
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { beforeAll, expect, it } from 'vitest';
 import { writeContents } from '../../../../tools/release/contents.ts';
+import { temporaryFolder } from '../../../support/temporary-folder.ts';
 
 interface Component {
   readonly name: string;
@@ -27,16 +27,14 @@ const WITHOUT_COPYRIGHT = [
   'timers-browserify',
 ];
 
-let directory: string;
+const directory = temporaryFolder('release-');
 let components: readonly Component[];
 const read = (name: string) => readFileSync(join(directory, name), 'utf8');
 
 beforeAll(async () => {
-  directory = mkdtempSync(join(tmpdir(), 'release-'));
   await writeContents(directory, '2.36');
   ({ components } = JSON.parse(read('sbom.cdx.json')));
 });
-afterAll(() => rmSync(directory, { recursive: true }));
 
 it('a release includes man pages, completions, and a license for each component in its SBOM', () => {
   expect(readdirSync(join(directory, 'man/man1'))).toEqual(expect.arrayContaining(['etcdctl.1', 'etcdutl.1']));

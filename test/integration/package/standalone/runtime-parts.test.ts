@@ -1,13 +1,13 @@
 /** The build removes the parts of Bun that seem unused. These tests cover parts that only a few commands need. */
 import { generateKeyPairSync } from 'node:crypto';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import process from 'node:process';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { OwnEtcd } from '../../../support/servers/own-etcd.ts';
 import { lastingPorts } from '../../../support/servers/ports.ts';
 import { asTyped, run, type RunOptions } from '../../../support/processes/run.ts';
+import { temporaryFolder } from '../../../support/temporary-folder.ts';
 import { wordsOf } from '../../../support/words.ts';
 import { buildWithBytecode, builtFile } from './file.ts';
 
@@ -18,7 +18,7 @@ describe.each([
   ['the usual file', () => dirname(builtFile())],
   ['the file with bytecode', buildWithBytecode],
 ])('%s', (_, build) => {
-  const cwd = mkdtempSync(join(tmpdir(), 'runtime-parts-'));
+  const cwd = temporaryFolder('runtime-parts-');
   let tools: string;
   let server: OwnEtcd;
   let endpoint: string;
@@ -44,10 +44,7 @@ describe.each([
     await server.says('ready to serve client requests');
     await etcdctl('put from/a one');
   }, 300_000);
-  afterAll(async () => {
-    await server.stop('SIGKILL');
-    rmSync(cwd, { recursive: true });
-  });
+  afterAll(() => server.stop('SIGKILL'));
 
   async function etcdctl(line: string, how: Partial<RunOptions> = {}): Promise<string> {
     const argv = [join(tools, 'etcdctl'), `--endpoints=${endpoint}`, ...wordsOf(line)] as const;

@@ -1,6 +1,5 @@
 /** The executable has another runtime, of which parts are removed. So it has to meet the same inputs as the build for Node.js. */
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { beforeAll, describe, expect, it, vi } from 'vitest';
@@ -12,6 +11,7 @@ import { allCommands } from '../../../support/command-tree.ts';
 import { RECORDED_RELEASES, recordedLogs } from '../../../support/etcd-logs/recorded.ts';
 import { run, shellQuote } from '../../../support/processes/run.ts';
 import { needs } from '../../../support/skipped.ts';
+import { temporaryFolder } from '../../../support/temporary-folder.ts';
 import { normalized } from '../examples/pages/shown-output.ts';
 import { builtFile } from './file.ts';
 
@@ -102,7 +102,7 @@ const examples = [...(await allCommands(etcdctlTree)), ...(await allCommands(etc
 
 describe('both builds', () => {
   needs('namespaces');
-  const directory = mkdtempSync(join(tmpdir(), 'same-'));
+  const directory = temporaryFolder('same-');
   const given = join(directory, 'given');
 
   beforeAll(async () => {

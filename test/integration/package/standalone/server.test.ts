@@ -1,5 +1,4 @@
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { writeFile } from 'node:fs/promises';
 import { createConnection } from 'node:net';
 import { join } from 'node:path';
 import { connect } from 'node:tls';
@@ -8,10 +7,11 @@ import { OwnEtcd } from '../../../support/servers/own-etcd.ts';
 import { issueAuthority } from '../../../support/pki.ts';
 import { lastingPorts } from '../../../support/servers/ports.ts';
 import { run } from '../../../support/processes/run.ts';
+import { temporaryFolder } from '../../../support/temporary-folder.ts';
 import { builtFile } from './file.ts';
 
 it('the standalone executable runs a server when it is called as etcd, and keeps its data', async () => {
-  const directory = await mkdtemp(join(tmpdir(), 'standalone-server-'));
+  const directory = temporaryFolder('standalone-server-');
   const [client = 0, peer = 0] = await lastingPorts(2);
   const flags = [
     '--name=alone',
@@ -23,24 +23,20 @@ it('the standalone executable runs a server when it is called as etcd, and keeps
   ];
   const ctl = async (...words: readonly string[]): Promise<string> =>
     (await run({ argv: [builtFile(), `--endpoints=127.0.0.1:${client}`, ...words], env: {} })).stdout.toString();
-  try {
-    const first = new OwnEtcd(flags, {}, [builtFile('etcd')]);
-    await first.says('ready to serve client requests');
-    expect(await piecesOf(client, '/livez')).toEqual([expect.stringMatching(/^HTTP\/1\.1 200 OK[^]*\nok\n$/)]);
-    expect(await ctl('put', 'foo', 'bar')).toBe('OK\n');
-    expect(await first.stop('SIGKILL')).toMatchObject({ signal: 'SIGKILL' });
+  const first = new OwnEtcd(flags, {}, [builtFile('etcd')]);
+  await first.says('ready to serve client requests');
+  expect(await piecesOf(client, '/livez')).toEqual([expect.stringMatching(/^HTTP\/1\.1 200 OK[^]*\nok\n$/)]);
+  expect(await ctl('put', 'foo', 'bar')).toBe('OK\n');
+  expect(await first.stop('SIGKILL')).toMatchObject({ signal: 'SIGKILL' });
 
-    const second = new OwnEtcd(flags, {}, [builtFile('etcd')]);
-    await second.says('ready to serve client requests');
-    expect(await ctl('get', 'foo')).toBe('foo\nbar\n');
-    expect(await second.stop('SIGTERM')).toEqual({ code: null, signal: 'SIGTERM' });
-  } finally {
-    await rm(directory, { recursive: true, force: true });
-  }
+  const second = new OwnEtcd(flags, {}, [builtFile('etcd')]);
+  await second.says('ready to serve client requests');
+  expect(await ctl('get', 'foo')).toBe('foo\nbar\n');
+  expect(await second.stop('SIGTERM')).toEqual({ code: null, signal: 'SIGTERM' });
 });
 
 it('the standalone server logs which peers it refuses', async () => {
-  const directory = await mkdtemp(join(tmpdir(), 'standalone-peers-'));
+  const directory = temporaryFolder('standalone-peers-');
   const [client = 0, peer = 0] = await lastingPorts(2);
   const authority = await issueAuthority('members');
   const pair = await authority.issue({ commonName: 'member', hosts: ['127.0.0.1'] });
@@ -50,31 +46,27 @@ it('the standalone server logs which peers it refuses', async () => {
     writeFile(file('cert'), pair.cert),
     writeFile(file('key'), pair.key),
   ]);
-  try {
-    const server = new OwnEtcd(
-      [
-        '--name=alone',
-        `--data-dir=${file('data')}`,
-        `--listen-client-urls=http://127.0.0.1:${client}`,
-        `--advertise-client-urls=http://127.0.0.1:${client}`,
-        `--listen-peer-urls=https://127.0.0.1:${peer}`,
-        `--initial-advertise-peer-urls=https://127.0.0.1:${peer}`,
-        `--initial-cluster=alone=https://127.0.0.1:${peer}`,
-        `--peer-cert-file=${file('cert')}`,
-        `--peer-key-file=${file('key')}`,
-        `--peer-trusted-ca-file=${file('ca')}`,
-      ],
-      {},
-      [builtFile('etcd')],
-    );
-    await server.says('ready to serve client requests');
-    const stranger = connect({ port: peer, host: '127.0.0.1', ca: authority.cert }).on('error', () => {});
-    await server.says('rejected connection on peer endpoint');
-    stranger.destroy();
-    expect(await server.stop('SIGTERM')).toEqual({ code: null, signal: 'SIGTERM' });
-  } finally {
-    await rm(directory, { recursive: true, force: true });
-  }
+  const server = new OwnEtcd(
+    [
+      '--name=alone',
+      `--data-dir=${file('data')}`,
+      `--listen-client-urls=http://127.0.0.1:${client}`,
+      `--advertise-client-urls=http://127.0.0.1:${client}`,
+      `--listen-peer-urls=https://127.0.0.1:${peer}`,
+      `--initial-advertise-peer-urls=https://127.0.0.1:${peer}`,
+      `--initial-cluster=alone=https://127.0.0.1:${peer}`,
+      `--peer-cert-file=${file('cert')}`,
+      `--peer-key-file=${file('key')}`,
+      `--peer-trusted-ca-file=${file('ca')}`,
+    ],
+    {},
+    [builtFile('etcd')],
+  );
+  await server.says('ready to serve client requests');
+  const stranger = connect({ port: peer, host: '127.0.0.1', ca: authority.cert }).on('error', () => {});
+  await server.says('rejected connection on peer endpoint');
+  stranger.destroy();
+  expect(await server.stop('SIGTERM')).toEqual({ code: null, signal: 'SIGTERM' });
 });
 
 /** Sends a plain HTTP request and returns the chunks of the response as they arrive. */

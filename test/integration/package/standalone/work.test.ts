@@ -6,13 +6,13 @@
  * The engine reports its counts only for bytecode. The executable with machine code loads the same modules.
  */
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import process from 'node:process';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type OneKeyServer, startOneKeyServer } from '../../../support/servers/one-key-server.ts';
 import { run } from '../../../support/processes/run.ts';
+import { temporaryFolder } from '../../../support/temporary-folder.ts';
 import { buildWithBytecode, builtFile } from './file.ts';
 
 const isTraced = process.platform === 'linux' && spawnSync('strace', ['-f', 'true']).status === 0;
@@ -26,17 +26,14 @@ const LIMIT_MS = 180_000;
 const SCHEDULED_CALL = /^(futex|epoll_pwait2?|recvfrom|gettid|madvise|getrusage|sched_yield)$/;
 
 describe('get', () => {
-  const directory = mkdtempSync(join(tmpdir(), 'work-'));
+  const directory = temporaryFolder('work-');
   let server: OneKeyServer;
   let file: string;
   beforeAll(async () => {
     file = join(buildWithBytecode(), 'etcdctl');
     server = await startOneKeyServer();
   }, LIMIT_MS);
-  afterAll(() => {
-    server.close();
-    rmSync(directory, { recursive: true });
-  });
+  afterAll(() => server.close());
 
   /** Redirect stderr to a file, because the runtime writes it in very small pieces. */
   const get = async (env: Readonly<Record<string, string>>, program = [file]): Promise<string> => {

@@ -2,6 +2,7 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { systemClock } from '../../../../src/base/index.ts';
 import { Member, type PeerNetwork } from '../../../../src/server/member/index.ts';
 import { RangeRequest } from '../../../../src/protocol/wire/gen/rpc/kv.ts';
+import { utf8 } from '../../../support/bytes.ts';
 import { describeEtcd } from '../../../support/servers/describe-etcd.ts';
 import { type EtcdCluster, startCluster } from '../../../support/servers/etcd-server.ts';
 import { base64 } from '../../../support/servers/gateway.ts';
@@ -9,8 +10,6 @@ import { base64 } from '../../../support/servers/gateway.ts';
 const TIMEOUT_MS = 180_000;
 const KEYS = 300;
 const LEASE = 4711n;
-
-const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
 
 /** A peer network for a single-member cluster. */
 const ALONE: PeerNetwork = {
@@ -58,7 +57,7 @@ async function peerUrlsOf(cluster: EtcdCluster): Promise<readonly string[]> {
 
 const put = (member: Member, key: string, value: string, lease = 0n): Promise<unknown> =>
   member.kv.put(
-    { key: bytes(key), value: bytes(value), lease, prev_kv: false, ignore_value: false, ignore_lease: false },
+    { key: utf8(key), value: utf8(value), lease, prev_kv: false, ignore_value: false, ignore_lease: false },
     {},
   );
 

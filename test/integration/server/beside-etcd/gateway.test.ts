@@ -1,10 +1,9 @@
 /** Compares our JSON gateway with etcd's: the same request must get the same status and JSON from both. */
 import { execFile } from 'node:child_process';
-import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { readFile, writeFile } from 'node:fs/promises';
 import { request as httpRequest } from 'node:http';
 import { connect as connectHttp2 } from 'node:http2';
 import { request as httpsRequest } from 'node:https';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, it } from 'vitest';
@@ -13,6 +12,7 @@ import type { EtcdRelease } from '../../../support/servers/binaries.ts';
 import { describeEtcd } from '../../../support/servers/describe-etcd.ts';
 import { type EtcdCluster, startCluster } from '../../../support/servers/etcd-server.ts';
 import { base64, type GatewayTls } from '../../../support/servers/gateway.ts';
+import { temporaryFolder } from '../../../support/temporary-folder.ts';
 import { CASES, type GatewayCase } from './gateway/requests.ts';
 import { skipped } from '../../../support/skipped.ts';
 import { serverSubject } from '../../../support/processes/subject.ts';
@@ -230,22 +230,18 @@ async function named({ credentials }: EtcdCluster): Promise<Material> {
 
 /** Runs Go's etcdctl with a certificate that has no common name, and returns its error message. */
 async function runNameless({ etcdctl }: EtcdRelease, cluster: EtcdCluster, command: string): Promise<string> {
-  const directory = await mkdtemp(join(tmpdir(), 'nameless-'));
-  try {
-    const files = Object.entries(materialOf(cluster)).map(async ([name, text]) => {
-      await writeFile(join(directory, name), text);
-      return `--${name === 'ca' ? 'cacert' : name}=${join(directory, name)}`;
-    });
-    const args = [...(await Promise.all(files)), `--endpoints=https://${cluster.endpoints[0]}`, ...command.split(' ')];
-    const env = { ...process.env, ETCDCTL_API: '3' };
-    return await promisify(execFile)(etcdctl, args, { env }).then(
-      () => 'done',
-      (error: { stderr?: string }) =>
-        /rpc error: .*|Error: .*/.exec(error.stderr ?? '')?.[0] ?? 'failed without a reason',
-    );
-  } finally {
-    await rm(directory, { recursive: true });
-  }
+  const directory = temporaryFolder('nameless-');
+  const files = Object.entries(materialOf(cluster)).map(async ([name, text]) => {
+    await writeFile(join(directory, name), text);
+    return `--${name === 'ca' ? 'cacert' : name}=${join(directory, name)}`;
+  });
+  const args = [...(await Promise.all(files)), `--endpoints=https://${cluster.endpoints[0]}`, ...command.split(' ')];
+  const env = { ...process.env, ETCDCTL_API: '3' };
+  return await promisify(execFile)(etcdctl, args, { env }).then(
+    () => 'done',
+    (error: { stderr?: string }) =>
+      /rpc error: .*|Error: .*/.exec(error.stderr ?? '')?.[0] ?? 'failed without a reason',
+  );
 }
 
 type Material = GatewayTls;

@@ -1,8 +1,7 @@
-import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { readdirSync } from 'node:fs';
 import { describe, expect, it, vi } from 'vitest';
 import { startCluster, startMember, StartError } from '../../../../src/embed/index.ts';
+import { temporaryFolder } from '../../../support/temporary-folder.ts';
 
 /** Lists the process's active resources: timers, sockets and servers. */
 async function resources(): Promise<readonly string[]> {
@@ -28,20 +27,16 @@ describe('when it ends, a cluster', () => {
   });
 
   it('a stopped cluster leaves no files except those that were asked for', async () => {
-    const directory = mkdtempSync(join(tmpdir(), 'leftovers-'));
-    try {
-      const kept = await startMember({ storage: 'disk', dataDir: directory });
-      await kept.client().put('key').value('kept');
-      await kept.stop();
-      expect(readdirSync(directory)).toEqual(['member']);
-      const again = await startMember({ storage: 'disk', dataDir: directory });
-      expect(await again.client().get('key').string()).toBe('kept');
-      await again.stop();
-    } finally {
-      rmSync(directory, { recursive: true, force: true });
-    }
+    const directory = temporaryFolder('leftovers-');
+    const kept = await startMember({ storage: 'disk', dataDir: directory });
+    await kept.client().put('key').value('kept');
+    await kept.stop();
+    expect(readdirSync(directory)).toEqual(['member']);
+    const again = await startMember({ storage: 'disk', dataDir: directory });
+    expect(await again.client().get('key').string()).toBe('kept');
+    await again.stop();
     // Other test files start clusters in the shared temporary directory at the same time.
-    const temporary = mkdtempSync(join(tmpdir(), 'leftovers-'));
+    const temporary = temporaryFolder('leftovers-');
     vi.stubEnv('TMPDIR', temporary);
     try {
       const cluster = await startCluster({ storage: 'disk' });
@@ -50,7 +45,6 @@ describe('when it ends, a cluster', () => {
       expect(readdirSync(temporary)).toEqual([]);
     } finally {
       vi.unstubAllEnvs();
-      rmSync(temporary, { recursive: true, force: true });
     }
   });
 

@@ -1,12 +1,11 @@
 import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { PATIENT_ENV, run as runProcess, shellQuote } from '../../../support/processes/run.ts';
 import { needs } from '../../../support/skipped.ts';
+import { temporaryFolder } from '../../../support/temporary-folder.ts';
 
-const scratch = mkdtempSync(join(tmpdir(), 'sandbox-test-'));
-afterAll(() => rmSync(scratch, { recursive: true, force: true }));
+const scratch = temporaryFolder('sandbox-test-');
 
 describe('etcdctl sandbox, as a process', () => {
   async function run(...args: readonly string[]): Promise<{ code: unknown; out: string }> {
@@ -50,8 +49,8 @@ describe('the command of a sandbox', () => {
   needs('/proc on Linux');
 
   /** Neither the tools nor Node.js are on this PATH. */
-  const installed = mkdtempSync(join(tmpdir(), 'sandbox-path-'));
-  const temporary = mkdtempSync(join(tmpdir(), "sandbox's $tmp "));
+  const installed = temporaryFolder('sandbox-path-');
+  const temporary = temporaryFolder("sandbox's $tmp ");
   afterAll(() => [installed, temporary].forEach((directory) => rmSync(directory, { recursive: true })));
 
   async function inSandbox(words: readonly string[], TMPDIR = temporary, env = {}) {

@@ -3,10 +3,9 @@
  * so this also runs with ETCD_UNDER_TEST set to the standalone file. etcd 3.7 passes it too.
  */
 import { once } from 'node:events';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { connect as connectHttp2 } from 'node:http2';
 import { connect as connectTcp, type Socket } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { connect as connectTls } from 'node:tls';
@@ -16,9 +15,10 @@ import { base64 } from '../../../support/servers/gateway.ts';
 import { OwnEtcd } from '../../../support/servers/own-etcd.ts';
 import { issueAuthority } from '../../../support/pki.ts';
 import { lastingPorts } from '../../../support/servers/ports.ts';
+import { temporaryFolder } from '../../../support/temporary-folder.ts';
 
 const host = '127.0.0.1';
-const folder = mkdtempSync(join(tmpdir(), 'http-'));
+const folder = temporaryFolder('http-');
 const ports = { plain: 0, secure: 0, both: 0, peer: 0 };
 let ca = '';
 let server: OwnEtcd | undefined;
@@ -50,10 +50,7 @@ beforeAll(async () => {
   await server.says('ready to serve client requests');
 });
 
-afterAll(async () => {
-  await server?.stop('SIGKILL');
-  rmSync(folder, { recursive: true, force: true });
-});
+afterAll(() => server?.stop('SIGKILL'));
 
 /** A connection on which a test writes the bytes of its requests itself. */
 function converse(socket: Socket) {

@@ -1,9 +1,8 @@
 /** The server's startup and shutdown, as seen by service managers, load balancers and other members. */
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { chmodSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { chmodSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import net from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
 import { Channel } from '../../../../src/protocol/grpc/index.ts';
@@ -13,6 +12,7 @@ import { OwnCluster } from '../../../support/servers/own-cluster.ts';
 import { OwnEtcd } from '../../../support/servers/own-etcd.ts';
 import { lastingPorts, portOf } from '../../../support/servers/ports.ts';
 import { shellQuote } from '../../../support/processes/run.ts';
+import { temporaryFolder } from '../../../support/temporary-folder.ts';
 import { eventually, until } from '../../../support/until.ts';
 import { builtFile, onNode } from '../../package/standalone/file.ts';
 
@@ -34,11 +34,7 @@ afterEach(async () => {
   for (const cleanup of cleanups.splice(0).toReversed()) await cleanup();
 });
 
-function scratch(): string {
-  const folder = mkdtempSync(join(tmpdir(), 'life-'));
-  cleanups.push(() => rmSync(folder, { recursive: true, force: true }));
-  return folder;
-}
+const scratch = (): string => temporaryFolder('life-');
 
 const url = (port: number): string => `http://127.0.0.1:${port}`;
 

@@ -1,6 +1,5 @@
-import { mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs';
+import { readFileSync, statSync } from 'node:fs';
 import { connect as connectTls } from 'node:tls';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -8,6 +7,7 @@ import { issueAuthority, writePair } from '../../../support/pki.ts';
 import { OwnEtcd } from '../../../support/servers/own-etcd.ts';
 import { lastingPorts } from '../../../support/servers/ports.ts';
 import { run } from '../../../support/processes/run.ts';
+import { temporaryFolder } from '../../../support/temporary-folder.ts';
 import { until } from '../../../support/until.ts';
 
 const HOSTS = ['localhost', '127.0.0.1', '::1'];
@@ -47,12 +47,11 @@ function manifest(folder: string, node: Node, nodes: readonly Node[]): string[] 
   ];
 }
 
-let folder = '';
+const folder = temporaryFolder('manifest-');
 let nodes: readonly Node[] = [];
 const members = new Map<string, OwnEtcd>();
 
 beforeAll(async () => {
-  folder = mkdtempSync(join(tmpdir(), 'manifest-'));
   const authority = await issueAuthority('etcd-ca');
   const pki = join(folder, 'pki');
   await writePair(pki, 'ca', authority);
@@ -70,10 +69,7 @@ beforeAll(async () => {
   await Promise.all([...members.values()].map((member) => member.says('ready to serve client requests')));
 });
 
-afterAll(async () => {
-  await Promise.all([...members.values()].map((member) => member.stop('SIGKILL')));
-  rmSync(folder, { recursive: true, force: true });
-});
+afterAll(() => Promise.all([...members.values()].map((member) => member.stop('SIGKILL'))));
 
 const ctl = async (words: readonly string[], who: 'client' | 'stranger' | 'nobody' = 'client') => {
   const pki = (name: string): string => join(folder, 'pki', name);

@@ -1,14 +1,12 @@
 /** Probes and metrics must work with authentication enabled, because their requests carry no token. */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { Gateway } from '../../../support/servers/gateway.ts';
 import { OwnEtcd } from '../../../support/servers/own-etcd.ts';
 import { lastingPorts } from '../../../support/servers/ports.ts';
+import { temporaryFolder } from '../../../support/temporary-folder.ts';
 
 describe('a process that asks for users', () => {
-  const folder = mkdtempSync(join(tmpdir(), 'probes-'));
+  const folder = temporaryFolder('probes-');
   let etcd: OwnEtcd | undefined;
   let url = '';
   beforeAll(async () => {
@@ -31,10 +29,7 @@ describe('a process that asks for users', () => {
     await gateway.call('auth/enable');
     gateway.close();
   });
-  afterAll(async () => {
-    await etcd?.stop('SIGKILL');
-    rmSync(folder, { recursive: true, force: true });
-  });
+  afterAll(() => etcd?.stop('SIGKILL'));
 
   const get = async (path: string): Promise<{ status: number; text: string }> => {
     const answer = await fetch(url + path);

@@ -1,14 +1,12 @@
 /** The server logs requests that take longer than the thresholds set by its flags. */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { Gateway } from '../../../support/servers/gateway.ts';
 import { OwnEtcd } from '../../../support/servers/own-etcd.ts';
 import { lastingPorts } from '../../../support/servers/ports.ts';
+import { temporaryFolder } from '../../../support/temporary-folder.ts';
 
 it('the server logs requests that exceed its slow-request thresholds, without their values', async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'slow-'));
+  const folder = temporaryFolder('slow-');
   const [client = 0, peer = 0] = await lastingPorts(2);
   const etcd = new OwnEtcd([
     '--name=a',
@@ -34,6 +32,5 @@ it('the server logs requests that exceed its slow-request thresholds, without th
     expect(etcd.log).not.toContain('has no effect');
   } finally {
     await etcd.stop('SIGKILL');
-    rmSync(folder, { recursive: true, force: true });
   }
 });

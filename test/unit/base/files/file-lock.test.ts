@@ -1,25 +1,22 @@
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import fs, { chmodSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import fs, { chmodSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { lockFile, tryLockFile } from '../../../../src/base/files/file-lock.ts';
 import { lockingDescriptors, nodeFiles } from '../../../../src/base/files/node-files.ts';
 import { needs } from '../../../support/skipped.ts';
+import { temporaryFolder } from '../../../support/temporary-folder.ts';
 
 let dir: string;
 let path: string;
 const savedPath = process.env.PATH;
 beforeEach(() => {
-  dir = mkdtempSync(join(tmpdir(), 'lock-'));
+  dir = temporaryFolder('lock-');
   path = join(dir, 'db');
   writeFileSync(path, '');
 });
-afterEach(() => {
-  process.env.PATH = savedPath;
-  rmSync(dir, { recursive: true, force: true });
-});
+afterEach(() => (process.env.PATH = savedPath));
 
 /** Simulates a machine without the flock utility. */
 function withoutUtility(): void {

@@ -1,7 +1,6 @@
-import fs, { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import fs, { readdirSync, readFileSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { beforeEach, describe, expect, it, vi } from 'vitest';
 import {
   attempt,
   type File,
@@ -13,17 +12,16 @@ import {
   writeFully,
   writeFullyAsync,
 } from '../../../../src/base/index.ts';
+import { utf8 } from '../../../support/bytes.ts';
 import { itWith } from '../../../support/skipped.ts';
+import { temporaryFolder } from '../../../support/temporary-folder.ts';
 
 declare const WebAssembly: { Memory: new (pages: { initial: number }) => { buffer: ArrayBuffer } };
 
 let dir: string;
 beforeEach(() => {
-  dir = mkdtempSync(join(tmpdir(), 'files-'));
+  dir = temporaryFolder('files-');
 });
-afterEach(() => rmSync(dir, { recursive: true, force: true }));
-
-const bytes = (text: string) => new Uint8Array(Buffer.from(text));
 
 function failure(run: () => unknown): FileError {
   try {
@@ -64,7 +62,7 @@ const slow = (chunk: number): File & { content: number[] } => {
 describe('a file', () => {
   it('a new file is private, and can be written and read at given positions', () => {
     const file = nodeFiles.open(join(dir, 'f'), 'create');
-    writeFully(file, bytes('hello'), 3);
+    writeFully(file, utf8('hello'), 3);
     expect(file.size()).toBe(8);
     const into = new Uint8Array(10);
     expect(readFully(file, into, 3)).toBe(5);
@@ -79,7 +77,7 @@ describe('a file', () => {
 
   it('a file can be written and read asynchronously', async () => {
     const file = nodeFiles.open(join(dir, 'f'), 'create');
-    await writeFullyAsync(file, bytes('hello'), 0);
+    await writeFullyAsync(file, utf8('hello'), 0);
     await file.fdatasyncAsync();
     const into = new Uint8Array(3);
     expect(await file.readAtAsync(into, 2)).toBe(3);
@@ -98,9 +96,9 @@ describe('a file', () => {
     // Unlike a Buffer, this memory is aligned to a page.
     const aligned = new Uint8Array(new WebAssembly.Memory({ initial: 1 }).buffer).fill(7);
     await writeFullyAsync(file, aligned, 0);
-    await writeFullyAsync(file, bytes('end'), aligned.length);
+    await writeFullyAsync(file, utf8('end'), aligned.length);
     file.close();
-    expect(readFileSync(join(dir, 'f')).equals(Buffer.concat([aligned, bytes('end')]))).toBe(true);
+    expect(readFileSync(join(dir, 'f')).equals(Buffer.concat([aligned, utf8('end')]))).toBe(true);
     for (const fd of descriptors) expect(() => fs.fstatSync(fd)).toThrow('EBADF');
   });
 
@@ -111,7 +109,7 @@ describe('a file', () => {
     });
     file.bypassCache?.();
     open.mockRestore();
-    await writeFullyAsync(file, bytes('hello'), 0);
+    await writeFullyAsync(file, utf8('hello'), 0);
     file.close();
     expect(readFileSync(join(dir, 'f'), 'utf8')).toBe('hello');
   });
@@ -124,7 +122,7 @@ describe('a file', () => {
       const done = args.at(-1);
       if (typeof done === 'function') done(error);
     });
-    await expect(file.writeAtAsync(bytes('hello'), 0)).rejects.toMatchObject({ code: 'EIO' });
+    await expect(file.writeAtAsync(utf8('hello'), 0)).rejects.toMatchObject({ code: 'EIO' });
     write.mockRestore();
     file.close();
   });
@@ -151,7 +149,7 @@ describe('a file', () => {
   it('a file error names the operation that failed', () => {
     writeFileSync(join(dir, 'f'), 'x');
     const file = nodeFiles.open(join(dir, 'f'), 'read');
-    expect(failure(() => file.writeAt(bytes('y'), 0)).message).toBe(`write ${join(dir, 'f')}: bad file descriptor`);
+    expect(failure(() => file.writeAt(utf8('y'), 0)).message).toBe(`write ${join(dir, 'f')}: bad file descriptor`);
     expect(failure(() => file.truncate(0)).operation).toBe('truncate');
     file.close();
     expect(failure(() => file.size()).operation).toBe('stat');
@@ -161,15 +159,15 @@ describe('a file', () => {
 describe('short reads and writes', () => {
   it('a partial read or write of a file is continued until it is complete', () => {
     const file = slow(2);
-    writeFully(file, bytes('abcde'), 0);
+    writeFully(file, utf8('abcde'), 0);
     const into = new Uint8Array(9);
     expect(readFully(file, into, 0)).toBe(5);
     expect(Buffer.from(into.subarray(0, 5)).toString()).toBe('abcde');
   });
 
   it('a write that makes no progress is an error', async () => {
-    expect(failure(() => writeFully(slow(0), bytes('a'), 0)).message).toBe('write slow: short write');
-    await expect(writeFullyAsync(slow(1), bytes('a'), 0)).rejects.toThrow('write slow: short write');
+    expect(failure(() => writeFully(slow(0), utf8('a'), 0)).message).toBe('write slow: short write');
+    await expect(writeFullyAsync(slow(1), utf8('a'), 0)).rejects.toThrow('write slow: short write');
   });
 });
 
@@ -244,7 +242,7 @@ describe('files that are not synced', () => {
     const calls = [vi.spyOn(fs, 'fsyncSync'), vi.spyOn(fs, 'fdatasyncSync'), vi.spyOn(fs, 'fdatasync')];
     const path = join(dir, 'file');
     const file = files.open(path, 'replace');
-    writeFully(file, bytes('content'), 0);
+    writeFully(file, utf8('content'), 0);
     file.fsync();
     file.fdatasync();
     await file.fdatasyncAsync();

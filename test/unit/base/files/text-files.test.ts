@@ -1,15 +1,14 @@
-import { chmodSync, mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { chmodSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it } from 'vitest';
 import { nodeFiles } from '../../../../src/base/index.ts';
 import { readText, replacePrivateText, writePrivateText } from '../../../../src/base/files/text-files.ts';
+import { temporaryFolder } from '../../../support/temporary-folder.ts';
 
 let directory: string;
 beforeEach(() => {
-  directory = mkdtempSync(join(tmpdir(), 'text-files-'));
+  directory = temporaryFolder('text-files-');
 });
-afterEach(() => rmSync(directory, { recursive: true }));
 
 describe('private text', () => {
   it.each(['', 'plain', 'ä€𝄞\n'.repeat(50_000)])('a private text file is read back as it was written (%#)', (text) => {

@@ -1,12 +1,12 @@
-import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, symlinkSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readdirSync, readFileSync, statSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { load } from 'js-yaml';
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { type FileSystem, nodeFiles } from '../../../../src/base/index.ts';
 import { exportedValue, forClipboard, saveValue } from '../../../../src/cli/browser/export-value.ts';
 import { isSecret } from '../../../../src/cli/browser/shown-value.ts';
 import { decoderFor } from '../../../../src/ecosystem/kubernetes/index.ts';
+import { temporaryFolder } from '../../../support/temporary-folder.ts';
 
 const stored = (value: string | Buffer) => ({
   key: Buffer.from('config'),
@@ -78,11 +78,7 @@ describe('forClipboard', () => {
 });
 
 describe('saveValue', () => {
-  function emptyDirectory(): string {
-    const directory = mkdtempSync(join(tmpdir(), 'browse-'));
-    onTestFinished(() => rmSync(directory, { recursive: true }));
-    return directory;
-  }
+  const emptyDirectory = (): string => temporaryFolder('browse-');
 
   it('the browser saves a value as a private file, and never overwrites a file or link', () => {
     const directory = emptyDirectory();

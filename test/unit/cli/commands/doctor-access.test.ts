@@ -1,14 +1,13 @@
-import { chmodSync, mkdirSync, mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { chmodSync, mkdirSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, it } from 'vitest';
+import { beforeEach, expect, it } from 'vitest';
 import { deniedReader, writeProblem } from '../../../../src/host/machine/examine/access.ts';
 import type { MemberDefinition } from '../../../../src/host/machine/definition/definition.ts';
 import type { LocalMember } from '../../../../src/host/machine/member/local-member.ts';
+import { temporaryFolder } from '../../../support/temporary-folder.ts';
 
 let root: string;
-beforeEach(() => void (root = mkdtempSync(join(tmpdir(), 'access-'))));
-afterEach(() => rmSync(root, { recursive: true }));
+beforeEach(() => void (root = temporaryFolder('access-')));
 
 /** A stopped member whose user owns none of the test's files. */
 const member = (user: object = {}, more: object = {}) =>

@@ -1,14 +1,13 @@
-import { mkdtempSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import { afterAll, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { tarOf } from '../../../support/archives.ts';
 import { runCli } from '../../../support/cli.ts';
 import { RECORDED_RELEASES, recordedLog, recordedLogs } from '../../../support/etcd-logs/recorded.ts';
+import { temporaryFolder } from '../../../support/temporary-folder.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'doctor-log-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = temporaryFolder('doctor-log-');
 
 function saved(name: string, content: string | Uint8Array): string {
   writeFileSync(join(folder, name), content);

@@ -1,12 +1,12 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { utf8 } from '../../../support/bytes.ts';
 import { runCli } from '../../../support/cli.ts';
 import { fakeClient } from '../../../support/fakes/fake-client.ts';
 import { fakeIo } from '../../../support/fakes/fake-io.ts';
 import { denied, KeyStore } from '../../../support/fakes/key-store.ts';
+import { temporaryFolder } from '../../../support/temporary-folder.ts';
 
 const status = { maintenance: { status: {} } };
 const header = { cluster_id: 0xabcn, revision: 7n };
@@ -25,11 +25,7 @@ const kvs = [
   { key: Uint8Array.of(0xff), value: utf8('') },
 ];
 
-let directory: string;
-beforeAll(() => {
-  directory = mkdtempSync(join(tmpdir(), 'export-'));
-});
-afterAll(() => rmSync(directory, { recursive: true, force: true }));
+const directory = temporaryFolder('export-');
 
 describe('export', () => {
   it('export writes one line per key, with the time to live of its lease', async () => {

@@ -1,17 +1,16 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { valueLines } from '../../../../src/cli/printers/decoded/changes.ts';
 import { decoderFor } from '../../../../src/ecosystem/kubernetes/index.ts';
 import { utf8 } from '../../../support/bytes.ts';
 import { runCli } from '../../../support/cli.ts';
 import { printedArguments, printedCommands } from '../../../support/printed-commands.ts';
 import { type FakeClient, fakeClient, stream } from '../../../support/fakes/fake-client.ts';
+import { temporaryFolder } from '../../../support/temporary-folder.ts';
 import { answering, kv, objectOf, scale } from './stored-objects.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'objects-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = temporaryFolder('objects-');
 
 describe('get --decode', () => {
   const widget = kv('/registry/example.com/scales/x', scale);

@@ -1,12 +1,12 @@
 /** The guards of commands that only show with a server: each test checks the exit code, and the keys afterwards. */
-import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { openClient } from '../../../../src/client/index.ts';
 import type { ClusterOptions } from '../../../../src/embed/index.ts';
 import { runCli } from '../../../support/cli.ts';
 import type { FakeIoOptions } from '../../../support/fakes/fake-io.ts';
+import { temporaryFolder } from '../../../support/temporary-folder.ts';
 import { setUp } from '../../library/support.ts';
 
 const data = { 'app/a': '1', 'app/b': '2' };
@@ -14,7 +14,7 @@ const data = { 'app/a': '1', 'app/b': '2' };
 /** In a command line, FILE stands for a path that does not exist yet. */
 async function start(options: ClusterOptions = {}) {
   const { cluster, etcd } = await setUp({ data, ...options });
-  const file = join(mkdtempSync(join(tmpdir(), 'guards-')), 'saved.db');
+  const file = join(temporaryFolder('guards-'), 'saved.db');
   const connection = [`--endpoints=${cluster.endpoints.join()}`, '--dial-timeout=60s', '--command-timeout=60s'];
   const etcdctl = (line: string, io: FakeIoOptions = {}, open = openClient) =>
     runCli([...connection, ...line.split(' ').map((word) => word.replace('FILE', file))], open, io);

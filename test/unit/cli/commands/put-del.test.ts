@@ -1,5 +1,5 @@
 import { Readable } from 'node:stream';
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { ClientError } from '../../../../src/client/index.ts';
 import { StatusCode } from '../../../../src/protocol/grpc/index.ts';
 import { utf8 } from '../../../support/bytes.ts';
@@ -14,7 +14,6 @@ import { Home } from '../../../support/home.ts';
  */
 async function inProtected(argv: readonly string[], client: FakeClient, answer: string) {
   const home = new Home();
-  onTestFinished(() => home.remove());
   home.write('prod', { endpoints: ['127.0.0.1:2379'], protected: true });
   const io = fakeIo({ tty: true, env: home.env });
   const lines = Readable.from([utf8('prod\n'), utf8(answer)])[Symbol.asyncIterator]();

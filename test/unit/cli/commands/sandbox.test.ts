@@ -1,5 +1,4 @@
-import { mkdtempSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { sandboxCommand, type StartSandbox } from '../../../../src/cli/commands/sandbox.ts';
@@ -9,6 +8,7 @@ import type { ChildExit, ChildOptions } from '../../../../src/cli/io/io.ts';
 import { main } from '../../../../src/cli/main.ts';
 import type { RunningSandbox, SandboxOptions } from '../../../../src/embed/sandbox/index.ts';
 import { type FakeIo, fakeIo, type FakeIoOptions } from '../../../support/fakes/fake-io.ts';
+import { temporaryFolder } from '../../../support/temporary-folder.ts';
 
 interface Run {
   readonly code: number;
@@ -173,7 +173,7 @@ describe('without a command', () => {
     ['[ "$2" = -i ] && ZDOTDIR=/home', '-f'],
     ['[ "$1" = -f ] || ZDOTDIR=/home', '-f'],
   ])("on a terminal, and with `%s` as the system's zshenv, sandbox starts zsh %s", async (zshenv, flag) => {
-    const zsh = join(mkdtempSync(join(tmpdir(), 'shell-')), 'zsh');
+    const zsh = join(temporaryFolder('shell-'), 'zsh');
     writeFileSync(zsh, `#!/bin/sh\n${zshenv}\necho "<$ZDOTDIR>"`, { mode: 0o755 });
     const { code, children, io } = await runSandbox([], { tty: true, env: { SHELL: zsh }, exit: { code: 3 } });
     expect([code, children, io.err().includes('ZDOTDIR')]).toEqual([3, [[zsh, flag]], flag === '-f']);

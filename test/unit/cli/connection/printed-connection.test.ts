@@ -26,7 +26,6 @@ const failing = () =>
 
 function homeWithContexts(): Home {
   const home = new Home();
-  onTestFinished(() => home.remove());
   home.write('prod', { version: 1, endpoints: ['127.0.0.1:1'], user: 'admin', password: SECRET });
   home.write('other', { version: 1, endpoints: ['127.0.0.1:2'] });
   home.use('prod');

@@ -1,4 +1,4 @@
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it } from 'vitest';
 import { openClient } from '../../../../src/client/index.ts';
 import { runCli } from '../../../support/cli.ts';
 import { Home } from '../../../support/home.ts';
@@ -15,7 +15,6 @@ it.each([
   const { cluster } = await setUp({ data: { a: '1' } });
   const url = cluster.endpoints.join().replace('//', '//root:secret@');
   const home = new Home();
-  onTestFinished(() => home.remove());
   home.write('p', { endpoints: [url] });
   const env = { ...home.env, ETCDCTL_COMMAND_TIMEOUT: '60s', ETCDCTL_DIAL_TIMEOUT: '60s' };
   const { out, err, configs } = await runCli(line.replace('URL', url).split(' '), openClient, { env, tty: true });

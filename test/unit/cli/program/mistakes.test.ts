@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { helpTopics } from '../../../../src/cli/commands/help/topics.ts';
 import { KubectlError } from '../../../../src/cli/connection/kubectl/errors.ts';
 import { etcdutlTree } from '../../../../src/cli/etcdutl-tree.ts';
@@ -12,7 +12,6 @@ import { Home } from '../../../support/home.ts';
 
 function newHome(): Home {
   const home = new Home();
-  onTestFinished(() => home.remove());
   return home;
 }
 

@@ -1,5 +1,4 @@
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { encodeUint64, nodeFiles } from '../../../../src/base/index.ts';
@@ -14,6 +13,7 @@ import {
   readMemberIds,
 } from '../../../../src/storage/wal/index.ts';
 import { runOffline } from '../../../support/cli.ts';
+import { temporaryFolder } from '../../../support/temporary-folder.ts';
 
 const entry = (index: bigint, term: bigint, Val: string) => ({
   type: EntryType.NORMAL,
@@ -24,8 +24,7 @@ const entry = (index: bigint, term: bigint, Val: string) => ({
 
 /** A new leader has replaced the end of this member's log. The log knows only the first entry to be committed. */
 async function member(appliedIndex = 1n) {
-  const root = mkdtempSync(join(tmpdir(), 'v2-backup-'));
-  onTestFinished(() => rmSync(root, { recursive: true }));
+  const root = temporaryFolder('v2-backup-');
   const [source, copy] = [dataDirPaths(join(root, 'source')), dataDirPaths(join(root, 'copy'))];
   mkdirSync(source.snapDir, { recursive: true });
   const log = LogWriter.create(nodeFiles, source.walDir, encodeMemberIds({ memberId: 1n, clusterId: 2n }), {

@@ -1,5 +1,5 @@
 import type { ServerResponse } from 'node:http';
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { runCli } from '../../../support/cli.ts';
 import { Home } from '../../../support/home.ts';
 import { serveHttp } from '../../../support/servers/http-server.ts';
@@ -177,7 +177,6 @@ describe('a protected context and v2', () => {
   async function protectedCluster() {
     const { url, seen } = await serveHttp(() => KEY);
     const home = new Home();
-    onTestFinished(() => home.remove());
     home.write('prod', { version: 1, endpoints: [url], protected: true });
     home.use('prod');
     return { env: home.env, seen };

@@ -1,20 +1,18 @@
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { beforeAll, expect, it } from 'vitest';
 import { readEndpoints } from '../../../../src/client/endpoints/endpoints.ts';
 import { explainEndpoints } from '../../../../src/client/explain/index.ts';
 import { certificateProblem } from '../../../../src/client/explain/tls.ts';
 import { TransportFailure } from '../../../../src/protocol/grpc/index.ts';
 import { type Authority, type CertificateRequest, issueAuthority } from '../../../support/pki.ts';
+import { temporaryFolder } from '../../../support/temporary-folder.ts';
 
-let directory: string;
+const directory = temporaryFolder('flaws-');
 let authority: Authority;
 beforeAll(async () => {
-  directory = await mkdtemp(join(tmpdir(), 'flaws-'));
   authority = await issueAuthority('ca');
 });
-afterAll(() => rm(directory, { recursive: true, force: true }));
 
 it.each<[string, Partial<CertificateRequest>, RegExp | undefined]>([
   ['good', { client: true }, undefined],

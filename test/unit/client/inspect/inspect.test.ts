@@ -1,10 +1,9 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { createServer as createHttpServer } from 'node:http';
 import { createServer as createHttpsServer } from 'node:https';
 import { type AddressInfo, connect, type Server } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
+import { afterEach, beforeAll, describe, expect, it } from 'vitest';
 import {
   askPeer,
   parseMetrics,
@@ -20,6 +19,7 @@ import {
   issueAuthority,
   type Validity,
 } from '../../../../src/server/pki/index.ts';
+import { temporaryFolder } from '../../../support/temporary-folder.ts';
 
 const dayMs = 24 * 60 * 60 * 1000;
 const untilDay = (days: number): Validity => ({
@@ -30,11 +30,10 @@ const untilDay = (days: number): Validity => ({
 const servers: Server[] = [];
 let authority: Authority;
 let pair: CertificatePair;
-let folder: string;
+const folder = temporaryFolder('inspect-');
 let files: TlsFiles;
 
 beforeAll(async () => {
-  folder = mkdtempSync(join(tmpdir(), 'inspect-'));
   authority = await issueAuthority('etcd-ca', untilDay(1000));
   pair = await issueFor(300);
   const path = (name: string, text: string): string => {
@@ -49,7 +48,6 @@ beforeAll(async () => {
     skipVerify: false,
   };
 });
-afterAll(() => rmSync(folder, { recursive: true }));
 afterEach(() => {
   for (const server of servers.splice(0)) server.close();
 });

@@ -1,7 +1,6 @@
 import http2 from 'node:http2';
 import net, { type Server } from 'node:net';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { SecureContextOptions, TlsOptions } from 'node:tls';
 import tls from 'node:tls';
@@ -11,16 +10,16 @@ import { openClient, type TlsFiles } from '../../../../src/client/index.ts';
 import { explanationLines } from '../../../../src/client/index.ts';
 import { type Authority, issueAuthority, writePair } from '../../../support/pki.ts';
 import { portOf } from '../../../support/servers/ports.ts';
+import { temporaryFolder } from '../../../support/temporary-folder.ts';
 import { configFor } from '../support/config.ts';
 
-let directory: string;
+const directory = temporaryFolder('handshakes-');
 let authority: Authority;
 const servers: Server[] = [];
 const none: TlsFiles = { certFile: '', keyFile: '', caFile: '', serverName: '', skipVerify: false };
 let files: Record<'trusting' | 'wrongAuthority' | 'withClient' | 'withExpired' | 'withStranger', TlsFiles>;
 
 beforeAll(async () => {
-  directory = await mkdtemp(join(tmpdir(), 'handshakes-'));
   authority = await issueAuthority('test authority');
   const other = await issueAuthority('another authority');
   const ca = await writePair(directory, 'ca', authority);
@@ -40,7 +39,6 @@ beforeAll(async () => {
 
 afterAll(async () => {
   for (const server of servers) server.close();
-  await rm(directory, { recursive: true, force: true });
 });
 
 async function listen(server: Server, socket?: string): Promise<string> {

@@ -1,28 +1,26 @@
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { ServerCredentials } from '@grpc/grpc-js';
-import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
+import { afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
 import type { TlsFiles } from '../../../../src/client/index.ts';
 import { readTls } from '../../../../src/client/tls/tls.ts';
 import { type Authority, issueAuthority } from '../../../support/pki.ts';
+import { temporaryFolder } from '../../../support/temporary-folder.ts';
 import { startEchoServer } from '../../protocol/grpc/echo-server.ts';
 import { channelTo } from '../../protocol/grpc/harness.ts';
 import { echo, rejection } from '../../protocol/grpc/methods.ts';
 
-let directory: string;
+const directory = temporaryFolder('renewal-');
 let files: TlsFiles;
 let former: Authority;
 let next: Authority;
 
 beforeAll(async () => {
-  directory = await mkdtemp(join(tmpdir(), 'renewal-'));
   const path = (name: string): string => join(directory, name);
   files = { certFile: path('cert'), keyFile: path('key'), caFile: path('ca'), serverName: '', skipVerify: false };
   former = await issueAuthority('former');
   next = await issueAuthority('next');
 });
-afterAll(() => rm(directory, { recursive: true, force: true }));
 afterEach(() => void vi.restoreAllMocks());
 
 async function replaceFiles(authority: Authority): Promise<void> {

@@ -1,22 +1,21 @@
 import { generateKeyPairSync } from 'node:crypto';
-import { chmod, mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { chmod, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { beforeAll, describe, expect, it } from 'vitest';
 import type { TlsFiles } from '../../../../src/client/index.ts';
 import { ClientError } from '../../../../src/client/index.ts';
 import { readTls } from '../../../../src/client/tls/tls.ts';
 import { issueAuthority } from '../../../support/pki.ts';
 import { itWith } from '../../../support/skipped.ts';
+import { temporaryFolder } from '../../../support/temporary-folder.ts';
 
-let directory: string;
+const directory = temporaryFolder('tls-');
 const none: TlsFiles = { certFile: '', keyFile: '', caFile: '', serverName: '', skipVerify: false };
 const path = (name: string): string => (name === '' ? '' : join(directory, name));
 const read = (cert: string, key: string, ca = ''): ReturnType<typeof readTls> =>
   readTls({ ...none, certFile: path(cert), keyFile: path(key), caFile: path(ca) });
 
 beforeAll(async () => {
-  directory = await mkdtemp(join(tmpdir(), 'tls-'));
   const authority = await issueAuthority('ca');
   const client = await authority.issue({ commonName: 'client' });
   const other = await authority.issue({ commonName: 'other' });
@@ -40,8 +39,6 @@ beforeAll(async () => {
   };
   for (const [name, content] of Object.entries(files)) await writeFile(path(name), content);
 });
-
-afterAll(() => rm(directory, { recursive: true, force: true }));
 
 describe('valid TLS files', () => {
   it('a valid certificate, key and CA file are read', async () => {

@@ -1,15 +1,14 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { MemoryFiles } from '../../../../src/embed/files/memory-files.ts';
-
-const bytes = (text: string): Uint8Array => Buffer.from(text);
+import { utf8 } from '../../../support/bytes.ts';
 
 function filesWith(entries: Readonly<Record<string, string>>): MemoryFiles {
   const files = new MemoryFiles();
   for (const [path, text] of Object.entries(entries)) {
     files.makeDirectories(path.slice(0, path.lastIndexOf('/')) || '/');
     const file = files.open(path, 'create');
-    file.writeAt(bytes(text), 0);
+    file.writeAt(utf8(text), 0);
     file.close();
   }
   return files;
@@ -54,7 +53,7 @@ describe('a disk in memory', () => {
 
   it('opening an in-memory file in the mode "replace" empties the file', () => {
     const files = filesWith({ '/one': 'long' });
-    files.open('/one', 'replace').writeAt(bytes('s'), 0);
+    files.open('/one', 'replace').writeAt(utf8('s'), 0);
     expect(textOf(files, '/one')).toBe('s');
   });
 
@@ -91,7 +90,7 @@ describe('a disk in memory', () => {
   it('the in-memory file system refuses to use a closed file or to write to a read-only file', () => {
     const files = filesWith({ '/one': 'text' });
     const file = files.open('/one', 'read');
-    expect(() => file.writeAt(bytes('x'), 0)).toThrow(expect.objectContaining({ code: 'EBADF' }));
+    expect(() => file.writeAt(utf8('x'), 0)).toThrow(expect.objectContaining({ code: 'EBADF' }));
     file.close();
     expect(() => file.size()).toThrow(expect.objectContaining({ code: 'EBADF' }));
   });

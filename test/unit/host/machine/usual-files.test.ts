@@ -1,15 +1,15 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { hostname, tmpdir } from 'node:os';
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { hostname } from 'node:os';
 import { dirname, join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it } from 'vitest';
 import { Home } from '../../../support/home.ts';
 import { runCli } from '../../../support/cli.ts';
+import { temporaryFolder } from '../../../support/temporary-folder.ts';
 
 let root: string;
 beforeEach(() => {
-  root = mkdtempSync(join(tmpdir(), 'node-'));
+  root = temporaryFolder('node-');
 });
-afterEach(() => rmSync(root, { recursive: true, force: true }));
 
 const put = (path: string, content = ''): void => {
   mkdirSync(dirname(join(root, path)), { recursive: true });
@@ -24,7 +24,6 @@ async function add(...flags: string[]): Promise<unknown> {
     const { code, err } = await runCli(['context', 'add', 'prod', ...flags], undefined, { env });
     return code === 0 ? home.read('prod') : err;
   } finally {
-    home.remove();
   }
 }
 

@@ -1,5 +1,4 @@
-import { mkdirSync, mkdtempSync, readdirSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { expect, it } from 'vitest';
 import { nodeFiles } from '../../../../src/base/index.ts';
@@ -13,13 +12,14 @@ import { decodeLogEntry } from '../../../../src/offline/rescue/log/requests.ts';
 import { membershipJson } from '../../../../src/server/member/membership/store-json.ts';
 import { emptyRoster } from '../../../../src/server/member/membership/stored-members.ts';
 import { readLog, writeSnapFile } from '../../../../src/storage/wal/index.ts';
+import { temporaryFolder } from '../../../support/temporary-folder.ts';
 import { Log, put, WAL } from './fixture.ts';
 
 const START = { index: 3n, term: 2n };
 
 /** One of two members. After its raft snapshot, its log has a third member, a v3 key and a v2 key. */
 async function member() {
-  const root = mkdtempSync(join(tmpdir(), 'backup-'));
+  const root = temporaryFolder('backup-');
   const [source, target] = [dataDirPaths(join(root, 'source')), dataDirPaths(join(root, 'copy'))];
   for (const directory of [source.snapDir, source.walDir]) mkdirSync(directory, { recursive: true });
   const log = new Log({ members: 2n }).add(put('a')).commit();

@@ -11,9 +11,8 @@ import {
   truncateSync,
   writeFileSync,
 } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
-import { afterAll, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { nodeFiles } from '../../../../src/base/index.ts';
 import { updateFile } from '../../../../src/storage/bbolt/index.ts';
 import { segmentFileName } from '../../../../src/storage/schema/index.ts';
@@ -21,10 +20,10 @@ import { writeSnapFile } from '../../../../src/storage/wal/index.ts';
 import { runOffline } from '../../../support/cli.ts';
 import { printedArguments, printedCommands } from '../../../support/printed-commands.ts';
 import { shellQuote } from '../../../support/processes/run.ts';
+import { temporaryFolder } from '../../../support/temporary-folder.ts';
 import { ENABLE_AUTH, Log, put, WAL } from './fixture.ts';
 
-const root = mkdtempSync(join(tmpdir(), 'rescue-'));
-afterAll(() => rmSync(root, { recursive: true }));
+const root = temporaryFolder('rescue-');
 
 const MANY = Array.from({ length: 300 }, (_, i) => put(`key${i}`));
 const etcdutl = (...args: string[]) => runOffline('etcdutl', args);

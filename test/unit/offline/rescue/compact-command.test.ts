@@ -12,12 +12,12 @@ import {
   symlinkSync,
   writeFileSync,
 } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
-import { afterAll, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { AlarmType } from '../../../../src/protocol/wire/index.ts';
 import { runOffline } from '../../../support/cli.ts';
 import { printedArguments, printedCommands } from '../../../support/printed-commands.ts';
+import { temporaryFolder } from '../../../support/temporary-folder.ts';
 import { wordsOf } from '../../../support/words.ts';
 import { Log, WAL } from './fixture.ts';
 import { needs } from '../../../support/skipped.ts';
@@ -27,8 +27,7 @@ import { alarm, fullLog } from './full-log.ts';
 describe('etcdutl', () => {
   needs(LOCKS);
 
-  const root = mkdtempSync(join(tmpdir(), 'compact-'));
-  afterAll(() => rmSync(root, { recursive: true }));
+  const root = temporaryFolder('compact-');
 
   async function dataDir(log: Log, wal = 'member/wal'): Promise<string> {
     const directory = mkdtempSync(join(root, 'm'));

@@ -6,6 +6,7 @@ import { readStoredIdentity, readStoredMembers } from '../../../../src/offline/r
 import { openDatabase, update, type WriteBucket } from '../../../../src/storage/bbolt/index.ts';
 import { dataDirPaths, segmentFileName } from '../../../../src/storage/schema/index.ts';
 import { writeSnapFile } from '../../../../src/storage/wal/index.ts';
+import { utf8 } from '../../../support/bytes.ts';
 import { runOffline } from '../../../support/cli.ts';
 import type { MemoryFiles } from '../../../support/fakes/memory-files.ts';
 import { MEMBER, someHistory, useScratch, withDigest } from '../../cli/commands/offline/scratch.ts';
@@ -14,10 +15,9 @@ import { DB, dependenciesOf, Log, put, run, WAL } from './fixture.ts';
 
 const LATER = '3.99';
 const NEW_FIELD = Buffer.from([0xf8, 0x01, 0x01]);
-const bytes = (text: string) => Buffer.from(text);
 const logOf = (series: string): Log =>
   new Log().add({ cluster_version_set: { ver: `${series}.0` } }, put('a'), put('b'), {
-    delete_range: { key: bytes('b') },
+    delete_range: { key: utf8('b') },
   });
 
 async function member(log: Log, change: (root: WriteBucket) => void = () => undefined): Promise<MemoryFiles> {
@@ -32,7 +32,7 @@ async function member(log: Log, change: (root: WriteBucket) => void = () => unde
 const inspect = async (files: MemoryFiles) =>
   (await inspectDataDirs(dependenciesOf(files), [{ dataDir: '/data' }], 0)).members[0]!;
 
-const withKey = (bucket: string) => (root: WriteBucket) => root.bucketOrCreate(bucket).put('future', bytes('abc'));
+const withKey = (bucket: string) => (root: WriteBucket) => root.bucketOrCreate(bucket).put('future', utf8('abc'));
 
 function withFieldInTombstone(root: WriteBucket): void {
   const tombstone = Buffer.from(`${'\0'.repeat(7)}\x04_${'\0'.repeat(8)}t`, 'latin1');
@@ -94,9 +94,7 @@ describe('inspect and salvage', () => {
   });
 
   it('a finding of damage in the files of a later release says that it may be a change of that release', async () => {
-    const files = await member(logOf(LATER), (root) =>
-      root.bucketOrCreate('lease').put('longer than an ID', bytes('')),
-    );
+    const files = await member(logOf(LATER), (root) => root.bucketOrCreate('lease').put('longer than an ID', utf8('')));
     expect((await inspect(files)).findings.at(-1)?.message).toContain(`a change of etcd ${LATER} instead of damage`);
   });
 });
@@ -147,8 +145,8 @@ describe('backups', () => {
     const history = someHistory();
     if (addition === 'record')
       history.force({ key: 'x', main: 7n, sub: 0n, tombstone: false, value: Buffer.from([0xff]) });
-    const auth = { ...MEMBER.auth, ...(addition === 'key' && { future: bytes('abc') }) };
-    const cluster = { clusterVersion: bytes(`${series}.0`) };
+    const auth = { ...MEMBER.auth, ...(addition === 'key' && { future: utf8('abc') }) };
+    const cluster = { clusterVersion: utf8(`${series}.0`) };
     return withDigest(history.write('/db', { ...MEMBER, auth, cluster }).bytes('/db'));
   }
   const verify = (snapshot: Uint8Array) => runOffline('etcdutl', ['snapshot', 'verify', scratch.put('s.db', snapshot)]);

@@ -1,11 +1,11 @@
 import { execFileSync, spawnSync } from 'node:child_process';
-import { chmodSync, chownSync, mkdirSync, mkdtempSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { chmodSync, chownSync, mkdirSync, renameSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it } from 'vitest';
 import { type FileSystem, nodeFiles } from '../../../../src/base/index.ts';
 import { accessProblem, likelyEtcdUser } from '../../../../src/offline/snapshot/index.ts';
 import { type DataDirPaths, dataDirPaths } from '../../../../src/storage/schema/index.ts';
+import { temporaryFolder } from '../../../support/temporary-folder.ts';
 
 const USER = { uid: 4242, gid: 4243, groups: [] };
 const SEGMENT = '0000000000000000-0000000000000000.wal';
@@ -14,10 +14,9 @@ const SNAP_FILE = '0000000000000001-0000000000000001.snap';
 let root: string;
 beforeEach(({ skip }) => {
   skip(process.getuid?.() !== 0, 'only root can give files to another user');
-  root = mkdtempSync(join(tmpdir(), "access's "));
+  root = temporaryFolder("access's ");
   chmodSync(root, 0o755);
 });
-afterEach(() => root && rmSync(root, { recursive: true }));
 
 const filesOf = ({ database, walDir, snapDir }: DataDirPaths): string[] => [
   database,

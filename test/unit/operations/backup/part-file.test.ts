@@ -1,11 +1,11 @@
-import { mkdtempSync, readdirSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readdirSync, statSync, utimesSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { setImmediate as turn } from 'node:timers/promises';
-import { expect, it, onTestFinished, vi } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { nodeFiles } from '../../../../src/base/index.ts';
 import { PartFile } from '../../../../src/operations/backup/index.ts';
 import { MemoryFiles } from '../../../support/fakes/memory-files.ts';
+import { temporaryFolder } from '../../../support/temporary-folder.ts';
 import { useScratch } from '../../cli/commands/offline/scratch.ts';
 
 const scratch = useScratch();
@@ -14,8 +14,7 @@ const LARGE = Buffer.alloc(16 * 1024 * 1024);
 
 /** A part file with a sync in progress, which finishes when the test resolves it. */
 function syncing() {
-  const directory = mkdtempSync(join(tmpdir(), 'part-file-'));
-  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const directory = temporaryFolder('part-file-');
   const path = join(directory, 'db');
   const file = nodeFiles.open(`${path}.part`, 'replace');
   const syncs: { resolve(): void; reject(error: Error): void }[] = [];

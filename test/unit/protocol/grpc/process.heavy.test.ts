@@ -1,19 +1,18 @@
 import { spawn } from 'node:child_process';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { buildSync } from 'esbuild';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { lastingPorts } from '../../../support/servers/ports.ts';
+import { temporaryFolder } from '../../../support/temporary-folder.ts';
 import { type BadServer, serveTcp } from './bad-server.ts';
 import { type EchoServer, startEchoServer } from './echo-server.ts';
 
-let directory: string;
+const directory = temporaryFolder('grpc-');
 let server: EchoServer;
 let silent: BadServer;
 
 beforeAll(async () => {
-  directory = await mkdtemp(join(tmpdir(), 'grpc-'));
   buildSync({
     entryPoints: ['src/protocol/grpc/index.ts'],
     outfile: join(directory, 'grpc.mjs'),
@@ -27,7 +26,6 @@ beforeAll(async () => {
 afterAll(async () => {
   server.stop();
   await silent.stop();
-  await rm(directory, { recursive: true });
 });
 
 /** Runs a script that may use `channel` and `echo`. If the process hangs, the test times out. */

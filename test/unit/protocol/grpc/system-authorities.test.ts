@@ -1,15 +1,14 @@
-import { mkdir, mkdtemp, rm, symlink, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { mkdir, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { beforeAll, describe, expect, it } from 'vitest';
 import { readSystemAuthorities } from '../../../../src/protocol/grpc/system-authorities.ts';
+import { temporaryFolder } from '../../../support/temporary-folder.ts';
 
 const pem = (body: string): string => `-----BEGIN CERTIFICATE-----\n${body}\n-----END CERTIFICATE-----`;
-let directory: string;
+const directory = temporaryFolder('authorities-');
 const path = (name: string): string => join(directory, name);
 
 beforeAll(async () => {
-  directory = await mkdtemp(join(tmpdir(), 'authorities-'));
   await mkdir(path('one'));
   await mkdir(path('two'));
   await writeFile(path('bundle'), `# comment\n${pem('AAAA')}\n${pem('BBBB')}`);
@@ -21,7 +20,6 @@ beforeAll(async () => {
   await symlink(path('elsewhere'), path('two/e.pem'));
   await mkdir(path('empty'));
 });
-afterAll(() => rm(directory, { recursive: true, force: true }));
 
 /** Returns the bodies of the certificates that were found, on one line. */
 const found = (file: string, ...directories: string[]): string =>

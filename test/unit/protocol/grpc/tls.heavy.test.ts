@@ -1,6 +1,4 @@
 import { createServer as createHttpsServer } from 'node:https';
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import tls from 'node:tls';
 import { inspect } from 'node:util';
@@ -9,6 +7,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { connectTls, StatusCode, type TlsOptions } from '../../../../src/protocol/grpc/index.ts';
 import { type Authority, type CertificatePair, issueAuthority } from '../../../support/pki.ts';
 import { portOf } from '../../../support/servers/ports.ts';
+import { temporaryFolder } from '../../../support/temporary-folder.ts';
 import { serveTcp } from './bad-server.ts';
 import { type EchoServer, startEchoServer } from './echo-server.ts';
 import { channelTo, toServer } from './harness.ts';
@@ -89,14 +88,13 @@ describe('a TLS connection', () => {
   );
 
   it('a TLS connection works over a unix socket', async () => {
-    const directory = await mkdtemp(join(tmpdir(), 'grpc-'));
+    const directory = temporaryFolder('grpc-');
     const path = join(directory, 'etcd.sock');
     const server_ = await startEchoServer(credentials(server), { address: `unix:${path}` });
     const channel = channelTo({ kind: 'unix', path }, { tls: { ca: authority.cert } });
     expect(await channel.unary(echo.unary, 'local')).toBe('local');
     expect(channel.peer).toBe(`unix:${path}`);
     server_.stop();
-    await rm(directory, { recursive: true });
   });
 
   it('the TLS client sends a host name as SNI, but never an IP address', async () => {

@@ -2,13 +2,12 @@ import { describe, expect, it } from 'vitest';
 import { InternalRaftRequest } from '../../../../src/protocol/wire/disk.ts';
 import { requestText } from '../../../../src/protocol/wire/request-text.ts';
 import { PutRequest, RangeRequest, TxnRequest } from '../../../../src/protocol/wire/gen/rpc/kv.ts';
-
-const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
+import { utf8 } from '../../../support/bytes.ts';
 
 describe('a request as logs show it', () => {
   it.each([
-    ['keys, and what differs from zero', RangeRequest.fromPartial({ key: bytes('a'), limit: 3n }), 'key:"a" limit:3'],
-    ['switches', RangeRequest.fromPartial({ key: bytes('a'), keys_only: true }), 'key:"a" keys_only:true'],
+    ['keys, and what differs from zero', RangeRequest.fromPartial({ key: utf8('a'), limit: 3n }), 'key:"a" limit:3'],
+    ['switches', RangeRequest.fromPartial({ key: utf8('a'), keys_only: true }), 'key:"a" keys_only:true'],
     ['keys that are no text', PutRequest.fromPartial({ key: Uint8Array.of(0, 0xff) }), String.raw`key:"\x00\xff"`],
     ['nothing', RangeRequest.fromPartial({}), ''],
   ])('a logged request shows %s', (_what, request, text) => {
@@ -16,11 +15,11 @@ describe('a request as logs show it', () => {
   });
 
   it('a logged request shows only the size of values, at any depth', () => {
-    const put = { key: bytes('k'), value: bytes('hidden'), lease: 7n };
+    const put = { key: utf8('k'), value: utf8('hidden'), lease: 7n };
     expect(requestText(PutRequest.fromPartial(put))).toBe('key:"k" value_size:6 lease:7');
     const txn = TxnRequest.fromPartial({
-      compare: [{ target: 3, key: bytes('k'), value: bytes('hidden') }],
-      success: [{ request_put: put }, { request_range: { key: bytes('r') } }],
+      compare: [{ target: 3, key: utf8('k'), value: utf8('hidden') }],
+      success: [{ request_put: put }, { request_range: { key: utf8('r') } }],
     });
     const text = requestText(txn);
     expect(text).toBe(

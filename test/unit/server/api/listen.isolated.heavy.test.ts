@@ -1,8 +1,7 @@
-import { existsSync, mkdtempSync, rmSync, statSync } from 'node:fs';
+import { existsSync, statSync } from 'node:fs';
 import net from 'node:net';
 import http2 from 'node:http2';
 import https from 'node:https';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
 import {
@@ -15,6 +14,7 @@ import {
 import { type Listener, serveMember, type ServeOptions, type ServerTls } from '../../../../src/server/api/index.ts';
 import { kv } from '../../../../src/protocol/wire/services/kv.ts';
 import { type Authority, type CertificatePair, issueAuthority } from '../../../support/pki.ts';
+import { temporaryFolder } from '../../../support/temporary-folder.ts';
 import { until } from '../../../support/until.ts';
 import { rejection } from '../../protocol/grpc/methods.ts';
 import { fakeMember, header } from './fake-member.ts';
@@ -34,11 +34,7 @@ const ask = (address: Address | undefined, options?: ChannelOptions) =>
 
 const portOf = (address: Address | undefined): number => (address?.kind === 'tcp' ? address.port : 0);
 
-function scratch(): string {
-  const directory = mkdtempSync(join(tmpdir(), 'serve-'));
-  atEnd(() => rmSync(directory, { recursive: true }));
-  return directory;
-}
+const scratch = (): string => temporaryFolder('serve-');
 
 describe('listeners', () => {
   it('a server with several listeners reports their addresses in order, with the bound ports', async () => {

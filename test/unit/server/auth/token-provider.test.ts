@@ -1,10 +1,10 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { AuthOptionsError, openTokenProvider } from '../../../../src/server/auth/index.ts';
 import { VirtualClock } from '../../../../src/base/virtual-clock.ts';
 import { etcdErrors } from '../../../../src/protocol/wire/etcd-error.ts';
+import { temporaryFolder } from '../../../support/temporary-folder.ts';
 
 const clock = new VirtualClock();
 
@@ -31,8 +31,7 @@ describe('openTokenProvider', () => {
   });
 
   it('the JWT provider reads key files and ignores unknown options', async () => {
-    const directory = mkdtempSync(join(tmpdir(), 'jwt-'));
-    onTestFinished(() => rmSync(directory, { recursive: true }));
+    const directory = temporaryFolder('jwt-');
     const path = join(directory, 'secret');
     writeFileSync(path, 'secret', { mode: 0o600 });
     const tokens = openTokenProvider(`jwt,sign-method=HS256,priv-key=${path},color=red`, { clock });

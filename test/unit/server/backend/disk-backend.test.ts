@@ -6,10 +6,10 @@ import {
   readDatabase,
 } from '../../../../src/server/backend/index.ts';
 import { VirtualClock } from '../../../../src/base/virtual-clock.ts';
+import { utf8 } from '../../../support/bytes.ts';
 import { MemoryFiles } from '../../../support/fakes/memory-files.ts';
 
 const PATH = '/snap/db';
-const bytes = (text: string): Uint8Array => Buffer.from(text);
 
 let clock: VirtualClock;
 let files: MemoryFiles;
@@ -32,7 +32,7 @@ function open(on = files): DiskBackend {
       locks.push(`lock ${path.replace(/[0-9a-f]{10}$/, '*')}`);
       return () => locks.push(`unlock ${path.replace(/[0-9a-f]{10}$/, '*')}`);
     },
-    positionRecords: ({ index }) => [[bytes('at'), bytes(String(index))]],
+    positionRecords: ({ index }) => [[utf8('at'), utf8(String(index))]],
     failed: (error) => failures.push(String(error)),
   };
   return new DiskBackend(PATH, (buckets) => positionOf(buckets.records('meta')), options);
@@ -61,7 +61,7 @@ function holdSyncs(): (() => void)[] {
 }
 
 const putAt = (index: number, key: string, value = '1'): void => {
-  backend.put('key', bytes(key), bytes(value));
+  backend.put('key', utf8(key), utf8(value));
   backend.applied({ index: BigInt(index), term: 1n });
 };
 
@@ -88,7 +88,7 @@ afterEach(() => backend.abandon());
 
 describe('[inv 44] a database on disk', () => {
   it('the backend commits changes together with their log position after a delay', async () => {
-    backend.put('key', bytes('a'), bytes('1'));
+    backend.put('key', utf8('a'), utf8('1'));
     backend.applied({ index: 7n, term: 1n });
     await pass(99);
     expect(found()).toBe('0: ');
@@ -104,7 +104,7 @@ describe('[inv 44] a database on disk', () => {
   });
 
   it('when many changes are pending, the backend commits after the current log entry instead of waiting for its timer', async () => {
-    for (let i = 0; i < 10_000; i++) backend.put('key', bytes(String(i).padStart(5, '0')), bytes('x'));
+    for (let i = 0; i < 10_000; i++) backend.put('key', utf8(String(i).padStart(5, '0')), utf8('x'));
     expect(found()).toBe('0: ');
     backend.applied({ index: 3n, term: 1n });
     await pass(0);
@@ -112,11 +112,11 @@ describe('[inv 44] a database on disk', () => {
   });
 
   it('the backend stores the last of several changes to a key', async () => {
-    backend.put('key', bytes('a'), bytes('1'));
-    backend.put('key', bytes('b'), bytes('1'));
-    backend.delete('key', bytes('a'));
-    backend.put('key', bytes('b'), bytes('2'));
-    backend.delete('key', bytes('never there'));
+    backend.put('key', utf8('a'), utf8('1'));
+    backend.put('key', utf8('b'), utf8('1'));
+    backend.delete('key', utf8('a'));
+    backend.put('key', utf8('b'), utf8('2'));
+    backend.delete('key', utf8('never there'));
     backend.applied({ index: 1n, term: 1n });
     await backend.commit();
     expect(found()).toBe('1: b=2');
@@ -135,7 +135,7 @@ describe('[inv 44] a database on disk', () => {
       const start = trial.calls.length;
       trial.fault = (operation, _path, call) => (call >= start + at && operation !== 'close' ? 'EIO' : undefined);
       for (const n of [1, 2, 3, 4]) {
-        for (const key of ['a', 'b']) tried.put('key', bytes(key), bytes(String(n)));
+        for (const key of ['a', 'b']) tried.put('key', utf8(key), utf8(String(n)));
         tried.applied({ index: BigInt(n), term: 1n });
         await tried.commit().catch(() => undefined);
       }
@@ -149,7 +149,7 @@ describe('[inv 44] a database on disk', () => {
 
   it('the backend reports a failed write once and then stores nothing more', async () => {
     files.fault = (operation) => (operation === 'write' ? 'ENOSPC' : undefined);
-    backend.put('key', bytes('a'), bytes('1'));
+    backend.put('key', utf8('a'), utf8('1'));
     backend.applied({ index: 1n, term: 1n });
     await pass(1000);
     files.fault = () => undefined;
@@ -166,14 +166,14 @@ describe('[inv 44] a database on disk', () => {
   });
 
   it('defragmentation shrinks the database, keeps it locked and keeps concurrent writes', async () => {
-    for (let i = 0; i < 200; i++) backend.put('key', bytes(`k${i}`), Buffer.alloc(5000));
+    for (let i = 0; i < 200; i++) backend.put('key', utf8(`k${i}`), Buffer.alloc(5000));
     backend.applied({ index: 1n, term: 1n });
     await backend.commit();
-    for (let i = 0; i < 200; i++) backend.delete('key', bytes(`k${i}`));
+    for (let i = 0; i < 200; i++) backend.delete('key', utf8(`k${i}`));
     backend.applied({ index: 2n, term: 1n });
     const before = backend.sizes();
     const rewritten = backend.defragment();
-    backend.put('key', bytes('during'), bytes('x'));
+    backend.put('key', utf8('during'), utf8('x'));
     backend.applied({ index: 3n, term: 1n });
     const committed = backend.commit();
     await rewritten;
@@ -185,12 +185,12 @@ describe('[inv 44] a database on disk', () => {
   });
 
   it('a defragmentation that runs out of disk space leaves the database intact and writable', async () => {
-    backend.put('key', bytes('a'), bytes('1'));
+    backend.put('key', utf8('a'), utf8('1'));
     backend.applied({ index: 1n, term: 1n });
     files.fault = (operation, path) => (operation === 'write' && path.includes('db.tmp') ? 'ENOSPC' : undefined);
     await expect(backend.defragment()).rejects.toThrow('no space left');
     files.fault = () => undefined;
-    backend.put('key', bytes('b'), bytes('1'));
+    backend.put('key', utf8('b'), utf8('1'));
     backend.applied({ index: 2n, term: 1n });
     await pass(100);
     expect(found()).toBe('2: a=1 b=1');

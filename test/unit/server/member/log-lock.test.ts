@@ -1,14 +1,14 @@
-import { mkdtempSync, readdirSync, symlinkSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readdirSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished } from 'vitest';
 import { isLogInUse } from '../../../../src/base/files/log-lock.ts';
 import { itWith } from '../../../support/skipped.ts';
 import { LOCKS } from '../../../support/system.ts';
+import { temporaryFolder } from '../../../support/temporary-folder.ts';
 import { Lab } from './support.ts';
 
 itWith(LOCKS)('a member with another data directory cannot open a log until its owner has stopped', async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'log-lock-'));
+  const folder = temporaryFolder('log-lock-');
   const walDir = join(folder, 'wal');
   const lab = new Lab();
   onTestFinished(async () => void (await Promise.all(lab.members.map((member) => member.kill()))));
@@ -26,7 +26,7 @@ itWith(LOCKS)('a member with another data directory cannot open a log until its 
 });
 
 itWith(LOCKS)('a log whose last segment is a broken link is not in use', () => {
-  const folder = mkdtempSync(join(tmpdir(), 'log-lock-'));
+  const folder = temporaryFolder('log-lock-');
   const segment = join(folder, '0000000000000000-0000000000000000.wal');
   symlinkSync(join(folder, 'gone'), segment);
   expect(isLogInUse(segment)).toBe(false);

@@ -1,11 +1,11 @@
 import { createPrivateKey, X509Certificate } from 'node:crypto';
-import { chmodSync, mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { chmodSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { connect, createServer } from 'node:tls';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { beforeAll, describe, expect, it } from 'vitest';
 import { nodeFiles } from '../../../../src/base/index.ts';
 import { type EtcdPki, issueEtcdPki, pkiPaths, readPki, writePki } from '../../../../src/server/pki/index.ts';
+import { temporaryFolder } from '../../../support/temporary-folder.ts';
 
 const DAY_MS = 24 * 60 * 60 * 1000;
 const parts = ['ca', 'server', 'peer', 'apiserverEtcdClient', 'healthcheckClient'] as const;
@@ -114,8 +114,7 @@ describe('on a connection', () => {
 });
 
 describe('as files', () => {
-  const directory = mkdtempSync(join(tmpdir(), 'pki-'));
-  afterAll(() => rmSync(directory, { recursive: true, force: true }));
+  const directory = temporaryFolder('pki-');
   const modeOf = (path: string): number => statSync(path).mode & 0o777;
 
   it("PKI files are written to kubeadm's paths and are readable only by their owner", () => {

@@ -1,20 +1,19 @@
-import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it } from 'vitest';
 import { configure, parseCommandLine } from '../../../../src/server/process/index.ts';
 import { openOutputs } from '../../../../src/server/process/log/outputs.ts';
 import { backupName, RotatingFile } from '../../../../src/server/process/log/rotating-file.ts';
 import { parseRotation } from '../../../../src/server/process/log/rotation.ts';
+import { temporaryFolder } from '../../../support/temporary-folder.ts';
 
 let folder = '';
 let nowMs = 0;
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'log-'));
+  folder = temporaryFolder('log-');
   nowMs = Date.UTC(2024, 0, 2, 3, 4, 5, 6);
 });
-afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
 const wallMs = (): number => (nowMs += 1000);
 const names = (): string[] => readdirSync(folder).toSorted();

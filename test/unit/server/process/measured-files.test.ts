@@ -1,20 +1,19 @@
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { beforeAll, describe, expect, it } from 'vitest';
 import { nodeFiles } from '../../../../src/base/index.ts';
 import { VirtualClock } from '../../../../src/base/virtual-clock.ts';
 import { Metrics } from '../../../../src/server/metrics/index.ts';
 import { MeasuredFiles } from '../../../../src/server/process/metrics/measured-files.ts';
 import { parseGates } from '../../../../src/server/process/flags/gates.ts';
 import { gateFamily } from '../../../../src/server/process/metrics/gate-metrics.ts';
+import { temporaryFolder } from '../../../support/temporary-folder.ts';
 
 describe('files on their way', () => {
   let directory = '';
   beforeAll(() => {
-    directory = mkdtempSync(join(tmpdir(), 'measured-'));
+    directory = temporaryFolder('measured-');
   });
-  afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
   /** Returns the metrics that are not zero. */
   const told = (metrics: Metrics): Record<string, number | bigint> =>

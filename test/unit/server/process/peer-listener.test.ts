@@ -1,9 +1,8 @@
-import { writeFileSync, mkdtempSync, rmSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import net from 'node:net';
 import { connect, type ConnectionOptions } from 'node:tls';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { beforeAll, describe, expect, it } from 'vitest';
 import type { LogEvent } from '../../../../src/base/index.ts';
 import { Dialer } from '../../../../src/server/peer/request.ts';
 import { configure, parseCommandLine } from '../../../../src/server/process/index.ts';
@@ -11,18 +10,17 @@ import { listenForPeers, type PeerListenerOptions } from '../../../../src/server
 import { tlsFiles } from '../../../../src/server/process/tls/material.ts';
 import { type Authority, issueAuthority } from '../../../support/pki.ts';
 import { lastingPorts } from '../../../support/servers/ports.ts';
+import { temporaryFolder } from '../../../support/temporary-folder.ts';
 
-let folder = '';
+const folder = temporaryFolder('peers-');
 let authority: Authority;
 beforeAll(async () => {
-  folder = mkdtempSync(join(tmpdir(), 'peers-'));
   authority = await issueAuthority('peers');
   const pair = await authority.issue({ commonName: 'member', hosts: ['127.0.0.1'] });
   writeFileSync(join(folder, 'cert'), pair.cert);
   writeFileSync(join(folder, 'key'), pair.key);
   writeFileSync(join(folder, 'ca'), authority.cert);
 });
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 function secured(...more: readonly string[]): PeerListenerOptions['tls'] {
   const flags = [`--peer-cert-file=${join(folder, 'cert')}`, `--peer-key-file=${join(folder, 'key')}`, ...more];

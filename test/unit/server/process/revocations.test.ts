@@ -1,19 +1,15 @@
 import { createPrivateKey, X509Certificate } from 'node:crypto';
-import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { configure } from '../../../../src/server/process/configure.ts';
 import { parseCommandLine } from '../../../../src/server/process/flags/command-line.ts';
 import { revokedSerials } from '../../../../src/server/process/tls/revocations.ts';
 import { revocations } from '../../../../src/server/process/tls/revocations.ts';
 import { withSelfSigned } from '../../../../src/server/process/tls/self-signed.ts';
+import { temporaryFolder } from '../../../support/temporary-folder.ts';
 
-let directory = '';
-beforeAll(() => {
-  directory = mkdtempSync(join(tmpdir(), 'revoked-'));
-});
-afterAll(() => rmSync(directory, { recursive: true, force: true }));
+const directory = temporaryFolder('revoked-');
 
 /** DER: a tag, the length, the content. */
 function der(tag: number, ...content: readonly Uint8Array[]): Buffer {

@@ -1,7 +1,6 @@
-import { mkdtempSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it } from 'vitest';
 import { identityOf, type PeerIdentity } from '../../../../src/protocol/grpc/index.ts';
 import { SettingsError } from '../../../../src/server/process/index.ts';
 import type { TlsSettings } from '../../../../src/server/process/index.ts';
@@ -11,6 +10,7 @@ import { cipherList } from '../../../../src/server/process/tls/cipher-suites.ts'
 import { tlsFiles } from '../../../../src/server/process/tls/material.ts';
 import { addressRefusal } from '../../../../src/server/process/tls/san.ts';
 import { commonName, dns, ip, issue, names, sequence } from '../../../support/certificate-builder.ts';
+import { temporaryFolder } from '../../../support/temporary-folder.ts';
 
 const settings: TlsSettings = {
   certFile: '',
@@ -121,10 +121,9 @@ describe('TLS files', () => {
   let folder = '';
   const file = (name: string): string => join(folder, name);
   beforeEach(() => {
-    folder = mkdtempSync(join(tmpdir(), 'tls-'));
+    folder = temporaryFolder('tls-');
     for (const name of ['cert', 'key', 'ca', 'client-cert', 'client-key']) writeFileSync(file(name), name);
   });
-  afterEach(() => rmSync(folder, { recursive: true }));
 
   it('TLS files are read again when they change', () => {
     const files = tlsFiles(

@@ -1,5 +1,4 @@
-import { mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { AssertionFailure, nodeFiles } from '../../../../src/base/index.ts';
@@ -15,6 +14,7 @@ import {
 import { listSegments } from '../../../../src/storage/wal/names.ts';
 import { type LogRecord, RecordReader } from '../../../../src/storage/wal/record-reader.ts';
 import { MemoryFiles } from '../../../support/fakes/memory-files.ts';
+import { temporaryFolder } from '../../../support/temporary-folder.ts';
 import {
   DIRECTORY,
   entriesOf,
@@ -43,25 +43,21 @@ const create = (files: MemoryFiles, segmentBytes = 4000) =>
 
 describe('a new log', () => {
   it('a new WAL is one preallocated, private segment that appears atomically', async () => {
-    const scratch = mkdtempSync(join(tmpdir(), 'wal-'));
-    try {
-      const directory = join(scratch, 'member/wal');
-      await LogWriter.create(nodeFiles, directory, METADATA).close();
-      const path = join(directory, '0000000000000000-0000000000000000.wal');
-      expect(nodeFiles.list(join(scratch, 'member'))).toEqual(['wal']);
-      expect(statSync(path).size).toBe(SEGMENT_BYTES);
-      expect(statSync(path).mode & 0o777).toBe(0o600);
-      expect(statSync(directory).mode & 0o777).toBe(0o700);
-      // A checksum of 0, the metadata and a snapshot at index 0. etcd's own tools start a log with these ids the same
-      // way.
-      const head =
-        '0400000000000084 0804100000000000' +
-        '2000000000000000 080110bb81c7fc05 1a1608cdd2918bd2 b881cf8e0110b298 eaf1948386fccd01' +
-        '0e00000000000082 08051094bbc7ed0e 1a04080010000000';
-      expect(readFileSync(path).subarray(0, 80).toString('hex')).toBe(head.replaceAll(' ', ''));
-    } finally {
-      rmSync(scratch, { recursive: true, force: true });
-    }
+    const scratch = temporaryFolder('wal-');
+    const directory = join(scratch, 'member/wal');
+    await LogWriter.create(nodeFiles, directory, METADATA).close();
+    const path = join(directory, '0000000000000000-0000000000000000.wal');
+    expect(nodeFiles.list(join(scratch, 'member'))).toEqual(['wal']);
+    expect(statSync(path).size).toBe(SEGMENT_BYTES);
+    expect(statSync(path).mode & 0o777).toBe(0o600);
+    expect(statSync(directory).mode & 0o777).toBe(0o700);
+    // A checksum of 0, the metadata and a snapshot at index 0. etcd's own tools start a log with these ids the same
+    // way.
+    const head =
+      '0400000000000084 0804100000000000' +
+      '2000000000000000 080110bb81c7fc05 1a1608cdd2918bd2 b881cf8e0110b298 eaf1948386fccd01' +
+      '0e00000000000082 08051094bbc7ed0e 1a04080010000000';
+    expect(readFileSync(path).subarray(0, 80).toString('hex')).toBe(head.replaceAll(' ', ''));
   });
 
   it("a new WAL records its member's ids and an empty start snapshot", async () => {

@@ -1,7 +1,5 @@
 /** Checks the shell examples of a page and returns the problems. */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { temporaryFolder } from '../../../../support/temporary-folder.ts';
 import { type Block, blocksOf, type Step } from './blocks.ts';
 import { outsideSandbox, unknownCommands } from './command-lines.ts';
 import { type Outcome, runSession } from './session.ts';
@@ -55,12 +53,8 @@ export async function checkPage(page: string): Promise<string[]> {
   const blocks = blocksOf(page);
   const problems = [...cutByAlias(page), ...(await Promise.all(blocks.map(problemsBeforeRun))).flat()];
   if (problems.length > 0) return problems;
-  const directory = mkdtempSync(join(tmpdir(), 'page-'));
-  try {
-    for (const { flags, steps } of sessionsOf(blocks))
-      problems.push(...(await runSession(directory, flags, steps)).flatMap(problemsOf));
-    return problems;
-  } finally {
-    rmSync(directory, { recursive: true, force: true });
-  }
+  const directory = temporaryFolder('page-');
+  for (const { flags, steps } of sessionsOf(blocks))
+    problems.push(...(await runSession(directory, flags, steps)).flatMap(problemsOf));
+  return problems;
 }

@@ -1,13 +1,12 @@
-import { mkdtemp, rm } from 'node:fs/promises';
 import { createServer, type RequestListener, type Server } from 'node:http';
 import { createServer as createTlsServer } from 'node:https';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
+import { afterEach, beforeAll, describe, expect, it } from 'vitest';
 import type { TlsFiles } from '../../../../../src/client/index.ts';
 import { type MetricsTarget, residentMemory } from '../../../../../src/cli/commands/check/datascale.ts';
 import { type Authority, type CertificatePair, issueAuthority, writePair } from '../../../../support/pki.ts';
 import { portOf } from '../../../../support/servers/ports.ts';
+import { temporaryFolder } from '../../../../support/temporary-folder.ts';
 
 const page = (value: string): string =>
   `# HELP process_resident_memory_bytes Resident memory size in bytes.\n# TYPE process_resident_memory_bytes gauge\nprocess_resident_memory_bytes${value}\nprocess_start_time_seconds 1.7e+09\n`;
@@ -68,12 +67,11 @@ describe('residentMemory', () => {
   });
 
   it('the metrics request works over a unix socket', async () => {
-    const directory = await mkdtemp(join(tmpdir(), 'check-'));
+    const directory = temporaryFolder('check-');
     const path = join(directory, 'etcd.sock');
     await listen(createServer(serving(page(' 7'))), path);
     expect(await ask(`unix://${path}`)).toEqual({ bytes: 7 });
     expect(await ask(`unix:${path}`)).toEqual({ bytes: 7 });
-    await rm(directory, { recursive: true });
   });
 
   it('a failed metrics request reports its cause', async () => {
@@ -95,13 +93,12 @@ describe('residentMemory over TLS', () => {
   let files: { readonly ca: string; readonly client: CertificatePair };
 
   beforeAll(async () => {
-    directory = await mkdtemp(join(tmpdir(), 'check-'));
+    directory = temporaryFolder('check-');
     authority = await issueAuthority('test');
     const ca = await writePair(directory, 'ca', authority);
     const client = await authority.issue({ commonName: 'client', client: true });
     files = { ca: ca.cert, client: await writePair(directory, 'client', client) };
   });
-  afterAll(() => rm(directory, { recursive: true, force: true }));
 
   async function tlsServer(requestCert: boolean): Promise<string> {
     const pair = await authority.issue({ commonName: 'server', hosts: ['127.0.0.1', 'metrics.test'] });

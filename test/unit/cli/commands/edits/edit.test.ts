@@ -1,10 +1,10 @@
-import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { basename, dirname, join } from 'node:path';
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { basename, dirname } from 'node:path';
+import { describe, expect, it } from 'vitest';
 import type { ChildExit, ChildOptions } from '../../../../../src/cli/io/io.ts';
 import { type FakeIo, fakeIo, type FakeIoOptions } from '../../../../support/fakes/fake-io.ts';
 import { bytes, denied } from '../../../../support/fakes/key-store.ts';
+import { temporaryFolder } from '../../../../support/temporary-folder.ts';
 import { Cluster } from './cluster.ts';
 
 type Editor = (path: string, io: FakeIo, options: ChildOptions) => ChildExit | void;
@@ -15,8 +15,7 @@ const saving =
     writeFileSync(path, text);
 
 async function edit(cluster: Cluster, editor: Editor, line = 'edit k', options: FakeIoOptions = {}) {
-  const folder = mkdtempSync(join(tmpdir(), 'edit-'));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const folder = temporaryFolder('edit-');
   const commands: (readonly string[])[] = [];
   const io: FakeIo = fakeIo({
     ...options,

@@ -1,16 +1,15 @@
 /** The rule for folders, which cp, mv and import share. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { printedArguments, printedCommands } from '../../../../support/printed-commands.ts';
+import { temporaryFolder } from '../../../../support/temporary-folder.ts';
 import { Cluster, numbered } from './cluster.ts';
 
 const keys = { ...numbered('/pg/', 4), '/pg2/leader': 'v' };
-const folder = mkdtempSync(join(tmpdir(), 'folders-'));
+const folder = temporaryFolder('folders-');
 const file = join(folder, 'keys.json');
 writeFileSync(file, JSON.stringify(keys));
-afterAll(() => rmSync(folder, { recursive: true }));
 
 const newKeys = (cluster: Cluster): string[] => Object.keys(cluster.keys()).filter((key) => !(key in keys));
 const followHint = (cluster: Cluster, err: string) => cluster.run(printedArguments(printedCommands(err)[0]!));

@@ -1,10 +1,8 @@
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import type { RangeRequest } from '../../../../../src/protocol/wire/index.ts';
 import { fakeIo } from '../../../../support/fakes/fake-io.ts';
 import { denied, text } from '../../../../support/fakes/key-store.ts';
+import { temporaryFolder } from '../../../../support/temporary-folder.ts';
 import { Cluster, numbered } from './cluster.ts';
 
 const services = {
@@ -135,8 +133,7 @@ describe('del', () => {
     ['', true, 0],
     [' --range', false, 1],
   ])('in a protected context, del --glob%s names the number of matches and asks: %s', async (flags, asks, writes) => {
-    const home = mkdtempSync(join(tmpdir(), 'glob-'));
-    onTestFinished(() => rmSync(home, { recursive: true }));
+    const home = temporaryFolder('glob-');
     const [cluster, env] = [new Cluster(services), { XDG_CONFIG_HOME: home }];
     await cluster.run('context add prod --endpoints=127.0.0.1:2379 --protected', { env });
     const { err } = await cluster.run(`del ${PORTS} --context=prod${flags}`, { env, tty: true, stdin: 'prod\n' });

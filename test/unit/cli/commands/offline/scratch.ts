@@ -1,9 +1,9 @@
 import { createHash } from 'node:crypto';
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { afterAll, beforeAll } from 'vitest';
+import { beforeAll } from 'vitest';
 import { restore } from '../../../../../src/offline/snapshot/index.ts';
+import { temporaryFolder } from '../../../../support/temporary-folder.ts';
 import { History } from '../../../offline/snapshot/history.ts';
 
 /** A temporary directory for one test suite, with helpers to create and list files. */
@@ -39,9 +39,8 @@ export class Scratch {
 export function useScratch(): Scratch {
   const scratch = new Scratch();
   beforeAll(() => {
-    scratch.directory = mkdtempSync(join(tmpdir(), 'offline-'));
+    scratch.directory = temporaryFolder('offline-');
   });
-  afterAll(() => rmSync(scratch.directory, { recursive: true, force: true }));
   return scratch;
 }
 

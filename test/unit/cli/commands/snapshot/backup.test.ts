@@ -1,15 +1,14 @@
-import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it } from 'vitest';
 import { runCli } from '../../../../support/cli.ts';
 import { fakeClient, stream } from '../../../../support/fakes/fake-client.ts';
+import { temporaryFolder } from '../../../../support/temporary-folder.ts';
 
 let directory: string;
 beforeEach(() => {
-  directory = mkdtempSync(join(tmpdir(), 'backup-'));
+  directory = temporaryFolder('backup-');
 });
-afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
 describe('snapshot save --dir', () => {
   const damaged = { blob: Buffer.alloc(4096 + 32, 'x'), remaining_bytes: 0n };

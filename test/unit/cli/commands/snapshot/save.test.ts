@@ -1,8 +1,7 @@
 import { createHash } from 'node:crypto';
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
+import { beforeEach, describe, expect, it } from 'vitest';
 import { throughTemporaryFile } from '../../../../../src/cli/commands/snapshot/stdout-target.ts';
 import { etcdctlTree } from '../../../../../src/cli/etcdctl-tree.ts';
 import type { ClientNotices } from '../../../../../src/cli/program/live-context.ts';
@@ -11,12 +10,12 @@ import { ClientError } from '../../../../../src/client/index.ts';
 import { runCli } from '../../../../support/cli.ts';
 import { fakeClient, stream } from '../../../../support/fakes/fake-client.ts';
 import { fakeIo } from '../../../../support/fakes/fake-io.ts';
+import { temporaryFolder } from '../../../../support/temporary-folder.ts';
 
 let dir: string;
 beforeEach(() => {
-  dir = mkdtempSync(join(tmpdir(), 'save-'));
+  dir = temporaryFolder('save-');
 });
-afterEach(() => rmSync(dir, { recursive: true, force: true }));
 
 const database = Buffer.alloc(3 * 1024 * 1024, 'pages');
 const digest = createHash('sha256').update(database).digest();
@@ -198,8 +197,7 @@ describe('snapshot save -', () => {
 });
 
 it('a snapshot that goes to stdout through a temporary file never has a name in TMPDIR', async () => {
-  const directory = mkdtempSync(join(tmpdir(), 'through-'));
-  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const directory = temporaryFolder('through-');
   const written: Uint8Array[] = [];
   const target = { write: (bytes: Uint8Array) => void written.push(bytes), commit() {}, discard() {} };
   await throughTemporaryFile({ env: { TMPDIR: directory } }, target, async (_, createPart) => {

@@ -1,7 +1,7 @@
 /** The certificates that a context keeps in the configuration folder. A private key may exist nowhere else. */
 import { existsSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { afterEach, beforeEach, expect, it } from 'vitest';
+import { beforeEach, expect, it } from 'vitest';
 import { ContextStore } from '../../../../../src/cli/connection/contexts/store.ts';
 import { Home } from '../../../../support/home.ts';
 
@@ -15,7 +15,6 @@ beforeEach(async () => {
   stored = Object(store.writeCertificates('prod', { cacert: 'the CA', cert: 'the certificate', key: 'the key' }));
   await store.write('prod', stored, undefined);
 });
-afterEach(() => home.remove());
 
 const remaining = (): string[] => Object.entries(stored).flatMap(([flag, path]) => (existsSync(path) ? flag : []));
 

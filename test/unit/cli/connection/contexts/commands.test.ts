@@ -1,6 +1,6 @@
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it } from 'vitest';
 import { runCli } from '../../../../support/cli.ts';
 import { fakeClient } from '../../../../support/fakes/fake-client.ts';
 import type { FakeIoOptions } from '../../../../support/fakes/fake-io.ts';
@@ -10,7 +10,6 @@ let home: Home;
 beforeEach(() => {
   home = new Home();
 });
-afterEach(() => home.remove());
 
 const context = async (argv: readonly string[], options: FakeIoOptions = {}) => {
   const run = await runCli(['context', ...argv], undefined, { ...options, env: { ...home.env, ...options.env } });

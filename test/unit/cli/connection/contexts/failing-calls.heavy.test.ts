@@ -1,5 +1,5 @@
 import fs, { existsSync, readFileSync } from 'node:fs';
-import { afterEach, expect, it, onTestFinished, vi } from 'vitest';
+import { afterEach, expect, it, vi } from 'vitest';
 import { runCli } from '../../../../support/cli.ts';
 import { callsOf, withFailingCall } from '../../../../support/fakes/failing-calls.ts';
 import { fakeClient } from '../../../../support/fakes/fake-client.ts';
@@ -11,7 +11,6 @@ const run = (home: Home, line: string) => runCli(line.split(' '), fakeClient({ k
 
 async function prepared(): Promise<Home> {
   const home = new Home();
-  onTestFinished(() => home.remove());
   home.write('one', { endpoints: ['127.0.0.1:1'], protected: true });
   home.write('two', { endpoints: ['127.0.0.1:2'] });
   await run(home, 'context use one');

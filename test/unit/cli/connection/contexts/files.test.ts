@@ -1,4 +1,4 @@
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it } from 'vitest';
 import { runCli } from '../../../../support/cli.ts';
 import { fakeClient } from '../../../../support/fakes/fake-client.ts';
 import type { FakeIoOptions } from '../../../../support/fakes/fake-io.ts';
@@ -9,7 +9,6 @@ let home: Home;
 beforeEach(() => {
   home = new Home();
 });
-afterEach(() => home.remove());
 
 const get = async (options: FakeIoOptions = {}, ...argv: string[]) => {
   const env = { ...home.env, ...options.env };

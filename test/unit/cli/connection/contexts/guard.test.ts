@@ -1,4 +1,4 @@
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it } from 'vitest';
 import { etcdctlTree } from '../../../../../src/cli/etcdctl-tree.ts';
 import { ClientError } from '../../../../../src/client/index.ts';
 import { runCli } from '../../../../support/cli.ts';
@@ -13,7 +13,6 @@ beforeEach(() => {
   home.write('prod', { endpoints: ['https://127.1.0.1:2379', '127.1.0.2:2479'], protected: true });
   home.write('dev', { endpoints: ['https://127.1.1.1:2379'] });
 });
-afterEach(() => home.remove());
 
 const run = async (argv: readonly string[], options: FakeIoOptions = {}) => {
   const client = fakeClient({ kv: { range: {}, put: {} } });

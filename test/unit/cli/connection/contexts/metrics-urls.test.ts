@@ -1,4 +1,4 @@
-import { afterAll, beforeEach, describe, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it } from 'vitest';
 import { runCli } from '../../../../support/cli.ts';
 import { fakeClient } from '../../../../support/fakes/fake-client.ts';
 import { Home } from '../../../../support/home.ts';
@@ -11,7 +11,6 @@ beforeEach(() => {
   home.write('prod', { version: 1, endpoints: ['prod:1'], 'metrics-urls': ['http://prod:2'], protected: true });
   home.use('prod');
 });
-afterAll(() => home.remove());
 
 describe('--metrics-urls', () => {
   it.each([

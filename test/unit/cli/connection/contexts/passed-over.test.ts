@@ -1,6 +1,6 @@
 /** A flag or variable that names no endpoint replaces the current context, so the command goes to the default endpoint. */
 import { mkdirSync, rmSync } from 'node:fs';
-import { afterEach, beforeEach, expect, it } from 'vitest';
+import { beforeEach, expect, it } from 'vitest';
 import { ClientError } from '../../../../../src/client/index.ts';
 import { runCli } from '../../../../support/cli.ts';
 import { fakeClient, type Stubs } from '../../../../support/fakes/fake-client.ts';
@@ -13,7 +13,6 @@ beforeEach(() => {
   home.write('dev', { endpoints: ['127.1.1.1:2379'] });
   home.use('dev');
 });
-afterEach(() => home.remove());
 
 const warningFor = (cause: string): string =>
   `Warning: reading from 127.0.0.1:2379, which is not in the context dev: ${cause} is set\n` +

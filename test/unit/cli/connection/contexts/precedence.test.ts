@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { beforeAll, describe, expect, it } from 'vitest';
 import type { ClientConfig } from '../../../../../src/client/index.ts';
 import { runCli } from '../../../../support/cli.ts';
 import { fakeClient } from '../../../../support/fakes/fake-client.ts';
@@ -21,7 +21,6 @@ beforeAll(() => {
   home.write('plain', { endpoints: 'plain:1,plain:2' });
   home.use('current');
 });
-afterAll(() => home.remove());
 
 const connection = async (argv: readonly string[], env: object = {}): Promise<Partial<ClientConfig>> => {
   const options: FakeIoOptions = { env: { ...home.env, ...env } };

@@ -16,7 +16,6 @@ beforeEach(() => {
   home = new Home();
 });
 afterEach(() => {
-  home.remove();
   vi.restoreAllMocks();
 });
 

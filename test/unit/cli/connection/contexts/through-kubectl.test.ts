@@ -1,7 +1,7 @@
 /** The guards of `context add` with kubectl. The tests in integration/cli/kubectl also connect through the stored route. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, it } from 'vitest';
+import { beforeEach, expect, it } from 'vitest';
 import { runCli } from '../../../../support/cli.ts';
 import { Home } from '../../../../support/home.ts';
 import { issueAuthority } from '../../../../support/pki.ts';
@@ -41,7 +41,6 @@ beforeEach(() => {
   }))
     write(name, text);
 });
-afterEach(() => home.remove());
 
 const add = (words: string[], io = {}) =>
   runCli(['context', 'add', 'prod', ...words], undefined, {

@@ -1,5 +1,5 @@
 /** A home folder that cannot be read, as on a dead mount. */
-import { afterEach, beforeEach, expect, it, onTestFinished, vi } from 'vitest';
+import { beforeEach, expect, it, onTestFinished, vi } from 'vitest';
 import { FileError, nodeFiles } from '../../../../../src/base/index.ts';
 import { runCli } from '../../../../support/cli.ts';
 import { KeyStore } from '../../../../support/fakes/key-store.ts';
@@ -7,7 +7,6 @@ import { Home } from '../../../../support/home.ts';
 
 let home: Home;
 beforeEach(() => void (home = new Home()));
-afterEach(() => home.remove());
 
 const MIRROR = 'make-mirror --endpoints=127.0.0.1:1 --once --prefix=a --dest-prefix=b 127.0.0.1:2';
 const run = (line: string, env = {}) =>

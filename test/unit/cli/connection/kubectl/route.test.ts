@@ -1,7 +1,6 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, describe, expect, it, vi } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import type { JsonObject } from '../../../../../src/base/parse-json.ts';
 import { KubectlError } from '../../../../../src/cli/connection/kubectl/errors.ts';
 import { Forwards } from '../../../../../src/cli/connection/kubectl/forwards.ts';
@@ -11,6 +10,7 @@ import { defaultEndpoint, type Pod, podOfHost, readPod } from '../../../../../sr
 import { runCli } from '../../../../support/cli.ts';
 import { fakeIo } from '../../../../support/fakes/fake-io.ts';
 import { shellQuote } from '../../../../support/processes/run.ts';
+import { temporaryFolder } from '../../../../support/temporary-folder.ts';
 
 const pod = (name: string, podIP: string, spec: JsonObject = {}): Pod => {
   const env = [
@@ -113,8 +113,7 @@ it("the hint mentions etcd's quorum if the API server reports that its storage i
 });
 
 describe('kubectl', () => {
-  const folder = mkdtempSync(join(tmpdir(), 'kubectl-'));
-  afterAll(() => rmSync(folder, { recursive: true }));
+  const folder = temporaryFolder('kubectl-');
   const kubectlOf = (script: string): Kubectl => {
     writeFileSync(join(folder, 'kubectl'), `#!/bin/sh\n${script}`, { mode: 0o755 });
     const io = fakeIo({ env: { PATH: `${folder}:${process.env.PATH}` } });

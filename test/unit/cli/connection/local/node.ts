@@ -1,5 +1,4 @@
 import { readFileSync } from 'node:fs';
-import { onTestFinished } from 'vitest';
 import { etcdctl } from '../../../../../src/base/index.ts';
 import { ClientError } from '../../../../../src/client/index.ts';
 import { runCli } from '../../../../support/cli.ts';
@@ -43,7 +42,5 @@ export const edit = (root: NodeRoot, path: string, from: string | RegExp, to: st
   root.put(path, readFileSync(root.at(path), 'utf8').replaceAll(from, to));
 
 export function home(): Home {
-  const made = new Home();
-  onTestFinished(() => made.remove());
-  return made;
+  return new Home();
 }
