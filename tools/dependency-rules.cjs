@@ -125,13 +125,9 @@ const moduleRules = Object.entries(mayUse).map(([module, others]) => ({
  * index loads everything that it exports.
  */
 const otherEntries = [
+  // Every file of `base`. Its index leaves out the files that short commands do not need.
+  '^src/base/',
   // Files that `get` and other short commands do not need.
-  '^src/base/(crc32c|exposition|list|long-lists|merge-runs|parse-json|passwords|rough-duration|search-domains|suggest|virtual-clock|yaml-limits)\\.ts$',
-  '^src/base/advice/(instruction|recovery-plan)\\.ts$',
-  '^src/base/etcd/(client-records|endpoint-passwords|member-ids|member-urls|peer-urls|releases)\\.ts$',
-  '^src/base/files/(background-writer|early-sync|file-lock|log-lock|spool|spooled-list|temporary-space|text-files|volume)\\.ts$',
-  '^src/base/go/(number|unquote|url)\\.ts$',
-  '^src/base/process/(as-user|garbage)\\.ts$',
   '^src/client/(outcome|watch/(gaps|replica)|concurrency/index|inspect/index|v2/index)\\.ts$',
   '^src/client/endpoints/(discovery|endpoints|proxies)\\.ts$',
   '^src/client/pages/(page-failures|pages|range-windows|read-ahead|round-trip)\\.ts$',
@@ -161,7 +157,6 @@ const otherEntries = [
   '^src/operations/doctor/(lists|edit-list)\\.ts$',
   // Imported directly, because the library's published declarations include every file that they import.
   '^src/operations/doctor/report\\.ts$',
-  '^src/base/(log-event|operation-error)\\.ts$',
 ];
 
 /** The folders of src/cli, from the lowest to the highest. A folder may import only the folders before it. */

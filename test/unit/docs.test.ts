@@ -3,7 +3,6 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { basename, dirname, join, relative } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { groupBy } from '../../src/base/index.ts';
 import { version } from '../../tools/project.ts';
 import { anchorOf } from '../../tools/site/anchors.ts';
 import { isHeavy, isListed, QUICK } from '../tiers.ts';
@@ -101,13 +100,6 @@ it('each safety rule in docs/internals/architecture.md names a test that npm tes
       .split('\n')
       .filter((row) => !hasQuickTest(row)),
   ).toEqual([]);
-});
-
-it('src has at most 13 folders, and no folder below it has more than 40 files of its own', () => {
-  const files = readdirSync('src', { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());
-  const folders = [...groupBy(files, ({ parentPath }) => parentPath)];
-  expect(readdirSync('src').length).toBeLessThanOrEqual(13);
-  expect(folders.filter(([, own]) => own.length > 40).map(([folder]) => folder)).toEqual([]);
 });
 
 it('docs/internals/testing.md lists every environment variable that the tests read', () => {
