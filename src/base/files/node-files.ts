@@ -1,6 +1,7 @@
 import fs from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { builtins } from '../builtins.ts';
+import { codeOf } from '../text-error.ts';
 import type { File, FileInfo, FileSystem, OpenMode } from './files.ts';
 import { FileError, isModeRefused, statIfPermitted } from './files.ts';
 import { hasRawBytes, rawText, rawTextBytes } from '../raw-text.ts';
@@ -32,7 +33,7 @@ export function fileError(operation: string, path: string, cause: unknown): File
 }
 
 function isSystemError(error: Error): error is Error & { code: string; errno: number } {
-  return 'code' in error && typeof error.code === 'string' && 'errno' in error && typeof error.errno === 'number';
+  return codeOf(error) !== undefined && 'errno' in error && typeof error.errno === 'number';
 }
 
 function attempt<T>(operation: string, path: string, run: () => T): T {

@@ -1,6 +1,7 @@
+import { isObject } from '../../base/is-object.ts';
 import type { JsonObject, JsonValue } from '../../base/parse-json.ts';
 import { utf8DecodeStrict } from '../../base/index.ts';
-import { isObject, objectAt } from '../../ecosystem/kubernetes/fields.ts';
+import { objectAt } from '../../ecosystem/kubernetes/fields.ts';
 import { type DecodedValue, encryptedBy } from '../../ecosystem/kubernetes/index.ts';
 import type { KeyValue } from '../../protocol/wire/index.ts';
 import { idOf } from './source.ts';

@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { constants, devNull } from 'node:os';
 import { sep } from 'node:path';
 import process from 'node:process';
-import { fileError, hasRawBytes, inheritingHangup } from '../../base/index.ts';
+import { codeOf, fileError, hasRawBytes, inheritingHangup } from '../../base/index.ts';
 import type { ChildExit, ChildOptions } from '../io/io.ts';
 import { inheritedStdio } from './descriptors.ts';
 import { endTree } from './end-tree.ts';
@@ -45,7 +45,7 @@ export async function childExit(command: readonly string[], options: ChildOption
     });
   }).catch((error: unknown) => {
     // The runtime throws these errors instead of emitting them.
-    const code = error instanceof Error && 'code' in error ? error.code : undefined;
+    const code = codeOf(error);
     if (code === 'E2BIG')
       return { code: -1, startError: `fork/exec ${file}: argument list too long`, isTooLarge: true };
     if (code === 'ENOEXEC') return { code: -1, startError: `fork/exec ${file}: exec format error\n  ${SCRIPT_HINT}` };

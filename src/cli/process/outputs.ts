@@ -3,7 +3,7 @@
  * about other work fails, that work goes on. Everything on stderr is such a report.
  */
 import { closeSync, fstatSync, write, writeSync } from 'node:fs';
-import { attempt, builtins, FileError, fileError, messageOf } from '../../base/index.ts';
+import { attempt, builtins, codeOf, fileError, FileError, messageOf } from '../../base/index.ts';
 import { SilentExit } from '../errors/errors.ts';
 import { ExitCode, interruptExitCode } from '../errors/exit-codes.ts';
 import type { Output, OutputUse } from '../io/io.ts';
@@ -178,8 +178,6 @@ async function writeAllAsync(descriptor: 1 | 2, bytes: Uint8Array): Promise<void
     }
   }
 }
-
-const codeOf = (error: unknown): unknown => (error instanceof Error && 'code' in error ? error.code : undefined);
 
 /** Handles a failed write. Returns the error that ends the command, or undefined if the command goes on. */
 function fatalError(descriptor: 1 | 2, error: unknown): unknown {

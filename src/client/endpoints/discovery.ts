@@ -1,5 +1,6 @@
 import type { SrvRecord } from 'node:dns';
 import { lookUpClientRecords, type RecordLookup } from '../../base/etcd/client-records.ts';
+import { codeOf } from '../../base/index.ts';
 import { resolveSearched } from '../../base/search-domains.ts';
 import { ClientError } from '../errors.ts';
 
@@ -86,7 +87,7 @@ const reasons: Readonly<Record<string, string>> = {
 };
 
 function reason(cause: unknown): string {
-  const code = cause instanceof Error && 'code' in cause ? String(cause.code) : '';
+  const code = codeOf(cause) ?? '';
   return reasons[code] ?? (cause instanceof Error ? cause.message : String(cause));
 }
 

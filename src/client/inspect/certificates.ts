@@ -1,5 +1,6 @@
 import { X509Certificate } from 'node:crypto';
 import type { TLSSocket } from 'node:tls';
+import { codeOf } from '../../base/index.ts';
 import { OwnFailureCode, presentedOn } from '../../protocol/grpc/index.ts';
 import { certificatesOf } from '../tls/certificate-contents.ts';
 import type { Reach } from '../config.ts';
@@ -85,7 +86,7 @@ export async function tryCertificate(
 }
 
 function receptionOf(error: unknown): Reception {
-  const code = error instanceof Error && 'code' in error ? String(error.code) : '';
+  const code = codeOf(error) ?? '';
   if (/ALERT_(\w*CERTIFICATE|UNKNOWN_CA|HANDSHAKE_FAILURE|ACCESS_DENIED)/.test(code)) return 'refused';
   return ['ECONNRESET', 'EPIPE', OwnFailureCode.Closed].includes(code) ? 'closed' : 'no-answer';
 }

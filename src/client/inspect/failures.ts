@@ -1,4 +1,5 @@
 /** Tells the failures of an HTTP request apart by their codes, so that nothing depends on the wording of a message. */
+import { codeOf } from '../../base/index.ts';
 import { PageError } from '../errors.ts';
 
 /**
@@ -22,5 +23,5 @@ const BY_CODE = new Map<unknown, ConnectFailure>([
 export function connectFailureOf(error: Error): ConnectFailure | undefined {
   if (error instanceof PageError) return error.reason === 'timeout' ? 'timeout' : undefined;
   if ('syscall' in error && String(error.syscall).startsWith('getaddrinfo')) return 'unresolved';
-  return 'code' in error ? BY_CODE.get(error.code) : undefined;
+  return BY_CODE.get(codeOf(error));
 }

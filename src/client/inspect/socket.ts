@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import type { TLSSocket } from 'node:tls';
-import { MAX_TIMER_MS } from '../../base/index.ts';
+import { codeOf, MAX_TIMER_MS } from '../../base/index.ts';
 import { connectTls, OwnFailureCode, type TlsOptions } from '../../protocol/grpc/index.ts';
 import { openTunnel } from '../../protocol/grpc/tunnel.ts';
 import type { Reach } from '../config.ts';
@@ -37,7 +37,7 @@ export async function withSocket<T>(
     return await within(use(socket), { signal });
   } catch (error) {
     if (signal.aborted) throw new PageError('timeout', { cause: error, wasConnected: socket?.connecting === false });
-    const code = error instanceof Error && 'code' in error ? error.code : undefined;
+    const code = codeOf(error);
     if (reach.tunnel === undefined || (code !== 'ECONNRESET' && code !== OwnFailureCode.Closed)) throw error;
     throw new Error(reach.tunnel.explain(address).cause, { cause: error });
   } finally {

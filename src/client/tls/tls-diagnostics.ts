@@ -1,5 +1,5 @@
 import { createPrivateKey, X509Certificate } from 'node:crypto';
-import { InputLimitError, messageOf } from '../../base/index.ts';
+import { codeOf, InputLimitError, messageOf } from '../../base/index.ts';
 import {
   checkAuthorities,
   pemBlocks,
@@ -42,7 +42,7 @@ function read(file: string, flag: string): Buffer {
   try {
     return readTlsFile(file);
   } catch (error) {
-    const code = error instanceof Error && 'code' in error ? String(error.code) : '';
+    const code = codeOf(error) ?? '';
     const verb = code === 'EISDIR' ? 'read' : 'open';
     const words = systemWords[code] ?? String(error);
     const hint = file.startsWith('~/')

@@ -1,5 +1,5 @@
 /** Gives a failed connection the text of Go's HTTP client, and the explanation that our gRPC client has for it. */
-import { messageOf } from '../../base/index.ts';
+import { codeOf, messageOf } from '../../base/index.ts';
 import { formatAddress, TransportFailure, type TransportPhase } from '../../protocol/grpc/index.ts';
 import type { Reach } from '../config.ts';
 import type { Endpoint } from '../endpoints/endpoints.ts';
@@ -22,7 +22,7 @@ const GO_TEXTS: readonly (readonly [code: RegExp, text: string])[] = [
 ];
 
 export function failureOf(error: unknown, endpoint: Endpoint, progress: Progress, reach: Reach): EndpointFailure {
-  const code = error instanceof Error && 'code' in error ? String(error.code) : '';
+  const code = codeOf(error) ?? '';
   const text = GO_TEXTS.find(([pattern]) => pattern.test(code))?.[1] ?? messageOf(error).trim();
   const { address } = endpoint;
   const peer = address.kind === 'tcp' ? formatAddress(address) : address.path;

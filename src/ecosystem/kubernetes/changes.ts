@@ -1,8 +1,9 @@
 /** What two consecutive versions of an object say about the write between them. */
 import { isDeepStrictEqual } from 'node:util';
+import { isObject } from '../../base/is-object.ts';
 import { type JsonObject, type JsonValue, parseJson } from '../../base/parse-json.ts';
 import { formatJson } from '../../base/index.ts';
-import { isObject, objectAt, objectsAt, textAt, valueAt } from './fields.ts';
+import { objectAt, objectsAt, textAt, valueAt } from './fields.ts';
 import type { DecodedValue } from './value.ts';
 
 type Value = JsonValue | undefined;

@@ -1,10 +1,8 @@
 /** Access to objects of any kind and version. A field that is missing or has another type reads as empty. */
+import { isObject } from '../../base/is-object.ts';
 import type { JsonObject, JsonValue } from '../../base/parse-json.ts';
 
 type Value = JsonValue | undefined;
-
-export const isObject = (value: Value): value is JsonObject =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);
 
 export const valueAt = (root: Value, ...path: readonly string[]): Value =>
   path.reduce((value, name) => (isObject(value) && Object.hasOwn(value, name) ? value[name] : undefined), root);

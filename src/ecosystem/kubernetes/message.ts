@@ -1,6 +1,6 @@
+import { isObject } from '../../base/is-object.ts';
 import type { JsonObject, JsonValue } from '../../base/parse-json.ts';
 import { DecoderLimitError } from './decoder-limit.ts';
-import { isObject } from './fields.ts';
 import { plainReaders } from './plain-types.ts';
 import { ProtobufReader, Wire } from './protobuf-reader.ts';
 import { type Field, type MessageType, messageType } from './schema.ts';

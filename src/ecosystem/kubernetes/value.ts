@@ -1,9 +1,9 @@
+import { isObject } from '../../base/is-object.ts';
 import { JsonLimitError, type JsonObject, type JsonValue, parseJson } from '../../base/parse-json.ts';
 import { messageOf, utf8DecodeStrict } from '../../base/index.ts';
 import { type DecoderLimit, DecoderLimitError } from './decoder-limit.ts';
 import type { EncryptionConfig } from './encryption/config.ts';
 import { decryptValue, type EncryptedBy, encryptedBy } from './encryption/decrypt.ts';
-import { isObject } from './fields.ts';
 
 /** A decoded value. Users see `type` as `value_type`. */
 export type DecodedValue =

@@ -13,6 +13,7 @@
  * was already gone, the line has its ID in `lease` instead.
  */
 import { isUtf8 } from 'node:buffer';
+import { isObject } from '../../base/is-object.ts';
 import { type JsonObject, type JsonValue, parseJson } from '../../base/parse-json.ts';
 import { TextError } from '../../base/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
@@ -185,6 +186,3 @@ export function fromBase64(value: JsonValue | undefined, name: string): Uint8Arr
   if (bytes === undefined || bytes.toString('base64') !== value) throw new TextError(`${name} is not base64`);
   return bytes;
 }
-
-export const isObject = (value: JsonValue): value is JsonObject =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);

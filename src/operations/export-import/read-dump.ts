@@ -4,6 +4,7 @@
  *
  *     {"header":{"revision":7},"kvs":[{"key":"L2E=","mod_revision":7,"value":"MQ==","lease":75}],"count":1}
  */
+import { isObject } from '../../base/is-object.ts';
 import { type JsonObject, type JsonValue, parseJson } from '../../base/parse-json.ts';
 import {
   checkLimit,
@@ -14,7 +15,7 @@ import {
   quote,
   TextError,
 } from '../../base/index.ts';
-import { type Entry, fromBase64, invalidInput, isObject } from './format.ts';
+import { type Entry, fromBase64, invalidInput } from './format.ts';
 import { latin1 } from './leases.ts';
 
 const [QUOTE, BACKSLASH, OPEN_BRACE, CLOSE_BRACE, OPEN_BRACKET, CLOSE_BRACKET] = Buffer.from('"\\{}[]');

@@ -1,8 +1,8 @@
+import { codeOf } from '../../base/index.ts';
 import { formatAddress } from './address.ts';
 import { Connection } from './connection.ts';
 import { Dialer } from './dialer.ts';
 import { OwnFailureCode, TransportFailure } from './errors.ts';
-import { codeOf } from './failure.ts';
 import { lostConnection } from './outcomes.ts';
 import type { ClientSocket } from './transport.ts';
 import type { Address, ChannelOptions } from './types.ts';

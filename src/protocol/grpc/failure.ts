@@ -1,3 +1,4 @@
+import { codeOf } from '../../base/index.ts';
 import { OwnFailureCode, TransportFailure, type TransportPhase } from './errors.ts';
 
 /** State of a connection when it was lost. */
@@ -42,12 +43,6 @@ export function explainLoss(lost: LostConnection): TransportFailure {
 /** OpenSSL rejected the handshake, so no request data has reached the application. */
 function isTlsAlert(code: string | undefined): code is string {
   return code !== undefined && code.startsWith('ERR_SSL_');
-}
-
-/** The system's or OpenSSL's error code. */
-export function codeOf(error: unknown): string | undefined {
-  if (!(error instanceof Error) || !('code' in error) || typeof error.code !== 'string') return undefined;
-  return error.code;
 }
 
 /** For OpenSSL errors, returns only the reason, because the rest of the message refers to OpenSSL's source files. */

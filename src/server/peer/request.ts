@@ -1,6 +1,6 @@
 import { Agent as HttpAgent, type ClientRequest, type IncomingMessage, request as httpRequest } from 'node:http';
 import { request as httpsRequest } from 'node:https';
-import { messageOf } from '../../base/index.ts';
+import { codeOf, messageOf } from '../../base/index.ts';
 import { PeerError } from './errors.ts';
 import { type PeerTls, TlsAgent } from './tls-agent.ts';
 
@@ -15,7 +15,7 @@ const WORDS: Readonly<Record<string, string>> = {
 
 /** Describes why connecting to another member failed. TLS alerts from the peer have the same text as in etcd's logs. */
 export function dialFailure(error: unknown): string {
-  const code = error instanceof Error && 'code' in error ? String(error.code) : '';
+  const code = codeOf(error) ?? '';
   const [, alert] = /^ERR_SSL_(?:SSLV3|TLSV1|TLSV13)_ALERT_(\w+)$/.exec(code) ?? [];
   if (alert === undefined) return messageOf(error);
   return `remote error: tls: ${WORDS[alert] ?? alert.toLowerCase().replaceAll('_', ' ')}`;

@@ -1,5 +1,6 @@
 import { createSecretKey, type KeyObject } from 'node:crypto';
 import { decodeSavedText, messageOf, quote, TextError } from '../../../base/index.ts';
+import { isObject } from '../../../base/is-object.ts';
 import { checkExpansion, exceededYamlLimit, yamlLimits } from '../../../base/yaml-limits.ts';
 
 /** A key of the API server's EncryptionConfiguration. */
@@ -104,7 +105,7 @@ async function parse(text: string): Promise<unknown> {
 }
 
 function keysOf(provider: unknown, path: string): EncryptionKey[] {
-  if (!isRecord(provider)) throw new TextError(`${path} is not a provider`);
+  if (!isObject(provider)) throw new TextError(`${path} is not a provider`);
   return Object.entries(provider).flatMap(([name, settings]) => {
     if (withoutKeys.has(name)) return [];
     if (!isKeyProvider(name)) {
@@ -144,10 +145,7 @@ function listOf(parent: unknown, name: string, path: string): [item: unknown, pa
   return list.map((item: unknown, index) => [item, `${path}${name}[${index}]`]);
 }
 
-const isRecord = (value: unknown): value is Readonly<Record<string, unknown>> =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);
-
 const fieldOf = (parent: unknown, name: string): unknown =>
-  isRecord(parent) && Object.hasOwn(parent, name) ? parent[name] : undefined;
+  isObject(parent) && Object.hasOwn(parent, name) ? parent[name] : undefined;
 
 const isKeyProvider = (name: string): name is KeyProvider => Object.hasOwn(keyLengths, name);

@@ -1,6 +1,7 @@
+import { isObject } from '../../../base/is-object.ts';
 import type { JsonObject, JsonValue } from '../../../base/parse-json.ts';
 import { formatJson } from '../../../base/index.ts';
-import { groupKindOf, isObject, objectAt, objectsAt, remove, textAt, textsAt } from '../fields.ts';
+import { groupKindOf, objectAt, objectsAt, remove, textAt, textsAt } from '../fields.ts';
 import { releaseText } from '../release.ts';
 import { type Draft, type ManifestOptions, removeAnnotations } from './draft.ts';
 import { LAST_APPLIED } from './field-managers.ts';

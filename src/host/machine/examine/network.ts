@@ -4,6 +4,7 @@ import { lookup } from 'node:dns/promises';
 import { once } from 'node:events';
 import { createServer, isIPv6 } from 'node:net';
 import { networkInterfaces } from 'node:os';
+import { codeOf } from '../../../base/index.ts';
 import { within } from '../../../client/index.ts';
 import { acceptsConnections } from '../../../client/inspect/index.ts';
 import type { NodeNetwork } from '../facts/index.ts';
@@ -44,7 +45,7 @@ async function hasAddress(host: string): Promise<boolean> {
     await once(server.listen({ host, port: 0 }), 'listening');
     return true;
   } catch (error) {
-    return !(error instanceof Error && 'code' in error && error.code === 'EADDRNOTAVAIL');
+    return codeOf(error) !== 'EADDRNOTAVAIL';
   } finally {
     server.close();
   }

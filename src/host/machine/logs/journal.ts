@@ -1,8 +1,9 @@
 /** Asks systemd and its journal about the units of a node. */
 import { join } from 'node:path';
+import { isObject } from '../../../base/is-object.ts';
 import type { JsonObject } from '../../../base/parse-json.ts';
 import { attempt } from '../../../base/index.ts';
-import { isObject, textAt } from '../../../ecosystem/kubernetes/fields.ts';
+import { textAt } from '../../../ecosystem/kubernetes/fields.ts';
 import { below, exists, namesIn } from '../files/node-root.ts';
 import { LAST_LINES } from './found-logs.ts';
 import type { SystemTools } from './system-tools.ts';

@@ -1,7 +1,7 @@
 import { chmodSync, unlinkSync } from 'node:fs';
 import net, { type ListenOptions, type Server } from 'node:net';
 import { type Address, formatAddress } from '../../../protocol/grpc/index.ts';
-import { messageOf } from '../../../base/index.ts';
+import { codeOf, messageOf } from '../../../base/index.ts';
 
 interface Listening {
   /** A port of 0 is replaced by the bound port. */
@@ -90,5 +90,3 @@ function isAnswered(path: string): Promise<boolean> {
     socket.once('error', (error) => resolve(codeOf(error) !== 'ECONNREFUSED'));
   });
 }
-
-const codeOf = (error: unknown): unknown => (error instanceof Error && 'code' in error ? error.code : undefined);

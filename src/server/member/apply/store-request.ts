@@ -1,4 +1,5 @@
-import { type JsonObject, type JsonValue, parseJson } from '../../../base/parse-json.ts';
+import { isObject } from '../../../base/is-object.ts';
+import { type JsonValue, parseJson } from '../../../base/parse-json.ts';
 import { concatBytes, formatJson, TextError } from '../../../base/index.ts';
 import { formatId } from '../../../base/etcd/member-ids.ts';
 import { InternalRaftRequest, StoreRequest } from '../../../protocol/wire/disk.ts';
@@ -89,6 +90,3 @@ function readAttributes(text: string): { name: string; client_urls: string[] } |
     client_urls: Array.isArray(clientURLs) ? clientURLs.filter((url) => typeof url === 'string') : [],
   };
 }
-
-const isObject = (value: JsonValue): value is JsonObject =>
-  value !== null && typeof value === 'object' && !Array.isArray(value);

@@ -5,7 +5,7 @@
 import { lookup } from 'node:dns/promises';
 import { createServer, type Server } from 'node:net';
 import { parseGoUrl } from '../../../base/go/url.ts';
-import { type LogSink, messageOf, parseDuration, systemClock, TextError } from '../../../base/index.ts';
+import { codeOf, type LogSink, messageOf, parseDuration, systemClock, TextError } from '../../../base/index.ts';
 import { splitHostPort } from '../../../base/etcd/peer-urls.ts';
 import { openListener } from '../../api/index.ts';
 import { discoverEndpoints } from './discover.ts';
@@ -117,7 +117,7 @@ async function start(flags: GatewayFlags, { log }: GatewayOutput): Promise<Serve
   const address = { kind: 'tcp', host: place.host, port: Number(place.port) } as const;
   const { servers } = await openListener(() => createServer({ noDelay: true }), address).catch((error: unknown) => {
     const cause = error instanceof Error ? error.cause : error;
-    const isTaken = cause instanceof Error && 'code' in cause && cause.code === 'EADDRINUSE';
+    const isTaken = codeOf(cause) === 'EADDRINUSE';
     throw isTaken ? new Error(`listen tcp ${listen}: bind: address already in use`) : cause;
   });
   const [server, second] = servers;

@@ -1,5 +1,6 @@
 import { spawn } from 'node:child_process';
 import { readFileSync } from 'node:fs';
+import { codeOf } from '../../../base/index.ts';
 
 /** Time limit for systemd-notify, which waits until the service manager has read the message. */
 const TIMEOUT_MS = 10_000;
@@ -31,7 +32,7 @@ export async function send(address: string, state: string): Promise<string | und
 }
 
 function explain(error: Error): string {
-  if (!('code' in error) || error.code !== 'ENOENT') return error.message;
+  if (codeOf(error) !== 'ENOENT') return error.message;
   return 'there is no systemd-notify on PATH, which Node needs for it: install systemd, or use the standalone etcd';
 }
 
