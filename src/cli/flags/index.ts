@@ -13,7 +13,6 @@ export {
   type HelpRequested,
   type ParsedFlags,
   parseFlags,
-  type ParseOptions,
   scanFlags,
   valuesOf,
 } from './parse.ts';

@@ -23,14 +23,6 @@ export interface HelpRequested {
   readonly kind: 'help';
 }
 
-export interface ParseOptions {
-  /**
-   * Whether flags may follow positional arguments. If false, the first positional argument ends the
-   * flags. Default: true.
-   */
-  readonly interspersed?: boolean;
-}
-
 /**
  * Parses a command line with pflag's syntax: `--flag value`, `--flag=value`, `-f value`, `-fvalue`,
  * `-f=value`, and grouped shorthands (`-iw json`). A bool accepts a value only after `=`. `--` ends
@@ -41,9 +33,8 @@ export interface ParseOptions {
 export function parseFlags<const Specs extends FlagSpecs>(
   specs: Specs,
   argv: readonly string[],
-  options: ParseOptions = {},
 ): ParsedFlags<Specs> | HelpRequested {
-  const { assignments, stop, ...positional } = scanFlags(specs, argv, options);
+  const { assignments, stop, ...positional } = scanFlags(specs, argv);
   const given = new Map<string, unknown>();
   for (const { flag, text } of assignments) given.set(flag.key, flagValue(flag, text, given.get(flag.key)));
   if (stop === 'help') return { kind: 'help' };
@@ -105,8 +96,8 @@ interface ScannedFlags extends Pick<ParsedFlags<FlagSpecs>, 'args' | 'argsBefore
 }
 
 /** The first step of `parseFlags`: resolves pflag's spellings to pairs of flag and text. */
-export const scanFlags = (specs: FlagSpecs, argv: readonly string[], options: ParseOptions = {}): ScannedFlags =>
-  new Scanner(indexFlags(specs), argv).scan(options.interspersed ?? true);
+export const scanFlags = (specs: FlagSpecs, argv: readonly string[]): ScannedFlags =>
+  new Scanner(indexFlags(specs), argv).scan();
 
 class Scanner {
   readonly #flags: FlagIndex;
@@ -120,10 +111,10 @@ class Scanner {
     this.#rest = [...argv];
   }
 
-  scan(interspersed: boolean): ScannedFlags {
+  scan(): ScannedFlags {
     let stop: ScannedFlags['stop'];
     try {
-      if (this.#run(interspersed)) stop = 'help';
+      if (this.#run()) stop = 'help';
     } catch (error) {
       if (!(error instanceof FlagError)) throw error;
       stop = error;
@@ -132,7 +123,7 @@ class Scanner {
   }
 
   /** Returns whether help was requested. */
-  #run(interspersed: boolean): boolean {
+  #run(): boolean {
     for (let word = this.#rest.shift(); word !== undefined; word = this.#rest.shift()) {
       if (word === '--') {
         this.#argsBeforeDash = this.#args.length;
@@ -141,9 +132,7 @@ class Scanner {
       }
       if (!word.startsWith('-') || word === '-') {
         this.#args.push(word);
-        if (interspersed) continue;
-        for (const arg of this.#rest) this.#args.push(arg);
-        return false;
+        continue;
       }
       const isHelp = word.startsWith('--') ? this.#readLong(word) : this.#readGroup(word.slice(1));
       if (isHelp) return true;

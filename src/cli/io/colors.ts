@@ -9,7 +9,6 @@ export interface Styles {
   readonly good: Style;
   readonly doubtful: Style;
   readonly bad: Style;
-  readonly faint: Style;
 }
 
 /** Loads chalk and returns the styles for an output. They return plain text if the output gets no colour. */
@@ -17,7 +16,7 @@ export async function styles(output: Output, env: Readonly<Record<string, string
   const { Chalk } = await import('chalk');
   const level: ColorSupportLevel = wantsColor(output, env) ? 1 : 0;
   const chalk = new Chalk({ level });
-  return { error: chalk.red, good: chalk.green, doubtful: chalk.yellow, bad: chalk.red, faint: chalk.dim };
+  return { error: chalk.red, good: chalk.green, doubtful: chalk.yellow, bad: chalk.red };
 }
 
 /**

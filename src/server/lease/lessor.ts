@@ -52,8 +52,6 @@ export interface LessorOptions {
   readonly proposeCheckpoints?: ((checkpoints: readonly LeaseCheckpoint[]) => Promise<void>) | undefined;
   /** How often the remaining TTL of a lease is checkpointed; 300,000 by default. */
   readonly checkpointIntervalMs?: number | undefined;
-  /** Whether checkpoints are also written to the database, as etcd does since 3.6; true by default. */
-  readonly checkpointPersist?: boolean | undefined;
 }
 
 /** Manages all leases of a member. See the contract in index.ts. */
@@ -129,7 +127,7 @@ export class Lessor {
     const lease = this.#leases.get(id);
     if (lease === undefined) return;
     lease.checkpointSeconds = remainingTtlSeconds;
-    if (this.#options.checkpointPersist ?? true) this.#persist(lease);
+    this.#persist(lease);
     if (this.#isPrimary) this.#deadlines.scheduleCheckpoint(lease);
   }
 

@@ -17,4 +17,4 @@ export { checkDeleteRange, checkPut, checkRange, checkTxn } from './check-reques
 export { KeyIndex } from './keys/key-index.ts';
 export { Store } from './store.ts';
 export { encodedRange } from './stored-range.ts';
-export { txnHasPut, txnIsReadonly, txnIsSerializable, txnIsWrite } from './txn-kind.ts';
+export { txnHasPut, txnIsReadonly, txnIsSerializable } from './txn-kind.ts';

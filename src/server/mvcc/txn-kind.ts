@@ -13,22 +13,12 @@ export function txnIsSerializable(request: TxnRequest): boolean {
   return everyOp(request, (op) => op.request_range?.serializable === true);
 }
 
-/** Whether the transaction, or one nested in it, contains a put or a delete. */
-export function txnIsWrite(request: TxnRequest): boolean {
-  return !everyOp(request, (op) => !isWrite(op));
-}
-
 /**
  * Whether the transaction or a nested transaction contains a put. Such a transaction is rejected while the NOSPACE
  * alarm is active.
  */
 export function txnHasPut(request: TxnRequest): boolean {
   return !everyOp(request, (op) => !(op.request_put || (op.request_txn && txnHasPut(op.request_txn))));
-}
-
-function isWrite(op: RequestOp): boolean {
-  if (op.request_txn) return txnIsWrite(op.request_txn);
-  return op.request_put !== undefined || op.request_delete_range !== undefined;
 }
 
 function everyOp(request: TxnRequest, test: (op: RequestOp) => boolean): boolean {

@@ -49,8 +49,6 @@ function memberSettings(values: FlagValues) {
     listenClientHttpUrls: values.urls('listen-client-http-urls'),
     listenMetricsUrls: values.urls('listen-metrics-urls'),
     quotaBytes: values.integer('quota-backend-bytes'),
-    batchIntervalMs: values.milliseconds('backend-batch-interval'),
-    batchLimit: values.number('backend-batch-limit'),
     maxTxnOps: values.number('max-txn-ops'),
     maxRequestBytes: values.number('max-request-bytes'),
     maxConcurrentStreams: values.number('max-concurrent-streams'),
@@ -59,7 +57,6 @@ function memberSettings(values: FlagValues) {
     keepAliveTimeoutMs: values.milliseconds('grpc-keepalive-timeout'),
     enableGateway: values.switch('enable-grpc-gateway'),
     raftReadTimeoutMs: Math.max(MIN_RAFT_TIMEOUT_MS, values.milliseconds('raft-read-timeout')),
-    raftWriteTimeoutMs: Math.max(MIN_RAFT_TIMEOUT_MS, values.milliseconds('raft-write-timeout')),
     gates: values.gates(),
   };
 }

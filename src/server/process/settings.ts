@@ -38,8 +38,6 @@ export interface ServerSettings {
   readonly advertiseClientUrls: readonly string[];
   /** 0 means the default. */
   readonly quotaBytes: bigint;
-  readonly batchIntervalMs: number;
-  readonly batchLimit: number;
   readonly maxTxnOps: number;
   readonly maxRequestBytes: number;
   readonly maxConcurrentStreams: number;
@@ -48,7 +46,6 @@ export interface ServerSettings {
   readonly keepAliveTimeoutMs: number;
   readonly enableGateway: boolean;
   readonly raftReadTimeoutMs: number;
-  readonly raftWriteTimeoutMs: number;
   readonly gates: GateValues;
   /** `name=URL,name=URL`, or empty. */
   readonly initialCluster: string;

@@ -75,16 +75,6 @@
 export { asV2, decodeConfChange, encodeConfChange } from './confchange/index.ts';
 export type { Config, ReadOnlyOption } from './config.ts';
 export type { Peer } from './core/bootstrap.ts';
-export {
-  describeConfChange,
-  describeEntries,
-  describeEntry,
-  describeHardState,
-  describeMessage,
-  describeReady,
-  describeSoftState,
-  type FormatData,
-} from './describe.ts';
 export { RaftError, type RaftErrorCode, RaftInvariantError } from './errors.ts';
 export { MemoryStorage, type Missing, type Storage } from './log/index.ts';
 export type { Logger } from './logger.ts';
@@ -94,7 +84,7 @@ export { allVoters, type JointConfig } from './quorum/index.ts';
 export type { Ready } from './ready.ts';
 export type { BasicStatus, Status } from './status.ts';
 export { ROLE_TEXT } from './text.ts';
-export { formatProgressMap, type Progress, type TrackerConfig } from './tracker/index.ts';
+export type { Progress, TrackerConfig } from './tracker/index.ts';
 export {
   APPEND_THREAD,
   APPLY_THREAD,

@@ -49,9 +49,6 @@ export const isEmptyHardState = (state: HardState): boolean =>
 
 // Fields with the value zero are encoded, too, as all etcd releases do for these messages.
 
-export const encodeEntry = ({ type, term, index, data }: Entry): Uint8Array =>
-  EntryCodec.encode({ type, term, index, data: data.length > 0 ? data : undefined }).finish();
-
 export const encodeHardState = ({ term, vote, commit }: HardState): Uint8Array =>
   HardStateCodec.encode({ term, vote, commit }).finish();
 

@@ -91,14 +91,6 @@ export class ServerCall implements CallContext {
     return typeof value === 'number' ? String(value) : value;
   }
 
-  setHeaders(metadata: Metadata): void {
-    this.#reply.headers = metadata;
-  }
-
-  setTrailers(metadata: Metadata): void {
-    this.#reply.trailers = metadata;
-  }
-
   /** Stops reading requests, so that flow control stops the client once the stream's window is used up. */
   pause(): void {
     this.#stream.pause();

@@ -2,14 +2,11 @@ import { encodeFrame, framePrefix } from '../framing.ts';
 import type { Stream } from '../http2/server.ts';
 import { addMetadata } from '../metadata.ts';
 import { StatusCode } from '../status.ts';
-import type { Metadata } from '../types.ts';
 import { encodePercent } from '../percent-encoding.ts';
 import type { MessageParts, Outcome } from './types.ts';
 
 /** The response on one stream: headers, messages and trailers, or only trailers if there is no message. */
 export class Reply {
-  headers: Metadata | undefined;
-  trailers: Metadata | undefined;
   readonly #stream: Stream;
   #hasBegun = false;
 
@@ -30,34 +27,21 @@ export class Reply {
       this.write(framePrefix(message.byteLength));
       this.#stream.writeParts(message.parts(), message.byteLength);
     }
-    this.#stream.halfClose(this.#withTrailers(OK_STATUS));
+    this.#stream.halfClose(OK_STATUS);
   }
 
   finish(outcome: Outcome, httpStatus: number): void {
-    const status = this.#withTrailers(statusHeaders(outcome));
+    const status = statusHeaders(outcome);
     if (this.#hasBegun) return this.#stream.halfClose(status);
     this.#hasBegun = true;
-    this.#stream.sendHeaders(this.#head(httpStatus, status));
+    this.#stream.sendHeaders({ ...PLAIN_HEAD, ':status': String(httpStatus), ...status });
     this.#stream.halfClose();
   }
 
   #begin(): void {
     if (this.#hasBegun) return;
     this.#hasBegun = true;
-    this.#stream.sendHeaders(this.headers === undefined ? PLAIN_HEAD : this.#head(200, {}));
-  }
-
-  #head(httpStatus: number, status: Readonly<Record<string, string>>): Record<string, string> {
-    const head = { ...PLAIN_HEAD, ':status': String(httpStatus), ...status };
-    if (this.headers !== undefined) addMetadata(head, this.headers);
-    return head;
-  }
-
-  #withTrailers(status: Readonly<Record<string, string>>): Readonly<Record<string, string>> {
-    if (this.trailers === undefined) return status;
-    const all = { ...status };
-    addMetadata(all, this.trailers);
-    return all;
+    this.#stream.sendHeaders(PLAIN_HEAD);
   }
 }
 

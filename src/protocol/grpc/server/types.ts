@@ -57,10 +57,6 @@ export interface CallContext {
    * call.
    */
   readonly signal: CancelSignal;
-  /** Sets the initial metadata, which is sent with the first response. */
-  setHeaders(metadata: Metadata): void;
-  /** Sets the trailing metadata, which is sent after the last response. */
-  setTrailers(metadata: Metadata): void;
   /** Ends the call immediately; later responses of its handler are dropped. Without an error the status is OK. */
   end(error?: unknown): void;
 }

@@ -6,19 +6,10 @@
 export { formatIds, sortedIds } from './ids.ts';
 export {
   type AckedIndex,
-  describeMajority,
   INFINITE_INDEX,
   type MajorityConfig,
   majorityCommitted,
   majorityVote,
   type VoteResult,
 } from './majority.ts';
-export {
-  allVoters,
-  describeJoint,
-  formatJoint,
-  isJoint,
-  type JointConfig,
-  jointCommitted,
-  jointVote,
-} from './joint.ts';
+export { allVoters, formatJoint, isJoint, type JointConfig, jointCommitted, jointVote } from './joint.ts';

@@ -1,12 +1,5 @@
 import { formatIds } from './ids.ts';
-import {
-  type AckedIndex,
-  type MajorityConfig,
-  type VoteResult,
-  describeMajority,
-  majorityCommitted,
-  majorityVote,
-} from './majority.ts';
+import { type AckedIndex, type MajorityConfig, type VoteResult, majorityCommitted, majorityVote } from './majority.ts';
 
 /** Two sets of voters whose majorities must both agree. `outgoing` is empty except during a joint membership change. */
 export interface JointConfig {
@@ -43,10 +36,6 @@ export function jointVote(config: JointConfig, votes: ReadonlyMap<bigint, boolea
     return incoming;
   }
   return incoming === 'lost' || outgoing === 'lost' ? 'lost' : 'pending';
-}
-
-export function describeJoint(config: JointConfig, acked: AckedIndex): string {
-  return describeMajority(allVoters(config), acked);
 }
 
 export function formatJoint(config: JointConfig): string {

@@ -54,30 +54,3 @@ export function majorityVote(config: MajorityConfig, votes: ReadonlyMap<bigint, 
   }
   return granted + missing >= needed ? 'pending' : 'lost';
 }
-
-interface Row {
-  readonly id: bigint;
-  readonly index: bigint | undefined;
-  bar: number;
-}
-
-/** A text chart of the acknowledged indexes, one line per voter. */
-export function describeMajority(config: MajorityConfig, acked: AckedIndex): string {
-  if (config.size === 0) {
-    return '<empty majority quorum>';
-  }
-  const rows: Row[] = [...config].map((id) => ({ id, index: acked(id), bar: 0 }));
-  rows.sort((a, b) => compareIds(a.index ?? 0n, b.index ?? 0n) || compareIds(a.id, b.id));
-  for (const [rank, row] of rows.entries()) {
-    const below = rows[rank - 1];
-    if (below !== undefined) {
-      row.bar = (below.index ?? 0n) < (row.index ?? 0n) ? rank : below.bar;
-    }
-  }
-  rows.sort((a, b) => compareIds(a.id, b.id));
-  const lines = rows.map(({ id, index, bar }) => {
-    const chart = (index === undefined ? '?' : `${'x'.repeat(bar)}>`).padEnd(rows.length + 1);
-    return `${chart} ${String(index ?? 0n).padStart(5)}    (id=${id.toString(16)})\n`;
-  });
-  return `${' '.repeat(rows.length)}    idx\n${lines.join('')}`;
-}

@@ -5,5 +5,5 @@
  */
 export { EMPTY_CONFIG, formatConfig, toConfState, type TrackerConfig } from './config.ts';
 export { Inflights, type InflightLimits } from './inflights.ts';
-export { formatProgress, formatProgressMap, Progress, type ProgressMap, type ProgressState } from './progress.ts';
+export { formatProgress, Progress, type ProgressMap, type ProgressState } from './progress.ts';
 export { ProgressTracker, type Tally } from './tracker.ts';

@@ -1,5 +1,4 @@
 import { fail } from '../errors.ts';
-import { sortedIds } from '../quorum/index.ts';
 import type { Inflights } from './inflights.ts';
 
 /**
@@ -180,16 +179,6 @@ export function formatProgress(pr: Progress): string {
     words.push(`inflight=${pr.inflights.count}${pr.inflights.isFull() ? '[full]' : ''}`);
   }
   return words.join(' ');
-}
-
-/** One line per member, in the order of their ids. */
-export function formatProgressMap(progress: ProgressMap): string {
-  return sortedIds(progress.keys())
-    .map((id) => {
-      const pr = progress.get(id);
-      return pr === undefined ? '' : `${id}: ${formatProgress(pr)}\n`;
-    })
-    .join('');
 }
 
 function min(a: bigint, b: bigint): bigint {

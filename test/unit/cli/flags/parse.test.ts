@@ -6,7 +6,6 @@ import { specs } from './specs.ts';
 
 interface ParseCase {
   readonly argv: readonly string[];
-  readonly interspersed?: false;
   readonly help?: true;
   readonly error?: string;
   readonly given?: Readonly<Record<string, string | readonly string[]>>;
@@ -26,14 +25,14 @@ function expected(name: string, text: string | readonly string[]): unknown {
 
 describe('parseFlags', () => {
   it.each(recorded<ParseCase>('parse-flags'))('the arguments $argv are parsed as pflag parses them', (recordedCase) => {
-    const { argv, interspersed = true, help, error, given = {}, args, dash } = recordedCase;
+    const { argv, help, error, given = {}, args, dash } = recordedCase;
     if (error !== undefined) {
-      const thrown = thrownBy(() => parseFlags(specs, argv, { interspersed }));
+      const thrown = thrownBy(() => parseFlags(specs, argv));
       expect(thrown).toBeInstanceOf(FlagError);
       expect(thrown.message).toBe(error);
       return;
     }
-    const parsed = parseFlags(specs, argv, { interspersed });
+    const parsed = parseFlags(specs, argv);
     if (help === true || parsed.kind === 'help') {
       expect(parsed).toEqual({ kind: help === true ? 'help' : 'parsed' });
       return;

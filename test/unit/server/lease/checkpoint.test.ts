@@ -101,15 +101,11 @@ describe('checkpoints [inv 33]', () => {
     }
   });
 
-  it('lease checkpoints are also written to the database by default', () => {
+  it('lease checkpoints are also written to the database', () => {
     const kept = lessorWorld();
     kept.lessor.grant(1n, 600n);
     kept.lessor.checkpoint(1n, 5n);
     expect(kept.buckets.dump()).toEqual({ lease: ['0000000000000001=080110d8041805'] });
-    const lost = lessorWorld({ checkpointPersist: false });
-    lost.lessor.grant(1n, 600n);
-    lost.lessor.checkpoint(1n, 5n);
-    expect(lost.buckets.dump()).toEqual({ lease: ['0000000000000001=080110d804'] });
   });
 
   it('a checkpoint for a lease that no longer exists is ignored', () => {

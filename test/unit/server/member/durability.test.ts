@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import type { File, FileSystem, OpenMode } from '../../../../src/base/index.ts';
-import { describeMessage } from '../../../../src/server/raft/index.ts';
 import { MemoryFiles } from '../../../support/fakes/memory-files.ts';
+import { describeMessage } from '../raft/interaction/describe.ts';
 import { ANYONE, Lab, put, range, settle, valueOf } from './support.ts';
 
 let lab: Lab;

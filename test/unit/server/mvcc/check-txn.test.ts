@@ -1,12 +1,6 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import {
-  checkTxn,
-  txnHasPut,
-  txnIsReadonly,
-  txnIsSerializable,
-  txnIsWrite,
-} from '../../../../src/server/mvcc/index.ts';
+import { checkTxn, txnHasPut, txnIsReadonly, txnIsSerializable } from '../../../../src/server/mvcc/index.ts';
 import { etcdErrors } from '../../../../src/protocol/wire/etcd-error.ts';
 import type { RequestOp, TxnRequest } from '../../../../src/protocol/wire/index.ts';
 import { ALL, compare, opDel, opPut, opRange, opTxn, txn } from './harness.ts';
@@ -119,26 +113,17 @@ describe('overlaps', () => {
 describe('kinds', () => {
   const serializable = opRange('a', '', { serializable: true });
   it.each<[string, TxnRequest, object]>([
-    ['nothing', txn([]), { readonly: true, serializable: true, write: false, put: false }],
-    ['ranges', txn([serializable], [opRange('a')]), { readonly: true, serializable: false, write: false, put: false }],
-    ['local ranges', txn([serializable]), { readonly: true, serializable: true, write: false, put: false }],
-    ['a put', txn([], [opPut('a')]), { readonly: false, serializable: false, write: true, put: true }],
-    ['a delete', txn([opDel('a')]), { readonly: false, serializable: false, write: true, put: false }],
-    [
-      'a nested range',
-      txn([opTxn([serializable])]),
-      { readonly: false, serializable: false, write: false, put: false },
-    ],
-    [
-      'a nested put',
-      txn([opTxn([opTxn([], [opPut('a')])])]),
-      { readonly: false, serializable: false, write: true, put: true },
-    ],
-  ])('a transaction is classified as read-only, serializable or writing: %s', (_, request, kind) => {
+    ['nothing', txn([]), { readonly: true, serializable: true, put: false }],
+    ['ranges', txn([serializable], [opRange('a')]), { readonly: true, serializable: false, put: false }],
+    ['local ranges', txn([serializable]), { readonly: true, serializable: true, put: false }],
+    ['a put', txn([], [opPut('a')]), { readonly: false, serializable: false, put: true }],
+    ['a delete', txn([opDel('a')]), { readonly: false, serializable: false, put: false }],
+    ['a nested range', txn([opTxn([serializable])]), { readonly: false, serializable: false, put: false }],
+    ['a nested put', txn([opTxn([opTxn([], [opPut('a')])])]), { readonly: false, serializable: false, put: true }],
+  ])('a transaction is classified as read-only, serializable or containing a put: %s', (_, request, kind) => {
     expect({
       readonly: txnIsReadonly(request),
       serializable: txnIsSerializable(request),
-      write: txnIsWrite(request),
       put: txnHasPut(request),
     }).toEqual(kind);
   });

@@ -64,11 +64,9 @@ describe('settings from the command line', () => {
     expect(settings({ args }).listenClientUrls).toEqual(['http://127.0.0.1:1', 'http://127.0.0.1:9']);
   });
 
-  it('the raft read and write timeouts are raised to their minimum', () => {
-    expect(settings({ args: ['--raft-read-timeout=1s', '--raft-write-timeout=9s'] })).toMatchObject({
-      raftReadTimeoutMs: 5_000,
-      raftWriteTimeoutMs: 9_000,
-    });
+  it('the raft read timeout is raised to its minimum', () => {
+    expect(settings({ args: ['--raft-read-timeout=1s'] }).raftReadTimeoutMs).toBe(5_000);
+    expect(settings({ args: ['--raft-read-timeout=9s'] }).raftReadTimeoutMs).toBe(9_000);
   });
 
   it.each([

@@ -1,13 +1,7 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { RaftInvariantError } from '../../../../src/server/raft/errors.ts';
-import {
-  formatProgress,
-  formatProgressMap,
-  Inflights,
-  Progress,
-  type ProgressState,
-} from '../../../../src/server/raft/tracker/index.ts';
+import { formatProgress, Inflights, Progress, type ProgressState } from '../../../../src/server/raft/tracker/index.ts';
 
 function progress(match: bigint, next: bigint, maxMessages = 3): Progress {
   const inflights = new Inflights({ maxMessages, maxBytes: Number.POSITIVE_INFINITY });
@@ -180,14 +174,6 @@ describe('the text form', () => {
     expect(formatProgress(pr)).toBe('StateReplicate match=1 next=3 learner paused inactive inflight=1[full]');
     pr.becomeSnapshot(7n);
     expect(formatProgress(pr)).toBe('StateSnapshot match=1 next=8 learner paused pendingSnap=7 inactive');
-  });
-
-  it('formatProgressMap lists members in the order of their ids', () => {
-    const map = new Map([
-      [10n, progress(1n, 2n)],
-      [9n, progress(3n, 4n)],
-    ]);
-    expect(formatProgressMap(map)).toBe('9: StateProbe match=3 next=4\n10: StateProbe match=1 next=2\n');
   });
 
   it('a copy of a Progress is formatted like the original', () => {

@@ -126,12 +126,11 @@ describe('a stream that is ended', () => {
     expect(heard.at(-1)).toBe(aborted);
   });
 
-  it('code outside the handler can end a stream with an error status and trailers', async () => {
+  it('code outside the handler can end a stream with an error status', async () => {
     let end: ((error?: unknown) => void) | undefined;
     const { channel } = await start((server) =>
       server.duplex(methods.chat, async (_requests, responses, context) => {
         responses.send('hello');
-        context.setTrailers({ why: 'because' });
         end = (error) => context.end(error);
         await new Promise(() => {});
       }),
@@ -142,7 +141,6 @@ describe('a stream that is ended', () => {
     end?.(new GrpcError(14, 'no leader'));
     end?.(new GrpcError(13, 'a second end does not count'));
     expect(await rejection(iterator.next())).toMatchObject({ code: 14, details: 'no leader' });
-    expect((await call.status).trailers).toMatchObject({ why: 'because' });
   });
 
   it('code outside the handler can end a stream with OK', async () => {

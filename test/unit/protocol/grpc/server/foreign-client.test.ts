@@ -15,8 +15,7 @@ async function served(options = {}) {
   const { port } = await start((server) => {
     server.unary(methods.one, async (request, context) => {
       if (request === 'fail') throw new GrpcError(5, 'no “such” thing', { metadata: { why: 'asked' } });
-      context.setTrailers({ peer: context.header('who') ?? 'nobody' });
-      return request.toUpperCase();
+      return request.toUpperCase() + (context.header('who') ?? '');
     });
     server.serverStream(methods.many, async (request, responses) => {
       for (const letter of request) {
@@ -34,23 +33,19 @@ async function served(options = {}) {
 }
 
 const unary = (client: Client, path: string, request: string, metadata = new Metadata()) =>
-  new Promise<{ error: ServiceError | null; value: Message | undefined; trailers: Metadata | undefined }>((resolve) => {
-    let trailers: Metadata | undefined;
-    const call = client.makeUnaryRequest(path, encode, decode, { text: request }, metadata, (error, value) =>
-      // The status comes after the callback.
-      setImmediate(() => resolve({ error, value, trailers })),
+  new Promise<{ error: ServiceError | null; value: Message | undefined }>((resolve) => {
+    client.makeUnaryRequest(path, encode, decode, { text: request }, metadata, (error, value) =>
+      resolve({ error, value }),
     );
-    call.on('status', (ended) => (trailers = ended.metadata));
   });
 
 describe('a client of @grpc/grpc-js', () => {
   it('our gRPC server answers a grpc-js client', async () => {
     const metadata = new Metadata();
     metadata.set('who', 'me');
-    const { error, value, trailers } = await unary(await served(), methods.one.path, 'abc', metadata);
+    const { error, value } = await unary(await served(), methods.one.path, 'abc', metadata);
     expect(error).toBeNull();
-    expect(value).toEqual({ text: 'ABC' });
-    expect(trailers?.get('peer')).toEqual(['me']);
+    expect(value).toEqual({ text: 'ABCme' });
   });
 
   it('our gRPC server answers a grpc-js client that compresses its requests', async () => {

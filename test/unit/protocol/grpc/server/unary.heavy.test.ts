@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { GrpcError, StatusCode } from '../../../../../src/protocol/grpc/index.ts';
-import { drain, rejection } from '../methods.ts';
+import { rejection } from '../methods.ts';
 import { methods, start, text } from './harness.ts';
 
 describe('a unary method', () => {
@@ -151,32 +151,6 @@ describe('metadata', () => {
     const metadata = { token: 'a b', 'key-bin': new Uint8Array([0, 1, 254, 255]) };
     await channel().unary(methods.one, 'x', { metadata });
     expect(seen).toEqual([metadata, 'a b', undefined, methods.one.path, 'test']);
-  });
-
-  it('a handler can send metadata as headers and as trailers', async () => {
-    const { channel } = await start((server) =>
-      server.unary(methods.one, async (request, context) => {
-        context.setHeaders({ first: 'one', 'first-bin': new Uint8Array([1]) });
-        context.setTrailers({ last: 'two', 'last-bin': new Uint8Array([2]) });
-        return request;
-      }),
-    );
-    const call = channel().open(methods.one);
-    void call.write('x');
-    call.end();
-    expect(await drain(call)).toEqual({ received: ['x'] });
-    expect(await call.headers).toMatchObject({ first: 'one', 'first-bin': new Uint8Array([1]) });
-    expect((await call.status).trailers).toMatchObject({ last: 'two', 'last-bin': new Uint8Array([2]) });
-  });
-
-  it("a handler's metadata is also sent if the call fails", async () => {
-    const { channel } = await start((server) =>
-      server.unary(methods.one, async (_, context) => {
-        context.setTrailers({ last: 'two' });
-        throw new Error('x');
-      }),
-    );
-    expect((await rejection(channel().unary(methods.one, 'x'))).metadata).toMatchObject({ last: 'two' });
   });
 });
 

@@ -6,12 +6,8 @@ import {
   simpleChange,
 } from '../../../../../src/server/raft/confchange/index.ts';
 import { RaftError } from '../../../../../src/server/raft/errors.ts';
-import {
-  EMPTY_CONFIG,
-  formatConfig,
-  formatProgressMap,
-  Inflights,
-} from '../../../../../src/server/raft/tracker/index.ts';
+import { EMPTY_CONFIG, formatConfig, Inflights } from '../../../../../src/server/raft/tracker/index.ts';
+import { formatProgressMap } from '../interaction/describe.ts';
 import { boolean, option } from '../transcript/args.ts';
 import { parseChanges } from '../transcript/changes.ts';
 import type { Directive } from '../transcript/grammar.ts';

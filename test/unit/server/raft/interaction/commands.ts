@@ -2,9 +2,6 @@ import {
   allVoters,
   type ConfChange,
   type ConfChangeTransition,
-  describeEntries,
-  describeMessage,
-  formatProgressMap,
   MESSAGE_TYPES,
   message,
   NO_BYTES,
@@ -15,6 +12,7 @@ import { boolean, integer, option, word, words } from '../transcript/args.ts';
 import { parseChanges } from '../transcript/changes.ts';
 import type { Directive } from '../transcript/grammar.ts';
 import { addNodes } from './add-nodes.ts';
+import { describeEntries, describeMessage, formatProgressMap } from './describe.ts';
 import type { Env, Recipient } from './env.ts';
 import type { Member } from './member.ts';
 import { processAppendThread, processApplyThread, processReady, stabilize } from './work.ts';

@@ -1,9 +1,5 @@
-import {
-  describeMessage,
-  isLocalTarget,
-  type Message,
-  type MessageType,
-} from '../../../../../src/server/raft/index.ts';
+import { isLocalTarget, type Message, type MessageType } from '../../../../../src/server/raft/index.ts';
+import { describeMessage } from './describe.ts';
 import { Member, type MemberConfig } from './member.ts';
 import { Output } from './output.ts';
 import type { Snapshot } from '../../../../../src/server/raft/index.ts';
