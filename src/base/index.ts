@@ -2,7 +2,7 @@
  * base/: functions that every module may use: bytes, deadlines, files, checksums, and Go's text formats of numbers,
  * durations and sizes. It imports no other module of this project and no package.
  */
-export { AssertionFailure, assert } from './assert.ts';
+export { assert } from './assert.ts';
 export { attempt } from './attempt.ts';
 export { builtins } from './builtins.ts';
 export {
@@ -52,7 +52,7 @@ export { endFirstProcessOnSignals, isFirstProcess } from './process/first-proces
 export { ignoresHangup, inheritingHangup, keepIgnoringHangup } from './process/hangup.ts';
 export { atTurnEnd, soon } from './soon.ts';
 export { formatJson, type JsonInput, quoteJson } from './go/json.ts';
-export { maxInt64, maxUint64, minInt64, parseBool, parseInt64, parseUint64 } from './go/number.ts';
+export { maxInt64, maxUint64, parseBool, parseInt64, parseUint64 } from './go/number.ts';
 export { quote, quoteRune } from './go/quote.ts';
 export {
   atLeast,

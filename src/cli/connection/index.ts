@@ -20,7 +20,6 @@ export {
   kubeFlags,
   type StoredContext,
   targetFlags,
-  textFlags,
   withoutOverridden,
   secretFlags,
 } from './contexts/connection.ts';

@@ -5,17 +5,9 @@
  */
 export { formatCsvLine, parseCsvLine } from './csv.ts';
 export { refuseEmptyFlags } from './empty.ts';
-export { FlagError, type FlagFault, UnknownCommandError } from './errors.ts';
+export { FlagError, UnknownCommandError } from './errors.ts';
 export { flagName } from './names.ts';
-export {
-  firstPositional,
-  flagValue,
-  type HelpRequested,
-  type ParsedFlags,
-  parseFlags,
-  scanFlags,
-  valuesOf,
-} from './parse.ts';
+export { firstPositional, flagValue, type ParsedFlags, parseFlags, scanFlags, valuesOf } from './parse.ts';
 export {
   bool,
   credentialFile,

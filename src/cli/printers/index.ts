@@ -6,7 +6,7 @@
  * Keys and values are printed as raw bytes where the format allows it. Output is buffered to keep
  * the number of writes small.
  */
-export { createPrinter, openFormat } from './create.ts';
+export { createPrinter } from './create.ts';
 export type { EndpointHashKv, EndpointHealth, EndpointStatus } from './endpoints.ts';
 export type { PrinterOptions, Writer } from './options.ts';
 export type {
@@ -19,4 +19,3 @@ export type {
   RemainingTtls,
 } from './printer.ts';
 export type { Facts } from './report.ts';
-export { formats } from './printer.ts';

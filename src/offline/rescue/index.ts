@@ -11,7 +11,7 @@ export { backUpDataDir } from './backup/backup.ts';
 export { compact, type Compacted, type CompactOptions } from './compact/compact.ts';
 export { findDatabaseGap } from './database-gap.ts';
 export { type Inspection, inspectDataDirs, type Inspections } from './inspect/inspect.ts';
-export { type ListedEntry, listEntries, type ListOptions } from './log/list.ts';
+export { type ListedEntry, listEntries } from './log/list.ts';
 export { readV2Keys } from './log/v2-store.ts';
 export type { Doubt, Salvaged, SalvageOptions } from './salvage/result.ts';
 export { salvage } from './salvage/salvage.ts';

@@ -14,13 +14,7 @@ export { hasNoLeader, isDenied, isFromLearner, isTransient, lacksQuorum, request
 export { createInspector, type FileCertificate, type Inspector, metricValue } from './inspector.ts';
 export { versionWithoutLearners } from './learners.ts';
 export { isLockAlarm, LOCK_ALARM_NAME, newLockAlarmId } from './lock-alarms.ts';
-export {
-  findMetrics,
-  type FoundMetrics,
-  type MetricsDependencies,
-  type MissingMetrics,
-  readMetricsOf,
-} from './member-metrics.ts';
+export { findMetrics, type FoundMetrics, type MetricsDependencies, type MissingMetrics } from './member-metrics.ts';
 export { isBehindProxy, isProxy, listMembers, type MemberDirectory, memberName, votersOf } from './members.ts';
 export { probeNamespace, requireSnapshotNames } from './namespace.ts';
 export { observePeers, peersIn, type Witness } from './peers.ts';

@@ -11,7 +11,7 @@ export {
 } from './engine.ts';
 export { fixText } from './fix.ts';
 export { readClientNeeds, readRefusal } from './evidence/client-needs.ts';
-export { type DoctorDependencies, type Facts, gatherFacts } from './evidence/facts.ts';
+export { type DoctorDependencies, gatherFacts } from './evidence/facts.ts';
 export { loadEncryptionConfig } from './load-encryption-config.ts';
 export { checkNames, type DoctorReport, type OptionalCheckName, optionalChecks, requiredChecks } from './report.ts';
 export { checkUpgrade, type UpgradeRequest, upgradeWithoutAnswer } from './upgrade.ts';

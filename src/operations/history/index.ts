@@ -10,4 +10,4 @@ export { type CostlyWatch, type PastDependencies, PastReader, type PastResources
 export type { Question, Route } from './route.ts';
 export { connectCurrent, type Store, storeOn } from './store.ts';
 export { TemporarySnapshots } from './temporary-snapshots.ts';
-export { clusterVersions, type KeyVersion, type ReadVersions, snapshotVersions, type Versions } from './versions.ts';
+export { clusterVersions, type ReadVersions, snapshotVersions, type Versions } from './versions.ts';

@@ -7,14 +7,7 @@
 export { formatAddress } from './address.ts';
 export { identityOf, type PeerIdentity, presentedOn } from './peer-certificates.ts';
 export { connectTls, contextOptions, createContext, type TlsContext, trustedBy } from './tls.ts';
-export {
-  certificatesIn,
-  certificatesPem,
-  checkAuthorities,
-  pemBlocks,
-  standardChain,
-  standardKey,
-} from './x509/pem.ts';
+export { certificatesPem, checkAuthorities, pemBlocks, standardChain, standardKey } from './x509/pem.ts';
 export { verifyClient } from './x509/verify.ts';
 export { Channel } from './channel.ts';
 export { GrpcError, OwnFailureCode, ReceiveLimitError, TransportFailure, type TransportPhase } from './errors.ts';
@@ -23,7 +16,6 @@ export { StatusCode, statusName } from './status.ts';
 export type { Transport } from './transport.ts';
 export type {
   Address,
-  AuthorityPaths,
   Call,
   CallOptions,
   ChannelOptions,

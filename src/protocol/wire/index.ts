@@ -56,7 +56,7 @@ export type {
   AuthenticateRequest,
   AuthenticateResponse,
 } from './gen/rpc/auth.ts';
-export type { Permission, Role, User, UserAddOptions } from './gen/rpc/authpb.ts';
+export type { Permission, Role, User } from './gen/rpc/authpb.ts';
 export type {
   Member,
   MemberAddRequest,
@@ -89,8 +89,6 @@ export type {
   TxnResponse,
 } from './gen/rpc/kv.ts';
 export type {
-  LeaseCheckpoint,
-  LeaseCheckpointRequest,
   LeaseCheckpointResponse,
   LeaseGrantRequest,
   LeaseGrantResponse,
@@ -100,7 +98,6 @@ export type {
   LeaseLeasesResponse,
   LeaseRevokeRequest,
   LeaseRevokeResponse,
-  LeaseStatus,
   LeaseTimeToLiveRequest,
   LeaseTimeToLiveResponse,
 } from './gen/rpc/lease.ts';
@@ -110,7 +107,6 @@ export type {
   AlarmResponse,
   DefragmentRequest,
   DefragmentResponse,
-  DowngradeInfo,
   DowngradeRequest,
   DowngradeResponse,
   HashKVRequest,
@@ -119,17 +115,10 @@ export type {
   HashResponse,
   MoveLeaderRequest,
   MoveLeaderResponse,
-  SnapshotRequest,
   SnapshotResponse,
   StatusRequest,
   StatusResponse,
 } from './gen/rpc/maintenance.ts';
 export type { Event, KeyValue } from './gen/rpc/mvcc.ts';
-export type {
-  WatchCancelRequest,
-  WatchCreateRequest,
-  WatchProgressRequest,
-  WatchRequest,
-  WatchResponse,
-} from './gen/rpc/watch.ts';
+export type { WatchCreateRequest, WatchRequest, WatchResponse } from './gen/rpc/watch.ts';
 export type { Init, WireMethod } from './method.ts';

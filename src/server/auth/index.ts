@@ -19,8 +19,8 @@
  */
 export type { Access } from './access.ts';
 export { AuthStore, type AuthStoreOptions } from './auth-store.ts';
-export type { AuthCaller, Identity } from './identity.ts';
+export type { Identity } from './identity.ts';
 export { ANONYMOUS } from './identity.ts';
-export { openTokenProvider, type TokenProviderOptions } from './open-token-provider.ts';
-export { AuthOptionsError, type TokenProvider } from './token-provider.ts';
+export { openTokenProvider } from './open-token-provider.ts';
+export type { TokenProvider } from './token-provider.ts';
 export type { TokenIndexes } from './simple-tokens.ts';

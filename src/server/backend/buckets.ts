@@ -23,6 +23,8 @@ export interface BucketReader {
  */
 export type Capture = ReadonlyMap<BucketName, Iterable<Record>>;
 
+/** @internal Only tests and benchmarks use it. */
 export const NO_JOURNAL: Journal = { put: () => {}, delete: () => {} };
 
+/** @internal Only tests and benchmarks use it. */
 export const NO_RECORDS: BucketReader = { records: () => [] };

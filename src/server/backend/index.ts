@@ -8,14 +8,9 @@
  * the position of that entry in one transaction. An image is a complete
  * database file written from captures.
  */
-export type { Backend, BackendSizes, LogPosition } from './backend.ts';
-export {
-  type BucketReader,
-  type Capture,
-  type Journal,
-  NO_JOURNAL,
-  NO_RECORDS,
-  type Record,
-} from './buckets.ts';
+export type { Backend, LogPosition } from './backend.ts';
+export type { BucketReader, Capture, Journal, Record } from './buckets.ts';
+/** @internal Only tests and benchmarks use these. */
+export { NO_JOURNAL, NO_RECORDS } from './buckets.ts';
 export { DiskBackend, type DiskBackendOptions } from './disk-backend.ts';
-export { piecesOf, readDatabase, writeImage } from './image.ts';
+export { piecesOf, writeImage } from './image.ts';

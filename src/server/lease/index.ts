@@ -13,6 +13,4 @@
  * Errors are etcd's (`etcdErrors.lease…`, `etcdErrors.notPrimary`).
  */
 export type { LeaseCheckpoint } from './deadlines.ts';
-export type { Lease } from './lease.ts';
-export { MAX_TTL_SECONDS } from './lease.ts';
 export { Lessor, type LessorOptions } from './lessor.ts';

@@ -26,7 +26,7 @@ export type {
   PeerService,
   RemoteCluster,
 } from './network.ts';
-export type { MemberOptions, DirectoryOptions } from './options.ts';
+export type { MemberOptions } from './options.ts';
 export { MemberRemovedError, MemberStartError } from './errors.ts';
 export { Member } from './member.ts';
 export { majorMinor, parseVersion, SERVER_VERSION, type Version } from './versions.ts';

@@ -11,7 +11,7 @@
  * The store keeps the byte arrays of requests, and responses may refer to byte arrays of the store: callers must not
  * modify either.
  */
-export type { LeaseBook, StoreDeps, StoreHash, WatchOptions, WatchSession, WatchSink } from './types.ts';
+export type { LeaseBook, StoreDeps, StoreHash, WatchSession, WatchSink } from './types.ts';
 export type { StoredHash } from './compaction/stored-hashes.ts';
 export { checkDeleteRange, checkPut, checkRange, checkTxn } from './check-request.ts';
 export { KeyIndex } from './keys/key-index.ts';

@@ -6,5 +6,4 @@
  *
  * {@link HttpPeers} is the network of one member. The listener on the member's peer URLs passes requests to `handle`.
  */
-export { PeerError } from './errors.ts';
-export { HttpPeers, type HttpPeersOptions, type PeerTls } from './http-peers.ts';
+export { HttpPeers, type PeerTls } from './http-peers.ts';

@@ -3,5 +3,5 @@
  * certificates also work in a kubeadm cluster. Keys are P-256. Nothing is stored unless the caller writes it to files.
  */
 export { type Authority, type CertificatePair, issueAuthority, type Subject, type Validity } from './authority.ts';
-export { type EtcdPki, issueEtcdPki, type PkiOptions, type PkiPart } from './etcd-pki.ts';
-export { type CertificatePaths, pkiPaths, type PkiPaths, readPki, writePki } from './files.ts';
+export { type EtcdPki, issueEtcdPki } from './etcd-pki.ts';
+export { type PkiPaths, readPki, writePki } from './files.ts';

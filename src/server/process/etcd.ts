@@ -1,3 +1,8 @@
+/**
+ * process/: the `etcd` server process, with etcd's flags, environment variables, configuration file, log and exit
+ * codes. The server refuses to start with an etcd flag that it cannot support, and logs a warning for a flag that has
+ * no effect.
+ */
 import process from 'node:process';
 import {
   endFirstProcessOnSignals,

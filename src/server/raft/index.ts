@@ -72,19 +72,16 @@
  * {@link RaftInvariantError} means that the node's state is inconsistent or
  * that its storage has lost persisted data. Stop the node: it is no longer safe.
  */
-export { asV2, decodeConfChange, encodeConfChange } from './confchange/index.ts';
-export type { Config, ReadOnlyOption } from './config.ts';
-export type { Peer } from './core/bootstrap.ts';
-export { RaftError, type RaftErrorCode, RaftInvariantError } from './errors.ts';
-export { MemoryStorage, type Missing, type Storage } from './log/index.ts';
+export { decodeConfChange, encodeConfChange } from './confchange/index.ts';
+export type { Config } from './config.ts';
+export { RaftError } from './errors.ts';
+/** @internal The product never catches this error, so only tests import it. */
+export { RaftInvariantError } from './errors.ts';
+export { MemoryStorage, type Storage } from './log/index.ts';
 export type { Logger } from './logger.ts';
-export { isLocalTarget, type Message, MESSAGE_TYPES, type MessageType, message } from './message.ts';
+export { type Message, MESSAGE_TYPES, type MessageType, message } from './message.ts';
 export { RaftNode } from './node.ts';
-export { allVoters, type JointConfig } from './quorum/index.ts';
 export type { Ready } from './ready.ts';
-export type { BasicStatus, Status } from './status.ts';
-export { ROLE_TEXT } from './text.ts';
-export type { Progress, TrackerConfig } from './tracker/index.ts';
 export {
   APPEND_THREAD,
   APPLY_THREAD,
@@ -96,15 +93,12 @@ export {
   type ConfChangeV2,
   type ConfState,
   EMPTY_CONF_STATE,
-  EMPTY_HARD_STATE,
   type Entry,
   type EntryId,
   type EntryType,
   type HardState,
   NO_BYTES,
   type ReadState,
-  type Role,
-  sameHardState,
   type Snapshot,
   type SoftState,
 } from './types.ts';

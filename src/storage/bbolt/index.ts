@@ -15,7 +15,7 @@ export { DamagedFile, isPageHeader, type TreePart } from './damaged-file.ts';
 export { Database, openDatabase } from './database.ts';
 export { copyCompacted } from './defragment.ts';
 export { BboltError, type BboltFault } from './errors.ts';
-export { decodeMeta, type Meta, META_PAGE_BYTES } from './meta.ts';
+export { decodeMeta, META_PAGE_BYTES } from './meta.ts';
 export type { Page } from './page.ts';
 export { PageSet } from './page-set.ts';
 export { PageSource } from './page-source.ts';

@@ -5,7 +5,7 @@
  * Entries are read one at a time; all file access uses the FileSystem of `base`.
  */
 export { createLog } from './create-log.ts';
-export { WalError, type WalFault, type WalPosition } from './errors.ts';
+export { WalError, type WalPosition } from './errors.ts';
 export {
   EMPTY_HARD_STATE,
   EMPTY_SNAPSHOT,
@@ -21,17 +21,9 @@ export {
 } from './messages.ts';
 export { findLogStart } from './log-start.ts';
 export { lastSegment, logExists } from './names.ts';
-export {
-  beginsWithRestore,
-  type EntryVisitor,
-  type LogContent,
-  readLog,
-  readMemberIds,
-  readSnapshotMarks,
-} from './read.ts';
-export type { TornTail } from './record-reader.ts';
+export { beginsWithRestore, type LogContent, readLog, readMemberIds, readSnapshotMarks } from './read.ts';
 export { RecordType } from './records.ts';
-export { type Repair, repairLog } from './repair.ts';
+export { repairLog } from './repair.ts';
 export { CURRENT_RULES, type ReadRules, readRulesOf } from './rules.ts';
 export { RecordScanner } from './scan.ts';
 export { isFinalHardState } from './damaged-length.ts';

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { AssertionFailure, assert } from '../../../src/base/index.ts';
+import { AssertionFailure } from '../../../src/base/assert.ts';
+import { assert } from '../../../src/base/index.ts';
 
 describe('assert', () => {
   it('assert accepts a true condition and narrows its type', () => {

@@ -4,7 +4,7 @@
  * majorities. Also encodes and decodes the changes in log entries (ConfChange and
  * ConfChangeV2 of raft.proto).
  */
-export { type ChangeContext, enterJoint, leaveJoint, type Membership, simpleChange } from './changer.ts';
+export type { ChangeContext, Membership } from './changer.ts';
 export { decodeConfChange, encodeConfChange } from './codec.ts';
 export { applyChange, asksToLeaveJoint, asV2 } from './plan.ts';
 export { restoreMembership } from './restore.ts';

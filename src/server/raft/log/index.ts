@@ -7,5 +7,4 @@ export { acceptCommitted, appliedTo, hasNextCommitted, nextCommitted } from './c
 export { encodedBytes, payloadBytes } from './entry-size.ts';
 export { MemoryStorage } from './memory-storage.ts';
 export { RaftLog } from './raft-log.ts';
-export type { Missing, Storage } from './storage.ts';
-export { Unstable } from './unstable.ts';
+export type { Storage } from './storage.ts';

@@ -4,12 +4,5 @@
  * joint quorum, two majorities must both agree.
  */
 export { formatIds, sortedIds } from './ids.ts';
-export {
-  type AckedIndex,
-  INFINITE_INDEX,
-  type MajorityConfig,
-  majorityCommitted,
-  majorityVote,
-  type VoteResult,
-} from './majority.ts';
+export type { AckedIndex, MajorityConfig, VoteResult } from './majority.ts';
 export { allVoters, formatJoint, isJoint, type JointConfig, jointCommitted, jointVote } from './joint.ts';

@@ -4,6 +4,6 @@
  * depend on messages or logs.
  */
 export { EMPTY_CONFIG, formatConfig, toConfState, type TrackerConfig } from './config.ts';
-export { Inflights, type InflightLimits } from './inflights.ts';
+export { Inflights } from './inflights.ts';
 export { formatProgress, Progress, type ProgressMap, type ProgressState } from './progress.ts';
-export { ProgressTracker, type Tally } from './tracker.ts';
+export { ProgressTracker } from './tracker.ts';

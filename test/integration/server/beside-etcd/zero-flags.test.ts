@@ -2,7 +2,8 @@
 import { describe, expect, it } from 'vitest';
 import { Channel, GrpcError } from '../../../../src/protocol/grpc/index.ts';
 import { SERVER_VERSION } from '../../../../src/server/member/versions.ts';
-import { configure, parseCommandLine } from '../../../../src/server/process/index.ts';
+import { configure } from '../../../../src/server/process/configure.ts';
+import { parseCommandLine } from '../../../../src/server/process/flags/command-line.ts';
 import { FLAGS } from '../../../../src/server/process/flags/table.ts';
 import { cluster as clusterService } from '../../../../src/protocol/wire/services/cluster.ts';
 import { kv } from '../../../../src/protocol/wire/services/kv.ts';

@@ -1,6 +1,7 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { formatDuration, formatMs, maxInt64, minInt64, parseDuration } from '../../../../src/base/index.ts';
+import { minInt64 } from '../../../../src/base/go/number.ts';
+import { formatDuration, formatMs, maxInt64, parseDuration } from '../../../../src/base/index.ts';
 import { messageOf, recorded } from '../testdata.ts';
 
 interface DurationCase {

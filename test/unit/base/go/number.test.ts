@@ -1,15 +1,8 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import {
-  AssertionFailure,
-  maxInt64,
-  maxUint64,
-  minInt64,
-  parseBool,
-  parseInt64,
-  parseUint64,
-  TextError,
-} from '../../../../src/base/index.ts';
+import { AssertionFailure } from '../../../../src/base/assert.ts';
+import { minInt64 } from '../../../../src/base/go/number.ts';
+import { maxInt64, maxUint64, parseBool, parseInt64, parseUint64, TextError } from '../../../../src/base/index.ts';
 import { messageOf, recorded } from '../testdata.ts';
 
 interface IntCase {

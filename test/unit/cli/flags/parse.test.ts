@@ -1,5 +1,6 @@
 import { describe, expect, expectTypeOf, it } from 'vitest';
-import { AssertionFailure, parseDuration } from '../../../../src/base/index.ts';
+import { AssertionFailure } from '../../../../src/base/assert.ts';
+import { parseDuration } from '../../../../src/base/index.ts';
 import { bool, FlagError, flagName, int, parseFlags, string } from '../../../../src/cli/flags/index.ts';
 import { recorded, thrownBy } from './recorded.ts';
 import { specs } from './specs.ts';

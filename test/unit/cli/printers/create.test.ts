@@ -1,11 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import {
-  createPrinter,
-  type Format,
-  formats,
-  openFormat,
-  type PrinterMethod,
-} from '../../../../src/cli/printers/index.ts';
+import { openFormat } from '../../../../src/cli/printers/create.ts';
+import { createPrinter, type Format, type PrinterMethod } from '../../../../src/cli/printers/index.ts';
+import { formats } from '../../../../src/cli/printers/printer.ts';
 import { streamReport } from '../../../../src/cli/printers/report.ts';
 import { PutResponse } from '../../../../src/protocol/wire/gen/rpc/kv.ts';
 

@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { openFormat } from '../../../../src/cli/printers/index.ts';
+import { openFormat } from '../../../../src/cli/printers/create.ts';
 import { rangePrinterFor } from '../../../../src/cli/printers/range/index.ts';
 import type { KeyValue } from '../../../../src/protocol/wire/index.ts';
 import { packedRange } from '../../../../src/protocol/wire/packed-range.ts';

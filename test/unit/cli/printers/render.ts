@@ -1,14 +1,9 @@
 /** Test helper that prints one response in one format, and returns the output. */
 import { describe, expect, it } from 'vitest';
 import { CliError } from '../../../../src/cli/errors/errors.ts';
-import {
-  type Format,
-  formats,
-  openFormat,
-  type Printer,
-  type PrinterOptions,
-  type Writer,
-} from '../../../../src/cli/printers/index.ts';
+import { openFormat } from '../../../../src/cli/printers/create.ts';
+import type { Format, Printer, PrinterOptions, Writer } from '../../../../src/cli/printers/index.ts';
+import { formats } from '../../../../src/cli/printers/printer.ts';
 import type { Report } from '../../../../src/cli/printers/report.ts';
 
 export interface Rendered {

@@ -1,7 +1,7 @@
 import { load } from 'js-yaml';
 import { describe, expect, it } from 'vitest';
 import { List } from '../../../../src/base/list.ts';
-import { formats } from '../../../../src/cli/printers/index.ts';
+import { formats } from '../../../../src/cli/printers/printer.ts';
 import { Event } from '../../../../src/protocol/wire/gen/rpc/mvcc.ts';
 import { WatchResponse } from '../../../../src/protocol/wire/gen/rpc/watch.ts';
 import { bytes, describePrinting, render } from './render.ts';

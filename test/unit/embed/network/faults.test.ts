@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { Faults } from '../../../../src/embed/network/index.ts';
+import { Faults } from '../../../../src/embed/network/faults.ts';
 import { seededRandom } from '../../../../src/embed/random.ts';
 
 const faultsOf = (seed = 1): Faults => new Faults(seededRandom(seed));

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
+import { AssertionFailure } from '../../../../src/base/assert.ts';
 import { SimpleTokens } from '../../../../src/server/auth/simple-tokens.ts';
-import { AssertionFailure } from '../../../../src/base/index.ts';
 import { VirtualClock } from '../../../../src/base/virtual-clock.ts';
 
 function made(waitForLogin = async (_index: bigint): Promise<void> => {}) {

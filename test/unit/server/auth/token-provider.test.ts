@@ -1,9 +1,10 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { AuthOptionsError, openTokenProvider } from '../../../../src/server/auth/index.ts';
+import { openTokenProvider } from '../../../../src/server/auth/index.ts';
 import { VirtualClock } from '../../../../src/base/virtual-clock.ts';
 import { etcdErrors } from '../../../../src/protocol/wire/etcd-error.ts';
+import { AuthOptionsError } from '../../../../src/server/auth/token-provider.ts';
 import { temporaryFolder } from '../../../support/temporary-folder.ts';
 
 const clock = new VirtualClock();

@@ -1,10 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import {
-  DiskBackend,
-  type DiskBackendOptions,
-  type LogPosition,
-  readDatabase,
-} from '../../../../src/server/backend/index.ts';
+import { readDatabase } from '../../../../src/server/backend/image.ts';
+import { DiskBackend, type DiskBackendOptions, type LogPosition } from '../../../../src/server/backend/index.ts';
 import { VirtualClock } from '../../../../src/base/virtual-clock.ts';
 import { utf8 } from '../../../support/bytes.ts';
 import { MemoryFiles } from '../../../support/fakes/memory-files.ts';

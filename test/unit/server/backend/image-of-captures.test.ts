@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { type Capture, piecesOf, readDatabase, writeImage } from '../../../../src/server/backend/index.ts';
+import { readDatabase } from '../../../../src/server/backend/image.ts';
+import { type Capture, piecesOf, writeImage } from '../../../../src/server/backend/index.ts';
 import { compareBytes } from '../../../../src/base/index.ts';
 import { Checker, Database } from '../../../../src/storage/bbolt/index.ts';
 import { BUCKETS } from '../../../../src/storage/schema/index.ts';

@@ -1,7 +1,7 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { MAX_TTL_SECONDS } from '../../../../src/server/lease/index.ts';
 import { etcdErrors } from '../../../../src/protocol/wire/etcd-error.ts';
+import { MAX_TTL_SECONDS } from '../../../../src/server/lease/lease.ts';
 import { bytes, lessorWorld, texts } from './lessor-world.ts';
 
 describe('grant', () => {

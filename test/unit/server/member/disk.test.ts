@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, it } from 'vitest';
-import { readDatabase } from '../../../../src/server/backend/index.ts';
+import { readDatabase } from '../../../../src/server/backend/image.ts';
 import { Checker, Database } from '../../../../src/storage/bbolt/index.ts';
 import { utf8Decode } from '../../../../src/base/index.ts';
 import { Member } from '../../../../src/server/member/index.ts';

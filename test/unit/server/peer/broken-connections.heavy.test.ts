@@ -1,6 +1,6 @@
 /** vitest fails the run at an unhandled rejection or exception, either of which would end a member. */
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { PeerError } from '../../../../src/server/peer/index.ts';
+import { PeerError } from '../../../../src/server/peer/errors.ts';
 import { EMPTY_CONF_STATE, message } from '../../../../src/server/raft/index.ts';
 import { FAULTS, FaultyLink } from '../../../support/servers/faulty-link.ts';
 import { eventually } from '../../../support/until.ts';

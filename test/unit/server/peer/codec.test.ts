@@ -4,7 +4,7 @@ import { AppendStreamDecoder, AppendStreamEncoder } from '../../../../src/server
 import { messageStreamEncoder, MessageStreamDecoder } from '../../../../src/server/peer/codec/message-stream.ts';
 import { decodeMessage, encodeMessage } from '../../../../src/server/peer/codec/raft-message.ts';
 import type { StreamDecoder, StreamEncoder } from '../../../../src/server/peer/codec/streams.ts';
-import { PeerError } from '../../../../src/server/peer/index.ts';
+import { PeerError } from '../../../../src/server/peer/errors.ts';
 import { type Entry, type Message, message, MESSAGE_TYPES } from '../../../../src/server/raft/index.ts';
 
 const uint64 = fc.bigInt({ min: 0n, max: 2n ** 64n - 1n });

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { PeerError } from '../../../../src/server/peer/errors.ts';
 import { incompatibility, parseId, requestHeaders } from '../../../../src/server/peer/headers.ts';
 import {
   formatHash,
@@ -9,7 +10,6 @@ import {
   parseMembers,
   parseVersions,
 } from '../../../../src/server/peer/json.ts';
-import { PeerError } from '../../../../src/server/peer/index.ts';
 import { PeerUrls } from '../../../../src/server/peer/urls.ts';
 
 const localInfo = { id: 0xabcn, clusterId: 0x12n, version: '3.7.0', peerUrls: ['http://a:1', 'http://b:2'] };

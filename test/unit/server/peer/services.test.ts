@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { PeerService } from '../../../../src/server/member/index.ts';
-import { PeerError } from '../../../../src/server/peer/index.ts';
 import { EtcdError, etcdErrors } from '../../../../src/protocol/wire/etcd-error.ts';
+import { PeerError } from '../../../../src/server/peer/errors.ts';
 import { members, service } from './answers.ts';
 import { CLUSTER, Side } from './side.ts';
 

@@ -4,7 +4,8 @@ import { connect, createServer } from 'node:tls';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { nodeFiles } from '../../../../src/base/index.ts';
-import { type EtcdPki, issueEtcdPki, pkiPaths, readPki, writePki } from '../../../../src/server/pki/index.ts';
+import { pkiPaths } from '../../../../src/server/pki/files.ts';
+import { type EtcdPki, issueEtcdPki, readPki, writePki } from '../../../../src/server/pki/index.ts';
 import { temporaryFolder } from '../../../support/temporary-folder.ts';
 
 const DAY_MS = 24 * 60 * 60 * 1000;

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { FlagError, parseCommandLine } from '../../../../src/server/process/index.ts';
+import { FlagError, parseCommandLine } from '../../../../src/server/process/flags/command-line.ts';
 
 const given = (...args: string[]): Record<string, string> => Object.fromEntries(parseCommandLine(args).values);
 

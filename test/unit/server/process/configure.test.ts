@@ -1,13 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import {
-  ConfigFileError,
-  type Configuration,
-  configure,
-  EnvironmentError,
-  parseCommandLine,
-  readRetention,
-  SettingsError,
-} from '../../../../src/server/process/index.ts';
+import { readRetention, SettingsError } from '../../../../src/server/process/check-settings.ts';
+import { type Configuration, configure } from '../../../../src/server/process/configure.ts';
+import { parseCommandLine } from '../../../../src/server/process/flags/command-line.ts';
+import { ConfigFileError } from '../../../../src/server/process/flags/config-file.ts';
+import { EnvironmentError } from '../../../../src/server/process/flags/environment.ts';
 
 interface Given {
   readonly args?: readonly string[];

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
+import { configure } from '../../../../src/server/process/configure.ts';
 import { type Dns, initialClusterBySrv } from '../../../../src/server/process/discover-srv.ts';
-import { configure, parseCommandLine } from '../../../../src/server/process/index.ts';
+import { parseCommandLine } from '../../../../src/server/process/flags/command-line.ts';
 
 type Records = Readonly<Record<string, readonly { readonly name: string; readonly port: number }[]>>;
 

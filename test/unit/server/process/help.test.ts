@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { helpText } from '../../../../src/server/process/index.ts';
 import { FLAGS, OBSOLETE_FLAGS } from '../../../../src/server/process/flags/table.ts';
+import { helpText } from '../../../../src/server/process/help.ts';
 import { findReleases } from '../../../support/servers/binaries.ts';
 import { run } from '../../../support/processes/run.ts';
 

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { configure, parseCommandLine } from '../../../../src/server/process/index.ts';
+import { configure } from '../../../../src/server/process/configure.ts';
+import { parseCommandLine } from '../../../../src/server/process/flags/command-line.ts';
 import { localAddressOf } from '../../../../src/server/process/local-address.ts';
 import { summaryOf } from '../../../../src/server/process/summary.ts';
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { logOf } from '../../../../src/base/index.ts';
-import { zapLogger } from '../../../../src/server/process/index.ts';
+import { zapLogger } from '../../../../src/server/process/log/zap-json.ts';
 
 const lines = (level: string, format: 'json' | 'console'): { log: ReturnType<typeof zapLogger>; out: string[] } => {
   const out: string[] = [];

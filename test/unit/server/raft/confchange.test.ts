@@ -1,19 +1,18 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { enterJoint, leaveJoint, simpleChange } from '../../../../src/server/raft/confchange/changer.ts';
 import {
   applyChange,
   asV2,
   type ChangeContext,
   decodeConfChange,
   encodeConfChange,
-  enterJoint,
-  leaveJoint,
   type Membership,
   restoreMembership,
-  simpleChange,
 } from '../../../../src/server/raft/confchange/index.ts';
 import { RaftError } from '../../../../src/server/raft/errors.ts';
-import { allVoters, isJoint, majorityVote } from '../../../../src/server/raft/quorum/index.ts';
+import { allVoters, isJoint } from '../../../../src/server/raft/quorum/index.ts';
+import { majorityVote } from '../../../../src/server/raft/quorum/majority.ts';
 import { EMPTY_CONFIG, formatConfig, Inflights, toConfState } from '../../../../src/server/raft/tracker/index.ts';
 import type { ConfChangeSingle, ConfChangeV2, ConfState } from '../../../../src/server/raft/types.ts';
 

@@ -1,6 +1,6 @@
 /** In-memory members for tests: a single member that gets hand-made messages, or several members with a network. */
+import { asV2 } from '../../../../src/server/raft/confchange/index.ts';
 import {
-  asV2,
   type Config,
   type ConfState,
   decodeConfChange,

@@ -2,15 +2,13 @@ import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   allVoters,
-  INFINITE_INDEX,
   type JointConfig,
   jointCommitted,
   jointVote,
   type MajorityConfig,
-  majorityCommitted,
-  majorityVote,
   type VoteResult,
 } from '../../../../src/server/raft/quorum/index.ts';
+import { INFINITE_INDEX, majorityCommitted, majorityVote } from '../../../../src/server/raft/quorum/majority.ts';
 
 const ids = fc.uniqueArray(fc.bigInt({ min: 1n, max: 12n }), { maxLength: 9 });
 const config = ids.map((list): MajorityConfig => new Set(list));

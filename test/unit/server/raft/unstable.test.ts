@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { RaftInvariantError } from '../../../../src/server/raft/errors.ts';
-import { Unstable } from '../../../../src/server/raft/log/index.ts';
+import { Unstable } from '../../../../src/server/raft/log/unstable.ts';
 import { entries, ids, recorder, snapshot } from './log-fixtures.ts';
 
 const unlimited = Number.POSITIVE_INFINITY;

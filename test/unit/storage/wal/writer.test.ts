@@ -1,7 +1,8 @@
 import { readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { AssertionFailure, nodeFiles } from '../../../../src/base/index.ts';
+import { AssertionFailure } from '../../../../src/base/assert.ts';
+import { nodeFiles } from '../../../../src/base/index.ts';
 import {
   decodeMemberIds,
   EMPTY_HARD_STATE,

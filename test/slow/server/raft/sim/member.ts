@@ -3,7 +3,6 @@ import {
   type Config,
   type ConfState,
   decodeConfChange,
-  EMPTY_HARD_STATE,
   type Entry,
   type HardState,
   type MemoryStorage,
@@ -14,8 +13,8 @@ import {
   type Ready,
   type Snapshot,
   type Storage,
-  sameHardState,
 } from '../../../../../src/server/raft/index.ts';
+import { EMPTY_HARD_STATE, sameHardState } from '../../../../../src/server/raft/types.ts';
 import { Disk } from './disk.ts';
 import type { Oracle } from './oracle.ts';
 

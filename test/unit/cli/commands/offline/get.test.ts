@@ -1,6 +1,6 @@
 import { inspect } from 'node:util';
 import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { formats } from '../../../../../src/cli/printers/index.ts';
+import { formats } from '../../../../../src/cli/printers/printer.ts';
 import { openClient } from '../../../../../src/client/index.ts';
 import { startCluster } from '../../../../../src/embed/index.ts';
 import { RangeResponse } from '../../../../../src/protocol/wire/gen/rpc/kv.ts';

@@ -1,10 +1,5 @@
-import {
-  type ChangeContext,
-  enterJoint,
-  leaveJoint,
-  type Membership,
-  simpleChange,
-} from '../../../../../src/server/raft/confchange/index.ts';
+import { enterJoint, leaveJoint, simpleChange } from '../../../../../src/server/raft/confchange/changer.ts';
+import type { ChangeContext, Membership } from '../../../../../src/server/raft/confchange/index.ts';
 import { RaftError } from '../../../../../src/server/raft/errors.ts';
 import { EMPTY_CONFIG, formatConfig, Inflights } from '../../../../../src/server/raft/tracker/index.ts';
 import { formatProgressMap } from '../interaction/describe.ts';

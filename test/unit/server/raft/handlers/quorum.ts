@@ -2,15 +2,13 @@ import { compareIds } from '../../../../../src/server/raft/quorum/ids.ts';
 import {
   type AckedIndex,
   allVoters,
-  INFINITE_INDEX,
   jointCommitted,
   type JointConfig,
   jointVote,
-  majorityCommitted,
   type MajorityConfig,
-  majorityVote,
   sortedIds,
 } from '../../../../../src/server/raft/quorum/index.ts';
+import { INFINITE_INDEX, majorityCommitted, majorityVote } from '../../../../../src/server/raft/quorum/majority.ts';
 import type { Directive } from '../transcript/grammar.ts';
 
 const ANONYMOUS: MajorityConfig = new Set();

@@ -1,13 +1,13 @@
 import {
-  allVoters,
   type ConfChange,
   type ConfChangeTransition,
   MESSAGE_TYPES,
   message,
   NO_BYTES,
   RaftError,
-  ROLE_TEXT,
 } from '../../../../../src/server/raft/index.ts';
+import { allVoters } from '../../../../../src/server/raft/quorum/index.ts';
+import { ROLE_TEXT } from '../../../../../src/server/raft/text.ts';
 import { boolean, integer, option, word, words } from '../transcript/args.ts';
 import { parseChanges } from '../transcript/changes.ts';
 import type { Directive } from '../transcript/grammar.ts';

@@ -12,7 +12,6 @@ import {
   APPLY_THREAD,
   type ConfChangeSingle,
   type ConfChangeType,
-  type ConfState,
   EMPTY_HARD_STATE,
   type Entry,
   type HardState,

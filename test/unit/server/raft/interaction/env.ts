@@ -1,4 +1,5 @@
-import { isLocalTarget, type Message, type MessageType } from '../../../../../src/server/raft/index.ts';
+import type { Message, MessageType } from '../../../../../src/server/raft/index.ts';
+import { isLocalTarget } from '../../../../../src/server/raft/message.ts';
 import { describeMessage } from './describe.ts';
 import { Member, type MemberConfig } from './member.ts';
 import { Output } from './output.ts';

@@ -1,9 +1,8 @@
+import { asV2 } from '../../../../../src/server/raft/confchange/index.ts';
 import {
-  asV2,
   type Config,
   type ConfState,
   decodeConfChange,
-  EMPTY_HARD_STATE,
   type Entry,
   type HardState,
   type Logger,
@@ -12,8 +11,8 @@ import {
   RaftError,
   RaftNode,
   type Snapshot,
-  sameHardState,
 } from '../../../../../src/server/raft/index.ts';
+import { EMPTY_HARD_STATE, sameHardState } from '../../../../../src/server/raft/types.ts';
 
 export type MemberConfig = Omit<Config, 'id' | 'storage' | 'randomInt' | 'logger'>;
 

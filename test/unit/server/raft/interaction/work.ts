@@ -1,4 +1,5 @@
-import { isLocalTarget, type Message } from '../../../../../src/server/raft/index.ts';
+import type { Message } from '../../../../../src/server/raft/index.ts';
+import { isLocalTarget } from '../../../../../src/server/raft/message.ts';
 import { describeMessage, describeReady } from './describe.ts';
 import type { Env } from './env.ts';
 import type { Member } from './member.ts';
