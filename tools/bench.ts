@@ -10,7 +10,7 @@ const outdir = `${root}dist/bench`;
 
 await build({
   absWorkingDir: root,
-  entryPoints: ['main', 'mvcc', 'lease'].map((name) => `test/bench/${name}.ts`),
+  entryPoints: ['test/bench/main.ts'],
   outdir,
   outExtension: { '.js': '.mjs' },
   bundle: true,

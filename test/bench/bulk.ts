@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Deadline } from '../../src/base/index.ts';
@@ -7,15 +7,13 @@ import { type Client, openClient } from '../../src/client/index.ts';
 import { defaultSettings } from '../../src/cli/connection/settings.ts';
 import type { EtcdRelease } from '../support/servers/binaries.ts';
 import { type EtcdCluster, startCluster } from '../support/servers/etcd-server.ts';
-import { allTools, AS_GO, copyOf, nodeTool, type Tools } from './contenders.ts';
+import { allTools, AS_GO, copyOf, type Tools } from './contenders.ts';
 import { inTurn, median, type Sample } from './measure.ts';
 import type { Report } from './report.ts';
 import { isOurs } from './results.ts';
 
 const KEYS = 1_000_000;
 const VALUE_BYTES = 100;
-/** The number of Kubernetes objects. */
-const OBJECTS = 100_000;
 const PUTS = 50_000;
 const EVENTS = 10_000;
 /** The number of keys for make-mirror, which copies them one by one. */
@@ -61,24 +59,6 @@ export const rangeBench = (report: Report, release: EtcdRelease): Promise<void> 
   onServer(release, (endpoint, client) =>
     largeRange({ report, tools: allTools(release), endpoint, client }, ['simple']),
   );
-
-/** Benchmarks reading Kubernetes objects, both raw and decoded. */
-export async function objectsBench(report: Report, release: EtcdRelease): Promise<void> {
-  const lines = readFileSync('test/unit/ecosystem/kubernetes/testdata/objects.jsonl', 'utf8').split('\n');
-  const service = lines.find((line) => line.includes('"json":{"kind":"Service",')) ?? '';
-  const value = Buffer.from(String(JSON.parse(service).value), 'base64');
-  await onServer(release, async (endpoint, client) => {
-    await fill(client, OBJECTS, (index) => ({ key: bytes(`/registry/services/default/${index}`), value }));
-    report.section(`etcdctl get --prefix of ${OBJECTS} Kubernetes objects`);
-    report.note(`Services of ${value.length} bytes in protobuf.`);
-    const forms = [[], ['--decode'], ['--decode', '-w', 'json']];
-    const contenders = forms.map((flags) => ({
-      ...nodeTool(at(endpoint, 'get', '--prefix', '/registry/services/', ...flags)),
-      name: flags.length === 0 ? 'as stored' : flags.join(' '),
-    }));
-    report.compare(await inTurn(contenders, 3));
-  });
-}
 
 /** Runs the work against a server with fsync disabled, so that the tools are measured and not the disk. */
 export async function onServer(

@@ -7,16 +7,12 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { type EtcdRelease, findReleases } from '../support/servers/binaries.ts';
 import { confineChildren } from '../support/environment/confine.ts';
-import { bulkBench, objectsBench, rangeBench } from './bulk.ts';
+import { bulkBench, rangeBench } from './bulk.ts';
 import { distanceBench } from './distance.ts';
 import { embedBench } from './embed.ts';
-import { firstPutsBench } from './first-puts.ts';
-import { footprintBench } from './footprint.ts';
 import { historyBench } from './history.ts';
 import { importBench } from './import.ts';
-import { inMemoryBench } from './in-memory.ts';
 import { keySpaceBench } from './key-space.ts';
-import { kubernetesBench } from './kubernetes.ts';
 import { libraryBench } from './library.ts';
 import { buildOf, machineName, Quiet } from './machine.ts';
 import { offlineBench } from './offline.ts';
@@ -27,10 +23,9 @@ import type { Run } from './results.ts';
 import { sectionText } from './section-text.ts';
 import { salvageBench } from './salvage.ts';
 import { rollbackBench } from './rollback.ts';
-import { clientBench, standaloneBench } from './start-up.ts';
+import { standaloneBench } from './start-up.ts';
 import { unevenBench } from './uneven.ts';
 import { watchMemoryBench } from './watch-memory.ts';
-import { watchDelayBench } from './watch-delay.ts';
 
 // A host that names a release to replace must not change the output of the measured programs. This folder has no such file.
 process.env['TEST_ETCD_HOST_ROOT'] = import.meta.dirname;
@@ -42,13 +37,11 @@ type Part = (report: Report, release: EtcdRelease, releases: readonly EtcdReleas
 
 const parts: Readonly<Record<string, Part>> = {
   standalone: standaloneBench,
-  client: clientBench,
   range: rangeBench,
   bulk: bulkBench,
   keys: keySpaceBench,
   distance: distanceBench,
   uneven: unevenBench,
-  objects: objectsBench,
   history: historyBench,
   import: importBench,
   rollback: rollbackBench,
@@ -56,14 +49,9 @@ const parts: Readonly<Record<string, Part>> = {
   salvage: salvageBench,
   server: (report, release) => processBench(report, release, 1),
   cluster: (report, release) => processBench(report, release, 3),
-  delay: watchDelayBench,
-  first: firstPutsBench,
-  footprint: footprintBench,
-  kubernetes: kubernetesBench,
   embed: embedBench,
   library: libraryBench,
   watches: watchMemoryBench,
-  memory: inMemoryBench,
 };
 
 const KEPT = fileURLToPath(new URL('../../test/bench/testdata/results.json', import.meta.url));

@@ -1,5 +1,6 @@
 /** Selects the figures for docs/reference/benchmarks.md and the README. */
 import { groupBy } from '../../src/base/index.ts';
+import { CLUSTER_START } from './embed.ts';
 import { PAST_COMMANDS, pastSection } from './history.ts';
 import { amount, isOurs, type Results, type Run } from './results.ts';
 import { table } from './section-text.ts';
@@ -41,10 +42,13 @@ const ROWS: readonly Row[] = [
     isInReadme: true,
   },
   { label: '`get --prefix`, uneven values', section: unevenSection('get --prefix') },
+  { label: '`txn`, 50,000 puts', section: 'etcdctl txn, 50000 puts' },
+  { label: '`watch`, 10,000 events', section: 'etcdctl watch of 10000 events' },
   { label: '`snapshot status`, 300 MiB', section: 'etcdutl snapshot status of 300 MiB' },
   { label: '`snapshot restore`, 3000 MiB', section: 'etcdutl snapshot restore of 3000 MiB', isInReadme: true },
   { ...SERVER, label: 'server: puts', figure: 'puts, warm', isInReadme: true },
   { ...SERVER, label: 'server: puts, TLS', section: 'Server, one member, TLS', figure: 'puts, warm' },
+  { label: 'server: puts, three members', section: 'Server, three members', figure: 'puts, warm' },
   { ...SERVER, label: 'server: linearizable reads', figure: 'linearizable ranges of a key, warm', isInReadme: true },
   { ...SERVER, label: 'server: first 20,000 puts', figure: 'first 20000 puts', isOnNode: true },
   ...['export', 'du', 'ls', 'snapshot save', 'lock', 'defrag'].map((command) => ({
@@ -115,7 +119,18 @@ export function pageFigures(results: Results): string {
       `These rows were measured on ${conditions}: ${[...new Set(own.map(({ cells }) => cells[0]))].join('; ')}.`,
     );
   if (missing.length > 0) notes.push(`No result is kept for: ${missing.join('; ')}.`);
-  return `${figures}\n${COST_TABLES.map((each) => serverFigures(results, each)).join('')}${notes.join('\n\n')}\n`;
+  return `${figures}\n${COST_TABLES.map((each) => serverFigures(results, each)).join('')}${notes.join('\n\n')}\n${clusterStartFigures(results)}`;
+}
+
+/** The section on the start of a test cluster, which has no peer. It is empty if no result is kept. */
+function clusterStartFigures({ embed }: Results): string {
+  const section = embed?.sections.find(({ title }) => title === CLUSTER_START);
+  if (!embed || !section) return '';
+  const rows = section.figures.flatMap(({ label, unit, contenders }) =>
+    contenders.map(({ value }) => [label, amount(value.median, unit)]),
+  );
+  const figures = table(['', 'from `startCluster` to the end of the first put'], rows);
+  return `\n## Start of a test cluster\n\n${figures}\nMeasured on ${embed.machine}.\n`;
 }
 
 const COST_TABLES = [

@@ -97,10 +97,10 @@ async function spread(cluster: OwnCluster, count: number, send: Step['send']): P
   await Promise.all(cluster.endpoints.map((endpoint) => send(endpoint, { count: each, caFile: cluster.caFile })));
 }
 
-export const readLarge: Step['send'] = (endpoint, share) =>
+const readLarge: Step['send'] = (endpoint, share) =>
   findLoadClients().ranges.range(endpoint, { ...share, inFlight: LARGE.inFlight }, 'large/', 'large0');
 
-export async function fillLarge(cluster: OwnCluster): Promise<void> {
+async function fillLarge(cluster: OwnCluster): Promise<void> {
   const channel = cluster.channel(cluster.places[0]!);
   const value = Buffer.alloc(LARGE.valueBytes, 'v');
   for (let index = 0; index < LARGE.keys; index += 1)
@@ -109,7 +109,7 @@ export async function fillLarge(cluster: OwnCluster): Promise<void> {
 }
 
 /** Starts new servers, runs the work, and deletes their data afterwards. */
-export async function onServers<T>(
+async function onServers<T>(
   layout: OwnClusterOptions,
   command: Command,
   work: (cluster: OwnCluster) => Promise<T>,

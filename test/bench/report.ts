@@ -21,17 +21,12 @@ export class Report {
 
   section(title: string, about: Pick<Section, 'goal'> = {}): void {
     this.end();
-    this.#open = { title, ...about, figures: [], growth: [], notes: [], lines: [] };
+    this.#open = { title, ...about, figures: [], growth: [], notes: [] };
   }
 
   /** Adds a sentence below the tables. */
   note(text: string): void {
     this.#change(({ notes }) => ({ notes: [...notes, text] }));
-  }
-
-  /** Adds the output of another program. */
-  lines(text: string): void {
-    this.#change(({ lines }) => ({ lines: [...lines, ...text.trimEnd().split('\n')] }));
   }
 
   growth(growth: Growth): void {
@@ -45,17 +40,6 @@ export class Report {
         [name, list.map(({ wallMs, cpuMs, peakBytes }) => ({ value: wallMs, cpu: cpuMs, peakBytes }))] as const,
     );
     this.figure('', 'ms', new Map(points));
-  }
-
-  /** Requests per second in each round, by kind. */
-  throughput(contenders: ReadonlyMap<string, Readonly<Record<string, readonly number[]>>>): void {
-    const [first = {}] = contenders.values();
-    for (const kind of Object.keys(first)) {
-      const points = [...contenders].map(
-        ([name, kinds]) => [name, (kinds[kind] ?? []).map((value) => ({ value }))] as const,
-      );
-      this.figure(kind, '/s', new Map(points));
-    }
   }
 
   /**

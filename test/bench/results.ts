@@ -29,8 +29,6 @@ export interface Section {
   readonly growth: readonly Growth[];
   /** Notes to print below the tables, one sentence each. */
   readonly notes: readonly string[];
-  /** Output of another program, in columns. */
-  readonly lines: readonly string[];
 }
 
 export type Unit = 'ms' | 'us' | 'MiB' | 'bytes' | '/s' | 'MB/s';

@@ -1,14 +1,13 @@
 import { type Against, amount, type Figure, type Growth, type Section, type Spread } from './results.ts';
 
 /** Formats one section with all its figures. */
-export function sectionText({ title, goal, figures, growth, notes, lines }: Section): string {
+export function sectionText({ title, goal, figures, growth, notes }: Section): string {
   return [
     `## ${title}\n`,
     ...(goal === undefined ? [] : [`Goal: ${goal}.\n`]),
     ...figures.map(figureTable),
     ...(growth.length === 0 ? [] : [growthTable(growth)]),
     ...notes.map((note) => `${note}\n`),
-    ...(lines.length === 0 ? [] : [`\`\`\`\n${lines.join('\n')}\n\`\`\`\n`]),
   ].join('\n');
 }
 

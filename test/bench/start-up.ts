@@ -6,29 +6,12 @@ import type { EtcdRelease } from '../support/servers/binaries.ts';
 import { type EtcdCluster, startCluster } from '../support/servers/etcd-server.ts';
 import { allTools, AS_GO, nodeTool } from './contenders.ts';
 import { whileBusy } from './machine.ts';
-import { type Contender, inTurn, median } from './measure.ts';
+import { type Contender, inTurn } from './measure.ts';
 import type { Report } from './report.ts';
 
 /** The number of turns per contender, and the number of consecutive runs in each turn. */
 const TURNS = 12;
 const REPEAT = 5;
-
-/** Benchmarks reading one key with the Node build, compared with an empty Node program. */
-export async function clientBench(report: Report, release: EtcdRelease): Promise<void> {
-  await onCluster(release, 'plain', async (flags) => {
-    report.section('etcdctl get on Node, beside Node doing nothing', { goal: 'at most 25 ms more' });
-    const bare = 'node -e 0';
-    const samples = await inTurn(
-      [{ name: bare, argv: [process.execPath, '-e', '0'] }, nodeTool([...flags, 'get', 'foo'])],
-      TURNS,
-      { repeat: 2 },
-    );
-    report.compare(samples);
-    const wall = (name: string): number => median((samples.get(name) ?? []).map(({ wallMs }) => wallMs));
-    const name = nodeTool([]).name;
-    report.note(`Ours takes ${(wall(name) - wall(bare)).toFixed(1)} ms more.`);
-  });
-}
 
 /** Benchmarks short commands of the standalone executable against Go's etcdctl of each release. */
 export async function standaloneBench(

@@ -39,10 +39,12 @@ describe('a report', () => {
   );
   report.note('Once a day.');
   report.section('a server');
-  report.throughput(
+  report.figure(
+    'puts',
+    '/s',
     new Map([
-      ['etcd', { puts: [100, 300, 200] }],
-      ['on disk', { puts: [200, 600, 100] }],
+      ['etcd', [100, 300, 200].map((value) => ({ value }))],
+      ['on disk', [200, 600, 100].map((value) => ({ value }))],
     ]),
   );
   report.figure(
@@ -55,7 +57,6 @@ describe('a report', () => {
   );
   report.section('in memory');
   report.growth({ label: 'a <b> & c', unit: 'us', sizes: [10, 100, 1000], each: [1, 2, 4] });
-  report.lines('one\ntwo\n');
   report.end();
 
   it('a benchmark report prints the median measurements, and the ratios to etcd with their quartiles', () => {
@@ -89,11 +90,6 @@ describe('a report', () => {
       | cost of each |  of so many | a tenth |   usual | tenfold |
       | ------------ | ----------: | ------: | ------: | ------: |
       | a <b> & c    | 10, 100, 1k | 1.00 us | 2.00 us | 4.00 us |
-
-      \`\`\`
-      one
-      two
-      \`\`\`
       "
     `);
   });
