@@ -44,10 +44,12 @@ export const learnerNotStarted = warning('learner-not-started', {
 
 export const learnerUnreachable = warning('learner-unreachable', {
   summary: 'A learner does not answer.',
-  learners: when(learnerConditions, 'unreachable', ({ subject, error, hasQuorum, endpoints }) => ({
-    text: `learner: ${error.summary()}`,
-    fix: onHost(
-      phrase`start etcd there${hasQuorum ? fallback(phrase`, or remove it: ${bare(removeCommand(subject, endpoints))}`) : ''}`,
-    ),
-  })),
+  learners: when(learnerConditions, 'unreachable', ({ subject, error, hasQuorum, endpoints }) => {
+    const text = `learner: ${error.summary()}`;
+    const start = 'start etcd there';
+    if (!hasQuorum) return { text, fix: onHost(start) };
+    const remove = bare(removeCommand(subject, endpoints));
+    const orRemove = fallback(phrase`, or remove it: ${remove}`);
+    return { text, fix: onHost(phrase`${start}${orRemove}`) };
+  }),
 });

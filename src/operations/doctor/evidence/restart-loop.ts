@@ -64,9 +64,14 @@ const minCount = (series: readonly EndedRun[], supervisor: SupervisorRecords | u
 const overAfterMs = (periodsMs: readonly number[]): number =>
   Math.max(OVER_AFTER.minMs, ...periodsMs.slice(-OVER_AFTER.recent).map((each) => OVER_AFTER.periods * each));
 
-/** NaN if the time is unknown. */
-const endMsOf = (run: PastRun | undefined): number => run?.endedByMs ?? run?.endMs ?? Number.NaN;
-const durationMsOf = (run: PastRun): number => endMsOf(run) - (run.startMs ?? Number.NaN);
+const elapsedMs = (fromMs: number | undefined, toMs: number | undefined): number | undefined =>
+  fromMs === undefined || toMs === undefined ? undefined : toMs - fromMs;
+
+const isKnownToExceed = (ms: number | undefined, limitMs: number | undefined): boolean =>
+  ms !== undefined && limitMs !== undefined && ms > limitMs;
+
+const endMsOf = (run: PastRun | undefined): number | undefined => run?.endedByMs ?? run?.endMs;
+const durationMsOf = (run: PastRun): number | undefined => elapsedMs(run.startMs, endMsOf(run));
 
 /** Whether the run ended since the node's boot, and under the present manifest, unit and settings. */
 export function isUnderPresentSettings(
@@ -81,7 +86,7 @@ const endsWithErrorOfStart = ({ events, last }: Run): boolean =>
   events.some(
     (event) =>
       (event.rule === 'not-published' || ruleOf(event).effect === 'stops') &&
-      !((last.timeMs ?? 0) - (event.last.timeMs ?? 0) > START_MS),
+      !isKnownToExceed(elapsedMs(event.last.timeMs ?? 0, last.timeMs), START_MS),
   );
 
 function failedToStart(run: EndedRun): boolean {
@@ -91,7 +96,7 @@ function failedToStart(run: EndedRun): boolean {
   // The line with the version has the same level as the line that says that etcd is ready.
   if (logged?.version !== undefined) return true;
   if (logged !== undefined && endsWithErrorOfStart(logged)) return true;
-  return (end.kind === 'error' || end.kind === 'panic') && !(durationMsOf(run) > START_MS);
+  return (end.kind === 'error' || end.kind === 'panic') && !isKnownToExceed(durationMsOf(run), START_MS);
 }
 
 const mayHaveServed = (run: EndedRun): boolean =>
@@ -106,7 +111,8 @@ const afterGoodStart = (series: readonly EndedRun[]): EndedRun[] =>
 
 /** @param isCounted whether the supervisor has started etcd again by itself after this run */
 function endsSeries(run: EndedRun, supervisor: SupervisorRecords | undefined, isCounted: boolean): boolean {
-  const isOfEarlierBoot = run.logged?.isLastOfBoot || (run.startMs ?? Number.NaN) < (supervisor?.sinceMs ?? 0);
+  const isOfEarlierBoot =
+    run.logged?.isLastOfBoot || (run.startMs !== undefined && run.startMs < (supervisor?.sinceMs ?? 0));
   // In a log without the level `info`, a planned stop may leave no line.
   const mayBePlanned = !isCounted && run.end.kind === 'unknown' && run.logged?.isQuiet && !failedToStart(run);
   return (
@@ -126,10 +132,11 @@ export function lastSeries(runs: Runs): EndedRun[] {
   const { ended, current, supervisor } = runs;
   let series: EndedRun[] = [];
   for (const [at, run] of ended.entries()) {
-    const isApart = endMsOf(run) - endMsOf(series.at(-1)) > MAX_PERIOD_MS;
+    const isApart = isKnownToExceed(elapsedMs(endMsOf(series.at(-1)), endMsOf(run)), MAX_PERIOD_MS);
     const lastedMs = durationMsOf(run);
     const hasOutlasted =
-      lastedMs > OVER_AFTER.minMs && lastedMs > (loopOfSeries(series, supervisor)?.overAfterMs ?? Number.NaN);
+      isKnownToExceed(lastedMs, OVER_AFTER.minMs) &&
+      isKnownToExceed(lastedMs, loopOfSeries(series, supervisor)?.overAfterMs);
     if (isApart || hasOutlasted) series = [];
     else if (mayHaveServed(run)) series = afterGoodStart(series);
     series = endsSeries(run, supervisor, ended.length - at <= countedEnds(runs)) ? [] : [...series, run];
@@ -145,7 +152,7 @@ function loopOfSeries(series: readonly EndedRun[], supervisor: SupervisorRecords
     end.kind === 'unknown' || (end.kind === 'signal') === (last.end.kind === 'signal');
   const runs = series.filter(isAlike);
   if (runs.length < minCount(series, supervisor)) return undefined;
-  const endsMs = runs.map(endMsOf).filter((endMs) => !Number.isNaN(endMs));
+  const endsMs = runs.map(endMsOf).filter((endMs) => endMs !== undefined);
   const periodsMs = endsMs.slice(1).map((endMs, at) => endMs - (endsMs[at] ?? endMs));
   const periodMs = periodsMs.toSorted((a, b) => a - b)[Math.floor(periodsMs.length / 2)];
   const spanMs = periodMs === undefined ? undefined : periodsMs.reduce((sum, each) => sum + each);
@@ -162,12 +169,13 @@ function loopOfCount(runs: Runs, series: readonly EndedRun[]): RestartLoop | und
   const last = series.at(-1);
   if (counter === undefined || last === undefined || ended.length >= count) return undefined;
   // The records show where the series began, so the ends before them do not belong to it.
-  if (series.length < ended.length || series.some((run) => durationMsOf(run) > MAX_PERIOD_MS)) return undefined;
-  const durationsMs = series.map(durationMsOf).filter((each) => each > 0);
-  const spanMs = endMsOf(last) - (counter.sinceMs ?? 0);
-  const periodMs = spanMs / count;
+  if (series.length < ended.length || series.some((run) => isKnownToExceed(durationMsOf(run), MAX_PERIOD_MS)))
+    return undefined;
+  const durationsMs = series.flatMap((run) => durationMsOf(run) ?? []).filter((each) => each > 0);
+  const spanMs = elapsedMs(counter.sinceMs ?? 0, endMsOf(last));
+  const periodMs = spanMs === undefined ? undefined : spanMs / count;
   const found = { count, runs: series, last, isDated: true, spanMs: undefined, periodMs: undefined };
-  if (count >= minCount(series, supervisor) && periodMs <= MAX_PERIOD_MS)
+  if (count >= minCount(series, supervisor) && periodMs !== undefined && periodMs <= MAX_PERIOD_MS)
     return { ...found, spanMs, periodMs, overAfterMs: overAfterMs([periodMs, ...durationsMs]) };
   if (count >= MIN_FAILURES && counter.isBackingOff) return { ...found, overAfterMs: overAfterMs(durationsMs) };
   if (count < minCount(series, supervisor) || current === undefined) return undefined;
