@@ -102,10 +102,13 @@ const SPELLINGS: readonly Spelling[] = [
   ]),
   ...['dby', 'ybd', 'bdy'].map((order) => spelling(order, withName(order), { isWeak: true })),
   ...['be', 'eb'].map((order) => spelling(order, withName(order), { isWeak: true, isRare: true })),
+  { order: 'unix', isRare: false, isWeak: false, pattern: UNIX_TIME },
 ];
 
 /** Times before 2013 are assumed to be fake, like the fixed mtimes in reproducible archives. */
 export const EARLIEST_MS = Date.UTC(2013, 0);
+/** Any leap year, because a date without a year may be February 29. */
+const LEAP_YEAR = 2024;
 const HOUR_MS = 3_600_000;
 export const DAY_MS = 86_400_000;
 /** How long after the time in its name a backup may have been written. */
@@ -116,39 +119,41 @@ const K0S = /k0s_backup_[\d-]+T[\d_]+Z/;
 const BITNAMI = /(^|[/\\])db-\d{4}-\d\d-\d\d_\d\d-\d\d([./\\]|$)/;
 
 type Fields = Readonly<Record<string, string | undefined>>;
-type Match = Reading & Pick<NamedDate, 'start' | 'end'>;
+type Position = Pick<NamedDate, 'start' | 'end'>;
+type Match = Position & Omit<Spelling, 'pattern'>;
 
 const withoutAddresses = (name: string): string => name.replace(ADDRESSES, (address) => '#'.repeat(address.length));
 
 /**
- * Finds the last date in a name. A date with a four-digit year is preferred, because a date with a two-digit year may
- * really be a time of day.
+ * Finds the last date in a name.
  * @param writtenMs when the file was written, which is used to guess a missing time zone or year
  */
 export function findDate(name: string, writtenMs: number): NamedDate | undefined {
+  const readings = matchesIn(name).flatMap(({ fields, ...match }) => {
+    const times = timesOf(fields, name, writtenMs);
+    return times ? [{ ...match, ...times }] : [];
+  });
+  return lastDate(readings);
+}
+
+/** Finds only the position of the last date in a name, which needs no mtime. */
+export const locateDate = (name: string): Position | undefined =>
+  lastDate(matchesIn(name).filter(({ order, fields }) => order === 'unix' || dateOf(fields, LEAP_YEAR) !== undefined));
+
+function matchesIn(name: string): (Match & { readonly fields: Fields })[] {
   const text = withoutAddresses(name);
-  const matches: Match[] = [];
+  const matches = [];
   for (const { pattern, ...kind } of SPELLINGS) {
     // matchAll copies its pattern, which takes much longer than a search that finds nothing.
     if (text.search(pattern) < 0) continue;
-    for (const { index: start, 0: found, groups = {} } of text.matchAll(pattern)) {
-      const times = timesOf(groups, name, writtenMs);
-      if (times) matches.push({ ...kind, ...times, start, end: start + found.length });
-    }
+    for (const { index: start, 0: found, groups: fields = {} } of text.matchAll(pattern))
+      matches.push({ ...kind, fields, start, end: start + found.length });
   }
-  for (const { index: start, 0: found, groups = {} } of text.matchAll(UNIX_TIME)) {
-    const ms = Number(groups['unix']) * 1000;
-    const place = { start, end: start + found.length };
-    matches.push({
-      order: 'unix',
-      isRare: false,
-      isWeak: false,
-      earliestMs: ms,
-      latestMs: ms,
-      hasTime: true,
-      ...place,
-    });
-  }
+  return matches;
+}
+
+/** A date with a four-digit year is preferred, because a date with a two-digit year may really be a time of day. */
+function lastDate<T extends Match>(matches: readonly T[]): (Position & { readonly readings: T[] }) | undefined {
   const strong = matches.filter(({ isWeak }) => !isWeak);
   const candidates = strong.length > 0 ? strong : matches;
   const end = Math.max(...candidates.map((match) => match.end));
@@ -166,7 +171,11 @@ export const hasPartOfDate = (name: string): boolean =>
   /(?<![\da-z])(\d{4}|\d{6}|\d{8}|\d\d[-_.]\d\d)(?![\da-z])/i.test(withoutAddresses(name));
 
 function timesOf(fields: Fields, name: string, writtenMs: number): Times | undefined {
-  const date = dateOf(fields, writtenMs);
+  if (fields['unix'] !== undefined) {
+    const ms = Number(fields['unix']) * 1000;
+    return { earliestMs: ms, latestMs: ms, hasTime: true };
+  }
+  const date = dateOf(fields, latestYearOf(fields, writtenMs));
   if (date === undefined) return undefined;
   const { hour, minute, second = '00', half, zone = '' } = fields;
   const hasTime = hour !== undefined;
@@ -231,18 +240,20 @@ function inUnnamedZone({ text, startText, hasTime }: ClockTime, name: string, wr
   return { earliestMs: latestMs, latestMs, hasTime, mtimeZone: offset === undefined ? undefined : zoneText(offset) };
 }
 
-/**
- * Returns a date such as `2026-11-25`, or undefined if there is no such day. If the year is missing, uses the most
- * recent such day before the file was written.
- */
-function dateOf({ year, month = '', day }: Fields, writtenMs: number): string | undefined {
-  const monthIndex = /\d/.test(month)
-    ? Number(month) - 1
-    : MONTHS.findIndex((each) => each.startsWith(month.toLowerCase()));
-  const inYear = (fullYear: number): Date => new Date(Date.UTC(fullYear, monthIndex, Number(day)));
-  const lastYear = new Date(writtenMs + DAY_MS).getUTCFullYear();
-  let date = inYear(year === undefined ? lastYear : 2000 + (Number(year) % 100));
-  if (year === undefined && date.getTime() > writtenMs + DAY_MS) date = inYear(lastYear - 1);
+const monthIndexOf = (month = ''): number =>
+  /\d/.test(month) ? Number(month) - 1 : MONTHS.findIndex((each) => each.startsWith(month.toLowerCase()));
+
+/** Returns the year in which a day of a month last occurred before the file was written. */
+function latestYearOf({ month, day }: Fields, writtenMs: number): number {
+  const year = new Date(writtenMs + DAY_MS).getUTCFullYear();
+  return Date.UTC(year, monthIndexOf(month), Number(day)) > writtenMs + DAY_MS ? year - 1 : year;
+}
+
+/** Returns a date such as `2026-11-25`, or undefined if there is no such day. */
+function dateOf({ year, month, day }: Fields, defaultYear: number): string | undefined {
+  const monthIndex = monthIndexOf(month);
+  const fullYear = year === undefined ? defaultYear : 2000 + (Number(year) % 100);
+  const date = new Date(Date.UTC(fullYear, monthIndex, Number(day)));
   return date.getUTCMonth() === monthIndex && date.getTime() >= EARLIEST_MS
     ? date.toISOString().slice(0, 10)
     : undefined;

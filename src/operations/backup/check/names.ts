@@ -3,18 +3,12 @@
  * inconclusive.
  */
 import { seriesOf } from '../../../offline/snapshot/index.ts';
-import { findDate, MONTH_NAMES, type NamedDate, WEEKDAY_NAMES } from './dates.ts';
+import { locateDate, MONTH_NAMES, WEEKDAY_NAMES } from './dates.ts';
 import { withoutSummerTime } from './zones.ts';
 
 const PACKED_EXTENSIONS = /(\.(gz|tgz|zip|zst|tar|t?xz|t?bz2?|lz4|age|gpg|pgp|enc|aes|encrypted))+$/i;
 const TEXT = /\.(ya?ml|env|conf|json|txt|sh)\b|(^|[^a-z])logs?([^a-z]|$)/i;
 const SUBJECT = /etcd|snap|backup|on-demand|\bdb\b/i;
-/**
- * A time later than any backup. It is passed as the file's mtime when only the position of the date in a name matters.
- */
-const FAR_FUTURE_MS = Date.UTC(2096, 11, 31);
-
-const dateIn = (name: string): NamedDate | undefined => findDate(name, FAR_FUTURE_MS);
 
 /** Whether this is a temporary name that etcdctl, rclone, a browser, WinSCP or the AWS CLI uses during a download. */
 export const isDownload = (name: string): boolean =>
@@ -29,7 +23,9 @@ export const hasSnapshotExtension = (name: string): boolean =>
 export function namesSnapshot(name: string): boolean {
   const stem = withoutPacking(name);
   // Only a counter may follow the date. Any other suffix, such as .sha256, marks a companion file.
-  return hasSnapshotExtension(name) || (mentionsBackup(stem) && /^([-_.]\d+)*$/.test(stem.slice(dateIn(stem)?.end)));
+  return (
+    hasSnapshotExtension(name) || (mentionsBackup(stem) && /^([-_.]\d+)*$/.test(stem.slice(locateDate(stem)?.end)))
+  );
 }
 
 export const namesPackedFile = (name: string): boolean =>
@@ -48,7 +44,7 @@ export const formOf = (name: string): string => seriesOf(name.replace(MONTH_NAME
  * Returns the same text for paths that differ only in their dates and in the numbers after a date, such as a revision.
  */
 export function withoutDates(path: string): string {
-  const date = dateIn(path);
+  const date = locateDate(path);
   if (date === undefined)
     return path.replace(WEEKDAY_NAMES, '*').replace(/(?<=^|[/\\])20\d\d([-/\\]\d\d)?(?=[/\\])/, '*');
   const rest = path.slice(date.end).replace(/^[^/\\]*/, (end) => seriesOf(end).replace(/-h0(?=-r0)/, ''));
