@@ -39,26 +39,27 @@ describe('the contract of ready and advance', () => {
   });
 
   it('[inv 7] a candidate counts its own vote only after it is persisted', () => {
-    const one = synchronous({ voters: [1] });
+    const one = new Instance({ voters: [1] });
     one.node.campaign();
-    one.node.ready();
+    const unwritten = one.node.ready();
+    expect(ofType(unwritten.messages, 'MsgStorageAppend')).toMatchObject([{ term: 1n, vote: 1n }]);
+    one.drain();
     expect(one.role).toBe('candidate');
-    one.node.advance();
+    one.handle(unwritten);
     expect(one.role).toBe('leader');
   });
 
   it('[inv 7] a single member commits an entry only after it is persisted', () => {
-    const one = synchronous({ voters: [1] });
+    const one = new Instance({ voters: [1] });
     one.node.campaign();
-    while (one.node.hasReady()) {
-      one.storage.append(one.node.ready().entries);
-      one.node.advance();
-    }
+    one.drain();
     one.node.propose(utf8.encode('x'));
-    const ready = one.node.ready();
-    expect([texts(ready.entries), texts(ready.committedEntries)]).toEqual([['x'], []]);
-    one.storage.append(ready.entries);
-    one.node.advance();
+    const unwritten = one.node.ready();
+    expect(texts(unwritten.entries)).toEqual(['x']);
+    one.drain();
+    expect(one.commit).toBe(1n);
+    one.handle(unwritten);
+    expect(one.commit).toBe(2n);
     expect(texts(one.node.ready().committedEntries)).toEqual(['x']);
   });
 
