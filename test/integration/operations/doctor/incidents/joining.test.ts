@@ -25,6 +25,11 @@ function startAsTold(host: Host, fix: string): void {
   host.start(flags);
 }
 
+async function wipeAndRejoinSecond(scene: Scene, fix: string): Promise<void> {
+  await scene.host(2).wipe();
+  startAsTold(scene.host(2), fix);
+}
+
 const MISMATCH = /cluster ID mismatch/i;
 const twoVoters = ['even-voters'];
 
@@ -55,10 +60,7 @@ describeIncidents('a member does not join, or the cluster never forms', [
       await second.logs(MISMATCH);
       return [endpointsOf(first)];
     },
-    cure: async (scene, fix) => {
-      await scene.host(2).wipe();
-      startAsTold(scene.host(2), fix);
-    },
+    cure: wipeAndRejoinSecond,
     remains: twoVoters,
   },
   {
@@ -70,10 +72,7 @@ describeIncidents('a member does not join, or the cluster never forms', [
       await second.logs(MISMATCH);
       return [endpointsOf(second)];
     },
-    cure: async (scene, fix) => {
-      await scene.host(2).wipe();
-      startAsTold(scene.host(2), fix);
-    },
+    cure: wipeAndRejoinSecond,
     remains: twoVoters,
   },
   {
@@ -84,10 +83,7 @@ describeIncidents('a member does not join, or the cluster never forms', [
       await scene.host(2).serves();
       return [endpointsOf((await withAddedVoter(scene))[0])];
     },
-    cure: async (scene, fix) => {
-      await scene.host(2).wipe();
-      startAsTold(scene.host(2), fix);
-    },
+    cure: wipeAndRejoinSecond,
     remains: twoVoters,
   },
   {
