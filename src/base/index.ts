@@ -4,6 +4,7 @@
  */
 export { assert } from './assert.ts';
 export { attempt } from './attempt.ts';
+export { bugBehind, isBug, withCauses } from './bugs.ts';
 export { builtins } from './builtins.ts';
 export {
   compareBytes,

@@ -1,12 +1,12 @@
 import { OperationError } from '../../base/operation-error.ts';
-import { keepingContext, messageOf } from '../../base/index.ts';
+import { isBug, keepingContext, messageOf } from '../../base/index.ts';
 import { CliError, SilentExit } from '../errors/errors.ts';
 import { ExitCode } from '../errors/exit-codes.ts';
 import { FlagError, UnknownCommandError } from '../flags/index.ts';
 import type { Io } from '../io/io.ts';
 import { styles, wantsColor } from '../io/colors.ts';
 import { safeFor } from '../io/terminal-text.ts';
-import { bugLines, isBug, stackLines, wantsStack } from './bug-report.ts';
+import { bugLines, stackLines, wantsStack } from './bug-report.ts';
 import { secretMask } from './mask-secrets.ts';
 
 /** What the caller needs after an error has been reported: the exit code, and whether to print the usage. */

@@ -1,12 +1,12 @@
 /** Gives errors the form and the exit codes of the v2 command line. */
-import { messageOf } from '../../base/index.ts';
+import { isBug, messageOf } from '../../base/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import { ClientError, explanationLines } from '../../client/index.ts';
 import { Unavailable, V2Error } from '../../client/v2/index.ts';
 import { CliError, SilentExit } from '../errors/errors.ts';
 import type { Io } from '../io/io.ts';
 import { safeFor } from '../io/terminal-text.ts';
-import { bugLines, isBug, wantsStack } from '../program/bug-report.ts';
+import { bugLines, wantsStack } from '../program/bug-report.ts';
 import { secretMask } from '../program/mask-secrets.ts';
 import { ERROR_PREFIX, V2Exit } from './command.ts';
 

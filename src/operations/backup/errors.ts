@@ -4,3 +4,7 @@ import { OperationError } from '../../base/operation-error.ts';
 export class BackupError extends OperationError<
   'corrupt' | 'no-space' | 'no-directory' | 'not-rotated' | 'too-many-files'
 > {}
+
+/** Explains why a backup has no verdict. */
+export const bugText = ({ name, message }: Error): string =>
+  `the check failed because of a bug in this program (${name}: ${message})`;

@@ -1,4 +1,4 @@
-import { FileError, type FileSystem } from '../../base/index.ts';
+import { bugBehind, FileError, type FileSystem } from '../../base/index.ts';
 import {
   canFollow,
   type Database,
@@ -19,8 +19,11 @@ export class Histories {
   readonly #backups: readonly BackupFile[];
   readonly #signal: AbortSignal | undefined;
   readonly #intact = new Map<BackupFile, boolean>();
-  /** The backups that could not be read. They are not known to be damaged, or to belong to another history. */
-  readonly readErrors = new Map<BackupFile, FileError>();
+  /**
+   * The backups that could not be read, because of a file error or a bug of ours. They are not known to be damaged, or
+   * to belong to another history.
+   */
+  readonly readErrors = new Map<BackupFile, Error>();
 
   constructor(files: FileSystem, backups: readonly BackupFile[], signal: AbortSignal | undefined) {
     this.#files = files;
@@ -107,7 +110,8 @@ export class Histories {
       );
     } catch (error) {
       this.#signal?.throwIfAborted();
-      if (error instanceof FileError) this.readErrors.set(backup, error);
+      const readError = error instanceof FileError ? error : bugBehind(error);
+      if (readError) this.readErrors.set(backup, readError);
       return undefined;
     }
   }

@@ -1,5 +1,6 @@
-import { type Clock, FileError, type FileSystem, messageOf } from '../../base/index.ts';
+import { bugBehind, type Clock, FileError, type FileSystem, messageOf } from '../../base/index.ts';
 import type { OnProgress } from './download.ts';
+import { bugText } from './errors.ts';
 import { type BackupFile, backupsIn } from './files.ts';
 
 export interface KeptSnapshot extends BackupFile {
@@ -7,7 +8,7 @@ export interface KeptSnapshot extends BackupFile {
   readonly size: number;
   /** Why the file cannot be restored; empty if it is valid. */
   readonly problem: string;
-  /** The problem may be only a format of a later release. */
+  /** The problem may be only a format of a later release, or a bug of ours. */
   readonly isUnchecked?: boolean;
 }
 
@@ -48,6 +49,8 @@ async function verdictOn(
     return { problem: isSound ? '' : 'damaged' };
   } catch (error) {
     dependencies.signal?.throwIfAborted();
+    const bug = bugBehind(error);
+    if (bug) return { problem: `unreadable: ${bugText(bug)}`, isUnchecked: true };
     return { problem: `${error instanceof FileError ? 'unreadable' : 'damaged'}: ${messageOf(error)}` };
   }
 }

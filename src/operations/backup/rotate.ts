@@ -1,5 +1,5 @@
-import { type FileSystem, isMissingFile, messageOf } from '../../base/index.ts';
-import { BackupError } from './errors.ts';
+import { bugBehind, type FileSystem, isMissingFile, messageOf } from '../../base/index.ts';
+import { BackupError, bugText } from './errors.ts';
 import type { BackupFile } from './files.ts';
 import type { Histories } from './histories.ts';
 import { outdated, type Retention } from './retention.ts';
@@ -30,7 +30,10 @@ export async function rotate(
   for (const [done, file] of candidates.entries()) {
     onProgress?.(done, candidates.length);
     const [isIntact, error] = [await histories.isIntact(file), histories.readErrors.get(file)];
-    const problem = `${file.path} is damaged or unreadable${error ? ` (${error.message})` : ''}`;
+    const bug = bugBehind(error);
+    const problem = bug
+      ? `${file.path}: ${bugText(bug)}`
+      : `${file.path} is damaged or unreadable${error ? ` (${error.message})` : ''}`;
     if (isIntact) intact.push(file);
     else if (!isMissingFile(error)) warnings.push(`${problem}: it was not removed, and does not count as a backup`);
   }

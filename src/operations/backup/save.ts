@@ -1,6 +1,7 @@
 import { randomInt } from 'node:crypto';
 import { join } from 'node:path';
 import {
+  bugBehind,
   type Clock,
   Deadline,
   discardTree,
@@ -178,7 +179,7 @@ async function verify(
   const { laterReleaseNote, newFormatText, revisionBounds, snapshotStatus, verifySnapshot, withDatabase } =
     await import('../../offline/snapshot/index.ts');
   const verification = await verifySnapshot(path, { files, signal }).catch((error: unknown) => {
-    throw error instanceof FileError || signal?.aborted ? error : corrupt(messageOf(error));
+    throw error instanceof FileError || signal?.aborted || bugBehind(error) ? error : corrupt(messageOf(error));
   });
   const { isSound, problems, mayBeNewFormat, unchecked = [] } = verification;
   if (!isSound && !mayBeNewFormat) throw corrupt(problems[0] ?? 'its digest differs');

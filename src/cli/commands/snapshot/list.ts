@@ -1,5 +1,5 @@
 import { basename } from 'node:path';
-import { etcdutl, formatSize, nodeFiles, systemClock } from '../../../base/index.ts';
+import { etcdutl, formatSize, nodeFiles, printable, systemClock } from '../../../base/index.ts';
 import { BackupError, type KeptSnapshot, listBackups } from '../../../operations/backup/index.ts';
 import { linesOf, type Report } from '../../printers/report.ts';
 import { jsonObject, type Struct } from '../../printers/shapes/struct.ts';
@@ -82,7 +82,7 @@ const verifyCommand = (directory: string): string => etcdutl`snapshot verify ${d
 
 /**
  * Checks the backups in the folder that other tools made. They are not listed, but the command must not exit with 0 if
- * one of them is damaged.
+ * one of them is damaged, or if a bug of ours stops its check.
  */
 async function checkOthers(context: Context, directory: string): Promise<void> {
   const backups = await runBackupCheck(context, { paths: [directory], timeout: 1 }).then(
@@ -96,10 +96,14 @@ async function checkOthers(context: Context, directory: string): Promise<void> {
   if (backups.length === 0) return context.note(`Warning: nothing was verified: ${noFiles}`);
   context.note(`Warning: ${noFiles}; to list its other backups and check their age: ${verifyCommand(directory)}`);
   const damaged = backups.filter(({ state }) => state === 'damaged');
-  if (damaged.length === 0) return;
-  throw new CliError(ExitCode.Error, `${damaged.length} of ${backups.length} snapshots damaged`, {
-    details: damaged.map(fileText),
-  });
+  const stopped = backups.filter((backup) => backup.state === 'unreadable' && backup.isBug);
+  const details = [
+    ...damaged.map(fileText),
+    ...stopped.map((backup) => `${fileText(backup)}: ${printable(backup.detail)}`),
+  ];
+  if (details.length === 0) return;
+  const state = stopped.length > 0 ? 'not known to be sound' : 'damaged';
+  throw new CliError(ExitCode.Error, `${details.length} of ${backups.length} snapshots ${state}`, { details });
 }
 
 export const command = defineCommand({

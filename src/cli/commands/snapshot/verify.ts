@@ -95,7 +95,8 @@ async function verifyBackups(context: Context, options: BackupCheckOptions): Pro
       `${some(check.warnings.length, 'warning')}, and --strict fails on every warning`,
     );
   const isUnchecked = check.problems.some(({ code }) => code === 'unchecked');
-  const isEncrypted = !options.acceptEncrypted && check.backups.some((backup) => backup.isEncrypted);
+  const isEncrypted =
+    !options.acceptEncrypted && check.backups.some((backup) => 'isEncrypted' in backup && backup.isEncrypted);
   const hints = [
     `hint: decrypt or unpack each backup, and pipe it into: ${etcdutl`snapshot verify -`}`,
     ...(isEncrypted ? ['hint: to check only the age of encrypted backups, add --accept-encrypted'] : []),

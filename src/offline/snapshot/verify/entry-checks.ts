@@ -1,5 +1,5 @@
 import { parseJson } from '../../../base/parse-json.ts';
-import { equalBytes } from '../../../base/index.ts';
+import { bugBehind, equalBytes } from '../../../base/index.ts';
 import {
   AUTH,
   CLUSTER,
@@ -60,11 +60,12 @@ const FIXED_KEYS: Readonly<Record<string, readonly string[]>> = {
 export const isUnknownKey = (bucket: string, key: Uint8Array): boolean =>
   Object.hasOwn(FIXED_KEYS, bucket) && !FIXED_KEYS[bucket]?.includes(text(key));
 
-/** Runs a check, and returns its exception as a problem. */
+/** Runs a check, and returns its exception as a problem. @throws a bug of ours */
 export function checkEntry(check: EntryCheck, key: Uint8Array, value: Uint8Array): string | undefined {
   try {
     return check(key, value);
   } catch (error) {
+    if (bugBehind(error)) throw error;
     if (error instanceof RangeError) return `cannot be decoded: ${error.message}`;
     return `cannot be read: ${error instanceof Error ? error.message : String(error)}`;
   }

@@ -4,13 +4,10 @@ import { groupBy } from '../../../base/index.ts';
 import { canCountersFollow, isMemberDatabase } from '../../../offline/snapshot/index.ts';
 import { withoutOrderOfCopying } from './copy-order.ts';
 import { EARLIEST_MS } from './dates.ts';
-import type { BackupState } from './examine.ts';
 import { isOtherCluster } from './lineages.ts';
 import { timesInNames } from './name-times.ts';
-import type { CheckedBackup, ExaminedFile } from './results.ts';
+import type { CheckedBackup, ExaminedFile, UndatedBackup } from './results.ts';
 import { withoutSharedDates } from './shared-dates.ts';
-
-export type UndatedBackup = ExaminedFile & { readonly state: BackupState };
 
 /** Returns the backups with their times, the newest first. */
 export function withAges(backups: readonly UndatedBackup[], nowMs: number): CheckedBackup[] {

@@ -6,7 +6,7 @@ import { basename, dirname } from 'node:path';
 import { groupBy, statIfPermitted } from '../../../base/index.ts';
 import { pushAll } from '../../../base/long-lists.ts';
 import { localDisk } from '../disk.ts';
-import { isNamedItself, type UndatedBackup, withAges } from './ages.ts';
+import { isNamedItself, withAges } from './ages.ts';
 import { checksumPathsOf, compareChecksums, namesChecksumFile } from './checksums.ts';
 import { findDate, WRITING_MS } from './dates.ts';
 import { examine, LOST_DIGEST } from './examine.ts';
@@ -19,7 +19,9 @@ import {
   type CheckedBackup,
   type ExaminedFile,
   type Findings,
+  isEncrypted,
   nameOf,
+  type UndatedBackup,
 } from './results.ts';
 import { judgeSeries, type SeriesOptions } from './series.ts';
 import { STRAY_DETAIL } from './strays.ts';
@@ -66,7 +68,7 @@ export async function checkBackups(paths: readonly string[], options: CheckOptio
     for (const stray of verdict.strays ?? []) strays.add(stray);
   }
   const unchecked = backups.filter(
-    ({ state, isEncrypted }) => state === 'unchecked' && !(isEncrypted && options.acceptEncrypted),
+    (backup) => backup.state === 'unchecked' && !(isEncrypted(backup) && options.acceptEncrypted),
   );
   if (unchecked[0]) {
     const message = `${unchecked.length} of ${backups.length} backups were not checked, such as ${nameOf(unchecked[0])}`;
@@ -196,15 +198,17 @@ function judgedByNeighbours(files: readonly ExaminedFile[]): ExaminedFile[] {
   });
 }
 
+const endOf = (file: ExaminedFile) => (file.state === 'sound' ? file.end : undefined);
+
 /**
  * A database that ends at its last page is a copy of a member's file, or a snapshot that has lost its digest. It counts
  * as such a snapshot if the files with similar names have a digest.
  */
 function withoutLostDigests(files: readonly ExaminedFile[]): ExaminedFile[] {
-  if (!files.some(({ end }) => end === 'last page')) return [...files];
-  const forms = new Set(files.filter(({ end }) => end === 'digest').map(jobKeyOf));
+  if (!files.some((file) => endOf(file) === 'last page')) return [...files];
+  const forms = new Set(files.filter((file) => endOf(file) === 'digest').map(jobKeyOf));
   return files.map((file) =>
-    file.end === 'last page' && forms.has(jobKeyOf(file))
+    endOf(file) === 'last page' && forms.has(jobKeyOf(file))
       ? { ...file, ...LOST_DIGEST, identity: undefined, fingerprint: undefined }
       : file,
   );

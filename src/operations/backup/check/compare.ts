@@ -46,7 +46,7 @@ async function compareSound(sound: readonly CheckedBackup[], options: CompareOpt
   const earlier = sound.filter(({ fingerprint }) => fingerprint !== newest?.fingerprint);
   const [previous] = earlier;
   if (newest === undefined) return { problems: [], warnings: [] };
-  const { isEmpty } = newest;
+  const isEmpty = newest.state === 'sound' && newest.isEmpty;
   const ifEmpty: BackupWarning[] = isEmpty
     ? [{ code: 'no-keys', message: noKeysText(`the newest backup, ${nameOf(newest)},`) }]
     : [];

@@ -3,7 +3,7 @@ import { basename, relative } from 'node:path';
 import { formatSize, isPresent } from '../../../base/index.ts';
 import { hasPartOfDate } from './dates.ts';
 import { COPY_WINDOW_MS } from './lineages.ts';
-import { ageText, type BackupWarning, type CheckedBackup, nameOf } from './results.ts';
+import { ageText, type BackupWarning, type CheckedBackup, isEncrypted, nameOf } from './results.ts';
 
 export interface Evidence {
   readonly newest: CheckedBackup;
@@ -115,8 +115,8 @@ function copyDoubt(evidence: Evidence): BackupWarning | undefined {
 
 /** Warns if an encrypted backup is far smaller than earlier backups. Its size is all that can be checked. */
 function sizeDoubt({ newest, job }: Evidence): BackupWarning | undefined {
-  const { isEncrypted, size = 0 } = newest;
-  const larger = isEncrypted ? job.find((each) => (each.size ?? 0) > MAX_SHRINKING * size) : undefined;
+  const { size = 0 } = newest;
+  const larger = isEncrypted(newest) ? job.find((each) => (each.size ?? 0) > MAX_SHRINKING * size) : undefined;
   if (larger === undefined) return undefined;
   const message = `${nameOf(newest)} has only ${formatSize(size)}, but ${nameOf(larger)} has ${formatSize(larger.size ?? 0)}. Decrypt it and verify it`;
   return { code: 'size', message };

@@ -2,7 +2,7 @@
 import { isUtf8 } from 'node:buffer';
 import { createHash } from 'node:crypto';
 import { basename } from 'node:path';
-import { FileError, InputLimitError, messageOf } from '../../../base/index.ts';
+import { bugBehind, FileError, InputLimitError, messageOf } from '../../../base/index.ts';
 import { TemporaryFileError } from '../../../base/files/temporary-space.ts';
 import {
   type Content,
@@ -30,6 +30,7 @@ import {
   withDatabase,
 } from '../../../offline/snapshot/index.ts';
 import type { OnProgress } from '../download.ts';
+import { bugText } from '../errors.ts';
 import { mentionsBackup, namesEncryptedFile, namesPackedFile, namesSnapshot } from './names.ts';
 
 export interface ExamineOptions extends UnpackOptions, Pick<SourceOptions, 'lockTimeoutMs' | 'lock'> {
@@ -37,37 +38,63 @@ export interface ExamineOptions extends UnpackOptions, Pick<SourceOptions, 'lock
   readonly onProgress?: OnProgress | undefined;
 }
 
-/**
- * `unchecked` means that the file is encrypted, or packed in an unsupported format. `unreadable` means that the check
- * itself failed, for example for lack of permission or of temporary space.
- */
-export type BackupState = 'sound' | 'damaged' | 'unchecked' | 'unreadable';
-
-export interface Examined {
-  /**
-   * `other` means that the file holds no snapshot, which counts as damage only if it is named like a backup. `ignored`
-   * means that the file is certainly not a backup.
-   */
-  readonly state: BackupState | 'other' | 'ignored';
+interface Described {
   /** Empty for a sound snapshot with a digest, unless a later release of etcd has written it. */
   readonly detail: string;
   /** The file's name inside the archive. */
   readonly entry?: string | undefined;
   /** The file's mtime as recorded in the archive. */
   readonly archivedMs?: number | undefined;
-  readonly revision?: bigint;
-  /** Whether a sound database has no keys. */
-  readonly isEmpty?: boolean;
-  /** Set only for a sound database. */
-  readonly identity?: Identity | undefined;
-  /** Copies of the same sound database, or of the same encrypted file, have the same fingerprint. */
-  readonly fingerprint?: string | undefined;
-  /** How a sound database ends, if that shows whether it was saved as a snapshot. */
+}
+
+interface Sound extends Described {
+  readonly state: 'sound';
+  readonly revision: bigint;
+  readonly identity: Identity;
+  /** Copies of the same database have the same fingerprint. */
+  readonly fingerprint: string;
+  /** Whether the database has no keys. */
+  readonly isEmpty: boolean;
+  /** How the database ends, if that shows whether it was saved as a snapshot. */
   readonly end?: 'digest' | 'last page';
+}
+
+/** Declares fields as absent, so that they can be read from a backup in any state. */
+type Without<Field extends keyof Sound> = Partial<Readonly<Record<Field, undefined>>>;
+
+interface Damaged extends Described, Without<'identity' | 'fingerprint'> {
+  readonly state: 'damaged';
+  /** Known if the database has only lost its digest, or differs from its checksum file. */
+  readonly revision?: bigint | undefined;
+}
+
+/** The file is encrypted, or has an unsupported format. */
+interface Unchecked extends Described, Without<'identity' | 'revision'> {
+  readonly state: 'unchecked';
   readonly isEncrypted?: boolean;
+  /** Copies of the same encrypted file have the same fingerprint. */
+  readonly fingerprint?: string | undefined;
+}
+
+/** The check itself failed, for example for lack of permission or of temporary space, or because of a bug of ours. */
+interface Unreadable extends Described, Without<'identity' | 'fingerprint' | 'revision'> {
+  readonly state: 'unreadable';
   /** Whether the check failed because of the temporary directory. */
   readonly needsTemporaryFile?: boolean;
+  readonly isBug?: boolean;
 }
+
+interface NoBackup extends Described {
+  /**
+   * `other` means that the file holds no snapshot, which counts as damage only if it is named like a backup. `ignored`
+   * means that the file is certainly not a backup.
+   */
+  readonly state: 'other' | 'ignored';
+}
+
+export type ExaminedBackup = Sound | Damaged | Unchecked | Unreadable;
+export type Examined = ExaminedBackup | NoBackup;
+export type BackupState = ExaminedBackup['state'];
 
 export const LOST_DIGEST = { state: 'damaged', detail: 'its digest is missing' } as const;
 
@@ -113,6 +140,8 @@ export async function examine(path: string, options: ExamineOptions): Promise<Ex
 }
 
 function failure(error: unknown): Examined {
+  const bug = bugBehind(error);
+  if (bug) return { state: 'unreadable', detail: bugText(bug), isBug: true };
   const detail = messageOf(error);
   if (error instanceof FileError && error.code === 'EWOULDBLOCK')
     return { state: 'ignored', detail: 'the database of a running member' };
@@ -169,7 +198,7 @@ async function verifyFile(
     return await withDatabase(files, path, async (database): Promise<Examined> => {
       const identity = identityOf(database);
       const { revision, fingerprint } = identity;
-      const sound = (detail: string): Examined => ({
+      const sound = (detail: string): Sound => ({
         state: 'sound',
         detail,
         revision,

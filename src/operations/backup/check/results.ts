@@ -1,10 +1,14 @@
 /** The types of the results of a backup check. */
 import { formatMs } from '../../../base/index.ts';
-import type { BackupState, Examined } from './examine.ts';
+import type { Examined, ExaminedBackup } from './examine.ts';
 import type { NameTime } from './name-times.ts';
 
 /** A file, or one snapshot in an archive. */
-export interface ExaminedFile extends Examined {
+export type ExaminedFile = Examined & FileFacts;
+export type UndatedBackup = ExaminedBackup & FileFacts;
+export type CheckedBackup = UndatedBackup & BackupTimes;
+
+interface FileFacts {
   readonly path: string;
   /** The path on the command line in which the file was found. */
   readonly root: string;
@@ -13,8 +17,7 @@ export interface ExaminedFile extends Examined {
   readonly modifiedMs?: number | undefined;
 }
 
-export interface CheckedBackup extends ExaminedFile {
-  readonly state: BackupState;
+interface BackupTimes {
   /** Undefined for a path that cannot be read, and for a data directory whose age is unknown. */
   readonly savedAtMs: number | undefined;
   readonly timeFrom: 'name' | 'mtime';
@@ -59,6 +62,8 @@ export interface Findings {
   readonly problems: readonly BackupProblem[];
   readonly warnings: readonly BackupWarning[];
 }
+
+export const isEncrypted = (file: Examined): boolean => file.state === 'unchecked' && file.isEncrypted === true;
 
 export const nameOf = ({ path, entry }: Pick<ExaminedFile, 'path' | 'entry'>): string =>
   entry === undefined ? path : `${path} (${entry})`;

@@ -15,6 +15,7 @@ import {
   type BackupWarning,
   type CheckedBackup,
   type Findings,
+  isEncrypted,
   nameOf,
 } from './results.ts';
 
@@ -102,10 +103,7 @@ function namesEtcdData({ path, entry }: CheckedBackup): boolean {
 function usableAmong(backups: readonly CheckedBackup[], acceptEncrypted: boolean): CheckedBackup[] {
   const needsName = backups.some(namesEtcdData);
   const isAccepted = (backup: CheckedBackup): boolean =>
-    acceptEncrypted &&
-    backup.state === 'unchecked' &&
-    backup.isEncrypted === true &&
-    (!needsName || namesEtcdData(backup));
+    acceptEncrypted && isEncrypted(backup) && (!needsName || namesEtcdData(backup));
   return backups.filter((backup) => backup.state === 'sound' || isAccepted(backup));
 }
 
@@ -126,12 +124,12 @@ function countProblems(
     (backup.savedAtMs ?? 0) > newestMs &&
     !checked.has(withoutPacking(backup.path)) &&
     !isCompanion(backup) &&
-    !(acceptEncrypted && backup.isEncrypted && newest);
+    !(acceptEncrypted && isEncrypted(backup) && newest);
   const problem = (code: BackupState & BackupProblem['code'], what: string): BackupProblem[] => {
     const count = backups.filter((each) => each.state === code && (code !== 'unchecked' || isNeeded(each))).length;
     return count === 0 ? [] : [{ code, message: `${count} of ${backups.length} backups ${what}` }];
   };
-  const cause = backups.find(({ needsTemporaryFile }) => needsTemporaryFile)?.detail;
+  const cause = backups.find((backup) => backup.state === 'unreadable' && backup.needsTemporaryFile)?.detail;
   return [
     ...problem('damaged', 'damaged'),
     ...problem('unreadable', cause === undefined ? 'could not be read' : `could not be read: ${cause}`),

@@ -7,7 +7,7 @@ import { groupBy } from '../../../base/index.ts';
 import { DAY_MS, findDate, type NamedDate } from './dates.ts';
 import { COPY_WINDOW_MS } from './lineages.ts';
 import type { NamedFile } from './name-times.ts';
-import type { ExaminedFile, SharedDate } from './results.ts';
+import type { SharedDate, UndatedBackup } from './results.ts';
 
 /** Fewer backups could well be of one day, and have been copied at different times. */
 const MANY = 3;
@@ -15,7 +15,7 @@ const MANY = 3;
 const BEYOND_A_DAY_MS = 1.5 * DAY_MS;
 
 type NamedBackup = NamedFile &
-  Pick<ExaminedFile, 'root' | 'fingerprint' | 'revision'> & { readonly isNamedItself: boolean };
+  Pick<UndatedBackup, 'root' | 'fingerprint' | 'revision'> & { readonly isNamedItself: boolean };
 
 interface OwnName extends NamedFile {
   readonly sharedDate?: SharedDate;

@@ -1,18 +1,20 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { isNamedItself, type UndatedBackup, withAges } from '../../../../../src/operations/backup/check/ages.ts';
+import { isNamedItself, withAges } from '../../../../../src/operations/backup/check/ages.ts';
+import type { UndatedBackup } from '../../../../../src/operations/backup/check/results.ts';
 import { ago, at, DAY, HOUR, MINUTE, nameOf, NOW_MS } from './evidence.ts';
 
 beforeEach(() => void vi.stubEnv('TZ', 'UTC'));
 afterEach(() => void vi.unstubAllEnvs());
 
-const file = (name: string, hoursAgo: number, more: Partial<UndatedBackup> = {}): UndatedBackup => ({
-  path: `/b/${name}`,
-  root: '/b',
-  state: 'sound',
-  detail: '',
-  modifiedMs: ago(hoursAgo),
-  ...more,
-});
+const file = (name: string, hoursAgo: number, more: Partial<UndatedBackup> = {}): UndatedBackup =>
+  ({
+    path: `/b/${name}`,
+    root: '/b',
+    state: 'sound',
+    detail: '',
+    modifiedMs: ago(hoursAgo),
+    ...more,
+  }) as UndatedBackup;
 
 /** Returns a line for each backup, the newest first: its name, its age in hours, and where that age comes from. */
 const agesOf = (files: readonly UndatedBackup[]): string[] =>
@@ -145,12 +147,16 @@ describe('a date that several names have', () => {
     ['backups of a few hours with a time of day', written(hours, (n) => `20240115T0${n}00Z`), 'own'],
     ['backups of a few hours on the day after', written(hours, (n) => `20260119/${n}`), 'own'],
     ['backups of a few hours beside another date', [...written(hours), file('20240116/a', 9)], 'own'],
-    ['copies of one backup', written(days).map((each) => ({ ...each, ...at(2) })), 'own'],
+    ['copies of one backup', written(days).map((each) => ({ ...each, ...at(2) }) as UndatedBackup), 'own'],
     ['files without a fingerprint', [...written([DAY, 0]), file('shop-20240115/c', 48)], 'own'],
-    ['backups whose revisions fall', written(days).map((each, n) => ({ ...each, ...at(9 - n) })), 'own'],
+    [
+      'backups whose revisions fall',
+      written(days).map((each, n) => ({ ...each, ...at(9 - n) }) as UndatedBackup),
+      'own',
+    ],
     [
       'backups of an idle cluster',
-      written(days).map((each, n) => ({ ...each, ...at(2, { fingerprint: `${n}` }) })),
+      written(days).map((each, n) => ({ ...each, ...at(2, { fingerprint: `${n}` }) }) as UndatedBackup),
       'shared',
     ],
     ['backups in any order', written(days).toReversed(), 'shared'],

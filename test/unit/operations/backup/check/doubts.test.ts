@@ -142,7 +142,7 @@ describe('backups with the same content', () => {
 
 describe('the size of an encrypted backup', () => {
   const sized = (isEncrypted: boolean, earlierSize: number) => [
-    backup('a.db', 1, { isEncrypted, size: 1000 }),
+    backup('a.db', 1, isEncrypted ? { state: 'unchecked', isEncrypted, size: 1000 } : { size: 1000 }),
     backup('b.db', 25, { size: earlierSize }),
   ];
 

@@ -13,19 +13,20 @@ export const ago = (hours: number): number => NOW_MS - hours * HOUR;
 
 export const options = { files: nodeFiles, lockTimeoutMs: 0 };
 
-/** A sound backup in the folder /b, whose time is its mtime. */
-export const backup = (name: string, hoursAgo: number, more: Partial<CheckedBackup> = {}): CheckedBackup => ({
-  path: `/b/${name}`,
-  root: '/b',
-  state: 'sound',
-  detail: '',
-  modifiedMs: ago(hoursAgo),
-  savedAtMs: ago(hoursAgo),
-  ownTimeMs: ago(hoursAgo),
-  timeFrom: 'mtime',
-  nameTime: undefined,
-  ...more,
-});
+/** A sound backup in the folder /b, whose time is its mtime. A test adds the facts of the database that it needs. */
+export const backup = (name: string, hoursAgo: number, more: Partial<CheckedBackup> = {}): CheckedBackup =>
+  ({
+    path: `/b/${name}`,
+    root: '/b',
+    state: 'sound',
+    detail: '',
+    modifiedMs: ago(hoursAgo),
+    savedAtMs: ago(hoursAgo),
+    ownTimeMs: ago(hoursAgo),
+    timeFrom: 'mtime',
+    nameTime: undefined,
+    ...more,
+  }) as CheckedBackup;
 
 export const identity = (revision: number, more: Partial<Identity> = {}): Identity => ({
   revision: BigInt(revision),

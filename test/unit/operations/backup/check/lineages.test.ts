@@ -64,7 +64,9 @@ describe('the runs of a job', () => {
     expect(await runsOf(nightly('aaaa'), lineages)).toEqual(runs);
   });
 
-  it.each<[string, number, Partial<CheckedBackup>, Partial<CheckedBackup>, number]>([
+  type Named = Partial<Pick<CheckedBackup, 'nameTime'>>;
+
+  it.each<[string, number, Named, Named, number]>([
     ['were copied together', MINUTE - 1, {}, {}, 1],
     ['were written a minute apart', MINUTE, {}, {}, 2],
     ['have the same time in their names', 0, { nameTime: nameTime(1) }, { nameTime: nameTime(1) }, 1],

@@ -43,7 +43,7 @@ describe('backups that are not sound', () => {
     ['an encrypted copy', [encrypted('etcd-1.db.age', 1), sound], []],
     [
       'an encrypted copy of a damaged file',
-      [encrypted('etcd-1.db.age', 1), { ...sound, state: 'damaged' }],
+      [encrypted('etcd-1.db.age', 1), { ...sound, state: 'damaged', identity: undefined, fingerprint: undefined }],
       [/^damaged/, /^unchecked/],
     ],
     ['certificates that were encrypted just afterwards', [encrypted('etcd-pki.age', 4.9), sound], []],

@@ -1,0 +1,27 @@
+/** Tells a bug of ours from a failure that was foreseen. */
+
+/** Node.js gives these codes to an argument that only a programmer can have got wrong. Its other codes blame the input. */
+const MISUSE = new Set<unknown>([undefined, 'ERR_INVALID_ARG_TYPE', 'ERR_OUT_OF_RANGE', 'ERR_BUFFER_OUT_OF_BOUNDS']);
+const LACK_OF_MEMORY = /allocation failed|out of memory/i;
+
+/** Names are compared instead of classes, because the sandbox's bundle has its own copy of AssertionFailure. */
+const ALWAYS_BUGS = new Set(['TypeError', 'ReferenceError', 'AssertionFailure']);
+/** Parsers throw these errors for damaged input. They are bugs only if no code has expected and wrapped them. */
+const BUGS_IF_BARE = new Set(['RangeError', 'SyntaxError']);
+
+export function withCauses(error: unknown): Error[] {
+  const chain: Error[] = [];
+  for (let at = error; at instanceof Error && !chain.includes(at); at = at.cause) chain.push(at);
+  return chain;
+}
+
+const isBugAmong = (names: ReadonlySet<string>, error: Error): boolean =>
+  names.has(error.name) && MISUSE.has(Reflect.get(error, 'code')) && !LACK_OF_MEMORY.test(error.message);
+
+/** Returns the bug among an error and its causes, for a caller that expects the errors of damaged input. */
+export const bugBehind = (error: unknown): Error | undefined =>
+  withCauses(error).find((each) => isBugAmong(ALWAYS_BUGS, each));
+
+/** Judges an error that no code has expected. */
+export const isBug = (error: unknown): boolean =>
+  bugBehind(error) !== undefined || (error instanceof Error && isBugAmong(BUGS_IF_BARE, error));
