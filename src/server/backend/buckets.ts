@@ -22,9 +22,3 @@ export interface BucketReader {
  * affect it.
  */
 export type Capture = ReadonlyMap<BucketName, Iterable<Record>>;
-
-/** @internal Only tests and benchmarks use it. */
-export const NO_JOURNAL: Journal = { put: () => {}, delete: () => {} };
-
-/** @internal Only tests and benchmarks use it. */
-export const NO_RECORDS: BucketReader = { records: () => [] };

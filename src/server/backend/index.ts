@@ -10,7 +10,5 @@
  */
 export type { Backend, LogPosition } from './backend.ts';
 export type { BucketReader, Capture, Journal, Record } from './buckets.ts';
-/** @internal Only tests and benchmarks use these. */
-export { NO_JOURNAL, NO_RECORDS } from './buckets.ts';
 export { DiskBackend, type DiskBackendOptions } from './disk-backend.ts';
 export { piecesOf, writeImage } from './image.ts';

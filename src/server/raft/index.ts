@@ -75,8 +75,6 @@
 export { decodeConfChange, encodeConfChange } from './confchange/index.ts';
 export type { Config } from './config.ts';
 export { RaftError } from './errors.ts';
-/** @internal The product never catches this error, so only tests import it. */
-export { RaftInvariantError } from './errors.ts';
 export { MemoryStorage, type Storage } from './log/index.ts';
 export type { Logger } from './logger.ts';
 export { type Message, MESSAGE_TYPES, type MessageType, message } from './message.ts';

@@ -1,5 +1,5 @@
 import { VirtualClock } from '../../../../src/base/virtual-clock.ts';
-import { type BucketReader, NO_RECORDS, type Record } from '../../../../src/server/backend/index.ts';
+import type { BucketReader, Record } from '../../../../src/server/backend/index.ts';
 import { compareBytes, hexOf } from '../../../../src/base/index.ts';
 import { type LeaseBook, Store, type StoreDeps, type WatchSession } from '../../../../src/server/mvcc/index.ts';
 import {
@@ -123,7 +123,7 @@ export interface World {
 
 export function openWorld(options: Partial<StoreDeps> = {}, disk = new FakeDisk(), leases = new FakeLeases()): World {
   const clock = new VirtualClock();
-  const buckets = disk.records('key').length + disk.records('meta').length > 0 ? disk : NO_RECORDS;
+  const buckets = disk.records('key').length + disk.records('meta').length > 0 ? disk : { records: () => [] };
   const store = Store.open(buckets, { journal: disk, leases, clock, ...options });
   return { store, disk, clock, leases };
 }

@@ -1,5 +1,4 @@
 import { describe, expect, it } from 'vitest';
-import { NO_JOURNAL } from '../../../../src/server/backend/index.ts';
 import { VirtualClock } from '../../../../src/base/virtual-clock.ts';
 import { Store } from '../../../../src/server/mvcc/index.ts';
 import { KeyValue } from '../../../../src/protocol/wire/gen/rpc/mvcc.ts';
@@ -163,7 +162,7 @@ describe('opening', () => {
       key,
       message('a'),
     ]);
-    const deps = { journal: NO_JOURNAL, leases: new FakeLeases(), clock: new VirtualClock() };
+    const deps = { journal: { put: () => {}, delete: () => {} }, leases: new FakeLeases(), clock: new VirtualClock() };
     const buckets = { records: (bucket: string) => (bucket === 'key' ? records : []) };
     expect(() => Store.open(buckets, deps)).toThrow('bucket key: revision 2.5 after 3.0');
   });

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { MemoryStorage, message, NO_BYTES, RaftInvariantError, RaftNode } from '../../../../src/server/raft/index.ts';
+import { RaftInvariantError } from '../../../../src/server/raft/errors.ts';
+import { MemoryStorage, message, NO_BYTES, RaftNode } from '../../../../src/server/raft/index.ts';
 import { codeOf, Cluster, confState, Instance, type InstanceOptions, ofType, texts } from './harness.ts';
 
 const utf8 = new TextEncoder();
