@@ -1,7 +1,8 @@
 /** A bug of ours says nothing about the backup that was being checked. */
 import { gzipSync } from 'node:zlib';
 import { afterEach, expect, it, vi } from 'vitest';
-import { AssertionFailure, nodeFiles } from '../../../../src/base/index.ts';
+import { AssertionFailure } from '../../../../src/base/assert.ts';
+import { nodeFiles } from '../../../../src/base/index.ts';
 import { checkBackups } from '../../../../src/operations/backup/check/index.ts';
 import { listBackups } from '../../../../src/operations/backup/index.ts';
 import { LeaseRecord } from '../../../../src/protocol/wire/disk.ts';
