@@ -10,6 +10,7 @@ const SEARCH = new RegExp(
 
 /** These files search a message whose wording is not ours to change. */
 const FOREIGN: Readonly<Record<string, string>> = {
+  'base/bugs.ts': "the runtime's errors for a lack of memory",
   'cli/commands/sandbox.ts': "the operating system's text for EADDRINUSE",
   'cli/commands/snapshot/old-failures.ts': "etcdutl's error for a used data directory",
   'cli/program/argument-count.ts': "Go's errors for a missing argument",
