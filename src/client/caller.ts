@@ -1,8 +1,10 @@
 import { Deadline } from '../base/index.ts';
-import { type Call, GrpcError, type Metadata, type Method } from '../protocol/grpc/index.ts';
+import { type Call, connectionOfError, GrpcError, type Metadata, type Method } from '../protocol/grpc/index.ts';
 import type { CallBounds } from './api.ts';
 import type { Balancer } from './endpoints/balancer.ts';
+import { leave } from './endpoints/leave.ts';
 import type { Node } from './endpoints/node.ts';
+import { Hedge } from './hedge.ts';
 import { jittered, pause } from './pause.ts';
 import { hasReason } from './reasons.ts';
 import {
@@ -57,6 +59,9 @@ const LEADERLESS_RECONNECT_MS = 500;
  */
 const MAX_LEADERLESS_REFUSALS = 10;
 
+const overdueMsOf = (withinMs = Number.POSITIVE_INFINITY): number =>
+  Math.min(Math.max(Math.round(withinMs / 4), MIN_OVERDUE_MS), MAX_OVERDUE_MS);
+
 export interface StreamBounds extends CallBounds {
   /** The stream stays open when other calls leave its slow connection. Its owner has to open another stream itself. */
   readonly keepsConnection?: boolean;
@@ -71,7 +76,8 @@ export class Caller {
   readonly #token: Token;
   readonly #debug: (text: string) => void;
   readonly #learnerAttempts: number;
-  readonly #probed = new Set<Node>();
+  /** The endpoints whose connection is being checked. A trial that hangs after a refusal must not hold up the other check. */
+  readonly #checked = { afterDelay: new Set<Node>(), afterRefusal: new Set<Node>() };
   /**
    * The simple auth token that was in use when a connection was lost. Cleared when a server accepts the token again.
    */
@@ -91,8 +97,18 @@ export class Caller {
     this.#debug = debug;
   }
 
-  async unary<Req, Res>(method: Method<Req, Res>, request: Req, bounds: CallBounds): Promise<Res> {
-    const attempts = new Attempts(method.path, bounds);
+  unary<Req, Res>(method: Method<Req, Res>, request: Req, bounds: CallBounds): Promise<Res> {
+    return this.#untilFinal(method, request, bounds, new Attempts(method.path, bounds));
+  }
+
+  /** @param outer the hedge whose second request this is */
+  async #untilFinal<Req, Res>(
+    method: Method<Req, Res>,
+    request: Req,
+    bounds: CallBounds,
+    attempts: Attempts,
+    outer?: Hedge<Res>,
+  ): Promise<Res> {
     const isSignIn = method.path === AUTHENTICATE;
     const repeatable = isRepeatable(method.path);
     const { deadline, signal } = bounds;
@@ -111,13 +127,18 @@ export class Caller {
       const needsLeader =
         this.#avoidsLeaderless && leaderlessRefusals < MAX_LEADERLESS_REFUSALS && waitsForLeader(method.path, request);
       const metadata = needsLeader ? { ...usual, ...NEEDS_LEADER } : usual;
-      const responded = this.expectResponse(node, deadline?.remainingMs());
+      const withinMs = deadline?.remainingMs();
+      const responded = this.expectResponse(node, withinMs);
+      const sendAgain = (stop: AbortSignal, own: Hedge<Res>) =>
+        this.#untilFinal(method, request, { ...bounds, signal: stop }, attempts, own);
+      const hedge = repeatable ? new Hedge(overdueMsOf(withinMs) / 2, outer, sendAgain) : undefined;
       try {
         const response = await node.link.unary(method, request, {
           deadline,
           signal,
           metadata,
           isRepeatable: repeatable,
+          hedge,
         });
         responded();
         node.failure = undefined;
@@ -125,6 +146,8 @@ export class Caller {
         return response;
       } catch (error) {
         responded();
+        if (hedge?.outcome !== undefined) return hedge.outcome;
+        hedge?.cancel();
         if (!(error instanceof GrpcError)) throw error;
         this.#debug(`${method.path} at ${node.endpoint.text}, attempt ${attempt}: ${error.message}`);
         if (!isSignIn && (await this.renewToken(error, renewals, bounds, token))) {
@@ -161,9 +184,9 @@ export class Caller {
    * and lease renewals move to a working connection.
    * @returns the function to call when the wait has ended
    */
-  expectResponse(node: Node, withinMs = Number.POSITIVE_INFINITY): () => void {
-    const overdueMs = Math.min(Math.max(Math.round(withinMs / 4), MIN_OVERDUE_MS), MAX_OVERDUE_MS);
-    const timer = setInterval(() => void this.#probe(node, overdueMs / 2), overdueMs).unref();
+  expectResponse(node: Node, withinMs?: number): () => void {
+    const overdueMs = overdueMsOf(withinMs);
+    const timer = setInterval(() => void this.#check(node, 'afterDelay', overdueMs / 2), overdueMs).unref();
     return () => clearInterval(timer);
   }
 
@@ -193,15 +216,18 @@ export class Caller {
     if (isEndpointFault(error)) this.#balancer.failed(node, error);
   }
 
-  /** A single endpoint may be a load balancer. If the member behind it cannot serve, reconnect before the retry. */
+  /** A single endpoint may be a load balancer. If the member behind it cannot serve, look for another member. */
   beforeRetry(error: GrpcError): void {
     const node = this.currentNode;
     if (this.endpointCount > 1 || !node.isConnected) return;
+    // An error from an earlier connection says nothing about the connection that has replaced it.
+    if (connectionOfError.get(error) !== node.link.connectionId) return;
     if (!isLearnerRefusal(error) && !(lacksAgreement(error) && this.#nextReconnect.hasPassed)) return;
     this.#nextReconnect = Deadline.after(LEADERLESS_RECONNECT_MS);
     this.#avoidsLeaderless = true;
-    // Keep the other calls on this connection, because a load balancer may route them to working members.
-    node.link.retire({ keepsCalls: true });
+    if (isLearnerRefusal(error)) leave(node.link, 'learner');
+    // A healthy member has no leader either while a frozen leader is replaced, and a new connection could lead to that leader.
+    else void this.#check(node, 'afterRefusal', MAX_OVERDUE_MS / 2);
   }
 
   /** Reports that a long-lived watch or lease renewal makes no progress, so that the user is told why. */
@@ -278,17 +304,17 @@ export class Caller {
     return this.#balancer.ready(bounds);
   }
 
-  async #probe(node: Node, graceMs: number): Promise<void> {
-    if (this.#probed.has(node) || !node.isConnected) return;
-    this.#probed.add(node);
+  async #check(node: Node, kind: 'afterDelay' | 'afterRefusal', graceMs: number): Promise<void> {
+    const checked = this.#checked[kind];
+    if (checked.has(node) || !node.isConnected) return;
+    checked.add(node);
     try {
-      const { findReplacement } = await import('./endpoints/liveness.ts');
-      const replacement = await findReplacement(node, this.#balancer.nodes, graceMs, this.metadata());
-      if (replacement === undefined || this.isClosed) return;
-      this.#avoidsLeaderless ||= this.endpointCount === 1;
-      this.#balancer.replace(node, replacement);
+      const { ConnectionCheck } = await import('./endpoints/liveness.ts');
+      if (!node.isConnected) return;
+      const isReplaced = await new ConnectionCheck(node, this.#balancer, graceMs, this.metadata())[kind]();
+      this.#avoidsLeaderless ||= isReplaced && this.endpointCount === 1;
     } finally {
-      this.#probed.delete(node);
+      checked.delete(node);
     }
   }
 }

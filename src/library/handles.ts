@@ -79,6 +79,9 @@ export interface LiveMap<Value = string> extends ReadonlyMap<string, Value>, Asy
   readonly revision: bigint;
   /**
    * False while the watch is known to be interrupted and the range has not been reloaded yet. Also false after `close`.
+   *
+   * Behind a load balancer of requests, such as nginx's `grpc_pass`, it stays true while the watch's member is frozen.
+   * The members' own endpoints, or a load balancer of TCP connections, avoid that.
    */
   readonly isCurrent: boolean;
   /** Stops following the changes. The map keeps its contents. */

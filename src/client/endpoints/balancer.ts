@@ -1,7 +1,8 @@
 import { Deadline } from '../../base/index.ts';
 import { GrpcError, StatusCode } from '../../protocol/grpc/index.ts';
 import type { CallBounds } from '../api.ts';
-import type { Node } from './node.ts';
+import { type Departure, leave } from './leave.ts';
+import type { Link, Node } from './node.ts';
 import { boundsError, jittered, pause, within } from '../pause.ts';
 import { clientClosed, misconfigured, needsOtherCertificate } from '../retry.ts';
 
@@ -81,7 +82,7 @@ export class Balancer {
     const current = this.next;
     this.#nodes.splice(this.#nodes.indexOf(node), 1);
     this.#moveTo(current);
-    node.link.retire();
+    leave(node.link, 'removed');
   }
 
   /** Makes a node the current one, or falls back to the first node if it has been removed meanwhile. */
@@ -163,10 +164,18 @@ export class Balancer {
     if (this.next === node) this.#turn = (this.#turn + 1) % this.nodes.length;
   }
 
-  /** Gives up the connection of `node`, and continues with `replacement`. */
-  replace(node: Node, replacement: Node): void {
+  /**
+   * Leaves the connection of `node`, and continues with `replacement`, which may be the same endpoint. A load balancer
+   * could send a new connection to the failed member again, so the connection of the trial is kept.
+   */
+  replace(node: Node, cause: Departure, replacement: Node, trial: Link): void {
+    if (this.#isClosed || !this.#nodes.includes(replacement)) return;
     this.#moveTo(replacement);
-    node.link.retire();
+    leave(node.link, cause);
+    const connection = replacement.isConnected ? undefined : trial.handOver();
+    if (connection === undefined) return;
+    leave(replacement.link, 'outrun');
+    replacement.link.adopt(connection);
   }
 
   /** Reports that endpoints are connected but do not serve requests. */
@@ -203,11 +212,11 @@ export class Balancer {
       const winner = this.#connectAny(stop.signal);
       const race: Race = { winner, stop, waiters: 0 };
       this.#race = race;
-      const leave = (): void => {
+      const forget = (): void => {
         if (this.#race === race) this.#race = undefined;
       };
-      winner.then(leave, leave);
-      stop.signal.addEventListener('abort', leave);
+      winner.then(forget, forget);
+      stop.signal.addEventListener('abort', forget);
     }
     this.#race.waiters += 1;
     return this.#race;
@@ -257,9 +266,8 @@ export class Balancer {
 
   #take(winner: Node, losers: Iterable<Node>): Node {
     // One endpoint has connected. Close the slower connection attempts, so that no unused connections stay open. (If no
-    // endpoint connected because the wait was aborted, the attempts stay open and are reused.) Calls that are running
-    // on the slower endpoints continue, because a member that is shutting down still answers them.
-    for (const loser of losers) loser.link.retire({ keepsCalls: true });
+    // endpoint connected because the wait was aborted, the attempts stay open and are reused.)
+    for (const loser of losers) leave(loser.link, 'outrun');
     winner.failure = undefined;
     this.#listener.connected?.();
     this.#moveTo(winner);

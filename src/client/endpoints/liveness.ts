@@ -1,11 +1,14 @@
 /**
- * Distinguishes a slow request from a dead connection or a member without a leader. Loaded when a response is overdue.
+ * Distinguishes a slow request from a dead connection or a member without a leader. Loaded when a response is overdue,
+ * or when a member has no leader.
  */
 import { Deadline } from '../../base/index.ts';
 import { GrpcError, type Metadata, type Method } from '../../protocol/grpc/index.ts';
 import { kv } from '../../protocol/wire/services/kv.ts';
+import type { Balancer } from './balancer.ts';
+import type { Departure } from './leave.ts';
 import type { Link, Node } from './node.ts';
-import { pause } from '../pause.ts';
+import { pause, within } from '../pause.ts';
 import { isEndpointFault, lacksAgreement } from '../retry.ts';
 
 const PROBE_TIMEOUT_MS = 3000;
@@ -14,6 +17,8 @@ const PROBE_TIMEOUT_MS = 3000;
  * real response is arriving.
  */
 const MAX_CONTROL_BYTES = 512;
+/** A load balancer of requests hardly ever sends this many probes at once to the same member. */
+const PROBES_OF_ONE_MEMBER = 8;
 
 /**
  * A probe that needs no permission, disk or quorum. HTTP/2 PING is unsuitable, because servers close connections that
@@ -39,44 +44,111 @@ const smallestRead: Method<undefined, undefined> = {
 
 type ProbeResult = 'serving' | 'no-leader' | 'failed';
 
-/**
- * Probes the connection of the endpoint `suspect`. If that connection receives nothing for `graceMs`, or its member has
- * no leader, also probes the other endpoints and a new connection to `suspect`.
- * @returns the endpoint that calls should switch to. That is `suspect` itself if a new connection to it works.
- * Undefined if calls should keep their connection.
- */
-export async function findReplacement(
-  suspect: Node,
-  nodes: readonly Node[],
-  graceMs: number,
-  metadata: Metadata,
-): Promise<Node | undefined> {
-  if (!suspect.isConnected) return undefined;
-  const { link } = suspect;
-  const { bytesRead } = link;
-  const method = nodes.length > 1 ? smallestRead : healthCheck;
-  let own: ProbeResult | undefined;
-  const stop = new AbortController();
-  await Promise.race([
-    probe(link, method, metadata).then((result) => (own = result)),
-    pause(graceMs, { signal: stop.signal }),
-  ]);
-  stop.abort();
-  // Count received bytes too, because the probe's response may be queued behind a large response.
-  const isSilent = (): boolean => own !== 'serving' && Math.abs(link.bytesRead - bytesRead) <= MAX_CONTROL_BYTES;
-  const isUseless = (): boolean => link.connected && (own === 'no-leader' || isSilent());
-  if (!isUseless()) return undefined;
-  const trials = nodes.map((node) => ({ node, trial: node.openTrial() }));
-  try {
-    const winner = await Promise.any(
-      trials.map(async ({ node, trial }) => {
-        if ((await probe(trial, method, metadata)) !== 'serving') throw new Error('not serving');
-        return node;
-      }),
-    ).catch(() => undefined);
-    return isUseless() ? winner : undefined;
-  } finally {
-    for (const { node, trial } of trials) node.closeTrial(trial);
+/** One check of an endpoint's current connection. The client leaves that connection only for a connection that works. */
+export class ConnectionCheck {
+  readonly #suspect: Node;
+  readonly #connectionId: symbol | undefined;
+  readonly #balancer: Balancer;
+  readonly #graceMs: number;
+  readonly #probe: (link: Link) => Promise<ProbeResult>;
+
+  /** @param graceMs how long the connection may take to answer a probe */
+  constructor(suspect: Node, balancer: Balancer, graceMs: number, metadata: Metadata) {
+    this.#suspect = suspect;
+    this.#connectionId = suspect.link.connectionId;
+    this.#balancer = balancer;
+    this.#graceMs = graceMs;
+    this.#probe = (link) => probe(link, balancer.nodes.length > 1 ? smallestRead : healthCheck, metadata);
+  }
+
+  /** Checks a connection on which a response is overdue. @returns whether the connection was replaced */
+  async afterDelay(): Promise<boolean> {
+    const { link } = this.#suspect;
+    const { bytesRead } = link;
+    const { nodes } = this.#balancer;
+    let own: ProbeResult | undefined;
+    const answer = this.#probe(link).then((result) => (own = result));
+    await this.#inGrace(answer);
+    if (own === 'serving' || !this.#isInUse) return false;
+    if (own === 'no-leader') return this.#replace(nodes, this.#probe, () => this.#extentOfRefusals());
+
+    // Count received bytes too, because the probe's response may be queued behind a large response.
+    const isSilent = (): boolean => own !== 'serving' && link.bytesRead - bytesRead <= MAX_CONTROL_BYTES;
+    if (isSilent()) {
+      // A load balancer may send the trial to the silent member too, so a single endpoint then gets a second trial.
+      const candidates = nodes.length > 1 ? nodes : [...nodes, ...nodes];
+      return this.#replace(candidates, this.#probe, async () => {
+        if (own === 'no-leader') return this.#extentOfRefusals();
+        return isSilent() ? 'silent' : undefined;
+      });
+    }
+
+    // If a later probe overtakes the first probe by far, a load balancer has sent the first probe to a silent member.
+    const isOvertaken =
+      own === undefined &&
+      (await this.#inGrace(this.#probe(link))) === 'serving' &&
+      (await this.#inGrace(answer)) === undefined;
+    // The trial only connects. After a third probe, round robin would send the next request to the silent member again.
+    const connects = (trial: Link) =>
+      trial.connect({ deadline: Deadline.after(PROBE_TIMEOUT_MS) }).then(() => 'serving' as const);
+    return isOvertaken && this.#replace([this.#suspect], connects, async () => 'some-fail');
+  }
+
+  /** Looks for another member behind an endpoint that has led to a member without a leader. */
+  afterRefusal(): Promise<boolean> {
+    // Connecting first gives a slow link the usual time for its handshake.
+    const test = (trial: Link) => trial.connect().then(() => this.#probe(trial));
+    return this.#replace([this.#suspect], test, () => this.#extentOfRefusals());
+  }
+
+  get #isInUse(): boolean {
+    return this.#suspect.isConnected && this.#suspect.link.connectionId === this.#connectionId;
+  }
+
+  /**
+   * Opens a new connection to each candidate, and continues with the first connection that works. A candidate that is
+   * listed twice gets its second trial after the grace period.
+   * @param judge tells at that moment why the old connection is left, or returns undefined if it has recovered
+   */
+  async #replace(
+    candidates: readonly Node[],
+    test: (trial: Link) => Promise<ProbeResult>,
+    judge: () => Promise<Departure | undefined>,
+  ): Promise<boolean> {
+    if (!this.#isInUse) return false;
+    const trials = candidates.map((node) => ({ node, trial: node.openTrial() }));
+    const stop = new AbortController();
+    try {
+      const winner = await Promise.any(
+        trials.map(async (each, at) => {
+          if (candidates.indexOf(each.node) < at) await pause(this.#graceMs, { signal: stop.signal });
+          if ((await test(each.trial)) !== 'serving') throw new Error('not serving');
+          return each;
+        }),
+      ).catch(() => undefined);
+      stop.abort();
+      if (winner === undefined || !this.#isInUse) return false;
+      const cause = await judge();
+      if (cause === undefined || !this.#isInUse) return false;
+      this.#balancer.replace(this.#suspect, cause, winner.node, winner.trial);
+      return true;
+    } finally {
+      for (const { node, trial } of trials) node.closeTrial(trial);
+    }
+  }
+
+  /**
+   * etcd cancels the watches of a member only after three election timeouts without a leader. If the whole connection
+   * leads to that member, a live map should not call itself current for so long.
+   */
+  async #extentOfRefusals(): Promise<Departure> {
+    const probes = Array.from({ length: PROBES_OF_ONE_MEMBER }, () => this.#probe(this.#suspect.link));
+    const results = await this.#inGrace(Promise.all(probes));
+    return results?.every((result) => result === 'no-leader') ? 'all-refused' : 'some-fail';
+  }
+
+  #inGrace<T>(answer: Promise<T>): Promise<T | undefined> {
+    return within(answer, { deadline: Deadline.after(this.#graceMs) }).catch(() => undefined);
   }
 }
 

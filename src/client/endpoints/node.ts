@@ -3,7 +3,10 @@ import type { Channel } from '../../protocol/grpc/index.ts';
 import type { Endpoint } from './endpoints.ts';
 
 /** The part of a gRPC channel that the client uses. */
-export type Link = Pick<Channel, 'connected' | 'connect' | 'unary' | 'open' | 'close' | 'bytesRead' | 'retire'>;
+export type Link = Pick<
+  Channel,
+  'connected' | 'connectionId' | 'connect' | 'unary' | 'open' | 'close' | 'bytesRead' | 'retire' | 'handOver' | 'adopt'
+>;
 
 /** One endpoint with its channel and its last error. */
 export class Node {

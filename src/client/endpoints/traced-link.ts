@@ -2,7 +2,7 @@
  * Traces what happens on a channel, for --debug. A trace names endpoints, methods, revisions and errors. It never has
  * metadata, or any text of a request or response, because those hold tokens, passwords, keys and values.
  */
-import type { Call, CallOptions, Channel, Method } from '../../protocol/grpc/index.ts';
+import type { Call, CallOptions, Channel, Connection, Method, RetiredCall } from '../../protocol/grpc/index.ts';
 import type { Init, WatchRequest } from '../../protocol/wire/index.ts';
 import type { Endpoint } from './endpoints.ts';
 import type { Link } from './node.ts';
@@ -41,6 +41,10 @@ class TracedLink implements Link {
     return this.#channel.connected;
   }
 
+  get connectionId(): symbol | undefined {
+    return this.#channel.connectionId;
+  }
+
   get bytesRead(): number {
     return this.#channel.bytesRead;
   }
@@ -72,10 +76,18 @@ class TracedLink implements Link {
     return call;
   }
 
-  retire(options?: { keepsCalls?: boolean }): void {
+  retire(): RetiredCall[] {
     if (this.#state !== 'idle') this.#trace('giving up the connection');
     this.#state = 'idle';
-    this.#channel.retire(options);
+    return this.#channel.retire();
+  }
+
+  handOver(): Connection | undefined {
+    return this.#channel.handOver();
+  }
+
+  adopt(connection: Connection): void {
+    this.#channel.adopt(connection);
   }
 
   close(): void {

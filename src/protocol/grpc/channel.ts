@@ -2,6 +2,7 @@ import { defaultAuthority } from './address.ts';
 import { watchBounds } from './bounds.ts';
 import { StreamingCall } from './call.ts';
 import { decodeMessage, encodeMessage } from './codec.ts';
+import type { Connection } from './connection.ts';
 import { Connector } from './connector.ts';
 import { GrpcError, type TransportFailure } from './errors.ts';
 import { Exchange, type Receiver, type Start } from './exchange.ts';
@@ -9,7 +10,7 @@ import type { SentHeaders } from './http2/index.ts';
 import { addMetadata } from './metadata.ts';
 import { canceled, closedChannel, deadlineExceeded, lostConnection, wrongMessageCount } from './outcomes.ts';
 import { formatTimeout } from './timeout-header.ts';
-import type { Address, Call, CallOptions, ChannelOptions, Method } from './types.ts';
+import type { Address, Call, CallOptions, ChannelOptions, Method, RetiredCall } from './types.ts';
 
 const DEFAULT_MAX_RECEIVE_BYTES = 2 ** 31 - 1;
 const DEFAULT_USER_AGENT = 'grpc-node-http2';
@@ -82,14 +83,27 @@ export class Channel {
     return this.#connector.current?.bytesRead ?? 0;
   }
 
+  /** Identifies the current connection, if there is one. */
+  get connectionId(): symbol | undefined {
+    return this.#connector.current?.id;
+  }
+
   /**
-   * Stops using the current connection. Open calls marked `isRepeatable` end with Unavailable, also on connections that
-   * were retired earlier. The other calls may still get their responses, and a connection is closed when its last call
-   * ends.
-   * @param keepsCalls if true, all open calls continue, and only new calls use another connection
+   * Stops using the current connection for new calls. A retired connection is closed when its last call ends.
+   * @returns the open calls, also those on connections that were retired earlier. They continue unless the caller ends them.
    */
-  retire({ keepsCalls = false } = {}): void {
-    this.#connector.retire(keepsCalls);
+  retire(): RetiredCall[] {
+    return this.#connector.retire();
+  }
+
+  /** Gives up the current connection without closing it, so that another channel can adopt it. */
+  handOver(): Connection | undefined {
+    return this.#connector.handOver();
+  }
+
+  /** Uses an established connection to the same address for new calls. The current connection must be retired first. */
+  adopt(connection: Connection): void {
+    this.#connector.adopt(connection);
   }
 
   /** Ends open calls with Canceled and closes all connections immediately. Later calls also fail with Canceled. */

@@ -5,7 +5,13 @@ import { Handshake } from './handshake.ts';
 import { ClientSession, Http2ErrorCode } from './http2/index.ts';
 import { KeepAlive, type KeepAliveTimes, type Pinged } from './keepalive.ts';
 import type { ClientSocket } from './transport.ts';
-import type { Address } from './types.ts';
+import type { Address, RetiredCall } from './types.ts';
+
+/** For the error of a call, the ID of the connection that carried the call. */
+export const connectionOfError = new WeakMap<Error, symbol>();
+
+/** The addresses that have answered this process in plaintext HTTP/2. */
+export const plaintextPeers = new Set<string>();
 
 export interface ConnectionSetup {
   readonly address: Address;
@@ -19,7 +25,7 @@ export interface ConnectionListener {
   /** The peer's first SETTINGS have arrived. */
   established(): void;
   /** The connection has ended, for any reason. Called once. */
-  lost(failure: TransportFailure): void;
+  lost(connection: Connection, failure: TransportFailure): void;
 }
 
 /**
@@ -29,12 +35,14 @@ export interface ConnectionListener {
 export interface ActiveCall {
   /** The channel was closed. */
   abandon(): void;
-  /** Called when the connection stops accepting calls because the server is not responding. */
-  retired?(failure: TransportFailure): void;
+  asRetired?(failure: TransportFailure): RetiredCall;
 }
 
 /** One HTTP/2 connection, from DNS lookup until it is lost. It never reconnects. */
 export class Connection {
+  readonly id = Symbol('connection');
+  /** Changes when another channel adopts the connection. */
+  listener: ConnectionListener;
   readonly session: ClientSession;
   readonly peer: string;
   /** Resolves to undefined once the connection is established, or to the failure if it is lost before that. */
@@ -42,7 +50,6 @@ export class Connection {
   #settle!: (failure: TransportFailure | undefined) => void;
   readonly #socket: ClientSocket;
   readonly #handshake: Handshake;
-  readonly #listener: ConnectionListener;
   readonly #keepAlive: KeepAlive | undefined;
   readonly #connectTimer: NodeJS.Timeout;
   readonly #holders = new Set<ActiveCall>();
@@ -54,7 +61,7 @@ export class Connection {
   constructor(setup: ConnectionSetup, listener: ConnectionListener) {
     const { socket, peer, connectTimeoutMs } = setup;
     this.peer = peer;
-    this.#listener = listener;
+    this.listener = listener;
     this.#socket = socket;
     this.settled = new Promise((resolve) => {
       this.#settle = resolve;
@@ -143,15 +150,16 @@ export class Connection {
   }
 
   /** See Channel.retire. */
-  retire(keepsCalls: boolean): void {
-    this.#retirement = new TransportFailure(
+  retire(): RetiredCall[] {
+    const failure = new TransportFailure(
       'http2',
       OwnFailureCode.KeepAliveTimeout,
       this.peer,
       'the peer does not respond',
     );
-    if (!keepsCalls) for (const holder of this.#holders) holder.retired?.(this.#retirement);
+    this.#retirement = failure;
     this.#followHolders();
+    return [...this.#holders].flatMap((holder) => holder.asRetired?.(failure) ?? []);
   }
 
   /** Ends all calls on the connection and closes it. */
@@ -171,9 +179,10 @@ export class Connection {
   #establish(): void {
     clearTimeout(this.#connectTimer);
     this.#established = true;
+    if (!this.#handshake.isEncrypted) plaintextPeers.add(this.peer);
     this.#followHolders();
     this.#settle(undefined);
-    this.#listener.established();
+    this.listener.established();
   }
 
   /**
@@ -201,7 +210,7 @@ export class Connection {
     clearTimeout(this.#connectTimer);
     this.#keepAlive?.stop();
     this.#settle(failure);
-    this.#listener.lost(failure);
+    this.listener.lost(this, failure);
   }
 
   #end(failure: TransportFailure): void {

@@ -1,11 +1,11 @@
 import { codeOf } from '../../base/index.ts';
 import { formatAddress } from './address.ts';
-import { Connection } from './connection.ts';
+import { Connection, type ConnectionListener } from './connection.ts';
 import { Dialer } from './dialer.ts';
 import { OwnFailureCode, TransportFailure } from './errors.ts';
 import { lostConnection } from './outcomes.ts';
 import type { ClientSocket } from './transport.ts';
-import type { Address, ChannelOptions } from './types.ts';
+import type { Address, ChannelOptions, RetiredCall } from './types.ts';
 
 const DEFAULT_CONNECT_TIMEOUT_MS = 20_000;
 const DEFAULT_KEEP_ALIVE_TIMEOUT_MS = 20_000;
@@ -23,6 +23,10 @@ export class Connector {
    * All open connections: the current connection, and older connections that are finishing their calls after a GOAWAY.
    */
   readonly #connections = new Set<Connection>();
+  readonly #listener: ConnectionListener = {
+    established: () => this.#remember(undefined, false),
+    lost: (connection, failure) => this.#forget(connection, failure),
+  };
   #keepAliveTimeMs: number | undefined;
   #lastFailure: TransportFailure | undefined;
   #hasFailedToConnect = false;
@@ -71,10 +75,24 @@ export class Connector {
   }
 
   /** See Channel.retire. */
-  retire(keepsCalls: boolean): void {
-    if (keepsCalls) this.current?.retire(true);
-    // Include the older connections, because nothing else would end a call that hangs on one of them.
-    else for (const connection of Array.from(this.#connections)) connection.retire(false);
+  retire(): RetiredCall[] {
+    return Array.from(this.#connections).flatMap((connection) => connection.retire());
+  }
+
+  /** See Channel.handOver. */
+  handOver(): Connection | undefined {
+    const { current } = this;
+    if (current !== undefined) this.#connections.delete(current);
+    this.#current = undefined;
+    return current;
+  }
+
+  /** See Channel.adopt. */
+  adopt(connection: Connection): void {
+    connection.listener = this.#listener;
+    this.#connections.add(connection);
+    this.#current = connection;
+    this.#remember(undefined, false);
   }
 
   /** Ends all calls and closes all connections immediately. */
@@ -93,10 +111,7 @@ export class Connector {
       connectTimeoutMs: this.#options.connectTimeoutMs ?? DEFAULT_CONNECT_TIMEOUT_MS,
       keepAlive: timeMs === undefined ? undefined : { timeMs, timeoutMs },
     };
-    const connection: Connection = new Connection(setup, {
-      established: () => this.#remember(undefined, false),
-      lost: (failure) => this.#forget(connection, failure),
-    });
+    const connection = new Connection(setup, this.#listener);
     this.#connections.add(connection);
     return connection;
   }

@@ -1,5 +1,5 @@
 import { watchBounds } from './bounds.ts';
-import type { Connection } from './connection.ts';
+import { type Connection, connectionOfError } from './connection.ts';
 import { GrpcError, OwnFailureCode, TransportFailure } from './errors.ts';
 import { ForeignResponse } from './foreign-response.ts';
 import { Deframer } from './framing.ts';
@@ -14,7 +14,7 @@ import { readMetadata } from './metadata.ts';
 import { canceled, closedChannel, closedStream, deadlineExceeded, lostConnection } from './outcomes.ts';
 import { type Ending, isGrpcResponse, type ResponseHeaders, statusOf, withoutTrailers } from './response.ts';
 import { StatusCode } from './status.ts';
-import type { CallOptions, Divert, Metadata, Status } from './types.ts';
+import type { CallOptions, Divert, Metadata, RetiredCall, Status } from './types.ts';
 
 /** Callbacks for the response of one call. None is called after `end`. */
 export interface Receiver {
@@ -49,6 +49,7 @@ export class Exchange {
   readonly #stopWatch: () => void;
   #trailers: ReceivedHeaders | undefined;
   #foreign: ForeignResponse | undefined;
+  #isAnswered = false;
   #isOver = false;
   #drained: Array<() => void> = [];
 
@@ -92,8 +93,15 @@ export class Exchange {
     this.fail(closedChannel(this.#isUnsent));
   }
 
-  retired(failure: TransportFailure): void {
-    if (this.#setup.options.isRepeatable || this.#isUnsent) this.fail(lostConnection(failure, this.#isUnsent));
+  asRetired(failure: TransportFailure): RetiredCall {
+    return {
+      options: this.#setup.options,
+      progress: () => {
+        if (this.#isUnsent) return 'unsent';
+        return this.#isAnswered ? 'answered' : 'sent';
+      },
+      end: () => this.fail(lostConnection(failure, this.#isUnsent)),
+    };
   }
 
   /** Ends the call with a local error. */
@@ -136,6 +144,8 @@ export class Exchange {
   #takeData(chunk: Buffer): void {
     if (this.#isOver) return;
     if (this.#foreign !== undefined) return this.#takeForeignData(this.#foreign, chunk);
+    if (!this.#isAnswered) this.#setup.options.hedge?.firstAnswers();
+    this.#isAnswered = true;
     try {
       this.#deframer.push(chunk, (message) => {
         if (!this.#isOver) this.#receiver.message(message);
@@ -213,6 +223,7 @@ export class Exchange {
 
   #finish(status: Status, error: GrpcError | undefined): void {
     this.#isOver = true;
+    if (error !== undefined) connectionOfError.set(error, this.#connection.id);
     this.#stopWatch();
     this.#resetStream();
     this.#connection.release(this);

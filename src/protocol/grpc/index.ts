@@ -10,6 +10,7 @@ export { connectTls, contextOptions, createContext, type TlsContext, trustedBy }
 export { certificatesPem, checkAuthorities, pemBlocks, standardChain, standardKey } from './x509/pem.ts';
 export { verifyClient } from './x509/verify.ts';
 export { Channel } from './channel.ts';
+export { type Connection, connectionOfError, plaintextPeers } from './connection.ts';
 export { GrpcError, OwnFailureCode, ReceiveLimitError, TransportFailure, type TransportPhase } from './errors.ts';
 export { isReservedName } from './metadata.ts';
 export { StatusCode, statusName } from './status.ts';
@@ -22,6 +23,7 @@ export type {
   Metadata,
   Method,
   Proxy,
+  RetiredCall,
   Status,
   TlsMaterial,
   TlsOptions,

@@ -107,8 +107,26 @@ export interface CallOptions {
   readonly metadata?: Metadata;
   readonly deadline?: Deadline | undefined;
   readonly signal?: AbortSignal | undefined;
-  /** True if the caller can retry the call on another connection. `Channel.retire` may then end the call. */
+  /** True if the caller can retry the call on another connection. Only the caller of `Channel.retire` reads this. */
   readonly isRepeatable?: boolean;
+  /** Given if a second request may run beside this call. */
+  readonly hedge?:
+    | {
+        /** For the caller of `Channel.retire`. */
+        start(first: RetiredCall): void;
+        /** Called when this call becomes `answered`, before any bytes of the response are passed on. */
+        firstAnswers(): void;
+      }
+    | undefined;
+}
+
+/** A call that is still open on a connection which takes no new calls. */
+export interface RetiredCall {
+  readonly options: CallOptions;
+  /** A call is `answered` as soon as its first response message begins to arrive. */
+  progress(): 'unsent' | 'sent' | 'answered';
+  /** Ends the call with Unavailable, as if the connection was lost. */
+  end(): void;
 }
 
 /** The final status of a call, from the server or, if the call failed locally, from the channel. */

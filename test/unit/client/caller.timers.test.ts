@@ -285,7 +285,8 @@ describe('a stale token', () => {
 
 describe('a single endpoint that has led to a member without a leader', () => {
   const noLeader = unavailable('etcdserver: no leader');
-  const asksForLeader = ({ calls }: FakeServer) => calls.map(({ options }) => 'hasleader' in options.metadata!);
+  const asksForLeader = ({ calls }: FakeServer) =>
+    calls.filter(({ path }) => !path.endsWith('Health/Check')).map(({ options }) => 'hasleader' in options.metadata!);
 
   it('after a member without a leader was reached, only calls that would wait for a leader ask to be refused', async () => {
     const { caller, servers } = setUp({ servers: [failsTimes(1, noLeader)] });

@@ -54,7 +54,7 @@ describe('the choice of an endpoint', () => {
     expect(at(1).connects).toBe(0);
     await vi.advanceTimersByTimeAsync(1);
     expect(await ready).toBe(at(1).node);
-    expect([at(0).retirements, at(1).retirements]).toEqual([[{ keepsCalls: true }], []]);
+    expect([at(0).retirements, at(1).retirements]).toEqual([1, 0]);
     expect(at(0).closes).toBe(0);
   });
 
@@ -64,7 +64,7 @@ describe('the choice of an endpoint', () => {
     const ready = balancer.ready({});
     await vi.advanceTimersByTimeAsync(50);
     expect(await ready).toBe(at(0).node);
-    expect([at(1).connects, at(1).retirements]).toEqual([1, []]);
+    expect([at(1).connects, at(1).retirements]).toEqual([1, 0]);
   });
 
   it('the balancer uses whichever endpoint connects first, even if it has already begun to try the next endpoint', async () => {

@@ -27,8 +27,7 @@ export class FakeServer {
   serve: Serve;
   connects = 0;
   closes = 0;
-  /** The options of each call of `retire`. */
-  readonly retirements: unknown[] = [];
+  retirements = 0;
   readonly calls: { readonly path: string; readonly request: unknown; readonly options: CallOptions }[] = [];
   readonly node: Node;
 
@@ -46,6 +45,7 @@ class FakeLink implements Link {
   readonly #endpoint: Endpoint;
   connected = false;
   readonly bytesRead = 0;
+  readonly connectionId = undefined;
 
   constructor(server: FakeServer, endpoint: Endpoint) {
     this.#server = server;
@@ -78,10 +78,15 @@ class FakeLink implements Link {
     throw new Error('not of this fake');
   }
 
-  retire(options?: unknown): void {
-    this.#server.retirements.push(options);
+  retire(): [] {
+    this.#server.retirements += 1;
     this.connected = false;
+    return [];
   }
+
+  handOver(): undefined {}
+
+  adopt(): void {}
 
   close(): void {
     this.connected = false;

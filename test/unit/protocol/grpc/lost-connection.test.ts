@@ -31,13 +31,13 @@ describe('a lost connection', () => {
     },
   );
 
-  it('retiring a channel also ends a repeatable call that hangs on a connection which was retired earlier', async () => {
+  it('retiring a channel also returns a call that hangs on a connection which was retired earlier', async () => {
     const channel = await against((stream, headers) => (isPing(headers) ? answerFine(stream, headers) : undefined));
-    const hanging = rejection(channel.unary(echo.join, 'x', { isRepeatable: true }));
-    await channel.unary(echo.unary, 'x');
-    channel.retire({ keepsCalls: true });
+    const hanging = rejection(channel.unary(echo.join, 'x'));
     await channel.unary(echo.unary, 'x');
     channel.retire();
+    await channel.unary(echo.unary, 'x');
+    for (const call of channel.retire()) call.end();
     expect(await hanging).toMatchObject({ code: StatusCode.Unavailable });
   });
 

@@ -1,0 +1,41 @@
+/** Decides what happens to the calls of a connection that the client leaves. */
+import type { RetiredCall } from '../../protocol/grpc/index.ts';
+import type { Link } from './node.ts';
+
+/**
+ * - `outrun`: another endpoint has connected first. A member that is shutting down still answers its calls.
+ * - `learner`: a learner has refused a call.
+ * - `some-fail`: a request has met a member that is silent or has no leader, but the connection may lead to a load
+ *   balancer that has sent other calls to healthy members.
+ * - `all-refused`: every request meets a member without a leader, although the cluster has a leader.
+ * - `silent`: nothing arrives any more.
+ * - `removed`: the endpoint is no longer a member.
+ */
+export type Departure = 'outrun' | 'learner' | 'some-fail' | 'all-refused' | 'silent' | 'removed';
+
+/** New calls then use another connection. */
+export function leave(link: Pick<Link, 'retire'>, cause: Departure): void {
+  for (const call of link.retire()) {
+    const fate = fateOf(call, cause);
+    if (fate === 'moves') call.end();
+    else if (fate === 'is-hedged') call.options.hedge?.start(call);
+  }
+}
+
+function fateOf(call: RetiredCall, cause: Departure): 'stays' | 'moves' | 'is-hedged' {
+  const { isRepeatable, hedge } = call.options;
+  const progress = call.progress();
+  if (cause === 'outrun') return 'stays';
+  if (progress === 'unsent') return 'moves';
+  // A write may have been applied, a renewal may still save its lease, and a download cannot be resumed.
+  if (!isRepeatable) return 'stays';
+  if (cause === 'removed') return 'moves';
+  if (hedge !== undefined) {
+    // A stuck read looks like a slow read until its response begins.
+    if (progress === 'sent') return 'is-hedged';
+    return cause === 'silent' ? 'moves' : 'stays';
+  }
+  // A watch that works may be on a healthy member. etcd itself cancels the watches of a member without a leader.
+  if (cause === 'some-fail') return progress === 'answered' ? 'stays' : 'moves';
+  return cause === 'learner' ? 'stays' : 'moves';
+}
