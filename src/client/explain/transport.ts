@@ -1,4 +1,4 @@
-import { OwnFailureCode, type TransportFailure } from '../../protocol/grpc/index.ts';
+import { OwnFailureCode, plaintextPeers, type TransportFailure } from '../../protocol/grpc/index.ts';
 import type { Endpoint } from '../endpoints/endpoints.ts';
 import type { Explanation } from '../errors.ts';
 import { explainHttpAnswer } from './server.ts';
@@ -79,6 +79,11 @@ function explainConnect({ code, message }: TransportFailure): Explanation {
 function explainHttp2(endpoint: Endpoint, failure: TransportFailure, situation: Situation): Explanation {
   switch (failure.code) {
     case OwnFailureCode.NotHttp2:
+      if (plaintextPeers.has(failure.peer))
+        return {
+          cause: 'the endpoint has answered before, but now closes new connections',
+          hint: 'if it is a proxy or a load balancer, check that etcd is running behind it',
+        };
       return {
         cause: 'the server does not answer in plaintext HTTP/2: it probably wants TLS (or is not etcd)',
         hint: 'use https:// in --endpoints, with --cacert=FILE, and --cert=FILE and --key=FILE if it asks for a client certificate',
