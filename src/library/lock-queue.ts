@@ -18,6 +18,7 @@ import type { TurnOptions } from './options.ts';
 import { Recovery } from './recovery.ts';
 import type { Scope } from './scope.ts';
 
+const READS_PER_TTL = 8;
 const TTL_SECONDS = 30;
 const RETRY_MS = 200;
 /**
@@ -145,19 +146,25 @@ export function hold<Value>(scope: Scope<Value>, session: Session, claims: Claim
  * Reads the holder's keys once per TTL, and resolves when one of them is gone. This is a fallback in case a proxy
  * breaks the watch but still forwards lease renewals.
  */
-async function untilFoundGone(
-  { client, lease, ttlSeconds }: Session,
-  claims: Claims,
-  signal: AbortSignal,
-): Promise<void> {
+async function untilFoundGone(session: Session, claims: Claims, signal: AbortSignal): Promise<void> {
   for (;;) {
-    await pause(ttlSeconds * 1000, { signal });
+    await pause(session.ttlSeconds * 1000, { signal });
     for (const claim of claims) {
-      const read = untilAnswered(() => client.kv.range({ key: keyBytes(claim.key) }, { signal }), { signal });
-      const { kvs } = await within(read, { deadline: Deadline.after(ttlSeconds * 1000) });
-      if (kvs[0]?.lease !== lease) return;
+      const { kvs } = await readWithinTtl(session, keyBytes(claim.key), signal);
+      if (kvs[0]?.lease !== session.lease) return;
     }
   }
+}
+
+/** While the response is late, further requests go out, because a load balancer may have chosen a frozen member. */
+function readWithinTtl({ client, ttlSeconds }: Session, key: Uint8Array, parent: AbortSignal) {
+  const stop = childController(parent);
+  const bounds = { signal: stop.signal };
+  const reads = Array.from({ length: READS_PER_TTL }, async (_, earlier) => {
+    if (earlier > 0) await pause((earlier * ttlSeconds * 1000) / READS_PER_TTL, bounds);
+    return untilAnswered(() => client.kv.range({ key }, bounds), bounds);
+  });
+  return within(Promise.race(reads), { deadline: Deadline.after(ttlSeconds * 1000) }).finally(() => stop.abort());
 }
 
 /**

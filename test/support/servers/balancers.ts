@@ -73,7 +73,7 @@ export const grpcOnly = (target: () => string | undefined): Promise<Balancer> =>
 
 interface ProxyFaults {
   /** The paths of requests that get no answer. */
-  readonly drops?: RegExp;
+  readonly drops?: Pick<RegExp, 'test'>;
   /** Every error gets the status Unknown, as in `etcd grpc-proxy`. */
   readonly isRecoding?: boolean;
 }

@@ -67,6 +67,18 @@ describe('a lock', () => {
     expect(lock.signal.reason).toMatchObject({ name: 'AbortError', cause: { reason: 'denied' } });
   });
 
+  it("a lock is kept if a proxy loses one of the holder's regular reads of its key", async () => {
+    const { cluster } = await setUp();
+    let reads: number | undefined;
+    const drops = { test: (path: string) => reads !== undefined && path.endsWith('/Range') && ++reads === 1 };
+    const proxy = await byRequest(cluster.endpoints, { drops });
+    onTestFinished(() => proxy.close());
+    const lock = await (await open({ endpoints: proxy.url })).lock('job', { ttlSeconds: 4 });
+    reads = 0;
+    await eventually(() => reads! > 2 || lock.signal.aborted);
+    expect(lock.signal.reason).toBeUndefined();
+  });
+
   it("a lock's signal fires when its key is deleted, even if a proxy drops the watch events", async () => {
     const { cluster, etcd: direct } = await setUp();
     const proxy = await byRequest(cluster.endpoints, { drops: /Watch$/ });
@@ -135,6 +147,16 @@ it('an open watch emits a warning when the server restarts with a certificate fr
 });
 
 describe('behind one address', () => {
+  it('a proxy that has answered in plaintext is not said to want TLS while etcd is down', async () => {
+    const { cluster } = await setUp();
+    const { endpoints } = await linkTo(cluster);
+    const etcd = await open({ endpoints });
+    await etcd.get('a');
+    await cluster.stop();
+    for (const client of [etcd, await open({ endpoints })])
+      await eventually(() => expect(client.get('a', { timeoutMs: 300 })).rejects.toThrow('has answered before'));
+  });
+
   it('a call succeeds behind a load balancer even if many connections reach a learner first', async () => {
     const { cluster } = await setUp();
     const learner = await cluster.addLearner();
