@@ -1,11 +1,17 @@
-/** A service on three members with a password. The seed selects the order of the faults, their targets and the writes. */
+/**
+ * A service on three members. In the first part it has a password, and the seed selects the order of the faults, their
+ * targets and the writes. The second part goes through every failure of one member, on every route.
+ */
 import { buffer } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import type { Etcd, Held } from '../../../src/library/index.ts';
-import { byConnection, recodingProxy } from '../../support/servers/balancers.ts';
+import { openEtcd } from '../../../src/library/open.ts';
+import { byConnection, byRequest, recodingProxy, type StartBalancer } from '../../support/servers/balancers.ts';
+import { findReleases } from '../../support/servers/binaries.ts';
 import { byDepth, seeds } from '../../support/depth.ts';
 import { Random } from '../../support/random.ts';
+import { skipped } from '../../support/skipped.ts';
 import { all, eventually, open } from '../../unit/library/support.ts';
 import { servers, Stage } from './stage.ts';
 
@@ -23,7 +29,7 @@ class Contest {
     return this.terms.find(({ held }) => !held.signal.aborted);
   }
 
-  async join(etcd: Etcd, client: number): Promise<void> {
+  async join(etcd: Etcd, client: number, ttlSeconds = 2, name = 'turn'): Promise<void> {
     const work = async (held: Held): Promise<void> => {
       if (held.signal.aborted) return;
       if (this.holder) this.problems.push(`${client} began before ${this.holder.client} was told`);
@@ -31,7 +37,7 @@ class Contest {
       await new Promise((resolve) => held.signal.addEventListener('abort', resolve));
     };
     try {
-      for (;;) await etcd[client === 0 ? 'lead' : 'withLock']('turn', work, { ttlSeconds: 2 });
+      for (;;) await etcd[client === 0 ? 'lead' : 'withLock'](name, work, { ttlSeconds });
     } catch (error) {
       this.problems.push(error);
     }
@@ -43,8 +49,8 @@ const LAYOUTS = ['direct', 'behind proxies'] as const;
 type Layout = (typeof LAYOUTS)[number];
 const PROXIES = [byConnection, recodingProxy];
 
-async function throughProxy(client: number, endpoints: readonly string[]): Promise<string> {
-  const proxy = await PROXIES[client]!(endpoints);
+async function throughProxy(start: StartBalancer, endpoints: readonly string[]): Promise<string> {
+  const proxy = await start(endpoints);
   onTestFinished(() => proxy.close());
   return proxy.url;
 }
@@ -63,7 +69,7 @@ async function startService(binary: string, layout: Layout) {
   const routes = [await stage.route(), await stage.route()];
   const clients = await Promise.all(
     routes.map(async ({ endpoints }, client) =>
-      open({ endpoints: layout === 'direct' ? endpoints : await throughProxy(client, endpoints), user }),
+      open({ endpoints: layout === 'direct' ? endpoints : await throughProxy(PROXIES[client]!, endpoints), user }),
     ),
   );
   const contest = new Contest();
@@ -142,6 +148,85 @@ describe.each(stages)('a service on $name, $layout', ({ binary, layout }) => {
       expect(problems).toEqual([]);
       expect(terms.length).toBeGreaterThanOrEqual(3);
     },
+    300_000,
+  );
+});
+
+const TTL_SECONDS = 20;
+const ROUTES = { 'direct endpoints': undefined, 'a TCP balancer': byConnection, 'a balancer of requests': byRequest };
+const FAILURES = {
+  'cut off': (stage: Stage, member: number) => stage.isolate(member),
+  frozen: async (stage: Stage, member: number) => stage.freeze(member),
+  restarted: (stage: Stage, member: number) => stage.kill([member]).then(() => stage.start([member])),
+};
+
+/** A client whose first connection and watch go to the first of these members. It holds a lock that a rival waits for. */
+async function startHolder(route: string, members: readonly string[], name: string, rival: Etcd) {
+  const balancer = ROUTES[route as keyof typeof ROUTES];
+  const endpoints = balancer ? await throughProxy(balancer, members) : members;
+  const etcd = await openEtcd({ endpoints, timeoutMs: 10_000 }, { random: () => 0 });
+  onTestFinished(() => etcd.close());
+  const contest = new Contest();
+  const revisions: bigint[] = [];
+  all(await etcd.watch(range), ({ revision }) => revisions.push(revision)).catch((error) =>
+    contest.problems.push(error),
+  );
+  const map = await etcd.liveMap(range, { onError: (error) => void contest.problems.push(error) });
+  void contest.join(etcd, 1, TTL_SECONDS, name);
+  await eventually(() => expect(contest.holder).toBeDefined());
+  void contest.join(rival, 2, TTL_SECONDS, name);
+  return { name, balancer, etcd, contest, revisions, map };
+}
+
+async function checkFailure(binary: string, failure: keyof typeof FAILURES, role: string): Promise<void> {
+  const stage = await Stage.open(binary);
+  onTestFinished(() => stage.close());
+  const victim = ((await stage.leader()) + (role === 'leader' ? 0 : 1)) % 3;
+  const from = (step: number) => stage.members.map((at) => stage.endpoints[(victim + step + at) % 3]!);
+  const admin = await open({ endpoints: from(0).slice(1) });
+  const holders = await Promise.all(
+    Object.keys(ROUTES).flatMap((route) =>
+      stage.members.map((step) => startHolder(route, from(step), `${route}, ${step} after the victim`, admin)),
+    ),
+  );
+  const written: bigint[] = [];
+  void all(await admin.watch(range), ({ revision }) => written.push(revision));
+  const write = (key: number) => eventually(() => admin.put(`map/${key}`, 'x'.repeat(1000), { timeoutMs: 1000 }));
+  const expectUpToDate = async (judged: typeof holders, revision: bigint) => {
+    const stored = new Set(await all(admin.list(range), ({ key }) => key));
+    expect(written).toContain(revision);
+    for (const { name, map, revisions } of judged)
+      expect([map.isCurrent, new Set(map.keys()), revisions], name).toEqual([true, stored, written]);
+  };
+
+  await FAILURES[failure](stage, victim);
+  // A holder reads its key after one TTL, and gives up after a second TTL without an answer.
+  for (const end = AbortSignal.timeout((2 * TTL_SECONDS + 2) * 1000); !end.aborted; await sleep(250))
+    await write(written.length);
+  const last = await write(written.length);
+  // The documented limit: behind a balancer of requests, nothing shows that the member of a watch is frozen.
+  const noticing = holders.filter(({ balancer }) => failure !== 'frozen' || balancer !== byRequest);
+  await eventually(() => expectUpToDate(noticing, last));
+  await Promise.all(holders.map(({ etcd }) => eventually(() => etcd.get('other'))));
+  // A leader that thaws may revoke the leases that have expired by its own clock, so the locks are judged first.
+  for (const { name, contest } of holders)
+    expect([contest.terms.map(({ client, held }) => held.signal.reason ?? client), contest.problems], name).toEqual([
+      [1],
+      [],
+    ]);
+
+  stage.heal();
+  await eventually(() => expectUpToDate(holders, last));
+}
+
+const realEtcd = findReleases(process.env, ['3.3', '3.5', '3.7']).slice(0, byDepth({ full: 1, soak: 3 }));
+if (realEtcd.length === 0) skipped('a service outlasts every failure of one member', 'needs a real etcd');
+
+describe.each(realEtcd)('one member of etcd $version fails', ({ etcd }) => {
+  const failures = Object.keys(FAILURES) as (keyof typeof FAILURES)[];
+  it.each(failures.flatMap((failure) => ['leader', 'follower'].map((role) => [role, failure] as const)))(
+    'locks are kept, and watches and live maps get every change, on each route while a %s is %s',
+    (role, failure) => checkFailure(etcd, failure, role),
     300_000,
   );
 });

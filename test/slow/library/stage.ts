@@ -85,6 +85,11 @@ export class Stage {
     return [...this.#places.keys()];
   }
 
+  /** The members' own client URLs. */
+  get endpoints(): readonly string[] {
+    return this.#places.map(({ clientPort }) => `http://127.0.0.1:${clientPort}`);
+  }
+
   /** Adds a learner. Routes created afterwards list it first. It is not restarted after `restore`. */
   async addLearner(binary: string, moreFlags: readonly string[]): Promise<void> {
     const [clientPort, peerPort] = await lastingPorts(2);
@@ -146,6 +151,11 @@ export class Stage {
     }
   }
 
+  /** Suspends a member's process until `heal`. Its ports still accept connections. */
+  freeze(index: number): void {
+    this.#places[index]!.member.pause();
+  }
+
   /** Cuts a member off from the other members. Clients can still reach all members. */
   async isolate(index: number): Promise<void> {
     const sender = BigInt(this.#ids[index]!).toString(16);
@@ -175,6 +185,7 @@ export class Stage {
 
   heal(): void {
     for (const link of this.#links) link.heal();
+    for (const { member } of this.#places) member.resume();
   }
 
   async compact(revision: bigint): Promise<void> {
