@@ -1,4 +1,5 @@
 /** Tells a bug of ours from a failure that was foreseen. */
+import { isError } from './text-error.ts';
 
 /** Node.js gives these codes to an argument that only a programmer can have got wrong. Its other codes blame the input. */
 const MISUSE = new Set<unknown>([undefined, 'ERR_INVALID_ARG_TYPE', 'ERR_OUT_OF_RANGE', 'ERR_BUFFER_OUT_OF_BOUNDS']);
@@ -11,7 +12,7 @@ const BUGS_IF_BARE = new Set(['RangeError', 'SyntaxError']);
 
 export function withCauses(error: unknown): Error[] {
   const chain: Error[] = [];
-  for (let at = error; at instanceof Error && !chain.includes(at); at = at.cause) chain.push(at);
+  for (let at = error; isError(at) && !chain.includes(at); at = at.cause) chain.push(at);
   return chain;
 }
 
@@ -24,4 +25,4 @@ export const bugBehind = (error: unknown): Error | undefined =>
 
 /** Judges an error that no code has expected. */
 export const isBug = (error: unknown): boolean =>
-  bugBehind(error) !== undefined || (error instanceof Error && isBugAmong(BUGS_IF_BARE, error));
+  bugBehind(error) !== undefined || (isError(error) && isBugAmong(BUGS_IF_BARE, error));

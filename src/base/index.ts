@@ -94,7 +94,7 @@ export {
 export { flagWord, isPowerShell, powerShellQuote, shellQuote, shellWord } from './advice/shell-quote.ts';
 export { childController, sharedSignal } from './signals.ts';
 export { formatSize, parseSize } from './go/si-size.ts';
-export { codeOf, messageOf, TextError } from './text-error.ts';
+export { codeOf, isAggregateError, isError, messageOf, TextError } from './text-error.ts';
 export { timeInName } from './files/time-in-name.ts';
 export { utf8Decode, utf8DecodeStrict, utf8Encode } from './utf8.ts';
 export { hasRawBytes, rawText, rawTextBytes } from './raw-text.ts';

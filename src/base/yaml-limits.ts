@@ -1,4 +1,5 @@
 /** The limits of YAML input. Aliases and merge keys let a small file stand for a document of any size. */
+import { isObject } from './is-object.ts';
 import { checkLimit } from './limited-input.ts';
 import { TextError } from './text-error.ts';
 
@@ -15,7 +16,7 @@ export function exceededYamlLimit(reason: string): string | undefined {
 
 /** A schema may turn a scalar into an instance of a class. */
 const isCollection = (value: unknown): value is object =>
-  Array.isArray(value) || (value instanceof Object && Object.getPrototypeOf(value) === Object.prototype);
+  Array.isArray(value) || (isObject(value) && Object.getPrototypeOf(value) === Object.prototype);
 
 /**
  * Limits the size of a document with its aliases expanded. Each shared value is measured only once.

@@ -1,3 +1,4 @@
+import { isError } from '../base/index.ts';
 import type { MemberName } from './api.ts';
 import type { ClusterEnvironment } from './cluster-environment.ts';
 import type { Leaders } from './leaders.ts';
@@ -140,4 +141,4 @@ export class MemberChanges {
   }
 }
 
-const isBehind = (error: unknown): boolean => error instanceof Error && hasReason(error.message, 'learner-behind');
+const isBehind = (error: unknown): boolean => isError(error) && hasReason(error.message, 'learner-behind');

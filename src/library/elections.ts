@@ -1,4 +1,4 @@
-import { childController, rawText } from '../base/index.ts';
+import { childController, isError, rawText } from '../base/index.ts';
 import { ConcurrencyError, Election, type Session } from '../client/concurrency/index.ts';
 import type { KeyValue } from '../protocol/wire/index.ts';
 import { CALL, check, checkFields, FUNCTION, STRING } from './check.ts';
@@ -86,7 +86,7 @@ export async function lead<T>(
 
 /** Whether an error says only that the signal has fired, as the errors of `fetch` and of Node's own functions do. */
 const isCancellation = (error: unknown, { reason }: AbortSignal): error is Error =>
-  error instanceof Error && error.name === 'AbortError' && (error === reason || error.cause === reason);
+  isError(error) && error.name === 'AbortError' && (error === reason || error.cause === reason);
 
 /** Gives a cancellation the message of the loss. It keeps the name and code by which programs recognise it. */
 const explained = (cancellation: Error, loss: EtcdError): Error =>

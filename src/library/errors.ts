@@ -1,3 +1,4 @@
+import { isError } from '../base/index.ts';
 import { ConcurrencyError } from '../client/concurrency/index.ts';
 import { ClientError, hasReason } from '../client/index.ts';
 import { mayHaveBeenApplied } from '../client/outcome.ts';
@@ -56,11 +57,20 @@ Object.defineProperty(EtcdError, Symbol.hasInstance, {
 export const isOutage = (error: unknown): boolean =>
   error instanceof EtcdError && (error.reason === 'timeout' || error.reason === 'unavailable');
 
+function warn(error: Error): void {
+  try {
+    process.emitWarning(error);
+  } catch {
+    // Node.js accepts only the errors of its own realm, and Jest runs our code in another realm.
+    process.emitWarning(error.message, error.name);
+  }
+}
+
 /** Reports a background failure to `onError`, or as a process warning. */
 export function reportError(failure: unknown, onError?: (error: Error) => void): void {
-  const error = failure instanceof Error ? failure : new Error(String(failure));
+  const error = isError(failure) ? failure : new Error(String(failure));
   try {
-    if (onError === undefined) process.emitWarning(error);
+    if (onError === undefined) warn(error);
     else onError(error);
   } catch (own) {
     reportError(own);
@@ -91,7 +101,7 @@ export function toEtcdError(error: unknown, signal?: AbortSignal, write?: string
   if (!(error instanceof ClientError)) return error;
   const cause = error.cause instanceof ClientError ? error.cause.cause : error.cause;
   // Drop the stack traces of the causes. Node would print them all, and they show only transport internals.
-  for (let inner = cause; inner instanceof Error; inner = inner.cause) inner.stack = String(inner);
+  for (let inner = cause; isError(inner); inner = inner.cause) inner.stack = String(inner);
   const failure = new EtcdError(reasonOf(error), error.message, causesOf(error.explanations), cause, {
     mayHaveBeenApplied: write !== undefined && mayHaveBeenApplied(error, write),
   });

@@ -1,7 +1,7 @@
 import { sharedSignal } from '../base/index.ts';
 import { type Client, type ClientConfig, type ClientDeps, type Explanation, openClient } from '../client/index.ts';
 import { ANY, CALL, check, checkFields, CODEC, COUNT, FUNCTION, type Rules, STRING, TEXT_OR_BYTES } from './check.ts';
-import { causesOf, EtcdError, invalid } from './errors.ts';
+import { causesOf, EtcdError, invalid, reportError } from './errors.ts';
 import type { ConnectOptions, Login } from './options.ts';
 import { namesOf, tlsOptionsOf } from './tls.ts';
 import { publish } from './tracing.ts';
@@ -112,7 +112,7 @@ export function readSettings(given: ConnectOptions<unknown, Login>): Settings {
     diagnosisTimeoutMs: DIAGNOSIS_TIMEOUT_MS,
     debug: (message: string) => publish({ type: 'attempt-failed', message }),
     onLongWait: (explanations: readonly Explanation[]) =>
-      process.emitWarning(new EtcdError('unavailable', 'still waiting for etcd', causesOf(explanations))),
+      reportError(new EtcdError('unavailable', 'still waiting for etcd', causesOf(explanations))),
     onRenewal: (lease: bigint) => publish({ type: 'lease-renewed', lease }),
   };
   return { config, timeoutMs, open: (hooks) => openClient(config, { ...deps, ...hooks }) };

@@ -1,7 +1,7 @@
 import fs from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { builtins } from '../builtins.ts';
-import { codeOf } from '../text-error.ts';
+import { codeOf, isError } from '../text-error.ts';
 import type { File, FileInfo, FileSystem, OpenMode } from './files.ts';
 import { FileError, isModeRefused, statIfPermitted } from './files.ts';
 import { hasRawBytes, rawText, rawTextBytes } from '../raw-text.ts';
@@ -26,7 +26,7 @@ const GO_REASONS: Record<string, string> = {
 
 /** Converts a system error from Node to a FileError. Throws any other error unchanged. */
 export function fileError(operation: string, path: string, cause: unknown): FileError {
-  if (!(cause instanceof Error) || !isSystemError(cause)) throw cause;
+  if (!isError(cause) || !isSystemError(cause)) throw cause;
   const { code, errno, message } = cause;
   const reason = GO_REASONS[code] ?? builtins.util.getSystemErrorMap().get(errno)?.[1] ?? message;
   return new FileError(operation, path, code, reason, { cause });
@@ -223,7 +223,7 @@ function renameWhenClosed(from: string, to: string): void {
     try {
       return fs.renameSync(from, to);
     } catch (error) {
-      const mayBeOpen = error instanceof Error && isSystemError(error) && ['EPERM', 'EBUSY'].includes(error.code);
+      const mayBeOpen = isError(error) && isSystemError(error) && ['EPERM', 'EBUSY'].includes(error.code);
       if (!mayBeOpen || retries === 0) throw error;
       Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, RETRY_MS);
     }

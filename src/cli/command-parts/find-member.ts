@@ -1,4 +1,4 @@
-import { printable } from '../../base/index.ts';
+import { isError, printable } from '../../base/index.ts';
 import { formatId } from '../../base/etcd/member-ids.ts';
 import { ClientError } from '../../client/index.ts';
 import { listMembers } from '../../operations/cluster/index.ts';
@@ -29,7 +29,7 @@ export async function findMember(
   access = clusterAccess(context),
 ): Promise<FoundMember> {
   const id = attempt(() => parseId(text));
-  const members = await knownMembers(access, id instanceof Error);
+  const members = await knownMembers(access, isError(id));
   const fitting = fits(members, text, id);
   const [member] = fitting;
   if (fitting.length > 1) {

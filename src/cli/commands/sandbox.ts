@@ -1,6 +1,6 @@
 import { tmpdir } from 'node:os';
 import { resolve as resolvePath } from 'node:path';
-import { etcdctl, etcdutl, isPowerShell, shellWord } from '../../base/index.ts';
+import { etcdctl, etcdutl, isError, isPowerShell, shellWord } from '../../base/index.ts';
 import type { RunningSandbox, SandboxOptions } from '../../embed/sandbox/index.ts';
 import { type AnyCommand, defineCommand } from '../program/command.ts';
 import type { Context } from '../program/context.ts';
@@ -112,9 +112,9 @@ async function started(options: SandboxOptions, start: StartSandbox): Promise<Ru
   try {
     return await start(options);
   } catch (error) {
-    if (!(error instanceof Error)) throw error;
+    if (!isError(error)) throw error;
     const { message, cause } = error;
-    const details = cause instanceof Error ? cause.message.split('\n  ').slice(1) : [];
+    const details = isError(cause) ? cause.message.split('\n  ').slice(1) : [];
     const hint = /address already in use/i.test(error.message)
       ? ['hint: choose another --port, or leave it out to use free ports']
       : [];

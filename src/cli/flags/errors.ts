@@ -1,4 +1,4 @@
-import { quote, quoteRune, utf8Encode } from '../../base/index.ts';
+import { messageOf, quote, quoteRune, utf8Encode } from '../../base/index.ts';
 
 /** The kind of error in a flag on the command line. */
 export type FlagFault = 'unknown-flag' | 'unknown-shorthand' | 'argument-missing' | 'argument-invalid' | 'bad-syntax';
@@ -42,7 +42,7 @@ export class FlagError extends Error {
   /** @param short the flag's shorthand, which the message includes */
   static argumentInvalid(flag: string, short: string | undefined, text: string, cause: unknown): FlagError {
     const named = short === undefined ? `--${flag}` : `-${short}, --${flag}`;
-    const reason = cause instanceof Error ? cause.message : String(cause);
+    const reason = messageOf(cause);
     const message = `invalid argument ${quote(text)} for ${quote(named)} flag: ${reason}`;
     return new FlagError('argument-invalid', flag, message, { text, cause });
   }

@@ -1,4 +1,4 @@
-import { etcdutl } from '../../base/index.ts';
+import { etcdutl, isError } from '../../base/index.ts';
 
 /**
  * Suggests a fix for a failure of an offline command, based on the error's `fault` or `code`.
@@ -7,7 +7,7 @@ import { etcdutl } from '../../base/index.ts';
  */
 export function offlineHints(error: unknown): string[] {
   const known = hints();
-  for (let at = error; at instanceof Error; at = at.cause) {
+  for (let at = error; isError(at); at = at.cause) {
     const hint = known[at.name] && (textOf(at, 'hint') ?? known[at.name]?.[keyOf(at)]);
     if (hint !== undefined) return [`hint: ${hint}`];
   }
@@ -16,7 +16,7 @@ export function offlineHints(error: unknown): string[] {
 
 /** Returns the error's `fault` if it indicates a damaged file, for which `damageHint` has advice. */
 export function damageOf(error: unknown): string | undefined {
-  for (let at = error; at instanceof Error; at = at.cause) {
+  for (let at = error; isError(at); at = at.cause) {
     const fault = textOf(at, 'fault') ?? '';
     if (textOf(at, 'hint') !== undefined) return undefined;
     if (at.name === 'DecodeError') return 'corrupt';

@@ -191,7 +191,7 @@ export class TreeCommand extends Commander {
     const { assignments, stop, ...positional } = scanFlags(this.flags, words);
     for (const { flag } of assignments) this.optionFor(flag.key, flag.spec);
     const result = super.parseOptions(assignments.map(({ flag, text }) => `--${flag.name}=${text}`));
-    if (stop instanceof Error) throw stop;
+    if (typeof stop === 'object') throw stop;
     this.#assignments = assignments.map(({ flag, text }) => ({ key: flag.key, text }));
     // Keep the positional arguments from commander, which would mistake an argument after `--` for a subcommand name.
     this.#positional = positional;

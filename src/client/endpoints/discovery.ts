@@ -1,6 +1,6 @@
 import type { SrvRecord } from 'node:dns';
 import { lookUpClientRecords, type RecordLookup } from '../../base/etcd/client-records.ts';
-import { codeOf } from '../../base/index.ts';
+import { codeOf, messageOf } from '../../base/index.ts';
 import { resolveSearched } from '../../base/search-domains.ts';
 import { ClientError } from '../errors.ts';
 
@@ -88,7 +88,7 @@ const reasons: Readonly<Record<string, string>> = {
 
 function reason(cause: unknown): string {
   const code = codeOf(cause) ?? '';
-  return reasons[code] ?? (cause instanceof Error ? cause.message : String(cause));
+  return reasons[code] ?? messageOf(cause);
 }
 
 function nothingFound(secure: LookupFailure, insecure: LookupFailure, { domain }: DiscoveryOptions): ClientError {

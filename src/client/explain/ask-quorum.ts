@@ -1,4 +1,4 @@
-import { Deadline } from '../../base/index.ts';
+import { Deadline, isAggregateError } from '../../base/index.ts';
 import { withoutScheme } from '../../base/etcd/member-urls.ts';
 import { GrpcError, type Metadata, TransportFailure } from '../../protocol/grpc/index.ts';
 import type { Member } from '../../protocol/wire/index.ts';
@@ -50,7 +50,7 @@ export async function askQuorum(access: MemberAccess): Promise<Quorum | undefine
   } catch (error) {
     // Do not throw, because the caller reports the original error. If authentication blocked the request, ask /health,
     // which needs no login and also reveals a missing leader.
-    const isRefused = error instanceof AggregateError && error.errors.some(isRefusal);
+    const isRefused = isAggregateError(error) && error.errors.some(isRefusal);
     return isRefused ? askHealth(connected, access) : undefined;
   }
 }
@@ -154,7 +154,7 @@ async function askVoter(member: Member, access: MemberAccess, deadline: Deadline
   try {
     return { name, leader: await Promise.any(nodes.map((node) => askLeader(node, member.ID, deadline))) };
   } catch (error) {
-    const failure: unknown = error instanceof AggregateError ? error.errors[0] : error;
+    const failure: unknown = isAggregateError(error) ? error.errors[0] : error;
     return { name, endpoint: nodes[0]?.endpoint, failure };
   } finally {
     for (const node of nodes) node.drop();

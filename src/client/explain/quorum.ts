@@ -1,4 +1,4 @@
-import { etcdctl } from '../../base/index.ts';
+import { etcdctl, isError } from '../../base/index.ts';
 import { GrpcError, TransportFailure } from '../../protocol/grpc/index.ts';
 import type { Explanation } from '../errors.ts';
 import type { Quorum, Situation, Voter } from './situation.ts';
@@ -68,5 +68,5 @@ function explainVoter({ name, endpoint, failure }: Voter, situation: Situation):
   const error = failure instanceof GrpcError ? failure.cause : failure;
   if (endpoint !== undefined && error instanceof TransportFailure)
     return { cause: `${who}: ${explainTransport(endpoint, error, situation).cause}` };
-  return { cause: `${who}: ${error instanceof Error ? error.message : 'no answer'}` };
+  return { cause: `${who}: ${isError(error) ? error.message : 'no answer'}` };
 }

@@ -1,4 +1,5 @@
 import { X509Certificate } from 'node:crypto';
+import { isError } from '../../base/index.ts';
 import { OwnFailureCode, type TransportFailure } from '../../protocol/grpc/index.ts';
 import { allows } from '../tls/certificate-contents.ts';
 import type { Endpoint } from '../endpoints/endpoints.ts';
@@ -158,7 +159,7 @@ function explainClosedConnection({ tls }: Situation): Explanation {
  * Node lists them as `DNS:a, IP Address:10.0.0.1`.
  */
 function namesOf(error: unknown): string[] {
-  const certificate: unknown = error instanceof Error && 'cert' in error ? error.cert : undefined;
+  const certificate: unknown = isError(error) && 'cert' in error ? error.cert : undefined;
   if (typeof certificate !== 'object' || certificate === null) return [];
   const names: unknown = Reflect.get(certificate, 'subjectaltname');
   if (typeof names !== 'string') return [];

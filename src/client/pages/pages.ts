@@ -19,7 +19,7 @@
  * - If the revision is compacted meanwhile, the iteration throws an error for which `isCompacted` is true. The caller
  *   must then start again at a later revision.
  */
-import { atTurnEnd, equalBytes, etcdctl, type KeyRange } from '../../base/index.ts';
+import { atTurnEnd, equalBytes, etcdctl, isError, type KeyRange } from '../../base/index.ts';
 import { StatusCode } from '../../protocol/grpc/index.ts';
 import type { Init, KeyValue, RangeRequest, ResponseHeader } from '../../protocol/wire/index.ts';
 import { ClientError } from '../errors.ts';
@@ -287,7 +287,7 @@ export const retriedPage = (page: Init<RangeRequest>, limit = RETRIED_KEYS): Ini
 /** Whether a response exceeded the server's send limit or the client's receive limit, or was too large to arrive in time. */
 export function isTooLarge(error: unknown): error is Error {
   // The mirror wraps its errors, to name the cluster.
-  if (!(error instanceof ClientError)) return error instanceof Error && isTooLarge(error.cause);
+  if (!(error instanceof ClientError)) return isError(error) && isTooLarge(error.cause);
   if (error instanceof UnfinishedResponse) return true;
   return error.code === StatusCode.ResourceExhausted && failedWith(error, 'send-limit', 'receive-limit');
 }

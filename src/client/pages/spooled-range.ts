@@ -1,4 +1,5 @@
 /** Keeps a very large range response in a temporary file, cut into parts that can be decoded separately. */
+import { messageOf } from '../../base/index.ts';
 import { Spool } from '../../base/files/spool.ts';
 import { StatusCode } from '../../protocol/grpc/index.ts';
 import type { KeyValueReader } from '../../protocol/wire/key-value-reader.ts';
@@ -76,7 +77,7 @@ function decodePart(part: Uint8Array): PackedRange {
   try {
     return packedRange.decode(part);
   } catch (cause) {
-    const why = cause instanceof Error ? cause.message : String(cause);
+    const why = messageOf(cause);
     throw new ClientError('rpc', `cannot decode the response: ${why}`, { code: StatusCode.Internal, cause });
   }
 }

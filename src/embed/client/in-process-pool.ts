@@ -1,4 +1,5 @@
 import { castGrpcError, type ICallable } from 'etcd3';
+import { isError } from '../../base/index.ts';
 import { isRepeatable, RpcStream, hasReason } from '../../client/index.ts';
 import {
   type Channel,
@@ -176,5 +177,5 @@ function asGrpcJsError(error: unknown): unknown {
 
 function asEtcd3Error(error: unknown): unknown {
   const plain = asGrpcJsError(error);
-  return plain instanceof Error ? castGrpcError(plain) : plain;
+  return isError(plain) ? castGrpcError(plain) : plain;
 }

@@ -1,3 +1,4 @@
+import { messageOf } from '../../base/index.ts';
 import type { OpenEtcd3 } from '../cluster.ts';
 
 /**
@@ -10,7 +11,7 @@ export async function loadEtcd3(): Promise<OpenEtcd3> {
     return (await import('./open-etcd3.ts')).openEtcd3;
   } catch (cause) {
     return () => {
-      const reason = cause instanceof Error ? cause.message : String(cause);
+      const reason = messageOf(cause);
       throw new Error(`cannot load the package etcd3, which a bundler must leave external: ${reason}`, { cause });
     };
   }

@@ -1,4 +1,4 @@
-import { quote } from '../../base/index.ts';
+import { messageOf, quote } from '../../base/index.ts';
 import { SnapshotError } from './errors.ts';
 import { compareVersions, parseVersion, type VersionOf } from '../../storage/schema/index.ts';
 
@@ -27,7 +27,7 @@ export function parseTargetVersion(text: string): Version {
   try {
     target = parseVersion(`${text}.0`);
   } catch (cause) {
-    const reason = cause instanceof Error ? cause.message : String(cause);
+    const reason = messageOf(cause);
     throw new SnapshotError('argument', `failed to parse target version: ${reason}`, { cause });
   }
   if (compareVersions(target, V3_5) < 0) {

@@ -1,3 +1,4 @@
+import { messageOf } from '../../base/index.ts';
 import { GrpcError } from './errors.ts';
 import { encodeFrame } from './framing.ts';
 import { StatusCode } from './status.ts';
@@ -20,7 +21,7 @@ function orInternal<T>(what: string, step: () => T): T {
   try {
     return step();
   } catch (error) {
-    const why = error instanceof Error ? error.message : String(error);
+    const why = messageOf(error);
     throw new GrpcError(StatusCode.Internal, `${what}: ${why}`, { cause: error });
   }
 }

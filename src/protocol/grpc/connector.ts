@@ -1,4 +1,4 @@
-import { codeOf } from '../../base/index.ts';
+import { codeOf, messageOf } from '../../base/index.ts';
 import { formatAddress } from './address.ts';
 import { Connection, type ConnectionListener } from './connection.ts';
 import { Dialer } from './dialer.ts';
@@ -121,7 +121,7 @@ export class Connector {
       return this.#options.connect?.(this.#address) ?? this.#dialer.dial();
     } catch (error) {
       const phase = this.#dialer.lacksContext ? 'tls' : 'connect';
-      const message = error instanceof Error ? error.message : String(error);
+      const message = messageOf(error);
       const failure = new TransportFailure(phase, codeOf(error) ?? 'INVALID', this.peer, message, error);
       this.#remember(failure, true);
       throw lostConnection(failure, true);

@@ -1,3 +1,4 @@
+import { messageOf } from '../../base/index.ts';
 import { StatusCode, statusName } from './status.ts';
 import type { Metadata } from './types.ts';
 
@@ -89,7 +90,7 @@ export class GrpcError extends Error {
   /** Returns a GrpcError unchanged and converts any other error to Internal. */
   static from(error: unknown): GrpcError {
     if (error instanceof GrpcError) return error;
-    return new GrpcError(StatusCode.Internal, error instanceof Error ? error.message : String(error), { cause: error });
+    return new GrpcError(StatusCode.Internal, messageOf(error), { cause: error });
   }
 }
 

@@ -1,4 +1,4 @@
-import { codeOf } from '../../base/index.ts';
+import { codeOf, isAggregateError, isError } from '../../base/index.ts';
 import { OwnFailureCode, TransportFailure, type TransportPhase } from './errors.ts';
 
 /** State of a connection when it was lost. */
@@ -47,16 +47,13 @@ function isTlsAlert(code: string | undefined): code is string {
 
 /** For OpenSSL errors, returns only the reason, because the rest of the message refers to OpenSSL's source files. */
 function messageOf(error: unknown): string | undefined {
-  if (error instanceof AggregateError) return error.errors.map(messageOf).join('; ');
-  if (error instanceof Error && 'reason' in error && typeof error.reason === 'string') return error.reason;
-  return error instanceof Error ? error.message : undefined;
+  if (isAggregateError(error)) return error.errors.map(messageOf).join('; ');
+  if (isError(error) && 'reason' in error && typeof error.reason === 'string') return error.reason;
+  return isError(error) ? error.message : undefined;
 }
 
 const isRefusedAlpn = (code: string | undefined): boolean =>
   code === OwnFailureCode.AlpnRefused || code === 'ERR_SSL_TLSV1_ALERT_NO_APPLICATION_PROTOCOL';
 
 const isResolveError = (error: unknown): boolean =>
-  error instanceof Error &&
-  'syscall' in error &&
-  typeof error.syscall === 'string' &&
-  error.syscall.startsWith('getaddrinfo');
+  isError(error) && 'syscall' in error && typeof error.syscall === 'string' && error.syscall.startsWith('getaddrinfo');

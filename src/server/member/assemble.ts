@@ -1,4 +1,4 @@
-import { etcdutl } from '../../base/index.ts';
+import { etcdutl, isError } from '../../base/index.ts';
 import { openTokenProvider } from '../auth/index.ts';
 import type { LogSink } from '../../base/index.ts';
 import { Metrics } from '../metrics/index.ts';
@@ -124,7 +124,7 @@ async function originOf(
   { log, late, metrics }: { readonly log: LogSink; readonly late: DeferredRefs; readonly metrics: Metrics },
 ): Promise<Origin> {
   const { storage: place, clock, maxSnapFiles = 5, maxWalFiles = 5 } = options;
-  const failed = (error: unknown): void => late.end(error instanceof Error ? error : new Error(String(error)));
+  const failed = (error: unknown): void => late.end(isError(error) ? error : new Error(String(error)));
   const storageOptions = { storage: place, clock, log, metrics, maxSnapFiles, maxWalFiles, failed };
   if (DiskStorage.exists(storageOptions)) {
     const storage = DiskStorage.reopen(storageOptions);

@@ -1,4 +1,4 @@
-import { type Clock, type LogSink, messageOf } from '../../base/index.ts';
+import { type Clock, isError, type LogSink, messageOf } from '../../base/index.ts';
 import type { Metrics } from '../metrics/index.ts';
 import { type Entry, type Message, type RaftNode, type Snapshot, type SoftState } from '../raft/index.ts';
 import { etcdErrors } from '../../protocol/wire/etcd-error.ts';
@@ -265,7 +265,7 @@ export class Core {
   #fail(error: unknown): void {
     if (this.#isStopped) return;
     this.log({ level: 'error', message: 'member failed', fields: { error: messageOf(error) } });
-    this.#ended(error instanceof Error ? error : new Error(String(error)));
+    this.#ended(isError(error) ? error : new Error(String(error)));
   }
 }
 

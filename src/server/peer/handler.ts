@@ -1,4 +1,5 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
+import { messageOf } from '../../base/index.ts';
 import type { Message } from '../raft/index.ts';
 import { decodeMessage } from './codec/raft-message.ts';
 import { MessageStreamDecoder } from './codec/message-stream.ts';
@@ -27,7 +28,7 @@ export async function handlePeerRequest(host: Host, request: IncomingMessage, re
     if (path === PATHS.probing) return answer(response, 200, `{"OK":true,"Now":${JSON.stringify(new Date())}}\n`);
     await answerService(host, path, request, response);
   } catch (error) {
-    const reason = error instanceof Error ? error.message : String(error);
+    const reason = messageOf(error);
     host.log({ level: 'warn', message: 'failed to answer a peer', fields: { path, error: reason } });
     if (!response.headersSent) answer(response, error instanceof PeerError ? 400 : 500, reason);
     else response.destroy();

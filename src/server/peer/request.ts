@@ -1,6 +1,6 @@
 import { Agent as HttpAgent, type ClientRequest, type IncomingMessage, request as httpRequest } from 'node:http';
 import { request as httpsRequest } from 'node:https';
-import { codeOf, messageOf } from '../../base/index.ts';
+import { codeOf, isError, messageOf } from '../../base/index.ts';
 import { PeerError } from './errors.ts';
 import { type PeerTls, TlsAgent } from './tls-agent.ts';
 
@@ -109,7 +109,7 @@ export class Dialer {
         request.on('timeout', () => request.destroy(new Error('the connection timed out')));
         request.on('error', fail);
         request.on('response', resolve);
-        write(request).catch((error: unknown) => request.destroy(error instanceof Error ? error : undefined));
+        write(request).catch((error: unknown) => request.destroy(isError(error) ? error : undefined));
       } catch (error) {
         fail(error);
       }

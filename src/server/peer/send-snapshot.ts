@@ -1,5 +1,5 @@
 import type { ClientRequest } from 'node:http';
-import type { LogSink } from '../../base/index.ts';
+import { type LogSink, messageOf } from '../../base/index.ts';
 import type { SnapshotImage } from '../member/index.ts';
 import type { Message } from '../raft/index.ts';
 import { frameMessage } from './codec/message-stream.ts';
@@ -45,7 +45,7 @@ export async function sendSnapshot(route: SnapshotRoute, m: Message, image: Snap
     // A peer can refuse the snapshot before it has read the body, and the caller is about to discard the image.
     opened?.destroy();
     urls.failed(url);
-    const reason = error instanceof Error ? error.message : String(error);
+    const reason = messageOf(error);
     log({ level: 'warn', message: 'failed to send database snapshot', fields: { ...fields, error: reason } });
     throw error;
   }

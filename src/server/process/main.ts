@@ -4,6 +4,7 @@ import {
   etcdutl,
   type FileSystem,
   inputLimits,
+  isError,
   type LogEvent,
   type LogSink,
   messageOf,
@@ -75,7 +76,7 @@ function failureOf(
   const fields = { error: messageOf(error) };
   const isMistyped = error instanceof MemberStartError && error.code === 'peerUrls';
   if (isMistyped) return { level: 'warn', message: 'failed to start', fields };
-  const isDamage = error instanceof Error && ['BboltError', 'WalError'].includes(error.name);
+  const isDamage = isError(error) && ['BboltError', 'WalError'].includes(error.name);
   const hint = `to see what can be done: ${etcdutl`inspect ${dataDir} ${{ walDir: walDir || undefined }}`}`;
   return { level: 'fatal', message: 'discovery failed', fields: isDamage ? { ...fields, hint } : fields };
 }

@@ -31,7 +31,7 @@ export function securePeers(tls: PeerTlsOptions, take: (socket: TLSSocket) => vo
       socket.destroy();
     };
     const verdict = checkAddress(socket, tls.settings);
-    if (verdict instanceof Promise) void verdict.then(end);
+    if (typeof verdict === 'object') void verdict.then(end);
     else end(verdict);
   };
   const handshake = tlsHandshakes({

@@ -1,4 +1,4 @@
-import { etcdutl, type FileSystem, formatSize, nodeFiles, printable } from '../../../base/index.ts';
+import { etcdutl, type FileSystem, formatSize, isError, nodeFiles, printable } from '../../../base/index.ts';
 import type { Verification } from '../../../offline/snapshot/index.ts';
 import { METRICS_FORMAT } from '../../printers/printer.ts';
 import { factTable, fieldOf, type Report } from '../../printers/report.ts';
@@ -66,7 +66,7 @@ async function verifyAlone(context: Context, options: SourceOptions): Promise<Ve
       return needsFigures ? { ...verification, figures: await databaseFigures(files, path) } : verification;
     });
   } catch (error) {
-    if (error instanceof Error && Reflect.get(error, 'fault') === 'choice' && isStored(options.path)) return undefined;
+    if (isError(error) && Reflect.get(error, 'fault') === 'choice' && isStored(options.path)) return undefined;
     throw error;
   } finally {
     bar.clear();

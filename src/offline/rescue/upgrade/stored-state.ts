@@ -1,4 +1,4 @@
-import { FileError, type FileSystem, TextError } from '../../../base/index.ts';
+import { FileError, type FileSystem, isError, TextError } from '../../../base/index.ts';
 import { formatId } from '../../../base/etcd/member-ids.ts';
 import { OperationError } from '../../../base/operation-error.ts';
 import { BboltError, Database } from '../../../storage/bbolt/index.ts';
@@ -52,7 +52,7 @@ export function readStoredState(files: FileSystem, dataDir: string, walDir: stri
     const isExpected = [FileError, WalError, BboltError, TextError, OperationError].some(
       (kind) => error instanceof kind,
     );
-    if (!isExpected || !(error instanceof Error)) throw error;
+    if (!isExpected || !isError(error)) throw error;
     return { error: error.message + (error instanceof FileError && error.code === 'EACCES' ? '; run as root' : '') };
   }
 }

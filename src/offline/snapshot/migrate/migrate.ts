@@ -1,5 +1,5 @@
 import { type FileLock, lockFile, NOT_LOCKED } from '../../../base/files/file-lock.ts';
-import { type FileSystem, type LogSink, nodeFiles } from '../../../base/index.ts';
+import { type FileSystem, type LogSink, messageOf, nodeFiles } from '../../../base/index.ts';
 import { EntryType, RequestVersion } from '../../../protocol/wire/disk.ts';
 import { BboltError, openDatabase, updateFile } from '../../../storage/bbolt/index.ts';
 import {
@@ -121,7 +121,7 @@ function readLogVersion(files: FileSystem, walDir: string, log: LogSink): Versio
   try {
     return minimalLogVersion(files, walDir);
   } catch (error) {
-    const reason = error instanceof Error ? error.message : String(error);
+    const reason = messageOf(error);
     log({ level: 'error', message: 'Failed to finalize config', fields: { error: reason } });
     if (!(error instanceof WalError)) throw error;
     throw new SnapshotError('invalid', `failed to read wal: ${reason}`, { cause: error });

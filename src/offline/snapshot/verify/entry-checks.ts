@@ -1,5 +1,5 @@
 import { parseJson } from '../../../base/parse-json.ts';
-import { bugBehind, equalBytes } from '../../../base/index.ts';
+import { bugBehind, equalBytes, isError, messageOf } from '../../../base/index.ts';
 import {
   AUTH,
   CLUSTER,
@@ -66,8 +66,8 @@ export function checkEntry(check: EntryCheck, key: Uint8Array, value: Uint8Array
     return check(key, value);
   } catch (error) {
     if (bugBehind(error)) throw error;
-    if (error instanceof RangeError) return `cannot be decoded: ${error.message}`;
-    return `cannot be read: ${error instanceof Error ? error.message : String(error)}`;
+    if (isError(error) && error.name === 'RangeError') return `cannot be decoded: ${error.message}`;
+    return `cannot be read: ${messageOf(error)}`;
   }
 }
 

@@ -1,5 +1,5 @@
 /** Reads from the cluster. All other evidence is derived from these facts, so a test can replace them with plain data. */
-import { messageOf } from '../../../base/index.ts';
+import { isError, messageOf } from '../../../base/index.ts';
 import { type Client, ClientError } from '../../../client/index.ts';
 import type { ClockOffset, PeerAnswer, ServedCertificate } from '../../../client/inspect/index.ts';
 import type { EncryptionConfig, KubernetesRelease } from '../../../ecosystem/kubernetes/index.ts';
@@ -187,7 +187,7 @@ export async function gatherFacts(deps: DoctorDependencies): Promise<Facts> {
     const access = await findDetour(deps, error);
     const listed = access && (await knownMembers(access).catch(() => undefined));
     if (access && listed) return collectFacts({ ...deps, access }, listed);
-    const listError = error instanceof Error ? error : new Error(messageOf(error));
+    const listError = isError(error) ? error : new Error(messageOf(error));
     return { ...factsWithoutCluster(deps), listError };
   }
 }

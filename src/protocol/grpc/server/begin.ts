@@ -1,4 +1,5 @@
 import { gunzipSync } from 'node:zlib';
+import { isError, messageOf } from '../../../base/index.ts';
 import { GrpcError } from '../errors.ts';
 import { Deframer } from '../framing.ts';
 import { StatusCode } from '../status.ts';
@@ -30,11 +31,11 @@ function gunzip(bytes: Uint8Array, maxBytes: number): Uint8Array {
   try {
     return gunzipSync(bytes, { maxOutputLength: Math.max(1, maxBytes) });
   } catch (error) {
-    if (error instanceof RangeError) {
+    if (isError(error) && error.name === 'RangeError') {
       const details = `grpc: received message after decompression larger than max ${maxBytes}`;
       throw new GrpcError(StatusCode.ResourceExhausted, details);
     }
-    const why = error instanceof Error ? error.message : String(error);
+    const why = messageOf(error);
     throw new GrpcError(StatusCode.Internal, `grpc: failed to decompress the message: ${why}`);
   }
 }

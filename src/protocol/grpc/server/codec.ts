@@ -1,3 +1,4 @@
+import { messageOf } from '../../../base/index.ts';
 import type { ServerCall } from './call.ts';
 import { internal } from './outcomes.ts';
 import type { ServedMethod } from './types.ts';
@@ -31,5 +32,3 @@ export function encodeResponse<Res>(
     return undefined;
   }
 }
-
-const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));

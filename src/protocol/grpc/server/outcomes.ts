@@ -1,3 +1,4 @@
+import { messageOf } from '../../../base/index.ts';
 import { GrpcError } from '../errors.ts';
 import { StatusCode } from '../status.ts';
 import type { Outcome } from './types.ts';
@@ -20,7 +21,7 @@ export const internal = (details: string): Outcome => ({ code: StatusCode.Intern
  */
 export function outcomeOf(error: unknown): Outcome {
   if (error instanceof GrpcError) return { code: error.code, details: error.details, trailers: error.metadata };
-  return { code: StatusCode.Unknown, details: error instanceof Error ? error.message : String(error) };
+  return { code: StatusCode.Unknown, details: messageOf(error) };
 }
 
 /**

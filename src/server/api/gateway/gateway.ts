@@ -1,4 +1,4 @@
-import { quoteJson, TextError } from '../../../base/index.ts';
+import { messageOf, quoteJson, TextError } from '../../../base/index.ts';
 import { type Call, type CallOptions, type Channel, GrpcError, StatusCode } from '../../../protocol/grpc/index.ts';
 import { messageFromJson } from '../../../protocol/wire/from-json.ts';
 import { messageToJson } from '../../../protocol/wire/json.ts';
@@ -143,7 +143,7 @@ const optionsOf = ({ headers, signal }: GatewayRequest): CallOptions => ({ ...an
 function reasonOf(error: unknown): { readonly code: number; readonly text: string } {
   if (error instanceof GrpcError) return { code: error.code, text: error.details };
   if (error instanceof TextError) return { code: StatusCode.InvalidArgument, text: error.message };
-  return { code: StatusCode.Unknown, text: error instanceof Error ? error.message : String(error) };
+  return { code: StatusCode.Unknown, text: messageOf(error) };
 }
 
 const errorJson = (code: number, text: string): string => `{"code":${code},"message":${quoteJson(text)}}`;

@@ -1,5 +1,5 @@
 import { formatId } from '../../../base/etcd/member-ids.ts';
-import type { LogEvent } from '../../../base/index.ts';
+import { isError, type LogEvent } from '../../../base/index.ts';
 import { etcdErrors } from '../../../protocol/wire/etcd-error.ts';
 import { MemberStartError } from '../errors.ts';
 import { type HashContext, askPeers, type PeerHash } from './peer-hashes.ts';
@@ -50,7 +50,7 @@ function compare(
   { response, error }: PeerHash,
   own: { readonly hash: number; readonly compactRevision: bigint },
 ): string | undefined {
-  if (response === undefined) return error instanceof Error ? REASONS.get(error.message) : undefined;
+  if (response === undefined) return isError(error) ? REASONS.get(error.message) : undefined;
   if (response.hash === own.hash) return undefined;
   if (response.compact_revision === own.compactRevision) return DIFFERENT;
   return 'found different compact revision values from remote peer';

@@ -1,4 +1,4 @@
-import { type CancelSignal, type Clock, encodeUint64 } from '../../../base/index.ts';
+import { type CancelSignal, type Clock, encodeUint64, isError } from '../../../base/index.ts';
 import type { Metrics } from '../../metrics/index.ts';
 import type { ReadState } from '../../raft/index.ts';
 import { etcdErrors } from '../../../protocol/wire/etcd-error.ts';
@@ -157,7 +157,7 @@ export class ReadIndex {
       await this.#deps.untilApplied(index);
       for (const { settle } of readers) settle();
     } catch (error) {
-      const reason = error instanceof Error ? error : etcdErrors.stopped();
+      const reason = isError(error) ? error : etcdErrors.stopped();
       for (const { fail } of readers) fail(reason);
     }
     this.#isCatchingUp = false;

@@ -128,7 +128,8 @@ function asTyped(flag: Flag, field: string, value: unknown): string {
       if (typeof value === 'number' && Number.isSafeInteger(value)) return `${value}ns`;
       throw mismatch(field, value, 'whole nanoseconds, such as 600000000000 for 10m');
     case 'list':
-      if (Array.isArray(value) && !value.some((item) => item instanceof Object)) return value.map(String).join(',');
+      if (Array.isArray(value) && !value.some((item) => typeof item === 'object' && item !== null))
+        return value.map(String).join(',');
       if (typeof value === 'string') return value;
       break;
     case 'text':

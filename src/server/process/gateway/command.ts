@@ -5,7 +5,15 @@
 import { lookup } from 'node:dns/promises';
 import { createServer, type Server } from 'node:net';
 import { parseGoUrl } from '../../../base/go/url.ts';
-import { codeOf, type LogSink, messageOf, parseDuration, systemClock, TextError } from '../../../base/index.ts';
+import {
+  codeOf,
+  isError,
+  type LogSink,
+  messageOf,
+  parseDuration,
+  systemClock,
+  TextError,
+} from '../../../base/index.ts';
 import { splitHostPort } from '../../../base/etcd/peer-urls.ts';
 import { openListener } from '../../api/index.ts';
 import { discoverEndpoints } from './discover.ts';
@@ -116,7 +124,7 @@ async function start(flags: GatewayFlags, { log }: GatewayOutput): Promise<Serve
   if (endpoints.length === 0) throw new StartError('no endpoints found\n');
   const address = { kind: 'tcp', host: place.host, port: Number(place.port) } as const;
   const { servers } = await openListener(() => createServer({ noDelay: true }), address).catch((error: unknown) => {
-    const cause = error instanceof Error ? error.cause : error;
+    const cause = isError(error) ? error.cause : error;
     const isTaken = codeOf(cause) === 'EADDRINUSE';
     throw isTaken ? new Error(`listen tcp ${listen}: bind: address already in use`) : cause;
   });
