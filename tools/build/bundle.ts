@@ -22,11 +22,14 @@ export interface Bundle {
   readonly outputFiles: readonly OutputFile[];
 }
 
+/** Matches an import that names neither a file nor a module of Node.js. */
+export const PACKAGE_IMPORT = /^[\w@][^:]*$/;
+
 /** Unlike esbuild's `packages: 'external'`, this drops the import of a package that only unused code needs. */
 const installedPackages: Plugin = {
   name: 'installed-packages',
   setup: (bundler) =>
-    bundler.onResolve({ filter: /^[\w@][^:]*$/ }, ({ path, kind }) => {
+    bundler.onResolve({ filter: PACKAGE_IMPORT }, ({ path, kind }) => {
       if (kind === 'entry-point') return undefined;
       const isListed = Object.keys(dependencies).some((name) => `${path}/`.startsWith(`${name}/`));
       if (!isListed) return { errors: [{ text: `${path} is not in the dependencies of package.json` }] };

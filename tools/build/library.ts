@@ -2,6 +2,7 @@ import { join } from 'node:path';
 import { root } from '../project.ts';
 import { AS_SCRIPT, bundle, COMMON_JS, external, POSITIONS_MAP, READABLE, replace } from './bundle.ts';
 import { writeDeclarations } from './declarations.ts';
+import { requireEsModules } from './require-es-modules.ts';
 
 /** The source of each file in dist/library. `exports` in package.json leads to them through a file in bin/. */
 const CLIENTS = { client: 'src/library/index.ts', operations: 'src/library/operations/index.ts' };
@@ -17,15 +18,12 @@ const FOR_BUNDLERS = { format: 'esm', outExtension: { '.js': '.mjs' } } as const
 export async function buildLibrary(dist: string): Promise<void> {
   const outdir = `${dist}/library`;
   const options = { ...READABLE, outdir, inject: ['./tools/build/real-timers.ts'] };
-  const jose = replace(/^jose$/, 'require-jose.cts');
-  const tar = replace(/^modern-tar$/, 'require-modern-tar.cts');
-  const zstd = replace(/^zstddec\/stream$/, 'require-zstddec.cts');
   await bundle({
     ...options,
     ...COMMON_JS,
     ...AS_SCRIPT,
     ...POSITIONS_MAP,
-    plugins: [jose, tar, zstd],
+    plugins: [requireEsModules],
     entryPoints: ENTRY_POINTS,
   });
   const staticBuiltins = replace(/\/builtins\.ts$/, 'static-builtins.ts');
