@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { BUNDLED_PROGRAM, runBundled } from './bundled.ts';
 import { pack, Project } from './project.ts';
+import { writeCases } from './write-cases.ts';
 
 const RELEASES = ['20.19', '20', '22', '24', 'latest'];
 
@@ -75,12 +76,6 @@ const files = {
       await cluster.stop();
     });`,
   'program.mjs': BUNDLED_PROGRAM,
-  'jwt.test.cjs': `${requires}
-    test('a token', async () => {
-      const cluster = await startCluster({ auth: true, authToken: 'jwt,priv-key=package.json,sign-method=HS256' });
-      await cluster.client().put('key').value('value');
-      await cluster.stop();
-    });`,
   'tsconfig.json': '{"compilerOptions": {"module": "commonjs", "esModuleInterop": true, "strict": true}}',
 };
 
@@ -103,7 +98,7 @@ const runners = {
 describe('the package', () => {
   let project: Project;
 
-  beforeAll(() => {
+  beforeAll(async () => {
     project = new Project(files);
     const source = process.env.INSTALL_FROM ?? pack(project.directory);
     const packages = [
@@ -120,6 +115,7 @@ describe('the package', () => {
     const binaries = `npm:node-${process.platform}-${process.arch}`;
     const nodes = RELEASES.map((release) => `node-${release}@${binaries}@${release}`);
     expect(project.install(source, ...packages, ...nodes)).toMatchObject({ status: 0 });
+    await writeCases(project);
   }, 900_000);
 
   afterAll(() => project[Symbol.dispose]());
@@ -166,14 +162,21 @@ describe('the package', () => {
     300_000,
   );
 
-  it('a test cluster signs JWTs under Jest, which cannot load ES modules', () => {
-    const { status, output } = project.run(process.execPath, [
-      'node_modules/jest/bin/jest.js',
-      '--testTimeout=60000',
-      'jwt.test.cjs',
-    ]);
-    expect(status, output).toBe(0);
-  }, 300_000);
+  for (const release of ['20', 'latest']) {
+    it.each([
+      ['node:test', ['--test', '--test-timeout=280000', 'cases.mjs']],
+      ['vitest', ['node_modules/vitest/vitest.mjs', 'run', '--testTimeout=60000', 'cases.spec.mjs']],
+      ['Jest', ['node_modules/jest/bin/jest.js', '--testTimeout=60000', 'cases.test.cjs']],
+    ])(
+      `every entry point and every option of startCluster works on Node ${release} under %s`,
+      (_, args) => {
+        const { status, output } = project.run(nodeOf(release), args);
+        expect(status, output).toBe(0);
+        expect(output).toMatch(/EtcdError: .*undecodable/);
+      },
+      300_000,
+    );
+  }
 
   /** The releases run in turn in the same folder, and none may read the code cache of another. */
   it.for(['writable', 'read-only'])(

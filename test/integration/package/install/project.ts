@@ -18,7 +18,7 @@ export class Project implements Disposable {
     this.write({ 'package.json': '{"private": true}', ...files });
   }
 
-  write(files: Readonly<Record<string, string>>): void {
+  write(files: Readonly<Record<string, string | Uint8Array>>): void {
     for (const [name, content] of Object.entries(files)) writeFileSync(join(this.directory, name), content);
   }
 
