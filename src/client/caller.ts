@@ -1,5 +1,12 @@
 import { Deadline } from '../base/index.ts';
-import { type Call, connectionOfError, GrpcError, type Metadata, type Method } from '../protocol/grpc/index.ts';
+import {
+  type Call,
+  connectionOfError,
+  GrpcError,
+  type Metadata,
+  type Method,
+  TransportFailure,
+} from '../protocol/grpc/index.ts';
 import type { CallBounds } from './api.ts';
 import type { Balancer } from './endpoints/balancer.ts';
 import { leave } from './endpoints/leave.ts';
@@ -14,6 +21,7 @@ import {
   isLearnerRefusal,
   isRepeatable,
   isStaleToken,
+  isTransportError,
   lacksAgreement,
   NEEDS_LEADER,
   waitsForLeader,
@@ -44,6 +52,7 @@ const TRIES_PER_SIMPLE_TOKEN = 6;
 const MIN_OVERDUE_MS = 50;
 const MAX_OVERDUE_MS = 1000;
 const MAX_TOKEN_WAIT_MS = 10_000;
+const OLD_TOKEN_PATIENCE_MS = 3000;
 /**
  * The number of attempts when a learner refuses a call. It is low, so that users who contact a learner on purpose get
  * its error quickly.
@@ -79,9 +88,12 @@ export class Caller {
   /** The endpoints whose connection is being checked. A trial that hangs after a refusal must not hold up the other check. */
   readonly #checked = { afterDelay: new Set<Node>(), afterRefusal: new Set<Node>() };
   /**
-   * The simple auth token that was in use when a connection was lost. Cleared when a server accepts the token again.
+   * The simple auth token that was in use when a connection was lost or left. Cleared when a server accepts the token
+   * again.
    */
   #unconfirmedToken: string | undefined;
+  /** The auth token that was in use when a connection or a stream last broke. */
+  #tokenAtOutage: string | undefined;
   #nextReconnect = Deadline.after(0);
   /**
    * True once the only endpoint has led to a member that could not serve. The endpoint may be a load balancer, which
@@ -208,7 +220,10 @@ export class Caller {
     // The bidirectional streams, Watch and LeaseKeepAlive, can continue on another connection.
     const isRepeatable = method.requestStream && bounds.keepsConnection !== true;
     const options = { ...bounds, metadata: { ...this.metadata(), ...metadata }, isRepeatable };
-    return node.link.open(method, options);
+    const call = node.link.open(method, options);
+    if (isRepeatable && this.#token.hasLogIndex && this.token === this.#tokenAtOutage)
+      this.#limitWaitWithOldToken(call);
+    return call;
   }
 
   /** Reports a failed call or stream. If the endpoint caused the failure, the next call uses another endpoint. */
@@ -218,14 +233,18 @@ export class Caller {
 
   /** A single endpoint may be a load balancer. If the member behind it cannot serve, look for another member. */
   beforeRetry(error: GrpcError): void {
+    if (error.cause instanceof TransportFailure) this.#tokenAtOutage = this.token;
     const node = this.currentNode;
     if (this.endpointCount > 1 || !node.isConnected) return;
     // An error from an earlier connection says nothing about the connection that has replaced it.
     if (connectionOfError.get(error) !== node.link.connectionId) return;
+    // A proxy of requests keeps our connection while the cluster is down for a restore, and answers with 502.
+    if (isTransportError(error)) this.#doubtToken();
     if (!isLearnerRefusal(error) && !(lacksAgreement(error) && this.#nextReconnect.hasPassed)) return;
     this.#nextReconnect = Deadline.after(LEADERLESS_RECONNECT_MS);
     this.#avoidsLeaderless = true;
-    if (isLearnerRefusal(error)) leave(node.link, 'learner');
+    this.#doubtToken();
+    if (isLearnerRefusal(error)) leave(node.link, 'some-refused');
     // A healthy member has no leader either while a frozen leader is replaced, and a new connection could lead to that leader.
     else void this.#check(node, 'afterRefusal', MAX_OVERDUE_MS / 2);
   }
@@ -285,8 +304,12 @@ export class Caller {
     return !this.isClosed && this.endpointCount === 1 && !this.#token.needsSignIn && !this.#isTokenUnconfirmed();
   }
 
+  #doubtToken(): void {
+    if (this.#token.hasLogIndex) this.#unconfirmedToken = this.token;
+  }
+
   #isTokenUnconfirmed(): boolean {
-    if (!this.#balancer.next.isConnected && this.#token.hasLogIndex) this.#unconfirmedToken = this.token;
+    if (!this.#balancer.next.isConnected) this.#doubtToken();
     return this.#unconfirmedToken === this.token;
   }
 
@@ -304,6 +327,20 @@ export class Caller {
     return this.#balancer.ready(bounds);
   }
 
+  /**
+   * A watch has no deadline, so a restored cluster could block it for good if the sign-in has failed during the outage.
+   * The watch opens another stream after this cancellation.
+   */
+  #limitWaitWithOldToken(call: Pick<Call<never, unknown>, 'headers' | 'cancel'>): void {
+    const { token } = this;
+    const timer = setTimeout(() => {
+      if (this.token === token) this.#doubtToken();
+      call.cancel();
+    }, OLD_TOKEN_PATIENCE_MS).unref();
+    const stop = (): void => clearTimeout(timer);
+    call.headers.then(stop, stop);
+  }
+
   async #check(node: Node, kind: 'afterDelay' | 'afterRefusal', graceMs: number): Promise<void> {
     const checked = this.#checked[kind];
     if (checked.has(node) || !node.isConnected) return;
@@ -312,7 +349,9 @@ export class Caller {
       const { ConnectionCheck } = await import('./endpoints/liveness.ts');
       if (!node.isConnected) return;
       const isReplaced = await new ConnectionCheck(node, this.#balancer, graceMs, this.metadata())[kind]();
-      this.#avoidsLeaderless ||= isReplaced && this.endpointCount === 1;
+      if (!isReplaced) return;
+      this.#doubtToken();
+      this.#avoidsLeaderless ||= this.endpointCount === 1;
     } finally {
       checked.delete(node);
     }

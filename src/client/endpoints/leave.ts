@@ -4,14 +4,14 @@ import type { Link } from './node.ts';
 
 /**
  * - `outrun`: another endpoint has connected first. A member that is shutting down still answers its calls.
- * - `learner`: a learner has refused a call.
- * - `some-fail`: a request has met a member that is silent or has no leader, but the connection may lead to a load
- *   balancer that has sent other calls to healthy members.
- * - `all-refused`: every request meets a member without a leader, although the cluster has a leader.
+ * - `some-refused`: a request has met a learner or a member without a leader. The connection may lead to a load balancer
+ *   that has sent other calls to healthy members.
+ * - `some-lost`: such a load balancer has sent a request to a silent member.
+ * - `all-refused`: every request is refused, although another connection works.
  * - `silent`: nothing arrives any more.
  * - `removed`: the endpoint is no longer a member.
  */
-export type Departure = 'outrun' | 'learner' | 'some-fail' | 'all-refused' | 'silent' | 'removed';
+export type Departure = 'outrun' | 'some-refused' | 'some-lost' | 'all-refused' | 'silent' | 'removed';
 
 /** New calls then use another connection. */
 export function leave(link: Pick<Link, 'retire'>, cause: Departure): void {
@@ -23,7 +23,7 @@ export function leave(link: Pick<Link, 'retire'>, cause: Departure): void {
 }
 
 function fateOf(call: RetiredCall, cause: Departure): 'stays' | 'moves' | 'is-hedged' {
-  const { isRepeatable, hedge } = call.options;
+  const { isRepeatable, hedge, metadata = {} } = call.options;
   const progress = call.progress();
   if (cause === 'outrun') return 'stays';
   if (progress === 'unsent') return 'moves';
@@ -35,7 +35,9 @@ function fateOf(call: RetiredCall, cause: Departure): 'stays' | 'moves' | 'is-he
     if (progress === 'sent') return 'is-hedged';
     return cause === 'silent' ? 'moves' : 'stays';
   }
-  // A watch that works may be on a healthy member. etcd itself cancels the watches of a member without a leader.
-  if (cause === 'some-fail') return progress === 'answered' ? 'stays' : 'moves';
-  return cause === 'learner' ? 'stays' : 'moves';
+  if (cause === 'silent' || cause === 'all-refused') return 'moves';
+  // A watch that works may be on a healthy member.
+  if (progress === 'answered') return 'stays';
+  // A member without a leader itself cancels the streams that ask for a leader, as watches do.
+  return cause === 'some-refused' && 'hasleader' in metadata ? 'stays' : 'moves';
 }

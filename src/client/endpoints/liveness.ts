@@ -9,7 +9,7 @@ import type { Balancer } from './balancer.ts';
 import type { Departure } from './leave.ts';
 import type { Link, Node } from './node.ts';
 import { pause, within } from '../pause.ts';
-import { isEndpointFault, lacksAgreement } from '../retry.ts';
+import { isEndpointFault, isTimedOut } from '../retry.ts';
 
 const PROBE_TIMEOUT_MS = 3000;
 /**
@@ -42,7 +42,8 @@ const smallestRead: Method<undefined, undefined> = {
   encode: () => kv.range.encode({ key: Uint8Array.of(0), serializable: true, count_only: true }),
 };
 
-type ProbeResult = 'serving' | 'no-leader' | 'failed';
+/** A learner, a member without a leader and a proxy whose member is down all refuse a probe. That is not silence. */
+type ProbeResult = 'serving' | 'refused' | 'unanswered';
 
 /** One check of an endpoint's current connection. The client leaves that connection only for a connection that works. */
 export class ConnectionCheck {
@@ -70,7 +71,7 @@ export class ConnectionCheck {
     const answer = this.#probe(link).then((result) => (own = result));
     await this.#inGrace(answer);
     if (own === 'serving' || !this.#isInUse) return false;
-    if (own === 'no-leader') return this.#replace(nodes, this.#probe, () => this.#extentOfRefusals());
+    if (own === 'refused') return this.#replace(nodes, this.#probe, () => this.#extentOfRefusals());
 
     // Count received bytes too, because the probe's response may be queued behind a large response.
     const isSilent = (): boolean => own !== 'serving' && link.bytesRead - bytesRead <= MAX_CONTROL_BYTES;
@@ -78,7 +79,7 @@ export class ConnectionCheck {
       // A load balancer may send the trial to the silent member too, so a single endpoint then gets a second trial.
       const candidates = nodes.length > 1 ? nodes : [...nodes, ...nodes];
       return this.#replace(candidates, this.#probe, async () => {
-        if (own === 'no-leader') return this.#extentOfRefusals();
+        if (own === 'refused') return this.#extentOfRefusals();
         return isSilent() ? 'silent' : undefined;
       });
     }
@@ -91,7 +92,7 @@ export class ConnectionCheck {
     // The trial only connects. After a third probe, round robin would send the next request to the silent member again.
     const connects = (trial: Link) =>
       trial.connect({ deadline: Deadline.after(PROBE_TIMEOUT_MS) }).then(() => 'serving' as const);
-    return isOvertaken && this.#replace([this.#suspect], connects, async () => 'some-fail');
+    return isOvertaken && this.#replace([this.#suspect], connects, async () => 'some-lost');
   }
 
   /** Looks for another member behind an endpoint that has led to a member without a leader. */
@@ -144,7 +145,7 @@ export class ConnectionCheck {
   async #extentOfRefusals(): Promise<Departure> {
     const probes = Array.from({ length: PROBES_OF_ONE_MEMBER }, () => this.#probe(this.#suspect.link));
     const results = await this.#inGrace(Promise.all(probes));
-    return results?.every((result) => result === 'no-leader') ? 'all-refused' : 'some-fail';
+    return results?.every((result) => result === 'refused') ? 'all-refused' : 'some-refused';
   }
 
   #inGrace<T>(answer: Promise<T>): Promise<T | undefined> {
@@ -159,8 +160,8 @@ async function probe(link: Link, method: Method<undefined, undefined>, metadata:
     return 'serving';
   } catch (error) {
     if (!(error instanceof GrpcError)) throw error;
-    if (lacksAgreement(error)) return 'no-leader';
+    if (isTimedOut(error) || !link.connected) return 'unanswered';
     // An error such as Unimplemented or PermissionDenied still proves that the member responds.
-    return isEndpointFault(error) || !link.connected ? 'failed' : 'serving';
+    return isEndpointFault(error) ? 'refused' : 'serving';
   }
 }
