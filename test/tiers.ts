@@ -72,6 +72,9 @@ export const GATE = [
   ...inFolder('integration/cli', 'aliases/aliases', 'targets/first-day', 'targets/named', 'targets/pairs'),
   ...inFolder('slow/cli', 'edit-judge'),
 
+  // A health check gives no false "ok".
+  ...inFolder('integration/cli/health', 'judge'),
+
   // The incidents of `GATE_INCIDENTS`.
   ...inFolder('integration/operations/doctor/incidents', 'certificates', 'joining', 'no-service', 'node', 'separate'),
 

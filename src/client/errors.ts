@@ -22,6 +22,7 @@ interface ClientErrorDetails {
   readonly code?: number;
   readonly explanations?: readonly Explanation[];
   readonly obstacle?: Obstacle | undefined;
+  readonly isSilent?: boolean;
   readonly cause?: unknown;
 }
 
@@ -36,31 +37,40 @@ export class ClientError extends Error {
   readonly explanations: readonly Explanation[];
   /** Why the call reached no endpoint. Undefined if an endpoint was reached, or if no call was attempted. */
   readonly obstacle: Obstacle | undefined;
+  /** Whether every endpoint has accepted the connection, and then said nothing until the time was up. */
+  readonly isSilent: boolean;
 
   constructor(
     kind: ClientErrorKind,
     message: string,
-    { code, explanations = [], obstacle, cause }: ClientErrorDetails = {},
+    { code, explanations = [], obstacle, isSilent = false, cause }: ClientErrorDetails = {},
   ) {
     super(message, cause === undefined ? undefined : { cause });
     this.kind = kind;
     this.code = code;
     this.explanations = explanations;
     this.obstacle = obstacle;
+    this.isSilent = isSilent;
   }
 
   /** Returns a new error with another message, and perhaps another kind, but the same code and explanations. */
   wrap(message: string, kind: ClientErrorKind = this.kind): ClientError {
-    const { code, explanations, obstacle } = this;
-    return new ClientError(kind, message, { ...(code !== undefined && { code }), explanations, obstacle, cause: this });
+    const { code, explanations, obstacle, isSilent } = this;
+    return new ClientError(kind, message, {
+      ...(code !== undefined && { code }),
+      explanations,
+      obstacle,
+      isSilent,
+      cause: this,
+    });
   }
 
   /** Returns a copy of the error with an additional hint for its first cause. The new hint is printed first. */
   withHint(hint: string | undefined): ClientError {
-    const { kind, message, code, explanations, obstacle, cause } = this;
+    const { kind, message, code, explanations, obstacle, isSilent, cause } = this;
     const [first] = explanations;
     if (hint === undefined || first === undefined) return this;
-    const details = { explanations: [{ ...first, hint }, ...explanations], obstacle, cause };
+    const details = { explanations: [{ ...first, hint }, ...explanations], obstacle, isSilent, cause };
     return new ClientError(kind, message, { ...(code !== undefined && { code }), ...details });
   }
 

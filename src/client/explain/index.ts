@@ -28,6 +28,7 @@ export function explainCall(error: GrpcError, bounds: CallBounds, situation: Sit
     code: isTimedOut(error) ? StatusCode.DeadlineExceeded : error.code,
     explanations: causesOf(error, bounds, situation),
     obstacle: obstacleOf(situation),
+    isSilent: isTimedOut(error) && situation.endpoints.every(isSilent),
     cause: error,
   });
 }
@@ -35,6 +36,16 @@ export function explainCall(error: GrpcError, bounds: CallBounds, situation: Sit
 function obstacleOf({ endpoints }: Situation): Obstacle | undefined {
   if (endpoints.some(({ isConnected }) => isConnected)) return undefined;
   return endpoints.every(({ failure }) => needsOtherCertificate(failure)) ? 'certificate' : 'connection';
+}
+
+const TIMEOUT_CODES: readonly string[] = ['ETIMEDOUT', OwnFailureCode.NoAnswer, OwnFailureCode.KeepAliveTimeout];
+
+/** A stalled TLS handshake is silence too. An error from a proxy is an answer, even if it is retried until the deadline. */
+function isSilent({ failure, isConnected }: EndpointState): boolean {
+  const cause = failure instanceof GrpcError ? failure.cause : failure;
+  if (cause instanceof TransportFailure)
+    return ['tls', 'http2'].includes(cause.phase) && TIMEOUT_CODES.includes(cause.code);
+  return isConnected && (!(failure instanceof GrpcError) || failure.code === StatusCode.DeadlineExceeded);
 }
 
 /** Whether every endpoint has refused the connection. */

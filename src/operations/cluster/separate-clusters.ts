@@ -5,7 +5,7 @@
  */
 import { formatId } from '../../base/etcd/member-ids.ts';
 import { withoutScheme } from '../../base/etcd/member-urls.ts';
-import { type Client, ClientError } from '../../client/index.ts';
+import { type Client, ClientError, failedWith } from '../../client/index.ts';
 import type { Member } from '../../protocol/wire/index.ts';
 import { connectTo } from './connections.ts';
 import { isDenied, requestFailure } from './failures.ts';
@@ -24,6 +24,11 @@ export interface EndpointView {
   readonly status: Pick<MemberStatus, 'header'> & Partial<MemberStatus>;
   /** The endpoint's member list. Undefined for a learner, which refuses to list the members. */
   readonly members: readonly Member[] | undefined;
+}
+
+interface Comparing extends MetricsDependencies {
+  /** Is told of two endpoints that count as one cluster only because their comparison has run out of time. */
+  readonly onUnfinished?: (a: string, b: string) => void;
 }
 
 /** The endpoints of one cluster. */
@@ -62,7 +67,7 @@ const representativeOf = (group: ClusterGroup): EndpointView =>
 
 /** Adds an endpoint to the group of its cluster, or to a new group. If all endpoints agree, this sends no request. */
 export async function addToGroups(
-  deps: MetricsDependencies,
+  deps: Comparing,
   groups: readonly ClusterGroup[],
   view: EndpointView,
 ): Promise<ClusterGroup[]> {
@@ -118,7 +123,7 @@ async function readList({ access }: MetricsDependencies, { cluster }: Client) {
 const listAt = async (deps: MetricsDependencies, client: Client): Promise<readonly Member[] | undefined> =>
   (await readList(deps, client))?.members;
 
-async function areSeparate(deps: MetricsDependencies, a: EndpointView, b: EndpointView): Promise<boolean> {
+async function areSeparate(deps: Comparing, a: EndpointView, b: EndpointView): Promise<boolean> {
   if (clusterIdOf(a) !== clusterIdOf(b)) return true;
   if (a.endpoint === b.endpoint) return false;
   if (await listsDiffer(deps, a, b)) return true;
@@ -138,7 +143,7 @@ const areKnownToDiffer = (a: string | undefined, b: string | undefined): boolean
  * Whether two endpoints really have different member lists. A member that is behind or cut off just has an older list.
  * So a difference counts only if both members prove a quorum, and the first list does not change meanwhile.
  */
-async function listsDiffer(deps: MetricsDependencies, a: EndpointView, b: EndpointView): Promise<boolean> {
+async function listsDiffer(deps: Comparing, a: EndpointView, b: EndpointView): Promise<boolean> {
   if (!areKnownToDiffer(listText(a.members), listText(b.members))) return false;
   if (a.status.leader === 0n || b.status.leader === 0n) return false;
   const currentList = async ({ client }: EndpointView): Promise<string | undefined> => {
@@ -146,6 +151,7 @@ async function listsDiffer(deps: MetricsDependencies, a: EndpointView, b: Endpoi
     return read instanceof ClientError ? undefined : listText(await listAt(deps, client));
   };
   const [before, other, after] = [await currentList(a), await currentList(b), await currentList(a)];
+  if ([before, other, after].includes(undefined)) deps.onUnfinished?.(a.endpoint, b.endpoint);
   return before === after && areKnownToDiffer(before, other);
 }
 
@@ -153,7 +159,7 @@ async function listsDiffer(deps: MetricsDependencies, a: EndpointView, b: Endpoi
  * Whether two addresses lead to different etcd processes. It reads counters at both addresses in turn. The counters of
  * a single process never decrease, so a decrease reveals a second process.
  */
-async function areTwoProcesses({ access, inspector }: MetricsDependencies, a: EndpointView, b: EndpointView) {
+async function areTwoProcesses({ access, inspector, onUnfinished }: Comparing, a: EndpointView, b: EndpointView) {
   const ofStatus = async ({ client }: EndpointView): Promise<number[]> => {
     const status = await readStatus(client, access.freshBounds());
     if (idOf({ status }) !== idOf(a)) throw new Error('a balancer has passed the request to another member');
@@ -171,6 +177,9 @@ async function areTwoProcesses({ access, inspector }: MetricsDependencies, a: En
   const goesBackTwice = (read: typeof ofStatus): Promise<boolean> =>
     goesBack(read)
       .then((result) => result && goesBack(read))
-      .catch(() => false);
+      .catch((error: unknown) => {
+        if (failedWith(error, 'deadline-exceeded')) onUnfinished?.(a.endpoint, b.endpoint);
+        return false;
+      });
   return (await goesBackTwice(ofStatus)) || goesBackTwice(ofMetrics);
 }

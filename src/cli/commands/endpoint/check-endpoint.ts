@@ -19,6 +19,8 @@ export interface Finding extends EndpointHealth {
   readonly hasQuorum?: boolean;
   /** The response header, which identifies the member that answered. */
   readonly header?: ResponseHeader | undefined;
+  /** If only the alarms have made the endpoint unhealthy, the header of the read. It names the cluster. */
+  readonly readHeader?: ResponseHeader | undefined;
 }
 
 /** Clients by endpoint, so that repeated checks open no further connections. */
@@ -59,7 +61,7 @@ export async function checkEndpoint(
   // "Permission denied" also proves a quorum, because the server checks permissions after the linearizable read.
   if (read instanceof ClientError && !failedWith(read, 'permission-denied')) return failed(endpoint, read, tookNs);
   const finding = { endpoint, tookNs, details: [], hasQuorum: true, ...(await alarmsOf(client, bounds, send)) };
-  if (!finding.health) return finding;
+  if (!finding.health) return read instanceof ClientError ? finding : { ...finding, readHeader: read.header };
   if (!(read instanceof ClientError)) return { ...finding, header: read.header ?? finding.header };
   if (finding.header !== undefined) return finding;
   // Before etcd 3.5, the alarm list has no response header, so a status request supplies the header.

@@ -1,10 +1,9 @@
 /** Finds out whether the given endpoints serve one cluster, while `endpoint health` checks the members of that cluster. */
-import { childController, etcdctl } from '../../../base/index.ts';
+import { childController } from '../../../base/index.ts';
 import { ClientError } from '../../../client/index.ts';
 import {
   addToGroups,
   type ClusterGroup,
-  describeGroup,
   type Inspector,
   type MemberDirectory,
   type MetricsDependencies,
@@ -14,27 +13,39 @@ import {
 import type { ClusterAccess } from '../../../operations/index.ts';
 import { distinctEndpoints, includesEndpoint, shownEndpoint } from '../../connection/index.ts';
 import { clientOf, type Clients } from './check-endpoint.ts';
-import type { Round } from './rounds.ts';
+import type { Round } from './verdict.ts';
 
-/**
- * Runs a check of the members. Within the same deadline, it asks the given endpoints who they are, and fails the check
- * if those that answer belong to several clusters.
- */
+/** What the given endpoints have answered. A single endpoint is asked only for the member list. */
+export interface GivenEndpoints {
+  readonly endpoints: readonly string[];
+  readonly directory: MemberDirectory;
+  readonly groups: readonly ClusterGroup[];
+  /** The errors of the endpoints that were asked for their cluster in vain. */
+  readonly failures: ReadonlyMap<string, ClientError>;
+}
+
+/** Runs a check of the members. Within the same deadline, it asks the given endpoints who they are. */
 export async function withGivenEndpoints(
   { access, inspector }: MetricsDependencies,
-  { members }: Pick<MemberDirectory, 'members'>,
+  directory: MemberDirectory,
   clients: Clients,
   check: () => Promise<Round>,
 ): Promise<Round> {
-  const given = distinctEndpoints(access.endpoints.filter((endpoint) => endpoint !== ''));
-  if (given.length < 2) return check();
-  const done = childController();
-  const deps = sharingOneDeadline(access, inspector, done.signal);
-  const urls = members.flatMap(({ clientURLs }) => clientURLs);
+  const endpoints = distinctEndpoints(access.endpoints.filter((endpoint) => endpoint !== ''));
   const failures = new Map<string, ClientError>();
+  const given = { endpoints, directory, groups: [], failures };
+  if (endpoints.length < 2) return { ...(await check()), given };
+  const done = childController();
+  const unfinished = new Set<string>();
+  const onUnfinished = (...pair: string[]): void =>
+    void unfinished.add(
+      `could not confirm in time that ${pair.map(shownEndpoint).sort().join(' and ')} serve one cluster`,
+    );
+  const deps = { ...sharingOneDeadline(access, inspector, done.signal), onUnfinished };
+  const urls = directory.members.flatMap(({ clientURLs }) => clientURLs);
   // An endpoint is compared as soon as it answers, because a frozen endpoint uses up the whole deadline.
   let groups = Promise.resolve<readonly ClusterGroup[]>([]);
-  const comparisons = given.map((endpoint) => {
+  const comparisons = endpoints.map((endpoint) => {
     // The check of a member has a connection and a login already.
     const url = urls.find((each) => includesEndpoint([each], endpoint)) ?? endpoint;
     const compare = async (): Promise<void> => {
@@ -52,10 +63,11 @@ export async function withGivenEndpoints(
     // A check that fails anyway does not wait for a silent endpoint, so that `--wait` can try again in time.
     const hasAnswered = (url: string): boolean =>
       round.findings.some((each) => each.endpoint === url && each.hasQuorum);
-    await Promise.all(comparisons.flatMap(({ url, ended }) => (round.isHealthy || hasAnswered(url) ? [ended] : [])));
+    await Promise.all(
+      comparisons.flatMap(({ url, ended }) => (round.hasEnoughHealthy || hasAnswered(url) ? [ended] : [])),
+    );
     const found = await groups;
-    if (found.length < 2) return { ...round, failures };
-    return { ...round, isHealthy: false, hasSeveralClusters: true, details: separationLines(found) };
+    return { ...round, missed: [...round.missed, ...unfinished], given: { ...given, groups: found } };
   } finally {
     done.abort();
   }
@@ -69,12 +81,4 @@ function sharingOneDeadline(access: ClusterAccess, inspector: Inspector, signal:
     access: { ...access, freshBounds: () => bounds },
     inspector: { ...inspector, metrics: (url, timeoutMs) => inspector.metrics(url, remainingMs(timeoutMs)) },
   };
-}
-
-function separationLines(groups: readonly ClusterGroup[]): string[] {
-  return [
-    `the given endpoints serve ${groups.length} separate clusters:`,
-    ...groups.map((group) => `  ${describeGroup(group, shownEndpoint)}`).sort(),
-    `hint: if they should be one cluster, get the next steps from: ${etcdctl`doctor`}`,
-  ];
 }

@@ -50,6 +50,7 @@ export async function failureCode(failure: ClientError): Promise<number> {
 async function troubleOf(error: ClientError, client: Client | undefined): Promise<Trouble | undefined> {
   const { message, obstacle } = error;
   if (obstacle !== undefined) return obstacle === 'certificate' ? 'certificate' : 'unreachable';
+  if (hasReason(message, 'bad-gateway')) return 'unreachable';
   if (isDenied(error)) return 'authentication';
   if (hasNoLeader(error) || hasReason(message, 'timed-out', 'leader-changed')) return 'noLeader';
   if (!hasReason(message, 'deadline-exceeded')) return undefined;

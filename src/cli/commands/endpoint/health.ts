@@ -6,12 +6,12 @@ import { clusterAccess } from '../../command-parts/cluster-access.ts';
 import { defineCommand } from '../../program/command.ts';
 import type { Context } from '../../program/context.ts';
 import { CliError } from '../../errors/errors.ts';
-import { ExitCode } from '../../errors/exit-codes.ts';
 import { bool, duration } from '../../flags/index.ts';
 import { clusterFlag, includesEndpoint, shownEndpoint } from '../../connection/index.ts';
 import { checkEndpoint, type Clients, type Finding } from './check-endpoint.ts';
 import { asReplacedRelease } from './old-verdict.ts';
-import { repeatRounds, type Round } from './rounds.ts';
+import { repeatRounds } from './rounds.ts';
+import { type Round, verdictOf } from './verdict.ts';
 import { clusterMembers, findTargets, type Targets } from '../../command-parts/endpoint-targets.ts';
 
 const flags = {
@@ -35,20 +35,16 @@ async function run(context: Context, options: Options): Promise<void> {
   const clients: Clients = new Map();
   let listing: Client | undefined;
   try {
-    const round = await repeatRounds(context.io, options.waitMs, (end) => {
+    const round = await repeatRounds(context.io, options.waitMs, async (end) => {
       const limited = limitedAccess(context, end);
       // The client is cached only after it has connected, so `--wait` repeats a failed login with the next check.
       const access = { ...limited, client: async () => (listing ??= await limited.connect({})) };
-      return checkAll(context, access, clients, options);
+      return verdictOf(await checkAll(context, access, clients, options), options);
     });
     context.print.endpointHealth(round.findings);
     for (const text of round.missed) context.note(`Warning: ${text}`);
-    if (round.isHealthy) return await noteUnlistedEndpoints(context, round, clients);
-    const code =
-      options.hasExitCodes && !round.hasSeveralClusters
-        ? await (await import('./health-codes.ts')).healthCode(round.findings, clients, options.needsQuorum)
-        : ExitCode.Error;
-    throw new CliError(code, 'unhealthy cluster', { details: [...new Set(round.details)] });
+    if (round.state === 'healthy') return await noteUnlistedEndpoints(context, round, clients);
+    throw new CliError(await round.exitCode(clients), 'unhealthy cluster', { details: [...new Set(round.details)] });
   } catch (error) {
     if (!options.hasExitCodes || !(error instanceof ClientError) || error.kind === 'config') throw error;
     const { failureCode } = await import('./health-codes.ts');
@@ -60,14 +56,15 @@ async function run(context: Context, options: Options): Promise<void> {
  * `--cluster` and `--quorum` use the given endpoints only to find the members, and check the members' own URLs. A given
  * endpoint that leads to no healthy member is named, but says nothing against the cluster.
  */
-async function noteUnlistedEndpoints(context: Context, { findings, failures }: Round, clients: Clients): Promise<void> {
+async function noteUnlistedEndpoints(context: Context, round: Round, clients: Clients): Promise<void> {
+  const { findings } = round;
   const given = context.settings.client.endpoints.filter((endpoint) => endpoint !== '');
   if (given.length < 2) return; // The only endpoint has returned the member list.
   const checked = findings.map(({ endpoint }) => endpoint);
   const unlisted = given.filter((endpoint) => !includesEndpoint(checked, endpoint));
   const answers = unlisted.map(async (endpoint): Promise<Pick<Finding, 'endpoint' | 'error' | 'header'>> => {
     // Do not wait a second time for an endpoint that has not answered in this round.
-    const failure = failures?.get(endpoint);
+    const failure = round.given?.failures.get(endpoint);
     if (failure !== undefined && hasReason(failure.message, 'deadline-exceeded'))
       return { endpoint, error: failure.message };
     return checkEndpoint(clusterAccess(context), clients, endpoint, context.freshBounds());
@@ -135,7 +132,7 @@ async function checkTargets(
   return {
     findings,
     missed,
-    isHealthy: isComplete && findings.every(({ error }) => error === ''),
+    hasEnoughHealthy: isComplete && findings.every(({ error }) => error === ''),
     details: findings.flatMap(({ details }) => details),
   };
 }

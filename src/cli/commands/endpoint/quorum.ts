@@ -11,7 +11,7 @@ import type { ClusterAccess } from '../../../operations/index.ts';
 import type { Member } from '../../../protocol/wire/index.ts';
 import { checkEndpoint, type Clients, type Finding } from './check-endpoint.ts';
 import { isFrom, missedMembers } from '../../command-parts/endpoint-coverage.ts';
-import type { Round } from './rounds.ts';
+import type { Round } from './verdict.ts';
 
 /**
  * Checks whether a majority of the voting members is healthy. Members that are merely unreachable from this machine do
@@ -42,9 +42,9 @@ export async function checkQuorum(
     const healthy = voters.filter((voter) => isHealthy(voter, among)).length;
     const count = `${healthy} of ${voters.length} voting members healthy, ${needed} needed`;
     const details = [count, ...among.flatMap((each) => each.details)];
-    return { findings: among, missed: missedMembers(directory, among), isHealthy: healthy >= needed, details };
+    return { findings: among, missed: missedMembers(directory, among), hasEnoughHealthy: healthy >= needed, details };
   };
-  if (round(findings).isHealthy) return round(findings);
+  if (round(findings).hasEnoughHealthy) return round(findings);
   const all = [...findings, ...(await configured)];
   const reached = all.filter(({ failure }) => failure?.obstacle === undefined);
   const isSick = ({ clientURLs }: Member): boolean =>
@@ -56,7 +56,7 @@ export async function checkQuorum(
     const missed = unchecked.map(
       (voter) => `member ${memberName(voter)} was not checked: it cannot be reached from here`,
     );
-    return { findings: reached, missed, isHealthy: true, details: [] };
+    return { findings: reached, missed, hasEnoughHealthy: true, details: [] };
   }
   // A member has listed an alarm, which it can only do with a quorum. So report the alarm as the problem, and leave out
   // the members that are unreachable from here.
@@ -64,7 +64,7 @@ export async function checkQuorum(
     return {
       findings: reached,
       missed: [],
-      isHealthy: false,
+      hasEnoughHealthy: false,
       details: ['the cluster has a quorum, but an alarm is active'],
     };
   return round(reached.some(({ endpoint }) => urls.has(endpoint)) ? findings : all);

@@ -3,21 +3,7 @@ import { Deadline } from '../../../base/index.ts';
 import { ClientError } from '../../../client/index.ts';
 import type { Io } from '../../io/io.ts';
 import { statusLine } from '../../io/status-line.ts';
-import type { Finding } from './check-endpoint.ts';
-
-/** The result of checking all endpoints once. */
-export interface Round {
-  readonly findings: readonly Finding[];
-  readonly isHealthy: boolean;
-  /** One line for each member that was not checked. */
-  readonly missed: readonly string[];
-  /** Human-readable lines that explain why the round is not healthy. */
-  readonly details: readonly string[];
-  /** Whether the given endpoints serve several clusters. */
-  readonly hasSeveralClusters?: boolean;
-  /** The errors of the given endpoints that were asked for their cluster in vain. */
-  readonly failures?: ReadonlyMap<string, ClientError>;
-}
+import type { Verdict } from './verdict.ts';
 
 const everyMs = 1000;
 /**
@@ -31,29 +17,37 @@ const shortestRoundMs = 100;
  * the current problem while waiting.
  * @param waitMs 0 for one round without a time limit
  */
-export async function repeatRounds(io: Io, waitMs: number, check: (end: Deadline) => Promise<Round>): Promise<Round> {
+export async function repeatRounds(
+  io: Io,
+  waitMs: number,
+  check: (end: Deadline) => Promise<Verdict>,
+): Promise<Verdict> {
   if (waitMs <= 0) return check(Deadline.never);
   const end = Deadline.after(waitMs);
   const line = statusLine(io);
-  let previous: Round | undefined;
+  let previous: Verdict | undefined;
+  // The end of the time may cut off the answers that show the other cluster.
+  const isCutOff = (): boolean => end.remainingMs() < shortestRoundMs;
   try {
     for (;;) {
       const next = Deadline.after(everyMs);
       const isLast = (): boolean => end.remainingMs() <= next.remainingMs() + shortestRoundMs;
       try {
         const round = await check(end);
-        // The end of the time may have cut off the answers that show the other cluster.
-        if (previous?.hasSeveralClusters === true && end.remainingMs() < shortestRoundMs) return previous;
+        if (previous?.state === 'split' && isCutOff()) return previous;
         previous = round;
         // Waiting cannot make an empty entry healthy.
-        if (round.isHealthy || isLast() || round.findings.some(({ endpoint }) => endpoint === '')) return round;
+        if (round.state === 'healthy' || isLast() || round.findings.some(({ endpoint }) => endpoint === ''))
+          return round;
         line.show(
           `waiting: ${round.missed[0] ?? round.details[0] ?? round.findings.find(({ error }) => error !== '')?.error ?? ''}`,
         );
       } catch (error) {
         // Fetching the member list may fail while the servers are still starting, so a failed request is retried until
         // the time is up.
-        if (!(error instanceof ClientError) || error.kind !== 'rpc' || isLast()) throw error;
+        if (!(error instanceof ClientError) || error.kind !== 'rpc') throw error;
+        if (previous?.state === 'split' && isCutOff()) return previous;
+        if (isLast()) throw error;
         line.show(`waiting: ${error.summary()}`);
       }
       await sleep(next.remainingMs());

@@ -25,7 +25,14 @@ async function mistakesIn(network: Network, states: readonly State[], cell: Cell
   // A check that fails uses up its time. That time is enough for a whole round, in which a false "ok" would show.
   const flags = cell.form.replace('--wait', `--wait=${expected === 0 ? 60 : 10}s`).split(' ');
   const endpoints = cell.given.map((host) => endpointOf(host, cell.names));
-  const { code, text } = await network.etcdctl(program(), endpoints, 'endpoint', 'health', '--command-timeout=8s', ...flags);
+  const { code, text } = await network.etcdctl(
+    program(),
+    endpoints,
+    'endpoint',
+    'health',
+    '--command-timeout=8s',
+    ...flags,
+  );
   return code === expected ? [] : [`${cell.form} at ${endpoints.join()} exits with ${code}, not ${expected}:\n${text}`];
 }
 

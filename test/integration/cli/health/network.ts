@@ -117,7 +117,12 @@ export class Network {
   }
 
   async #askGo(host: number, ...words: string[]): Promise<string> {
-    const { code, text } = await this.etcdctl(this.#release.etcdctl, [endpointOf(host)], '--command-timeout=2s', ...words);
+    const { code, text } = await this.etcdctl(
+      this.#release.etcdctl,
+      [endpointOf(host)],
+      '--command-timeout=2s',
+      ...words,
+    );
     if (code !== 0) throw new Error(text);
     return text;
   }

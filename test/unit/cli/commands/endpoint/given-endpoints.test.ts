@@ -3,7 +3,7 @@ import { type CallBounds, ClientError } from '../../../../../src/client/index.ts
 import { runCli } from '../../../../support/cli.ts';
 import { type FakeClient, fakeClient, type Stubs } from '../../../../support/fakes/fake-client.ts';
 
-const TIMEOUT = new ClientError('rpc', 'context deadline exceeded');
+const TIMEOUT = new ClientError('rpc', 'context deadline exceeded', { isSilent: true });
 const REFUSED = new ClientError('rpc', 'context deadline exceeded', { obstacle: 'connection' });
 const DENIED = new ClientError('rpc', 'etcdserver: permission denied');
 
@@ -79,11 +79,26 @@ describe.each(STRICT)('endpoint health %s', (flags) => {
     expect(await check(servers, flags)).toMatchObject({ code: 1, err: expect.stringContaining('2 separate clusters') });
   });
 
-  const behind = { ...member(4, [1, 2, 3, 4]), kv: { range: TIMEOUT } };
+  it('the check passes with a warning if the comparison with a removed member runs out of time', async () => {
+    const other = { ...member(4, [1, 2, 3, 4]), kv: { range: TIMEOUT } };
+    const { code, err } = await check({ ...HEALTHY, other }, flags);
+    expect([code, err]).toEqual([0, expect.stringMatching(/Warning: could not confirm in time that m. and other /)]);
+  });
+
+  const silent = failingWith(TIMEOUT);
+  const proxy = { ...WIPED.m1, cluster: { memberList: { members: [{ ID: 0n, clientURLs: [addressOf('proxy')] }] } } };
+  it.each<[number, string, Record<string, Stubs>]>([
+    [1, 'one member and two silent hosts', { m1: WIPED.m1, m2: silent, m3: silent }],
+    [0, 'one member, a silent and a dead host', { m1: WIPED.m1, m2: silent, m3: failingWith(REFUSED) }],
+    [0, 'three members and three silent hosts', { ...HEALTHY, m4: silent, other: silent, frozen: silent }],
+    [0, 'a proxy and two silent hosts', { proxy, m2: silent, m3: silent }],
+  ])('the check exits with %i for %s', async (code, _, servers) => {
+    expect(await check(servers, flags)).toMatchObject({ code });
+  });
+
   it.each<[string, Stubs]>([
     ['a dead endpoint', failingWith(REFUSED)],
     ['a frozen endpoint', failingWith(TIMEOUT)],
-    ['a removed member that still runs', behind],
     ['a second name of a member', HEALTHY.m2],
     [
       'a proxy',
@@ -142,6 +157,35 @@ it('a frozen endpoint that is in no member list is asked once, and named', async
   const { err, callsAt } = await check({ ...HEALTHY, other: failingWith(TIMEOUT) }, '--cluster --exit-codes');
   expect(callsAt('other')).toEqual(['maintenance.status']);
   expect(err).toContain('other is not in the member list, and is unhealthy: context deadline exceeded');
+});
+
+it('a frozen member does not count among the silent hosts outside the cluster', async () => {
+  const silent = failingWith(TIMEOUT);
+  const servers = { ...HEALTHY, m3: silent, m4: silent, other: silent, frozen: silent };
+  expect(await check(servers, '--quorum')).toMatchObject({ code: 0 });
+});
+
+describe("another cluster at a voter's URL", () => {
+  const alarmed = { ...WIPED.m1, maintenance: { alarm: { alarms: [{ alarm: 1 }] } } };
+  const leaderless = { ...HEALTHY.m2, kv: { range: TIMEOUT } };
+  const dead = failingWith(REFUSED);
+  // With a single endpoint, the check uses only the fake clients.
+  it.each<[number, string, string, string, Record<string, Stubs>]>([
+    [1, 'a wiped member', 'tunnel', 'm1', {}],
+    [1, 'a wiped member with an alarm', 'tunnel', 'm1', { m1: alarmed }],
+    [1, 'a wiped member beside a lost quorum', 'm2', 'm1', { m2: leaderless, m3: dead }],
+    [0, 'a stranger at a loopback URL', 'tunnel', 'localhost', { localhost: WIPED.m1 }],
+    [0, 'a stranger at a wildcard URL', 'tunnel', '0.0.0.0', { '0.0.0.0': WIPED.m1 }],
+    [0, 'a stranger in a network without any voter', 'tunnel', 'm1', { m2: dead, m3: dead }],
+  ])('endpoint health --quorum at one endpoint exits with %i for %s', async (code, _, given, first, changes) => {
+    const servers: Record<string, Stubs> = { ...WIPED, tunnel: HEALTHY.m2, ...changes };
+    const members = [first, 'm2', 'm3'].map((host, at) => ({ ID: BigInt(at + 1), clientURLs: [`${host}:1`] }));
+    const cluster = { memberList: { header: { cluster_id: 7n }, members } };
+    const run = await runCli(['endpoint', 'health', '--quorum', '--exit-codes', `--endpoints=${given}:1`], (config) =>
+      fakeClient({ ...servers[config.endpoints[0]!.replace(':1', '')], cluster }),
+    );
+    expect([run.code, run.err.includes('at m1:1 (cluster 8)')]).toEqual([code, code === 1]);
+  });
 });
 
 const untilAborted = ({ signal }: CallBounds) =>

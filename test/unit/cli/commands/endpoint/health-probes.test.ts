@@ -165,6 +165,11 @@ describe('endpoint health --exit-codes', () => {
   it.each<[string, number, Readonly<Record<string, Stubs | ClientError>>]>([
     ['healthy', 0, { a: healthy }],
     ['unreachable', 10, { a: down }],
+    [
+      'a dead member behind a proxy',
+      10,
+      { a: { kv: { range: failure('HTTP status code received from server: 502 (Bad Gateway)') } } },
+    ],
     ['a member that hangs', 10, { a: { kv: { range: late }, maintenance: { status: late } } }],
     ['a refused certificate', 11, { a: { kv: { range: failure('context deadline exceeded', 'certificate') } } }],
     ['no user', 12, { a: { kv: { range: failure('etcdserver: user name is empty') } } }],
