@@ -12,5 +12,6 @@ export {
 export type { ConnectFailure } from './failures.ts';
 export { fetchMetrics, fetchPage, parseMetrics, readMetrics, type Sample } from './metrics.ts';
 export { likelyMetricsUrls, type MetricsUrls } from './metrics-urls.ts';
+export { isOwnAddress } from './own-address.ts';
 export { askPeer, type ClockOffset, type PeerAnswer, type PeerCluster, readPeerClock } from './peer-answer.ts';
 export { acceptsConnections } from './socket.ts';

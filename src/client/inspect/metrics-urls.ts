@@ -1,8 +1,8 @@
-import { networkInterfaces } from 'node:os';
 import { isLoopback } from '../../base/etcd/member-urls.ts';
 import { formatAddress } from '../../protocol/grpc/index.ts';
 import type { ClientConfig } from '../config.ts';
 import { readEndpoints } from '../endpoints/endpoints.ts';
+import { isOwnAddress } from './own-address.ts';
 
 /** Where a member may serve its metrics, other than at its client URL. */
 export interface MetricsUrls {
@@ -53,12 +53,6 @@ export function likelyMetricsUrls(clientUrl: string, config: ClientConfig): Metr
 
 /** The loopback address of the same family, if the host is an address of this machine. */
 function loopbackOf(host: string): string[] {
-  let addresses: string[];
-  try {
-    addresses = Object.values(networkInterfaces()).flatMap((each = []) => each.map(({ address }) => address));
-  } catch {
-    return []; // Some sandboxes forbid the listing.
-  }
-  if (!addresses.includes(host)) return [];
+  if (!isOwnAddress(host)) return [];
   return [host.includes(':') ? '::1' : '127.0.0.1'];
 }

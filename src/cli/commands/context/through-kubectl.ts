@@ -16,6 +16,7 @@ import type { KubectlExec } from '../../connection/pasted/index.ts';
 import { badArgs, CliError } from '../../errors/errors.ts';
 import type { Io } from '../../io/io.ts';
 import { Kubectl, locate, readCertificates, targetOf } from '../../connection/kubectl/index.ts';
+import { hasPodHere, meansPodHost, selectsCluster, selectsUnknownCluster } from './pod-host.ts';
 
 /**
  * Stores kubectl's current context, kubeconfig and namespace in the connection, so that it always refers to the same
@@ -62,6 +63,8 @@ type Route =
 const viaPod = (connection: Connection): Route => ({ kind: 'pod', connection });
 const directly = (reason: string): Route => ({ kind: 'direct', reason });
 
+const OR_DIRECT = ", or --direct for this machine's etcd";
+
 /**
  * Chooses the route for a `kubectl exec` alias.
  * @param typed the flags of `context add`, which override the alias
@@ -74,16 +77,17 @@ export async function throughPod(
   typed: Connection,
   needsPod: boolean,
 ): Promise<Route> {
-  const { io } = context;
   const isAsked = typed.kubePod !== undefined;
   const unresolved = exec.unresolved.filter((field) => field !== 'container');
-  if (unresolved.length > 0 && !isAsked) {
-    const reason = `its ${unresolved.join(', ')} cannot be stored; use --kube-pod=NAMESPACE/POD`;
-    // Fail instead of searching for an etcd pod, because kubectl's current context may point to a different cluster
-    // than the alias.
-    if (needsPod) throw badArgs(`the pod of the alias is unknown: ${reason}`);
-    return directly(reason);
-  }
+  const unstorable = `its ${unresolved.join(', ')} cannot be stored; use --kube-pod=NAMESPACE/POD`;
+  const isRelative = meansPodHost(alias, typed);
+  if (isRelative && selectsUnknownCluster(exec) && !(isAsked && (typed.kubeContext ?? typed.kubeconfig)))
+    throw badArgs(
+      `the cluster of the alias is unknown: ${unstorable} with --kube-context=NAME${needsPod ? '' : OR_DIRECT}`,
+    );
+  // Fail instead of searching for an etcd pod, because kubectl's current context may point to a different cluster
+  // than the alias.
+  if (unresolved.length > 0 && needsPod && !isAsked) throw badArgs(`the pod of the alias is unknown: ${unstorable}`);
   const kept = withoutOverridden(alias, (flag) => typed[flag] !== undefined);
   const given: Connection = {
     ...kept,
@@ -94,6 +98,27 @@ export async function throughPod(
   };
   const inPod = Object.fromEntries(fileFlags.flatMap((flag) => (kept[flag] ? [[flag, `pod:${kept[flag]}`]] : [])));
   if (isAsked || needsPod) return viaPod({ ...given, ...inPod });
+  const route = unresolved.length > 0 ? directly(unstorable) : await workingRoute(context, alias, given, inPod);
+  if (route.kind === 'pod' || !isRelative || (await mayMeanThisMachine(context.io, exec, given))) return route;
+  if (unresolved.length > 0) throw badArgs(`the alias may lead to another cluster, and ${unstorable}${OR_DIRECT}`);
+  context.note(
+    "No etcd pod of the alias's cluster is known to run on this machine, so the context uses kubectl. For this machine's etcd, add --direct",
+  );
+  return viaPod({ ...given, ...inPod });
+}
+
+/** If the pods are unknown, as without a quorum, an alias that selects no cluster is taken to mean this node's cluster. */
+async function mayMeanThisMachine(io: Io, { unresolved }: KubectlExec, given: Connection): Promise<boolean> {
+  const namesPod = !unresolved.includes('pod') && !unresolved.includes('namespace');
+  return (namesPod ? await hasPodHere(io, given) : undefined) ?? !selectsCluster(given);
+}
+
+/**
+ * Chooses a route by the files and ports that can be reached from here.
+ * @param inPod the alias's files, as paths in the pod
+ */
+async function workingRoute(context: Context, alias: Connection, given: Connection, inPod: Connection): Promise<Route> {
+  const { io } = context;
   let local: Connection;
   try {
     local = await pinned(io, given);

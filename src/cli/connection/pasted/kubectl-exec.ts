@@ -1,5 +1,5 @@
 import { basename } from 'node:path';
-import { type Scope, splitAssignment, unknownIn } from '../../../ecosystem/shell/index.ts';
+import { type Scope, splitAssignment, startsUnknown, unknownIn } from '../../../ecosystem/shell/index.ts';
 
 type Field = 'pod' | 'namespace' | 'context' | 'kubeconfig' | 'container';
 
@@ -21,6 +21,10 @@ const fieldOfFlag: ReadonlyMap<string, Field> = new Map([
   ['--kubeconfig', 'kubeconfig'],
 ]);
 
+/** kubectl's global flags that take no separate value. */
+const SWITCHES =
+  /^(-v\d+|--insecure-skip-tls-verify|--match-server-version|--disable-compression|--warnings-as-errors)$/;
+
 /** Returns undefined unless the text runs etcdctl through a local `kubectl` or `oc`. */
 export function kubectlExecOf(scope: Scope, program: string | undefined): KubectlExec | undefined {
   if (program !== 'kubectl' && program !== 'oc') return undefined;
@@ -30,13 +34,14 @@ export function kubectlExecOf(scope: Scope, program: string | undefined): Kubect
   const operands: string[] = [];
   const unresolved: string[] = [];
   for (let word = rest.shift(); word !== undefined && word !== '--' && operands.length < 3; word = rest.shift()) {
-    const [flag, value] = splitAssignment(word.replace(/^(-[nc])(?=[^=])/, '$1='));
+    const [flag, value] = splitAssignment(word.replace(/^(-[ncs])(?=[^=])/, '$1='));
     const field = fieldOfFlag.get(flag);
     if (field !== undefined) fields.set(field, value ?? rest.shift() ?? '');
+    else if (operands.length === 0 && startsUnknown(word)) unresolved.push('flags');
     else if (!word.startsWith('-')) operands.push(word);
     else if (!/^(-[itqT]+|--stdin|--tty|--quiet)$/.test(flag)) {
       unresolved.push(flag);
-      if (value === undefined) rest.shift();
+      if (value === undefined && !SWITCHES.test(flag)) rest.shift();
     }
   }
   const [verb, pod] = operands;

@@ -1,10 +1,11 @@
 /** The guards of `context add` with kubectl. The tests in integration/cli/kubectl also connect through the stored route. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { beforeEach, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { runCli } from '../../../../support/cli.ts';
 import { Home } from '../../../../support/home.ts';
 import { issueAuthority } from '../../../../support/pki.ts';
+import { serveTcp } from '../../../protocol/grpc/bad-server.ts';
 
 const POD = {
   metadata: { name: 'etcd-a', namespace: 'kube-system', labels: { component: 'etcd' } },
@@ -91,4 +92,68 @@ it('a fetched key is deleted when its context no longer uses it', async () => {
   expect(certificates()).toHaveLength(3);
   await add(['--endpoints=127.0.0.1:1']);
   expect(certificates()).toEqual([]);
+});
+
+describe('an alias whose files and port also exist on this machine', () => {
+  const listing = (...items: object[]): string => `echo '${JSON.stringify({ items })}'`;
+  const sibling = { ...POD, metadata: { ...POD.metadata, name: 'etcd-b' }, status: { podIP: '127.0.0.1' } };
+  const containers = [{ name: 'etcd', command: ['etcd', '--advertise-client-urls=https://127.0.0.1:1'] }];
+  const PODS = {
+    here: listing(POD, sibling),
+    elsewhere: listing({ ...POD, spec: { hostNetwork: true, containers } }),
+    unknown: 'exit 1',
+  };
+
+  async function routeOf(start: string, pods: string, endpoints = '--endpoints=127.0.0.1:PORT', ...flags: string[]) {
+    const { port, stop } = await serveTcp((socket) => socket.end());
+    onTestFinished(stop);
+    write('kubectl', `#!/bin/sh\ncase " $* " in *' config '*) echo first ;; *) ${pods} ;; esac\n`);
+    const settings = `--cacert="${join(home.path, 'ca')}" ${endpoints.replaceAll('PORT', String(port))}`;
+    const { code } = await add([`alias e='${start} -- etcdctl ${settings}'`, '--dial-timeout=60s', ...flags]);
+    if (code !== 0) return code === 128 ? 'refused' : 'failed';
+    return 'kube-pod' in home.read('prod') ? 'kubectl' : 'direct';
+  }
+
+  it.each([
+    ['kubectl exec etcd-a', 'direct kubectl direct'],
+    ['kubectl --kubeconfig /etc/kubernetes/admin.conf exec etcd-a', 'direct kubectl direct'],
+    ['kubectl --context second exec etcd-a', 'direct kubectl kubectl'],
+    ['kubectl --kubeconfig /second exec etcd-a', 'direct kubectl kubectl'],
+    ['KUBECONFIG=/second kubectl exec etcd-a', 'direct kubectl kubectl'],
+    ['kubectl exec "$POD"', 'direct direct direct'],
+    ['kubectl --request-timeout 5s exec etcd-a', 'direct refused direct'],
+    ['kubectl --context second --insecure-skip-tls-verify exec etcd-a', 'direct refused refused'],
+    ['kubectl --context second exec "$POD"', 'refused refused refused'],
+    ['kubectl --context "$CLUSTER" exec etcd-a', 'refused refused refused'],
+    ['kubectl $FLAGS exec etcd-a', 'refused refused refused'],
+    ['kubectl --server https://127.0.0.1:1 exec etcd-a', 'refused refused refused'],
+    ['kubectl -shttps://127.0.0.1:1 exec etcd-a', 'refused refused refused'],
+  ])('if its pods are here, elsewhere or unknown, "%s" gets the routes: %s', async (start, expected) => {
+    const routes: string[] = [];
+    for (const pods of Object.values(PODS)) routes.push(await routeOf(start, pods));
+    expect(routes.join(' ')).toBe(expected);
+  });
+
+  // With an unresolved pod, no endpoint is contacted.
+  it.each([
+    ['', 'refused'],
+    ['--endpoints=localhost:PORT', 'refused'],
+    ['--endpoints=[::1]:PORT', 'refused'],
+    ['--endpoints=:PORT', 'refused'],
+    ['--endpoints=unix://etcd.sock', 'refused'],
+    ['--endpoints=etcd.invalid:PORT,127.0.0.1:PORT', 'refused'],
+    ['--endpoints=etcd.invalid:PORT', 'direct'],
+  ])("an alias for another cluster's unresolved pod with %j is %s", async (endpoints, expected) => {
+    expect(await routeOf('kubectl --context second exec "$POD"', PODS.unknown, endpoints)).toBe(expected);
+  });
+
+  it.each([
+    ['--direct', 'direct'],
+    ['--endpoints=127.0.0.1:1', 'direct'],
+    ['--kube-pod=etcd-a', 'refused'],
+    ['--kube-pod=etcd-a --kube-context=second', 'kubectl'],
+  ])('with %s, an alias for an unknown cluster gets the route: %s', async (flags, expected) => {
+    const start = 'kubectl --context "$CLUSTER" exec etcd-a';
+    expect(await routeOf(start, PODS.elsewhere, undefined, ...flags.split(' '))).toBe(expected);
+  });
 });
