@@ -57,8 +57,11 @@ const TEXTS = {
    */
   'invalid-token': /(etcdserver|auth): invalid auth token$/,
   'permission-denied': /(etcdserver|auth): permission denied/,
-  /** Users or roles changed while the request was being sent. The server did not process it. */
-  'old-auth-revision': /auth store is old$/,
+  /**
+   * Users or roles changed while the request was being sent. The server did not process it. Releases before 3.4.19 or
+   * 3.5.2 have the second text.
+   */
+  'old-auth-revision': /auth store is old$|auth: revision in header is old$/,
   'no-user': /user name is empty$/,
   /** In etcd 3.3 and 3.4, the Maintenance service says "auth: user not found". */
   'user-not-found': /user name not found$|auth: user not found$/,
