@@ -6,6 +6,7 @@ import { readCredentials } from './credentials.ts';
 import { badArgs } from '../errors/errors.ts';
 import { connectionSpecs, type GlobalValues } from './globals.ts';
 import type { Io } from '../io/io.ts';
+import { hasTrait } from '../io/release-traits.ts';
 import type { Notices } from '../io/notices.ts';
 import { printedConnection } from './printed-connection.ts';
 import { formatOf, type Settings, type SettingsSource } from './settings.ts';
@@ -148,10 +149,11 @@ async function routed(
 }
 
 /** The proxy and certificate variables that all Go programs use. An empty variable counts as unset. */
-function networkVariables({ env }: Io): Pick<ClientConfig, 'variables'> {
+function networkVariables({ env, imitated }: Io): Pick<ClientConfig, 'variables' | 'isProxyOptional'> {
   const names = ['HTTPS_PROXY', 'https_proxy', 'NO_PROXY', 'no_proxy', 'SSL_CERT_FILE', 'SSL_CERT_DIR'];
   const given = names.flatMap((name) => (env[name] ? [[name, env[name]] as const] : []));
-  return given.length === 0 ? {} : { variables: Object.fromEntries(given) };
+  if (given.length === 0) return {};
+  return { variables: Object.fromEntries(given), ...(hasTrait(imitated, 'ignoresProxy') && { isProxyOptional: true }) };
 }
 
 function tlsFiles(flags: GlobalValues): TlsFiles | undefined {

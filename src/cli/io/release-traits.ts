@@ -17,6 +17,8 @@ const TRAITS = {
   hidesApiVariable: { until: '3.6.0' },
   /** `-w` has no effect on the commands that print only sentences, and ETCDCTL_WRITE_OUT none on `snapshot status`. */
   ignoresFormat: { until: '3.6.0' },
+  /** v3 ignores HTTPS_PROXY. We still try the proxy first, because scripts for our earlier releases may need it. */
+  ignoresProxy: { until: '3.4.28' },
 
   healthyOnStderr: { from: '3.3.14', until: '3.5.0' },
   healthIgnoresAlarms: { until: '3.5.0' },

@@ -10,7 +10,7 @@ import type { Parsed } from './program.ts';
 
 /**
  * For each flag that etcdctl 3.3 lacks, the tag from which on all releases have it, and the tag of a backport to an older
- * series. Only the flags of commands with a trait are listed.
+ * series. Only the flags of commands with a trait of their own are listed.
  */
 const FLAGS_SINCE: Readonly<Record<string, readonly [since: string, backport?: string]>> = {
   '--password': ['3.4.0'],

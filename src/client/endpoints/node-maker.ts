@@ -56,19 +56,19 @@ const isUsable = (endpoint: Endpoint | BadEndpoint): endpoint is Endpoint => !('
  */
 export async function chooseProxy(
   endpoints: readonly Endpoint[],
-  { variables = {}, tunnel, redirects }: Reach,
+  { variables = {}, isProxyOptional, tunnel, redirects }: Reach,
 ): Promise<ProxyOf | undefined> {
   if (tunnel !== undefined) return () => tunnel;
   if (redirects !== undefined) {
     const [{ redirectOf }, proxyOf] = await Promise.all([
       import('./redirects.ts'),
-      chooseProxy(endpoints, { variables }),
+      chooseProxy(endpoints, { variables, isProxyOptional }),
     ]);
     return (endpoint) => redirectOf(redirects, endpoint.address) ?? proxyOf?.(endpoint);
   }
   if (variables['HTTPS_PROXY'] === undefined && variables['https_proxy'] === undefined) return undefined;
   const { chooseProxies } = await import('./proxies.ts');
-  return chooseProxies(endpoints, variables);
+  return chooseProxies(endpoints, variables, isProxyOptional);
 }
 
 function commonOptions(config: ClientConfig): ChannelOptions {

@@ -1,4 +1,5 @@
 import net, { type Socket } from 'node:net';
+import { childController, messageOf } from '../../base/index.ts';
 import { formatAddress } from './address.ts';
 import { connectToHost } from './connect-any.ts';
 import { OwnFailureCode } from './errors.ts';
@@ -7,17 +8,56 @@ import type { Address, Proxy, Tunnel } from './types.ts';
 /** Limit for the proxy's response headers. */
 const MAX_RESPONSE_BYTES = 64 * 1024;
 
+/** How long an optional proxy is tried alone. The rest of the default dial timeout has to suffice for a login. */
+const PROXY_HEAD_START_MS = 500;
+
 /**
  * Opens a tunnel to an address through an HTTP proxy, with the CONNECT method. The proxy resolves the host name. Errors
  * never contain the credentials.
- * @returns the paused connection to the proxy
+ * @returns the paused connection
  * @throws Error with the code ProxyFailed, or the signal's reason
  */
 export async function openTunnel(proxy: Proxy | Tunnel, address: Address, signal: AbortSignal): Promise<Socket> {
   if ('open' in proxy) return proxy.open(address, signal);
-  const { host, port, credentials } = proxy;
-  const connect = (ip: string): Socket => net.connect({ host: ip, port, noDelay: true });
-  const socket = await connectToHost(host, connect, signal).catch((error: Error) => {
+  if (proxy.isOptional === true && address.kind === 'tcp') return throughProxyOrDirectly(proxy, address, signal);
+  return throughProxy(proxy, address, signal);
+}
+
+const connectTcp = ({ host, port }: Pick<Proxy, 'host' | 'port'>, signal: AbortSignal): Promise<Socket> =>
+  connectToHost(host, (ip) => net.connect({ host: ip, port, noDelay: true }), signal);
+
+/** A proxy may hang at an address that it cannot reach. A slow proxy is not given up, because it may be the only way. */
+async function throughProxyOrDirectly(
+  proxy: Proxy,
+  address: Extract<Address, { kind: 'tcp' }>,
+  signal: AbortSignal,
+): Promise<Socket> {
+  const done = childController(signal);
+  const proxied = throughProxy(proxy, address, done.signal);
+  let timer: NodeJS.Timeout | undefined;
+  const direct = new Promise((resolve) => {
+    timer = setTimeout(resolve, PROXY_HEAD_START_MS);
+    proxied.catch(resolve);
+  }).then(async () => {
+    done.signal.throwIfAborted();
+    return (await connectTcp(address, done.signal)).pause();
+  });
+  try {
+    return await Promise.any([proxied, direct]);
+  } catch (cause) {
+    signal.throwIfAborted();
+    const reasons = await Promise.all([proxied, direct].map((attempt) => attempt.then(() => '', messageOf)));
+    const message = reasons.join('; a direct connection failed too: ');
+    throw Object.assign(new Error(message, { cause }), { code: OwnFailureCode.ProxyFailed });
+  } finally {
+    clearTimeout(timer);
+    done.abort();
+  }
+}
+
+async function throughProxy(proxy: Proxy, address: Address, signal: AbortSignal): Promise<Socket> {
+  const { credentials } = proxy;
+  const socket = await connectTcp(proxy, signal).catch((error: Error) => {
     const isUnknown = 'syscall' in error && String(error.syscall).startsWith('getaddrinfo');
     throw signal.aborted ? error : failure(proxy, isUnknown ? 'host name not found' : error.message, error);
   });

@@ -71,6 +71,8 @@ export interface Proxy {
   readonly port: number;
   /** User name and password, as `name:password`. */
   readonly credentials?: string;
+  /** Whether to connect directly if the proxy yields no connection. */
+  readonly isOptional?: boolean;
 }
 
 export interface ChannelOptions {

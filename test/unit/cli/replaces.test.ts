@@ -6,6 +6,8 @@ import { withChoiceOfApi } from '../../../src/cli/dispatch.ts';
 import { etcdctlTree } from '../../../src/cli/etcdctl-tree.ts';
 import { readReplacedRelease } from '../../../src/cli/io/replaced-release.ts';
 import { withImitation } from '../../../src/cli/program/imitation.ts';
+import { type Endpoint, readEndpoints } from '../../../src/client/endpoints/endpoints.ts';
+import { chooseProxy } from '../../../src/client/endpoints/node-maker.ts';
 import { runCli } from '../../support/cli.ts';
 import { fakeIo } from '../../support/fakes/fake-io.ts';
 import { Home } from '../../support/home.ts';
@@ -67,4 +69,17 @@ it.each([
     return withImitation(io, 'snapshot restore', { values: {}, invocation, texts: () => [] }).io.imitated;
   });
   expect(imitated).toEqual(expected);
+});
+
+it.each([
+  ['3.3.15', 'endpoint health --cluster', true],
+  ['3.4.27', 'put k v', true],
+  ['3.4.28', 'put k v', false],
+  ['3.5.0', 'put k v', false],
+  ['', 'put k v', false],
+  ['3.3.15', 'endpoint health --quorum', false],
+])('in place of the release %j, "%s" may connect without HTTPS_PROXY: %s', async (release, line, expected) => {
+  const { configs } = await onHost(release, line, { HTTPS_PROXY: '127.0.0.1:1' });
+  const endpoint = readEndpoints(['etcd.invalid:2379'], false)[0] as Endpoint;
+  expect((await chooseProxy([endpoint], configs[0]!))?.(endpoint)).toMatchObject({ isOptional: expected });
 });

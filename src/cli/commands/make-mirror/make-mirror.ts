@@ -92,12 +92,12 @@ async function destinationConfig(io: Io, endpoint: string, flags: DestinationFla
 
 /** The source's credentials and metrics URLs say nothing about the destination. */
 function destinationInspector(source: ClientConfig, { endpoints = [], tls }: ConfigChanges): Inspector {
-  const { variables } = source;
+  const { variables, isProxyOptional = false } = source;
   return createInspector({
     ...defaultSettings.client,
     endpoints,
     ...(tls && { tls }),
-    ...(variables && { variables }),
+    ...(variables && { variables, isProxyOptional }),
   });
 }
 

@@ -80,3 +80,34 @@ describe('a proxy', () => {
     await stop();
   });
 });
+
+describe('an optional proxy', () => {
+  const CLOSED_PORT = 1;
+  const callAt = (server: number, port: number, options: Partial<ChannelOptions> = {}) =>
+    channelTo(
+      { kind: 'tcp', host: '127.0.0.1', port: server },
+      { proxy: { host: '127.0.0.1', port, credentials: 'joe:secret', isOptional: true }, ...options },
+    ).unary(echo.unary, 'through');
+
+  it.each<[string, (socket: net.Socket) => void]>([
+    ['forbids the address', (socket) => socket.end('HTTP/1.1 403 Forbidden\r\n\r\n')],
+    ['closes the connection', (socket) => socket.end()],
+    ['never answers', () => undefined],
+  ])('calls with and without TLS connect directly if an optional proxy %s', async (_, answer) => {
+    const { port, stop } = await serveTcp((socket) => socket.once('data', () => answer(socket)));
+    const calls = [callAt(plain.port, port), callAt(secure.port, port, { tls: { ca, serverName: 'etcd.invalid' } })];
+    expect(await Promise.all(calls)).toEqual(['through', 'through']);
+    await stop();
+  });
+
+  it('an optional proxy is used if it works', async () => {
+    target = plain.port;
+    expect(await callAt(CLOSED_PORT, proxyPort())).toBe('through');
+  });
+
+  it('if an optional proxy and the direct connection both fail, the error names both without the credentials', async () => {
+    const error = await rejection(callAt(CLOSED_PORT, CLOSED_PORT));
+    expect(error.cause).toMatchObject({ message: expect.stringMatching(/^the proxy .* direct .*ECONNREFUSED/) });
+    expect(inspect(error, { depth: 20, showHidden: true })).not.toMatch(/secret|am9lOnNlY3JldA/);
+  });
+});
