@@ -13,16 +13,7 @@ import {
 import type { ClusterAccess } from '../../../operations/index.ts';
 import { distinctEndpoints, includesEndpoint, shownEndpoint } from '../../connection/index.ts';
 import { clientOf, type Clients } from './check-endpoint.ts';
-import type { Round } from './verdict.ts';
-
-/** What the given endpoints have answered. A single endpoint is asked only for the member list. */
-export interface GivenEndpoints {
-  readonly endpoints: readonly string[];
-  readonly directory: MemberDirectory;
-  readonly groups: readonly ClusterGroup[];
-  /** The errors of the endpoints that were asked for their cluster in vain. */
-  readonly failures: ReadonlyMap<string, ClientError>;
-}
+import type { Round } from './answers.ts';
 
 /** Runs a check of the members. Within the same deadline, it asks the given endpoints who they are. */
 export async function withGivenEndpoints(

@@ -11,7 +11,8 @@ import { clusterFlag, includesEndpoint, shownEndpoint } from '../../connection/i
 import { checkEndpoint, type Clients, type Finding } from './check-endpoint.ts';
 import { asReplacedRelease } from './old-verdict.ts';
 import { repeatRounds } from './rounds.ts';
-import { type Round, verdictOf } from './verdict.ts';
+import type { Round } from './answers.ts';
+import { verdictOf } from './verdict.ts';
 import { clusterMembers, findTargets, type Targets } from '../../command-parts/endpoint-targets.ts';
 
 const flags = {

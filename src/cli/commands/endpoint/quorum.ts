@@ -11,7 +11,7 @@ import type { ClusterAccess } from '../../../operations/index.ts';
 import type { Member } from '../../../protocol/wire/index.ts';
 import { checkEndpoint, type Clients, type Finding } from './check-endpoint.ts';
 import { isFrom, missedMembers } from '../../command-parts/endpoint-coverage.ts';
-import type { Round } from './verdict.ts';
+import type { Round } from './answers.ts';
 
 /**
  * Checks whether a majority of the voting members is healthy. Members that are merely unreachable from this machine do

@@ -7,7 +7,7 @@ import type { Member } from '../../../protocol/wire/index.ts';
 import { type Answered, isFrom } from '../../command-parts/endpoint-coverage.ts';
 import { includesEndpoint, shownEndpoint } from '../../connection/index.ts';
 import type { Finding } from './check-endpoint.ts';
-import type { GivenEndpoints } from './given-endpoints.ts';
+import type { GivenEndpoints } from './answers.ts';
 
 /** Returns the lines that describe the strongest sign, or undefined if the hosts seem to form one cluster. */
 export function describeSplit(given: GivenEndpoints, findings: readonly Finding[]): string[] | undefined {

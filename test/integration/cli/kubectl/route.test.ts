@@ -225,6 +225,7 @@ it('a protected context works and stays protected after the user copies its cert
 });
 
 it('context add turns a kubectl exec alias into a direct connection when it runs on a node', async () => {
+  script({ pods: pods.script.pods.map((pod) => ({ ...pod, status: { phase: 'Running', podIP: '127.0.0.1' } })) });
   const text = `kubectl exec -n kube-system etcd-0 -- etcdctl ${filesIn(`'${home}'`)} --endpoints=127.0.0.1:${pods.ports[0]}`;
   const { err } = await etcdctl('context add node - --dial-timeout=30s', { text });
   expect(err).toContain('add --kube-pod=kube-system/etcd-0 to go through kubectl');

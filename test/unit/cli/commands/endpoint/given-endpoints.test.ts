@@ -166,7 +166,7 @@ it('a frozen member does not count among the silent hosts outside the cluster', 
 });
 
 describe("another cluster at a voter's URL", () => {
-  const alarmed = { ...WIPED.m1, maintenance: { alarm: { alarms: [{ alarm: 1 }] } } };
+  const alarmed: Stubs = { ...WIPED.m1, maintenance: { alarm: { alarms: [{ alarm: 1 }] } } };
   const leaderless = { ...HEALTHY.m2, kv: { range: TIMEOUT } };
   const dead = failingWith(REFUSED);
   // With a single endpoint, the check uses only the fake clients.

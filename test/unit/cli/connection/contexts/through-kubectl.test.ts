@@ -111,7 +111,7 @@ describe('an alias whose files and port also exist on this machine', () => {
     const settings = `--cacert="${join(home.path, 'ca')}" ${endpoints.replaceAll('PORT', String(port))}`;
     const { code } = await add([`alias e='${start} -- etcdctl ${settings}'`, '--dial-timeout=60s', ...flags]);
     if (code !== 0) return code === 128 ? 'refused' : 'failed';
-    return 'kube-pod' in home.read('prod') ? 'kubectl' : 'direct';
+    return 'kube-pod' in (home.read('prod') as object) ? 'kubectl' : 'direct';
   }
 
   it.each([
