@@ -1,4 +1,5 @@
 /** Runs each form of the health check in each state of three hosts, and compares its exit code with the table. */
+import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, it } from 'vitest';
 import { byDepth, SEED } from '../../../support/depth.ts';
 import { whyNoNamespaces } from '../../../support/host/node-namespaces.ts';
@@ -11,7 +12,7 @@ import { type Cell, cellsOf, COMBINATIONS, expectedCode, type State } from './ta
 const release = findRelease('3.3');
 const obstacle = release === undefined ? 'needs etcd 3.3' : whyNoNamespaces();
 
-/** Up to thirty checks start at once, which would take the Node build too long. */
+/** Up to thirty checks run at once, which would take the Node build too long. */
 const program = (): string => (process.env['ETCDCTL_UNDER_TEST'] ? subject('etcdctl') : builtFile());
 
 /** A wiped master, three masters that were restored as three clusters, and one other combination. */
@@ -23,7 +24,7 @@ function sample(): (readonly State[])[] {
 async function mistakesIn(network: Network, states: readonly State[], cell: Cell): Promise<string[]> {
   const expected = expectedCode(states, cell);
   // A check that fails uses up its time. That time is enough for a whole round, in which a false "ok" would show.
-  const flags = cell.form.replace('--wait', `--wait=${expected === 0 ? 60 : 10}s`).split(' ');
+  const flags = cell.form.replace('--wait', `--wait=${expected === 0 ? 60 : 14}s`).split(' ');
   const endpoints = cell.given.map((host) => endpointOf(host, cell.names));
   const { code, text } = await network.etcdctl(
     program(),
@@ -42,7 +43,9 @@ describe.concurrent('endpoint health on etcd 3.3', () => {
       skip(obstacle !== undefined, obstacle);
       const mistakes = await Network.with(release!, async (network) => {
         await network.enter(states);
-        return Promise.all(cellsOf(states).map((cell) => mistakesIn(network, states, cell)));
+        // The checks start in turn, because a burst of handshakes on a busy machine makes a sound host look silent.
+        const check = (cell: Cell, at: number) => sleep(200 * at).then(() => mistakesIn(network, states, cell));
+        return Promise.all(cellsOf(states).map(check));
       });
       expect(mistakes.flat()).toEqual([]);
     });
