@@ -19,7 +19,7 @@ export type Obstacle = 'connection' | 'certificate';
 
 interface ClientErrorDetails {
   /** The gRPC status code, if a call failed. */
-  readonly code?: number;
+  readonly code?: number | undefined;
   readonly explanations?: readonly Explanation[];
   readonly obstacle?: Obstacle | undefined;
   readonly isSilent?: boolean;
@@ -56,13 +56,7 @@ export class ClientError extends Error {
   /** Returns a new error with another message, and perhaps another kind, but the same code and explanations. */
   wrap(message: string, kind: ClientErrorKind = this.kind): ClientError {
     const { code, explanations, obstacle, isSilent } = this;
-    return new ClientError(kind, message, {
-      ...(code !== undefined && { code }),
-      explanations,
-      obstacle,
-      isSilent,
-      cause: this,
-    });
+    return new ClientError(kind, message, { code, explanations, obstacle, isSilent, cause: this });
   }
 
   /** Returns a copy of the error with an additional hint for its first cause. The new hint is printed first. */
@@ -70,8 +64,8 @@ export class ClientError extends Error {
     const { kind, message, code, explanations, obstacle, isSilent, cause } = this;
     const [first] = explanations;
     if (hint === undefined || first === undefined) return this;
-    const details = { explanations: [{ ...first, hint }, ...explanations], obstacle, isSilent, cause };
-    return new ClientError(kind, message, { ...(code !== undefined && { code }), ...details });
+    const details = { code, explanations: [{ ...first, hint }, ...explanations], obstacle, isSilent, cause };
+    return new ClientError(kind, message, details);
   }
 
   /** The message and the causes on one line, for a table or a field: `context deadline exceeded: connection refused`. */

@@ -59,16 +59,11 @@ export async function chooseProxy(
   { variables = {}, isProxyOptional, tunnel, redirects }: Reach,
 ): Promise<ProxyOf | undefined> {
   if (tunnel !== undefined) return () => tunnel;
-  if (redirects !== undefined) {
-    const [{ redirectOf }, proxyOf] = await Promise.all([
-      import('./redirects.ts'),
-      chooseProxy(endpoints, { variables, isProxyOptional }),
-    ]);
-    return (endpoint) => redirectOf(redirects, endpoint.address) ?? proxyOf?.(endpoint);
-  }
-  if (variables['HTTPS_PROXY'] === undefined && variables['https_proxy'] === undefined) return undefined;
-  const { chooseProxies } = await import('./proxies.ts');
-  return chooseProxies(endpoints, variables, isProxyOptional);
+  const hasProxy = (variables['HTTPS_PROXY'] ?? variables['https_proxy']) !== undefined;
+  const proxyOf = hasProxy
+    ? (await import('./proxies.ts')).chooseProxies(endpoints, variables, isProxyOptional)
+    : undefined;
+  return redirects === undefined ? proxyOf : (await import('./redirects.ts')).withRedirects(redirects, proxyOf);
 }
 
 function commonOptions(config: ClientConfig): ChannelOptions {

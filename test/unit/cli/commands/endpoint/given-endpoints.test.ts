@@ -219,6 +219,14 @@ it('endpoint health --wait does not pass because its end has cut off the answer 
   expect(await check({ ...HEALTHY, other }, '--cluster --wait=1300ms')).toMatchObject({ code: 1 });
 });
 
+it('endpoint health --wait still reports the other cluster if its end cuts off the member list', async () => {
+  const atDeadline = (_: unknown, { deadline }: CallBounds = {}) =>
+    new Promise((resolve) => setTimeout(resolve, deadline?.remainingMs(), TIMEOUT));
+  const memberList: any = [HEALTHY.m1.cluster!.memberList, atDeadline, atDeadline];
+  const servers = { ...HEALTHY, m1: { ...HEALTHY.m1, cluster: { memberList } }, other: WIPED.m1 };
+  expect(await check(servers, '--cluster --exit-codes --wait=1300ms')).toMatchObject({ code: 1 });
+});
+
 describe('the exit code of endpoint health --quorum --exit-codes', () => {
   const alone = { ...HEALTHY.m1, kv: { range: TIMEOUT } };
   const dead = failingWith(REFUSED);
