@@ -1,5 +1,6 @@
 /** The commands that reports and errors suggest. */
-import { etcdctlAt, etcdutl, type FileSystem } from '../../base/index.ts';
+import { basename, resolve } from 'node:path';
+import { etcdctlAt, etcdutl, type FileSystem, ifReadable } from '../../base/index.ts';
 import {
   ENSURE_OFF,
   IF_LOST,
@@ -76,8 +77,9 @@ export function betterSourceSteps({ members, memberId, end }: Origin, isDoubtful
 export function restoreSteps(files: FileSystem, salvage: Salvage, paths: SourcePaths, origin: Origin): string[] {
   const voters = namedVoters(origin.members);
   const precaution = voters.length > 1 ? [`before a restore, ${ENSURE_OFF}`] : [];
-  const ofDistribution = paths.dataDir && ownRestoreSteps(files, paths.dataDir, salvage.output);
-  if (!ofDistribution) return [...precaution, ...restoreChoices(files, salvage, paths, voters, origin.memberId)];
+  const dataDir = paths.dataDir ?? dataDirAround(files, paths);
+  const ofDistribution = dataDir && ownRestoreSteps(files, dataDir, salvage.output);
+  if (!ofDistribution) return [...precaution, ...restoreChoices(files, salvage, dataDir, voters, origin.memberId)];
   const [first, ...rest] = ofDistribution;
   return [...precaution, `${voters.length > 1 ? 'if the cluster has no quorum, ' : ''}${first}`, ...rest];
 }
@@ -85,10 +87,18 @@ export function restoreSteps(files: FileSystem, salvage: Salvage, paths: SourceP
 /** etcd never starts from a directory that a restore has set aside, so the data has to go back to where it came from. */
 const originalPath = (path: string): string => path.replace(/(?<=[^/])(\.old-\d{8}T\d{6}Z)+\/?$/, '');
 
+/** A mount point cannot be renamed, so its old data is set aside within it. A copy may lie in any other folder. */
+function dataDirAround(files: FileSystem, { snapDir }: SourcePaths): string | undefined {
+  if (snapDir === undefined || originalPath(basename(resolve(snapDir, '..'))) !== 'member') return undefined;
+  const folder = resolve(snapDir, '../..');
+  const names = ifReadable(() => files.list(folder));
+  return names?.includes('member') || names?.every((name) => /^(member\.|lost\+found)/.test(name)) ? folder : undefined;
+}
+
 function restoreChoices(
   files: FileSystem,
   { output, walDir }: Salvage,
-  { dataDir }: SourcePaths,
+  dataDir: string | undefined,
   voters: readonly MemberRecord[],
   memberId: bigint | undefined,
 ): string[] {

@@ -60,3 +60,17 @@ it.each([false, true])(
     expect((await runOffline('etcdutl', ['snapshot', 'get', dataDir, 'later'])).out).toBe('later\nv\n');
   },
 );
+
+it.each([
+  ['member', true],
+  ['lost+found', true],
+  ['documents', false],
+])('the salvage of member.old-TIME beside %s leads back to the folder around it: %s', async (other, isDataDir) => {
+  const dataDir = await dataDirectory(scratch, `beside-${other}`, databaseOf(someHistory()));
+  const old = join(dataDir, 'member.old-20261217T193000Z');
+  renameSync(join(dataDir, 'member'), old);
+  mkdirSync(join(dataDir, other));
+  const { out } = await runOffline('etcdutl', ['salvage', old, `--output=${dataDir}.db`]);
+  const restore = printedArguments(printedCommands(out).at(-1) ?? '');
+  expect(restore).toContain(`--data-dir=${isDataDir ? dataDir : 'restored.etcd'}`);
+});
