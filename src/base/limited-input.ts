@@ -26,6 +26,7 @@ export const inputLimits = {
   kubectlOutput: { name: 'the output', maxBytes: 64 * MIB },
   systemToolOutput: { name: 'the output', maxBytes: 32 * MIB },
   logEnd: { name: 'the end of a log', maxBytes: 4 * MIB },
+  program: { name: "etcd's program", maxBytes: 64 * MIB },
   exportHeader: { name: 'the first line', maxBytes: MIB },
   exportLine: { name: 'the line', maxBytes: 32 * MIB },
   dumpHeader: { name: 'the text around the keys', maxBytes: MIB },

@@ -7,6 +7,7 @@ import type { Variables } from './definition.ts';
 
 /** The arguments and variables with which a command runs an etcd member. */
 export interface EtcdCall {
+  readonly executable?: string | undefined;
   readonly args: readonly string[];
   readonly env: Variables;
 }
@@ -44,7 +45,7 @@ export function findEtcd(words: readonly string[], env: Variables, file: string,
   if (at < 0 || (at > 0 && !wrappers.has(program)) || !startsMember(words.slice(at + 1))) return undefined;
   const assigned = words.slice(0, at).map(splitAssignment);
   const added = assigned.flatMap(([name, value]) => (value === undefined ? [] : [[name, { value, file }] as const]));
-  return { args: words.slice(at + 1), env: new Map([...env, ...added]) };
+  return { executable: words[at], args: words.slice(at + 1), env: new Map([...env, ...added]) };
 }
 
 function inScript(script: string, env: Variables, file: string, depth: number): EtcdCall | undefined {

@@ -3,6 +3,7 @@ import { TextError } from '../../../base/index.ts';
 import { unknownIn } from '../../../ecosystem/shell/index.ts';
 import type { NamedFiles } from '../files/named-files.ts';
 import type { NodeUser } from '../files/users.ts';
+import { isImageBefore34, isProgramBefore34 } from './config-variable.ts';
 import { isMapping, listOf, type Mapping, textOf } from './mapping.ts';
 import { parseMapping } from './yaml.ts';
 import { DEFAULTS, givenValueOf, isSet, type MemberSetting, type MemberSettings, settingOf } from '../facts/index.ts';
@@ -49,6 +50,8 @@ export type Variables = Map<string, { readonly value: string; readonly file: str
 export interface Launch {
   readonly kind: MemberDefinition['kind'];
   readonly source: string;
+  /** The path of etcd, if the command names it. A start script may give a variable a meaning of its own. */
+  readonly executable?: string | undefined;
   readonly args: readonly string[];
   /** Maps an argument to the file that it comes from, if that is not `source`. */
   readonly argFiles?: ReadonlyMap<string, string>;
@@ -83,6 +86,10 @@ const known = (text: string): string | undefined => (unknownIn(text) === undefin
 export function definitionOf(launch: Launch): MemberDefinition {
   const own = [...flagSettings(launch), ...variableSettings(launch.env)];
   const named = settingOf({ settings: own, configFile: undefined }, 'config-file');
+  if (named?.kind === 'variable' && runsReleaseBefore34(launch)) {
+    const warning = `this etcd ignores ${named.name} in ${named.file}, but etcd 3.4 will read only the file that it names`;
+    return assembled({ ...launch, warnings: [...(launch.warnings ?? []), warning] }, own, undefined);
+  }
   if (named !== undefined && named.value === undefined) {
     throw new TextError(`read ${named.file}: the value of ${named.name} is known only when etcd starts`);
   }
@@ -102,6 +109,12 @@ export function definitionOf(launch: Launch): MemberDefinition {
     [...own, ...keys, ...writtenKeys],
     file,
   );
+}
+
+function runsReleaseBefore34(launch: Launch): boolean {
+  if (launch.kind === 'process') return isProgramBefore34(`${launch.source}/exe`);
+  if (launch.executable === undefined) return false;
+  return launch.kind === 'unit' ? isProgramBefore34(launch.pathOf(launch.executable)) : isImageBefore34(launch.program);
 }
 
 /** Builds a member's settings from an etcd configuration file alone, without flags or variables. */
