@@ -24,12 +24,12 @@ export const supervisorOfUnit = (unit: string): Supervisor => ({
   service: unit,
   control: () => controlOfUnit(unit),
   async read(member, { journal, logs, bootMs, logsOnlyToFiles }) {
-    const { readUnit } = await import('./records.ts');
+    const [{ readUnit }, { unitLines }] = await Promise.all([import('./records.ts'), import('./unit-lines.ts')]);
     // Beside etcd's lines from a file, systemd's lines would look like further runs in which etcd wrote nothing.
     const match = logsOnlyToFiles ? `_SYSTEMD_UNIT=${unit}` : `--unit=${unit}`;
     // A distribution's service rewrites etcd's settings at each start, so their time does not show an edit.
     const edited = recordOf(member.distribution).service === undefined ? settingsFiles(member.nextStart) : [];
-    const lines = journal.json([match]);
+    const lines = unitLines(journal, unit, match);
     const [supervisor] = await Promise.all([
       readUnit(journal, unit, edited, bootMs, startTimeMs(below(member.root, '/proc/1'))),
       logs.add(`the journal of ${unit}`, () => lines),
