@@ -35,6 +35,11 @@ export class RealNode {
     this.#options = options;
   }
 
+  /** The ID of the node's systemd on the host. */
+  get pid(): string {
+    return String(this.#systemdPid);
+  }
+
   /** The folder in which the host sees the node's files. */
   get root(): string {
     return `/proc/${this.#systemdPid}/root`;

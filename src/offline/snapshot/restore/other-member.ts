@@ -16,6 +16,9 @@ import { readMemberIds, WalError } from '../../../storage/wal/index.ts';
 import { SnapshotError } from '../errors.ts';
 import { readMembers } from './snapshot-members.ts';
 
+/** etcd gives this ID to the member of every host on which it first starts with the default peer URL. */
+const DEFAULT_ID = 0x8e9e05c52164694dn;
+
 /** The member whose files are in a data directory. */
 interface Occupant {
   readonly paths: DataDirPaths;
@@ -62,9 +65,11 @@ export function refuseOtherMember(
   asideSuffix: string,
 ): void {
   const members = readMembers(snapshot);
+  const byId = members.find((member) => member.id === id && (id !== DEFAULT_ID || record === undefined));
   // Also match by name, because an earlier restore may have given the member a new ID.
-  const other = members.find((member) => member.id === id) ?? members.find((member) => member.name === record?.name);
-  if (!other?.name || other.name === name) return;
+  const other = byId ?? members.find((member) => member.name === record?.name);
+  if (!other?.name || other.name === name || record?.name === name) return;
+  if (id === DEFAULT_ID && other.name === 'default' && !voters.has(other.name)) return;
   const oldUrls = (record ?? other).peerUrls;
   if (voters.get(name)?.some(({ text }) => oldUrls.includes(text))) return;
   const [own, wanted] = [printable(other.name), printable(name)];

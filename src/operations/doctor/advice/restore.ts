@@ -1,6 +1,7 @@
 /** While a restore goes from host to host, the restored members and the others are two clusters. */
-import { etcdctl } from '../../../base/index.ts';
-import { type Fix, inline, phrase, variant } from '../fix.ts';
+import { etcdctl, etcdutl } from '../../../base/index.ts';
+import { initialCluster, type LocalNode, valueOf } from '../../../host/machine/facts/index.ts';
+import { command, type Fix, inline, phrase, stop, variant } from '../fix.ts';
 
 export const PARTIAL_RESTORE = 'a restore from a snapshot has reached only some of the members';
 
@@ -17,3 +18,13 @@ export const unlessRestoring = (fix: Fix): Fix =>
 /** Each snapshot file gives the members that are restored from it another cluster ID. */
 export const restoreOneFile = (): Fix =>
   phrase`keep the data directories. Choose one snapshot file, usually the file with the highest revision, and restore that same file on every member, as ${inline(etcdctl`help recovery`)} describes`;
+
+/** The snapshot of a host that has run alone lists only that host, so the restore has to name every member. */
+export function restoreAsOneCluster({ settings, data }: LocalNode): Fix {
+  const peer = initialCluster(settings).map(({ name, url }) => `${name}=${url}`);
+  const own = valueOf(settings, 'name');
+  if (own !== undefined && !peer.some((entry) => entry.startsWith(`${own}=`)))
+    return "make each host's --name match its entry in --initial-cluster, restart etcd, and run doctor again";
+  const restore = etcdutl`snapshot restore FILE --as=${own ?? 'NAME'} --data-dir=${data?.path ?? 'DATA-DIR'} ${{ walDir: data?.walDir, peer }} --replace`;
+  return phrase`copy the snapshot that you want to every host, and ${stop('stop etcd on all of them')}. Restore it here with a --peer for each host, which prints the remaining steps: ${command(restore, 'data')}`;
+}

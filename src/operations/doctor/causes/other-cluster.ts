@@ -15,7 +15,7 @@ import {
   returning,
   stepsBeforeAdding,
 } from '../advice/rejoin.ts';
-import { PARTIAL_RESTORE, unlessRestoring } from '../advice/restore.ts';
+import { PARTIAL_RESTORE, restoreAsOneCluster, unlessRestoring } from '../advice/restore.ts';
 import { chooseSide, isBlank, saveAndCompare, type Side, sideAt, sidesHere } from '../advice/two-clusters.ts';
 import { type Detection, type Detections, failure, forEach, when } from '../cause.ts';
 import { answeringStates, type Facts } from '../evidence/facts.ts';
@@ -115,7 +115,9 @@ export const separateClusters = failure('separate-clusters', {
       const fix = chooseSide(sides, steps, isBlank(sides[0]) && rejoin);
       return { text: `${text}, although their member list includes it`, fix };
     }
-    const fix = phrase`${saveAndCompare(sides)}. Restore the snapshot that you want on every node with the same --initial-cluster: ${bare(etcdctl`help recovery`)}`;
+    // Hosts that each run alone can have one cluster ID, but each of them is a side.
+    const further = other.members.length === 1 ? fault.asked.slice(1).map(() => ({ endpoint: 'URL' })) : [];
+    const fix = inTurn(saveAndCompare([...sides, ...further]), restoreAsOneCluster(fault.node));
     // If the other members have a different cluster ID, only warn. An unrelated cluster may have taken over their
     // addresses since this member first started.
     return { level: other.clusterId === own?.cluster.clusterId ? 'fail' : 'warn', text, fix };

@@ -17,7 +17,7 @@ import {
   withThird,
 } from './causes/scenes.ts';
 import { memberOf, statusOf, up } from './facts.ts';
-import { three } from './node-facts.ts';
+import { dataOf, settingsOf, three } from './node-facts.ts';
 import { smallScreen } from './screen-rules.ts';
 
 const fixOf = async (facts: Facts): Promise<string> =>
@@ -46,7 +46,7 @@ it.each([
     }),
   ],
 ])('doctor saves and compares both sides first for %s', async (_, scene) => {
-  const [before, ...changes] = (await fixOf(scene())).split(/data directory away|`mv |Restore the snapshot/);
+  const [before, ...changes] = (await fixOf(scene())).split(/data directory away|`mv |snapshot restore/);
   expect(changes).not.toEqual([]);
   expect(before).toMatch(/writes of its own.*side1.*side2.*snapshot diff side1\S* side2/);
 });
@@ -76,4 +76,25 @@ it('if both sides have taken writes, the screen has the comparison, and no comma
 it('if the other side has never taken a write, the screen has the steps that replace its member', async () => {
   const facts = { ...revived(), statusAt: async () => statusOf(3, { header: { revision: 1n } }) };
   expect(await screenOf(facts)).toContain('etcdctl member replace 3');
+});
+
+/** Each host has started with the defaults, so each is the only member of a cluster with the same IDs. */
+const alone = peersList([memberOf(1, { name: 'm2', peerURLs: ['http://localhost:2380'] })]);
+
+it('the fix for hosts that have each started alone compares all of them, and names every member', async () => {
+  const fix = await fixOf(servingNode(alone, [up(1)])());
+  expect(fix).toMatch(/^save and compare all sides/);
+  expect(fix).toContain(`${[1, 2, 3].map((id) => `--peer=m${id}=${peerUrl(id)}`).join(' ')} --replace`);
+});
+
+it('the longer log of another host with the same default IDs does not show a loss of data', async () => {
+  const list = { kind: 'list', members: [memberOf(1)], isRemoved: false, isBlank: false, lastIndex: 5n } as const;
+  const facts = stoppedNode({ ...alone, data: dataOf(0n, { readList: () => list }) })();
+  const codes = (await examine({ ...facts, acknowledged: async () => 9n }, ['node'])).findings.map(({ code }) => code);
+  expect(codes).not.toContain('data-lost');
+});
+
+it('a host whose name --initial-cluster lacks gets no restore, which would keep that name as a further member', async () => {
+  const fix = await fixOf(servingNode({ ...alone, settings: settingsOf({ name: 'debian' }) }, [up(1)])());
+  expect(fix).toMatch(/FILE2`; then make each host's --name match/);
 });

@@ -85,6 +85,8 @@ async function withData(situation: Situation, stored: StoredMember, facts: Facts
   }
   const listed = other.members.find(({ ID }) => ID === stored.memberId);
   if (listed === undefined) return [{ kind: 'removed', stored, entry }];
+  // The only member of that cluster has answered from another host, which merely has the same default IDs.
+  if (other.members.length === 1) return [];
   // If its data directory was wiped, etcd derives its old ID again and writes a new log. It then panics when the leader
   // refers to lost entries.
   if (list?.isBlank && hasStarted(listed) && !isRunning) return [{ kind: 'data-lost', other, entry: listed }];
