@@ -23,8 +23,8 @@ export interface DefinitionAdvice {
   setFlag(flag: string, value: string | undefined): string;
   /** Like `setFlag`, for a change that is undone after one start. */
   setFlagOnce(flag: string, value: string): string;
-  /** The two parts of such an instruction, for a list of edits. Undefined if the instruction cannot be split. */
-  listedEdit?(flag: string, value: string): { readonly text: string; readonly place: string } | undefined;
+  /** Says how and where a setting is written. Undefined if the user cannot set it. */
+  readonly locate?: (flag: string, value?: string) => { readonly written: string; readonly place: string } | undefined;
   /** Says where a setting comes from, if a distribution generates the member's manifest or unit. */
   origin(kind: Setting['kind']): string | undefined;
   /** Says where etcd's release is chosen, if a distribution generates the member's manifest or unit. */

@@ -1,4 +1,5 @@
 /** How a cause is defined. docs/internals/doctor.md shows an example. */
+import type { LogEvent, RuleName } from '../../host/etcd-log/index.ts';
 import type { FindingCode } from './codes.ts';
 import type { Evidence, Facts } from './evidence/facts.ts';
 import type { Subject } from './evidence/subject.ts';
@@ -18,6 +19,10 @@ export interface Detection {
   readonly brief?: Brief | undefined;
   /** Whether the detection explains the line with which etcd has ended. It then comes before mere inferences. */
   readonly explainsEnd?: boolean | undefined;
+  /** The line of the log from which the detection comes, and its rule. */
+  readonly logged?: Pick<LogEvent, 'rule' | 'line'> | undefined;
+  /** The errors with which etcd would end, if the detection infers a failed start from the node's state. */
+  readonly predicts?: readonly (RuleName | RegExp)[] | undefined;
   /** The detection is left out if another check reports a failure with one of these codes in the same subject. */
   readonly coveredBy?: readonly FindingCode[] | undefined;
 }

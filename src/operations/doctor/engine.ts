@@ -21,6 +21,8 @@ import {
   type Overview,
   type Skip,
 } from './report.ts';
+import { placed } from './places.ts';
+import { guarded } from './quorum-guard.ts';
 import { tried } from './trial.ts';
 import { type Fix, fixLines, fixText, nextStepOf } from './fix.ts';
 import { evidenceOf } from './exhibits/index.ts';
@@ -164,7 +166,7 @@ async function run(facts: Facts, check: CheckName, causes: readonly Cause[] = ca
       orError(async () =>
         Promise.all(
           listed(await detect(facts)).map(async (each) =>
-            tried(facts, {
+            withFinalFix(facts, {
               ...each,
               check,
               cause,
@@ -182,6 +184,9 @@ async function run(facts: Facts, check: CheckName, causes: readonly Cause[] = ca
   const observations = await orError(() => observe(facts, check, hasFindings));
   return { check, found: await found, observations: distinct([...observations, ...errors]) };
 }
+
+const withFinalFix = async (facts: Facts, found: Found): Promise<Found> =>
+  guarded(facts, placed(facts, await tried(facts, found)));
 
 async function isLocalMember(facts: Facts, check: CheckName, subject: Subject | undefined): Promise<boolean> {
   // The check `node` reports it if the node cannot be read.

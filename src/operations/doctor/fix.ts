@@ -110,6 +110,20 @@ export const onHost = (fix: Fix, lead: string = ''): Fix => sequence([{ kind: 'h
 export const onOtherHosts = (fix: Fix): Fix =>
   phrase`${{ kind: 'host', text: '', isOther: true }}on the other members' hosts, ${fix}`;
 
+/** Puts words before a fix, which keeps its host on the screen. */
+export function withCondition(words: string, fix: Fix): Fix {
+  const [first] = partsOf(fix, ['screen']);
+  return sequence([typeof first === 'object' && first.kind === 'host' ? { ...first, text: '' } : '', words, fix]);
+}
+
+/** Replaces each part of a fix, in the order of its steps. */
+export function mapParts(fix: Fix, replace: (part: Part) => Fix): Fix {
+  if (typeof fix === 'string') return replace(fix);
+  if (fix.kind === 'sequence') return sequence(fix.parts.map((part) => mapParts(part, replace)));
+  if (fix.kind !== 'variant') return replace(fix);
+  return { ...fix, usual: mapParts(fix.usual, replace), instead: mapParts(fix.instead, replace) };
+}
+
 /** Ends the fix for a cluster that may have lost its quorum for good. */
 export const orRecover = (fix: Fix): Fix => sequence([fix, { kind: 'way-out', text: wayOut() }]);
 

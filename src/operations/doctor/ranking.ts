@@ -13,6 +13,8 @@ export interface Found extends Detection {
   readonly edits?: readonly Edit[];
   /** Whether doctor has examined the subject's host. */
   readonly isLocal?: boolean;
+  /** Whether the fix has to wait for the return of a missing voter. */
+  readonly mustWait?: boolean;
   /** Undefined if the finding only says that something could not be checked. */
   readonly cause?: Cause;
 }
@@ -45,13 +47,23 @@ function mergeOneCause(detected: readonly Found[]): Found[] {
   return kept;
 }
 
+/** Whether etcd has logged another reason for its end than the error that a finding predicts. */
+function isOverruled({ predicts, subject }: Found, endings: readonly Found[]): boolean {
+  const logged = endings.find((end) => end.logged && overlaps(end.subject, subject))?.logged;
+  if (predicts === undefined || logged === undefined) return false;
+  return !predicts.some((error) => (typeof error === 'string' ? error === logged.rule : error.test(logged.line.text)));
+}
+
 /**
  * Keeps the findings of the most exact check for each cause and subject. A kept finding gets the worst level among the
  * findings that it replaces, so that merging never turns a failed run into a passed run.
  * @param detected the findings of each cause in the order of its detectors
  */
 export function merge(detected: readonly Found[]): Found[] {
-  const kept = [...groupBy(detected, ({ code }) => code).values()].flatMap(mergeOneCause);
+  const endings = detected.filter(({ explainsEnd }) => explainsEnd);
+  const overruled = detected.filter((found) => isOverruled(found, endings));
+  const standing = detected.filter((found) => !overruled.includes(found));
+  const kept = [...groupBy(standing, ({ code }) => code).values()].flatMap(mergeOneCause);
   const isCovered = ({ coveredBy, check, subject }: Found): boolean =>
     kept.some(
       (each) =>
@@ -66,18 +78,19 @@ export function merge(detected: readonly Found[]): Found[] {
     found.cause?.isLastResort === true &&
     found.check !== 'log' &&
     ofNode.some((each) => isSameSubject(each.subject, found.subject) && explains(each, found));
-  const endings = detected.filter(({ explainsEnd }) => explainsEnd);
   // A finding that takes the place of the log's finding explains the same line.
   const explainsEnd = ({ code, subject }: Found): boolean =>
     endings.some((each) => (each.code === code || each.coveredBy?.includes(code)) && overlaps(each.subject, subject));
   return kept
     .filter((found) => !isNeedless(found) && !isCovered(found))
-    .map((found) => ({ ...found, explainsEnd: explainsEnd(found) }));
+    .map((found): Found => ({ ...found, explainsEnd: explainsEnd(found) }))
+    .concat(overruled.map((found) => ({ ...found, text: `a later start would meet another fault: ${found.text}` })));
 }
 
 const sortKey = (found: Found): number[] => [
   REPORT_ORDER.indexOf(found.level),
   Number(found.cause?.comesFirst !== true),
+  Number(found.mustWait === true),
   Number(found.explainsEnd !== true),
   Number(found.cause?.comesLast === true),
   Number(found.cause?.isAdvice === true),

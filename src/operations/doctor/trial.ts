@@ -18,7 +18,7 @@ import type { Facts } from './evidence/facts.ts';
 import { situations } from './evidence/node/situation.ts';
 import { flatMapAsync } from './lists.ts';
 import type { Found } from './ranking.ts';
-import { editsOf } from './fix.ts';
+import { editsOf, type Fix, phrase } from './fix.ts';
 
 /** The causes that a definition alone can have, and with which etcd does not start. */
 const OBSTACLES: readonly FindingCode[] = ['setting-refused', 'address-not-on-node', 'initial-cluster-differs'];
@@ -30,19 +30,17 @@ export async function tried(facts: Facts, found: Found): Promise<Found> {
   const edits = editsOf(found.fix);
   if (facts.node === undefined || Object.keys(edits).length === 0) return found;
   const objection = await objectionTo(edits, found.code, facts);
-  if (objection !== undefined) return { ...found, fix: withoutEdits(facts.node, edits, objection) };
+  if (objection !== undefined) return { ...found, fix: withoutEdits(edits, objection) };
   return {
     ...found,
     edits: Object.entries(edits).map(([flag, value]) => ({ flag, ...(value !== undefined && { value }) })),
   };
 }
 
-const withoutEdits = ({ settings }: LocalNode, edits: Edits, objection: string): string =>
-  `correct ${Object.keys(edits)
-    .map((flag) => `--${flag}`)
-    .join(
-      ', ',
-    )} in ${settings.source} by hand, and run doctor again before you start etcd. doctor has tried its usual edit on a copy, and then ${objection}`;
+function withoutEdits(edits: Edits, objection: string): Fix {
+  const flags = Object.keys(edits).map((flag) => `--${flag}`);
+  return phrase`correct ${flags.join(', ')} by hand, and run doctor again before you start etcd. doctor has tried its usual edit on a copy, and then ${objection}`;
+}
 
 /** Returns why the edits are no repair, or undefined if they pass. @param code the cause that they should cure */
 async function objectionTo(edits: Edits, code: FindingCode, facts: Facts): Promise<string | undefined> {

@@ -3,7 +3,7 @@ import { basename } from 'node:path';
 import { systemCommand } from '../../../base/index.ts';
 import { recordOf } from '../../../ecosystem/distributions/index.ts';
 import type { ClientConfig } from '../../../client/index.ts';
-import { localNode } from '../../../host/machine/examine/index.ts';
+import { isFlagOfEtcd, localNode } from '../../../host/machine/examine/index.ts';
 import type { Edits, EditStep, LocalNode, NodeAdvice } from '../../../host/machine/facts/index.ts';
 import type { DefinitionAdvice } from '../../../ecosystem/upgrade/index.ts';
 import {
@@ -32,6 +32,7 @@ export function nodeAdvice(local: LocalMember, definition: MemberDefinition, adv
     start: { kind: 'start', text: texts.start },
     restart: { kind: 'restart', text: texts.restart },
     installation: { distribution: local.distribution, dataDir: valueOf(definition, 'data-dir') },
+    locate: (flag, value) => (isFlagOfEtcd(flag) ? advice.locate?.(flag, value) : undefined),
     change(flags) {
       // If a tool such as kubeadm generates the member's settings, a permanent change must also be made in that tool,
       // so the advice names it. This is not needed for `--initial-cluster*`, which matters only at the first start, or
@@ -53,13 +54,11 @@ function instructionsFor(edits: Edits, advice: DefinitionAdvice, remark: string)
     value === undefined ? advice.setFlag(flag, undefined) : advice.setFlagOnce(flag, value),
   );
   if (whole.length < 2) return { kind: 'edit', edits, text: `${whole.join('')}${remark}` };
-  const parts = entries.flatMap(([flag, value]) =>
-    value === undefined ? [] : (advice.listedEdit?.(flag, value) ?? []),
-  );
+  const parts = entries.flatMap(([flag, value]) => (value === undefined ? [] : (advice.locate?.(flag, value) ?? [])));
   const [{ place } = { place: '' }] = parts;
   const haveOnePlace = parts.length === whole.length && parts.every((each) => each.place === place);
   const text = `make these edits${haveOnePlace ? ` ${place}` : ''}${remark}:`;
-  return { kind: 'edit', edits, text, list: haveOnePlace ? parts.map((part) => part.text) : whole };
+  return { kind: 'edit', edits, text, list: haveOnePlace ? parts.map(({ written }) => `set ${written}`) : whole };
 }
 
 const quoted = (command: Command) => inline(systemCommand(...command));

@@ -10,3 +10,4 @@ export { localNode } from './local-node.ts';
 export { isAddressOfNode } from './network.ts';
 export { manifestFolders } from '../pods/manifests.ts';
 export { nodeRecords } from './records.ts';
+export { isFlagOfEtcd } from './setting-mistakes.ts';

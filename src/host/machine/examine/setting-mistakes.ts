@@ -10,6 +10,8 @@ import { editDistance, nearestFlag } from '../../../base/suggest.ts';
 
 const KNOWN = [...Array.from(everyFlag(), ({ name }) => name), ...REMOVED_FLAGS, 'config-file', 'version', 'help', 'h'];
 
+export const isFlagOfEtcd = (flag: string): boolean => findFlag(flag) !== undefined;
+
 /** @throws FileError if the working directory cannot be examined */
 export function settingMistakes(definition: MemberDefinition): SettingMistake[] {
   const { settings, configFile, requiredFolder, user } = definition;

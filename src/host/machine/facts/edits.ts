@@ -22,7 +22,8 @@ export function settingKindOf({ kind, settings, configFile }: Omit<Written, 'sou
  */
 export function newSetting(definition: Written, flag: string): Pick<MemberSetting, 'kind' | 'name' | 'file'> {
   const kind = settingKindOf(definition);
-  const file = definition.settings.findLast((each) => each.kind === kind)?.file ?? definition.source;
+  const { settings, configFile, source } = definition;
+  const file = settings.findLast((each) => each.kind === kind)?.file ?? configFile ?? source;
   const [, peer, field] = /^(peer-)?((?:cert|key|trusted-ca)-file|client-cert-auth|auto-tls)$/.exec(flag) ?? [];
   const key = field === undefined ? flag : `${peer ?? 'client-'}transport-security.${field}`;
   const names = { flag: `--${flag}`, variable: `ETCD_${flag.toUpperCase().replaceAll('-', '_')}`, key };

@@ -5,7 +5,7 @@ import type { AccessProblem } from '../../../offline/snapshot/index.ts';
 import type { RenewalRequest } from '../../../ecosystem/distributions/index.ts';
 import type { ConnectFailure, Reception } from '../../../client/inspect/index.ts';
 import type { Member } from '../../../protocol/wire/index.ts';
-import type { RefusedSetting, Setting } from '../../../ecosystem/upgrade/index.ts';
+import type { DefinitionAdvice, RefusedSetting, Setting } from '../../../ecosystem/upgrade/index.ts';
 import type { Difference } from './differences.ts';
 import type { MemberSettings, PairFiles } from './settings.ts';
 import type { Edits } from './edits.ts';
@@ -180,6 +180,8 @@ export interface EditStep {
  */
 export interface NodeAdvice {
   change(edits: Edits): EditStep;
+  /** Returns undefined for a flag that etcd does not have. */
+  readonly locate?: DefinitionAdvice['locate'];
   readonly stop: ControlStep;
   readonly start: ControlStep;
   readonly restart: ControlStep;

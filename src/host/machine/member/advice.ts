@@ -21,17 +21,17 @@ export function adviceFor(distribution: Distribution | undefined, definition: De
   const undoesEdits = generator?.regenerated === 'at-each-start';
   const originOf = (kind: MemberSetting['kind']) => (kind === 'variable' && generator?.variables) || generator?.flags;
 
-  function writtenAs(flag: string, value: string): string {
+  function writtenAs(flag: string, value: string | undefined): string {
     const { kind, name } = settingOf(definition, flag) ?? newSetting(definition, flag);
+    if (value === undefined) return generator?.spell ? flag : name;
     return generator?.spell?.(flag, shellWord(value)) ?? spelled(kind, name, value);
   }
 
   function edit(flag: string, value: string | undefined): { text: string; kind: MemberSetting['kind']; file: string } {
     const present = settingOf(definition, flag);
-    const { kind, name, file } = present ?? newSetting(definition, flag);
-    const shown = generator?.spell ? flag : name;
+    const { kind, file } = present ?? newSetting(definition, flag);
+    const [shown, written] = [writtenAs(flag, undefined), writtenAs(flag, value)];
     if (value === undefined) return { text: `remove ${shown}`, kind, file };
-    const written = writtenAs(flag, value);
     return { text: present === undefined ? `add ${written}` : `change ${shown} to ${written}`, kind, file };
   }
 
@@ -56,11 +56,11 @@ export function adviceFor(distribution: Distribution | undefined, definition: De
       return `${placed(change)}, and also in ${originOf(change.kind)}, because ${title} regenerates the member's definition`;
     },
     setFlagOnce: (flag, value) => (undoesEdits ? throughGenerator(flag, value) : placed(edit(flag, value))),
-    listedEdit(flag, value) {
+    locate(flag, value) {
       if (undoesEdits && generator?.fixedFlags?.test(flag)) return undefined;
       const { kind, file } = edit(flag, value);
       const place = undoesEdits ? `through ${originOf(kind)}` : placed({ text: '', file }).trimStart();
-      return { text: `set ${writtenAs(flag, value)}`, place };
+      return { written: writtenAs(flag, value), place };
     },
     origin: (kind) =>
       generator &&

@@ -44,7 +44,7 @@ function describe(problem: LoggedProblem): Detection {
     text: meaning,
     quotes: [line, ...(reason ? [reason.line] : []), ...(symptom?.notUnderstood ?? [])].map(({ text }) => text),
   };
-  const found = { level, coveredBy, values, brief, explainsEnd: isEnding && !isGoneNow };
+  const found = { level, coveredBy, values, brief, explainsEnd: isEnding && !isGoneNow, logged: { rule, line } };
   if (symptom !== undefined) {
     const { hasCause, notUnderstood } = symptom;
     const lines =

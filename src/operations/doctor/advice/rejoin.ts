@@ -14,7 +14,8 @@ import type { Member } from '../../../protocol/wire/index.ts';
 import { memberName as printableName } from '../../cluster/index.ts';
 import { answeringStates, type Facts } from '../evidence/facts.ts';
 import { hasFormed, type ListAccess } from '../evidence/list-change.ts';
-import { hasStarted } from '../evidence/node/identity.ts';
+import { hasStarted, localSubject } from '../evidence/node/identity.ts';
+import { isSameSubject } from '../evidence/subject.ts';
 import { initialCluster, listOf, valueOf } from '../../../host/machine/facts/index.ts';
 import { endpointsOf, hasQuorum, type OtherCluster, type Situation } from '../evidence/node/situation.ts';
 import { haveSameItems, isLocalhost } from '../evidence/urls.ts';
@@ -85,12 +86,18 @@ export async function waysBack(facts: Facts, member: Member, endpoints: string |
   };
 }
 
+/** etcd ignores all flags beside a configuration file. */
+const ANY_PLACE = 'or force-new-cluster: true in its configuration file, if it has such a file';
+
 /** The way back to a quorum, if a member that counts for it cannot run. */
-function withoutNewMember(members: readonly Member[]): Fix {
+function withoutNewMember(members: readonly Member[], facts?: Facts): Fix {
   const [only, ...more] = members.filter((each) => hasStarted(each) && !each.isLearner);
-  return only !== undefined && more.length === 0
-    ? `start ${printableName(only)} once with --force-new-cluster, which keeps its data and drops all other members, and then remove that flag`
-    : phrase`see: ${bare(etcdctl`help recovery`)}`;
+  if (only === undefined || more.length > 0) return phrase`see: ${bare(etcdctl`help recovery`)}`;
+  const here = facts?.node && isSameSubject(localSubject(facts, facts.node), only) ? facts.node : undefined;
+  const { written = '--force-new-cluster', place = ANY_PLACE } =
+    here?.advice.locate?.('force-new-cluster', 'true') ?? {};
+  const text = `start ${printableName(only)} once with ${written} (${place}), which keeps its data and drops all other members, and then remove that setting`;
+  return { kind: 'restart', text };
 }
 
 const NO_QUORUM = 'the other members have no quorum, so the member list cannot be changed';
@@ -105,13 +112,14 @@ function regainQuorum(members: readonly Member[], missing: readonly Member[] = [
 const isLocal = ({ peerURLs }: Member): boolean => peerURLs.every(isLocalhost);
 
 /** The fix for a member that was added and has not joined. */
-export function startOrRemove({ members }: Facts, member: Member, access: ListAccess): Fix {
+export function startOrRemove(facts: Facts, member: Member, access: ListAccess): Fix {
+  const { members } = facts;
   const start = `start etcd there with an empty data directory and ${joinFlags(members, member)}`;
   if (access.hasQuorum) return phrase`${start}; or remove it: ${bare(removeCommand(member, access.endpoints))}`;
   const hidden = isLocal(member) ? undefined : members.find((each) => hasStarted(each) && isLocal(each));
   if (hidden !== undefined)
-    return phrase`it cannot join from another host, because the member list has ${printableName(hidden)} at localhost, and cannot be changed without a quorum. To regain the quorum, ${withoutNewMember(members)}`;
-  return phrase`${start}; it cannot be removed without a quorum. If it cannot run at that peer URL, ${withoutNewMember(members)}`;
+    return phrase`it cannot join from another host, because the member list has ${printableName(hidden)} at localhost, and cannot be changed without a quorum. To regain the quorum, ${withoutNewMember(members, facts)}`;
+  return phrase`${start}; it cannot be removed without a quorum. If it cannot run at that peer URL, ${withoutNewMember(members, facts)}`;
 }
 
 /** Returns the steps that make a member on another host join again without its current data. */

@@ -13,11 +13,12 @@ import {
   settingOf,
   valueOf,
 } from '../../../host/machine/facts/index.ts';
+import type { Detection } from '../cause.ts';
 import { type Fix, inline, phrase } from '../fix.ts';
 import { LISTEN_FLAGS } from '../evidence/node/ports.ts';
 import { IMITATED_SERIES } from '../../../base/etcd/releases.ts';
 
-export interface Refusal {
+export interface Refusal extends Pick<Detection, 'predicts'> {
   readonly text: string;
   readonly fix: Fix;
 }
@@ -62,13 +63,15 @@ export function refusalOf(mistake: SettingMistake, { advice }: LocalNode): Refus
     // A URL can contain a password.
     const value = mistake.type === 'urls' ? 'value' : `value ${JSON.stringify(setting.value)}`;
     const text = `etcd refuses the ${value} of ${setting.name}, which takes ${TYPES[mistake.type]}`;
-    return { text, fix: advice.change({ [setting.flag]: withoutUnit(setting) ?? 'VALUE' }) };
+    const fix = advice.change({ [setting.flag]: withoutUnit(setting) ?? 'VALUE' });
+    return { text, fix, predicts: ['invalid-value', /unmarshal|pars(e|ing)|URL (scheme|address|must)/] };
   }
   if (mistake.kind !== 'unknown' || setting.kind !== 'flag') return undefined;
   const text = `no etcd from 3.3 to ${IMITATED_SERIES} has the flag ${setting.name}, so it exits with "flag provided but not defined"`;
   return {
     text,
     fix: mistake.meant ? renameFix(setting, mistake.meant) : `remove ${setting.name} from ${setting.file}`,
+    predicts: ['unknown-flag'],
   };
 }
 
@@ -91,14 +94,20 @@ export function refusedListeners({ settings }: LocalNode): Refusal[] {
   );
   const sharesPorts = isOn(settings, 'socket-reuse-port') || !isComplete(settings);
   return [
-    ...named.map(({ flag, host }) => ({
-      text: `its --${flag} has the name ${host}, but etcd listens only at IP addresses`,
-      fix: `replace ${host} with its IP address in --${flag}`,
-    })),
-    ...(sharesPorts ? [] : overlapping).map(({ flag, host, port }) => ({
-      text: `it listens at port ${port} of all addresses and of ${host} too, so it fails with "address already in use"`,
-      fix: `remove the URL with ${host} from --${flag}`,
-    })),
+    ...named.map(
+      ({ flag, host }): Refusal => ({
+        text: `its --${flag} has the name ${host}, but etcd listens only at IP addresses`,
+        fix: `replace ${host} with its IP address in --${flag}`,
+        predicts: ['name-in-listen-url'],
+      }),
+    ),
+    ...(sharesPorts ? [] : overlapping).map(
+      ({ flag, host, port }): Refusal => ({
+        text: `it listens at port ${port} of all addresses and of ${host} too, so it fails with "address already in use"`,
+        fix: `remove the URL with ${host} from --${flag}`,
+        predicts: ['port-in-use'],
+      }),
+    ),
   ];
 }
 
@@ -115,7 +124,8 @@ function timing({ settings, advice }: LocalNode): Refusal[] {
   const wantedMs = Math.min(2 * minMs || MAX_ELECTION_MS, MAX_ELECTION_MS);
   const heartbeat = minMs > wantedMs && { 'heartbeat-interval': String(wantedMs / 10) };
   const text = `its election timeout is ${electionMs} ms, but etcd starts only if that is at least ${MIN_HEARTBEATS} heartbeat intervals (${minMs} ms) and at most ${MAX_ELECTION_MS} ms`;
-  return [{ text, fix: advice.change({ ...heartbeat, 'election-timeout': String(wantedMs) }) }];
+  const fix = advice.change({ ...heartbeat, 'election-timeout': String(wantedMs) });
+  return [{ text, fix, predicts: [/election-timeout/] }];
 }
 
 function missingPair(node: LocalNode, side: 'client' | 'peer'): Refusal[] {
@@ -133,8 +143,10 @@ function missingPair(node: LocalNode, side: 'client' | 'peer'): Refusal[] {
     .flatMap((each) =>
       each.kind === 'misplaced' && each.setting.name.startsWith('peer-') === (side === 'peer') ? each.setting.name : [],
     );
+  const predicts = ['tls-without-certificate'] as const;
   if (!missing.some((flag) => keys.includes(flag)))
-    return [{ text, fix: advice.change(Object.fromEntries(missing.map((flag) => [flag, 'FILE']))) }];
+    return [{ text, fix: advice.change(Object.fromEntries(missing.map((flag) => [flag, 'FILE']))), predicts }];
   const fix = `in ${settings.configFile}, move ${keys.join(', ')} into the section ${side}-transport-security${prefix && ', without the prefix "peer-"'}`;
-  return [{ text: `${text}, because etcd ignores TLS settings at the top level of its configuration file`, fix }];
+  const reason = 'etcd ignores TLS settings at the top level of its configuration file';
+  return [{ text: `${text}, because ${reason}`, fix, predicts }];
 }

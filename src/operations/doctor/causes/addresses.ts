@@ -52,6 +52,7 @@ export const addressNotOnNode = failure('address-not-on-node', {
     when(addressFaults, 'cannot-listen', (fault) => ({
       text: `it listens at ${fault.host}, which is not an address of this node, so ${fault.isRunning ? 'its next start fails' : 'etcd does not start'} with "cannot assign requested address"`,
       fix: moveFix(fault, fault),
+      predicts: ['address-not-on-node', 'k3s-address-changed'],
       values: { host: fault.host },
     })),
     when(addressFaults, 'advertised-dead', async (fault) => {
@@ -88,6 +89,7 @@ export const portInUse = failure('port-in-use', {
   node: when(addressFaults, 'port-taken', ({ node, url, holder }) => ({
     text: `another program listens at ${url}, so etcd fails to start with "address already in use"`,
     fix: phrase`${freePort(url, holder)}; then ${node.advice.start}`,
+    predicts: ['port-in-use'],
   })),
 });
 

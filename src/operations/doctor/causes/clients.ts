@@ -55,12 +55,14 @@ export const clientUrlLocal = warning('client-url-local', {
   }),
 });
 
-function listenAt({ node: { settings, advice } }: Situation, urls: string): Fix {
+/** @param outerUrl the new URL for other hosts, if it is known */
+function listenAt({ node: { settings, advice } }: Situation, urls: string, outerUrl?: string): Fix {
   // etcd refuses --listen-client-urls without --advertise-client-urls.
-  const present = listOf(settings, 'advertise-client-urls').join(',');
+  const present = listOf(settings, 'advertise-client-urls');
   return advice.change({
     'listen-client-urls': urls,
-    ...(!isSet(settings, 'advertise-client-urls') && { 'advertise-client-urls': present }),
+    ...(!isSet(settings, 'advertise-client-urls') && { 'advertise-client-urls': present.join(',') }),
+    ...(outerUrl && present.every(isLocalhost) && { 'advertise-client-urls': outerUrl }),
   });
 }
 
@@ -81,7 +83,7 @@ async function calledElsewhere(situation: Situation, urls: readonly string[], fa
     const outer = (await network.resolve(called.host)).filter((host) => !isLoopback(host) && !isWildcard(host));
     const [address] = await filterAsync(outer, (host) => network.hasAddress(host));
     if (address === undefined || (await network.acceptsConnections(withHost(listener, address)))) continue;
-    const edit = listenAt(situation, [...urls, withHost(listener, address)].join(','));
+    const edit = listenAt(situation, [...urls, withHost(listener, address)].join(','), withHost(listener, called.host));
     return {
       text: `it listens for clients only at ${urls.join(',')}, so no connection to ${endpoint} reaches it`,
       fix: phrase`if everybody who can reach that address may use etcd: ${inTurn(edit, advice.restart)}`,

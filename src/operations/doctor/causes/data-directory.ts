@@ -100,7 +100,7 @@ export const dataInMemory = warning('data-in-memory', {
       fix: inTurn(
         save,
         advice.stop,
-        phrase`copy its files to a disk with ${command(copy, 'data')}, and change etcd's definition to use ${changes}`,
+        phrase`copy its files to a disk with ${command(copy, 'data')}, and use ${changes} ${advice.locate?.('data-dir')?.place ?? "in etcd's definition"}`,
         advice.start,
       ),
       values: { path },

@@ -15,7 +15,8 @@ import { laterReleaseOf } from '../../../base/etcd/releases.ts';
 function refusals({ node, isRunning }: Situation, refused: readonly Refusal[], suffix = ''): Detections {
   const text = `${isRunning ? 'its next start fails: ' : ''}${refused.map((each) => each.text).join('; ')}${suffix}`;
   const steps = [...refused.map(({ fix }) => fix), node.advice.reload, isRunning ? undefined : node.advice.start];
-  return refused.length > 0 && { text, fix: inTurn(...steps) };
+  const predicts = refused.every((each) => each.predicts) ? refused.flatMap((each) => each.predicts ?? []) : undefined;
+  return refused.length > 0 && { text, fix: inTurn(...steps), predicts };
 }
 
 /** The running process shows that etcd accepts the settings that it has, so only other settings can be refused. */
@@ -43,7 +44,8 @@ async function refusedByLoggedRelease(facts: Facts): Promise<Detections> {
   if (situation === undefined || since === undefined) return undefined;
   const refused = all.filter((each) => stepsAhead(each, since) <= 0);
   const found = refusals({ ...situation, isRunning: false }, refused);
-  return listed(found).map((each) => ({ ...each, subject: situation.subject, explainsEnd: true }));
+  const logged = ending?.event;
+  return listed(found).map((each) => ({ ...each, subject: situation.subject, explainsEnd: true, logged }));
 }
 
 export const settingRefused = failure('setting-refused', {
@@ -105,7 +107,7 @@ export const forceNewCluster = failure('force-new-cluster', {
     const remove = node.advice.change({ 'force-new-cluster': undefined });
     return {
       level: size > 1 ? 'fail' : 'warn',
-      text: `${node.settings.source} has --force-new-cluster, so ${effect}`,
+      text: `${settingOf(node.settings, 'force-new-cluster')?.file} has --force-new-cluster, so ${effect}`,
       fix:
         own === undefined
           ? phrase`unless you are recovering from a lost quorum now, ${andStart(situation, remove)}`

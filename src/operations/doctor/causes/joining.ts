@@ -160,7 +160,7 @@ export const initialClusterDiffers = failure('initial-cluster-differs', {
     when(membershipFaults, 'own-entry-differs', (fault) => {
       const { settings, advice } = fault.node;
       const { text, edits, elsewhere } = ownEntryRepair(settings, fault);
-      const byHand = `nothing shows which setting is wrong. In ${settings.source}, both --initial-advertise-peer-urls and its entry of --initial-cluster need the URL at which the other members reach it`;
+      const byHand = `nothing shows which setting is wrong. Both --initial-advertise-peer-urls and its entry of --initial-cluster need the URL at which the other members reach it`;
       return { text, fix: inTurn(edits ? advice.change(edits) : byHand, elsewhere, advice.start) };
     }),
   ],

@@ -52,6 +52,28 @@ export const areAllVotersWell = async (facts: Facts): Promise<boolean> =>
 export const voterConditions = classified(voterStates, diagnose);
 export const learnerConditions = classified(learnerStates, diagnose);
 
+/** Only this client is known to fail with such a member, which may well vote. */
+const MAY_VOTE: readonly Outcome['kind'][] = [
+  'down-or-hidden',
+  'client-port-closed',
+  'certificate-refused',
+  'certificate-not-loaded',
+  'other-member-answers',
+];
+
+/** The voters that take no part in the quorum. A new member that cannot join exits, so it counts as `mayRun` too. */
+export async function missingVoters(facts: Facts) {
+  const voters = await voterStates(facts);
+  const silent = (await voterConditions(facts)).filter(({ kind }) => !MAY_VOTE.includes(kind));
+  const cutOff = voters.some(followsLeader) ? voters.filter(isLeaderless) : [];
+  const hidden = ((await facts.hiddenPeers()) ?? []).filter(({ isUp, isMember }) => isUp === false && isMember);
+  return [
+    ...hidden.map(({ id }) => ({ member: { ID: id, name: '' }, mayRun: false })),
+    ...silent.map(({ member, kind }) => ({ member, mayRun: kind !== 'down' && kind !== 'unreachable' })),
+    ...cutOff.map(({ member }) => ({ member, mayRun: true })),
+  ];
+}
+
 /** Whether a majority of the voters has a process. A peer port shows that even if it refuses this client's certificate. */
 export async function doesMajorityRun(facts: Facts): Promise<boolean> {
   const [voters, conditions, [situation]] = await Promise.all([

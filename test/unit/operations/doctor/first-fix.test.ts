@@ -58,3 +58,29 @@ it('a gateway that is off comes before the general warning about plaintext', asy
   const codes = findings.map(({ code }) => code);
   expect(codes).toEqual(['gateway-off', 'plaintext', 'release-data-fault']);
 });
+
+const OVERLAP = { 'listen-client-urls': 'https://0.0.0.0:2379,https://10.0.0.1:2379' };
+const NAME = { 'listen-client-urls': 'https://m1.example:2379' };
+const TIMING = { 'election-timeout': '100' };
+const NO_IP = 'expected IP in URL for binding (https://m1.example:2379)';
+const failedWith = (error: string, flags: Record<string, string>) =>
+  onStoppedNode(zap(0, 'fatal', 'failed to verify flags', { error }), { settings: settingsOf(flags) });
+
+it.each([
+  [NO_IP, OVERLAP],
+  [NO_IP, { 'listen-client-urls': 'https://10.0.0.7:2379' }],
+  ['--advertise-client-urls is required when --listen-client-urls is set explicitly', TIMING],
+  ['write /var/lib/etcd/member: no space left on device', NAME],
+])('the logged error "%s" comes before the error that doctor predicts for %j', async (error, flags) => {
+  expect(await failedWith(error, flags)).toMatchObject([
+    { check: 'log', text: expect.stringContaining(error) },
+    { check: 'node', text: expect.stringMatching(/^a later start would meet another fault: /) },
+  ]);
+});
+
+it.each([
+  [NO_IP, NAME],
+  ['--election-timeout[100ms] should be at least as 5 times as --heartbeat-interval[100ms]', TIMING],
+])('the logged error "%s" confirms the prediction, whose fix is more exact', async (error, flags) => {
+  expect(await failedWith(error, flags)).toMatchObject([{ check: 'node', text: expect.stringMatching(/^its /) }]);
+});

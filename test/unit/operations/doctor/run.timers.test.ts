@@ -99,12 +99,12 @@ describe('runDoctor', () => {
     const cluster = new SimulatedCluster(5).set({ clientURLs: ['c1'] }, 3).set({ clusterId: 8n }, 2);
     expect(await doctor(cluster, { checks: ['members'] })).toEqual([
       'not ok',
-      'fail wrong-member m3: does not answer at c1: another member (m1) answers there',
-      'correct its --advertise-client-urls, or name each member in --endpoints',
-      'id 3',
       'fail wrong-cluster m2: does not answer at c2: a member of another cluster (8) answers there',
       'check its data directory and --advertise-client-urls, and that no member was left out of a restore. If the other cluster needs that URL, leave its etcd running, and give this member another client URL. Otherwise save and compare both sides, because each may have writes of its own: `etcdctl snapshot save side1-rev50.db --only-endpoints=c1`, `etcdctl snapshot save side2-rev50.db --only-endpoints=c2`, `etcdutl snapshot diff side1-rev50.db side2-rev50.db`; then to give up the side of m2: on its host, stop etcd and move its data directory away. Then run this command, and start etcd with the settings that it prints: etcdctl member replace 2 --peer-urls=p2',
       'id 2',
+      'fail wrong-member m3: does not answer at c1: another member (m1) answers there',
+      expect.stringMatching(/^wait until m2 is back .*: correct its --advertise-client-urls, or name each member/),
+      'id 3',
     ]);
   });
 

@@ -54,7 +54,7 @@ describe('the trial of a fix', () => {
     ['leaves its own cause as it is', { 'election-timeout': '10' }, { 'snapshot-count': '5' }, /election timeout/],
   ] as const)('doctor withholds an edit that %s', async (_, flags, edits, objection) => {
     const fix = await proposing(flags, 'setting-refused', edits);
-    expect(fix).toMatch(/^correct --[\w-]+ in etcd.yaml by hand/);
+    expect(fix).toMatch(/^correct --[\w-]+ by hand/);
     expect(fix).toMatch(objection);
   });
 

@@ -38,7 +38,7 @@ export const memberWordings = {
   'name-in-listen-url': () =>
     setting(
       'a URL at which it should listen has a host name or no host',
-      'use an IP address or 0.0.0.0 in the --listen-* flags',
+      'use an IP address or 0.0.0.0 in --listen-client-urls, --listen-peer-urls and --listen-metrics-urls',
     ),
   'invalid-settings': () => setting('etcd refuses its settings', 'correct the setting that the line names'),
   'tls-without-certificate': () =>
@@ -63,12 +63,12 @@ export const memberWordings = {
   }),
   'forced-new-cluster': () => ({
     says: 'it was started with --force-new-cluster, which removes all other members at each start',
-    fix: 'once the recovery is done, remove that flag',
+    fix: 'once the recovery is done, remove --force-new-cluster',
   }),
 
   'port-in-use': () => ({
     says: 'the system says that a port at which it should listen is taken',
-    fix: phrase`find the program at that port with ${inline('ss -ltnp')}, which is often a second etcd, and stop it. If there is none, check whether two of etcd's own --listen-* URLs overlap, as 0.0.0.0 and 127.0.0.1 do, and whether etcd runs under an emulator for another processor`,
+    fix: phrase`find the program at that port with ${inline('ss -ltnp')}, which is often a second etcd, and stop it. If there is none, check whether two of etcd's own listeners overlap, as 0.0.0.0 and 127.0.0.1 do, and whether etcd runs under an emulator for another processor`,
   }),
   'port-forbidden': () => ({
     says: 'the system does not allow it to listen at one of its ports',
@@ -80,7 +80,7 @@ export const memberWordings = {
   }),
   'address-not-on-node': () => ({
     says: "it should listen at an address that its node does not have. Probably the node's address has changed, or is not up yet, or is a public address of a NAT",
-    fix: phrase`compare the --listen-* flags with ${inline('ip address')}, and give the node that address again or correct the flags`,
+    fix: phrase`compare --listen-client-urls and --listen-peer-urls with ${inline('ip address')}, and give the node that address again or correct these settings`,
     coveredBy: ['peer-url-differs'],
   }),
   'certificate-file': () =>

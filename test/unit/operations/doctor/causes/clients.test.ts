@@ -21,7 +21,13 @@ describeCause('client-port-local', {
   reports: {
     "a member on loopback that is called by its host's name": [
       calledAt('m1.example:2379'),
-      { level: 'fail', edits: [{ flag: 'listen-client-urls', value: `${LOOPBACK},${clientUrl(1)}` }] },
+      {
+        level: 'fail',
+        edits: [
+          { flag: 'listen-client-urls', value: `${LOOPBACK},${clientUrl(1)}` },
+          { flag: 'advertise-client-urls', value: 'https://m1.example:2379' },
+        ],
+      },
     ],
     'a published port behind which etcd listens at the loopback address': [
       inContainer({}, published),

@@ -5,7 +5,9 @@ import { examine } from '../../../../../src/operations/doctor/engine.ts';
 import type { Facts } from '../../../../../src/operations/doctor/evidence/facts.ts';
 import { type CheckName, checkNames, type Finding } from '../../../../../src/operations/doctor/report.ts';
 import { faultsInOrder } from '../fix-order.ts';
+import { faultsWithMissingVoter } from '../missing-voter.ts';
 import { screenFaults, smallScreen } from '../screen-rules.ts';
+import { faultsInPlaces } from '../setting-places.ts';
 
 type Scene = () => Facts | Promise<Facts>;
 
@@ -47,6 +49,8 @@ export function describeCause(code: FindingCode, { checks = checksOf(code), repo
       expect(/^FAIL /m.test(screen), screen).toBe(findings.some(({ level }) => level === 'fail'));
       if (facts.node) expect(screen).not.toMatch(/on m1: .*\n.*doctor --local/);
       expect(await faultsInOrder(facts, checks)).toEqual([]);
+      expect(await faultsWithMissingVoter(facts, checks)).toEqual([]);
+      expect(await faultsInPlaces(facts, checks)).toEqual([]);
       expect(
         findings.find((finding) => finding.code === code),
         JSON.stringify(findings),

@@ -87,7 +87,7 @@ describe('the rules of the log in the catalogue', () => {
     );
     expect(
       fixes.filter((fix) =>
-        /FROM_LOG|\b(?:rm|mv) |delete (?!none)|member (?:remove|replace)|restore|force-new/.test(fix),
+        /FROM_LOG|\b(?:rm|mv) |delete (?!none)|member (?:remove|replace)|restore|(?<!remove --)force-new/.test(fix),
       ),
     ).toEqual([]);
   });
