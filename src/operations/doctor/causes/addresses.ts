@@ -102,10 +102,12 @@ export const wrongMember = failure('wrong-member', {
   })),
 });
 
-async function unlistedFix(facts: Facts): Promise<Fix> {
+async function unlistedFix(facts: Facts, endpoint: string): Promise<Fix> {
   // A new member has no client URL in the member list until it has started, so its endpoint looks wrong although it may
   // be right.
   if (!facts.members.every(hasStarted)) return 'start the new member if this is its address, or correct --endpoints';
+  if ((await facts.peer(endpoint)).kind === 'hangs')
+    return phrase`an etcd that waits for the quorum of another cluster behaves like this, as after restores with different member lists. Correct --endpoints only if it does not belong in this cluster. Otherwise keep its data, and ${onItsHost()}`;
   const correct = 'correct --endpoints: no member advertises this address';
   const { hasQuorum, endpoints } = await listAccess(facts);
   if (!hasQuorum || !(await areAllVotersWell(facts)) || (await peerUrlFaults(facts)).length > 0)
@@ -121,7 +123,7 @@ export const endpointUnreachable = failure('endpoint-unreachable', {
     flatMapAsync(await facts.unlisted(), async ({ endpoint, answer }): Promise<Detection[]> => {
       if (!(answer instanceof ClientError) || isDenied(answer)) return [];
       const text = `the endpoint ${endpoint} does not answer: ${answer.summary()}`;
-      return [{ text, fix: await unlistedFix(facts), coveredBy: ['member-stopping'] }];
+      return [{ text, fix: await unlistedFix(facts, endpoint), coveredBy: ['member-stopping'] }];
     }),
 });
 

@@ -11,6 +11,7 @@ import {
   failedWith,
   failing,
   fails,
+  hangs,
   peerUrl,
   servingNode,
   silentNode,
@@ -135,7 +136,17 @@ const unlisted = (answer: Answer, isBehindProxy = false) =>
   cluster(undefined, { unlisted: async () => [{ endpoint: clientUrl(9), answer }], isBehindProxy });
 
 describeCause('endpoint-unreachable', {
-  reports: { 'an unlisted endpoint that refuses connections': [unlisted(failedWith('connection refused')), fails()] },
+  reports: {
+    'an unlisted endpoint that refuses connections': [unlisted(failedWith('connection refused')), fails()],
+    'an unlisted endpoint that accepts connections, and may wait in another cluster': [
+      () => ({ ...unlisted(failedWith('the server sends nothing'))(), peer: async () => hangs }),
+      {
+        fix: expect.stringMatching(
+          /^an etcd that waits for the quorum of another cluster.*keep its data.*doctor --local/,
+        ),
+      },
+    ],
+  },
   ignores: { 'an unlisted endpoint that only denies the request': unlisted(denied()) },
 });
 
