@@ -52,13 +52,14 @@ describeOnNode("three hosts with Debian's package", { kind: 'systemd' }, (first)
     const doctor = 'etcdctl doctor --local --skip=disk,load,network --command-timeout=30s';
     const screen = await first.run(`stty cols 80 rows 24; TERM=xterm NO_COLOR=1 ${doctor}`, { terminal: true });
     const fix = fixOn(screen.out.replaceAll('\r', '')).replaceAll(/FILE\b/g, 'chosen.db');
-    await first.must(commandIn(fix, 'snapshot save').replace('URL', `http://${addressOf(1)}:2379`));
-    const snapshot = Buffer.from(await first.must('base64 chosen.db'), 'base64');
-    for (const node of others) await node.write('chosen.db', snapshot);
+    expect(fix).toContain('Save each side on its own host');
+    for (const [at, node] of nodes.entries())
+      await node.must(commandIn(fix, 'snapshot save').replace('URL', `http://${addressOf(at)}:2379`));
+    const snapshot = Buffer.from(await nodes[1]!.must('base64 chosen.db'), 'base64');
+    for (const node of nodes) await node.write('chosen.db', snapshot);
     for (const node of nodes) await node.must('systemctl stop etcd');
     const rest = await first.must(commandIn(fix, 'snapshot restore'));
-    console.log(screen.out, rest);
-    for (const [at, node] of others.entries()) await node.must(commandIn(rest, `--as=m${at + 1}`));
+    for (const [at, node] of others.entries()) await node.must(commandIn(rest, `--as m${at + 1}`));
     for (const node of nodes) await node.must(/systemctl start [\w .-]+/.exec(rest)![0]);
 
     for (const node of nodes) expect((await node.until(`${go} get --prefix key --keys-only`)).trim()).toBe('key1');

@@ -26,13 +26,14 @@ const saveCommand = (side: Side, at: number): string =>
     ? etcdctl`snapshot save ${fileOf(side, at)} ${{ endpoints: side.endpoint }}`
     : etcdutl`salvage ${side.dataDir} ${{ walDir: side.walDir }} --all-entries --output=${fileOf(side, at)}`;
 
-/** The commands for more than two sides have placeholders, so that they fit the screen. */
-export function saveAndCompare(sides: readonly Side[]): Fix {
-  const isPair = sides.length === 2;
+/** Only a pair of sides gets commands without placeholders, because more commands would not fit the screen. */
+export function saveAndCompare(sides: readonly Side[] | 'each-host'): Fix {
+  const isPair = sides !== 'each-host' && sides.length === 2;
+  const where = sides === 'each-host' ? '. Save each side on its own host' : '';
   const saves = isPair ? sides.map(saveCommand) : [etcdctl`snapshot save FILE --only-endpoints=URL`];
   const diff = etcdutl`snapshot diff ${isPair ? sides.map(fileOf) : ['FILE1', 'FILE2']}`;
   const commands = [...saves, diff].map((each) => command(each));
-  return phrase`save and compare ${isPair ? 'both' : 'all'} sides, because each may have writes of its own: ${joined(', ', commands)}`;
+  return phrase`save and compare ${isPair ? 'both' : 'all'} sides, because each may have writes of its own${where}: ${joined(', ', commands)}`;
 }
 
 /**

@@ -115,9 +115,8 @@ export const separateClusters = failure('separate-clusters', {
       const fix = chooseSide(sides, steps, isBlank(sides[0]) && rejoin);
       return { text: `${text}, although their member list includes it`, fix };
     }
-    // Hosts that each run alone can have one cluster ID, but each of them is a side.
-    const further = other.members.length === 1 ? fault.asked.slice(1).map(() => ({ endpoint: 'URL' })) : [];
-    const fix = inTurn(saveAndCompare([...sides, ...further]), restoreAsOneCluster(fault.node));
+    // --local refuses to save another host that runs alone, because nothing relates that host's cluster to this node.
+    const fix = inTurn(saveAndCompare(other.members.length > 1 ? sides : 'each-host'), restoreAsOneCluster(fault.node));
     // If the other members have a different cluster ID, only warn. An unrelated cluster may have taken over their
     // addresses since this member first started.
     return { level: other.clusterId === own?.cluster.clusterId ? 'fail' : 'warn', text, fix };
