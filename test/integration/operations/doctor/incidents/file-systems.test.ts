@@ -65,7 +65,7 @@ describeIncidents('on its node, the file system of the data', [
     },
     cure: async (scene, fix) => {
       const [host, folder] = [scene.host(1), join(scene.directory, 'disk/wal')];
-      expect(fix).toContain(`use NEW-FOLDER in place of ${scene.directory}/memory/wal;`);
+      expect(fix).toContain(`use NEW-FOLDER in place of ${scene.directory}/memory/wal in the moved etcd.yaml;`);
       await scene.paste(commandWith(fix, 'save'));
       await host.process.stop();
       mkdirSync(dirname(folder));
