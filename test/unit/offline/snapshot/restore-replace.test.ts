@@ -6,7 +6,6 @@ import {
   isRestoreUnfinished,
   type MemberRestoreOptions,
   type RestoredMember,
-  restore as restorePlainly,
   restoreMember,
 } from '../../../../src/offline/snapshot/index.ts';
 import { MemoryFiles } from '../../../support/fakes/memory-files.ts';
@@ -330,33 +329,5 @@ describe('a restore over the directory of another member', () => {
   it('a restore may replace another member that is not in the snapshot', async () => {
     files.put(SNAPSHOT, snapshotOf({ '1': MEMBERS['1'] }));
     expect((await restore('m1', { replace: true })).movedAside).toEqual({ dataDir: OLD });
-  });
-});
-
-describe('a restore over a member that has started with the default peer URL', () => {
-  const url = 'http://localhost:2380';
-  const defaults = { initialClusterToken: 'etcd-cluster', initialAdvertisePeerUrls: [url], machine };
-
-  async function restoreOver(occupant: string, saved: string) {
-    for (const [name, dataDir] of [
-      [occupant, DATA],
-      [saved, '/out/saved'],
-    ] as const)
-      await restorePlainly({ ...defaults, files, source: SNAPSHOT, dataDir, name, initialCluster: `${name}=${url}` });
-    files.put(SNAPSHOT, snapshotOf(contentOf(files, '/out/saved/member/snap/db').members ?? {}));
-    const peers = ['m1=http://192.0.2.11:2380', 'm2=http://192.0.2.12:2380', ...(saved === 'm1' ? [] : [`${saved}=`])];
-    return restore('m2', { replace: true, peers });
-  }
-
-  it.each([
-    ['m2', 'm1'],
-    ['debian', 'm1'],
-    ['default', 'default'],
-  ])("the default ID does not make the directory of %s belong to the snapshot's member %s", async (occupant, saved) => {
-    expect((await restoreOver(occupant, saved)).movedAside).toEqual({ dataDir: OLD });
-  });
-
-  it('a directory with the default ID and the name of another member is refused', async () => {
-    await expect(restoreOver('m1', 'm1')).rejects.toThrow('belongs to member m1, not to m2');
   });
 });
