@@ -65,7 +65,10 @@ it.skipIf(missing.length > 0)(
     const bin = join(directory, 'bin');
     mkdirSync(bin);
     const [line = ''] = /^curl .*tar .*$/m.exec(readFileSync('docs/start/install.md', 'utf8')) ?? [];
-    const here = line.replace('https://HOST', pathToFileURL(release).href).replace('/usr/local/bin', shellQuote(bin));
+    const here = line
+      .replace('VERSION', version)
+      .replace('https://HOST', pathToFileURL(release).href)
+      .replace('/usr/local/bin', shellQuote(bin));
     const installed = await run({ argv: ['sh', '-c', here], timeoutMs: LIMIT_MS });
     expect([installed.exitCode, installed.stderr.toString()]).toEqual([0, '']);
     expect(readdirSync(bin).toSorted()).toEqual(['etcdctl', 'etcdutl']);
