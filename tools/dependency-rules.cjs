@@ -1,6 +1,6 @@
 // @ts-check
 // Which module of src/ may import which, and who may use which package: rules for dependency-cruiser.
-// docs/internals/architecture.md and docs/internals/dependencies.md have them as tables.
+// docs/internals/architecture.md describes the modules, and docs/internals/dependencies.md the packages.
 
 /** The folders of src/ that only group modules. Each other folder is a module. */
 const groups = {

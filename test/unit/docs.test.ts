@@ -1,7 +1,6 @@
 /** What the documentation says of this repository: links, paths, modules and variables that exist. */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { createRequire } from 'node:module';
-import { basename, dirname, join, relative } from 'node:path';
+import { dirname, join, relative } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { version } from '../../tools/project.ts';
 import { anchorOf } from '../../tools/site/anchors.ts';
@@ -54,35 +53,9 @@ it('the index lists every page, except the pages that the list of commands links
   );
 });
 
-it('docs/internals/architecture.md lists each module with the modules that it may import', () => {
-  interface Rule {
-    readonly name: string;
-    readonly to: { readonly pathNot?: string };
-  }
-  const { forbidden }: { forbidden: readonly Rule[] } = createRequire(import.meta.url)(
-    '../../tools/dependency-rules.cjs',
-  );
-  const rules = forbidden.flatMap(({ name, to }) => {
-    const module = /^module-(.*)$/.exec(name)?.[1];
-    const others =
-      /\((.*)\)/
-        .exec(to.pathNot ?? '')?.[1]
-        ?.split('|')
-        .map((folder) => basename(folder)) ?? [];
-    return module === undefined
-      ? []
-      : [
-          `${module}: ${
-            others
-              .filter((other) => other !== module)
-              .sort()
-              .join(', ') || 'nothing'
-          }`,
-        ];
-  });
-  const rows = [...textOf('docs/internals/architecture.md').matchAll(/^\| `([\w/-]+)` \| .* \| ([\w, -]+) \|$/gm)];
-  expect(rows.map(([, folder = '', others]) => `${basename(folder)}: ${others}`).sort()).toEqual(rules.sort());
-  const folders = rows.map(([, folder = '']) => folder);
+it('docs/internals/architecture.md lists each module', () => {
+  const [table = ''] = /^\| module \|.*\n(\|.*\n)+/m.exec(textOf('docs/internals/architecture.md')) ?? [];
+  const folders: string[] = table.match(/(?<=^\| `)[\w/-]+/gm) ?? [];
   const modules = readdirSync('src').flatMap((name) =>
     folders.includes(name) ? name : readdirSync(`src/${name}`).map((module) => `${name}/${module}`),
   );
