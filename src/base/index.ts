@@ -4,7 +4,6 @@
  */
 export { assert } from './assert.ts';
 export { attempt } from './attempt.ts';
-export { bugBehind, isBug, withCauses } from './bugs.ts';
 export { builtins } from './builtins.ts';
 export {
   compareBytes,

@@ -109,16 +109,12 @@ export class Caller {
     this.#debug = debug;
   }
 
-  unary<Req, Res>(method: Method<Req, Res>, request: Req, bounds: CallBounds): Promise<Res> {
-    return this.#untilFinal(method, request, bounds, new Attempts(method.path, bounds));
-  }
-
-  /** @param outer the hedge whose second request this is */
-  async #untilFinal<Req, Res>(
+  /** The last two parameters are only for the second request of a hedge, which continues its call. */
+  async unary<Req, Res>(
     method: Method<Req, Res>,
     request: Req,
     bounds: CallBounds,
-    attempts: Attempts,
+    attempts = new Attempts(method.path, bounds),
     outer?: Hedge<Res>,
   ): Promise<Res> {
     const isSignIn = method.path === AUTHENTICATE;
@@ -141,16 +137,25 @@ export class Caller {
       const metadata = needsLeader ? { ...usual, ...NEEDS_LEADER } : usual;
       const withinMs = deadline?.remainingMs();
       const responded = this.expectResponse(node, withinMs);
-      const sendAgain = (stop: AbortSignal, own: Hedge<Res>) =>
-        this.#untilFinal(method, request, { ...bounds, signal: stop }, attempts, own);
-      const hedge = repeatable ? new Hedge(overdueMsOf(withinMs) / 2, outer, sendAgain) : undefined;
+      const sentAtMs = performance.now();
+      let hedge: Hedge<Res> | undefined;
       try {
         const response = await node.link.unary(method, request, {
           deadline,
           signal,
           metadata,
           isRepeatable: repeatable,
-          hedge,
+          hedge: (first) => {
+            // Each hedge of a call waits twice as long, so that a slow and costly read is sent only a few times.
+            const dueAtMs = sentAtMs + (overdueMsOf(withinMs) / 2) * 2 ** (outer?.depth ?? 0);
+            hedge ??= new Hedge(first, outer, dueAtMs - performance.now(), (stop, own) =>
+              this.unary(method, request, { ...bounds, signal: stop }, attempts, own),
+            );
+          },
+          onAnswer() {
+            hedge?.cancel();
+            outer?.endEarlier();
+          },
         });
         responded();
         node.failure = undefined;

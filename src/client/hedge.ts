@@ -11,48 +11,39 @@ type Send<Res> = (signal: AbortSignal, hedge: Hedge<Res>) => Promise<Res>;
 export class Hedge<Res> {
   /** The outcome of the second request, if that request has been sent and not cancelled. */
   outcome: Promise<Res> | undefined;
-  readonly #sentAtMs = performance.now();
-  readonly #delayMs: number;
+  /** How many requests of the call come before the second request. */
+  readonly depth: number;
+  readonly #first: RetiredCall;
   readonly #outer: Hedge<Res> | undefined;
-  readonly #send: Send<Res>;
-  #first: RetiredCall | undefined;
-  #timer: NodeJS.Timeout | undefined;
-  #stop: AbortController | undefined;
+  readonly #timer: NodeJS.Timeout;
+  readonly #stop: AbortController;
 
-  /**
-   * @param delayMs the minimum time between the two requests
-   * @param outer given if the first request is itself the second request of a hedge. The delay of that hedge is then
-   * doubled, so that a slow and costly read is sent only a few times.
-   */
-  constructor(delayMs: number, outer: Hedge<Res> | undefined, send: Send<Res>) {
-    this.#delayMs = outer ? 2 * outer.#delayMs : delayMs;
-    this.#outer = outer;
-    this.#send = send;
-  }
-
-  start(first: RetiredCall): void {
-    if (this.#first !== undefined) return;
+  /** @param outer given if the first request is itself the second request of a hedge */
+  constructor(first: RetiredCall, outer: Hedge<Res> | undefined, delayMs: number, send: Send<Res>) {
+    this.depth = (outer?.depth ?? 0) + 1;
     this.#first = first;
-    const leftMs = this.#sentAtMs + this.#delayMs - performance.now();
-    this.#timer = setTimeout(() => void this.#sendSecond(first), Math.max(leftMs, 0));
+    this.#outer = outer;
+    this.#stop = childController(first.options.signal);
+    this.#timer = setTimeout(() => void this.#sendSecond(send), Math.max(delayMs, 0));
   }
 
-  firstAnswers(): void {
-    this.cancel();
-    for (let outer = this.#outer; outer !== undefined; outer = outer.#outer) outer.#first?.end();
+  /** Ends the earlier requests, because the response to the second request has begun. */
+  endEarlier(): void {
+    this.#first.end();
+    this.#outer?.endEarlier();
   }
 
+  /** Ends the second request, or keeps it from being sent. */
   cancel(): void {
     clearTimeout(this.#timer);
     this.outcome = undefined;
-    this.#stop?.abort();
+    this.#stop.abort();
   }
 
-  async #sendSecond(first: RetiredCall): Promise<void> {
-    this.#stop = childController(first.options.signal);
-    this.outcome = this.#send(this.#stop.signal, this);
+  async #sendSecond(send: Send<Res>): Promise<void> {
+    this.outcome = send(this.#stop.signal, this);
     await this.outcome.catch(() => undefined);
-    if (this.outcome !== undefined) first.end();
+    if (this.outcome !== undefined) this.#first.end();
     this.#stop.abort();
   }
 }

@@ -1,5 +1,6 @@
 /** Describes a bug of ours to the user. */
-import { etcdctlAt, parseBool, withCauses } from '../../base/index.ts';
+import { withCauses } from '../../base/bugs.ts';
+import { etcdctlAt, parseBool } from '../../base/index.ts';
 import type { Io } from '../io/io.ts';
 
 /** Reads --debug from the words, because a bug may strike before the flags are parsed. */

@@ -1,5 +1,6 @@
 import { OperationError } from '../../base/operation-error.ts';
-import { isBug, keepingContext, messageOf } from '../../base/index.ts';
+import { isBug } from '../../base/bugs.ts';
+import { keepingContext, messageOf } from '../../base/index.ts';
 import { CliError, SilentExit } from '../errors/errors.ts';
 import { ExitCode } from '../errors/exit-codes.ts';
 import { FlagError, UnknownCommandError } from '../flags/index.ts';

@@ -1,5 +1,6 @@
 /** Gives errors the form and the exit codes of the v2 command line. */
-import { isBug, messageOf } from '../../base/index.ts';
+import { isBug } from '../../base/bugs.ts';
+import { messageOf } from '../../base/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import { ClientError, explanationLines } from '../../client/index.ts';
 import { Unavailable, V2Error } from '../../client/v2/index.ts';

@@ -18,7 +18,7 @@ export function leave(link: Pick<Link, 'retire'>, cause: Departure): void {
   for (const call of link.retire()) {
     const fate = fateOf(call, cause);
     if (fate === 'moves') call.end();
-    else if (fate === 'is-hedged') call.options.hedge?.start(call);
+    else if (fate === 'is-hedged') call.options.hedge?.(call);
   }
 }
 

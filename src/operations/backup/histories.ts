@@ -1,4 +1,5 @@
-import { bugBehind, FileError, type FileSystem } from '../../base/index.ts';
+import { bugBehind } from '../../base/bugs.ts';
+import { FileError, type FileSystem } from '../../base/index.ts';
 import {
   canFollow,
   type Database,

@@ -1,4 +1,5 @@
-import { bugBehind, type Clock, FileError, type FileSystem, messageOf } from '../../base/index.ts';
+import { bugBehind } from '../../base/bugs.ts';
+import { type Clock, FileError, type FileSystem, messageOf } from '../../base/index.ts';
 import type { OnProgress } from './download.ts';
 import { bugText } from './errors.ts';
 import { type BackupFile, backupsIn } from './files.ts';

@@ -1,4 +1,5 @@
-import { bugBehind, type FileSystem, isMissingFile, messageOf } from '../../base/index.ts';
+import { bugBehind } from '../../base/bugs.ts';
+import { type FileSystem, isMissingFile, messageOf } from '../../base/index.ts';
 import { BackupError, bugText } from './errors.ts';
 import type { BackupFile } from './files.ts';
 import type { Histories } from './histories.ts';

@@ -1,7 +1,7 @@
 import { randomInt } from 'node:crypto';
 import { join } from 'node:path';
+import { bugBehind } from '../../base/bugs.ts';
 import {
-  bugBehind,
   type Clock,
   Deadline,
   discardTree,

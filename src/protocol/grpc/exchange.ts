@@ -144,7 +144,7 @@ export class Exchange {
   #takeData(chunk: Buffer): void {
     if (this.#isOver) return;
     if (this.#foreign !== undefined) return this.#takeForeignData(this.#foreign, chunk);
-    if (!this.#isAnswered) this.#setup.options.hedge?.firstAnswers();
+    if (!this.#isAnswered) this.#setup.options.onAnswer?.();
     this.#isAnswered = true;
     try {
       this.#deframer.push(chunk, (message) => {

@@ -111,15 +111,10 @@ export interface CallOptions {
   readonly signal?: AbortSignal | undefined;
   /** True if the caller can retry the call on another connection. Only the caller of `Channel.retire` reads this. */
   readonly isRepeatable?: boolean;
-  /** Given if a second request may run beside this call. */
-  readonly hedge?:
-    | {
-        /** For the caller of `Channel.retire`. */
-        start(first: RetiredCall): void;
-        /** Called when this call becomes `answered`, before any bytes of the response are passed on. */
-        firstAnswers(): void;
-      }
-    | undefined;
+  /** Sends a second request beside this call. Only the caller of `Channel.retire` uses this. */
+  readonly hedge?: (first: RetiredCall) => void;
+  /** Called when the first response message begins to arrive, before any of its bytes are passed on. */
+  readonly onAnswer?: (() => void) | undefined;
 }
 
 /** A call that is still open on a connection which takes no new calls. */

@@ -1,6 +1,6 @@
 import { describe, expect, it, vi } from 'vitest';
 import { StreamRetryPolicy } from '../../../src/client/stream-retry-policy.ts';
-import { readStream } from '../../../src/client/apis.ts';
+import { readStream } from '../../../src/client/short-streams.ts';
 import { GrpcError, StatusCode } from '../../../src/protocol/grpc/index.ts';
 
 const cut = new GrpcError(StatusCode.Unavailable, 'cut');

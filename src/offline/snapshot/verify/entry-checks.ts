@@ -1,5 +1,6 @@
 import { parseJson } from '../../../base/parse-json.ts';
-import { bugBehind, equalBytes, isError, messageOf } from '../../../base/index.ts';
+import { bugBehind } from '../../../base/bugs.ts';
+import { equalBytes, isError, messageOf } from '../../../base/index.ts';
 import {
   AUTH,
   CLUSTER,

@@ -2,7 +2,8 @@
 import { isUtf8 } from 'node:buffer';
 import { createHash } from 'node:crypto';
 import { basename } from 'node:path';
-import { bugBehind, FileError, InputLimitError, messageOf } from '../../../base/index.ts';
+import { bugBehind } from '../../../base/bugs.ts';
+import { FileError, InputLimitError, messageOf } from '../../../base/index.ts';
 import { TemporaryFileError } from '../../../base/files/temporary-space.ts';
 import {
   type Content,
