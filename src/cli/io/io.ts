@@ -8,6 +8,8 @@ export interface Output {
   readonly writeAsync?: ((bytes: Uint8Array) => Promise<void>) | undefined;
   /** If stdout is a pipe, calls the listener before its first write, or at once if that write has been made. */
   onPipedData?(listener: () => void): void;
+  /** Sets the one listener that runs before each write to a terminal, whether through stdout or through stderr. */
+  beforeTerminalWrite?(listener: (() => void) | undefined): void;
   /** Returns undefined if each write is complete when it returns. */
   pending?(): PendingOutput | undefined;
   readonly isTty: boolean;

@@ -3,6 +3,7 @@ import { type Audience, isScreen, showsRemarks } from './audience.ts';
 
 /**
  * A line on a terminal's stderr that is redrawn when its text changes. Writes nothing if a script may be reading.
+ * Any other write to the terminal erases the line first, and the next `show` draws it again.
  */
 export interface StatusLine {
   /**
@@ -28,7 +29,9 @@ export function statusLine(io: Audience): StatusLine {
   const draw = (): void => {
     // Leave the last column empty, because some terminals start a new line after it.
     const width = Math.max(0, (stderr.columns ?? 80) - 1);
+    stderr.beforeTerminalWrite?.(undefined);
     stderr.write(`\r${escapeControls(latest).slice(0, width)}\u001b[K`);
+    stderr.beforeTerminalWrite?.(clear);
     isShown = true;
     const drawn = latest;
     pause = setTimeout(() => {
@@ -40,7 +43,9 @@ export function statusLine(io: Audience): StatusLine {
   const clear = (): void => {
     clearTimeout(pause);
     pause = undefined;
-    if (isShown) stderr.write(eraseLine);
+    if (!isShown) return;
+    stderr.beforeTerminalWrite?.(undefined);
+    stderr.write(eraseLine);
     isShown = false;
   };
 

@@ -25,6 +25,7 @@ let endCommand: (exitCode: number) => void;
 /** Resolves with an exit code when such a write fails. A command that waits for events might never write again. */
 export const outputFailed = new Promise<number>((resolve) => (endCommand = resolve));
 let onBlockingWrite: (() => void) | undefined;
+let onTerminalWrite: (() => void) | undefined;
 
 /** Sets the one listener that runs before the next direct write to stdout, if a reader can block that write. */
 export function beforeBlockingWrite(listener: (() => void) | undefined): void {
@@ -122,8 +123,12 @@ export function descriptorOutput(descriptor: 1 | 2): Output {
       if (beforeFirstData === undefined) listener();
       else beforeFirstData.push(listener);
     },
+    beforeTerminalWrite(listener) {
+      onTerminalWrite = listener;
+    },
     pending: () => queued?.queues[descriptor],
     write(chunk) {
+      if (onTerminalWrite && isTerminal(descriptor)) onTerminalWrite();
       // A Windows console reads bytes in its code page. Node's stream converts them from UTF-8, and is synchronous there.
       if (IS_WINDOWS && this.isTty) (descriptor === 1 ? process.stdout : process.stderr).write(chunk);
       else writeChunk(descriptor, chunk);
@@ -164,6 +169,7 @@ function writeAll(descriptor: number, bytes: Uint8Array): void {
 }
 
 async function writeAllAsync(descriptor: 1 | 2, bytes: Uint8Array): Promise<void> {
+  if (onTerminalWrite && isTerminal(descriptor)) onTerminalWrite();
   if (descriptor === 1) announceData();
   const writeFrom = (offset: number): Promise<number> =>
     new Promise((resolve, reject) => {
