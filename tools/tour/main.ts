@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import process from 'node:process';
 import { fileURLToPath } from 'node:url';
-import { messageOf } from '../../src/base/index.ts';
+import { codeOf, messageOf } from '../../src/base/index.ts';
 import { startTourCluster } from './cluster.ts';
 import { caption, runStep, suggest } from './run-step.ts';
 import { contextStep, everydaySteps, stepsAfterKill } from './steps.ts';
@@ -42,8 +42,11 @@ const directory = mkdtempSync(join(tmpdir(), 'etcdctl-tour-'));
 try {
   await tour(directory);
 } catch (error) {
-  process.stderr.write(`The tour has failed: ${messageOf(error)}\n`);
-  process.exitCode = 1;
+  // A reader such as `head` closes the pipe when it has seen enough.
+  if (codeOf(error) !== 'EPIPE') {
+    process.stderr.write(`The tour has failed: ${messageOf(error)}\n`);
+    process.exitCode = 1;
+  }
 } finally {
   rmSync(directory, { recursive: true, force: true });
 }

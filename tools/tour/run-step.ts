@@ -25,6 +25,10 @@ const inherited = Object.fromEntries(
   Object.entries(process.env).filter(([name]) => !/^(ETCDCTL|SANDBOX_ETCD)_/i.test(name)),
 );
 
+/** Without a listener, a failed write would end the process before the tour has cleaned up. */
+const outputLost = new AbortController();
+process.stdout.on('error', (error) => outputLost.abort(error));
+
 export const say = (text: string): void => void process.stdout.write(`${text}\n`);
 
 export function caption(text: string): void {
@@ -40,7 +44,7 @@ export function suggest(command: string): void {
 /**
  * Runs one step, and prints its command line and output.
  * @param launcher the script that starts etcdctl
- * @throws Error unless the exit code and the output are as expected
+ * @throws Error unless the exit code and the output are as expected, or the error of an earlier write to stdout
  */
 export async function runStep(
   launcher: string,
@@ -48,6 +52,7 @@ export async function runStep(
   env: Readonly<Record<string, string>>,
   step: Step,
 ): Promise<void> {
+  outputLost.signal.throwIfAborted();
   if (step.about !== undefined) caption(step.about);
   say(chalk.bold(`$ etcdctl ${step.line}`));
   const preload = step.usesTerminal ? ['--import', `data:text/javascript,${encodeURIComponent(AS_TERMINAL)}`] : [];
