@@ -22,6 +22,7 @@ import { reportFailure } from './failures.ts';
 import { v2Globals } from './globals.ts';
 import { helpText } from './help.ts';
 import { takeArguments, takeLeadingFlags, type Typed, UsageError } from './parse.ts';
+import { withV3Hint } from './v3-hint.ts';
 
 /** `chooseApi` lets the flags of v3 through only for the commands that take them. */
 const allGlobals = { ...globalFlags, ...v2Globals };
@@ -50,7 +51,7 @@ export async function runV2(
     return 0;
   } catch (error) {
     if (error instanceof UsageError) io.stdout.write(`Incorrect Usage.\n\n${helpText(v2Commands, name)}`);
-    const exitCode = reportFailure(io, error, argv);
+    const exitCode = reportFailure(io, withV3Hint(io, error, name, argv), argv);
     notices.release();
     return exitCode;
   } finally {
