@@ -59,12 +59,16 @@ export class ClientError extends Error {
     return new ClientError(kind, message, { code, explanations, obstacle, isSilent, cause: this });
   }
 
-  /** Returns a copy of the error with an additional hint for its first cause. The new hint is printed first. */
-  withHint(hint: string | undefined): ClientError {
+  /**
+   * Returns a copy of the error with a hint for its first cause. The new hint is printed first.
+   * @param isOnlyHint whether to drop the other hints
+   */
+  withHint(hint: string | undefined, isOnlyHint = false): ClientError {
     const { kind, message, code, explanations, obstacle, isSilent, cause } = this;
     const [first] = explanations;
     if (hint === undefined || first === undefined) return this;
-    const details = { code, explanations: [{ ...first, hint }, ...explanations], obstacle, isSilent, cause };
+    const hinted = isOnlyHint ? explanations.map((each) => ({ ...each, hint })) : [{ ...first, hint }, ...explanations];
+    const details = { code, explanations: hinted, obstacle, isSilent, cause };
     return new ClientError(kind, message, details);
   }
 

@@ -40,7 +40,7 @@ export interface ClientDeps extends StreamSettings {
    * connected, certificate errors fail the call instead.
    */
   readonly onLongWait?: (explanations: readonly Explanation[]) => void;
-  /** Returns an additional hint for a call that has reached no endpoint. */
+  /** Returns a hint for a call that has reached no endpoint. If nothing listens, it replaces the general hint. */
   readonly suggestion?: (obstacle: Obstacle, hasNoListener: boolean) => Promise<string | undefined>;
   /** Called when a connection has been established or has ended. */
   readonly onConnectivity?: () => void;
@@ -131,7 +131,8 @@ function failureExplainer(caller: Caller, situation: DiagnosticContext, deps: Cl
     const known = { ...(found ?? situation.now()), rpc };
     const failure = explainCall(error, bounds, known);
     if (!failure.obstacle || !isWanted) return failure;
-    return failure.withHint(await deps.suggestion?.(failure.obstacle, hasNoListener(known)));
+    const isRefused = hasNoListener(known);
+    return failure.withHint(await deps.suggestion?.(failure.obstacle, isRefused), isRefused);
   };
 }
 

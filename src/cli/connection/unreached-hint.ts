@@ -1,6 +1,7 @@
 /** Says which cluster the user may have meant. Loaded only after a connection has failed. */
-import { etcdctlAt } from '../../base/index.ts';
+import { attempt, etcdctlAt } from '../../base/index.ts';
 import type { Io } from '../io/io.ts';
+import { ContextStore } from './contexts/index.ts';
 import type { SettingsSource } from './settings.ts';
 
 /** The names that other clients of etcd read, and near misses of our own name. */
@@ -14,14 +15,25 @@ export async function unreachedHint(
   hasNoListener: boolean,
 ): Promise<string | undefined> {
   if (source.flags.discoverySrv !== '') return undefined;
-  return variableHint(io, source) ?? (await localHint(io, source)) ?? (hasNoListener ? sandboxHint(source) : undefined);
+  const hint = variableHint(io, source) ?? (await localHint(io, source));
+  if (hint !== undefined || !hasNoListener || CLUSTER_SETTINGS.some((name) => source.set.has(name))) return hint;
+  // Unreadable contexts must not hide the failure of the connection.
+  return attempt(() => contextHint(io, source)) ?? sandboxHint();
+}
+
+/** Somebody who has saved a context, and has neither selected nor declined it, has probably forgotten to name it. */
+function contextHint(io: Io, { set }: SettingsSource): string | undefined {
+  if (set.has('context') || io.env['ETCDCTL_CONTEXT'] !== undefined) return undefined;
+  const store = new ContextStore(io);
+  const names = store.names();
+  if (names.length === 0 || store.current !== '') return undefined;
+  const choice = names.length === 1 ? names.join('') : `NAME (available contexts: ${names.join(', ')})`;
+  return `this is the default endpoint, because no context is selected: add --context=${choice}`;
 }
 
 /** Somebody who has given neither an address nor credentials may have no cluster yet. */
-function sandboxHint({ set }: SettingsSource): string | undefined {
-  if (CLUSTER_SETTINGS.some((name) => set.has(name))) return undefined;
-  return `if you have no cluster yet, \`${etcdctlAt({})`sandbox`}\` starts a temporary cluster`;
-}
+const sandboxHint = (): string =>
+  `is etcd running there? check --endpoints (ETCDCTL_ENDPOINTS), or start a temporary cluster with \`${etcdctlAt({})`sandbox`}\``;
 
 function variableHint({ env }: Io, { set }: SettingsSource): string | undefined {
   if (set.has('endpoints')) return undefined;

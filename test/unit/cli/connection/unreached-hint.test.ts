@@ -5,6 +5,7 @@ import { etcdctlTree } from '../../../../src/cli/etcdctl-tree.ts';
 import { main } from '../../../../src/cli/main.ts';
 import { openClient } from '../../../../src/client/index.ts';
 import { fakeIo } from '../../../support/fakes/fake-io.ts';
+import { Home } from '../../../support/home.ts';
 
 /** Returns the hint that the client would add if it reached no endpoint. */
 async function hintFor(env: Record<string, string>, ...flags: string[]): Promise<string | undefined> {
@@ -43,6 +44,17 @@ it('the sandbox is suggested only to somebody who has given no setting of a clus
   expect(await hintFor({}, '--cacert=ca.crt')).toBeUndefined();
 });
 
+it('saved contexts are suggested, unless the user has declined contexts or has named an endpoint', async () => {
+  const home = new Home();
+  home.write('prod', { endpoints: ['127.0.0.1:1'] });
+  expect(await hintFor(home.env)).toMatch(/add --context=prod$/);
+  home.write('dev', { endpoints: ['127.0.0.1:2'] });
+  expect(await hintFor(home.env)).toContain('--context=NAME (available contexts: dev, prod)');
+  expect(await hintFor(home.env, '--context=')).not.toContain('context');
+  expect(await hintFor({ ...home.env, ETCDCTL_CONTEXT: '' })).not.toContain('context');
+  expect(await hintFor(home.env, '--endpoints=127.0.0.1:3')).toBeUndefined();
+});
+
 /** Runs a command without any settings. The given port stands in for the default endpoint. */
 async function errorAt(port: number): Promise<string> {
   const io = fakeIo();
@@ -58,6 +70,7 @@ it('the sandbox is suggested if nothing listens, but not if a server closes the 
   await once(server, 'listening');
   const [refused, closed] = await Promise.all([errorAt(1), errorAt((server.address() as AddressInfo).port)]);
   expect(refused).toContain('`etcdctl sandbox`');
+  expect(refused.match(/hint: /g)).toHaveLength(1);
   expect(closed).toContain('Error: ');
   expect(closed).not.toContain('sandbox');
 });
