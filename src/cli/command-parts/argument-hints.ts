@@ -26,34 +26,37 @@ const hasDashedFlag = (...words: string[]): boolean => words.some(mistypedFlag);
 
 /** For a key that has matched nothing, tells a person that `*` is a wildcard only with `--glob`. */
 export function hintAtWildcard(context: Context, key: Uint8Array, command: 'get' | 'del' | 'ls' = 'ls'): void {
-  if (!key.includes(ASTERISK) || !showsRemarks(context.io) || hasDashedFlag(rawText(key))) return;
-  const matches = preview(command, key, { glob: true });
-  context.note(`hint: * is a wildcard only with --glob, where ** also crosses levels. To see the matches: ${matches}`);
+  const hint = wildcardHint(context, key, command);
+  if (hint !== undefined) context.note(hint);
 }
 
-/** For a request that has matched nothing, tells a person if its key looks like a pattern, or is a folder of keys. */
-export async function hintAtMissingKey(
+function wildcardHint({ io }: Context, key: Uint8Array, command: 'get' | 'del' | 'ls'): string | undefined {
+  if (!key.includes(ASTERISK) || !showsRemarks(io) || hasDashedFlag(rawText(key))) return undefined;
+  const matches = preview(command, key, { glob: true });
+  return `hint: * is a wildcard only with --glob, where ** also crosses levels. To see the matches: ${matches}`;
+}
+
+/** For a request that has matched nothing, returns a hint for a person if its key looks like a pattern, or is a folder of keys. */
+export async function missingKeyHint(
   context: Context,
   command: 'get' | 'del',
   { key = new Uint8Array(0), range_end: end, revision = 0n, serializable = false }: Init<RangeRequest>,
-): Promise<void> {
-  if (key.includes(ASTERISK)) return hintAtWildcard(context, key, command);
-  if (end?.length || !isPersonAtShell(context.io)) return;
+): Promise<string | undefined> {
+  if (key.includes(ASTERISK)) return wildcardHint(context, key, command);
+  if (end?.length || !isPersonAtShell(context.io)) return undefined;
   const folder = key.at(-1) === SLASH ? key : Buffer.concat([key, Uint8Array.of(SLASH)]);
   const count = await countKeys(context, { ...prefixRange(folder), revision, serializable });
-  if (!count) return;
+  if (!count) return undefined;
   const keys = count === 1n ? '1 key begins' : `${count} keys begin`;
   const finding = `there is no key ${printable(key)}, but ${keys} with ${printable(folder)}`;
-  context.note(`hint: ${finding}. To see what --prefix selects: ${preview(command, folder, { prefix: true })}`);
+  return `hint: ${finding}. To see what --prefix selects: ${preview(command, folder, { prefix: true })}`;
 }
 
-/** Tells a person that several arguments of `get` are not several keys. */
-export function hintAtRange(context: Context, [first = '', end = '', ...ignored]: readonly string[]): void {
-  if (!isPersonAtShell(context.io) || hasDashedFlag(first, end)) return;
+/** Returns the hint for a person that several arguments of `get` are not several keys. */
+export function rangeHint(context: Context, [first = '', end = '', ...ignored]: readonly string[]): string | undefined {
+  if (!isPersonAtShell(context.io) || hasDashedFlag(first, end)) return undefined;
   const rest = ignored.length > 0 ? ', and ignores further arguments' : '';
-  context.note(
-    `hint: get reads the range from ${quote(first)} to before ${quote(end)}${rest}. To read several keys, use --prefix, --glob, or one get for each key`,
-  );
+  return `hint: get reads the range from ${quote(first)} to before ${quote(end)}${rest}. To read several keys, use --prefix, --glob, or one get for each key`;
 }
 
 /** Tells a person if the argument of `export` matches no key, and looks like a pattern or the name of an output file. */

@@ -25,7 +25,11 @@ function options({ physical, latest, keep }: FlagValues<typeof flags>, { args, g
     return { revision: undefined, keep, physical };
   }
   if (given.has('keep')) throw badArgs('--keep needs --latest');
-  if (revision === undefined || args.length > 1) throw badArgs('compaction command needs 1 argument');
+  if (revision === undefined || args.length > 1) {
+    const hint =
+      'hint: give a revision, or --latest to discard all history. --latest --keep=N keeps the last N revisions';
+    throw badArgs('compaction command needs 1 argument', revision === undefined ? [hint] : []);
+  }
   return { revision: parseInt64(revision), keep, physical };
 }
 

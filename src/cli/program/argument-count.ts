@@ -31,8 +31,10 @@ export async function withArgumentHints(
   given: number,
   run: (command: AnyCommand) => Promise<number>,
 ): Promise<number> {
+  let isAccepted = false;
   const options: AnyCommand['options'] = async (flags, invocation) => {
     const accepted = await command.options(flags, invocation);
+    isAccepted = true;
     if (!command.namesSurplus && !command.checksHealth?.(accepted).usesArguments)
       warnOfSurplus(io, name, command.usage, given);
     return accepted;
@@ -40,13 +42,13 @@ export async function withArgumentHints(
   try {
     return await run({ ...command, options });
   } catch (error) {
-    if (!(error instanceof CliError) || error.details.length > 0) throw error;
+    if (!(error instanceof CliError) || (isAccepted && error.details.length > 0)) throw error;
     if (error.exitCode !== ExitCode.BadArgs && !error.showUsage) throw error;
     const isMissing = given < argumentCount(command.usage).least || (given === 0 && error.message.includes('argument'));
     const [example] = command.examples;
     if (!isMissing || example === undefined) throw error;
     throw new CliError(error.exitCode, error.message, {
-      details: [`for example: ${example}`],
+      details: [...error.details, `for example: ${example}`],
       showUsage: error.showUsage,
       cause: error,
     });

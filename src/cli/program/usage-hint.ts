@@ -1,7 +1,7 @@
 import { etcdctl, quote } from '../../base/index.ts';
 import { CliError } from '../errors/errors.ts';
 import { ExitCode } from '../errors/exit-codes.ts';
-import { type FlagError, flagName, UnknownCommandError } from '../flags/index.ts';
+import { type FlagError, flagName, scanFlags, UnknownCommandError } from '../flags/index.ts';
 import { secondsHint } from '../flags/seconds.ts';
 import type { CommandNode } from './command-node.ts';
 import type { TreeCommand } from './program.ts';
@@ -22,6 +22,7 @@ export function withUsageHint(
   if (error.fault === 'argument-invalid') return usageError(error, valueHint(error, command));
   if (isValueWithDash(error, command)) return usageError(error, valueHints());
   if (!error.fault.startsWith('unknown')) return error;
+  const mayBeValue = isInPlaceOfValue(error, command);
   const waiting = waitFlagHint(error.flag, command.definition?.flags ?? {});
   // v2 has a --timeout too, but none of the commands that can wait.
   if (waiting.length > 0) return usageError(error, waiting);
@@ -29,7 +30,8 @@ export function withUsageHint(
   // `-o` and `--output` exist in both etcdctl v2 and kubectl. If the command line has no other v2 flag, the user
   // probably knows them from kubectl.
   const isKubectlHabit = ['o', 'output'].includes(error.flag) && hints.length === 1;
-  if (hints.length > 0 && !isKubectlHabit) return usageError(error, withHowTo(hints));
+  const isShortValue = mayBeValue && error.fault === 'unknown-shorthand';
+  if (hints.length > 0 && !isKubectlHabit && !isShortValue) return usageError(error, withHowTo(hints));
   const typed = error.fault === 'unknown-flag' ? error.flag : nameWithOneDash(error, command.words);
   const details = [timeFlagHint, conditionFlagHint].flatMap((hint) =>
     hint(typed ?? '', command.definition?.flags ?? {}),
@@ -39,6 +41,7 @@ export function withUsageHint(
     return usageError(error, ['did you mean --to-rev, which goes back to a revision, or --undo-rev, which undoes it?']);
   const nearest = typed && suggestFlag(typed, command.definition?.flags ?? {}, command.flags);
   if (nearest) return usageError(error, [`did you mean --${nearest}?`]);
+  if (mayBeValue) return usageError(error, valueHints());
   return usageError(error, [...dashesHint(error, command), ...shorthandHint(error, command)].slice(0, 1));
 }
 
@@ -74,9 +77,18 @@ function shorthandHint({ fault, flag }: FlagError, { flags, words }: TreeCommand
 const isValueWithDash = ({ fault, flag }: FlagError, { path }: TreeCommand): boolean =>
   path[1]?.name === 'put' && (fault === 'bad-syntax' || (fault === 'unknown-shorthand' && flag === ' '));
 
+/** Whether the unknown flag follows the key of a `put` that has no other value. */
+function isInPlaceOfValue({ message }: FlagError, { path, flags, words }: TreeCommand): boolean {
+  if (path[1]?.name !== 'put') return false;
+  const at = words.findIndex((_, index) => {
+    const { stop } = scanFlags(flags, words.slice(0, index + 1));
+    return stop instanceof Error && stop.message === message;
+  });
+  return [words.slice(0, at), words.toSpliced(at, 1)].every((others) => scanFlags(flags, others).args.length === 1);
+}
+
 const valueHints = (): string[] => [
-  `hint: give the value on stdin: ${etcdctl`put KEY`} <FILE`,
-  'hint: or write -- before the value, and all flags before --',
+  `hint: write -- before a value that begins with a dash, and all flags before --. Or give the value on stdin: ${etcdctl`put KEY`} <FILE`,
 ];
 
 /** Returns a hint to use `--` if a word that was meant as an argument has been parsed as a flag. */

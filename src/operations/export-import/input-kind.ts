@@ -52,6 +52,7 @@ const OTHER_FILES: readonly (readonly [start: RegExp, what: string, hint: string
  */
 export function kindOf(head: Buffer, fileName: string): 'export' | 'dump' | Syntax {
   refuseDatabase(head);
+  refuseTar(head);
   const text = head.toString('utf8', 0, HEAD_BYTES);
   // `trimStart` also removes a byte order mark.
   const start = text.trimStart();
@@ -81,6 +82,13 @@ function refuseDatabase(head: Buffer): void {
     'the input is a snapshot',
     'use rollback --from=FILE, or import the output of snapshot get FILE PREFIX --prefix -w json',
   );
+}
+
+/** The magic of POSIX and of GNU tar ends with a zero byte, which no text has. */
+function refuseTar(head: Buffer): void {
+  const magic = head.toString('latin1', 257, 265);
+  if (magic.startsWith('ustar\0') || magic === 'ustar  \0')
+    throw invalidInput('the input is a tar archive', 'unpack it first');
 }
 
 function refuseLateStart(text: string): void {

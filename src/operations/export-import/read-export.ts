@@ -61,7 +61,7 @@ function checkFirst({ number, text }: SavedLine): void {
   try {
     checkHeader(text, number);
   } catch (error) {
-    throw invalidInput(`not a valid export file: ${messageOf(error)}`, foreign);
+    throw invalidInput(`not a valid export file: ${messageOf(error)}`, READABLE_INPUTS);
   }
 }
 
@@ -75,4 +75,3 @@ function parsed({ number, text }: SavedLine): Entry | bigint {
 
 const again = 'export again, or use another copy';
 const oneByOne = 'import several exports one after the other';
-const foreign = `${READABLE_INPUTS}. Unpack an archive first`;

@@ -166,7 +166,7 @@ describe('finding a command', () => {
 
   it.each([
     [['get', 'a', '--bogus'], 'unknown flag: --bogus'],
-    [['put', 'x', '-v'], "unknown shorthand flag: 'v' in -v"],
+    [['put', 'x', 'y', '-v'], "unknown shorthand flag: 'v' in -v"],
     [
       ['get', 'x', '--limit=abc'],
       'invalid argument "abc" for "--limit" flag: strconv.ParseInt: parsing "abc": invalid syntax',

@@ -6,22 +6,28 @@ import { isPersonAtShell } from '../../io/audience.ts';
 import type { Context } from '../../program/context.ts';
 import type { ObjectOptions } from './object-source.ts';
 
-interface Read extends Pick<ObjectOptions, 'selection' | 'values'> {
+export interface Read extends Pick<ObjectOptions, 'selection' | 'values'> {
   readonly request: Partial<KeyOrRange>;
   readonly pattern: string | undefined;
   /** The file, if a snapshot was read. */
   readonly path?: string;
+  /** Whether it is known that `--prefix` would find nothing either. */
+  readonly hasNoKeysBelow?: boolean;
 }
 
-/** Returns no hint if the read was not about Kubernetes objects. */
-function hintsFor({ request, selection, values, pattern, path }: Read): string[] {
+/** A deletion is suggested only for Kubernetes objects, and only if the key does not point to a forgotten flag. */
+function hintsFor({ request, selection, values, pattern, path, hasNoKeysBelow = false }: Read): string[] {
   const { key = new Uint8Array(0), range_end } = request;
   const isOneKey = selection === undefined && pattern === undefined && !range_end?.length;
-  if (selection === undefined && values.form !== 'manifest' && rootOf(rawText(key)) === undefined) return [];
+  const text = rawText(key);
+  const prefix = isOneKey && text.endsWith('/');
+  if (isOneKey && text.includes('*')) return ['hint: * is a wildcard only with --glob'];
+  if (prefix && !hasNoKeysBelow) return ['hint: the key ends with a slash; add --prefix for the keys below it'];
+  if (selection === undefined && values.form !== 'manifest' && rootOf(text) === undefined) return [];
   const shown = isOneKey ? key : 'KEY';
   return [
     path === undefined
-      ? `hint: if an object was deleted, a backup or the history may have it: ${etcdctl`history ${shown}`}`
+      ? `hint: if an object was deleted, a backup or the history may have it: ${etcdctl`history ${shown} ${{ prefix }}`}`
       : `hint: if an object was deleted, an earlier backup or this file's history may have it: ${etcdutl`snapshot history ${path} ${shown}`}`,
   ];
 }

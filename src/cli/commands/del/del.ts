@@ -145,7 +145,8 @@ async function deleteRange(context: Context, request: DelOptions['request'], wor
 
 async function hintAtMeaning(context: Context, range: KeyRange): Promise<void> {
   if (!showsRemarks(context.io)) return;
-  await (await import('../../command-parts/argument-hints.ts')).hintAtMissingKey(context, 'del', range);
+  const hint = await (await import('../../command-parts/argument-hints.ts')).missingKeyHint(context, 'del', range);
+  if (hint !== undefined) context.note(hint);
 }
 
 export const command = defineCommand({

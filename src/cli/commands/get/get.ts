@@ -56,8 +56,6 @@ type GetFlags = FlagValues<typeof getFlags>;
 /** The `--must-exist` flag of commands that print keys. The `get` lines in txn do not accept it. */
 export const mustExist = bool(false, 'fail with exit code 1 if no key was found');
 
-export const loadMissingObjects = () => import('../../command-parts/values/missing-objects.ts');
-
 export interface GetOptions {
   readonly request: Init<RangeRequest>;
   readonly countOnly: boolean;
@@ -161,19 +159,14 @@ async function run(context: Context, options: Options): Promise<void> {
             options,
             addingLeases(context, options, await rangePrinter(context, options.values, options)),
           );
-    if ((!found || options.args.length > 2) && showsRemarks(context.io)) await hintAtMeaning(context, options);
     if (options.mustExist && !found) throw new NoSuchKeyError();
-    if (!found && showsRemarks(context.io)) (await loadMissingObjects()).hintAtMissingObject(context, options);
+    if ((!found || options.args.length > 2) && showsRemarks(context.io))
+      await (await import('./hints.ts')).hintAfterRead(context, options, found);
   } catch (error) {
-    throw error instanceof NoSuchKeyError ? (await loadMissingObjects()).withMissingObjectHint(error, options) : error;
+    throw error instanceof NoSuchKeyError
+      ? await (await import('./hints.ts')).withHint(context, options, error)
+      : error;
   }
-}
-
-async function hintAtMeaning(context: Context, { request, args, pattern, selection }: Options): Promise<void> {
-  if (pattern !== undefined || selection !== undefined) return;
-  const { hintAtMissingKey, hintAtRange } = await import('../../command-parts/argument-hints.ts');
-  if (args.length > 1) hintAtRange(context, args);
-  else await hintAtMissingKey(context, 'get', request);
 }
 
 /** Our own formats show each key's lease, which a keys-only response may lack. Go's formats print the response as it is. */

@@ -53,10 +53,13 @@ export interface Options extends FlagValues<typeof flags>, TypedRange {
   readonly maxRequestBytes?: number;
 }
 
+/** The connection is not known yet, so a whole command could list the revisions of another cluster. */
+const HISTORY_HINT = 'hint: to find the revision, use the command `history KEY` or `history PREFIX --prefix`';
+
 export function options(values: FlagValues<typeof flags>, { args, given }: Invocation): Options {
   const isUndo = given.has('undoRev');
   if (isUndo ? given.has('toRev') : !given.has('toRev') && !given.has('from'))
-    throw badArgs('rollback needs either --undo-rev, or --to-rev or --from');
+    throw badArgs('rollback needs either --undo-rev, or --to-rev or --from', isUndo ? [] : [HISTORY_HINT]);
   if (given.has('toRev') && values.toRev < 1n) throw badArgs('--to-rev must be at least 1');
   if (isUndo && spanOf(values.undoRev)[0] < 2n) throw badArgs('--undo-rev must be at least 2');
   if (values.saveFirst === '-') throw badArgs('--save-first needs a filename');

@@ -8,7 +8,7 @@ import { showsRemarks } from '../../io/audience.ts';
 import type { Context } from '../../program/context.ts';
 import { badArgs, NoSuchKeyError } from '../../errors/errors.ts';
 import type { FlagValues } from '../../flags/index.ts';
-import { getFlags, type GetOptions, getOptions, globConflicts, loadMissingObjects, mustExist } from '../get/get.ts';
+import { getFlags, type GetOptions, getOptions, globConflicts, mustExist } from '../get/get.ts';
 import { globFlag, hintAtGlobSyntax, loadGlob, matching, patternOf } from '../../command-parts/glob.ts';
 import { countFilter } from '../../command-parts/revision-filters.ts';
 import { typedRange } from '../../command-parts/ranges.ts';
@@ -66,6 +66,8 @@ function options(values: FlagValues<typeof flags>, { args, given }: Invocation):
     values: objectOptions(values, given),
   };
 }
+
+const loadMissingObjects = () => import('../../command-parts/values/missing-objects.ts');
 
 async function run(context: Context, options: Options): Promise<void> {
   try {

@@ -172,7 +172,11 @@ describe('compaction', () => {
   });
 
   it.each([
-    [[], 128, 'compaction command needs 1 argument'],
+    [
+      [],
+      128,
+      'compaction command needs 1 argument\n  hint: give a revision, or --latest to discard all history. --latest --keep=N keeps the last N revisions',
+    ],
     [['1', '2'], 128, 'compaction command needs 1 argument'],
     [['abc'], 1, 'strconv.ParseInt: parsing "abc": invalid syntax'],
   ])('compaction refuses %j', async (argv, code, message) => {

@@ -1,4 +1,5 @@
 /** A natural guess that fails names the command that works. Each test runs that command on a cluster. */
+import { gzipSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { openClient } from '../../../../src/client/index.ts';
 import { type Cluster, startCluster } from '../../../../src/embed/index.ts';
@@ -19,6 +20,8 @@ const etcdctl = (argv: readonly string[], options: FakeIoOptions = {}, on = clus
 const suggestedIn = (text: string, key: string): string[] =>
   printedArguments(printedCommands(text)[0] ?? '').map((word) => (word === 'KEY' ? key : word));
 
+const hintsIn = (text: string): string[] => text.match(/hint: .*/g) ?? [];
+
 const PEM = '-----BEGIN CERTIFICATE-----\nc2VjcmV0\n-----END CERTIFICATE-----';
 
 it.each([
@@ -26,13 +29,51 @@ it.each([
   [`${PEM}\n${PEM.replaceAll('CERTIFICATE', 'PGP PRIVATE KEY BLOCK')}`, 'Error: bad flag syntax: <a PEM value>\n'],
   ['---\nstages: [a]', 'Error: bad flag syntax: ---\nstages: [a]\n'],
   ['- a\n- b', "Error: unknown shorthand flag: ' ' in - a\n- b\n"],
-])('put of the value %j fails, and both ways in the hints write it', async (value, error) => {
+  ['-5', "Error: unknown shorthand flag: '5' in -5\n"],
+  ['-Xmx1g', "Error: unknown shorthand flag: 'X' in -Xmx1g\n"],
+  ['-Dname=x', "Error: unknown shorthand flag: 'D' in -Dname=x\n"],
+  ['--max-old-space=1', 'Error: unknown flag: --max-old-space\n'],
+])('put of the value %j fails, and both ways in the hint write it', async (value, error) => {
   const { code, err } = await etcdctl(['put', 'dashed', value]);
   expect([code, err.slice(0, error.length), err.includes('c2VjcmV0')]).toEqual([1, error, false]);
-  expect(err).toContain('on stdin: etcdctl put KEY <FILE\n  hint: or write -- before the value');
+  expect(hintsIn(err)).toEqual([expect.stringMatching(/write -- before a value.* stdin: etcdctl put KEY <FILE$/)]);
   await etcdctl(['put', 'by-stdin'], { stdin: value });
   await etcdctl(['put', 'by-dashes', '--', value]);
   expect((await etcdctl(['get', 'by-', '--prefix', '--print-value-only'])).out).toBe(`${value}\n${value}\n`);
+});
+
+it.each(['k v --bogus', 'k --bogus v', '--bogus k', 'k --leas=1', 'k -lease=1'])(
+  'put %s is not taken for a value with a dash',
+  async (line) => {
+    expect((await etcdctl(['put', ...line.split(' ')])).err).not.toContain('write -- before a value');
+  },
+);
+
+it.each(['rollback', 'rollback /a', 'rollback /a/ --prefix'])('%s without a revision names history', async (line) => {
+  expect(hintsIn((await etcdctl(line.split(' '))).err)).toEqual([expect.stringContaining('`history KEY`')]);
+});
+
+describe('exported keys in place of a snapshot', () => {
+  const scratch = useScratch();
+  it('snapshot restore recognizes an export that is compressed with gzip', async () => {
+    const file = scratch.put('keys.gz', gzipSync('{"etcdctl":1}\n{"end":0}\n'));
+    const { err } = await runOffline('etcdutl', ['snapshot', 'restore', file, `--data-dir=${file}.etcd`]);
+    expect(hintsIn(err)).toEqual([expect.stringContaining('a compressed export')]);
+  });
+
+  it.each(['export /saved', 'get /saved -w json'])(
+    'snapshot commands refer the output of %s to import',
+    async (line) => {
+      await etcdctl(['put', '/saved', 'x']);
+      const file = scratch.put('keys', Buffer.from((await etcdctl(line.split(' '))).out));
+      await etcdctl(['del', '/saved']);
+      for (const words of [['status'], ['restore', `--data-dir=${file}.etcd`]]) {
+        const suggested = suggestedIn((await runOffline('etcdutl', ['snapshot', ...words, file])).err, '');
+        expect(suggested).toEqual(['import', file, '--dry-run']);
+        expect(await etcdctl(suggested)).toMatchObject({ code: 0 });
+      }
+    },
+  );
 });
 
 it('the help of put says how to write a value that begins with a dash', async () => {
@@ -131,6 +172,39 @@ describe('a Kubernetes object that is gone', () => {
   });
 
   const scratch = useScratch();
+  it.each([
+    ['/registry/pods/web/ --manifest', '--prefix'],
+    ['/registry/pods/web/ --must-exist', '--prefix'],
+    ['/registry/pods/web/* --manifest', '--glob'],
+  ])('the only hint for get %s names %s', async (line, flag) => {
+    await etcdctl(['put', '/registry/pods/web/a', '{}']);
+    const file = scratch.put('snap.db', withDigest(databaseOf(someHistory())));
+    for (const tty of [false, true]) {
+      const live = await etcdctl(['get', ...line.split(' ')], { tty });
+      const saved = await runOffline('etcdutl', ['snapshot', 'get', file, ...line.split(' ')], { tty });
+      for (const { err } of [live, saved]) {
+        expect(hintsIn(err)).toEqual([expect.stringContaining(flag)]);
+        expect(err).not.toContain('deleted');
+      }
+    }
+  });
+
+  it.each(['--manifest', '--decode'])(
+    'get %s tells a person about the keys below a key without a slash',
+    async (flag) => {
+      await etcdctl(['put', '/registry/pods/web/a', '{}']);
+      const { err } = await etcdctl(['get', '/registry/pods/web', flag], { tty: true });
+      expect(hintsIn(err)).toEqual([expect.stringContaining('1 key begins with')]);
+    },
+  );
+
+  it('a script gets the hint at --prefix without a further request', async () => {
+    const client = fakeClient({ kv: { range: {} } });
+    const { err } = await runCli(['get', '/app/', '--must-exist'], client, { tty: true, isBehindExec: true });
+    expect(err).toContain('add --prefix');
+    expect(client.calls).toHaveLength(1);
+  });
+
   it.each([...FAILING, ...EMPTY])('snapshot get %s mentions earlier backups', async (line) => {
     const file = scratch.put('snap.db', withDigest(databaseOf(someHistory())));
     const { err } = await runOffline('etcdutl', ['snapshot', 'get', file, ...line.split(' ')], {

@@ -62,7 +62,7 @@ describe('an unknown flag', () => {
   });
 
   it.each([
-    ['etcdctl put k -5', '  hint: write -- before an argument that begins with -'],
+    ['etcdctl get -5', '  hint: write -- before an argument that begins with -'],
     ['etcdctl sandbox etcdctl get k --prefix', expect.stringContaining('write -- before that command')],
     ['etcdctl lock name ls -l', expect.stringContaining('write -- before that command')],
     ['etcdctl get k --bogus', 'Usage:'],

@@ -218,7 +218,7 @@ const damaged = (problem: string): string[] => invalid(`line 2 of the export is 
 const foreign = (problem: string): string[] =>
   invalid(
     `not a valid export file: ${problem}`,
-    'import reads the output of export or of get --prefix -w json, and YAML or JSON that maps keys to values. Unpack an archive first',
+    'import reads the output of export or of get --prefix -w json, and YAML or JSON that maps keys to values',
   );
 
 describe('an export file', () => {
@@ -289,6 +289,8 @@ describe('an export file', () => {
     [fileOf({ key: 'a', value: '', lease: 5 }), damaged('lease is not an ID in hex')],
     [fileOf({ key: 'a', value: '', lease: '5', ttl: 5 }), damaged('it has both ttl and lease')],
     ['/a\n1\n', noHeader],
+    ['keys.json'.padEnd(257, '\0') + 'ustar\0', invalid('the input is a tar archive', 'unpack it first')],
+    ['keys.json'.padEnd(257, '\0') + 'ustar  \0', invalid('the input is a tar archive', 'unpack it first')],
     [Buffer.from('1f8b0800', 'hex'), ['the input is compressed with gzip', 'hint: unpack it first']],
     [Buffer.from('28b52ffd00', 'hex'), ['the input is compressed with zstd', 'hint: unpack it first']],
     [Buffer.from(fileOf({ key: 'ü' }), 'latin1'), ['line 2 is not UTF-8', saveHint]],
