@@ -82,7 +82,7 @@ function isInPlaceOfValue({ message }: FlagError, { path, flags, words }: TreeCo
   if (path[1]?.name !== 'put') return false;
   const at = words.findIndex((_, index) => {
     const { stop } = scanFlags(flags, words.slice(0, index + 1));
-    return stop instanceof Error && stop.message === message;
+    return typeof stop === 'object' && stop.message === message;
   });
   return [words.slice(0, at), words.toSpliced(at, 1)].every((others) => scanFlags(flags, others).args.length === 1);
 }

@@ -90,9 +90,7 @@ export class ConnectionCheck {
       (await this.#inGrace(this.#probe(link))) === 'serving' &&
       (await this.#inGrace(answer)) === undefined;
     // The trial only connects. After a third probe, round robin would send the next request to the silent member again.
-    const connects = (trial: Link) =>
-      trial.connect({ deadline: Deadline.after(PROBE_TIMEOUT_MS) }).then(() => 'serving' as const);
-    return isOvertaken && this.#replace([this.#suspect], connects, async () => 'some-lost');
+    return isOvertaken && this.#replace([this.#suspect], connectOnly, async () => 'some-lost');
   }
 
   /** Looks for another member behind an endpoint that has led to a member without a leader. */
@@ -151,6 +149,11 @@ export class ConnectionCheck {
   #inGrace<T>(answer: Promise<T>): Promise<T | undefined> {
     return within(answer, { deadline: Deadline.after(this.#graceMs) }).catch(() => undefined);
   }
+}
+
+async function connectOnly(trial: Link): Promise<ProbeResult> {
+  await trial.connect({ deadline: Deadline.after(PROBE_TIMEOUT_MS) });
+  return 'serving';
 }
 
 async function probe(link: Link, method: Method<undefined, undefined>, metadata: Metadata): Promise<ProbeResult> {

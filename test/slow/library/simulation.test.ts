@@ -5,6 +5,7 @@
 import { buffer } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import type { ClientDeps } from '../../../src/client/index.ts';
 import type { Etcd, Held } from '../../../src/library/index.ts';
 import { openEtcd } from '../../../src/library/open.ts';
 import { byConnection, byRequest, recodingProxy, type StartBalancer } from '../../support/servers/balancers.ts';
@@ -164,7 +165,8 @@ const FAILURES = {
 async function startHolder(route: string, members: readonly string[], name: string, rival: Etcd) {
   const balancer = ROUTES[route as keyof typeof ROUTES];
   const endpoints = balancer ? await throughProxy(balancer, members) : members;
-  const etcd = await openEtcd({ endpoints, timeoutMs: 10_000 }, { random: () => 0 });
+  const deps: ClientDeps = { random: () => 0 };
+  const etcd = await openEtcd<string>({ endpoints, timeoutMs: 10_000 }, deps);
   onTestFinished(() => etcd.close());
   const contest = new Contest();
   const revisions: bigint[] = [];
@@ -192,7 +194,7 @@ async function checkFailure(binary: string, failure: keyof typeof FAILURES, role
   const written: bigint[] = [];
   void all(await admin.watch(range), ({ revision }) => written.push(revision));
   const write = (key: number) => eventually(() => admin.put(`map/${key}`, 'x'.repeat(1000), { timeoutMs: 1000 }));
-  const expectUpToDate = async (judged: typeof holders, revision: bigint) => {
+  const expectUpToDate = async (judged: typeof holders, revision: unknown) => {
     const stored = new Set(await all(admin.list(range), ({ key }) => key));
     expect(written).toContain(revision);
     for (const { name, map, revisions } of judged)

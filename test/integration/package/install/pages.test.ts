@@ -54,7 +54,7 @@ function hostWith(programs: Folder) {
     follow,
     programsIn: (folder: string) =>
       Object.fromEntries(readdirSync(join(root, folder)).map((name) => [name, identify(join(root, folder, name))])),
-    async keepRunning(path: string): Promise<void> {
+    keepRunning: async (path: string): Promise<void> => {
       const child = spawn(join(root, path));
       onTestFinished(() => void child.kill());
       await once(child, 'spawn');

@@ -58,7 +58,7 @@ function setUp(memberOf: (connection: number, probe: number) => Member) {
   onTestFinished(() => balancer.close());
   let logIndex = 0;
   const signIn = async () => ({ header: undefined, token: `simple.${++logIndex}` });
-  const token = new Token({ user: { name: 'root', password: 'secret' }, jwt: undefined, tls: undefined }, signIn);
+  const token = new Token({ user: { name: 'root', password: 'secret' } }, signIn);
   token.value = 'simple.0';
   const caller = new Caller(balancer, token, () => undefined);
   return {
