@@ -14,6 +14,7 @@ const FOREIGN: Readonly<Record<string, string>> = {
   'cli/commands/sandbox.ts': "the operating system's text for EADDRINUSE",
   'cli/commands/snapshot/old-failures.ts': "etcdutl's error for a used data directory",
   'cli/program/argument-count.ts': "Go's errors for a missing argument",
+  'cli/v2/v3-hint.ts': "etcd's error for a missing v2 key",
   'client/tls/tls-diagnostics.ts': "the prefix of Go's x509 errors",
   'ecosystem/shell/reader.ts': 'the errors of the package unbash',
   'server/process/auto-compaction.ts': "etcd's error for a compacted revision",

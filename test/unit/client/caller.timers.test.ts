@@ -25,8 +25,9 @@ const fails =
   };
 const failsTimes =
   (times: number, error: Error): Serve =>
-  () => {
-    if (times-- > 0) throw error;
+  (path) => {
+    // Probes run beside the call, and must not use up its failures.
+    if (path.endsWith('Health/Check') || times-- > 0) throw error;
     return 'fine';
   };
 const failure = (code: number, details: string): GrpcError => new GrpcError(code, details);
