@@ -26,5 +26,5 @@ export function restoreAsOneCluster({ settings, data }: LocalNode): Fix {
   if (own !== undefined && !peer.some((entry) => entry.startsWith(`${own}=`)))
     return "make each host's --name match its entry in --initial-cluster, restart etcd, and run doctor again";
   const restore = etcdutl`snapshot restore FILE --as=${own ?? 'NAME'} --data-dir=${data?.path ?? 'DATA-DIR'} ${{ walDir: data?.walDir, peer }} --replace`;
-  return phrase`copy the snapshot that you want to every host, and ${stop('stop etcd on all of them')}. Restore it here with a --peer for each host, which prints the remaining steps: ${command(restore, 'data')}`;
+  return phrase`copy the snapshot that you want to every host, and ${stop('stop etcd on all of them')}. Restore it here with --peer=NAME=URL for each host, which prints the remaining steps: ${command(restore, 'data')}`;
 }
