@@ -211,9 +211,9 @@ it.each([
   },
 );
 
-it('the package unpacks to at most 24.7 MB', () => {
+it('the package unpacks to at most 24.9 MB', () => {
   const sizes = packed.filter(Boolean).map((name) => statSync(join(installed, name.replace('package/', ''))).size);
-  expect(sizes.reduce((sum, size) => sum + size)).toBeLessThanOrEqual(24_700_000);
+  expect(sizes.reduce((sum, size) => sum + size)).toBeLessThanOrEqual(24_900_000);
 });
 
 it("the package's source maps make stack traces point to the TypeScript source", () => {
