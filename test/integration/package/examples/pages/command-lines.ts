@@ -31,7 +31,7 @@ const WRAPPERS = [
 ];
 
 /** Programs for which the tools are only files. */
-const INSTALLERS = ['cp', 'install', 'ln', 'tar'];
+const INSTALLERS = ['cp', 'install', 'ln', 'mv', 'rm', 'tar'];
 
 async function unknownIn(words: readonly string[]): Promise<string[]> {
   if (words[0] === 'sudo' && INSTALLERS.includes(words[1] ?? '')) return [];
