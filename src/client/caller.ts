@@ -197,8 +197,8 @@ export class Caller {
   }
 
   /**
-   * Starts a timer that checks the connection whenever a response is overdue. If the connection is dead, reads, watches
-   * and lease renewals move to a working connection.
+   * Starts a timer that checks the connection whenever a response is overdue. If the connection is dead, the client
+   * leaves it for a working connection.
    * @returns the function to call when the wait has ended
    */
   expectResponse(node: Node, withinMs?: number): () => void {
