@@ -21,14 +21,17 @@ export async function unreachedHint(
   return attempt(() => contextHint(io, source)) ?? sandboxHint();
 }
 
-/** Somebody who has saved a context, and has neither selected nor declined it, has probably forgotten to name it. */
+/**
+ * Somebody who has saved a context, and has neither selected nor declined it, may have forgotten to name it. The hint is
+ * no order, because a write may have been meant for a local etcd, while the context leads to production.
+ */
 function contextHint(io: Io, { set }: SettingsSource): string | undefined {
   if (set.has('context') || io.env['ETCDCTL_CONTEXT'] !== undefined) return undefined;
   const store = new ContextStore(io);
   const names = store.names();
   if (names.length === 0 || store.current !== '') return undefined;
   const choice = names.length === 1 ? names.join('') : `NAME (available contexts: ${names.join(', ')})`;
-  return `this is the default endpoint, because no context is selected: add --context=${choice}`;
+  return `is etcd running at this default endpoint? If you meant a saved context instead, add --context=${choice}`;
 }
 
 /** Somebody who has given neither an address nor credentials may have no cluster yet. */

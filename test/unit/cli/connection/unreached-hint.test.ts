@@ -47,7 +47,7 @@ it('the sandbox is suggested only to somebody who has given no setting of a clus
 it('saved contexts are suggested, unless the user has declined contexts or has named an endpoint', async () => {
   const home = new Home();
   home.write('prod', { endpoints: ['127.0.0.1:1'] });
-  expect(await hintFor(home.env)).toMatch(/add --context=prod$/);
+  expect(await hintFor(home.env)).toMatch(/^is etcd running .* If you meant .* add --context=prod$/);
   home.write('dev', { endpoints: ['127.0.0.1:2'] });
   expect(await hintFor(home.env)).toContain('--context=NAME (available contexts: dev, prod)');
   expect(await hintFor(home.env, '--context=')).not.toContain('context');
