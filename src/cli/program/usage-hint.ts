@@ -41,7 +41,7 @@ export function withUsageHint(
     return usageError(error, ['did you mean --to-rev, which goes back to a revision, or --undo-rev, which undoes it?']);
   const nearest = typed && suggestFlag(typed, command.definition?.flags ?? {}, command.flags);
   if (nearest) return usageError(error, [`did you mean --${nearest}?`]);
-  if (mayBeValue) return usageError(error, valueHints());
+  if (mayBeValue && formatAfterDashO(command) === undefined) return usageError(error, valueHints());
   return usageError(error, [...dashesHint(error, command), ...shorthandHint(error, command)].slice(0, 1));
 }
 
@@ -64,13 +64,18 @@ const FOREIGN_SHORTHANDS = new Map([
   ['y', ['yes']],
 ]);
 
-function shorthandHint({ fault, flag }: FlagError, { flags, words }: TreeCommand): string[] {
+function shorthandHint({ fault, flag }: FlagError, command: TreeCommand): string[] {
+  const { flags } = command;
   const meant = fault === 'unknown-shorthand' ? FOREIGN_SHORTHANDS.get(flag)?.find((key) => key in flags) : undefined;
   if (meant === undefined) return [];
   if (meant !== 'writeOut') return [`did you mean --${flagName(meant)}?`];
+  return [`hint: -w (--write-out) sets the output format, as in -w ${formatAfterDashO(command) ?? 'json'}`];
+}
+
+/** The output format that the user has given in kubectl's way, such as `-ojson`. */
+function formatAfterDashO({ flags, words }: TreeCommand): string | undefined {
   const typed = /(?:^| )-o[= ]?(\w+)/.exec(words.join(' '))?.[1];
-  const format = flags[meant]?.values?.find((known) => known === typed) ?? 'json';
-  return [`hint: -w (--write-out) sets the output format, as in -w ${format}`];
+  return flags['writeOut']?.values?.find((known) => known === typed);
 }
 
 /** No flag begins with three dashes or has a space after its dash, but a certificate and YAML do. */

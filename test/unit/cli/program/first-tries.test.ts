@@ -42,7 +42,7 @@ it.each([
   expect((await etcdctl(['get', 'by-', '--prefix', '--print-value-only'])).out).toBe(`${value}\n${value}\n`);
 });
 
-it.each(['k v --bogus', 'k --bogus v', '--bogus k', 'k --leas=1', 'k -lease=1'])(
+it.each(['k v --bogus', 'k --bogus v', '--bogus k', 'k --leas=1', 'k -lease=1', 'k -ojson', 'k -o=json'])(
   'put %s is not taken for a value with a dash',
   async (line) => {
     expect((await etcdctl(['put', ...line.split(' ')])).err).not.toContain('write -- before a value');
