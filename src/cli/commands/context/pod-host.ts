@@ -41,7 +41,8 @@ export async function hasPodHere(io: Io, connection: Connection): Promise<boolea
     return all.flatMap(addressesOf).some(isOwnAddress);
   } catch (error) {
     if (error instanceof KubectlError) return undefined;
-    if (error instanceof CliError) return false;
+    // A cluster that lacks the named pod is another cluster, but a search without a result shows nothing.
+    if (error instanceof CliError) return connection.kubePod?.endsWith('/auto') ? undefined : false;
     throw error;
   }
 }

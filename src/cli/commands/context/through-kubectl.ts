@@ -108,9 +108,12 @@ export async function throughPod(
 }
 
 /** If the pods are unknown, as without a quorum, an alias that selects no cluster is taken to mean this node's cluster. */
-async function mayMeanThisMachine(io: Io, { unresolved }: KubectlExec, given: Connection): Promise<boolean> {
-  const namesPod = !unresolved.includes('pod') && !unresolved.includes('namespace');
-  return (namesPod ? await hasPodHere(io, given) : undefined) ?? !selectsCluster(given);
+async function mayMeanThisMachine(io: Io, exec: KubectlExec, given: Connection): Promise<boolean> {
+  const { unresolved, namespace } = exec;
+  // Without the pod's name, the only etcd cluster of the namespace decides.
+  const kubePod = unresolved.includes('pod') ? namespace && `${namespace}/auto` : given.kubePod;
+  const isHere = kubePod && !unresolved.includes('namespace') ? await hasPodHere(io, { ...given, kubePod }) : undefined;
+  return isHere ?? !selectsCluster(given);
 }
 
 /**

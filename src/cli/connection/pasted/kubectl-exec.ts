@@ -27,7 +27,8 @@ const SWITCHES =
 
 /** Returns undefined unless the text runs etcdctl through a local `kubectl` or `oc`. */
 export function kubectlExecOf(scope: Scope, program: string | undefined): KubectlExec | undefined {
-  if (program !== 'kubectl' && program !== 'oc') return undefined;
+  // Kubernetes' manual recommends the alias k.
+  if (program !== 'kubectl' && program !== 'k' && program !== 'oc') return undefined;
   const rest = scope.wrapper.slice(scope.wrapper.findIndex((word) => basename(word) === program) + 1);
   const fields = new Map<Field, string>();
   if (scope.kubeconfig) fields.set('kubeconfig', scope.kubeconfig);

@@ -121,6 +121,9 @@ describe('an alias whose files and port also exist on this machine', () => {
     ['kubectl --kubeconfig /second exec etcd-a', 'direct kubectl kubectl'],
     ['KUBECONFIG=/second kubectl exec etcd-a', 'direct kubectl kubectl'],
     ['kubectl exec "$POD"', 'direct direct direct'],
+    ['kubectl -n kube-system exec "$POD"', 'direct refused direct'],
+    ['kubectl --kubeconfig /second -n kube-system exec etcd-$(hostname)', 'direct refused refused'],
+    ['k --context second exec etcd-a', 'direct kubectl kubectl'],
     ['kubectl --request-timeout 5s exec etcd-a', 'direct refused direct'],
     ['kubectl --context second --insecure-skip-tls-verify exec etcd-a', 'direct refused refused'],
     ['kubectl --context second exec "$POD"', 'refused refused refused'],
@@ -132,6 +135,10 @@ describe('an alias whose files and port also exist on this machine', () => {
     const routes: string[] = [];
     for (const pods of Object.values(PODS)) routes.push(await routeOf(start, pods));
     expect(routes.join(' ')).toBe(expected);
+  });
+
+  it('a plain alias with an unresolved pod stays direct if no pod has the label of etcd', async () => {
+    expect(await routeOf('kubectl -n kube-system exec "$POD"', listing())).toBe('direct');
   });
 
   // With an unresolved pod, no endpoint is contacted.
