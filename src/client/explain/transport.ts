@@ -81,8 +81,9 @@ function explainHttp2(endpoint: Endpoint, failure: TransportFailure, situation: 
     case OwnFailureCode.NotHttp2:
       if (plaintextPeers.has(failure.peer))
         return {
-          cause: 'the endpoint has answered before, but now closes new connections',
-          hint: 'if it is a proxy or a load balancer, check that etcd is running behind it; if it has changed to https://, change the endpoint too',
+          cause:
+            'the endpoint has answered before, but now closes new plaintext connections: etcd may be down, or have changed to https://',
+          hint: 'if it is a proxy or a load balancer, check that etcd is running behind it',
         };
       return {
         cause: 'the server does not answer in plaintext HTTP/2: it probably wants TLS (or is not etcd)',

@@ -154,7 +154,9 @@ describe('behind one address', () => {
     await etcd.get('a');
     await cluster.stop();
     for (const client of [etcd, await open({ endpoints })])
-      await eventually(() => expect(client.get('a', { timeoutMs: 300 })).rejects.toThrow('has answered before'));
+      await eventually(() =>
+        expect(client.get('a', { timeoutMs: 300 })).rejects.toThrow(/has answered before.*https:/),
+      );
   });
 
   it('a call succeeds behind a load balancer even if many connections reach a learner first', async () => {
