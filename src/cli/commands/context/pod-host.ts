@@ -2,10 +2,10 @@
  * In a `kubectl exec` alias, a loopback endpoint means the pod's host. kubeadm gives all clusters the same paths and
  * ports, so files and an open port on this machine do not prove that the alias means this machine's etcd.
  */
-import { normalize } from 'node:path';
+import { join, normalize } from 'node:path';
 import { hostOf, isLoopback, isWildcard } from '../../../base/etcd/member-urls.ts';
 import { isOwnAddress } from '../../../client/inspect/index.ts';
-import { type Connection, tcpAddressOf } from '../../connection/index.ts';
+import { type Connection, homeDirectory, tcpAddressOf } from '../../connection/index.ts';
 import { KubectlError, locate, type Pod } from '../../connection/kubectl/index.ts';
 import type { KubectlExec } from '../../connection/pasted/index.ts';
 import { CliError } from '../../errors/errors.ts';
@@ -31,8 +31,13 @@ export function meansPodHost({ endpoints, discoverySrv }: Connection, typed: Con
 export const selectsUnknownCluster = ({ unresolved }: KubectlExec): boolean =>
   unresolved.some((part) => SELECTORS.includes(part));
 
-export const selectsCluster = ({ kubeContext, kubeconfig = NODE_KUBECONFIG }: Connection): boolean =>
-  kubeContext !== undefined || normalize(kubeconfig) !== normalize(NODE_KUBECONFIG);
+/** kubectl's default file selects no cluster, unless the alias names that file to override KUBECONFIG. */
+export function selectsCluster({ env }: Io, { kubeContext, kubeconfig }: Connection): boolean {
+  if (kubeContext !== undefined) return true;
+  const paths = [kubeconfig, env['KUBECONFIG']].flatMap((path) => (path ? normalize(path) : []));
+  const usual = join(homeDirectory(env), '.kube', 'config');
+  return paths[0] !== normalize(NODE_KUBECONFIG) && paths.some((path) => path !== usual);
+}
 
 /** Whether a pod of the connection's etcd cluster has an address of this machine. Undefined if kubectl cannot answer. */
 export async function hasPodHere(io: Io, connection: Connection): Promise<boolean | undefined> {

@@ -93,7 +93,7 @@ export async function throughPod(
     ...kept,
     kubePod: [exec.namespace, exec.pod].filter(Boolean).join('/'),
     ...(exec.context && { kubeContext: exec.context }),
-    ...(exec.kubeconfig && { kubeconfig: exec.kubeconfig }),
+    ...(exec.kubeconfig && { kubeconfig: expandHome(exec.kubeconfig, homeDirectory(context.io.env) || '~') }),
     ...typed,
   };
   const inPod = Object.fromEntries(fileFlags.flatMap((flag) => (kept[flag] ? [[flag, `pod:${kept[flag]}`]] : [])));
@@ -113,7 +113,7 @@ async function mayMeanThisMachine(io: Io, exec: KubectlExec, given: Connection):
   // Without the pod's name, the only etcd cluster of the namespace decides.
   const kubePod = unresolved.includes('pod') ? namespace && `${namespace}/auto` : given.kubePod;
   const isHere = kubePod && !unresolved.includes('namespace') ? await hasPodHere(io, { ...given, kubePod }) : undefined;
-  return isHere ?? !selectsCluster(given);
+  return isHere ?? !selectsCluster(io, given);
 }
 
 /**

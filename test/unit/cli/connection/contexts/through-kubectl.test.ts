@@ -31,9 +31,11 @@ const authority = await issueAuthority('etcd-ca');
 const client = await authority.issue({ commonName: 'client' });
 
 let home: Home;
+let kubeconfig: string;
 const write = (name: string, text: string): void => writeFileSync(join(home.path, name), text, { mode: 0o700 });
 beforeEach(() => {
   home = new Home();
+  kubeconfig = join(home.path, 'config');
   for (const [name, text] of Object.entries({
     kubectl: KUBECTL,
     ca: authority.cert,
@@ -45,7 +47,7 @@ beforeEach(() => {
 
 const add = (words: string[], io = {}) =>
   runCli(['context', 'add', 'prod', ...words], undefined, {
-    env: { ...home.env, PATH: `${home.path}:${process.env.PATH}`, KUBECONFIG: join(home.path, 'config') },
+    env: { ...home.env, PATH: `${home.path}:${process.env.PATH}`, KUBECONFIG: kubeconfig },
     ...io,
   });
 const state = () => [home.read('prod'), home.files()];
@@ -104,10 +106,12 @@ describe('an alias whose files and port also exist on this machine', () => {
     unknown: 'exit 1',
   };
 
+  beforeEach(() => void (kubeconfig = ''));
+
   async function routeOf(start: string, pods: string, endpoints = '--endpoints=127.0.0.1:PORT', ...flags: string[]) {
     const { port, stop } = await serveTcp((socket) => socket.end());
     onTestFinished(stop);
-    write('kubectl', `#!/bin/sh\ncase " $* " in *' config '*) echo first ;; *) ${pods} ;; esac\n`);
+    write('kubectl', `#!/bin/sh\ncase " $* " in *'=~'*) exit 1 ;; *' config '*) echo first ;; *) ${pods} ;; esac\n`);
     const settings = `--cacert="${join(home.path, 'ca')}" ${endpoints.replaceAll('PORT', String(port))}`;
     const { code } = await add([`alias e='${start} -- etcdctl ${settings}'`, '--dial-timeout=60s', ...flags]);
     if (code !== 0) return code === 128 ? 'refused' : 'failed';
@@ -123,6 +127,8 @@ describe('an alias whose files and port also exist on this machine', () => {
     ['kubectl exec "$POD"', 'direct direct direct'],
     ['kubectl -n kube-system exec "$POD"', 'direct refused direct'],
     ['kubectl --kubeconfig /second -n kube-system exec etcd-$(hostname)', 'direct refused refused'],
+    ['kubectl --kubeconfig ~/second exec etcd-a', 'direct kubectl kubectl'],
+    ['kubectl --kubeconfig ~/.kube/config exec etcd-a', 'direct kubectl direct'],
     ['k --context second exec etcd-a', 'direct kubectl kubectl'],
     ['kubectl --request-timeout 5s exec etcd-a', 'direct refused direct'],
     ['kubectl --context second --insecure-skip-tls-verify exec etcd-a', 'direct refused refused'],
@@ -135,6 +141,16 @@ describe('an alias whose files and port also exist on this machine', () => {
     const routes: string[] = [];
     for (const pods of Object.values(PODS)) routes.push(await routeOf(start, pods));
     expect(routes.join(' ')).toBe(expected);
+  });
+
+  it.each([
+    ['/second', 'kubectl', 'kubectl'],
+    ['/second', 'kubectl --kubeconfig /etc/kubernetes/admin.conf', 'direct'],
+    ['/etc/kubernetes/admin.conf', 'kubectl', 'direct'],
+    ['/etc/kubernetes/admin.conf', 'kubectl --kubeconfig ~/.kube/config', 'kubectl'],
+  ])('with KUBECONFIG=%s exported and unknown pods, "%s exec" gets the route: %s', async (path, start, expected) => {
+    kubeconfig = path;
+    expect(await routeOf(`${start} exec etcd-a`, PODS.unknown)).toBe(expected);
   });
 
   it('a plain alias with an unresolved pod stays direct if no pod has the label of etcd', async () => {
