@@ -72,17 +72,21 @@ export class Program {
   }
 
   /** A request may fail while members are down, but it must then fail in time and with a reason. */
-  async #call<T>(name: string, request: () => Promise<T>): Promise<T | undefined> {
-    const beganMs = performance.now();
+  async #call<T>(name: string, request: (onAnswer: () => void) => Promise<T>): Promise<T | undefined> {
+    let beganMs = performance.now();
+    const endWait = (): void => {
+      const tookMs = performance.now() - beganMs;
+      if (tookMs > LONGEST_CALL_MS) this.#fault(`${name} took ${tookMs} ms`);
+      beganMs += tookMs;
+    };
     try {
-      return await request();
+      return await request(endWait);
     } catch (error) {
       const isExpected = error instanceof EtcdError && ['timeout', 'unavailable'].includes(error.reason);
       if (!isExpected) this.#fault(`${name} failed: ${String(error)}`);
       return undefined;
     } finally {
-      const tookMs = performance.now() - beganMs;
-      if (tookMs > LONGEST_CALL_MS) this.#fault(`${name} took ${tookMs} ms`);
+      endWait();
     }
   }
 
@@ -98,9 +102,14 @@ export class Program {
   }
 
   async #update(): Promise<void> {
-    const next = (old = '0'): string => String(Number(old) + 1);
+    // An update repeats for as long as other programs get ahead of it, so only each attempt has to end in time.
+    const increment = (onAnswer: () => void) =>
+      this.#etcd.update('data/counter', (old = '0') => {
+        onAnswer();
+        return String(Number(old) + 1);
+      });
     while (!this.#stop.signal.aborted) {
-      const value = await this.#call('update', () => this.#etcd.update('data/counter', next));
+      const value = await this.#call('update', increment);
       if (value !== undefined) this.counts.update += 1;
       await sleep(50);
     }

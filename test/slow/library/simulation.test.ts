@@ -193,7 +193,7 @@ async function checkFailure(binary: string, failure: keyof typeof FAILURES, role
   );
   const written: bigint[] = [];
   void all(await admin.watch(range), ({ revision }) => written.push(revision));
-  const write = (key: number) => eventually(() => admin.put(`map/${key}`, 'x'.repeat(1000), { timeoutMs: 1000 }));
+  const write = (key: number) => eventually(() => admin.put(`map/${key}`, 'x'.repeat(1000)));
   const expectUpToDate = async (judged: typeof holders, revision: unknown) => {
     const stored = new Set(await all(admin.list(range), ({ key }) => key));
     expect(written).toContain(revision);
