@@ -13,6 +13,8 @@ import type { Io } from '../../io/io.ts';
 
 const NODE_KUBECONFIG = '/etc/kubernetes/admin.conf';
 
+export const defaultKubeconfig = (env: Io['env']): string => join(homeDirectory(env) || '~', '.kube', 'config');
+
 /** The unresolved parts of an alias that may select a cluster. */
 const SELECTORS = ['context', 'kubeconfig', 'flags', '--server', '-s', '--cluster'];
 
@@ -35,8 +37,7 @@ export const selectsUnknownCluster = ({ unresolved }: KubectlExec): boolean =>
 export function selectsCluster({ env }: Io, { kubeContext, kubeconfig }: Connection): boolean {
   if (kubeContext !== undefined) return true;
   const paths = [kubeconfig, env['KUBECONFIG']].flatMap((path) => (path ? normalize(path) : []));
-  const usual = join(homeDirectory(env), '.kube', 'config');
-  return paths[0] !== normalize(NODE_KUBECONFIG) && paths.some((path) => path !== usual);
+  return paths[0] !== normalize(NODE_KUBECONFIG) && paths.some((path) => path !== defaultKubeconfig(env));
 }
 
 /** Whether a pod of the connection's etcd cluster has an address of this machine. Undefined if kubectl cannot answer. */

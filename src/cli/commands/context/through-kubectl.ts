@@ -1,5 +1,5 @@
 import { accessSync, constants } from 'node:fs';
-import { delimiter, join, resolve } from 'node:path';
+import { delimiter, resolve } from 'node:path';
 import { etcdctlAt, fileError, messageOf, isPresent, printable, shellWord } from '../../../base/index.ts';
 import { acceptsConnections } from '../../../client/inspect/index.ts';
 import type { Context } from '../../program/context.ts';
@@ -16,7 +16,7 @@ import type { KubectlExec } from '../../connection/pasted/index.ts';
 import { badArgs, CliError } from '../../errors/errors.ts';
 import type { Io } from '../../io/io.ts';
 import { Kubectl, locate, readCertificates, targetOf } from '../../connection/kubectl/index.ts';
-import { hasPodHere, meansPodHost, selectsCluster, selectsUnknownCluster } from './pod-host.ts';
+import { defaultKubeconfig, hasPodHere, meansPodHost, selectsCluster, selectsUnknownCluster } from './pod-host.ts';
 
 /**
  * Stores kubectl's current context, kubeconfig and namespace in the connection, so that it always refers to the same
@@ -31,7 +31,7 @@ export async function pinned(io: Io, connection: Connection): Promise<Connection
   // Store the kubeconfig path too. The name of kubectl's context does not identify a cluster, because kubeadm uses the
   // same name for all clusters.
   const home = homeDirectory(io.env) || '~';
-  const usual = join(home, '.kube', 'config');
+  const usual = defaultKubeconfig(io.env);
   const paths = (target.kubeconfig || io.env['KUBECONFIG'] || (isPresent(usual) ? usual : '')).split(delimiter);
   const kubeconfig = paths
     .filter((path) => path !== '')
