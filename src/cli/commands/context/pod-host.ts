@@ -48,7 +48,7 @@ export async function hasPodHere(io: Io, connection: Connection): Promise<boolea
   } catch (error) {
     if (error instanceof KubectlError) return undefined;
     // A cluster that lacks the named pod is another cluster, but a search without a result shows nothing.
-    if (error instanceof CliError) return connection.kubePod?.endsWith('/auto') ? undefined : false;
+    if (error instanceof CliError) return /(^|\/)auto$/.test(connection.kubePod ?? '') ? undefined : false;
     throw error;
   }
 }

@@ -110,10 +110,12 @@ export async function throughPod(
 /** If the pods are unknown, as without a quorum, an alias that selects no cluster is taken to mean this node's cluster. */
 async function mayMeanThisMachine(io: Io, exec: KubectlExec, given: Connection): Promise<boolean> {
   const { unresolved, namespace } = exec;
+  const isPlain = !selectsCluster(io, given);
+  if (!unresolved.includes('pod') && !unresolved.includes('namespace')) return (await hasPodHere(io, given)) ?? isPlain;
   // Without the pod's name, the only etcd cluster of the namespace decides.
-  const kubePod = unresolved.includes('pod') ? namespace && `${namespace}/auto` : given.kubePod;
-  const isHere = kubePod && !unresolved.includes('namespace') ? await hasPodHere(io, { ...given, kubePod }) : undefined;
-  return isHere ?? !selectsCluster(io, given);
+  if (namespace) return (await hasPodHere(io, { ...given, kubePod: `${namespace}/auto` })) ?? isPlain;
+  // The alias may not mean the control plane's etcd, so that etcd can only show that kubectl leads to another cluster.
+  return isPlain && (await hasPodHere(io, { ...given, kubePod: 'auto' })) !== false;
 }
 
 /**

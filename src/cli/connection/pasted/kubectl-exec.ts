@@ -25,15 +25,15 @@ const fieldOfFlag: ReadonlyMap<string, Field> = new Map([
 const SWITCHES =
   /^(-v\d+|--insecure-skip-tls-verify|--match-server-version|--disable-compression|--warnings-as-errors)$/;
 
-/** Returns undefined unless the text runs etcdctl through a local `kubectl` or `oc`. */
+/** Returns undefined unless the text runs etcdctl through a local `kubectl`, `k` or `oc`. */
 export function kubectlExecOf(scope: Scope, program: string | undefined): KubectlExec | undefined {
-  // Kubernetes' manual recommends the alias k.
   if (program !== 'kubectl' && program !== 'k' && program !== 'oc') return undefined;
   const rest = scope.wrapper.slice(scope.wrapper.findIndex((word) => basename(word) === program) + 1);
   const fields = new Map<Field, string>();
   if (scope.kubeconfig) fields.set('kubeconfig', scope.kubeconfig);
   const operands: string[] = [];
-  const unresolved: string[] = [];
+  // Kubernetes' manual recommends k as an alias for kubectl, but only the shell knows which flags that alias adds.
+  const unresolved = program === 'k' ? ['command k'] : [];
   for (let word = rest.shift(); word !== undefined && word !== '--' && operands.length < 3; word = rest.shift()) {
     const [flag, value] = splitAssignment(word.replace(/^(-[ncs])(?=[^=])/, '$1='));
     const field = fieldOfFlag.get(flag);

@@ -124,12 +124,15 @@ describe('an alias whose files and port also exist on this machine', () => {
     ['kubectl --context second exec etcd-a', 'direct kubectl kubectl'],
     ['kubectl --kubeconfig /second exec etcd-a', 'direct kubectl kubectl'],
     ['KUBECONFIG=/second kubectl exec etcd-a', 'direct kubectl kubectl'],
-    ['kubectl exec "$POD"', 'direct direct direct'],
+    ['kubectl exec "$POD"', 'direct refused direct'],
+    ['kubectl -n "$NS" exec "$POD"', 'direct refused direct'],
+    ['kubectl -n "$NS" exec etcd-a', 'direct refused direct'],
     ['kubectl -n kube-system exec "$POD"', 'direct refused direct'],
     ['kubectl --kubeconfig /second -n kube-system exec etcd-$(hostname)', 'direct refused refused'],
     ['kubectl --kubeconfig ~/second exec etcd-a', 'direct kubectl kubectl'],
     ['kubectl --kubeconfig ~/.kube/config exec etcd-a', 'direct kubectl direct'],
-    ['k --context second exec etcd-a', 'direct kubectl kubectl'],
+    ['k exec etcd-a', 'direct refused direct'],
+    ['k --context second exec etcd-a', 'direct refused refused'],
     ['kubectl --request-timeout 5s exec etcd-a', 'direct refused direct'],
     ['kubectl --context second --insecure-skip-tls-verify exec etcd-a', 'direct refused refused'],
     ['kubectl --context second exec "$POD"', 'refused refused refused'],
@@ -155,6 +158,7 @@ describe('an alias whose files and port also exist on this machine', () => {
 
   it('a plain alias with an unresolved pod stays direct if no pod has the label of etcd', async () => {
     expect(await routeOf('kubectl -n kube-system exec "$POD"', listing())).toBe('direct');
+    expect(await routeOf('kubectl exec "$POD"', listing())).toBe('direct');
   });
 
   // With an unresolved pod, no endpoint is contacted.
