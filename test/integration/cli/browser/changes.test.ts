@@ -49,9 +49,10 @@ describe.each(builds)('browse, %s', (_build, etcdctl) => {
     await screen.type('w', 'Changes of all keys\n0 writes');
     for (let at = 1; at <= 7; at++) await client.put(hot).value(mapOf('one-object', at));
     for (let at = 0; at < 50; at++) await client.put(`${other}-${at % 25}`).value(mapOf('many-objects', at));
+    // Puts and deletes arrive on separate watches, so equal counts would leave the order of their rows to chance.
     for (let at = 0; at < 4; at++) {
       await client.put(`/registry/secrets/ci/job-${at}`).value(mapOf('churn', at));
-      await client.delete().key(`/registry/secrets/ci/job-${at}`);
+      if (at > 0) await client.delete().key(`/registry/secrets/ci/job-${at}`);
     }
     const rowsOf = (text: string): string[] =>
       [...text.matchAll(/^ +(\d+) +(\d+) +\d+\.\d .*?([/(a-z]\S{3,}.*)$/gm)].map(
@@ -61,23 +62,23 @@ describe.each(builds)('browse, %s', (_build, etcdctl) => {
       '50 0 many-objects /registry/configmaps/shop/',
       '7 0 one-object /registry/configmaps/shop/',
       '4 0 churn /registry/secrets/ci/',
-      '0 4 (unknown) /registry/secrets/ci/',
+      '0 3 (unknown) /registry/secrets/ci/',
     ];
-    expect(rowsOf(await screen.shows('65 writes since'))).toEqual(counted);
+    expect(rowsOf(await screen.shows('64 writes since'))).toEqual(counted);
     expect(rowsOf(await screen.type('b', 'b by kind'))[0]).toBe('50 0 many-objects');
-    expect(rowsOf(await screen.type('b', 'b by namespace'))).toEqual(['57 0 configmaps', '4 4 secrets']);
+    expect(rowsOf(await screen.type('b', 'b by namespace'))).toEqual(['57 0 configmaps', '4 3 secrets']);
     expect(rowsOf(await screen.type('b', 'b by key'))[0]).toBe('57 0 shop');
     expect(rowsOf(await screen.type('b', 'more groups'))[0]).toBe(`7 0 ${hot}`);
     expect(rowsOf(await screen.type('b', 'b by prefix'))).toEqual([
       '57 0 /registry/configmaps/',
-      '4 4 /registry/secrets/',
+      '4 3 /registry/secrets/',
     ]);
     const top = await runPrinted(commandOn(screen.text).replace('--for=30s', '--rev=4'));
-    expect(top.out).toMatch(/^57 puts, .*\/registry\/configmaps\/\n4 puts, 4 deletes, /);
+    expect(top.out).toMatch(/^57 puts, .*\/registry\/configmaps\/\n4 puts, 3 deletes, /);
     await screen.type('r', '\n0 writes since');
     // A new count includes the changes that the browser has seen before.
     await screen.shows(/- \/registry\/secrets\/ci\/job-3/);
-    expect(rowsOf(await screen.type(`${LEFT}w`, '65 writes since'))).toEqual(counted);
+    expect(rowsOf(await screen.type(`${LEFT}w`, '64 writes since'))).toEqual(counted);
   });
 
   it('browse counts writes from now if the changes that it has seen are compacted', async () => {

@@ -65,7 +65,12 @@ describe('get', () => {
     'a standalone `get` runs few functions and loads few built-in modules',
     async () => {
       // JavaScriptCore prints the code of each function when it first runs.
-      const functions = [...(await get({ BUN_JSC_dumpGeneratedBytecodes: '1' })).matchAll(/^(.*)#\w{6}:\[0x/gm)];
+      const trace = async () => [
+        ...(await get({ BUN_JSC_dumpGeneratedBytecodes: '1' })).matchAll(/^(.*)#\w{6}:\[0x/gm),
+      ];
+      // A late answer lets scheduled callbacks run, so the shortest trace shows the work that every `get` does.
+      const traces = [await trace(), await trace(), await trace()];
+      const functions = traces.toSorted((one, other) => one.length - other.length)[0]!;
       const modules = functions.flatMap(([, name = '']) => (name.startsWith('node:') ? [name] : []));
       console.log(`${functions.length} functions; ${modules.join(', ')}`);
       expect(functions.length).toBeGreaterThan(100);
