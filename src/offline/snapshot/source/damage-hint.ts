@@ -1,18 +1,14 @@
 /** Chooses the advice for an unreadable database, based on the size and content of its file. */
 import { basename, dirname, resolve } from 'node:path';
-import { constants, gunzipSync } from 'node:zlib';
-import { attempt, etcdctl, etcdutl, type FileSystem } from '../../../base/index.ts';
+import { etcdctl, etcdutl, type FileSystem } from '../../../base/index.ts';
 import { isPageHeader } from '../../../storage/bbolt/index.ts';
 import { formatOf, headOf } from './packed/formats.ts';
-import { statedSize } from './stream.ts';
+import { isExport, statedSize } from './stream.ts';
 import { unusedPath } from './unused-path.ts';
 
 /** How much of a file without meta pages is searched for other pages. */
 const SEARCHED_BYTES = 4 * 1024 * 1024;
 const PAGE_SIZES = [4096, 16_384, 65_536];
-/** The start of the output of `export` or of `get -w json`. `\s` also matches a byte order mark. */
-const EXPORTED_KEYS = /^\s*\{[^{}]*"(?:etcdctl"\s*:\s*\d|header"\s*:\s*\{)/;
-const EXPORT_HEAD_BYTES = 4096;
 
 /**
  * @param path a file or a data directory
@@ -27,8 +23,6 @@ export function damageHint(files: FileSystem, path: string, fault: string): stri
   const head = headOf(files, path, SEARCHED_BYTES);
   if (isExport(head))
     return `this is an export of keys, and not a snapshot. To see what import would write to a running cluster: ${etcdctl`import ${path} --dry-run`}`;
-  if (isGzippedExport(head))
-    return `this is a compressed export of keys, and not a snapshot. Unpack it, and see what import would write to a running cluster: ${etcdctl`import FILE --dry-run`}`;
   if (formatOf(head)?.reader) {
     const copied = fault === 'digest-missing' ? ' accept a copied database with --skip-hash-check,' : '';
     return `the snapshot in it is incomplete or damaged; use another copy of it,${copied} or recover its data: ${salvage}`;
@@ -45,14 +39,6 @@ export function damageHint(files: FileSystem, path: string, fault: string): stri
     return `the file was cut short at ${info?.size} of ${stated} bytes; use another copy of it, or recover what is left: ${salvage}`;
   const asItIs = fault === 'digest-wrong' ? ' use it anyway with --skip-hash-check,' : '';
   return `the file was damaged after it was written; use another copy of it,${asItIs} or recover its data: ${salvage}`;
-}
-
-const isExport = (head: Buffer): boolean => EXPORTED_KEYS.test(head.toString('utf8', 0, EXPORT_HEAD_BYTES));
-
-function isGzippedExport(head: Buffer): boolean {
-  // With this flush, zlib accepts a stream that ends early.
-  const start = attempt(() => gunzipSync(head.subarray(0, EXPORT_HEAD_BYTES), { finishFlush: constants.Z_SYNC_FLUSH }));
-  return start !== undefined && isExport(start);
 }
 
 /** Whether the start of a file has pages of a database, even if its meta pages are lost. */

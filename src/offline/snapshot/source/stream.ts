@@ -1,5 +1,5 @@
 import { decodeMeta } from '../../../storage/bbolt/index.ts';
-import { type InputLimit, limited, peek } from '../../../base/index.ts';
+import { etcdctl, type InputLimit, limited, peek } from '../../../base/index.ts';
 import { SnapshotError } from '../errors.ts';
 import { formatOf } from './packed/formats.ts';
 import { refusalOfStream } from './packed/refusal.ts';
@@ -15,6 +15,10 @@ export const META_BYTES = 65 * 1024;
  * allocates 16 MiB ahead, and a member may write while the file is copied.
  */
 const SPARE_BYTES = 256 * 1024 * 1024;
+/** The start of the output of `export` or of `get -w json`. `\s` also matches a byte order mark. */
+const EXPORTED_KEYS = /^\s*\{[^{}]*"(?:etcdctl"\s*:\s*\d|header"\s*:\s*\{)/;
+const EXPORT_HEAD_BYTES = 4096;
+const NO_META_PAGE = 'invalid database: the input does not start with a valid meta page';
 
 /**
  * Passes a stream through after checking that it starts like a database. The database size in the meta pages determines
@@ -35,13 +39,19 @@ export async function* checkedSnapshotStream(input: AsyncIterable<Uint8Array>): 
     if (!isChecked) {
       const format = formatOf(head);
       if (format) throw refusalOfStream(format);
-      if (statedBytes === 0 && head.length >= META_BYTES)
-        throw new SnapshotError('invalid', 'invalid database: the input does not start with a valid meta page');
+      if (statedBytes === 0 && isExport(head)) {
+        throw new SnapshotError('invalid', NO_META_PAGE, {
+          hint: `this is an export of keys, and not a snapshot. To see what import would write to a running cluster, give it the export as a plain file: ${etcdctl`import FILE --dry-run`}`,
+        });
+      }
+      if (statedBytes === 0 && head.length >= META_BYTES) throw new SnapshotError('invalid', NO_META_PAGE);
       isChecked = true;
     }
     yield chunk;
   }
 }
+
+export const isExport = (head: Buffer): boolean => EXPORTED_KEYS.test(head.toString('utf8', 0, EXPORT_HEAD_BYTES));
 
 /** The size of a database according to the meta pages in its first bytes; 0 if there is no valid one. */
 export const statedSize = (head: Uint8Array): number =>

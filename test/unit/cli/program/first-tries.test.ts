@@ -55,11 +55,24 @@ it.each(['rollback', 'rollback /a', 'rollback /a/ --prefix'])('%s without a revi
 
 describe('exported keys in place of a snapshot', () => {
   const scratch = useScratch();
-  it('snapshot restore recognizes an export that is compressed with gzip', async () => {
-    const file = scratch.put('keys.gz', gzipSync('{"etcdctl":1}\n{"end":0}\n'));
-    const { err } = await runOffline('etcdutl', ['snapshot', 'restore', file, `--data-dir=${file}.etcd`]);
-    expect(hintsIn(err)).toEqual([expect.stringContaining('a compressed export')]);
-  });
+  it.each([1, 5000])(
+    'snapshot commands name import for a compressed or piped export, with the key count %i',
+    async (count) => {
+      const exported = Buffer.from(`{"etcdctl":1}\n${'{"key":"a","value":"b"}\n'.repeat(count)}{"end":${count}}\n`);
+      const file = scratch.put('keys.gz', gzipSync(exported));
+      const sources: [string, FakeIoOptions][] = [
+        [file, {}],
+        ['-', { stdin: exported }],
+        ['-', { stdin: gzipSync(exported) }],
+      ];
+      for (const words of [['status'], ['verify'], ['restore', `--data-dir=${file}.etcd`]]) {
+        for (const [source, options] of sources) {
+          const { code, err } = await runOffline('etcdutl', ['snapshot', ...words, source], options);
+          expect([code, hintsIn(err)]).toEqual([1, [expect.stringMatching(/an export.*import FILE --dry-run$/)]]);
+        }
+      }
+    },
+  );
 
   it.each(['export /saved', 'get /saved -w json'])(
     'snapshot commands refer the output of %s to import',
