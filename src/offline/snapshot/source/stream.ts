@@ -23,7 +23,7 @@ const NO_META_PAGE = 'invalid database: the input does not start with a valid me
 /**
  * Passes a stream through after checking that it starts like a database. The database size in the meta pages determines
  * how many bytes the stream may have. A very short stream is passed on without the check for a meta page, so that the
- * caller reports the same error as for a short file.
+ * caller reports the same error as for a short file. An export of keys is refused at any length.
  * @throws SnapshotError `packed` or `invalid`, InputLimitError
  */
 export async function* checkedSnapshotStream(input: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, undefined> {
