@@ -2,6 +2,7 @@ import { isIP } from 'node:net';
 import { parseDuration, quote, TextError } from '../../base/index.ts';
 import { parseGoUrl } from '../../base/go/url.ts';
 import { splitHostPort } from '../../base/etcd/peer-urls.ts';
+import { ClosedSetError } from './flags/closed-set.ts';
 import type { FlagValues } from './flags/values.ts';
 import { FLAGS } from './flags/table.ts';
 import { isLogFile } from './log/outputs.ts';
@@ -13,12 +14,14 @@ export class SettingsError extends Error {
 }
 
 const LONGEST_ELECTION_MS = 50_000;
+const LOG_LEVELS = ['debug', 'info', 'warn', 'error', 'dpanic', 'panic', 'fatal'];
+const COMPACTION_MODES = ['periodic', 'revision'];
 const TLS_VERSIONS = ['', 'TLS1.2', 'TLS1.3'];
 
 /**
  * Rejects the settings that etcd rejects, using etcd's messages. Also rejects settings that this server does not
  * support.
- * @throws SettingsError
+ * @throws SettingsError or ClosedSetError
  */
 export function checkSettings(settings: ServerSettings, values: FlagValues): void {
   refuseUnsupported(values);
@@ -50,7 +53,7 @@ function refuseUnsupported(values: FlagValues): void {
 
 function checkLogging({ logger, logOutputs, logRotation, logLevel, logFormat }: ServerSettings): void {
   if (logger === 'capnslog') refuse('--logger=capnslog is removed in v3.5');
-  if (logger !== 'zap') refuse(`unknown logger option ${quote(logger)}`);
+  if (logger !== 'zap') throw new ClosedSetError(`unknown logger option ${quote(logger)}`, ['zap']);
   if (logOutputs.length > 1 && logOutputs.includes('default')) {
     refuse('multi logoutput for "default" is not supported yet');
   }
@@ -58,9 +61,7 @@ function checkLogging({ logger, logOutputs, logRotation, logLevel, logFormat }: 
   if (logRotation !== undefined && fileCount !== 1 && (logOutputs.length === 1 || fileCount > 1)) {
     refuse('--log-outputs requires a single file path when --log-rotate-config-json is defined');
   }
-  if (!['debug', 'info', 'warn', 'error', 'dpanic', 'panic', 'fatal'].includes(logLevel)) {
-    refuse(`unrecognized level: ${quote(logLevel)}`);
-  }
+  if (!LOG_LEVELS.includes(logLevel)) throw new ClosedSetError(`unrecognized level: ${quote(logLevel)}`, LOG_LEVELS);
   if (logFormat !== 'json' && logFormat !== 'console') {
     refuse(`unknown log format: ${logFormat}, supported values json, console`);
   }
@@ -164,11 +165,12 @@ export type Retention = { readonly ms: number } | { readonly revisions: bigint }
 /**
  * Parses --auto-compaction-retention. A plain number means hours or revisions, depending on the mode; anything else is
  * a duration.
- * @throws SettingsError
+ * @throws SettingsError or ClosedSetError
  */
 export function readRetention(mode: string, retention: string): Retention {
-  if (mode !== 'periodic' && mode !== 'revision') {
-    refuse(mode === '' ? 'undefined auto-compaction-mode' : `unknown auto-compaction-mode ${quote(mode)}`);
+  if (!COMPACTION_MODES.includes(mode)) {
+    const message = mode === '' ? 'undefined auto-compaction-mode' : `unknown auto-compaction-mode ${quote(mode)}`;
+    throw new ClosedSetError(message, COMPACTION_MODES);
   }
   if (/^\+?\d+$/.test(retention)) {
     const count = BigInt(retention.replace('+', ''));

@@ -15,6 +15,7 @@ import {
 import { MemberRemovedError, MemberStartError, SERVER_VERSION } from '../member/index.ts';
 import { SettingsError } from './check-settings.ts';
 import { configure } from './configure.ts';
+import { ClosedSetError, closedSetHint } from './flags/closed-set.ts';
 import { FlagError, parseCommandLine } from './flags/command-line.ts';
 import { ConfigFileError } from './flags/config-file.ts';
 import { configText } from './flags/config-text.ts';
@@ -68,12 +69,17 @@ export async function main(args: readonly string[], disk?: FileSystem): Promise<
   exit(ended instanceof MemberRemovedError ? 0 : 1);
 }
 
+function errorFields(error: unknown): { readonly error: string; readonly hint?: string } {
+  const hint = closedSetHint(error);
+  return { error: messageOf(error), ...(hint !== undefined && { hint }) };
+}
+
 /** Returns the log event for a failed start, with etcd's message. */
 function failureOf(
   error: unknown,
   { dataDir, walDir }: { readonly dataDir: string; readonly walDir?: string },
 ): LogEvent {
-  const fields = { error: messageOf(error) };
+  const fields = errorFields(error);
   const isMistyped = error instanceof MemberStartError && error.code === 'peerUrls';
   if (isMistyped) return { level: 'warn', message: 'failed to start', fields };
   const isDamage = isError(error) && ['BboltError', 'WalError'].includes(error.name);
@@ -100,15 +106,14 @@ function settle(args: readonly string[]): Settled | undefined {
     return { settings, log };
   } catch (error) {
     if (error instanceof FlagError) {
-      toStderr(`${error.message}\n${USAGE}\n`);
+      const hint = closedSetHint(error);
+      toStderr(`${error.message}\n${hint === undefined ? '' : `hint: ${hint}\n`}${USAGE}\n`);
       return exit(2);
     }
-    if (error instanceof SettingsError || error instanceof ConfigFileError || error instanceof EnvironmentError) {
+    if ([SettingsError, ClosedSetError, ConfigFileError, EnvironmentError].some((kind) => error instanceof kind)) {
       earlyLog({ level: 'info', message: 'Running: ', fields: { args: ['etcd', ...args.map(withoutSecret)] } });
-      earlyLog({ level: 'warn', message: 'failed to verify flags', fields: { error: error.message } });
-      return exit(1);
     }
-    earlyLog({ level: 'warn', message: 'failed to verify flags', fields: { error: messageOf(error) } });
+    earlyLog({ level: 'warn', message: 'failed to verify flags', fields: errorFields(error) });
     return exit(1);
   }
 }

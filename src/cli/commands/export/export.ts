@@ -2,7 +2,7 @@ import { exportKeys, type ExportOptions } from '../../../operations/export-impor
 import { defineCommand } from '../../program/command.ts';
 import type { Context } from '../../program/context.ts';
 import { endpointList } from '../../connection/index.ts';
-import { badArgs, badFeature } from '../../errors/errors.ts';
+import { badArgs, badFeature, validValues } from '../../errors/errors.ts';
 import { bool, flagName, type FlagValues, int64, string } from '../../flags/index.ts';
 import { spoolOptions, withSpooledOutput } from '../../io/spooled-output.ts';
 import { hintAtExportArgument } from '../../command-parts/argument-hints.ts';
@@ -38,7 +38,12 @@ async function run(context: Context, { values, other, ...options }: Options): Pr
   if (other !== undefined) return (await import('./compare.ts')).compareWith(context, other, options.prefix);
   const { io, settings } = context;
   const { format } = settings;
-  if (format !== 'simple' && format !== 'json') throw badFeature(`${format} not supported as output format`);
+  if (format !== 'simple' && format !== 'json') {
+    throw badFeature(
+      `${format} not supported as output format`,
+      validValues(['json', 'simple'], 'formats of this output'),
+    );
+  }
   const decodedLines =
     values.form === 'decoded' ? await (await import('./decoded.ts')).decodedLines(values) : undefined;
   await withSpooledOutput(io, (out) => {

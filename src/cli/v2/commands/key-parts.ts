@@ -32,6 +32,8 @@ export function printEvent({ io, globals, print }: Call, { action, node, prevNod
     case 'json':
       return print(formatJson({ action, node, prevNode }));
     default:
-      return io.stderr.write(`Unsupported output format: ${globals.output}\n`);
+      return io.stderr.write(
+        `Unsupported output format: ${globals.output}\nhint: the formats are simple, extended, json\n`,
+      );
   }
 }

@@ -1,5 +1,6 @@
 import { parseBool, parseDuration, parseInt64, parseUint64, quote, TextError } from '../../../base/index.ts';
 import { parsePeerUrls } from '../../../base/etcd/peer-urls.ts';
+import { ClosedSetError } from './closed-set.ts';
 import type { Flag } from './flag.ts';
 import { parseGates } from './gates.ts';
 import { NumberError } from '../../../base/go/number.ts';
@@ -25,7 +26,8 @@ export function checkValue(flag: Flag, text: string): void {
   if (flag.exceptions?.includes(text) === true) return;
   if (flag.choices !== undefined && !flag.choices.includes(text)) {
     // etcd's message includes the invalid value only for --v2-deprecation.
-    throw new TextError(flag.name === 'v2-deprecation' ? `invalid value ${quote(text)}` : 'invalid value');
+    const message = flag.name === 'v2-deprecation' ? `invalid value ${quote(text)}` : 'invalid value';
+    throw new ClosedSetError(message, flag.choices.filter(Boolean));
   }
   switch (flag.kind) {
     case 'switch':

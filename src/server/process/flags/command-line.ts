@@ -92,6 +92,6 @@ function refuseBadValue(flag: Flag, name: string, text: string): void {
     if (!(error instanceof TextError)) throw error;
     const what = flag.kind === 'switch' ? 'boolean value' : 'value';
     const link = flag.kind === 'switch' ? '' : 'flag ';
-    throw new FlagError(`invalid ${what} ${quote(text)} for ${link}-${name}: ${error.message}`);
+    throw new FlagError(`invalid ${what} ${quote(text)} for ${link}-${name}: ${error.message}`, { cause: error });
   }
 }

@@ -106,7 +106,7 @@ function readField(field: string, name: string, value: unknown, values: Map<stri
     checkValue(flag, text);
   } catch (error) {
     if (!(error instanceof TextError)) throw error;
-    throw new ConfigFileError(`unexpected error setting up ${field}: ${error.message}`);
+    throw new ConfigFileError(`unexpected error setting up ${field}: ${error.message}`, { cause: error });
   }
   values.set(name, text);
 }

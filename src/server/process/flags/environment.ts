@@ -7,8 +7,8 @@ export class EnvironmentError extends Error {
   override readonly name = 'EnvironmentError';
   readonly fields: LogEvent['fields'];
 
-  constructor(message: string, fields: LogEvent['fields'] = {}) {
-    super(message);
+  constructor(message: string, fields: LogEvent['fields'] = {}, options?: ErrorOptions) {
+    super(message, options);
     this.fields = fields;
   }
 }
@@ -43,7 +43,7 @@ export function readEnvironment(
       checkValue(flag, value);
     } catch (error) {
       if (!(error instanceof TextError)) throw error;
-      throw new EnvironmentError(`invalid value ${quote(value)} for ${name}: ${error.message}`);
+      throw new EnvironmentError(`invalid value ${quote(value)} for ${name}: ${error.message}`, {}, { cause: error });
     }
     values.set(flag.name, value);
     used.add(name);

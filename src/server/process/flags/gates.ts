@@ -1,4 +1,5 @@
 import { parseBool, TextError } from '../../../base/index.ts';
+import { ClosedSetError } from './closed-set.ts';
 
 type Stage = 'alpha' | 'beta';
 
@@ -49,7 +50,7 @@ export function parseGates(text: string): GateValues {
     const stage = Object.hasOwn(ALL_OF, name) ? ALL_OF[name] : undefined;
     if (stage !== undefined) stages.set(stage, value);
     else if (isGate(name)) named.set(name, value);
-    else throw new TextError(`unrecognized feature gate: ${name}`);
+    else throw new ClosedSetError(`unrecognized feature gate: ${name}`, Object.keys({ ...ALL_OF, ...GATES }));
   }
   const value = (name: GateName): boolean => named.get(name) ?? stages.get(GATES[name].stage) ?? GATES[name].initial;
   return {

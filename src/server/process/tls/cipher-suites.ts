@@ -2,6 +2,7 @@ import { constants } from 'node:crypto';
 import { getCiphers } from 'node:tls';
 import { quote } from '../../../base/index.ts';
 import { SettingsError } from '../check-settings.ts';
+import { ClosedSetError } from '../flags/closed-set.ts';
 
 /**
  * Maps the IANA names of cipher suites, which etcd's flag uses, to OpenSSL's names. TLS 1.3 suites are always enabled,
@@ -36,14 +37,16 @@ const TLS_1_3 = constants.defaultCipherList.split(':').filter((name) => name.sta
 
 /**
  * Returns the cipher list for OpenSSL, or undefined if no suites are given.
- * @throws SettingsError for a suite that is unknown or not supported by this OpenSSL
+ * @throws ClosedSetError for an unknown suite, and SettingsError for a suite that this OpenSSL does not support
  */
 export function cipherList(names: readonly string[]): string | undefined {
   if (names.length === 0) return undefined;
   const offered = new Set(getCiphers());
   const chosen = names.map((name) => {
     const openssl = Object.hasOwn(OPENSSL_NAMES, name) ? OPENSSL_NAMES[name] : undefined;
-    if (openssl === undefined) throw new SettingsError(`unexpected TLS cipher suite ${quote(name)}`);
+    if (openssl === undefined) {
+      throw new ClosedSetError(`unexpected TLS cipher suite ${quote(name)}`, Object.keys(OPENSSL_NAMES));
+    }
     if (!offered.has(openssl.toLowerCase())) {
       throw new SettingsError(`TLS cipher suite ${quote(name)} is not offered by the OpenSSL of this machine`);
     }

@@ -36,6 +36,7 @@ it.each([
   ['role grant-permission r all a', '', 'Error: invalid permission type: all', 'read, write, readwrite'],
   ['completion csh', '', 'Error: invalid argument "csh" for "etcdctl completion"', 'bash, zsh, fish, powershell'],
   ['get a -w yml', '', 'Error: unsupported output format', 'the formats are'],
+  ['export -w table', '', 'Error: table not supported as output format', 'json, simple'],
   ['endpoint health -w protobuf', '', 'Error: protobuf not supported as output format', 'json, simple'],
   [
     'txn',

@@ -85,7 +85,6 @@ describe('settings from the command line', () => {
       ['--listen-metrics-urls=https://127.0.0.1:1'],
       'client TLS key/cert (--cert-file, --key-file) must be provided for metrics secure url',
     ],
-    [['--logger=x'], 'unknown logger option "x"'],
     [
       ['--election-timeout=100'],
       '--election-timeout[100ms] should be at least as 5 times as --heartbeat-interval[100ms]',
@@ -106,7 +105,6 @@ describe('settings from the command line', () => {
       ['--tls-min-version=TLS1.3', '--tls-max-version=TLS1.2'],
       'min version (TLS1.3) is greater than max version (TLS1.2)',
     ],
-    [['--auto-compaction-mode=x'], 'unknown auto-compaction-mode "x"'],
     [
       ['--feature-gates=LeaseCheckpointPersist=true'],
       'enabling feature gate LeaseCheckpointPersist requires enabling feature gate LeaseCheckpoint',

@@ -100,8 +100,8 @@ describe('cipher suites', () => {
     );
     expect(list?.slice(-2)).toEqual(['ECDHE-RSA-AES128-GCM-SHA256', 'ECDHE-ECDSA-CHACHA20-POLY1305']);
     expect(list).toContain('TLS_AES_128_GCM_SHA256');
-    expect(() => cipherList(['TLS_NO_SUCH'])).toThrow(new SettingsError('unexpected TLS cipher suite "TLS_NO_SUCH"'));
-    expect(() => cipherList(['constructor'])).toThrow(new SettingsError('unexpected TLS cipher suite "constructor"'));
+    expect(() => cipherList(['TLS_NO_SUCH'])).toThrow('unexpected TLS cipher suite "TLS_NO_SUCH"');
+    expect(() => cipherList(['constructor'])).toThrow('unexpected TLS cipher suite "constructor"');
   });
 });
 
