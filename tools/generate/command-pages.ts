@@ -88,9 +88,9 @@ function commandPage(command: CommandDoc, offline: readonly CommandDoc[]): strin
           `## ${nameOf(leaf)}`,
           ...(referral(leaf, offline) ?? commandBlocks(leaf)),
         ]);
-  const legend = blocks.some((block) => block.includes(NOT_IN_GO)) ? `${LEGEND}\n` : '';
   const links = `See also the [global flags](../global-flags.md#${command.names[0]}) and [all commands](../commands.md).`;
-  return page(nameOf(command), ...blocks, legend + links);
+  // The index of the commands explains the mark.
+  return page(nameOf(command), ...blocks, links).replaceAll(NOT_IN_GO, `[${NOT_IN_GO}](../commands.md)`);
 }
 
 const commandBlocks = (command: CommandDoc): string[] => [
