@@ -6,6 +6,7 @@ import { flagName } from '../../../../src/cli/flags/index.ts';
 import { runCli, runOffline } from '../../../support/cli.ts';
 import { allCommands } from '../../../support/command-tree.ts';
 import { fakeClient } from '../../../support/fakes/fake-client.ts';
+import { serveHttp } from '../../../support/servers/http-server.ts';
 
 /** The words that a command needs before it looks at its flags. */
 const ARGUMENTS: Record<string, string> = { rollback: 'a --to-rev=2', 'context add': 'a', cp: 'a b', mv: 'a b' };
@@ -56,4 +57,11 @@ it.each([
   const { err } = await runCli(line.split(' '), fakeClient(), { stdin });
   expect(err.split('\n')[0]).toBe(firstLine);
   expect(err).toContain(cure);
+});
+
+it("the v2 command line lists its formats after Go's line", async () => {
+  const { url } = await serveHttp(() => ({ status: 200, body: '{"action":"get","node":{"key":"/k","value":"v"}}' }));
+  const words = [`--endpoints=${url}`, '--no-sync', '-o', 'yaml', 'get', 'k'];
+  const { err } = await runCli(words, undefined, { env: { ETCDCTL_API: '2' } });
+  expect(err).toBe('Unsupported output format: yaml\nhint: the formats are simple, extended, json\n');
 });
