@@ -1,4 +1,5 @@
 /** Runs the cells of the table: each operation of a test cluster has to end in each situation. */
+import { setTimeout as sleep } from 'node:timers/promises';
 import { messageOf } from '../../../src/base/index.ts';
 import { CLIENT_OPERATIONS } from './client-operations.ts';
 import { CLUSTER_OPERATIONS } from './cluster-operations.ts';
@@ -89,4 +90,20 @@ export async function faultsOf(cell: Cell, arranged = (): void => undefined): Pr
   }
   await step('cluster.stop()', () => scene.cluster.stop()).catch(note);
   return faults;
+}
+
+/** A cell that runs longer than this is waiting for a timeout, so the next cell can start beside it. */
+const BUSY_MS = 150;
+
+/** Returns what is wrong in all cells of an operation. */
+export async function faultsOfOperation(name: string): Promise<string[]> {
+  const running: Promise<string[]>[] = [];
+  for (const cell of CELLS.filter((other) => other.name === name)) {
+    let arranged = (): void => undefined;
+    const whenArranged = new Promise<void>((resolve) => (arranged = resolve));
+    const faults = faultsOf(cell, arranged);
+    running.push(faults);
+    await Promise.race([faults, whenArranged.then(() => sleep(BUSY_MS))]);
+  }
+  return (await Promise.all(running)).flat();
 }
