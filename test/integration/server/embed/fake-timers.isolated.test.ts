@@ -1,5 +1,6 @@
 import { createRequire } from 'node:module';
-import { afterEach, expect, it, vi } from 'vitest';
+import timers from 'node:timers/promises';
+import { afterEach, expect, it, onTestFinished, vi } from 'vitest';
 import type { Cluster, startCluster as StartCluster } from '../../../../src/embed/index.ts';
 
 /** Uses the built library, because only the build protects it from fake timers. */
@@ -26,3 +27,12 @@ it.each(['system', 'virtual'] as const)(
     await cluster.stop();
   },
 );
+
+it('a cluster makes a large snapshot while a test fakes node:timers/promises, as node:test does', async () => {
+  // With this much data, the member pauses its work several times to let the event loop run.
+  const data = Object.fromEntries(Array.from({ length: 20_000 }, (_, at) => [`key${at}`, 'x'.repeat(2000)]));
+  cluster = await startCluster({ data, listen: false, startTimeoutMs: 60_000 });
+  const fake = vi.spyOn(timers, 'setImmediate').mockRejectedValue(new Error('a fake timer never fires'));
+  onTestFinished(() => fake.mockRestore());
+  expect((await cluster.snapshot()).length).toBeGreaterThan(40_000_000);
+});
