@@ -189,7 +189,10 @@ export interface Cluster extends StoredKeys, AsyncDisposable {
   addLearner(options?: { readonly name?: string | undefined }): Promise<ClusterMember>;
   /** Promotes a learner to a voting member as soon as it has caught up with the leader. */
   promote(learner: MemberName): Promise<void>;
-  /** Removes a member from the cluster, stops it and deletes its data. If it was the leader, an election follows. */
+  /**
+   * Removes a member from the cluster, stops it and deletes its data. If it was the leader, an election follows. On the
+   * system clock and without network faults, the call waits for that election.
+   */
   removeMember(member: MemberName): Promise<void>;
   /** Returns the members' latest log events. */
   recentLog(): readonly LogEvent[];

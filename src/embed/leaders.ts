@@ -38,6 +38,18 @@ export class Leaders {
     return this.#poller.waitFor(condition, FAILURE);
   }
 
+  /** Waits for a leader as long as enough members are awake to elect one. Gives up silently after the default timeout. */
+  async waitForElection(): Promise<void> {
+    const isOver = (): true | undefined => this.current !== undefined || !this.#isMajorityAwake || undefined;
+    await this.#poller.waitFor(isOver, FAILURE).catch(() => undefined);
+  }
+
+  get #isMajorityAwake(): boolean {
+    const awake = this.#nodes.all.filter(({ isRunning, isPaused }) => isRunning && !isPaused);
+    const voters = awake[0]?.running?.voterIds ?? [];
+    return awake.filter(({ id }) => voters.includes(id)).length > voters.length / 2;
+  }
+
   /** A leader that is paused or cut off from a majority considers itself the leader for a while, but can do nothing. */
   #hasQuorum(leader: ClusterNode): boolean {
     const voters = leader.running?.voterIds ?? [];

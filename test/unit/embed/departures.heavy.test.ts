@@ -26,6 +26,13 @@ it.each(['system', 'virtual'] as const)(
   },
 );
 
+it('a cluster on the system clock accepts a write right after the removal of its leader', async () => {
+  await using cluster = await startCluster({ size: 3, listen: false });
+  await cluster.removeMember(await cluster.waitForLeader());
+  expect(cluster.leader).toBeDefined();
+  await cluster.client().put('key').value('value');
+});
+
 it('a removed leader stays until its delayed messages have reached the survivor', async () => {
   await using cluster = await startCluster({ ...VIRTUAL, size: 2 });
   const survivor = followerOf(cluster);
