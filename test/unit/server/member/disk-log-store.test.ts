@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { DiskLogStore, fromDisk } from '../../../../src/server/member/consensus/disk-log-store.ts';
 import { LogStorage } from '../../../../src/server/member/consensus/log-store.ts';
 import { EMPTY_CONF_STATE, type Entry, NO_BYTES } from '../../../../src/server/raft/index.ts';
@@ -74,6 +74,14 @@ describe('a log on disk', () => {
     expect([store.storage.firstIndex(), store.storage.lastIndex()]).toEqual([51n, 50n]);
     // The snapshot must survive an immediate power failure.
     expect(readSnapshotMarks(files.crash(), WAL).at(-1)?.index).toBe(50n);
+  });
+
+  it('the hard state that is saved with a snapshot commits no entry that is written after it', async () => {
+    const { store } = begin();
+    using saveSnapshot = vi.spyOn(LogWriter.prototype, 'saveSnapshot');
+    const hardState = { term: 2n, vote: 0n, commit: 51n };
+    await store.append({ snapshot: snapshotAt(50n, 2n), entries: [entry(51n, 2n)], hardState });
+    expect(saveSnapshot.mock.calls.map(([, state]) => state)).toEqual([{ ...hardState, commit: 50n }]);
   });
 
   it('saving a snapshot replaces a torn snap file that a crash left behind', async () => {

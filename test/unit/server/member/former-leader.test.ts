@@ -103,6 +103,20 @@ describe('a resumed leader', () => {
     expect(await lab.read(next, 'lock')).toBe('x');
   });
 
+  it('a leader asks a quorum only for the first renewal after a short pause', async () => {
+    const clocks: MemberClock[] = [];
+    lab = await Lab.start(3, ({ clock }, i) => ({ clock: (clocks[i] = new MemberClock(clock)) }));
+    const { leader } = lab;
+    await lab.wait(leader.lease.grant({ ID: 1n, TTL: 60n }, ANYONE));
+    for (const clock of clocks) clock.pause();
+    await lab.pass(500, 100);
+    for (const clock of clocks) clock.resume();
+    await lab.pass(100, 100);
+    await renew(leader, 1n);
+    lab.network.cut(leader.id);
+    expect(await renew(leader, 1n)).toBe(60n);
+  });
+
   it('a leader that was paused does not renew a lease that its successor has revoked', async () => {
     const { old, next, resume } = await pauseLeader(20);
     await lab.wait(next.lease.revoke({ ID: 2n }, ANYONE));
