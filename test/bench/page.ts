@@ -19,6 +19,7 @@ interface Row {
 }
 
 const GET = { label: '`get`', section: 'etcdctl get', isInReadme: true };
+const GET_WITH_TLS = { ...GET, label: '`get`, mutual TLS', section: 'etcdctl get with mutual TLS' };
 /** The second peer is Go's `snapshot restore`. */
 const SALVAGE = { section: 'etcdutl salvage of 2048 MiB', contender: 'ours, salvage with a log', peer: 1 };
 /** The peer is Go's `watch --rev=1`, which reads the same history. */
@@ -31,11 +32,8 @@ const SERVER = { section: 'Server, one member' };
 const ROWS: readonly Row[] = [
   GET,
   { ...GET, isOnNode: true },
-  {
-    ...GET,
-    label: '`get`, mutual TLS',
-    section: 'etcdctl get with mutual TLS',
-  },
+  GET_WITH_TLS,
+  { ...GET_WITH_TLS, isOnNode: true, isInReadme: false },
   {
     label: '`get --prefix`, 1M keys',
     section: 'etcdctl get --prefix of 1000000 keys, -w simple',

@@ -18,16 +18,17 @@ const FOR_BUNDLERS = { format: 'esm', outExtension: { '.js': '.mjs' } } as const
 export async function buildLibrary(dist: string): Promise<void> {
   const outdir = `${dist}/library`;
   const options = { ...READABLE, outdir, inject: ['./tools/build/real-timers.ts'] };
+  const timerPromises = replace(/^node:timers\/promises$/, 'real-timer-promises.ts');
   await bundle({
     ...options,
     ...COMMON_JS,
     ...AS_SCRIPT,
     ...POSITIONS_MAP,
-    plugins: [requireEsModules],
+    plugins: [requireEsModules, timerPromises],
     entryPoints: ENTRY_POINTS,
   });
   const staticBuiltins = replace(/\/builtins\.ts$/, 'static-builtins.ts');
-  await bundle({ ...options, ...FOR_BUNDLERS, plugins: [staticBuiltins], entryPoints: CLIENTS });
+  await bundle({ ...options, ...FOR_BUNDLERS, plugins: [staticBuiltins, timerPromises], entryPoints: CLIENTS });
   writeDeclarations(
     Object.values(ENTRY_POINTS).map((path) => join(root, path)),
     `${outdir}/types`,

@@ -1,3 +1,4 @@
+import { setImmediate } from 'node:timers/promises';
 import { type Clock, systemClock } from '../../base/index.ts';
 import type { Page } from './page.ts';
 
@@ -47,8 +48,7 @@ export async function runSteps<T>(steps: Generator<unknown, T>, options: StepOpt
       if (step.done) return step.value;
       if (clock.nowMs() < turnEnds) continue;
       onTurn?.();
-      // The library build protects the global function from a test's fake timers, but not `node:timers/promises`.
-      await new Promise((resolve) => setImmediate(resolve));
+      await setImmediate();
       signal?.throwIfAborted();
       turnEnds = clock.nowMs() + TURN_MS;
     }

@@ -28,11 +28,12 @@ it.each(['system', 'virtual'] as const)(
   },
 );
 
-it('a cluster makes a large snapshot while a test fakes node:timers/promises, as node:test does', async () => {
-  // With this much data, the member pauses its work several times to let the event loop run.
-  const data = Object.fromEntries(Array.from({ length: 20_000 }, (_, at) => [`key${at}`, 'x'.repeat(2000)]));
+it('a cluster makes and reads a large snapshot while a test fakes node:timers/promises, as node:test does', async () => {
+  // With this much data, reading the snapshot pauses to let the event loop run.
+  const data = Object.fromEntries(Array.from({ length: 10_000 }, (_, at) => [`key${at}`, 'x'.repeat(100)]));
   cluster = await startCluster({ data, listen: false, startTimeoutMs: 60_000 });
   const fake = vi.spyOn(timers, 'setImmediate').mockRejectedValue(new Error('a fake timer never fires'));
   onTestFinished(() => fake.mockRestore());
-  expect((await cluster.snapshot()).length).toBeGreaterThan(40_000_000);
+  await using copy = await startCluster({ data: await cluster.snapshot(), listen: false, startTimeoutMs: 60_000 });
+  expect(await copy.client().getAll().count()).toBe(10_000);
 });
