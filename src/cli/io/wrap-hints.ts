@@ -1,9 +1,10 @@
 /** Breaks hints and causes between their words. A terminal would break them anywhere, even inside an ID to copy. */
 
 const LINE = /^( *)(?:hint|cause): .*$/gm;
-/** A command follows a colon, and runs to the end of its line. Its flag, pipe or program sets it apart from a sentence. */
-const COMMAND =
-  /(?<=: )(?:[A-Z_]+=\S* )*(?:(?:sudo|env|etcd[cu]tl|kube\w+|\w+ctl|docker|chown|chmod|mv|rm) |[\w-]+ -|[^:]* \| ).*$/;
+/** The programs that hints suggest with a subcommand or an operand directly after the name. */
+const PROGRAM = /sudo|env|etcd[cu]tl|kube\w+|\w+ctl|docker|chown|chmod|mkdir|mv|rm|openssl|ansible-vault|7z|unrar/;
+/** A command follows a colon, and runs to the end of its line. Its program, flag, `|` or `&&` sets it apart from a sentence. */
+const COMMAND = new RegExp(String.raw`(?<=: )(?:[A-Z_]+=\S* )*(?:(?:${PROGRAM.source}) |[\w-]+ -|[^:]* (?:\||&&) ).*$`);
 /** Text in quotes or backticks is one word, and so is a path that has a space between two of its slashes. */
 const WORD = /(?:`[^`]*`|"[^"]*"|(?<!\w)'[^']*'|\/[^ /]*(?: [^ /,;:]+){1,3}(?=\/)|[^ ])+/g;
 

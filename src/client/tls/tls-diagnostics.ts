@@ -150,7 +150,7 @@ function parseKey(
   if (isEncrypted(standardKey(pem))) {
     throw unusable('tls: failed to parse private key', {
       cause: `the private key in ${file} is encrypted with a passphrase`,
-      hint: 'give a decrypted copy as --key=PLAIN.key (openssl pkey -in KEY -out PLAIN.key, mode 0600)',
+      hint: 'give a decrypted copy as --key=PLAIN.key (`openssl pkey -in KEY -out PLAIN.key`, mode 0600)',
     });
   }
   if (kinds.includes('OPENSSH PRIVATE KEY')) {

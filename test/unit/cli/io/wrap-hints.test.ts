@@ -45,3 +45,15 @@ it.each([
 ])('a line stays as it is if it is no hint, fits, or is only a command: %j', (text) => {
   expect(wrapHints(text, 30)).toBe(text);
 });
+
+it.each([
+  'openssl pkcs12 -in client.p12 -nocerts -nodes -out client.key',
+  'openssl enc -d OPTIONS -in backup.db.enc >snapshot.db',
+  'ansible-vault decrypt --output=- backup.db >snapshot.db',
+  '7z l /var/backups/etcd/snapshot.7z',
+  'unrar l /var/backups/etcd/snapshot.rar',
+  'mkdir extracted && tar -xf etcd-03:00.tgz -C extracted && etcdutl salvage extracted/member',
+  'watch … --until=put && COMMAND',
+])('a command stays on one line even if no flag follows its program: %s', (command) => {
+  expect(wrapHints(`hint: first run: ${command}\n`, 30)).toBe(`hint: first run:\n  ${command}\n`);
+});

@@ -119,7 +119,7 @@ describe("unusable TLS files fail with Go's messages", () => {
   it('the error for an encrypted private key says how to decrypt it', async () => {
     expect((await thrown(() => read('client.crt', 'encrypted.key'))).lines()).toEqual([
       `the private key in ${path('encrypted.key')} is encrypted with a passphrase`,
-      'hint: give a decrypted copy as --key=PLAIN.key (openssl pkey -in KEY -out PLAIN.key, mode 0600)',
+      'hint: give a decrypted copy as --key=PLAIN.key (`openssl pkey -in KEY -out PLAIN.key`, mode 0600)',
     ]);
   });
 
