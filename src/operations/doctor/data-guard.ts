@@ -1,9 +1,9 @@
 /** No fix starts an empty cluster, or restores over a folder, without naming the data that lies elsewhere on this host. */
-import { printable } from '../../base/index.ts';
+import { etcdctl, printable } from '../../base/index.ts';
 import { storesText, switchToStore, useStore } from './advice/other-data.ts';
 import type { Facts } from './evidence/facts.ts';
 import { isSetAside, otherData } from './evidence/node/other-data.ts';
-import { phrase, stepsOf } from './fix.ts';
+import { inline, phrase, stepsOf } from './fix.ts';
 import type { Found } from './ranking.ts';
 
 /** These fixes ask the evidence themselves, because an edit before their first step would lose the running store. */
@@ -25,6 +25,13 @@ export async function withOtherData(facts: Facts, found: Found): Promise<Found> 
   const { stores, node, isRunning } = data;
   const choice = stores.length > 1 ? `choose a folder. For ${printable(stores[0].path)}, ` : '';
   const stop = isRunning && (node.isGenerated || !stores[0].dataDir) ? phrase`${node.advice.stop}, and ` : '';
-  const lead = `${storesText(stores)}, but etcd would start without that data. Unless you want an empty cluster, first`;
+  // The latest data may be on a missing disk, or with peers that the definition does not name, as on kubeadm's first node.
+  const doubt = isRunning
+    ? ''
+    : phrase` It may be an old copy, so check that etcd's disk is mounted. If the cluster has other members, run ${inline(etcdctl`doctor --only-endpoints=${'URL'}`)} with another member's URL.`;
+  const condition = isRunning
+    ? 'Unless you want an empty cluster'
+    : 'If there is no newer data, and you do not want an empty cluster';
+  const lead = phrase`${storesText(stores)}, but etcd would start without that data.${doubt} ${condition}, first`;
   return { ...found, fix: phrase`${lead} ${choice}${stop}${useStore(data, stores[0])}; then ${fix}` };
 }

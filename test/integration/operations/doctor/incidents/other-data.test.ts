@@ -1,5 +1,5 @@
 /** The member's data lies on its host, but not where etcd looks for it. No fix may end in an empty store. */
-import { mkdirSync, renameSync } from 'node:fs';
+import { cpSync, mkdirSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'vitest';
 import { manifest } from '../../../../support/host/node-layouts.ts';
@@ -62,6 +62,25 @@ describeIncidents('on its node, the data lies elsewhere', [
       host.dataDir = join(scene.directory, editsIn(fix)['data-dir'] ?? '');
       host.start();
       return underSystemd(scene, host);
+    },
+  },
+  {
+    cause: 'a disk that is not mounted, beside a copy of the data directory',
+    code: 'member-stopped',
+    build: async (scene) => {
+      await stopped(scene);
+      const host = scene.host(1);
+      cpSync(join(host.dataDir, 'member/snap'), `${host.dataDir}.bak/member/snap`, { recursive: true });
+      renameSync(host.dataDir, join(scene.directory, 'disk'));
+      mkdirSync(host.dataDir);
+      return onNode(scene, host);
+    },
+    cure: async (scene, fix) => {
+      expect(fix).toMatch(/disk is mounted.*another member's URL.*mount the node's folder \S+orders\.bak/);
+      const host = scene.host(1);
+      renameSync(join(scene.directory, 'disk'), host.dataDir);
+      host.start();
+      return onNode(scene, host);
     },
   },
   {
