@@ -32,7 +32,9 @@ const localWrappers = new Set(
 );
 const remoteWrappers = new Set('kubectl oc k3s microk8s minikube docker podman nerdctl crictl ssh'.split(' '));
 /** These commands take `etcdctl` as an argument without running it. */
-const takesProgramNames = new Set('type which whereis hash command unalias complete chmod cp mv ln ls'.split(' '));
+const takesProgramNames = new Set(
+  'type which whereis hash command unalias complete chmod cp mv ln ls install'.split(' '),
+);
 
 const isEtcdctl = (word: string): boolean => /^([^=]*\/)?etcdctl([-_]?v?[\d.]+|\.exe)?$/.test(word);
 const isScript = (word: string): boolean => /(^|[\s/;&])etcdctl\s|\setcdctl$/.test(word);

@@ -16,10 +16,14 @@ const HARMLESS_PROGRAMS = new Set(
 );
 const HARMLESS_VERBS = /^(get|describe|wait|logs|exec|cp|version|config (view|current-context|get-contexts))( |$)/;
 
+/** `command -v kubectl` does not run the program that it names. */
+const isLookup = ({ words: [program, option] }: OtherCommand): boolean => program === 'command' && option === '-v';
+
 export function selectionBefore({ earlier, scope }: Call, exec: KubectlExec): Selection {
   if (exec.context !== undefined && exec.namespace !== undefined) return { hops: [] };
   let selection: Selection = { hops: [] };
   for (const command of earlier) {
+    if (isLookup(command)) continue;
     const { program, operation, context, kubeconfig } = readCommand(command);
     if (context !== undefined && exec.context !== undefined) continue;
     const isCertain = command.scope.branches.every((branch) => scope.branches.includes(branch));

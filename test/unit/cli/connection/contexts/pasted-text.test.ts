@@ -239,3 +239,19 @@ describe('a pasted text', () => {
     expect(() => read(text)).toThrow(message);
   });
 });
+
+it.each(['sudo chronic', 'xargs --max-args 1', 'sudo nice --adjustment 5', 'sudo flock --timeout 5 /run/lock/backup'])(
+  'a plain call and a call behind `%s` are one connection on this machine',
+  (wrapper) => {
+    const pasted = read(`etcdctl ${flags} endpoint health\n${wrapper} etcdctl ${flags} defrag`);
+    expect(pasted.connection).toEqual(three);
+    expect(pasted.hops).toBeUndefined();
+  },
+);
+
+it.each([
+  `export ${variables}\ninstall etcdctl /usr/local/bin`,
+  `command -v kubectl || exit 1\nkubectl -n kube-system exec etcd-a -- etcdctl ${flags}`,
+])('a command that only names a program leads to no other cluster: %j', (text) => {
+  expect(read(text).hops).toBeUndefined();
+});
