@@ -181,19 +181,24 @@ export class Core {
 
   /**
    * Whether this member is still the leader. If the process was paused or blocked for a while, another leader may have been
-   * elected. In that case, the member confirms its leadership first.
+   * elected. In that case, the member confirms its leadership first. It does not wait for its disk, because a lease
+   * would expire while its renewal waits for a stalled disk.
    */
   async ensureLeadership(): Promise<boolean> {
     const wasPaused = this.#ticker.isOverdue || this.#ticker.pauses > this.#confirmedPauses;
-    return wasPaused ? this.confirmLeadership() : this.leadership.isSelf;
+    return wasPaused ? this.#isStillLeader(() => this.reads.confirm()) : this.leadership.isSelf;
   }
 
   /** Asks a quorum whether this member is still the leader, and waits until it has applied all committed entries. */
-  async confirmLeadership(): Promise<boolean> {
+  confirmLeadership(): Promise<boolean> {
+    return this.#isStillLeader(() => this.reads.catchUp());
+  }
+
+  async #isStillLeader(askQuorum: () => Promise<void>): Promise<boolean> {
     if (!this.leadership.isSelf) return false;
     const { pauses } = this.#ticker;
     try {
-      await this.reads.catchUp();
+      await askQuorum();
     } catch {
       return false;
     }

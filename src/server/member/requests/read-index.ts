@@ -22,6 +22,8 @@ export interface ReadIndexDeps {
 interface Reader {
   readonly settle: () => void;
   readonly fail: (error: Error) => void;
+  /** Such a reader waits only for the leader's answer, and not for this member's state. */
+  readonly isConfirmation?: true;
 }
 
 /** A ReadIndex request, shared by all readers that were waiting when it was first sent. */
@@ -50,6 +52,7 @@ export class ReadIndex {
    * True if the leader has returned the read index, but this member has not yet applied all entries up to that index.
    */
   #isCatchingUp = false;
+  #isConfirmationWaiting = false;
   #closed: Error | undefined;
 
   constructor(deps: ReadIndexDeps) {
@@ -78,6 +81,20 @@ export class ReadIndex {
     });
   }
 
+  /**
+   * Resolves when a quorum has confirmed the leader. Unlike `catchUp`, it does not wait for this member's disk, or for
+   * the reads that do.
+   * @throws EtcdError timeout, leaderChanged, stopped
+   */
+  confirm(): Promise<void> {
+    if (this.#closed) return Promise.reject(this.#closed);
+    return new Promise((settle, fail) => {
+      this.#waiting.push({ settle, fail, isConfirmation: true });
+      this.#isConfirmationWaiting = true;
+      this.#beginSoon();
+    });
+  }
+
   answered(states: readonly ReadState[]): void {
     const round = this.#round;
     const state = round && states.findLast(({ context }) => round.ids.has(keyOf(context)));
@@ -85,7 +102,9 @@ export class ReadIndex {
     if (!round || !state) return;
     this.#end(round);
     this.#isCatchingUp = true;
+    for (const { settle, isConfirmation } of round.readers) if (isConfirmation) settle();
     void this.#finish(round, state.index);
+    this.#beginSoon();
   }
 
   /** Fails the pending request, because it was sent to the previous leader. */
@@ -119,7 +138,7 @@ export class ReadIndex {
    * one request.
    */
   #beginSoon(): void {
-    if (this.#isBeginning || this.#round || this.#isCatchingUp) return;
+    if (this.#isBeginning || this.#round || (this.#isCatchingUp && !this.#isConfirmationWaiting)) return;
     this.#isBeginning = true;
     queueMicrotask(() => {
       this.#isBeginning = false;
@@ -130,6 +149,7 @@ export class ReadIndex {
   #begin(): void {
     const readers = this.#waiting;
     this.#waiting = [];
+    this.#isConfirmationWaiting = false;
     const { clock, timeoutMs } = this.#deps;
     const cancelTimeout = clock.after(timeoutMs, () => this.#timedOut(round));
     const round: Round = { readers, ids: new Set(), cancelTimeout, cancelRetry: () => undefined };

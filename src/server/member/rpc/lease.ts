@@ -95,6 +95,9 @@ async function renew(context: RpcContext, id: bigint, caller: Caller): Promise<b
   });
 }
 
+/** A renewal that clears a checkpoint makes a proposal, which is dropped with `notLeader` after a change of leader. */
+const LEADERSHIP_LOST = [etcdErrors.notPrimary().message, etcdErrors.notLeader().message];
+
 /**
  * Renews a lease on the leader. Returns undefined if leadership was lost during the renewal.
  * @throws EtcdError leaseNotFound, notPrimary
@@ -110,7 +113,7 @@ export async function renewHere(
   try {
     return await core.state.lessor.renew(id);
   } catch (error) {
-    if (error instanceof EtcdError && error.message === etcdErrors.notPrimary().message) return undefined;
+    if (error instanceof EtcdError && LEADERSHIP_LOST.includes(error.message)) return undefined;
     throw error;
   }
 }

@@ -117,6 +117,26 @@ describe('a resumed leader', () => {
     expect(await renew(leader, 1n)).toBe(60n);
   });
 
+  it.each([
+    ['no read', 0],
+    ['a read', 1],
+  ])('a leader whose disk has stalled renews a lease after a short pause, while %s waits', async (_, reads) => {
+    const clocks: MemberClock[] = [];
+    lab = await Lab.start(3, ({ clock }, i) => ({ clock: (clocks[i] = new MemberClock(clock)) }));
+    const { leader, followers } = lab;
+    await lab.wait(leader.lease.grant({ ID: 1n, TTL: 2n }, ANYONE));
+    lab.stall(leader);
+    await lab.write(followers[0]!, 'lock', 'x', 1n);
+    for (let i = 0; i < reads; i++) leader.kv.range(range('lock'), ANYONE).catch(() => undefined);
+    for (const clock of clocks) clock.pause();
+    await lab.pass(500, 100);
+    for (const clock of clocks) clock.resume();
+    await lab.pass(100, 100);
+    const beganMs = lab.clock.nowMs();
+    expect(await renew(leader, 1n)).toBe(2n);
+    expect(lab.clock.nowMs() - beganMs).toBeLessThan(500);
+  });
+
   it('a leader that was paused does not renew a lease that its successor has revoked', async () => {
     const { old, next, resume } = await pauseLeader(20);
     await lab.wait(next.lease.revoke({ ID: 2n }, ANYONE));

@@ -58,6 +58,22 @@ describe('leases', () => {
     expect(await ttlOf(lab.leader, 1n)).toBeLessThan(50n);
   });
 
+  it('a renewal that has to clear a checkpoint during a transfer of leadership goes to the next leader', async () => {
+    lab = await Lab.start(3, { leaseCheckpointIntervalMs: 5000 });
+    const { leader, followers } = lab;
+    await grant(leader, 1n, 100n);
+    await lab.pass(7000);
+    lab.network.lets = ({ type }) => type !== 'MsgTimeoutNow';
+    void leader.maintenance.moveLeader({ targetID: followers[0]!.id }, ANYONE).catch(() => undefined);
+    await lab.pass(10, 10);
+    const renewal = leader.lease.keepAlive(1n, ANYONE);
+    await lab.pass(10, 10);
+    lab.network.lets = () => true;
+    lab.network.deliver(lab.network.sent.findLast(({ type }) => type === 'MsgTimeoutNow')!);
+    expect((await lab.wait(renewal)).TTL).toBe(100n);
+    expect(leader.leaderId).toBe(followers[0]!.id);
+  });
+
   it('a lease that is granted without an id gets a positive id', async () => {
     lab = await Lab.start(1);
     const { ID, TTL } = await grant(lab.leader, 0n, 60n);
