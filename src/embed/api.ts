@@ -191,7 +191,7 @@ export interface Cluster extends StoredKeys, AsyncDisposable {
   promote(learner: MemberName): Promise<void>;
   /**
    * Removes a member from the cluster, stops it and deletes its data. If it was the leader, an election follows. On the
-   * system clock and without network faults, the call waits for that election.
+   * system clock, the call waits for that election if the members can hold it.
    */
   removeMember(member: MemberName): Promise<void>;
   /** Returns the members' latest log events. */

@@ -38,16 +38,22 @@ export class Leaders {
     return this.#poller.waitFor(condition, FAILURE);
   }
 
-  /** Waits for a leader as long as enough members are awake to elect one. Gives up silently after the default timeout. */
+  /** Waits for a leader as long as the members can elect one. Gives up silently after the default timeout. */
   async waitForElection(): Promise<void> {
-    const isOver = (): true | undefined => this.current !== undefined || !this.#isMajorityAwake || undefined;
+    const isOver = (): true | undefined => this.current !== undefined || !this.#canElect || undefined;
     await this.#poller.waitFor(isOver, FAILURE).catch(() => undefined);
   }
 
-  get #isMajorityAwake(): boolean {
+  /** Whether a voter is awake and reaches a majority that is awake. */
+  get #canElect(): boolean {
     const awake = this.#nodes.all.filter(({ isRunning, isPaused }) => isRunning && !isPaused);
-    const voters = awake[0]?.running?.voterIds ?? [];
-    return awake.filter(({ id }) => voters.includes(id)).length > voters.length / 2;
+    return awake.some((candidate) => {
+      const voters = candidate.running?.voterIds ?? [];
+      const reached = awake.filter(
+        (node) => voters.includes(node.id) && (node === candidate || !this.#isCut(node, candidate)),
+      );
+      return reached.includes(candidate) && reached.length > voters.length / 2;
+    });
   }
 
   /** A leader that is paused or cut off from a majority considers itself the leader for a while, but can do nothing. */

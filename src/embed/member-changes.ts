@@ -96,8 +96,7 @@ export class MemberChanges {
     await poller.unlessStuck(discarded, `not all members learned of ${change}`);
     // If the leader were killed now, members that still count the removed member might never have a quorum. With network
     // faults, it is up to the test when they learn of the removal.
-    if (environment.network.faults.areActive) return;
-    await this.#untilAll(leader, (other) => !other.knows(node.id), change);
+    if (!environment.network.faults.areActive) await this.#untilAll(leader, (other) => !other.knows(node.id), change);
     // Until the election, the members forward writes to the removed leader, so the caller's next write would time out.
     if (node === leader && !environment.clock.isVirtual) await leaders.waitForElection();
   }

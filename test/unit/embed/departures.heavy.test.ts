@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { type Cluster, type ClusterOptions, startCluster } from '../../../src/embed/index.ts';
+import { type Cluster, type ClusterNetwork, type ClusterOptions, startCluster } from '../../../src/embed/index.ts';
 import { someTurns } from '../../support/test-cluster/operation.ts';
 
 const VIRTUAL = { size: 3, clock: 'virtual', listen: false } as const;
@@ -26,8 +26,13 @@ it.each(['system', 'virtual'] as const)(
   },
 );
 
-it('a cluster on the system clock accepts a write right after the removal of its leader', async () => {
+it.each<[string, (network: ClusterNetwork) => void]>([
+  ['no fault', () => undefined],
+  ['a fault that is turned off', (network) => network.drop(0)],
+  ['a delay', (network) => network.delay(5)],
+])('with %s, a cluster on the system clock accepts a write right after the removal of its leader', async (_, fault) => {
   await using cluster = await startCluster({ size: 3, listen: false });
+  fault(cluster.network);
   await cluster.removeMember(await cluster.waitForLeader());
   expect(cluster.leader).toBeDefined();
   await cluster.client().put('key').value('value');
