@@ -33,7 +33,7 @@ const localWrappers = new Set(
 const remoteWrappers = new Set('kubectl oc k3s microk8s minikube docker podman nerdctl crictl ssh'.split(' '));
 /** These commands take `etcdctl` as an argument without running it. */
 const takesProgramNames = new Set(
-  'type which whereis hash command unalias complete chmod cp mv ln ls install'.split(' '),
+  'type which whereis hash command unalias complete chmod cp mv ln ls install [ test tar scp'.split(' '),
 );
 
 const isEtcdctl = (word: string): boolean => /^([^=]*\/)?etcdctl([-_]?v?[\d.]+|\.exe)?$/.test(word);

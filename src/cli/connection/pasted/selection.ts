@@ -12,9 +12,12 @@ interface Selection {
 }
 
 const HARMLESS_PROGRAMS = new Set(
-  ': [ test true false return exit trap shopt unalias type which printf clear sleep date hostname mkdir'.split(' '),
+  ': [ test true false return exit trap shopt unalias type which printf clear sleep date hostname mkdir rm logger'.split(
+    ' ',
+  ),
 );
-const HARMLESS_VERBS = /^(get|describe|wait|logs|exec|cp|version|config (view|current-context|get-contexts))( |$)/;
+const HARMLESS_VERBS =
+  /^(get|describe|wait|logs|exec|cp|version|cluster-info|config (view|current-context|get-contexts))( |$)/;
 
 /** `command -v kubectl` does not run the program that it names. */
 const isLookup = ({ words: [program, option] }: OtherCommand): boolean => program === 'command' && option === '-v';

@@ -251,7 +251,14 @@ it.each(['sudo chronic', 'xargs --max-args 1', 'sudo nice --adjustment 5', 'sudo
 
 it.each([
   `export ${variables}\ninstall etcdctl /usr/local/bin`,
+  `export ${variables}\n[ -x /usr/bin/etcdctl ] || exit 1`,
+  `export ${variables}\ntest -x /usr/bin/etcdctl`,
+  `export ${variables}\ntar xf etcd.tar etcdctl\nscp etcdctl node2:`,
   `command -v kubectl || exit 1\nkubectl -n kube-system exec etcd-a -- etcdctl ${flags}`,
 ])('a command that only names a program leads to no other cluster: %j', (text) => {
   expect(read(text).hops).toBeUndefined();
+});
+
+it.each(['rm -f /tmp/etcd.db', 'logger backup', 'kubectl cluster-info'])('`%s` selects no other cluster', (line) => {
+  expect(read(`${line}\nkubectl -n kube-system exec etcd-a -- etcdctl ${flags}`).hops).toBeUndefined();
 });
