@@ -1,5 +1,5 @@
 import { type CallContext, type CallOptionsFactory, castGrpcError, type ICallable } from 'etcd3';
-import { type Deadline, isError, MAX_TIMER_MS } from '../../base/index.ts';
+import { Deadline, isError, MAX_TIMER_MS } from '../../base/index.ts';
 import { isRepeatable, RpcStream, hasReason } from '../../client/index.ts';
 import {
   type CallOptions,
@@ -10,8 +10,13 @@ import {
   StatusCode,
   statusName,
 } from '../../protocol/grpc/index.ts';
-import { deadlineOf, type Etcd3CallOptions, resolveOptions } from './call-options.ts';
 import { etcd3Method, type ServiceName } from './stub-codecs.ts';
+
+/** The part of grpc-js's call options that applies to a call within the process. */
+interface Etcd3CallOptions {
+  /** A date, or milliseconds since 1970. */
+  readonly deadline?: Date | number | undefined;
+}
 
 export interface Login {
   readonly username: string;
@@ -148,6 +153,16 @@ export class InProcessPool implements ICallable<Host> {
     }
     return stub;
   }
+}
+
+const resolveOptions = (factory: CallOptionsFactory | undefined, call: CallContext): Etcd3CallOptions | undefined =>
+  typeof factory === 'function' ? factory(call) : factory;
+
+/** Returns the deadline of a call. As in etcd3, its own options take precedence over the defaults. */
+function deadlineOf(defaults: Etcd3CallOptions | undefined, own?: Etcd3CallOptions): Deadline {
+  const { deadline } = { ...defaults, ...own };
+  // The caller has computed the deadline from the global Date, which a test may have faked.
+  return deadline === undefined ? Deadline.never : Deadline.after(Number(deadline) - globalThis.Date.now());
 }
 
 const unaryCall = (service: ServiceName, method: string, params: unknown): CallContext =>
