@@ -113,6 +113,8 @@ export const GATE_STATES = [
 export const ALONE = [
   // A plain `doctor` judges the speed of the disk and the members.
   'test/integration/operations/doctor/healthy/',
+  // `doctor` times the answers of a member that the test pauses.
+  'test/integration/operations/doctor/incidents/cpu.test.ts',
   // Leases have to outlast the restarts of members, which take many times as long on a busy machine.
   'test/integration/client/streams/',
 ];

@@ -14,7 +14,6 @@ import {
   metricsOf,
   openWatchers,
   restart,
-  throttle,
   times,
   whyNoStrace,
   withClient,
@@ -89,20 +88,6 @@ describeIncidents('stalls', [
       await restart(scene.host(1));
       await scene.host(1).go('get', '0/0/', '--prefix', '--limit=500');
     },
-  },
-  {
-    cause: 'too little CPU',
-    code: 'cpu-starved',
-    build: async (scene) => {
-      const host = await scene.one();
-      void throttle(host);
-      await withClient(host, async ({ kv }) => {
-        while ((await metricOf(host, 'etcd_server_slow_apply_total')) < 10)
-          await times(200, (turn) => (turn % 2 === 0 ? kv.put({ key: KEY }) : kv.range({ key: KEY })));
-      });
-      return [endpointsOf(host), '--only=load'];
-    },
-    cure: restartWithoutCause,
   },
 ]);
 
