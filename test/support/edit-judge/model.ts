@@ -103,8 +103,10 @@ function judgeCopy(seen: Observed, job: CopyJob): Findings {
       written.includes(targetOf(name, job)) ||
       (job.ifExists === 'skip' && states.some((state) => state.has(targetOf(name, job)))) ||
       (job.ifExists === 'replace' && states.some((state) => isSame(state.get(name), state.get(targetOf(name, job)))));
+    // A mv that has skipped every key writes nothing. No key is left if another client then deletes the sources.
+    const lastWrite = own.at(-1)?.revision ?? (sources.length > 0 ? 0 : Infinity);
     const isEmptied = seen.steps.some(
-      ({ revision, after }) => revision >= (own.at(-1)?.revision ?? Infinity) && sourcesIn(after, job).length === 0,
+      ({ revision, after }) => revision >= lastWrite && sourcesIn(after, job).length === 0,
     );
     findings.push(!(job.command === 'mv' ? isEmptied : lasting.every(isCopied)) && 'exit code 0, but keys are left');
   }
