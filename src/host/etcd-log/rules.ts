@@ -176,7 +176,7 @@ export const rules = {
   // etcd works in spite of these errors, whatever reason they give.
   'harmless-error': {
     pattern:
-      /^(?:failed to lock file|failed to get file descriptor|cannot monitor file descriptor|failed to notify systemd|failed to detect default host)/,
+      /^(?:failed to lock file|failed to get file descriptor|cannot monitor file descriptor|failed to notify systemd)/,
     marks: 'noise',
   },
 
@@ -652,15 +652,15 @@ export const rules = {
       /cannot (?:check|fetch) (?:the )?hash|^skipped revision in compaction hash|^Skipped peer's hash|^failed hash kv request|hash-kv error|^Ignore the (?:lease|checkpoint)|^Current member isn't a leader/,
     marks: 'noise',
   },
-  // etcd reads its settings first, so these warnings can come before the first line that marks a start.
-  'settings-warning': {
+  // etcd looks at its settings and its data directory first, so these lines can come before any line that marks a start.
+  'before-start': {
     pattern:
-      /^(?:unrecognized environment variable|Running http and grpc server on single port|(?:Flag \S+|--\S+|Allowed\w+|V2 discovery|advertise-\S+ \S+) (?:is|has been) deprecated|it isn't recommended to use default name|running etcd on unsupported architecture)/,
+      /^(?:unrecognized environment variable|Running http and grpc server on single port|(?:Flag \S+|--\S+|Allowed\w+|V2 discovery|advertise-\S+ \S+) (?:is|has been) deprecated|it isn't recommended to use default name|running etcd on unsupported architecture|(?:detected|failed to detect) default host|'data-dir' was empty|found invalid file|server has been already initialized)/,
     marks: 'noise',
   },
   'start-warning': {
     pattern:
-      /^(?:found invalid (?:file|env)|check file permission|no data-dir provided|'data-dir' was empty|ignoring (?:client|peer) auto TLS|(?:The scheme of \w+ url \S+|scheme) is (?:HTTP|http)|found unexpected non-snap|skipped unexpected non|ignored file|forgot to set|cannot detect storage schema|failed to update storage version|V\d discovery settings|discovery token (?:is )?ignored|(?:MaxRequestBytes|backend quota) \S+ exceeds maximum recommended|exceeded recommended request limit|quota exceeds the maximum|disabling backend quota|automatically generate cert|flag is no longer supported|Detected that checkpointing is enabled without|adjusting watch progress|grpc service status changed|(?:etcdserver: )?failed to register grpc metrics)/,
+      /^(?:found invalid env|check file permission|no data-dir provided|ignoring (?:client|peer) auto TLS|(?:The scheme of \w+ url \S+|scheme) is (?:HTTP|http)|found unexpected non-snap|skipped unexpected non|ignored file|forgot to set|cannot detect storage schema|failed to update storage version|V\d discovery settings|discovery token (?:is )?ignored|(?:MaxRequestBytes|backend quota) \S+ exceeds maximum recommended|exceeded recommended request limit|quota exceeds the maximum|disabling backend quota|automatically generate cert|flag is no longer supported|Detected that checkpointing is enabled without|adjusting watch progress|grpc service status changed|(?:etcdserver: )?failed to register grpc metrics)/,
     marks: 'noise',
   },
   'peer-restart': {

@@ -262,7 +262,7 @@ export class RunSplitter {
 function precedesNextRun({ hasEnded, wasReady, ending }: RunRecord, match: Match | undefined): boolean {
   // Go's flag parser writes no time, so the next line gives the only time of a run that the parser has ended.
   const lacksTime = ending.kind === 'error' && ending.lines[0]?.timeMs === undefined;
-  return match?.name === 'settings-warning' && (hasEnded || wasReady) && !lacksTime;
+  return match?.name === 'before-start' && (hasEnded || wasReady) && !lacksTime;
 }
 
 function beginsRun(run: RunRecord, entry: Entry, match: Match | undefined, position: Position): boolean {

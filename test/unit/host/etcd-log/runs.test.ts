@@ -67,6 +67,25 @@ describe('the runs of a log', () => {
     expect(runs).toMatchObject([{ isQuiet: true, ending: { kind: 'closed' } }, { ending: { kind: 'error' } }]);
   });
 
+  // With --logger=zap, etcd 3.4 writes these lines before the first line that marks its start.
+  it.each([
+    ['info', 'detected default host for advertise'],
+    ['info', 'failed to detect default host'],
+    ['warn', "'data-dir' was empty; using default"],
+    ['warn', 'found invalid file under data directory'],
+    ['info', 'server has been already initialized'],
+  ])(
+    'a run that has failed or was stopped does not last until the next process logs, at %s, "%s"',
+    async (level, msg) => {
+      const begin = (seconds: number): string =>
+        zap(seconds, level, msg) + zap(seconds, 'info', 'configuring peer listeners');
+      const signal = zap(601, 'info', 'received signal; shutting down', { signal: 'terminated' });
+      const log = begin(0) + failure(1) + begin(600) + goodStart(600) + signal + begin(1200) + goodStart(1200);
+      const { runs } = await onlyMember(log);
+      expect(runs.map(({ last }) => (last.timeMs - Date.UTC(2030, 0, 1)) / 1000)).toEqual([1, 601, 1200]);
+    },
+  );
+
   it('an error during a shutdown is not its reason', async () => {
     const signal = zap(1, 'info', 'received signal; shutting down', { signal: 'terminated' });
     expect((await onlyMember(goodStart() + signal + zap(1, 'fatal', 'listener failed'))).runs).toMatchObject([
