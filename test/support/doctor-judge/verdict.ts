@@ -242,7 +242,7 @@ class Case {
     if (isStopping && !this.#isLog && (this.#view === 'endpoints' || !this.#showsShutdown)) return CODES.stop;
     if (this.#view === 'endpoints' && ENDS.includes(fault)) return DOWN;
     // `checkCauses` counts the excuse for this loop, whose finding says that etcd is down.
-    return fault === 'stop' && this.#mayBeSignalLoop
+    return fault === 'stop' && this.#excuseOf('restart-loop') !== undefined
       ? ['restart-loop', 'member-stopped', 'member-stopping']
       : NAMES[fault];
   }

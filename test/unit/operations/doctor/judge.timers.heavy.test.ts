@@ -96,6 +96,14 @@ describe('wrong reports', () => {
     expect(faults).toEqual(['local: doctor exits with 0 in spite of: stop']);
   });
 
+  it('a restart loop stands for a stop only if the node lacks the records of counted ends', () => {
+    const at = recorded.find(({ truth }) => truth.standing.join() === 'stop' && truth.process === 'down')!;
+    const faultsWith = (lacksRecords: boolean) =>
+      judge({ ...at, truth: { ...at.truth, recentCrashes: 0, countedEnds: 5, lacksRecords } }, 'local', LOOP).faults;
+    expect(faultsWith(true)).toEqual([]);
+    expect(faultsWith(false)).toContain('local: doctor has no failure that names the fault: stop');
+  });
+
   it('the tally names an excuse that is needed for every report, and a fault that was never reached', () => {
     const tally = new Tally();
     for (let count = 0; count < 50; count++) tally.addReport({ faults: [], excuses: ['state changed'] });
