@@ -82,7 +82,8 @@ describe('the runs of a log', () => {
       const signal = zap(601, 'info', 'received signal; shutting down', { signal: 'terminated' });
       const log = begin(0) + failure(1) + begin(600) + goodStart(600) + signal + begin(1200) + goodStart(1200);
       const { runs } = await onlyMember(log);
-      expect(runs.map(({ last }) => (last.timeMs - Date.UTC(2030, 0, 1)) / 1000)).toEqual([1, 601, 1200]);
+      const ends = [1, 601, 1200].map((seconds) => Date.UTC(2030, 0, 1, 0, 0, seconds));
+      expect(runs.map(({ last }) => last.timeMs)).toEqual(ends);
     },
   );
 
