@@ -118,7 +118,10 @@ export class Operator {
       for (const command of stop) await this.type(node, command);
     }
     const best = await this.#bestNode((node) => commandsOf(node, 3)[0] ?? 'false');
-    const salvaged = await this.type(best, commandsOf(best, 3)[1] ?? 'false', [0, 6]);
+    const salvaged = await this.type(best, commandsOf(best, 3)[1] ?? 'false', [0, 6, 7]);
+    // A killed member may not have stored its last commit index. The help accepts that doubt, and no other doubt.
+    const doubts = salvaged.match(/^doubt: .*/gm) ?? [];
+    expect(doubts.filter((doubt) => !doubt.includes('may not be committed'))).toEqual([]);
     const isAlone = this.#reachable.length === 1;
     const step = salvaged.split('\n').find((line) => line.includes(isAlone ? 'all other hosts are gone' : 'otherwise'));
     const restored = await this.type(best, printedCommands(step ?? '').at(-1) ?? 'false');
