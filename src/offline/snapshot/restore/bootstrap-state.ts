@@ -52,7 +52,10 @@ export function setConsistentIndex(root: WriteBucket, { index, term }: Bootstrap
   meta.put(META.term, encodeUint64(term));
 }
 
-/** Returns the latest revision in a database, or 0 if it has none. */
+/**
+ * Returns the revision of the last record in a database, or 0 if it has none. After a compacted deletion, the database's
+ * own revision is higher. But Go's restore raises this number, and all members have to get the same result.
+ */
 export function latestRevision(database: Database, path: string): bigint {
   const keys = database.bucket(KEY_BUCKET)?.cursor();
   if (!keys?.last()) return 0n;

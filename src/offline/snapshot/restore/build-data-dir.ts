@@ -46,12 +46,12 @@ export interface Identity {
 }
 
 /** Derives the new cluster's identity from the content of the snapshot. */
-export type Identify<Result extends Identity> = (copy: Database, contentHash: Uint8Array, revision: bigint) => Result;
+export type Identify<Result extends Identity> = (copy: Database, contentHash: Uint8Array) => Result;
 
 interface Built<Result extends Identity> {
   readonly identity: Result;
-  /** The latest revision of the snapshot. */
-  readonly revision: bigint;
+  /** The revision of the snapshot's last record, to which `bumpRevision` was added. */
+  readonly lastRecord: bigint;
   readonly oldestRelease: string | undefined;
 }
 
@@ -133,15 +133,15 @@ async function build<Result extends Identity>(
     const copy = new Database(database);
     // Without a verified digest, the file may have been copied while etcd was writing to it, so check all its pages.
     if (skipHashCheck) await checkPages(copy, signal);
-    const revision = inspect(copy, sourceName(options));
-    const identity = identify(copy, contentHash, revision);
-    const built = { identity, revision, oldestRelease: oldestRelease(copy.bucket(META_BUCKET)) };
+    const lastRecord = inspect(copy, sourceName(options));
+    const identity = identify(copy, contentHash);
+    const built = { identity, lastRecord, oldestRelease: oldestRelease(copy.bucket(META_BUCKET)) };
     const { name, membership } = identity;
     const local = membership.members.find((member) => member.name === name);
     const point = await writeInitialLog(files, paths, membership, local?.id ?? 0n);
     update(database, (root) => {
       trimMembers(root, log);
-      if (identity.bumpRevision) bumpRevision(root, revision, identity.bumpRevision, log);
+      if (identity.bumpRevision) bumpRevision(root, lastRecord, identity.bumpRevision, log);
       addMembers(root, membership, log);
       setConsistentIndex(root, point);
     });

@@ -19,6 +19,7 @@ import type { MovedAside } from '../member-files/replace-member.ts';
 import { initialMembership } from '../membership.ts';
 import { formatOfFile } from '../source/packed/formats.ts';
 import { refusalOfFile } from '../source/packed/refusal.ts';
+import { revisionBounds } from '../verify/revision-bounds.ts';
 import { buildDataDir, type DataDirOptions } from './build-data-dir.ts';
 import { type Machine, thisMachine } from './machine.ts';
 import {
@@ -100,17 +101,19 @@ export async function restoreMember(options: MemberRestoreOptions): Promise<Rest
     checkRoom(files, options, staging.paths, machine);
     const old = readRevision(files, staging.target.database);
     const seen = old ?? movedRevision(files, staging.target);
-    const identify = (copy: Database, contentHash: Uint8Array, revision: bigint) => {
+    const identify = (copy: Database, contentHash: Uint8Array) => {
+      const { revision } = revisionBounds(copy, 0n);
       const { voters, learners, mayHaveFormer } = choose(copy);
       const bumpRevision = autoBump ? safeBump(revision, seen) : (options.bumpRevision ?? 0n);
       const membership = initialMembership(voters, restoreToken(contentHash, voters, bumpRevision));
       warnings.push(...alarmWarnings(copy));
-      return { name, membership, learners, mayHaveFormer, bumpRevision };
+      return { name, membership, learners, mayHaveFormer, revision, bumpRevision };
     };
     const hasRoomForCopy = (bytes: number): boolean => machine.freeBytes(dataDir) >= bytes + SEGMENT_BYTES;
     const place = { database, lockDirectory: machine.lock, requireLogUnused, hasRoomForCopy, keepsOwner: true };
-    const { identity, revision, movedAside, ...built } = await buildDataDir(staging, options, identify, place);
-    const { membership, learners, mayHaveFormer, bumpRevision } = identity;
+    const { identity, lastRecord, movedAside, ...built } = await buildDataDir(staging, options, identify, place);
+    const { membership, learners, mayHaveFormer, revision, bumpRevision } = identity;
+    const revisionNow = lastRecord + bumpRevision > revision ? lastRecord + bumpRevision : revision;
     return {
       name,
       clusterId: membership.clusterId,
@@ -118,14 +121,14 @@ export async function restoreMember(options: MemberRestoreOptions): Promise<Rest
       learners,
       mayHaveFormer,
       revision,
-      revisionNow: revision + bumpRevision,
+      revisionNow,
       oldRevision: old?.revision,
       movedAside,
       oldestRelease: built.oldestRelease,
       warnings: [
         ...warnings,
         ...built.warnings,
-        ...revisionWarnings(revision, bumpRevision, seen, autoBump && membership.members.length > 1),
+        ...revisionWarnings({ revision, revisionNow }, bumpRevision, seen, autoBump && membership.members.length > 1),
       ],
     };
   } finally {
@@ -159,11 +162,16 @@ function alarmWarnings(database: Database): string[] {
  * @param mustAgree whether the cluster has other hosts, which must all raise the revision by the same amount although
  * each host computes that amount from its own old member
  */
-function revisionWarnings(revision: bigint, bump: bigint, old: OldRevision | undefined, mustAgree: boolean): string[] {
+function revisionWarnings(
+  { revision, revisionNow }: Pick<RestoredMember, 'revision' | 'revisionNow'>,
+  bump: bigint,
+  old: OldRevision | undefined,
+  mustAgree: boolean,
+): string[] {
   if (old === undefined) return [];
-  if (!old.isUnused && revision + bump < old.revision) {
+  if (!old.isUnused && revisionNow < old.revision) {
     return [
-      `the revision goes back from ${old.revision} to ${revision + bump}: restart all clients that watch, ` +
+      `the revision goes back from ${old.revision} to ${revisionNow}: restart all clients that watch, ` +
         `or restore with --bump-revision=${safeBump(revision, old)} on every host`,
     ];
   }
