@@ -28,7 +28,7 @@ export { accessProblem, type AccessProblem, type EtcdUser, likelyEtcdUser } from
 export { LockedDatabase } from './member-files/locked-database.ts';
 export { isRestoreUnfinished } from './member-files/placeholder.ts';
 export { migrate, type MigrateOptions } from './migrate/migrate.ts';
-export { raftTerm } from './raft-term.ts';
+export { readPosition, type StoredPosition, storedPosition } from './stored-position.ts';
 export { thisMachine } from './restore/machine.ts';
 export { lastMovedMember, REVISION_STEP } from './restore/old-member.ts';
 export { restore, type Restored, type RestoreOptions } from './restore/restore.ts';

@@ -78,7 +78,9 @@ export class Histories {
         return forward === 'other' && mayBeAhead(latest) ? lineage(snapshot, backup, this.#signal) : forward;
       });
       if (!(await this.isIntact(latest))) continue;
-      return result !== undefined && (await this.#isChain(latest, backups.slice(index + 1))) ? result : 'other';
+      return result !== undefined && (await this.#isChain(path, latest, backups.slice(index + 1), mayBeAhead))
+        ? result
+        : 'other';
     }
     // A new number would be permanent. If it was due, the next run that can read these backups finds the chain broken.
     return backups.some((file) => this.readErrors.has(file)) ? 'possible' : 'other';
@@ -88,13 +90,25 @@ export class Histories {
    * Whether each backup really is a later state of the previous backup. The file names do not prove that, because files
    * get copied, and names in the old format 1 do not show whether the cluster was restored in between.
    */
-  async #isChain(latest: BackupFile, earlier: readonly BackupFile[]): Promise<boolean> {
+  async #isChain(
+    path: string,
+    latest: BackupFile,
+    earlier: readonly BackupFile[],
+    mayBeAhead: (file: BackupFile) => boolean,
+  ): Promise<boolean> {
     let next = latest;
+    /** The snapshot, or the nearest backup that has a higher revision than `next`. */
+    let later = path;
     for (const file of earlier) {
       const isTie = file.revision === next.revision;
-      const fits = await this.#compare(file, next.path, (a, b) => canFollow(a, b) || (isTie && canFollow(b, a)));
+      const isLoose = isTie && mayBeAhead(file);
+      const fits =
+        (await this.#compare(file, next.path, (a, b) => canFollow(a, b) || (isLoose && canFollow(b, a)))) ||
+        // The names do not order backups of one revision, but a later state has to continue each of them.
+        (isTie && (await this.#compare(file, later, canFollow)));
+      if (!fits && (await this.isIntact(file))) return false;
+      if (fits && !isTie) later = next.path;
       if (fits) next = file;
-      else if (await this.isIntact(file)) return false;
     }
     return true;
   }

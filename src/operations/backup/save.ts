@@ -110,14 +110,20 @@ export async function saveBackup(dependencies: BackupDependencies, options: Back
   try {
     const { revision, keys, isSound, note } = await verify(files, partPath, source.header?.revision ?? 0n, signal);
     if (note !== undefined) warnings.push(note);
-    const mayBeAhead = (file: BackupFile): boolean =>
-      !isTrusted || snapshot.lacksEntries || !earlier.some(({ path }) => path === file.path);
-    const { histories, history } = await findHistory(dependencies, { directory, clusterId, partPath }, mayBeAhead);
+    const place = { directory, clusterId, partPath };
+    const isConcurrent = (file: BackupFile): boolean => !earlier.some(({ path }) => path === file.path);
+    const proved = await findHistory(dependencies, place, isConcurrent);
+    // A snapshot that may be behind can belong to a series that it does not continue. A restored cluster looks the same,
+    // so that guess only names the file, and never lets the rotation run.
+    const mayBeBehind = !isTrusted || snapshot.lacksEntries;
+    const { histories, history } = mayBeBehind ? await findHistory(dependencies, place, () => true) : proved;
+    const isGuessed = history !== proved.history;
     const saved = unusedName(files, directory, { clusterId, history, savedAt: new Date(startMs), revision });
     part.rename(saved.path);
     const result = { path: saved.path, size: part.size, sha256, revision, keys, endpoint: source.endpoint, isCurrent };
     if (!hasRules(keep)) return { ...result, removed: [], warnings };
-    if (!isTrusted || !isSound)
+    if (isTrusted && isGuessed) warnings.push('the snapshot lacks changes that the previous backup has');
+    if (!isTrusted || !isSound || isGuessed)
       return { ...result, removed: [], warnings: [...warnings, 'no older snapshot was removed'] };
     const rotation = await rotate(files, histories, { saved, earlier, keep }, dependencies.onRotation);
     return { ...result, removed: rotation.removed, warnings: [...warnings, ...rotation.warnings] };

@@ -8,7 +8,7 @@ export async function readSnapshotHistory(
   range: KeyRange,
   options: HistoryOptions,
 ): Promise<KeyHistory> {
-  const { eachRecord, raftTerm, revisionBounds } = await import('../../offline/snapshot/index.ts');
+  const { eachRecord, revisionBounds, storedPosition } = await import('../../offline/snapshot/index.ts');
   const { revision, compacted } = revisionBounds(database, 0n);
   const collector = new Collector(options);
   await eachRecord(database, { range, signal }, (key, _size, record) => {
@@ -22,7 +22,7 @@ export async function readSnapshotHistory(
       lease,
     });
   });
-  const header = { cluster_id: 0n, member_id: 0n, revision, raft_term: raftTerm(database) };
+  const header = { cluster_id: 0n, member_id: 0n, revision, raft_term: storedPosition(database).term };
   const isCut = compacted > 0n && compacted >= (options.fromRevision ?? 0n);
   return { header, ...collector.result(), compactRevision: isCut ? compacted : 0n, warnings: [] };
 }

@@ -201,9 +201,9 @@ async function print(
  * cluster and member IDs.
  */
 async function headerOf(database: Database): Promise<ResponseHeader> {
-  const { raftTerm, revisionBounds } = await import('../../../offline/snapshot/index.ts');
+  const { revisionBounds, storedPosition } = await import('../../../offline/snapshot/index.ts');
   const { revision } = revisionBounds(database, 0n);
-  return { cluster_id: 0n, member_id: 0n, revision, raft_term: raftTerm(database) };
+  return { cluster_id: 0n, member_id: 0n, revision, raft_term: storedPosition(database).term };
 }
 
 export const command = defineCommand({

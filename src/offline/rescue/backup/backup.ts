@@ -21,7 +21,6 @@ import { BulkWriter, copyCompacted, Database, openDatabase, runSteps, update } f
 import {
   CLUSTER_BUCKET,
   type DataDirPaths,
-  decodeUint64,
   encodeMemberRecord,
   isOccupied,
   type MemberRecord,
@@ -42,6 +41,7 @@ import {
   WalError,
   writeSnapFile,
 } from '../../../storage/wal/index.ts';
+import { storedPosition } from '../../snapshot/index.ts';
 import { decodeLogEntry } from '../log/requests.ts';
 import { findMemberLogStart, storedClusterVersion } from '../upgrade/v2-content.ts';
 import { soleMember, withSoleMember } from './sole-member.ts';
@@ -161,7 +161,7 @@ async function writeDatabase(options: BackupOptions, history: History, path: str
     if (withV3) {
       const database = openDatabase(source.database, files);
       await runSteps(copyCompacted(database, file), { signal }).finally(() => database.close());
-      applied = decodeUint64(new Database(file).bucket(META_BUCKET)?.get(META.consistentIndex) ?? NO_DATA) ?? 0n;
+      applied = storedPosition(new Database(file)).index;
     } else new BulkWriter(file).finish();
     if (applied < snapshot.index)
       throw new OperationError('behind', `${source.database} is older than the member's last raft snapshot`, {

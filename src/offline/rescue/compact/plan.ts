@@ -70,12 +70,7 @@ export function* planCompaction(work: Workspace, paths: DataDirPaths): Steps<Pla
   const memberId = log.owner?.memberId ?? 0n;
   const disarmed = buckets.alarms.filter(({ alarm }) => alarm === AlarmType.NOSPACE);
   const compaction = revision > max(buckets.compactRevision, 1n) ? revision : undefined;
-  const logChange = planLogChange(
-    logEnd,
-    memberId,
-    { index: buckets.index, term: buckets.term },
-    { compaction, disarmed },
-  );
+  const logChange = planLogChange(logEnd, memberId, buckets.position, { compaction, disarmed });
   const history = revision > 1n ? compactHistory(work.records, replayed.history, buckets, revision) : replayed.history;
   for (const [key] of buckets.records('alarm')) {
     if (AlarmMember.decode(key).alarm === AlarmType.NOSPACE) buckets.delete('alarm', key);

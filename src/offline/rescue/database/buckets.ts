@@ -10,7 +10,7 @@ import {
   type MemberRecord,
   META,
 } from '../../../storage/schema/index.ts';
-import { checkEntry, ENTRY_CHECKS, isUnknownKey } from '../../snapshot/index.ts';
+import { checkEntry, ENTRY_CHECKS, isUnknownKey, readPosition, type StoredPosition } from '../../snapshot/index.ts';
 import { AlarmMember, UserRecord } from '../../../protocol/wire/disk.ts';
 import { max } from '../ranges.ts';
 import { laterReleaseOf } from '../../../base/etcd/releases.ts';
@@ -63,17 +63,13 @@ export class Buckets {
     return (value && decodeUint64(value)) ?? 0n;
   }
 
-  /** The index of the last applied entry. */
-  get index(): bigint {
-    return this.number('meta', META.consistentIndex);
+  get position(): StoredPosition {
+    return readPosition((bucket, key) => this.get(bucket, key));
   }
 
-  /**
-   * The term of the last applied entry. Returns 0 for etcd before 3.5. Those releases never update the stored term, so
-   * any value is left over from a restore.
-   */
-  get term(): bigint {
-    return /^3\.[0-4]\./.test(this.clusterVersion ?? '') ? 0n : this.number('meta', META.term);
+  /** The buckets have all entries up to this index. `position` says whether they may have later entries too. */
+  get index(): bigint {
+    return this.position.index;
   }
 
   /** 0 if nothing was compacted. */

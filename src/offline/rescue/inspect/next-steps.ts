@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { etcdctlAt, etcdutl, type FileSystem } from '../../../base/index.ts';
 import { IF_LOST, type LogPosition, lookForIntactMember, START_FIRST } from '../../../base/advice/recovery-plan.ts';
 import { ownRestoreSteps, wayBack } from '../../../ecosystem/distributions/index.ts';
-import { type DataDirPaths, META, type MemberRecord, snapDatabaseName } from '../../../storage/schema/index.ts';
+import { type DataDirPaths, type MemberRecord, snapDatabaseName } from '../../../storage/schema/index.ts';
 import { unusedPath } from '../../snapshot/index.ts';
 import { otherVoterNames, resolveStep, salvageCommand } from '../advice.ts';
 import { isIntact } from '../database/remains.ts';
@@ -62,7 +62,7 @@ export function* situationOf(subject: Subject, walDir: string | undefined, start
     isRemoved: isRemoved(subject),
     isIntact: starts && !hasNeverJoined(subject) && !checkRestore(subject),
     end: {
-      term: max(log.lastTerm, database?.buckets.number('meta', META.term) ?? 0n),
+      term: max(log.lastTerm, database?.buckets.position.term ?? 0n),
       index: max(log.lastIndex, database?.buckets.index ?? 0n),
     },
     isFull: starts && isFull(subject),

@@ -83,7 +83,7 @@ export function checkNewestSnapFile(subject: Subject, startIndex: bigint): Findi
   const { path, index } = newest;
   const minor = minorOf(database);
   // If the release is unknown, a stored Raft term rules out the old releases, because only etcd 3.5 and later store it.
-  const mayBeOld = minor === 0 && !database?.buckets.term;
+  const mayBeOld = minor === 0 && database?.buckets.position.precision !== 'exact';
   const patch = mayBeOld ? Object.values(READS_ALL_SEGMENTS).join(', ') : READS_ALL_SEGMENTS[minor];
   const unrecorded = `${path} is for index ${index}, which the log does not record`;
   const isAhead = index > log.commit || index > (database?.buckets.index ?? 0n);

@@ -89,9 +89,7 @@ export function* compareWithLog(work: Workspace, log: SurvivingLog, database: Te
   const newest = live.at(-1);
   const trace = newest === undefined ? undefined : traces.byKey.get(records.keyId(newest));
   const isUnexplained = hasPuts && traces.start.index < index && !trace?.lastEqualIndex && !trace?.mayKeepValue;
-  // The database may include entries after its stored index. Before etcd 3.5, only entries that write keys advance that
-  // index. A database from those releases is recognized by having no stored term.
-  const mayIncludeLater = index !== buckets.index || buckets.term === 0n;
+  const mayIncludeLater = index !== buckets.index || buckets.position.precision !== 'exact';
   let isAhead = false;
   for (const entry of isUnexplained || mayIncludeLater ? log.entries(index + 1n) : []) {
     if (work.step()) yield;

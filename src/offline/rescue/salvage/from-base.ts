@@ -83,7 +83,7 @@ function* compareBaseWithLog(
   { work, log }: Job,
   base: Remains,
 ): Steps<{ relation: LogRelation; contradicted: Uint8Array[] }> {
-  const { index, term } = base.buckets;
+  const { index, term } = base.buckets.position;
   const evidence = yield* compareWithLog(work, log, { ...base, index });
   const { confirmed } = evidence;
   const contradicted = contradictedKeys(work.records, evidence);

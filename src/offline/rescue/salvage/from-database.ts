@@ -200,6 +200,7 @@ function* restoreLeases({ work, log }: Job, { index, buckets, history }: MemberS
   const attached = new Set(leased.map((row) => records.read(row).lease));
   const existed = new Map<bigint, boolean>();
   const settled = new Set<bigint>([0n]);
+  const stored = buckets.position;
   // Also look at entries after the database's applied index, because etcd 3.4 stores a lease without advancing that
   // index.
   for (const entry of log.entries()) {
@@ -210,7 +211,7 @@ function* restoreLeases({ work, log }: Job, { index, buckets, history }: MemberS
       if (id !== undefined && log.reach(entry.index) >= index) existed.set(id, grant !== undefined);
       continue;
     }
-    const isStored = entry.index <= buckets.index || buckets.term === 0n;
+    const isStored = entry.index <= stored.index || stored.precision !== 'exact';
     const used = isLost ? operationsOf(entry).puts.map(({ lease }) => lease) : [];
     for (const lease of id !== undefined && (isLost || isStored) ? [id] : used) {
       if (settled.has(lease)) continue;

@@ -83,7 +83,7 @@ export function* replay(job: ReplayJob, start: MemberState, observer?: ReplayObs
   const uncertain: Uint8Array[] = [];
   const doubts: Doubt[] = [];
   let { index } = start;
-  let term = buckets.number('meta', META.term);
+  let term = 0n;
   let entries = 0;
   let firstNewerIndex = start.revision > job.appliedRevision ? 1n : undefined;
   let forced: { readonly message: string; readonly revision: bigint; readonly rows: number } | undefined;

@@ -6,15 +6,12 @@ import {
   AUTH,
   CLUSTER,
   CLUSTER_BUCKET,
-  decodeUint64,
   MEMBERS_REMOVED_BUCKET,
-  META,
-  META_BUCKET,
   type MemberRecord,
 } from '../../../storage/schema/index.ts';
 import { decodeMemberIds, WalError } from '../../../storage/wal/index.ts';
 import type { StoredState, Unread } from '../../../ecosystem/upgrade/index.ts';
-import { readMembers } from '../../snapshot/index.ts';
+import { readMembers, storedPosition } from '../../snapshot/index.ts';
 import { findDataDir } from '../paths.ts';
 import { readV2Content } from './v2-content.ts';
 
@@ -69,7 +66,7 @@ export function readBuckets(files: FileSystem, path: string, memberId?: bigint) 
       try {
         const buckets = {
           records: readMembers(database),
-          index: decodeUint64(database.bucket(META_BUCKET)?.get(META.consistentIndex) ?? new Uint8Array()),
+          index: storedPosition(database).index,
           clusterVersion: database.bucket(CLUSTER_BUCKET)?.get(CLUSTER.version)?.toString(),
           wasRemoved:
             memberId !== undefined &&

@@ -4,7 +4,7 @@ import { readFully, utf8Encode } from '../../../base/index.ts';
 import type { Database } from '../../../storage/bbolt/index.ts';
 import { CLUSTER, CLUSTER_BUCKET, MEMBERS_BUCKET, MEMBERS_REMOVED_BUCKET } from '../../../storage/schema/index.ts';
 import { DIGEST_BYTES, hasDigest } from '../source/digest.ts';
-import { type Counters, countersOf } from './lineage.ts';
+import { type Counters, countersOf, keysOf } from './lineage.ts';
 
 export interface Identity extends Counters {
   /** A fingerprint that is the same for all copies of a file. */
@@ -33,23 +33,8 @@ export function identityOf(database: Database): Identity {
   const fingerprint = createHash('sha256').update(mark).update(facts).digest('hex');
   const version = database.bucket(CLUSTER_BUCKET)?.get(utf8Encode(CLUSTER.version));
   const clusterVersion = Buffer.from(version ?? []).toString();
-  const isUnique = isSnapshot && commitsForSnapshots(database, counters, clusterVersion);
+  // etcd 3.5 and later commit a transaction for each snapshot, even if nothing has changed. Older releases and our own
+  // server do not.
+  const isUnique = isSnapshot && counters.precision === 'exact' && meta.txid > 1n;
   return { ...counters, fingerprint, isUnique, clusterVersion, memberIds };
-}
-
-/**
- * Whether the server commits a transaction for each snapshot, even if nothing has changed. etcd 3.5 and later do. Older
- * releases and our own server do not. A stored term alone does not prove a newer release, because older releases keep
- * that term after a restore.
- */
-function commitsForSnapshots(database: Database, { term }: Counters, clusterVersion: string): boolean {
-  return term > 0n && database.meta.txid > 1n && !/^3\.[0-4]\./.test(clusterVersion);
-}
-
-function keysOf(database: Database, bucket: string): string[] {
-  const keys: string[] = [];
-  const cursor = database.bucket(bucket)?.cursor();
-  if (cursor === undefined) return keys;
-  for (let isValid = cursor.first(); isValid; isValid = cursor.next()) keys.push(cursor.key.toString('latin1'));
-  return keys;
 }

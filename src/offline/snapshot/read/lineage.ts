@@ -5,8 +5,8 @@
  */
 import { type Database, openDatabase } from '../../../storage/bbolt/index.ts';
 import type { FileSystem } from '../../../base/index.ts';
-import { encodeRevisionKey, KEY_BUCKET, RevisionKey } from '../../../storage/schema/index.ts';
-import { consistentIndex, raftTerm } from '../raft-term.ts';
+import { AUTH, decodeUint64, encodeRevisionKey, KEY_BUCKET, RevisionKey } from '../../../storage/schema/index.ts';
+import { type StoredPosition, storedPosition } from '../stored-position.ts';
 import { revisionBounds } from '../verify/revision-bounds.ts';
 import { readCompactions } from './compactions.ts';
 import { liveKeys } from './live-keys.ts';
@@ -15,24 +15,23 @@ const RECORDS_PER_SAMPLE = 64;
 const MAX_COMPARED_KEYS = 1000;
 
 /** The counters of a database that never decrease, unless the cluster is restored or wiped. */
-export interface Counters {
+export interface Counters extends StoredPosition {
   readonly revision: bigint;
   readonly compacted: bigint;
-  /** The Raft term, or 0 for etcd before 3.5. */
-  readonly term: bigint;
-  readonly index: bigint;
 }
 
 export const countersOf = (database: Database): Counters => ({
   ...revisionBounds(database, 0n),
-  term: raftTerm(database),
-  index: consistentIndex(database),
+  ...storedPosition(database),
 });
 
-/** Whether the counters and a sample of the records allow `newer` to be a later state of `older`. Reads few pages. */
+/**
+ * Whether the counters, the users and roles, and a sample of the records allow `newer` to be a later state of `older`.
+ * Reads few pages.
+ */
 export function canFollow(older: Database, newer: Database): boolean {
   const before = countersOf(older);
-  if (!canCountersFollow(before, countersOf(newer))) return false;
+  if (!canCountersFollow(before, countersOf(newer)) || !canAuthFollow(older, newer)) return false;
   // If `newer` has not finished a compaction, it may still have records that `older` has already removed.
   const isCompacting = (readCompactions(newer).finished ?? -1n) < before.compacted;
   return sharesRecords(
@@ -50,13 +49,37 @@ export function canFollow(older: Database, newer: Database): boolean {
 export function canCountersFollow(older: Counters, newer: Counters): boolean {
   const revisions = newer.revision - older.revision;
   if (revisions < 0n || newer.compacted < older.compacted) return false;
-  // In a mixed-version cluster, a member older than etcd 3.5 stores no term, and does not advance its index for entries
-  // that change no key.
-  const isOlderRelease = newer.term === 0n && older.term > 0n;
-  if (isOlderRelease && revisions === 0n) return true;
-  if (!isOlderRelease && newer.term < older.term) return false;
+  // In an idle cluster of mixed versions, a member older than etcd 3.5 has a lower index than the other members.
+  if (revisions === 0n && older.precision === 'unknown' && newer.precision === 'lower-bound') return true;
+  if (newer.precision === 'exact' && newer.term < older.term) return false;
   // Every revision needs its own log entry.
   return newer.index - older.index >= revisions;
+}
+
+/**
+ * Whether the auth revision has grown enough to explain the users and roles that `newer` lacks. Before etcd 3.5, the index
+ * may not show that they were ever added. If nothing is lacking, the auth revisions are not compared, because they can
+ * differ between the members of etcd 3.3.
+ */
+function canAuthFollow(older: Database, newer: Database): boolean {
+  const namesOnlyIn = (one: Database, other: Database): number =>
+    ['authUsers', 'authRoles'].flatMap((bucket) => {
+      const names = new Set(keysOf(other, bucket));
+      return keysOf(one, bucket).filter((name) => !names.has(name));
+    }).length;
+  const authRevisionOf = (database: Database): bigint =>
+    decodeUint64(database.bucket('auth')?.get(AUTH.revision) ?? new Uint8Array(0)) ?? 0n;
+  const deleted = namesOnlyIn(older, newer);
+  return deleted === 0 || authRevisionOf(newer) - authRevisionOf(older) >= deleted + namesOnlyIn(newer, older);
+}
+
+/** Returns the keys of a small bucket, as Latin-1. */
+export function keysOf(database: Database, bucket: string): string[] {
+  const keys: string[] = [];
+  const cursor = database.bucket(bucket)?.cursor();
+  if (cursor === undefined) return keys;
+  for (let isValid = cursor.first(); isValid; isValid = cursor.next()) keys.push(cursor.key.toString('latin1'));
+  return keys;
 }
 
 /**

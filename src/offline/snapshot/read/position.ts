@@ -4,23 +4,20 @@
  */
 import { openDatabase, type Database } from '../../../storage/bbolt/index.ts';
 import type { FileSystem } from '../../../base/index.ts';
-import { consistentIndex, raftTerm } from '../raft-term.ts';
+import { storedPosition } from '../stored-position.ts';
 import { revisionBounds } from '../verify/revision-bounds.ts';
 
 export interface DatabasePosition {
   readonly revision: bigint;
-  /**
-   * The index of the last applied log entry. Undefined for etcd before 3.5, which stores the index only when a key
-   * changes.
-   */
+  /** The index of the last applied log entry. Undefined if the database may have only a lower bound for it. */
   readonly appliedIndex: bigint | undefined;
 }
 
 /** @throws SnapshotError, BboltError */
-export const positionOf = (database: Database): DatabasePosition => ({
-  revision: revisionBounds(database, 0n).revision,
-  appliedIndex: raftTerm(database) > 0n ? consistentIndex(database) : undefined,
-});
+export function positionOf(database: Database): DatabasePosition {
+  const { index, precision } = storedPosition(database);
+  return { revision: revisionBounds(database, 0n).revision, appliedIndex: precision === 'exact' ? index : undefined };
+}
 
 /** @throws SnapshotError, BboltError, FileError */
 export function positionOfFile(files: FileSystem, path: string): DatabasePosition {

@@ -9,7 +9,7 @@ import { canWrite } from '../member-files/access.ts';
 import type { LockedDatabase } from '../member-files/locked-database.ts';
 import { isRestoreUnfinished } from '../member-files/placeholder.ts';
 import { isWithin } from '../member-files/transfer.ts';
-import { consistentIndex } from '../raft-term.ts';
+import { storedPosition } from '../stored-position.ts';
 import { revisionBounds } from '../verify/revision-bounds.ts';
 import { readMembers } from './snapshot-members.ts';
 
@@ -141,8 +141,11 @@ export function readRevision(files: FileSystem, path: string): OldRevision | und
   try {
     database = openDatabase(path, files);
     const { revision, compacted } = revisionBounds(database, 0n);
-    // A restore writes one log entry per member, so a higher index means that the member has run since.
-    return { revision, isUnused: revision === compacted && consistentIndex(database) <= readMembers(database).length };
+    // A restore writes one log entry per member, so a higher index means that the member has run since. Before etcd 3.5,
+    // only the client URLs that the members have published may show that.
+    const members = readMembers(database);
+    const hasRun = storedPosition(database).index > members.length || members.some(({ clientUrls }) => clientUrls[0]);
+    return { revision, isUnused: revision === compacted && !hasRun };
   } catch {
     return undefined; // a damaged database is a common reason for a restore
   } finally {

@@ -87,6 +87,21 @@ describe('the revision of a restored member', () => {
     },
   );
 
+  it('a restore bumps the revision again if a restored etcd 3.3 has served reads, which its index does not show', async () => {
+    const meta = { consistent_index: uint64(3), scheduledCompactRev: revisionKey(1_000_000_020) };
+    const key = { [revisionKey(1_000_000_020)]: '' };
+    files.put(DATABASE, databaseBytes({ ...SAMPLE, meta, key, members: MEMBERS }));
+    files.put(`${DATA}/member/wal/1.wal`, Uint8Array.of(1));
+    expect(await restore('m1', auto)).toMatchObject({ revisionNow: 2_000_000_009n });
+  });
+
+  it('a restore reports the revision of a snapshot whose last deletion is compacted, and bumps it as Go does', async () => {
+    files.put(SNAPSHOT, snapshotOf(MEMBERS, { meta: { finishedCompactRev: revisionKey(12) } }));
+    oldMember(12);
+    expect(await restore('m1', { replace: true })).toMatchObject({ revision: 12n, revisionNow: 12n, warnings: [] });
+    expect(await onHost('m1', { bumpRevision: 100n })).toMatchObject({ revision: 12n, revisionNow: 109n });
+  });
+
   it('restored members get the same cluster ID even if their old revisions differed, the restore is repeated, or the bump is given explicitly', async () => {
     oldMember(1_000_000_500);
     oldMember(1_000_000_020, '/out/m2/member');

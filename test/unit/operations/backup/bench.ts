@@ -3,11 +3,14 @@ import { ClientError } from '../../../../src/client/index.ts';
 import { type BackupOptions, saveBackup } from '../../../../src/operations/backup/index.ts';
 import { type FakeClient, fakeClient, stream } from '../../../support/fakes/fake-client.ts';
 import { MemoryFiles } from '../../../support/fakes/memory-files.ts';
-import { History } from '../../offline/snapshot/history.ts';
+import { History, lengthField } from '../../offline/snapshot/history.ts';
 import { uint64, withDigest } from '../../offline/snapshot/sample-snapshot.ts';
 
 /** A snapshot after changes such as `a=1 b=2 -a compact`. `a=1=7` has lease 7. */
-export function snapshotAfter(changes: string, { otherEntries = 10, term = 2 } = {}): Uint8Array {
+export function snapshotAfter(
+  changes: string,
+  { otherEntries = 10, term = 2, version = '', users = [] as string[], authRevision = 1 } = {},
+): Uint8Array {
   const history = new History();
   history.dropsTombstones = true;
   for (const change of changes.split(' ').filter(Boolean)) {
@@ -17,7 +20,10 @@ export function snapshotAfter(changes: string, { otherEntries = 10, term = 2 } =
   }
   const meta = { consistent_index: uint64(Number(history.revision) + otherEntries), term: uint64(term) };
   const lease = { [uint64(7).toString('latin1')]: Uint8Array.of(8, 7, 16, 60) };
-  return withDigest(history.write('/db', { meta, lease }).bytes('/db'));
+  const cluster = version === '' ? {} : { cluster: { clusterVersion: Buffer.from(version) } };
+  const authUsers = Object.fromEntries(users.map((name) => [name, lengthField(1, Buffer.from(name))]));
+  const auth = { authRevision: uint64(authRevision) };
+  return withDigest(history.write('/db', { meta, lease, auth, authUsers, ...cluster }).bytes('/db'));
 }
 
 export const flipped = (bytes: Uint8Array, at = bytes.length - 1): Uint8Array => bytes.with(at, bytes[at]! ^ 1);

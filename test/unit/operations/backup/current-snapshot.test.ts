@@ -38,8 +38,22 @@ it("snapshot save downloads again if the snapshot is behind the cluster's applie
   Object.assign(bench, { revision: 2n, appliedIndex: 12n, earlier: [snapshotAfter('a=1', { otherEntries: 9 })] });
   await bench.save('a=1');
   expect(downloads()).toBe(2);
-  expect(await bench.save(snapshotAfter('a=1', { otherEntries: 9 }), 5)).toMatchObject({ warnings: [] });
+  expect(await bench.save(snapshotAfter('a=1', { otherEntries: 9 }), 1)).toMatchObject(
+    nothingRemoved('lacks changes that the previous backup has'),
+  );
   expect(bench.names()).toEqual(['r2', 'r2', 'r2']);
+});
+
+it('if a member always stores a lower index than it reports, snapshot save still rotates the backups that its snapshot continues', async () => {
+  Object.assign(bench, { revision: 3n, appliedIndex: 99n });
+  expect(await bench.save('a=1 a=2', 1)).toMatchObject({ warnings: [] });
+  expect(bench.names()).toEqual(['r3']);
+});
+
+it('snapshot save downloads only once from etcd 3.3 that has kept the term of a restore', async () => {
+  Object.assign(bench, { revision: 2n, appliedIndex: 99n });
+  const { path, removed } = await bench.save(snapshotAfter('a=1', { otherEntries: -1, term: 1, version: '3.3.0' }), 1);
+  expect([downloads(), removed, path]).toEqual([1, [], expect.stringContaining('-h2-')]);
 });
 
 it('snapshot save repeats an interrupted download once', async () => {

@@ -46,9 +46,34 @@ it.each([
 });
 
 it('backup rotation works in an idle cluster whose snapshots come alternately from etcd 3.4 and 3.5', async () => {
-  const of34 = snapshotAfter('a=1', { otherEntries: 5, term: 0 });
-  for (const snapshot of ['a=1', of34, 'a=1', of34]) expect((await bench.save(snapshot, 2)).warnings).toEqual([]);
+  const of34 = snapshotAfter('a=1', { otherEntries: 5, term: 0, version: '3.4.0' });
+  const of35 = snapshotAfter('a=1', { version: '3.4.0' });
+  for (const snapshot of [of35, of34, of35, of34]) expect((await bench.save(snapshot, 2)).warnings).toEqual([]);
   expect(bench.names()).toEqual(['r2', 'r2']);
+});
+
+it.each([
+  ['is restored to the same index', { authRevision: 1 }, false],
+  ['is restored, and gets another user', { users: ['bob'], authRevision: 2 }, false],
+  ['has deleted the user', { authRevision: 3 }, true],
+  ['has a member with a lower auth revision', { users: ['alice'], authRevision: 1 }, true],
+])('backup rotation decides by the users whether to remove a backup if etcd 3.3 %s', async (_, after, isRemoved) => {
+  const restored = { otherEntries: -1, term: 1, version: '3.3.0' };
+  const old = await bench.save(snapshotAfter('a=1', { ...restored, users: ['alice'], authRevision: 2 }));
+  const { removed } = await bench.save(snapshotAfter('a=1', { ...restored, ...after }), 1);
+  expect(removed).toEqual(isRemoved ? [old.path] : []);
+});
+
+it.each([
+  ['was restored', 3, ['r2', 'r2', 'h2-r2']],
+  ['was only behind', 11, ['r2']],
+])('after an unproved snapshot, the next rotation finds out that its cluster %s', async (_, otherEntries, names) => {
+  await bench.save('a=1');
+  bench.isCurrent = false;
+  await bench.save(snapshotAfter('a=1', { otherEntries: 2 }), 1);
+  bench.isCurrent = true;
+  await bench.save(snapshotAfter('a=1', { otherEntries }), 1);
+  expect(bench.names()).toEqual(names);
 });
 
 it('backup rotation keeps a backup from before a restore, even if later backups are compacted and no longer reveal the restore', async () => {

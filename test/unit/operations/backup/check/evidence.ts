@@ -32,6 +32,7 @@ export const identity = (revision: number, more: Partial<Identity> = {}): Identi
   revision: BigInt(revision),
   compacted: 0n,
   index: BigInt(2 * revision),
+  precision: 'exact',
   term: 2n,
   fingerprint: `r${revision}`,
   isUnique: true,

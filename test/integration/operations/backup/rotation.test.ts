@@ -1,0 +1,66 @@
+/** Judges `snapshot save --dir --keep-last=1` by the true histories of its backups, on etcd 3.3 and on the newest release. */
+import { expect, it, onTestFinished } from 'vitest';
+import { byDepth, seeds } from '../../../support/depth.ts';
+import { Random } from '../../../support/random.ts';
+import { type EtcdRelease, findRelease, findReleases } from '../../../support/servers/binaries.ts';
+import { describeReleases } from '../../../support/servers/describe-etcd.ts';
+import { startCluster } from '../../../support/servers/etcd-server.ts';
+import { type Backup, type Saved, Sequence } from './sequence.ts';
+
+const SEEDS = seeds(byDepth({ gate: 1, full: 4, soak: 30 }));
+const ROUNDS = byDepth({ gate: 14, full: 24 });
+const FLAGS = ['--heartbeat-interval=20', '--election-timeout=200'];
+const RELEASES = [findRelease('3.3') ?? [], findReleases().slice(-1)].flat();
+
+const seriesOf = (name: string): string => /-h(\d+)-/.exec(name)?.[1] ?? '1';
+const lacking = (older: readonly string[], newer: readonly string[]): string[] =>
+  older.filter((each) => !newer.includes(each));
+const valuesOf = ({ model }: Backup): string[] =>
+  Object.entries(model.keys).map(([key, record]) => `key ${atob(key)}=${atob(record.split(' ')[4]!)}`);
+const namesOf = ({ model }: Backup): string[] => [
+  ...model.users.map((name) => `user ${name}`),
+  ...model.roles.map((name) => `role ${name}`),
+];
+
+/** The keys, users and roles that only the removed backup had, unless the limit in architecture.md excuses their loss. */
+function lossOf(removed: Backup, saved: Backup): string[] {
+  if (removed.changes.every((change, at) => saved.changes[at] === change)) return [];
+  const revisions = saved.model.revision - removed.model.revision;
+  const hasCaughtUp = revisions >= 0n && saved.index - removed.keyIndex >= revisions;
+  const [names, newNames] = [lacking(namesOf(removed), namesOf(saved)), lacking(namesOf(saved), namesOf(removed))];
+  const hidesKeys = hasCaughtUp && revisions > 0n && saved.compacted >= removed.model.revision;
+  const hidesNames = hasCaughtUp && saved.authChanges - removed.authChanges >= names.length + newNames.length;
+  // If the new history has repeated the same writes, its keys do continue the removed backup.
+  const hasSameWrites = removed.writes.every((write, at) => saved.writes[at] === write);
+  const values = hasSameWrites ? [] : lacking(valuesOf(removed), valuesOf(saved));
+  return [...(hidesKeys ? [] : values), ...(hidesNames ? [] : names)];
+}
+
+function faultsOf({ backup, previous, removed, names }: Saved, { series }: EtcdRelease): string[] {
+  const faults = removed.flatMap((each) =>
+    lossOf(each, backup).map((what) => `${each.name} is removed with its ${what}`),
+  );
+  const own = names.filter((name) => seriesOf(name) === seriesOf(backup.name));
+  if (own.length > 1) faults.push(`the series of ${backup.name} is not rotated`);
+  if (previous?.epoch !== backup.epoch || seriesOf(previous.name) === seriesOf(backup.name)) return faults;
+  // The members of an idle etcd 3.3 may store different indexes. A backup without keys is continued by several series.
+  const isExcused =
+    previous.model.revision === 1n || (series === '3.3' && previous.model.revision === backup.model.revision);
+  return isExcused ? faults : [...faults, `${backup.name} begins a series, although nothing was restored`];
+}
+
+describeReleases(RELEASES, 'the rotation of backups of etcd', (release) => {
+  it.each(SEEDS)('the rotation removes only backups that the new backup continues (seed %i)', async (seed) => {
+    const cluster = await startCluster({ release, members: seed % 2 === 0 ? 3 : 1, flags: FLAGS });
+    onTestFinished(() => cluster.stop());
+    const random = new Random(seed);
+    const sequence = new Sequence(cluster, random);
+    const faults: string[] = [];
+    for (let round = 0; round < ROUNDS; round++) {
+      if (round > 1 && random.below(3) === 0) await sequence.disturb();
+      for (let count = random.pick([0, 0, 1, 1, 2, 6]); count > 0; count--) await sequence.use();
+      faults.push(...faultsOf(await sequence.save(), release));
+    }
+    expect(faults, sequence.steps.join('\n')).toEqual([]);
+  });
+});
