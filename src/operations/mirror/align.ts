@@ -1,18 +1,13 @@
-import { compareBytes, equalBytes } from '../../base/index.ts';
-import type { KeyValue, ResponseHeader } from '../../protocol/wire/index.ts';
+import { compareBytes, equalBytes, rawText } from '../../base/index.ts';
+import type { KeyValue } from '../../protocol/wire/index.ts';
 import { forEachParallel } from '../keys/index.ts';
 import type { Rename } from './rename.ts';
-import type { Keys, Side } from './side.ts';
+import type { Keys } from './side.ts';
 import type { Mirror } from './types.ts';
+import { type Change, writeCompared } from './write.ts';
 
 /** This many parallel writes are enough to hide the network and disk latency of the destination. */
 export const MAX_CONCURRENT_WRITES = 64;
-
-export interface Change {
-  readonly key: Uint8Array;
-  /** Undefined for a key to delete. */
-  readonly value: Uint8Array | undefined;
-}
 
 /** One key in the source and in the destination. `original` or `copy` is undefined if that side lacks the key. */
 export interface Pair<Copy = KeyValue> {
@@ -22,29 +17,29 @@ export interface Pair<Copy = KeyValue> {
   readonly copy?: Copy;
 }
 
-export const isEqual = ({ original, copy }: Pair): boolean =>
+export const hasEqualValues = ({ original, copy }: Pair): boolean =>
   original !== undefined && copy !== undefined && equalBytes(original.value, copy.value);
 
-export async function applyChange(destination: Side, { key, value }: Change): Promise<void> {
-  await destination.kv<{ header: ResponseHeader | undefined }>((kv, bounds) =>
-    value === undefined ? kv.deleteRange({ key }, bounds) : kv.put({ key, value }, bounds),
-  );
-}
+/** Whether the destination's key needs no write. A copy has no lease, because nobody would renew the lease there. */
+export const isCopied = (pair: Pair): boolean => hasEqualValues(pair) && pair.copy?.lease === 0n;
 
 /** Yields the changes that make the destination equal to `originals`. */
 export async function* differences(
-  { destination, rename }: Mirror,
+  { destination, rename, unsettled }: Mirror,
   originals: Keys,
 ): AsyncGenerator<Change & { readonly isNew: boolean }, undefined> {
-  for await (const pair of pairs(originals, await destination.read(), rename))
-    if (!isEqual(pair)) yield { key: pair.key, value: pair.original?.value, isNew: pair.copy === undefined };
+  for await (const pair of pairs(originals, await destination.read(), rename)) {
+    // Only a new write makes the comparison of a late write fail.
+    if (isCopied(pair) && !unsettled?.has(rawText(pair.key))) continue;
+    yield { key: pair.key, value: pair.original?.value, isNew: pair.copy === undefined };
+  }
 }
 
 /** Makes the destination equal to `originals`: writes the keys that differ, and deletes those that the source lacks. */
 export async function align(mirror: Mirror, originals: Keys): Promise<void> {
-  const { destination, progress } = mirror;
+  const { progress } = mirror;
   await forEachParallel(differences(mirror, originals), MAX_CONCURRENT_WRITES, async (change) => {
-    await applyChange(destination, change);
+    await writeCompared(mirror, change);
     if (change.isNew) progress.copied(Number(originals.count));
     else progress.applied(1);
   });

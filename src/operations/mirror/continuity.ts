@@ -5,7 +5,7 @@
 import { concatBytes, equalBytes, quote } from '../../base/index.ts';
 import type { KeyValue } from '../../protocol/wire/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
-import { isEqual, type Pair, pairs } from './align.ts';
+import { hasEqualValues, isCopied, type Pair, pairs } from './align.ts';
 import { type Checkpoint, CONTINUE_HINTS } from './checkpoint.ts';
 import { type Observation, setback } from './position.ts';
 import type { Keys, Side, SideName } from './side.ts';
@@ -15,7 +15,7 @@ import type { Mirror } from './types.ts';
 export async function isCopyOf({ source, destination, rename }: Mirror, revision: bigint): Promise<boolean> {
   if (revision === 0n || !(await source.hasRevision(revision))) return false;
   for await (const pair of pairs(await source.read(revision), await destination.read(), rename)) {
-    if (!isEqual(pair)) return false;
+    if (!isCopied(pair)) return false;
   }
   return true;
 }
@@ -51,7 +51,7 @@ const keyDiffers = (key: Uint8Array): OperationError =>
  */
 export async function checkKeys(mirror: Mirror, checkpoint: Checkpoint): Promise<void> {
   if (await isConfirmed(mirror, checkpoint)) return;
-  if (await somePair(mirror, (pair) => pair.copy !== undefined && !isEqual(pair))) {
+  if (await somePair(mirror, (pair) => pair.copy !== undefined && !hasEqualValues(pair))) {
     throw historyChanged(
       'the source has none of the keys that were mirrored',
       'they were deleted, or a cluster was wiped or replaced, and the history that could show the cause is compacted',

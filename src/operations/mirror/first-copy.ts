@@ -6,12 +6,13 @@ import { keyAfter } from '../../client/pages/pages.ts';
 import type { KeyValue } from '../../protocol/wire/index.ts';
 import type { MemberStatus } from '../cluster/index.ts';
 import { forEachParallel } from '../keys/index.ts';
-import { applyChange, type Change, MAX_CONCURRENT_WRITES, pairs } from './align.ts';
+import { MAX_CONCURRENT_WRITES, pairs } from './align.ts';
 import { compactedOrRestored, isSourceCompacted, RESYNC_HINT, retryIfCompacted } from './compaction.ts';
 import { observe, optionalStatusOf, type Position, positionOf, setback, sourceRestored } from './position.ts';
 import { checkRoom } from './room.ts';
 import { SideError } from './side.ts';
 import type { Mirror } from './types.ts';
+import { type Change, writeAlone } from './write.ts';
 
 /** A key of the source, and the version of it that the destination has. */
 type Version = Pick<KeyValue, 'key' | 'mod_revision'>;
@@ -54,7 +55,7 @@ export class FirstCopy {
 
   /** Puts the keys of the source, and returns the revision of the source that the destination then has. */
   async run(): Promise<bigint> {
-    const { source, destination, rename, progress } = this.#mirror;
+    const { source, rename, progress } = this.#mirror;
     // `rename` throws if a key would become empty. That can happen only to the first key, so nothing has been written by
     // then.
     async function* renamed(originals: AsyncIterable<KeyValue>): AsyncGenerator<Change, undefined> {
@@ -64,7 +65,7 @@ export class FirstCopy {
     this.#status = await optionalStatusOf(source);
     await checkRoom(this.#mirror, async () => renamed((await source.read()).keys));
     await forEachParallel(renamed(this.#originals()), MAX_CONCURRENT_WRITES, async (change) => {
-      await applyChange(destination, change);
+      await writeAlone(this.#mirror, change);
       progress.copied(this.#total);
     });
     if (this.#revision === undefined) return this.catchUp();
@@ -78,14 +79,14 @@ export class FirstCopy {
    * @throws OperationError `history-changed`, `compacted`
    */
   async catchUp(): Promise<bigint> {
-    const { destination, progress } = this.#mirror;
+    const { progress } = this.#mirror;
     const { revision, versions, changes, missingKey } = await retryIfCompacted(() => this.#readChanges());
     const isRestoreRuledOut = await this.#checkNotRestored();
     // Puts need no such proof, because `#readChanges` refuses a key that went back to an older version.
     if (missingKey !== undefined && !isRestoreRuledOut) throw compactedOrRestored(missingKey);
     await checkRoom(this.#mirror, async () => changes.items());
     await forEachParallel(changes.items(), MAX_CONCURRENT_WRITES, async (change) => {
-      await applyChange(destination, change);
+      await writeAlone(this.#mirror, change);
       progress.applied(1);
     });
     this.#copied = versions;

@@ -72,11 +72,12 @@ async function runWithCheckpoint(
 ): Promise<void> {
   const { files, sleep, onWarning } = dependencies;
   const file = new CheckpointFile(files, path);
+  const unsettled = new Set<string>();
   let { resync } = options;
   let lock: ReturnType<MirrorDependencies['tryLock']>;
   let lastWarning: string | undefined;
   const runSession = async (): Promise<void> => {
-    const mirror = await connect(dependencies, options);
+    const mirror = { ...(await connect(dependencies, options)), unsettled };
     lock ??= lockCheckpoint(dependencies, path);
     const session = await Session.open(mirror, file);
     const canFollow = await session.check(resync, onWarning);

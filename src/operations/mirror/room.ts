@@ -2,7 +2,7 @@
 import { OperationError } from '../../base/operation-error.ts';
 import { MAX_TXN_BYTES, MAX_TXN_OPS } from '../guarded-writer/batches.ts';
 import { checkDemand, Demand, NoSpaceError, type Space } from '../guarded-writer/space.ts';
-import type { Change } from './align.ts';
+import type { Change } from './write.ts';
 import { isSourceCompacted } from './compaction.ts';
 import { optionalStatusOf } from './position.ts';
 import type { Mirror } from './types.ts';

@@ -56,4 +56,9 @@ export interface Mirror extends Mapping, Pick<MirrorDependencies, 'progress' | '
   /** Holds the changes of the source while the destination is slow or down. */
   readonly backlogSpace: BacklogSpace;
   readonly maxTxnOps: number;
+  /**
+   * The destination's keys for which a write may still arrive, as by `rawText`. It outlasts a connection. Undefined without
+   * a checkpoint: that mirror ends after a failed write, and its user may lack the permission to compare keys.
+   */
+  readonly unsettled?: Set<string> | undefined;
 }

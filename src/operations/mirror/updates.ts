@@ -1,13 +1,13 @@
 import { rawText } from '../../base/index.ts';
 import type { WatchApi, WatchUpdate } from '../../client/index.ts';
-import { type Event, Event_EventType, type Init, type RequestOp } from '../../protocol/wire/index.ts';
+import { type Event, Event_EventType } from '../../protocol/wire/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import { isBehind, isUnfinished } from '../../client/watch/gaps.ts';
 import { sendInBatches } from '../guarded-writer/batches.ts';
-import { applyChange, type Change } from './align.ts';
 import type { Rename } from './rename.ts';
 import { SideError, withSideLabel } from './side.ts';
 import type { Mirror } from './types.ts';
+import { type Change, writeAlone, writeBatch } from './write.ts';
 
 /**
  * The maximum number of times that a watch is reopened because its member is behind. After that, the mirror waits for
@@ -59,14 +59,14 @@ export async function* watchSource(
  * `maxTxnOps` or a limit of the destination. Returns the last revision, or undefined if there were no events.
  */
 export async function applyUpdate(mirror: Mirror, update: WatchUpdate): Promise<bigint | undefined> {
-  const { source, destination, rename, ownWrites, maxTxnOps, progress } = mirror;
+  const { source, rename, ownWrites, maxTxnOps, progress } = mirror;
   if (update.error !== undefined) throw new SideError('source', update.error);
   if (update.canceled) throw new OperationError('watch-ended', update.cancelReason);
   const send = async (batch: readonly Change[]): Promise<void> => {
     try {
-      const { header } = await destination.kv((kv, bounds) => kv.txn({ success: batch.map(requestOf) }, bounds));
+      const revision = await writeBatch(mirror, batch);
       // A deletion of a missing key creates no revision.
-      if (batch.some(({ value }) => value !== undefined)) ownWrites?.wrote(header?.revision);
+      if (batch.some(({ value }) => value !== undefined)) ownWrites?.wrote(revision);
     } catch (error) {
       // Unwrap the error, because `sendInBatches` needs the server's own error to recognise an exceeded limit.
       throw error instanceof SideError ? error.cause : error;
@@ -78,7 +78,7 @@ export async function applyUpdate(mirror: Mirror, update: WatchUpdate): Promise<
     const sending = sendInBatches(changes, {
       sizeOf: ({ key, value }) => key.length + (value?.length ?? 0),
       send,
-      sendAlone: (change) => applyChange(destination, change),
+      sendAlone: (change) => writeAlone(mirror, change),
       maxItems: maxTxnOps || Number.POSITIVE_INFINITY,
       maxBytes: Number.POSITIVE_INFINITY,
     });
@@ -90,9 +90,6 @@ export async function applyUpdate(mirror: Mirror, update: WatchUpdate): Promise<
   if (reached !== undefined) progress.reached(reached, update.header?.revision ?? reached);
   return reached;
 }
-
-const requestOf = ({ key, value }: Change): Init<RequestOp> =>
-  value === undefined ? { request_delete_range: { key } } : { request_put: { key, value } };
 
 /**
  * Groups events by revision, and keeps only the last change of each key. With `del --from-key`, one transaction can

@@ -187,13 +187,13 @@ describe('a mirror with a checkpoint', () => {
 
   it.each([
     ['range', {}],
-    ['put', copied],
+    ['txn', copied],
   ])('a mirror notices a restore during a %s request of the initial copy', async (during, keys) => {
     const { from, to, run } = scene();
     to.before = (method, request) => {
       // The probe for a namespace comes before the copy.
       if (Object(request).key?.length === 0) return rpcError('etcdserver: key is not provided', 3);
-      if (method === during) from.raftIndex = 1n;
+      if (method === during && (during === 'range' || 'compare' in request)) from.raftIndex = 1n;
       return undefined;
     };
     from.before = (_, request) =>
@@ -204,7 +204,7 @@ describe('a mirror with a checkpoint', () => {
 
   it('a mirror completes an interrupted first copy, unless the source was restored or recreated meanwhile', async () => {
     const { from, to, run } = scene();
-    to.before = (method) => (method === 'put' && to.revision === 3n ? new Error('killed') : undefined);
+    to.before = (method) => (method === 'txn' && to.revision === 3n ? new Error('killed') : undefined);
     await expect(run()).rejects.toThrow('killed');
     to.before = () => undefined;
     from.replace({ 'p/a': '1' });

@@ -54,9 +54,9 @@ describe('a mirror', () => {
     const events = ([1, 0] as const).map((type) => ({ type, kv, prev_kv: undefined }));
     from.onIdle = [() => (from.put({ other: '' }), { events })];
     expect(await follow()).toEqual(watchEnded);
-    expect(to.client.requests('kv.txn').at(-1)).toEqual({
-      success: [{ request_put: { key: bytes('q/a'), value: bytes('new') } }],
-    });
+    expect(to.client.requests('kv.txn').at(-1)?.success).toEqual([
+      { request_put: { key: bytes('q/a'), value: bytes('new') } },
+    ]);
   });
 
   it('a mirror repeats a read that gets no answer', async () => {
@@ -110,7 +110,8 @@ describe('a mirror', () => {
       const bounds = { signal: new AbortController().signal };
       to.access.freshBounds = () => bounds;
       await Promise.allSettled([run(options)]);
-      expect(to.client.calls.find(({ method }) => method === 'kv.put')?.args[1]).toEqual(isLimited ? bounds : {});
+      const write = to.client.calls.find(({ method, args }) => method === 'kv.put' || Object(args[0]).compare);
+      expect(write?.args[1]).toEqual(isLimited ? bounds : {});
     },
   );
 
@@ -126,7 +127,7 @@ describe('a mirror', () => {
     await expect(run()).rejects.toMatchObject({ code: 'ENOSPC' });
     expect(to.keys()).toEqual({});
     files.fault = () => undefined;
-    to.before = (method) => (method === 'put' ? denied() : undefined);
+    to.before = (_, request) => ('compare' in request ? denied() : undefined);
     await expect(run()).rejects.toMatchObject({ side: 'destination', message: 'etcdserver: permission denied' });
     expect(Buffer.from(files.crash().bytes('/cp')).toString()).toMatch(/"revision":0}\n$/);
   });

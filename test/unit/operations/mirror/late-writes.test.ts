@@ -1,0 +1,69 @@
+import { expect, it } from 'vitest';
+import { ClientError } from '../../../../src/client/index.ts';
+import { StatusCode } from '../../../../src/protocol/grpc/index.ts';
+import { KeyStore } from '../../../support/fakes/key-store.ts';
+import { afterFirstRun, copied, original, type Scene, scene } from './scene.ts';
+
+/** Lets the mirror's next write of `q/a` time out. Returns a function by which that write arrives after all. */
+function holdWrite({ to }: Scene): () => Promise<unknown> {
+  let held: object | undefined;
+  to.before = (method, request) => {
+    const key = Object(request).success?.map(Object)[0];
+    const name = Buffer.from((key?.request_put ?? key?.request_delete_range)?.key ?? []).toString();
+    if (held || method !== 'txn' || name !== 'q/a') return undefined;
+    held = request;
+    return new ClientError('rpc', 'etcdserver: request timed out', { code: StatusCode.Unavailable });
+  };
+  return () => to.client.kv.txn(held!);
+}
+
+it.each<[string, (from: KeyStore) => void]>([
+  ['put', (from) => from.put({ 'p/a': 'old' })],
+  ['deletion', (from) => from.del('p/a')],
+])('a %s that has timed out cannot replace a value that the mirror has written since', async (_, change) => {
+  const made = await afterFirstRun();
+  const arrive = holdWrite(made);
+  made.from.onIdle = [() => (change(made.from), made.from.put({ 'p/a': 'new' }))];
+  await made.follow();
+  await arrive();
+  expect(made.to.keys()).toEqual({ ...copied, 'q/a': 'new' });
+});
+
+it('a put that has timed out has no effect if the source has returned to the value that the destination has', async () => {
+  const made = await afterFirstRun();
+  const arrive = holdWrite(made);
+  // The write of p/b makes the destination differ from the checkpoint, so that the mirror compares the keys.
+  const changes = [{ 'p/b': 'new' }, { 'p/a': 'brief' }, { 'p/a': '1' }];
+  made.from.onIdle = [() => changes.forEach((keys) => made.from.put(keys))];
+  await made.follow();
+  await arrive();
+  expect(made.to.keys()).toEqual({ ...copied, 'q/b': 'new' });
+});
+
+it.each([1, Infinity])('a mirror writes its value if another client writes the same key %d times', async (times) => {
+  const { from, to, follow } = await afterFirstRun();
+  let left = times;
+  to.before = (_, request) => void ('success' in request && left-- > 0 && to.put({ 'q/a': 'foreign' }));
+  from.onIdle = [() => from.put({ 'p/a': 'new' })];
+  await follow();
+  expect(to.keys()).toEqual({ ...copied, 'q/a': 'new' });
+});
+
+it('a mirror deletes a key at a full etcd 3.3, which refuses every transaction', async () => {
+  const { from, to, run } = await afterFirstRun();
+  const full = new ClientError('rpc', 'etcdserver: mvcc: database space exceeded');
+  to.before = (_, request) => ('compare' in request ? full : undefined);
+  from.del('p/a');
+  await run();
+  expect(Object.keys(to.keys())).toEqual(['q/b', 'q/c']);
+});
+
+it.each([
+  ['--resync', true],
+  ['a checkpoint', false],
+])("with %s, a mirror removes the lease of a key that has the source's value", async (_, resync) => {
+  const { to, run } = resync ? scene(new KeyStore(original)) : await afterFirstRun();
+  to.put({ 'q/a': '1' }, to.grant(5n));
+  await run({ resync });
+  expect(to.keys()).toEqual(copied);
+});
