@@ -43,7 +43,7 @@ export async function planReplacement(
   deps: MetricsDependencies,
   { states }: ClusterView,
   old: MemberState | undefined,
-  wanted: NewMember,
+  wanted: NewMember & { readonly isDryRun?: boolean },
 ): Promise<ReplacementPlan> {
   const service = await findService(deps, states);
   requireKnownStates(service);
@@ -69,7 +69,9 @@ export async function planReplacement(
     wanted.peerURLs,
     others.map(({ member }) => member),
   );
-  if (added === undefined && !(isRunning && asLearner)) requireAddable({ ...service, states: others });
+  // If adding a learner is the first step, etcd itself makes this check, and knows its `--max-learners`.
+  const isCheckedByEtcd = isRunning && asLearner && !wanted.isDryRun;
+  if (added === undefined && !isCheckedByEtcd) requireAddable({ ...service, states: others });
   if (added === undefined && oldVersion !== undefined) requireRoomForVoter(others, oldVersion);
   const joining = joinSteps({ ...wanted, name }, added?.member, added?.member.isLearner ?? asLearner);
   const plan = { isRunning, endpoints: servingVoters(states).map(({ endpoint }) => endpoint) };

@@ -92,8 +92,14 @@ export async function settled<Response>(
     const list = await readLinearizable(client, access.freshBounds())
       .then(() => client.cluster.memberList({ linearizable: true }, access.freshBounds()))
       .catch(requestFailure);
-    if (!(list instanceof ClientError)) return find(list) ?? Promise.reject(error);
-    const details = ['it is unknown whether this step was applied', ...list.lines()];
+    const response = list instanceof ClientError ? undefined : find(list);
+    if (response !== undefined) return response;
+    if (!(list instanceof ClientError || error instanceof ClientError)) throw error;
+    // A list that lacks the change proves nothing, because the request may still be on its way.
+    const details =
+      list instanceof ClientError
+        ? ['it is unknown whether this step was applied', ...list.lines()]
+        : ['this step is not in the member list yet, but it may still be applied'];
     throw new OperationError('unknown-outcome', messageOf(error), { details, cause: error });
   });
 }

@@ -17,12 +17,15 @@ it.each(CHANGES)('member replace goes on if %s is applied and its answer is lost
 });
 
 it.each(CHANGES)(
-  'member replace lists %s as left to do if it has failed and the member list lacks the change',
+  'member replace says that %s may still be applied if its answer is lost and the member list lacks the change',
   async (method) => {
     const cluster = new SimulatedCluster().set({ before: { [method]: inTurn(cut()) } });
     const lines = await replace(cluster, 3, { name: 'm4' });
     expect(lines[1]).toContain(`failed: etcdctl member ${method.slice('member'.length).toLowerCase()}`);
-    expect(lines.at(-1)).toBe('error reading from server: EOF');
+    expect(lines.slice(-2)).toEqual([
+      'unknown-outcome: error reading from server: EOF',
+      'this step is not in the member list yet, but it may still be applied',
+    ]);
   },
 );
 

@@ -170,6 +170,12 @@ describe('planReplacement refuses', () => {
     ]);
   });
 
+  it('member replace --dry-run refuses a second learner also if the old member runs', async () => {
+    const cluster = new SimulatedCluster(4).set({ isLearner: true }, 4);
+    const [refusal] = await replace(cluster, 3, { name: 'm5', peerURLs: ['p5'], isDryRun: true });
+    expect(refusal).toBe('refused: m4 is a learner, and by default etcd allows only one');
+  });
+
   it('member replace refuses to run in a cluster without a quorum', async () => {
     const cluster = new SimulatedCluster(4)
       .set({ isLearner: true }, 4)

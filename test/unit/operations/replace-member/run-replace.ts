@@ -14,7 +14,7 @@ export async function start(
     deps,
     view,
     view.states.find(({ member }) => member.ID === BigInt(id)),
-    { name, peerURLs, waitMs: 9000 },
+    { name, peerURLs, waitMs: 9000, isDryRun },
   );
   return { events, ...(await replaceMember(deps, plan, { isDryRun })) };
 }
