@@ -36,6 +36,7 @@ export {
   FileError,
   ifReadable,
   isDeniedFile,
+  isInside,
   isMissingFile,
   makeDirectoriesDurably,
   moveIntoPlace,

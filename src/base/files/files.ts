@@ -68,6 +68,8 @@ export interface FileSystem {
    * Returns the target of a symbolic link, even if the target is missing. Returns undefined if the path is not a link.
    */
   linkTarget?(path: string): string | undefined;
+  /** Returns a text that is equal for all paths that lead to one file. Undefined if the path leads to no file. */
+  inodeOf?(path: string): string | undefined;
   /**
    * Names in a directory, sorted bytewise.
    * @param names with `raw`, a name that is not valid UTF-8 is returned as by `rawText`. `stat`, `list` and `open` for
@@ -236,3 +238,20 @@ export function partFilesOf(files: FileSystem, path: string, unique: RegExp): st
 /** Whether chmod has failed because the file system does not let us choose modes, as on CIFS or FAT. An I/O error does not count. */
 export const isModeRefused = (error: unknown): boolean =>
   error instanceof FileError && ['EPERM', 'EACCES', 'ENOTSUP', 'EOPNOTSUPP', 'ENOSYS', 'EINVAL'].includes(error.code);
+
+/**
+ * Whether a path is `directory` or below it, also through symbolic links and bind mounts. The path need not exist. Inodes
+ * are compared, because Bun's `realpath` needs /proc, which a rescue system may lack.
+ */
+export function isInside(files: FileSystem, path: string, directory: string): boolean {
+  const wanted = files.inodeOf?.(directory);
+  if (wanted === undefined) return false;
+  let at = path;
+  while (files.inodeOf?.(at) === undefined && resolve(at) !== resolve(at, '..')) at = resolve(at, '..');
+  // Not `join`, which would resolve `..` without following symbolic links.
+  for (let below: string | undefined; ; at += '/..') {
+    const inode = files.inodeOf?.(at);
+    if (inode === wanted || inode === below) return inode === wanted;
+    below = inode;
+  }
+}

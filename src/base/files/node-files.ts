@@ -3,7 +3,7 @@ import { dirname, resolve } from 'node:path';
 import { builtins } from '../builtins.ts';
 import { codeOf, isError } from '../text-error.ts';
 import type { File, FileInfo, FileSystem, OpenMode } from './files.ts';
-import { FileError, isModeRefused, statIfPermitted } from './files.ts';
+import { FileError, ifReadable, isModeRefused, statIfPermitted } from './files.ts';
 import { hasRawBytes, rawText, rawTextBytes } from '../raw-text.ts';
 
 const OPEN_FLAGS: Record<OpenMode, string> = { read: 'r', update: 'r+', create: 'wx+', replace: 'w+' };
@@ -242,6 +242,12 @@ export const nodeFiles: FileSystem = {
     if (!stats) return undefined;
     const { size, mode, uid, gid, nlink } = stats;
     return { kind: kindOf(stats), size, mode: mode & 0o777, uid, gid, links: nlink };
+  },
+
+  inodeOf(path) {
+    const stats = ifReadable(() => orFileError('stat', path, () => fs.statSync(systemPath(path), { bigint: true })));
+    // Some file systems of Windows report 0 for every file.
+    return stats?.ino ? `${stats.dev}:${stats.ino}` : undefined;
   },
 
   linkTarget(path) {

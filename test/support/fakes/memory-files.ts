@@ -84,6 +84,10 @@ export class MemoryFiles implements FileSystem {
       : { kind: 'file', size: node.state.size, mode: 0o600 };
   }
 
+  inodeOf(path: string): string | undefined {
+    return this.#find(path) && resolve(path);
+  }
+
   list(path: string): string[] {
     this.step('list', path);
     return [...this.#directory('open', path).entries.keys()].sort();

@@ -1,4 +1,3 @@
-import { statSync } from 'node:fs';
 import { defineCommand } from '../../program/command.ts';
 import { badArgs } from '../../errors/errors.ts';
 import { ExitCode } from '../../errors/exit-codes.ts';
@@ -21,23 +20,6 @@ const flags = {
 } as const;
 
 const EXIT_CODES = { exact: ExitCode.Success, unverified: ExitCode.Unverified, doubtful: ExitCode.Doubtful };
-
-/** Compares inodes, because Bun's `realpath` needs /proc, which a rescue system may lack. */
-function isInside(directory: string, ancestor: string): boolean {
-  const wanted = inodeOf(ancestor);
-  // Not `join`, which would resolve `..` without following symbolic links.
-  for (let path = directory, below = ''; ; path += '/..') {
-    const inode = inodeOf(path);
-    if (inode === wanted) return true;
-    if (inode === below) return false;
-    below = inode;
-  }
-}
-
-function inodeOf(path: string): string {
-  const { dev, ino } = statSync(path, { bigint: true });
-  return `${dev}:${ino}`;
-}
 
 export const command = defineCommand({
   usage: '<data-dir|filename> --output <filename> [options]',
@@ -77,7 +59,7 @@ Exit codes: 0, the result is exact; 6, nothing is known to be missing, but no ch
       withUnpacked(
         [options.source, options.base ?? options.source],
         { ...dependencies, files: callerFiles(context.io), temporarySpace: temporarySpace(context.io) },
-        (files) => salvage({ ...dependencies, files, isInside }, options),
+        (files) => salvage({ ...dependencies, files }, options),
       ),
     );
     // The warnings come first, so that the output ends with the next step.

@@ -1,5 +1,5 @@
 import { dirname, join } from 'node:path';
-import { etcdutl, FileError } from '../../../base/index.ts';
+import { etcdutl, FileError, isInside } from '../../../base/index.ts';
 import { OperationError } from '../../../base/operation-error.ts';
 import { snapDatabaseName } from '../../../storage/schema/index.ts';
 import { refusePackedFile, unusedPath } from '../../snapshot/index.ts';
@@ -21,16 +21,11 @@ import type { Job } from './replay.ts';
 import { type Doubt, doubtAbout, type Salvaged, type SalvageOptions } from './result.ts';
 import { laterReleaseText } from '../../../base/etcd/releases.ts';
 
-export interface SalvageDependencies extends RescueDependencies {
-  /** Whether an existing directory is `ancestor` or below it, also through symbolic links. */
-  readonly isInside: (directory: string, ancestor: string) => boolean;
-}
-
 /**
  * Writes a snapshot with all data that can be recovered from a source. Leaves no file behind if it fails.
  * @throws OperationError, FileError, SnapshotError `packed`, the signal's reason
  */
-export async function salvage(dependencies: SalvageDependencies, options: SalvageOptions): Promise<Salvaged> {
+export async function salvage(dependencies: RescueDependencies, options: SalvageOptions): Promise<Salvaged> {
   const paths = await checkPaths(dependencies, options);
   const work = new Workspace(dependencies);
   try {
@@ -77,7 +72,7 @@ export async function salvage(dependencies: SalvageDependencies, options: Salvag
 }
 
 async function checkPaths(
-  { files, isInside }: SalvageDependencies,
+  { files }: RescueDependencies,
   { source, output, walDir, base }: SalvageOptions,
 ): Promise<SourcePaths> {
   for (const path of [source, dirname(output), ...(base === undefined ? [] : [base])]) {
@@ -92,7 +87,7 @@ async function checkPaths(
   // If the source is a database file, allow output beside it: the user may have copied it and its log to the working
   // directory.
   for (const directory of paths.database === source ? [walDir] : [paths.dataDir, paths.walDir]) {
-    if (directory === undefined || !files.stat(directory) || !isInside(dirname(output), directory)) continue;
+    if (directory === undefined || !isInside(files, dirname(output), directory)) continue;
     throw new OperationError('in-source', `${output} is inside ${directory}, which salvage does not change`, {
       details: ['hint: choose another --output, on another disk if this one is failing'],
     });

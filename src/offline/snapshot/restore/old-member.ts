@@ -1,6 +1,14 @@
 /** Checks of the member that a restore replaces. They run before anything is written. */
 import { basename, dirname, join, resolve } from 'node:path';
-import { discardTree, type FileSystem, ifReadable, quote, shellQuote, systemCommand } from '../../../base/index.ts';
+import {
+  discardTree,
+  type FileSystem,
+  ifReadable,
+  isInside,
+  quote,
+  shellQuote,
+  systemCommand,
+} from '../../../base/index.ts';
 import { type Database, openDatabase } from '../../../storage/bbolt/index.ts';
 import { type DataDirPaths, dataDirPaths } from '../../../storage/schema/index.ts';
 import { logExists } from '../../../storage/wal/index.ts';
@@ -79,6 +87,38 @@ function checkLinks(files: FileSystem, { memberDir, snapDir, database, walDir }:
     throw new SnapshotError('argument', `${link}, but user ${uid} controls the link and cannot write its target`, {
       hint: `if the target has etcd's files, give the target to that user with chown; otherwise ${remove}`,
     });
+  }
+}
+
+/** Spells `--wal-dir` as the member's usual log directory if it leads there, so that the two are not taken for two logs. */
+export function walDirOf(files: FileSystem, dataDir: string, walDir: string | undefined): string | undefined {
+  const usual = dataDirPaths(dataDir).walDir;
+  const inode = walDir ? files.inodeOf?.(walDir) : undefined;
+  return inode !== undefined && inode === files.inodeOf?.(usual) ? usual : walDir || undefined;
+}
+
+/**
+ * A replacement empties the member's directories, and recognizes the parts that have to stay by their paths. So it refuses
+ * a part that lies inside such a directory, but is named by another path.
+ * @throws SnapshotError `argument`
+ */
+export function refuseHiddenParts(files: FileSystem, { memberDir, snapDir, database, walDir }: DataDirPaths): void {
+  const target = files.linkTarget?.(database);
+  const isDatabaseElsewhere = target !== undefined && files.inodeOf?.(dirname(target)) !== files.inodeOf?.(snapDir);
+  for (const part of isDatabaseElsewhere ? [snapDir, walDir, database] : [snapDir, walDir]) {
+    const link = files.linkTarget?.(resolve(part));
+    const place = part === database ? dirname(link ?? part) : part;
+    for (const directory of [memberDir, snapDir, walDir]) {
+      const isPlain = part === directory || (link === undefined && isWithin(directory, part));
+      if (isPlain || !isInside(files, place, directory)) continue;
+      throw new SnapshotError(
+        'argument',
+        `${quote(part)} leads into ${quote(directory)}, which the restore would empty`,
+        {
+          hint: 'give the path that begins with --data-dir, or move the files so that this link is not needed',
+        },
+      );
+    }
   }
 }
 

@@ -30,7 +30,9 @@ import {
   type OldRevision,
   REVISION_STEP,
   readRevision,
+  refuseHiddenParts,
   safeBump,
+  walDirOf,
 } from './old-member.ts';
 import { occupantOf, refuseOtherMember } from './other-member.ts';
 import { chooseMembers, type ChosenMembers, restoreToken } from './snapshot-members.ts';
@@ -78,7 +80,7 @@ export interface RestoredMember {
 export async function restoreMember(options: MemberRestoreOptions): Promise<RestoredMember> {
   const { files = nodeFiles, name, peers = [], autoBump = false, machine = thisMachine } = options;
   const dataDir = options.dataDir || `${name}.etcd`;
-  const walDir = options.walDir || undefined;
+  const walDir = walDirOf(files, dataDir, options.walDir);
   const suffix = options.replace
     ? unusedSuffix(files, dataDirPaths(dataDir, walDir), options.now ?? new Date())
     : undefined;
@@ -95,6 +97,7 @@ export async function restoreMember(options: MemberRestoreOptions): Promise<Rest
     };
     if (typeof options.source === 'string') checkBeforeCopy(files, options.source, choose);
     const warnings = checkDirectories(files, dataDir, walDir);
+    refuseHiddenParts(files, staging.target);
     if (database.isUnprotected) warnings.push(NOT_LOCKED);
     warnings.push(...killedRestoreWarnings(files, staging.target));
     if (options.replace) discardKilledReplacement(files, staging.target, database);

@@ -29,7 +29,7 @@ export async function salvaged(
 ): Promise<Salvaged & { model: Model }> {
   files.calls.length = 0;
   const result = await salvage(
-    { files, lock: noLock, isInside: (directory, ancestor) => directory.startsWith(ancestor) },
+    { files, lock: noLock },
     { source: '/data', output: '/out.db', lockTimeoutMs: 0, bcryptCost: 4, ...options },
   );
   expect(

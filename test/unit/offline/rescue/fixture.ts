@@ -138,7 +138,6 @@ export class Log {
 export const dependenciesOf = (files: MemoryFiles) => ({
   files,
   lock: async () => ({ held: true, release: () => undefined }),
-  isInside: (directory: string, ancestor: string) => directory.replace('/link', '/data').startsWith(ancestor),
 });
 
 export const run = (files: MemoryFiles, options: Partial<SalvageOptions> = {}) =>

@@ -34,6 +34,8 @@ describe('the output of salvage', () => {
     async (path) => {
       const files = abc().files();
       files.makeDirectories('/link');
+      const inodeOf = files.inodeOf.bind(files);
+      files.inodeOf = (each) => inodeOf(each.replace('/link', '/data/member'));
       await expect(run(files, { output: path })).rejects.toMatchObject({ reason: 'in-source' });
     },
   );
