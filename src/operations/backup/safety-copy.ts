@@ -23,6 +23,9 @@ const unfit = (database: Database, problem: string, cause: string): OperationErr
 const foreign = (database: Database, cause: string): OperationError =>
   unfit(database, 'is not a snapshot of this cluster as it is now', cause);
 
+const lacksValue = (database: Database, key: Uint8Array): OperationError =>
+  unfit(database, 'lacks the present value of a key', `${printable(key)} was written after the snapshot`);
+
 interface Dependencies {
   readonly access: ClusterAccess;
   readonly inspector?: Inspector;
@@ -68,8 +71,8 @@ export async function requireSameHistory(deps: Dependencies, database: Database)
   return revision;
 }
 
-async function* listing(kvs: readonly KeyValue[]): AsyncGenerator<KeyValue> {
-  yield* kvs;
+async function* listing<Item>(items: Iterable<Item>): AsyncGenerator<Item> {
+  yield* items;
 }
 
 /**
@@ -82,11 +85,25 @@ export async function* savedKeys(deps: Dependencies, database: Database, range: 
   for await (const [live, saved] of joinKeys(eachKey(pages), liveKeys(database, { range, signal: deps.signal }))) {
     if (live === undefined) continue;
     if (!(saved?.modRevision === live.mod_revision && equalBytes(saved.peek().value, live.value)))
-      throw unfit(
-        database,
-        'lacks the present value of a key',
-        `${printable(live.key)} was written after the snapshot`,
-      );
+      throw lacksValue(database, live.key);
     yield live;
+  }
+}
+
+/**
+ * Requires that the snapshot has each value that a command is about to replace or delete.
+ * @param changes in the order of their keys. `currentValue` is undefined for a key that does not exist.
+ * @throws OperationError `unfit-snapshot`
+ */
+export async function requireSavedValues(
+  database: Database,
+  range: KeyRange,
+  changes: Iterable<{ readonly key: Uint8Array; readonly currentValue: Uint8Array | undefined }>,
+  signal: AbortSignal,
+): Promise<void> {
+  const { liveKeys } = await import('../../offline/snapshot/index.ts');
+  for await (const [change, saved] of joinKeys(listing(changes), liveKeys(database, { range, signal }))) {
+    if (change?.currentValue && !(saved && equalBytes(saved.peek().value, change.currentValue)))
+      throw lacksValue(database, change.key);
   }
 }

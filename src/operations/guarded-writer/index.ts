@@ -8,7 +8,7 @@ export { type Copy, type GuardedChange, isApplied, isUnmodified, spanOf } from '
 export { isApiServerObject, isInRegistry } from './objects.ts';
 export { preflight, type PreflightDependencies } from './preflight.ts';
 export { type Outcome, type Recover, writeChanges } from './run.ts';
-export { checkSpace, isNoSpace, NoSpaceError, type Space } from './space.ts';
+export { isNoSpace, NoSpaceError, type Space } from './space.ts';
 export { ConflictError, type Connection, openStore, readKeys, type WriteStore } from './store.ts';
 export { storedBytes } from './stored-bytes.ts';
 export { Tally } from './tally.ts';

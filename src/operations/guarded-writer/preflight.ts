@@ -62,7 +62,10 @@ export async function preflight(
   } catch (error) {
     if (!isNoSpace(error)) throw error;
     // A full etcd 3.3 refuses even a probe of deletions, which the run can write without a transaction.
-    if (demand.cost > 0) throw alarmError();
+    if (demand.cost === 0) return space;
+    // The refusal does not say whether a member is full, or only its alarm is left.
+    await checkDemand(deps, store, demand, true);
+    throw alarmError();
   }
   return space;
 }

@@ -4,7 +4,6 @@
  * rollback takes its values.
  */
 import { formatSize } from '../../base/index.ts';
-import type { List } from '../../base/list.ts';
 import { failedWith } from '../../client/index.ts';
 import { type Inspector, type MemberStatus, readStatuses, withAlarms } from '../cluster/index.ts';
 import type { ClusterAccess } from '../cluster-access.ts';
@@ -32,6 +31,8 @@ export interface Space {
 
 /** The changes do not fit under the quota. */
 export class NoSpaceError extends OperationError<'no-space'> {
+  /** Whether the changes are known to fit, so that only an alarm is in the way. */
+  readonly fits: boolean;
   /** Whether the changes would fit after a defragmentation, which keeps the history. */
   readonly fitsDefragmented: boolean;
   readonly hasAlarm: boolean;
@@ -40,19 +41,21 @@ export class NoSpaceError extends OperationError<'no-space'> {
   /** Whether this connection is known to reach every member, which a defragmentation requires. */
   readonly reachesAll: boolean;
 
-  constructor(cause: string, { fitsDefragmented = false, hasAlarm = false, reachesAll = false }) {
+  constructor(cause: string, { fits = false, fitsDefragmented = false, hasAlarm = false, reachesAll = false }) {
     const free = `compact and defragment the database${hasAlarm ? '; then disarm the alarm' : ''}`;
     super('no-space', 'the database has no space for the keys: nothing was changed', {
       details: [`cause: ${cause}`, `hint: raise --quota-backend-bytes=BYTES on the members, or ${free}`],
     });
     this.causeLine = `cause: ${cause}`;
-    this.fitsDefragmented = fitsDefragmented;
+    this.fits = fits;
+    this.fitsDefragmented = fits || fitsDefragmented;
     this.hasAlarm = hasAlarm;
     this.reachesAll = reachesAll;
   }
 }
 
-export const alarmError = (): NoSpaceError => new NoSpaceError('the cluster has a NOSPACE alarm', { hasAlarm: true });
+export const alarmError = (fits = false): NoSpaceError =>
+  new NoSpaceError('the cluster has a NOSPACE alarm', { fits, hasAlarm: true });
 
 async function isAlarmed({ client, bounds }: Connection, status: MemberStatus): Promise<boolean> {
   const { alarms = [] } = await withAlarms({ client, status }, bounds());
@@ -94,10 +97,6 @@ export interface SpaceDependencies {
   readonly inspector: Inspector;
 }
 
-/** @throws NoSpaceError */
-export const checkSpace = (deps: SpaceDependencies, store: Connection, changes: List<Change>): Promise<Space> =>
-  checkDemand(deps, store, Demand.of(changes));
-
 /**
  * @param isOnlyCheck no put follows that would meet the quota or an alarm, so both are read even for small changes
  * @throws NoSpaceError
@@ -133,8 +132,8 @@ export async function checkDemand(
       fitsDefragmented: full.every((each) => each.fitsDefragmented),
     });
   }
-  if (isOnlyCheck && statuses[0] && (await isAlarmed(store, statuses[0]))) throw alarmError();
   const isKnown = statuses.length > 0 && statuses.every(({ dbSizeQuota }) => dbSizeQuota !== undefined);
+  if (isOnlyCheck && statuses[0] && (await isAlarmed(store, statuses[0]))) throw alarmError(isKnown);
   const warning = `the quota could not be read, so it is unknown whether the database has room for ${formatSize(Math.ceil(stored))}`;
   return { roomBytes, warnings: isKnown || cost < SMALL_BYTES ? [] : [warning] };
 }

@@ -12,7 +12,7 @@ import {
   writeChanges,
   type WriteStore,
 } from '../guarded-writer/index.ts';
-import { type Change, changePacking, isSame, joinByKey, nameOf, type Skipped } from './changes.ts';
+import { type Change, changePacking, inKeyOrder, isSame, joinByKey, nameOf, type Skipped } from './changes.ts';
 import { withoutExpired } from './leases.ts';
 import type { RollbackPlan } from './plan.ts';
 import { protectVolumes } from './volumes.ts';
@@ -140,7 +140,7 @@ class Obstacles {
 
 async function concurrentKeys({ store, options, changes }: RollbackPlan, revision: bigint): Promise<Uint8Array[]> {
   const { range } = options;
-  const planned = changes.sortedByText(({ key }) => nameOf(key));
+  const planned = inKeyOrder(changes);
   const keys: Uint8Array[] = [];
   const states = [store.pagesAt(range, store.revision), store.pagesAt(range, revision)] as const;
   await joinByKey(states, planned, (key, before, after, change) => {

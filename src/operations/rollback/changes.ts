@@ -1,5 +1,6 @@
 import { compareBytes, equalBytes } from '../../base/index.ts';
 import type { Packing } from '../../base/files/spooled-list.ts';
+import type { List } from '../../base/list.ts';
 import type { KeyValue } from '../../protocol/wire/index.ts';
 
 export type Version = Pick<KeyValue, 'key' | 'value' | 'lease' | 'create_revision' | 'mod_revision'>;
@@ -20,7 +21,7 @@ export interface Change {
   readonly restoredRevision: bigint;
   /** The lease that the key had when the plan was made. */
   readonly currentLease: bigint;
-  /** The value that is replaced. It is kept only for keys that may belong to Kubernetes. */
+  /** The value that is replaced. It is kept only with `keepsValues`, and for keys that may belong to Kubernetes. */
   readonly currentValue: Uint8Array | undefined;
 }
 
@@ -57,6 +58,8 @@ export function changeKind({ value, modRevision }: Change): 'added' | 'changed' 
 /** Converts a key to a string with one character per byte, for use as a key in a Map. */
 export const nameOf = (key: Uint8Array): string =>
   Buffer.from(key.buffer, key.byteOffset, key.length).toString('latin1');
+
+export const inKeyOrder = (changes: List<Change>): List<Change> => changes.sortedByText(({ key }) => nameOf(key));
 
 /** Revisions are not compared, because a rollback cannot restore them. */
 export const isSame = (a: Content | undefined, b: Content | undefined): boolean =>

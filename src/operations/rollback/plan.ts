@@ -1,4 +1,4 @@
-import { compareBytes, equalBytes, type KeyRange, prefixRange } from '../../base/index.ts';
+import { compareBytes, equalBytes, type KeyRange, maxInt64, prefixRange } from '../../base/index.ts';
 import type { List } from '../../base/list.ts';
 import { memorySpool, type Spool } from '../../base/files/spool.ts';
 import { SpooledList } from '../../base/files/spooled-list.ts';
@@ -29,6 +29,10 @@ export interface RollbackOptions extends VolumeOptions {
   readonly allowTerminating?: boolean;
   /** The plan will not be applied, so making it must not raise an alarm. */
   readonly dryRun?: boolean;
+  /** Keep each value that is replaced in the plan, so that it can be compared with a safety copy. */
+  readonly keepsValues?: boolean;
+  /** Keys that were written after this revision count as `modified`. */
+  readonly modifiedAfter?: bigint | undefined;
 }
 
 export interface RollbackPlan {
@@ -37,6 +41,8 @@ export interface RollbackPlan {
   readonly options: RollbackOptions;
   /** In the order in which they have to be written. */
   readonly changes: List<Change>;
+  /** Whether Kubernetes objects decide the order of `changes`. Other plans are listed in the order of their keys. */
+  readonly hasObjects: boolean;
   /** Holds the changes. */
   readonly spool: Spool;
   readonly skipped: readonly Skipped[];
@@ -71,7 +77,7 @@ export async function planRollback(
   { access, signal, past, onLeases, spool = memorySpool() }: PlanDependencies,
   options: RollbackOptions,
 ): Promise<RollbackPlan> {
-  const { range, target, dropExpiredLeases, includeLocks } = options;
+  const { range, target, dropExpiredLeases, includeLocks, keepsValues = false, modifiedAfter = maxInt64 } = options;
   const store = await connectCurrent(access, range, signal);
   if (target.snapshot !== undefined)
     await requireSnapshotNames(store, { isWriting: !options.dryRun, metrics: past?.metrics });
@@ -86,7 +92,7 @@ export async function planRollback(
   const reading = { reader, spool, onWarning: (text: string) => void doubts.push(text) };
   const hasKeys = await eachDifference(reading, range, target, (difference) => {
     const { current, wanted, isModified } = difference;
-    const change = changeOf(difference);
+    const change = changeOf(difference, keepsValues);
     const { key, lease, currentLease } = change;
     if (!includeLocks && (isLockKey(key, lease) || isLockKey(key, currentLease))) {
       locks.push({ key: Buffer.from(key), reason: 'lock' });
@@ -94,7 +100,7 @@ export async function planRollback(
     }
     if (dropExpiredLeases && current?.lease === 0n && wanted !== undefined && equalBytes(current.value, wanted.value))
       lackingLease.add(nameOf(key));
-    (isModified ? modified : unmodified).push(change);
+    (isModified || change.modRevision > modifiedAfter ? modified : unmodified).push(change);
     for (const revision of difference.laterRevisions) laterRevisions.add(revision);
   });
   const expired = await expiredLeases({ ...store, onLeases }, unmodified.items(), modified.items());
@@ -106,11 +112,12 @@ export async function planRollback(
   // The store's own revision may be compacted by now, so that only the reader's snapshot has it.
   const planned: Store = { ...store, pagesAt: (keys, revision) => reader.pagesAt(keys, revision) };
   const deletions = await checkTerminating(planned, target.snapshot ?? clusterPast(reading), changes, options);
-  const { ordered, warnings } = await protectVolumes(planned, changes, options);
+  const { ordered, hasObjects, warnings } = await protectVolumes(planned, changes, options);
   return {
     store,
     options,
     changes: ordered,
+    hasObjects,
     spool,
     skipped: [...skipped, ...conflicts, ...locks].sort((a, b) => compareBytes(a.key, b.key)),
     laterRevisions: revisionsOf([...laterRevisions]),
@@ -121,7 +128,7 @@ export async function planRollback(
   };
 }
 
-const changeOf = ({ key, current, wanted }: Difference): Change => ({
+const changeOf = ({ key, current, wanted }: Difference, keepsValue: boolean): Change => ({
   key,
   value: wanted?.value,
   lease: wanted?.lease ?? 0n,
@@ -129,7 +136,8 @@ const changeOf = ({ key, current, wanted }: Difference): Change => ({
   createRevision: wanted?.create_revision ?? 0n,
   restoredRevision: wanted?.mod_revision ?? 0n,
   currentLease: current?.lease ?? 0n,
-  currentValue: current && (rootOf(key) !== undefined || isKubernetes(current.value)) ? current.value : undefined,
+  currentValue:
+    current && (keepsValue || rootOf(key) !== undefined || isKubernetes(current.value)) ? current.value : undefined,
 });
 
 async function differingUnder(

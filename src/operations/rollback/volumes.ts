@@ -29,15 +29,17 @@ const PHASE = { disarm: 0n, other: 1n, claim: 2n, volume: 3n };
 export const rootOf = (key: Uint8Array): string | undefined => ROOT.exec(nameOf(key))?.[0];
 
 /**
- * Orders the changes so that no volume is erased. @throws OperationError `unsafe-volumes` if a volume remains at risk
+ * Orders the changes so that no volume is erased. Within each phase, writes come before deletions, because the key to
+ * delete may have the only copy of a value that is still to be written, as in the undo of a `mv`.
+ * @throws OperationError `unsafe-volumes` if a volume remains at risk
  */
 export async function protectVolumes(
   store: Store,
   changes: List<Change>,
   { allowVolumeDeletion, encryption }: VolumeOptions,
-): Promise<{ ordered: List<Change>; warnings: string[] }> {
+): Promise<{ ordered: List<Change>; hasObjects: boolean; warnings: string[] }> {
   const roots = await objectRoots(changes, encryption);
-  if (roots.size === 0) return { ordered: changes, warnings: [] };
+  if (roots.size === 0) return { ordered: writesFirst(changes), hasObjects: false, warnings: [] };
   const phases = new Map<string, bigint>();
   const risks: string[] = [];
   let fix = 'roll back claims and their owners first, or set the reclaim policy to Retain';
@@ -64,10 +66,12 @@ export async function protectVolumes(
   }
   const phaseOf = ({ key }: Change): bigint => phases.get(nameOf(key)) ?? PHASE.other;
   // Namespaces and owners are usually older than the objects that depend on them.
-  const ordered = changes.sortedByInt64(({ createRevision }) => createRevision).sortedByInt64(phaseOf);
+  const ordered = writesFirst(changes.sortedByInt64(({ createRevision }) => createRevision)).sortedByInt64(phaseOf);
   const advice = 'stop kube-controller-manager until all keys are written: it deletes objects whose owner is missing';
-  return { ordered, warnings: changes.length > 1 ? [...risks, advice] : risks };
+  return { ordered, hasObjects: true, warnings: changes.length > 1 ? [...risks, advice] : risks };
 }
+
+const writesFirst = (changes: List<Change>): List<Change> => changes.sortedByInt64(({ value }) => (value ? 0n : 1n));
 
 /**
  * Returns the prefixes under which a Kubernetes object is written or replaced. The prefix alone proves nothing, because

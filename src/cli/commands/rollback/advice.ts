@@ -89,7 +89,9 @@ function backupHints(options: Options): string[] {
 }
 
 /** Returns hints for freeing space. Each is one command, so that no shell can skip the save before a compaction. */
-function spaceHints(options: Options, { fitsDefragmented = false, hasAlarm = false, reachesAll = false }): string[] {
+function spaceHints(options: Options, space: Partial<NoSpaceError>): string[] {
+  const { fits, fitsDefragmented, hasAlarm, reachesAll } = space;
+  if (fits) return [`hint: the keys fit under the quota, so disarm the alarm: ${etcdctl`alarm disarm`}`];
   const directly = reachesAll
     ? []
     : ["hint: that command needs the root role, and each member's own address as an endpoint"];

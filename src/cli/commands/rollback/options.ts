@@ -1,4 +1,4 @@
-import { parseRevisions, type Revisions, spanOf } from '../../../operations/rollback/index.ts';
+import { joinRevisions, parseRevisions, type Revisions, spanOf } from '../../../operations/rollback/index.ts';
 import type { Invocation } from '../../program/command.ts';
 import { badArgs } from '../../errors/errors.ts';
 import { bool, type FlagSpec, type FlagValues, int64, string } from '../../flags/index.ts';
@@ -11,6 +11,7 @@ const undoRev: FlagSpec<Revisions> = {
   defaultText: '',
   usage: 'revert only what these revisions changed, such as 7 or 7-9,12; without a key, this applies to all keys',
   parse: parseRevisions,
+  join: joinRevisions,
 };
 
 export const flags = {

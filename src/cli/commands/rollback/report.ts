@@ -1,5 +1,5 @@
 import { printable } from '../../../base/index.ts';
-import { type Change, changeKind, type RollbackPlan } from '../../../operations/rollback/index.ts';
+import { type Change, changeKind, inKeyOrder, type RollbackPlan } from '../../../operations/rollback/index.ts';
 import { factTable, type Report } from '../../printers/report.ts';
 import { type Shape, structOf } from '../../printers/shapes/struct.ts';
 import { type ChangeKind, changeMarks, keyText } from '../../printers/stored.ts';
@@ -23,6 +23,12 @@ const reasons = {
   lock: 'it belongs to a lock or an election (see --include-locks)',
   conflict: 'another client has just modified it',
 } as const;
+
+/** Returns a plan or a result with its changes in the order in which they are listed. */
+export const asListed = (plan: RollbackPlan, changes = plan.changes): RollbackPlan => ({
+  ...plan,
+  changes: plan.hasObjects ? changes : inKeyOrder(changes),
+});
 
 /** Lists every key that is skipped, or is restored without its lease. */
 export const exceptionLines = ({ skipped, permanent }: Omit<Outcome, 'changes'>, isHex: boolean): string[] => [

@@ -4,12 +4,13 @@ import { Spool } from '../../../base/files/spool.ts';
 import { createInspector } from '../../../operations/cluster/index.ts';
 import {
   applyRollback,
+  inKeyOrder,
   type Past,
   planRollback,
   type RollbackPlan,
   type RollbackResult,
 } from '../../../operations/rollback/index.ts';
-import { checkSpace, NoSpaceError, preflight } from '../../../operations/guarded-writer/index.ts';
+import { NoSpaceError, preflight, type Space } from '../../../operations/guarded-writer/index.ts';
 import { showSavedState } from '../../command-parts/undo-hint.ts';
 import { clusterAccess } from '../../command-parts/cluster-access.ts';
 import { defineCommand } from '../../program/command.ts';
@@ -17,7 +18,7 @@ import { canAsk, confirm } from '../../io/confirm.ts';
 import type { Context } from '../../program/context.ts';
 import { CliError } from '../../errors/errors.ts';
 import { ExitCode } from '../../errors/exit-codes.ts';
-import { exceptionLines, planLines, rollbackReport } from './report.ts';
+import { asListed, exceptionLines, planLines, rollbackReport } from './report.ts';
 import { withLongWork } from '../../io/long-work.ts';
 import { checkPrefix, explainRefusal, explainStop, requireComplete } from './advice.ts';
 import { undoCommand, writtenRange } from './commands.ts';
@@ -36,7 +37,7 @@ const MAX_LISTED_CHANGES = 50;
 interface Run {
   readonly spool: Spool;
   readonly signal: AbortSignal;
-  readonly saved?: Saved;
+  readonly saved?: Saved & { readonly isNew: boolean };
 }
 
 /** Returns the lack of space if `--free-space` may remedy it. A compaction needs `--save-first`. Throws otherwise. */
@@ -45,46 +46,51 @@ function remediable(error: unknown, { freeSpace, saveFirst }: Options): NoSpaceE
   throw error;
 }
 
-const remedyText = ({ fitsDefragmented }: NoSpaceError): string =>
-  fitsDefragmented
-    ? 'the database is too full, so each member is defragmented first'
-    : 'the database is too full, so the saved history is compacted and each member is defragmented first';
+function remedyText({ fits, fitsDefragmented }: NoSpaceError): string {
+  const problem = fits ? 'the cluster has a NOSPACE alarm' : 'the database is too full';
+  return `${problem}, so ${fitsDefragmented ? '' : 'the saved history is compacted and '}each member is defragmented first`;
+}
 
 /** Builds the plan, checks it, and asks for confirmation. Returns undefined if there is nothing to write. */
 async function prepare(
   context: Context,
   options: Options,
-  { spool, signal, saved }: Run,
+  state: Run,
 ): Promise<{ readonly plan: RollbackPlan; readonly roomBytes: number } | undefined> {
+  const { signal, saved } = state;
   const { io, print, settings } = context;
   const warn = (warnings: readonly string[]): void => warnings.forEach((text) => context.note(`Warning: ${text}`));
-  const plan = await makePlan(context, options, spool, signal);
+  const plan = await makePlan(context, options, state);
+  const listed = asListed(plan);
+  if (saved) {
+    const { requireSavedValues } = await import('../../../operations/backup/index.ts');
+    await requireSavedValues(saved.database, options.range, inKeyOrder(plan.changes), signal);
+  }
   warn(plan.warnings);
   if (plan.deletions !== undefined) warn([deletionLines(options, plan.deletions).join('\n  ')]);
   checkPrefix(context, options, plan);
   const deps = { access: clusterAccess(context), inspector: createInspector(settings.client) };
+  const check = (): Promise<Space | NoSpaceError> =>
+    preflight({ ...deps, onWarning: (text) => warn([text]) }, plan.store, plan.changes, {
+      isDryRun: options.dryRun,
+    }).catch((error: unknown) => remediable(error, options));
   if (options.dryRun || plan.changes.length === 0) {
-    printLines(print, planLines(plan, settings.hex, options.dryRun ? Infinity : MAX_LISTED_CHANGES));
+    printLines(print, planLines(listed, settings.hex, options.dryRun ? Infinity : MAX_LISTED_CHANGES));
     print.line(`nothing was changed${options.dryRun ? ' (--dry-run)' : ''}`);
-    print.report(rollbackReport({ ...plan, transactions: 0, revision: plan.store.revision, undo: '' }));
-    const space = await checkSpace(deps, plan.store, plan.changes).catch((error: unknown) =>
-      remediable(error, options),
-    );
+    print.report(rollbackReport({ ...listed, transactions: 0, revision: plan.store.revision, undo: '' }));
+    const space = plan.changes.length > 0 ? await check() : undefined;
     if (space instanceof NoSpaceError) context.note(remedyText(space));
-    else warn(space.warnings);
     requireComplete(options, plan);
     return undefined;
   }
-  const lines = [...planLines(plan, settings.hex, MAX_LISTED_CHANGES)].join('\n');
+  const lines = [...planLines(listed, settings.hex, MAX_LISTED_CHANGES)].join('\n');
   if (settings.yes || !canAsk(io)) print.line(lines);
   if (!settings.yes && !canAsk(io)) {
     throw new CliError(ExitCode.Error, 'not confirmed: nothing was done', {
       details: ['hint: without a terminal, add --yes'],
     });
   }
-  const space = await preflight({ ...deps, onWarning: (text) => warn([text]) }, plan.store, plan.changes).catch(
-    (error: unknown) => remediable(error, options),
-  );
+  const space = await check();
   const isFull = space instanceof NoSpaceError;
   signal.throwIfAborted();
   const text = [lines, ...(isFull ? [remedyText(space)] : []), 'Apply these changes?'].join('\n');
@@ -95,7 +101,7 @@ async function prepare(
   return { plan, roomBytes: (await freeSpace(context, plan, space.fitsDefragmented ? undefined : saved)).roomBytes };
 }
 
-async function makePlan(context: Context, options: Options, spool: Spool, signal: AbortSignal): Promise<RollbackPlan> {
+async function makePlan(context: Context, options: Options, { spool, signal, saved }: Run): Promise<RollbackPlan> {
   const { range, toRev, undoRev, from, allowVolumeDeletion, allowTerminating, includeLocks, skipConflicts } = options;
   const encryption = await readEncryptionConfig(options.encryptionConfig);
   const dropExpiredLeases = options.expiredLeases === 'permanent';
@@ -108,6 +114,9 @@ async function makePlan(context: Context, options: Options, spool: Spool, signal
     allowTerminating,
     encryption,
     dryRun: options.dryRun,
+    keepsValues: saved !== undefined,
+    // A key that is written while this command saves its snapshot is a conflict like any later one.
+    modifiedAfter: skipConflicts && saved?.isNew ? saved.revision : undefined,
   };
   const target =
     undoRev.length > 0
@@ -168,7 +177,7 @@ function conclude(context: Context, options: Options, plan: RollbackPlan, result
       range.args.length > 0 ? range : { ...range, args: ['PREFIX'], prefix: true },
     );
   }
-  print.report(rollbackReport({ changes: written, skipped, permanent, transactions, revision, undo }));
+  print.report(rollbackReport({ ...asListed(plan, written), skipped, permanent, transactions, revision, undo }));
   if (stop !== undefined) throw explainStop(options, plan, written.length, stop, context.io.interrupts());
   requireComplete(options, { ...plan, skipped });
 }
@@ -178,12 +187,16 @@ async function run(context: Context, options: Options): Promise<void> {
   const signal = context.io.interrupts();
   const spool = new Spool(spoolOptions(context.io));
   try {
-    if (saveFirst === '' || (dryRun && !isPresent(saveFirst)))
-      return await rollBack(context, options, { spool, signal });
+    const isNew = saveFirst !== '' && !isPresent(saveFirst);
+    if (saveFirst === '' || (dryRun && isNew)) return await rollBack(context, options, { spool, signal });
     const { withSavedFirst } = await import('../snapshot/save-first.ts');
     // The plan is made from the saved file, which proves that a second run can finish the job after a compaction.
     await withSavedFirst(context, saveFirst, signal, (database, revision) =>
-      rollBack(context, { ...options, from: from || saveFirst }, { spool, signal, saved: { database, revision } }),
+      rollBack(
+        context,
+        { ...options, from: from || saveFirst },
+        { spool, signal, saved: { database, revision, isNew } },
+      ),
     );
   } finally {
     spool.close();

@@ -106,6 +106,22 @@ it.each([
   expect(store.state).toBe('/app/a=1');
 });
 
+it('rollback undoes the revisions of each --undo-rev', async () => {
+  const store = new WatchedStore().write('a=1', 'b=1', 'c=1');
+  await rollback(store, '--undo-rev=2 --undo-rev=4');
+  expect(store.state).toBe('b=1');
+});
+
+it('a rollback of several transactions writes before it deletes, and still lists the keys in their order', async () => {
+  const store = new WatchedStore().write('old=1', 'old new=1');
+  const states: string[] = [];
+  store.maxOps = 1;
+  store.onTxn = () => void states.push(store.state);
+  const { out } = await rollback(store, '--undo-rev=3 -w json');
+  expect([states.includes(''), store.state]).toEqual([false, 'old=1']);
+  expect(JSON.parse(out).changes.map(({ change }: { change: string }) => change)).toEqual(['removed', 'added']);
+});
+
 it("rollback's plan marks the keys that are attached to live leases", async () => {
   const store = new WatchedStore().write('a=1=7 c=1', 'a b=1=7 c lock/7==7');
   store.leases.add(7n);

@@ -3,7 +3,7 @@ import { List } from '../../../../src/base/list.ts';
 import { defaultSettings } from '../../../../src/cli/connection/settings.ts';
 import type { ClientError } from '../../../../src/client/index.ts';
 import { createInspector } from '../../../../src/operations/cluster/index.ts';
-import { checkSpace, NoSpaceError, totalCost } from '../../../../src/operations/guarded-writer/space.ts';
+import { checkDemand, Demand, NoSpaceError, totalCost } from '../../../../src/operations/guarded-writer/space.ts';
 import type { Init, StatusResponse } from '../../../../src/protocol/wire/index.ts';
 import { fakeClient } from '../../../support/fakes/fake-client.ts';
 import { denied, KeyStore, refusalOf, unavailable } from '../../../support/fakes/key-store.ts';
@@ -54,7 +54,7 @@ function check(changes: typeof SMALL, statuses: readonly Status[], listFailure?:
     likelyMetricsUrls: async () => ({ declared: [], usual: [] }),
     metrics: () => Promise.reject(new Error('no metrics')),
   };
-  return checkSpace({ access, inspector }, { client, bounds: () => ({}) }, changes);
+  return checkDemand({ access, inspector }, { client, bounds: () => ({}) }, Demand.of(changes));
 }
 
 it("the cost of a transaction is what etcd's quota check charges", () => {

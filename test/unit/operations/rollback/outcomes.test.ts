@@ -42,9 +42,10 @@ it('rollback finds a NOSPACE alarm before the first write', async () => {
   store.onTxn = () => {
     throw new ClientError('rpc', 'etcdserver: mvcc: database space exceeded');
   };
-  const deps = { access: store.access(), inspector: createInspector(defaultSettings.client) };
-  await expect(checkRollback(deps, await plan(store, to(2n)))).rejects.toMatchObject({
+  const inspector = { ...createInspector(defaultSettings.client), metrics: async () => [] };
+  await expect(checkRollback({ access: store.access(), inspector }, await plan(store, to(2n)))).rejects.toMatchObject({
     reason: 'no-space',
+    fits: false,
     hasAlarm: true,
     causeLine: 'cause: the cluster has a NOSPACE alarm',
   });

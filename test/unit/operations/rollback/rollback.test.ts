@@ -27,9 +27,9 @@ it('rollback restores values and leases and deletes new keys in one transaction,
   expect([...planned.changes].map((change) => `${changeKind(change)} ${text(change.key)}`)).toEqual([
     'added a',
     'changed b',
-    'removed c',
     'changed e',
     'changed f',
+    'removed c',
   ]);
   expect(planned).toMatchObject({ skipped: [], permanent: [], warnings: [] });
   expect(await applyRollback(planned)).toMatchObject({ revisions: [4n], concurrent: [] });

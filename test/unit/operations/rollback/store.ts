@@ -22,6 +22,7 @@ export class WatchedStore extends FakeStore {
       const header = { revision: this.revision };
       return stream([{ header, events }, this.endOfWatch ?? { header, events: [], isProgressNotify: true }]);
     };
-    return super.access({ watch: { watch }, ...stubs });
+    // A check of the quota reads the metrics at this address, through a real connection.
+    return super.access({ endpoints: ['127.0.0.1:1'], watch: { watch }, ...stubs });
   }
 }

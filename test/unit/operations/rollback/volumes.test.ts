@@ -46,6 +46,13 @@ function plan(before: readonly string[], since: readonly string[], allowVolumeDe
   );
 }
 
+it('within each phase, rollback writes objects before it deletes objects', async () => {
+  const [copy, otherClaim] = ['/registry/pods/n/a', '/registry/persistentvolumeclaims/n/a'];
+  const moved = [SET, PVC, object(copy, {}), object(otherClaim, {})];
+  const { changes } = await plan([set, claim()], moved);
+  expect(Array.from(changes, ({ key }) => text(key))).toEqual([SET, copy, PVC, otherClaim]);
+});
+
 it.each([
   ['a volume without its claim', [volume()], [PV], lost(PVC)],
   ['a recycled volume whose claim has another UID', [volume('Recycle'), claim({ uid: 'c2' })], [PV], lost(PVC)],
