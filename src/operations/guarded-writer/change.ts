@@ -1,5 +1,5 @@
 /** A change with the state that it expects, and the transaction that writes it only in that state. */
-import { equalBytes, type KeyRange } from '../../base/index.ts';
+import { equalBytes, type KeyOrRange, type KeyRange } from '../../base/index.ts';
 import { keyAfter } from '../../client/pages/pages.ts';
 import {
   type Compare,
@@ -72,11 +72,19 @@ export function writesOf(batch: readonly GuardedChange[]): GuardedChange[] {
   return writes;
 }
 
+/** Returns a comparison that fails if a key in the range was written after the revision. It misses deletions. */
+export function unchangedSince(range: KeyOrRange, revision: bigint): Init<Compare> {
+  return {
+    ...range,
+    target: Compare_CompareTarget.MOD,
+    result: Compare_CompareResult.LESS,
+    mod_revision: revision + 1n,
+  };
+}
+
 function compareOf({ key, modRevision, span }: Guard & Pick<GuardedChange, 'span'>): Init<Compare> {
-  const target = Compare_CompareTarget.MOD;
-  return span
-    ? { ...span.range, target, result: Compare_CompareResult.LESS, mod_revision: span.revision + 1n }
-    : { key, target, result: Compare_CompareResult.EQUAL, mod_revision: modRevision };
+  if (span) return unchangedSince(span.range, span.revision);
+  return { key, target: Compare_CompareTarget.MOD, result: Compare_CompareResult.EQUAL, mod_revision: modRevision };
 }
 
 export function requestOf({

@@ -4,7 +4,7 @@ import { forEachParallel } from '../keys/index.ts';
 import type { Rename } from './rename.ts';
 import type { Keys } from './side.ts';
 import type { Mirror } from './types.ts';
-import { type Change, writeCompared } from './write.ts';
+import { type Change, writeChanges } from './write.ts';
 
 /** This many parallel writes are enough to hide the network and disk latency of the destination. */
 export const MAX_CONCURRENT_WRITES = 64;
@@ -39,7 +39,7 @@ export async function* differences(
 export async function align(mirror: Mirror, originals: Keys): Promise<void> {
   const { progress } = mirror;
   await forEachParallel(differences(mirror, originals), MAX_CONCURRENT_WRITES, async (change) => {
-    await writeCompared(mirror, change);
+    await writeChanges(mirror, [change]);
     if (change.isNew) progress.copied(Number(originals.count));
     else progress.applied(1);
   });

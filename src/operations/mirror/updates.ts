@@ -3,11 +3,10 @@ import type { WatchApi, WatchUpdate } from '../../client/index.ts';
 import { type Event, Event_EventType } from '../../protocol/wire/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import { isBehind, isUnfinished } from '../../client/watch/gaps.ts';
-import { sendInBatches } from '../guarded-writer/batches.ts';
 import type { Rename } from './rename.ts';
-import { SideError, withSideLabel } from './side.ts';
+import { SideError } from './side.ts';
 import type { Mirror } from './types.ts';
-import { type Change, writeAlone, writeBatch } from './write.ts';
+import { type Change, writeChanges } from './write.ts';
 
 /**
  * The maximum number of times that a watch is reopened because its member is behind. After that, the mirror waits for
@@ -55,34 +54,17 @@ export async function* watchSource(
 }
 
 /**
- * Applies each revision in one transaction, so that its changes stay atomic. A revision is split only if it exceeds
- * `maxTxnOps` or a limit of the destination. Returns the last revision, or undefined if there were no events.
+ * Applies each revision in one transaction, so that its changes stay atomic. Returns the last revision, or undefined if
+ * there were no events.
  */
 export async function applyUpdate(mirror: Mirror, update: WatchUpdate): Promise<bigint | undefined> {
-  const { source, rename, ownWrites, maxTxnOps, progress } = mirror;
+  const { source, rename, ownWrites, progress } = mirror;
   if (update.error !== undefined) throw new SideError('source', update.error);
   if (update.canceled) throw new OperationError('watch-ended', update.cancelReason);
-  const send = async (batch: readonly Change[]): Promise<void> => {
-    try {
-      const revision = await writeBatch(mirror, batch);
-      // A deletion of a missing key creates no revision.
-      if (batch.some(({ value }) => value !== undefined)) ownWrites?.wrote(revision);
-    } catch (error) {
-      // Unwrap the error, because `sendInBatches` needs the server's own error to recognise an exceeded limit.
-      throw error instanceof SideError ? error.cause : error;
-    }
-  };
   let reached: bigint | undefined;
   for (const [revision, changes] of byRevision(update.events, rename)) {
     ownWrites?.refuse(revision);
-    const sending = sendInBatches(changes, {
-      sizeOf: ({ key, value }) => key.length + (value?.length ?? 0),
-      send,
-      sendAlone: (change) => writeAlone(mirror, change),
-      maxItems: maxTxnOps || Number.POSITIVE_INFINITY,
-      maxBytes: Number.POSITIVE_INFINITY,
-    });
-    await withSideLabel('destination', sending);
+    await writeChanges(mirror, changes);
     progress.applied(changes.length);
     source.saw(revision);
     reached = revision;

@@ -3,16 +3,11 @@
  * meanwhile. So each of its writes applies only if no key has changed since the write was sent.
  */
 import { rawText } from '../../base/index.ts';
-import {
-  Compare_CompareResult,
-  Compare_CompareTarget,
-  type Init,
-  type RequestOp,
-  type ResponseHeader,
-} from '../../protocol/wire/index.ts';
-import { hasTooManyBytes } from '../guarded-writer/batches.ts';
+import type { ResponseHeader } from '../../protocol/wire/index.ts';
+import { sendInBatches } from '../guarded-writer/batches.ts';
+import { requestOf, unchangedSince } from '../guarded-writer/change.ts';
 import { isNoSpace } from '../guarded-writer/space.ts';
-import { SideError } from './side.ts';
+import { SideError, withSideLabel } from './side.ts';
 import type { Mirror } from './types.ts';
 
 /** After this many failed comparisons, a write compares nothing, so that another writer cannot stall the mirror. */
@@ -24,48 +19,46 @@ export interface Change {
   readonly value: Uint8Array | undefined;
 }
 
-const requestOf = ({ key, value }: Change): Init<RequestOp> =>
-  value === undefined ? { request_delete_range: { key } } : { request_put: { key, value } };
+/** Writes changes in one transaction, unless they exceed `maxTxnOps` or a limit of the destination. @throws SideError */
+export async function writeChanges(mirror: Mirror, changes: readonly Change[]): Promise<void> {
+  const { maxTxnOps, unsettled } = mirror;
+  const send = (batch: readonly Change[]): Promise<void> =>
+    writeBatch(mirror, batch).catch((error: unknown) => {
+      // Unwrap the error, because `sendInBatches` needs the server's own error to recognise an exceeded limit.
+      const cause = error instanceof SideError ? error.cause : error;
+      // A full etcd 3.3 accepts a deletion only outside a transaction.
+      const [first] = batch;
+      if (!isNoSpace(cause) || !first || first.value || batch.length > 1) throw cause;
+      return writeAlone(mirror, first);
+    });
+  for (const { key } of changes) unsettled?.add(rawText(key));
+  const sending = sendInBatches(changes, {
+    sizeOf: ({ key, value }) => key.length + (value?.length ?? 0),
+    send,
+    sendAlone: (change) => writeAlone(mirror, change),
+    maxItems: maxTxnOps || Number.POSITIVE_INFINITY,
+    maxBytes: Number.POSITIVE_INFINITY,
+  });
+  await withSideLabel('destination', sending);
+  for (const { key } of changes) unsettled?.delete(rawText(key));
+}
 
-/** Writes changes in one transaction, and returns its revision. @throws SideError */
-export async function writeBatch(
-  { destination, unsettled }: Mirror,
-  batch: readonly Change[],
-): Promise<bigint | undefined> {
-  const success = batch.map(requestOf);
-  for (const { key } of batch) unsettled?.add(rawText(key));
-  for (let attempt = 0; ; attempt++) {
-    const unchanged = {
-      target: Compare_CompareTarget.MOD,
-      result: Compare_CompareResult.LESS,
-      mod_revision: destination.revision + 1n,
-    };
-    const isCompared = unsettled !== undefined && attempt < MAX_COMPARISONS;
-    const txn = isCompared ? { compare: batch.map(({ key }) => ({ key, ...unchanged })), success } : { success };
+async function writeBatch({ destination, unsettled, ownWrites }: Mirror, batch: readonly Change[]): Promise<void> {
+  for (let attempt = 0, isDone = false; !isDone; attempt++) {
+    const compared = unsettled && attempt < MAX_COMPARISONS ? batch : [];
+    // A failed comparison reports the destination's revision, which the next attempt compares with.
+    const compare = compared.map(({ key }) => unchangedSince({ key }, destination.revision));
+    const txn = { compare, success: batch.map(requestOf) };
     const { header, succeeded } = await destination.kv((kv, bounds) => kv.txn(txn, bounds));
-    // A failed comparison has also reported the destination's revision, which the next attempt compares with.
-    if (isCompared && !succeeded) continue;
-    for (const { key } of batch) unsettled?.delete(rawText(key));
-    return header?.revision;
+    isDone = succeeded || compare.length === 0;
+    // A deletion of a missing key creates no revision.
+    if (isDone && batch.some(({ value }) => value !== undefined)) ownWrites?.wrote(header?.revision);
   }
 }
 
 /** Writes a change without a transaction. @throws SideError */
-export async function writeAlone({ destination, unsettled }: Mirror, { key, value }: Change): Promise<void> {
+export async function writeAlone({ destination }: Mirror, { key, value }: Change): Promise<void> {
   await destination.kv<{ header: ResponseHeader | undefined }>((kv, bounds) =>
     value === undefined ? kv.deleteRange({ key }, bounds) : kv.put({ key, value }, bounds),
   );
-  unsettled?.delete(rawText(key));
-}
-
-/** Writes a change of a mirror with a checkpoint, in a transaction if etcd accepts one. @throws SideError */
-export async function writeCompared(mirror: Mirror, change: Change): Promise<void> {
-  try {
-    await writeBatch(mirror, [change]);
-  } catch (error) {
-    const cause = error instanceof SideError ? error.cause : error;
-    // A value may leave no room for a comparison, and a full etcd 3.3 accepts a deletion only outside a transaction.
-    if (!hasTooManyBytes(cause) && !(change.value === undefined && isNoSpace(cause))) throw error;
-    await writeAlone(mirror, change);
-  }
 }

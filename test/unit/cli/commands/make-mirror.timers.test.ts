@@ -78,7 +78,7 @@ describe('names at the destination', () => {
       const updates = [{ events: [putEvent(7n, key, 'v')] }, broken];
       await mirror(words, { from: source(base(key), updates), to });
       await mirror([...words, '--rev=7'], { from: source({}, updates), to });
-      const change = { success: [{ request_put: { key: bytes(renamed), value: bytes('v') } }] };
+      const change = { compare: [], success: [{ request_put: { key: bytes(renamed), value: bytes('v'), lease: 0n } }] };
       expect(to.requests('kv.put')).toEqual([pair(renamed, 'v')]);
       expect(to.requests('kv.txn')).toEqual([{}, change, {}, change]);
     },

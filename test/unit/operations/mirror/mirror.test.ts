@@ -54,8 +54,8 @@ describe('a mirror', () => {
     const events = ([1, 0] as const).map((type) => ({ type, kv, prev_kv: undefined }));
     from.onIdle = [() => (from.put({ other: '' }), { events })];
     expect(await follow()).toEqual(watchEnded);
-    expect(to.client.requests('kv.txn').at(-1)?.success).toEqual([
-      { request_put: { key: bytes('q/a'), value: bytes('new') } },
+    expect(Object(to.client.requests('kv.txn').at(-1)).success).toEqual([
+      { request_put: { key: bytes('q/a'), value: bytes('new'), lease: 0n } },
     ]);
   });
 
@@ -110,7 +110,7 @@ describe('a mirror', () => {
       const bounds = { signal: new AbortController().signal };
       to.access.freshBounds = () => bounds;
       await Promise.allSettled([run(options)]);
-      const write = to.client.calls.find(({ method, args }) => method === 'kv.put' || Object(args[0]).compare);
+      const write = to.client.calls.find(({ method, args }) => method === 'kv.put' || Object(args[0]).compare?.[0]);
       expect(write?.args[1]).toEqual(isLimited ? bounds : {});
     },
   );
