@@ -60,9 +60,10 @@ export const GATE = [
   // The commands lose no data.
   ...inFolder('matrix', 'coverage', 'files', 'members', 'reads', 'writes'),
   ...inFolder('integration/offline/files', 'backup-series', 'database', 'restore', 'supervised', 'wal'),
-  ...inFolder('integration/offline/rescue', 'compact', 'rescue'),
+  ...inFolder('integration/offline/rescue', 'compact', 'rescue', 'verdicts'),
   ...inFolder(
     'integration/operations',
+    'backup/rotation',
     'past/choices',
     'past/compacted-revision',
     'recovery/recovery',

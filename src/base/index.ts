@@ -36,7 +36,6 @@ export {
   FileError,
   ifReadable,
   isDeniedFile,
-  isInside,
   isMissingFile,
   makeDirectoriesDurably,
   moveIntoPlace,

@@ -1,38 +1,13 @@
-/** Revisions from `from` to `to`, both included. `to` is `maxInt64` if the end is unknown. */
-export interface RevisionRange {
-  readonly from: bigint;
-  readonly to: bigint;
-}
+import type { RevisionRange } from '../../base/etcd/revision-ranges.ts';
+
+export { isInRanges, mergeRanges, type RevisionRange } from '../../base/etcd/revision-ranges.ts';
 
 export const max = (a: bigint, b: bigint): bigint => (a > b ? a : b);
 export const min = (a: bigint, b: bigint): bigint => (a < b ? a : b);
-
-/** Sorts ranges, and joins those that overlap or touch. */
-export function mergeRanges(ranges: readonly RevisionRange[]): RevisionRange[] {
-  const merged: { from: bigint; to: bigint }[] = [];
-  for (const { from, to } of ranges.toSorted((a, b) => Number(a.from - b.from))) {
-    const last = merged.at(-1);
-    if (last && from <= last.to + 1n) last.to = max(last.to, to);
-    else merged.push({ from, to });
-  }
-  return merged;
-}
 
 /** Cuts each range down to the revisions between `from` and `to`, and drops the ranges that are entirely outside. */
 export function clipRanges(ranges: readonly RevisionRange[], from: bigint, to: bigint): RevisionRange[] {
   return ranges
     .map((range) => ({ from: max(range.from, from), to: min(range.to, to) }))
     .filter((range) => range.from <= range.to);
-}
-
-/** @param ranges as `mergeRanges` returns them */
-export function isInRanges(ranges: readonly RevisionRange[], revision: bigint): boolean {
-  for (let low = 0, high = ranges.length; low < high; ) {
-    const middle = (low + high) >>> 1;
-    const range = ranges[middle];
-    if (!range || revision < range.from) high = middle;
-    else if (revision > range.to) low = middle + 1;
-    else return true;
-  }
-  return false;
 }

@@ -25,14 +25,12 @@ export interface Lag {
 
 const NO_LAG: Lag = { doubt: undefined, lacksEntries: false };
 
-export function lagOf({ revision, appliedIndex }: DatabasePosition, { isCurrent, header, status }: SourceMember): Lag {
+export function lagOf(position: DatabasePosition, { isCurrent, header, status }: SourceMember): Lag {
+  const { revision, index, precision } = position;
   if (!isCurrent || header === undefined) return NO_LAG;
   if (revision < header.revision)
     return { doubt: `it has revision ${revision}, but the cluster had ${header.revision}`, lacksEntries: true };
-  return {
-    doubt: undefined,
-    lacksEntries: appliedIndex !== undefined && appliedIndex < (status?.raftAppliedIndex ?? 0n),
-  };
+  return { doubt: undefined, lacksEntries: precision === 'exact' && index < (status?.raftAppliedIndex ?? 0n) };
 }
 
 interface DownloadDependencies {

@@ -10,6 +10,9 @@ import {
 } from '../../offline/snapshot/index.ts';
 import { type BackupFile, byRevision } from './files.ts';
 
+/** Whether a backup can be newer than the snapshot. */
+export type MayBeAhead = (file: BackupFile) => boolean;
+
 /**
  * The backups of one cluster ID, grouped by history. A new history begins whenever the cluster is restored or wiped. To
  * find its history, a new snapshot is compared with the latest backup of each history. The history's number is stored
@@ -40,9 +43,8 @@ export class Histories {
   /**
    * Returns the number of the history (the backups since one restore or wipe) that a snapshot continues. Returns an
    * unused number if it continues none.
-   * @param mayBeAhead whether a backup can be newer than the snapshot
    */
-  async find(path: string, mayBeAhead: (file: BackupFile) => boolean): Promise<number> {
+  async find(path: string, mayBeAhead: MayBeAhead): Promise<number> {
     const numbers = [...new Set(this.#backups.map(({ history }) => history))].toSorted((a, b) => b - a);
     let possible: number | undefined;
     for (const history of numbers) {
@@ -67,20 +69,15 @@ export class Histories {
     return isIntact;
   }
 
-  async #compareWith(
-    backups: readonly BackupFile[],
-    path: string,
-    mayBeAhead: (file: BackupFile) => boolean,
-  ): Promise<Lineage> {
+  async #compareWith(backups: readonly BackupFile[], path: string, mayBeAhead: MayBeAhead): Promise<Lineage> {
     for (const [index, latest] of backups.entries()) {
       const result = await this.#compare(latest, path, async (backup, snapshot) => {
         const forward = await lineage(backup, snapshot, this.#signal);
         return forward === 'other' && mayBeAhead(latest) ? lineage(snapshot, backup, this.#signal) : forward;
       });
       if (!(await this.isIntact(latest))) continue;
-      return result !== undefined && (await this.#isChain(path, latest, backups.slice(index + 1), mayBeAhead))
-        ? result
-        : 'other';
+      const earlier = backups.slice(index + 1);
+      return result !== undefined && (await this.#isChain(path, latest, earlier, mayBeAhead)) ? result : 'other';
     }
     // A new number would be permanent. If it was due, the next run that can read these backups finds the chain broken.
     return backups.some((file) => this.readErrors.has(file)) ? 'possible' : 'other';
@@ -90,12 +87,7 @@ export class Histories {
    * Whether each backup really is a later state of the previous backup. The file names do not prove that, because files
    * get copied, and names in the old format 1 do not show whether the cluster was restored in between.
    */
-  async #isChain(
-    path: string,
-    latest: BackupFile,
-    earlier: readonly BackupFile[],
-    mayBeAhead: (file: BackupFile) => boolean,
-  ): Promise<boolean> {
+  async #isChain(path: string, latest: BackupFile, earlier: BackupFile[], mayBeAhead: MayBeAhead): Promise<boolean> {
     let next = latest;
     /** The snapshot, or the nearest backup that has a higher revision than `next`. */
     let later = path;

@@ -17,7 +17,7 @@ import { type Disk, localDisk } from './disk.ts';
 import type { OnProgress } from './download.ts';
 import { BackupError } from './errors.ts';
 import { type BackupFile, backupName, backupsIn } from './files.ts';
-import type { Histories } from './histories.ts';
+import type { Histories, MayBeAhead } from './histories.ts';
 import { PartFile } from './part-file.ts';
 import { hasRules, type Retention } from './retention.ts';
 import { type Rotation, rotate } from './rotate.ts';
@@ -139,7 +139,7 @@ export async function saveBackup(dependencies: BackupDependencies, options: Back
 async function findHistory(
   { files, signal }: BackupDependencies,
   { directory, clusterId, partPath }: { directory: string; clusterId: string; partPath: string },
-  mayBeAhead: (file: BackupFile) => boolean,
+  mayBeAhead: MayBeAhead,
 ): Promise<{ histories: Histories; history: number }> {
   const { Histories } = await import('./histories.ts');
   const list = (): BackupFile[] => backupsIn(files, directory).filter((file) => file.clusterId === clusterId);

@@ -182,7 +182,7 @@ export const clusterPast = (reading: Reading): Past => ({
     const [start, last] = spanOf(revisions);
     // The revisions between two intervals are not undone, so they can hide a change that is.
     const keysChangedUntil = revisions.length === 1 ? last : undefined;
-    const isMassChange = revisions.reduce((sum, [from, to]) => sum + to - from + 1n, 0n) > MASS_REVISIONS;
+    const isMassChange = revisions.reduce((sum, { from, to }) => sum + to - from + 1n, 0n) > MASS_REVISIONS;
     const { cutAt, isExact } = await readEvents(reading, { range, start, keysChangedUntil, isMassChange }, visit);
     if (cutAt !== undefined) throw compacted(start - 1n);
     return isExact;

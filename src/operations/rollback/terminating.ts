@@ -155,7 +155,7 @@ export async function checkTerminating(
  */
 function isBulkRestore(target: RollbackTarget, lasting: number): boolean {
   if (target.kind === 'revision') return lasting > 0;
-  return lasting >= target.revisions.reduce((count, [first, last]) => count + last - first + 1n, 0n);
+  return lasting >= target.revisions.reduce((count, { from, to }) => count + to - from + 1n, 0n);
 }
 
 const revisionOf = (target: RollbackTarget, past: Past): bigint =>

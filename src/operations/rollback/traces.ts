@@ -1,10 +1,11 @@
 /** Traces the changes of each key, starting at the first revision to undo. */
+import { isInRanges } from '../../base/etcd/revision-ranges.ts';
 import { equalBytes } from '../../base/index.ts';
 import { collectGarbage } from '../../base/process/garbage.ts';
 import type { Spool } from '../../base/files/spool.ts';
 import { type Packing, SpooledList } from '../../base/files/spooled-list.ts';
 import { nameOf, type Version } from './changes.ts';
-import { includesRevision, type Revisions, spanOf } from './revisions.ts';
+import { type Revisions, spanOf } from './revisions.ts';
 import { UndoneKeys } from './undone-keys.ts';
 
 /** Stands for a key's state before its first change in the revisions that are read. */
@@ -66,7 +67,7 @@ export class Traces implements Iterable<Trace> {
     if (mod_revision > this.lastRevision) this.lastRevision = mod_revision;
     const isLater = mod_revision > this.#lastUndone;
     if (isLater && !this.undoneKeys.mayHave(key)) return;
-    if (kind !== 'after-snapshot' && includesRevision(this.#revisions, mod_revision)) {
+    if (kind !== 'after-snapshot' && isInRanges(this.#revisions, mod_revision)) {
       this.undoneKeys.add(key);
       this.hasUndoneDeletion ||= kind === 'deletion';
     }
@@ -94,7 +95,7 @@ export class Traces implements Iterable<Trace> {
   #follow(known: Trace | undefined, write: Write): Trace {
     const trace: Trace = known ?? { key: write.key, latest: undefined, laterRevisions: [] };
     const version = write.kind === 'put' ? write : undefined;
-    if (includesRevision(this.#revisions, write.mod_revision)) {
+    if (isInRanges(this.#revisions, write.mod_revision)) {
       const before = trace.run && trace.laterRevisions.length === 0 ? trace.run.before : known ? trace.latest : INITIAL;
       trace.run = { before, after: version };
       trace.laterRevisions = [];

@@ -191,12 +191,9 @@ async function run(context: Context, options: Options): Promise<void> {
     if (saveFirst === '' || (dryRun && isNew)) return await rollBack(context, options, { spool, signal });
     const { withSavedFirst } = await import('../snapshot/save-first.ts');
     // The plan is made from the saved file, which proves that a second run can finish the job after a compaction.
+    const fromFile = { ...options, from: from || saveFirst };
     await withSavedFirst(context, saveFirst, signal, (database, revision) =>
-      rollBack(
-        context,
-        { ...options, from: from || saveFirst },
-        { spool, signal, saved: { database, revision, isNew } },
-      ),
+      rollBack(context, fromFile, { spool, signal, saved: { database, revision, isNew } }),
     );
   } finally {
     spool.close();

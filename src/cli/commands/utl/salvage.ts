@@ -59,7 +59,7 @@ Exit codes: 0, the result is exact; 6, nothing is known to be missing, but no ch
       withUnpacked(
         [options.source, options.base ?? options.source],
         { ...dependencies, files: callerFiles(context.io), temporarySpace: temporarySpace(context.io) },
-        (files) => salvage({ ...dependencies, files }, options),
+        (files, archiveDamage) => salvage({ ...dependencies, files }, { ...options, archiveDamage }),
       ),
     );
     // The warnings come first, so that the output ends with the next step.

@@ -62,7 +62,7 @@ export function* planCompaction(work: Workspace, paths: DataDirPaths): Steps<Pla
   // Apply the remaining log entries now. Otherwise etcd would apply them after the compaction, when the NOSPACE alarm
   // and the history are gone, and writes that it had already rejected would succeed.
   const job = { work, log, spool: new MemorySpool(), options: {}, appliedRevision: 0n, formerMembers: [] };
-  const replayed = yield* replay({ ...job, commit: log.lastIndex }, { ...database, index });
+  const replayed = yield* replay({ ...job, commit: log.lastIndex, isRestart: true }, { ...database, index });
   refuseUncertain(member, replayed);
 
   const { revision } = replayed;

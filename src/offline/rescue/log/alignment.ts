@@ -1,15 +1,7 @@
 /** Matches the revisions of a database with the entries of a log. Log entries do not record their revisions. */
 import { min } from '../ranges.ts';
 import { Flag, type Records, type Row } from '../records.ts';
-import type { Buckets } from '../database/buckets.ts';
 import type { Position, Traces } from './traces.ts';
-
-/**
- * The minimum number of keys that the log must update, and the database must lack, before their records are assumed to
- * be lost. A single such update proves nothing, because a client may try to update a key that was deleted just before
- * the log began.
- */
-const MIN_UPDATED_KEYS = 3;
 
 /** A log entry, and the revision that it created. */
 export interface Anchor extends Position {
@@ -59,7 +51,8 @@ export function alignRows(records: Records, traces: Traces, live: readonly Row[]
       const isRepeated = trace.isRepeated === true;
       if (firstEqual === lastEqual) anchors.push({ ...lastEqual, revision: records.main(row), isRepeated, place });
       limit = min(limit, lastEqual.index);
-      if (++score <= 0 && !traces.refutationOf(trace)) continue;
+      // A program may try to create its settings at each start, so the values of such puts match without having been written.
+      if (!traces.refutationOf(trace) && (!trace.hasPlainEqual || ++score <= 0)) continue;
       firstInLog = place;
       score = 0;
     } else if (closest && canHaveWritten(closest)) fitting.add(row);
@@ -85,20 +78,11 @@ export function countBefore(anchors: readonly Anchor[], { index }: Position): nu
  * revisions is known too. If the other entries between the anchors cannot have created that many revisions, the
  * conditional puts must have succeeded. Returns the last such put for each key id.
  */
-export function findCountedPuts(
-  records: Records,
-  traces: Traces,
-  anchors: readonly Anchor[],
-  database: { readonly history: readonly Row[]; readonly revision: bigint; readonly buckets: Buckets },
-): Map<number, Position> {
-  const { history, revision, buckets } = database;
+export function findCountedPuts(traces: Traces, anchors: readonly Anchor[], revision: bigint): Map<number, Position> {
   const sections = new Map<number, { entries: Set<Position>; keys: Map<number, Position> }>();
   for (const [id, { puts = [] }] of traces.byKey) {
-    for (const { position, isUpdate } of puts) {
+    for (const position of puts) {
       const number = countBefore(anchors, position);
-      // Before the first entry whose revision is known, count only updates of existing keys. There the revision at the
-      // start of the log is only a lower bound, so counting revisions cannot prove that a request succeeded.
-      if (position.index <= traces.start.index || (number === 0 && !isUpdate)) continue;
       const section = sections.get(number) ?? { entries: new Set(), keys: new Map() };
       section.entries.add(position);
       section.keys.set(id, position);
@@ -108,10 +92,9 @@ export function findCountedPuts(
   const found = new Map<number, Position>();
   for (const [number, { entries, keys }] of sections) {
     const end = anchors[number] ?? { ...traces.position, revision };
-    const older = history[records.countUpTo(history, min(end.revision - 1n, buckets.compactRevision)) - 1];
-    const start = anchors[number - 1] ?? { ...traces.start, revision: older === undefined ? 1n : records.main(older) };
-    if (number === 0 && (keys.size < MIN_UPDATED_KEYS || buckets.compactRevision <= start.revision)) continue;
-    if (end.revision - start.revision <= end.writes - start.writes - entries.size) continue;
+    // Before the first anchor, the revision at the start of the log is only a lower bound, so counting proves nothing.
+    const start = anchors[number - 1];
+    if (start === undefined || end.revision - start.revision <= end.writes - start.writes - entries.size) continue;
     for (const [id, position] of keys) found.set(id, position);
   }
   return found;

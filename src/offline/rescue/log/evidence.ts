@@ -34,6 +34,8 @@ export interface Tested {
 export interface Evidence {
   /** The database records whose value appears in a put in the log. */
   readonly confirmed: readonly Row[];
+  /** Whether the log puts the value of such a record only once, and thereby creates the key or changes its value. */
+  readonly hasNewValue: boolean;
   /** The database records that a put in the log wrote, but whose stored value differs from that put's value. */
   readonly altered: ReadonlyMap<Row, PutPosition>;
   /**
@@ -140,13 +142,17 @@ function conclude(
     else if (i >= firstInLog) unexplained.push(row);
     else if (closest && (isSimilar(records, row, closest) || hasProbablySucceeded(row, closest))) similar.push(row);
   });
-  const missing = findCountedPuts(records, traces, anchors, database);
+  const hasNewValue = confirmed.some((row) => {
+    const { isRepeated, putCount = 0 } = traces.byKey.get(records.keyId(row)) ?? {};
+    return !isRepeated && (putCount > 1 || records.read(row).version === 1n);
+  });
+  const missing = findCountedPuts(traces, anchors, database.revision);
   for (const [id, trace] of traces.byKey) {
     const refutation = trace.row === undefined && trace.isRefuted ? traces.refutationOf(trace) : undefined;
     if (refutation) missing.set(id, refutation);
   }
   const loss = locateLoss(database, anchors, traces, [...lostAt, ...missing.values()]);
-  return { confirmed, altered, outdated, missing: [...missing.keys()], unexplained, similar, ...loss };
+  return { confirmed, hasNewValue, altered, outdated, missing: [...missing.keys()], unexplained, similar, ...loss };
 }
 
 /** @param positions the log entries whose records the database lacks */

@@ -74,6 +74,12 @@ export function operationsOf({ request }: LogEntry): Operations {
   return found;
 }
 
+/** The keys that an entry writes, and the first key of each range that it deletes. */
+export function keysOf(entry: LogEntry): Uint8Array[] {
+  const { puts, deletes } = operationsOf(entry);
+  return [...puts, ...deletes].map(({ key }) => Buffer.from(key));
+}
+
 /** Whether an entry can change keys, leases, users, roles or members. */
 export function changesData(entry: LogEntry): boolean {
   const { puts, deletes } = operationsOf(entry);

@@ -39,6 +39,10 @@ export interface Trace {
   lastEqualIndex?: bigint;
   /** Whether the log has more than one such put. */
   isRepeated?: boolean;
+  /** Whether one such put does not depend on the key's absence or value. A put that does may well have failed. */
+  hasPlainEqual?: boolean;
+  /** The number of puts of a key that the database has. */
+  putCount?: number;
   /** The first and the last put after the entry `refutation` whose value equals the key's value in the database. */
   firstEqual?: Position | undefined;
   lastEqual?: Position | undefined;
@@ -49,10 +53,9 @@ export interface Trace {
   closest?: (PutPosition & { readonly differentBytes: number; readonly isUpdate: boolean }) | undefined;
   /**
    * If the database lacks the key: the puts since the last entry that may have deleted the key. A put is listed only if
-   * it is the only way in which its entry can create a revision. `isUpdate` marks a put that requires the key to have a
-   * certain revision.
+   * it is the only way in which its entry can create a revision.
    */
-  puts?: { readonly position: Position; readonly isUpdate: boolean }[] | undefined;
+  puts?: Position[] | undefined;
   /** Whether a put with `ignore_value` may have written the record. */
   mayKeepValue: boolean;
   /** The index of the last unconditional put or deletion, or 0. That entry replaced all earlier values and leases. */
@@ -114,7 +117,7 @@ export class Traces {
         else if (this.byKey.has(id)) mayBeDeleted(this.#trace(id));
       });
     }
-    for (const [place, put] of puts.entries()) this.#put(entry, put, place, isAdmitted);
+    for (const [place, put] of puts.entries()) this.#put(entry, put, place);
   }
 
   /** Processes a log entry only for what it reveals about earlier requests: whether etcd may have rejected them. */
@@ -195,7 +198,8 @@ export class Traces {
     }
   }
 
-  #put({ request }: LogEntry, put: PutRequest, place: number, isAdmitted: boolean): void {
+  #put(entry: LogEntry, put: PutRequest, place: number): void {
+    const { request } = entry;
     const id = this.#records.idOf(put.key);
     const trace = this.#trace(id);
     if (put.lease !== 0n) this.#attach(put.lease, id);
@@ -203,14 +207,13 @@ export class Traces {
     const conditions = txn?.compare ?? [];
     const requiresKey = conditions.some((each) => requiredRevision(each) && equalBytes(each.key, put.key));
     if (trace.row === undefined) {
-      const mayFail = !isAdmitted || this.#admission.mayFail({ request_put: put });
-      const isUpdate = !mayFail && requiresKey;
       const isOnlyOutcome = request?.put !== undefined || txn?.failure.every((op) => op.request_range) === true;
       // Do not count a put with `ignore_lease`. The key may keep a lease that the log does not show, and may have
       // expired with that lease.
-      if (isOnlyOutcome && !put.ignore_lease) (trace.puts ??= []).push({ position: this.position, isUpdate });
+      if (isOnlyOutcome && !put.ignore_lease) (trace.puts ??= []).push(this.position);
       return;
     }
+    trace.putCount = (trace.putCount ?? 0) + 1;
     if (put.ignore_value) {
       trace.mayKeepValue = true;
       if (trace.replacedAt <= max(trace.lastEqualIndex ?? 0n, this.#voidUpTo)) trace.isRefuted = false;
@@ -221,6 +224,7 @@ export class Traces {
     if (equalBytes(record.value, put.value)) {
       trace.isRefuted = false;
       trace.isRepeated = trace.lastEqualIndex !== undefined;
+      trace.hasPlainEqual ||= requiresKey || operationsOf(entry).compares.length === 0;
       trace.lastEqualIndex = this.position.index;
       trace.firstEqual ??= this.position;
       trace.lastEqual = this.position;
@@ -259,9 +263,9 @@ const holdsFor = (compare: Compare, key: Uint8Array, state: KeyState): boolean |
   compare.range_end.length === 0 && equalBytes(compare.key, key) ? holds(compare, state) : undefined;
 
 /** Whether a put that was guarded by this comparison can have written the record. */
-function canPrecede(compare: Compare, record: { key: Uint8Array; modRevision: bigint }): boolean {
-  const required = requiredRevision(compare);
-  return required === undefined || required < record.modRevision || !equalBytes(compare.key, record.key);
+function canPrecede(compare: Compare, record: { key: Uint8Array; modRevision: bigint; version: bigint }): boolean {
+  const required = equalBytes(compare.key, record.key) ? requiredRevision(compare) : undefined;
+  return required === undefined || (required === 0n ? record.version === 1n : required < record.modRevision);
 }
 
 /** Stops counting above `limit`. */

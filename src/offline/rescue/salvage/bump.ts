@@ -6,11 +6,11 @@ import { hexOf } from '../../../base/index.ts';
 import { OperationError } from '../../../base/operation-error.ts';
 import { encodeRevisionKey, META } from '../../../storage/schema/index.ts';
 import type { Remains } from '../database/remains.ts';
-import { operationsOf } from '../log/requests.ts';
+import { keysOf, operationsOf } from '../log/requests.ts';
 import { clipRanges } from '../ranges.ts';
 import { Flag } from '../records.ts';
 import type { Steps } from '../workspace.ts';
-import { type Job, keysOf, type MemberState } from './replay.ts';
+import type { Job, MemberState } from './replay.ts';
 import type { Doubt } from './result.ts';
 
 /**

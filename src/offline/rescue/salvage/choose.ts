@@ -1,4 +1,8 @@
+import { isDeepStrictEqual } from 'node:util';
+import { maxUint64 } from '../../../base/index.ts';
 import { OperationError } from '../../../base/operation-error.ts';
+import { UserRecord } from '../../../protocol/wire/disk.ts';
+import type { Buckets } from '../database/buckets.ts';
 import { evidenceOf } from '../database/checked.ts';
 import { isIntact, type Remains } from '../database/remains.ts';
 import { salvageCommand } from '../advice.ts';
@@ -46,8 +50,11 @@ export function* chooseState(job: Job, source: Remains | undefined, base: Remain
   }
   const isBehind =
     rebuilt.revision < source.revision || (rebuilt.index < source.buckets.index && source.origin === 'newest');
-  if (!isBehind || rebuilt.revision === options.toRevision)
-    return withDoubts(rebuilt, yield* compareAtSameEntry(job, full, source));
+  if (!isBehind || rebuilt.revision === options.toRevision) {
+    const confirmed = rebuilt.doubts.length > 0 ? yield* confirmedIndex(job, full, source) : 0n;
+    const open = rebuilt.doubts.filter(({ confirmedAt = maxUint64 }) => confirmedAt > confirmed);
+    return { ...rebuilt, doubts: [...open, ...(yield* compareAtSameEntry(job, full, source))] };
+  }
   const doubts = rebuilt.doubts.filter(({ kind }) => kind === 'base');
   const isUsed = !base || doubts.length === 0 || source.holes.length > 0;
   const result = isUsed
@@ -76,12 +83,28 @@ function* hasLostEnd({ work, log }: Job, { firstNewerIndex }: Candidate, source:
   return firstNewerIndex !== undefined && (yield* evidenceOf(work, log, source)).lastLostIndex >= firstNewerIndex;
 }
 
+/** The buckets beside the keys in which two states differ. Passwords are left out, because each member has its own salt. */
+function differentBuckets(one: Buckets, other: Buckets): string[] {
+  const contentOf = (buckets: Buckets): Record<string, unknown> => ({
+    lease: buckets.records('lease').map(([id]) => id),
+    authUsers: buckets.records('authUsers').map(([name, user]) => [name, UserRecord.decode(user).roles]),
+    authRoles: buckets.records('authRoles'),
+    auth: buckets.isAuthEnabled,
+  });
+  const [own, others] = [contentOf(one), contentOf(other)];
+  return Object.keys(own).filter((name) => !isDeepStrictEqual(own[name], others[name]));
+}
+
+/** Returns the index up to which an intact database confirms the outcomes of a replay, or 0. */
+function* confirmedIndex(job: Job, rebuilt: Candidate, source: Remains): Steps<bigint> {
+  if (!isIntact(source) || rebuilt.revision !== source.revision) return 0n;
+  if (differentBuckets(rebuilt.buckets, source.buckets).length > 0) return 0n;
+  return (yield* crossCheck(job, rebuilt, source)).different.length === 0 ? source.buckets.index : 0n;
+}
+
 function* compareAtSameEntry(job: Job, rebuilt: Candidate, source: Remains): Steps<Doubt[]> {
   if (!isIntact(source) || rebuilt.index !== source.buckets.index) return [];
-  const names: string[] = (['lease', 'authUsers', 'authRoles'] as const).filter(
-    (name) => rebuilt.buckets.count(name) !== source.buckets.count(name),
-  );
-  if (rebuilt.buckets.isAuthEnabled !== source.buckets.isAuthEnabled) names.push('auth');
+  const names = differentBuckets(rebuilt.buckets, source.buckets);
   // The replay may reach a higher revision than the database. That counts as a mismatch unless the log shows that the
   // database has lost its newest records, which explains the difference.
   const isAhead = rebuilt.revision > source.revision && !(yield* hasLostEnd(job, rebuilt, source));

@@ -16,6 +16,8 @@ export interface LogEvidence {
   readonly endsBeforeBackup: boolean;
   /** Whether `snapshot restore` created the log. */
   readonly isRestored: boolean;
+  /** Whether the backup comes from a restored cluster too, and has a value that is new in the log. */
+  readonly isFromRestored: boolean;
 }
 
 /**
@@ -32,6 +34,8 @@ export function relateToLog(log: LogEvidence): LogRelation {
   const fitsAtIndex = confirmedKeys > 0 && contradictedKeys === 0 && entry !== 'other-term' && !log.endsBeforeBackup;
   if (log.isRestored && !fitsAtIndex) return 'origin';
   if (contradictedKeys > confirmedKeys || entry === 'other-term') return 'foreign';
+  // The clients of a restored cluster may put the same values again as before its backup.
+  if (log.isRestored && !log.isFromRestored) return 'unconfirmed';
   return entry === 'fits' && log.isNewestConfirmed ? 'confirmed' : 'unconfirmed';
 }
 

@@ -1,18 +1,18 @@
 import { encodeUint64, hexOf, maxInt64, printable } from '../../../base/index.ts';
 import type { Remains } from '../database/remains.ts';
 import { bucketsWithUnknownFields, firstUnknownEntry, unknownKeysText, unknownRecords } from '../later-release.ts';
-import { changesData } from '../log/requests.ts';
+import { changesData, keysOf } from '../log/requests.ts';
 import { Flag, type Row } from '../records.ts';
 import type { Steps } from '../workspace.ts';
 import { isAuthDamaged } from './auth.ts';
 import type { Candidate } from './cross-check.ts';
 import { LOST_LEASE_TTL_SECONDS, recreateLease } from './from-database.ts';
-import { type Job, keysOf } from './replay.ts';
+import type { Job } from './replay.ts';
 import { type Doubt, doubtAbout } from './result.ts';
 
 /** Lists the ways in which damage in the underlying database may have made the result wrong. */
 export function databaseDoubts(
-  { work: { records }, log }: Job,
+  { work: { records }, log, options }: Job,
   { database, holes, index }: Candidate,
   live: readonly Row[],
 ): Doubt[] {
@@ -34,6 +34,8 @@ export function databaseDoubts(
     doubts.push({ kind: 'root', message: `${path} has pages from different times: it was copied while etcd ran` });
   if (digest === 'differs')
     doubts.push({ kind: 'digest', message: `the digest of ${path} does not match: any value may be damaged` });
+  const archiveDamage = digest === 'matches' ? undefined : options.archiveDamage?.get(path);
+  if (archiveDamage) doubts.push({ kind: 'digest', message: `${archiveDamage}: any value may be damaged` });
   if (isAuthDamaged(database))
     doubts.push({ kind: 'auth', message: 'users, passwords and permissions may be missing or outdated: review them' });
   if (damaged.size > 0)

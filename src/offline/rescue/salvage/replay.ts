@@ -1,17 +1,16 @@
 import { encodeUint64, maxInt64 } from '../../../base/index.ts';
-import { pushAll } from '../../../base/long-lists.ts';
 import { OfflineMember } from '../../../server/member/offline.ts';
 import { META } from '../../../storage/schema/index.ts';
-import { etcdErrors } from '../../../protocol/wire/etcd-error.ts';
 import type { Buckets } from '../database/buckets.ts';
-import { changesData, type LogEntry, operationsOf } from '../log/requests.ts';
+import { changesData, type LogEntry } from '../log/requests.ts';
 import type { SurvivingLog } from '../log/surviving-log.ts';
 import { max, min } from '../ranges.ts';
 import type { Row } from '../records.ts';
 import type { Steps, Workspace } from '../workspace.ts';
+import { Ambiguities } from './ambiguities.ts';
 import type { Spool } from './output.ts';
 import { PartialStore } from './partial-store.ts';
-import { type Doubt, doubtAbout, type SalvageOptions } from './result.ts';
+import type { Doubt, SalvageOptions } from './result.ts';
 
 /** The state that all steps of one salvage share. */
 export interface Job {
@@ -59,6 +58,8 @@ export interface ReplayObserver {
 /** The parts of a job that a replay needs. */
 export type ReplayJob = Omit<Job, 'options'> & {
   readonly options: Pick<SalvageOptions, 'allEntries' | 'toRevision' | 'bcryptCost'>;
+  /** Whether the result only has to be what etcd would make of these files when it starts. */
+  readonly isRestart?: boolean;
 };
 
 /** Applies the committed entries after `start`, up to the first gap or the requested revision. */
@@ -80,7 +81,8 @@ export function* replay(job: ReplayJob, start: MemberState, observer?: ReplayObs
   );
   const { state } = member;
   const bucketsIndex = buckets.index;
-  const uncertain: Uint8Array[] = [];
+  const isExact = bucketsIndex === 0n || buckets.position.precision === 'exact';
+  const ambiguities = new Ambiguities(member, log, job.isRestart ? 'restart' : isExact ? 'exact' : 'lower-bound');
   const doubts: Doubt[] = [];
   let { index } = start;
   let term = 0n;
@@ -111,7 +113,8 @@ export function* replay(job: ReplayJob, start: MemberState, observer?: ReplayObs
     observer?.before(entry);
     store.takeValues(entry);
     if (entry.index <= bucketsIndex) applyToKeys(member, entry);
-    else if (dependsOnRelease(entry, apply(member, entry))) pushAll(uncertain, keysOf(entry));
+    else if (entry.change) member.changeMembers(entry.change);
+    else ambiguities.apply(entry);
     observer?.after(entry, store.history.slice(rows));
     if (state.store.revision > job.appliedRevision) firstNewerIndex ??= entry.index;
     ({ index, term } = entry);
@@ -124,20 +127,8 @@ export function* replay(job: ReplayJob, start: MemberState, observer?: ReplayObs
     const revisions = [{ from: forced.revision + 1n, to: maxInt64 }];
     doubts.push({ kind: 'entries', message: forced.message, revisions, keys });
   }
-  doubts.push(
-    ...doubtAbout(
-      uncertain,
-      'entries',
-      'transactions on these keys were denied, but older releases of etcd may have permitted them',
-    ),
-  );
+  doubts.push(...ambiguities.doubts);
   return { history: store.history, revision: state.store.revision, index, buckets, entries, firstNewerIndex, doubts };
-}
-
-/** The keys that an entry writes, and the first key of each range that it deletes. */
-export function keysOf(entry: LogEntry): Uint8Array[] {
-  const { puts, deletes } = operationsOf(entry);
-  return [...puts, ...deletes].map(({ key }) => Buffer.from(key));
 }
 
 function isOnlyVoter({ state }: OfflineMember, { log, formerMembers }: ReplayJob): boolean {
@@ -145,9 +136,9 @@ function isOnlyVoter({ state }: OfflineMember, { log, formerMembers }: ReplayJob
   return voters.length === 1 && voters[0]?.id === log.owner?.memberId;
 }
 
-function apply(member: OfflineMember, { request, change, index }: LogEntry): Error | undefined {
+function apply(member: OfflineMember, { request, change, index }: LogEntry): void {
   if (change) member.changeMembers(change);
-  return request && member.apply(request, index);
+  if (request) member.apply(request, index);
 }
 
 const KEY_REQUESTS = new Set(['put', 'delete_range', 'txn']);
@@ -166,14 +157,4 @@ function applyToKeys(member: OfflineMember, entry: LogEntry): void {
   const header = entry.request?.header;
   if (header) header.auth_revision = member.state.auth.revision;
   apply(member, entry);
-}
-
-/**
- * Whether a transaction that was denied permission here might have succeeded on an older etcd release. Older releases
- * do not check permissions for nested transactions, nor for the lease and `prev_kv` of a put inside a transaction.
- */
-function dependsOnRelease({ request }: LogEntry, error: Error | undefined): boolean {
-  if (!error || !request?.txn || error.message !== etcdErrors.permissionDenied().message) return false;
-  const ops = request.txn.success.concat(request.txn.failure);
-  return ops.some(({ request_txn: txn, request_put: put }) => txn !== undefined || put?.prev_kv || Boolean(put?.lease));
 }

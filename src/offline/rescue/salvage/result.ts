@@ -12,6 +12,8 @@ export interface SalvageOptions {
   readonly allEntries?: boolean;
   readonly disableAuth?: boolean;
   readonly lockTimeoutMs: number;
+  /** For each input that was unpacked from a damaged archive, a message about that damage. */
+  readonly archiveDamage?: ReadonlyMap<string, string>;
   /** The bcrypt cost for hashing the passwords that etcd 3.4 logs as plain text. Defaults to etcd's cost. */
   readonly bcryptCost?: number;
 }
@@ -36,6 +38,8 @@ export interface Doubt {
   readonly message: string;
   readonly keys?: readonly Uint8Array[];
   readonly revisions?: readonly RevisionRange[];
+  /** An intact database ends the doubt if it has the entries up to this index, and equals the result. */
+  readonly confirmedAt?: bigint;
 }
 
 export interface Salvaged {

@@ -1,5 +1,6 @@
 import { dirname, join } from 'node:path';
-import { etcdutl, FileError, isInside } from '../../../base/index.ts';
+import { isInside } from '../../../base/files/files.ts';
+import { etcdutl, FileError } from '../../../base/index.ts';
 import { OperationError } from '../../../base/operation-error.ts';
 import { snapDatabaseName } from '../../../storage/schema/index.ts';
 import { refusePackedFile, unusedPath } from '../../snapshot/index.ts';
@@ -183,6 +184,8 @@ function* assess(job: Job, result: Candidate, source: Remains | undefined, paths
   );
   const warnings = yield* settleAuth(job, result, source, isComplete);
   warnings.push(...(result.warnings ?? []), ...correctMembers(job, buckets, v2.members));
+  for (const text of job.options.archiveDamage?.values() ?? [])
+    if (!doubts.some(({ message }) => message.startsWith(text))) warnings.push(text);
   const laterRelease = source?.laterRelease ?? buckets.laterRelease;
   if (laterRelease !== undefined) warnings.push(`the files were ${laterReleaseText(laterRelease)}`);
   if (!job.log.exists && !expectsLog && source?.digest === 'absent')

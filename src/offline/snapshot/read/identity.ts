@@ -4,9 +4,10 @@ import { readFully, utf8Encode } from '../../../base/index.ts';
 import type { Database } from '../../../storage/bbolt/index.ts';
 import { CLUSTER, CLUSTER_BUCKET, MEMBERS_BUCKET, MEMBERS_REMOVED_BUCKET } from '../../../storage/schema/index.ts';
 import { DIGEST_BYTES, hasDigest } from '../source/digest.ts';
-import { type Counters, countersOf, keysOf } from './lineage.ts';
+import { keysOf } from './lineage.ts';
+import { type DatabasePosition, positionOf } from './position.ts';
 
-export interface Identity extends Counters {
+export interface Identity extends DatabasePosition {
   /** A fingerprint that is the same for all copies of a file. */
   readonly fingerprint: string;
   /**
@@ -22,7 +23,7 @@ export interface Identity extends Counters {
 
 /** Reads a few pages. @throws SnapshotError, BboltError, FileError */
 export function identityOf(database: Database): Identity {
-  const counters = countersOf(database);
+  const counters = positionOf(database);
   const memberIds = [MEMBERS_BUCKET, MEMBERS_REMOVED_BUCKET].flatMap((name) => keysOf(database, name));
   const { file, meta } = database;
   const isSnapshot = hasDigest(file.size());

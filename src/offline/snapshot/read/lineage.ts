@@ -6,32 +6,21 @@
 import { type Database, openDatabase } from '../../../storage/bbolt/index.ts';
 import type { FileSystem } from '../../../base/index.ts';
 import { AUTH, decodeUint64, encodeRevisionKey, KEY_BUCKET, RevisionKey } from '../../../storage/schema/index.ts';
-import { type StoredPosition, storedPosition } from '../stored-position.ts';
 import { revisionBounds } from '../verify/revision-bounds.ts';
 import { readCompactions } from './compactions.ts';
 import { liveKeys } from './live-keys.ts';
+import { type DatabasePosition, positionOf } from './position.ts';
 
 const RECORDS_PER_SAMPLE = 64;
 const MAX_COMPARED_KEYS = 1000;
-
-/** The counters of a database that never decrease, unless the cluster is restored or wiped. */
-export interface Counters extends StoredPosition {
-  readonly revision: bigint;
-  readonly compacted: bigint;
-}
-
-export const countersOf = (database: Database): Counters => ({
-  ...revisionBounds(database, 0n),
-  ...storedPosition(database),
-});
 
 /**
  * Whether the counters, the users and roles, and a sample of the records allow `newer` to be a later state of `older`.
  * Reads few pages.
  */
 export function canFollow(older: Database, newer: Database): boolean {
-  const before = countersOf(older);
-  if (!canCountersFollow(before, countersOf(newer)) || !canAuthFollow(older, newer)) return false;
+  const before = positionOf(older);
+  if (!canCountersFollow(before, positionOf(newer)) || !canAuthFollow(older, newer)) return false;
   // If `newer` has not finished a compaction, it may still have records that `older` has already removed.
   const isCompacting = (readCompactions(newer).finished ?? -1n) < before.compacted;
   return sharesRecords(
@@ -46,7 +35,7 @@ export function canFollow(older: Database, newer: Database): boolean {
  * Whether the counters allow `newer` to be a later state of `older`. The revision alone would miss a restore, which
  * keeps the revision but starts a new log. So the Raft term and index are compared too.
  */
-export function canCountersFollow(older: Counters, newer: Counters): boolean {
+export function canCountersFollow(older: DatabasePosition, newer: DatabasePosition): boolean {
   const revisions = newer.revision - older.revision;
   if (revisions < 0n || newer.compacted < older.compacted) return false;
   // In an idle cluster of mixed versions, a member older than etcd 3.5 has a lower index than the other members.

@@ -1,14 +1,7 @@
 /** Checks of the member that a restore replaces. They run before anything is written. */
 import { basename, dirname, join, resolve } from 'node:path';
-import {
-  discardTree,
-  type FileSystem,
-  ifReadable,
-  isInside,
-  quote,
-  shellQuote,
-  systemCommand,
-} from '../../../base/index.ts';
+import { isInside } from '../../../base/files/files.ts';
+import { discardTree, type FileSystem, ifReadable, quote, shellQuote, systemCommand } from '../../../base/index.ts';
 import { type Database, openDatabase } from '../../../storage/bbolt/index.ts';
 import { type DataDirPaths, dataDirPaths } from '../../../storage/schema/index.ts';
 import { logExists } from '../../../storage/wal/index.ts';
@@ -111,13 +104,9 @@ export function refuseHiddenParts(files: FileSystem, { memberDir, snapDir, datab
     for (const directory of [memberDir, snapDir, walDir]) {
       const isPlain = part === directory || (link === undefined && isWithin(directory, part));
       if (isPlain || !isInside(files, place, directory)) continue;
-      throw new SnapshotError(
-        'argument',
-        `${quote(part)} leads into ${quote(directory)}, which the restore would empty`,
-        {
-          hint: 'give the path that begins with --data-dir, or move the files so that this link is not needed',
-        },
-      );
+      const message = `${quote(part)} leads into ${quote(directory)}, which the restore would empty`;
+      const hint = 'give the path that begins with --data-dir, or move the files so that this link is not needed';
+      throw new SnapshotError('argument', message, { hint });
     }
   }
 }

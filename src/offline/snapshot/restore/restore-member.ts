@@ -131,7 +131,7 @@ export async function restoreMember(options: MemberRestoreOptions): Promise<Rest
       warnings: [
         ...warnings,
         ...built.warnings,
-        ...revisionWarnings({ revision, revisionNow }, bumpRevision, seen, autoBump && membership.members.length > 1),
+        ...revisionWarnings(revisionNow, bumpRevision, seen, autoBump && membership.members.length > 1),
       ],
     };
   } finally {
@@ -165,17 +165,12 @@ function alarmWarnings(database: Database): string[] {
  * @param mustAgree whether the cluster has other hosts, which must all raise the revision by the same amount although
  * each host computes that amount from its own old member
  */
-function revisionWarnings(
-  { revision, revisionNow }: Pick<RestoredMember, 'revision' | 'revisionNow'>,
-  bump: bigint,
-  old: OldRevision | undefined,
-  mustAgree: boolean,
-): string[] {
+function revisionWarnings(now: bigint, bump: bigint, old: OldRevision | undefined, mustAgree: boolean): string[] {
   if (old === undefined) return [];
-  if (!old.isUnused && revisionNow < old.revision) {
+  if (!old.isUnused && now < old.revision) {
     return [
-      `the revision goes back from ${old.revision} to ${revisionNow}: restart all clients that watch, ` +
-        `or restore with --bump-revision=${safeBump(revision, old)} on every host`,
+      `the revision goes back from ${old.revision} to ${now}: restart all clients that watch, ` +
+        `or restore with --bump-revision=${safeBump(now - bump, old)} on every host`,
     ];
   }
   if (!mustAgree || bump === REVISION_STEP) return [];

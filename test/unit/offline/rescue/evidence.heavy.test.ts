@@ -74,12 +74,32 @@ describe('a log without its start', () => {
   it('salvage corrects a damaged value by using a transaction from an incomplete WAL', async () => {
     const files = await member([
       update('a', 0, 'one'),
+      update('a', 2, 'two'),
       update('b', 0, 'first'),
-      update('b', 3, 'other'),
+      update('b', 4, 'other'),
       update('c', 0, 'x'),
     ]);
     corrupt(files, DB, 'other');
-    expect(await outcome(files)).toMatchObject({ starts: 'unsafe', named: ['b'], keys: { b: 'other@4' } });
+    expect(await outcome(files)).toMatchObject({ starts: 'unsafe', named: ['b'], keys: { b: 'other@5' } });
+  });
+
+  it.each([
+    ['was changed since', [put('b', '1'), put('b', '5')], '5@4'],
+    ['was created with another value', [put('b', '5'), NOTHING], '5@3'],
+  ])(
+    'failed attempts to create the settings do not condemn a restored member whose setting %s',
+    async (_, before, b) => {
+      const defaults = [update('a', 0, 'shop'), update('b', 0, '1')];
+      const files = await member([...defaults, NOTHING, put('c')], [put('a', 'shop'), ...before, put('c')]);
+      expect(await outcome(files)).toMatchObject({ starts: 'yes', keys: { b } });
+    },
+  );
+
+  it('failed updates at the start of a restored log neither condemn the member nor create their keys', async () => {
+    const end = [put('z', 'x'), compact(8)];
+    const updates = ['a', 'b', 'c'].map((key, i) => update(key, 2 + i, 'new'));
+    const files = await member([NOTHING, NOTHING, NOTHING, ...updates, ...end], [...Array(6).fill(put('z')), ...end]);
+    expect(await outcome(files)).toEqual({ starts: 'yes', verdict: 'unverified', named: [], keys: { z: 'x@8' } });
   });
 
   it('salvage replays an update and a deletion that the database lacks, but skips an update whose comparison failed', async () => {
@@ -92,12 +112,6 @@ describe('a log without its start', () => {
   });
 
   it('salvage recovers a key from an update in the WAL if the revision numbers show that the update succeeded', async () => {
-    const end = [put('z', 'x'), compact(8)];
-    const updates = ['a', 'b', 'c'].map((key, i) => update(key, 2 + i, 'new'));
-    const idle = [NOTHING, NOTHING, NOTHING];
-    const atStart = await member([...idle, ...updates, ...end], [...Array<Request>(6).fill(put('z', 'old')), ...end]);
-    expect(await outcome(atStart)).toMatchObject({ starts: 'unsafe', keys: { a: 'new@5', b: 'new@6', c: 'new@7' } });
-
     const start = [put('first', 'x')];
     const last = [put('z', 'x'), compact(5)];
     const old = put('z', 'old');

@@ -97,8 +97,10 @@ it('an undo restores a terminating object only among as many lost objects as it 
     [ending(POD), object(NODE)],
     [POD, NODE],
   ];
-  expect(await problemsOf(states, { kind: 'undo', revisions: [[3n, 3n]] })).toBe(`${POD} terminating`);
-  expect(await problemsOf([[ending(POD)], [POD]], { kind: 'undo', revisions: [[3n, 3n]] })).toMatch(/^refused/);
+  expect(await problemsOf(states, { kind: 'undo', revisions: [{ from: 3n, to: 3n }] })).toBe(`${POD} terminating`);
+  expect(await problemsOf([[ending(POD)], [POD]], { kind: 'undo', revisions: [{ from: 3n, to: 3n }] })).toMatch(
+    /^refused/,
+  );
 });
 
 it('rollback describes ten objects, and counts the others', async () => {

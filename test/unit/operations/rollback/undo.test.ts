@@ -23,7 +23,7 @@ function snapshotOf({ records, revision }: WatchedStore): Past {
       yield [...latest.values()].filter(({ version }) => version > 0n).toSorted((a, b) => Buffer.compare(a.key, b.key));
     },
     async events(_, [first], visit) {
-      for (const kv of kept) if (kv.mod_revision >= first![0]) visit(kv, kv.version === 0n);
+      for (const kv of kept) if (kv.mod_revision >= first!.from) visit(kv, kv.version === 0n);
       return true;
     },
     versions: () => {

@@ -32,7 +32,7 @@ const lost = (key: string) =>
 /** Plans to undo the changes in `since`. */
 function plan(before: readonly string[], since: readonly string[], allowVolumeDeletion = false) {
   const store = new WatchedStore().write(...before, since.join(' '));
-  const target = { kind: 'undo', revisions: [[store.revision, store.revision]] } as const;
+  const target = { kind: 'undo', revisions: [{ from: store.revision, to: store.revision }] } as const;
   return planRollback(
     { access: store.access() },
     {

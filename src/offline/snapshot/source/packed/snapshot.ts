@@ -104,34 +104,31 @@ function noChoice(files: FileSystem, source: SnapshotSource, found: readonly Nam
 
 /**
  * Runs `work` with a file system in which each compressed file or archive in `paths` appears as the snapshot inside it.
- * For a damaged archive, that is as much of the snapshot as can be unpacked. Messages thus name the user's file instead
- * of a temporary file.
+ * Messages thus name the user's file instead of a temporary file. A damaged archive appears as the part that can be
+ * unpacked, and `work` gets a message about its damage, by path.
  */
 export async function withUnpacked<T>(
   paths: readonly string[],
   options: UnpackOptions,
-  work: (files: FileSystem) => Promise<T>,
+  work: (files: FileSystem, damage: ReadonlyMap<string, string>) => Promise<T>,
 ): Promise<T> {
   const { files } = options;
   const spools = new Map<string, Spool>();
-  const details: string[] = [];
+  const damage = new Map<string, string>();
   const real = (path: string): Pick<Spool, 'path' | 'files'> => spools.get(path) ?? { path, files };
   try {
     for (const path of new Set(paths)) {
       if (!formatOfFile(files, path)?.reader) continue;
-      const chunks = untilDamage(path, options, (text) => details.push(text));
+      const chunks = untilDamage(path, options, (text) => damage.set(path, text));
       spools.set(path, await spool(files, chunks, options));
     }
-    if (spools.size === 0) return await work(files);
-    return await work({
-      ...files,
-      open: (path, mode) => real(path).files.open(real(path).path, mode),
-      stat: (path) => real(path).files.stat(real(path).path),
-    });
+    if (spools.size === 0) return await work(files, damage);
+    const open: FileSystem['open'] = (path, mode) => real(path).files.open(real(path).path, mode);
+    return await work({ ...files, open, stat: (path) => real(path).files.stat(real(path).path) }, damage);
   } catch (error) {
     if (!(error instanceof OperationError) || error.reason !== 'nothing-found') throw error;
     // `work` has seen only the unpacked bytes, so it cannot know that the data may have been in the lost part.
-    throw new OperationError(error.reason, error.message, { details, cause: error });
+    throw new OperationError(error.reason, error.message, { details: [...damage.values()], cause: error });
   } finally {
     for (const each of spools.values()) each.remove();
   }

@@ -1,6 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, symlinkSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { gzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
 import { tarOf } from '../../../../support/archives.ts';
 import { runOffline } from '../../../../support/cli.ts';
@@ -10,6 +11,26 @@ const scratch = useScratch();
 const snapshot = Buffer.from(withDigest(databaseOf(someHistory())));
 
 const run = (...argv: string[]) => runOffline('etcdutl', ['snapshot', ...argv], { env: { TMPDIR: scratch.directory } });
+
+const salvage = (name: string, packed: Buffer) =>
+  runOffline('etcdutl', ['salvage', scratch.put(name, packed), `--output=${scratch.path(`${name}.db`)}`], {
+    env: { TMPDIR: scratch.directory },
+  });
+
+it('salvage doubts a database from an archive whose checksum has failed', async () => {
+  // A database usually ends with unused space. gzip's checksum stands before its last four bytes.
+  const packed = gzipSync(Buffer.concat([snapshot.subarray(0, -32), Buffer.alloc(2 ** 18)]));
+  packed[packed.length - 5]! ^= 1;
+  expect(await salvage('db.gz', packed)).toMatchObject({ code: 7, out: expect.stringMatching(/doubt: .*db\.gz: /) });
+});
+
+it("salvage only warns about a damaged archive if the snapshot's own digest is right", async () => {
+  const packed = tarOf({ 'etcd.db': snapshot, notes: Buffer.alloc(9000, 'x') }).subarray(0, -5000);
+  expect(await salvage('cut.tar', packed)).toMatchObject({
+    code: 0,
+    err: expect.stringMatching(/Warning: .*cut\.tar: /),
+  });
+});
 
 describe('an archive of backups', () => {
   it.each([

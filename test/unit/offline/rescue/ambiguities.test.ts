@@ -1,0 +1,164 @@
+/** Entries whose outcome depends on the release of etcd, or on an index that is only a lower bound. */
+import { describe, expect, it } from 'vitest';
+import { updateFile } from '../../../../src/storage/bbolt/index.ts';
+import { encodeUint64 } from '../../../../src/base/index.ts';
+import { AlarmRequest_AlarmAction, AlarmType, Compare_CompareTarget } from '../../../../src/protocol/wire/index.ts';
+import { DB, ENABLE_AUTH, Log, put, type Request, run } from './fixture.ts';
+
+const key = Buffer.from('a');
+const version = (minor: number): Request => ({ cluster_version_set: { ver: `3.${minor}.0` } });
+const alarm = (action: AlarmRequest_AlarmAction): Request => ({ alarm: { action, alarm: AlarmType.NOSPACE } });
+const [FULL, DISARM] = [alarm(AlarmRequest_AlarmAction.ACTIVATE), alarm(AlarmRequest_AlarmAction.DEACTIVATE)];
+const DELETE: Request = { delete_range: { key } };
+const GRANT_LEASE: Request = { lease_grant: { ID: 7n, TTL: 60n } };
+const PUT_LEASED: Request = { put: { ...put('b').put, lease: 7n } };
+const nested = (op: object): Request => ({ txn: { success: [{ request_txn: { success: [op] } }] } });
+const permit = (from: string): Request => ({
+  auth_role_grant_permission: { name: 'r', perm: { key: Buffer.from(from) } },
+});
+const ADD_ROLE: Request = { auth_role_add: { name: 'r' } };
+/** `ENABLE_AUTH` leaves the auth revision 3. */
+const asRoot = (request: Request, authRevision = 3n): Request => ({
+  ...request,
+  header: { ID: 1n, username: 'root', auth_revision: authRevision },
+});
+
+describe('a log of an older release', () => {
+  const logOf = (minor: number, requests: Request[]): Log =>
+    new Log().add(version(minor), put('a'), ...requests).commit();
+
+  it.each<[string, Request[], number]>([
+    ['a denial during an alarm', [...ENABLE_AUTH, FULL, DELETE], 6],
+    ['a denied change of roles during an alarm', [...ENABLE_AUTH, FULL, ADD_ROLE], 6],
+    ['a nested put during NOSPACE', [FULL, nested({ request_put: put('b').put })], 7],
+    ['a denied nested deletion', [...ENABLE_AUTH, nested({ request_delete_range: { key } })], 7],
+    ['a long password', [{ auth_user_add: { name: 'u', password: 'x'.repeat(73) } }], 7],
+    ['an empty password', [{ auth_user_add: { name: 'u' } }], 5],
+    ['a role without a name', [{ auth_role_add: { name: '' } }], 7],
+    ['a permission for the empty key', [ADD_ROLE, permit('')], 6],
+    ['an outdated revocation', [GRANT_LEASE, PUT_LEASED, ...ENABLE_AUTH, asRoot({ lease_revoke: { ID: 7n } }, 2n)], 7],
+  ])('salvage doubts %s, unless the cluster version rules out the old behaviour', async (_, requests, since) => {
+    const old = logOf(since - 1, requests);
+    const message = expect.stringContaining(`entry ${old.index} (`);
+    expect(await run(old.files())).toMatchObject({ verdict: 'doubtful', doubts: [{ kind: 'entries', message }] });
+    expect(await run(logOf(since, requests).files())).toMatchObject({ verdict: 'exact' });
+  });
+
+  it.each<[string, Request[]]>([
+    ['a denial', [...ENABLE_AUTH, DELETE]],
+    ['a denial after an alarm', [...ENABLE_AUTH, FULL, DISARM, DELETE]],
+    ['a denied read during an alarm', [...ENABLE_AUTH, FULL, { range: { key } }]],
+    [
+      'a transaction that every release denies',
+      [...ENABLE_AUTH, { txn: { success: [{ request_put: PUT_LEASED.put }] } }],
+    ],
+    ['puts during NOSPACE', [FULL, put('b'), { txn: { success: [{ request_put: put('b').put }] } }]],
+    ['a user without a password', [{ auth_user_add: { name: 'u', options: { no_password: true } } }]],
+  ])('salvage of etcd 3.3 stays exact after %s', async (_, requests) => {
+    expect(await run(logOf(3, requests).files())).toMatchObject({ verdict: 'exact' });
+  });
+
+  it.each([
+    ['ends the doubt if it has denied the request too', DELETE, 1, 'exact'],
+    ['leaves the doubt if it has permitted the request', asRoot(DELETE), 1, 'doubtful'],
+    ['leaves the doubt if it has not reached the request', DELETE, 0, 'doubtful'],
+  ])('an intact database %s', async (_, applied, count, verdict) => {
+    const start = [...ENABLE_AUTH, FULL];
+    const files = logOf(5, [...start, DELETE]).files();
+    files.put(DB, await logOf(5, [...start, ...[applied].slice(0, count)]).database());
+    expect(await run(files)).toMatchObject({ verdict });
+  });
+
+  it('a database does not confirm an empty password', async () => {
+    const log = logOf(3, [{ auth_user_add: { name: 'u' } }]);
+    const files = log.files();
+    files.put(DB, await log.database());
+    expect(await run(files)).toMatchObject({ verdict: 'doubtful' });
+  });
+});
+
+describe('a backup of etcd 3.3', () => {
+  /** The backup has `before` and `included`, but stores the index of the last entry of `before`, which writes a key. */
+  async function salvageOn(before: Request[], included: Request[], later: Request[]) {
+    const log = new Log().add(version(3), ...before).commit();
+    const { index } = log;
+    const backup = await log
+      .add(...included)
+      .commit()
+      .database();
+    const files = log
+      .add(...later)
+      .commit()
+      .files();
+    files.put('/backup.db', backup);
+    updateFile('/backup.db', (root) => root.bucket('meta')!.put('consistent_index', encodeUint64(index)), files);
+    const { doubts, keys } = await run(files, { base: '/backup.db' });
+    return { doubted: doubts.map(({ message }) => /^entry \d+ \((\w+)\)/.exec(message)?.[1] ?? message), keys };
+  }
+  const withRole = [put('z'), ADD_ROLE, ...ENABLE_AUTH, asRoot(put('a'), 4n)];
+
+  it('salvage keeps the later writes if the backup already has a grant that follows its index', async () => {
+    const result = await salvageOn(withRole, [asRoot(permit('a'), 4n)], [asRoot(put('b'), 5n)]);
+    expect(result).toEqual({ doubted: ['auth_role_grant_permission'], keys: 3 });
+  });
+
+  it.each<[string, Request[], Request[], string]>([
+    ['disarmed an alarm', [put('a'), put('z'), FULL, DELETE], [put('b'), DISARM], 'alarm'],
+    [
+      'disabled authentication',
+      [put('z'), ...ENABLE_AUTH, asRoot(put('a'))],
+      [put('b'), asRoot({ auth_disable: {} })],
+      'auth_disable',
+    ],
+    ['granted a lease', [put('a')], [PUT_LEASED, GRANT_LEASE], 'lease_grant'],
+  ])(
+    'salvage doubts a put that may have failed, if an entry in the backup has then %s',
+    async (_, before, included, kind) => {
+      expect((await salvageOn(before, included, [])).doubted).toEqual([kind]);
+    },
+  );
+
+  const failed: Request = {
+    txn: {
+      compare: [{ key, target: Compare_CompareTarget.MOD, mod_revision: 99n }],
+      success: [{ request_put: put('a').put }],
+    },
+  };
+  it.each<[string, Request[], Request[], Request[]]>([
+    ['lease grants and failed comparisons', [put('a')], [GRANT_LEASE, failed], [PUT_LEASED]],
+    ['logins and denials', withRole, [{ authenticate: { name: 'root' } }, DELETE], [asRoot(put('b'), 4n)]],
+    ['a whole alarm', [put('a')], [FULL, put('b'), DISARM], [put('c')]],
+    ['a repeated grant of a lease', [GRANT_LEASE, put('a')], [], [PUT_LEASED, GRANT_LEASE]],
+    ['a later grant of a permission', withRole, [], [asRoot(permit('a'), 4n), asRoot(put('b'), 5n)]],
+    ['the set-up of authentication', [put('a')], [], [ADD_ROLE, permit('a'), ...ENABLE_AUTH]],
+    ['a new role', [ADD_ROLE, put('a')], [], [{ auth_role_add: { name: 'other' } }]],
+    ['a grant after a write', [ADD_ROLE, put('a')], [], [put('b'), permit('a')]],
+  ])('salvage has no doubt if the backup is followed by %s', async (_, before, included, later) => {
+    expect((await salvageOn(before, included, later)).doubted).toEqual([]);
+  });
+
+  it.each<[string, Request[], Request[], boolean]>([
+    ['repeats a value', [put('a'), put('a')], [put('a'), put('a')], false],
+    ['puts its settings once more', [put('a'), put('b')], [put('a'), put('b')], false],
+    ['was restored twice, and puts its settings once more', [...Array(9).fill(put('a')), put('a')], [put('a')], false],
+    ['has created the last key of the backup', [...Array(9).fill(put('a')), put('b')], [put('b')], true],
+  ])(
+    'the log of a restored cluster that %s confirms the backup only by a new value',
+    async (_, saved, logged, isConfirmed) => {
+      const log = new Log()
+        .restored()
+        .add({ range: {} }, { range: {} }, version(3), ...logged)
+        .commit();
+      const files = log.files();
+      files.put(
+        '/backup.db',
+        await new Log()
+          .add(version(3), ...saved)
+          .commit()
+          .database(),
+      );
+      updateFile('/backup.db', (root) => root.bucket('meta')!.put('consistent_index', encodeUint64(log.index)), files);
+      expect((await run(files, { base: '/backup.db' })).verdict).toBe(isConfirmed ? 'unverified' : 'doubtful');
+    },
+  );
+});
