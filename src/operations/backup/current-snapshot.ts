@@ -119,9 +119,9 @@ async function downloadTo(
 
 async function lagOfFile(files: FileSystem, path: string, source: SourceMember): Promise<Lag> {
   if (!source.isCurrent || source.header === undefined) return NO_LAG;
-  const { positionOfFile } = await import('../../offline/snapshot/read/position.ts');
+  const { positionOf, withDatabase } = await import('../../offline/snapshot/read/position.ts');
   try {
-    return lagOf(positionOfFile(files, path), source);
+    return lagOf(await withDatabase(files, path, positionOf), source);
   } catch (error) {
     if (error instanceof FileError) throw error;
     // Keep the snapshot, because even a copy of a damaged database may be useful to the user.

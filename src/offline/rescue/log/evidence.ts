@@ -34,8 +34,8 @@ export interface Tested {
 export interface Evidence {
   /** The database records whose value appears in a put in the log. */
   readonly confirmed: readonly Row[];
-  /** Whether the log puts the value of such a record only once, and thereby creates the key or changes its value. */
-  readonly hasNewValue: boolean;
+  /** The confirmed records whose value the log puts only once, each with the number of all puts of its key. */
+  readonly putOnce: readonly { readonly row: Row; readonly puts: number }[];
   /** The database records that a put in the log wrote, but whose stored value differs from that put's value. */
   readonly altered: ReadonlyMap<Row, PutPosition>;
   /**
@@ -79,18 +79,19 @@ export function* compareWithLog(work: Workspace, log: SurvivingLog, database: Te
   const isAuthKnown = ![...damaged].some((name) => name.startsWith('auth'));
   const traces = new Traces(records, new Admission(buckets, isAuthKnown), live);
   work.begin('comparing with the log', Number(log.lastIndex - log.firstIndex));
-  let hasPuts = false;
   for (const entry of log.entries(0n, index)) {
     if (work.step()) yield;
     traces.take(entry);
-    hasPuts ||= operationsOf(entry).puts.length > 0;
   }
   if (traces.position.index < index) traces.skipTo(index);
   if (buckets.count('alarm') > 0 || damaged.has('alarm')) traces.voidRefutations();
 
   const newest = live.at(-1);
   const trace = newest === undefined ? undefined : traces.byKey.get(records.keyId(newest));
-  const isUnexplained = hasPuts && traces.start.index < index && !trace?.lastEqualIndex && !trace?.mayKeepValue;
+  const startsEmpty = !log.isRestored && !database.isMigrated && traces.start.index === 0n;
+  // The newest record may be older than the log, and a later put with its value may have failed.
+  const isInLog = startsEmpty || live.some((row) => traces.byKey.get(records.keyId(row))?.hasPlainEqual);
+  const isUnexplained = isInLog && traces.start.index < index && !trace?.lastEqualIndex && !trace?.mayKeepValue;
   const mayIncludeLater = index !== buckets.index || buckets.position.precision !== 'exact';
   let isAhead = false;
   for (const entry of isUnexplained || mayIncludeLater ? log.entries(index + 1n) : []) {
@@ -104,7 +105,6 @@ export function* compareWithLog(work: Workspace, log: SurvivingLog, database: Te
   }
   // If the log is complete, every revision comes from one of its entries, unless etcd was started on a copied or
   // migrated database.
-  const startsEmpty = !log.isRestored && !database.isMigrated && traces.start.index === 0n;
   const hasAllWrites = startsEmpty && database.revision - 1n <= traces.position.writes;
   return { ...conclude(records, traces, live, database, hasAllWrites), isAhead };
 }
@@ -118,6 +118,7 @@ function conclude(
 ): Omit<Evidence, 'isAhead'> {
   const { firstInLog, anchors, fitting } = alignRows(records, traces, live, database.revision);
   const confirmed: Row[] = [];
+  const putOnce: Evidence['putOnce'][number][] = [];
   const altered = new Map<Row, PutPosition>();
   const outdated: Row[] = [];
   const unexplained: Row[] = [];
@@ -132,6 +133,7 @@ function conclude(
     const trace = traces.byKey.get(records.keyId(row));
     const refutation = trace?.isRefuted ? traces.refutationOf(trace) : undefined;
     const closest = fitting.has(row) && !trace?.lastEqualIndex ? trace?.closest : undefined;
+    if (trace?.isRepeated === false && !refutation) putOnce.push({ row, puts: trace.putCount ?? 0 });
     if (trace?.lastEqualIndex && !refutation) confirmed.push(row);
     else if (closest && (refutation || ((hasAllWrites || i >= firstInLog) && !trace?.mayKeepValue)))
       altered.set(row, closest);
@@ -142,17 +144,13 @@ function conclude(
     else if (i >= firstInLog) unexplained.push(row);
     else if (closest && (isSimilar(records, row, closest) || hasProbablySucceeded(row, closest))) similar.push(row);
   });
-  const hasNewValue = confirmed.some((row) => {
-    const { isRepeated, putCount = 0 } = traces.byKey.get(records.keyId(row)) ?? {};
-    return !isRepeated && (putCount > 1 || records.read(row).version === 1n);
-  });
   const missing = findCountedPuts(traces, anchors, database.revision);
   for (const [id, trace] of traces.byKey) {
     const refutation = trace.row === undefined && trace.isRefuted ? traces.refutationOf(trace) : undefined;
     if (refutation) missing.set(id, refutation);
   }
   const loss = locateLoss(database, anchors, traces, [...lostAt, ...missing.values()]);
-  return { confirmed, hasNewValue, altered, outdated, missing: [...missing.keys()], unexplained, similar, ...loss };
+  return { confirmed, putOnce, altered, outdated, missing: [...missing.keys()], unexplained, similar, ...loss };
 }
 
 /** @param positions the log entries whose records the database lacks */

@@ -5,7 +5,7 @@
 import { maxUint64 } from '../../../base/index.ts';
 import { pushAll } from '../../../base/long-lists.ts';
 import { EtcdError, etcdErrors } from '../../../protocol/wire/etcd-error.ts';
-import { AlarmType, type RequestOp } from '../../../protocol/wire/index.ts';
+import { AlarmType } from '../../../protocol/wire/index.ts';
 import type { OfflineMember } from '../../../server/member/offline.ts';
 import { liftsRestriction } from '../log/admission.ts';
 import { changesData, keysOf, type LogEntry, operationsOf } from '../log/requests.ts';
@@ -16,6 +16,7 @@ type State = OfflineMember['state'];
 
 const { userEmpty, userNotFound, permissionDenied, authOldRevision, noSpace, passwordTooLong, roleEmpty } = etcdErrors;
 const EMPTY_PASSWORD = 'sets an empty password, with which a user can log in only before etcd 3.5';
+const APPLIED_TWICE = 'may be in the database already, and was then applied twice to its users and roles';
 const DENIALS = [userEmpty, userNotFound, permissionDenied, authOldRevision];
 const isOneOf = (error: Error | undefined, ...known: (() => Error)[]): boolean =>
   error !== undefined && known.some((create) => create().message === error.message);
@@ -25,14 +26,14 @@ export class Ambiguities {
   readonly #member: OfflineMember;
   readonly #log: SurvivingLog;
   readonly #isLikeRestart: boolean;
-  readonly #doubts = new Map<string, Doubt & { keys: Uint8Array[]; confirmedAt: bigint }>();
-  readonly #firstRevision: bigint;
+  /** By their reason. */
+  readonly doubts = new Map<string, Doubt & { keys: Uint8Array[]; confirmedAt: bigint }>();
   /** Whether the database may already have the next entry. That ends with the first certain change of a key. */
   #mayBeIncluded: boolean;
   /** The restrictions that a later entry in the database may have lifted, so that the replay does not know of them. */
   readonly #hidden: { alarm: boolean; auth: boolean; readonly leases: Set<bigint> };
   #isAuthSettled: boolean;
-  #isAuthRevisionUnknown = false;
+  #hasAccepted = false;
 
   /**
    * @param start `lower-bound` if the database may have entries after its index. With `restart`, the replay only has to
@@ -42,14 +43,9 @@ export class Ambiguities {
     this.#member = member;
     this.#log = log;
     this.#isLikeRestart = start === 'restart';
-    this.#firstRevision = member.state.store.revision;
     this.#mayBeIncluded = start === 'lower-bound';
     this.#isAuthSettled = !this.#mayBeIncluded || member.state.auth.revision === 1n;
     this.#hidden = { alarm: this.#mayBeIncluded, auth: !this.#isAuthSettled, leases: new Set() };
-  }
-
-  get doubts(): Doubt[] {
-    return [...this.#doubts.values()];
   }
 
   /** Applies an entry, and notes whether its outcome is in doubt. */
@@ -63,7 +59,7 @@ export class Ambiguities {
     if (hasAlarm) this.#hidden.alarm = false;
     if (auth.enabled) this.#hidden.auth = false;
     // An entry that is applied twice raises the auth revision, which would make all later requests look outdated.
-    if (this.#isAuthRevisionUnknown && request.header?.auth_revision) request.header.auth_revision = auth.revision;
+    if (this.doubts.has(APPLIED_TWICE) && request.header?.auth_revision) request.header.auth_revision = auth.revision;
     const error = this.#member.apply(request, entry.index);
     const isUnchecked = hasAlarm && !this.#isLikeRestart && isBefore(state, 6);
     if (isUnchecked && changesData(entry) && isOneOf(error, ...DENIALS))
@@ -72,8 +68,9 @@ export class Ambiguities {
     else if (!(this.#isLikeRestart && error && entry.kind.startsWith('auth_')))
       this.#note(entry, differenceOf(state, entry, error, before.revision));
     if (auth.revision > before.authRevision) this.#checkAuthChange(entry, before.authRevision);
-    if (store.revision > this.#firstRevision && this.#liftsHiddenRestriction(entry))
-      this.#note(entry, 'may be in the database already; if so, the writes before it had failed');
+    if (this.#hasAccepted && this.#liftsHiddenRestriction(entry))
+      this.#note(entry, 'may be in the database already; if so, the requests before it had failed');
+    this.#hasAccepted ||= error === undefined && changesData(entry);
     if (store.revision > before.revision && this.#mayBeIncluded) {
       const leases = operationsOf(entry).puts.flatMap(({ lease }) => lease || []);
       for (const lease of leases) this.#hidden.leases.add(lease);
@@ -86,9 +83,7 @@ export class Ambiguities {
     const sentAt = entry.request?.header?.auth_revision ?? 0n;
     this.#isAuthSettled ||= !this.#mayBeIncluded || sentAt === authRevision;
     // A user or role that the database lacks is new, unless a later entry deletes it. That entry gets the doubt.
-    if (this.#isAuthSettled || (sentAt === 0n && entry.kind.endsWith('_add'))) return;
-    this.#isAuthRevisionUnknown = true;
-    this.#note(entry, 'may be in the database already, and was then applied twice to its users and roles');
+    if (!this.#isAuthSettled && !(sentAt === 0n && entry.kind.endsWith('_add'))) this.#note(entry, APPLIED_TWICE);
   }
 
   #liftsHiddenRestriction(entry: LogEntry): boolean {
@@ -105,8 +100,8 @@ export class Ambiguities {
   #note(entry: LogEntry, reason: string | undefined): void {
     if (reason === undefined) return;
     const message = `entry ${entry.index} (${entry.kind}) ${reason}`;
-    const doubt = this.#doubts.get(reason) ?? { kind: 'entries', message, keys: [], confirmedAt: 0n };
-    this.#doubts.set(reason, doubt);
+    const doubt = this.doubts.get(reason) ?? { kind: 'entries', message, keys: [], confirmedAt: 0n };
+    this.doubts.set(reason, doubt);
     pushAll(doubt.keys, keysOf(entry));
     // Each member hashes a password with its own salt, so another database cannot confirm the hash.
     const setsPassword = entry.kind === 'auth_user_change_password' || reason === EMPTY_PASSWORD;
@@ -130,9 +125,10 @@ function differenceOf(state: State, entry: LogEntry, error: Error | undefined, r
     return `was refused, but older releases of etcd accept it: ${error.message}`;
   if (!txn || !changesData(entry) || !isOneOf(error, noSpace, ...DENIALS)) return undefined;
   // Older releases check neither nested transactions, nor the lease and `prev_kv` of a put in a transaction.
-  const success = txn.success.concat(txn.failure).map(({ request_put: put, ...op }): RequestOp => {
-    return { ...op, request_txn: undefined, request_put: put && { ...put, lease: 0n, prev_kv: false } };
-  });
+  const ops = txn.success.concat(txn.failure).filter((op) => !op.request_txn);
+  const success = ops.map((op) =>
+    op.request_put ? { request_put: { ...op.request_put, lease: 0n, prev_kv: false } } : op,
+  );
   if (isOneOf(error, noSpace) && success.some((op) => op.request_put)) return undefined;
   try {
     state.auth.access.checkTxn(identity, { compare: txn.compare, success, failure: [] });

@@ -55,7 +55,7 @@ export function* chooseState(job: Job, source: Remains | undefined, base: Remain
     const open = rebuilt.doubts.filter(({ confirmedAt = maxUint64 }) => confirmedAt > confirmed);
     return { ...rebuilt, doubts: [...open, ...(yield* compareAtSameEntry(job, full, source))] };
   }
-  const doubts = rebuilt.doubts.filter(({ kind }) => kind === 'base');
+  const doubts = rebuilt.doubts.filter(({ kind, confirmedAt }) => kind === 'base' || confirmedAt !== undefined);
   const isUsed = !base || doubts.length === 0 || source.holes.length > 0;
   const result = isUsed
     ? withDoubts(yield* fromDatabase(job, source, rebuilt), doubts)
@@ -69,13 +69,14 @@ function fromSource(job: Job, source: Remains): Steps<Candidate> {
 }
 
 function unusedBase({ log }: Job, base: Remains, rebuilt: Candidate, source: Remains, isUsed: boolean): string {
+  const ambiguity = rebuilt.doubts.find(({ confirmedAt }) => confirmedAt !== undefined)?.message;
   const reason = !log.exists
     ? 'there is no log to apply to it'
     : rebuilt.index < source.buckets.index
       ? `the log lacks the entries after index ${rebuilt.index}`
       : `with the log it reaches revision ${rebuilt.revision}, not ${source.revision}, so it is not the backup that was restored`;
   const use = isUsed && source.holes.length > 0 ? 'was only used for damaged pages' : 'was not used';
-  return `${base.path} ${use}, and the result comes from ${source.path}: ${reason}`;
+  return `${base.path} ${use}, and the result comes from ${source.path}: ${ambiguity ?? reason}`;
 }
 
 /** Whether the log proves that the database lacks a write that the replay places after the database's last revision. */

@@ -16,8 +16,8 @@ export interface LogEvidence {
   readonly endsBeforeBackup: boolean;
   /** Whether `snapshot restore` created the log. */
   readonly isRestored: boolean;
-  /** Whether the backup comes from a restored cluster too, and has a value that is new in the log. */
-  readonly isFromRestored: boolean;
+  /** Whether the backup has a value that the log would not put again by repeating the backup's own history. */
+  readonly hasNewValue: boolean;
 }
 
 /**
@@ -35,7 +35,7 @@ export function relateToLog(log: LogEvidence): LogRelation {
   if (log.isRestored && !fitsAtIndex) return 'origin';
   if (contradictedKeys > confirmedKeys || entry === 'other-term') return 'foreign';
   // The clients of a restored cluster may put the same values again as before its backup.
-  if (log.isRestored && !log.isFromRestored) return 'unconfirmed';
+  if (log.isRestored && !log.hasNewValue) return 'unconfirmed';
   return entry === 'fits' && log.isNewestConfirmed ? 'confirmed' : 'unconfirmed';
 }
 

@@ -98,7 +98,11 @@ function* compareBaseWithLog(
     entry: entry === undefined ? 'missing' : term > 0n && entry.term !== term ? 'other-term' : 'fits',
     endsBeforeBackup: log.hasCleanEnd && index > log.lastIndex,
     isRestored: log.isRestored,
-    isFromRestored: index < base.revision - 1n + STARTING_ENTRIES && evidence.hasNewValue,
+    hasNewValue: evidence.putOnce.some(({ row, puts }) => {
+      const { version } = work.records.read(row);
+      // The log has changed an older key. Or it has created the key, and the backup has too few entries for its revisions.
+      return version > puts ? puts > 1 : index < base.revision - 1n + STARTING_ENTRIES;
+    }),
   });
   return { relation, contradicted };
 }

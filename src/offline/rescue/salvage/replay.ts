@@ -127,7 +127,7 @@ export function* replay(job: ReplayJob, start: MemberState, observer?: ReplayObs
     const revisions = [{ from: forced.revision + 1n, to: maxInt64 }];
     doubts.push({ kind: 'entries', message: forced.message, revisions, keys });
   }
-  doubts.push(...ambiguities.doubts);
+  doubts.push(...ambiguities.doubts.values());
   return { history: store.history, revision: state.store.revision, index, buckets, entries, firstNewerIndex, doubts };
 }
 

@@ -3,8 +3,7 @@
  * keeps its cluster ID and reuses revisions. So these functions check properties that hold as long as a cluster is
  * neither restored nor wiped.
  */
-import { type Database, openDatabase } from '../../../storage/bbolt/index.ts';
-import type { FileSystem } from '../../../base/index.ts';
+import type { Database } from '../../../storage/bbolt/index.ts';
 import { AUTH, decodeUint64, encodeRevisionKey, KEY_BUCKET, RevisionKey } from '../../../storage/schema/index.ts';
 import { revisionBounds } from '../verify/revision-bounds.ts';
 import { readCompactions } from './compactions.ts';
@@ -122,18 +121,4 @@ export async function lineage(older: Database, newer: Database, signal?: AbortSi
     if (survivors.get(live.key.toString('latin1')) === createRevision && --unmatched === 0) return 'same';
   }
   return unmatched === 0 ? 'possible' : 'other';
-}
-
-/** Opens a database file for the duration of `work`. */
-export async function withDatabase<T>(
-  files: FileSystem,
-  path: string,
-  work: (database: Database) => T | Promise<T>,
-): Promise<T> {
-  const database = openDatabase(path, files);
-  try {
-    return await work(database);
-  } finally {
-    database.close();
-  }
 }

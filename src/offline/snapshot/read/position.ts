@@ -1,4 +1,4 @@
-/** Reads the counters of a database. It reads only a few pages, and imports none of the other readers. */
+/** Opens a database, and reads its counters. It reads only a few pages, and imports none of the other readers. */
 import { openDatabase, type Database } from '../../../storage/bbolt/index.ts';
 import type { FileSystem } from '../../../base/index.ts';
 import { type StoredPosition, storedPosition } from '../stored-position.ts';
@@ -12,11 +12,15 @@ export function positionOf(database: Database): DatabasePosition {
   return { ...revisionBounds(database, 0n), ...storedPosition(database) };
 }
 
-/** @throws SnapshotError, BboltError, FileError */
-export function positionOfFile(files: FileSystem, path: string): DatabasePosition {
+/** Opens a database file for the duration of `work`. */
+export async function withDatabase<T>(
+  files: FileSystem,
+  path: string,
+  work: (database: Database) => T | Promise<T>,
+): Promise<T> {
   const database = openDatabase(path, files);
   try {
-    return positionOf(database);
+    return await work(database);
   } finally {
     database.close();
   }

@@ -69,6 +69,15 @@ describe('a log of an older release', () => {
     expect(await run(files)).toMatchObject({ verdict });
   });
 
+  it('an intact database is preferred to a backup on which the replay has missed a deletion', async () => {
+    const start = [...ENABLE_AUTH, FULL];
+    const files = logOf(5, [...start, DELETE]).files();
+    files.put(DB, await logOf(5, [...start, asRoot(DELETE)]).database());
+    files.put('/backup.db', await logOf(5, []).database());
+    const warnings = expect.arrayContaining([expect.stringMatching(/was not used.*denied during an alarm/)]);
+    expect(await run(files, { base: '/backup.db' })).toMatchObject({ database: DB, keys: 0, warnings });
+  });
+
   it('a database does not confirm an empty password', async () => {
     const log = logOf(3, [{ auth_user_add: { name: 'u' } }]);
     const files = log.files();
@@ -110,9 +119,10 @@ describe('a backup of etcd 3.3', () => {
       [put('b'), asRoot({ auth_disable: {} })],
       'auth_disable',
     ],
+    ['disarmed an alarm that refused a lease', [put('a'), put('z'), FULL, DELETE], [GRANT_LEASE, DISARM], 'alarm'],
     ['granted a lease', [put('a')], [PUT_LEASED, GRANT_LEASE], 'lease_grant'],
   ])(
-    'salvage doubts a put that may have failed, if an entry in the backup has then %s',
+    'salvage doubts a request that may have failed, if an entry in the backup has then %s',
     async (_, before, included, kind) => {
       expect((await salvageOn(before, included, [])).doubted).toEqual([kind]);
     },
@@ -141,6 +151,8 @@ describe('a backup of etcd 3.3', () => {
     ['repeats a value', [put('a'), put('a')], [put('a'), put('a')], false],
     ['puts its settings once more', [put('a'), put('b')], [put('a'), put('b')], false],
     ['was restored twice, and puts its settings once more', [...Array(9).fill(put('a')), put('a')], [put('a')], false],
+    ['has changed an older key', [put('a'), put('a', '1'), put('a', '2')], [put('a', '1'), put('a', '2')], true],
+    ['repeats a whole history', [put('a', '1'), put('a', '2')], [put('a', '1'), put('a', '2')], false],
     ['has created the last key of the backup', [...Array(9).fill(put('a')), put('b')], [put('b')], true],
   ])(
     'the log of a restored cluster that %s confirms the backup only by a new value',

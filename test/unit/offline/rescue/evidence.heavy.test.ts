@@ -95,6 +95,12 @@ describe('a log without its start', () => {
     },
   );
 
+  it('a failed creation of the newest key does not make a restored member look copied while it ran', async () => {
+    const logged = [NOTHING, put('x'), { delete_range: { key: Buffer.from('x') } }];
+    const files = await member(logged, [put('a', 'shop'), ...logged.slice(1)], [update('a', 0, 'shop')]);
+    expect((await outcome(files)).starts).toBe('yes');
+  });
+
   it('failed updates at the start of a restored log neither condemn the member nor create their keys', async () => {
     const end = [put('z', 'x'), compact(8)];
     const updates = ['a', 'b', 'c'].map((key, i) => update(key, 2 + i, 'new'));
