@@ -1,4 +1,3 @@
-import { spawn } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { constants, devNull } from 'node:os';
 import { sep } from 'node:path';
@@ -7,6 +6,7 @@ import { codeOf, fileError, hasRawBytes, inheritingHangup } from '../../base/ind
 import type { ChildExit, ChildOptions } from '../io/io.ts';
 import { inheritedStdio } from './descriptors.ts';
 import { endTree } from './end-tree.ts';
+import { spawnFunction } from './spawn.ts';
 
 const IS_WINDOWS = process.platform === 'win32';
 
@@ -18,40 +18,34 @@ export async function childExit(command: readonly string[], options: ChildOption
   const [file = '', ...args] = command;
   // Refuse arguments that are not valid UTF-8, because spawn would replace their bytes with U+FFFD.
   if (command.some(hasRawBytes)) return { code: -1, startError: `fork/exec ${file}: an argument is not valid UTF-8` };
-  // On Windows, Node starts only .exe files. npm and most scripts are .cmd files, which need cmd.exe and its quoting.
-  const start = IS_WINDOWS ? (await import('cross-spawn')).default : spawn;
-  return new Promise<ChildExit>((resolve) => {
+  const start = await spawnFunction((options.terminate ?? options.signal) !== undefined);
+  return new Promise<ChildExit>((resolve, reject) => {
     const env = { ...process.env, ...options.env };
     const child = start(...inheritingHangup(file, args, env['PATH']), {
       stdio: [options.stdin ?? emptyInput(), 'inherit', 'inherit', ...inheritedStdio()],
       env,
     });
     child.stdin?.end();
-    child.on('error', (error: NodeJS.ErrnoException) => resolve({ code: -1, startError: startErrorText(file, error) }));
+    child.on('error', reject);
     let ending = Promise.resolve();
     const listeners = [
-      onAbort(options.terminate, () => child.kill(options.terminate?.reason === 'SIGINT' ? 'SIGINT' : 'SIGTERM')),
+      onAbort(options.terminate, () => child.kill?.(options.terminate?.reason === 'SIGINT' ? 'SIGINT' : 'SIGTERM')),
       onAbort(options.signal, () => {
         if (child.pid !== undefined) ending = endTree(child.pid);
       }),
     ];
-    child.on('close', (code, signal) => {
+    child.on('close', (code: number | null, signal: NodeJS.Signals | number | null) => {
       for (const remove of listeners) remove();
-      const exit = {
-        code: code ?? -1,
-        ...(signal && { signal: signalText(signal), signalNumber: constants.signals[signal] }),
-      };
+      const exit = { code: code ?? -1, ...(signal && describeSignal(signal)) };
       resolve(ending.then(() => exit));
     });
   }).catch((error: unknown) => {
-    // The runtime throws these errors instead of emitting them.
     const code = codeOf(error);
     if (code === 'E2BIG')
       return { code: -1, startError: `fork/exec ${file}: argument list too long`, isTooLarge: true };
     if (code === 'ENOEXEC') return { code: -1, startError: `fork/exec ${file}: exec format error\n  ${SCRIPT_HINT}` };
-    if (code === 'ENOTDIR' || code === 'ETXTBSY' || code === 'ELOOP')
-      return { code: -1, startError: fileError('fork/exec', file, error).message };
-    throw error;
+    if (code === 'ENOENT' || code === 'EACCES') return { code: -1, startError: startErrorText(file, code) };
+    return { code: -1, startError: fileError('fork/exec', file, error).message };
   });
 }
 
@@ -68,8 +62,8 @@ function onAbort(signal: AbortSignal | undefined, listener: () => void): () => v
 const emptyInput = (): 'ignore' | 'pipe' => (IS_WINDOWS || existsSync(devNull) ? 'ignore' : 'pipe');
 
 /** Go's error texts: a name without a slash is looked up on PATH, a path is started directly. */
-function startErrorText(file: string, error: NodeJS.ErrnoException): string {
-  const reason = error.code === 'EACCES' ? 'permission denied' : 'no such file or directory';
+function startErrorText(file: string, code: string): string {
+  const reason = code === 'EACCES' ? 'permission denied' : 'no such file or directory';
   if (file.includes('/') || file.includes(sep)) return `fork/exec ${file}: ${reason}`;
   return `exec: "${file}": executable file not found in ${IS_WINDOWS ? '%PATH%' : '$PATH'}`;
 }
@@ -85,4 +79,7 @@ const signalWords: Readonly<Record<string, string>> = {
   SIGPIPE: 'broken pipe',
 };
 
-const signalText = (signal: string): string => signalWords[signal] ?? signal;
+const describeSignal = (signal: NodeJS.Signals | number): Pick<ChildExit, 'signal' | 'signalNumber'> =>
+  typeof signal === 'number'
+    ? { signal: `signal ${signal}`, signalNumber: signal }
+    : { signal: signalWords[signal] ?? signal, signalNumber: constants.signals[signal] };
