@@ -59,8 +59,10 @@ export async function listMembers(
     return ask(true);
   };
   const confirmed = askQuorum().catch((error: unknown) => {
-    if (!lacksQuorum(requestFailure(error))) throw error;
-    // If no endpoint answers, the second request fails too. Report the first error, which has better explanations.
+    const failure = requestFailure(error);
+    // If no endpoint could be reached, a second request would only double the timeout.
+    if (!lacksQuorum(failure) || failure.obstacle !== undefined) throw error;
+    // If the second request fails too, report the first error, which has better explanations.
     return ask(false).catch(() => Promise.reject(error));
   });
   /** Does not wait for the deadline if the member says that there is no leader. */

@@ -32,12 +32,13 @@ export async function checkMembers(
   const unreached = advertised.filter(
     ({ endpoint, failure }) => isShared(endpoint) && !namesHost(endpoint) && failure?.obstacle === 'connection',
   );
-  return {
-    findings: [...advertised.filter((each) => !unreached.includes(each)), ...serving],
-    warnings: [
-      ...new Set(
-        unreached.map(({ endpoint }) => `the advertised URL ${shownEndpoint(endpoint)} cannot be reached from here`),
-      ),
-    ],
-  };
+  const foreign = advertised.filter(
+    (each) => each.health && !members.some((member) => isFrom(each, member, directory)),
+  );
+  const warnings = [
+    ...unreached.map(({ endpoint }) => `the advertised URL ${shownEndpoint(endpoint)} cannot be reached from here`),
+    ...foreign.map(({ endpoint }) => `another server answers at the advertised URL ${shownEndpoint(endpoint)}`),
+  ];
+  const own = advertised.filter((each) => !unreached.includes(each) && !foreign.includes(each));
+  return { findings: [...own, ...serving], warnings: [...new Set(warnings)] };
 }

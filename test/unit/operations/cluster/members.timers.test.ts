@@ -55,6 +55,13 @@ describe('the list of members', () => {
     }
   });
 
+  it('listMembers does not ask a second time if no endpoint could be reached', async () => {
+    const unreached = new ClientError('rpc', 'context deadline exceeded', { obstacle: 'connection' });
+    const memberList = vi.fn<() => ClientError>(() => unreached);
+    await expect(listMembers(accessOf({ '': { cluster: { memberList } } }))).rejects.toBe(unreached);
+    expect(memberList).toHaveBeenCalledOnce();
+  });
+
   it('listMembers fails with the first error if no endpoint answers, or if the request is refused', async () => {
     const second = new ClientError('rpc', 'second');
     await expect(listMembers(accessOf({ '': { cluster: { memberList: [timeout, second] } } }))).rejects.toBe(timeout);

@@ -46,6 +46,20 @@ describe('endpoint health --wait', () => {
   });
 });
 
+it('endpoint health --cluster --exit-codes warns of a foreign etcd at a shared URL, and does not list it', async () => {
+  const members = [
+    { ID: 1n, clientURLs: ['localhost:1'] },
+    { ID: 2n, clientURLs: ['localhost:1', 'b'] },
+  ];
+  const a = { cluster: { memberList: { members } }, ...healthyAs(1n) };
+  const run = await runCli(
+    ['endpoint', 'health', '--endpoints=a', '--cluster', '--exit-codes'],
+    clients({ a, b: healthyAs(2n), 'localhost:1': healthyAs(9n) }),
+  );
+  expect(run).toMatchObject({ code: 0, err: 'Warning: another server answers at the advertised URL localhost:1\n' });
+  expect(run.out.match(/^\S+(?= is healthy)/gm)?.toSorted()).toEqual(['a', 'b']);
+});
+
 describe('endpoint health --quorum', () => {
   const health = (stubs: Readonly<Record<string, Stubs>>) =>
     runCli(['endpoint', 'health', '--endpoints=a', '--quorum'], clients(stubs));
