@@ -5,7 +5,7 @@ import { bool, type FlagValues, string, stringSlice } from '../../flags/index.ts
 
 /** The flags of all commands that print values. */
 export const valueFlags = {
-  decode: bool(false, 'print values decoded: Kubernetes objects, JSON and text (default with --write-out=yaml)'),
+  decode: bool(false, 'print values decoded: Kubernetes objects, JSON and text'),
   encryptionConfig: string('', "file with the API server's EncryptionConfiguration, to decrypt encrypted values", {
     empty: 'ignored',
   }),
