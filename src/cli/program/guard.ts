@@ -164,16 +164,23 @@ function warnOfBypass(context: Context, selected: StoredContext, given: Readonly
 
 /** Checks whether endpoints that were given directly belong to a protected context. */
 async function guardDestination(context: Context, endpoints: readonly string[]): Promise<void> {
-  const found = storedContexts(context).find((stored) => protects(stored, endpoints));
+  const warn = (name: string): void =>
+    context.note(`Warning: the file of the context ${name} cannot be read, so its protection is not checked`);
+  const found = storedContexts(context, warn).find((stored) => protects(stored, endpoints));
   if (found !== undefined) await announceChange(context, found, endpoints);
 }
 
-function storedContexts({ io }: Context): readonly StoredContext[] {
+/** Includes the contexts whose files are refused, because they still protect their clusters. */
+function storedContexts({ io }: Context, onUnreadable?: (name: string) => void): readonly StoredContext[] {
   const folder = configFolder(io.env);
   return readingContexts(() => {
     if (folder === undefined || !statIfPermitted(nodeFiles, `${folder}/contexts`)) return [];
     const store = new ContextStore(io);
-    return store.names().map((name) => readAnyEntry(store, name));
+    return store.names().flatMap((name) => {
+      const stored = store.protectionOf(name);
+      if (stored === undefined) onUnreadable?.(name);
+      return stored ?? [];
+    });
   });
 }
 

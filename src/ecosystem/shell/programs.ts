@@ -9,8 +9,6 @@ export interface Call {
   readonly scope: Scope;
   /** The other programs that the text runs before the call, in order. */
   readonly earlier: readonly OtherCommand[];
-  /** True if the text only sets the variables. One of the earlier programs may then be a wrapper of etcdctl. */
-  readonly isImplied?: boolean;
 }
 
 /** A command that is not known to run etcdctl. */
@@ -31,10 +29,6 @@ const localWrappers = new Set(
   'sudo doas su env command exec nohup nice time timeout watch xargs sh bash zsh'.split(' '),
 );
 const remoteWrappers = new Set('kubectl oc k3s microk8s minikube docker podman nerdctl crictl ssh'.split(' '));
-/** These commands take `etcdctl` as an argument without running it. */
-const takesProgramNames = new Set(
-  'type which whereis hash command unalias complete chmod cp mv ln ls install [ test tar scp'.split(' '),
-);
 
 const isEtcdctl = (word: string): boolean => /^([^=]*\/)?etcdctl([-_]?v?[\d.]+|\.exe)?$/.test(word);
 const isScript = (word: string): boolean => /(^|[\s/;&])etcdctl\s|\setcdctl$/.test(word);
@@ -47,12 +41,6 @@ export const remoteWrapper = ({ wrappers }: Scope): string | undefined =>
     .flat()
     .map((word) => basename(word))
     .find((name) => remoteWrappers.has(name));
-
-/** Returns the words before etcdctl if the command may run it, although `findEtcdctl` has found no call. Otherwise none. */
-export function possibleWrapper({ words }: OtherCommand): readonly string[] {
-  const at = etcdctlIndex(words);
-  return at > 0 && !takesProgramNames.has(basename(words[0] ?? '')) ? words.slice(0, at) : [];
-}
 
 /**
  * Finds etcdctl in a command line, also after programs such as `sudo`, `kubectl exec` and `sh -c`.

@@ -44,7 +44,7 @@ class Reader {
       const [inner, count] = [scope.copy(), this.#calls.length];
       this.#invoke(definition, [], inner);
       const setsVariables = scope.changesIn(inner).some(([name]) => name.startsWith('ETCDCTL_'));
-      if (setsVariables && this.#calls.length === count) this.#addCall({ args: [], scope: inner, isImplied: true });
+      if (setsVariables && this.#calls.length === count) this.#addCall({ args: [], scope: inner });
       pushAll(all, this.#earlier.slice(earlier.length));
       // Defining an alias does not run its commands, so they do not come before the next alias.
       this.#earlier = earlier;
@@ -54,7 +54,7 @@ class Reader {
     for (const { values } of scope.variables.values()) {
       if (/etcdctl\s|--(endpoints|cacert)/.test(values.join(' '))) this.#visit(parse(values.join(' ')), scope.copy());
     }
-    return this.#calls.length > 0 ? this.#calls : [{ args: [], scope, earlier: all, isImplied: true }];
+    return this.#calls.length > 0 ? this.#calls : [{ args: [], scope, earlier: all }];
   }
 
   #addCall(call: Omit<Call, 'earlier'>): void {

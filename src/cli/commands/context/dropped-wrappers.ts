@@ -1,6 +1,6 @@
 /**
  * A context does not store the wrappers of an alias. Behind such a wrapper, a loopback or missing endpoint may mean
- * another etcd than it does on this machine, and nothing here can prove that they are the same.
+ * another etcd than it does on this machine, and `kubectl exec` may enter another pod.
  */
 import { lookup } from 'node:dns/promises';
 import { hostname } from 'node:os';
@@ -19,8 +19,8 @@ import { hasRelativeEndpoint, isRelative } from './pod-host.ts';
 const LOOKUP_TIMEOUT_MS = 5000;
 
 /**
- * Refuses a text that says that it runs elsewhere. For any other wrapper, it asks a person and warns a script.
- * @param typed the flags of `context add`. An endpoint or a pod among them says which etcd is meant.
+ * Refuses a text that says that it runs elsewhere. For any other doubt, it asks a person and warns a script.
+ * @param typed the flags of `context add`. A pod says which etcd is meant. Without `kubectl exec`, an endpoint does too.
  * @param needsPod true if the context is to connect through kubectl in any case
  * @throws {CliError} exit code 128 for a refusal, and 1 if the answer is no
  */
@@ -30,9 +30,10 @@ export async function guardDroppedWrappers(
   typed: Connection,
   needsPod: boolean,
 ): Promise<void> {
-  if (typed.kubePod !== undefined || !hasRelativeEndpoint(connection, typed)) return;
-  const endpoint = connection.endpoints ? 'its loopback endpoint' : 'its default endpoint';
-  for (const hop of hops) {
+  const dependsOnHost = hasRelativeEndpoint(connection, typed);
+  if (typed.kubePod !== undefined || (!dependsOnHost && kubectlExec === undefined)) return;
+  const endpoint = dependsOnHost ? `its ${connection.endpoints ? 'loopback' : 'default'} endpoint` : 'its endpoint';
+  for (const hop of dependsOnHost ? hops : []) {
     const place = await foreignPlaceOf(hop);
     if (place === undefined) continue;
     const here = needsPod ? '' : ", or --direct for this machine's etcd";
@@ -42,18 +43,18 @@ export async function guardDroppedWrappers(
       ],
     });
   }
-  const hop = hops.find(({ kind }) => kind !== 'selector' || typed.kubeContext === undefined);
+  const hop = hops.find(({ kind }) => kind !== 'selector') ?? hops[0];
   if (hop === undefined) return;
   const program = printable(hop.program);
   const doubt =
     hop.kind === 'selector'
-      ? `the alias first runs ${program}, which may select another cluster or namespace`
+      ? `the alias first runs ${program}, which may select another machine, cluster or namespace`
       : `the alias runs etcdctl through ${program}, where ${endpoint} may be another etcd`;
   const usesKubectl = needsPod || kubectlExec !== undefined;
   const reached = usesKubectl ? 'the etcd that kubectl finds from this machine' : 'the etcd on this machine';
   const choice = usesKubectl ? '--kube-pod=NAMESPACE/POD with --kube-context=NAME' : '--direct';
   context.note(
-    `Warning: the context reaches ${reached}, but ${doubt}\n  hint: to say which etcd you mean, give --endpoints=URL, or ${choice}`,
+    `Warning: the context reaches ${reached}, but ${doubt}\n  hint: to say which etcd you mean, give ${kubectlExec ? '' : '--endpoints=URL, or '}${choice}`,
   );
   if (isPersonAtShell(context.io))
     await confirm(context.io, context.settings.yes, { text: 'Does the alias reach the same etcd?' });

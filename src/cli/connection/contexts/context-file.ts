@@ -66,6 +66,12 @@ export function parseContext(name: string, path: string, bytes: Buffer, home: st
   return { context: { name, connection, isProtected }, warnings: unknownKeys(path, fields) };
 }
 
+/** Searches a file that cannot be parsed for its endpoints. */
+export function endpointsIn(bytes: Buffer): string[] {
+  const [, list = ''] = /"endpoints"\s*:((?:[\s,[]*"[^"]*"(?!\s*:))*)/.exec(decodeSavedText(bytes)) ?? [];
+  return list.replace(/^\s*\[/, '').match(/[^\s",]+/g) ?? [];
+}
+
 /** Formats the content of a context's file. */
 export function formatContext({ connection, isProtected }: StoredContext): string {
   const given = connectionFlags.flatMap((flag) =>

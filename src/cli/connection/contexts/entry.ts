@@ -37,6 +37,7 @@ export function readAnyEntry(store: ContextStore, name: string): ContextEntry {
     return readEntry(store, name);
   } catch (error) {
     const problem = messageOf(error);
-    return { name, isCurrent: name === store.current, isProtected: false, connection: {}, problem };
+    const isProtected = store.protectionOf(name)?.isProtected === true;
+    return { name, isCurrent: name === store.current, isProtected, connection: {}, problem };
   }
 }

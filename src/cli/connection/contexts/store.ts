@@ -1,6 +1,7 @@
 import { closeSync, fstatSync, openSync, type Stats } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import {
+  attempt,
   builtins,
   decodeSavedText,
   etcdctl,
@@ -19,8 +20,8 @@ import { ExitCode } from '../../errors/exit-codes.ts';
 import type { Io } from '../../io/io.ts';
 import { callerFiles } from '../../process/sudo.ts';
 import { configFolder, currentContext } from './choose.ts';
-import { type Connection, type FileContents, fileFlags } from './connection.ts';
-import { formatContext, holdsSecret, parseContext, type ReadContext, unusable } from './context-file.ts';
+import { type Connection, type FileContents, fileFlags, type StoredContext } from './connection.ts';
+import { endpointsIn, formatContext, holdsSecret, parseContext, type ReadContext, unusable } from './context-file.ts';
 
 type Owner = Pick<Io, 'env' | 'userId'>;
 
@@ -97,6 +98,19 @@ export class ContextStore {
     if (!this.has(name)) return false;
     const text = decodeSavedText(Buffer.from(readBytes(this.#files, this.#path(name))));
     return /"protected"\s*:(?!\s*(false|null))/.test(text);
+  }
+
+  /**
+   * Reads which cluster a context protects, even if `read` refuses its file. Never connect with the result.
+   * @returns undefined if the file cannot be read at all
+   */
+  protectionOf(name: string): StoredContext | undefined {
+    return attempt(() => {
+      const path = this.#path(name);
+      const { bytes } = this.#open(name, path);
+      const parsed = attempt(() => parseContext(name, path, bytes, homeDirectory(this.#io.env)).context);
+      return parsed ?? { name, isProtected: this.isProtected(name), connection: { endpoints: endpointsIn(bytes) } };
+    });
   }
 
   /**

@@ -13,7 +13,7 @@ export type Hop = { readonly program: string } & (
   /**
    * - `pod`: `kubectl exec`.
    * - `new-pod`: `kubectl run` or `kubectl debug`.
-   * - `selector`: an earlier command that may change the cluster or the namespace of kubectl.
+   * - `selector`: an earlier command that is not known to be harmless, such as a login or a switch of cluster.
    * - `unknown`: any other program, such as the tool of a local container.
    */
   | { readonly kind: 'pod' | 'new-pod' | 'selector' | 'unknown' }

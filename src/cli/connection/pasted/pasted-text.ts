@@ -11,7 +11,6 @@ import {
   type Environment,
   findCalls,
   MAX_TEXT_LENGTH,
-  possibleWrapper,
   refusal,
   remoteWrapper,
 } from '../../../ecosystem/shell/index.ts';
@@ -67,20 +66,15 @@ export function readPastedText(bytes: Buffer, env: Environment): PastedText {
 const targetOf = ({ connection, kubectlExec, wrapper }: PastedText): unknown[] => [connection, kubectlExec, wrapper];
 
 function describe(call: Call): PastedText {
-  const { scope, earlier, isImplied } = call;
+  const { scope } = call;
   const chain = hopsOf(scope.wrappers, scope.engineUrl);
   const wrapper = remoteWrapper(scope) ?? chain[0]?.program;
   const written = kubectlExecOf(scope, wrapper);
-  const selection = written && selectionBefore(call, written);
-  const kubectlExec = written && kubectlExecOf(scope, wrapper, selection?.context);
+  const selection = selectionBefore(call, written);
+  const kubectlExec = written && kubectlExecOf(scope, wrapper, selection.context);
   // The context keeps only the first step into a pod.
   const kept = kubectlExec && chain.find(({ kind }) => kind === 'pod');
-  const hops = [
-    ...(selection?.hops ?? []),
-    ...chain.filter((hop) => hop !== kept),
-    // Without flags, `lxc exec etcd -- etcdctl` cannot be told from a command that only takes that word.
-    ...hopsOf(isImplied ? earlier.map(possibleWrapper) : [], undefined),
-  ];
+  const hops = [...selection.hops, ...chain.filter((hop) => hop !== kept)];
   return {
     ...readCall(call),
     ...(wrapper && { wrapper }),

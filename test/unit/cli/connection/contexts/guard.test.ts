@@ -177,3 +177,33 @@ it.each([
   const { err } = await runCli(['put', 'a', 'b', flag], fakeClient({ kv: { put } }), home);
   expect(err).toMatch(/Error: failed\n$/);
 });
+
+describe.each([
+  ['has a password that others can read', '{"endpoints":["[::1]:1","a:1"],"password":"p","protected":true}'],
+  ['has a later version', '{"version":9,"endpoints":["[::1]:1", "a:1"],"user":"b:1","protected":true}'],
+  ['is not valid JSON', '{"endpoints": "[::1]:1,a:1", "b:1": 1, "protected": true,'],
+])('a context whose file %s', (reason, text) => {
+  beforeEach(() => void home.write('refused', text, 0o644));
+  const put = (endpoint: string) => run(['put', 'k', 'v', '--context=dev', `--endpoints=${endpoint}`]);
+
+  it.each(['a:1', '[::1]:1'])(`a context whose file ${reason} still protects %s`, async (endpoint) => {
+    const err = expect.stringContaining('the context refused is protected');
+    expect(await put(endpoint)).toEqual({ code: 1, calls: 0, err });
+  });
+
+  it(`a context whose file ${reason} does not block a write to another cluster`, async () => {
+    expect(await put('b:1')).toMatchObject({ code: 0, calls: 1 });
+  });
+
+  it(`context ls shows the protection of a context whose file ${reason}`, async () => {
+    expect((await runCli(['context', 'ls'], undefined, { env: home.env })).out).toMatch(/refused .* protected\n/);
+  });
+});
+
+it('a write to given endpoints warns of a context whose file cannot be read', async () => {
+  home.write('large', ' '.repeat(2 ** 20 + 1));
+  expect(await run(['put', 'k', 'v', '--context=dev', '--endpoints=b:1'])).toMatchObject({
+    code: 0,
+    err: expect.stringContaining('the file of the context large cannot be read, so its protection is not checked'),
+  });
+});

@@ -54,7 +54,7 @@ describe('a pasted text', () => {
     ['flags beside variables', `ETCDCTL_CACERT=other etcdctl ${flags}`],
     ['a copy from Windows', Buffer.from(`\ufeffalias etcdctl="etcdctl ${flags}"\r\n`, 'utf16le')],
   ])('the connection is read from pasted text: %s', (_what, text) => {
-    expect(read(text)).toEqual({ connection: three, left: [] });
+    expect({ ...read(text), hops: undefined }).toEqual({ connection: three, left: [] });
   });
 
   it.each(pastedForms)('pasted text is interpreted as bash would interpret it: %s', (...[, text = '']) => {

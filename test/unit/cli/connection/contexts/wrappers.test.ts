@@ -43,8 +43,10 @@ it.each([
   ["alias e='kubectl exec p -- etcdctl'; alias s='kubectx a'", undefined, false],
   ['kubectl exec p -- etcdctl; kubectx a', undefined, false],
   ['P=$(kubectl get pods | head -1); kubectl exec $P -- etcdctl', undefined, false],
-  ['login; kubectl --context b -n db exec p -- etcdctl', 'b', false],
-  ['login; kubectx a; kubectl exec p -- etcdctl', 'a', false],
+  ['login; kubectl --context b -n db exec p -- etcdctl', 'b', true],
+  ['login; kubectx a; kubectl exec p -- etcdctl', 'a', true],
+  ['kubectl exec $(kubectl get pods | grep etcd | cut -f1 | xargs) -- etcdctl', undefined, false],
+  ['kubectl exec p -- etcdctl get k | less', undefined, false],
   ['kubectx a; kubens db; kubectl exec p -- etcdctl', 'a', true],
   ['KUBECONFIG=/other kubectx a; kubectl exec p -- etcdctl', undefined, true],
   ['kubectl exec p -- nsenter -t 1 -n etcdctl', undefined, true],
@@ -95,6 +97,20 @@ it.each(['--yes', '--fetch-certificates'])('%s does not lift the refusal of an a
     outcome: 'refused',
     err: expect.stringMatching(/runs its command on staging\.invalid.*\n {2}hint: give --endpoints/),
   });
+});
+
+it.each([[[]], [['--endpoints=etcd.invalid:2']]])(
+  'a command before kubectl exec is a doubt even if the endpoint names a host (flags: %j)',
+  async (flags) => {
+    const form = 'kubens staging && kubectl exec etcd-0 -- CALL';
+    const { outcome, err } = await add(form, { endpoint: 'etcd.invalid:1', flags });
+    expect(outcome).toBe('warned');
+    expect(err).toContain('hint: to say which etcd you mean, give --kube-pod=');
+  },
+);
+
+it('a command before etcdctl is no doubt if the endpoint names a host, and kubectl is not used', async () => {
+  expect(await add('ssh jump.invalid\nCALL', { endpoint: 'etcd.invalid:1' })).toMatchObject({ outcome: 'local' });
 });
 
 it('a wrapper counts also if only a later command of the text has it', async () => {
