@@ -1,4 +1,5 @@
 import { compareBytes } from '../bytes.ts';
+import { trimSpace } from '../go/space.ts';
 import { type GoUrl, parseGoUrl } from '../go/url.ts';
 import { TextError } from '../text-error.ts';
 import { utf8Encode } from '../utf8.ts';
@@ -12,7 +13,7 @@ export type PeerUrlMap = ReadonlyMap<string, readonly GoUrl[]>;
  */
 export function parsePeerUrls(texts: readonly string[]): GoUrl[] {
   if (texts.length === 0) throw new TextError('no valid URLs given');
-  return texts.map((text) => parsePeerUrl(text.trim())).sort((a, b) => compareText(a.text, b.text));
+  return texts.map((text) => parsePeerUrl(trimSpace(text))).sort((a, b) => compareText(a.text, b.text));
 }
 
 function parsePeerUrl(text: string): GoUrl {

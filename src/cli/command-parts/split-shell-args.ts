@@ -14,7 +14,8 @@ export const endOfQuoted = (line: string, quote: string, from: number): number =
   quote === '"' ? closingQuote(line, from) : line.indexOf(quote, from);
 
 function* wordsOf(line: string): Generator<Word, undefined> {
-  const start = /["']|\S+/g;
+  // These five characters are \s in Go's regular expressions.
+  const start = /["']|[^\t\n\f\r ]+/g;
   for (let match = start.exec(line); match !== null; match = start.exec(line)) {
     const [text] = match;
     if (text !== '"' && text !== "'") {

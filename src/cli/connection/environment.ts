@@ -6,6 +6,8 @@ import { type FlagSpecs, flagName } from '../flags/index.ts';
 export interface EnvironmentReading {
   /** Values from variables, by flag name. Flags on the command line are not included. */
   readonly values: ReadonlyMap<string, unknown>;
+  /** The flags whose variables have invalid values. */
+  readonly invalidFlags: readonly string[];
   /** Warnings for stderr. */
   readonly warnings: readonly string[];
 }
@@ -46,6 +48,7 @@ export function readEnvironment(
 ): EnvironmentReading {
   const values = new Map<string, unknown>();
   const warnings: string[] = [];
+  const invalidFlags: string[] = [];
   let known: ReadonlyMap<string, string> | undefined;
 
   for (const [variable, text] of Object.entries(env)) {
@@ -79,11 +82,15 @@ export function readEnvironment(
         else if (String(value) !== String(given.get(name)))
           warnings.push(`${variable} is ignored: --${flagName(name)} was given`);
       } catch (error) {
-        warnings.push(`${variable} is ignored: ${messageOf(error)}`);
+        invalidFlags.push(name);
+        // Go takes an invalid boolean for false. To ignore ETCDCTL_INSECURE_TRANSPORT=no would mean plaintext.
+        const isSwitchedOff = spec.default === true && !given.has(name);
+        if (isSwitchedOff) values.set(name, false);
+        warnings.push(`${variable} ${isSwitchedOff ? 'counts as false' : 'is ignored'}: ${messageOf(error)}`);
       }
     }
   }
-  return { values, warnings };
+  return { values, invalidFlags, warnings };
 }
 
 /** Returns the user's home directory, or an empty string. On Windows, only shells such as Git Bash set HOME. */

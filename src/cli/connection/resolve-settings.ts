@@ -1,4 +1,5 @@
 import { setPrintedConnection } from '../../base/index.ts';
+import { trimSpace } from '../../base/go/space.ts';
 import type { ClientConfig, TlsFiles } from '../../client/index.ts';
 import { chooseContext, localFlagsOf } from './contexts/choose.ts';
 import { accessFlags, kubeFlags, targetFlags } from './contexts/connection.ts';
@@ -26,7 +27,7 @@ export async function resolveSettings(
   if (usesLocal(io, notices, source, typed)) {
     const { applyLocal, withLocal } = await import('./local/apply.ts');
     const applied = applyLocal(io, notices, source, typed);
-    return withLocal(await settingsOf(io, notices, { ...applied, hasMetrics: source.hasMetrics }), applied);
+    return withLocal(await settingsOf(io, notices, { ...source, ...applied }), applied);
   }
   // As a kubectl plugin, etcdctl follows kubectl's current context instead of its own current context.
   const isPlugin = io.isKubectlPlugin === true;
@@ -104,10 +105,11 @@ export async function settingsOf(
   }
   const found = flags.discoverySrv !== '' && flags.onlyEndpoints.length === 0 ? await discovered(notices, flags) : [];
   const tls = tlsFiles(flags);
-  const user = flags.authJwtToken === '' ? await readCredentials(io, flags, 'Password: ') : undefined;
+  const user =
+    flags.authJwtToken === '' ? await readCredentials(io, flags, 'Password: ', source.beforeLoginPrompt) : undefined;
   const metricsUrls = flags.metricsUrls.map((url) => url.trim()).filter((url) => url !== '');
   const client: ClientConfig = {
-    endpoints: found.length > 0 ? found : flags.endpoints.map((endpoint) => endpoint.trim()),
+    endpoints: found.length > 0 ? found : flags.endpoints.map(trimSpace),
     dialTimeoutMs: flags.dialTimeout,
     keepAliveTimeMs: flags.keepaliveTime,
     keepAliveTimeoutMs: flags.keepaliveTimeout,

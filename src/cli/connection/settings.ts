@@ -17,6 +17,8 @@ export interface SettingsSource {
   readonly examinesStoppedPod?: boolean | undefined;
   /** Whether the command has `-w prometheus`. */
   readonly hasMetrics?: boolean | undefined;
+  /** Runs before the password of the login is read from stdin. */
+  readonly beforeLoginPrompt?: () => Promise<unknown>;
 }
 
 /** The validated settings from flags, environment and defaults. */

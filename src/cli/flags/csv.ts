@@ -1,3 +1,4 @@
+import { SPACES } from '../../base/go/space.ts';
 import { TextError, utf8Encode } from '../../base/index.ts';
 
 const bareQuote = 'bare " in non-quoted-field';
@@ -24,11 +25,8 @@ export function formatCsvLine(fields: readonly string[]): string {
     .join(',');
 }
 
-/**
- * Matches a field that needs quotes: it has a quote, a comma or a line break, or starts with Unicode white space.
- * JavaScript's \s is corrected for U+0085 and U+FEFF, because V8 compiles the exact \p{White_Space} slowly.
- */
-const needsQuotes = /[",\r\n]|^(?!\ufeff)[\s\u0085]/;
+/** Matches a field that needs quotes: it has a quote, a comma or a line break, or starts with a space. */
+const needsQuotes = new RegExp(`[",\r\n]|^[${SPACES}]`);
 
 class RecordReader {
   readonly #lines: string[];

@@ -1,7 +1,6 @@
 import { escapeControls, inputLimits } from '../../base/index.ts';
 import { CliError } from '../errors/errors.ts';
 import { ExitCode } from '../errors/exit-codes.ts';
-import { LineReader } from './input.ts';
 import type { Io } from './io.ts';
 
 /** A confirmation prompt before an irreversible change. */
@@ -28,9 +27,9 @@ export async function confirm(
 ): Promise<void> {
   if (yes || !canAsk(io)) return;
   io.stderr.write(escapeControls(expected === undefined ? `${text} [y/N] ` : `${text}\nType ${expected} to go on: `));
-  const line = await new LineReader(io.stdin, inputLimits.answer).next();
-  if (line === undefined) io.stderr.write('\n');
-  const answer = line?.trim() ?? '';
+  const line = await io.stdin.readLine(inputLimits.answer);
+  if (!line.endsWith('\n')) io.stderr.write('\n');
+  const answer = line.endsWith('\n') ? line.trim() : '';
   const isYes = expected === undefined ? /^y(es)?$/i.test(answer) : answer === expected;
   if (!isYes) throw new CliError(ExitCode.Error, 'not confirmed: nothing was done');
 }

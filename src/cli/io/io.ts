@@ -1,3 +1,5 @@
+import type { InputLimit } from '../../base/index.ts';
+
 /**
  * An output of the process. Writes are in order. If the pipe of stdout is closed, `write` ends the process
  * and does not throw. `OutputUse` decides about other failures, and about a slow reader.
@@ -46,8 +48,13 @@ export interface OutputUse {
 /** An input of the process. */
 export interface Input extends AsyncIterable<Uint8Array> {
   readonly isTty: boolean;
-  /** Reads one line without echo and returns it without the newline. On a pipe it reads a normal line. */
-  readSecret(prompt: string): Promise<string>;
+  /**
+   * Takes one line and no further byte. The result lacks a line feed only at the end of the input.
+   * @param waitMs on a terminal, the result is empty if no line begins within this time
+   */
+  readLine(limit: InputLimit, waitMs?: number): Promise<string>;
+  /** Takes one line without echo, and returns it without its line break. Commands call `askPassword` instead. */
+  readSecret(prompt: string, output: Output): Promise<string>;
 }
 
 /** A signal the user sent (SIGINT or SIGTERM). */
@@ -122,6 +129,8 @@ export interface Io {
   isShellJob?(): boolean;
   /** True if Go's tool accepts the running command line too. For hints, ask audience.ts instead. */
   isGoCommandLine?(): boolean;
+  /** Go's tool has no such output, even if it accepts the command line. */
+  readonly hasOwnOutput?: boolean;
   /** The process exits as soon as the command ends, so connections need not be closed first. */
   readonly endsWithCommand?: boolean;
   /** The folder in which a command looks for this node's member, unless `--local-root` is given; empty for `/`. */

@@ -1,2 +1,7 @@
-/** Removes the white space around the answer to a password prompt, as Go's prompts do. `trim` has another set of spaces. */
-export const trimPassword = (line: string): string => line.replace(/^\p{White_Space}+|\p{White_Space}+$/gu, '');
+import type { Io } from './io.ts';
+
+export type Prompter = Pick<Io, 'stdin' | 'stdout' | 'stderr' | 'isGoCommandLine' | 'hasOwnOutput'>;
+
+/** Go's etcdctl prompts on stdout, and its scripts expect that. Any other output must not begin with a prompt. */
+export const askPassword = (io: Prompter, prompt: string): Promise<string> =>
+  io.stdin.readSecret(prompt, io.isGoCommandLine?.() === true && io.hasOwnOutput !== true ? io.stdout : io.stderr);

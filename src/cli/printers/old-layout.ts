@@ -1,4 +1,5 @@
 /** The layouts of etcdctl 3.3 to 3.6, for scripts that read columns or lines by position (ETCDCTL_LAYOUT). */
+import { trimSpace } from '../../base/go/space.ts';
 import { formatJson, printable, quote } from '../../base/index.ts';
 import { maxOf } from '../../base/long-lists.ts';
 import type { SnapshotStatus } from '../../offline/snapshot/index.ts';
@@ -105,7 +106,7 @@ const firstColumns = (count: number, { head, rows }: Rows): Rows => ({
  * @param keepsSpaces whether a cell keeps the space at its end, as after the names of alarms
  */
 function asciiTable({ head, rows }: Rows, keepsSpaces: boolean): string {
-  const cells = rows.map((row) => row.map((cell) => printable(keepsSpaces ? cell : cell.trim())));
+  const cells = rows.map((row) => row.map((cell) => printable(keepsSpaces ? cell : trimSpace(cell))));
   const widths = head.map((title, column) =>
     Math.max(title.length, maxOf(cells.map((row) => displayWidth(row[column] ?? '')))),
   );

@@ -47,39 +47,16 @@ export function processIo(env: Io['env'] = process.env): Io {
   };
 }
 
-let hasReadInput = false;
-
-/** After a prompt, Bun goes on reading the terminal, and would take the first keys from a child for the next prompt. */
-async function releaseTerminal(): Promise<void> {
-  if (!hasReadInput || !isTerminal(0)) return;
-  process.stdin.removeAllListeners('readable');
-  // The stream can be paused only after it has noticed that nobody listens.
-  await new Promise((resolve) => setImmediate(resolve));
-  process.stdin.pause();
-}
-
-let pendingRead: Promise<IteratorResult<Uint8Array>> | undefined;
-
-/** A read cannot be cancelled. A reader that has stopped waiting, as after a paste, must not take the answer to a prompt. */
-const sharingPendingRead = (chunks: AsyncIterator<Uint8Array>): AsyncIterator<Uint8Array> => ({
-  next: () => (pendingRead ??= chunks.next().finally(() => (pendingRead = undefined))),
-  return: async () => (await chunks.return?.()) ?? { done: true, value: undefined },
-});
-
 function processInput(): Input {
   return {
     get isTty(): boolean {
       return isTerminal(0);
     },
-    [Symbol.asyncIterator]() {
-      hasReadInput = true;
-      const chunks = (process.stdin as AsyncIterable<Uint8Array>)[Symbol.asyncIterator]();
-      return isTerminal(0) ? sharingPendingRead(chunks) : chunks;
+    async *[Symbol.asyncIterator]() {
+      yield* (await import('./stdin.ts')).readChunks();
     },
-    async readSecret(prompt) {
-      hasReadInput = true;
-      return (await import('./secret.ts')).readSecret(prompt);
-    },
+    readLine: async (limit, waitMs) => (await import('./stdin.ts')).readLine(limit, waitMs),
+    readSecret: async (prompt, output) => (await import('./stdin.ts')).readSecret(prompt, output),
   };
 }
 
@@ -135,7 +112,6 @@ async function runChild(command: readonly string[], given: ChildOptions): Promis
   if (isEditing && !ignoresHangup()) process.on('SIGHUP', () => interruption?.abort('SIGHUP'));
   try {
     await outputCaughtUp();
-    if (options.stdin === 'inherit') await releaseTerminal();
     if (options.withTools !== true) return await (await import('./child.ts')).childExit(command, options);
     const { childExitWithTools } = await import('./own-tools.ts');
     return await childExitWithTools(command, options, (text) => descriptorOutput(2).write(`${text}\n`));

@@ -103,6 +103,10 @@ interface CommandBase<Specs extends FlagSpecs, Options> extends TargetTraits {
   readonly onlyReports?: boolean | ((options: Options) => boolean);
   /** The command writes while it works, and a slow reader of stdout or stderr must not stop that work. */
   readonly runsLong?: boolean | ((options: Options) => boolean);
+  /** With these options, stdout carries a file's content, which Go's etcdctl does not write there. */
+  readonly writesFileToStdout?: (options: Options) => boolean;
+  /** Reads the answers that Go's etcdctl takes from stdin before the password of `--user`, if that is asked for. */
+  readonly readsBeforeLogin?: (io: Context['io'], options: Options) => Promise<unknown>;
   /** `ETCDCTL_*` variables that the command itself reads. */
   readonly variables?: readonly string[];
   /** What shell completion offers for the first argument, or a list with an entry for each argument. */

@@ -94,6 +94,12 @@ export function isGoCommandLine(tool: string, command: string, given: Iterable<s
   return [...given].every((key) => accepted.has(flagName(key)));
 }
 
+/** Whether Go's etcdctl has an output format for these responses. Where we print a `report`, it prints text. */
+export function isGoFormat(format: string, responses: readonly string[]): boolean {
+  if (format === 'table') return responses.some((response) => /^(memberList|endpoint)/.test(response));
+  return format === 'json' ? !responses.includes('report') : ['simple', 'fields', 'protobuf'].includes(format);
+}
+
 /** Whether Go's etcdctl runs a command, such as `etcdctl user list`, without regard to `--command-timeout`. */
 export const hasNoDeadlineInGo = (command: string): boolean =>
   /^etcdctl (check|elect|lease (keep-alive|list|timetolive)|lock|make-mirror|role|txn|user|watch)( |$)/.test(command);

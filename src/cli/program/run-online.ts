@@ -12,20 +12,24 @@ import type { Printer } from '../printers/printer.ts';
 import { type AnyCommand, outputUseOf } from './command.ts';
 import type { CommandNode } from './command-node.ts';
 import type { Context } from './context.ts';
+import { isGoFormat } from './go-commands.ts';
 import { LiveContext } from './live-context.ts';
 import type { Parsed } from './program.ts';
 import { type CommandLine, readCommandLine } from './target/command-line.ts';
 import { checkTarget, resolveTarget, type Run } from './target/target.ts';
 
 export async function runOnline(
-  run: Run,
+  given: Run,
   path: readonly CommandNode[],
   command: AnyCommand,
   parsed: Parsed,
 ): Promise<number> {
-  if (command.showsNotices) run.notices.collect();
-  const line = await readCommandLine(run.io, run.notices, path, command, parsed);
+  if (command.showsNotices) given.notices.collect();
+  const line = await readCommandLine(given.io, given.notices, path, command, parsed);
   const { options } = line;
+  const hasOwnOutput =
+    command.writesFileToStdout?.(options) === true || !isGoFormat(line.flags.writeOut, command.prints?.(options) ?? []);
+  const run = { ...given, io: { ...given.io, hasOwnOutput } };
   await run.io.useOutput?.(outputUseOf(command, options, line.mutation));
   if (command.needsNoCluster?.(options))
     return (await command.run(await contextWithoutCluster(run, line), options)) ?? ExitCode.Success;

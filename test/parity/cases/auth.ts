@@ -122,6 +122,22 @@ export const permissionCases: readonly Case[] = [
     covers: ['A-018'],
   },
   {
+    on: 'auth',
+    name: 'the prompt goes to stdout even before a bare value',
+    line: 'etcdctl --user alice get app/a --print-value-only',
+    setup: 'etcdctl put app/a 1',
+    stdin: 'alicepw\n',
+    covers: ['A-018'],
+  },
+  {
+    on: 'auth',
+    name: 'txn reads the password of the login before the transaction',
+    line: 'etcdctl --user alice txn',
+    stdin: 'alicepw\n\nput app/a 1\n\n\n',
+    after: 'etcdctl get app/a',
+    covers: ['A-018'],
+  },
+  {
     on: 'jwt',
     line: 'etcdctl --auth-jwt-token $TOKEN put app/a 1',
     since: '3.7',

@@ -51,6 +51,7 @@ export const environmentCases: readonly Case[] = [
   },
   { line: 'ETCDCTL_INSECURE_TRANSPORT=true etcdctl get foo', ...QUIET, covers: ['E-011'] },
   { line: 'ETCDCTL_INSECURE_TRANSPORT=false etcdctl --command-timeout=500ms get foo', covers: ['E-011'] },
+  { line: 'ETCDCTL_INSECURE_TRANSPORT=no etcdctl --command-timeout=500ms get foo', covers: ['E-011'] },
   { line: 'ETCDCTL_INSECURE_DISCOVERY=false etcdctl get foo', ...QUIET, covers: ['E-012'] },
   {
     on: 'tls',

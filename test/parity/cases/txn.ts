@@ -126,6 +126,21 @@ export const txnCases: readonly Case[] = [
     since: '3.5',
   },
   {
+    name: 'txn splits a request only at ASCII spaces, but trims every Unicode space',
+    line: 'etcdctl txn',
+    stdin: blocks([], ['del k1\u3000k3', 'put a 10\u00a0000', 'put b\v1 2', '\u0085put c 3\u0085', 'put d 4\ufeff']),
+    setup: SEED,
+    covers: ['B-027'],
+    after: ALL,
+  },
+  {
+    name: 'txn accepts every Unicode space between the parts of a comparison',
+    line: 'etcdctl txn',
+    stdin: txn(['value(\u00a0"k1")\u3000=\u0085"v1"\u0085']),
+    setup: SEED,
+    covers: ['B-027'],
+  },
+  {
     name: 'txn with short names of requests',
     line: 'etcdctl txn',
     stdin: blocks([], ['p a b', 'g k1 --print-value-only', 'd k2 --prev-kv']),

@@ -184,6 +184,19 @@ export const watchEnvironmentCases: readonly Case[] = [
 
 export const watchInteractiveCases: readonly Case[] = [
   {
+    name: 'watch -i of a key with an ideographic space',
+    line: 'exec etcdctl watch -i',
+    steps: [
+      { send: 'watch w\u3000x\n' },
+      BEGUN,
+      { shell: 'etcdctl put w1 a; etcdctl put w\u3000x last' },
+      { waitFor: 'last\n' },
+      { endInput: true },
+    ],
+    versions: EOF_WORDING,
+    covers: ['B-032'],
+  },
+  {
     name: 'watch -i of two keys',
     line: 'exec etcdctl watch -i',
     steps: [

@@ -1,4 +1,5 @@
 import { childController } from '../../../src/base/index.ts';
+import { LineReader } from '../../../src/cli/io/input.ts';
 import type { ChildExit, ChildOptions, Interrupt, Io } from '../../../src/cli/io/io.ts';
 
 export interface FakeIoOptions {
@@ -38,6 +39,7 @@ export function fakeIo(options: FakeIoOptions = {}): FakeIo {
   const isTty = options.tty ?? false;
   const controller = childController();
   let taken = false;
+  let lines: LineReader | undefined;
   const output = (sink: Buffer[]): Io['stdout'] => ({
     isTty,
     columns: isTty ? (options.columns ?? 80) : undefined,
@@ -54,6 +56,16 @@ export function fakeIo(options: FakeIoOptions = {}): FakeIo {
       isTty,
       async *[Symbol.asyncIterator]() {
         if (options.stdin !== undefined && options.stdin.length > 0) yield Buffer.from(options.stdin);
+      },
+      async readLine(limit) {
+        const line = await (lines ??= new LineReader(this, limit)).next();
+        // The reader holds back a last line without a line feed.
+        return line === undefined
+          ? (Buffer.from(options.stdin ?? '')
+              .toString()
+              .split('\n')
+              .at(-1) ?? '')
+          : `${line}\n`;
       },
       async readSecret(prompt) {
         prompts.push(prompt);

@@ -3,13 +3,11 @@
  * the rest.
  */
 import fs from 'node:fs';
-import { Readable } from 'node:stream';
 import tls from 'node:tls';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { tryLockFile } from '../../../src/base/files/file-lock.ts';
 import { shellWord } from '../../../src/base/index.ts';
 import { configFolder } from '../../../src/cli/connection/contexts/choose.ts';
-import { readSecret } from '../../../src/cli/process/secret.ts';
 import { powerShellLines } from '../../../src/embed/sandbox/variables.ts';
 import { readSystemAuthorities } from '../../../src/protocol/grpc/system-authorities.ts';
 
@@ -51,13 +49,6 @@ describe('on Windows', () => {
     expect(configFolder({ USERPROFILE: '/profile' })).toBeUndefined();
     runOn('win32');
     expect(configFolder({ USERPROFILE: '/profile' })).toBe('/profile/.config/etcdctl');
-  });
-
-  it('a password from a pipe does not include the trailing CRLF', async () => {
-    const input = Readable.from([Buffer.from('secret\r\n')], { objectMode: false });
-    vi.spyOn(process, 'stdin', 'get').mockReturnValue(input as typeof process.stdin);
-    vi.spyOn(process.stdout, 'write').mockReturnValue(true);
-    expect(await readSecret('Password: ')).toBe('secret');
   });
 
   it('the PowerShell script for a sandbox sets and removes environment variables', () => {

@@ -85,6 +85,15 @@ describe('global flags and variables', () => {
     expect(await get(argv, { env })).toMatchObject({ code: 0, err: '' });
   });
 
+  it('an invalid ETCDCTL_INSECURE_TRANSPORT selects TLS, as in Go', async () => {
+    const { err, configs } = await runCli(['get', 'k'], fakeClient({ kv: { range: {} } }), {
+      env: { ETCDCTL_INSECURE_TRANSPORT: 'no' },
+      tty: true,
+    });
+    expect(configs[0]?.tls).toBeDefined();
+    expect(err).toContain('Warning: ETCDCTL_INSECURE_TRANSPORT counts as false');
+  });
+
   it('without a terminal, warnings are printed only if the command fails, before its error', async () => {
     const client = fakeClient({ kv: { range: new Error('broken') } });
     const { code, err } = await runCli(['get', 'k'], client, { env: { ETCDCTL_BOGUS: 'x' } });

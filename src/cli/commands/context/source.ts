@@ -1,5 +1,4 @@
-import { setTimeout as sleep } from 'node:timers/promises';
-import { inputLimits, limited, readLimited } from '../../../base/index.ts';
+import { checkLimit, inputLimits, readLimited } from '../../../base/index.ts';
 import {
   type Connection,
   connectionFlags,
@@ -13,7 +12,6 @@ import { readPastedText } from '../../connection/pasted/index.ts';
 import type { Context } from '../../program/context.ts';
 import { CliError } from '../../errors/errors.ts';
 import { ExitCode } from '../../errors/exit-codes.ts';
-import { LineReader } from '../../io/input.ts';
 import { guardDroppedWrappers } from './dropped-wrappers.ts';
 
 /** The values of `--from`. */
@@ -21,8 +19,8 @@ export const sources = ['alias', 'context', 'flags', 'local', ...distributions] 
 
 /** Returns the connection that the ETCDCTL_* variables describe. */
 export function connectionOfVariables({ env }: Context['io']): Connection {
-  const { values } = readEnvironment(env, globalFlags, new Map());
-  const invalid = connectionFlags.find((flag) => env[variableName(flag)] && !values.has(flag));
+  const { values, invalidFlags } = readEnvironment(env, globalFlags, new Map());
+  const invalid = connectionFlags.find((flag) => invalidFlags.includes(flag));
   if (invalid !== undefined) throw new CliError(ExitCode.Error, `${variableName(invalid)} has an invalid value`);
   return Object.fromEntries([...values].filter(([name]) => connectionFlags.some((flag) => flag === name)));
 }
@@ -112,11 +110,11 @@ const PASTE_PAUSE_MS = 300;
 async function pasted({ stdin, stderr }: Context['io']): Promise<Buffer> {
   if (!stdin.isTty) return Buffer.from(await readLimited(stdin, inputLimits.pastedText));
   stderr.write('Paste the alias, or a command line with its flags. Finish with an empty line.\n');
-  const lines = new LineReader(limited(stdin, inputLimits.pastedText), inputLimits.pastedText);
-  let text = '';
-  for (let line = await lines.next(); line !== undefined; ) {
-    text += `${line}\n`;
-    line = await (line.trim() === '' ? Promise.race([lines.next(), sleep(PASTE_PAUSE_MS, undefined)]) : lines.next());
-  }
+  let [text, line] = ['', ''];
+  do {
+    line = await stdin.readLine(inputLimits.pastedText, line !== '' && line.trim() === '' ? PASTE_PAUSE_MS : undefined);
+    text += line;
+    checkLimit(text.length, inputLimits.pastedText);
+  } while (line.endsWith('\n'));
   return Buffer.from(text);
 }

@@ -1,3 +1,4 @@
+import { scanWord, skipSpaces } from '../../../base/go/space.ts';
 import { scanQuoted } from '../../../base/go/unquote.ts';
 import { parseInt64, quote } from '../../../base/index.ts';
 import { type Compare, Compare_CompareResult, Compare_CompareTarget, type Init } from '../../../protocol/wire/index.ts';
@@ -70,25 +71,18 @@ function scanCompare(line: string, target: string, from: number): Scanned {
   let key: Uint8Array = new Uint8Array();
   let operator = '';
   try {
-    const keyQuote = scanQuoted(line, skipBlanks(line, from));
+    const keyQuote = scanQuoted(line, skipSpaces(line, from));
     key = keyQuote.bytes;
-    const [gap] = /^\)[ \t]+/.exec(line.slice(keyQuote.next)) ?? [];
-    if (gap === undefined) throw new Error('input does not match format');
-    const operatorAt = keyQuote.next + gap.length;
-    operator = /^\S*/.exec(line.slice(operatorAt))?.[0] ?? '';
-    const value = scanQuoted(line, skipBlanks(line, operatorAt + operator.length)).bytes;
+    const operatorAt = skipSpaces(line, keyQuote.next + 1);
+    if (line[keyQuote.next] !== ')' || operatorAt === keyQuote.next + 1) throw new Error('input does not match format');
+    operator = scanWord(line.slice(operatorAt));
+    const value = scanQuoted(line, skipSpaces(line, operatorAt + operator.length)).bytes;
     return { key, operator, value };
   } catch {
     throw invalidInput(`malformed comparison: ${line}; got ${target}(${quote(key)}) ${operator} ""`, [
       /^(get|put|del) /.test(line) ? ORDER_HINT : QUOTES_HINT,
     ]);
   }
-}
-
-function skipBlanks(text: string, from: number): number {
-  let at = from;
-  while (text[at] === ' ' || text[at] === '\t') at++;
-  return at;
 }
 
 function operand(line: string, target: Target, value: Uint8Array): Init<Compare> {

@@ -1,3 +1,4 @@
+import { trimSpace } from '../../../base/go/space.ts';
 import { type CliError, invalidInput } from '../../errors/errors.ts';
 import type { LineReader } from '../../io/input.ts';
 import { endOfQuoted, openQuote } from '../../command-parts/split-shell-args.ts';
@@ -10,9 +11,9 @@ import { parseRequest, type RequestLine } from './request.ts';
  */
 export async function readRequests(lines: LineReader, take: (request: RequestLine) => Promise<void>): Promise<void> {
   let line = await lines.next();
-  while (line?.trim() !== '') {
+  while (line === undefined || trimSpace(line) !== '') {
     if (line === undefined) throw endOfInput();
-    const quote = openQuote(line);
+    const quote = openQuote(trimSpace(line));
     const alone = attempt(line);
     if (quote === undefined) {
       await take(orThrow(alone));
@@ -20,14 +21,14 @@ export async function readRequests(lines: LineReader, take: (request: RequestLin
       continue;
     }
     const next = await lines.next();
-    const following = next === undefined || next.trim() === '' ? undefined : attempt(next);
+    const following = next === undefined || trimSpace(next) === '' ? undefined : attempt(next);
     if (alone.request && !following?.error) {
       await take(alone.request);
       line = next;
       continue;
     }
     const whole = next === undefined ? undefined : await untilClosed(lines, line, next, quote);
-    await take(whole === undefined ? orThrow(alone.error ? alone : (following ?? alone)) : parseRequest(whole.trim()));
+    await take(whole === undefined ? orThrow(alone.error ? alone : (following ?? alone)) : parseRequest(whole));
     line = await lines.next();
   }
 }
@@ -47,7 +48,7 @@ interface Attempt {
 
 function attempt(line: string): Attempt {
   try {
-    return { request: parseRequest(line.trim()) };
+    return { request: parseRequest(trimSpace(line)) };
   } catch (error) {
     return { error };
   }
@@ -74,7 +75,8 @@ async function untilClosed(
     const end = endOfQuoted(line, quote, 0);
     if (end < 0) continue;
     const rest = line.slice(end + 1);
-    return /^(?:\s|$)/.test(rest) && openQuote(rest) === undefined ? text : undefined;
+    const endsWord = /^[\t\f\r ]/.test(rest) || trimSpace(rest) === '';
+    return endsWord && openQuote(rest) === undefined ? trimSpace(text) : undefined;
   }
   return undefined;
 }

@@ -1,3 +1,4 @@
+import { trimSpace } from '../../../base/go/space.ts';
 import { atLeast, inputLimits, limited, pipeline } from '../../../base/index.ts';
 import type { Compare, Init, RequestOp, TxnRequest, TxnResponse } from '../../../protocol/wire/index.ts';
 import { defineCommand } from '../../program/command.ts';
@@ -21,10 +22,10 @@ const MAX_LINES = 250_000;
 /** Reads one part of the transaction up to an empty line, and calls `take` for each line. */
 async function readPart(lines: LineReader, take: (line: string) => void): Promise<void> {
   for (;;) {
-    const line = (await lines.next())?.trim();
+    const line = await lines.next();
     if (line === undefined) throw endOfInput();
-    if (line === '') return;
-    take(line);
+    if (trimSpace(line) === '') return;
+    take(trimSpace(line));
   }
 }
 

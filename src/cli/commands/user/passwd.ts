@@ -1,7 +1,7 @@
 import { defineCommand } from '../../program/command.ts';
 import { bool } from '../../flags/index.ts';
 import { only } from '../../command-parts/arguments.ts';
-import { askNewPassword, readPasswordWord } from './password.ts';
+import { passwordFromStdin } from './password.ts';
 
 const flags = {
   interactive: bool(true, 'ask for the password on the terminal; false reads it from stdin'),
@@ -14,12 +14,13 @@ export const command = defineCommand({
   completions: 'users',
   mutatesCluster: true,
   prints: () => ['userChangePassword'],
-  options: ({ interactive }, invocation) => ({
-    interactive,
-    name: only(invocation, 'user passwd command requires user name as its argument'),
-  }),
-  run: async (context, { name, interactive }) => {
-    const password = interactive ? await askNewPassword(context.io, name) : await readPasswordWord(context.io, name);
+  options: ({ interactive }, invocation) => {
+    const name = only(invocation, 'user passwd command requires user name as its argument');
+    return { name, newPassword: passwordFromStdin(name, interactive) };
+  },
+  readsBeforeLogin: (io, { newPassword }) => newPassword(io),
+  run: async (context, { name, newPassword }) => {
+    const password = await newPassword(context.io);
     const { auth } = await context.client();
     context.print.userChangePassword(await auth.userChangePassword({ name, password }, context.bounds));
   },

@@ -1,13 +1,22 @@
-import { etcdctl, inputLimits, LineSplitter, messageOf, rawText } from '../../../base/index.ts';
+import { scanWord, trimSpace } from '../../../base/go/space.ts';
+import { etcdctl, inputLimits, messageOf } from '../../../base/index.ts';
 import { badArgs } from '../../errors/errors.ts';
 import type { Io } from '../../io/io.ts';
-import { trimPassword } from '../../io/password.ts';
+import { askPassword } from '../../io/password.ts';
+
+/** Returns a new password. Only the first call reads stdin. */
+export type NewPassword = (io: Io) => Promise<string>;
+
+export function passwordFromStdin(name: string, isInteractive: boolean): NewPassword {
+  let password: Promise<string> | undefined;
+  return (io) => (password ??= isInteractive ? askNewPassword(io, name) : readPasswordWord(io, name));
+}
 
 /**
  * Prompts for a new password twice, without echo.
  * @throws {CliError} exit code 128 if it is empty or the two entries differ
  */
-export async function askNewPassword(io: Io, name: string): Promise<string> {
+async function askNewPassword(io: Io, name: string): Promise<string> {
   const first = await ask(io, `Password of ${name}: `);
   if (first === '') throw badArgs('empty password');
   const second = await ask(io, `Type password of ${name} again for confirmation: `);
@@ -17,7 +26,7 @@ export async function askNewPassword(io: Io, name: string): Promise<string> {
 
 async function ask(io: Io, prompt: string): Promise<string> {
   try {
-    return trimPassword(await io.stdin.readSecret(prompt));
+    return trimSpace(await askPassword(io, prompt));
   } catch (error) {
     throw badArgs(`failed to ask password: ${messageOf(error)}.`);
   }
@@ -28,22 +37,13 @@ async function ask(io: Io, prompt: string): Promise<string> {
  * creates a user who can only authenticate with a certificate. This prints a warning, because stdin
  * may be empty by mistake.
  */
-export async function readPasswordWord(io: Io, name: string): Promise<string> {
-  const line = rawText(await firstLine(io.stdin)).replace(/^\ufeff|\r?\n?$/g, '');
-  const word = /\S+/.exec(line)?.[0] ?? '';
+async function readPasswordWord(io: Io, name: string): Promise<string> {
+  const line = (await io.stdin.readLine(inputLimits.password)).replace(/^\ufeff|\r?\n?$/g, '');
+  const word = scanWord(line);
   if (word === '') io.stderr.write('Warning: the password read from stdin is empty\n');
   else if (word !== line) {
     io.stderr.write(`Warning: the password read from stdin has a space, and only its first word is stored
   hint: to set the whole password, type it at the prompts, or send its line twice, to: ${etcdctl`user passwd ${name}`}\n`);
   }
   return word;
-}
-
-async function firstLine(input: AsyncIterable<Uint8Array>): Promise<Buffer> {
-  const splitter = new LineSplitter(inputLimits.password);
-  for await (const chunk of input) {
-    const [line] = splitter.push(chunk);
-    if (line !== undefined) return line;
-  }
-  return splitter.takeRest();
 }

@@ -1,4 +1,5 @@
 import Table from 'cli-table3';
+import { trimSpace } from '../../../base/go/space.ts';
 import { escapeControls } from '../../../base/index.ts';
 import { type Block, type ColumnWidths, fit, type Placed } from './fit.ts';
 import { displayWidth } from './width.ts';
@@ -63,8 +64,8 @@ function measure(head: readonly string[], rows: Iterable<readonly string[]>): Co
  */
 function tidy(cell: string): string {
   if (/^[!-~]*$/.test(cell)) return cell;
-  const lines = cell.trim().split('\n');
-  const text = lines.map((line) => line.trim().replaceAll('\t', '    ')).join('\n');
+  const lines = trimSpace(cell).split('\n');
+  const text = lines.map((line) => trimSpace(line).replaceAll('\t', '    ')).join('\n');
   return escapeControls(text);
 }
 

@@ -37,6 +37,7 @@ export async function resolveTarget(
     endpointLists: invocation.endpointLists?.lists,
     examinesStoppedPod: command.examinesStoppedPod,
     hasMetrics: command.metrics !== undefined,
+    beforeLoginPrompt: async () => command.readsBeforeLogin?.(io, line.options),
   };
   const settings = await (await loadResolver()).resolveSettings(io, notices, source, typed);
   if (io.env['ETCDCTL_API'] === '2') refuseDroppedEndpoint(io, line, settings);

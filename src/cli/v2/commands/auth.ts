@@ -1,9 +1,10 @@
 /** The commands `user`, `role` and `auth`. */
 import { isDeepStrictEqual } from 'node:util';
+import { trimSpace } from '../../../base/go/space.ts';
 import { canonicalPath, rolesApi, setAuth, usersApi, type V2Client } from '../../../client/v2/index.ts';
 import { CliError } from '../../errors/errors.ts';
 import { bool, type FlagSpecs, type FlagValues, string, stringSlice } from '../../flags/index.ts';
-import { trimPassword } from '../../io/password.ts';
+import { askPassword } from '../../io/password.ts';
 import { type Call, checkCount, v2Command, type V2Commands, V2Exit } from '../command.ts';
 
 const MISSING_NAME = { user: 'Please provide a username', role: 'Please provide a role name' };
@@ -96,7 +97,7 @@ export const authCommands: V2Commands = {
     { ...writes, takes: 'user' },
     async (client, login, { io }) => {
       const [name = '', ...rest] = login.split(':');
-      const password = rest.length > 0 ? rest.join(':') : trimPassword(await io.stdin.readSecret(PASSWORD_PROMPT));
+      const password = rest.length > 0 ? rest.join(':') : trimSpace(await askPassword(io, PASSWORD_PROMPT));
       await usersApi(client).add(name, { password });
       return [`User ${name} created`];
     },
@@ -115,7 +116,7 @@ export const authCommands: V2Commands = {
   'user revoke': changeRoles('Take roles from a user', 'revoke'),
   'user passwd': define('Change the password of a user', { ...writes, takes: 'user' }, async (client, name, { io }) => {
     const users = usersApi(client);
-    const password = trimPassword(await io.stdin.readSecret(PASSWORD_PROMPT));
+    const password = trimSpace(await askPassword(io, PASSWORD_PROMPT));
     await users.update(name, { password });
     return ['Password updated'];
   }),
