@@ -54,9 +54,20 @@ export const environment: readonly DeliberateDifference[] = [
     id: 'cut-password',
     row: '`user add --interactive=false` with a space in the password',
     reason: 'only the first word is stored, as in Go, but not in silence',
-    cases: ['user add --interactive=false makes a password that works'],
+    cases: [
+      'user add --interactive=false makes a password that works',
+      'two commands take one line each from stdin, and a password ends at a space of Go',
+    ],
     aspects: ['messages'],
     ours: { exitCode: 0, messages: /^Warning: .*password/ },
+  },
+  {
+    id: 'invalid-switch',
+    row: 'an empty variable (`ETCDCTL_CERT=`)',
+    reason: 'an invalid boolean counts as false, as in Go, but a command that fails says so',
+    cases: ['ETCDCTL_INSECURE_TRANSPORT=no etcdctl --command-timeout=500ms get foo'],
+    aspects: ['messages'],
+    ours: { exitCode: 1, messages: /^Warning: ETCDCTL_INSECURE_TRANSPORT counts as false/ },
   },
   {
     id: 'invalid-api',
