@@ -6,8 +6,6 @@ import { type FlagSpecs, flagName } from '../flags/index.ts';
 export interface EnvironmentReading {
   /** Values from variables, by flag name. Flags on the command line are not included. */
   readonly values: ReadonlyMap<string, unknown>;
-  /** The flags whose variables have invalid values. */
-  readonly invalidFlags: readonly string[];
   /** Warnings for stderr. */
   readonly warnings: readonly string[];
 }
@@ -48,7 +46,6 @@ export function readEnvironment(
 ): EnvironmentReading {
   const values = new Map<string, unknown>();
   const warnings: string[] = [];
-  const invalidFlags: string[] = [];
   let known: ReadonlyMap<string, string> | undefined;
 
   for (const [variable, text] of Object.entries(env)) {
@@ -82,7 +79,6 @@ export function readEnvironment(
         else if (String(value) !== String(given.get(name)))
           warnings.push(`${variable} is ignored: --${flagName(name)} was given`);
       } catch (error) {
-        invalidFlags.push(name);
         // Go takes an invalid boolean for false. To ignore ETCDCTL_INSECURE_TRANSPORT=no would mean plaintext.
         const isSwitchedOff = spec.default === true && !given.has(name);
         if (isSwitchedOff) values.set(name, false);
@@ -90,7 +86,7 @@ export function readEnvironment(
       }
     }
   }
-  return { values, invalidFlags, warnings };
+  return { values, warnings };
 }
 
 /** Returns the user's home directory, or an empty string. On Windows, only shells such as Git Bash set HOME. */

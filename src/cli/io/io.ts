@@ -130,7 +130,7 @@ export interface Io {
   /** True if Go's tool accepts the running command line too. For hints, ask audience.ts instead. */
   isGoCommandLine?(): boolean;
   /** Go's tool has no such output, even if it accepts the command line. */
-  readonly hasOwnOutput?: boolean;
+  hasOwnOutput?(): boolean;
   /** The process exits as soon as the command ends, so connections need not be closed first. */
   readonly endsWithCommand?: boolean;
   /** The folder in which a command looks for this node's member, unless `--local-root` is given; empty for `/`. */

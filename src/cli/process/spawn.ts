@@ -1,6 +1,7 @@
 /** In both runtimes, `spawn` reports exit code 0 for a child that a real-time signal of Linux has killed. */
 import { type ChildProcess, spawn, type SpawnOptions } from 'node:child_process';
-import { EventEmitter } from 'node:events';
+import { EventEmitter, once } from 'node:events';
+import { attempt } from '../../base/index.ts';
 
 /** Emits `close` with the exit code and the name or number of the signal, or `error`. */
 type Child = EventEmitter & Partial<Pick<ChildProcess, 'pid' | 'kill'> & { stdin: { end(): unknown } | null }>;
@@ -10,10 +11,13 @@ declare const Bun:
   | { spawn(command: string[], options: object): ChildProcess & { exited: Promise<number> } }
   | undefined;
 
-const IN_THREAD = `const { parentPort, workerData } = require('node:worker_threads');
-const { status, signal, error } = require('node:child_process').spawnSync(...workerData);
-if (error) throw error;
-parentPort.postMessage([status, signal === '' ? 'real-time' : signal]);`;
+const IN_THREAD = `const { parentPort } = require('node:worker_threads');
+const { spawnSync } = require('node:child_process');
+parentPort.once('message', (call) => {
+  const { status, signal, error } = spawnSync(...call);
+  if (error) throw error;
+  parentPort.postMessage([status, signal === '' ? 'real-time' : signal]);
+}).postMessage('ready');`;
 
 /** @param isSignalled whether we may have to signal the child. Node.js then cannot notice a real-time signal. */
 export async function spawnFunction(isSignalled: boolean): Promise<Spawn> {
@@ -31,10 +35,13 @@ export async function spawnFunction(isSignalled: boolean): Promise<Spawn> {
   if (isSignalled) return spawn;
   // Only `spawnSync` shows the difference in Node.js. It blocks its thread, and does not tell the child's ID in time.
   const { Worker } = await import('node:worker_threads');
-  return (...workerData) => {
-    new Worker(IN_THREAD, { eval: true, workerData, execArgv: [], stdout: true, stderr: true })
-      .on('message', (exit: unknown[]) => events.emit('close', ...exit))
-      .on('error', (error) => events.emit('error', error));
+  const thread = attempt(() => new Worker(IN_THREAD, { eval: true, execArgv: [], stdout: true, stderr: true }));
+  // A thread may fail to start, as in a deleted working directory.
+  if (thread === undefined || !(await once(thread, 'message').catch(() => false))) return spawn;
+  thread.on('message', (exit: unknown[]) => events.emit('close', ...exit));
+  thread.on('error', (error) => events.emit('error', error));
+  return (...call) => {
+    thread.postMessage(call);
     return events;
   };
 }

@@ -27,7 +27,7 @@ export async function runOnline(
   if (command.showsNotices) given.notices.collect();
   const line = await readCommandLine(given.io, given.notices, path, command, parsed);
   const { options } = line;
-  const hasOwnOutput =
+  const hasOwnOutput = (): boolean =>
     command.writesFileToStdout?.(options) === true || !isGoFormat(line.flags.writeOut, command.prints?.(options) ?? []);
   const run = { ...given, io: { ...given.io, hasOwnOutput } };
   await run.io.useOutput?.(outputUseOf(command, options, line.mutation));

@@ -19,8 +19,8 @@ export const sources = ['alias', 'context', 'flags', 'local', ...distributions] 
 
 /** Returns the connection that the ETCDCTL_* variables describe. */
 export function connectionOfVariables({ env }: Context['io']): Connection {
-  const { values, invalidFlags } = readEnvironment(env, globalFlags, new Map());
-  const invalid = connectionFlags.find((flag) => invalidFlags.includes(flag));
+  const { values, warnings } = readEnvironment(env, globalFlags, new Map());
+  const invalid = connectionFlags.find((flag) => warnings.some((text) => text.startsWith(`${variableName(flag)} `)));
   if (invalid !== undefined) throw new CliError(ExitCode.Error, `${variableName(invalid)} has an invalid value`);
   return Object.fromEntries([...values].filter(([name]) => connectionFlags.some((flag) => flag === name)));
 }

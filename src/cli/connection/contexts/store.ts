@@ -100,10 +100,7 @@ export class ContextStore {
     return /"protected"\s*:(?!\s*(false|null))/.test(text);
   }
 
-  /**
-   * Reads which cluster a context protects, even if `read` refuses its file. Never connect with the result.
-   * @returns undefined if the file cannot be read at all
-   */
+  /** Reads which cluster a context protects, even if `read` refuses its file. Undefined if the file is unreadable. */
   protectionOf(name: string): StoredContext | undefined {
     return attempt(() => {
       const path = this.#path(name);

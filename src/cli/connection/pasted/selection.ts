@@ -36,10 +36,9 @@ export function selectionBefore({ earlier, scope }: Call, exec: KubectlExec | un
     if (context !== undefined && (exec === undefined || exec.context !== undefined)) continue;
     if (exec === undefined && FILE_PROGRAMS.test(program)) continue;
     const isCertain = command.scope.branches.every((branch) => scope.branches.includes(branch));
-    const isFilter =
-      command.isInSubshell && (TEXT_FILTERS.test(program) || /^xargs( echo)?$/.test(command.words.join(' ')));
-    const isHarmless =
-      isFilter || isLookup(command) || HARMLESS_PROGRAMS.has(program) || HARMLESS_VERBS.test(operation);
+    const isFilter = TEXT_FILTERS.test(program) || /^xargs( echo)?$/.test(command.words.join(' '));
+    if (isLookup(command) || (isFilter && command.isInSubshell)) continue;
+    const isHarmless = HARMLESS_PROGRAMS.has(program) || HARMLESS_VERBS.test(operation);
     if (context !== undefined && context !== '-' && isCertain && kubeconfig === exec?.kubeconfig) selected = context;
     else if (!isHarmless) hops.push({ program, kind: 'selector' });
   }

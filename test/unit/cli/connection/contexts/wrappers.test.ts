@@ -99,6 +99,31 @@ it.each(['--yes', '--fetch-certificates'])('%s does not lift the refusal of an a
   });
 });
 
+it.each([
+  ['ssh admin@staging.invalid\nCALL', 'warned'],
+  ['ssh admin@staging.invalid\nexport ETCDCTL_ENDPOINTS=ENDPOINT', 'warned'],
+  ['kubectl -n db exec -it etcd-0 -- sh\nCALL', 'warned'],
+  ['docker exec -it etcd bash\nCALL', 'warned'],
+  ['kubectl port-forward etcd-0 2379 & CALL', 'warned'],
+  ['su -c "ssh staging.invalid /bin/true"; CALL', 'warned'],
+  ['export ETCDCTL_API=3; CALL', 'local'],
+  ['clear; CALL get k | base64 -d; ssh staging.invalid', 'local'],
+])('with its earlier commands, the alias %j is %s', async (form, outcome) => {
+  expect(await add(form)).toMatchObject({ outcome });
+});
+
+it.each([
+  'kubens staging | tail -1',
+  'echo staging | xargs kubens',
+  '(kubens staging)',
+  'OLD=$(kubens staging)',
+  'cat switch.txt | sh',
+  'cp staging.conf .kube/config',
+])('%s before kubectl exec is a doubt', (command) => {
+  const { hops } = readPastedText(Buffer.from(`${command}; kubectl exec p -- etcdctl`), {});
+  expect(hops).toMatchObject([{ kind: 'selector' }]);
+});
+
 it.each([[[]], [['--endpoints=etcd.invalid:2']]])(
   'a command before kubectl exec is a doubt even if the endpoint names a host (flags: %j)',
   async (flags) => {
@@ -111,6 +136,15 @@ it.each([[[]], [['--endpoints=etcd.invalid:2']]])(
 
 it('a command before etcdctl is no doubt if the endpoint names a host, and kubectl is not used', async () => {
   expect(await add('ssh jump.invalid\nCALL', { endpoint: 'etcd.invalid:1' })).toMatchObject({ outcome: 'local' });
+});
+
+it('context add refuses an invalid ETCDCTL_INSECURE_TRANSPORT instead of storing false', async () => {
+  const env = { ...home.env, ETCDCTL_INSECURE_TRANSPORT: 'yes' };
+  const err = 'Error: ETCDCTL_INSECURE_TRANSPORT has an invalid value\n';
+  expect(await runCli(['context', 'add', 'prod', '--endpoints=a:1'], undefined, { env })).toMatchObject({
+    code: 1,
+    err,
+  });
 });
 
 it('a wrapper counts also if only a later command of the text has it', async () => {
