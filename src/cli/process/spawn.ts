@@ -41,7 +41,7 @@ export async function spawnFunction(isSignalled: boolean): Promise<Spawn> {
   thread.on('message', (exit: unknown[]) => events.emit('close', ...exit));
   thread.on('error', (error) => events.emit('error', error));
   return (...call) => {
-    thread.postMessage(call);
+    thread.postMessage(call, []);
     return events;
   };
 }
