@@ -2,7 +2,7 @@ import { isIP } from 'node:net';
 import { parseDuration, quote, TextError } from '../../base/index.ts';
 import { parseGoUrl } from '../../base/go/url.ts';
 import { splitHostPort } from '../../base/etcd/peer-urls.ts';
-import { ClosedSetError } from './flags/closed-set.ts';
+import { ClosedSetError } from './flags/hints.ts';
 import type { FlagValues } from './flags/values.ts';
 import { FLAGS } from './flags/table.ts';
 import { isLogFile } from './log/outputs.ts';

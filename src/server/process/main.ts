@@ -15,7 +15,7 @@ import {
 import { MemberRemovedError, MemberStartError, SERVER_VERSION } from '../member/index.ts';
 import { SettingsError } from './check-settings.ts';
 import { configure } from './configure.ts';
-import { ClosedSetError, closedSetHint } from './flags/closed-set.ts';
+import { ClosedSetError, hintOf } from './flags/hints.ts';
 import { FlagError, parseCommandLine } from './flags/command-line.ts';
 import { ConfigFileError } from './flags/config-file.ts';
 import { configText } from './flags/config-text.ts';
@@ -70,7 +70,7 @@ export async function main(args: readonly string[], disk?: FileSystem): Promise<
 }
 
 function errorFields(error: unknown): { readonly error: string; readonly hint?: string } {
-  const hint = closedSetHint(error);
+  const hint = hintOf(error);
   return { error: messageOf(error), ...(hint !== undefined && { hint }) };
 }
 
@@ -106,7 +106,7 @@ function settle(args: readonly string[]): Settled | undefined {
     return { settings, log };
   } catch (error) {
     if (error instanceof FlagError) {
-      const hint = closedSetHint(error);
+      const hint = hintOf(error);
       toStderr(`${error.message}\n${hint === undefined ? '' : `hint: ${hint}\n`}${USAGE}\n`);
       return exit(2);
     }

@@ -1,6 +1,6 @@
 import { parseBool, parseDuration, parseInt64, parseUint64, quote, TextError } from '../../../base/index.ts';
 import { parsePeerUrls } from '../../../base/etcd/peer-urls.ts';
-import { ClosedSetError } from './closed-set.ts';
+import { ClosedSetError, HintedError } from './hints.ts';
 import type { Flag } from './flag.ts';
 import { parseGates } from './gates.ts';
 import { NumberError } from '../../../base/go/number.ts';
@@ -40,7 +40,7 @@ export function checkValue(flag: Flag, text: string): void {
     case 'duration':
       return inFlagWords(() => parseDuration(text));
     case 'urls':
-      return void parsePeerUrls(text.split(','));
+      return checkUrls(text.split(','));
     case 'gates':
       return void parseGates(text);
     case 'text':
@@ -51,5 +51,15 @@ export function checkValue(flag: Flag, text: string): void {
 function checkUint32(text: string): void {
   if (parseUint64(text, 0) > MAX_UINT32) {
     throw new TextError(`strconv.ParseUint: parsing "${text}": value out of range`);
+  }
+}
+
+function checkUrls(texts: readonly string[]): void {
+  try {
+    parsePeerUrls(texts);
+  } catch (error) {
+    const bare = texts.find((text) => /^[\w.:[\]-]+:\d+$/.test(text));
+    if (bare === undefined || !(error instanceof TextError)) throw error;
+    throw new HintedError(error.message, `begin the URL with http:// or https://, as in http://${bare}`);
   }
 }

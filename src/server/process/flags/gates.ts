@@ -1,5 +1,5 @@
 import { parseBool, TextError } from '../../../base/index.ts';
-import { ClosedSetError } from './closed-set.ts';
+import { ClosedSetError } from './hints.ts';
 
 type Stage = 'alpha' | 'beta';
 

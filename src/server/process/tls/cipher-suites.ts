@@ -2,7 +2,7 @@ import { constants } from 'node:crypto';
 import { getCiphers } from 'node:tls';
 import { quote } from '../../../base/index.ts';
 import { SettingsError } from '../check-settings.ts';
-import { ClosedSetError } from '../flags/closed-set.ts';
+import { ClosedSetError } from '../flags/hints.ts';
 
 /**
  * Maps the IANA names of cipher suites, which etcd's flag uses, to OpenSSL's names. TLS 1.3 suites are always enabled,

@@ -47,6 +47,11 @@ it.each([
   expectLogged(failedStart([flag]), error, values),
 );
 
+it.each(['127.0.0.1:1', 'localhost:1', '[::1]:1'])('the address %s without a scheme gets a hint', async (address) => {
+  const { code, lines } = await failedStart([`--listen-client-urls=${address}`]);
+  expect([code, lines[1]]).toEqual([2, `hint: begin the URL with http:// or https://, as in http://${address}`]);
+});
+
 it('the error of a variable lists the valid values', () =>
   expectLogged(
     failedStart([], { ETCD_INITIAL_CLUSTER_STATE: 'old' }),
