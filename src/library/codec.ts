@@ -12,7 +12,11 @@ export interface Codec<Value> {
 /** Strings in UTF-8, the default. Bytes that are not UTF-8 decode to U+FFFD. */
 export const text: Codec<string> = {
   encode(value) {
-    if (typeof value !== 'string') throw new TypeError(`expected a string, not ${typeName(value)}`);
+    if (typeof value !== 'string') {
+      const codec = isBytes(value) ? 'bytes' : 'json()';
+      const cure = value === undefined ? '' : `; to store such a value, use withValues(${codec})`;
+      throw new TypeError(`expected a string, not ${typeName(value)}${cure}`);
+    }
     if (/[\ud800-\udfff]/u.test(value)) throw new TypeError('UTF-8 cannot store a lone surrogate');
     return utf8Encode(value);
   },

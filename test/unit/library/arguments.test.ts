@@ -11,7 +11,9 @@ it('the library rejects invalid arguments and writes nothing', async () => {
   const { etcd, cluster } = await setUp({ data: { a: '1' } });
   const { endpoints } = cluster;
   // @ts-expect-error -- also a type error
-  await rejects('expected a string', () => etcd.put('a', { n: 1 }));
+  await rejects('use withValues(json())', () => etcd.put('a', { n: 1 }));
+  // @ts-expect-error -- also a type error
+  await rejects('use withValues(bytes)', () => etcd.put('a', new Uint8Array(1)));
   // @ts-expect-error -- also a type error
   await rejects('expected a Uint8Array', () => etcd.withValues(bytes).put('a', 'text'));
   // @ts-expect-error -- also a type error
