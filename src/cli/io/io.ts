@@ -1,4 +1,5 @@
 import type { InputLimit } from '../../base/index.ts';
+import type { Invocation } from './invocation.ts';
 
 /**
  * An output of the process. Writes are in order. If the pipe of stdout is closed, `write` ends the process
@@ -96,17 +97,11 @@ export interface ChildOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
-export interface ReplacedRelease {
-  /** Such as `3.3`. */
-  readonly series: string;
-  /** Such as `3.3.15`. */
-  readonly version: string;
-  /** The variable or the file. */
-  readonly origin: string;
-}
+/** What a command gets: the access to its process, and what is known about its invocation. */
+export type Io = ProcessIo & Invocation;
 
 /** A command's access to its process. Commands use it instead of `process`. */
-export interface Io {
+interface ProcessIo {
   readonly stdin: Input;
   readonly stdout: Output;
   readonly stderr: Output;
@@ -127,20 +122,6 @@ export interface Io {
   runChild(command: readonly string[], options: ChildOptions): Promise<ChildExit>;
   /** True if an interactive shell started the process. False for a script, `ssh -t` or `kubectl exec`. */
   isShellJob?(): boolean;
-  /** True if Go's tool accepts the running command line too. For hints, ask audience.ts instead. */
-  isGoCommandLine?(): boolean;
-  /** Go's tool has no such output, even if it accepts the command line. */
-  hasOwnOutput?(): boolean;
   /** The process exits as soon as the command ends, so connections need not be closed first. */
   readonly endsWithCommand?: boolean;
-  /** The folder in which a command looks for this node's member, unless `--local-root` is given; empty for `/`. */
-  readonly nodeRoot?: string | undefined;
-  /** The file in which the host names the release that we replace. Only the real process has it. */
-  readonly replacesFile?: string;
-  /** The release of Go's etcdctl that we stand in for, from ETCDCTL_REPLACES or `replacesFile`. */
-  readonly replaces?: ReplacedRelease;
-  /** `replaces`, if that release accepts the running command line. Commands ask release-traits.ts about it. */
-  readonly matchedRelease?: ReplacedRelease;
-  /** The program was started under the name `kubectl-etcdctl`. */
-  readonly isKubectlPlugin?: boolean;
 }

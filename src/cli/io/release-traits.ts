@@ -2,7 +2,8 @@
  * What differs between the releases of Go's etcdctl that we can replace, as far as a working script may rely on it. The
  * columns and lines that ETCDCTL_LAYOUT selects too are in printers/old-layout.ts.
  */
-import type { Io, ReplacedRelease } from './io.ts';
+import type { ReplacedRelease } from './invocation.ts';
+import type { Io } from './io.ts';
 import { compareReleases } from '../../base/index.ts';
 
 /** The first tag of etcd that has the trait, if 3.3.0 lacks it, and the first tag that no longer has it. */

@@ -3,7 +3,8 @@ import { decodeSavedText, inputLimits, messageOf, isPresent, quote, readLimitedF
 import { CliError } from '../errors/errors.ts';
 import { ExitCode } from '../errors/exit-codes.ts';
 import { apiVersion } from '../version.ts';
-import type { Io, ReplacedRelease } from './io.ts';
+import type { ReplacedRelease } from './invocation.ts';
+import type { Io } from './io.ts';
 import { REPLACEABLE } from '../../base/etcd/releases.ts';
 
 const REPLACES_VARIABLE = 'ETCDCTL_REPLACES';

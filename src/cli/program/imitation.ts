@@ -4,7 +4,8 @@
  */
 import { variableName } from '../connection/index.ts';
 import { flagName } from '../flags/index.ts';
-import type { Io, ReplacedRelease } from '../io/io.ts';
+import type { ReplacedRelease } from '../io/invocation.ts';
+import type { Io } from '../io/io.ts';
 import { hasTrait, isBefore } from '../io/release-traits.ts';
 import type { Parsed } from './program.ts';
 
