@@ -17,6 +17,13 @@ const MAX_LINES_WITH_SIGNS = 1000;
 const TROUBLE = /\b(?:error|failed|fatal|cannot|denied|refused|no space|no such|not found)\b/i;
 const ABOUT_ETCD = /\betcd\b/i;
 
+function reportsTrouble(text: string, level: PlacedEntry['entry']['level']): boolean {
+  if (!level) return TROUBLE.test(text);
+  // RKE2 and k3s report etcd's absence at the level "info".
+  if (level === 'info') return ABOUT_ETCD.test(text) && TROUBLE.test(text);
+  return true;
+}
+
 export class OtherPrograms {
   distribution: Distribution | undefined;
   readonly #errors: Kept[] = [];
@@ -35,8 +42,7 @@ export class OtherPrograms {
   }
 
   add({ entry: { text, level } }: PlacedEntry, position: Position): void {
-    // RKE2 and k3s report etcd's absence at the level "info".
-    if (level === 'info' ? !(ABOUT_ETCD.test(text) && TROUBLE.test(text)) : !level && !TROUBLE.test(text)) return;
+    if (!reportsTrouble(text, level)) return;
     const kept = level === 'warn' ? this.#warnings : this.#errors;
     const kind = text.replace(/\d+/g, '');
     const repeated = kept.find((each) => each.kind.startsWith(kind));

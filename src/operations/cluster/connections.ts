@@ -4,6 +4,13 @@ import { isFromLearner, lacksQuorum, requestFailure } from './failures.ts';
 
 const opened = new WeakMap<ClusterAccess, Map<string, Client>>();
 
+/** Returns an access that reuses none of the clients of `access`, and opens its clients with `connect`. */
+export function withOwnClients(access: ClusterAccess, connect: ClusterAccess['connect']): ClusterAccess {
+  const own = { ...access, connect };
+  opened.set(own, new Map());
+  return own;
+}
+
 /** Clients are reused, because each login costs a password hash and a log entry. */
 async function connectOnce(access: ClusterAccess, changes: Partial<ClientConfig>, connection = 0): Promise<Client> {
   const clients = opened.get(access) ?? new Map<string, Client>();

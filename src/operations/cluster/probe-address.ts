@@ -1,6 +1,7 @@
 import { childController, Deadline } from '../../base/index.ts';
 import { type Client, ClientError } from '../../client/index.ts';
 import type { ClusterAccess } from '../cluster-access.ts';
+import { withOwnClients } from './connections.ts';
 import { isTransient } from './failures.ts';
 import { ELECTION_MS, type Probe, type ProbeOptions, probeEndpoint } from './probe.ts';
 import { sleep } from './sleep.ts';
@@ -32,20 +33,14 @@ export async function probeAddress(
   const answers: Probe[] = [];
   const electedBy = Deadline.after(ELECTION_MS);
   const deadline = Deadline.after(access.requestTimeoutMs);
-  const attempt = async (through: ClusterAccess): Promise<Probe | ClientError> => {
-    const result = await probeEndpoint(through, endpoint, {
-      ...options,
-      signal,
-      ...(through !== access && { electedBy }),
-    });
+  const attempt = async (through: ClusterAccess, own: ProbeOptions): Promise<Probe | ClientError> => {
+    const result = await probeEndpoint(through, endpoint, { ...own, signal });
     if (isProbe(result) && !signal.aborted) answers.push(result);
     if (isProbe(result) && isCurrent(result)) done.abort();
     return result;
   };
-  /** Clients are cached for each `ClusterAccess` object, so a copy of the object gets a new connection. */
-  const withNewConnection = (number: number): ClusterAccess => ({
-    ...access,
-    connect: async (changes) => {
+  const withNewConnection = (number: number): ClusterAccess =>
+    withOwnClients(access, async (changes) => {
       const opening = access.connect(changes);
       opened.push(opening);
       const client = await opening;
@@ -53,18 +48,17 @@ export async function probeAddress(
       // read of every attempt to the same member.
       if (number % 2 === 0) client.maintenance.status({ ...access.freshBounds(), signal }).catch(() => undefined);
       return client;
-    },
-  });
+    });
   const headStartMs = Math.min(HEAD_START_MS, access.requestTimeoutMs / MAX_CONNECTIONS);
   const ended = new Promise((resolve) => signal.addEventListener('abort', resolve));
-  const first = attempt(access);
+  const first = attempt(access, options);
   const attempts = [first];
   let picked: Probe | undefined;
   try {
     while (attempts.length < MAX_CONNECTIONS) {
       const result = await Promise.race([attempts.at(-1), sleep(headStartMs, signal)]);
       if (signal.aborted || (result instanceof ClientError && !isTransient(result))) break;
-      attempts.push(attempt(withNewConnection(attempts.length + 1)));
+      attempts.push(attempt(withNewConnection(attempts.length + 1), { ...options, electedBy }));
     }
     const overdue = Promise.all([first, sleep(deadline.remainingMs(), signal)]);
     await Promise.race([Promise.all(attempts), ended, overdue]);

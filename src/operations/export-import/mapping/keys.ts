@@ -39,7 +39,10 @@ export class MemberKeys implements KeyMaker {
     if (part.kind === 'end') return this.#close();
     const parent = this.#enclosing.at(-1);
     const isInValue = this.#enclosing.length > 1;
-    if (isInValue && parent !== undefined && parent.members++ > 0) this.#write(',');
+    if (isInValue && parent !== undefined) {
+      if (parent.members > 0) this.#write(',');
+      parent.members++;
+    }
     if (isInValue && part.name !== undefined) this.#write(`${JSON.stringify(part.name)}:`);
     if (part.kind !== 'scalar') {
       open(this.#enclosing, part, '');
@@ -61,7 +64,8 @@ export class MemberKeys implements KeyMaker {
   }
 
   #write(piece: string): void {
-    if (this.#pieces.push(piece) === PIECES_PER_GROUP) this.#groups.push(this.#pieces.splice(0).join(''));
+    this.#pieces.push(piece);
+    if (this.#pieces.length === PIECES_PER_GROUP) this.#groups.push(this.#pieces.splice(0).join(''));
   }
 }
 
@@ -80,7 +84,8 @@ export class LeafKeys implements KeyMaker {
       const closed = this.#enclosing.pop();
       if (closed === undefined || closed.members > 0 || this.#enclosing.length === 0) return undefined;
       const brackets = BRACKETS[closed.start.kind];
-      if (this.empty.count++ < MAX_NAMED) this.empty.examples.push(`${printable(closed.key)} = ${brackets}`);
+      this.empty.count++;
+      if (this.empty.count <= MAX_NAMED) this.empty.examples.push(`${printable(closed.key)} = ${brackets}`);
       return this.#leaf(closed.key, brackets, closed.start);
     }
     const parent = this.#enclosing.at(-1);
@@ -92,14 +97,16 @@ export class LeafKeys implements KeyMaker {
   }
 
   #leaf(key: string, value: string, part: Start | Scalar): Entry {
-    checkLimit((this.#keyBytes += key.length), FLAT_KEYS);
+    this.#keyBytes += key.length;
+    checkLimit(this.#keyBytes, FLAT_KEYS);
     return entryOf(key, value, part);
   }
 }
 
 function open(enclosing: Open[], start: Start, key: string): void {
-  if (enclosing.push({ start, key, members: 0 }) <= MAX_DEPTH) return;
-  throw new MappingError(start.line, `a value is nested deeper than ${MAX_DEPTH} levels`);
+  if (enclosing.length >= MAX_DEPTH)
+    throw new MappingError(start.line, `a value is nested deeper than ${MAX_DEPTH} levels`);
+  enclosing.push({ start, key, members: 0 });
 }
 
 function entryOf(key: string, value: string, { line }: Start | Scalar): Entry {
