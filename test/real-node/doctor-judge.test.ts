@@ -2,7 +2,7 @@
 import { expect, it } from 'vitest';
 import { findReleases, SERIES } from '../support/servers/binaries.ts';
 import { SEED } from '../support/depth.ts';
-import { type Court, hear } from '../support/doctor-judge/hearing.ts';
+import { type JudgedNode, hear } from '../support/doctor-judge/hearing.ts';
 import { Ledger } from '../support/doctor-judge/ledger.ts';
 import { record } from '../support/doctor-judge/recorded.ts';
 import { Tally } from '../support/doctor-judge/tally.ts';
@@ -122,7 +122,7 @@ class Sequence {
     await this.start('pid=$(pgrep -xo etcd); kill -KILL $pid; while [ -d /proc/$pid ]; do sleep 0.1; done');
   }
 
-  readonly #doctor: Court['doctor'] = async (view, flags, stdin) => {
+  readonly #doctor: JudgedNode['doctor'] = async (view, flags, stdin) => {
     const connection = { local: '--local', endpoints: this.#scripts.connection }[String(view)] ?? '';
     if (stdin !== undefined) await this.#node.write('/root/given.log', stdin);
     const input = stdin === undefined ? '' : '</root/given.log';

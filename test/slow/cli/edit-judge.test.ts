@@ -8,7 +8,7 @@ import { findReleases, lastOrEach } from '../../support/servers/binaries.ts';
 import { runCli } from '../../support/cli.ts';
 import { byDepth, seeds } from '../../support/depth.ts';
 import { type Job, NEW_TEXT, type Observed, saysUnknown, violationsOf } from '../../support/edit-judge/model.ts';
-import { Court, ourEtcdctl, type Subject } from '../../support/edit-judge/trial.ts';
+import { LinkedCluster, ourEtcdctl, type Subject } from '../../support/edit-judge/trial.ts';
 import { bytes } from '../../support/fakes/key-store.ts';
 import { skipped } from '../../support/skipped.ts';
 
@@ -76,17 +76,17 @@ const WRONG: readonly (readonly [string, Job['command'], Subject, RegExp])[] = [
 if (releases.length === 0) skipped('the judge of changes', 'there is no real etcd');
 
 describe.each(releases)('changes of keys on etcd $version', (release) => {
-  let court: Court;
+  let linked: LinkedCluster;
   const outcomes = new Map<string, number>();
-  beforeAll(async () => void (court = await Court.open(release)));
+  beforeAll(async () => void (linked = await LinkedCluster.open(release)));
   afterAll(async () => {
-    await court.close();
+    await linked.close();
     if (SEEDS.length >= 100)
       console.log(release.version, Object.fromEntries([...outcomes].toSorted(([a], [b]) => a.localeCompare(b))));
   });
 
   it.each(SEEDS)('no write is lost, each key keeps its lease, and each exit code is true (seed %i)', async (seed) => {
-    const observed = await court.run(seed);
+    const observed = await linked.run(seed);
     for (const seen of observed) {
       const ending = `${seen.job.command}: ${saysUnknown(seen) ? 'unknown' : (seen.code ?? 'killed')}`;
       for (const name of [ending, seen.fault ?? 'no fault']) outcomes.set(name, (outcomes.get(name) ?? 0) + 1);
@@ -99,7 +99,7 @@ describe.each(releases)('changes of keys on etcd $version', (release) => {
   it.each(WRONG)('the judge notices if %s', async (_, command, subject, violation) => {
     const found: string[] = [];
     for (let seed = 1; seed <= 100 && !found.some((text) => violation.test(text)); seed++)
-      found.push(...(await court.run(seed, subject, [command])).flatMap(violationsOf));
+      found.push(...(await linked.run(seed, subject, [command])).flatMap(violationsOf));
     expect(found).toContainEqual(expect.stringMatching(violation));
   });
 });

@@ -6,7 +6,7 @@ import { describe, expect, it, vi } from 'vitest';
 import { endpointsOf } from '../../integration/operations/doctor/incidents/scene.ts';
 import { type EtcdRelease, findReleases, SERIES } from '../../support/servers/binaries.ts';
 import { byDepth, seeds } from '../../support/depth.ts';
-import { type Court, hear } from '../../support/doctor-judge/hearing.ts';
+import { type JudgedNode, hear } from '../../support/doctor-judge/hearing.ts';
 import { record } from '../../support/doctor-judge/recorded.ts';
 import { Tally } from '../../support/doctor-judge/tally.ts';
 import { type Checkpoint, FAULTS, type Setup, WRAPPERS } from '../../support/doctor-judge/truth.ts';
@@ -44,7 +44,7 @@ function setupOf(seed: number, { series }: EtcdRelease, random: Random): Setup {
 }
 
 const doctorIn =
-  (world: World): Court['doctor'] =>
+  (world: World): JudgedNode['doctor'] =>
   async (view, flags, text) => {
     const { through = [], args = [] } = view === 'local' ? world.member.writeNode() : {};
     const connection = view === 'endpoints' ? [endpointsOf(...world.hosts)] : args;

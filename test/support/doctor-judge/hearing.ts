@@ -6,7 +6,7 @@ import type { Tally } from './tally.ts';
 import type { Checkpoint, Truth } from './truth.ts';
 import { describeFaults, judge, judgeBetween, linesOf, type Report, type View } from './verdict.ts';
 
-export interface Court {
+export interface JudgedNode {
   /** @param stdin the lines for `--log=-` */
   doctor(view: View, flags: readonly string[], stdin: string | undefined): Promise<Report>;
   /** The truth at this moment. Time alone can change it. */
@@ -21,23 +21,23 @@ function flagsOf({ truth }: Checkpoint, view: View): string[] {
 }
 
 /** A log was copied before doctor ran, so only the age of a loop can have changed its truth. */
-async function truthAfter({ truth }: Checkpoint, view: View, court: Court): Promise<Truth> {
-  const now = await court.truthNow();
+async function truthAfter({ truth }: Checkpoint, view: View, node: JudgedNode): Promise<Truth> {
+  const now = await node.truthNow();
   if (view === 'local' || view === 'endpoints') return now;
   return { ...truth, standing: truth.standing.filter((fault) => fault !== 'loop' || now.standing.includes(fault)) };
 }
 
 /** Returns a description of each fault, with the report that has it. */
-export async function hear(at: Checkpoint, court: Court, tally: Tally): Promise<string[]> {
+export async function hear(at: Checkpoint, node: JudgedNode, tally: Tally): Promise<string[]> {
   tally.addState(at);
   const faults: string[] = [];
   // A rotated log of a healthy member is empty.
   for (const view of ['local', 'endpoints', ...(at.log === '' ? [] : ['log' as const, ...at.tails])] as const) {
     const flags = flagsOf(at, view);
-    const report = await court.doctor(view, flags, flags.includes('--log=-') ? linesOf(at.log, view) : undefined);
+    const report = await node.doctor(view, flags, flags.includes('--log=-') ? linesOf(at.log, view) : undefined);
     const first = judge(at, view, report);
     const judgement =
-      first.faults.length === 0 ? first : judgeBetween(at, await truthAfter(at, view, court), view, report);
+      first.faults.length === 0 ? first : judgeBetween(at, await truthAfter(at, view, node), view, report);
     tally.addReport(judgement);
     faults.push(...describeFaults(at, report.output, judgement));
   }

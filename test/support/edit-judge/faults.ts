@@ -22,7 +22,7 @@ export const FAULTS = [
 
 export type Fault = (typeof FAULTS)[number];
 
-export interface Surroundings {
+export interface FaultActions {
   /** Another client does something. A racing client only writes and deletes keys. */
   readonly disturb: (isRacing: boolean) => Promise<void>;
   readonly imitate: (request: Init<TxnRequest>) => Promise<void>;
@@ -52,15 +52,15 @@ export class Interference {
   readonly grantedLeases: string[] = [];
   readonly #script: Script;
   readonly #random: Random;
-  readonly #surroundings: Surroundings;
+  readonly #actions: FaultActions;
   #late: (() => Promise<unknown>) | undefined;
   /** The other clients act one after another, although the command reads in parallel. */
   #turn: Promise<unknown> = Promise.resolve();
 
-  constructor(script: Script, random: Random, surroundings: Surroundings) {
+  constructor(script: Script, random: Random, actions: FaultActions) {
     this.#script = script;
     this.#random = random;
-    this.#surroundings = surroundings;
+    this.#actions = actions;
   }
 
   /** @param direct delivers a late request, also after the command has closed its own client */
@@ -108,8 +108,7 @@ export class Interference {
   /** Gives the other clients and a late request a chance. @param weight scales the probability */
   async pause(weight: number): Promise<void> {
     if (this.isKilled) throw new Error('killed');
-    if (this.#random.next() < this.#script.busyness * weight)
-      await this.#inTurn(() => this.#surroundings.disturb(false));
+    if (this.#random.next() < this.#script.busyness * weight) await this.#inTurn(() => this.#actions.disturb(false));
     if (this.#late !== undefined && this.#random.next() < 0.2) await this.finish();
   }
 
@@ -132,7 +131,7 @@ export class Interference {
   }
 
   async #write<Answer>(request: Init<TxnRequest>, send: () => Promise<Answer>, sendLate: () => Promise<unknown>) {
-    const { disturb, imitate, cutConnections, changeLeader } = this.#surroundings;
+    const { disturb, imitate, cutConnections, changeLeader } = this.#actions;
     const beside = async (act: () => Promise<unknown>, delayMs = 0): Promise<Answer> => {
       const acting = this.#inTurn(act);
       await sleep(delayMs);

@@ -9,7 +9,7 @@ import { runCli } from '../cli.ts';
 import { type EtcdCluster, startCluster } from '../servers/etcd-server.ts';
 import { Link } from '../servers/link.ts';
 import { Random } from '../random.ts';
-import { FAULTS, Interference, type Script, type Surroundings } from './faults.ts';
+import { FAULTS, Interference, type Script, type FaultActions } from './faults.ts';
 import { type Condition, type Job, NEW_TEXT, type Observed } from './model.ts';
 import { OtherClients, type State } from './others.ts';
 
@@ -58,7 +58,7 @@ function argvOf(job: Job, root: string): string[] {
 }
 
 /** Three real members behind links that can be cut. The trials of all seeds share them. */
-export class Court {
+export class LinkedCluster {
   readonly cluster: EtcdCluster;
   readonly links: readonly Link[];
   readonly direct: Client;
@@ -71,11 +71,11 @@ export class Court {
     this.direct = direct;
   }
 
-  static async open(release: EtcdRelease): Promise<Court> {
+  static async open(release: EtcdRelease): Promise<LinkedCluster> {
     const cluster = await startCluster({ release, members: 3, flags: [`--max-txn-ops=${MAX_TXN_OPS}`] });
     const links = await Promise.all(cluster.endpoints.map((endpoint) => Link.to(Number(endpoint.split(':')[1]))));
     const { configs } = await runCli(['get', 'any', `--endpoints=${cluster.endpoints.join()}`], undefined);
-    return new Court(cluster, links, await openClient(configs[0]!));
+    return new LinkedCluster(cluster, links, await openClient(configs[0]!));
   }
 
   /** Runs one trial for each command. The seed decides all choices, but not the timing of the real servers. */
@@ -98,7 +98,7 @@ export class Court {
 }
 
 class Trial {
-  readonly #court: Court;
+  readonly #linked: LinkedCluster;
   readonly #others: OtherClients;
   readonly #random: Random;
   readonly #subject: Subject;
@@ -108,8 +108,8 @@ class Trial {
   #size = 1;
   #values = 0;
 
-  constructor(court: Court, others: OtherClients, random: Random, subject: Subject) {
-    this.#court = court;
+  constructor(linked: LinkedCluster, others: OtherClients, random: Random, subject: Subject) {
+    this.#linked = linked;
     this.#others = others;
     this.#random = random;
     this.#subject = subject;
@@ -194,15 +194,15 @@ class Trial {
   }
 
   async #observe(job: Job, script: Script): Promise<Observed> {
-    const [{ links, direct, folder }, others, random] = [this.#court, this.#others, this.#random];
+    const [{ links, direct, folder }, others, random] = [this.#linked, this.#others, this.#random];
     const { root } = others;
-    const surroundings: Surroundings = {
+    const actions: FaultActions = {
       disturb: (isRacing) => this.#disturb(isRacing),
       imitate: (request) => this.#imitate(request),
       cutConnections: () => links.forEach((link) => link.reset()),
       changeLeader: () => others.changeLeader(1 + random.below(2)),
     };
-    const interference = new Interference(script, random, surroundings);
+    const interference = new Interference(script, random, actions);
     const endpoints = random.pick([links, [random.pick(links)]]).map(({ port }) => `127.0.0.1:${port}`);
     // A leader that hands over drops proposals without an answer, so the command waits for its whole timeout.
     const timeout = script.fault === 'leader change' ? '1s' : '30s';

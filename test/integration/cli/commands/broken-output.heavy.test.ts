@@ -1,7 +1,6 @@
 /** Output never stops other work. The judge in client/streams/bad-days compares many more cases with Go's etcdctl. */
-import { readlinkSync } from 'node:fs';
+import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { basename } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { connect, type Etcd } from '../../../../src/library/index.ts';
 import { Background, type Breakage } from '../../../support/processes/background.ts';
@@ -34,6 +33,12 @@ function start(line: string, breakage?: Breakage): Background {
   const command = new Background(argv, breakage);
   onTestFinished(() => command.stop());
   return command;
+}
+
+/** Linux names the function of the kernel in which a thread waits. Before Linux 5.6, that function is `pipe_wait`. */
+function isBlockedInWrite({ child }: Background): boolean {
+  const threads = `/proc/${child.pid}/task`;
+  return readdirSync(threads).some((id) => /pipe_(write|wait)/.test(readFileSync(`${threads}/${id}/wchan`, 'utf8')));
 }
 
 it.each<[string, Breakage, number, RegExp]>([
@@ -72,10 +77,7 @@ it('SIGTERM ends a command that reads a snapshot while its output is blocked', a
   const commands = [`get ${file} a`, `ls ${file}`, `verify ${file}`].map((line) =>
     start(`snapshot ${line}`, [1, 'pipe']),
   );
-  // Nothing shows that a write has begun. A command that starts later and can print has taken at least as long.
-  const later = start(`snapshot verify ${file}`);
-  await expect.poll(() => later.ending).toBe(0);
-  await sleep(500);
+  await expect.poll(() => commands.map(isBlockedInWrite)).toEqual([true, true, true]);
   expect(commands.map(({ ending }) => ending)).toEqual([null, null, null]);
   await expect.poll(() => commands.filter(({ child }) => child.kill('SIGTERM')).length, { interval: 200 }).toBe(0);
 });

@@ -6,7 +6,9 @@ import { eachLine, goodStart, zap } from '../../host/etcd-log/read.ts';
 
 /** The time of `zap(0)`. */
 const START_MS = Date.UTC(2030, 0, 1);
-const HOUR = 3600;
+/** The times of log lines and of the clock are seconds after `START_MS`. */
+const MINUTE = 60;
+const HOUR = 60 * MINUTE;
 
 const setClock = (seconds: number): unknown => vi.setSystemTime(START_MS + seconds * 1000);
 
@@ -20,6 +22,7 @@ async function reportOn(stdin: string, files: readonly string[] = ['-']) {
   const { code, out } = await runCli(['doctor', '-w=json', '--log', ...files], undefined, { stdin });
   const { checks }: { checks: { level: string; code: string; text?: string }[] } = JSON.parse(out);
   const findings = checks.filter(({ level }) => level !== 'ok' && level !== 'skipped');
+  // The verdict is the exit code, followed by the level and the code of each finding.
   const verdict = [code, ...findings.map((each) => `${each.level} ${each.code}`)].join(', ');
   return { verdict, text: checks.map((each) => each.text).join('\n') };
 }
@@ -119,7 +122,8 @@ describe('a log that holds too few runs', () => {
 });
 
 describe('an alarm in a release that does not log the disarming', () => {
-  const start = (seconds: number, quota: number): string =>
+  const QUOTA_BYTES = 100;
+  const start = (seconds: number, quota = QUOTA_BYTES): string =>
     zap(seconds, 'info', 'starting an etcd server', {
       name: 'm1',
       'etcd-version': '3.6.1',
@@ -128,30 +132,31 @@ describe('an alarm in a release that does not log the disarming', () => {
   const raised = (seconds: number): string => zap(seconds, 'warn', 'message exceeded backend quota; raising alarm');
   const refused = (...seconds: number[]): string =>
     seconds.map((each) => zap(each, 'warn', 'failed to apply request', { error: 'etcdserver: no space' })).join('');
-  const defragmented = start(0, 9) + raised(1) + zap(2, 'info', 'finished defragment');
+  const defragmented = start(0) + raised(1) + zap(2, 'info', 'finished defragment');
+  const refusedForLong = refused(3, 7 * MINUTE, 14 * MINUTE);
   const later = (seconds: number): string => zap(seconds, 'info', 'finished scheduled compaction');
-  const startedWith = (size: number): string =>
-    start(0, 100) +
+  const startedWith = (shareOfQuota: number): string =>
+    start(0) +
     raised(1) +
     zap(2, 'info', SIGNAL) +
-    start(3, 100) +
-    zap(3, 'info', 'recovered v3 backend', { 'backend-size-bytes': size }) +
+    start(3) +
+    zap(3, 'info', 'recovered v3 backend', { 'backend-size-bytes': shareOfQuota * QUOTA_BYTES }) +
     later(HOUR);
   const [STANDS, MAY_BE_OVER] = ['1, fail alarm-nospace', '0, warn alarm-nospace'];
 
   it.each([
-    ['stands just after a refusal that follows the defragmentation', defragmented + refused(3), 60, STANDS],
+    ['stands just after a refusal that follows the defragmentation', defragmented + refused(3), MINUTE, STANDS],
     ['may be over if that refusal is old by the clock', defragmented + refused(3), HOUR, MAY_BE_OVER],
     [
       'may be over if the log goes on without another refusal',
-      defragmented + refused(3) + later(300),
-      300,
+      defragmented + refused(3) + later(5 * MINUTE),
+      5 * MINUTE,
       MAY_BE_OVER,
     ],
-    ['is over if the log goes on for long', defragmented + refused(3, 400, 800) + later(HOUR), HOUR, '0'],
-    ['stands in an old log whose refusals last until its end', defragmented + refused(3, 400, 800), 9 * HOUR, STANDS],
-    ['is over after a defragmentation of the stopped member', startedWith(10), HOUR, '0'],
-    ['stands after a start with a database that is nearly full', startedWith(95), HOUR, STANDS],
+    ['is over if the log goes on for long', defragmented + refusedForLong + later(HOUR), HOUR, '0'],
+    ['stands in an old log whose refusals last until its end', defragmented + refusedForLong, 9 * HOUR, STANDS],
+    ['is over after a defragmentation of the stopped member', startedWith(0.1), HOUR, '0'],
+    ['stands after a start with a database that is nearly full', startedWith(0.95), HOUR, STANDS],
     ['stands if it was raised again', defragmented + raised(9) + later(HOUR), HOUR, STANDS],
     [
       'stands if refusals begin long after a defragmentation',
@@ -161,7 +166,7 @@ describe('an alarm in a release that does not log the disarming', () => {
     ],
     [
       'is over after a higher quota, a refusal and a long silence',
-      start(0, 9) + raised(1) + zap(2, 'info', SIGNAL) + start(3, 99) + refused(4) + later(HOUR),
+      start(0) + raised(1) + zap(2, 'info', SIGNAL) + start(3, 10 * QUOTA_BYTES) + refused(4) + later(HOUR),
       HOUR,
       '0',
     ],
