@@ -1,6 +1,8 @@
-/** An operation was refused or could not be completed. `details` are lines with the cause and how to continue. */
+/** An operation was refused or could not be completed. */
 export class OperationError<Reason extends string = string> extends Error {
+  /** The kind of failure, for programs. */
   readonly reason: Reason;
+  /** Lines with the cause, and with how to continue. */
   readonly details: readonly string[];
 
   constructor(reason: Reason, message: string, options: { details?: readonly string[]; cause?: unknown } = {}) {

@@ -4,6 +4,7 @@ import type { Codec, ConnectOptions, Etcd, Login } from '../library/index.ts';
 
 /** The clock of a cluster. */
 export interface ClusterClock {
+  /** Whether the cluster was started with `clock: 'virtual'`. */
   readonly isVirtual: boolean;
   /** Milliseconds since an arbitrary start. */
   nowMs(): number;
@@ -21,7 +22,7 @@ export type MemberName = string | ClusterMember;
 export interface ClusterNetwork {
   /**
    * Splits the members into groups that cannot reach each other, for example `partition([leader], others)`. A member
-   * that is in no group cannot reach any other member.
+   * that is in no group cannot reach any other member. A client that uses a member without a quorum gets timeouts.
    */
   partition(...groups: readonly (readonly MemberName[])[]): void;
   /** Removes all partitions, message losses and delays. Delayed messages arrive now. */
@@ -56,18 +57,22 @@ export interface ClusterClients {
 
 /** The direction of a fault. An omitted side means any member. */
 export interface Route {
+  /** The member that sends the messages. */
   readonly from?: MemberName | undefined;
+  /** The member that receives the messages. */
   readonly to?: MemberName | undefined;
 }
 
 /** The PEM certificates and key that a client needs to connect to a cluster with TLS. */
 export interface ClientTls {
+  /** The CA that signed the members' certificate. */
   readonly ca: string;
   /**
    * The client certificate. If the cluster has no client certificate, this is the server certificate, so that the field
    * is always set.
    */
   readonly cert: string;
+  /** The private key of `cert`. */
   readonly key: string;
   /** A host name from the server certificate. Set only if that certificate is not valid for the loopback address. */
   readonly serverName?: string;
@@ -75,14 +80,19 @@ export interface ClientTls {
 
 /** A member of a test cluster, which a test can stop, kill, pause and restart. */
 export interface ClusterMember extends AsyncDisposable {
+  /** The name in the member list. */
   readonly name: string;
   /** The 64-bit member id, which etcd prints in hexadecimal. */
   readonly id: bigint;
   /** The URL for clients; undefined with `listen: false`. */
   readonly clientUrl: string | undefined;
+  /** False after `stop` or `kill`, until `restart`. */
   readonly isRunning: boolean;
+  /** True after `pause`, until `resume`. */
   readonly isPaused: boolean;
+  /** Whether the member considers itself the leader. */
   readonly isLeader: boolean;
+  /** Whether the member is a learner, which has no vote. */
   readonly isLearner: boolean;
   /** Stops the member gracefully: a leader transfers its leadership, and all data is written. */
   stop(): Promise<void>;
@@ -108,10 +118,15 @@ export interface StoredKeys {
 
 /** A cluster with a single member. */
 export interface EmbeddedMember extends ClusterMember, StoredKeys {
+  /** The member's client URL; empty with `listen: false`. */
   readonly endpoints: readonly string[];
+  /** With `tls`: the certificates for clients. */
   readonly tls: ClientTls | undefined;
+  /** With `auth`: the root user. */
   readonly credentials: RootCredentials | undefined;
+  /** The system clock or a virtual clock, as the option `clock` has chosen. */
   readonly clock: ClusterClock;
+  /** Opens a client of `etcdctl/client`, as root if authentication is enabled. It is closed with the member. */
   readonly connect: ClusterConnect;
   /** Like `connect`, but returns a client from the npm package etcd3. */
   client(options?: ClientOptions): Etcd3;
@@ -128,11 +143,13 @@ export type ClusterConnectOptions<Value = string, User extends Login = NonNullab
   readonly member?: MemberName | undefined;
 };
 
-/** The signatures follow the signatures of `connect`. */
+/** Opens a client of a test cluster. Its signatures follow the signatures of `connect`. */
 export interface ClusterConnect {
   (options?: ClusterConnectOptions<string, Login> & { readonly values?: undefined }): Promise<Etcd>;
   <Value>(options: ClusterConnectOptions<Value, Login> & { readonly values: Codec<Value> }): Promise<Etcd<Value>>;
+  /** @hidden */
   <Value = string>(options?: ClusterConnectOptions<Value, Login>): Promise<Etcd<Value> | Etcd>;
+  /** @hidden */
   <Value>(options: ClusterConnectOptions<Value, Login> & { readonly values: Codec<Value> }): Promise<Etcd<Value>>;
 }
 
@@ -142,6 +159,7 @@ export interface RootCredentials {
   readonly username: string;
   /** The same name, as `ConnectOptions` calls it. It is not enumerable. */
   readonly name: string;
+  /** The password that the option `auth` has given or generated. */
   readonly password: string;
 }
 
@@ -153,6 +171,7 @@ export type ClientOptions = {
   readonly member?: MemberName | undefined;
 };
 
+/** A running test cluster. */
 export interface Cluster extends StoredKeys, AsyncDisposable {
   /** The current members, in the order in which they were created. */
   readonly members: readonly ClusterMember[];
@@ -162,8 +181,11 @@ export interface Cluster extends StoredKeys, AsyncDisposable {
   readonly tls: ClientTls | undefined;
   /** With `auth`: the root user. */
   readonly credentials: RootCredentials | undefined;
+  /** The system clock or a virtual clock, as the option `clock` has chosen. */
   readonly clock: ClusterClock;
+  /** Simulates faults between the members. */
   readonly network: ClusterNetwork;
+  /** Simulates faults between the clients and the members. */
   readonly clients: ClusterClients;
   /** Opens a client of `etcdctl/client`, as root if authentication is enabled. It is closed with the cluster. */
   readonly connect: ClusterConnect;

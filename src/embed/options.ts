@@ -10,20 +10,21 @@ export type Storage = 'memory' | 'disk';
 export interface TlsOptions {
   /** The CA that signed the server and client certificates. */
   readonly ca?: string | Uint8Array | undefined;
-  /** The members' certificate and key. */
+  /** The members' certificate. */
   readonly cert?: string | Uint8Array | undefined;
+  /** The private key of `cert`. */
   readonly key?: string | Uint8Array | undefined;
   /**
    * The client certificate that `connect()` and `client()` use. If it is set, the members require every client to
-   * present a certificate signed by the CA. With `false`, the members require no client certificate. `false` is the
-   * default if you supply your own certificates.
+   * present a certificate signed by the CA. With `false`, the members require no client certificate. Default: a
+   * generated certificate, or `false` if you supply your own certificates.
    */
   readonly client?: false | { readonly cert: string | Uint8Array; readonly key: string | Uint8Array } | undefined;
 }
 
 /** Options for both members and clusters. Durations are in milliseconds, sizes in bytes; defaults are etcd's. */
 export interface CommonOptions {
-  /** Default: `memory`. */
+  /** Where the members store their log and data. Default: `memory`. */
   readonly storage?: Storage | undefined;
   /**
    * The data directory with storage `disk`. It is kept after the cluster stops, and etcd can start from it. For a
@@ -77,9 +78,9 @@ export interface CommonOptions {
   readonly snapshotCatchUpEntries?: number | undefined;
   /** Database size above which writes are rejected. Default: 2 GiB. */
   readonly quotaBytes?: number | undefined;
-  /** Default: 1.5 MiB. */
+  /** The members reject larger requests. Default: 1.5 MiB. */
   readonly maxRequestBytes?: number | undefined;
-  /** Default: 128. */
+  /** The maximum number of operations in a transaction. Default: 128. */
   readonly maxTxnOps?: number | undefined;
   /** `simple` or `jwt,pub-key=…,priv-key=…,sign-method=…`. Default: `simple`. */
   readonly authToken?: string | undefined;
@@ -94,15 +95,17 @@ export interface CommonOptions {
   readonly watchQueueResponses?: number | undefined;
 }
 
+/** The options of `startCluster` and `useCluster`. */
 export interface ClusterOptions extends CommonOptions {
   /** The number of voting members, 1 to 9. Default: the length of `names`, or 1. */
   readonly size?: number | undefined;
-  /** One name per member. Default: `m1`, `m2`, … */
+  /** One name per member. Default: `m1`, `m2` and so on. */
   readonly names?: readonly string[] | undefined;
 }
 
+/** The options of `startMember`. */
 export interface MemberOptions extends CommonOptions {
-  /** Default: `default`, as in etcd. */
+  /** The member's name. Default: `default`, as in etcd. */
   readonly name?: string | undefined;
 }
 

@@ -18,15 +18,21 @@ interface TestContext {
 
 /** The functions of a test runner that `useCluster` needs. */
 export interface TestHooks {
+  /** The hook in which the cluster is started. */
   readonly beforeAll: Hook;
+  /** The hook in which the cluster is reset. */
   readonly afterEach: Hook;
+  /** The hook in which the cluster is stopped. */
   readonly afterAll: Hook;
 }
 
-/** The same functions, under the names that node:test has for them. */
+/** The functions of `TestHooks`, under the names that node:test has for them. */
 export interface NodeTestHooks {
+  /** The hook in which the cluster is started. */
   readonly before: Hook;
+  /** The hook in which the cluster is reset. */
   readonly afterEach: Hook;
+  /** The hook in which the cluster is stopped. */
   readonly after: Hook;
 }
 

@@ -81,9 +81,9 @@ export interface Etcd<Value = string> extends AsyncDisposable {
    * await etcd.put('app/session', 'x', { ttlSeconds: 60 });
    */
   put(key: Key, value: Value, options?: PutOptions & { readonly previous?: undefined }): Promise<bigint>;
-  /** Writes one key. Resolves with the entry that it replaced. */
+  /** With `previous`, resolves with the entry that the write has replaced. */
   put(key: Key, value: Value, options: PutOptions & { readonly previous: true }): Promise<Entry<Value> | undefined>;
-  /** Writes one key. Resolves with the revision of the change. */
+  /** Writes one key. Resolves with the revision of the change. @hidden */
   put(key: Key, value: Value, options?: PutOptions & { readonly previous?: false | undefined }): Promise<bigint>;
   /**
    * Deletes keys. Resolves with the number of deleted keys.
@@ -91,9 +91,9 @@ export interface Etcd<Value = string> extends AsyncDisposable {
    * const deleted = await etcd.delete({ prefix: 'app/' });
    */
   delete(keys: KeyRange, options?: CallOptions & { readonly previous?: undefined }): Promise<bigint>;
-  /** Deletes keys. Resolves with the deleted entries. */
+  /** With `previous`, resolves with the deleted entries. */
   delete(keys: KeyRange, options: CallOptions & { readonly previous: true }): Promise<Entry<Value>[]>;
-  /** Deletes keys. Resolves with the number of deleted keys. */
+  /** Deletes keys. Resolves with the number of deleted keys. @hidden */
   delete(keys: KeyRange, options?: CallOptions & { readonly previous?: false | undefined }): Promise<bigint>;
   /**
    * Runs the operations in `do` atomically if all conditions hold, and otherwise the operations in `else`.
@@ -135,7 +135,7 @@ export interface Etcd<Value = string> extends AsyncDisposable {
    * cluster was restored from a snapshot.
    * @example
    * for await (const change of await etcd.watch({ prefix: 'config/' }, { signal })) {
-   *   console.log(change.type, change.key);
+   *   console.log(change.key, change.type === 'put' ? change.entry.value : 'was deleted');
    * }
    */
   watch(
@@ -153,6 +153,7 @@ export interface Etcd<Value = string> extends AsyncDisposable {
   /**
    * This overload matches options that contradict each other. Such a call rejects at run time, so its return type is
    * made unusable on purpose.
+   * @hidden
    */
   watch(
     keys: KeyRange,

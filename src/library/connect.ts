@@ -16,9 +16,9 @@ export function connect(options?: ConnectOptions<string, Login> & { readonly val
 export function connect<Value>(
   options: ConnectOptions<Value, Login> & { readonly values: Codec<Value> },
 ): Promise<Etcd<Value>>;
-/** If the type of the options leaves `values` open, the client may have strings or the values of that codec. */
+/** If the type of the options leaves `values` open, the client may have strings or the values of that codec. @hidden */
 export function connect<Value = string>(options?: ConnectOptions<Value, Login>): Promise<Etcd<Value> | Etcd>;
-/** This signature repeats the second, because `Parameters` and `ReturnType` see only the last signature. */
+/** This signature repeats the second, because `Parameters` and `ReturnType` see only the last signature. @hidden */
 export function connect<Value>(
   options: ConnectOptions<Value, Login> & { readonly values: Codec<Value> },
 ): Promise<Etcd<Value>>;

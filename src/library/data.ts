@@ -35,15 +35,21 @@ export type Expiry =
  * combination. A program can therefore add `lease` to any operation without a type error.
  */
 export interface LeaseOrTtl {
+  /** The key is deleted when this lease ends. */
   readonly lease?: LeaseChoice | undefined;
+  /** The key is deleted after this time. */
   readonly ttlSeconds?: number | undefined;
 }
 
 /** A key with its value and the revisions at which it was created and last modified. */
 export interface Entry<Value = string> {
+  /** The key, without the prefix of a `namespace`. */
   readonly key: string;
+  /** The value, decoded by the client's codec. */
   readonly value: Value;
+  /** The revision at which the key was created. */
   readonly createRevision: bigint;
+  /** The revision at which the key was last written. */
   readonly modRevision: bigint;
   /** The number of changes since the key was created. */
   readonly version: bigint;
@@ -93,8 +99,11 @@ export type Operation<Value> =
  * one revision.
  */
 export interface Transaction<Value> {
+  /** The conditions. Without any, `do` runs. */
   readonly if?: readonly Condition<Value>[] | undefined;
+  /** The operations that run if every condition holds. */
   readonly do?: readonly SingleOperation<Value>[] | undefined;
+  /** The operations that run if a condition fails. */
   readonly else?: readonly SingleOperation<Value>[] | undefined;
 }
 
@@ -102,11 +111,13 @@ export interface Transaction<Value> {
 export interface TransactionResult<Value> {
   /** Whether every condition held. */
   readonly succeeded: boolean;
+  /** The revision of the store after the transaction. */
   readonly revision: bigint;
   /** One result for each operation that ran. */
   readonly results: readonly {
     /** The entries that a `get` found, or that a `put` or `delete` with `previous` replaced. */
     readonly entries: readonly Entry<Value>[];
+    /** The number of keys that a `delete` has removed. */
     readonly deleted: bigint;
     /** The result of a nested transaction. */
     readonly transaction?: TransactionResult<Value>;
@@ -136,13 +147,17 @@ export type Change<Value = string> =
 
 /** All changes up to this revision have been delivered. */
 export interface Progress {
+  /** Tells this event from a `Change`. */
   readonly type: 'progress';
+  /** A new watch can continue from the next revision. */
   readonly revision: bigint;
 }
 
 /** The entries of a range, and the revision of the store at which they were read. */
 export interface Reading<Value = string> {
+  /** A watch can continue from the next revision. */
   readonly revision: bigint;
+  /** The entries, in the order that the options ask for. */
   readonly entries: readonly Entry<Value>[];
 }
 

@@ -22,6 +22,7 @@ const BRAND = Symbol.for('etcdctl.EtcdError');
 /** A request failed. */
 export class EtcdError extends Error {
   override readonly name = 'EtcdError';
+  /** The kind of failure. */
   readonly reason: EtcdErrorReason;
   /** The causes of the failure, one sentence each, such as `http://10.0.0.1:2379: connection refused`. */
   readonly causes: readonly string[];

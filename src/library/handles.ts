@@ -24,6 +24,7 @@ export interface Held {
 
 /** A lease that is renewed until `revoke` is called or the process exits. Its keys are deleted when it ends. */
 export interface Lease extends AsyncDisposable {
+  /** The lease ID, which etcdctl prints in hexadecimal. */
   readonly id: bigint;
   /** Fires when the lease is lost: another client revoked it, or it could not be renewed for its whole TTL. */
   readonly lost: AbortSignal;
@@ -114,6 +115,9 @@ export interface LiveMapOptions<Value> {
   readonly onError?: ((error: Error) => void) | undefined;
   /** Closes the map. */
   readonly signal?: AbortSignal | undefined;
-  /** Limits each request. With Infinity, the first load waits until etcd is available. */
+  /**
+   * Limits each request. With Infinity, the first load waits until etcd is available. Default: the `timeoutMs` passed to
+   * `connect`.
+   */
   readonly timeoutMs?: number | undefined;
 }

@@ -5,7 +5,9 @@ import { invalid } from './errors.ts';
 
 /** A key range in the format of etcd's requests. */
 export interface WireRange {
+  /** The first key of the range. */
   readonly key: Uint8Array;
+  /** The key after the range. Absent for a single key. */
   readonly range_end?: Uint8Array;
 }
 

@@ -36,18 +36,20 @@ export interface ConnectOptions<
   readonly user?: User | undefined;
   /** A token, such as a JWT, instead of `user`. It is not renewed. */
   readonly token?: string | undefined;
+  /** The certificates for endpoints that use TLS. */
   readonly tls?:
     | {
         /** The CA certificates for verifying the server. Default: the CAs that Node trusts. */
         readonly ca?: Pem | undefined;
-        /** The client's certificate and private key. */
+        /** The client's certificate. */
         readonly cert?: Pem | undefined;
+        /** The private key of `cert`. */
         readonly key?: Pem | undefined;
         /** The name to expect in the server's certificate, if it differs from the endpoint's host name. */
         readonly serverName?: string | undefined;
       }
     | undefined;
-  /** How values are stored: `text` (default), `bytes`, `json()`, or your own. */
+  /** How values are stored: `text`, `bytes`, `json()`, or your own codec. Default: `text`. */
   readonly values?: Codec<Value> | undefined;
   /** Time limit of a request, over all its attempts, in milliseconds. Default: 5,000. */
   readonly timeoutMs?: number | undefined;
@@ -79,17 +81,17 @@ export interface ReadOptions extends CallOptions {
 export interface ListOptions extends ReadOptions {
   /** The maximum number of keys, at least 1. */
   readonly limit?: number | undefined;
-  /** Default: `key`. */
+  /** The field by which the entries are sorted. Default: `key`. */
   readonly sortBy?: 'key' | 'value' | 'version' | 'createRevision' | 'modRevision' | undefined;
-  /** Default: `ascending`. */
+  /** The direction of the sort. Default: `ascending`. */
   readonly order?: 'ascending' | 'descending' | undefined;
-  /**
-   * This option and the three other `min…Revision` and `max…Revision` options filter keys by their revisions. The
-   * bounds are inclusive.
-   */
+  /** Only keys that were last written at this revision or later. */
   readonly minModRevision?: bigint | undefined;
+  /** Only keys that were last written at this revision or earlier. */
   readonly maxModRevision?: bigint | undefined;
+  /** Only keys that were created at this revision or later. */
   readonly minCreateRevision?: bigint | undefined;
+  /** Only keys that were created at this revision or earlier. */
   readonly maxCreateRevision?: bigint | undefined;
 }
 
@@ -137,7 +139,7 @@ export interface TurnOptions {
 
 /** The options of `lead`. */
 export interface LeadOptions extends TurnOptions {
-  /** The value that `leader` and `observe` return for this leader. */
+  /** The value that `leader` and `observe` return for this leader. Default: an empty string. */
   readonly value?: string | undefined;
   /**
    * Called when the leadership is lost, with an error that names the election and the cause. Not called for `close`.

@@ -8,6 +8,7 @@ type Fields<T> = T extends Uint8Array | bigint | number | string | boolean | und
     ? readonly Fields<Item>[]
     : { readonly [Field in keyof T]?: Fields<T[Field]> | undefined };
 
+/** An RPC with one request and one response. */
 type Unary<Request, Response> = (request?: Fields<Request>, options?: CallOptions) => Promise<Response>;
 
 /** Fields have the names of etcd's .proto files. Bytes are Uint8Array, 64-bit integers bigint, enums numbers. */

@@ -8,7 +8,9 @@ export interface RequestTrace {
   readonly method: string;
   /** The key or the start of the range, with its namespace. */
   readonly key: string | undefined;
+  /** All endpoints that the client may use. */
   readonly endpoints: readonly string[];
+  /** The error, if the request has failed. */
   readonly error?: unknown;
 }
 

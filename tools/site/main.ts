@@ -20,24 +20,8 @@ function copyLinkedFiles(target: string): void {
 }
 
 const installed = installPrograms('tools/site');
-
-/** Runs an installed program, and exits if that program fails. */
-function run(script: string, ...args: string[]): void {
-  const options = { cwd: join(root, 'tools/site'), stdio: 'inherit' } as const;
-  const { status, error } = spawnSync(process.execPath, [join(installed, script), ...args], options);
-  if (error) throw error;
-  if (status !== 0) process.exit(status ?? 1);
-}
-
 copyLinkedFiles(join(installed, '.cache/public'));
-// Every export needs a comment. The types that exports only refer to get pages too, but etcd's messages have no comments.
-run('typedoc/bin/typedoc', '--validation.notDocumented', '--emit', 'none');
-run(
-  'typedoc/bin/typedoc',
-  '--plugin',
-  'typedoc-plugin-missing-exports',
-  '--collapseInternalModule',
-  '--internalModule',
-  'types that are not exported',
-);
-run('vitepress/bin/vitepress.js', ...process.argv.slice(2));
+const command = [join(installed, 'vitepress/bin/vitepress.js'), ...process.argv.slice(2)];
+const { status, error } = spawnSync(process.execPath, command, { cwd: join(root, 'tools/site'), stdio: 'inherit' });
+if (error) throw error;
+process.exit(status ?? 1);

@@ -23,12 +23,15 @@ export interface BackupOptions extends CallOptions {
 
 /** The verified snapshot that `saveBackup` has saved. */
 export interface SavedBackup {
+  /** The file in `directory`. */
   readonly path: string;
-  /** In bytes. */
+  /** The size of the file in bytes. */
   readonly size: number;
   /** The SHA-256 digest of the whole file, in hexadecimal. */
   readonly sha256: string;
+  /** The revision of the snapshot. */
   readonly revision: bigint;
+  /** The number of keys that exist at that revision. */
   readonly keys: number;
   /** The member that sent the snapshot. */
   readonly endpoint: string;
@@ -39,6 +42,7 @@ export interface SavedBackup {
   readonly isCurrent: boolean;
   /** The paths of the older backups that were removed. */
   readonly removed: readonly string[];
+  /** Problems that did not prevent the backup, one sentence each. */
   readonly warnings: readonly string[];
 }
 

@@ -10,7 +10,7 @@ import { withCluster } from './access.ts';
 
 /** The options of `doctor`. */
 export interface DoctorOptions extends CallOptions {
-  /** Default: all but `hash` and `objects`. */
+  /** The checks to run, by the names that `etcdctl doctor --only` takes. Default: all but `hash` and `objects`. */
   readonly checks?: readonly CheckName[] | undefined;
   /** Adds the check `hash`, for which each member reads its whole database. */
   readonly hash?: boolean | undefined;

@@ -88,20 +88,26 @@ export interface Brief {
 
 /** Something that needs attention, found by one check. */
 export interface Finding {
+  /** `fail`, `warn`, or `unknown` if the check could not be made. */
   readonly level: Level;
+  /** One of [the codes](doctor-codes.md), for programs. */
   readonly code: FindingCode;
   /** The name of the affected member. Absent if the finding concerns the whole cluster or this client. */
   readonly member?: string;
+  /** The problem in words. */
   readonly text: string;
+  /** A shorter text, for a reader who sees the evidence too. */
   readonly brief?: Brief;
 
   /** The command or the action that fixes the problem. */
   readonly fix?: string;
   /** The same fix in parts, if it has commands or a list of edits between its words. */
   readonly fixLines?: readonly FixLine[];
+  /** What to do first. */
   readonly nextStep?: NextStep;
   /** The edits that the fix includes. */
   readonly edits?: readonly Edit[];
+  /** Figures for programs: sizes in bytes, durations in milliseconds, IDs in hexadecimal. */
   readonly values?: Values;
   /** Whether a healthy cluster can get this finding too. Advice never fails a run, even with `--strict`. */
   readonly isAdvice?: boolean;
@@ -190,18 +196,22 @@ export interface ClientNeeds {
 
 /** The verdict of `doctor`, with the findings of each check. */
 export interface DoctorReport {
+  /** The time of the report, the cluster ID and the members. */
   readonly overview?: Overview;
   /** An item for each member whose log or node was read. */
   readonly evidence?: readonly MemberEvidence[];
   /** True if no check failed and no result is unknown. */
   readonly isOk: boolean;
+  /** For each check: its findings, its measurements and what it has skipped. */
   readonly results: readonly CheckResult[];
   /** The findings of all checks. The worst come first, but each cause comes before its symptoms. */
   readonly findings: readonly (Finding & {
+    /** The check that has made the finding. */
     readonly check: CheckName;
     /** If the finding is a consequence of another finding, the index of that root cause in this list. */
     readonly causeIndex?: number;
   })[];
+  /** How long the checks took. */
   readonly tookMs: number;
 }
 

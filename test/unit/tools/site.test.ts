@@ -15,7 +15,6 @@ it.each([
   ['https://example.com/README.md', { href: 'https://example.com/README.md' }],
   ['../README.md#guides', { href: '../index.md#guides' }],
   ['../../README.md#speed', { href: '../files/README.md.txt', copy: { from: 'README.md', to: 'files/README.md.txt' } }],
-  ['../../src/embed/index.ts', { href: '../api/modules/etcdctl.html', target: '_self' }],
   ['../../.ci/run', { href: '../files/ci/run.txt', copy: { from: '.ci/run', to: 'files/ci/run.txt' } }],
 ])('on the site, the link %s of a guide becomes %j', (href, link) => {
   expect(siteLink('guides/keys.md', href)).toEqual(link);

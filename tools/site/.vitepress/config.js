@@ -1,5 +1,5 @@
 // This file is JavaScript, because VitePress and its types are installed only by `npm run docs`.
-import { existsSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { anchorOf } from '../anchors.ts';
 import { siteLink } from '../links.ts';
@@ -36,9 +36,7 @@ function plainMarkdown(markdown) {
       // Vue would evaluate `{{ name }}`.
       if (token.type === 'code_inline') token.attrSet('v-pre', '');
       if (token.type !== 'link_open') continue;
-      const { href, target } = siteLink(env.relativePath, token.attrGet('href'));
-      token.attrSet('href', href);
-      if (target !== undefined) token.attrSet('target', target);
+      token.attrSet('href', siteLink(env.relativePath, token.attrGet('href')).href);
     }
   });
 }
@@ -64,8 +62,6 @@ export default {
   outDir: path('../../../site'),
   cacheDir: path('../node_modules/.cache/vitepress'),
   rewrites: { 'README.md': 'index.md' },
-  // VitePress does not know TypeDoc's pages.
-  ignoreDeadLinks: [(link) => existsSync(path(`../node_modules/.cache/public/${/api\/.*/.exec(link)?.[0]}.html`))],
   // Without an icon, browsers ask for a favicon.ico that does not exist.
   head: [['link', { rel: 'icon', href: 'data:,' }]],
   markdown: { anchor: { slugify: anchorOf }, attrs: { disable: true }, linkify: false, config: plainMarkdown },
