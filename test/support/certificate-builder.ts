@@ -116,7 +116,7 @@ function pss(saltLength: number): Buffer {
 
 function time(days: number): Buffer {
   const text = new Date(Date.now() + days * DAY_MS).toISOString().replaceAll(/[-:T]|\.\d+/g, '');
-  return text < '2050' ? der(0x17, text.slice(2)) : der(0x18, text);
+  return text >= '1950' && text < '2050' ? der(0x17, text.slice(2)) : der(0x18, text);
 }
 
 export const pemOf = (certificates: readonly Issued[]): string =>

@@ -1,6 +1,6 @@
 import { X509Certificate } from 'node:crypto';
 import { isError } from '../../base/index.ts';
-import { OwnFailureCode, type TransportFailure } from '../../protocol/grpc/index.ts';
+import { certificateDate, OwnFailureCode, type TransportFailure } from '../../protocol/grpc/index.ts';
 import { allows } from '../tls/certificate-contents.ts';
 import type { Endpoint } from '../endpoints/endpoints.ts';
 import type { Explanation } from '../errors.ts';
@@ -21,14 +21,14 @@ interface Problem {
 export function certificateProblem(file: string, now: Date = new Date()): Problem | undefined {
   const certificate = read(file);
   if (certificate === undefined) return undefined;
-  const { validFrom, validTo } = certificate;
-  if (new Date(validFrom) > now) return { text: `it is not valid yet: its validity begins on ${day(validFrom)}` };
-  if (new Date(validTo) < now) return { text: `it has expired on ${day(validTo)}`, hasExpired: true };
+  const [from, to] = [certificateDate(certificate.validFrom), certificateDate(certificate.validTo)];
+  if (from > now) return { text: `it is not valid yet: its validity begins on ${day(from)}` };
+  if (to < now) return { text: `it has expired on ${day(to)}`, hasExpired: true };
   if (allows(certificate, 'clientAuth')) return undefined;
   return { text: 'it is not meant for clients (its extended key usage lacks clientAuth)' };
 }
 
-const day = (date: string): string => new Date(date).toISOString().replace('.000Z', 'Z');
+const day = (date: Date): string => date.toISOString().replace('.000Z', 'Z');
 
 function read(file: string): X509Certificate | undefined {
   try {

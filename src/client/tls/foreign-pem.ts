@@ -1,5 +1,6 @@
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { attempt } from '../../base/index.ts';
+import { withoutCommentedBlocks } from '../../protocol/grpc/index.ts';
 
 /**
  * A file format that we cannot read, and the command that converts it to PEM. FILE in the command stands for the file
@@ -19,7 +20,7 @@ type Wanted = 'certificate' | 'key' | 'authorities';
  * @returns PEM text, the format that must be converted first, or undefined if the content is not recognised
  */
 export function readForeignPem(bytes: Buffer, wanted: Wanted): Buffer | ForeignFormat | undefined {
-  const text = decode(bytes);
+  const text = withoutCommentedBlocks(decode(bytes));
   const blocks = [...text.matchAll(/-----BEGIN ([^\r\n]{1,200}?)-----((?:(?!-----BEGIN ).)*?)-----END \1-----/gs)];
   if (blocks.length > 0) {
     if (blocks.some(([, kind]) => kind === 'PKCS7')) return pkcs7('pem');

@@ -6,6 +6,7 @@ import {
   standardChain,
   standardKey,
   type TlsMaterial,
+  withoutCommentedBlocks,
 } from '../../protocol/grpc/index.ts';
 import type { TlsFiles } from '../config.ts';
 import { ClientError, type Explanation } from '../errors.ts';
@@ -191,11 +192,9 @@ function readAuthorities(file: string): { ca: Uint8Array; warnings: string[] } {
 }
 
 const pemKinds = (pem: Uint8Array): string[] =>
-  [
-    ...Buffer.from(pem)
-      .toString('latin1')
-      .matchAll(/-----BEGIN (.{1,200}?)-----/g),
-  ].map((match) => match[1] ?? '');
+  [...withoutCommentedBlocks(Buffer.from(pem).toString('latin1')).matchAll(/-----BEGIN (.{1,200}?)-----/g)].map(
+    (match) => match[1] ?? '',
+  );
 
 function isEncrypted(pem: Uint8Array): boolean {
   return /-----BEGIN ENCRYPTED PRIVATE KEY-----|Proc-Type: 4,ENCRYPTED/.test(Buffer.from(pem).toString('latin1'));

@@ -2,6 +2,7 @@ import { readdirSync, readlinkSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { attempt, builtins, inputLimits, readLimitedFile } from '../../base/index.ts';
 import type { AuthorityPaths } from './types.ts';
+import { withoutCommentedBlocks } from './x509/pem-comments.ts';
 
 /** Default locations of CA bundles, in the order in which Go searches them. Only the first one that exists is used. */
 const usualFiles = [
@@ -21,6 +22,8 @@ const usual = (paths: string[]): string[] => (process.platform === 'win32' ? [] 
 
 const CERTIFICATE = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g;
 
+const certificatesOf = (text = ''): string[] => withoutCommentedBlocks(text).match(CERTIFICATE) ?? [];
+
 /**
  * Reads the system's trusted CA certificates in PEM, from the same places as Go's crypto/x509: a bundle, and the files
  * in some directories, or the store of Windows and macOS.
@@ -30,7 +33,7 @@ export function readSystemAuthorities({ file, directories }: AuthorityPaths = {}
   const certificates = new Set<string>();
   const add = (path: string): boolean => {
     const text = attempt(() => readLimitedFile(path, inputLimits.tlsFile).toString('latin1'));
-    for (const certificate of text?.match(CERTIFICATE) ?? []) certificates.add(certificate);
+    for (const certificate of certificatesOf(text)) certificates.add(certificate);
     return text !== undefined;
   };
   (file === undefined ? usual(usualFiles) : [file]).some(add);
@@ -62,7 +65,7 @@ export function runtimeAuthorities(): string {
   if (tls.getCACertificates !== undefined) return tls.getCACertificates().join('\n');
   const path = process.env['NODE_EXTRA_CA_CERTS'];
   const extra = path ? attempt(() => readLimitedFile(path, inputLimits.tlsFile).toString('latin1')) : undefined;
-  return [...tls.rootCertificates, ...(extra?.match(CERTIFICATE) ?? [])].join('\n');
+  return [...tls.rootCertificates, ...certificatesOf(extra)].join('\n');
 }
 
 /**

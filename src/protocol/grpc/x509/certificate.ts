@@ -122,6 +122,12 @@ function required(element: DerElement | undefined): DerElement {
   return element;
 }
 
+/** Reads a time such as `Jan  1 00:00:00 40 GMT`. `Date` alone would take that year for 2040. */
+export function certificateDate(text: string): Date {
+  const [, time, year] = /^(.*) (\d+) GMT$/.exec(text) ?? [];
+  return new Date(new Date(`${time} 2000 GMT`).setUTCFullYear(Number(year)));
+}
+
 /** Why a certificate is refused. `code` is OpenSSL's code for the same problem, or an `OwnFailureCode`. */
 export interface Problem {
   readonly code: string;

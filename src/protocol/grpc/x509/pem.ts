@@ -4,6 +4,7 @@
  */
 import { parseCertificate, sequenceIn, Tag } from './certificate.ts';
 import { checkEncoding } from './encoding.ts';
+import { withoutCommentedBlocks } from './pem-comments.ts';
 
 export interface PemBlock {
   readonly label: string;
@@ -12,9 +13,9 @@ export interface PemBlock {
 
 export type Pem = string | Uint8Array;
 
-/** Skips text between blocks, and blocks that are damaged. */
+/** Skips text between blocks, and blocks that are damaged or commented out. */
 export function pemBlocks(pem: Pem): PemBlock[] {
-  const parts = Buffer.from(pem).toString('latin1').split('-----BEGIN ').slice(1);
+  const parts = withoutCommentedBlocks(Buffer.from(pem).toString('latin1')).split('-----BEGIN ').slice(1);
   return parts.flatMap((part) => {
     const label = part.slice(0, part.indexOf('-----'));
     const end = part.indexOf(`-----END ${label}-----`);

@@ -11,6 +11,7 @@ import {
   invalid,
   isTrue,
   type Problem,
+  certificateDate,
 } from './certificate.ts';
 import { checkEncoding, hasKnownNames } from './encoding.ts';
 import { constraintsOf, NAME_KINDS } from './name-constraints.ts';
@@ -55,11 +56,10 @@ const MAX_RSA_BITS = 8192;
  * the trusted certificate.
  */
 export function checkUsable(certificate: Certificate, role: Role): Problem | undefined {
-  const { validFrom, validTo } = certificate.x509;
+  const [from, to] = [certificateDate(certificate.x509.validFrom), certificateDate(certificate.x509.validTo)];
   // The comparison is negated so that an invalid date (NaN) also fails the check.
-  if (!(Date.now() <= Date.parse(validTo))) return { code: 'CERT_HAS_EXPIRED', message: 'certificate has expired' };
-  if (!(Date.now() >= Date.parse(validFrom)))
-    return { code: 'CERT_NOT_YET_VALID', message: 'certificate is not yet valid' };
+  if (!(Date.now() <= to.getTime())) return { code: 'CERT_HAS_EXPIRED', message: 'certificate has expired' };
+  if (!(Date.now() >= from.getTime())) return { code: 'CERT_NOT_YET_VALID', message: 'certificate is not yet valid' };
   if (certificate.extensions.some(({ id, isCritical }) => isCritical && !isSupported(certificate, id)))
     return invalid(certificate, 'has an unsupported critical extension');
   const usages = children(extensionOf(certificate, Extension.ExtendedKeyUsage));

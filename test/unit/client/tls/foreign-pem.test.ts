@@ -23,6 +23,11 @@ const forms: Readonly<Record<string, (text: string) => Buffer>> = {
     Buffer.from(Buffer.from(Buffer.from(text).toString('base64').replaceAll(/.{76}/g, '$&\n')).toString('base64')),
   'an indentation': (text) => Buffer.from(text.replaceAll(/^/gm, '    ')),
   'line ends spelled out, in quotes': (text) => Buffer.from(JSON.stringify(text)),
+  'no line breaks': (text) => Buffer.from(text.replaceAll('\n', '')),
+  'spaces as line ends, after a comment': (text) => Buffer.from(`# Issuer: a ${text.replaceAll('\n', ' ')}\n`),
+  'line ends spelled out, after a comment': (text) => Buffer.from(`# Issuer: a\n${text}`.replaceAll('\n', '\\n')),
+  'no line break between its blocks': (text) => Buffer.from(text.replaceAll(/^(-----END.*)\n/gm, '$1')),
+  'a comment before it': (text) => Buffer.from(`# Issuer: a\n#\n${text}`),
   'text before it': (text) => Buffer.from(`Certificate:\n    Data:\n${text}`),
 };
 
@@ -40,6 +45,11 @@ describe.each(Object.keys(forms))('a file with %s', (form) => {
     const certificates = read(pair.cert + other.cert).match(/-----BEGIN.*?-----END CERTIFICATE-----\n/gs) ?? [];
     expect(certificates.map((pem) => new X509Certificate(pem).subject)).toEqual(['CN=first', 'CN=second']);
     expect(createPrivateKey(read(pair.key)).equals(createPrivateKey(pair.key))).toBe(true);
+  });
+
+  it.each(['#', '# ', '  ## ', '// '])('a certificate that is commented out with %j is skipped', (sign) => {
+    const retired = pair.cert.replaceAll(/^(?=.)/gm, sign);
+    expect(read(retired + other.cert + retired)).toBe(read(other.cert));
   });
 });
 

@@ -1,6 +1,7 @@
 import { mkdir, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
+import { pemBlocks } from '../../../../src/protocol/grpc/index.ts';
 import { readSystemAuthorities } from '../../../../src/protocol/grpc/system-authorities.ts';
 import { temporaryFolder } from '../../../support/temporary-folder.ts';
 
@@ -41,3 +42,14 @@ describe('SSL_CERT_FILE and SSL_CERT_DIR', () => {
     expect(readSystemAuthorities({ file: path('missing'), directories: path('empty') })).toEqual([]);
   });
 });
+
+it.each(['# ', '; ', '// ', '\ufeff# ', '\t# retired: '])(
+  'a certificate whose BEGIN line starts with %j is trusted neither in a CA file nor in SSL_CERT_FILE',
+  async (start) => {
+    // Base64 may begin with two slashes too.
+    const text = `${start}${pem('AAAA')}\n${pem('//BB')}\n${pem('CCCC')}\n`;
+    await writeFile(path('commented'), text);
+    expect(pemBlocks(text).map(({ der }) => der.toString('base64'))).toEqual(['//BB', 'CCCC']);
+    expect(found('commented', 'empty')).toBe('CCCC');
+  },
+);

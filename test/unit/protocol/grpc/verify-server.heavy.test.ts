@@ -97,3 +97,11 @@ it('the search for a certificate chain terminates if many CAs sign each other', 
   expect(checks).toHaveBeenCalled();
   expect(checks.mock.calls.length).toBeLessThanOrEqual(100);
 });
+
+it('the year 0040 in a certificate does not mean 2040', () => {
+  const year40 = (Date.parse('0040-06-01') - Date.now()) / 86_400_000;
+  const validFor = (days: [number, number]) =>
+    verify([issue({ subject: commonName('etcd'), issuer: root, extensions: [names(dns('etcd'))], days }).der]);
+  expect(validFor([year40, 30])).toBeUndefined();
+  expect(validFor([-7, year40])).toMatchObject({ code: 'CERT_HAS_EXPIRED' });
+});
