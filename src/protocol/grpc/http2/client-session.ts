@@ -149,6 +149,7 @@ export class ClientSession {
 
   #side(): ConnectionHandler {
     return {
+      opensStreams: true,
       admits: (streamId) => streamId % 2 === 1 && streamId < this.#nextId,
       // Ignore headers for a stream that we have reset. The peer sent them before it received our RST_STREAM.
       headers: (stream, _streamId, headers, isEnd) => stream?.takeHeaders(headers, isEnd),

@@ -23,6 +23,8 @@ import type { Stream, StreamHost } from './stream.ts';
 
 /** The hooks through which the client or the server adds its own behaviour to an HTTP/2 connection. */
 export interface ConnectionHandler extends OutboxHooks, Admission {
+  /** Whether this side opens the streams. The peer then cannot make it send more resets than it has calls. */
+  readonly opensStreams?: boolean;
   /** @param stream undefined if the id belongs to no open stream, because the stream is new or has been reset */
   headers(stream: Stream | undefined, streamId: number, headers: ReceivedHeaders, isEnd: boolean): void;
   goAway(code: number, lastStreamId: number, debug: Buffer): void;
@@ -142,7 +144,10 @@ export class Http2Connection implements StreamHost {
   }
 
   reset(stream: Stream, code: number): void {
-    if (stream.id !== undefined) this.outbox.add(numbersFrame(FrameType.RstStream, stream.id, code));
+    if (stream.id === undefined) return;
+    const frame = numbersFrame(FrameType.RstStream, stream.id, code);
+    if (this.#side.opensStreams === true) this.outbox.addOwn(frame);
+    else this.outbox.add(frame);
   }
 
   forget(stream: Stream): void {

@@ -63,6 +63,7 @@ export class Outbox {
   readonly #hooks: OutboxHooks;
   #frames: Uint8Array[] = [];
   #bytes = 0;
+  #ownFrames = 0;
   /** Streams that have something to send. */
   readonly #ready = new Set<Stream>();
   #lastWriteBytes = 0;
@@ -94,9 +95,15 @@ export class Outbox {
     clearTimeout(this.#postponeTimer);
   }
 
-  /** The number of frames that have not been written to the transport. */
+  /** The number of frames that the peer may have caused, and that have not been written to the transport. */
   get backlog(): number {
-    return this.#frames.length;
+    return this.#frames.length - this.#ownFrames;
+  }
+
+  /** Adds a frame that does not count as backlog, because this side decides how many such frames there can be. */
+  addOwn(frame: Uint8Array): void {
+    this.#ownFrames += 1;
+    this.add(frame);
   }
 
   add(...frames: readonly Uint8Array[]): void {
@@ -174,6 +181,7 @@ export class Outbox {
     const wasFull = this.#bytes >= BATCH_BYTES;
     const isAccepted = writeJoined(this.#transport, this.#frames, this.#bytes);
     this.#frames = [];
+    this.#ownFrames = 0;
     this.#bytes = 0;
     if (!isAccepted) this.#isBlocked = true;
     else if (wasFull) this.schedule();
