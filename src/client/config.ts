@@ -73,7 +73,7 @@ export type Reach = {
   readonly [Name in 'tls' | 'variables' | 'isProxyOptional' | 'trustsRuntime' | 'tunnel' | 'redirects']?:
     | ClientConfig[Name]
     | undefined;
-} & Pick<TlsOptions, 'defaultSni'>;
+} & Partial<Pick<TlsOptions, 'defaultSni'> & Pick<ClientConfig, 'dialTimeoutMs'>>;
 
 /** Names of the TLS files, which are read when the client is opened. */
 export interface TlsFiles {

@@ -1,4 +1,5 @@
 import { EventEmitter } from 'node:events';
+import { isIpAddress } from '../protocol/grpc/address.ts';
 import { forwardEvents } from '../protocol/grpc/late-socket.ts';
 import type { ClientSocket } from '../protocol/grpc/transport.ts';
 
@@ -34,6 +35,9 @@ interface RawTarget {
 
 declare const Bun: { connect(options: RawTarget & { readonly socket: Handlers }): Promise<RawSocket> };
 
+/** Most connections are made within this time, and need no look-up of ours. */
+const LOOKUP_DELAY_MS = 50;
+
 /**
  * A socket that uses Bun's own API. It avoids loading Bun's implementations of Node's modules, which makes a short
  * command 2 ms faster, or 5 ms with TLS. If connecting fails, it retries with Node's API, because our error hints
@@ -62,6 +66,17 @@ export class BunSocket extends EventEmitter implements ClientSocket {
     this.#accepts = accepts;
     this.#dialOther = dialOther;
     Bun.connect({ ...target, socket: this.#handlers() }).catch(() => this.#fallBack());
+    const { hostname } = target;
+    if (hostname === undefined || isIpAddress(hostname)) return;
+    setTimeout(() => void this.#reportLookup(hostname).catch(() => undefined), LOOKUP_DELAY_MS).unref();
+  }
+
+  /** Bun does not say when it has resolved the name. A second look-up tells a silent host from a silent name server. */
+  async #reportLookup(hostname: string): Promise<void> {
+    const isWaiting = (): boolean => this.#connecting && !this.#destroyed && this.#other === undefined;
+    if (!isWaiting()) return;
+    await (await import('node:dns/promises')).lookup(hostname);
+    if (isWaiting()) this.emit('lookup');
   }
 
   get destroyed(): boolean {

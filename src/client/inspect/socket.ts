@@ -39,7 +39,7 @@ export async function withSocket<T>(
   const signal = typeof limit === 'number' ? controller.signal : limit;
   let socket: Socket | undefined;
   try {
-    socket = proxy === undefined ? connect(address) : await openWay(proxy, address, signal);
+    socket = proxy === undefined ? connect({ ...address, noDelay: true }) : await openWay(proxy, address, signal);
     socket.on('error', () => undefined);
     if (socket.connecting) await once(socket, 'connect', { signal });
     return await within(use(socket), { signal });

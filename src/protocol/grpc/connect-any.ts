@@ -14,9 +14,9 @@ export async function connectToHost<Socket extends ClientSocket>(
   signal: AbortSignal,
   lookedUp: () => void = () => {},
 ): Promise<Socket> {
-  if (isIpAddress(host)) return connectAny([host], connect, signal);
-  const { lookup } = await import('node:dns/promises');
-  const found = await lookup(host, { all: true, verbatim: true });
+  const found = isIpAddress(host)
+    ? [{ address: host }]
+    : await (await import('node:dns/promises')).lookup(host, { all: true, verbatim: true });
   signal.throwIfAborted();
   lookedUp();
   const addresses = found.map(({ address }) => address);

@@ -18,6 +18,8 @@ export class TransportFailure extends Error {
   readonly peer: string;
   /** If this is the failure of a direct connection, why an optional proxy has not worked either. */
   proxyProblem?: string;
+  /** If neither an optional proxy nor a direct connection has worked, the error of the way through the proxy. */
+  proxyError?: unknown;
 
   constructor(phase: TransportPhase, code: string, peer: string, message: string, cause?: unknown) {
     super(message, cause === undefined ? undefined : { cause });

@@ -1,5 +1,6 @@
 import { EventEmitter } from 'node:events';
 import { isError } from '../../base/index.ts';
+import { OwnFailureCode } from './errors.ts';
 import { FRAME_HEADER_BYTES, frameHeader, FrameType, PREFACE } from './http2/index.ts';
 import type { ClientSocket } from './transport.ts';
 
@@ -27,10 +28,14 @@ export class GreetedSocket extends EventEmitter implements ClientSocket {
         socket.destroy();
         // The message of an OpenSSL error refers to OpenSSL's source files.
         const hasReason = isError(error) && 'reason' in error && typeof error.reason === 'string';
-        reject(hasReason ? new Error(`TLS: ${String(error.reason)}`, { cause: error }) : error);
+        reject(hasReason ? Object.assign(error, { message: `TLS: ${String(error.reason)}` }) : error);
       };
       const abandon = (): void => fail(signal.reason);
-      const closed = (): void => fail(new Error('the connection was closed'));
+      const closed = (): void => {
+        // A server that has completed the TLS handshake may refuse a client's certificate without an alert.
+        const code = socket.alpnProtocol === 'h2' ? OwnFailureCode.ClosedBeforeSettings : OwnFailureCode.Closed;
+        fail(Object.assign(new Error('the connection was closed'), { code }));
+      };
       const take = (chunk: Buffer): void => {
         received = Buffer.concat([received, chunk]);
         if (received.length < FRAME_HEADER_BYTES) return;

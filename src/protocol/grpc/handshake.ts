@@ -64,15 +64,18 @@ export class Handshake {
 
   /** Adds the problem of an optional proxy to the failure of the direct connection. */
   withProxyProblem(failure: TransportFailure): TransportFailure {
-    if (this.#ways !== undefined && this.#phase !== 'connect') failure.proxyProblem = this.#ways.proxy;
+    if (this.#phase === 'connect') failure.proxyError = this.#ways?.proxyError;
+    else if (this.#ways !== undefined) failure.proxyProblem = this.#ways.proxy;
     return failure;
   }
 
   #unanswered(code: string, message: string): TransportFailure {
     const ways = this.#ways;
-    if (ways !== undefined && this.#phase === 'connect')
-      return new TransportFailure('connect', OwnFailureCode.ProxyFailed, this.#peer, ways.proxy + ways.direct);
-    return this.withProxyProblem(new TransportFailure(this.#phase, code, this.#peer, message));
+    return this.withProxyProblem(
+      ways !== undefined && this.#phase === 'connect'
+        ? new TransportFailure('connect', OwnFailureCode.ProxyFailed, this.#peer, ways.proxy + ways.direct)
+        : new TransportFailure(this.#phase, code, this.#peer, message),
+    );
   }
 }
 

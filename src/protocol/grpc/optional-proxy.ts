@@ -9,8 +9,11 @@ import type { Address, Proxy } from './types.ts';
 
 type TcpAddress = Extract<Address, { kind: 'tcp' }>;
 
-/** How long the proxy is tried alone. The rest of the default dial timeout has to suffice for a login. */
+/** How long the proxy is tried alone, at most. The rest of the dial timeout has to suffice for a login. */
 const PROXY_HEAD_START_MS = 500;
+const PROXY_SHARE_OF_DIAL_TIMEOUT = 0.25;
+/** After a failure in the tunnel, such as a refused certificate, a silent direct way holds up its report for this long. */
+const DIRECT_PATIENCE_MS = 1500;
 
 /** Both sockets are connected and paused. */
 interface Ways<Result> {
@@ -38,8 +41,8 @@ export async function throughProxyOrDirectly<Result>(
     if (!done.signal.aborted) ways.report?.(state);
   };
   note({});
+  let prefix = '';
   const proxied = (async () => {
-    let prefix = '';
     try {
       const tunnel = await openTunnel(proxy, address, done.signal);
       const unanswered = `${proxyName(proxy)} opened a tunnel, but no member answered through it`;
@@ -47,18 +50,21 @@ export async function throughProxyOrDirectly<Result>(
       prefix = `${unanswered}: `;
       return { result: await ways.confirm(tunnel, done.signal) };
     } catch (error) {
-      note({ proxy: prefix + messageOf(error) });
+      note({ proxy: prefix + messageOf(error), proxyError: error });
       throw error;
     }
   })();
+  const giveUp = (): void => done.abort(new Error('no answer'));
+  const limitDirect = (): void => void proxied.catch(() => prefix && setTimeout(giveUp, DIRECT_PATIENCE_MS).unref());
   let timer: NodeJS.Timeout | undefined;
   const direct = new Promise((resolve) => {
-    timer = setTimeout(resolve, PROXY_HEAD_START_MS);
+    const shareMs = (proxy.dialTimeoutMs || Number.POSITIVE_INFINITY) * PROXY_SHARE_OF_DIAL_TIMEOUT;
+    timer = setTimeout(resolve, Math.min(shareMs, PROXY_HEAD_START_MS));
     proxied.catch(resolve);
   }).then(async () => {
     done.signal.throwIfAborted();
     note({ direct: '; a direct connection got no answer' });
-    return { socket: (await connectTcp(address, done.signal)).pause() };
+    return { socket: (await connectTcp(address, done.signal, limitDirect)).pause() };
   });
   direct.catch((error: unknown) => note({ direct: `; a direct connection failed too: ${messageOf(error)}` }));
   const winner = await Promise.any([proxied, direct])

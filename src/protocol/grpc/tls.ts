@@ -78,6 +78,8 @@ export function connectTls(
     rejectUnauthorized: false,
     checkServerIdentity: () => undefined,
   });
+  // Unlike `net.connect`, `tls.connect` has no option for this.
+  socket.setNoDelay();
   if (options.skipVerify === true) return socket;
   return socket.prependOnceListener('secureConnect', () => {
     const error = verifyServer({ host, presented: presentedOn(socket), trusted });

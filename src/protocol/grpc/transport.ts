@@ -33,6 +33,8 @@ export interface WayStates {
   readonly proxy: string;
   /** Empty until a direct connection is tried. */
   readonly direct: string;
+  /** The error that has ended the attempt through the proxy. */
+  readonly proxyError?: unknown;
 }
 
 /** A duplex stream that can be used as a socket, on the client's or the server's side. */

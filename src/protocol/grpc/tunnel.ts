@@ -18,8 +18,8 @@ export async function openTunnel(proxy: Proxy | Tunnel, address: Address, signal
   return throughProxy(proxy, address, signal);
 }
 
-export const connectTcp = ({ host, port }: Pick<Proxy, 'host' | 'port'>, signal: AbortSignal): Promise<Socket> =>
-  connectToHost(host, (ip) => net.connect({ host: ip, port, noDelay: true }), signal);
+export const connectTcp = ({ host, port }: Pick<Proxy, 'host' | 'port'>, signal: AbortSignal, lookedUp?: () => void) =>
+  connectToHost(host, (ip) => net.connect({ host: ip, port, noDelay: true }), signal, lookedUp);
 
 async function throughProxy(proxy: Proxy, address: Address, signal: AbortSignal): Promise<Socket> {
   const { credentials } = proxy;

@@ -15,8 +15,9 @@ export interface Method<Req, Res> {
 /**
  * Is called when a response announces its length. If it returns a function, that function gets the bytes as they
  * arrive, and `decode` gets an empty message. A chunk is valid only during the call.
+ * @param refusal set if the response is above the receive limit. The call fails with it unless a function is returned.
  */
-export type Divert = (messageBytes: number) => ((chunk: Uint8Array) => void) | undefined;
+export type Divert = (messageBytes: number, refusal?: Error) => ((chunk: Uint8Array) => void) | undefined;
 
 /** Where a channel connects to. */
 export type Address =
@@ -73,6 +74,8 @@ export interface Proxy {
   readonly credentials?: string;
   /** Whether to connect directly if no member answers through the proxy. */
   readonly isOptional?: boolean;
+  /** The time to connect, which an optional proxy has to share with the direct connection. 0 means no limit. */
+  readonly dialTimeoutMs?: number | undefined;
 }
 
 export interface ChannelOptions {
