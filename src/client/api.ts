@@ -136,7 +136,7 @@ export interface WatchOptions extends CallBounds {
   readonly yieldCreated?: boolean;
   /**
    * Each time the watch resumes on a new stream, yield the server's "created" response. The caller then knows that the
-   * watch was interrupted, and can read the keys again.
+   * watch was interrupted, and can read the keys again. So a watch without a start revision skips the changes in between.
    */
   readonly yieldResumed?: boolean;
   /**

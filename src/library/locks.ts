@@ -5,7 +5,7 @@ import {
   Mutex,
   type Session,
   untilAnswered,
-  waitForDeletion,
+  untilDeleted,
 } from '../client/concurrency/index.ts';
 import { checkFields } from './check.ts';
 import { reportError } from './errors.ts';
@@ -30,7 +30,7 @@ export async function lock<Value>(scope: Scope<Value>, name: string, options: Tu
       const { claim, revision } = await claimKey(mutex, own, key, signal);
       recovery.accepted();
       if (claim !== undefined) return [mutex, claim];
-      await waitForDeletion(own.client, key, revision + 1n, signal);
+      await untilDeleted(own.client, key, ({ mod_revision }) => mod_revision <= revision, signal);
     }
   });
   return hold(scope, session, claims, options).lock;
@@ -79,13 +79,6 @@ async function claimKey(
   if (owner === 0n)
     throw new MisuseError('refused', `${JSON.stringify(rawText(key))} is a key without a lease, not a lock of etcd3`);
   if (owner !== lease) return { revision };
-  return { revision, claim: { key: rawText(key), revision, untilGone: (stop) => untilKeyGone(session, key, stop) } };
-}
-
-async function untilKeyGone({ client, lease }: Session, key: Uint8Array, signal: AbortSignal): Promise<void> {
-  for (;;) {
-    const { header, kvs } = await untilAnswered(() => client.kv.range({ key }, { signal }), { signal });
-    if (kvs[0]?.lease !== lease) return;
-    await waitForDeletion(client, key, (header?.revision ?? 0n) + 1n, signal);
-  }
+  const untilGone = (stop: AbortSignal) => untilDeleted(client, key, (kv) => kv.lease === lease, stop);
+  return { revision, claim: { key: rawText(key), revision, untilGone } };
 }

@@ -57,7 +57,7 @@ export interface ConnectOptions<
   readonly signal?: AbortSignal | undefined;
   /** Larger requests are not sent. Default: 2 MiB. */
   readonly maxRequestBytes?: number | undefined;
-  /** Larger responses fail. Default: 2 GiB. */
+  /** A larger response fails its call or its watch. Default: 2 GiB. */
   readonly maxResponseBytes?: number | undefined;
 }
 

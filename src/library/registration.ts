@@ -1,5 +1,5 @@
 import { childController, Deadline } from '../base/index.ts';
-import { openSession, type Session, waitForDeletion } from '../client/concurrency/index.ts';
+import { openSession, type Session, untilDeleted } from '../client/concurrency/index.ts';
 import type { CallBounds } from '../client/index.ts';
 import { CALL, checkFields, FUNCTION, TTL } from './check.ts';
 import type { Connection } from './connection.ts';
@@ -92,16 +92,16 @@ class RenewedKey implements Registration {
     return this.#connection.awaitRelease(this.close());
   }
 
-  async #keep(first: Written): Promise<void> {
+  async #keep(first: Session): Promise<void> {
     const { signal } = this.#stop;
     try {
-      for (let written = first; ; written = await this.#writeUntilAccepted({ signal })) {
-        const failure = await this.#untilGone(written);
+      for (let session = first; ; session = await this.#writeUntilAccepted({ signal })) {
+        const failure = await this.#untilGone(session);
         this.isRegistered = false;
         if (signal.aborted) return;
         // If only the watch has failed, the key may still exist.
-        if (failure === undefined || written.session.lost.aborted)
-          reportLoss(lossOf(`the registration of ${JSON.stringify(this.#name)}`, written.session), this.#options);
+        if (failure === undefined || session.lost.aborted)
+          reportLoss(lossOf(`the registration of ${JSON.stringify(this.#name)}`, session), this.#options);
         if (failure !== undefined) await this.#recovery.after(failure, { signal });
       }
     } catch (error) {
@@ -114,16 +114,10 @@ class RenewedKey implements Registration {
    * the same key do not keep overwriting each other.
    * @returns the error, if the key can no longer be watched or its lease can no longer be renewed
    */
-  async #untilGone({ session, revision }: Written): Promise<unknown> {
-    const { client } = this.#connection;
+  async #untilGone(session: Session): Promise<unknown> {
     const held = childController(session.lost, this.#stop.signal);
     try {
-      for (let seen = revision; ; ) {
-        await waitForDeletion(client, this.#key, seen + 1n, held.signal);
-        const { header, kvs } = await client.kv.range({ key: this.#key }, this.#attempt({ signal: held.signal }));
-        if (kvs.length === 0) return undefined;
-        seen = header?.revision ?? 0n;
-      }
+      return await untilDeleted(this.#connection.client, this.#key, () => true, held.signal);
     } catch (error) {
       return held.signal.aborted ? session.lost.reason?.cause : error;
     } finally {
@@ -131,7 +125,7 @@ class RenewedKey implements Registration {
     }
   }
 
-  async #writeUntilAccepted(bounds: CallBounds): Promise<Written> {
+  async #writeUntilAccepted(bounds: CallBounds): Promise<Session> {
     for (;;) {
       try {
         return await this.#write(bounds);
@@ -142,7 +136,7 @@ class RenewedKey implements Registration {
     }
   }
 
-  async #write(bounds: CallBounds): Promise<Written> {
+  async #write(bounds: CallBounds): Promise<Session> {
     const { client } = this.#connection;
     if (this.#session?.lost.aborted !== false)
       this.#session = await openSession(client, this.#ttlSeconds, this.#attempt(bounds));
@@ -150,11 +144,11 @@ class RenewedKey implements Registration {
     if (this.#stop.signal.aborted) this.#dropSession();
     this.#leases.add(session.lease);
     const request = { key: this.#key, value: this.#value, lease: session.lease };
-    const { header } = await client.kv.put(request, this.#attempt(bounds));
+    await client.kv.put(request, this.#attempt(bounds));
     for (const lease of this.#leases) if (lease !== session.lease) this.#leases.delete(lease);
     this.#recovery.accepted();
     this.isRegistered = !this.#stop.signal.aborted;
-    return { session, revision: header?.revision ?? 0n };
+    return session;
   }
 
   get #ttlSeconds(): number {
@@ -170,9 +164,4 @@ class RenewedKey implements Registration {
     void this.#session?.orphan();
     this.#session = undefined;
   }
-}
-
-interface Written {
-  readonly session: Session;
-  readonly revision: bigint;
 }

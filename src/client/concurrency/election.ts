@@ -1,9 +1,8 @@
-import { equalBytes, rawText, rawTextBytes } from '../../base/index.ts';
+import { equalBytes, rawTextBytes } from '../../base/index.ts';
 import type { KeyValue, ResponseHeader } from '../../protocol/wire/index.ts';
 import type { CallBounds } from '../api.ts';
 import { candidacyExpired, notLeader } from './errors.ts';
-import { holdPlace, isCreatedAt, Place, readPlace, untilGone, waitForTurn } from './queue.ts';
-import type { Session } from './session.ts';
+import { Contender, holdPlace, isCreatedAt, readPlace, waitForTurn } from './queue.ts';
 import { untilAnswered } from './until-answered.ts';
 
 /**
@@ -11,32 +10,8 @@ import { untilAnswered } from './until-answered.ts';
  * concurrency.Election. The oldest key in the election's directory belongs to the leader, and holds the value that the
  * leader has proclaimed.
  */
-export class Election {
-  readonly #place: Place;
+export class Election extends Contender {
   #header: ResponseHeader | undefined;
-
-  /** @param onQueued called when etcd has created this session's key */
-  constructor(session: Session, name: string, onQueued?: () => void) {
-    this.#place = new Place(session, name, onQueued);
-  }
-
-  /** This candidate's key: `NAME/LEASE`, with the lease ID in hex. */
-  get key(): string {
-    return rawText(this.#place.key);
-  }
-
-  /**
-   * Create revision of this candidate's key; 0 before `campaign`. It is greater than that of every earlier leader, which
-   * makes it a fencing token.
-   */
-  get revision(): bigint {
-    return this.#place.revision;
-  }
-
-  /** Resolves when this candidate's key is gone. @throws ClientError, ConcurrencyError when the signal fires first */
-  untilGone(signal: AbortSignal): Promise<void> {
-    return untilGone(this.#place, signal);
-  }
 
   /** Header of the last response about this candidate's key. */
   get header(): ResponseHeader | undefined {
@@ -49,58 +24,58 @@ export class Election {
    * @throws ClientError, ConcurrencyError (`context canceled`, `election: session is expired`)
    */
   async campaign(proposal: string, signal?: AbortSignal): Promise<void> {
-    await holdPlace(this.#place, signal, candidacyExpired, async (waiting) => {
+    await holdPlace(this.place, signal, candidacyExpired, async (waiting) => {
       await this.#stand(rawTextBytes(proposal), waiting);
-      const hasWaited = await waitForTurn(this.#place, waiting);
-      if (hasWaited && (await readPlace(this.#place, waiting)) === undefined) throw candidacyExpired();
+      const hasWaited = await waitForTurn(this.place, waiting);
+      if (hasWaited && (await readPlace(this.place, waiting)) === undefined) throw candidacyExpired();
     });
   }
 
   /** Changes the leader's proclaimed value. @throws ClientError, ConcurrencyError when this candidate's key is gone */
   async proclaim(proposal: string, bounds?: CallBounds): Promise<void> {
-    if (this.#place.revision === 0n) throw notLeader();
+    if (this.place.revision === 0n) throw notLeader();
     await this.#put(rawTextBytes(proposal), bounds);
   }
 
   /** Gives up the leadership or the candidacy; does nothing if there is none. @throws ClientError */
   async resign(bounds: CallBounds = {}): Promise<void> {
-    if (this.#place.revision === 0n) return;
+    if (this.place.revision === 0n) return;
     const request = {
-      compare: [isCreatedAt(this.#place.key, this.#place.revision)],
-      success: [{ request_delete_range: { key: this.#place.key } }],
+      compare: [isCreatedAt(this.place.key, this.place.revision)],
+      success: [{ request_delete_range: { key: this.place.key } }],
     };
-    const response = await untilAnswered(() => this.#place.session.client.kv.txn(request, bounds), bounds);
+    const response = await untilAnswered(() => this.place.session.client.kv.txn(request, bounds), bounds);
     this.#header = response.header;
-    this.#place.revision = 0n;
+    this.place.revision = 0n;
   }
 
   async #stand(proposal: Uint8Array, signal: AbortSignal): Promise<void> {
-    const { client, lease } = this.#place.session;
+    const { client, lease } = this.place.session;
     const request = {
-      compare: [isCreatedAt(this.#place.key, 0n)],
-      success: [{ request_put: { key: this.#place.key, value: proposal, lease } }],
-      failure: [{ request_range: { key: this.#place.key } }],
+      compare: [isCreatedAt(this.place.key, 0n)],
+      success: [{ request_put: { key: this.place.key, value: proposal, lease } }],
+      failure: [{ request_range: { key: this.place.key } }],
     };
     const response = await untilAnswered(() => client.kv.txn(request, { signal }), { signal });
     this.#header = response.header;
     const own: KeyValue | undefined = response.responses[0]?.response_range?.kvs[0];
-    this.#place.revision = own?.create_revision ?? response.header?.revision ?? 0n;
-    this.#place.onQueued?.();
+    this.place.revision = own?.create_revision ?? response.header?.revision ?? 0n;
+    this.place.onQueued?.();
     // This session's key existed already, from an earlier campaign. Update its value if the proposal has changed.
     if (own !== undefined && !equalBytes(own.value, proposal)) await this.#put(proposal, { signal });
   }
 
   async #put(value: Uint8Array, bounds?: CallBounds): Promise<void> {
-    const { client, lease } = this.#place.session;
+    const { client, lease } = this.place.session;
     const response = await client.kv.txn(
       {
-        compare: [isCreatedAt(this.#place.key, this.#place.revision)],
-        success: [{ request_put: { key: this.#place.key, value, lease } }],
+        compare: [isCreatedAt(this.place.key, this.place.revision)],
+        success: [{ request_put: { key: this.place.key, value, lease } }],
       },
       bounds,
     );
     if (!response.succeeded) {
-      this.#place.revision = 0n;
+      this.place.revision = 0n;
       throw notLeader();
     }
     this.#header = response.header;

@@ -1,41 +1,15 @@
-import { rawText } from '../../base/index.ts';
 import type { Compare, Init, ResponseHeader } from '../../protocol/wire/index.ts';
 import type { CallBounds } from '../api.ts';
 import { lockReleased, sessionExpired } from './errors.ts';
-import { holdPlace, isCreatedAt, oldest, Place, readPlace, untilGone, waitForTurn } from './queue.ts';
-import type { Session } from './session.ts';
+import { Contender, holdPlace, isCreatedAt, oldest, readPlace, waitForTurn } from './queue.ts';
 import { untilAnswered } from './until-answered.ts';
 
 /**
  * A distributed lock that uses etcd's key layout, so it also excludes Go's `etcdctl lock` and concurrency.Mutex with
  * the same name. The owner of the oldest key in the lock's directory holds the lock.
  */
-export class Mutex {
-  readonly #place: Place;
+export class Mutex extends Contender {
   #header: ResponseHeader | undefined;
-
-  /** @param onQueued called when etcd has created this session's key */
-  constructor(session: Session, name: string, onQueued?: () => void) {
-    this.#place = new Place(session, name, onQueued);
-  }
-
-  /** This session's key: `NAME/LEASE`, with the lease ID in hex. */
-  get key(): string {
-    return rawText(this.#place.key);
-  }
-
-  /**
-   * Create revision of this session's key; 0 before `lock`. It is greater than that of every earlier holder, which
-   * makes it a fencing token.
-   */
-  get revision(): bigint {
-    return this.#place.revision;
-  }
-
-  /** Resolves when this session's key is gone. @throws ClientError, ConcurrencyError when the signal fires first */
-  untilGone(signal: AbortSignal): Promise<void> {
-    return untilGone(this.#place, signal);
-  }
 
   /** Header of the response that confirmed that the lock is held; undefined before. */
   get header(): ResponseHeader | undefined {
@@ -44,7 +18,7 @@ export class Mutex {
 
   /** A comparison for transactions that succeeds only while this session holds the lock. */
   isOwner(): Init<Compare> {
-    return isCreatedAt(this.#place.key, this.#place.revision);
+    return isCreatedAt(this.place.key, this.place.revision);
   }
 
   /**
@@ -53,7 +27,7 @@ export class Mutex {
    * @throws ClientError, ConcurrencyError (`context canceled`, `mutex: session is expired`)
    */
   async lock(signal?: AbortSignal, onWaiting?: () => void): Promise<void> {
-    this.#header = await holdPlace(this.#place, signal, sessionExpired, async (waiting) => {
+    this.#header = await holdPlace(this.place, signal, sessionExpired, async (waiting) => {
       const header = await this.#enqueue(waiting);
       if (header !== undefined) return header;
       onWaiting?.();
@@ -66,7 +40,7 @@ export class Mutex {
    * queue until `unlock`.
    */
   async tryLock(signal?: AbortSignal): Promise<boolean> {
-    this.#header = await holdPlace(this.#place, signal, sessionExpired, (waiting) => this.#enqueue(waiting));
+    this.#header = await holdPlace(this.place, signal, sessionExpired, (waiting) => this.#enqueue(waiting));
     return this.#header !== undefined;
   }
 
@@ -75,9 +49,9 @@ export class Mutex {
    * @throws ClientError, ConcurrencyError when the lock is not held
    */
   async unlock(bounds: CallBounds = {}): Promise<void> {
-    if (this.#place.revision === 0n) throw lockReleased();
-    await untilAnswered(() => this.#place.session.client.kv.deleteRange({ key: this.#place.key }, bounds), bounds);
-    this.#place.revision = 0n;
+    if (this.place.revision === 0n) throw lockReleased();
+    await untilAnswered(() => this.place.session.client.kv.deleteRange({ key: this.place.key }, bounds), bounds);
+    this.place.revision = 0n;
   }
 
   /**
@@ -85,25 +59,25 @@ export class Mutex {
    * undefined.
    */
   async #enqueue(signal: AbortSignal): Promise<ResponseHeader | undefined> {
-    const { client, lease } = this.#place.session;
-    const getOwner = { request_range: oldest(this.#place.directory) };
+    const { client, lease } = this.place.session;
+    const getOwner = { request_range: oldest(this.place.directory) };
     const request = {
-      compare: [isCreatedAt(this.#place.key, 0n)],
-      success: [{ request_put: { key: this.#place.key, lease } }, getOwner],
-      failure: [{ request_range: { key: this.#place.key } }, getOwner],
+      compare: [isCreatedAt(this.place.key, 0n)],
+      success: [{ request_put: { key: this.place.key, lease } }, getOwner],
+      failure: [{ request_range: { key: this.place.key } }, getOwner],
     };
     const response = await untilAnswered(() => client.kv.txn(request, { signal }), { signal });
     const [own, owner] = response.responses.map((each) => each.response_range?.kvs[0]);
-    this.#place.revision = own?.create_revision ?? response.header?.revision ?? 0n;
-    this.#place.onQueued?.();
-    const isHeld = owner === undefined || owner.create_revision === this.#place.revision;
+    this.place.revision = own?.create_revision ?? response.header?.revision ?? 0n;
+    this.place.onQueued?.();
+    const isHeld = owner === undefined || owner.create_revision === this.place.revision;
     return isHeld ? response.header : undefined;
   }
 
   async #awaitTurn(signal: AbortSignal): Promise<ResponseHeader | undefined> {
-    await waitForTurn(this.#place, signal);
+    await waitForTurn(this.place, signal);
     // The lease may have expired during the wait, which deleted the key.
-    const header = await readPlace(this.#place, signal);
+    const header = await readPlace(this.place, signal);
     if (header === undefined) throw sessionExpired();
     return header;
   }

@@ -1,16 +1,16 @@
-import { Deadline, prefixEnd, rawTextBytes } from '../../base/index.ts';
+import { childController, Deadline, prefixEnd, rawText, rawTextBytes } from '../../base/index.ts';
 import {
   type Compare,
   Compare_CompareResult,
   Compare_CompareTarget,
   Event_EventType,
   type Init,
+  type KeyValue,
   type RangeRequest,
   RangeRequest_SortOrder,
   RangeRequest_SortTarget,
   type ResponseHeader,
 } from '../../protocol/wire/index.ts';
-import { linkSignals } from './abort.ts';
 import { cancellationError, type ConcurrencyError, interrupted, lostWatcher } from './errors.ts';
 import type { ConcurrencyClient, Session } from './session.ts';
 import { untilAnswered } from './until-answered.ts';
@@ -19,7 +19,7 @@ import { untilAnswered } from './until-answered.ts';
  * A session's place in the queue for a lock or an election. The owner of the oldest key in the directory `NAME/` holds
  * the lock or is the leader. etcd's Go client uses the same layout.
  */
-export class Place {
+class Place {
   readonly session: Session;
   readonly directory: Uint8Array;
   /** `NAME/LEASE`, with the lease ID in hex. */
@@ -34,6 +34,31 @@ export class Place {
     this.session = session;
     this.directory = directoryOf(name);
     this.key = rawTextBytes(`${name}/${session.lease.toString(16)}`);
+  }
+}
+
+/** What a lock and a candidate in an election have in common. */
+export class Contender {
+  protected readonly place: Place;
+
+  /** @param onQueued called when etcd has created this session's key */
+  constructor(session: Session, name: string, onQueued?: () => void) {
+    this.place = new Place(session, name, onQueued);
+  }
+
+  /** This session's key: `NAME/LEASE`, with the lease ID in hex. */
+  get key(): string {
+    return rawText(this.place.key);
+  }
+
+  /** Create revision of the key, or 0. It is greater than that of every earlier holder, which makes it a fencing token. */
+  get revision(): bigint {
+    return this.place.revision;
+  }
+
+  /** Resolves when the key is gone. @throws ClientError, ConcurrencyError when the signal fires first */
+  untilGone(signal: AbortSignal): Promise<void> {
+    return untilDeleted(this.place.session.client, this.place.key, wasCreatedAt(this.revision), signal);
   }
 }
 
@@ -58,6 +83,8 @@ export const isCreatedAt = (key: Uint8Array, revision: bigint): Init<Compare> =>
   create_revision: revision,
 });
 
+const wasCreatedAt = (revision: bigint) => (kv: KeyValue) => kv.create_revision === revision;
+
 /**
  * Waits until every key in the directory that is older than this session's key is deleted. It watches only the newest
  * of those keys, so that each deletion wakes one waiter.
@@ -76,10 +103,12 @@ export async function waitForTurn({ session, directory, revision }: Place, signa
   };
   for (let hasWaited = false; ; hasWaited = true) {
     if (signal.aborted) throw interrupted();
-    const { header, kvs } = await untilAnswered(() => client.kv.range(youngestBefore, { signal }), { signal });
+    const { kvs } = await untilAnswered(() => client.kv.range(youngestBefore, { signal }), { signal });
     const predecessor = kvs[0];
     if (predecessor === undefined) return hasWaited;
-    await waitForDeletion(client, predecessor.key, (header?.revision ?? 0n) + 1n, signal);
+    await untilDeleted(client, predecessor.key, wasCreatedAt(predecessor.create_revision), signal, {
+      trustsEvent: true,
+    });
   }
 }
 
@@ -93,43 +122,34 @@ export async function readPlace(
 }
 
 /**
- * Resolves when this session's key is gone: its lease has ended, or somebody has deleted it. The next in the queue then
- * holds the lock or is the leader.
+ * Resolves when a read shows that the key is gone. The watch has no start revision, because an old revision would make
+ * etcd scan its history. Instead, the key is read once the watch exists, and again after a deletion or a lost stream.
+ * @param isSame tells the awaited key from a later key with its name
+ * @param trustsEvent saves the read after a deletion, for a caller that reads again anyway
  * @throws ClientError, ConcurrencyError when the signal fires first
  */
-export async function untilGone(place: Place, signal: AbortSignal): Promise<void> {
-  const { session, key } = place;
-  for (let { revision } = place; ; ) {
-    await waitForDeletion(session.client, key, revision + 1n, signal);
-    // `waitForDeletion` also returns after a compaction or a lost stream, so check whether the key is really gone.
-    const header = await readPlace(place, signal);
-    if (header === undefined) return;
-    revision = header.revision;
-  }
-}
-
-/** Resolves when the key may have been deleted. @throws ClientError, ConcurrencyError when the signal fires first */
-export async function waitForDeletion(
+export async function untilDeleted(
   client: ConcurrencyClient,
   key: Uint8Array,
-  startRevision: bigint,
+  isSame: (kv: KeyValue) => boolean,
   signal: AbortSignal,
+  { trustsEvent = false } = {},
 ): Promise<void> {
-  for await (const update of client.watch.watch(
-    { key, startRevision },
-    { signal, yieldResumed: true, checksStart: true },
-  )) {
-    // Return after a compaction or a lost stream, so that the caller reads the key again. The cluster may have been
-    // restored while the stream was down.
-    if (
-      update.created ||
-      update.compactRevision > 0n ||
-      update.events.some((event) => event.type === Event_EventType.DELETE)
-    )
-      return;
-    if (update.canceled) throw cancellationError(update);
+  const stop = childController(signal);
+  const bounds = { signal: stop.signal };
+  const read = () => untilAnswered(() => client.kv.range({ key }, bounds), bounds);
+  // The watch does not await the reads, so that a stuck read cannot delay the news of a deletion.
+  async function follow(resolve: () => void, reject: (error: unknown) => void): Promise<void> {
+    for await (const update of client.watch.watch({ key }, { ...bounds, yieldCreated: true, yieldResumed: true })) {
+      if (update.compactRevision > 0n) return follow(resolve, reject);
+      if (update.canceled) throw cancellationError(update);
+      const hasDeletion = update.events.some(({ type }) => type === Event_EventType.DELETE);
+      if (hasDeletion && trustsEvent) return resolve();
+      if (hasDeletion || update.created) read().then(({ kvs }) => kvs.some(isSame) || resolve(), reject);
+    }
+    throw signal.aborted ? interrupted() : lostWatcher();
   }
-  throw signal.aborted ? interrupted() : lostWatcher();
+  await new Promise<void>((resolve, reject) => void follow(resolve, reject).catch(reject)).finally(() => stop.abort());
 }
 
 /**
@@ -146,7 +166,7 @@ export async function holdPlace<T>(
 ): Promise<T> {
   const { session, key } = place;
   if (signal?.aborted) throw interrupted();
-  const waiting = linkSignals(signal, session.lost);
+  const waiting = childController(signal, session.lost);
   try {
     const result = await wait(waiting.signal);
     // The lease may have expired at the moment when this key became the oldest.
@@ -158,7 +178,7 @@ export async function holdPlace<T>(
     if (session.lost.aborted) throw expired();
     throw signal?.aborted ? interrupted() : error;
   } finally {
-    waiting.release();
+    waiting.abort();
   }
 }
 

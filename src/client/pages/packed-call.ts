@@ -20,9 +20,9 @@ export async function callPackedRange(
   maxMemoryBytes = MAX_MEMORY_BYTES,
 ): Promise<PackedRange> {
   const latest: { large?: LargeResponse | undefined } = {};
-  const divert = (bytes: number) => {
+  const divert = (bytes: number, refusal?: unknown) => {
     latest.large?.discard();
-    latest.large = bytes > maxMemoryBytes ? new LargeResponse() : undefined;
+    latest.large = bytes > maxMemoryBytes && refusal === undefined ? new LargeResponse() : undefined;
     return latest.large?.push;
   };
   try {

@@ -2,6 +2,7 @@ import { equalBytes } from '../../base/index.ts';
 import { GrpcError } from '../../protocol/grpc/index.ts';
 import {
   Event_EventType,
+  WatchCreateRequest_FilterType as Filter,
   type Init,
   type KeyValue,
   type RangeRequest,
@@ -21,15 +22,24 @@ export type Read = (request: Init<RangeRequest>) => Promise<RangeResponse>;
 export class History {
   #header: ResponseHeader | undefined;
   #lastPut: KeyValue | undefined;
+  readonly #seesDeletions: boolean;
 
-  constructor(header?: ResponseHeader) {
+  constructor(header?: ResponseHeader, filters: readonly Filter[] = []) {
     this.#header = header;
+    this.#seesDeletions = !filters.includes(Filter.NODELETE);
   }
 
   record({ header, events }: WatchResponse): void {
     // etcd's gRPC proxy makes up some headers, which have no cluster ID.
     if (header?.cluster_id && header.revision >= (this.#header?.revision ?? 0n)) this.#header = header;
-    this.#lastPut = events.findLast(({ type }) => type === Event_EventType.PUT)?.kv ?? this.#lastPut;
+    const at = events.findLastIndex(({ type }) => type === Event_EventType.PUT);
+    const put = events[at]?.kv;
+    if (put === undefined) return;
+    // A put whose key the same transaction has deleted cannot be read at any revision.
+    if (events.slice(at + 1).some(({ kv }) => kv?.mod_revision === put.mod_revision && equalBytes(kv.key, put.key)))
+      return;
+    // Copy the bytes, because the program that gets the event may change them.
+    this.#lastPut = { ...put, key: new Uint8Array(put.key), value: new Uint8Array(put.value) };
   }
 
   /**
@@ -54,6 +64,7 @@ export class History {
       const put = this.#lastPut;
       if (put === undefined) return undefined;
       const [stored] = (await read({ key: put.key, revision: put.mod_revision })).kvs;
+      if (stored === undefined && !this.#seesDeletions) return undefined;
       const isSame = stored?.mod_revision === put.mod_revision && equalBytes(stored.value, put.value);
       return isSame ? undefined : `its revision ${put.mod_revision} has other contents`;
     } catch (error) {

@@ -3,8 +3,6 @@ import type { Event } from '../../protocol/wire/index.ts';
 /** Tracks the events that a watch has delivered, and the revision at which it resumes after a lost connection. */
 export class Position {
   #next: bigint;
-  /** Events up to this revision have been delivered. */
-  #delivered = 0n;
   /** The latest progress that the server has reported. */
   #reported = 0n;
   #isResumed = false;
@@ -26,9 +24,9 @@ export class Position {
     if (this.#next === 0n) this.#next = revision + 1n;
   }
 
-  /** Call this before each new stream. If the new stream repeats events, they are then not delivered twice. */
+  /** Call this before each new stream. If the new stream begins with earlier events, they are then not delivered. */
   resume(): void {
-    this.#isResumed = this.#delivered > 0n;
+    this.#isResumed = this.#next > 0n;
   }
 
   /**
@@ -37,12 +35,12 @@ export class Position {
    * events while a watch catches up.
    */
   take(events: readonly Event[]): readonly Event[] {
-    const fresh = this.#isResumed ? events.filter((event) => revisionOf(event) > this.#delivered) : events;
+    const beginsEarly = this.#isResumed && revisionOf(events[0]) < this.#next;
+    const fresh = beginsEarly ? events.filter((event) => revisionOf(event) >= this.#next) : events;
     const last = fresh.at(-1);
     if (last === undefined) return fresh;
-    this.#delivered = revisionOf(last);
-    this.#next = this.#delivered + 1n;
-    // Only the first events of a new stream can be repeated ones.
+    this.#next = revisionOf(last) + 1n;
+    // Only the first events of a new stream can be too early.
     this.#isResumed = false;
     return fresh;
   }
@@ -63,4 +61,4 @@ export class Position {
   }
 }
 
-const revisionOf = (event: Event): bigint => event.kv?.mod_revision ?? 0n;
+const revisionOf = (event: Event | undefined): bigint => event?.kv?.mod_revision ?? 0n;

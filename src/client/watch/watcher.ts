@@ -5,6 +5,7 @@ import {
   type WatchRequest,
   type WatchResponse,
 } from '../../protocol/wire/index.ts';
+import { watch } from '../../protocol/wire/services/watch.ts';
 import type { WatchOptions, WatchSpec, WatchUpdate } from '../api.ts';
 import { ClientError } from '../errors.ts';
 import { hasReason } from '../reasons.ts';
@@ -52,6 +53,12 @@ export class UnsentWatchError extends GrpcError {
   }
 }
 
+/**
+ * A shared stream yields this in place of further events if it has cancelled the watch at the server. The stream itself
+ * works, so the watch is created again on it, and has not been interrupted.
+ */
+export const SUSPENDED: WatchResponse = watch.watch.decode(new Uint8Array());
+
 /** A stream of the Watch RPC. */
 export type WatchStream = DuplexStream<Init<WatchRequest>, WatchResponse>;
 
@@ -72,7 +79,7 @@ export class Watcher {
   readonly #spec: WatchSpec;
   readonly #source: WatchSource;
   readonly #options: WatchOptions;
-  readonly #position: Position;
+  #position: Position;
   /** The current stream, once the server has created the watch on it. */
   #live: WatchStream | undefined;
   #isProgressWanted = false;
@@ -88,7 +95,7 @@ export class Watcher {
     this.#spec = spec;
     this.#source = source;
     this.#options = options;
-    this.#history = new History(options.readAt);
+    this.#history = new History(options.readAt, spec.filters);
     this.#position = new Position(spec.startRevision ?? 0n);
   }
 
@@ -129,8 +136,7 @@ export class Watcher {
       throw error;
     });
     const fragments = new Fragments();
-    this.#position.resume();
-    send(stream, this.#createRequest());
+    this.#create(stream);
     const responded = this.#source.expectResponse?.(
       this.#isCreated ? undefined : this.#options.firstUpdateBy?.remainingMs(),
       stream,
@@ -139,7 +145,8 @@ export class Watcher {
       for await (const part of stream) {
         endTurn?.();
         const response = fragments.push(part);
-        if (response === undefined) continue;
+        if (part === SUSPENDED) this.#create(stream);
+        if (part === SUSPENDED || response === undefined) continue;
         if (response.created) {
           responded?.();
           const last = response.canceled
@@ -169,6 +176,12 @@ export class Watcher {
       if (this.#live !== undefined) this.#options.onConnection?.(false);
       this.#live = undefined;
     }
+  }
+
+  #create(stream: WatchStream): void {
+    if (this.#options.yieldResumed && !this.#spec.startRevision) this.#position = new Position(0n);
+    this.#position.resume();
+    send(stream, this.#createRequest());
   }
 
   /**
@@ -206,7 +219,7 @@ export class Watcher {
     // The progress was reported by the old cluster, and would make a quiet watch skip changes of the restored cluster.
     const startsEarlier = this.#position.forgetProgress();
     warn?.(`${reason}; this watch misses all changes before revision ${this.#position.startRevision}`);
-    this.#history = new History();
+    this.#history = new History(undefined, this.#spec.filters);
     if (startsEarlier) throw new GrpcError(StatusCode.Unavailable, reason);
     return undefined;
   }
@@ -263,9 +276,10 @@ export class Watcher {
   #takeCreated(response: WatchResponse, stream: WatchStream): WatchUpdate | undefined {
     this.#position.created(response.header?.revision ?? 0n);
     this.#source.recovery.progressed();
+    const wasSuspended = this.#live === stream;
     this.#live = stream;
     this.#wasDenied = false;
-    this.#options.onConnection?.(true);
+    if (!wasSuspended) this.#options.onConnection?.(true);
     this.#trackProgress(response, stream);
     if (this.#isProgressWanted) this.requestProgress();
     const isFirst = !this.#isCreated;

@@ -113,8 +113,10 @@ export class Deframer {
     if (this.#flags !== IDENTITY && this.#flags !== COMPRESSED) {
       throw new GrpcError(StatusCode.Internal, `received a message with unknown flags ${this.#flags}`);
     }
-    if (this.#missingBytes > this.#maxBytes) throw new ReceiveLimitError(this.#missingBytes, this.#maxBytes);
-    this.#diverted = this.#divert?.(this.#missingBytes);
+    const bytes = this.#missingBytes;
+    const refusal = bytes > this.#maxBytes ? new ReceiveLimitError(bytes, this.#maxBytes) : undefined;
+    this.#diverted = this.#divert?.(bytes, refusal);
+    if (refusal !== undefined && this.#diverted === undefined) throw refusal;
   }
 
   #takeBody(chunk: Uint8Array, offset: number): number {

@@ -67,7 +67,11 @@ interface Run {
 }
 
 /** The contender waits behind another holder, gets its turn, and loses its key twice. */
-async function contend(run: Run, takeTurns: (work: (held: Held) => Promise<void>) => Promise<unknown>): Promise<void> {
+async function contend(
+  run: Run,
+  lastRead: string,
+  takeTurns: (work: (held: Held) => Promise<void>) => Promise<unknown>,
+): Promise<void> {
   const { store } = run;
   let current: Held | undefined;
   const isFirstInQueue = async (): Promise<boolean> =>
@@ -79,13 +83,13 @@ async function contend(run: Run, takeTurns: (work: (held: Held) => Promise<void>
       if (!held.signal.aborted) await once(held.signal, 'abort');
     }),
   );
-  await run.reach('LeaseKeepAlive 1', 'Watch 1');
+  await run.reach('LeaseKeepAlive 1', 'Watch 1', 'Range 2');
   await store.delete('job/other');
   await run.until(isFirstInQueue);
-  await run.reach('Watch 2');
+  await run.reach('Watch 2', 'Range 5');
   await store.delete(current!.key);
   await run.until(isFirstInQueue);
-  await run.reach('LeaseKeepAlive 2', 'Watch 3');
+  await run.reach('LeaseKeepAlive 2', 'Watch 3', lastRead);
   run.heal();
   await store.delete(current!.key);
   await run.until(isFirstInQueue);
@@ -93,24 +97,26 @@ async function contend(run: Run, takeTurns: (work: (held: Held) => Promise<void>
 
 const QUEUE_STEPS = {
   starting: ['LeaseGrant 1', 'LeaseKeepAlive 1', 'Txn 1'],
-  later: ['Range 1', 'Watch 1', 'Range 2', 'Range 3', 'Watch 2', 'Range 4', 'Range 5', 'LeaseRevoke 1'],
+  waiting: ['Range 1', 'Watch 1', 'Range 2', 'Range 3', 'Range 4'],
+  holding: ['Watch 2', 'Range 5', 'Range 6', 'Range 7', 'LeaseRevoke 1'],
 };
-const SECOND_TURN = ['LeaseGrant 2', 'LeaseKeepAlive 2', 'Txn 2'];
+const SECOND_TURN = ['LeaseGrant 2', 'LeaseKeepAlive 2', 'Txn 2', 'Watch 3', 'Range 8'];
 
 const HELPERS = [
   {
     name: 'lead',
     starting: QUEUE_STEPS.starting,
-    later: [...QUEUE_STEPS.later, ...SECOND_TURN, 'Range 6', 'Watch 3'],
-    play: (run: Run) => contend(run, (work) => run.etcd.lead('job', work, { ttlSeconds, onError: run.onError })),
+    later: [...QUEUE_STEPS.waiting, ...QUEUE_STEPS.holding, ...SECOND_TURN, 'Range 9'],
+    play: (run: Run) =>
+      contend(run, 'Range 9', (work) => run.etcd.lead('job', work, { ttlSeconds, onError: run.onError })),
   },
   {
     name: 'withLock',
     // Each call has its own starting phase. A fault during the release can extend into the second call.
-    starting: [...QUEUE_STEPS.starting, 'Watch 2', 'Range 4', 'Range 5', 'LeaseRevoke 1', ...SECOND_TURN, 'Watch 3'],
-    later: ['Range 1', 'Watch 1', 'Range 2', 'Range 3'],
+    starting: [...QUEUE_STEPS.starting, ...QUEUE_STEPS.holding, ...SECOND_TURN],
+    later: QUEUE_STEPS.waiting,
     play: (run: Run) =>
-      contend(run, async (work) => {
+      contend(run, 'Range 8', async (work) => {
         for (;;) {
           const lost = await run.etcd.withLock('job', (held) => work(held).then(() => held.signal), {
             ttlSeconds,
@@ -124,17 +130,17 @@ const HELPERS = [
   {
     name: 'register',
     starting: ['LeaseGrant 1', 'LeaseKeepAlive 1', 'Put 1'],
-    later: ['Watch 1', 'Range 1', 'Put 2', 'Watch 2'],
+    later: ['Watch 1', 'Range 1', 'Range 2', 'Put 2', 'Watch 2', 'Range 3'],
     async play(run: Run): Promise<void> {
       const { etcd, store, onError } = run;
       let registration: Registration | undefined;
       const isRegistered = async () => registration?.isRegistered === true && (await store.count('me')) === 1n;
       run.start(etcd.register('me', 'up', { ttlSeconds, onError }).then((opened) => (registration = opened)));
       await run.until(isRegistered);
-      await run.reach('LeaseKeepAlive 1', 'Watch 1');
+      await run.reach('LeaseKeepAlive 1', 'Watch 1', 'Range 1');
       await store.delete('me');
       await run.until(isRegistered);
-      await run.reach('Watch 2');
+      await run.reach('Watch 2', 'Range 3');
       run.heal();
       await store.delete('me');
       await run.until(isRegistered);
@@ -225,7 +231,8 @@ describe.each(HELPERS)('$name', (helper) => {
     240_000,
   );
 
-  it.each(steps)(
+  // A renewal is repeated after such an error, and only a lost lease is reported.
+  it.each(steps.filter((step) => !step.startsWith('LeaseKeepAlive')))(
     'lead, withLock, register and liveMap report the error "corrupt cluster" if it occurs at the step %s',
     async (step) => {
       const error = etcdErrors.corrupt();

@@ -146,7 +146,7 @@ describe('waiting for a lock', () => {
     await written(io, 'jobs/1669a2036add6cf8\n\n');
     io.interrupt('SIGINT');
     expect(await running).toMatchObject({ code: 0, err: '' });
-    expect(client.requests('watch.watch')).toMatchObject([{ key: bytes('jobs/1'), startRevision: 131n }]);
+    expect(client.requests('watch.watch')).toEqual([{ key: bytes('jobs/1') }]);
   });
 
   it.each(['SIGINT', 'SIGTERM'] as const)('a waiting lock command deletes its own key after %s', async (signal) => {

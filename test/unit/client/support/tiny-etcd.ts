@@ -1,5 +1,5 @@
 import { compareBytes, equalBytes } from '../../../../src/base/index.ts';
-import type { WatchSpec, WatchUpdate } from '../../../../src/client/index.ts';
+import type { WatchOptions, WatchSpec, WatchUpdate } from '../../../../src/client/index.ts';
 import type { ConcurrencyClient } from '../../../../src/client/concurrency/index.ts';
 import type {
   Compare,
@@ -116,7 +116,7 @@ export class TinyEtcd {
         leaseTimeToLive: unused,
         leaseLeases: unused,
       },
-      watch: { watch: (spec, bounds) => this.#watch(spec, bounds?.signal), requestProgress: () => undefined },
+      watch: { watch: (spec, options) => this.#watch(spec, options), requestProgress: () => undefined },
     };
   }
 
@@ -128,7 +128,10 @@ export class TinyEtcd {
     while (this.#leases.has(id) && !isOver(signal)) await this.#news(signal);
   }
 
-  async *#watch(spec: WatchSpec, signal: AbortSignal | undefined): AsyncGenerator<WatchUpdate, undefined, undefined> {
+  async *#watch(
+    spec: WatchSpec,
+    { signal, yieldCreated }: WatchOptions = {},
+  ): AsyncGenerator<WatchUpdate, undefined, undefined> {
     this.requests.push('watch');
     let next = spec.startRevision ?? this.revision + 1n;
     const none = {
@@ -140,6 +143,7 @@ export class TinyEtcd {
       cancelReason: '',
       isProgressNotify: false,
     };
+    if (yieldCreated) yield { ...none, created: true };
     while (!isOver(signal)) {
       if (next <= this.#compacted) {
         yield { ...none, canceled: true, compactRevision: this.#compacted };
