@@ -29,7 +29,12 @@ export function iterate<Options extends CallOptions, Raw extends object, Item>(
       stop.abort();
     }
   }
-  return new OneByOne(run(), make, () => {
+  // The pages are read ahead, so no request may be left that would notice the signal.
+  const makeUnlessAborted = (raw: Raw): Item => {
+    options.signal?.throwIfAborted();
+    return make(raw);
+  };
+  return new OneByOne(run(), makeUnlessAborted, () => {
     isReturned = true;
     stop?.abort();
   });

@@ -144,3 +144,12 @@ describe('keepLastGood', () => {
     expect(undecodable).toEqual(['never', 'a', 'a', 'a', 'a']);
   });
 });
+
+it.each(['list', 'keys'] as const)('%s rejects at the next entry after its signal has fired', async (method) => {
+  const { etcd } = await setUp({ data: { a: '', b: '' } });
+  const stop = new AbortController();
+  const entries = etcd[method]({ prefix: '' }, { signal: stop.signal });
+  await entries.next();
+  stop.abort(new Error('stopped'));
+  await expect(entries.next()).rejects.toBe(stop.signal.reason);
+});
