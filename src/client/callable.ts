@@ -3,6 +3,8 @@ import { GrpcError, type Metadata, type Method } from '../protocol/grpc/index.ts
 import type { CallBounds } from './api.ts';
 import type { Caller, StreamBounds } from './caller.ts';
 import type { Node } from './endpoints/node.ts';
+import { mayConcernResponse, unprovenRefusals } from './outcome.ts';
+import { Attempts } from './retry.ts';
 import { RpcStream } from './rpc-stream.ts';
 
 type ServiceName = keyof typeof Services;
@@ -26,7 +28,7 @@ type StreamConnection = Parameters<Parameters<ICallable<Node>['withConnection']>
  * Converts the internal error of a failed call to the error that is thrown to the client's user. `rpc` is the path of
  * the method, if known.
  */
-export type Fail = (error: unknown, bounds: CallBounds, rpc?: string) => Promise<unknown>;
+export type Fail = (error: unknown, bounds: CallBounds, rpc?: string, attempts?: Attempts) => Promise<unknown>;
 
 /**
  * The adapter for the etcd3 package: its typed RPC clients make their calls through this class, which sends them over
@@ -75,10 +77,15 @@ export class Callable implements ICallable<Node> {
 
   /** @throws ClientError */
   async unary<T>(rpc: Method<unknown, T>, params: unknown, bounds: CallBounds): Promise<T> {
+    const attempts = new Attempts(rpc.path, bounds);
     try {
-      return await this.#caller.unary(rpc, params, bounds);
+      return await this.#caller.unary(rpc, params, bounds, attempts);
     } catch (error) {
-      throw await this.#fail(error, bounds, rpc.path);
+      const failure = await this.#fail(error, bounds, rpc.path, attempts);
+      if (!(error instanceof GrpcError)) throw failure;
+      if (attempts.hasUnknownOutcome || mayConcernResponse(error, () => rpc.encode(params).length))
+        unprovenRefusals.add(error);
+      throw failure;
     }
   }
 

@@ -51,6 +51,8 @@ const TRIES_PER_SIMPLE_TOKEN = 6;
  */
 const MIN_OVERDUE_MS = 50;
 const MAX_OVERDUE_MS = 1000;
+/** The minimum time between two checks, as a share of that time. It is below 1, so that a single call skips no check. */
+const CHECK_SPACING = 0.75;
 const MAX_TOKEN_WAIT_MS = 10_000;
 const OLD_TOKEN_PATIENCE_MS = 3000;
 /**
@@ -81,6 +83,8 @@ export interface StreamBounds extends CallBounds {
  * where and when to retry. Throws GrpcError; `explain/` adds the messages for users.
  */
 export class Caller {
+  /** The number of calls that have succeeded. */
+  successes = 0;
   readonly #balancer: Balancer;
   readonly #token: Token;
   readonly #debug: (text: string) => void;
@@ -109,7 +113,7 @@ export class Caller {
     this.#debug = debug;
   }
 
-  /** The last two parameters are only for the second request of a hedge, which continues its call. */
+  /** @param outer given for the second request of a hedge, which continues its call */
   async unary<Req, Res>(
     method: Method<Req, Res>,
     request: Req,
@@ -122,6 +126,7 @@ export class Caller {
     const { deadline, signal } = bounds;
     let renewals = 0;
     let leaderlessRefusals = 0;
+    attempts.hasUnknownOutcome ||= outer !== undefined;
     for (let attempt = 0; ; attempt++) {
       const node =
         attempt === 0 && repeatable && this.#mayGoAhead()
@@ -158,11 +163,11 @@ export class Caller {
           },
         });
         responded();
-        node.failure = undefined;
-        if (method.path === RANGE) this.#unconfirmedToken = undefined;
+        this.#succeeded(node, method.path);
         return response;
       } catch (error) {
         responded();
+        attempts.noteFailure(node.endpoint, error);
         hedge?.noteEndOfFirst();
         if (hedge?.outcome !== undefined) return hedge.outcome;
         hedge?.cancel();
@@ -204,7 +209,12 @@ export class Caller {
    */
   expectResponse(node: Node, withinMs?: number): () => void {
     const overdueMs = overdueMsOf(withinMs);
-    const timer = setInterval(() => void this.#check(node, 'afterDelay', overdueMs / 2), overdueMs).unref();
+    const timer = setInterval(() => {
+      // Overdue calls share their checks, because each check may open a connection to every endpoint.
+      if (performance.now() < node.checkedAtMs + overdueMs * CHECK_SPACING) return;
+      node.checkedAtMs = performance.now();
+      void this.#check(node, 'afterDelay', overdueMs / 2);
+    }, overdueMs).unref();
     return () => clearInterval(timer);
   }
 
@@ -308,6 +318,12 @@ export class Caller {
    */
   #mayGoAhead(): boolean {
     return !this.isClosed && this.endpointCount === 1 && !this.#token.needsSignIn && !this.#isTokenUnconfirmed();
+  }
+
+  #succeeded(node: Node, path: string): void {
+    this.successes += 1;
+    node.failure = undefined;
+    if (path === RANGE) this.#unconfirmedToken = undefined;
   }
 
   #doubtToken(): void {

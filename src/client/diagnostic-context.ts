@@ -2,25 +2,34 @@ import type { ClientConfig } from './config.ts';
 import type { BadEndpoint, Endpoint } from './endpoints/endpoints.ts';
 import { type Explanation, explanationLines } from './errors.ts';
 import type { MemberAccess, Situation } from './explain/index.ts';
+import { SharedDiagnosis } from './shared-diagnosis.ts';
 
 /** Collects the client's current state, from which explain/ derives the explanations of an error. */
 export class DiagnosticContext {
   readonly #config: ClientConfig;
   readonly #endpoints: readonly (Endpoint | BadEndpoint)[];
-  readonly access: MemberAccess;
+  readonly #access: MemberAccess;
+  /** A call that succeeds may mean that the quorum is back. */
+  readonly #quorum = new SharedDiagnosis<Situation['quorum']>(() => this.#access.successes());
 
   constructor(config: ClientConfig, endpoints: readonly (Endpoint | BadEndpoint)[], access: MemberAccess) {
     this.#config = config;
     this.#endpoints = endpoints;
-    this.access = access;
+    this.#access = access;
+  }
+
+  async quorum(): Promise<Situation['quorum']> {
+    // Without a connection there is nobody to ask, and the limited diagnoses are saved for later.
+    if (!this.#access.nodes.some(({ isConnected }) => isConnected)) return undefined;
+    return this.#quorum.find(async () => (await import('./explain/index.ts')).askQuorum(this.#access));
   }
 
   now(): Situation {
     const { user, jwt, tls, variables, isProxyOptional, tunnel, redirects } = this.#config;
-    const endpoints = new Set([...this.#endpoints, ...this.access.nodes.map(({ endpoint }) => endpoint)]);
+    const endpoints = new Set([...this.#endpoints, ...this.#access.nodes.map(({ endpoint }) => endpoint)]);
     return {
       endpoints: Array.from(endpoints, (endpoint) => {
-        const node = this.access.nodes.find((candidate) => candidate.endpoint === endpoint);
+        const node = this.#access.nodes.find((candidate) => candidate.endpoint === endpoint);
         return { endpoint, failure: node?.failure, isConnected: node?.isConnected ?? false };
       }),
       tls,
@@ -55,8 +64,8 @@ export class WaitingNotice {
   }
 
   async update(): Promise<void> {
-    const { askQuorum, explainEndpoints, withPeerPorts } = await import('./explain/index.ts');
-    const quorum = await askQuorum(this.#situation.access);
+    const { explainEndpoints, withPeerPorts } = await import('./explain/index.ts');
+    const quorum = await this.#situation.quorum();
     const explanations = explainEndpoints({ ...(await withPeerPorts(this.#situation.now())), quorum });
     const text = explanationLines(explanations).join('\n');
     if (text === this.#reported) return;

@@ -12,9 +12,9 @@ import type { KeepAliveStream } from './lease/lease-renewal.ts';
 import type { Node } from './endpoints/node.ts';
 import { within } from './pause.ts';
 import { hasReason } from './reasons.ts';
-import { NEEDS_LEADER } from './retry.ts';
-import { LeaseStream, StreamPool, WatchStream } from './shared-streams/index.ts';
-import { StreamRetryPolicy } from './stream-retry-policy.ts';
+import { isMisconfigured, NEEDS_LEADER } from './retry.ts';
+import { LeaseStream, StreamPool, skippingLargeResponses, WatchStream } from './shared-streams/index.ts';
+import { type StreamKind, StreamRetryPolicy } from './stream-retry-policy.ts';
 import type { StreamSource } from './stream-source.ts';
 import { CreationQueue, Watcher, type WatchStream as SingleWatchStream } from './watch/index.ts';
 
@@ -63,17 +63,12 @@ export class LastingStreams {
       const method = options.packsEvents ? (await import('../protocol/wire/packed-watch.ts')).packedWatch : undefined;
       return etcd3Streams.watch(callable.forStream(options, NEEDS_LEADER, method));
     };
+    const openShared = (signal: AbortSignal) =>
+      etcd3Streams.watch(callable.forStream({ signal }, NEEDS_LEADER, skippingLargeResponses()));
     const openLease = (bounds: CallBounds) =>
       etcd3Streams.keepAlive(callable.forStream({ ...bounds, keepsConnection: true }, NEEDS_LEADER));
     this.#watches = shareStreams
-      ? new StreamPool(
-          caller,
-          () =>
-            new WatchStream(
-              (signal) => openWatch({ signal }),
-              (id) => this.#isProgressOrdered(id),
-            ),
-        )
+      ? new StreamPool(caller, () => new WatchStream(openShared, (id) => this.#isProgressOrdered(id)))
       : { open: openWatch };
     this.#leases = shareStreams
       ? new StreamPool(caller, () => new LeaseStream((signal) => openLease({ signal })), MAX_OLD_LEASE_STREAMS)
@@ -81,7 +76,7 @@ export class LastingStreams {
   }
 
   async *keepAlive(id: bigint, bounds: KeepAliveBounds): AsyncIterable<LeaseKeepAliveResponse> {
-    for await (const response of keepAlive(id, this.#source(this.#leases), bounds)) {
+    for await (const response of keepAlive(id, this.#source(this.#leases, 'renewal'), bounds)) {
       this.#settings.onRenewal?.(id);
       yield response;
     }
@@ -91,7 +86,7 @@ export class LastingStreams {
     const read = async (request: Init<RangeRequest>) =>
       this.#caller.unary((await import('../protocol/wire/services/kv.ts')).kv.range, request, options);
     const source = {
-      ...this.#source(this.#watches),
+      ...this.#source(this.#watches, 'watch'),
       read,
       keepsDeletions: async (memberId: bigint) =>
         (await this.#memberSupports(memberId, 'deletionsAtCompaction')) === true,
@@ -155,17 +150,25 @@ export class LastingStreams {
     }
   }
 
-  #source<Stream extends object>(opener: Opener<Stream>): StreamSource<Stream> {
+  #source<Stream extends object>(opener: Opener<Stream>, kind: StreamKind): StreamSource<Stream> {
     const caller = this.#caller;
-    const recovery = new StreamRetryPolicy(caller, true);
+    const recovery = new StreamRetryPolicy(caller, kind);
     const nodes = new WeakMap<Stream, Node>();
     const nodeOf = (stream: Stream): Node => nodes.get(stream) ?? caller.currentNode;
     return {
       open: async (bounds) => {
-        const stream = await opener.open(bounds);
-        nodes.set(stream, caller.currentNode);
-        recovery.opened(caller.token);
-        return stream;
+        for (;;) {
+          try {
+            const stream = await opener.open(bounds);
+            nodes.set(stream, caller.currentNode);
+            recovery.opened(caller.token);
+            return stream;
+          } catch (error) {
+            // Opening a stream may need a sign-in, which can fail like the stream itself.
+            if (!(error instanceof GrpcError) || isMisconfigured(error)) throw error;
+            await recovery.after(error, bounds);
+          }
+        }
       },
       expectResponse: (withinMs, stream) => caller.expectResponse(nodeOf(stream), withinMs),
       unanswered: (stream) => {

@@ -13,8 +13,10 @@ import { DiagnosticContext, WaitingNotice } from './diagnostic-context.ts';
 import type { MemberEndpoints } from './endpoints/member-endpoints.ts';
 import type { Node } from './endpoints/node.ts';
 import { type MakeNodes, nodeMaker } from './endpoints/node-maker.ts';
+import type { Revisions } from './explain/revisions.ts';
 import type { StreamSettings } from './lasting-streams.ts';
 import { within } from './pause.ts';
+import { SharedDiagnosis } from './shared-diagnosis.ts';
 import { Token } from './token.ts';
 
 /** Callbacks of the client, and functions that tests replace. All are optional. */
@@ -76,6 +78,7 @@ export async function openClient(config: ClientConfig, deps: ClientDeps = {}): P
     },
     health: async (endpoint) => (await import('./explain/index.ts')).fetchHealth(endpoint, config),
     metrics: async (endpoint) => (await import('./explain/index.ts')).fetchPeerMetrics(endpoint, config),
+    successes: () => caller.successes,
     metadata: () => caller.metadata(),
     reach: async (clientUrls) => makeNodes(readEndpoints(clientUrls, config.tls !== undefined)),
   });
@@ -128,19 +131,20 @@ async function firstConnection(balancer: Balancer, bounds: CallBounds): Promise<
 
 /** Returns the function that converts the gRPC error of a call to a ClientError with causes and hints. */
 function failureExplainer(caller: Caller, situation: DiagnosticContext, deps: ClientDeps): Fail {
-  return async (error, bounds, rpc) => {
+  const revisions = { current: new SharedDiagnosis<Revisions>(), compacted: new SharedDiagnosis<Revisions>() };
+  return async (error, bounds, rpc, attempts) => {
     if (!(error instanceof GrpcError)) return error;
-    const { askQuorum, askRevisions, explainCall, hasNoListener, mayLackQuorum, withPeerPorts } = await import(
+    const { askRevisions, explainCall, hasNoListener, mayLackQuorum, withPeerPorts } = await import(
       './explain/index.ts'
     );
     const diagnose = async () => {
-      const quorum = mayLackQuorum(error) ? await askQuorum(situation.access) : undefined;
-      return { ...(await withPeerPorts(situation.now())), quorum, ...(await askRevisions(error, caller)) };
+      const quorum = mayLackQuorum(error) ? await situation.quorum() : undefined;
+      return { ...(await withPeerPorts(situation.now())), quorum, ...(await askRevisions(error, caller, revisions)) };
     };
     const deadline = Deadline.after(deps.diagnosisTimeoutMs ?? Number.POSITIVE_INFINITY);
     const isWanted = !bounds.signal?.aborted && !caller.isClosed;
     const found = isWanted ? await ifInTime(diagnose(), { ...bounds, deadline }) : undefined;
-    const known = { ...(found ?? situation.now()), rpc };
+    const known = { ...(found ?? situation.now()), rpc, attempts: attempts?.failures };
     const failure = explainCall(error, bounds, known);
     if (!failure.obstacle || !isWanted) return failure;
     const isRefused = hasNoListener(known);

@@ -22,6 +22,22 @@ const OF_FORM: ServerReason[] = ['empty-key', 'invalid-put'];
 const OF_SIZE: ServerReason[] = ['too-many-operations', ...TOO_MANY_BYTES];
 const OF_STATE: ServerReason[] = ['overloaded', 'learner', 'unhealthy', 'lease-not-found', 'old-auth-revision'];
 
+/** The errors whose text is a refusal, although their call may have been applied. */
+export const unprovenRefusals = new WeakSet<GrpcError>();
+
+/**
+ * Whether the size limit of a server or a proxy may have refused the response. The text is the same for a request, so
+ * only the size in it tells them apart.
+ */
+export const mayConcernResponse = ({ details, unprocessed }: GrpcError, requestBytes: () => number): boolean =>
+  !unprocessed && hasReason(details, 'send-limit', 'receive-limit') && !details.includes(`(${requestBytes()} vs.`);
+
+/** Whether the user or the request is refused, or its lease is gone. Repeating the request cannot change that. */
+export const isRefusal = ({ code, details }: GrpcError): boolean =>
+  // etcd also uses FailedPrecondition for passing states of a member.
+  (REJECTIONS.has(code) && code !== StatusCode.FailedPrecondition) ||
+  hasReason(details, ...OF_LOGIN, ...OF_SIZE, 'lease-not-found');
+
 function statusOf(error: ClientError): GrpcError {
   const { cause, code = StatusCode.Unknown, message } = error;
   if (cause instanceof ClientError) return statusOf(cause);
@@ -36,7 +52,7 @@ function statusOf(error: ClientError): GrpcError {
 export function mayHaveBeenApplied(error: ClientError | GrpcError, method = ''): boolean {
   const status = error instanceof ClientError ? statusOf(error) : error;
   // Our own limit refuses the answer, not the request.
-  if (status instanceof ReceiveLimitError) return true;
+  if (status instanceof ReceiveLimitError || unprovenRefusals.has(status)) return true;
   if (REJECTIONS.has(status.code) || hasReason(status.details, ...OF_LOGIN, ...OF_FORM, ...OF_SIZE, ...OF_STATE))
     return false;
   // An idempotent call is retried, so an earlier attempt may have been processed even if the last attempt was not.

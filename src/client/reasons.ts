@@ -15,6 +15,10 @@ const TEXTS = {
   'apply-timed-out': /request timed out, waiting for the applied index/,
   'transfer-timed-out': /request timed out, leader transfer/,
   'timed-out': /etcdserver: request timed out/,
+  /** A leader that has stalled cannot confirm that it still leads, and refuses to renew a lease. */
+  'not-primary': /not a primary lessor$/,
+  /** A member that has just started does not know the cluster's version yet. */
+  'not-capable': /etcdserver: not capable$/,
   /** A removed member answers "raft: stopped" until its process exits. */
   stopped: /(etcdserver: server|raft:) stopped$/,
   /** Raft drops a proposal if the member was removed, or is transferring its leadership. */

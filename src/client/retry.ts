@@ -1,5 +1,6 @@
 import { GrpcError, OwnFailureCode, StatusCode, TransportFailure } from '../protocol/grpc/index.ts';
 import type { CallBounds } from './api.ts';
+import type { Endpoint } from './endpoints/endpoints.ts';
 import { boundsError } from './pause.ts';
 import { hasReason } from './reasons.ts';
 
@@ -72,7 +73,7 @@ export const isUnavailable = (error: GrpcError): boolean =>
   !isLearnerRefusal(error) &&
   (error.code === StatusCode.Unavailable ||
     lacksAgreement(error) ||
-    hasReason(error.details, 'leader-changed', 'stopped', 'proposal-dropped'));
+    hasReason(error.details, 'leader-changed', 'stopped', 'proposal-dropped', 'not-primary', 'not-capable'));
 
 /** Whether the endpoint caused the error, not the request. The next call should then use another endpoint. */
 export const isEndpointFault = (error: GrpcError): boolean =>
@@ -133,19 +134,31 @@ export class Attempts {
   #answers = 0;
   #unanswered = 0;
   #learnerRefusals = 0;
+  /** Whether a request that may have been applied was repeated. The last error then proves nothing about the call. */
+  hasUnknownOutcome = false;
+  /** The last error of the call at each endpoint that may have received it, and has not served it. */
+  readonly failures = new Map<Endpoint, GrpcError>();
 
   constructor(path: string, bounds: CallBounds) {
     this.#path = path;
     this.#bounds = bounds;
   }
 
+  noteFailure(endpoint: Endpoint, error: unknown): void {
+    if (error instanceof GrpcError && !error.unprocessed && isEndpointFault(error)) this.failures.set(endpoint, error);
+  }
+
   mayGoOnAfter(error: GrpcError, maxLearnerRefusals: number): boolean {
     if (!isTransportError(error) || !error.unprocessed) this.#answers += 1;
-    if (isUnanswered(error) && !isGivenUp(error)) this.#unanswered += 1;
+    // A proxy may close each connection gracefully after a number of requests, before this request has had its turn.
+    const isDrained = transportFailureOf(error)?.code === OwnFailureCode.GoAway;
+    if (isUnanswered(error) && !isGivenUp(error) && !isDrained) this.#unanswered += 1;
     if (this.#answers >= MAX_ATTEMPTS || this.#unanswered >= MAX_UNANSWERED) return false;
     if (isGivenUp(error) && boundsError(this.#bounds) !== undefined) return false;
     if (isLearnerRefusal(error)) return ++this.#learnerRefusals < maxLearnerRefusals;
-    return mayRepeat(this.#path, error);
+    if (!mayRepeat(this.#path, error)) return false;
+    this.hasUnknownOutcome ||= !error.unprocessed;
+    return true;
   }
 }
 
@@ -157,10 +170,16 @@ export const isTransportError = (error: GrpcError): boolean =>
 const CERTIFICATE_FAILURE =
   /CERT|KEY_USAGE|ISSUER|LEAF_SIGNATURE|UNKNOWN_CA|INVALID_(CA|PURPOSE)|ALERT_(ACCESS_DENIED|HANDSHAKE)/;
 
+/** Returns the failure itself, or the cause of a GrpcError, if that is a TransportFailure. */
+export function transportFailureOf(failure: unknown): TransportFailure | undefined {
+  const cause = failure instanceof GrpcError ? failure.cause : failure;
+  return cause instanceof TransportFailure ? cause : undefined;
+}
+
 /** Whether connecting failed because of a certificate. It will fail again until the certificate is replaced. */
 export function needsOtherCertificate(failure: unknown): boolean {
-  const cause = failure instanceof GrpcError ? failure.cause : failure;
-  return cause instanceof TransportFailure && cause.phase === 'tls' && CERTIFICATE_FAILURE.test(cause.code);
+  const cause = transportFailureOf(failure);
+  return cause?.phase === 'tls' && CERTIFICATE_FAILURE.test(cause.code);
 }
 
 /**

@@ -24,13 +24,13 @@ export function rangeStream({ caller, fail }: StreamParts, request: Init<RangeRe
     call.end();
     return call;
   };
-  return readStream(open, new StreamRetryPolicy(caller, false), bounds, fail);
+  return readStream(open, new StreamRetryPolicy(caller, 'read'), bounds, fail);
 }
 
 export function snapshot({ caller, callable, fail }: StreamParts, bounds: CallBounds) {
   return readStream(
     () => etcd3Streams.snapshot(callable.forStream(bounds)),
-    new StreamRetryPolicy(caller, false),
+    new StreamRetryPolicy(caller, 'read'),
     bounds,
     (error) => fail(error, bounds, '/etcdserverpb.Maintenance/Snapshot'),
   );
@@ -39,7 +39,7 @@ export function snapshot({ caller, callable, fail }: StreamParts, bounds: CallBo
 export function renewOnce({ caller, callable, fail }: StreamParts, id: bigint, bounds: CallBounds) {
   const open = (limits: CallBounds) => etcd3Streams.keepAlive(callable.forStream(limits));
   const responded = caller.expectResponse(caller.currentNode, bounds.deadline?.remainingMs());
-  return keepAliveOnce(id, { open, recovery: new StreamRetryPolicy(caller, false), fail }, bounds).finally(responded);
+  return keepAliveOnce(id, { open, recovery: new StreamRetryPolicy(caller, 'read'), fail }, bounds).finally(responded);
 }
 
 /**

@@ -1,8 +1,9 @@
 import { GrpcError, StatusCode, TransportFailure } from '../protocol/grpc/index.ts';
 import type { CallBounds } from './api.ts';
 import type { Caller } from './caller.ts';
+import { isRefusal } from './outcome.ts';
 import { boundsError, jittered, pause } from './pause.ts';
-import { clientClosed, isLearnerRefusal, isTemporary, isUnavailable, mayBeLost } from './retry.ts';
+import { clientClosed, isLearnerRefusal, isStaleToken, isTemporary, isUnavailable } from './retry.ts';
 
 const FIRST_WAIT_MS = 2;
 const LONGEST_WAIT_MS = 100;
@@ -14,15 +15,22 @@ const MAX_UNEXPECTED_FAILURES = 10;
  */
 const FAILURES_BEFORE_NOTICE = 50;
 
-type PolicyCaller = Pick<Caller, 'renewToken' | 'isClosed' | 'stalled' | 'maxLearnerRefusals' | 'beforeRetry'>;
+type PolicyCaller = Pick<
+  Caller,
+  'renewToken' | 'isClosed' | 'stalled' | 'maxLearnerRefusals' | 'beforeRetry' | 'hasUser'
+>;
 
 /**
- * Decides whether to open a new stream after one has ended, for watches, lease renewals and streamed reads. Like
- * clientv3, retries unless the server has rejected the request itself.
+ * - `renewal` goes on after every error but a refusal, because giving up hands a lock to a second holder.
+ * - `watch` goes on after the errors that are known to pass, as in clientv3.
+ * - `read` also gives up after MAX_UNEXPECTED_FAILURES.
  */
+export type StreamKind = 'renewal' | 'watch' | 'read';
+
+/** Decides whether to open a new stream after a stream has ended. */
 export class StreamRetryPolicy {
   readonly #caller: PolicyCaller;
-  readonly #isLasting: boolean;
+  readonly #kind: StreamKind;
   #hasWorked = false;
   #token: string | undefined;
   #renewals = 0;
@@ -31,13 +39,9 @@ export class StreamRetryPolicy {
   #learnerRefusals = 0;
   #waitMs = FIRST_WAIT_MS;
 
-  /**
-   * @param isLasting true for watches and lease renewals, which retry as long as they can; false for reads, which give
-   * up after MAX_UNEXPECTED_FAILURES
-   */
-  constructor(caller: PolicyCaller, isLasting: boolean) {
+  constructor(caller: PolicyCaller, kind: StreamKind) {
     this.#caller = caller;
-    this.#isLasting = isLasting;
+    this.#kind = kind;
   }
 
   /** Records the token of a new stream. */
@@ -92,7 +96,7 @@ export class StreamRetryPolicy {
       this.#renewals += 1;
       return undefined;
     } catch (failure) {
-      if (failure instanceof GrpcError && mayBeLost(failure)) return failure;
+      if (failure instanceof GrpcError) return failure;
       throw failure;
     }
   }
@@ -105,9 +109,11 @@ export class StreamRetryPolicy {
     // The request worked before, so a response that is not gRPC (a web page, a 404) now comes from a proxy whose
     // backends are down.
     const isProxy = this.#hasWorked && error.cause instanceof TransportFailure;
-    const isInternal = this.#isLasting && error.code === StatusCode.Internal;
-    if (!isInternal && !isProxy && !isTemporary(error) && !isLearnerRefusal(error)) return false;
-    this.#unexpectedFailures += 1;
-    return this.#isLasting || this.#unexpectedFailures <= MAX_UNEXPECTED_FAILURES;
+    if (isProxy || isTemporary(error) || isLearnerRefusal(error))
+      return this.#kind !== 'read' || ++this.#unexpectedFailures <= MAX_UNEXPECTED_FAILURES;
+    if (error.code === StatusCode.Internal) return this.#kind !== 'read';
+    if (this.#kind !== 'renewal' || error.cause instanceof TransportFailure) return false;
+    // While users or roles keep changing, even a new token can be outdated when it arrives. A configured token stays so.
+    return isStaleToken(error.details) ? this.#caller.hasUser || !this.#token : !isRefusal(error);
   }
 }

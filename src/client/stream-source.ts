@@ -18,7 +18,7 @@ export interface StreamSource<Stream> {
    * Starts a timer that checks the connection of a stream if a response is overdue. See Caller.expectResponse.
    */
   expectResponse?(withinMs: number | undefined, stream: Stream): () => void;
-  /** Reports that a stream did not respond in time, so that the next stream takes another way. */
+  /** Reports that a stream has brought no response, so that the next stream takes another way. */
   unanswered?(stream: Stream): void;
   /** See StreamRetryPolicy. */
   readonly recovery: {

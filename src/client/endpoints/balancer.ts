@@ -13,6 +13,8 @@ const HEAD_START_MS = 50;
  * replaces a certificate during a short command.
  */
 const CERTIFICATE_PATIENCE_MS = 1000;
+/** Each failed call moves on to the next endpoint. Without this pause, each would also dial the members that are down. */
+const REDIAL_PAUSE_MS = 500;
 const FIRST_WAIT_MS = 25;
 const LONGEST_WAIT_MS = 1000;
 /** A wait without a deadline is reported after this many seconds. */
@@ -238,7 +240,10 @@ export class Balancer {
    * previous one.
    */
   async #round(signal: AbortSignal): Promise<Node | undefined> {
-    const order = [...this.nodes.slice(this.#turn), ...this.nodes.slice(0, this.#turn)];
+    const hasConnection = this.nodes.some(({ isConnected }) => isConnected);
+    const order = [...this.nodes.slice(this.#turn), ...this.nodes.slice(0, this.#turn)].filter(
+      (node) => !hasConnection || node.isConnected || node.nextDial.hasPassed,
+    );
     const over = new AbortController();
     const stop = (): void => over.abort();
     signal.addEventListener('abort', stop);
@@ -279,7 +284,9 @@ export class Balancer {
       await node.link.connect({ signal });
       return node;
     } catch (error) {
-      if (!signal.aborted) node.failure = error;
+      if (signal.aborted) return undefined;
+      node.failure = error;
+      node.nextDial = Deadline.after(REDIAL_PAUSE_MS);
       return undefined;
     }
   }

@@ -13,6 +13,10 @@ export class Node {
   readonly endpoint: Endpoint;
   /** The last error of this endpoint, a TransportFailure or a GrpcError. Undefined after a successful call. */
   failure: unknown;
+  /** When an overdue response last caused a check of the connection, by `performance.now()`. */
+  checkedAtMs = Number.NEGATIVE_INFINITY;
+  /** After a failure to connect, the endpoint is left alone until this time, provided that another endpoint is connected. */
+  nextDial = Deadline.after(0);
   readonly #makeLink: (endpoint: Endpoint) => Link;
   #link: Link | undefined;
   readonly #trials = new Set<Link>();

@@ -16,6 +16,8 @@ const PATIENCE_MS = 1000;
 export interface MemberAccess {
   /** The configured endpoints. */
   readonly nodes: readonly Node[];
+  /** Returns the number of the client's calls that have succeeded. */
+  successes(): number;
   /** Returns the gRPC metadata for requests to the configured endpoints. */
   metadata(): Metadata;
   /** Returns the answer of `/health` at an endpoint. */

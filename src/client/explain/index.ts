@@ -7,7 +7,7 @@ import { GrpcError, OwnFailureCode, StatusCode, TransportFailure } from '../../p
 import type { CallBounds } from '../api.ts';
 import { ClientError, type Explanation, type Obstacle } from '../errors.ts';
 import { mayHaveBeenApplied } from '../outcome.ts';
-import { isMisconfigured, isTimedOut, needsOtherCertificate } from '../retry.ts';
+import { isMisconfigured, isTimedOut, needsOtherCertificate, transportFailureOf } from '../retry.ts';
 import { goMessage } from './message.ts';
 import { explainPeerPort, mentionPeerPort } from './peer-port.ts';
 import { explainServer } from './server.ts';
@@ -41,8 +41,8 @@ function obstacleOf({ endpoints }: Situation): Obstacle | undefined {
 
 function tlsCodeOf({ endpoints }: Situation): string | undefined {
   const codes = endpoints.map(({ failure, isConnected }) => {
-    const cause = failure instanceof GrpcError ? failure.cause : failure;
-    if (isConnected || !(cause instanceof TransportFailure) || TIMEOUT_CODES.includes(cause.code)) return undefined;
+    const cause = transportFailureOf(failure);
+    if (isConnected || cause === undefined || TIMEOUT_CODES.includes(cause.code)) return undefined;
     return cause.phase === 'tls' || cause.code === OwnFailureCode.ClosedBeforeSettings ? cause.code : undefined;
   });
   return new Set(codes).size === 1 ? codes[0] : undefined;
@@ -52,18 +52,14 @@ const TIMEOUT_CODES: readonly string[] = ['ETIMEDOUT', OwnFailureCode.NoAnswer, 
 
 /** A stalled TLS handshake is silence too. An error from a proxy is an answer, even if it is retried until the deadline. */
 function isSilent({ failure, isConnected }: EndpointState): boolean {
-  const cause = failure instanceof GrpcError ? failure.cause : failure;
-  if (cause instanceof TransportFailure)
-    return ['tls', 'http2'].includes(cause.phase) && TIMEOUT_CODES.includes(cause.code);
+  const cause = transportFailureOf(failure);
+  if (cause !== undefined) return ['tls', 'http2'].includes(cause.phase) && TIMEOUT_CODES.includes(cause.code);
   return isConnected && (!(failure instanceof GrpcError) || failure.code === StatusCode.DeadlineExceeded);
 }
 
 /** Whether every endpoint has refused the connection. */
 export function hasNoListener({ endpoints }: Situation): boolean {
-  return endpoints.every(({ failure }) => {
-    const cause = failure instanceof GrpcError ? failure.cause : failure;
-    return cause instanceof TransportFailure && cause.code === 'ECONNREFUSED';
-  });
+  return endpoints.every(({ failure }) => transportFailureOf(failure)?.code === 'ECONNREFUSED');
 }
 
 /**
@@ -105,24 +101,22 @@ function explainEndpoint(
   situation: Situation,
   limit: DeadlineSource = 'command-timeout',
 ): Explanation | undefined {
-  const { endpoint, failure, isConnected } = state;
+  const { endpoint } = state;
   if ('problem' in endpoint)
     return { endpoint: endpoint.text, cause: endpoint.problem, hint: 'check --endpoints (ETCDCTL_ENDPOINTS)' };
+  // The client may have left the endpoint of the call for a healthy endpoint, or may have connected again.
+  const { attempts } = situation;
+  const wasAsked = attempts?.size ? attempts.has(endpoint) : state.isConnected;
+  const failure = state.failure ?? attempts?.get(endpoint);
   const peerPort = explainPeerPort(state);
   if (peerPort !== undefined) return peerPort;
-  if (failure instanceof TransportFailure) {
-    return mentionPeerPort(state, explainTransport(endpoint, failure, situation));
+  const transport = transportFailureOf(failure);
+  if (transport !== undefined) return mentionPeerPort(state, explainTransport(endpoint, transport, situation));
+  if (failure instanceof GrpcError && failure.code !== StatusCode.DeadlineExceeded) {
+    const cause = explainServer(failure, situation) ?? { cause: failure.details };
+    return { ...cause, endpoint: endpoint.text };
   }
-  if (failure instanceof GrpcError) {
-    if (failure.cause instanceof TransportFailure) {
-      return mentionPeerPort(state, explainTransport(endpoint, failure.cause, situation));
-    }
-    if (failure.code !== StatusCode.DeadlineExceeded) {
-      const cause = explainServer(failure, situation) ?? { cause: failure.details };
-      return { ...cause, endpoint: endpoint.text };
-    }
-  }
-  if (!isConnected) return undefined;
+  if (!wasAsked) return undefined;
   return {
     endpoint: endpoint.text,
     cause: 'connected, but the request was not answered in time',

@@ -1,8 +1,9 @@
-import { GrpcError, OwnFailureCode, TransportFailure } from '../../protocol/grpc/index.ts';
+import { OwnFailureCode } from '../../protocol/grpc/index.ts';
 import type { Reach } from '../config.ts';
 import type { Endpoint } from '../endpoints/endpoints.ts';
 import type { Explanation } from '../errors.ts';
 import { httpGet } from '../inspect/http.ts';
+import { transportFailureOf } from '../retry.ts';
 import type { EndpointState, Situation } from './situation.ts';
 
 /** The timeout for the diagnostic request. It is short, because the request delays the report of the original error. */
@@ -35,7 +36,7 @@ export async function withPeerPorts(situation: Situation): Promise<Situation> {
   const endpoints = await Promise.all(
     situation.endpoints.map(async (state): Promise<EndpointState> => {
       const { endpoint } = state;
-      if ('problem' in endpoint || !suspicious.has(transportFailureOf(state)?.code ?? '')) return state;
+      if ('problem' in endpoint || !suspicious.has(transportFailureOf(state.failure)?.code ?? '')) return state;
       let answer = asked.get(endpoint);
       if (answer === undefined) {
         answer = askMembers(endpoint, situation).catch(() => undefined);
@@ -64,17 +65,12 @@ export function explainPeerPort({ endpoint, clientUrlsOfPeer: urls }: EndpointSt
  */
 export function mentionPeerPort(state: EndpointState, explanation: Explanation): Explanation {
   const { endpoint } = state;
-  const phase = transportFailureOf(state)?.phase;
+  const phase = transportFailureOf(state.failure)?.phase;
   const isDefault =
     'address' in endpoint && endpoint.address.kind === 'tcp' && endpoint.address.port === DEFAULT_PEER_PORT;
   if (!isDefault || (phase !== 'tls' && phase !== 'http2')) return explanation;
   const hint = '2380 is the peer port of etcd by default: the client port is 2379';
   return { ...explanation, hint: explanation.hint === undefined ? hint : `${hint}; else ${explanation.hint}` };
-}
-
-function transportFailureOf({ failure }: EndpointState): TransportFailure | undefined {
-  const cause = failure instanceof GrpcError ? failure.cause : failure;
-  return cause instanceof TransportFailure ? cause : undefined;
 }
 
 /** Returns the client URLs of the member that has this peer port, or undefined if this is not a peer port. */

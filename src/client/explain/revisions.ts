@@ -1,28 +1,32 @@
 import { Deadline } from '../../base/index.ts';
 import type { GrpcError } from '../../protocol/grpc/index.ts';
 import type { Caller } from '../caller.ts';
+import type { SharedDiagnosis } from '../shared-diagnosis.ts';
 import type { Situation } from './situation.ts';
 import { hasReason } from '../reasons.ts';
 
 /** The timeout for the diagnostic request. It is short, because the request delays the report of the original error. */
 const TIMEOUT_MS = 500;
 
+export type Revisions = Pick<Situation, 'revision' | 'compactRevision'>;
+
 /**
  * For an error about a future or compacted revision, fetches the cluster's current or compacted revision, which the
- * error message lacks. Returns an empty object for other errors, or if the request fails.
+ * error message lacks. Returns undefined for other errors, or if the request fails.
  */
 export async function askRevisions(
-  error: GrpcError,
+  { details }: GrpcError,
   caller: Caller,
-): Promise<Pick<Situation, 'revision' | 'compactRevision'>> {
+  shared: Record<'current' | 'compacted', SharedDiagnosis<Revisions>>,
+): Promise<Revisions | undefined> {
   const bounds = { deadline: Deadline.after(TIMEOUT_MS) };
   try {
-    if (hasReason(error.details, 'future-revision')) return await askCurrent(caller, bounds);
-    if (hasReason(error.details, 'compacted')) return await askCompacted(caller, bounds);
+    if (hasReason(details, 'future-revision')) return await shared.current.find(() => askCurrent(caller, bounds));
+    if (hasReason(details, 'compacted')) return await shared.compacted.find(() => askCompacted(caller, bounds));
   } catch {
     // The diagnostic request failed. The caller still reports the original error, only without the revision.
   }
-  return {};
+  return undefined;
 }
 
 type Bounds = { readonly deadline: Deadline };

@@ -56,6 +56,8 @@ export interface Situation extends Reach {
   readonly usesJwt?: boolean;
   /** Path of the RPC that failed, such as `/etcdserverpb.KV/Range`. */
   readonly rpc?: string | undefined;
+  /** The last error of that RPC at each endpoint that may have received it. */
+  readonly attempts?: ReadonlyMap<Endpoint, unknown> | undefined;
   /** The current revision of the cluster. */
   readonly revision?: bigint;
   /** The revision up to which the history has been compacted. */

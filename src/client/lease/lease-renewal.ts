@@ -1,5 +1,5 @@
 import { Deadline, MAX_TIMER_MS } from '../../base/index.ts';
-import { GrpcError } from '../../protocol/grpc/index.ts';
+import { GrpcError, StatusCode } from '../../protocol/grpc/index.ts';
 import type { Init, LeaseKeepAliveRequest, LeaseKeepAliveResponse } from '../../protocol/wire/index.ts';
 import type { CallBounds } from '../api.ts';
 import { boundsError, pause } from '../pause.ts';
@@ -74,6 +74,8 @@ export class Renewal {
   /** @throws GrpcError if the server refuses the renewal, the deadline passes or the signal fires */
   async run(): Promise<Loss> {
     this.#bounds.signal?.addEventListener('abort', () => this.#wake?.());
+    // A known expiry comes from a grant, which has shown that the endpoints lead to etcd.
+    if (this.#expiry.isFinite) this.#source.recovery.progressed();
     while ((this.#end ??= this.#timeIsUp()) === undefined) {
       if (this.#canSend && this.#nextRequest.hasPassed) this.#sendNext();
       await this.#nextChange();
@@ -194,6 +196,8 @@ export class Renewal {
     this.#requests = this.#requests.filter((each) => each !== request);
     if (wasIdle) this.#idle = undefined;
     this.#failure = failure ?? this.#failure;
+    // etcd gives this code to the errors of its inner parts, which another member may not have.
+    if (failure?.code === StatusCode.Unknown) this.#source.unanswered?.(stream);
     if (wasNewest && !this.#isOpening) void this.#open(this.#recover(wasIdle, failure));
   }
 

@@ -11,7 +11,7 @@ import {
   type Stream,
 } from './http2/index.ts';
 import { readMetadata } from './metadata.ts';
-import { canceled, closedChannel, closedStream, deadlineExceeded, lostConnection } from './outcomes.ts';
+import { canceled, closedChannel, closedStream, deadlineExceeded, drainedStream, lostConnection } from './outcomes.ts';
 import { type Ending, isGrpcResponse, type ResponseHeaders, statusOf, withoutTrailers } from './response.ts';
 import { StatusCode } from './status.ts';
 import type { CallOptions, Divert, Metadata, RetiredCall, Status } from './types.ts';
@@ -200,7 +200,8 @@ export class Exchange {
       const unprocessed = this.#isUnsent || isDisowned || connection.wasRejected;
       return lostConnection(failure, unprocessed, connection.lossText);
     }
-    return closedStream(resetCode, connection.peer, this.#setup.options.deadline, isDisowned);
+    if (this.#isUnsent || isDisowned) return drainedStream(connection.peer);
+    return closedStream(resetCode, connection.peer, this.#setup.options.deadline);
   }
 
   #finishWith(trailers: ReceivedHeaders): void {

@@ -1,5 +1,5 @@
 import type { Deadline } from '../../base/index.ts';
-import { GrpcError, TransportFailure } from './errors.ts';
+import { GrpcError, OwnFailureCode, TransportFailure } from './errors.ts';
 import { Http2ErrorCode } from './http2/index.ts';
 import { goCodeName, http2CodeName, StatusCode, statusOfReset } from './status.ts';
 
@@ -24,22 +24,21 @@ export function lostConnection(failure: TransportFailure, unprocessed: boolean, 
   return new GrpcError(StatusCode.Unavailable, text ?? ours, { cause: failure, unprocessed });
 }
 
+/** The connection takes no more streams, and the server has not processed this stream. */
+export function drainedStream(peer: string): GrpcError {
+  const cause = new TransportFailure('stream', OwnFailureCode.GoAway, peer, 'the connection was being closed');
+  const details = 'the stream is rejected because server is draining the connection';
+  return new GrpcError(StatusCode.Unavailable, details, { cause, unprocessed: true });
+}
+
 /** The peer sent RST_STREAM. */
-export function closedStream(
-  code: number,
-  peer: string,
-  deadline: Deadline | undefined,
-  isAfterGoAway: boolean,
-): GrpcError {
+export function closedStream(code: number, peer: string, deadline: Deadline | undefined): GrpcError {
   // The server enforces the deadline too, so its reset can arrive before the local timer fires.
   if (code === Http2ErrorCode.Cancel && deadline?.hasPassed === true) return deadlineExceeded(undefined, false);
   const name = http2CodeName(code);
-  const details = isAfterGoAway
-    ? 'the stream is rejected because server is draining the connection'
-    : `stream terminated by RST_STREAM with error code: ${goCodeName(code)}`;
-  return new GrpcError(statusOfReset(code), details, {
+  return new GrpcError(statusOfReset(code), `stream terminated by RST_STREAM with error code: ${goCodeName(code)}`, {
     cause: new TransportFailure('stream', name, peer, `the peer reset the stream with ${name}`),
-    unprocessed: isAfterGoAway || code === Http2ErrorCode.RefusedStream,
+    unprocessed: code === Http2ErrorCode.RefusedStream,
   });
 }
 

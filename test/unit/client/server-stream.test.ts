@@ -14,8 +14,15 @@ async function* play(items: readonly (number | Error)[]): AsyncGenerator<number,
 
 async function read(...streams: readonly (number | Error)[][]) {
   const recovery = new StreamRetryPolicy(
-    { renewToken: async () => false, isClosed: false, stalled: () => {}, maxLearnerRefusals: 3, beforeRetry: () => {} },
-    false,
+    {
+      renewToken: async () => false,
+      isClosed: false,
+      stalled: () => {},
+      maxLearnerRefusals: 3,
+      beforeRetry: () => {},
+      hasUser: false,
+    },
+    'read',
   );
   const open = vi.fn(async () => play(streams[open.mock.calls.length - 1] ?? []));
   const seen: number[] = [];

@@ -23,8 +23,8 @@ function recoveryOf({ isLasting = true, isClosed = false, renews = false } = {})
   const stalled = vi.fn();
   return {
     recovery: new StreamRetryPolicy(
-      { renewToken, isClosed, stalled, maxLearnerRefusals: 3, beforeRetry: () => {} },
-      isLasting,
+      { renewToken, isClosed, stalled, maxLearnerRefusals: 3, beforeRetry: () => {}, hasUser: false },
+      isLasting ? 'watch' : 'read',
     ),
     renewToken,
     stalled,

@@ -47,6 +47,7 @@ async function explained(
     nodes,
     health: async () => health,
     metrics: async () => parseMetrics(metrics),
+    successes: () => 0,
     metadata: () => ({ token: 'secret' }),
     reach: async (urls) => servers.filter(({ node }) => urls.includes(node.endpoint.text)).map(({ node }) => node),
   };
