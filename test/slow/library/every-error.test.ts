@@ -98,17 +98,17 @@ async function contend(
 const QUEUE_STEPS = {
   starting: ['LeaseGrant 1', 'LeaseKeepAlive 1', 'Txn 1'],
   waiting: ['Range 1', 'Watch 1', 'Range 2', 'Range 3', 'Range 4'],
-  holding: ['Watch 2', 'Range 5', 'Range 6', 'Range 7', 'LeaseRevoke 1'],
+  holding: ['Watch 2', 'Range 5', 'Range 6', 'LeaseRevoke 1'],
 };
-const SECOND_TURN = ['LeaseGrant 2', 'LeaseKeepAlive 2', 'Txn 2', 'Watch 3', 'Range 8'];
+const SECOND_TURN = ['LeaseGrant 2', 'LeaseKeepAlive 2', 'Txn 2', 'Watch 3', 'Range 7'];
 
 const HELPERS = [
   {
     name: 'lead',
     starting: QUEUE_STEPS.starting,
-    later: [...QUEUE_STEPS.waiting, ...QUEUE_STEPS.holding, ...SECOND_TURN, 'Range 9'],
+    later: [...QUEUE_STEPS.waiting, ...QUEUE_STEPS.holding, ...SECOND_TURN, 'Range 8'],
     play: (run: Run) =>
-      contend(run, 'Range 9', (work) => run.etcd.lead('job', work, { ttlSeconds, onError: run.onError })),
+      contend(run, 'Range 8', (work) => run.etcd.lead('job', work, { ttlSeconds, onError: run.onError })),
   },
   {
     name: 'withLock',
@@ -116,7 +116,7 @@ const HELPERS = [
     starting: [...QUEUE_STEPS.starting, ...QUEUE_STEPS.holding, ...SECOND_TURN],
     later: QUEUE_STEPS.waiting,
     play: (run: Run) =>
-      contend(run, 'Range 8', async (work) => {
+      contend(run, 'Range 7', async (work) => {
         for (;;) {
           const lost = await run.etcd.withLock('job', (held) => work(held).then(() => held.signal), {
             ttlSeconds,
