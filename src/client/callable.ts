@@ -3,7 +3,6 @@ import { GrpcError, type Metadata, type Method } from '../protocol/grpc/index.ts
 import type { CallBounds } from './api.ts';
 import type { Caller, StreamBounds } from './caller.ts';
 import type { Node } from './endpoints/node.ts';
-import { mayConcernResponse, unprovenRefusals } from './outcome.ts';
 import { Attempts } from './retry.ts';
 import { RpcStream } from './rpc-stream.ts';
 
@@ -83,6 +82,7 @@ export class Callable implements ICallable<Node> {
     } catch (error) {
       const failure = await this.#fail(error, bounds, rpc.path, attempts);
       if (!(error instanceof GrpcError)) throw failure;
+      const { mayConcernResponse, unprovenRefusals } = await import('./outcome.ts');
       if (attempts.hasUnknownOutcome || mayConcernResponse(error, () => rpc.encode(params).length))
         unprovenRefusals.add(error);
       throw failure;

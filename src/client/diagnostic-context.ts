@@ -1,16 +1,14 @@
 import type { ClientConfig } from './config.ts';
 import type { BadEndpoint, Endpoint } from './endpoints/endpoints.ts';
 import { type Explanation, explanationLines } from './errors.ts';
-import type { MemberAccess, Situation } from './explain/index.ts';
-import { SharedDiagnosis } from './shared-diagnosis.ts';
+import type { MemberAccess, SharedDiagnosis, Situation } from './explain/index.ts';
 
 /** Collects the client's current state, from which explain/ derives the explanations of an error. */
 export class DiagnosticContext {
   readonly #config: ClientConfig;
   readonly #endpoints: readonly (Endpoint | BadEndpoint)[];
   readonly #access: MemberAccess;
-  /** A call that succeeds may mean that the quorum is back. */
-  readonly #quorum = new SharedDiagnosis<Situation['quorum']>(() => this.#access.successes());
+  #quorum: SharedDiagnosis<Situation['quorum']> | undefined;
 
   constructor(config: ClientConfig, endpoints: readonly (Endpoint | BadEndpoint)[], access: MemberAccess) {
     this.#config = config;
@@ -21,7 +19,10 @@ export class DiagnosticContext {
   async quorum(): Promise<Situation['quorum']> {
     // Without a connection there is nobody to ask, and the limited diagnoses are saved for later.
     if (!this.#access.nodes.some(({ isConnected }) => isConnected)) return undefined;
-    return this.#quorum.find(async () => (await import('./explain/index.ts')).askQuorum(this.#access));
+    const explain = await import('./explain/index.ts');
+    // A call that succeeds may mean that the quorum is back.
+    this.#quorum ??= new explain.SharedDiagnosis(() => this.#access.successes());
+    return this.#quorum.find(() => explain.askQuorum(this.#access));
   }
 
   now(): Situation {

@@ -13,10 +13,8 @@ import { DiagnosticContext, WaitingNotice } from './diagnostic-context.ts';
 import type { MemberEndpoints } from './endpoints/member-endpoints.ts';
 import type { Node } from './endpoints/node.ts';
 import { type MakeNodes, nodeMaker } from './endpoints/node-maker.ts';
-import type { Revisions } from './explain/revisions.ts';
 import type { StreamSettings } from './lasting-streams.ts';
 import { within } from './pause.ts';
-import { SharedDiagnosis } from './shared-diagnosis.ts';
 import { Token } from './token.ts';
 
 /** Callbacks of the client, and functions that tests replace. All are optional. */
@@ -131,7 +129,6 @@ async function firstConnection(balancer: Balancer, bounds: CallBounds): Promise<
 
 /** Returns the function that converts the gRPC error of a call to a ClientError with causes and hints. */
 function failureExplainer(caller: Caller, situation: DiagnosticContext, deps: ClientDeps): Fail {
-  const revisions = { current: new SharedDiagnosis<Revisions>(), compacted: new SharedDiagnosis<Revisions>() };
   return async (error, bounds, rpc, attempts) => {
     if (!(error instanceof GrpcError)) return error;
     const { askRevisions, explainCall, hasNoListener, mayLackQuorum, withPeerPorts } = await import(
@@ -139,7 +136,7 @@ function failureExplainer(caller: Caller, situation: DiagnosticContext, deps: Cl
     );
     const diagnose = async () => {
       const quorum = mayLackQuorum(error) ? await situation.quorum() : undefined;
-      return { ...(await withPeerPorts(situation.now())), quorum, ...(await askRevisions(error, caller, revisions)) };
+      return { ...(await withPeerPorts(situation.now())), quorum, ...(await askRevisions(error, caller)) };
     };
     const deadline = Deadline.after(deps.diagnosisTimeoutMs ?? Number.POSITIVE_INFINITY);
     const isWanted = !bounds.signal?.aborted && !caller.isClosed;

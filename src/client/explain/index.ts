@@ -19,6 +19,7 @@ export { askQuorum, fetchHealth, fetchPeerMetrics, type MemberAccess, mayLackQuo
 export { goMessage } from './message.ts';
 export { withPeerPorts } from './peer-port.ts';
 export { askRevisions } from './revisions.ts';
+export { SharedDiagnosis } from './shared-diagnosis.ts';
 export type { EndpointState, Situation } from './situation.ts';
 
 /** Converts the error of a failed call to a ClientError with the message of Go's etcdctl and our explanations. */

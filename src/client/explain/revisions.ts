@@ -1,24 +1,24 @@
 import { Deadline } from '../../base/index.ts';
 import type { GrpcError } from '../../protocol/grpc/index.ts';
 import type { Caller } from '../caller.ts';
-import type { SharedDiagnosis } from '../shared-diagnosis.ts';
+import { SharedDiagnosis } from './shared-diagnosis.ts';
 import type { Situation } from './situation.ts';
 import { hasReason } from '../reasons.ts';
 
 /** The timeout for the diagnostic request. It is short, because the request delays the report of the original error. */
 const TIMEOUT_MS = 500;
 
-export type Revisions = Pick<Situation, 'revision' | 'compactRevision'>;
+type Revisions = Pick<Situation, 'revision' | 'compactRevision'>;
+
+const diagnoses = new WeakMap<Caller, Record<'current' | 'compacted', SharedDiagnosis<Revisions>>>();
 
 /**
  * For an error about a future or compacted revision, fetches the cluster's current or compacted revision, which the
  * error message lacks. Returns undefined for other errors, or if the request fails.
  */
-export async function askRevisions(
-  { details }: GrpcError,
-  caller: Caller,
-  shared: Record<'current' | 'compacted', SharedDiagnosis<Revisions>>,
-): Promise<Revisions | undefined> {
+export async function askRevisions({ details }: GrpcError, caller: Caller): Promise<Revisions | undefined> {
+  const shared = diagnoses.get(caller) ?? { current: new SharedDiagnosis(), compacted: new SharedDiagnosis() };
+  diagnoses.set(caller, shared);
   const bounds = { deadline: Deadline.after(TIMEOUT_MS) };
   try {
     if (hasReason(details, 'future-revision')) return await shared.current.find(() => askCurrent(caller, bounds));

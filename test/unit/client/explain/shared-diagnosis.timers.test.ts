@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { SharedDiagnosis } from '../../../src/client/shared-diagnosis.ts';
+import { SharedDiagnosis } from '../../../../src/client/explain/shared-diagnosis.ts';
 
 beforeEach(() => void vi.useFakeTimers({ toFake: ['performance'] }));
 afterEach(() => void vi.useRealTimers());
