@@ -10,7 +10,7 @@ export { type Readability, readabilityChecker } from './readability.ts';
 export { groupKindOf, isTerminating, nameOf, objectsAt, textAt, textsAt } from './fields.ts';
 export { fieldManagerScript, isApplied, RESTORE_MANAGER } from './manifest/field-managers.ts';
 export { manifestOf } from './manifest/manifest.ts';
-export { namespaceOmissions, whyNotRestorable } from './manifest/omissions.ts';
+export { namespaceOmissions, omissionDoubts, whyNotRestorable } from './manifest/omissions.ts';
 export { loadTarget, type Target } from './manifest/target.ts';
 export {
   type KubernetesRelease,

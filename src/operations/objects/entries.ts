@@ -14,7 +14,7 @@ export interface Entry {
 }
 
 export const refusal = (key: string, problem: string, ...details: readonly string[]): OperationError =>
-  new OperationError('not-restorable', `${printable(key)}: ${problem}`, { details });
+  new OperationError('not-restorable', `${printable(key)}: ${printable(problem)}`, { details });
 
 /** @throws {OperationError} `unreadable-object` unless every value is a readable object */
 export async function decodeEntries(

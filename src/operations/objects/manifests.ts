@@ -15,6 +15,7 @@ import {
   manifestOf,
   nameOf,
   namespaceOmissions,
+  omissionDoubts,
   parseRegistryKey,
   releaseText,
   rootOf,
@@ -80,11 +81,11 @@ export async function buildManifests(
 ): Promise<Manifests> {
   const stored = await decodeEntries(kvs, encryption);
   if (isWholeNamespace) refuseTerminating(stored);
-  const { kept, omitted } = partition(stored, isWholeNamespace, targetRelease);
+  const { kept, omitted, warnings } = partition(stored, isWholeNamespace, targetRelease);
   const volumes = isWholeNamespace ? await volumesOf(store, kept, encryption) : [];
   const { bound, taken } = await currentBindings(current, [...kept, ...volumes], encryption);
   for (const [key, claim] of taken) {
-    const reason = `has been given to the claim ${claim}`;
+    const reason = `has been given to the claim ${printable(claim)}`;
     const volume = volumes.find((each) => each.key === key);
     if (volume === undefined) throw refusal(key, `the volume ${reason}`, 'to view the object, use --decode');
     omitted.push({ kind: 'PersistentVolume', name: nameOf(volume.object), reason });
@@ -96,7 +97,6 @@ export async function buildManifests(
   const target = await loadTarget(targetRelease);
   const own = targetRelease === undefined && ownRelease !== undefined ? await loadTarget(ownRelease) : undefined;
   const flag = ownRelease === undefined ? '' : `--kubernetes-version=${releaseText(ownRelease)}`;
-  const warnings: Warning[] = [];
   const misfits: string[] = [];
   const pairs = entries.map((entry) => {
     const definition = definitions.get(definitionKeyOf(entry));
@@ -135,7 +135,7 @@ interface Warning {
 
 const warningLines = (warnings: readonly Warning[]): string[] =>
   [...groupBy(warnings, ({ text }) => text)].map(
-    ([text, equal]) => `${equal.map(({ key }) => printable(key)).join(', ')}: ${text}`,
+    ([text, equal]) => `${equal.map(({ key }) => printable(key)).join(', ')}: ${printable(text)}`,
   );
 
 function refuseTerminating(entries: readonly Entry[]): void {
@@ -152,24 +152,23 @@ function partition(
   entries: readonly Entry[],
   isWholeNamespace: boolean,
   target: KubernetesRelease | undefined,
-): { kept: Entry[]; omitted: Omission[] } {
-  const whyOmitted = isWholeNamespace
-    ? namespaceOmissions(
-        entries.map(({ object }) => object),
-        target,
-      )
-    : undefined;
+): { kept: Entry[]; omitted: Omission[]; warnings: Warning[] } {
+  const objects = entries.map(({ object }) => object);
+  const [whyOmitted, doubtOf] = isWholeNamespace ? [namespaceOmissions(objects, target), omissionDoubts(objects)] : [];
+  const warnings: Warning[] = [];
   const kept: Entry[] = [];
   const omitted: Omission[] = [];
   for (const entry of entries) {
     const { key, object } = entry;
     const reason = whyNotRestorable(object) ?? whyOmitted?.(object);
     if (reason === undefined) kept.push(entry);
-    else omitted.push({ kind: textAt(object, 'kind'), name: nameOf(object) || key, reason });
+    else omitted.push({ kind: printable(textAt(object, 'kind')), name: nameOf(object) || key, reason });
+    const doubt = doubtOf?.(object);
+    if (doubt !== undefined) warnings.push({ key, text: doubt });
     if (omitted.length === entries.length)
       throw refusal(key, `cannot be restored: ${reason}`, 'to view the object, use --decode');
   }
-  return { kept, omitted };
+  return { kept, omitted, warnings };
 }
 
 function definitionKeyOf({ key }: Entry): string | undefined {

@@ -94,9 +94,12 @@ export function providersFor({ rules }: EncryptionConfig, plural: string, group:
 }
 
 async function parse(text: string): Promise<unknown> {
-  const { load, YAMLException } = await import('js-yaml');
+  const { CORE_SCHEMA, loadAll, Type, YAMLException } = await import('js-yaml');
   try {
-    return load(text, yamlLimits);
+    // As for the API server, a date is text, and only the first document counts.
+    const merge = new Type('tag:yaml.org,2002:merge', { kind: 'scalar', resolve: (key: unknown) => key === '<<' });
+    const schema = CORE_SCHEMA.extend({ implicit: [merge] });
+    return loadAll(text, null, { ...yamlLimits, schema }).find((document) => document !== null);
   } catch (error) {
     // Do not use the parser's message, because it quotes the lines around the error, which may contain keys.
     const line = error instanceof YAMLException ? ` (line ${error.mark.line + 1})` : '';

@@ -5,7 +5,7 @@ import { groupKindOf, objectAt, objectsAt, remove, textAt, textsAt } from '../fi
 import { releaseText } from '../release.ts';
 import { type Draft, type ManifestOptions, removeAnnotations } from './draft.ts';
 import { LAST_APPLIED } from './field-managers.ts';
-import { resets } from './resets.ts';
+import { resets, warnOfRollout } from './resets.ts';
 import { convertToServedVersion } from './versions.ts';
 
 /**
@@ -24,6 +24,7 @@ const LIST_KEYS: ReadonlyMap<string, readonly string[]> = new Map([
   ['ports', ['containerPort', 'protocol']],
   ['imagePullSecrets', ['name']],
   ['hostAliases', ['ip']],
+  ['secrets', ['name']],
 ]);
 
 /**
@@ -92,6 +93,7 @@ export function manifestOf(stored: JsonObject, options: ManifestOptions): Manife
   const problem = convertToServedVersion(draft);
   if (problem !== undefined) return { problem };
   resets.get(groupKindOf(stored))?.(draft);
+  warnOfRollout(draft);
   // Drop the last-applied annotation. Otherwise kubectl would set it to the whole manifest, and the user's next apply
   // would remove every field that is missing from the user's own file.
   removeAnnotations(draft, LAST_APPLIED);
@@ -119,6 +121,6 @@ function resetMetadata({ object, warnings }: Draft): void {
   }
   const finalizers = textsAt(metadata, 'finalizers').filter((name) => !staleFinalizers.has(name));
   remove(metadata, ...serverMetadata, 'ownerReferences', 'finalizers');
-  if (finalizers.length > 0) metadata['finalizers'] = finalizers;
+  if (finalizers.length > 0) metadata['finalizers'] = [...new Set(finalizers)];
   if (Object.keys(objectAt(metadata, 'annotations')).length === 0) remove(metadata, 'annotations');
 }

@@ -1,10 +1,13 @@
 import { type JsonObject, type JsonValue, parseJson } from '../../../base/parse-json.ts';
 import { formatJson, numberOf } from '../../../base/index.ts';
-import { objectAt, objectsAt, remove, textAt, valueAt } from '../fields.ts';
+import { groupKindOf, objectAt, objectsAt, remove, textAt, textsAt, valueAt } from '../fields.ts';
 import { releaseHas } from '../release.ts';
 import { type Draft, isSetByClient, removeAnnotations } from './draft.ts';
 import { lastAppliedOf } from './field-managers.ts';
 import { isFinished } from './omissions.ts';
+
+const NO_RECORD = 'because nothing records whether a client chose';
+const hasManagers = ({ stored }: Draft): boolean => objectsAt(stored, 'metadata', 'managedFields').length > 0;
 
 /** For each kind, a function that removes the fields that the API server or a controller assigned to the old object. */
 export const resets: ReadonlyMap<string, (draft: Draft) => void> = new Map([
@@ -56,7 +59,29 @@ function resetPod(draft: Draft): void {
   // The API server computes priority, preemptionPolicy and overhead itself, and rejects a Pod with other values. A new
   // Pod cannot have ephemeral containers.
   remove(spec, 'priority', 'preemptionPolicy', 'overhead', 'ephemeralContainers');
-  if (!isSetByClient(draft, 'f:nodeName')) remove(spec, 'nodeName');
+  removeMergedLabelKeys([spec['affinity'] ?? null, spec['topologySpreadConstraints'] ?? null]);
+  if (textAt(lastApplied(draft.stored), 'spec', 'nodeName') || isSetByClient(draft, 'f:nodeName')) return;
+  const node = textAt(remove(spec, 'nodeName'), 'nodeName');
+  if (node !== '' && lastAppliedOf(draft.stored) === '' && !hasManagers(draft))
+    draft.warnings.push(`the Pod may start on another node than ${node}, ${NO_RECORD} that node`);
+}
+
+/** The API server adds these label keys to the selectors of a new Pod, and rejects a Pod that has them there already. */
+function removeMergedLabelKeys(value: JsonValue): void {
+  if (typeof value === 'object' && value !== null) Object.values(value).forEach(removeMergedLabelKeys);
+  const keys = [...textsAt(value, 'matchLabelKeys'), ...textsAt(value, 'mismatchLabelKeys')];
+  const expressions = objectsAt(value, 'labelSelector', 'matchExpressions');
+  const own = expressions.filter((each) => !keys.includes(textAt(each, 'key')));
+  if (own.length < expressions.length) objectAt(value, 'labelSelector')['matchExpressions'] = own;
+}
+
+/** A manifest has only the newest template of a workload, and not the revisions that its Pods may still run. */
+export function warnOfRollout({ stored, spec, warnings }: Draft): void {
+  if (!/^(Deployment|StatefulSet|DaemonSet)\.(apps|extensions)$/.test(groupKindOf(stored))) return;
+  const { replicas, updatedReplicas, currentNumberScheduled, updatedNumberScheduled } = objectAt(stored, 'status');
+  if (spec['paused'] === true) warnings.push('it is paused, so it gets no Pods until kubectl rollout resume');
+  if (numberOf(updatedReplicas ?? updatedNumberScheduled ?? 0) < numberOf(replicas ?? currentNumberScheduled))
+    warnings.push('its rollout was not finished, so all its Pods come back with its newest template');
 }
 
 function resetSecret(draft: Draft): void {
@@ -77,13 +102,11 @@ function resetService(draft: Draft): void {
   const applied = objectAt(lastApplied(draft.stored), 'spec');
   const isChosen = (field: string): boolean => Boolean(applied[field]) || isSetByClient(draft, `f:${field}`);
   const addresses = ['clusterIP', 'clusterIPs'];
-  const hasRecord = Object.keys(applied).length + objectsAt(draft.stored, 'metadata', 'managedFields').length > 0;
+  const hasRecord = Object.keys(applied).length > 0 || hasManagers(draft);
   if (!hasRecord && !['', 'None'].includes(textAt(spec, 'clusterIP')))
-    draft.warnings.push(
-      'the Service gets a new cluster IP and new node ports, because nothing records whether a client chose the old ones',
-    );
+    draft.warnings.push(`the Service gets a new cluster IP and new node ports, ${NO_RECORD} the old ones`);
   if (spec['clusterIP'] !== 'None' && !addresses.some(isChosen)) remove(spec, ...addresses);
-  if (!isChosen('healthCheckNodePort')) remove(spec, 'healthCheckNodePort');
+  const dropped = isChosen('healthCheckNodePort') ? [] : [remove(spec, 'healthCheckNodePort')];
   const appliedPorts = new Set(objectsAt(applied, 'ports').map((port) => numberOf(port['nodePort'])));
   const managedPorts = new Set(
     objectsAt(draft.stored, 'metadata', 'managedFields')
@@ -92,8 +115,13 @@ function resetService(draft: Draft): void {
   );
   for (const port of objectsAt(spec, 'ports')) {
     const entry = `k:${formatJson({ port: port['port'], protocol: port['protocol'] })}`;
-    if (!appliedPorts.has(numberOf(port['nodePort'])) && !managedPorts.has(entry)) remove(port, 'nodePort');
+    if (!appliedPorts.has(numberOf(port['nodePort'])) && !managedPorts.has(entry))
+      dropped.push(remove(port, 'nodePort'));
   }
+  // The last applied configuration does not show a later `kubectl patch` or `kubectl edit`.
+  const ports = dropped.flatMap((each) => Object.values(each).map(numberOf)).filter(Boolean);
+  if (ports.length > 0 && hasRecord && !hasManagers(draft))
+    draft.warnings.push(`the Service gets new node ports in place of ${ports.join(', ')}, ${NO_RECORD} the old ones`);
 }
 
 function lastApplied(object: JsonObject): JsonValue {

@@ -170,3 +170,11 @@ describe('parseEncryptionConfig', () => {
     expect(inspect(config, { depth: 9 })).not.toMatch(/AQID|01 02 03/);
   });
 });
+
+it.each([
+  ['a date as the name of a key', yaml.replaceAll('key1', '2026-01-15'), '2026-01-15'],
+  ['a last ---', `---\n${yaml}---\n`, 'key1'],
+  ['a merged mapping', yaml.replace('{name: key1,', '{<<: {name: merged},'), 'merged'],
+])('an EncryptionConfiguration may have %s, as for the API server', async (_, text, name) => {
+  expect((await parseEncryptionConfig(Buffer.from(text))).keys[0]?.name).toBe(name);
+});
