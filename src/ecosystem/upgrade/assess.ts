@@ -1,4 +1,5 @@
 import { compareReleases, etcdctl, etcdctlAt, seriesOf } from '../../base/index.ts';
+import { certificateObstacles } from './certificate-obstacles.ts';
 import { isUnread, type MemberFacts, type Obstacle, type UpgradeFacts, type UpgradeReport } from './facts.ts';
 import { authObstacles, memberObstacles, needsDataDir } from './obstacles.ts';
 import { advisedRelease, dataFaultsOf, newest } from './releases.ts';
@@ -34,7 +35,7 @@ export function assessUpgrade(facts: UpgradeFacts, target: string): UpgradeRepor
     obstacles,
     later: rest.flatMap((step) =>
       stepObstacles(step, facts, target)
-        .filter(({ level }) => level === 'fail' || level === 'warn')
+        .filter(({ level, code }) => (level === 'fail' || level === 'warn') && code !== 'certificate-outdated')
         // An upgrade from etcd 3.3 needs no advice about the v2 API, because 3.4 turns that API off by default.
         .filter(({ code }) => code !== 'v2-api' || from !== '3.3')
         .map((obstacle) => ({ ...obstacle, before: step.to })),
@@ -76,7 +77,8 @@ function verdictOf(obstacles: readonly Obstacle[], hasStep: boolean): UpgradeRep
   if (has('fail')) return 'unsafe';
   if (has('unknown')) return 'unknown';
   if (!hasStep) return 'done';
-  return has('skipped') ? 'partial' : 'safe';
+  // After a warning about certificates, it is unknown whether all clients and peers will be accepted.
+  return has('skipped') || obstacles.some(({ code }) => code.startsWith('certificate')) ? 'partial' : 'safe';
 }
 
 /**
@@ -131,9 +133,9 @@ const membersBefore = (step: Step, { members }: UpgradeFacts): MemberFacts[] =>
 
 function stepObstacles(step: Step, facts: UpgradeFacts, target: string): Obstacle[] {
   const own = membersBefore(step, facts).flatMap((member) =>
-    [...leastPatch(step, member), ...memberObstacles(step, member, target), ...settingObstacles(step, member)].map(
-      (obstacle) => ({ ...obstacle, member: member.name }),
-    ),
+    [...leastPatch(step, member), ...memberObstacles(step, member, target), ...settingObstacles(step, member)]
+      .concat(certificateObstacles(step, member, facts.size > 1))
+      .map((obstacle) => ({ ...obstacle, member: member.name })),
   );
   return [...authObstacles(step, facts), ...own];
 }

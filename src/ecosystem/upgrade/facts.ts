@@ -85,6 +85,14 @@ export type V2Api =
   | { readonly isOn: false }
   | { readonly isOn: true; readonly url: string; readonly keys: readonly string[] | undefined };
 
+/** What newer releases judge more strictly in a certificate chain. The role `client` is one of the member's clients. */
+export interface CertificateFacts {
+  readonly role: 'peer' | 'server' | 'client';
+  readonly hasWeakSignature: boolean;
+  readonly hasAlternativeNames: boolean;
+  readonly allowsClientAuth: boolean;
+}
+
 /** The facts about one member. A field is undefined if it could not be obtained. */
 export interface MemberFacts {
   readonly name: string;
@@ -99,6 +107,7 @@ export interface MemberFacts {
   /** Obstacles that the caller has found on the member's node. They apply to the next upgrade step. */
   readonly obstacles?: readonly Obstacle[] | undefined;
   readonly v2Api?: V2Api | undefined;
+  readonly certificates?: readonly CertificateFacts[] | undefined;
 }
 
 export interface UpgradeFacts {
@@ -124,6 +133,7 @@ export interface Obstacle {
     | 'target-older'
     | 'target-data-fault'
     | 'least-patch'
+    | 'certificate-outdated'
     | 'removed-setting'
     | 'invalid-setting'
     | 'definition-differs'

@@ -5,6 +5,7 @@
  */
 export { assessFiles, assessUpgrade, hasPassed } from './assess.ts';
 export type {
+  CertificateFacts,
   Definition,
   DefinitionAdvice,
   MemberFacts,

@@ -45,6 +45,13 @@ function v2OffByDefault(member: Subject): Found {
   };
 }
 
+function gatewayOffByDefault({ definition, advice }: Subject): Found {
+  const flag = 'enable-grpc-gateway';
+  if (definition?.configFile === undefined || valueIn(definition, flag) !== undefined) return undefined;
+  const text = `etcd 3.4 turns its JSON gateway off, because ${definition.configFile} does not set ${flag}`;
+  return { level: 'warn', text, fix: `if a client uses it, ${advice?.setFlag(flag, 'true') ?? `add ${flag}: true`}` };
+}
+
 function v2Api({ v2Api: api, definition, advice }: Subject): Found {
   if (!api?.isOn) return undefined;
   const edit = valueIn(definition, 'enable-v2') === undefined ? undefined : advice?.setFlag('enable-v2', undefined);
@@ -127,6 +134,7 @@ interface Detector {
 
 const detectors: readonly Detector[] = [
   { code: 'v2-off-by-default', find: v2OffByDefault },
+  { code: 'gateway-off-by-default', find: gatewayOffByDefault },
   { code: 'v2-api', find: v2Api },
   { code: 'v2-keys', find: v2Keys, stored: 'v2 keys' },
   { code: 'v2-requests', find: v2Requests, stored: 'v2 requests in the log' },

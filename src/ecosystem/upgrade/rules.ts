@@ -80,6 +80,8 @@ export interface RemovedFlag {
 /** The kinds of obstacles that apply only to some upgrade steps. */
 export type RuleName =
   | 'v2-off-by-default'
+  | 'gateway-off-by-default'
+  | 'certificates-required'
   | 'auth-enabled'
   | 'v2-api'
   | 'v2-keys'
@@ -113,7 +115,11 @@ export const STEPS: readonly Step[] = [
     from: '3.3',
     to: '3.4',
     guide: guide('3.4'),
-    rules: { 'v2-off-by-default': guide('3.4') },
+    rules: {
+      'v2-off-by-default': guide('3.4'),
+      'gateway-off-by-default': file('v3.4.45', 'embed/config.go'),
+      'certificates-required': file('v3.4.45', 'pkg/transport/listener.go'),
+    },
     checks: {
       'shadowed-variable': file('v3.4.45', 'pkg/flags/flag.go'),
       'empty-host': file('v3.4.45', 'embed/config.go'),

@@ -49,7 +49,7 @@ function change(setting: Setting, { use, also, gate, key, isList }: RemovedFlag,
 export const withAdvice = (fix: string, advice: string | undefined): string =>
   advice === undefined ? fix : `${fix} (${advice})`;
 
-const isFalse = (value: string): boolean => /^(0|f|false)$/i.test(value);
+export const isFalse = (value: string): boolean => /^(0|f|false)$/i.test(value);
 
 export const variableOf = (flag: string): string => `ETCD_${flag.toUpperCase().replaceAll('-', '_')}`;
 

@@ -9,6 +9,7 @@ export { differenceText, givenValueOf, type MemberSetting, settingKindOf, settin
 export { isSameFile, resolveLinks, statOf } from './files/node-root.ts';
 export { candidatesOf, choose, type Search } from './find/choose.ts';
 export { adviceFor } from './member/advice.ts';
+export { definedCertificates } from './member/certificates.ts';
 export { findInstallation, type Installation, type InstalledMember } from './member/installed-member.ts';
 export { findLocalMember, type LocalMember } from './member/local-member.ts';
 export { supervisionOf } from './member/restore-commands.ts';

@@ -32,6 +32,7 @@ export type FindingCode =
   | 'cluster-state-new'
   | 'cpu-starved'
   | 'data-differ'
+  | 'data-disk-missing'
   | 'data-in-memory'
   | 'data-left-behind'
   | 'data-locked'

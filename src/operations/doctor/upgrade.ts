@@ -21,6 +21,9 @@ import {
 } from '../../ecosystem/upgrade/index.ts';
 import { type AnsweringMember, isAnswering, requestFailure } from '../cluster/index.ts';
 import { examine } from './engine.ts';
+import { certificateFacts } from '../../host/machine/facts/index.ts';
+import { isAutoTls } from './evidence/certificates/chains.ts';
+import { chainOf, shownCertificates } from './evidence/certificates/served.ts';
 import type { DoctorDependencies, Facts } from './evidence/facts.ts';
 import type { MemberMetrics } from './evidence/metrics.ts';
 import { type Page, readPage } from './evidence/pages.ts';
@@ -29,7 +32,7 @@ import type { DoctorReport } from './report.ts';
 import { withoutPasswords } from '../../base/passwords.ts';
 
 /** The member on this host. */
-interface LocalMember extends Pick<MemberFacts, 'running' | 'advice' | 'obstacles'> {
+interface LocalMember extends Pick<MemberFacts, 'running' | 'advice' | 'obstacles' | 'certificates'> {
   readonly name: string | undefined;
   readonly definition: Definition;
   readonly stored: StoredState | Unread;
@@ -85,7 +88,8 @@ const notChecked = (why: string): Obstacle => ({ level: 'unknown', code: 'not-ch
 /** The health checks affect the upgrade verdict even if `--only` or `--skip` has left them out of the report. */
 async function healthObstacles(facts: Facts, report: DoctorReport): Promise<Obstacle[]> {
   const health = await examine(facts, HEALTH_CHECKS);
-  const findings = [...health.findings, ...report.findings.filter(({ check }) => check === 'hash')];
+  const ofReport = report.findings.filter(({ check, code }) => check === 'hash' || code === 'data-disk-missing');
+  const findings = [...health.findings, ...ofReport];
   const failure = findings.find(({ level, code }) => level === 'fail' || code === 'downgrade-in-progress');
   const unasked = (await facts.states()).filter((state) => !isAnswering(state)).map(({ member }) => memberName(member));
   const withoutVersion = notChecked('its etcd version is unknown, because it could not be queried');
@@ -155,9 +159,20 @@ async function readAuth({ access, members }: Cluster): Promise<boolean | Unread>
   return failedWith(answer, 'auth-disabled') ? false : { error: messageOf(answer) };
 }
 
+/** The certificates that a member serves, and the certificate of this client. */
+async function seenCertificates(facts: Facts, { member }: AnsweringMember) {
+  const shown = (await shownCertificates(facts)).filter((each) => each.state?.member.ID === member.ID);
+  const own = (await facts.files()).flatMap(({ flag, certificate }) => (flag === '--cert' ? certificate : []));
+  return shown
+    .filter(({ certificate }) => !isAutoTls(certificate))
+    .flatMap((each) => certificateFacts(each.use === 'peer' ? 'peer' : 'server', chainOf(each)))
+    .concat(certificateFacts('client', own));
+}
+
 async function readMember(cluster: Cluster, member: MemberMetrics, request: UpgradeRequest): Promise<MemberFacts> {
   const { state } = member;
-  const known = { name: memberName(state.member), version: state.status.version };
+  const certificates = await seenCertificates(cluster.facts, state);
+  const known = { name: memberName(state.member), version: state.status.version, certificates };
   if (await isShared(cluster.facts, state)) return known;
   const [v2, vars] = await Promise.all(['/v2/keys/', '/debug/vars'].map((path) => readPage(cluster, member, path)));
   const words = valueAt(vars?.json, 'cmdline');
@@ -192,7 +207,11 @@ function withLocal({ members }: Cluster, live: MemberFacts[], local: LocalMember
       ? member.name === name
       : member.ID === stored.memberId && status.header?.cluster_id === stored.clusterId,
   );
-  if (at >= 0) return live.map((member, index) => (index === at ? { ...member, ...ofNode, stored } : member));
+  // The next start uses the files, and not the certificates that are served now.
+  const inFiles = ofNode.certificates ?? [];
+  const served = live[at]?.certificates?.filter((each) => !inFiles.some(({ role }) => role === each.role)) ?? [];
+  const certificates = [...inFiles, ...served];
+  if (at >= 0) return live.map((each, index) => (index === at ? { ...each, ...ofNode, certificates, stored } : each));
   const unread =
     'error' in stored ? stored : { error: 'its data directory does not belong to any member that answers' };
   return [...live, { name: name ?? 'this host', ...ofNode, stored: unread }];

@@ -9,7 +9,8 @@ export { identityOf, type PeerIdentity, presentedOn } from './peer-certificates.
 export { connectTls, contextOptions, createContext, type TlsContext, trustedBy } from './tls.ts';
 export { certificatesPem, checkAuthorities, pemBlocks, standardChain, standardKey } from './x509/pem.ts';
 export { withoutCommentedBlocks } from './x509/pem-comments.ts';
-export { certificateDate } from './x509/certificate.ts';
+export { certificateDate, parseCertificate } from './x509/certificate.ts';
+export { checkSignatureAlgorithm } from './x509/rules.ts';
 export { verifyClient } from './x509/verify.ts';
 export { Channel } from './channel.ts';
 export { type Connection, connectionOfError, plaintextPeers } from './connection.ts';

@@ -6,9 +6,10 @@ import { compareReleases, seriesOf } from '../../base/index.ts';
 
 /**
  * The first etcd release with each feature. Several releases are listed if the feature was backported. In the comments,
- * "older servers" are the releases before the listed one.
+ * "older servers" are the releases before the listed one. Each entry needs an upgrade rule, or a reason for none, in
+ * test/unit/ecosystem/upgrade/features.test.ts.
  */
-const SINCE = {
+export const SINCE = {
   /** Older servers do not answer a progress request of a watch. */
   progressRequest: ['3.3.14'],
   /** Older servers may answer a watch progress request before they have sent all earlier events. */
@@ -29,6 +30,8 @@ const SINCE = {
    * `--client-cert-auth`.
    */
   authorityRequiresCertificates: ['3.4.0'],
+  /** etcd's own builds of older servers use Go 1.12, which accepts SHA-1, and a host in a certificate's common name. */
+  strictCertificates: ['3.4.19'],
   /** Older servers lack `--enable-grpc-gateway`, and always serve the JSON gateway. */
   gatewayFlag: ['3.4.0'],
   /** The JSON gateway is on by default even if the settings come from a configuration file. */

@@ -13,6 +13,7 @@ import {
 } from '../../../ecosystem/upgrade/index.ts';
 import {
   adviceFor,
+  definedCertificates,
   definitionOfCommandLine,
   differenceText,
   distributionByPaths,
@@ -50,6 +51,7 @@ function localFacts(local: LocalMember, inEffect: MemberDefinition): UpgradeRequ
     running: nextStart && running && { ...running, changedFlags: differences.map(({ flag }) => flag) },
     advice,
     obstacles: nodeObstacles(local),
+    certificates: definedCertificates(nextStart ?? inEffect),
     stored: storedStateOf(inEffect),
   };
 }
@@ -120,7 +122,8 @@ export function assessInspected(
   const facts = members.map(({ dataDir, walDir }, at) => {
     const definition = definitions[at];
     const advice = definition && adviceFor(distributionOfFile(definition), definition);
-    return { name: dataDir, stored: readStoredState(nodeFiles, dataDir, walDir), definition, advice };
+    const certificates = definition && definedCertificates(definition);
+    return { name: dataDir, stored: readStoredState(nodeFiles, dataDir, walDir), definition, advice, certificates };
   });
   const foreign = members.flatMap((member, at) => foreignDefinition(member, definitions[at]));
   const misread = definitions

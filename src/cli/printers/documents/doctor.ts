@@ -235,7 +235,7 @@ export interface UpgradeJson {
   readonly from: string | null;
   /** The target of the upgrade. */
   readonly to: string;
-  /** The verdict on the first step. `partial` means that some checks were skipped. */
+  /** The verdict on the first step. `partial` means that something could not be checked. */
   readonly verdict: 'safe' | 'partial' | 'done' | 'unsafe' | 'unknown';
   /** One step for each minor release. */
   readonly steps: readonly UpgradeStepEntry[];

@@ -27,6 +27,8 @@ export interface MemberDefinition extends MemberSettings {
   readonly requiredFolder?: string | undefined;
   /** The image of a container, or the program of a unit. */
   readonly program?: string | undefined;
+  /** Whether the program is known to be etcd 3.3 or older. This may read the whole program. */
+  isBefore34?(): boolean;
   /** The command of a unit that starts etcd through another program. */
   readonly starter?: readonly string[] | undefined;
   /** All environment variables, including ETCDCTL_* variables. They may hold secrets. */
@@ -161,6 +163,7 @@ function assembled(launch: Launch, settings: MemberSetting[], configFile: string
       .filter((path) => launch.isFromNode?.(posix.resolve(cwd ?? '/', path)) === false),
     starter: launch.starter,
     program: launch.program,
+    isBefore34: () => runsReleaseBefore34(launch),
     placeOf: launch.placeOf,
     warnings: launch.warnings,
     requiredFolder: launch.requiredFolder,

@@ -1,4 +1,5 @@
 /** node/facts/: the data that the readers of a node give to `doctor`. Importing this folder loads no reader. */
+export { certificateFacts } from './certificates.ts';
 export { type Difference, differenceText } from './differences.ts';
 export type * from './local-node.ts';
 export type * from './records.ts';
@@ -22,4 +23,4 @@ export {
   tlsHosts,
   valueOf,
 } from './settings.ts';
-export { runSystemctl, unitStartProblem } from './systemd-steps.ts';
+export { RELOAD_REMARK, runSystemctl, unitStartProblem } from './systemd-steps.ts';

@@ -1,20 +1,9 @@
 /** The model of a member's settings: their values, where each value comes from, and etcd's defaults. */
 import { addressOf, isWildcard } from '../../../base/etcd/member-urls.ts';
+import type { Setting } from '../../../ecosystem/upgrade/index.ts';
 
-/** One flag, `ETCD_*` variable or key of a configuration file. */
-export interface MemberSetting {
-  readonly kind: 'flag' | 'variable' | 'key';
-  /** As it is written: `--enable-v2`, `ETCD_ENABLE_V2`, `enable-v2`, `peer-transport-security.cert-file`. */
-  readonly name: string;
-  /**
-   * The equivalent flag, without the leading dashes: `enable-v2`, `peer-cert-file`. It is not necessarily a flag that
-   * etcd knows.
-   */
-  readonly flag: string;
-  /** The setting's value, which may be a secret. Undefined if the value is determined only when the member starts. */
-  readonly value: string | undefined;
-  /** Set for a configuration file key whose value is a list or null. */
-  readonly form?: 'list' | 'null';
+/** Its `flag` need not be a flag that etcd knows. Its `value` may be a secret, and is undefined if it is not known yet. */
+export interface MemberSetting extends Setting {
   readonly file: string;
 }
 

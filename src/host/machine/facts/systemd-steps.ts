@@ -75,6 +75,9 @@ function failedStepOf(error: string): { meaning: string; fix: Instruction } | un
   return step && { meaning: `The status ${step.status}/${step.name} means that systemd ${step.means}`, fix: step.fix };
 }
 
+/** Follows the name of a unit's file in an instruction to edit that file. */
+export const RELOAD_REMARK = ' (then run systemctl daemon-reload)';
+
 export const runSystemctl = (...words: readonly string[]): Instruction =>
   instruction('run ', inline(systemCommand('systemctl', ...words)));
 

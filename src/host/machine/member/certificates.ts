@@ -7,7 +7,7 @@ import { type Distribution, recordOf } from '../../../ecosystem/distributions/in
 import { apiServerPair } from '../pods/manifests.ts';
 import { below, exists, isDenied } from '../files/node-root.ts';
 import { RightsError } from '../files/open-as.ts';
-import { fileOf, isOn, type PairFiles, valueOf } from '../facts/index.ts';
+import { certificateFacts, fileOf, isOn, type PairFiles, valueOf } from '../facts/index.ts';
 
 /** Returns an empty list if the file is missing or not PEM, because the client reports those errors more clearly. */
 function certificatesIn({ files }: MemberDefinition, path: string | undefined): X509Certificate[] {
@@ -36,6 +36,14 @@ export function serverCertificate(definition: MemberDefinition): X509Certificate
     return undefined; // A client does not need this file.
   }
 }
+
+/** The member's own certificates, as far as it listens with TLS and their files can be read. */
+export const definedCertificates = (definition: MemberDefinition) =>
+  (['client', 'peer'] as const).flatMap((side) => {
+    const hasTls = /(https|unixs):/.test(valueOf(definition, `listen-${side}-urls`) ?? '');
+    const read = () => certificatesIn(definition, fileOf(definition, side === 'peer' ? 'peer-cert-file' : 'cert-file'));
+    return certificateFacts(side === 'peer' ? side : 'server', (hasTls && attempt(read)) || []);
+  });
 
 /** Returns the possible paths, without an extension, of a file that etcd's settings do not lead to. */
 function filesApart(distribution: Distribution, root: string, kind: 'authority' | 'client'): string[] {
@@ -75,7 +83,7 @@ export function clientPair(
   root: string,
 ): PairFiles | undefined {
   const trusted = fileOf(definition, 'trusted-ca-file') ?? fileOf(definition, 'ca-file');
-  // etcd requires a client certificate whenever it has a trusted CA file for clients.
+  // From 3.4 on, etcd requires a client certificate whenever it has a trusted CA file for clients.
   if (trusted === undefined && !isOn(definition, 'client-cert-auth')) return undefined;
   const authorities = certificatesIn(definition, trusted);
   let expiredOrUnreadable: PairFiles | undefined;
@@ -97,6 +105,8 @@ export function clientPair(
       denied ??= error;
     }
   }
+  const isDemanded = isOn(definition, 'client-cert-auth') || fileOf(definition, 'ca-file') !== undefined;
+  if (!isDemanded && definition.isBefore34?.()) return undefined;
   if (denied !== undefined) throw denied;
   if (expiredOrUnreadable !== undefined) return expiredOrUnreadable;
   // No certificate is signed by the trusted CA, so fall back to a certificate from another CA. That works if the CA

@@ -80,8 +80,9 @@ async function kubeletOf(facts: Facts): Promise<RenewalRequest['kubelet']> {
 export const withRenewal = <Item extends Classified, Kind extends Item['kind']>(
   evidence: Evidence<readonly Item[]>,
   kind: Kind,
-  describe: (item: Item & { readonly kind: Kind }, renew: Renew) => Detections,
-): Detector => when(evidence, kind, async (item, facts) => describe(item, await renewalFor(facts, item.subject)));
+  describe: (item: Item & { readonly kind: Kind }, renew: Renew, facts: Facts) => Detections | Promise<Detections>,
+): Detector =>
+  when(evidence, kind, async (item, facts) => describe(item, await renewalFor(facts, item.subject), facts));
 
 export const NEW_AUTHORITY_FIX = 'create a new certificate authority, and reissue all certificates with it';
 export const NEW_INTERMEDIATE_FIX = 'renew the intermediate authority, and replace it in that file';

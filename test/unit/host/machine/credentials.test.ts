@@ -83,3 +83,17 @@ it('--local fails if it finds no client certificate for a member that requires o
   expect(() => connectionIn(root)).toThrow('no suitable certificate');
   expect(connectionIn(root, {}, { cert: '/mine' })).not.toHaveProperty('cert');
 });
+
+it.each([
+  ['3.3 with only a trusted CA', 'etcdmain.Main', [], false],
+  ['3.3 with --client-cert-auth', 'etcdmain.Main', ['--client-cert-auth'], true],
+  ['3.4 with only a trusted CA', 'etcdmain.Main backend-batch-interval', [], true],
+])('--local needs a client certificate only if the release demands it: %s', async (_, program, more, isNeeded) => {
+  const authority = await issueAuthority('ca');
+  const { cert, key } = await authority.issue({ commonName: 'm', hosts: ['127.0.0.1'], server: true });
+  const root = new NodeRoot({ '/ca.crt': authority.cert, '/s.crt': cert, '/s.key': key, '/proc/5/exe': program });
+  const files = ['--cert-file=/s.crt', '--key-file=/s.key', '--trusted-ca-file=/ca.crt'];
+  root.process(5, ['etcd', '--listen-client-urls=https://127.0.0.1:1', ...files, ...more]);
+  if (isNeeded) expect(() => connectionIn(root)).toThrow('requires a client certificate');
+  else expect(connectionIn(root)).toEqual({ endpoints: ['https://127.0.0.1:1'], cacert: root.at('/ca.crt') });
+});

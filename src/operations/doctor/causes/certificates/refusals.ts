@@ -1,11 +1,13 @@
 /** Certificates that the other side refuses because of their names, uses or authority. */
 import type { X509Certificate } from 'node:crypto';
 import { keepingContext } from '../../../../base/index.ts';
+import { supports } from '../../../../protocol/wire/releases.ts';
 import { NEW_AUTHORITY_FIX, NEW_INTERMEDIATE_FIX, withRenewal } from '../../advice/renewal.ts';
 import { failure, when } from '../../cause.ts';
 import { certificateFiles } from '../../evidence/certificates/local.ts';
 import { isSilent, servedCertificates } from '../../evidence/certificates/remote.ts';
 import { partOf } from '../../evidence/certificates/served.ts';
+import { answeringStates, type Facts } from '../../evidence/facts.ts';
 import { voterConditions } from '../../evidence/member-conditions.ts';
 import { memberName } from '../../evidence/subject.ts';
 import { fileTitle, issuerText, nameText, refused, servedTitle } from './titles.ts';
@@ -22,11 +24,19 @@ const HOST_SETTINGS = {
 
 const namesIn = ({ subjectAltName }: X509Certificate): string => `it is for ${subjectAltName ?? 'no name'}`;
 
+/** etcd 3.3 still accepts a peer certificate that has its host only in the common name. */
+async function peerLevel(facts: Facts, certificate: X509Certificate, host: string): Promise<'warn' | 'fail'> {
+  const isStrict = (await answeringStates(facts)).map(({ status }) => supports(status.version, 'strictCertificates'));
+  const isOld = isStrict.length > 0 && !isStrict.includes(true);
+  return isOld && !certificate.subjectAltName && certificate.checkHost(host) ? 'warn' : 'fail';
+}
+
 export const certificateWrongHost = failure('certificate-wrong-host', {
   summary: 'A certificate lacks a host at which the member is reached, or the address from which it connects.',
   explains,
   certificates: [
-    withRenewal(certificateFiles, 'wrong-host', ({ role, leaf, host, namedBy }, renew) => ({
+    withRenewal(certificateFiles, 'wrong-host', async ({ role, leaf, host, namedBy }, renew, facts) => ({
+      level: namedBy === 'peer-url' ? await peerLevel(facts, leaf, host) : 'fail',
       text: `${fileTitle(role)} is not for ${host}, the host in ${HOST_SETTINGS[namedBy]}; ${namesIn(leaf)}`,
       fix: renew(leaf, role.part, WITH_NAME, host),
       values: { path: role.cert, host },
@@ -36,7 +46,8 @@ export const certificateWrongHost = failure('certificate-wrong-host', {
       fix: phrase`give the route to the other members a source address that the certificate has; or ${renew(leaf, role.part, 'with this address as subjectAltName', source)}`,
       values: { path: role.cert, host: source },
     })),
-    withRenewal(servedCertificates, 'wrong-host', (shown, renew) => ({
+    withRenewal(servedCertificates, 'wrong-host', async (shown, renew, facts) => ({
+      level: shown.use === 'peer' ? await peerLevel(facts, shown.certificate, shown.host) : 'fail',
       text: `${servedTitle(shown)} is not for ${shown.host}, the host in ${shown.url}; ${namesIn(shown.certificate)}`,
       fix: onHost(renew(shown.certificate, partOf(shown), WITH_NAME, shown.host)),
     })),
