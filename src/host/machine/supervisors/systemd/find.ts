@@ -1,6 +1,7 @@
 import { basename, join } from 'node:path';
 import { definitionOf, type MemberDefinition } from '../../definition/definition.ts';
-import { unitFolders, unitLaunch } from './unit.ts';
+import { isEtcdProgram } from '../../definition/command-line.ts';
+import { CutCommandError, unitFolders, unitLaunch } from './unit.ts';
 import { distributionOf } from '../../definition/distributions.ts';
 import { type Distribution, distributionsByPrecedence, recordOf } from '../../../../ecosystem/distributions/index.ts';
 import { below, exists, namesIn, readLines, resolveLinks } from '../../files/node-root.ts';
@@ -73,7 +74,7 @@ function ofUnit(names: readonly [string, ...string[]], folders: readonly string[
     const definition = definitionOf(unitLaunch(source, names, folders, root));
     const hasUrls = settingOf(definition, 'listen-client-urls') !== undefined;
     // Skips helper units such as etcd-backup.service, which may read the member's environment file.
-    if (!isUsualName && definition.gaps.length > 0) return [];
+    if (!isUsualName && definition.gaps.length > 0 && !isEtcdProgram(definition.program ?? '')) return [];
     // Detect a unit that exists but was never set up, as happens when the etcd package is installed only to get
     // etcdctl.
     const isEnabled = namesIn(`${folders[0]}/multi-user.target.wants`).includes(name);
@@ -82,9 +83,9 @@ function ofUnit(names: readonly [string, ...string[]], folders: readonly string[
     const isFallback = isUnused || (definition.gaps.length > 0 && !hasUrls);
     return [{ distribution: packageOf(definition, root), source, nextStart: definition, isFallback }];
   });
-  return found.flatMap((each) =>
-    each.error && !isUsualName ? [] : { ...each, supervisor: supervisorOfUnit(name), purpose: purposeIn(name) },
-  );
+  return found
+    .filter(({ error }) => !error || isUsualName || error instanceof CutCommandError)
+    .map((each) => ({ ...each, supervisor: supervisorOfUnit(name), purpose: purposeIn(name) }));
 }
 
 function packageOf(definition: MemberDefinition, root: string): Distribution {

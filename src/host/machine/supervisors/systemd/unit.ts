@@ -8,6 +8,7 @@ import { below, exists, namesIn, readLines } from '../../files/node-root.ts';
 import { userNamed } from '../../files/users.ts';
 import { expansionCounter, findEtcd } from '../../definition/command-line.ts';
 import type { Launch, Variables } from '../../definition/definition.ts';
+import { RELOAD_REMARK } from '../../facts/index.ts';
 import { readEnvironmentFile } from './environment-file.ts';
 
 /** The folders in which systemd looks for units, in order of precedence. */
@@ -28,6 +29,9 @@ interface Directive {
   readonly file: string;
 }
 
+/** etcd gets the backslash of a line that is not continued as an argument, and does not start. */
+export class CutCommandError extends TextError {}
+
 /**
  * Returns how a service runs etcd, with its drop-in files and environment files.
  * @param names the unit's real name, and then its aliases, whose drop-in files apply too
@@ -44,6 +48,9 @@ export function unitLaunch(
   const ofUnit = new NamedFiles(root).withDefinitionFiles(...parts);
   const environmentFiles: string[] = [];
   const env: Variables = new Map();
+  const [state] = directives.get('StateDirectory') ?? [];
+  if (state && /^[^\s:"']+$/.test(state.value))
+    env.set('STATE_DIRECTORY', { ...state, value: `/var/lib/${state.value}` });
   for (const directive of directives.get('Environment') ?? []) {
     for (const [variable, value] of wordsOf(directive.value).map(splitAssignment)) {
       if (value !== undefined) env.set(variable, { value, file: directive.file });
@@ -72,12 +79,18 @@ export function unitLaunch(
   }
 
   const start = directives.get('ExecStart')?.at(-1) ?? { value: '', file };
-  const { words, argFiles } = commandOf(start, env);
+  const { words, argFiles } = commandOf(start, env, directives);
   for (const word of (directives.get('UnsetEnvironment') ?? []).flatMap(({ value }) => wordsOf(value))) {
     const [variable, value] = splitAssignment(word);
     if (value === undefined || value === env.get(variable)?.value) env.delete(variable);
   }
   const call = findEtcd(words, env, start.file);
+  for (const [name, values] of directives) {
+    const cut = values.find(({ value }) => value.endsWith('\\'));
+    const text = `a line of ${name}= has a space after its backslash, so systemd drops the next lines; remove that space`;
+    if (cut && call && name === 'ExecStart') throw new CutCommandError(`read ${cut.file}: ${text}`);
+    if (cut) warnings.push(`in ${cut.file}, ${text}`);
+  }
   return {
     kind: 'unit',
     source: file,
@@ -96,12 +109,19 @@ export function unitLaunch(
   };
 }
 
-/** Returns the words of ExecStart= with their variables expanded, and the file that each word comes from. */
-function commandOf(start: Directive, env: Variables) {
+/**
+ * Returns the words of ExecStart= with their variables expanded, and the file that each word comes from. A variable that
+ * the unit does not define is unknown, because systemd has variables of its own.
+ */
+function commandOf(start: Directive, env: Variables, directives: ReadonlyMap<string, readonly Directive[]>) {
+  const setsVariables = directives.get('ExecStartPre')?.some(({ value }) => value.includes('set-environment'));
+  // A word such as Debian's `$DAEMON_ARGS` is optional, if only an environment file can set it.
+  const hasOptions = directives.has('EnvironmentFile') && !directives.has('PassEnvironment') && !setsVariables;
   const argFiles = new Map<string, string>();
   const counted = expansionCounter(start.file);
   const words = wordsOf(start.value.replace(/^[-:+!]+/, '')).flatMap((word) => {
-    const whole = /^\$\w+$/.test(word) ? (env.get(word.slice(1)) ?? { ...start, value: '' }) : undefined;
+    const unset = { ...start, value: hasOptions && /ARG|OPT|FLAG|PARAM/i.test(word) ? '' : unknown(word) };
+    const whole = /^\$\w+$/.test(word) ? (env.get(word.slice(1)) ?? unset) : undefined;
     const parts = whole === undefined ? [substituted(word, env, counted)] : wordsOf(counted(whole.value));
     for (const part of parts) argFiles.set(part, (whole ?? start).file);
     return parts;
@@ -112,7 +132,7 @@ function commandOf(start: Directive, env: Variables) {
 function placeOf(file: string): string {
   // Upgrading a package overwrites the unit that it has installed.
   if (/\/lib\/systemd\/system\/[^/]+\.service$/.test(file)) return `a drop-in file (systemctl edit ${basename(file)})`;
-  return /\.service(\.d\/[^/]+)?$/.test(file) ? `${file} (then run systemctl daemon-reload)` : file;
+  return /\.service(\.d\/[^/]+)?$/.test(file) ? file + RELOAD_REMARK : file;
 }
 
 /** With these directives, systemd may create or mount the working directory itself. */
@@ -172,10 +192,10 @@ function directivesOf(files: readonly string[], name: string, root: string): Map
     const lines = readLines(file)
       // systemd ends a line at a zero byte too.
       .split(/[\n\0]/)
-      .map((line) => line.trim())
+      .map((line) => line.trimStart())
       .filter((line) => !/^[#;]/.test(line));
-    for (const line of lines.join('\n').replaceAll('\\\n', ' ').split('\n')) {
-      if (line.startsWith('[')) section = line;
+    for (const line of `${lines.join('\n')}\n`.replaceAll('\\\n', ' ').split('\n')) {
+      if (line.startsWith('[')) section = line.trimEnd();
       const [key, text] = splitAssignment(line);
       if (section !== '[Service]' || text === undefined) continue;
       const value = text.includes('%') ? withSpecifiers(text.trim(), name, (host ??= hostNameOf(root))) : text.trim();
@@ -209,7 +229,9 @@ function withSpecifiers(text: string, name: string, host: string): string {
 }
 
 const substituted = (word: string, env: Variables, counted: (value: string) => string): string =>
-  word.replaceAll(/\$\$|\$\{(\w+)\}/g, (_, name?: string) => (name ? counted(env.get(name)?.value ?? '') : '$'));
+  word.replaceAll(/\$\$|\$\{(\w+)\}/g, (all, name?: string) =>
+    name ? counted(env.get(name)?.value ?? unknown(all)) : '$',
+  );
 
 /** Splits at spaces outside of quotes, and removes quotes and backslashes. */
 export const wordsOf = (text: string): string[] =>
