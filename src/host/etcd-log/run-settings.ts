@@ -6,9 +6,11 @@ import type { Run } from './log.ts';
 
 const MAX_SETTINGS = 64;
 const MAX_ADDRESSES = 8;
-const SETTING_FIELD = /^(?:name|data-dir|initial-cluster(?:-state)?|(?:listen|advertise|initial-advertise)-\w+-urls)$/;
+const SETTING_FIELD =
+  /^(?:name|data-dir|wal-dir|initial-cluster(?:-state)?|(?:listen|advertise|initial-advertise)-\w+-urls)$/;
 const WITH_FIELDS = /^(?:starting an etcd server|configuring \w+ listeners|now serving peer)/;
-const OLD_SETTING = /^(name|data dir|initial cluster|advertise client URLs|initial advertise peer URLs) = (\S+)/;
+const OLD_SETTING =
+  /^(?:dedicated )?(name|data dir|WAL dir|initial cluster|advertise client URLs|initial advertise peer URLs) = (\S+)/;
 const VARIABLE = /^recognized and used environment variable ETCD_(\w+)=(.*)/;
 const LISTENER = /^(?:listening for|serving(?: insecure)?) (client|peer)(?:s| requests| traffic)(?: on ([^\s,]+))?/;
 

@@ -2,7 +2,7 @@
 import { etcdctl, printable } from '../../base/index.ts';
 import { storesText, switchToStore, useStore } from './advice/other-data.ts';
 import type { Facts } from './evidence/facts.ts';
-import { isSetAside, otherData } from './evidence/node/other-data.ts';
+import { diskFaults, isSetAside, otherData } from './evidence/node/other-data.ts';
 import { inline, phrase, stepsOf } from './fix.ts';
 import type { Found } from './ranking.ts';
 
@@ -11,11 +11,14 @@ const EXEMPT_CODES: readonly Found['code'][] = ['data-outside-volumes', 'data-lo
 
 export async function withOtherData(facts: Facts, found: Found): Promise<Found> {
   const { fix, code, level, isLocal, subject } = found;
-  if (fix === undefined || EXEMPT_CODES.includes(code) || (subject !== undefined && !isLocal)) return found;
+  if (fix === undefined || code === 'data-disk-missing' || (subject !== undefined && !isLocal)) return found;
   const has = (...kinds: string[]): boolean => stepsOf(fix).some(({ kind }) => kinds.includes(kind));
   // The kubelet restarts etcd after each edit, and a supervisor starts etcd by itself once a failure is cured.
   const [starts, restores] = [has('start', 'restart', 'edit'), has('restore')];
-  const [data] = starts || restores || (isLocal && level === 'fail') ? await otherData(facts) : [];
+  if (!starts && !restores && !(isLocal && level === 'fail')) return found;
+  if ((await diskFaults(facts)).length > 0)
+    return { ...found, fix: phrase`first put etcd's disk in place, as the check node says. If this remains, ${fix}` };
+  const [data] = EXEMPT_CODES.includes(code) ? [] : await otherData(facts);
   const [kept, ...more] = data?.stores.filter((store) => !isSetAside(store)) ?? [];
   if (restores && data && kept) {
     const use = phrase`If you want the data in ${printable(kept.path)}, ${switchToStore(data, kept)}`;

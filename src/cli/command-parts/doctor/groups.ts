@@ -78,9 +78,14 @@ export interface Note {
   readonly text: string;
 }
 
-/** What a log that has passed covers, and what has happened before. */
-export const notesOf = ({ results }: DoctorReport): Note[] =>
-  results.flatMap(({ check, skipped, history = [] }) => [
+/** What a log that has passed covers, when a new store was created, and what has happened before. */
+export const notesOf = (report: DoctorReport): Note[] =>
+  report.results.flatMap(({ check, skipped, measured, findings, history = [] }) => [
+    ...measured.flatMap(({ member, values: { created_at: time } }): Note | [] => {
+      if (time === undefined || findings.some(({ code }) => code === 'data-disk-missing')) return [];
+      const level = passedChecks(report).includes(check) ? 'ok' : 'note';
+      return { check, level, member, text: `its store was created from nothing at ${time}` };
+    }),
     ...skipped.flatMap((skip) => (skip.code === 'end-of-log' ? { ...skip, check, level: 'ok' as const } : [])),
     ...history.map((event) => ({ ...event, check, level: 'note' as const })),
   ]);

@@ -95,11 +95,12 @@ export function namespaceOmissions(
   };
 }
 
+const idOf = (each: JsonObject): string => `${textAt(each, 'kind')}/${nameOf(each) || textAt(each, 'name')}`;
+/** A CronJob does not repeat a Job, and nothing is known about the controller of a custom resource. */
+const isReliable = (each: JsonObject) => !/\..*\//.test(textAt(each, 'apiVersion')) && each['kind'] !== 'CronJob';
+
 /** Takes the objects of a namespace. Returns a function that warns if an omitted object may not be created again. */
 export function omissionDoubts(objects: readonly JsonObject[]): (object: JsonObject) => string | undefined {
-  const idOf = (each: JsonObject): string => `${textAt(each, 'kind')}/${nameOf(each) || textAt(each, 'name')}`;
-  // A CronJob does not repeat a Job, and nothing is known about the controller of a custom resource.
-  const isReliable = (each: JsonObject) => !/\..*\//.test(textAt(each, 'apiVersion')) && each['kind'] !== 'CronJob';
   const reliable = new Set(objects.filter(isReliable).map(idOf));
   return (object) => {
     const owner = objectsAt(object, 'metadata', 'ownerReferences').find(({ controller }) => controller === true);

@@ -7,7 +7,7 @@ import { listOf, type Mapping, mappingOf, textOf } from '../definition/mapping.t
 import { parseMapping } from '../definition/yaml.ts';
 import type { KubeletCertificate } from '../facts/index.ts';
 import { NamedFiles } from '../files/named-files.ts';
-import { below, statOf } from '../files/node-root.ts';
+import { below, namesIn, readLines, statOf } from '../files/node-root.ts';
 import { commandOf, processFolders, startTimeMs } from '../files/proc.ts';
 import { apiServerLaunch } from '../pods/manifests.ts';
 
@@ -41,6 +41,21 @@ export function kubeletCertificate(root: string): KubeletCertificate | undefined
     changedMs,
     startMs: kubeletStartMs(root),
   };
+}
+
+/** The time of the oldest file that only a working API server can have caused. `kubeadm reset` deletes such files. */
+export function firstSignOfApiServer(root: string): Date | undefined {
+  const filesIn = (folder: string, pattern: RegExp): string[] =>
+    namesIn(below(root, folder)).flatMap((name) => (pattern.test(name) ? `${folder}/${name}` : []));
+  const config = attempt(() => kubeletCertificate(root));
+  const [first, ...later] = filesIn(posix.dirname(ROTATED_KUBELET_CERTIFICATE), /^kubelet-client-\d/);
+  const files = [...later, ...filesIn('/var/lib/kubelet/pods', /^\w{8}-/)]; // A static pod's ID has no dashes.
+  // kubeadm points the kubeconfig to the rotated certificate once the control plane is up.
+  if (config?.path === ROTATED_KUBELET_CERTIFICATE) files.push(KUBELET_CONF);
+  // The kubelet's first certificate is usually a copy from the kubeconfig.
+  const embedded = config?.path === KUBELET_CONF && Buffer.from(config.pem).toString().trim();
+  if (first && embedded && !readLines(below(root, first)).includes(embedded)) files.push(first);
+  return files.flatMap((path) => statOf(below(root, path))?.mtime ?? []).toSorted((a, b) => Number(a) - Number(b))[0];
 }
 
 function kubeletStartMs(root: string): number | undefined {

@@ -18,7 +18,8 @@ import { deniedReader, writeProblem } from './access.ts';
 import { findApiServer } from './api-server.ts';
 import { replacedProgram, unmountedData } from './container.ts';
 import { dataDirectoryOf } from './data-directory.ts';
-import { kubeletCertificate, releaseOfNode } from './kubernetes.ts';
+import { diskFault } from './disk.ts';
+import { firstSignOfApiServer, kubeletCertificate, releaseOfNode } from './kubernetes.ts';
 import { nodeNetwork } from './network.ts';
 import { otherStores } from './other-stores.ts';
 import { proxyVariable } from './proxy-variable.ts';
@@ -77,7 +78,9 @@ export function localNode(
     duplicates: local.manifestCopies,
     data: dataDirectoryOf(definition, root, (pid) => isOwnOrGone(local, pid)),
     nextData: local.differences.length > 0 ? dataDirectoryOf(next, root) : undefined,
-    otherStores: (lastDataDir) => otherStores(local, next, lastDataDir),
+    otherStores: (lastRun) => otherStores(local, next, lastRun),
+    diskFault: () => diskFault(local, next),
+    kubernetesWorkedAt: () => attempt(() => firstSignOfApiServer(root)),
     portHolders: (ports) => attempt(() => portHolders(local, ports)),
     program: next.program,
     user: local.user && (local.user.name ?? String(local.user.uid)),

@@ -132,7 +132,20 @@ export interface OtherStore {
   /** The size of the database, and when it was last written. */
   readonly bytes: number;
   readonly changedAt: Date;
+  /** The `--wal-dir` that leads to its log, or `LOG-FOLDER` if that is unknown. Undefined if `memberDir` has the log. */
+  readonly walDir?: string | undefined;
+  readonly memberId?: bigint | undefined;
+  /** Whether etcd last ran on it, and has since returned to a store that was put in place earlier. */
+  readonly isNewer?: boolean;
+  /** The command that lets etcd's user write its files, if that user cannot. */
+  readonly accessCommand?: string | undefined;
 }
+
+/** The directories of a run, as etcd saw them. */
+export type RunDirectories = Readonly<Record<'dataDir' | 'walDir', string | undefined>>;
+
+/** `database` leads to the file that etcd uses now. Without `mountPoint`, that is not the file in the directory `path`. */
+export type DiskFault = Readonly<{ path: string; database: string; mountPoint?: string; isManual?: boolean }>;
 
 /** A socket that listens at one of the member's ports. */
 export interface PortHolder {
@@ -278,8 +291,11 @@ export interface LocalNode {
   readonly data: DataDirectory | undefined;
   /** The data directory of the next start, if the member runs with other settings than its definition has. */
   readonly nextData?: DataDirectory | undefined;
-  /** The likeliest store comes first. @param lastDataDir the data directory of an earlier run, as etcd saw it */
-  otherStores?(lastDataDir: string | undefined): Promise<readonly OtherStore[]>;
+  /** The likeliest store comes first. */
+  otherStores?(lastRun: RunDirectories | undefined): Promise<readonly OtherStore[]>;
+  diskFault?(): Promise<DiskFault | undefined>;
+  /** The time of the node's oldest file that only a working API server can have caused. */
+  kubernetesWorkedAt?(): Date | undefined;
   /** Undefined if this process is in another network than the member. */
   readonly network: NodeNetwork | undefined;
   /** Whether the member has a network of its own, as in a container. */

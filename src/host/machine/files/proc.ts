@@ -43,7 +43,7 @@ export interface MountEntry {
   readonly type: string;
 }
 
-const unescaped = (path: string): string =>
+export const unescaped = (path: string): string =>
   path.replaceAll(/\\(\d{3})/g, (_, octal: string) => String.fromCharCode(Number.parseInt(octal, 8)));
 
 export const mountsOf = (folder: string): MountEntry[] =>
@@ -57,7 +57,7 @@ export const mountsOf = (folder: string): MountEntry[] =>
   );
 
 /** Returns the mount that has a path. Of several mounts at one point, the last hides the others. */
-export const mountWith = (mounts: readonly MountEntry[], path: string): MountEntry | undefined =>
+export const mountWith = <Mount extends { point: string }>(mounts: readonly Mount[], path: string): Mount | undefined =>
   mounts
     .filter(({ point }) => isWithin(path, point))
     .toSorted((a, b) => a.point.length - b.point.length)

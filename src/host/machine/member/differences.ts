@@ -2,8 +2,8 @@ import type { MemberDefinition } from '../definition/definition.ts';
 import { type Distribution, recordOf } from '../../../ecosystem/distributions/index.ts';
 import type { Difference, Spelling } from '../facts/differences.ts';
 import { startTimeMs } from '../files/proc.ts';
-import { isSameFile, statOf } from '../files/node-root.ts';
-import { type MemberSetting, settingOf } from '../facts/index.ts';
+import { isSameFile, isWithin, statOf } from '../files/node-root.ts';
+import { givenValueOf, type MemberSetting, settingOf } from '../facts/index.ts';
 
 /**
  * Changes to these flags are not reported. etcd reads them only when it starts without data, and deployment tools often
@@ -59,6 +59,9 @@ export function editedConfig({ configFile, source }: MemberDefinition, distribut
 function folderOf(flag: string, running: MemberDefinition, next: MemberDefinition): [string, string] | undefined {
   const field = flag === 'data-dir' ? 'dataDir' : flag === 'wal-dir' ? 'walDir' : undefined;
   const [now, later] = field === undefined ? [] : [running[field], next[field]];
+  // A folder outside the volumes is in the container at each start, and is never the node's folder of that name.
+  if (now && isWithin(now, running.source) && next.containerOnlyDirectories.includes(givenValueOf(next, flag) ?? ''))
+    return undefined;
   return now === undefined || later === undefined ? undefined : [now, later];
 }
 

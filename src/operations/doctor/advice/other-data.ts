@@ -1,9 +1,13 @@
 /** Names the data that lies elsewhere on this host, and says how to use it. */
 import { join } from 'node:path';
-import { chain, formatSize, printable, systemCommand, timeInName } from '../../../base/index.ts';
-import { type LocalNode, type OtherStore, valueOf } from '../../../host/machine/facts/index.ts';
+import { chain, etcdctl, formatSize, printable, systemCommand, timeInName } from '../../../base/index.ts';
+import { givenValueOf, type LocalNode, type OtherStore, valueOf } from '../../../host/machine/facts/index.ts';
+import { supports } from '../../../protocol/wire/releases.ts';
+import type { Facts } from '../evidence/facts.ts';
+import { servesApiServer } from '../evidence/node/other-data.ts';
 import type { Situation } from '../evidence/node/situation.ts';
-import { command, type Fix, inTurn, phrase } from '../fix.ts';
+import { haveSameItems } from '../evidence/urls.ts';
+import { command, type Fix, inline, inTurn, phrase } from '../fix.ts';
 import { timeText } from '../times.ts';
 
 const MAX_NAMED_STORES = 3;
@@ -19,24 +23,54 @@ export function storesText(stores: readonly OtherStore[]): string {
 export const mountStep = ({ container }: LocalNode, folder: string, path: string): string =>
   `mount the node's folder ${printable(folder)} at ${printable(path)} (${container?.howToMount ?? 'in a manifest: hostPath and mountPath'})`;
 
-/** The step that gives a stopped member another store. The present store is kept. */
-export function useStore({ node, now }: Situation, { dataDir, memberDir }: OtherStore): Fix {
-  const { settings, advice, isGenerated } = node;
+export const canSnapshot = ({ own }: Situation): boolean =>
+  own !== undefined && supports(own.status.version, 'snapshotOfOpenFile');
+
+/** Saves the data of a member whose open files are no longer in its data directory. */
+export function saveFirst(situation: Situation, facts: Facts): Fix {
+  const endpoint = situation.own?.endpoint;
+  // Other members may have other data.
+  const endpoints = haveSameItems(facts.endpoints, [endpoint ?? '']) ? undefined : endpoint;
+  return canSnapshot(situation)
+    ? phrase`while the member is still running, save its data with ${inline(etcdctl`snapshot save ${'running.db'} ${{ endpoints }}`)}`
+    : phrase`while the member is still running, save its keys with ${inline(`${etcdctl`export ${{ endpoints }}`} >running.jsonl`)}. Take no snapshot, which this release may read from the wrong file`;
+}
+
+export const RESTART_KUBERNETES =
+  'restart kube-apiserver, kube-controller-manager and kube-scheduler on every control plane node, and then the kubelets';
+
+/** The steps that give a stopped member another store, which is a database with its log. The present store is kept. */
+export function useStore({ node, now }: Situation, store: OtherStore): Fix {
+  const { dataDir, memberDir, changedAt, accessCommand } = store;
+  const { settings, advice, isGenerated, user = 'root' } = node;
   const target = (node.nextData ?? node.data)?.path ?? 'DATA-DIR';
+  const own = join(target, 'member');
+  const present = givenValueOf(settings, 'wal-dir');
+  // etcd may have started the log of a new store where the old log was.
+  const isTaken = present && store.walDir === present && Number(node.data?.createdAt?.()) > changedAt.getTime();
+  const walDir = isTaken ? 'LOG-FOLDER' : store.walDir;
+  const lost =
+    walDir === 'LOG-FOLDER' ? ", with that database's log (if it is lost, restore the database instead)" : '';
+  const withLog = walDir === present ? undefined : phrase`${advice.change({ 'wal-dir': walDir })}${lost}`;
+  const access = accessCommand && phrase`run ${command(accessCommand)}`;
+  if (own === memberDir) return inTurn(access, withLog);
   if (dataDir !== undefined && !isGenerated)
     return ['pod', 'container'].includes(settings.kind)
-      ? mountStep(node, dataDir, valueOf(settings, 'data-dir') ?? 'its data directory')
-      : inTurn(advice.change({ 'data-dir': dataDir }), advice.reload);
-  const own = join(target, 'member');
+      ? inTurn(access, mountStep(node, dataDir, valueOf(settings, 'data-dir') ?? 'its data directory'), withLog)
+      : inTurn(access, advice.change({ 'data-dir': dataDir }), withLog);
   // After mkdir, the moves work whether or not etcd has created a store.
   const moves = [systemCommand('mv', own, `${own}.old-${timeInName(now)}`), systemCommand('mv', memberDir, own)];
-  return phrase`move that data into place with ${command(chain(systemCommand('mkdir', '-p', own), ...moves), 'data')}`;
+  const owner = ['root', '0'].includes(user) ? [] : [systemCommand('chown', '-R', user, target)];
+  const move = command(chain(systemCommand('mkdir', '-p', own), ...moves, ...owner), 'data');
+  return inTurn(phrase`move that data into place with ${move}`, withLog);
 }
+
+export const restartOfClients = (situation: Situation) => (servesApiServer(situation) ? RESTART_KUBERNETES : undefined);
 
 /** All steps for a member that may be running. One member alone must not go back to older data. */
 export function switchToStore(situation: Situation, store: OtherStore): Fix {
   const { node, own, storedList } = situation;
-  const steps = inTurn(node.advice.stop, useStore(situation, store), node.advice.start);
+  const steps = inTurn(node.advice.stop, useStore(situation, store), node.advice.start, restartOfClients(situation));
   const hasPeers = ((own?.cluster ?? storedList)?.members.length ?? 1) > 1;
   return hasPeers ? phrase`check that every member has its old data, and stop all members. On each, ${steps}` : steps;
 }

@@ -1,5 +1,6 @@
 /** The node's data directory, and the file system that it is on. */
 import { chain, etcdctl, etcdutl, formatSize, printable, systemCommand, timeInName } from '../../../base/index.ts';
+import { RESTART_KUBERNETES } from '../advice/other-data.ts';
 import { rejoinHere } from '../advice/rejoin.ts';
 import { andStart } from '../advice/restart.ts';
 import { createFolderCommand } from '../advice/settings.ts';
@@ -118,7 +119,7 @@ export const apiServerNotRestarted = warning('api-server-not-restarted', {
     if (ownServers(apiServer, settings).length === 0) return false;
     return {
       text: `its data was restored at ${timeText(restoredAt)}, but the API server has run since ${timeText(apiServer.startedAt)}, so it may serve objects from before the restore`,
-      fix: 'restart kube-apiserver, kube-controller-manager and kube-scheduler on every control plane node, and then the kubelets',
+      fix: RESTART_KUBERNETES,
     };
   }),
 });

@@ -1,9 +1,8 @@
 /** Why the node's member cannot join: its data directory or its `--initial-*` flags do not fit the member list. */
 import { etcdctl } from '../../../base/index.ts';
 import { formatId } from '../../../base/etcd/member-ids.ts';
-import { supports } from '../../../protocol/wire/releases.ts';
 import { followsLeader, majorityOf, memberName } from '../../cluster/index.ts';
-import { storesText, useStore } from '../advice/other-data.ts';
+import { canSnapshot, saveFirst, storesText, useStore } from '../advice/other-data.ts';
 import { ownEntryRepair } from '../advice/own-entry.ts';
 import { rejoinHere, startJoining } from '../advice/rejoin.ts';
 import { restoreOneFile, unlessRestoring } from '../advice/restore.ts';
@@ -13,10 +12,9 @@ import { type Facts, voterStates } from '../evidence/facts.ts';
 import { type StoredMember, valueOf } from '../../../host/machine/facts/index.ts';
 import { hasFormed } from '../evidence/list-change.ts';
 import { membershipFaults } from '../evidence/node/membership.ts';
-import { otherData } from '../evidence/node/other-data.ts';
+import { isSetAside, otherData } from '../evidence/node/other-data.ts';
 import type { OtherCluster, Situation } from '../evidence/node/situation.ts';
 import { type SilentCondition, silentConditions } from '../evidence/silent-cluster.ts';
-import { haveSameItems } from '../evidence/urls.ts';
 import { timeText } from '../times.ts';
 import { bare, change, type Fix, inline, inTurn, phrase, stop, variant } from '../fix.ts';
 
@@ -27,19 +25,6 @@ const mismatch = ({ node, stored, other }: Situation & { stored: StoredMember; o
 
 const idsText = (memberId: bigint, clusterId: bigint): string =>
   `member ${formatId(memberId)} of cluster ${formatId(clusterId)}`;
-
-const canSnapshot = ({ own }: Situation): boolean =>
-  own !== undefined && supports(own.status.version, 'snapshotOfOpenFile');
-
-/** Saves the data of a member whose open files are no longer in its data directory. */
-function saveFirst(situation: Situation, facts: Facts): Fix {
-  const endpoint = situation.own?.endpoint;
-  // Other members may have other data.
-  const endpoints = haveSameItems(facts.endpoints, [endpoint ?? '']) ? undefined : endpoint;
-  return canSnapshot(situation)
-    ? phrase`while the member is still running, save its data with ${inline(etcdctl`snapshot save ${'running.db'} ${{ endpoints }}`)}`
-    : phrase`while the member is still running, save its keys with ${inline(`${etcdctl`export ${{ endpoints }}`} >running.jsonl`)}. Take no snapshot, which this release may read from the wrong file`;
-}
 
 /** A member can be replaced only if the other members have the data and a quorum. */
 async function withoutDirectoryFix(situation: Situation, facts: Facts): Promise<Fix> {
@@ -102,10 +87,16 @@ export const dataLost = failure('data-lost', {
       fix: phrase`if the disk with its latest data still exists, mount that disk. Otherwise ${rejoinHere(fault, fault.other, fault.entry)}`,
       values: { last_index: String(fault.lastIndex), acknowledged_index: String(fault.acknowledged) },
     })),
-    when(membershipFaults, 'data-lost', (fault) => ({
-      text: `${fault.node.data?.path} has lost the data of member ${formatId(fault.entry.ID)}. That member is still in the member list, but etcd cannot start again as that member`,
-      fix: phrase`first check that its disk is mounted. If the disk is mounted, ${rejoinHere(fault, fault.other, fault.entry)}`,
-    })),
+    when(membershipFaults, 'data-lost', async (fault, facts) => {
+      const [found] = await otherData(facts);
+      const store = found?.stores.find((each) => each.memberId === fault.entry.ID && !isSetAside(each));
+      const steps = store && inTurn(fault.node.advice.stop, useStore(fault, store), fault.node.advice.start);
+      const moved = store && phrase`${storesText([store])}. If that is this member's latest data, ${steps}. Otherwise `;
+      return {
+        text: `${fault.node.data?.path} has lost the data of member ${formatId(fault.entry.ID)}. That member is still in the member list, but etcd cannot start again as that member`,
+        fix: phrase`${moved}first check that its disk is mounted. If the disk is mounted, ${rejoinHere(fault, fault.other, fault.entry)}`,
+      };
+    }),
   ],
 });
 

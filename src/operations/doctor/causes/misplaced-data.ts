@@ -1,13 +1,15 @@
 /** A member that runs, or would start, on another store than its owner thinks. */
 import { etcdctl, printable, systemCommand, timeInName } from '../../../base/index.ts';
-import { mountStep, storesText, switchToStore } from '../advice/other-data.ts';
+import { mountStep, restartOfClients, saveFirst, storesText, switchToStore } from '../advice/other-data.ts';
 import { failure, forEach, warning } from '../cause.ts';
-import { isSetAside, otherData } from '../evidence/node/other-data.ts';
+import { diskFaults, isSetAside, otherData, runElsewhere, servesApiServer } from '../evidence/node/other-data.ts';
 import { situations } from '../evidence/node/situation.ts';
-import { inline, phrase } from '../fix.ts';
-import { timeText } from '../times.ts';
+import { bare, inline, inTurn, phrase } from '../fix.ts';
+import { isRecent, timeText } from '../times.ts';
 
-const WEEK_MS = 7 * 24 * 3600_000;
+const DELIBERATE = 'if the new start was deliberate, do nothing';
+const WITH_PEERS =
+  '. If all members have this fault, stop all of them first. If not, replace this member instead of starting it';
 
 export const dataOutsideVolumes = failure('data-outside-volumes', {
   summary:
@@ -44,19 +46,62 @@ export const dataOutsideVolumes = failure('data-outside-volumes', {
   }),
 });
 
+export const dataDiskMissing = failure('data-disk-missing', {
+  summary: "The data's mount point in fstab is not mounted, or etcd has another database open than its directory has.",
+  explains: ['member-stopped', 'data-not-writable', 'data-lost', 'data-left-behind', 'definition-differs'],
+  comesFirst: true,
+  node: forEach(diskFaults, async (found, facts) => {
+    const { path, database, mountPoint, node, own, isRunning, now } = found;
+    const hasWrites = own ? own.status.header?.revision !== 1n : !mountPoint || (await node.data?.hasKeys?.());
+    const copy = inline(systemCommand('cp', database, `written-${timeInName(now)}.db`));
+    const save = hasWrites ? phrase`${own ? saveFirst(found, facts) : phrase`save its keys with ${copy}`}. Then, ` : '';
+    const mount = mountPoint && phrase`mount the disk with ${inline(systemCommand('mount', mountPoint))}`;
+    const steps = inTurn(isRunning ? node.advice.stop : '', mount, node.advice.start, restartOfClients(found));
+    const peers = (own?.cluster.members.length ?? 1) > 1 ? WITH_PEERS : '';
+    return {
+      text: mountPoint
+        ? `its data lies on ${mountPoint} of /etc/fstab, which is not mounted, so etcd ${isRunning ? 'runs' : 'would start'} without that disk`
+        : `it has another database open than ${path} has, as after a late mount, so a restart drops the keys that it serves now`,
+      fix: phrase`${save}${mountPoint ? 'unless that line of fstab is obsolete' : 'if that directory has the data that you want'}, ${steps}${peers}`,
+      values: { path },
+    };
+  }),
+});
+
+const newStore = forEach(situations, async (situation, facts) => {
+  const { node, now } = situation;
+  // The age comes first, because the search may read the logs of other stores.
+  const createdAt = node.data?.createdAt?.();
+  if (!isRecent(createdAt, now) || node.unmountedData) return false;
+  const workedAt = servesApiServer(situation) ? node.kubernetesWorkedAt?.() : undefined;
+  const earlier = workedAt && workedAt < createdAt && `this node's API server already worked at ${timeText(workedAt)}`;
+  const [found] = await otherData(facts);
+  // A restore without --data-dir writes NAME.etcd, perhaps after etcd has already started without data.
+  const isMissed = (path: string) => path.endsWith('.etcd') && (earlier || !found?.hasKeys);
+  const stores = found?.stores.filter(({ changedAt, path }) => changedAt < createdAt || isMissed(path)) ?? [];
+  const [first, ...more] = stores.filter((each) => !isSetAside(each));
+  const created = `its store in ${node.data?.path} was created from nothing at ${timeText(createdAt)}`;
+  if (found === undefined || first === undefined) {
+    const fix = phrase`${DELIBERATE}. Otherwise give etcd its old data directory again, or restore a backup: ${bare(etcdctl`help recovery`)}`;
+    return earlier ? { text: `${created}, but ${earlier}, so the objects of that time are missing`, fix } : false;
+  }
+  const text = `${created}${found.hasKeys ? '' : ' and has no keys'}, but ${earlier ? `${earlier}, and ` : ''}${storesText([first, ...more])}`;
+  const fix = phrase`${DELIBERATE}. To go back to ${printable(first.path)}${found.hasKeys ? ', which lacks the later writes' : ''}, ${switchToStore(found, first)}`;
+  return { text, fix, isAdvice: found.hasKeys && !earlier, values: { path: first.path, bytes: first.bytes } };
+});
+
+const olderStore = forEach(situations, async ({ node, now }, facts) => {
+  const [found] = (await runElsewhere(facts)) && !node.unmountedData ? await otherData(facts) : [];
+  const store = found?.stores.find(({ isNewer, changedAt }) => isNewer && isRecent(changedAt, now));
+  if (found === undefined || store === undefined) return false;
+  const text = `it is back on the older store in ${node.data?.path}, but etcd last used another directory: ${storesText([store])}`;
+  const fix = phrase`if that return was deliberate, do nothing. To use ${printable(store.path)} again, which lacks the writes since then, ${switchToStore(found, store)}`;
+  return { text, fix, values: { path: store.path, bytes: store.bytes } };
+});
+
 export const dataLeftBehind = warning('data-left-behind', {
   summary:
-    "The member's store was created from nothing within the last week, and older data with keys lies beside it. Once the new store has keys, this is advice.",
+    'Within the last week, the member has returned to an older store, or started from nothing although the node has older data or its API server worked before.',
   comesFirst: true,
-  node: forEach(situations, async ({ node, now }, facts) => {
-    // The age comes first, because the search may read the logs of other stores.
-    const createdAt = node.data?.createdAt?.();
-    if (createdAt === undefined || now.getTime() - createdAt.getTime() > WEEK_MS || node.unmountedData) return false;
-    const [found] = await otherData(facts);
-    const [first, ...more] = found?.stores.filter((each) => each.changedAt < createdAt && !isSetAside(each)) ?? [];
-    if (found === undefined || first === undefined) return false;
-    const text = `its store in ${node.data?.path} was created from nothing at ${timeText(createdAt)}${found.hasKeys ? '' : ' and has no keys'}, but ${storesText([first, ...more])}`;
-    const fix = phrase`if the new start was deliberate, do nothing. To go back to ${printable(first.path)}${found.hasKeys ? ', which lacks the later writes' : ''}, ${switchToStore(found, first)}`;
-    return { text, fix, isAdvice: found.hasKeys, values: { path: first.path, bytes: first.bytes } };
-  }),
+  node: [newStore, olderStore],
 });

@@ -10,6 +10,7 @@ import { isDataHidden, type Situation, situations } from '../evidence/node/situa
 import { volumes } from '../evidence/node/volumes.ts';
 import { counted } from '../lists.ts';
 import { measured, notChecked, type Observation, type Observer, skipped, unknown } from './observation.ts';
+import { isRecent, timeText } from '../times.ts';
 import { phrase } from '../fix.ts';
 
 const AS_ROOT = 'run doctor as root';
@@ -50,12 +51,14 @@ export const node: Observer = async (facts) => {
     return [unknown('not-checked', text, undefined, facts.host ? undefined : "run doctor --local on a member's node")];
   }
   const { subject, stored } = situation;
+  const createdAt = situation.node.data?.createdAt?.();
+  const origin = isRecent(createdAt, facts.now) && { created_at: timeText(createdAt) };
   const roomy = (await volumes(facts)).filter(({ kind }) => kind === 'enough');
   return [
     ...roomy.map(({ volume, values }) => measured(values, subject, 1 - volume.freeBytes / volume.totalBytes)),
     ...unreadData(situation),
     ...(stored?.kind === 'member'
-      ? [measured({ member_id: formatId(stored.memberId), cluster_id: formatId(stored.clusterId) }, subject)]
+      ? [measured({ member_id: formatId(stored.memberId), cluster_id: formatId(stored.clusterId), ...origin }, subject)]
       : []),
   ];
 };

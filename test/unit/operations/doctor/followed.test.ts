@@ -37,6 +37,7 @@ const WITHOUT_ROW: Partial<Record<FindingCode, Reason>> = {
 
   'cgroup-drivers-differ': { needs: 'a kubelet on a host with cgroup v2 alone, where the real node may not start' },
   'clock-differs': { needs: 'a second wall clock, which no namespace of Linux provides' },
+  'data-disk-missing': { needs: 'an fstab and mounts', followedIn: 'test/real-node/doctor-stores.test.ts' },
   'data-not-writable': { needs: 'a second user', followedIn: 'test/real-node/docker.test.ts' },
   'downgrade-in-progress': { needs: 'etcd 3.6, or a 3.4 that opens the data of 3.5, and neither is packaged' },
   'gateway-off': { needs: 'etcd 3.4, on which the rows do not run', followedIn: `${INCIDENTS}/gateway.test.ts` },

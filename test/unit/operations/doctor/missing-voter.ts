@@ -11,7 +11,7 @@ const STOPS =
 
 /** These fixes end an outage, or save data that any restart would erase. */
 const CURES = ['alarm-nospace', 'separate-clusters'];
-const RESCUE = 'data-outside-volumes';
+const RESCUES = ['data-outside-volumes', 'data-disk-missing'];
 
 /** Adds a voter that is down to a scene in which all voters work, and returns the fixes that disregard that voter. */
 export async function faultsWithMissingVoter(scene: Facts, checks: readonly CheckName[]): Promise<string[]> {
@@ -27,6 +27,6 @@ export async function faultsWithMissingVoter(scene: Facts, checks: readonly Chec
     if (!isOfVoter || !STOPS.test(fix) || CURES.includes(code)) return [];
     const waits = [fix, nextStep?.lines[0]?.text].every((text) => text?.startsWith('wait until m9 is back'));
     if (!waits) return `${code} does not wait: ${fix}`;
-    return at < returnAt && code !== RESCUE ? `${code} comes before the voter that is down` : [];
+    return at < returnAt && !RESCUES.includes(code) ? `${code} comes before the voter that is down` : [];
   });
 }

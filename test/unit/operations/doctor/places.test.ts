@@ -1,7 +1,8 @@
 /** The fixes that the scenes of `describeCause` do not reach name the right place too. */
 import { expect, it } from 'vitest';
 import { wordings } from '../../../../src/operations/doctor/advice/log-wording/index.ts';
-import { fixLines } from '../../../../src/operations/doctor/fix.ts';
+import { RELOAD_REMARK, runSystemctl } from '../../../../src/host/machine/facts/index.ts';
+import { fixLines, fixText, inTurn } from '../../../../src/operations/doctor/fix.ts';
 import { placed } from '../../../../src/operations/doctor/places.ts';
 import { neverStarted } from './causes/scenes.ts';
 import { examine, factsOf, up } from './facts.ts';
@@ -30,4 +31,14 @@ it.each([
   expect(fix).toMatch(setting);
   // Nothing shows how the other host is configured.
   expect(fix).toContain('and --initial-cluster-state=existing --initial-cluster=');
+});
+
+it('a fix names daemon-reload once, after its edits', () => {
+  const advice = { ...nodeOf().advice, reload: runSystemctl('daemon-reload') };
+  const edit = { kind: 'edit', edits: {}, text: `edit etcd.service${RELOAD_REMARK}` } as const;
+  const facts = factsOf(undefined, { node: nodeOf({ advice }) });
+  const texts = [inTurn(edit, edit, advice.reload), edit].map((fix) =>
+    fixText(placed(facts, { check: 'node', code: 'setting-refused', level: 'fail', text: '', fix }).fix ?? ''),
+  );
+  expect(texts).toEqual(['edit etcd.service; then edit etcd.service; then run `systemctl daemon-reload`', edit.text]);
 });

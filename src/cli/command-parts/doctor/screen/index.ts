@@ -98,7 +98,7 @@ function coverageRows(report: DoctorReport, { showsAll, hasOnlyEndpoints, localC
       ? rowIf('skipped', hasOnlyEndpoints && NOT_EXAMINED, need)
       : rowIf('skipped', `this host's files and log, which need: ${localCommand}`, NEED.always)),
     ...notes.flatMap((note) =>
-      note.level === 'ok' ? rowIf('log', noteText(note), NEED.high) : rowIf('history', noteText(note), NEED.low),
+      note.level === 'ok' ? rowIf(note.check, noteText(note), NEED.high) : rowIf('history', noteText(note), NEED.low),
     ),
     ...rowIf('passed', silentlyPassed(report, notes).join(', '), isIncident ? NEED.verbose : NEED.low),
   ];

@@ -1,5 +1,5 @@
 /** Lists the certificate files of a node, and what the clients or peers that see each certificate require of it. */
-import { isLoopback } from '../../../../base/etcd/member-urls.ts';
+import { isLoopback, isWildcard } from '../../../../base/etcd/member-urls.ts';
 import type { Use } from '../../../../client/tls/certificate-contents.ts';
 import {
   type ApiServer,
@@ -66,14 +66,15 @@ const usesTls = (settings: MemberSettings, flag: string): boolean =>
 const hostsIn = (urls: readonly string[], namedBy: Role['hosts'][number]['namedBy']): Role['hosts'] =>
   tlsHosts(urls).map((host) => ({ host, namedBy }));
 
+const takesLoopback = (host: string): boolean => isLoopback(host) || isWildcard(host);
+
 /** The URLs among the API server's `--etcd-servers` that lead to this member. */
 export function ownServers({ servers }: Pick<ApiServer, 'servers'>, settings: MemberSettings): string[] {
   const own = ['listen-client-urls', 'advertise-client-urls'].flatMap((flag) => listOf(settings, flag).map(addressOf));
   return servers.filter((url) => {
     const address = addressOf(url);
-    return own.some(
-      (each) => each && each.port === address?.port && (each.host === address.host || isLoopback(address.host)),
-    );
+    const hosts = own.flatMap((each) => (each && each.port === address?.port ? each.host : []));
+    return address && hosts.some((host) => host === address.host || (isLoopback(address.host) && takesLoopback(host)));
   });
 }
 

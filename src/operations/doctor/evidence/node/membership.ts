@@ -59,7 +59,7 @@ async function classify(situation: Situation, facts: Facts): Promise<Fault[]> {
   return stored?.kind === 'member' ? withData(situation, stored, facts) : [];
 }
 
-function replacedData({ node, stored }: Situation, own: NonNullable<Situation['own']>): Fault[] {
+export function replacedData({ node, stored }: Situation, own: NonNullable<Situation['own']>): Fault[] {
   if (stored?.kind === 'empty' && node.process !== undefined) return [{ kind: 'data-gone' }];
   if (stored?.kind !== 'member') return [];
   const isOwn = stored.memberId === own.member.ID && stored.clusterId === own.cluster.clusterId;

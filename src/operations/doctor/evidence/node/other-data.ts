@@ -1,9 +1,37 @@
 /** Where else this host has a member's data, and whether the member is about to do without that data. */
-import { type OtherStore, valueOf } from '../../../../host/machine/facts/index.ts';
+import { givenValueOf, type OtherStore, valueOf } from '../../../../host/machine/facts/index.ts';
+import { isRecent } from '../../times.ts';
 import { derived } from '../facts.ts';
 import { histories } from '../histories.ts';
 import { hasFormed } from '../list-change.ts';
-import { isDataHidden, situations } from './situation.ts';
+import { ownServers } from '../certificates/roles.ts';
+import { replacedData } from './membership.ts';
+import { isDataHidden, type Situation, situations } from './situation.ts';
+
+export const servesApiServer = ({ node: { apiServer, isIsolated }, settings }: Situation): boolean =>
+  apiServer !== undefined && !isIsolated && ownServers(apiServer, settings).length > 0;
+
+/** The list has one item if the member's disk is not where etcd needs it, and no other cause names that state. */
+export const diskFaults = derived(async (facts) => {
+  const [situation] = await situations(facts).catch(() => []);
+  const fault = situation?.node.unmountedData ? undefined : await situation?.node.diskFault?.();
+  if (situation === undefined || fault === undefined) return [];
+  const { node, own, stored, now } = situation;
+  // A disk that is mounted only by hand is not meant for a store that has long run without it.
+  if (fault.isManual && stored?.kind === 'member' && !isRecent(node.data?.createdAt?.(), now)) return [];
+  return own && !fault.mountPoint && replacedData(situation, own).length > 0 ? [] : [{ ...situation, ...fault }];
+});
+
+/** The last run in the member's log whose data or log directory differs from the definition. */
+export const runElsewhere = derived(async (facts) => {
+  const [[history], settings] = [await histories(facts).catch(() => []), facts.node?.settings];
+  const runs = history?.records.log?.members.flatMap((member) => member.runs) ?? [];
+  const differs = (flag: string, used: string | undefined) => settings && used !== givenValueOf(settings, flag);
+  return runs
+    .toSorted((a, b) => (a.first.timeMs ?? 0) - (b.first.timeMs ?? 0))
+    .map((run) => ({ dataDir: run.dataDirectory, walDir: run.settings.get('wal-dir') }))
+    .findLast(({ dataDir, walDir }) => dataDir && (differs('data-dir', dataDir) || differs('wal-dir', walDir)));
+});
 
 /** `snapshot restore --replace` and doctor's own steps give this suffix to the data that they set aside. */
 export const isSetAside = ({ path }: OtherStore): boolean => /\.old-\d{8}T\d{6}Z$/.test(path);
@@ -17,11 +45,7 @@ export const otherData = derived(async (facts) => {
   const [situation] = await situations(facts).catch(() => []);
   if (situation?.node.otherStores === undefined || isDataHidden(situation)) return [];
   const { node, own, other, asked, isRunning } = situation;
-  const [history] = await histories(facts).catch(() => []);
-  const runs = history?.records.log?.members.flatMap((member) => member.runs) ?? [];
-  const used = runs.toSorted((a, b) => (a.first.timeMs ?? 0) - (b.first.timeMs ?? 0)).map((run) => run.dataDirectory);
-  const last = used.findLast((path) => path && path !== valueOf(node.settings, 'data-dir'));
-  const [first, ...more] = await situation.node.otherStores(last);
+  const [first, ...more] = await situation.node.otherStores(await runElsewhere(facts));
   if (first === undefined) return [];
   const hasKeys = (own?.status.header?.revision ?? 0n) > 1n || (await node.data?.hasKeys?.()) !== false;
   const waitsToJoin = valueOf(node.settings, 'initial-cluster-state') === 'existing' && asked.length > 0;

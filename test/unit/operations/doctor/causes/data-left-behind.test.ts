@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { DataDirectory, LocalNode, OtherStore } from '../../../../../src/host/machine/facts/index.ts';
+import { doctorReport } from '../../../../../src/cli/command-parts/doctor/report.ts';
 import { diagnose, examine } from '../../../../../src/operations/doctor/engine.ts';
 import type { Facts } from '../../../../../src/operations/doctor/evidence/facts.ts';
 import { factsOf, now, up } from '../facts.ts';
@@ -27,8 +28,22 @@ function running(data: Partial<DataDirectory>, node: Partial<LocalNode> = beside
   return () => factsOf([up(1, { header: { member_id: 1n, revision } })], { node: nodeOf({ data: own, ...node }) });
 }
 
+const kubernetes = (workedAt: Date | undefined, server = 'https://127.0.0.1:2379'): Partial<LocalNode> => ({
+  apiServer: { servers: [server], pair: undefined, caFile: undefined, startedAt: undefined },
+  kubernetesWorkedAt: () => workedAt,
+});
+const oldKubernetes = kubernetes(daysAgo(100));
+
 describeCause('data-left-behind', {
   reports: {
+    'a new store under an API server that worked before': [
+      running({}, oldKubernetes, 2n),
+      { level: 'warn', fix: expect.stringMatching(/^if the new start was deliberate, do nothing/) },
+    ],
+    'a restore into the working directory after the empty start': running(
+      {},
+      beside({ path: '/root/default.etcd', changedAt: now }),
+    ),
     'a new store without keys beside older data': [
       running({}),
       { level: 'warn', text: expect.stringMatching(/no keys, but \/var\/lib\/orders \(5.0 MB, written 20/) },
@@ -36,6 +51,15 @@ describeCause('data-left-behind', {
     'a new store with keys, as advice': [running({}, beside(), 2n), { isAdvice: true }],
   },
   ignores: {
+    'a new Kubernetes cluster': running({}, kubernetes(daysAgo(5))),
+    'a node without a sign of a working API server': running({}, kubernetes(undefined)),
+    'a restored or joined member of an old Kubernetes': running({ createdAt: () => undefined }, oldKubernetes),
+    'a second etcd at another port': running({}, kubernetes(daysAgo(100), 'https://127.0.0.1:4001')),
+    'a second etcd at another address': running(
+      {},
+      { ...oldKubernetes, settings: settingsOf({ 'listen-client-urls': 'https://10.0.0.1:2379' }) },
+    ),
+    'a second etcd in a network of its own': running({}, { ...oldKubernetes, isIsolated: true }),
     'a store that was created more than a week ago': running({ createdAt: () => daysAgo(8) }),
     'a member that was restored or has joined': running({ createdAt: () => undefined }),
     'other data that is newer than the store': running({}, beside({ changedAt: daysAgo(1) })),
@@ -87,4 +111,53 @@ it('a fix that restores over the data directory names the other data first', asy
   const waiting = peersList([1, 2, 3].map((id) => ({ ...up(id).member, clientURLs: [] })));
   const { findings } = await examine(stoppedNode({ ...waiting, ...beside(), data: restored })(), ['node']);
   expect(findings[0]?.fix).toMatch(/^\/var\/lib\/orders .* Otherwise keep the data directories.*restore/);
+});
+
+it.each([
+  [daysAgo(6), true],
+  [daysAgo(8), false],
+  [undefined, false],
+])('the check node passes for a store from %s, and states that time: %s', async (createdAt, isStated) => {
+  const report = await diagnose(running({ createdAt: () => createdAt }, {})(), { checks: ['node'], isStrict: true }, 0);
+  expect(report).toMatchObject({ isOk: true, findings: [] });
+  const piped = [...doctorReport(report).lines({} as never)].join('\n');
+  expect(/^ok +node +m1: its store was created from nothing at 20/.test(piped), piped).toBe(isStated);
+  expect(/^node +m1: its store was created from nothing/m.test(smallScreen(report))).toBe(isStated);
+});
+
+it('the way back to an old Kubernetes store is a warning, and restarts the API server', async () => {
+  const [found] = (await examine(running({}, { ...beside(), ...oldKubernetes }, 2n)(), ['node'])).findings;
+  expect(found?.isAdvice).toBeUndefined();
+  expect(found?.fix).toMatch(/start; then restart kube-apiserver/);
+});
+
+it.each<[string, Partial<OtherStore>, string | undefined, RegExp]>([
+  ['its own log directory', { walDir: '/old/wal' }, '/new/wal', /set --wal-dir=\/old\/wal; then start$/],
+  ['its log inside', {}, '/new/wal', /remove --wal-dir; then start$/],
+  [
+    'a log that is not found',
+    { walDir: 'LOG-FOLDER' },
+    undefined,
+    /set --wal-dir=LOG-FOLDER, with that database's log/,
+  ],
+  ["a log directory that has the new store's log", { walDir: '/wal' }, '/wal', /set --wal-dir=LOG-FOLDER/],
+  [
+    'files of root',
+    { accessCommand: 'chown -R etcd: /x' },
+    undefined,
+    /stop; then run `chown -R etcd: \/x`; then mount/,
+  ],
+  ['no place to stay', { dataDir: undefined }, undefined, /&& chown -R etcd \/var\/lib\/etcd`; then start$/],
+])('the way back makes the whole store usable, for a store with %s', async (_, store, walDir, fix) => {
+  const node = { ...beside(store), settings: settingsOf({ 'wal-dir': walDir }), user: 'etcd' };
+  expect((await examine(running({}, node)(), ['node'])).findings[0]?.fix).toMatch(fix);
+});
+
+it.each([
+  [1n, true],
+  [2n, false],
+])('a member that has lost its data is offered the store of member %i: %s', async (memberId, isOffered) => {
+  const [found] = (await examine(stoppedNode({ ...beside({ memberId }), data: emptyData })(), ['node'])).findings;
+  expect(found?.code).toBe('data-lost');
+  expect(found?.fix?.startsWith('/var/lib/orders')).toBe(isOffered);
 });
