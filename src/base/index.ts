@@ -67,7 +67,7 @@ export {
   readLimitedFile,
 } from './limited-input.ts';
 export { type LogEvent, logOf, type LogSink, type LogValue } from './log-event.ts';
-export { fileError, isPresent, nodeFiles, systemPath, unsyncedFiles } from './files/node-files.ts';
+export { fileError, isPresent, systemPath } from './files/system-files.ts';
 export { numberOf } from './number-of.ts';
 export { escapeControls, printable, unprintable } from './printable.ts';
 export { chain, group, pipeline } from './advice/printed-chain.ts';

@@ -1,7 +1,8 @@
 import { mkdtemp } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { type FileSystem, makeDirectoriesDurably, nodeFiles } from '../base/index.ts';
+import { nodeFiles } from '../base/files/node-files.ts';
+import { type FileSystem, makeDirectoriesDurably } from '../base/index.ts';
 import { MemoryFiles } from './files/memory-files.ts';
 import type { Settings } from './settings.ts';
 

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { closeSync, fsyncSync, mkdtempSync, openSync, readSync, rmSync, writeSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { nodeFiles } from '../../src/base/index.ts';
+import { nodeFiles } from '../../src/base/files/node-files.ts';
 import { BulkWriter } from '../../src/storage/bbolt/index.ts';
 import type { EtcdRelease } from '../support/servers/binaries.ts';
 import { encodeKeyValue, revisionBytes } from '../unit/offline/snapshot/history.ts';

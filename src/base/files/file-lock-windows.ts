@@ -7,7 +7,7 @@ import { createHash } from 'node:crypto';
 import fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
-import { fileError } from './node-files.ts';
+import { fileError } from './system-files.ts';
 import { openUnshared } from './open-unshared.ts';
 
 const NOT_HELD = { held: false, release: (): void => undefined };

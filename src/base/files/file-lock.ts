@@ -3,7 +3,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { tryLockOnWindows } from './file-lock-windows.ts';
 import { FileError } from './files.ts';
 import { flock, NO_LOCK_REASON } from './flock.ts';
-import { fileError, lockingDescriptors, systemPath } from './node-files.ts';
+import { lockingDescriptors } from './node-files.ts';
+import { fileError, systemPath } from './system-files.ts';
 
 /**
  * The lock that bbolt takes on a database file: flock(2), shared for reading and exclusive for writing.

@@ -161,7 +161,7 @@ export const isDeniedFile = (error: unknown): error is FileError =>
  * Looks for an optional file. A file in a folder that the user may not enter counts as missing, because `sudo -u` keeps
  * another user's HOME. Unlike `existsSync`, this does not take an I/O error for absence. @throws FileError
  */
-export function statIfPermitted(files: FileSystem, path: string): FileInfo | undefined {
+export function statIfPermitted(files: Pick<FileSystem, 'stat'>, path: string): FileInfo | undefined {
   try {
     return files.stat(path);
   } catch (error) {

@@ -1,40 +1,12 @@
 import fs from 'node:fs';
 import { dirname, resolve } from 'node:path';
-import { builtins } from '../builtins.ts';
-import { codeOf, isError } from '../text-error.ts';
 import type { File, FileInfo, FileSystem, OpenMode } from './files.ts';
-import { FileError, ifReadable, isModeRefused, statIfPermitted } from './files.ts';
-import { hasRawBytes, rawText, rawTextBytes } from '../raw-text.ts';
+import { FileError, ifReadable, isModeRefused } from './files.ts';
+import { fileError, statOf, systemPath } from './system-files.ts';
+import { hasRawBytes, rawText } from '../raw-text.ts';
+import { codeOf } from '../text-error.ts';
 
 const OPEN_FLAGS: Record<OpenMode, string> = { read: 'r', update: 'r+', create: 'wx+', replace: 'w+' };
-
-/** Go's messages for system errors, where they differ from libuv's. */
-const GO_REASONS: Record<string, string> = {
-  EEXIST: 'file exists',
-  EIO: 'input/output error',
-  EISDIR: 'is a directory',
-  ENOTDIR: 'not a directory',
-  ENOTEMPTY: 'directory not empty',
-  EINVAL: 'invalid argument',
-  EBADF: 'bad file descriptor',
-  EFBIG: 'file too large',
-  EMFILE: 'too many open files',
-  EROFS: 'read-only file system',
-  EXDEV: 'invalid cross-device link',
-  ELOOP: 'too many levels of symbolic links',
-};
-
-/** Converts a system error from Node to a FileError. Throws any other error unchanged. */
-export function fileError(operation: string, path: string, cause: unknown): FileError {
-  if (!isError(cause) || !isSystemError(cause)) throw cause;
-  const { code, errno, message } = cause;
-  const reason = GO_REASONS[code] ?? builtins.util.getSystemErrorMap().get(errno)?.[1] ?? message;
-  return new FileError(operation, path, code, reason, { cause });
-}
-
-function isSystemError(error: Error): error is Error & { code: string; errno: number } {
-  return codeOf(error) !== undefined && 'errno' in error && typeof error.errno === 'number';
-}
 
 function attempt<T>(operation: string, path: string, run: () => T): T {
   // Refuse a path that is not valid UTF-8. Node would replace the invalid bytes with U+FFFD and so access a different
@@ -42,10 +14,6 @@ function attempt<T>(operation: string, path: string, run: () => T): T {
   if (hasRawBytes(path)) throw new FileError(operation, path, 'EILSEQ', 'the file name is not valid UTF-8');
   return orFileError(operation, path, run);
 }
-
-/** Converts a path for node:fs, so that the bytes of a name that is not valid UTF-8 reach the system unchanged. */
-export const systemPath = (path: string): string | Buffer =>
-  hasRawBytes(path) ? Buffer.from(rawTextBytes(path)) : path;
 
 function orFileError<T>(operation: string, path: string, run: () => T): T {
   try {
@@ -193,11 +161,6 @@ function copyAccessTo(fd: number, path: string, from: string, withMode: boolean)
   }
 }
 
-function kindOf(stats: fs.Stats): FileInfo['kind'] {
-  if (stats.isFile()) return 'file';
-  return stats.isDirectory() ? 'directory' : 'other';
-}
-
 /**
  * Returns the missing directories of a path, topmost first. Node's own recursive mkdir never returns on file systems
  * where mkdir fails with "no such file", such as /proc.
@@ -223,7 +186,7 @@ function renameWhenClosed(from: string, to: string): void {
     try {
       return fs.renameSync(from, to);
     } catch (error) {
-      const mayBeOpen = isError(error) && isSystemError(error) && ['EPERM', 'EBUSY'].includes(error.code);
+      const mayBeOpen = ['EPERM', 'EBUSY'].includes(codeOf(error) ?? '');
       if (!mayBeOpen || retries === 0) throw error;
       Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, RETRY_MS);
     }
@@ -237,12 +200,7 @@ const openFile = (path: string, mode: OpenMode): number =>
 export const nodeFiles: FileSystem = {
   open: (path, mode) => new NodeFile(path, openFile(path, mode)),
 
-  stat(path) {
-    const stats = orFileError('stat', path, () => fs.statSync(systemPath(path), { throwIfNoEntry: false }));
-    if (!stats) return undefined;
-    const { size, mode, uid, gid, nlink } = stats;
-    return { kind: kindOf(stats), size, mode: mode & 0o777, uid, gid, links: nlink };
-  },
+  stat: statOf,
 
   inodeOf(path) {
     const stats = ifReadable(() => orFileError('stat', path, () => fs.statSync(systemPath(path), { bigint: true })));
@@ -332,9 +290,6 @@ export const nodeFiles: FileSystem = {
     }
   },
 };
-
-/** Use this instead of `existsSync`: see `statIfPermitted`. @throws FileError */
-export const isPresent = (path: string): boolean => statIfPermitted(nodeFiles, path) !== undefined;
 
 class UnsyncedFile extends NodeFile {
   override fsync(): void {}

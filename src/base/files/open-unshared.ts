@@ -1,5 +1,5 @@
 import fs from 'node:fs';
-import { fileError } from './node-files.ts';
+import { fileError } from './system-files.ts';
 
 /** Flags of libuv that Node does not export. */
 const UV_FS_O_EXLOCK = 0x1000_0000;

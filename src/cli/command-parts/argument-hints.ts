@@ -1,5 +1,6 @@
 /** Hints for arguments that are valid keys, but were probably meant as something else. */
-import { attempt, etcdctl, nodeFiles, prefixRange, printable, quote, rawText, shellWord } from '../../base/index.ts';
+import { nodeFiles } from '../../base/files/node-files.ts';
+import { attempt, etcdctl, prefixRange, printable, quote, rawText, shellWord } from '../../base/index.ts';
 import { hasDigest } from '../../offline/snapshot/source/digest.ts';
 import type { Init, RangeRequest } from '../../protocol/wire/index.ts';
 import type { Context } from '../program/context.ts';

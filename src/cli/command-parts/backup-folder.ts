@@ -1,5 +1,6 @@
 /** Checks folders of backups, and chooses the backup that a command reads if it is given such a folder. */
-import { etcdutl, formatSize, nodeFiles, printable, statIfPermitted, systemClock } from '../../base/index.ts';
+import { nodeFiles } from '../../base/files/node-files.ts';
+import { etcdutl, formatSize, printable, statIfPermitted, systemClock } from '../../base/index.ts';
 import type { BackupCheck } from '../../operations/backup/check/index.ts';
 import { CliError } from '../errors/errors.ts';
 import { ExitCode } from '../errors/exit-codes.ts';

@@ -1,5 +1,6 @@
 /** The part that `etcdctl backup` and `etcdutl backup` share. */
-import { etcdctl, FileError, nodeFiles } from '../../base/index.ts';
+import { nodeFiles } from '../../base/files/node-files.ts';
+import { etcdctl, FileError } from '../../base/index.ts';
 import { CliError } from '../errors/errors.ts';
 import { ExitCode } from '../errors/exit-codes.ts';
 import { bool, type FlagValues, string } from '../flags/index.ts';

@@ -1,4 +1,5 @@
-import { type FileSystem, messageOf, nodeFiles } from '../../base/index.ts';
+import { nodeFiles } from '../../base/files/node-files.ts';
+import { type FileSystem, messageOf } from '../../base/index.ts';
 import type { SnapshotSource } from '../../offline/snapshot/index.ts';
 import type { Context } from '../program/context.ts';
 import { badArgs, CliError } from '../errors/errors.ts';

@@ -1,5 +1,6 @@
 import { createReadStream } from 'node:fs';
-import { fileError, nodeFiles } from '../../base/index.ts';
+import { nodeFiles } from '../../base/files/node-files.ts';
+import { fileError } from '../../base/index.ts';
 
 /**
  * Opens a path that is a pipe, such as `<(…)` in a shell, or a device. Such a path can only be read once and

@@ -4,7 +4,8 @@
  */
 import { existsSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { dirname, isAbsolute, join, resolve } from 'node:path';
-import { FileError, type FileSystem, nodeFiles } from '../../base/index.ts';
+import { nodeFiles } from '../../base/files/node-files.ts';
+import { FileError, type FileSystem } from '../../base/index.ts';
 import type { Io } from '../io/io.ts';
 import { asUser, isRoot, type UserIds } from '../../base/process/as-user.ts';
 

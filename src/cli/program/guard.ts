@@ -1,4 +1,5 @@
-import { attempt, nodeFiles, shellWord, statIfPermitted } from '../../base/index.ts';
+import { nodeFiles } from '../../base/files/node-files.ts';
+import { attempt, shellWord, statIfPermitted } from '../../base/index.ts';
 import { ClientError } from '../../client/index.ts';
 import type { Mutation } from './command.ts';
 import { canAsk, confirm } from '../io/confirm.ts';

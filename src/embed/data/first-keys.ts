@@ -1,6 +1,7 @@
 import { createReadStream } from 'node:fs';
 import { Readable } from 'node:stream';
-import { inputLimits, limited, messageOf, nodeFiles, peek, quote, utf8Encode, writeFully } from '../../base/index.ts';
+import { nodeFiles } from '../../base/files/node-files.ts';
+import { inputLimits, limited, messageOf, peek, quote, utf8Encode, writeFully } from '../../base/index.ts';
 import { MemoryFiles } from '../files/memory-files.ts';
 import { type ClusterOptions, StartError } from '../options.ts';
 import type { KeyAndValue } from './key-space.ts';

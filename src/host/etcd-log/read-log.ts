@@ -1,4 +1,5 @@
-import { inputLimits, limited, nodeFiles } from '../../base/index.ts';
+import { nodeFiles } from '../../base/files/node-files.ts';
+import { inputLimits, limited } from '../../base/index.ts';
 
 import { EntryReader } from './entries.ts';
 import type { EtcdLog } from './log.ts';

@@ -1,4 +1,5 @@
-import { nodeFiles, systemClock } from '../../base/index.ts';
+import { nodeFiles } from '../../base/files/node-files.ts';
+import { systemClock } from '../../base/index.ts';
 import { saveBackup as save } from '../../operations/backup/index.ts';
 import { createInspector } from '../../operations/cluster/index.ts';
 import { ANY, CALL, check, checkFields, FUNCTION, type Rule } from '../check.ts';

@@ -1,12 +1,5 @@
-import {
-  discardTree,
-  formatMs,
-  formatSize,
-  type File,
-  type FileSystem,
-  type LogSink,
-  nodeFiles,
-} from '../../base/index.ts';
+import { nodeFiles } from '../../base/files/node-files.ts';
+import { discardTree, formatMs, formatSize, type File, type FileSystem, type LogSink } from '../../base/index.ts';
 import { lockFile, NOT_LOCKED, type TakeLock } from '../../base/files/file-lock.ts';
 import { BboltError, copyCompacted, openDatabase, runSteps } from '../../storage/bbolt/index.ts';
 import { existingDataDir } from '../../storage/schema/index.ts';

@@ -1,13 +1,6 @@
 /** Downloads snapshots into private, unlinked files, so that the past can be read without etcd's help. */
-import {
-  childController,
-  type Clock,
-  equalBytes,
-  formatMs,
-  formatSize,
-  nodeFiles,
-  systemClock,
-} from '../../base/index.ts';
+import { nodeFiles } from '../../base/files/node-files.ts';
+import { childController, type Clock, equalBytes, formatMs, formatSize, systemClock } from '../../base/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import type { Client } from '../../client/index.ts';
 import type { Database } from '../../offline/snapshot/index.ts';

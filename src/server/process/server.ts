@@ -1,5 +1,6 @@
 import { existsSync, readdirSync } from 'node:fs';
-import { type FileSystem, logOf, type LogSink, nodeFiles, systemClock, unsyncedFiles } from '../../base/index.ts';
+import { nodeFiles, unsyncedFiles } from '../../base/files/node-files.ts';
+import { type FileSystem, logOf, type LogSink, systemClock } from '../../base/index.ts';
 import { dataDirPaths, isLogFileName } from '../../storage/schema/index.ts';
 import { Member, MemberRemovedError, REMOVAL_GRACE_MS } from '../member/index.ts';
 import { Metrics } from '../metrics/index.ts';

@@ -1,4 +1,5 @@
-import { type File, type FileSystem, nodeFiles, readFully } from '../../base/index.ts';
+import { nodeFiles } from '../../base/files/node-files.ts';
+import { type File, type FileSystem, readFully } from '../../base/index.ts';
 import { Bucket } from './bucket.ts';
 import { BboltError } from './errors.ts';
 import { MAX_PAGE_COUNT, MAX_PAGE_SIZE, MIN_PAGE_SIZE } from './format.ts';

@@ -1,4 +1,5 @@
-import { type File, type FileSystem, nodeFiles, writeFully } from '../../base/index.ts';
+import { nodeFiles } from '../../base/files/node-files.ts';
+import { type File, type FileSystem, writeFully } from '../../base/index.ts';
 import { Database } from './database.ts';
 import { encodeFreelist, readFreelist } from './freelist.ts';
 import { encodeMeta } from './meta.ts';

@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs';
-import { type File, FileError, type FileSystem, nodeFiles, type OpenMode } from '../../../src/base/index.ts';
+import { nodeFiles } from '../../../src/base/files/node-files.ts';
+import { type File, FileError, type FileSystem, type OpenMode } from '../../../src/base/index.ts';
 
 /** A disk fault. It takes effect once the file at the path `armed` exists. */
 export interface Fault {

@@ -1,5 +1,6 @@
 /** Fails each call that a command makes through `nodeFiles`, one call in each run. */
-import { type File, FileError, nodeFiles } from '../../../src/base/index.ts';
+import { nodeFiles } from '../../../src/base/files/node-files.ts';
+import { type File, FileError } from '../../../src/base/index.ts';
 
 /** `once`: only that call fails. `for good`: that call keeps failing on that file. `killed`: all later calls fail. */
 export type FileFault = 'once' | 'for good' | 'killed';

@@ -1,7 +1,8 @@
 /**
  * Reads the member's data and settings from disk for `--upgrade-to`. This module is loaded only if that flag is given.
  */
-import { etcdctl, FileError, nodeFiles } from '../../../base/index.ts';
+import { nodeFiles } from '../../../base/files/node-files.ts';
+import { etcdctl, FileError } from '../../../base/index.ts';
 import { type Inspection, readStoredState } from '../../../offline/rescue/index.ts';
 import type { UpgradeRequest } from '../../../operations/doctor/index.ts';
 import {

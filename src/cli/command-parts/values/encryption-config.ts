@@ -1,4 +1,5 @@
-import { inputLimits, messageOf, nodeFiles, readLimited } from '../../../base/index.ts';
+import { nodeFiles } from '../../../base/files/node-files.ts';
+import { inputLimits, messageOf, readLimited } from '../../../base/index.ts';
 import { readBytes } from '../../../base/files/text-files.ts';
 import { type EncryptionConfig, parseEncryptionConfig } from '../../../ecosystem/kubernetes/index.ts';
 import { CliError } from '../../errors/errors.ts';

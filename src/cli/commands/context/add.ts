@@ -1,4 +1,5 @@
-import { etcdctl, FileError, nodeFiles, printable, shellWord } from '../../../base/index.ts';
+import { nodeFiles } from '../../../base/files/node-files.ts';
+import { etcdctl, FileError, printable, shellWord } from '../../../base/index.ts';
 import { defineCommand, type Invocation } from '../../program/command.ts';
 import { confirm } from '../../io/confirm.ts';
 import type { Context } from '../../program/context.ts';

@@ -1,5 +1,6 @@
 /** Reads the log that `--log` names. */
-import { checkLimit, inputLimits, nodeFiles } from '../../../base/index.ts';
+import { nodeFiles } from '../../../base/files/node-files.ts';
+import { checkLimit, inputLimits } from '../../../base/index.ts';
 import type { MemberRecords } from '../../../host/machine/facts/index.ts';
 import { readLog } from '../../../host/etcd-log/index.ts';
 import { badArgs } from '../../errors/errors.ts';

@@ -1,6 +1,7 @@
 import { mkdtempSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { equalBytes, fileError, type InputLimit, nodeFiles, readLimitedFile } from '../../../base/index.ts';
+import { nodeFiles } from '../../../base/files/node-files.ts';
+import { equalBytes, fileError, type InputLimit, readLimitedFile } from '../../../base/index.ts';
 import { editedValue, fileNameFor, isEmptied } from './text.ts';
 
 /** The temporary file in which a value is edited. It has a private folder, which also holds the editor's own copies. */

@@ -1,4 +1,5 @@
-import { etcdutl, nodeFiles } from '../../../base/index.ts';
+import { nodeFiles } from '../../../base/files/node-files.ts';
+import { etcdutl } from '../../../base/index.ts';
 import { OperationError } from '../../../base/operation-error.ts';
 import { snapshotVersions } from '../../../operations/history/index.ts';
 import { type Past, spanOf } from '../../../operations/rollback/index.ts';

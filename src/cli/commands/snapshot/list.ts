@@ -1,5 +1,6 @@
 import { basename } from 'node:path';
-import { etcdutl, formatSize, nodeFiles, printable, systemClock } from '../../../base/index.ts';
+import { nodeFiles } from '../../../base/files/node-files.ts';
+import { etcdutl, formatSize, printable, systemClock } from '../../../base/index.ts';
 import { BackupError, type KeptSnapshot, listBackups } from '../../../operations/backup/index.ts';
 import { linesOf, type Report } from '../../printers/report.ts';
 import { jsonObject, type Struct } from '../../printers/shapes/struct.ts';

@@ -1,6 +1,7 @@
 /** Tells the user where `snapshot restore --replace` has kept the old data, and how to see what only that data has. */
 import { basename } from 'node:path';
-import { attempt, etcdutl, nodeFiles } from '../../../base/index.ts';
+import { nodeFiles } from '../../../base/files/node-files.ts';
+import { attempt, etcdutl } from '../../../base/index.ts';
 import { type RestoredMember, unusedPath } from '../../../offline/snapshot/index.ts';
 import { isStored } from '../../command-parts/snapshot-source.ts';
 

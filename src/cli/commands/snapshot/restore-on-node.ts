@@ -1,6 +1,7 @@
 /** Fits a restore and its next steps to the member that this node runs. */
 import { dirname, resolve } from 'node:path';
-import { etcdctl, etcdctlAt, ifReadable, nodeFiles, printable, setPrintedLauncher } from '../../../base/index.ts';
+import { nodeFiles } from '../../../base/files/node-files.ts';
+import { etcdctl, etcdctlAt, ifReadable, printable, setPrintedLauncher } from '../../../base/index.ts';
 import { accessProblem, SnapshotError } from '../../../offline/snapshot/index.ts';
 import { dataDirPaths } from '../../../offline/rescue/index.ts';
 import {

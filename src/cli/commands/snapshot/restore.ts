@@ -1,4 +1,5 @@
-import { formatSize, type LogSink, nodeFiles } from '../../../base/index.ts';
+import { nodeFiles } from '../../../base/files/node-files.ts';
+import { formatSize, type LogSink } from '../../../base/index.ts';
 import { ownRestoreSteps } from '../../../ecosystem/distributions/index.ts';
 import type { MemberRestoreOptions, RestoreOptions } from '../../../offline/snapshot/index.ts';
 import { type AnyCommand, defineCommand, type Invocation } from '../../program/command.ts';

@@ -1,7 +1,8 @@
 /** `--save-first=FILE`: the snapshot that a command saves and verifies before it removes anything. */
 import { resolve } from 'node:path';
 import { volumeOf } from '../../../base/files/volume.ts';
-import { attempt, isPresent, messageOf, nodeFiles, printable } from '../../../base/index.ts';
+import { nodeFiles } from '../../../base/files/node-files.ts';
+import { attempt, isPresent, messageOf, printable } from '../../../base/index.ts';
 import { type Database, verifySnapshot, withDatabase } from '../../../offline/snapshot/index.ts';
 import { requireSameHistory } from '../../../operations/backup/index.ts';
 import { createInspector } from '../../../operations/cluster/index.ts';

@@ -1,4 +1,5 @@
-import { equalBytes, type FileSystem, nodeFiles } from '../../../base/index.ts';
+import { nodeFiles } from '../../../base/files/node-files.ts';
+import { equalBytes, type FileSystem } from '../../../base/index.ts';
 import { within } from '../../../client/index.ts';
 import { type CurrentSnapshot, PartFile, type SnapshotTarget } from '../../../operations/backup/index.ts';
 import { TrailingDigest } from '../../../offline/snapshot/source/digest.ts';

@@ -1,5 +1,6 @@
 /** Tells the user about the keys of the v2 API that a restore leaves behind. */
-import { messageOf, nodeFiles, quote } from '../../../base/index.ts';
+import { nodeFiles } from '../../../base/files/node-files.ts';
+import { messageOf, quote } from '../../../base/index.ts';
 import { readV2Keys } from '../../../offline/rescue/index.ts';
 import { thisMachine } from '../../../offline/snapshot/index.ts';
 import type { Context } from '../../program/context.ts';

@@ -1,4 +1,5 @@
-import { etcdutl, type FileSystem, formatSize, isError, nodeFiles, printable } from '../../../base/index.ts';
+import { nodeFiles } from '../../../base/files/node-files.ts';
+import { etcdutl, type FileSystem, formatSize, isError, printable } from '../../../base/index.ts';
 import type { Verification } from '../../../offline/snapshot/index.ts';
 import { METRICS_FORMAT } from '../../printers/printer.ts';
 import { factTable, fieldOf, type Report } from '../../printers/report.ts';

@@ -1,4 +1,5 @@
-import { etcdutl, nodeFiles } from '../../../base/index.ts';
+import { nodeFiles } from '../../../base/files/node-files.ts';
+import { etcdutl } from '../../../base/index.ts';
 import { CliError } from '../../errors/errors.ts';
 import { ExitCode } from '../../errors/exit-codes.ts';
 import { string } from '../../flags/index.ts';

@@ -1,5 +1,5 @@
 import { lockFile } from '../../../base/files/file-lock.ts';
-import { nodeFiles } from '../../../base/index.ts';
+import { nodeFiles } from '../../../base/files/node-files.ts';
 import type { RescueDependencies } from '../../../offline/rescue/index.ts';
 import { string } from '../../flags/index.ts';
 import type { Io } from '../../io/io.ts';

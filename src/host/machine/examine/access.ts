@@ -1,6 +1,7 @@
 /** Finds the files that the member's user cannot read or write, from their owners and modes. */
 import { basename, dirname } from 'node:path';
-import { ifReadable, nodeFiles } from '../../../base/index.ts';
+import { nodeFiles } from '../../../base/files/node-files.ts';
+import { ifReadable } from '../../../base/index.ts';
 import { dataDirPaths } from '../../../offline/rescue/index.ts';
 import { accessProblem } from '../../../offline/snapshot/index.ts';
 import type { WriteProblem } from '../facts/index.ts';

@@ -2,7 +2,8 @@
 import { lstatSync, readdirSync, readFileSync, type Stats, statSync } from 'node:fs';
 import { basename, dirname, join, relative } from 'node:path';
 import { volumeOf } from '../../../base/files/volume.ts';
-import { attempt, FileError, groupBy, messageOf, nodeFiles } from '../../../base/index.ts';
+import { nodeFiles } from '../../../base/files/node-files.ts';
+import { attempt, FileError, groupBy, messageOf } from '../../../base/index.ts';
 import { distributions, recordOf } from '../../../ecosystem/distributions/index.ts';
 import {
   dataDirPaths,

@@ -1,7 +1,8 @@
 /** Looks for a member's data outside the directory from which this node's member starts. */
 import { statSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
-import { attempt, nodeFiles } from '../../../base/index.ts';
+import { nodeFiles } from '../../../base/files/node-files.ts';
+import { attempt } from '../../../base/index.ts';
 import { accessProblem } from '../../../offline/snapshot/index.ts';
 import { dataDirPaths, hasStoredKeys, readStoredIdentity, readStoredMembers } from '../../../offline/rescue/index.ts';
 import type { MemberDefinition } from '../definition/definition.ts';

@@ -1,5 +1,6 @@
 import { type FileLock, lockFile, NOT_LOCKED } from '../../../base/files/file-lock.ts';
-import { type FileSystem, type LogSink, messageOf, nodeFiles } from '../../../base/index.ts';
+import { nodeFiles } from '../../../base/files/node-files.ts';
+import { type FileSystem, type LogSink, messageOf } from '../../../base/index.ts';
 import { EntryType, RequestVersion } from '../../../protocol/wire/disk.ts';
 import { BboltError, openDatabase, updateFile } from '../../../storage/bbolt/index.ts';
 import {

@@ -1,5 +1,6 @@
 import { Crc32cStream, crc32c } from '../../../base/crc32c.ts';
-import { type FileSystem, nodeFiles, utf8Encode } from '../../../base/index.ts';
+import { nodeFiles } from '../../../base/files/node-files.ts';
+import { type FileSystem, utf8Encode } from '../../../base/index.ts';
 import {
   type Bucket,
   type Database,

@@ -1,5 +1,6 @@
 import { Crc32cStream } from '../../../base/crc32c.ts';
-import { type FileSystem, nodeFiles } from '../../../base/index.ts';
+import { nodeFiles } from '../../../base/files/node-files.ts';
+import type { FileSystem } from '../../../base/index.ts';
 import {
   type BucketVisitor,
   Checker,

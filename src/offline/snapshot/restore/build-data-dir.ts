@@ -1,5 +1,6 @@
 import type { TakeLock } from '../../../base/files/file-lock.ts';
-import { type FileSystem, type LogSink, nodeFiles } from '../../../base/index.ts';
+import { nodeFiles } from '../../../base/files/node-files.ts';
+import type { FileSystem, LogSink } from '../../../base/index.ts';
 import { exposureWarnings } from '../../../base/files/text-files.ts';
 import { BboltError, Database, update } from '../../../storage/bbolt/index.ts';
 import { KEY_BUCKET, META_BUCKET } from '../../../storage/schema/index.ts';

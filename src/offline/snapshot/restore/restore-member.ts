@@ -1,6 +1,7 @@
 import { resolve } from 'node:path';
 import { NOT_LOCKED } from '../../../base/files/file-lock.ts';
-import { etcdctl, type FileSystem, formatSize, nodeFiles, quote, timeInName } from '../../../base/index.ts';
+import { nodeFiles } from '../../../base/files/node-files.ts';
+import { etcdctl, type FileSystem, formatSize, quote, timeInName } from '../../../base/index.ts';
 import { compareText } from '../../../base/etcd/peer-urls.ts';
 import { AlarmMember } from '../../../protocol/wire/disk.ts';
 import { AlarmType } from '../../../protocol/wire/index.ts';

@@ -1,5 +1,6 @@
 import type { TakeLock } from '../../../base/files/file-lock.ts';
-import { nodeFiles, TextError } from '../../../base/index.ts';
+import { nodeFiles } from '../../../base/files/node-files.ts';
+import { TextError } from '../../../base/index.ts';
 import { parsePeerUrlMap, parsePeerUrls } from '../../../base/etcd/peer-urls.ts';
 import type { Database } from '../../../storage/bbolt/index.ts';
 import type { MemberRecord } from '../../../storage/schema/index.ts';

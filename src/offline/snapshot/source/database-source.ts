@@ -1,4 +1,5 @@
-import { FileError, type FileSystem, nodeFiles } from '../../../base/index.ts';
+import { nodeFiles } from '../../../base/files/node-files.ts';
+import { FileError, type FileSystem } from '../../../base/index.ts';
 import { lockFile, type TakeLock } from '../../../base/files/file-lock.ts';
 import type { TemporarySpace } from '../../../base/files/temporary-space.ts';
 import type { SnapshotSource } from './stream.ts';

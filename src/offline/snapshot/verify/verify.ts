@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
-import { attempt, equalBytes, type File, type FileSystem, nodeFiles, readFully } from '../../../base/index.ts';
+import { nodeFiles } from '../../../base/files/node-files.ts';
+import { attempt, equalBytes, type File, type FileSystem, readFully } from '../../../base/index.ts';
 import { type BucketVisitor, Checker, Database, type Page, Problems, runSteps } from '../../../storage/bbolt/index.ts';
 import { DIGEST_BYTES, hasDigest, SECTOR_BYTES } from '../source/digest.ts';
 import { refusePackedFile } from '../source/packed/refusal.ts';

@@ -1,13 +1,7 @@
 import { type Backend, type Capture, DiskBackend, type DiskBackendOptions } from '../../backend/index.ts';
 import type { Metrics } from '../../metrics/index.ts';
-import {
-  type Clock,
-  discardTree,
-  type FileSystem,
-  type LogSink,
-  makeDirectoriesDurably,
-  nodeFiles,
-} from '../../../base/index.ts';
+import { nodeFiles } from '../../../base/files/node-files.ts';
+import { type Clock, discardTree, type FileSystem, type LogSink, makeDirectoriesDurably } from '../../../base/index.ts';
 import { notLocked, tryLockFile } from '../../../base/files/file-lock.ts';
 import { EMPTY_CONF_STATE } from '../../raft/index.ts';
 import { type DataDirPaths, dataDirPaths } from '../../../storage/schema/index.ts';

@@ -2,7 +2,8 @@ import { copyFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { nodeFiles, prefixRange } from '../../../../src/base/index.ts';
+import { nodeFiles } from '../../../../src/base/files/node-files.ts';
+import { prefixRange } from '../../../../src/base/index.ts';
 import { copyCompacted, openDatabase, runSteps, updateFile } from '../../../../src/storage/bbolt/index.ts';
 import {
   defragment,

@@ -1,7 +1,8 @@
 /** Stops an offline command before each of its changes, so that a test can start a real etcd at that step. */
 import { readdirSync, readFileSync, readlinkSync, statSync } from 'node:fs';
 import type { TakeLock } from '../../../../src/base/files/file-lock.ts';
-import { type File, type FileSystem, nodeFiles } from '../../../../src/base/index.ts';
+import { nodeFiles } from '../../../../src/base/files/node-files.ts';
+import type { File, FileSystem } from '../../../../src/base/index.ts';
 import { thisMachine } from '../../../../src/offline/snapshot/index.ts';
 
 export interface Stepped {

@@ -4,7 +4,7 @@ import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest';
 import { lockFile } from '../../../../src/base/files/file-lock.ts';
-import { nodeFiles } from '../../../../src/base/index.ts';
+import { nodeFiles } from '../../../../src/base/files/node-files.ts';
 import { compact } from '../../../../src/offline/rescue/index.ts';
 import { findRelease, findReleases } from '../../../support/servers/binaries.ts';
 import { runOffline } from '../../../support/cli.ts';

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
-import { FileError, type FileSystem, moveIntoPlace, nodeFiles, statIfPermitted } from '../../../../src/base/index.ts';
+import { nodeFiles } from '../../../../src/base/files/node-files.ts';
+import { FileError, type FileSystem, moveIntoPlace, statIfPermitted } from '../../../../src/base/index.ts';
 
 const failingStat = (code: string): FileSystem => ({
   ...nodeFiles,

@@ -1,14 +1,13 @@
 import fs, { readdirSync, readFileSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it, vi } from 'vitest';
+import { nodeFiles, unsyncedFiles } from '../../../../src/base/files/node-files.ts';
 import {
   attempt,
   type File,
   FileError,
   type FileSystem,
-  nodeFiles,
   readFully,
-  unsyncedFiles,
   writeFully,
   writeFullyAsync,
 } from '../../../../src/base/index.ts';

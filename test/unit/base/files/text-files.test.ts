@@ -1,7 +1,7 @@
 import { chmodSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it } from 'vitest';
-import { nodeFiles } from '../../../../src/base/index.ts';
+import { nodeFiles } from '../../../../src/base/files/node-files.ts';
 import { readText, replacePrivateText, writePrivateText } from '../../../../src/base/files/text-files.ts';
 import { temporaryFolder } from '../../../support/temporary-folder.ts';
 

@@ -3,7 +3,7 @@ import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { text } from 'node:stream/consumers';
 import { expect, it, vi } from 'vitest';
-import { nodeFiles } from '../../../../src/base/index.ts';
+import { nodeFiles } from '../../../../src/base/files/node-files.ts';
 import { endTree } from '../../../../src/cli/process/end-tree.ts';
 import { runCli } from '../../../support/cli.ts';
 import { fakeIo } from '../../../support/fakes/fake-io.ts';

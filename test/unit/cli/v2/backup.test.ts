@@ -1,7 +1,8 @@
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { encodeUint64, nodeFiles } from '../../../../src/base/index.ts';
+import { nodeFiles } from '../../../../src/base/files/node-files.ts';
+import { encodeUint64 } from '../../../../src/base/index.ts';
 import { EntryType, StoreRequest } from '../../../../src/protocol/wire/disk.ts';
 import { BulkWriter, openDatabase, update } from '../../../../src/storage/bbolt/index.ts';
 import { dataDirPaths, decodeUint64, META } from '../../../../src/storage/schema/index.ts';

@@ -2,7 +2,7 @@ import { mkdirSync, rmSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
-import { nodeFiles } from '../../../../src/base/index.ts';
+import { nodeFiles } from '../../../../src/base/files/node-files.ts';
 import { ownRestoreSteps } from '../../../../src/ecosystem/distributions/index.ts';
 import { nodeAdvice } from '../../../../src/cli/commands/doctor/node-advice.ts';
 import { findLocalMember } from '../../../../src/host/machine/member/local-member.ts';

@@ -13,7 +13,7 @@ import {
 } from 'node:fs';
 import { basename, join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { nodeFiles } from '../../../../src/base/index.ts';
+import { nodeFiles } from '../../../../src/base/files/node-files.ts';
 import { updateFile } from '../../../../src/storage/bbolt/index.ts';
 import { segmentFileName } from '../../../../src/storage/schema/index.ts';
 import { writeSnapFile } from '../../../../src/storage/wal/index.ts';

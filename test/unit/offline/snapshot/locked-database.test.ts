@@ -14,7 +14,8 @@ import {
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import type { TakeLock } from '../../../../src/base/files/file-lock.ts';
-import { FileError, type FileSystem, nodeFiles } from '../../../../src/base/index.ts';
+import { nodeFiles } from '../../../../src/base/files/node-files.ts';
+import { FileError, type FileSystem } from '../../../../src/base/index.ts';
 import { LockedDatabase, tryLink } from '../../../../src/offline/snapshot/member-files/locked-database.ts';
 import { META_PAGE_BYTES } from '../../../../src/storage/bbolt/index.ts';
 import { databaseOf, someHistory, useScratch } from '../../cli/commands/offline/scratch.ts';

@@ -2,7 +2,7 @@
 import { gzipSync } from 'node:zlib';
 import { afterEach, expect, it, vi } from 'vitest';
 import { AssertionFailure } from '../../../../src/base/assert.ts';
-import { nodeFiles } from '../../../../src/base/index.ts';
+import { nodeFiles } from '../../../../src/base/files/node-files.ts';
 import { checkBackups } from '../../../../src/operations/backup/check/index.ts';
 import { listBackups } from '../../../../src/operations/backup/index.ts';
 import { LeaseRecord } from '../../../../src/protocol/wire/disk.ts';

@@ -4,7 +4,7 @@ import { mkdirSync, mkdtempSync, rmSync, utimesSync, writeFileSync } from 'node:
 import { basename, dirname, join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { afterEach, vi } from 'vitest';
-import { nodeFiles } from '../../../../src/base/index.ts';
+import { nodeFiles } from '../../../../src/base/files/node-files.ts';
 import { type BackupCheck, checkBackups } from '../../../../src/operations/backup/check/index.ts';
 import { useScratch } from '../../cli/commands/offline/scratch.ts';
 import { ClusterModel } from './cluster-model.ts';

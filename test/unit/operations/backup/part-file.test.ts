@@ -2,7 +2,7 @@ import { readdirSync, statSync, utimesSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { setImmediate as turn } from 'node:timers/promises';
 import { expect, it, vi } from 'vitest';
-import { nodeFiles } from '../../../../src/base/index.ts';
+import { nodeFiles } from '../../../../src/base/files/node-files.ts';
 import { PartFile } from '../../../../src/operations/backup/index.ts';
 import { MemoryFiles } from '../../../support/fakes/memory-files.ts';
 import { temporaryFolder } from '../../../support/temporary-folder.ts';

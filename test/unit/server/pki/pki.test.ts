@@ -3,7 +3,7 @@ import { chmodSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { connect, createServer } from 'node:tls';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { nodeFiles } from '../../../../src/base/index.ts';
+import { nodeFiles } from '../../../../src/base/files/node-files.ts';
 import { pkiPaths } from '../../../../src/server/pki/files.ts';
 import { type EtcdPki, issueEtcdPki, readPki, writePki } from '../../../../src/server/pki/index.ts';
 import { temporaryFolder } from '../../../support/temporary-folder.ts';

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { nodeFiles } from '../../../../src/base/index.ts';
+import { nodeFiles } from '../../../../src/base/files/node-files.ts';
 import { VirtualClock } from '../../../../src/base/virtual-clock.ts';
 import { Metrics } from '../../../../src/server/metrics/index.ts';
 import { MeasuredFiles } from '../../../../src/server/process/metrics/measured-files.ts';

@@ -2,7 +2,7 @@ import { readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { AssertionFailure } from '../../../../src/base/assert.ts';
-import { nodeFiles } from '../../../../src/base/index.ts';
+import { nodeFiles } from '../../../../src/base/files/node-files.ts';
 import {
   decodeMemberIds,
   EMPTY_HARD_STATE,

@@ -3,7 +3,8 @@ import { appendFileSync, mkdirSync, readdirSync, symlinkSync, utimesSync } from 
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
-import { FileError, nodeFiles, systemClock } from '../../../../../src/base/index.ts';
+import { nodeFiles } from '../../../../../src/base/files/node-files.ts';
+import { FileError, systemClock } from '../../../../../src/base/index.ts';
 import { findFiles } from '../../../../../src/operations/backup/check/find.ts';
 import { checkBackups } from '../../../../../src/operations/backup/check/index.ts';
 import { type Members, tarOf, zipOf, zstdOf } from '../../../../support/archives.ts';

@@ -1,7 +1,7 @@
 import { execFileSync, spawnSync } from 'node:child_process';
 import { closeSync, ftruncateSync, openSync, statSync, utimesSync, writeSync } from 'node:fs';
 import { afterEach, describe, expect, it, vi } from 'vitest';
-import { nodeFiles } from '../../../../../src/base/index.ts';
+import { nodeFiles } from '../../../../../src/base/files/node-files.ts';
 import { contentsOf } from '../../../../../src/offline/snapshot/index.ts';
 import { tarOf } from '../../../../support/archives.ts';
 import { runOffline } from '../../../../support/cli.ts';

@@ -1,7 +1,7 @@
 import { execSync } from 'node:child_process';
 import { existsSync, rmSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { nodeFiles } from '../../../../../src/base/index.ts';
+import { nodeFiles } from '../../../../../src/base/files/node-files.ts';
 import { memberStoreJson } from '../../../../../src/offline/snapshot/member-store.ts';
 import { v2Node } from '../../../../../src/storage/schema/index.ts';
 import { writeSnapFile } from '../../../../../src/storage/wal/index.ts';

@@ -1,6 +1,7 @@
 /** A home folder that cannot be read, as on a dead mount. */
 import { beforeEach, expect, it, onTestFinished, vi } from 'vitest';
-import { FileError, nodeFiles } from '../../../../../src/base/index.ts';
+import { nodeFiles } from '../../../../../src/base/files/node-files.ts';
+import { FileError } from '../../../../../src/base/index.ts';
 import { runCli } from '../../../../support/cli.ts';
 import { KeyStore } from '../../../../support/fakes/key-store.ts';
 import { Home } from '../../../../support/home.ts';

@@ -1,5 +1,5 @@
 /** Describes examined backups without files, so that each decision of the check can be tested as a table. */
-import { nodeFiles } from '../../../../../src/base/index.ts';
+import { nodeFiles } from '../../../../../src/base/files/node-files.ts';
 import type { Identity } from '../../../../../src/offline/snapshot/index.ts';
 import { Lineages, type Relation } from '../../../../../src/operations/backup/check/lineages.ts';
 import type { NameTime } from '../../../../../src/operations/backup/check/name-times.ts';

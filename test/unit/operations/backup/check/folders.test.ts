@@ -2,7 +2,7 @@
 import { mkdirSync, mkdtempSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { expect, it } from 'vitest';
-import { nodeFiles } from '../../../../../src/base/index.ts';
+import { nodeFiles } from '../../../../../src/base/files/node-files.ts';
 import { findFiles } from '../../../../../src/operations/backup/check/find.ts';
 import { checkBackups } from '../../../../../src/operations/backup/check/index.ts';
 import { useScratch } from '../../../cli/commands/offline/scratch.ts';
