@@ -34,8 +34,6 @@ export interface Tested {
 export interface Evidence {
   /** The database records whose value appears in a put in the log. */
   readonly confirmed: readonly Row[];
-  /** The confirmed records whose value the log puts only once, each with the number of all puts of its key. */
-  readonly putOnce: readonly { readonly row: Row; readonly puts: number }[];
   /** The database records that a put in the log wrote, but whose stored value differs from that put's value. */
   readonly altered: ReadonlyMap<Row, PutPosition>;
   /**
@@ -118,7 +116,6 @@ function conclude(
 ): Omit<Evidence, 'isAhead'> {
   const { firstInLog, anchors, fitting } = alignRows(records, traces, live, database.revision);
   const confirmed: Row[] = [];
-  const putOnce: Evidence['putOnce'][number][] = [];
   const altered = new Map<Row, PutPosition>();
   const outdated: Row[] = [];
   const unexplained: Row[] = [];
@@ -133,7 +130,6 @@ function conclude(
     const trace = traces.byKey.get(records.keyId(row));
     const refutation = trace?.isRefuted ? traces.refutationOf(trace) : undefined;
     const closest = fitting.has(row) && !trace?.lastEqualIndex ? trace?.closest : undefined;
-    if (trace?.isRepeated === false && !refutation) putOnce.push({ row, puts: trace.putCount ?? 0 });
     if (trace?.lastEqualIndex && !refutation) confirmed.push(row);
     else if (closest && (refutation || ((hasAllWrites || i >= firstInLog) && !trace?.mayKeepValue)))
       altered.set(row, closest);
@@ -150,7 +146,7 @@ function conclude(
     if (refutation) missing.set(id, refutation);
   }
   const loss = locateLoss(database, anchors, traces, [...lostAt, ...missing.values()]);
-  return { confirmed, putOnce, altered, outdated, missing: [...missing.keys()], unexplained, similar, ...loss };
+  return { confirmed, altered, outdated, missing: [...missing.keys()], unexplained, similar, ...loss };
 }
 
 /** @param positions the log entries whose records the database lacks */

@@ -41,8 +41,6 @@ export interface Trace {
   isRepeated?: boolean;
   /** Whether one such put does not depend on the key's absence or value. A put that does may well have failed. */
   hasPlainEqual?: boolean;
-  /** The number of puts of a key that the database has. */
-  putCount?: number;
   /** The first and the last put after the entry `refutation` whose value equals the key's value in the database. */
   firstEqual?: Position | undefined;
   lastEqual?: Position | undefined;
@@ -213,7 +211,6 @@ export class Traces {
       if (isOnlyOutcome && !put.ignore_lease) (trace.puts ??= []).push(this.position);
       return;
     }
-    trace.putCount = (trace.putCount ?? 0) + 1;
     if (put.ignore_value) {
       trace.mayKeepValue = true;
       if (trace.replacedAt <= max(trace.lastEqualIndex ?? 0n, this.#voidUpTo)) trace.isRefuted = false;

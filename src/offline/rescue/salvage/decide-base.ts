@@ -16,8 +16,6 @@ export interface LogEvidence {
   readonly endsBeforeBackup: boolean;
   /** Whether `snapshot restore` created the log. */
   readonly isRestored: boolean;
-  /** Whether the backup has a value that the log would not put again by repeating the backup's own history. */
-  readonly hasNewValue: boolean;
 }
 
 /**
@@ -34,8 +32,8 @@ export function relateToLog(log: LogEvidence): LogRelation {
   const fitsAtIndex = confirmedKeys > 0 && contradictedKeys === 0 && entry !== 'other-term' && !log.endsBeforeBackup;
   if (log.isRestored && !fitsAtIndex) return 'origin';
   if (contradictedKeys > confirmedKeys || entry === 'other-term') return 'foreign';
-  // The clients of a restored cluster may put the same values again as before its backup.
-  if (log.isRestored && !log.hasNewValue) return 'unconfirmed';
+  // The clients of a restored cluster may put the same values again as before its backup, so only its database is proof.
+  if (log.isRestored) return 'unconfirmed';
   return entry === 'fits' && log.isNewestConfirmed ? 'confirmed' : 'unconfirmed';
 }
 

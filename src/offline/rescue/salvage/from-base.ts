@@ -11,9 +11,6 @@ import { isBaseConfirmed, type LogRelation, relateToLog } from './decide-base.ts
 import { type Job, type MemberState, replay } from './replay.ts';
 import { type Doubt, doubtAbout } from './result.ts';
 
-/** The entries of a new cluster before its first write: a member, its leader, its URLs and the cluster version. */
-const STARTING_ENTRIES = 4n;
-
 /** Rebuilds the state from the log alone. */
 export function* fromLog(job: Job): Steps<Candidate> {
   const replayed = yield* replay(job, { history: [], revision: 1n, index: 0n, buckets: new Buckets() });
@@ -98,11 +95,6 @@ function* compareBaseWithLog(
     entry: entry === undefined ? 'missing' : term > 0n && entry.term !== term ? 'other-term' : 'fits',
     endsBeforeBackup: log.hasCleanEnd && index > log.lastIndex,
     isRestored: log.isRestored,
-    hasNewValue: evidence.putOnce.some(({ row, puts }) => {
-      const { version } = work.records.read(row);
-      // The log has changed an older key. Or it has created the key, and the backup has too few entries for its revisions.
-      return version > puts ? puts > 1 : index < base.revision - 1n + STARTING_ENTRIES;
-    }),
   });
   return { relation, contradicted };
 }

@@ -147,30 +147,31 @@ describe('a backup of etcd 3.3', () => {
     expect((await salvageOn(before, included, later)).doubted).toEqual([]);
   });
 
-  it.each<[string, Request[], Request[], boolean]>([
-    ['repeats a value', [put('a'), put('a')], [put('a'), put('a')], false],
-    ['puts its settings once more', [put('a'), put('b')], [put('a'), put('b')], false],
-    ['was restored twice, and puts its settings once more', [...Array(9).fill(put('a')), put('a')], [put('a')], false],
-    ['has changed an older key', [put('a'), put('a', '1'), put('a', '2')], [put('a', '1'), put('a', '2')], true],
-    ['repeats a whole history', [put('a', '1'), put('a', '2')], [put('a', '1'), put('a', '2')], false],
-    ['has created the last key of the backup', [...Array(9).fill(put('a')), put('b')], [put('b')], true],
-  ])(
-    'the log of a restored cluster that %s confirms the backup only by a new value',
-    async (_, saved, logged, isConfirmed) => {
-      const log = new Log()
-        .restored()
-        .add({ range: {} }, { range: {} }, version(3), ...logged)
-        .commit();
-      const files = log.files();
-      files.put(
-        '/backup.db',
-        await new Log()
-          .add(version(3), ...saved)
-          .commit()
-          .database(),
-      );
-      updateFile('/backup.db', (root) => root.bucket('meta')!.put('consistent_index', encodeUint64(log.index)), files);
-      expect((await run(files, { base: '/backup.db' })).verdict).toBe(isConfirmed ? 'unverified' : 'doubtful');
-    },
-  );
+  it.each<[string, Request[], Request[]]>([
+    ['repeats a value', [put('a'), put('a')], [put('a'), put('a')]],
+    ['puts its settings once more', [put('a'), put('b')], [put('a'), put('b')]],
+    ['was restored twice, and puts its settings once more', [...Array(9).fill(put('a')), put('a')], [put('a')]],
+    [
+      'puts some of the values of a key again',
+      [put('a'), put('a', '1'), put('a', '2')],
+      [put('a', '1'), put('a', '2')],
+    ],
+    ['repeats a whole history', [put('a', '1'), put('a', '2')], [put('a', '1'), put('a', '2')]],
+    ['puts the last key of the backup again', [...Array(9).fill(put('a')), put('b')], [put('b')]],
+  ])('the log of a restored cluster that %s does not confirm the backup', async (_, saved, logged) => {
+    const log = new Log()
+      .restored()
+      .add({ range: {} }, { range: {} }, version(3), ...logged)
+      .commit();
+    const files = log.files();
+    files.put(
+      '/backup.db',
+      await new Log()
+        .add(version(3), ...saved)
+        .commit()
+        .database(),
+    );
+    updateFile('/backup.db', (root) => root.bucket('meta')!.put('consistent_index', encodeUint64(log.index)), files);
+    expect((await run(files, { base: '/backup.db' })).verdict).toBe('doubtful');
+  });
 });

@@ -142,7 +142,7 @@ describe('etcdutl', () => {
     expect(out).toContain(`furthest: ${newer} (needs a backup)`);
     const args = printedArguments(printedCommands(out)[0] ?? '');
     expect(await etcdutl(...args, `--output=${root}/joined.db`)).toMatchObject({
-      code: 6,
+      code: 7,
       out: expect.stringContaining('keys: 2,'),
     });
   });

@@ -15,13 +15,11 @@ describe('relateToLog', () => {
     entry: 'fits',
     endsBeforeBackup: false,
     isRestored: false,
-    hasNewValue: true,
   };
 
   // The last two columns are the relations to an ordinary log, and to the log of a restored cluster.
   it.each<[string, Partial<LogEvidence>, LogRelation, LogRelation]>([
-    ['confirms the newest record', {}, 'confirmed', 'confirmed'],
-    ['may only repeat its values', { hasNewValue: false }, 'confirmed', 'unconfirmed'],
+    ['confirms the newest record', {}, 'confirmed', 'unconfirmed'],
     ['confirms only older records', { isNewestConfirmed: false }, 'unconfirmed', 'unconfirmed'],
     ['confirms no record', { confirmedKeys: 0, isNewestConfirmed: false }, 'unconfirmed', 'origin'],
     ["lacks the entry at the backup's index", { entry: 'missing' }, 'unconfirmed', 'unconfirmed'],
