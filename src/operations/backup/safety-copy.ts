@@ -15,16 +15,16 @@ import { joinKeys, type KeyReader, openKeyReader } from '../keys/index.ts';
 const SAMPLED_KEYS = 200;
 const SAMPLE_PAGE_KEYS = 20;
 
-const unfit = (database: Database, problem: string, cause: string): OperationError =>
+const unfit = (database: Database, problem: string, cause: string, otherWay = ''): OperationError =>
   new OperationError('unfit-snapshot', `${printable(database.file.path)} ${problem}: nothing was changed`, {
-    details: [`cause: ${cause}`, 'hint: keep that file, and give --save-first=NEW_FILE'],
+    details: [`cause: ${cause}`, `hint: keep that file, and give --save-first=NEW_FILE${otherWay}`],
   });
 
 const foreign = (database: Database, cause: string): OperationError =>
   unfit(database, 'is not a snapshot of this cluster as it is now', cause);
 
-const lacksValue = (database: Database, key: Uint8Array): OperationError =>
-  unfit(database, 'lacks the present value of a key', `${printable(key)} was written after the snapshot`);
+const lacksValue = (database: Database, key: Uint8Array, otherWay?: string): OperationError =>
+  unfit(database, 'lacks the present value of a key', `${printable(key)} was written after the snapshot`, otherWay);
 
 interface Dependencies {
   readonly access: ClusterAccess;
@@ -104,6 +104,6 @@ export async function requireSavedValues(
   const { liveKeys } = await import('../../offline/snapshot/index.ts');
   for await (const [change, saved] of joinKeys(listing(changes), liveKeys(database, { range, signal }))) {
     if (change?.currentValue && !(saved && equalBytes(saved.peek().value, change.currentValue)))
-      throw lacksValue(database, change.key);
+      throw lacksValue(database, change.key, ', or leave such keys as they are with --skip-conflicts');
   }
 }

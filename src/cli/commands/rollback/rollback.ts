@@ -37,7 +37,7 @@ const MAX_LISTED_CHANGES = 50;
 interface Run {
   readonly spool: Spool;
   readonly signal: AbortSignal;
-  readonly saved?: Saved & { readonly isNew: boolean };
+  readonly saved?: Saved;
 }
 
 /** Returns the lack of space if `--free-space` may remedy it. A compaction needs `--save-first`. Throws otherwise. */
@@ -115,8 +115,8 @@ async function makePlan(context: Context, options: Options, { spool, signal, sav
     encryption,
     dryRun: options.dryRun,
     keepsValues: saved !== undefined,
-    // A key that is written while this command saves its snapshot is a conflict like any later one.
-    modifiedAfter: skipConflicts && saved?.isNew ? saved.revision : undefined,
+    // A key that was written after the saved snapshot is a conflict, because that file lacks its value.
+    modifiedAfter: skipConflicts ? saved?.revision : undefined,
   };
   const target =
     undoRev.length > 0
@@ -187,13 +187,13 @@ async function run(context: Context, options: Options): Promise<void> {
   const signal = context.io.interrupts();
   const spool = new Spool(spoolOptions(context.io));
   try {
-    const isNew = saveFirst !== '' && !isPresent(saveFirst);
-    if (saveFirst === '' || (dryRun && isNew)) return await rollBack(context, options, { spool, signal });
+    if (saveFirst === '' || (dryRun && !isPresent(saveFirst)))
+      return await rollBack(context, options, { spool, signal });
     const { withSavedFirst } = await import('../snapshot/save-first.ts');
     // The plan is made from the saved file, which proves that a second run can finish the job after a compaction.
     const fromFile = { ...options, from: from || saveFirst };
     await withSavedFirst(context, saveFirst, signal, (database, revision) =>
-      rollBack(context, fromFile, { spool, signal, saved: { database, revision, isNew } }),
+      rollBack(context, fromFile, { spool, signal, saved: { database, revision } }),
     );
   } finally {
     spool.close();

@@ -76,7 +76,6 @@ describe.each(members)('--save-first on %s', (_name, start) => {
     ['replace', '/app/a', []],
     ['delete', '/app/b', []],
     ['delete', '/app/b', ['--dry-run']],
-    ['delete', '/app/b', ['--skip-conflicts']],
   ])('rollback refuses an existing file that lacks a value which it would %s (%s %s)', async (_, key, flags) => {
     const { put, save, rollback, client } = await setUp();
     await save();
@@ -93,6 +92,16 @@ describe.each(members)('--save-first on %s', (_name, start) => {
     await save();
     await put('/app/a', 'precious');
     expect([(await rollback(['--to-rev=2'])).code, await count()]).toEqual([0, 1n]);
+  });
+
+  it('rollback --skip-conflicts continues from an existing file beside a key that keeps changing', async () => {
+    const { put, save, rollback, count } = await setUp();
+    await put('/app/b', 'mistake');
+    await save();
+    await put('/app/busy', 'unsaved');
+    const result = await rollback(['--to-rev=2', '--skip-conflicts']);
+    expect(result).toMatchObject({ code: 0, out: expect.stringContaining('! /app/busy: skipped') });
+    expect(await count()).toBe(2n);
   });
 
   it('rollback --skip-conflicts skips a key that is written while it saves its file', async () => {
