@@ -112,18 +112,18 @@ export async function saveBackup(dependencies: BackupDependencies, options: Back
     if (note !== undefined) warnings.push(note);
     const place = { directory, clusterId, partPath };
     const isConcurrent = (file: BackupFile): boolean => !earlier.some(({ path }) => path === file.path);
-    const proved = await findHistory(dependencies, place, isConcurrent);
+    const proved = isTrusted ? await findHistory(dependencies, place, isConcurrent) : undefined;
     // A snapshot that may be behind can belong to a series that it does not continue. A restored cluster looks the same,
     // so that guess only names the file, and never lets the rotation run.
-    const mayBeBehind = !isTrusted || snapshot.lacksEntries;
-    const { histories, history } = mayBeBehind ? await findHistory(dependencies, place, () => true) : proved;
-    const isGuessed = history !== proved.history;
+    const found = proved && !snapshot.lacksEntries ? proved : await findHistory(dependencies, place, () => true);
+    const { histories, history } = found;
+    const isGuessed = history !== proved?.history;
     const saved = unusedName(files, directory, { clusterId, history, savedAt: new Date(startMs), revision });
     part.rename(saved.path);
     const result = { path: saved.path, size: part.size, sha256, revision, keys, endpoint: source.endpoint, isCurrent };
     if (!hasRules(keep)) return { ...result, removed: [], warnings };
     if (isTrusted && isGuessed) warnings.push('the snapshot lacks changes that the previous backup has');
-    if (!isTrusted || !isSound || isGuessed)
+    if (!isSound || isGuessed)
       return { ...result, removed: [], warnings: [...warnings, 'no older snapshot was removed'] };
     const rotation = await rotate(files, histories, { saved, earlier, keep }, dependencies.onRotation);
     return { ...result, removed: rotation.removed, warnings: [...warnings, ...rotation.warnings] };

@@ -18,8 +18,10 @@ const MAX_COMPARED_KEYS = 1000;
  * Reads few pages.
  */
 export function canFollow(older: Database, newer: Database): boolean {
-  const before = positionOf(older);
-  if (!canCountersFollow(before, positionOf(newer)) || !canAuthFollow(older, newer)) return false;
+  const [before, after] = [positionOf(older), positionOf(newer)];
+  if (!canCountersFollow(before, after) || !canAuthFollow(older, newer)) return false;
+  // If a lower index is excused, only the auth revision can show a lost permission or password.
+  if (after.index < before.index && authRevisionOf(newer) < authRevisionOf(older)) return false;
   // If `newer` has not finished a compaction, it may still have records that `older` has already removed.
   const isCompacting = (readCompactions(newer).finished ?? -1n) < before.compacted;
   return sharesRecords(
@@ -55,11 +57,12 @@ function canAuthFollow(older: Database, newer: Database): boolean {
       const names = new Set(keysOf(other, bucket));
       return keysOf(one, bucket).filter((name) => !names.has(name));
     }).length;
-  const authRevisionOf = (database: Database): bigint =>
-    decodeUint64(database.bucket('auth')?.get(AUTH.revision) ?? new Uint8Array(0)) ?? 0n;
   const deleted = namesOnlyIn(older, newer);
   return deleted === 0 || authRevisionOf(newer) - authRevisionOf(older) >= deleted + namesOnlyIn(newer, older);
 }
+
+const authRevisionOf = (database: Database): bigint =>
+  decodeUint64(database.bucket('auth')?.get(AUTH.revision) ?? new Uint8Array(0)) ?? 0n;
 
 /** Returns the keys of a small bucket, as Latin-1. */
 export function keysOf(database: Database, bucket: string): string[] {

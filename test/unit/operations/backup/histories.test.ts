@@ -52,6 +52,13 @@ it('backup rotation works in an idle cluster whose snapshots come alternately fr
   expect(bench.names()).toEqual(['r2', 'r2']);
 });
 
+it('backup rotation keeps the only backup with a later permission, if etcd 3.3 is restored to the same revision', async () => {
+  const cluster = { version: '3.3.0', users: ['alice'] };
+  await bench.save(snapshotAfter('a=1', { ...cluster, term: 5, authRevision: 3 }));
+  const restored = snapshotAfter('a=1', { ...cluster, otherEntries: -1, term: 1, authRevision: 2 });
+  expect((await bench.save(restored, 1)).removed).toEqual([]);
+});
+
 it.each([
   ['is restored to the same index', { authRevision: 1 }, false],
   ['is restored, and gets another user', { users: ['bob'], authRevision: 2 }, false],
