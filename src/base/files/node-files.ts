@@ -1,6 +1,6 @@
 import fs from 'node:fs';
 import { dirname, resolve } from 'node:path';
-import type { File, FileInfo, FileSystem, OpenMode } from './files.ts';
+import type { File, FileSystem, OpenMode } from './files.ts';
 import { FileError, ifReadable, isModeRefused } from './files.ts';
 import { fileError, statOf, systemPath } from './system-files.ts';
 import { hasRawBytes, rawText } from '../raw-text.ts';

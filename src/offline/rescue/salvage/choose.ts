@@ -84,14 +84,15 @@ function* hasLostEnd({ work, log }: Job, { firstNewerIndex }: Candidate, source:
   return firstNewerIndex !== undefined && (yield* evidenceOf(work, log, source)).lastLostIndex >= firstNewerIndex;
 }
 
+const contentOf = (buckets: Buckets): Record<string, unknown> => ({
+  lease: buckets.records('lease').map(([id]) => id),
+  authUsers: buckets.records('authUsers').map(([name, user]) => [name, UserRecord.decode(user).roles]),
+  authRoles: buckets.records('authRoles'),
+  auth: buckets.isAuthEnabled,
+});
+
 /** The buckets beside the keys in which two states differ. Passwords are left out, because each member has its own salt. */
 function differentBuckets(one: Buckets, other: Buckets): string[] {
-  const contentOf = (buckets: Buckets): Record<string, unknown> => ({
-    lease: buckets.records('lease').map(([id]) => id),
-    authUsers: buckets.records('authUsers').map(([name, user]) => [name, UserRecord.decode(user).roles]),
-    authRoles: buckets.records('authRoles'),
-    auth: buckets.isAuthEnabled,
-  });
   const [own, others] = [contentOf(one), contentOf(other)];
   return Object.keys(own).filter((name) => !isDeepStrictEqual(own[name], others[name]));
 }

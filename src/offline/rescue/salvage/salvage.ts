@@ -159,6 +159,12 @@ function baseStep({ work, options }: Job): string {
   return `keys that are lost or doubtful may be in ${which}: ${command}`;
 }
 
+/** The damage of archives that no doubt names, because it cannot have changed the result. */
+const archiveWarnings = ({ options }: Job, doubts: readonly Doubt[]): string[] =>
+  [...(options.archiveDamage?.values() ?? [])].filter(
+    (text) => !doubts.some(({ message }) => message.startsWith(text)),
+  );
+
 function* assess(job: Job, result: Candidate, source: Remains | undefined, paths: SourcePaths): Steps<Salvaged> {
   const { buckets, database } = result;
   const live = job.work.records.live(result.history);
@@ -184,8 +190,7 @@ function* assess(job: Job, result: Candidate, source: Remains | undefined, paths
   );
   const warnings = yield* settleAuth(job, result, source, isComplete);
   warnings.push(...(result.warnings ?? []), ...correctMembers(job, buckets, v2.members));
-  for (const text of job.options.archiveDamage?.values() ?? [])
-    if (!doubts.some(({ message }) => message.startsWith(text))) warnings.push(text);
+  warnings.push(...archiveWarnings(job, doubts));
   const laterRelease = source?.laterRelease ?? buckets.laterRelease;
   if (laterRelease !== undefined) warnings.push(`the files were ${laterReleaseText(laterRelease)}`);
   if (!job.log.exists && !expectsLog && source?.digest === 'absent')

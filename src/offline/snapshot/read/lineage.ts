@@ -52,14 +52,15 @@ export function canCountersFollow(older: DatabasePosition, newer: DatabasePositi
  * differ between the members of etcd 3.3.
  */
 function canAuthFollow(older: Database, newer: Database): boolean {
-  const namesOnlyIn = (one: Database, other: Database): number =>
-    ['authUsers', 'authRoles'].flatMap((bucket) => {
-      const names = new Set(keysOf(other, bucket));
-      return keysOf(one, bucket).filter((name) => !names.has(name));
-    }).length;
   const deleted = namesOnlyIn(older, newer);
   return deleted === 0 || authRevisionOf(newer) - authRevisionOf(older) >= deleted + namesOnlyIn(newer, older);
 }
+
+const namesOnlyIn = (one: Database, other: Database): number =>
+  ['authUsers', 'authRoles'].flatMap((bucket) => {
+    const names = new Set(keysOf(other, bucket));
+    return keysOf(one, bucket).filter((name) => !names.has(name));
+  }).length;
 
 const authRevisionOf = (database: Database): bigint =>
   decodeUint64(database.bucket('auth')?.get(AUTH.revision) ?? new Uint8Array(0)) ?? 0n;

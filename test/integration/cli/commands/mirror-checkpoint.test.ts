@@ -75,9 +75,11 @@ describeEtcd('make-mirror --once and --checkpoint, on etcd', (release) => {
     let writes = 0;
     const failing: typeof openClient = async (config, deps) => {
       const client = await openClient(config, deps);
-      const failingPut: Client['kv']['put'] = (request, bounds) =>
-        ++writes > 50 ? Promise.reject(new Error('killed')) : client.kv.put(request, bounds);
-      return { ...client, kv: { ...client.kv, put: failingPut } };
+      const txn: Client['kv']['txn'] = (request, bounds) => {
+        const isCopy = request.success?.some((op) => String(Buffer.from(op.request_put?.value ?? [])) === 'old');
+        return isCopy && ++writes > 50 ? Promise.reject(new Error('killed')) : client.kv.txn(request, bounds);
+      };
+      return { ...client, kv: { ...client.kv, txn } };
     };
     expect(await mirror(words, failing)).toMatchObject({
       code: 1,

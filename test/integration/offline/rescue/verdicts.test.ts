@@ -30,9 +30,11 @@ function accessIn(files: MemoryFiles): Access {
   const access: Record<string, readonly string[]> = {};
   const [users, roles] = [database.bucket('authUsers')!.cursor(), database.bucket('authRoles')!.cursor()];
   for (let isValid = users.first(); isValid; isValid = users.next())
-    access[`user ${users.key}`] = UserRecord.decode(users.value).roles;
+    access[`user ${users.key.toString()}`] = UserRecord.decode(users.value).roles;
   for (let isValid = roles.first(); isValid; isValid = roles.next())
-    access[`role ${roles.key}`] = RoleRecord.decode(roles.value).keyPermission.map(({ key }) => `${Buffer.from(key)}`);
+    access[`role ${roles.key.toString()}`] = RoleRecord.decode(roles.value).keyPermission.map(({ key }) =>
+      Buffer.from(key).toString(),
+    );
   delete access['role root'];
   return access;
 }
@@ -83,7 +85,8 @@ describeReleases(RELEASES, 'verdicts on eventful histories of etcd', (release) =
           // Without the database, nothing may confirm a backup. A restored member's database has no checksum.
           const isProvable = history.origin ? hasDatabase && base !== undefined : hasDatabase || base === undefined;
           if (traits.isOrdinary && isProvable && verdict !== 'exact') faults.push(`not exact, with ${what}`);
-          if (traits.isOrdinary && /^entry /.test(doubts)) faults.push(`an ordinary entry is doubted, with ${what}`);
+          if (traits.isOrdinary && doubts.startsWith('entry '))
+            faults.push(`an ordinary entry is doubted, with ${what}`);
           const kind = `${traits.isOrdinary ? 'ordinary' : 'awkward'}, ${verdict}, ${isEqual ? 'right' : 'wrong'}`;
           counts[kind] = (counts[kind] ?? 0) + 1;
         }

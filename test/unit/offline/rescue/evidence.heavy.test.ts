@@ -1,64 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import { openDatabase } from '../../../../src/storage/bbolt/index.ts';
 import { inspectDataDirs } from '../../../../src/offline/rescue/index.ts';
-import { liveKeys } from '../../../../src/offline/snapshot/index.ts';
 import { Compare_CompareTarget } from '../../../../src/protocol/wire/index.ts';
 import type { MemoryFiles } from '../../../support/fakes/memory-files.ts';
 import { Random } from '../../../support/random.ts';
-import { corrupt, DB, dependenciesOf, ENABLE_AUTH, Log, put, type Request, run, WAL } from './fixture.ts';
+import { corrupt, DB, dependenciesOf, ENABLE_AUTH, put, type Request, run, WAL } from './fixture.ts';
 import { randomRequests } from './random-requests.ts';
-
-/** A write as Kubernetes sends it, which succeeds only if the key has this revision. */
-const ifAt = (key: string, revision: number, success: object): Request => ({
-  txn: {
-    compare: [{ key: Buffer.from(key), target: Compare_CompareTarget.MOD, mod_revision: BigInt(revision) }],
-    success: [success],
-    failure: [{ request_range: { key: Buffer.from(key) } }],
-  },
-});
-const update = (key: string, revision: number, value: string): Request =>
-  ifAt(key, revision, { request_put: put(key, value).put });
-const remove = (key: string, revision: number): Request =>
-  ifAt(key, revision, { request_delete_range: { key: Buffer.from(key) } });
-const leased = (key: string, lease: bigint): Request => ({ put: { ...put(key).put, lease } });
-const compact = (revision: number): Request => ({ compaction: { revision: BigInt(revision) } });
-const NOTHING: Request = { range: {} };
-/** Creates a revision, but leaves no key in the model. */
-const TICK = put('~', 'tick');
-
-/** A member whose log lacks its start, and whose database was built from different requests than the log has. */
-async function member(logged: Request[], applied = logged, later: Request[] = []): Promise<MemoryFiles> {
-  const files = new Log()
-    .restored()
-    .add(...logged, ...later)
-    .commit()
-    .files();
-  files.put(
-    DB,
-    await new Log()
-      .add(...applied)
-      .commit()
-      .database(),
-  );
-  return files;
-}
-
-async function keysOf(files: MemoryFiles): Promise<Record<string, string>> {
-  const keys: Record<string, string> = {};
-  for await (const found of liveKeys(openDatabase('/out.db', files))) {
-    const { value, mod_revision: revision } = found.read();
-    keys[Buffer.from(found.key).toString()] = `${Buffer.from(value).toString()}@${revision}`;
-  }
-  delete keys['~'];
-  return keys;
-}
-
-async function outcome(files: MemoryFiles) {
-  const { members } = await inspectDataDirs(dependenciesOf(files), [{ dataDir: '/data' }], 0);
-  const { verdict, doubts } = await run(files);
-  const named = doubts.flatMap(({ keys = [] }) => keys.map(String));
-  return { starts: members[0]?.starts, verdict, named, keys: await keysOf(files) };
-}
+import { compact, ifAt, keysOf, leased, member, NOTHING, outcome, remove, TICK, update } from './partial-log.ts';
 
 describe('a log without its start', () => {
   it('salvage recovers a key and its revision from the transaction that created it, even if the WAL is incomplete', async () => {
