@@ -2,7 +2,7 @@ import fs from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import type { File, FileSystem, OpenMode } from './files.ts';
 import { FileError, ifReadable, isModeRefused } from './files.ts';
-import { fileError, statOf, systemPath } from './system-files.ts';
+import { fileError, statFiles, systemPath } from './system-files.ts';
 import { hasRawBytes, rawText } from '../raw-text.ts';
 import { codeOf } from '../text-error.ts';
 
@@ -200,7 +200,7 @@ const openFile = (path: string, mode: OpenMode): number =>
 export const nodeFiles: FileSystem = {
   open: (path, mode) => new NodeFile(path, openFile(path, mode)),
 
-  stat: statOf,
+  ...statFiles,
 
   inodeOf(path) {
     const stats = ifReadable(() => orFileError('stat', path, () => fs.statSync(systemPath(path), { bigint: true })));

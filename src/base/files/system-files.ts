@@ -3,7 +3,7 @@ import fs from 'node:fs';
 import { builtins } from '../builtins.ts';
 import { hasRawBytes, rawTextBytes } from '../raw-text.ts';
 import { codeOf, isError } from '../text-error.ts';
-import { FileError, type FileInfo, statIfPermitted } from './files.ts';
+import { FileError, type FileInfo, type FileSystem, statIfPermitted } from './files.ts';
 
 /** Go's messages for system errors, where they differ from libuv's. */
 const GO_REASONS: Record<string, string> = {
@@ -42,7 +42,7 @@ function kindOf(stats: fs.Stats): FileInfo['kind'] {
   return stats.isDirectory() ? 'directory' : 'other';
 }
 
-export function statOf(path: string): FileInfo | undefined {
+function statOf(path: string): FileInfo | undefined {
   try {
     const stats = fs.statSync(systemPath(path), { throwIfNoEntry: false });
     if (!stats) return undefined;
@@ -53,5 +53,8 @@ export function statOf(path: string): FileInfo | undefined {
   }
 }
 
+/** The part of `nodeFiles` that every command needs. */
+export const statFiles: Pick<FileSystem, 'stat'> = { stat: statOf };
+
 /** Use this instead of `existsSync`: see `statIfPermitted`. @throws FileError */
-export const isPresent = (path: string): boolean => statIfPermitted({ stat: statOf }, path) !== undefined;
+export const isPresent = (path: string): boolean => statIfPermitted(statFiles, path) !== undefined;

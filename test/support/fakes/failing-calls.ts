@@ -1,5 +1,6 @@
 /** Fails each call that a command makes through `nodeFiles`, one call in each run. */
 import { nodeFiles } from '../../../src/base/files/node-files.ts';
+import { statFiles } from '../../../src/base/files/system-files.ts';
 import { type File, FileError } from '../../../src/base/index.ts';
 
 /** `once`: only that call fails. `for good`: that call keeps failing on that file. `killed`: all later calls fail. */
@@ -39,10 +40,12 @@ export async function withFailingCall<Result>(
       return name === 'open' ? failing(result) : result;
     });
   }
+  statFiles.stat = (path) => nodeFiles.stat(path);
   try {
     return { result: await work(), calls };
   } finally {
     Object.assign(nodeFiles, original);
+    statFiles.stat = original.stat;
   }
 }
 

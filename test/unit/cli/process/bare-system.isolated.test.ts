@@ -3,7 +3,7 @@ import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { text } from 'node:stream/consumers';
 import { expect, it, vi } from 'vitest';
-import { nodeFiles } from '../../../../src/base/files/node-files.ts';
+import { statFiles } from '../../../../src/base/files/system-files.ts';
 import { endTree } from '../../../../src/cli/process/end-tree.ts';
 import { runCli } from '../../../support/cli.ts';
 import { fakeIo } from '../../../support/fakes/fake-io.ts';
@@ -30,8 +30,8 @@ it("without /proc, a command's descendants are ended too", async ({ skip }) => {
 });
 
 it('without a shell, sandbox on a terminal serves until it is interrupted', async () => {
-  const stat = nodeFiles.stat.bind(nodeFiles);
-  vi.spyOn(nodeFiles, 'stat').mockImplementation((path) => (path === '/bin/sh' ? undefined : stat(path)));
+  const stat = statFiles.stat.bind(statFiles);
+  vi.spyOn(statFiles, 'stat').mockImplementation((path) => (path === '/bin/sh' ? undefined : stat(path)));
   const io = fakeIo({ tty: true });
   const ended = runCli(['sandbox'], undefined, { io });
   await expect.poll(() => io.err()).toContain('ends with Ctrl-C');
