@@ -53,9 +53,9 @@ describe('the examples of docs/guides/library.md', () => {
       const text = code.replace(/^import .*\n/m, '');
       const run = new AsyncFunction(...Object.keys(known), text)(...Object.values(known));
       if (code.includes('etcd.watch')) {
-        await expect.poll(() => log).toEqual([['put', 'config/a']]);
+        await expect.poll(() => log).toEqual([['config/a', 'is', '1']]);
         await etcd.delete('config/a');
-        await expect.poll(() => log.at(-1)).toEqual(['delete', 'config/a']);
+        await expect.poll(() => log.at(-1)).toEqual(['config/a', 'was deleted']);
         await etcd.close();
       }
       await run;

@@ -105,7 +105,7 @@ export function refuseHiddenParts(files: FileSystem, { memberDir, snapDir, datab
       const isPlain = part === directory || (link === undefined && isWithin(directory, part));
       if (isPlain || !isInside(files, place, directory)) continue;
       const message = `${quote(part)} leads into ${quote(directory)}, which the restore would empty`;
-      const hint = 'give the path that begins with --data-dir, or move the files so that this link is not needed';
+      const hint = 'spell that path as a part of the data directory, or move the files so that this link is not needed';
       throw new SnapshotError('argument', message, { hint });
     }
   }

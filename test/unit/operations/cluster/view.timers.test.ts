@@ -249,6 +249,6 @@ it('sleep can wait longer than one timer allows, and returns at once after an in
 it('promoteMember limits each request to the time that is left to wait', async () => {
   const cluster = new SimulatedCluster().set({ state: 'down' });
   await promote(cluster, 3000);
-  // The time is that of one attempt plus two requests for the member list.
-  expect(performance.now()).toBe(3000 + 2 * 2000);
+  // The time is that of one attempt plus one request for the member list.
+  expect(performance.now()).toBe(3000 + 2000);
 });

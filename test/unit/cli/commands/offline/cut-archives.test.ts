@@ -21,8 +21,9 @@ describe('salvage of a cut archive, by the command in the hint', () => {
     ['zip without the end of its list', 0, () => zipOf({ ...state, s: small }).subarray(0, -30)],
     ['zip as Go writes it', 0, () => zipOf({ ...state, s: large }, { descriptors: true }).subarray(0, -30)],
     ['zip64', 0, () => zipOf({ ...state, s: small }, { zip64: true }).subarray(0, -30)],
-    ['zip that ends within the snapshot', 6, () => zipOf({ s: large }, { descriptors: true }).subarray(0, -5000)],
-    ['zstd that ends within the snapshot', 6, () => zstdOf(large).subarray(0, -5000)],
+    // A decoder cannot tell a cut from damage that has changed earlier bytes, and the snapshot's own digest is lost.
+    ['zip that ends within the snapshot', 7, () => zipOf({ s: large }, { descriptors: true }).subarray(0, -5000)],
+    ['zstd that ends within the snapshot', 7, () => zstdOf(large).subarray(0, -5000)],
   ])('the suggested salvage command recovers the keys from %s, with exit code %d', async (name, code, bytes) => {
     const refused = await utl('snapshot', 'verify', scratch.put(name, bytes()));
     expect(refused.code).toBe(1);
