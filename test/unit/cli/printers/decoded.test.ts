@@ -121,7 +121,7 @@ describe('diffLines', () => {
       const removed = changes.filter((line) => line.startsWith('- ')).map((line) => line.slice(2));
       const added = changes.filter((line) => line.startsWith('+ ')).map((line) => line.slice(2));
       expect([...second, ...removed].sort()).toEqual([...first, ...added].sort());
-      if (first.join('\n') === second.join('\n')) expect(changes).toEqual([]);
+      if (JSON.stringify(first) === JSON.stringify(second)) expect(changes).toEqual([]);
     });
     fc.assert(property, { seed: 12 });
   });

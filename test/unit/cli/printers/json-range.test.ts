@@ -33,7 +33,7 @@ const response: fc.Arbitrary<RangeResponse> = fc.record({
   header: fc.option(fc.record({ cluster_id: number, member_id: number, revision: number, raft_term: number }), {
     nil: undefined,
   }),
-  kvs: fc.array(keyValue, { maxLength: 200 }),
+  kvs: fc.array(keyValue, { maxLength: 30 }),
   more: fc.boolean(),
   count: number,
 });

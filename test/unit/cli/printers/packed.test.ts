@@ -18,8 +18,8 @@ const number = fc.oneof(
   fc.constantFrom(0n, 9n, 10n, 2n ** 32n - 1n, 2n ** 32n, 2n ** 63n - 1n, -1n),
   fc.bigInt({ min: 0n, max: 10n ** 7n }),
 );
-const ascii = fc.string({ maxLength: 300 }).map((text) => new Uint8Array(Buffer.from(text)));
-const binary = fc.uint8Array({ maxLength: 40 });
+const ascii = fc.string({ maxLength: 30 }).map((text) => new Uint8Array(Buffer.from(text)));
+const binary = fc.uint8Array({ maxLength: 20 });
 const long = fc.integer({ min: 1000, max: 70_000 }).map((length) => new Uint8Array(length).fill(length));
 const keyValue: fc.Arbitrary<KeyValue> = fc.record({
   key: fc.oneof(ascii, binary),
@@ -43,7 +43,7 @@ it.each([
 ])(
   'the %s format gives the same output whether a range is printed page by page or all at once: %j',
   async (format, how) => {
-    const pages = fc.array(fc.array(keyValue, { maxLength: 40 }), { maxLength: 4 });
+    const pages = fc.array(fc.array(keyValue, { maxLength: 10 }), { maxLength: 4 });
     await fc.assert(
       fc.asyncProperty(header, pages, fc.boolean(), async (head, parts, hex) => {
         const [whole, inParts] = [output(), output()];

@@ -100,7 +100,7 @@ describe('a disk in memory', () => {
       fc.record({
         kind: fc.constant('write' as const),
         at: fc.nat(200_000),
-        text: fc.uint8Array({ maxLength: 70_000 }),
+        text: fc.tuple(fc.nat(70_000), fc.uint8Array({ minLength: 1 })).map(([size, fill]) => Buffer.alloc(size, fill)),
       }),
       fc.record({ kind: fc.constant('cut' as const), size: fc.nat(200_000) }),
     );

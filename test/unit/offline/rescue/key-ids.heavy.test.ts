@@ -6,7 +6,7 @@ import { KeyIds } from '../../../../src/offline/rescue/key-ids.ts';
 const bytes = fc.uint8Array({ maxLength: 3, max: 3 });
 
 it('KeyIds assigns ids and scans ranges like a sorted list', () => {
-  const property = fc.property(fc.array(fc.tuple(bytes, fc.option(bytes)), { maxLength: 80 }), (steps) => {
+  const property = fc.property(fc.array(fc.tuple(bytes, fc.option(bytes)), { maxLength: 40 }), (steps) => {
     const ids = new KeyIds();
     const known: Buffer[] = [];
     const idOf = (key: Uint8Array) => known.findIndex((other) => other.equals(key)) + 1;

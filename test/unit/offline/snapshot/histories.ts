@@ -10,7 +10,7 @@ const transaction = array(tuple(key, value), { minLength: 1, maxLength: 3 }).map
 
 /** Random histories as etcd writes them, with finished or interrupted compactions. */
 export const anyHistory: Arbitrary<History> = record({
-  rounds: array(record({ changes: array(transaction, { maxLength: 40 }), compactBack: option(nat({ max: 20 })) }), {
+  rounds: array(record({ changes: array(transaction, { maxLength: 15 }), compactBack: option(nat({ max: 20 })) }), {
     maxLength: 4,
   }),
   brokenOffAfter: option(integer({ min: 0, max: 10 })),

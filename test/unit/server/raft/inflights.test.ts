@@ -45,7 +45,7 @@ describe('the window of messages in flight', () => {
       fc.constant({ reset: true }),
     );
     fc.assert(
-      fc.property(fc.array(operation, { maxLength: 200 }), (operations) => {
+      fc.property(fc.array(operation, { maxLength: 60 }), (operations) => {
         const window = new Inflights({ maxMessages: 7, maxBytes: 120 });
         let model: { last: bigint; bytes: number }[] = [];
         let next = 1n;

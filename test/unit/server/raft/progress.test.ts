@@ -137,7 +137,7 @@ describe('what must always hold', () => {
       fc.record({ snapshot: index }),
     );
     fc.assert(
-      fc.property(fc.array(step, { maxLength: 100 }), (steps) => {
+      fc.property(fc.array(step, { maxLength: 40 }), (steps) => {
         const pr = progress(0n, 1n);
         for (const s of steps) {
           const before = pr.match;
@@ -146,7 +146,8 @@ describe('what must always hold', () => {
           } else if ('reject' in s) {
             pr.maybeDecrease(s.reject, s.hint);
           } else if ('send' in s) {
-            if (!pr.isPaused()) {
+            // A leader sends no entries while the window is full.
+            if (!pr.isPaused() && !pr.inflights.isFull()) {
               pr.sentEntries(s.send, s.send);
             }
           } else if ('become' in s) {

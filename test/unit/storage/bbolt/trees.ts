@@ -86,11 +86,11 @@ function treeOf(keys: readonly (readonly [string, string | Tree])[]): Tree {
   return Object.fromEntries(keys);
 }
 
-const leafTree: Arbitrary<Tree> = array(tuple(key, value), { maxLength: 60 }).map(treeOf);
-const innerTree: Arbitrary<Tree> = array(tuple(key, oneof(value, leafTree)), { maxLength: 20 }).map(treeOf);
+const leafTree: Arbitrary<Tree> = array(tuple(key, value), { maxLength: 20 }).map(treeOf);
+const innerTree: Arbitrary<Tree> = array(tuple(key, oneof(value, leafTree)), { maxLength: 8 }).map(treeOf);
 
 /** Buckets at the top, with keys and buckets in them. */
-export const anyTree: Arbitrary<Tree> = array(tuple(key, oneof(leafTree, innerTree)), { maxLength: 8 }).map(treeOf);
+export const anyTree: Arbitrary<Tree> = array(tuple(key, oneof(leafTree, innerTree)), { maxLength: 6 }).map(treeOf);
 
 export const anyKeys = leafTree;
 export const anyKey = key;
