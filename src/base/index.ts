@@ -42,6 +42,7 @@ export {
   partFilesOf,
   readFully,
   readFullyAsync,
+  removeLargeFile,
   statIfPermitted,
   writeFully,
   writeFullyAsync,
@@ -50,7 +51,7 @@ export { formatDuration, formatMs, parseDuration } from './go/duration.ts';
 export { groupBy } from './group-by.ts';
 export { endFirstProcessOnSignals, isFirstProcess } from './process/first-process.ts';
 export { ignoresHangup, inheritingHangup, keepIgnoringHangup } from './process/hangup.ts';
-export { atTurnEnd, soon } from './soon.ts';
+export { atTurnEnd, oneAtATime, soon } from './soon.ts';
 export { formatJson, type JsonInput, quoteJson } from './go/json.ts';
 export { maxInt64, maxUint64, parseBool, parseInt64, parseUint64 } from './go/number.ts';
 export { quote, quoteRune } from './go/quote.ts';

@@ -24,3 +24,13 @@ function runWaiting(): void {
   waiting = [];
   for (const work of due) work();
 }
+
+/** Returns a function that runs asynchronous work in the order of its calls, one at a time, also after a failure. */
+export function oneAtATime(): <Result>(work: () => Promise<Result>) => Promise<Result> {
+  let last: Promise<unknown> = Promise.resolve();
+  return (work) => {
+    const done = last.then(work);
+    last = done.catch(() => undefined);
+    return done;
+  };
+}

@@ -98,6 +98,12 @@ export interface FileSystem {
   removeEmpty(directory: string): void;
   /** Makes changes to a directory's entries (files created, renamed, removed) durable, where the system allows that. */
   syncDirectory(path: string): void;
+  syncDirectoryAsync(path: string): Promise<void>;
+  /**
+   * Keeps the blocks of a file allocated although the file is removed or replaced. The returned function frees them
+   * without blocking. Neither call fails.
+   */
+  retain?(path: string): () => void;
 }
 
 /** A failed file operation, with a message in Go's form: `open nofile.db: no such file or directory`. */
@@ -136,6 +142,16 @@ export function makeDirectoriesDurably(files: FileSystem, path: string): string 
 export function moveIntoPlace(files: FileSystem, from: string, to: string): void {
   files.rename(from, to);
   files.syncDirectory(dirname(to));
+}
+
+/** Removes a file without waiting until its blocks are free, which can take seconds. @throws FileError */
+export function removeLargeFile(files: FileSystem, path: string): void {
+  const free = files.retain?.(path);
+  try {
+    files.removeTree(path);
+  } finally {
+    free?.();
+  }
 }
 
 /**

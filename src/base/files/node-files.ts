@@ -274,22 +274,46 @@ export const nodeFiles: FileSystem = {
   },
 
   syncDirectory(path) {
-    // Windows cannot open a directory, and makes renames durable itself.
-    if (process.platform === 'win32') return;
-    let fd: number | undefined;
+    const fd = openDirectory(path);
+    if (fd === undefined) return;
     try {
-      const opened = (fd = attempt('open', path, () => fs.openSync(path, 'r')));
-      attempt('sync', path, () => fs.fsyncSync(opened));
+      fs.fsyncSync(fd);
     } catch (error) {
-      // A write-only directory cannot be opened, and Go's tools write there too. A share such as CIFS cannot sync a
-      // directory, and leaves the durability of a rename to its server.
-      const harmless = fd === undefined ? ['EACCES'] : ['EINVAL', 'ENOTSUP', 'EOPNOTSUPP'];
-      if (!(error instanceof FileError && harmless.includes(error.code))) throw error;
+      throwUnlessUnsupported(path, error);
     } finally {
-      if (fd !== undefined) fs.closeSync(fd);
+      fs.closeSync(fd);
     }
   },
+
+  async syncDirectoryAsync(path) {
+    const fd = openDirectory(path);
+    if (fd === undefined) return;
+    const error = await new Promise((resolve) => fs.fsync(fd, resolve));
+    fs.closeSync(fd);
+    if (error) throwUnlessUnsupported(path, error);
+  },
+
+  retain(path) {
+    // Windows cannot replace an open file. Elsewhere, the last close of a removed file frees its blocks.
+    const fd = process.platform === 'win32' ? undefined : ifReadable(() => openFile(path, 'read'));
+    return () => (fd === undefined ? undefined : fs.close(fd, () => undefined));
+  },
 };
+
+/** Opens a directory for a sync. Returns undefined if it cannot be synced, and that is harmless. */
+function openDirectory(path: string): number | undefined {
+  // Windows cannot open a directory, and makes renames durable itself.
+  if (process.platform === 'win32') return undefined;
+  // A write-only directory cannot be opened, and Go's tools write there too.
+  const isWriteOnly = ({ code }: FileError): boolean => code === 'EACCES';
+  return ifReadable(() => attempt('open', path, () => fs.openSync(path, 'r')), isWriteOnly);
+}
+
+/** A share such as CIFS cannot sync a directory, and leaves the durability of a rename to its server. */
+function throwUnlessUnsupported(directory: string, cause: unknown): void {
+  const error = fileError('sync', directory, cause);
+  if (!['EINVAL', 'ENOTSUP', 'EOPNOTSUPP'].includes(error.code)) throw error;
+}
 
 class UnsyncedFile extends NodeFile {
   override fsync(): void {}
@@ -304,4 +328,5 @@ export const unsyncedFiles: FileSystem = {
   ...nodeFiles,
   open: (path, mode) => new UnsyncedFile(path, openFile(path, mode)),
   syncDirectory() {},
+  async syncDirectoryAsync() {},
 };

@@ -95,6 +95,10 @@ export class MemoryFiles implements FileSystem {
     this.#requireDirectory('sync', resolve(path));
   }
 
+  async syncDirectoryAsync(path: string): Promise<void> {
+    this.syncDirectory(path);
+  }
+
   /** A root directory always exists. On Windows, each drive has its own root. */
   #isDirectory(path: string): boolean {
     return this.#directories.has(path) || dirname(path) === path;

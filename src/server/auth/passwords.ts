@@ -1,5 +1,5 @@
 import { compare, compareSync, genSalt, genSaltSync, getRounds, hash, hashSync } from 'bcryptjs';
-import { utf8Decode, utf8Encode } from '../../base/index.ts';
+import { oneAtATime, utf8Decode, utf8Encode } from '../../base/index.ts';
 import { etcdErrors } from '../../protocol/wire/etcd-error.ts';
 
 /** The bcrypt cost that etcd uses if the configured cost is invalid. */
@@ -39,18 +39,12 @@ export async function isPassword(password: string, stored: Uint8Array): Promise<
   return await inTurn(async () => await compare(password, hashed));
 }
 
-let last: Promise<unknown> = Promise.resolve();
-
 /**
  * Runs bcrypt computations one after another, across all members in this process. Each computation blocks the event
  * loop for up to 100 ms at a time. If they ran concurrently, a few logins could delay a leader's heartbeats long enough
  * to cause an election.
  */
-async function inTurn<T>(work: () => Promise<T>): Promise<T> {
-  const turn = last.then(work);
-  last = turn.catch(() => undefined);
-  return await turn;
-}
+const inTurn = oneAtATime();
 
 /**
  * Returns the password hash to store when a request is applied.

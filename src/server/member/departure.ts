@@ -30,7 +30,8 @@ export async function handOver(context: RpcContext, { signal, canLead = () => tr
   }
   try {
     if (!oldest) throw etcdErrors.unhealthy();
-    await moveLeader(context, oldest.id, signal);
+    // After a pause, this member may have been deposed already, and then any of the others may be the leader.
+    await moveLeader(context, oldest.id, signal, (lead) => lead !== 0n && lead !== state.memberId);
     // Keep running for one heartbeat interval. The other members send their proposals to this member until they hear
     // from the new leader, and this member has to forward them.
     await pause(core, core.limits.heartbeatMs, signal);

@@ -70,7 +70,8 @@ export class Member implements MemberApi {
       if (reason instanceof MemberRemovedError) this.#removedAtMs = core.clock.nowMs();
       return reason;
     });
-    if (options.restarts !== undefined) core.ids.skipEarlierRuns(options.restarts, core.state.applied.index);
+    if (options.restarts !== undefined)
+      core.ids.skipEarlierRuns(options.restarts, storage.logStore.storage.lastIndex());
     core.start();
     if (start === 'single') core.campaignSoon();
     const isHastened = options.initialElectionTickAdvance === true && start !== 'single';

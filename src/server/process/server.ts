@@ -9,7 +9,7 @@ import { readRetention } from './check-settings.ts';
 import { initialClusterBySrv } from './discover-srv.ts';
 import { memberOptions } from './member-options.ts';
 import { gateFamily } from './metrics/gate-metrics.ts';
-import { MeasuredFiles } from './metrics/measured-files.ts';
+import { measuredFiles } from './metrics/measured-files.ts';
 import { openPeers } from './open-peers.ts';
 import { listenForClients, logServing, serveClients } from './serve-clients.ts';
 import type { ServerSettings } from './settings.ts';
@@ -56,7 +56,7 @@ export async function startServer(
     const { network, peers } = await openPeers(settings, metrics, logOf('peer', log));
     closers.push(() => peers.close());
     closers.push(() => network.close());
-    const files = new MeasuredFiles(disk, systemClock, metrics);
+    const files = measuredFiles(disk, systemClock, metrics);
     const options = memberOptions(settings, network, files, logOf('member', log));
     const member = await Member.start({ ...options, metrics });
     closers.push(() => member.stop());

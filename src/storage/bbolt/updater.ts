@@ -41,14 +41,26 @@ export class Updater {
 
   /** Reads and checks the whole file to find the free pages. @throws BboltError if it is damaged; FileError */
   static open(file: File): Updater {
+    const steps = Updater.openInSteps(file);
+    let step = steps.next();
+    while (step.done !== true) step = steps.next();
+    return step.value;
+  }
+
+  /** Like `open`, but yields regularly so that other work can run. */
+  static *openInSteps(file: File): Generator<void, Updater> {
     const database = new Database(file);
     const checker = new Checker(database);
-    const steps = checker.run();
-    while (steps.next().done !== true);
+    yield* checker.run();
     const [problem] = checker.problems.messages;
     if (problem !== undefined) throw new BboltError('corrupt', `corrupt database: ${problem}`);
     const { pageCount, pageSize } = database.meta;
     return new Updater(file, new FreePages(checker.reachable.missing()), pageCount, pageSize);
+  }
+
+  /** Continues on the same file after it was closed and opened again, without another check. */
+  reopened(file: File): Updater {
+    return new Updater(file, this.#free, this.#pageCount, this.#pageSize);
   }
 
   /** The size of all pages. */

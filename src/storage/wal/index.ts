@@ -27,5 +27,5 @@ export { repairLog } from './repair.ts';
 export { CURRENT_RULES, type ReadRules, readRulesOf } from './rules.ts';
 export { RecordScanner } from './scan.ts';
 export { isFinalHardState } from './damaged-length.ts';
-export { readNewestSnapFile, readSnapFile, type Snapshot, writeSnapFile } from './snap-file.ts';
+export { readNewestSnapFile, readSnapFile, type Snapshot, writeSnapFile, writeSnapFileAsync } from './snap-file.ts';
 export { LogWriter, SEGMENT_BYTES, type WriterOptions } from './writer.ts';

@@ -19,16 +19,11 @@ export interface Snapshot {
 
 /** Writes a .snap file durably and atomically, replacing an existing file of that name. Returns its path. */
 export function writeSnapFile(files: FileSystem, directory: string, snapshot: Snapshot): string {
-  const { index, term, confState, data } = snapshot;
-  const body = RaftSnapshot.encode({ data, metadata: { conf_state: confState, index, term } }).finish();
-  const name = snapFileName(term, index);
-  const path = join(directory, name);
-  // Both etcd and this server remove files with the prefix `tmp.` when they start.
-  const temporary = join(directory, `tmp.${name}`);
+  const { bytes, path, temporary } = planSnapFile(directory, snapshot);
   try {
     const file = files.open(temporary, 'replace');
     try {
-      writeFully(file, SnapshotFile.encode({ crc: crc32c(body), data: body }).finish(), 0);
+      writeFully(file, bytes, 0);
       file.fsync();
     } finally {
       file.close();
@@ -40,6 +35,29 @@ export function writeSnapFile(files: FileSystem, directory: string, snapshot: Sn
   }
   files.syncDirectory(directory);
   return path;
+}
+
+/** Like `writeSnapFile`, without blocking. If it fails, the member ends, and its next start removes the temporary file. */
+export async function writeSnapFileAsync(files: FileSystem, directory: string, snapshot: Snapshot): Promise<void> {
+  const { bytes, path, temporary } = planSnapFile(directory, snapshot);
+  const file = files.open(temporary, 'replace');
+  try {
+    writeFully(file, bytes, 0);
+    await file.fdatasyncAsync();
+  } finally {
+    file.close();
+  }
+  files.rename(temporary, path);
+  await files.syncDirectoryAsync(directory);
+}
+
+function planSnapFile(directory: string, snapshot: Snapshot): { bytes: Uint8Array; path: string; temporary: string } {
+  const { index, term, confState, data } = snapshot;
+  const body = RaftSnapshot.encode({ data, metadata: { conf_state: confState, index, term } }).finish();
+  const bytes = SnapshotFile.encode({ crc: crc32c(body), data: body }).finish();
+  const name = snapFileName(term, index);
+  // Both etcd and this server remove files with the prefix `tmp.` when they start.
+  return { bytes, path: join(directory, name), temporary: join(directory, `tmp.${name}`) };
 }
 
 /** Reads a .snap file; throws `corrupt` if it is damaged or empty. */

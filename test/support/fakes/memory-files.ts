@@ -154,6 +154,12 @@ export class MemoryFiles implements FileSystem {
     directory.durable = new Map(directory.entries);
   }
 
+  async syncDirectoryAsync(path: string): Promise<void> {
+    const delay = this.beforeSync(path);
+    if (delay) await delay;
+    this.syncDirectory(path);
+  }
+
   /** Records a call and injects its fault, if any. Returns true if the write should be a short write. */
   step(operation: string, path: string): boolean {
     const fault = this.fault(operation, path, this.calls.length);

@@ -136,6 +136,7 @@ export function temporaryCopies(files: FileSystem, space: TemporarySpace): Tempo
     remove: (path) => files.remove(path),
     removeEmpty: (directory) => files.removeEmpty(directory),
     syncDirectory: (path) => files.syncDirectory(path),
+    syncDirectoryAsync: (path) => files.syncDirectoryAsync(path),
   };
   return { path: prefix, files: withCopies };
 }

@@ -71,7 +71,26 @@ export class EntryApplier {
     if (!change || !('nodeId' in change))
       throw new Error(`entry ${entry.index} changes the membership in an unknown way`);
     const { error, isOwnRemoval } = applyChange(state, change, { maxLearners, link, driver, log });
-    proposer.waits.resolve(change.id, error ? { error } : { response: state.roster.members });
+    if (error) proposer.waits.resolve(change.id, { error });
+    else void this.#answerWhenDurable(change.id, { response: state.roster.members });
     if (isOwnRemoval) ended(new MemberRemovedError());
+  }
+
+  /**
+   * Stores a change of members at once, also if no request waits here. The log does not sync its commit index, so after a
+   * crash, the survivor of two members would wait forever for the vote of the removed member.
+   */
+  async #answerWhenDurable(id: bigint, result: ApplyResult): Promise<void> {
+    const { state, proposer } = this.#deps;
+    // The database may only be committed between two entries.
+    await Promise.resolve();
+    const { backend } = state;
+    try {
+      await backend.commit();
+    } catch {
+      // The member is ending, which fails the request, unless a snapshot with this change has replaced the database.
+      if (state.backend === backend) return;
+    }
+    proposer.waits.resolve(id, result);
   }
 }

@@ -29,9 +29,10 @@ export interface LogStore {
   append(append: Append): Promise<void> | undefined;
   /**
    * Records that the database contains all changes up to a snapshot. The record is durable when the promise resolves.
-   * @param first is called before the record is written, to flush the data that the snapshot depends on
+   * @param first flushes the data that the snapshot depends on. Appends do not wait for it.
+   * @returns false if nothing was recorded, because the leader has sent a newer snapshot meanwhile
    */
-  saveSnapshot(snapshot: Snapshot, first: () => Promise<void> | undefined): Promise<void>;
+  saveSnapshot(snapshot: Snapshot, first: () => Promise<void> | undefined): Promise<boolean>;
   close(): Promise<void> | undefined;
 }
 

@@ -21,10 +21,10 @@ export class RequestIds {
    * Keeps ids unique across restarts if the start time does not change, as on a virtual clock that stands still. The
    * member would otherwise take a replayed entry for the answer to a new request, and repeat the ids of its leases.
    * @param restarts how often the member was restarted on this clock
-   * @param appliedIndex separates the runs of a data directory on different clocks with the same time
+   * @param lastIndex the end of the log, which separates the runs of a data directory on different clocks with the same time
    */
-  skipEarlierRuns(restarts: number, appliedIndex: bigint): void {
-    this.#suffix += (BigInt(restarts) << 32n) + (appliedIndex << 16n);
+  skipEarlierRuns(restarts: number, lastIndex: bigint): void {
+    this.#suffix += (BigInt(restarts) << 32n) + (lastIndex << 16n);
   }
 
   next(): bigint {

@@ -119,21 +119,23 @@ function describeAlarm({ memberID, alarm }: AlarmMember): string {
 
 /**
  * Transfers leadership. Resolves when member `to` is the leader.
+ * @param isAccepted whether the caller is content with this leader instead
  * @throws EtcdError badLeaderTransferee, timeoutLeaderTransfer
  */
 export async function moveLeader(
   { core, state }: Pick<RpcContext, 'core' | 'state'>,
   to: bigint,
   signal?: CancelSignal,
+  isAccepted = (lead: bigint): boolean => lead === to,
 ): Promise<void> {
   const target = state.roster.member(to);
   if (!target || target.isLearner) throw etcdErrors.badLeaderTransferee();
   const startMs = core.clock.nowMs();
   const { term } = state;
   // A new leader drops membership changes until its first entry is applied, so only that entry ends a pause early.
-  const isEstablished = (): boolean => core.leadership.lead === to && state.term > term;
+  const isEstablished = (): boolean => isAccepted(core.leadership.lead) && state.term > term;
   core.driver.transferLeader(to);
-  while (core.leadership.lead !== to) {
+  while (!isAccepted(core.leadership.lead)) {
     if (core.isStopped) throw etcdErrors.stopped();
     const isLate = core.clock.nowMs() - startMs > core.limits.requestTimeoutMs;
     if (isLate || signal?.aborted) throw etcdErrors.timeoutLeaderTransfer();

@@ -1,4 +1,4 @@
-import { type Clock, type File, type FileSystem, type OpenMode, secondsSince } from '../../../base/index.ts';
+import { type Clock, type File, type FileSystem, secondsSince } from '../../../base/index.ts';
 import type { Metrics } from '../../metrics/index.ts';
 import { isLogFileName } from '../../../storage/schema/index.ts';
 
@@ -10,63 +10,22 @@ type Syncs =
 /** The temporary file of a database snapshot from another member. */
 const IMAGE = /[/\\]tmp[0-9a-f]+$/;
 
-/** A file system that measures writes and syncs of the log and the snapshots for etcd's disk metrics. */
-export class MeasuredFiles implements FileSystem {
-  readonly #inner: FileSystem;
-  readonly #clock: Clock;
-  readonly #metrics: Metrics;
+/**
+ * Returns a file system that measures writes and syncs of the log and the snapshots for etcd's disk metrics.
+ * @param inner must have its methods as own properties, as `nodeFiles` has
+ */
+export function measuredFiles(inner: FileSystem, clock: Clock, metrics: Metrics): FileSystem {
+  return {
+    ...inner,
+    open(path, mode) {
+      const file = inner.open(path, mode);
+      if (isLogFileName(path)) return measured(file, 'etcd_disk_wal_fsync_duration_seconds', true);
+      if (/\.snap(\.tmp)?$/.test(path)) return measured(file, 'etcd_snap_fsync_duration_seconds', false);
+      return IMAGE.test(path) ? measured(file, 'etcd_snap_db_fsync_duration_seconds', false) : file;
+    },
+  };
 
-  constructor(inner: FileSystem, clock: Clock, metrics: Metrics) {
-    this.#inner = inner;
-    this.#clock = clock;
-    this.#metrics = metrics;
-  }
-
-  open(path: string, mode: OpenMode): File {
-    const file = this.#inner.open(path, mode);
-    if (isLogFileName(path)) return this.#measured(file, 'etcd_disk_wal_fsync_duration_seconds', true);
-    if (/\.snap(\.tmp)?$/.test(path)) return this.#measured(file, 'etcd_snap_fsync_duration_seconds', false);
-    return IMAGE.test(path) ? this.#measured(file, 'etcd_snap_db_fsync_duration_seconds', false) : file;
-  }
-
-  stat(path: string): ReturnType<FileSystem['stat']> {
-    return this.#inner.stat(path);
-  }
-
-  list(directory: string): string[] {
-    return this.#inner.list(directory);
-  }
-
-  makeDirectories(path: string): string | undefined {
-    return this.#inner.makeDirectories(path);
-  }
-
-  chmod(path: string, mode: number): void {
-    this.#inner.chmod(path, mode);
-  }
-
-  rename(from: string, to: string): void {
-    this.#inner.rename(from, to);
-  }
-
-  remove(path: string): void {
-    this.#inner.remove(path);
-  }
-
-  removeTree(path: string): void {
-    this.#inner.removeTree(path);
-  }
-
-  removeEmpty(directory: string): void {
-    this.#inner.removeEmpty(directory);
-  }
-
-  syncDirectory(path: string): void {
-    this.#inner.syncDirectory(path);
-  }
-
-  #measured(file: File, syncs: Syncs, isLog: boolean): File {
-    const [clock, metrics] = [this.#clock, this.#metrics];
+  function measured(file: File, syncs: Syncs, isLog: boolean): File {
     const wrote = (sinceMs: number, bytes: number): number => {
       if (isLog) metrics.observe('etcd_disk_wal_write_duration_seconds', secondsSince(clock, sinceMs));
       if (isLog) metrics.add('etcd_disk_wal_write_bytes_total', bytes);

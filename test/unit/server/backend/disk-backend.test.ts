@@ -1,3 +1,4 @@
+import * as fc from 'fast-check';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { readDatabase } from '../../../../src/server/backend/image.ts';
 import { DiskBackend, type DiskBackendOptions, type LogPosition } from '../../../../src/server/backend/index.ts';
@@ -265,4 +266,69 @@ describe('[inv 44] a database on disk', () => {
     expect(failures).toHaveLength(1);
     expect(locks).toEqual([`lock ${PATH}`, `unlock ${PATH}`]);
   });
+});
+
+it('after any writes, commits, defragmentations and crashes, the database has the state of its last commit', async () => {
+  const step = fc.constantFrom(
+    'write',
+    'write',
+    'commit',
+    'write during a commit',
+    'defragment',
+    'kill',
+    'power failure',
+  );
+  const stateAt = (index: number): string => (index === 0 ? '0: ' : `${index}: a=${index}`);
+  const property = fc.asyncProperty(fc.array(step, { maxLength: 20 }), async (steps) => {
+    await backend.abandon();
+    files = new MemoryFiles();
+    files.makeDirectories('/snap');
+    files.syncDirectory('/');
+    DiskBackend.create(files, PATH);
+    backend = open();
+    let [applied, committed] = [0, 0];
+    const write = (): void => putAt(++applied, 'a', String(applied));
+    for (const what of steps) {
+      if (what === 'write') write();
+      else if (what === 'kill' || what === 'power failure') {
+        await backend.abandon();
+        files = what === 'kill' ? files.remount() : files.crash();
+        backend = open();
+        applied = committed;
+      } else {
+        committed = applied;
+        const done = what === 'defragment' ? backend.defragment() : backend.commit();
+        if (what === 'write during a commit') write();
+        await done;
+      }
+      expect(found(files.crash())).toBe(stateAt(committed));
+    }
+  });
+  await fc.assert(property, { numRuns: 25 });
+});
+
+it('a defragmentation reads only a small part of the database in each turn of the event loop', async () => {
+  for (let i = 0; i < 3000; i++) backend.put('key', utf8(`k${i}`), new Uint8Array(1000));
+  await backend.close();
+  const state = { bytesInTurn: 0, isOver: false };
+  const openFile = files.open.bind(files);
+  files.open = (path, mode) => {
+    const file = openFile(path, mode);
+    const read = file.readAt.bind(file);
+    file.readAt = (into, position) => ((state.bytesInTurn += into.length), read(into, position));
+    return file;
+  };
+  backend = open();
+  // Each step seems to take long, so that the work pauses wherever it can.
+  let nowMs = 0;
+  clock.nowMs = () => (nowMs += 1000);
+  let mostBytes = (state.bytesInTurn = 0);
+  const done = backend.defragment().finally(() => (state.isOver = true));
+  while (!state.isOver || state.bytesInTurn > 0) {
+    mostBytes = Math.max(mostBytes, state.bytesInTurn);
+    state.bytesInTurn = 0;
+    await new Promise((resolve) => setImmediate(resolve));
+  }
+  await done;
+  expect(mostBytes).toBeLessThan(backend.sizes().sizeBytes / 2);
 });

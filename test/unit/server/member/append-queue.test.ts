@@ -14,7 +14,7 @@ const snapshot = { index: 9n, term: 3n, confState: EMPTY_CONF_STATE, data: NO_BY
 async function writeBehind(...appends: Fields[]): Promise<{ writes: Append[]; responses: Message[] }> {
   const [writes, responses]: [Append[], Message[]] = [[], []];
   const append = async (each: Append): Promise<void> => void writes.push(each);
-  const log = { storage: new LogStorage(), append, saveSnapshot: async () => {}, close: () => undefined };
+  const log = { storage: new LogStorage(), append, saveSnapshot: async () => true, close: () => undefined };
   const queue = new AppendQueue(log, { written: (all) => responses.push(...all), failed: () => undefined });
   for (const fields of [{}, ...appends]) queue.add(message('MsgStorageAppend', fields));
   await settle(1);

@@ -14,7 +14,7 @@ function instantLog(): LogStore {
       storage.append(entries);
       if (hardState) storage.setHardState(hardState);
     },
-    saveSnapshot: async () => {},
+    saveSnapshot: async () => true,
     close: () => undefined,
   };
 }

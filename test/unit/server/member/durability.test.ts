@@ -148,3 +148,41 @@ describe('a life', () => {
     expect(other).not.toEqual(first);
   });
 });
+
+describe('a change of members', () => {
+  it('the survivor of two members serves after a power failure that directly follows the removal', async () => {
+    lab = await Lab.start(2, { strictReconfigCheck: false });
+    const { leader, followers } = lab;
+    const disk = lab.diskOf(leader);
+    const files = await lab.wait(leader.cluster.remove({ ID: followers[0]!.id }, ANYONE).then(() => disk.crash()));
+    lab.network.cut(followers[0]!.id);
+    const survivor = await lab.restart(leader, files);
+    expect(survivor.voterIds).toEqual([leader.id]);
+    await lab.write(survivor, 'a');
+  });
+
+  it('a member stores a change of members at once, although the request went to another member', async () => {
+    lab = await Lab.start(3, { strictReconfigCheck: false });
+    const [kept, removed] = lab.followers as [Member, Member];
+    await lab.wait(lab.leader.cluster.remove({ ID: removed.id }, ANYONE));
+    await lab.until(() => !kept.knows(removed.id));
+    await settle();
+    lab.network.cut(kept.id);
+    expect((await lab.restart(kept)).knows(removed.id)).toBe(false);
+  });
+
+  it('a change of members that cannot be stored is not acknowledged', async () => {
+    lab = await Lab.start(2, { strictReconfigCheck: false });
+    const { leader, followers } = lab;
+    lab.diskOf(leader).fault = (operation, path) => (operation === 'sync' && path.endsWith('db') ? 'EIO' : undefined);
+    await expect(lab.wait(leader.cluster.remove({ ID: followers[0]!.id }, ANYONE))).rejects.toThrow('timed out');
+  });
+});
+
+it('a member that cannot list its files for a purge ends with that error', async () => {
+  lab = await Lab.start(1, { snapshotCount: 5 });
+  const { leader } = lab;
+  lab.diskOf(leader).fault = (operation) => (operation === 'list' ? 'EIO' : undefined);
+  for (let i = 0; i < 6; i++) await lab.write(leader, 'a');
+  expect((await lab.wait(leader.whenEnded)).message).toContain('input/output error');
+});

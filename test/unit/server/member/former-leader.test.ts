@@ -147,3 +147,43 @@ describe('a resumed leader', () => {
     expect(await lab.wait(renewal)).toBe('not a primary lessor');
   });
 });
+
+it('a read that shares its ReadIndex request with a lease renewal still waits for the applied state', async () => {
+  const clocks: MemberClock[] = [];
+  lab = await Lab.start(3, ({ clock }, i) => ({ clock: (clocks[i] = new MemberClock(clock)) }));
+  const { leader, followers } = lab;
+  await lab.wait(leader.lease.grant({ ID: 1n, TTL: 60n }, ANYONE));
+  await lab.write(leader, 'a', 'old');
+  const release = lab.stall(leader);
+  await lab.write(followers[0]!, 'a', 'new');
+  // After a pause, the leader asks a quorum before it renews a lease.
+  for (const clock of clocks) clock.pause();
+  await lab.pass(500, 100);
+  for (const clock of clocks) clock.resume();
+  await lab.pass(100, 100);
+  const [renewal, seen] = [leader.lease.keepAlive(1n, ANYONE), leader.kv.range(range('a'), ANYONE)];
+  await lab.wait(renewal);
+  release();
+  expect(valueOf(await lab.wait(seen))).toBe('new');
+});
+
+it('a leader that is elected again does not revoke the leases that had expired in its earlier term', async () => {
+  lab = await Lab.start(3);
+  const { leader: old, followers } = lab;
+  // A leader proposes 16 revocations at a time. The others wait until those have timed out.
+  const ids = Array.from({ length: 40 }, (_, i) => BigInt(i + 1));
+  const renewAll = (member: Member): Promise<bigint[]> =>
+    lab.wait(Promise.all(ids.map(async (id) => (await member.lease.keepAlive(id, ANYONE)).TTL)));
+  await lab.wait(Promise.all(ids.map((ID) => old.lease.grant({ ID, TTL: 5n }, ANYONE))));
+  await lab.pass(4700, 100);
+  lab.network.cut(old.id);
+  const next = await lab.leaderAmong(followers);
+  lab.network.heal();
+  await lab.pass(500, 100);
+  await renewAll(next);
+  await lab.wait(next.maintenance.moveLeader({ targetID: old.id }, ANYONE));
+  for (let second = 0; second < 9; second++) {
+    await lab.pass(1000, 100);
+    expect(await renewAll(old)).toEqual(ids.map(() => 5n));
+  }
+});

@@ -4,7 +4,7 @@ import { beforeAll, describe, expect, it } from 'vitest';
 import { nodeFiles } from '../../../../src/base/files/node-files.ts';
 import { VirtualClock } from '../../../../src/base/virtual-clock.ts';
 import { Metrics } from '../../../../src/server/metrics/index.ts';
-import { MeasuredFiles } from '../../../../src/server/process/metrics/measured-files.ts';
+import { measuredFiles } from '../../../../src/server/process/metrics/measured-files.ts';
 import { parseGates } from '../../../../src/server/process/flags/gates.ts';
 import { gateFamily } from '../../../../src/server/process/metrics/gate-metrics.ts';
 import { temporaryFolder } from '../../../support/temporary-folder.ts';
@@ -29,7 +29,7 @@ describe('files on their way', () => {
 
   it('disk metrics count WAL writes, WAL syncs and snapshot syncs, and ignore other files', async () => {
     const metrics = new Metrics();
-    const files = new MeasuredFiles(nodeFiles, new VirtualClock(), metrics);
+    const files = measuredFiles(nodeFiles, new VirtualClock(), metrics);
     const log = files.open(join(directory, '0.wal'), 'create');
     expect(log.writeAt(Buffer.from('abc'), 0)).toBe(3);
     expect(await log.writeAtAsync(Buffer.from('de'), 3)).toBe(2);
@@ -59,7 +59,7 @@ describe('files on their way', () => {
   });
 
   it('files that are wrapped to collect disk metrics behave like ordinary files', () => {
-    const files = new MeasuredFiles(nodeFiles, new VirtualClock(), new Metrics());
+    const files = measuredFiles(nodeFiles, new VirtualClock(), new Metrics());
     const path = join(directory, 'a', 'b.wal');
     files.makeDirectories(join(directory, 'a'));
     const file = files.open(path, 'create');
