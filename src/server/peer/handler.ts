@@ -7,7 +7,7 @@ import { MAX_MESSAGE_BYTES } from './codec/streams.ts';
 import { PeerError } from './errors.ts';
 import { formatId } from '../../base/etcd/member-ids.ts';
 import { header, incompatibility, parseId, PATHS } from './headers.ts';
-import type { StreamName } from './peer.ts';
+import { dropsMisdirected, type StreamName } from './peer.ts';
 import { answer, type Host } from './host.ts';
 import { readAll } from './request.ts';
 import { answerService } from './service-handler.ts';
@@ -106,12 +106,15 @@ async function received<T>(host: Host, { socket }: IncomingMessage, read: () => 
   }
 }
 
-/**
- * Rejects a message from a removed member, so that it does not reach Raft. Returns true if the message was rejected.
- */
+/** Rejects a message for another member or from a removed member. Returns true if the message was rejected. */
 function refuses(host: Host, m: Message, response: ServerResponse): boolean {
-  if (!host.isRemoved(m.from)) return false;
-  answer(response, 403, 'cannot process message from removed member');
+  const isMisdirected = dropsMisdirected(m, host.localInfo().id, host.log);
+  if (!isMisdirected && !host.isRemoved(m.from)) return false;
+  // The rest of a snapshot stays unread, so the connection cannot be used again.
+  if (m.type === 'MsgSnap') response.setHeader('Connection', 'close');
+  // etcd answers both with 403, which the sender takes for its own removal.
+  if (isMisdirected) answer(response, 412, 'to field mismatch');
+  else answer(response, 403, 'cannot process message from removed member');
   return true;
 }
 

@@ -1,4 +1,5 @@
 import type { Clock, LogSink } from '../../base/index.ts';
+import { formatId } from '../../base/etcd/member-ids.ts';
 import type { Metrics } from '../metrics/index.ts';
 import type { PeerReceiver } from '../member/index.ts';
 import type { Message } from '../raft/index.ts';
@@ -29,6 +30,17 @@ export interface PeerOptions {
 
 export type StreamName = 'msgapp' | 'message';
 
+/**
+ * Logs a message that is meant for another member, and returns true if it must be dropped. Such a message arrives if this
+ * member runs at the other member's address. Its commit index would make this member apply entries that were discarded.
+ */
+export function dropsMisdirected({ to }: Message, self: bigint, log: LogSink): boolean {
+  if (to === self) return false;
+  const fields = { 'local-member-id': formatId(self), 'mismatch-member-id': formatId(to) };
+  log({ level: 'warn', message: 'rejected Raft message to mismatch member', fields });
+  return true;
+}
+
 /** All connections to and from one other member. */
 export class Peer {
   readonly id: bigint;
@@ -49,7 +61,8 @@ export class Peer {
     const common = { localInfo, dialer, clock, urls: this.urls, status: this.status };
     const lost = (): void => receiver.unreachable(id);
     const removed = (): void => receiver.removed();
-    const receive = (m: Message): void => receiver.message(m);
+    const receive = (m: Message): void =>
+      dropsMisdirected(m, localInfo().id, options.log) ? undefined : receiver.message(m);
     const writer = (name: StreamName, makeEncoder: () => AppendStreamEncoder | typeof messageStreamEncoder) =>
       new StreamWriter({ name, clock, status: this.status, heartbeatMs: options.streamHeartbeatMs, makeEncoder, lost });
     this.#writers = {

@@ -1,5 +1,10 @@
+import { once } from 'node:events';
+import { createServer } from 'node:http';
 import { describe, expect, it } from 'vitest';
-import { message, type Message } from '../../../../src/server/raft/index.ts';
+import { frameMessage } from '../../../../src/server/peer/codec/message-stream.ts';
+import { EMPTY_CONF_STATE, message, type Message } from '../../../../src/server/raft/index.ts';
+import { atEnd } from '../../../support/cleanups.ts';
+import { portOf } from '../../../support/servers/ports.ts';
 import { until } from '../../../support/until.ts';
 import { CLUSTER, noService, Side } from './side.ts';
 
@@ -120,5 +125,45 @@ describe('two members over HTTP', () => {
     await until(() => b.logged.some((line) => line.includes('cluster ID mismatch')));
     await until(() => a.logged.some((line) => line.includes('cluster ID mismatch')));
     expect(b.received).toEqual([]);
+  });
+});
+
+describe('a member at the address of another member', () => {
+  const isLogged = ({ logged }: Side): boolean =>
+    logged.includes('rejected Raft message to mismatch member {"local-member-id":"3","mismatch-member-id":"2"}');
+
+  it('a member drops and logs a message for another member, and the sender does not take itself for removed', async () => {
+    const [sender, other] = [await Side.start(1n), await Side.start(3n)];
+    sender.link.addPeer(2n, [other.url]);
+    sender.link.send([beat(1n, 2n, 1n)]);
+    await until(() => sender.lost.length + other.received.length > 0);
+    expect([other.received, isLogged(other), sender.wasRemoved]).toEqual([[], true, false]);
+    expect(sender.link.activeSince(2n)).toBeUndefined();
+  });
+
+  it('a member refuses a snapshot for another member', async () => {
+    const [sender, other] = [await Side.start(1n), await Side.start(3n)];
+    sender.link.addPeer(2n, [other.url]);
+    const snapshot = { index: 9n, term: 3n, confState: EMPTY_CONF_STATE, data: new Uint8Array(0) };
+    async function* chunks(): AsyncGenerator<Uint8Array> {
+      for (let at = 0; at < 100; at += 1) yield new Uint8Array(100_000);
+    }
+    const image = { sizeBytes: 10_000_000n, version: '3.7.0', chunks: chunks() };
+    const sent = sender.link.sendSnapshot(message('MsgSnap', { from: 1n, to: 2n, term: 3n, snapshot }), image);
+    await expect(sent).rejects.toBeInstanceOf(Error);
+    expect([other.images, isLogged(other), sender.wasRemoved]).toEqual([[], true, false]);
+  });
+
+  it('a member drops a message for another member that arrives on a stream', async () => {
+    const member = await Side.start(3n);
+    const peer = createServer(({ url }, response) => {
+      if (url !== '/raft/stream/message/3') return void response.writeHead(404).end();
+      for (const to of [2n, 3n]) response.write(Buffer.concat(frameMessage(beat(1n, to, 1n))));
+    });
+    await once(peer.listen(0, '127.0.0.1'), 'listening');
+    atEnd(() => peer.close().closeAllConnections());
+    member.link.addPeer(1n, [`http://127.0.0.1:${portOf(peer)}`]);
+    await until(() => member.received.length > 0);
+    expect([member.received.map(({ to }) => to), isLogged(member)]).toEqual([[3n], true]);
   });
 });
