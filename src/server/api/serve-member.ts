@@ -131,8 +131,9 @@ function byProtocol(server: GrpcServer, http1: Server): Take {
   return (protocol, socket, peer, serves) => {
     // etcd does not limit the rate of pings on a TLS listener that also serves HTTP, because Go's net/http handles that
     // listener.
-    const mayPing = isEncrypted(socket) && serves !== 'grpc';
-    if (protocol === 'h2' && serves !== 'http') server.accept(socket, { ...peer, mayPing });
+    const mayPing = peer.isSecure === true && serves !== 'grpc';
+    if (protocol === 'h2' && serves !== 'http')
+      server.accept(socket, { ...peer, mayPing, isGrpcOnly: serves === 'grpc' });
     else if (protocol === 'h2' || serves === 'grpc') socket.destroy();
     else http1.emit('connection', socket);
   };
@@ -148,8 +149,6 @@ function within(timeoutMs: number, done: Promise<void>): Promise<void> {
     });
   });
 }
-
-const isEncrypted = (socket: object): boolean => 'encrypted' in socket && socket.encrypted === true;
 
 function registerServices(
   routes: Registrar,

@@ -102,6 +102,8 @@ export class ServerSession {
    * ignored.
    */
   #isRetiring = false;
+  /** True once `closeWithGoAway` has named the last stream. Frames may still arrive until the connection is closed. */
+  #isClosing = false;
 
   /** @param transport a connected transport; bytes that were already read must have been pushed back */
   constructor(transport: Transport, options: ServerSessionOptions, listener: ServerSessionListener) {
@@ -153,7 +155,8 @@ export class ServerSession {
 
   /** Closes the connection immediately, after a GOAWAY with the reason. */
   closeWithGoAway(http2Code: number, debug: string): void {
-    if (this.isDestroyed) return;
+    if (this.#isClosing || this.isDestroyed) return;
+    this.#isClosing = true;
     this.#link.outbox.close();
     this.#transport.write(goAwayFrame(this.#lastId, http2Code, debug));
     // The GOAWAY must be sent before the connection is closed.
@@ -184,7 +187,7 @@ export class ServerSession {
       throw http2Error(Http2ErrorCode.ProtocolError, 'the stream ID is not greater than the previous one');
     }
     this.#lastId = streamId;
-    if (this.#isRetiring) return; // the GOAWAY told the client that this stream is not processed
+    if (this.#isRetiring || this.#isClosing) return; // the GOAWAY told the client that this stream is not processed
     const refusal = this.#refusalOf(headers);
     if (refusal !== undefined) {
       this.#link.outbox.add(numbersFrame(FrameType.RstStream, streamId, refusal));

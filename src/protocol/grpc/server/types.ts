@@ -42,6 +42,10 @@ export interface Peer {
   readonly isLocal?: boolean;
   /** The client may send PINGs at any rate; `minPingIntervalMs` does not apply. */
   readonly mayPing?: boolean;
+  /** The connection uses TLS. */
+  readonly isSecure?: boolean;
+  /** The client has connected to a listener that serves only gRPC. */
+  readonly isGrpcOnly?: boolean;
 }
 
 /** A call, as its handler sees it. Properties are computed when they are read. */

@@ -48,8 +48,17 @@ export function fromHttp2(request: PlainRequest): [GatewayRequest, GatewayReply]
   ];
 }
 
-/** Reads the body without destroying the request at the end, because that would close the socket of the response. */
-const kept = (body: Readable): AsyncIterable<Uint8Array> => body.iterator({ destroyOnReturn: false });
+/**
+ * Reads the body without destroying the request at the end, because that would close the socket of the response. The part
+ * that is not read is discarded. Otherwise the server would notice neither the next request nor the end of the connection.
+ */
+async function* kept(body: Readable): AsyncGenerator<Uint8Array> {
+  try {
+    yield* body.iterator({ destroyOnReturn: false });
+  } finally {
+    body.resume();
+  }
+}
 
 /** Waits until the response can take more data or is closed. */
 async function written(target: ServerResponse, hasRoom: boolean): Promise<void> {

@@ -44,7 +44,8 @@ export function admit(
   { cors, hostWhitelist, areNamesUsers }: AccessRules,
 ): Admission {
   const name = host.replace(/:\d*$/, '');
-  if (!isSecure && !isOpen(hostWhitelist) && !hostWhitelist.includes(name)) {
+  const isListed = hostWhitelist.includes(name) || hostWhitelist.includes(name.replace(/^\[(.*)\]$/, '$1'));
+  if (!isSecure && !isOpen(hostWhitelist) && !isListed) {
     return { headers: {}, answer: failure(421, rebindingText(name)) };
   }
   if (gatewayName !== '' && areNamesUsers?.() === true) return { headers: {}, answer: failure(400, NAME_IGNORED) };

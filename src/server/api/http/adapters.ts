@@ -64,6 +64,7 @@ export function http1Server({ route, gateway, access }: HttpHandlers): Server {
     keepAliveTimeout: 0,
     requestTimeout: 0,
     headersTimeout: HEADERS_TIMEOUT_MS,
+    maxHeaderSize: 1024 * 1024,
     // Decline every upgrade other than WebSocket here. Doing so in the `upgrade` listener would be too late on Bun,
     // which has consumed the request body by then.
     shouldUpgradeCallback: (request: IncomingMessage) => webSocketFor(request) !== undefined,
@@ -127,7 +128,8 @@ const infoOf = ({ method = '', headers, socket }: IncomingMessage, target: strin
  * request.
  */
 export function answerPlain(handlers: HttpHandlers, request: PlainRequest): boolean {
-  const { headers } = request;
+  const { headers, peer } = request;
+  if (peer.isGrpcOnly === true) return false;
   const method = String(headers[':method']);
   const asked = normalizeLegacyPath(String(headers[':path']));
   const { target, redirect } = destinationOf(method, asked, handlers.gateway !== undefined);
@@ -135,10 +137,10 @@ export function answerPlain(handlers: HttpHandlers, request: PlainRequest): bool
   if (!isGateway && !redirect && method !== 'GET' && method !== 'HEAD' && method !== 'OPTIONS') return false;
   const info = {
     method,
-    host: textOf(headers[':authority']),
+    host: textOf(headers[':authority'] ?? headers['host']),
     origin: textOf(headers['origin']),
-    isSecure: true,
-    gatewayName: isGateway ? request.peer.commonName : undefined,
+    isSecure: peer.isSecure === true,
+    gatewayName: isGateway ? peer.commonName : undefined,
   };
   const { headers: added, answer = redirect } = admit(info, handlers.access);
   if (isGateway && answer === undefined) {

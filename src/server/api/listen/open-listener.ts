@@ -1,7 +1,10 @@
 import { chmodSync, unlinkSync } from 'node:fs';
-import net, { type ListenOptions, type Server } from 'node:net';
+import net, { type ListenOptions, type Server, type Socket } from 'node:net';
 import { type Address, formatAddress } from '../../../protocol/grpc/index.ts';
 import { codeOf, messageOf } from '../../../base/index.ts';
+
+/** As in etcd, TCP probes a connection that has been idle this long, and ends it if the other machine is gone. */
+const KEEP_ALIVE_MS = 30_000;
 
 interface Listening {
   /** A port of 0 is replaced by the bound port. */
@@ -15,7 +18,9 @@ interface Listening {
  * @throws Error that names the address
  */
 export async function openListener(create: () => Server, address: Address): Promise<Listening> {
-  const server = create();
+  const createProbing = (): Server =>
+    create().prependListener('connection', (socket: Socket) => socket.setKeepAlive(true, KEEP_ALIVE_MS));
+  const server = address.kind === 'tcp' ? createProbing() : create();
   try {
     if (address.kind !== 'tcp') {
       await listenAtPath(server, address.path);
@@ -26,7 +31,9 @@ export async function openListener(create: () => Server, address: Address): Prom
     const bound = server.address();
     const port = typeof bound === 'object' && bound !== null ? bound.port : address.port;
     const more =
-      secondHost === undefined ? [] : await listenIfPossible(create(), { host: secondHost, port, ipv6Only: true });
+      secondHost === undefined
+        ? []
+        : await listenIfPossible(createProbing(), { host: secondHost, port, ipv6Only: true });
     return { address: { ...address, port }, servers: [server, ...more] };
   } catch (error) {
     throw new Error(`cannot listen on ${formatAddress(address)}: ${messageOf(error)}`, { cause: error });

@@ -13,42 +13,35 @@ const PREFACE = 'PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n';
 
 type Protocol = 'h2' | 'http/1.1';
 
+/** Whether the first byte is the TLS record type of a ClientHello. */
+const isHandshake = (bytes: Buffer): boolean => bytes[0] === 0x16;
+
 /**
- * Detects the protocol from the client's first bytes, without consuming them. If the client sends nothing, the callback
- * is never called.
+ * Shows the client's first bytes to `detect` until it returns a result, without consuming them. If the client sends
+ * nothing, the callback is never called.
  */
-function detectProtocol(socket: Socket, callback: (protocol: Protocol) => void): void {
+function peek<T>(socket: Socket, detect: (bytes: Buffer) => T | undefined, callback: (found: T) => void): void {
   let seen = Buffer.alloc(0);
   const onReadable = (): void => {
     const bytes: Buffer | null = socket.read();
     if (bytes === null) return;
     seen = Buffer.concat([seen, bytes]);
-    const begin = seen.subarray(0, PREFACE.length).toString('latin1');
-    if (begin.length < PREFACE.length && PREFACE.startsWith(begin)) return;
+    const found = detect(seen);
+    if (found === undefined) return;
     socket.removeListener('readable', onReadable);
     // The listener must be removed before `unshift`. Otherwise the returned bytes would trigger `onReadable` again, in
     // an endless loop.
     socket.unshift(seen);
-    callback(begin === PREFACE ? 'h2' : 'http/1.1');
+    callback(found);
   };
   socket.on('readable', onReadable);
 }
 
-/** The TLS record type of a ClientHello. */
-const HANDSHAKE = 0x16;
-
-/** Detects from the first byte whether a client starts with TLS, without consuming the byte. */
-function detectTls(socket: Socket, callback: (isTls: boolean) => void): void {
-  const onReadable = (): void => {
-    const bytes: Buffer | null = socket.read();
-    if (bytes === null) return;
-    socket.removeListener('readable', onReadable);
-    // Remove the `readable` listener before `unshift` puts the bytes back. Otherwise those bytes would trigger the
-    // listener again, in an endless loop.
-    socket.unshift(bytes);
-    callback(bytes[0] === HANDSHAKE);
-  };
-  socket.on('readable', onReadable);
+/** Returns undefined while the client's first bytes could still become the HTTP/2 preface. */
+function protocolOf(bytes: Buffer): Protocol | undefined {
+  const begin = bytes.subarray(0, PREFACE.length).toString('latin1');
+  if (begin === PREFACE) return 'h2';
+  return PREFACE.startsWith(begin) ? undefined : 'http/1.1';
 }
 
 /** Takes over a connection after its protocol has been detected. */
@@ -110,7 +103,7 @@ export class ProtocolListener {
     const plain = (socket: Socket): void => this.#identify(socket, { address: peerOf(socket) }, serves);
     if (secure) {
       const secured = this.#secured(material, serves);
-      const either = (socket: Socket): void => detectTls(socket, (isTls) => (isTls ? secured : plain)(socket));
+      const either = (socket: Socket): void => peek(socket, isHandshake, (isTls) => (isTls ? secured : plain)(socket));
       server.on('connection', secure === true ? secured : either);
     } else server.on('connection', plain);
     if (!holdsProcess) server.unref().on('connection', (socket: Socket) => socket.unref());
@@ -162,7 +155,7 @@ export class ProtocolListener {
 
   #takeSecure(socket: TLSSocket, serves: Listener['serves']): void {
     this.#track(socket);
-    const peer = { address: peerOf(socket), commonName: clientOf(socket)?.commonName };
+    const peer = { address: peerOf(socket), commonName: clientOf(socket)?.commonName, isSecure: true };
     if (socket.alpnProtocol === 'h2') this.#dispatch(['h2', socket, peer, serves]);
     else this.#identify(socket, peer, serves);
   }
@@ -173,7 +166,7 @@ export class ProtocolListener {
   }
 
   #identify(socket: Socket, peer: Peer, serves: Listener['serves']): void {
-    detectProtocol(socket, (protocol) => this.#dispatch([protocol, socket, peer, serves]));
+    peek(socket, protocolOf, (protocol) => this.#dispatch([protocol, socket, peer, serves]));
   }
 
   #track(socket: Socket): void {

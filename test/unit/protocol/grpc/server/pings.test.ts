@@ -4,6 +4,9 @@ import { describe, expect, it } from 'vitest';
 import { VirtualClock } from '../../../../../src/base/virtual-clock.ts';
 import { IdleWatch } from '../../../../../src/protocol/grpc/server/idle-watch.ts';
 import { PingStrikes } from '../../../../../src/protocol/grpc/server/ping-strikes.ts';
+import { until } from '../../../../support/until.ts';
+import { body, call } from '../http2/raw-calls.ts';
+import { RawClient, rawFrame, Type } from '../http2/raw-client.ts';
 import { exchange, frame, grpcHeaders, methods, start } from './harness.ts';
 
 describe('PingStrikes', () => {
@@ -62,6 +65,18 @@ describe('a client that pings too often', () => {
     for (let turn = 0; turn < 5; turn += 1) void ping(session);
     expect(await goaway).toEqual([11, 'too_many_pings']);
     await closed;
+  });
+
+  it('a call that follows the last tolerated PING is above the GOAWAY, and is not processed', async () => {
+    const processed: string[] = [];
+    const record = async (request: string): Promise<string> => (processed.push(request), request);
+    const { port } = await start((server) => server.unary(methods.one, record), { minPingIntervalMs: 60_000 });
+    const client = await RawClient.connect(port);
+    const pings = Array.from({ length: 4 }, () => rawFrame(Type.ping, 0, 0, Buffer.alloc(8)));
+    client.send(call(1), body(1, 'before'), ...pings, call(3), body(3, 'after'), ...pings);
+    await until(() => client.isClosed);
+    expect(client.of(Type.goAway).map(({ payload }) => payload.readUInt32BE(0))).toEqual([1]);
+    expect(processed).toEqual(['before']);
   });
 
   it('a client may ping at any rate if the server has no minimum interval', async () => {
