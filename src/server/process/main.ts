@@ -1,6 +1,7 @@
 import { writeSync } from 'node:fs';
 import process from 'node:process';
 import {
+  attempt,
   etcdutl,
   type FileSystem,
   inputLimits,
@@ -33,7 +34,7 @@ Go Version: node ${process.version}
 Go OS/Arch: ${process.platform === 'win32' ? 'windows' : process.platform}/${process.arch === 'x64' ? 'amd64' : process.arch}
 `;
 
-const toStderr = (text: string): void => void writeSync(2, text);
+const toStderr = (text: string): void => void attempt(() => writeSync(2, text));
 
 const wallMs = (): number => systemClock.wallMs();
 

@@ -1,5 +1,6 @@
 import { mkdirSync, openSync, writeSync } from 'node:fs';
 import { dirname } from 'node:path';
+import { attempt } from '../../../base/index.ts';
 import { RotatingFile } from './rotating-file.ts';
 import type { Rotation } from './rotation.ts';
 
@@ -15,7 +16,8 @@ const STREAMS: Readonly<Record<string, number>> = {
 export const isLogFile = (output: string): boolean => !Object.hasOwn(STREAMS, output);
 
 /**
- * Opens each destination in --log-outputs once. Returns a function that writes a line to all of them.
+ * Opens each destination in --log-outputs once. Returns a function that writes a line to all of them. If a
+ * destination fails, as on a full disk, it loses that line, and the function does not throw.
  * @throws if a file cannot be opened
  */
 export function openOutputs(
@@ -29,7 +31,7 @@ export function openOutputs(
     if (!writers.has(place)) writers.set(place, open(place, rotation, wallMs));
   }
   return (line) => {
-    for (const write of writers.values()) write(line);
+    for (const write of writers.values()) attempt(() => write(line));
   };
 }
 

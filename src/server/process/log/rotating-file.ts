@@ -12,6 +12,7 @@ import { readdir, rename, rm } from 'node:fs/promises';
 import { basename, dirname, extname, join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { createGzip } from 'node:zlib';
+import { attempt } from '../../../base/index.ts';
 import type { Rotation } from './rotation.ts';
 
 /** A log file that is renamed when it reaches its maximum size and replaced by a new one. */
@@ -19,8 +20,9 @@ export class RotatingFile {
   readonly #path: string;
   readonly #rotation: Rotation;
   readonly #wallMs: () => number;
-  #descriptor: number;
-  #sizeBytes: number;
+  /** Undefined if the file could not be opened again. The next line tries once more. */
+  #descriptor: number | undefined;
+  #sizeBytes = 0;
   #cleaned: Promise<void> = Promise.resolve();
 
   /** @throws if the file cannot be opened */
@@ -28,9 +30,7 @@ export class RotatingFile {
     this.#path = path;
     this.#rotation = rotation;
     this.#wallMs = wallMs;
-    mkdirSync(dirname(path), { recursive: true });
-    this.#descriptor = openSync(path, 'a', 0o600);
-    this.#sizeBytes = fstatSync(this.#descriptor).size;
+    this.#open();
   }
 
   /** Resolves when old log files have been compressed or removed. */
@@ -41,18 +41,27 @@ export class RotatingFile {
   write(line: string): void {
     const sizeBytes = Buffer.byteLength(line);
     if (this.#sizeBytes > 0 && this.#sizeBytes + sizeBytes > this.#rotation.maxBytes) this.#rotate();
-    writeSync(this.#descriptor, line);
+    writeSync(this.#descriptor ?? this.#open(), line);
     this.#sizeBytes += sizeBytes;
   }
 
   close(): void {
-    closeSync(this.#descriptor);
+    const descriptor = this.#descriptor;
+    this.#descriptor = undefined;
+    if (descriptor !== undefined) closeSync(descriptor);
+  }
+
+  #open(): number {
+    mkdirSync(dirname(this.#path), { recursive: true });
+    this.#descriptor = openSync(this.#path, 'a', 0o600);
+    this.#sizeBytes = fstatSync(this.#descriptor).size;
+    return this.#descriptor;
   }
 
   #rotate(): void {
-    closeSync(this.#descriptor);
-    renameSync(this.#path, backupName(this.#path, this.#wallMs(), this.#rotation.isLocalTime));
-    this.#descriptor = openSync(this.#path, 'a', 0o600);
+    this.close();
+    // If the file was moved away, a new file begins. If it cannot be renamed, it grows until the rename succeeds.
+    attempt(() => renameSync(this.#path, backupName(this.#path, this.#wallMs(), this.#rotation.isLocalTime)));
     this.#sizeBytes = 0;
     // If the cleanup fails, the next rotation tries again. Logging continues.
     this.#cleaned = this.#cleaned.then(() => this.#clean()).catch(() => undefined);

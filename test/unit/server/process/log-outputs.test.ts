@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { beforeEach, describe, expect, it } from 'vitest';
@@ -124,5 +124,37 @@ describe('outputs of the log', () => {
     const write = openOutputs([join(folder, 'a.log')], none, wallMs);
     for (const letter of 'ab') write(line(letter));
     expect(names()).toHaveLength(2);
+  });
+});
+
+describe('a log that cannot be written', () => {
+  it('a log file that was removed before its rotation begins again', () => {
+    const path = join(folder, 'logs/etcd.log');
+    const write = openOutputs([path], none, wallMs);
+    write(line('a'));
+    rmSync(join(folder, 'logs'), { recursive: true });
+    write(line('b'));
+    expect(readFileSync(path, 'utf8')).toBe(line('b'));
+  });
+
+  it('a log file that cannot be renamed keeps its lines, and grows', () => {
+    const path = join(folder, 'etcd.log');
+    mkdirSync(backupName(path, 0, false));
+    const write = openOutputs([path], none, () => 0);
+    for (const letter of 'abc') write(line(letter));
+    expect(readFileSync(path, 'utf8')).toBe(line('a') + line('b') + line('c'));
+  });
+
+  it('a log output that fails loses its line, affects no other output, and recovers', () => {
+    const [directory, sound] = [join(folder, 'logs'), join(folder, 'sound.log')];
+    const write = openOutputs([join(directory, 'etcd.log'), sound], { ...none, maxBytes: 150 }, wallMs);
+    write(line('a').repeat(2));
+    rmSync(directory, { recursive: true });
+    writeFileSync(directory, 'a file in the place of the directory');
+    write(line('b'));
+    rmSync(directory);
+    write(line('c'));
+    expect(readFileSync(join(directory, 'etcd.log'), 'utf8')).toBe(line('c'));
+    expect(readFileSync(sound, 'utf8')).toBe(line('b') + line('c'));
   });
 });
