@@ -129,3 +129,13 @@ export const pemOf = (certificates: readonly Issued[]): string =>
 
 export const keyPemOf = ({ keys }: Issued): string =>
   keys.privateKey.export({ type: 'pkcs8', format: 'pem' }).toString();
+
+/** Builds an unsigned revocation list with these hexadecimal serial numbers, and with one or two timestamps. */
+export function revocationList(serials: readonly string[], times = 1): Buffer {
+  const time = der(0x17, '260101000000Z');
+  const entries = serials.map((serial) => sequence(der(0x02, Buffer.from(serial, 'hex')), time));
+  const ecdsaWithSha256 = sequence(oid('1.2.840.10045.4.3.2'));
+  const timestamps = Array.from({ length: times }, () => time);
+  const body = sequence(integer(1), ecdsaWithSha256, sequence(), ...timestamps, sequence(...entries));
+  return sequence(body, ecdsaWithSha256, der(0x03, [0, 0]));
+}

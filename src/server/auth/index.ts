@@ -24,3 +24,4 @@ export { ANONYMOUS } from './identity.ts';
 export { openTokenProvider } from './open-token-provider.ts';
 export type { TokenProvider } from './token-provider.ts';
 export type { TokenIndexes } from './simple-tokens.ts';
+export { bcryptCostOr } from './passwords.ts';

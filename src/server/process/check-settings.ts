@@ -7,6 +7,7 @@ import type { FlagValues } from './flags/values.ts';
 import { FLAGS } from './flags/table.ts';
 import { isLogFile } from './log/outputs.ts';
 import type { ServerSettings } from './settings.ts';
+import { guardRefusal, isSecure } from './tls/guards.ts';
 
 /** The settings are contradictory or not supported. The server exits with code 1. */
 export class SettingsError extends Error {
@@ -38,6 +39,8 @@ export function checkSettings(settings: ServerSettings, values: FlagValues): voi
   checkMaterial(settings);
   checkTiming(settings);
   checkTls(settings);
+  const refusal = guardRefusal(settings, values);
+  if (refusal !== undefined) refuse(refusal);
 }
 
 function refuse(message: string): never {
@@ -104,8 +107,6 @@ function checkAdvertised(settings: ServerSettings): void {
     refuse('--advertise-client-urls is required when --listen-client-urls is set explicitly');
   }
 }
-
-const isSecure = (url: string): boolean => /^(https|unixs):/.test(url);
 
 /** Checks that URLs with TLS have a certificate and a key. */
 function checkMaterial({ clientTls, peerTls, ...settings }: ServerSettings): void {

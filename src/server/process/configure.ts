@@ -1,15 +1,18 @@
 import type { LogEvent } from '../../base/index.ts';
+import { bcryptCostOr } from '../auth/index.ts';
 import { checkSettings, readRetention } from './check-settings.ts';
 import type { CommandLine } from './flags/command-line.ts';
 import { type FileValues, readConfigFile } from './flags/config-file.ts';
 import { readEnvironment } from './flags/environment.ts';
 import { replacementFor } from './flags/former.ts';
 import { GATES, type GateName } from './flags/gates.ts';
-import { FLAGS } from './flags/table.ts';
+import { authFlags, securityFlags } from './flags/security.ts';
+import { environmentName, FLAGS } from './flags/table.ts';
 import { FlagValues } from './flags/values.ts';
 import { defaultHost } from './default-host.ts';
 import { readSettings } from './read-settings.ts';
 import type { ServerSettings } from './settings.ts';
+import { warnAboutGuards } from './tls/guards.ts';
 
 export interface Configuration {
   readonly settings: ServerSettings;
@@ -32,7 +35,7 @@ export interface Sources {
 export function configure({ commandLine, env, readFile }: Sources): Configuration {
   const path = commandLine.configFile ?? env['ETCD_CONFIG_FILE'] ?? '';
   const { values, notes } =
-    path === '' ? fromCommandLine(commandLine, env) : fromFile(readConfigFile(readFile(path)), path);
+    path === '' ? fromCommandLine(commandLine, env) : fromFile(readConfigFile(readFile(path)), path, commandLine, env);
   const settings = readSettings(values, () => defaultHost(readFile));
   checkSettings(settings, values);
   readRetention(values.text('auto-compaction-mode'), settings.autoCompaction.retention);
@@ -49,10 +52,15 @@ function fromCommandLine(commandLine: CommandLine, env: Sources['env']): Found {
   return { values: new FlagValues(new Map([...found.values, ...commandLine.values])), notes: found.notes };
 }
 
-function fromFile({ values, notes }: FileValues, path: string): Found {
+function fromFile(file: FileValues, path: string, commandLine: CommandLine, env: Sources['env']): Found {
   const message =
     'loaded server configuration, other configuration command line flags and environment variables will be ignored if provided';
-  return { values: new FlagValues(values), notes: [{ level: 'info', message, fields: { path } }, ...notes] };
+  const notes: LogEvent[] = [{ level: 'info', message, fields: { path } }, ...file.notes];
+  for (const { name } of [...securityFlags, ...authFlags]) {
+    if (commandLine.values.has(name) || env[environmentName(name)])
+      notes.push({ level: 'warn', message: 'the configuration file replaces the flag', fields: { flag: `--${name}` } });
+  }
+  return { values: new FlagValues(file.values, file.clientCommonNames), notes };
 }
 
 /** Returns etcd's warnings about the settings, and warnings about settings that have no effect here. */
@@ -91,6 +99,9 @@ function adviceOn(settings: ServerSettings, values: FlagValues): LogEvent[] {
       'Detected that checkpointing is enabled without persistence. Consider enabling feature gate LeaseCheckpointPersist',
     );
   }
+  warnAboutGuards(settings, values, warn);
+  if (bcryptCostOr(settings.bcryptCost) !== settings.bcryptCost)
+    warn('use default bcrypt cost instead of the invalid given cost', { 'given-cost': settings.bcryptCost });
   for (const name of values.formerNames) {
     warn('the flag has another name since 3.7', { flag: `--${name}`, 'use-instead': replacementFor(name) ?? '' });
   }

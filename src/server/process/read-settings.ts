@@ -122,7 +122,8 @@ function securitySettings(values: FlagValues) {
     cipherSuites: values.list('cipher-suites'),
     tlsMinVersion: values.text('tls-min-version'),
     tlsMaxVersion: values.text('tls-max-version'),
-    cors: values.list('cors'),
+    // As in etcd, spaces around a URL are dropped.
+    cors: values.list('cors').map((origin) => (origin.includes(':') ? origin.trim() : origin)),
     hostWhitelist: values.list('host-whitelist'),
     authToken: values.text('auth-token'),
     bcryptCost: values.number('bcrypt-cost'),
@@ -139,7 +140,7 @@ function clientTls(values: FlagValues): TlsSettings {
     clientCertAuth: values.switch('client-cert-auth'),
     trustedCaFile: values.text('trusted-ca-file'),
     crlFile: values.text('client-crl-file'),
-    allowedCommonNames: [],
+    allowedCommonNames: values.clientCommonNames,
     allowedHostnames: values.list('client-cert-allowed-hostname'),
     skipSanVerification: false,
     auto: values.switch('auto-tls'),

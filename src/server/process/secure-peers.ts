@@ -2,19 +2,11 @@ import { createServer, type Server, type Socket } from 'node:net';
 import type { TLSSocket } from 'node:tls';
 import { type LogSink, messageOf } from '../../base/index.ts';
 import { clientOf, type ServerTls, tlsHandshakes } from '../api/index.ts';
-import type { TlsSettings } from './settings.ts';
-import { refusalOf } from './tls/allowed.ts';
-import type { TlsFiles } from './tls/material.ts';
-import type { Verdict } from './tls/revocations.ts';
 import { addressRefusal } from './tls/san.ts';
 
 export interface PeerTlsOptions {
-  readonly files: TlsFiles;
-  readonly settings: TlsSettings;
-  readonly revoked: Verdict;
-  readonly minVersion: 'TLSv1.2' | 'TLSv1.3';
-  readonly maxVersion: 'TLSv1.2' | 'TLSv1.3' | undefined;
-  readonly ciphers: string | undefined;
+  readonly material: () => ServerTls;
+  readonly skipSanVerification: boolean;
 }
 
 /**
@@ -30,12 +22,12 @@ export function securePeers(tls: PeerTlsOptions, take: (socket: TLSSocket) => vo
       reject(log, socket, refusal);
       socket.destroy();
     };
-    const verdict = checkAddress(socket, tls.settings);
+    const verdict = checkAddress(socket, tls);
     if (typeof verdict === 'object') void verdict.then(end);
     else end(verdict);
   };
   const handshake = tlsHandshakes({
-    material: () => materialOf(tls),
+    material: tls.material,
     ALPNProtocols: ['http/1.1'],
     admitted,
     rejected: (socket, reason) => reject(log, socket, reason),
@@ -50,23 +42,9 @@ export function securePeers(tls: PeerTlsOptions, take: (socket: TLSSocket) => vo
   return createServer({ noDelay: true }, (socket) => handshake(socket.on('error', () => {})));
 }
 
-function materialOf({ files, settings, revoked, minVersion, maxVersion, ciphers }: PeerTlsOptions): ServerTls {
-  const { cert, key, ca } = files.read();
-  return {
-    cert,
-    key,
-    ...(ca !== undefined && { clientCa: ca }),
-    clientCertificates: settings.clientCertAuth || ca !== undefined ? 'required' : 'none',
-    minVersion,
-    maxVersion,
-    ciphers,
-    refusalOf: (peer) => revoked(peer) ?? refusalOf(peer, settings),
-  };
-}
-
-function checkAddress(socket: TLSSocket, settings: TlsSettings): ReturnType<typeof addressRefusal> {
+function checkAddress(socket: TLSSocket, tls: PeerTlsOptions): ReturnType<typeof addressRefusal> {
   const peer = clientOf(socket);
-  if (peer === undefined || settings.skipSanVerification || socket.remoteAddress === undefined) return undefined;
+  if (peer === undefined || tls.skipSanVerification || socket.remoteAddress === undefined) return undefined;
   return addressRefusal(peer, socket.remoteAddress);
 }
 

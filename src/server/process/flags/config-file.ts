@@ -12,6 +12,7 @@ export class ConfigFileError extends Error {
 
 export interface FileValues {
   readonly values: ReadonlyMap<string, string>;
+  readonly clientCommonNames: readonly string[];
   readonly notes: readonly LogEvent[];
 }
 
@@ -42,6 +43,9 @@ const SECTIONS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   'socket-options': { 'reuse-port': 'socket-reuse-port', 'reuse-address': 'socket-reuse-address' },
 };
 
+/** etcd has no flag for this field. */
+const CLIENT_NAMES = 'client-transport-security.allowed-cn';
+
 /**
  * Parses etcd's configuration file. Its fields have the names of the flags; durations are whole nanoseconds.
  * @throws ConfigFileError
@@ -55,8 +59,17 @@ export function readConfigFile(text: string): FileValues {
     if (section !== undefined) readSection(field, section, value, values, unknown);
     else readField(field, field, value, values, unknown);
   }
-  const message = 'the configuration file has a field that etcd does not know; it has no effect';
-  return { values, notes: unknown.map((field) => ({ level: 'warn', message, fields: { field } })) };
+  const message = 'the configuration file has a field that this server does not know; it has no effect';
+  const notes = unknown.map((field): LogEvent => ({ level: 'warn', message, fields: { field } }));
+  return { values, clientCommonNames: readClientCommonNames(root), notes };
+}
+
+function readClientCommonNames(root: object): string[] {
+  const names: unknown = Reflect.get(Reflect.get(root, 'client-transport-security') ?? {}, 'allowed-cn') ?? '';
+  // An item of a list may contain a comma, so it must not be split like the value of a flag.
+  if (Array.isArray(names) && names.every((name) => typeof name !== 'object')) return names.map(String);
+  if (typeof names !== 'string') throw mismatch(CLIENT_NAMES, names, kindInWords.list);
+  return names === '' ? [] : names.split(',');
 }
 
 function parseYaml(text: string): object {
@@ -87,8 +100,8 @@ function readSection(
   if (typeof section !== 'object' || Array.isArray(section)) throw new ConfigFileError(`invalid ${name}`);
   for (const [field, value] of Object.entries(section)) {
     const flag = Object.hasOwn(fields, field) ? fields[field] : undefined;
-    if (flag === undefined) unknown.push(`${name}.${field}`);
-    else readField(`${name}.${field}`, flag, value, values, unknown);
+    if (flag !== undefined) readField(`${name}.${field}`, flag, value, values, unknown);
+    else if (`${name}.${field}` !== CLIENT_NAMES) unknown.push(`${name}.${field}`);
   }
 }
 
@@ -100,8 +113,11 @@ function readField(field: string, name: string, value: unknown, values: Map<stri
   // For self-signed-cert-validity, 0 in the configuration file means the default, although etcd rejects 0 on the
   // command line.
   if (name === 'self-signed-cert-validity' && text === '0') return;
-  // As in etcd, an empty string means that the field is not set.
-  if (text === '' && (flag.kind === 'urls' || flag.kind === 'list')) return;
+  // As in etcd, an empty string means that the field is not set. A list with one empty item is set.
+  const hasItem = Array.isArray(value) && value.length > 0;
+  if (text === '' && !hasItem && (flag.kind === 'urls' || flag.kind === 'list')) return;
+  // A setting may stand both in its section and at the top level. Neither place turns the other off.
+  if (values.has(name) && (text === '' || text === 'false')) return;
   try {
     checkValue(flag, text);
   } catch (error) {

@@ -1,11 +1,13 @@
 import { flagGroup } from './flag.ts';
 
+const unused = { support: { ignored: 'the JSON gateway calls the services without a TLS connection' } } as const;
+
 export const securityFlags = flagGroup('Security', [
   ['cert-file', 'text', '', 'Certificate shown to clients.'],
   ['key-file', 'text', '', 'Private key for --cert-file.'],
   ['client-cert-auth', 'switch', 'false', 'Ask clients for a certificate, and refuse those without a valid one.'],
-  ['client-cert-file', 'text', '', 'Certificate that this member presents as a client. Default: --cert-file.'],
-  ['client-key-file', 'text', '', 'Private key for --client-cert-file.'],
+  ['client-cert-file', 'text', '', 'Certificate that this member presents as a client. Default: --cert-file.', unused],
+  ['client-key-file', 'text', '', 'Private key for --client-cert-file.', unused],
   ['client-crl-file', 'text', '', 'Revoked client certificates.'],
   ['client-cert-allowed-hostname', 'list', '', 'A client certificate must be valid for one of these host names.'],
   ['trusted-ca-file', 'text', '', 'CA of client certificates.'],

@@ -6,9 +6,12 @@ import { findFlag } from './table.ts';
 
 /** The values of all flags: the given ones, which are already validated, and the defaults. */
 export class FlagValues {
+  /** The allowed common names of clients, which only the configuration file can give. */
+  readonly clientCommonNames: readonly string[];
   readonly #given: ReadonlyMap<string, string>;
 
-  constructor(given: ReadonlyMap<string, string>) {
+  constructor(given: ReadonlyMap<string, string>, clientCommonNames: readonly string[] = []) {
+    this.clientCommonNames = clientCommonNames;
     this.#given = withPresentNames(given);
   }
 

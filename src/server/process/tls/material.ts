@@ -1,47 +1,41 @@
-import { messageOf } from '../../../base/index.ts';
+import { createPrivateKey, X509Certificate } from 'node:crypto';
+import { statSync } from 'node:fs';
+import { attempt, messageOf } from '../../../base/index.ts';
 import { SettingsError } from '../check-settings.ts';
 import type { TlsSettings } from '../settings.ts';
 import { WatchedFile } from './watched-file.ts';
 
-/** The current content of the certificate, key and CA files. */
-export interface TlsMaterial {
-  readonly cert: Buffer;
-  readonly key: Buffer;
-  readonly ca: Buffer | undefined;
+/** A certificate, its key and the CA certificates, read from files. */
+interface TlsFiles {
+  /** Returns their current content. @throws Error that names the file that cannot be read */
+  read(): { readonly cert: Buffer; readonly key: Buffer; readonly ca: Buffer | undefined };
 }
 
 /**
- * Whether the member is the server or the client of a connection. The server certificate is used on both sides, unless
- * a separate client certificate is configured.
+ * Refuses a key that belongs to another certificate, also in a pair that no listener uses. Files that cannot be read or
+ * parsed are reported where they are used.
+ * @throws SettingsError
  */
-export type Side = 'server' | 'client';
-
-/** A certificate, its key and the CA certificates, read from files. */
-export class TlsFiles {
-  readonly #cert: WatchedFile;
-  readonly #key: WatchedFile;
-  readonly #ca: WatchedFile | undefined;
-
-  constructor(settings: TlsSettings, side: Side) {
-    const { certFile, keyFile, clientCertFile, clientKeyFile, trustedCaFile } = settings;
-    const isOwn = side === 'client' && clientCertFile !== '';
-    this.#cert = new WatchedFile(isOwn ? clientCertFile : certFile);
-    this.#key = new WatchedFile(isOwn ? clientKeyFile : keyFile);
-    this.#ca = trustedCaFile === '' ? undefined : new WatchedFile(trustedCaFile);
-  }
-
-  /** @throws Error that names the file that cannot be read */
-  read(): TlsMaterial {
-    return { cert: this.#cert.read(), key: this.#key.read(), ca: this.#ca?.read() };
-  }
+export function checkKeyPairs(tls: TlsSettings, prefix: '' | 'peer-'): void {
+  // A pipe can be read only once.
+  const read = (path: string): Buffer | string => (statSync(path).isFile() ? new WatchedFile(path).read() : '');
+  const check = (cert: string, key: string, flag: string): void => {
+    if (attempt(() => new X509Certificate(read(cert)).checkPrivateKey(createPrivateKey(read(key)))) !== false) return;
+    throw new SettingsError(
+      `tls: private key does not match public key: ${flag}key-file ${key} is not the key of ${flag}cert-file ${cert}`,
+    );
+  };
+  check(tls.certFile, tls.keyFile, `--${prefix}`);
+  check(tls.clientCertFile, tls.clientKeyFile, `--${prefix}client-`);
 }
 
 /**
  * Returns the configured TLS files, or undefined if there are none.
+ * @param role the member's end of a connection. The server certificate serves both ends, unless a client certificate is given.
  * @throws SettingsError if only one of the certificate and the key is given, or if a file cannot be read
  */
-export function tlsFiles(settings: TlsSettings, side: Side, prefix: '' | 'peer-'): TlsFiles | undefined {
-  const { certFile, keyFile, clientCertFile, clientKeyFile } = settings;
+export function tlsFiles(settings: TlsSettings, role: 'server' | 'client', prefix: '' | 'peer-'): TlsFiles | undefined {
+  const { certFile, keyFile, clientCertFile, clientKeyFile, trustedCaFile } = settings;
   if (certFile === '' && keyFile === '') return undefined;
   if (certFile === '' || keyFile === '') {
     const missing = certFile === '' ? 'cert-file' : 'key-file';
@@ -54,7 +48,11 @@ export function tlsFiles(settings: TlsSettings, side: Side, prefix: '' | 'peer-'
       `ClientKeyFile and ClientCertFile must both be present or both absent: key: ${clientKeyFile}, cert: ${clientCertFile}`,
     );
   }
-  const files = new TlsFiles(settings, side);
+  const isOwn = role === 'client' && clientCertFile !== '';
+  const cert = new WatchedFile(isOwn ? clientCertFile : certFile);
+  const key = new WatchedFile(isOwn ? clientKeyFile : keyFile);
+  const ca = trustedCaFile === '' ? undefined : new WatchedFile(trustedCaFile);
+  const files = { read: () => ({ cert: cert.read(), key: key.read(), ca: ca?.read() }) };
   try {
     files.read();
   } catch (error) {

@@ -63,7 +63,7 @@ function derOf(file: Buffer): Buffer[] {
 const children = (bytes: Buffer): DerElement[] => parseDer(bytes, 'x509: malformed crl');
 
 /** Returns why a certificate is rejected, or undefined if it is accepted. */
-export type Verdict = (peer: Pick<PeerIdentity, 'serials'>) => string | undefined;
+type Verdict = (peer: Pick<PeerIdentity, 'serials'>) => string | undefined;
 
 const allowAll: Verdict = () => undefined;
 

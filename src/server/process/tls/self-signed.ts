@@ -5,6 +5,7 @@ import { type LogSink, systemClock } from '../../../base/index.ts';
 import { SettingsError } from '../check-settings.ts';
 import { placeOf } from '../listen.ts';
 import type { ServerSettings, TlsSettings } from '../settings.ts';
+import { type Side, sidesOf } from './guards.ts';
 
 const DAY_MS = 24 * 60 * 60 * 1000;
 
@@ -14,23 +15,19 @@ const DAY_MS = 24 * 60 * 60 * 1000;
  * @throws SettingsError, and file system errors
  */
 export async function withSelfSigned(settings: ServerSettings, log: LogSink): Promise<ServerSettings> {
-  const { clientTls, peerTls, listenClientUrls, listenPeerUrls } = settings;
+  const { client, peer } = sidesOf(settings);
   return {
     ...settings,
-    clientTls: await completed('client', clientTls, listenClientUrls, settings, log),
-    peerTls: await completed('peer', peerTls, listenPeerUrls, settings, log),
+    clientTls: await completed(client, settings, log),
+    peerTls: await completed(peer, settings, log),
   };
 }
 
-async function completed(
-  who: 'client' | 'peer',
-  tls: TlsSettings,
-  urls: readonly string[],
-  { dataDir, selfSignedYears }: ServerSettings,
-  log: LogSink,
-): Promise<TlsSettings> {
+async function completed(side: Side, settings: ServerSettings, log: LogSink): Promise<TlsSettings> {
+  const { name: who, tls, urls, hasTlsListener } = side;
+  const { dataDir, selfSignedYears } = settings;
   if (!tls.auto) return tls;
-  if (tls.certFile !== '' || tls.keyFile !== '' || tls.trustedCaFile !== '') {
+  if (tls.certFile !== '' || tls.keyFile !== '' || (tls.trustedCaFile !== '' && !hasTlsListener)) {
     log({ level: 'warn', message: `ignoring ${who} auto TLS since certs given`, fields: {} });
     return { ...tls, auto: false };
   }

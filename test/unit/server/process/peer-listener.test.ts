@@ -8,7 +8,8 @@ import { Dialer } from '../../../../src/server/peer/request.ts';
 import { configure } from '../../../../src/server/process/configure.ts';
 import { parseCommandLine } from '../../../../src/server/process/flags/command-line.ts';
 import { listenForPeers, type PeerListenerOptions } from '../../../../src/server/process/peer-listener.ts';
-import { tlsFiles } from '../../../../src/server/process/tls/material.ts';
+import { sidesOf } from '../../../../src/server/process/tls/guards.ts';
+import { listenerTls } from '../../../../src/server/process/tls/listener.ts';
 import { type Authority, issueAuthority } from '../../../support/pki.ts';
 import { lastingPorts } from '../../../support/servers/ports.ts';
 import { temporaryFolder } from '../../../support/temporary-folder.ts';
@@ -26,15 +27,9 @@ beforeAll(async () => {
 function secured(...more: readonly string[]): PeerListenerOptions['tls'] {
   const flags = [`--peer-cert-file=${join(folder, 'cert')}`, `--peer-key-file=${join(folder, 'key')}`, ...more];
   const { settings } = configure({ commandLine: parseCommandLine(flags), env: {}, readFile: () => '' });
-  const files = tlsFiles(settings.peerTls, 'server', 'peer-');
-  if (files === undefined) throw new Error('there are files');
   return {
-    files,
-    settings: settings.peerTls,
-    revoked: () => undefined,
-    minVersion: 'TLSv1.2',
-    maxVersion: undefined,
-    ciphers: undefined,
+    material: listenerTls(settings, sidesOf(settings).peer)!,
+    skipSanVerification: settings.peerTls.skipSanVerification,
   };
 }
 

@@ -7,33 +7,10 @@ import { parseCommandLine } from '../../../../src/server/process/flags/command-l
 import { revokedSerials } from '../../../../src/server/process/tls/revocations.ts';
 import { revocations } from '../../../../src/server/process/tls/revocations.ts';
 import { withSelfSigned } from '../../../../src/server/process/tls/self-signed.ts';
+import { revocationList } from '../../../support/certificate-builder.ts';
 import { temporaryFolder } from '../../../support/temporary-folder.ts';
 
 const directory = temporaryFolder('revoked-');
-
-/** DER: a tag, the length, the content. */
-function der(tag: number, ...content: readonly Uint8Array[]): Buffer {
-  const body = Buffer.concat(content);
-  return Buffer.concat([Buffer.from(body.length < 128 ? [tag, body.length] : [tag, 0x81, body.length]), body]);
-}
-
-const SEQUENCE = 0x30;
-
-/** Builds an unsigned revocation list with these serial numbers. */
-function listOf(serials: readonly string[], times = 1): Buffer {
-  const time = der(0x17, Buffer.from('260101000000Z'));
-  const entries = serials.map((serial) => der(SEQUENCE, der(0x02, Buffer.from(serial, 'hex')), time));
-  const ecdsaWithSha256 = der(SEQUENCE, der(0x06, Buffer.from('2a8648ce3d040302', 'hex')));
-  const body = der(
-    SEQUENCE,
-    der(0x02, Buffer.from([1])),
-    ecdsaWithSha256,
-    der(SEQUENCE),
-    ...Array.from({ length: times }, () => time),
-    der(SEQUENCE, ...entries),
-  );
-  return der(SEQUENCE, body, ecdsaWithSha256, der(0x03, Buffer.from([0, 0])));
-}
 
 const pem = (list: Buffer): string => `-----BEGIN X509 CRL-----\n${list.toString('base64')}\n-----END X509 CRL-----\n`;
 
@@ -42,7 +19,7 @@ const shown = (...serials: string[]) => ({ serials });
 describe('a revocation list', () => {
   it.each(['DER', 'PEM'])('certificates in a revocation list are rejected: %s', (form) => {
     const path = join(directory, form);
-    const list = listOf(['0abc', '7f01']);
+    const list = revocationList(['0abc', '7f01']);
     writeFileSync(path, form === 'DER' ? list : pem(list));
     const verdict = revocations(path);
     expect(verdict(shown('0ABC'))).toBe('transport: certificate serial abc revoked');
@@ -52,7 +29,7 @@ describe('a revocation list', () => {
   });
 
   it('every list of a revocation file counts, and a damaged later list makes the file invalid', () => {
-    const lists = [listOf(['01']), listOf([]), listOf(['02'])];
+    const lists = [revocationList(['01']), revocationList([]), revocationList(['02'])];
     for (const file of [Buffer.concat(lists), Buffer.from(lists.map(pem).join('# the next authority\n'))]) {
       expect(revokedSerials(file)).toEqual(new Set(['1', '2']));
       expect(() => revokedSerials(file.subarray(0, -30))).toThrow('x509: malformed crl');
@@ -62,10 +39,10 @@ describe('a revocation list', () => {
 
   it('a revocation list is reloaded when it changes, and all peers are rejected while it is unreadable', () => {
     const path = join(directory, 'changing');
-    writeFileSync(path, listOf(['01']));
+    writeFileSync(path, revocationList(['01']));
     const verdict = revocations(path);
     expect(verdict(shown('02'))).toBeUndefined();
-    writeFileSync(path, listOf(['01', '02', '03']));
+    writeFileSync(path, revocationList(['01', '02', '03']));
     expect(verdict(shown('02'))).toBe('transport: certificate serial 2 revoked');
     rmSync(path);
     expect(verdict(shown('05'))).toMatch(/^the certificate revocation list cannot be read: ENOENT/);
@@ -75,15 +52,15 @@ describe('a revocation list', () => {
     expect(() => revocations(join(directory, 'none'))).toThrow(/none cannot be read: ENOENT/);
     writeFileSync(join(directory, 'text'), 'nonsense');
     expect(() => revocations(join(directory, 'text'))).toThrow(/text cannot be read: /);
-    const list = listOf(['01', '02']);
+    const list = revocationList(['01', '02']);
     for (let size = 1; size < list.length; size += 1) {
       expect(() => revokedSerials(list.subarray(0, size))).toThrow(/^x509: malformed/);
     }
   });
 
   it('a revocation list may be empty and may contain the time of its next update', () => {
-    expect(revokedSerials(listOf([]))).toEqual(new Set());
-    expect(revokedSerials(listOf(['05'], 2))).toEqual(new Set(['5']));
+    expect(revokedSerials(revocationList([]))).toEqual(new Set());
+    expect(revokedSerials(revocationList(['05'], 2))).toEqual(new Set(['5']));
   });
 
   it('without a revocation list, every certificate is accepted', () => {
