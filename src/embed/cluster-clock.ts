@@ -13,6 +13,10 @@ const QUIET_TURNS = 4;
 const MAX_ACTIVE_TURNS = 1000;
 /** File operations of other code look like the members' own, so `catchUp` also gives up if nothing happens this long. */
 const MAX_SILENCE_MS = 5000;
+/** During `advance`, clients may send requests freely in this many turns. Afterwards, their requests wait for the clock. */
+const MAX_CLIENT_TURNS = 100;
+/** The requests that wait for the clock are let in at most this often during one `advance`. */
+const MAX_RELEASES = 100;
 
 /** Tells the virtual clock whether the members are still busy, so that it knows when it can advance. */
 export interface Activity {
@@ -33,6 +37,10 @@ export class EmbeddedClock implements ClusterClock {
   readonly #activity: Activity;
   readonly #heartbeatMs: number;
   readonly #electionMs: number;
+  #turn = 0;
+  /** The turns of the running advances in which clients have sent requests. */
+  readonly #clientTurns = new Set<number>();
+  readonly #heldRequests: (() => void)[] = [];
 
   constructor(kind: 'system' | 'virtual', activity: Activity, heartbeatMs: number, electionTicks: number) {
     this.#virtual = kind === 'virtual' ? new VirtualClock() : undefined;
@@ -62,9 +70,27 @@ export class EmbeddedClock implements ClusterClock {
   }
 
   advance(durationMs: number): Promise<void> {
-    const done: Promise<void> = this.#advance(durationMs).finally(() => this.#advances.delete(done));
+    const done: Promise<void> = this.#advance(durationMs).finally(() => {
+      this.#advances.delete(done);
+      this.#clientTurns.clear();
+      this.#releaseRequests();
+    });
     this.#advances.add(done);
     return done;
+  }
+
+  /**
+   * Returns a promise if a client's request has to wait. The clock moves only while the members are idle, which they would
+   * never be beside a client that writes in a loop. Turns are counted instead of real time, so that a run can be repeated.
+   */
+  admit(): Promise<void> | undefined {
+    if (this.#clientTurns.size >= MAX_CLIENT_TURNS) return new Promise((resolve) => this.#heldRequests.push(resolve));
+    if (this.#advances.size > 0) this.#clientTurns.add(this.#turn);
+    return undefined;
+  }
+
+  #releaseRequests(): void {
+    for (const release of this.#heldRequests.splice(0)) release();
   }
 
   /** Resolves when the members cannot get any further without a new call of `advance`. */
@@ -96,11 +122,15 @@ export class EmbeddedClock implements ClusterClock {
       throw new RangeError(`advance needs a finite duration of at least 0 milliseconds, not ${durationMs}`);
     }
     const endMs = clock.nowMs() + durationMs;
-    let quietSinceMs = clock.nowMs();
+    let [quietSinceMs, releaseAtMs] = [clock.nowMs(), 0];
     await this.#settle();
     let { state } = this.#activity;
     for (let nextMs = clock.nextDueMs(); nextMs !== undefined && nextMs <= endMs; nextMs = clock.nextDueMs()) {
       clock.advance(Math.max(0, nextMs - clock.nowMs()), true);
+      if (nextMs >= releaseAtMs) {
+        releaseAtMs = nextMs + durationMs / MAX_RELEASES;
+        this.#releaseRequests();
+      }
       await this.#settle();
       const newState = this.#activity.state;
       if (newState !== state) quietSinceMs = clock.nowMs();
@@ -130,6 +160,7 @@ export class EmbeddedClock implements ClusterClock {
   async #settle(givesUp = (): boolean => false): Promise<void> {
     for (let turn = 0; turn < QUIET_TURNS && !givesUp(); turn++) {
       await new Promise((resolve) => setImmediate(resolve));
+      this.#turn += 1;
       if (!this.isQuiet) turn = -1;
     }
   }

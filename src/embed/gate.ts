@@ -2,12 +2,14 @@ import type { Caller, MemberApi, WatchSession, WatchSink } from '../server/membe
 import { etcdErrors } from '../protocol/wire/etcd-error.ts';
 import type { ResponseHeader } from '../protocol/wire/index.ts';
 import type { ClientFaults } from './client-faults.ts';
+import type { EmbeddedClock } from './cluster-clock.ts';
 import { responseOf, type Series } from './emulation.ts';
 import { GatedWatch } from './gated-watch.ts';
 import { IMITATED_SERIES } from '../base/etcd/releases.ts';
 
 const NO_HEADER: ResponseHeader = { cluster_id: 0n, member_id: 0n, revision: 0n, raft_term: 0n };
 
+type Faults = Pick<ClientFaults, 'isActive' | 'admit'>;
 type Call = (...args: readonly unknown[]) => Promise<unknown>;
 
 /**
@@ -21,8 +23,9 @@ export class MemberGate implements MemberApi {
   readonly cluster: MemberApi['cluster'] = this.#group('cluster');
   readonly maintenance: MemberApi['maintenance'] = this.#group('maintenance');
   readonly auth: MemberApi['auth'] = this.#group('auth');
-  readonly #faults: Pick<ClientFaults, 'isActive' | 'admit'> | undefined;
+  readonly #faults: Faults | undefined;
   readonly #series: Series;
+  readonly #clock: EmbeddedClock | undefined;
   #member: MemberApi | undefined;
   #isPaused = false;
   #isShut = false;
@@ -32,9 +35,10 @@ export class MemberGate implements MemberApi {
   #unsubscribe: () => void = () => undefined;
 
   /** @param series the release of etcd that the member emulates */
-  constructor(faults?: Pick<ClientFaults, 'isActive' | 'admit'>, series: Series = IMITATED_SERIES) {
+  constructor(faults?: Faults, series: Series = IMITATED_SERIES, clock?: EmbeddedClock) {
     this.#faults = faults;
     this.#series = series;
+    this.#clock = clock;
   }
 
   /** Connects the started member and processes the waiting requests. */
@@ -126,6 +130,8 @@ export class MemberGate implements MemberApi {
       if (known !== undefined) return known;
       const call: Call = async (...args) => {
         if (this.#faults?.isActive === true) await this.#faults.admit();
+        const held = this.#clock?.admit();
+        if (held) await held;
         if (!this.#isOpen) await this.#opened();
         if (this.#member === undefined || this.#isShut) throw etcdErrors.stopped();
         const service: object = this.#member[name];

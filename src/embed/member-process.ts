@@ -22,7 +22,7 @@ export interface ProcessSetup {
   readonly directory: string;
   readonly files: FileSystem;
   readonly clock: EmbeddedClock;
-  /** Called when the member has started again or joined the cluster. */
+  /** Called when the member has started again, resumed or joined the cluster. */
   readonly contactPeers: () => void;
   readonly network: MemberNetwork;
   readonly clientFaults: ClientFaults;
@@ -64,7 +64,7 @@ export class MemberProcess {
   /** Opens the listener first, so that the member can publish its port. Requests wait until `begin` has finished. */
   static async listen(setup: ProcessSetup): Promise<MemberProcess> {
     const { listen, tls, settings } = setup;
-    const gate = new MemberGate(setup.clientFaults, settings.series);
+    const gate = new MemberGate(setup.clientFaults, settings.series, setup.clock);
     const clock = new MemberClock(setup.clock.members);
     const listeners: Listener[] = listen ? [listenerOf(listen, tls !== undefined)] : [];
     const { maxRequestBytes } = settings.limits;

@@ -1,3 +1,4 @@
+import { oneAtATime } from '../base/index.ts';
 import type { Channel } from '../protocol/grpc/index.ts';
 import type { Member } from '../server/member/index.ts';
 import type { ClusterMember } from './api.ts';
@@ -16,7 +17,7 @@ export class ClusterNode implements ClusterMember {
   /** The port from the first start, which is reused after a restart. */
   #port: number | undefined;
   /** Runs start, stop, kill and restart one after the other. */
-  #work: Promise<unknown> = Promise.resolve();
+  readonly #queue = oneAtATime();
   /** If set, the member must not start again, and this is the error message. */
   #startRefusal: string | undefined;
   #runs = 0;
@@ -165,6 +166,7 @@ export class ClusterNode implements ClusterMember {
   resume(): void {
     if (this.#process === undefined) throw new Error(`member ${this.name} is not running`);
     this.#process.resume();
+    this.#setup.contactPeers();
   }
 
   [Symbol.asyncDispose](): Promise<void> {
@@ -195,9 +197,7 @@ export class ClusterNode implements ClusterMember {
   }
 
   #inTurn(work: () => Promise<void>): Promise<void> {
-    const done = holdingProcess(this.#work.then(work));
-    this.#work = done.catch(() => undefined);
-    return done;
+    return holdingProcess(this.#queue(work));
   }
 }
 

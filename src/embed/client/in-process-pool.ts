@@ -131,12 +131,18 @@ export class InProcessPool implements ICallable<Host> {
     }
   }
 
-  async #signIn(channel: Channel, { username, password, callOptions }: Login): Promise<string> {
+  async #signIn(channel: Channel, login: Login): Promise<string> {
     const method = await etcd3Method<{ readonly token: string }>('Auth', 'authenticate');
-    const request = { name: username, password };
+    const request = { name: login.username, password: login.password };
     const call = unaryCall('Auth', 'authenticate', request);
-    const deadline = deadlineOf(resolveOptions(this.callOptionsFactory, call), resolveOptions(callOptions, call));
-    return (await channel.unary(method, request, { deadline })).token;
+    const deadline = deadlineOf(resolveOptions(this.callOptionsFactory, call), resolveOptions(login.callOptions, call));
+    try {
+      return (await channel.unary(method, request, { deadline })).token;
+    } catch (error) {
+      // A member that has just started fails its first reads in this way. The call that needs the token is not sent yet.
+      if (error instanceof GrpcError && hasReason(error.details, 'leader-changed')) return this.#signIn(channel, login);
+      throw error;
+    }
   }
 
   /**

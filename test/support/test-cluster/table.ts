@@ -28,7 +28,7 @@ export const describeCell = ({ name, situation }: Cell): string => `${name} (${d
 /** A step that takes this long is taken to hang. The cluster's own waits give up after 10 seconds. */
 const HANG_MS = 30_000;
 
-async function step(what: string, work: () => unknown): Promise<void> {
+export async function step(what: string, work: () => unknown): Promise<void> {
   let timer: NodeJS.Timeout | undefined;
   const hang = new Promise((_, reject) => (timer = setTimeout(() => reject(new Error(`${what} hangs`)), HANG_MS)));
   try {

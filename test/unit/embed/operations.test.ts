@@ -6,7 +6,7 @@ import { CELLS, describeCell, faultsOf, OPERATIONS } from '../../support/test-cl
 const INTERNAL: Readonly<Record<string, readonly string[]>> = {
   cluster: ['populate', 'renew'],
   member: ['begin', 'discard', 'disconnect', 'forbidStart', 'listen', 'openConnection', 'start', 'stopWithCluster'],
-  clock: ['catchUp', 'whenStill'],
+  clock: ['admit', 'catchUp', 'whenStill'],
   clients: ['admit'],
 };
 
