@@ -4,7 +4,7 @@ import type { Clock } from '../../../../src/base/index.ts';
 import { RangeRequest } from '../../../../src/protocol/wire/gen/rpc/kv.ts';
 import type { Parts } from '../../../../src/server/member/assemble.ts';
 import type { State } from '../../../../src/server/member/state.ts';
-import type { Message } from '../../../../src/server/raft/index.ts';
+import type { Message, RaftNode } from '../../../../src/server/raft/index.ts';
 
 /** Work takes no simulated time, so endless work would stop the clock. */
 const MAX_READYS_AT_ONE_TIME = 2000;
@@ -19,6 +19,7 @@ interface Promises {
 
 interface Audited {
   readonly state: State;
+  readonly node: RaftNode;
   readonly isAlive: () => boolean;
   comparedIndex: bigint;
 }
@@ -44,7 +45,7 @@ export class Auditor {
   /** Call this before the member's raft runs. A process that is not alive sends nothing. */
   attach(name: string, parts: Parts, isAlive: () => boolean): void {
     const { link, driver, state } = parts.core;
-    this.#members.set(name, { state, isAlive, comparedIndex: -1n });
+    this.#members.set(name, { state, node: driver.node, isAlive, comparedIndex: -1n });
     this.#checkPromises(name, parts);
     this.compareStates();
 
@@ -70,12 +71,18 @@ export class Auditor {
     return states.toSorted((a, b) => Number(b.applied.index - a.applied.index))[0];
   }
 
+  /** When the next lease expires on this member. Undefined unless it is a leader with leases. */
+  nextExpiryMs(name: string): number | undefined {
+    return this.#members.get(name)?.state.lessor.nextDueMs;
+  }
+
   /** [inv 5] [inv 18] Members that have applied the same entries have the same state, however they got there. */
   compareStates(): void {
     for (const [name, member] of this.#members) {
       const { index } = member.state.applied;
       if (!member.isAlive() || member.comparedIndex === index) continue;
       member.comparedIndex = index;
+      this.#checkVoters(name, member);
       const parts = partsOf(member.state);
       const first = this.#states.get(index) ?? { name, parts };
       this.#states.set(index, first);
@@ -84,6 +91,19 @@ export class Auditor {
         this.report(`${name} differs from ${first.name} in ${part} at entry ${index}: ${text} / ${first.parts[part]}`);
       }
     }
+  }
+
+  /** Raft counts the votes of exactly the listed members, also after a change of members was refused. */
+  #checkVoters(name: string, { state, node }: Audited): void {
+    const { commit, config } = node.status();
+    // Raft knows the members of a snapshot before the snapshot is installed.
+    if (commit !== state.applied.index) return;
+    const textOf = (ids: Iterable<bigint>): string => [...ids].map(String).sort().join();
+    const listed = (isLearner: boolean): string =>
+      textOf(state.roster.members.filter((member) => member.isLearner === isLearner).map(({ id }) => id));
+    const inRaft = `${textOf(config.voters.incoming)} and ${textOf(config.learners)}`;
+    const inList = `${listed(false)} and ${listed(true)}`;
+    if (inRaft !== inList) this.report(`raft of ${name} has the voters and learners ${inRaft}, but lists ${inList}`);
   }
 
   #sent(name: string, process: Parts, m: Message): void {

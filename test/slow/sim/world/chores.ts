@@ -19,7 +19,6 @@ export async function runChores(world: World, chronicle: WatchEvent[], isOver: (
     ({ auth }) => auth.userGrantRole({ user: name(), role: name() }, {}),
     async ({ maintenance }) => {
       if (world.random.int(4) === 0) await maintenance.alarm({ action: 1, ...NOSPACE }, {});
-      await maintenance.alarm({ action: 2, ...NOSPACE }, {});
     },
     ({ maintenance }) => maintenance.defragment({}),
     async ({ kv }) => {
@@ -33,5 +32,8 @@ export async function runChores(world: World, chronicle: WatchEvent[], isOver: (
     if (leader?.running && !leader.isPaused && !leader.isStopping)
       await extendChronicle(world, leader.running, chronicle);
     await world.attempt(world.anyMachine(), world.pick(chores));
+    await world.attempt(world.anyMachine(), async (member) => {
+      for (const alarm of member.alarms()) await member.maintenance.alarm({ action: 2, ...alarm }, {});
+    });
   }
 }

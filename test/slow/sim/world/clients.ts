@@ -8,6 +8,7 @@ export const KEYS = ['a', 'b', 'c', 'd', 'e', 'f'] as const;
 /** An impatient client leaves many requests with a member that does not answer. */
 const TIMEOUTS_MS = [100, 400, 1500];
 const LONGEST_PAUSE_MS = 120;
+const UNKNOWN_LEASE = 1n;
 
 export interface ClientLog {
   readonly operations: KvOperation[];
@@ -45,13 +46,17 @@ function requestOf(world: World, value: string, lastSeen: bigint): Request {
 
 async function operate(world: World, client: number, request: Request, log: ClientLog): Promise<bigint | undefined> {
   const calledAt = world.moment();
+  const isRead = [...request.success, ...request.failure].every(({ kind }) => kind === 'get');
   let response: Response | undefined;
   try {
-    response = await world.within(world.anyMachine(), world.pick(TIMEOUTS_MS), (member) => ask(member, request));
+    response = await world.within(world.anyMachine(), world.pick(TIMEOUTS_MS), (member) => {
+      // A renewal that arrives together with a read can share the read's ReadIndex request.
+      if (isRead && world.random.int(2) === 0) member.lease.keepAlive(UNKNOWN_LEASE, {}).catch(() => undefined);
+      return ask(member, request);
+    });
   } catch {
     // A rejected or unanswered request may still have been applied.
   }
-  const isRead = [...request.success, ...request.failure].every(({ kind }) => kind === 'get');
   // A failed read gives no information.
   if (response === undefined && isRead) return undefined;
   const operation = { client, request, calledAt };

@@ -11,6 +11,8 @@ export const FAULTS = [
   'pause',
   'stall',
   'stall and isolate',
+  'stall and pause',
+  'isolate and return',
   'stop',
   'kill',
   'power failure',
@@ -89,6 +91,18 @@ class Injector {
         // The member hears of the next leader while it is still writing its own entries.
         machine.disk.stall = { paths: /./, untilMs: world.clock.nowMs() + ms + amount * 1000 };
         return this.inject('isolate', machine, ms);
+      case 'stall and pause':
+        // The pause is too short for an election. Afterwards, a leader confirms its leadership while its state is behind.
+        machine.disk.stall = { paths: /wal/, untilMs: world.clock.nowMs() + 1500 };
+        await world.sleep(amount * 500);
+        return this.inject('pause', machine, 350);
+      case 'isolate and return':
+        // Leases expire on a leader that is cut off. It leads again until their revocations have timed out.
+        await world.sleep((world.auditor.nextExpiryMs(machine.name) ?? 0) - world.clock.nowMs() - 50);
+        await this.inject('isolate', machine, 1000 + amount * 1000);
+        await world.sleep(300);
+        await this.#moveLeader(machine);
+        return world.sleep(5000);
       case 'stop':
         return this.#restart(machine, amount * ms, () => machine.stop());
       case 'kill':
@@ -104,10 +118,13 @@ class Injector {
         );
       case 'move leader':
       default:
-        return world.attempt(world.leader ?? machine, ({ maintenance }) =>
-          maintenance.moveLeader({ targetID: other.id }, {}),
-        );
+        return this.#moveLeader(other);
     }
+  }
+
+  #moveLeader(to: Machine): Promise<unknown> {
+    const world = this.#world;
+    return world.attempt(world.leader ?? to, ({ maintenance }) => maintenance.moveLeader({ targetID: to.id }, {}));
   }
 
   async #disturb(ms: number, rule: (faults: Faults) => void): Promise<void> {

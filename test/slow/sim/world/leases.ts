@@ -1,9 +1,12 @@
-/** A client that holds one lease after another, and checks that no lease ends before its time. */
+/** Clients that hold one lease after another, and check that no lease ends before its time. */
 import { rawTextBytes } from '../../../../src/base/index.ts';
 import { PutRequest } from '../../../../src/protocol/wire/gen/rpc/kv.ts';
 import { LONGEST_DELAY_MS } from './faults.ts';
+import type { Machine } from './machine.ts';
 import type { World } from './world.ts';
 
+/** More leases than a leader revokes at one time. */
+const CROWD_SIZE = 20;
 const TTL = 3n;
 const TTL_MS = Number(TTL) * 1000;
 /**
@@ -15,22 +18,48 @@ const slackMs = ({ setting }: World): number => 100 * (setting.options.electionT
 export async function runLeases(world: World, firstId: bigint, isOver: () => boolean): Promise<void> {
   for (let id = firstId; !isOver(); id += 1n) {
     await world.sleep(50);
-    await hold(world, id, isOver);
+    const lease = await grant(world, world.anyMachine(), id);
+    if (!lease) continue;
+    for (const key of [`L${id}a`, `L${id}b`].map(rawTextBytes))
+      await world.attempt(world.anyMachine(), ({ kv }) => kv.put(PutRequest.fromPartial({ key, lease: id }), {}));
+    await hold(world, lease, world.random.int(40), isOver);
   }
 }
 
-async function hold(world: World, ID: bigint, isOver: () => boolean): Promise<void> {
-  const { clock, random, auditor } = world;
-  let promisedUntilMs = clock.nowMs() + TTL_MS;
-  const granted = await world.attempt(world.anyMachine(), async (member) => {
-    await member.lease.grant({ ID, TTL }, {});
-    return member.appliedIndex;
-  });
-  if (granted === undefined) return;
-  for (const key of [`L${ID}a`, `L${ID}b`].map(rawTextBytes))
-    await world.attempt(world.anyMachine(), ({ kv }) => kv.put(PutRequest.fromPartial({ key, lease: ID }), {}));
+/**
+ * Grants many leases at once, and renews them only after their TTL. They survive if the leader has changed meanwhile,
+ * although the old leader may have begun to revoke them.
+ */
+export async function runLeaseCrowds(world: World, firstId: bigint, isOver: () => boolean): Promise<void> {
+  for (let id = firstId; !isOver(); id += BigInt(CROWD_SIZE)) {
+    const machine = world.anyMachine();
+    const ids = Array.from({ length: CROWD_SIZE }, (_, at) => id + BigInt(at));
+    const leases = (await Promise.all(ids.map((each) => grant(world, machine, each)))).filter((lease) => !!lease);
+    await world.sleep(leases.length > 0 ? TTL_MS + 500 : 50);
+    await Promise.all(leases.map((lease) => hold(world, lease, 40, isOver)));
+  }
+}
 
-  for (let renewals = random.int(40); renewals > 0 && !isOver(); renewals -= 1) {
+interface Granted {
+  readonly ID: bigint;
+  /** An entry at which the lease has existed. */
+  readonly index: bigint;
+  readonly untilMs: number;
+}
+
+function grant(world: World, machine: Machine, ID: bigint): Promise<Granted | undefined> {
+  const untilMs = world.clock.nowMs() + TTL_MS;
+  return world.attempt(machine, async (member) => {
+    await member.lease.grant({ ID, TTL }, {});
+    return { ID, index: member.appliedIndex, untilMs };
+  });
+}
+
+async function hold(world: World, granted: Granted, renewals: number, isOver: () => boolean): Promise<void> {
+  const { clock, random, auditor } = world;
+  const { ID } = granted;
+  let promisedUntilMs = granted.untilMs;
+  for (let left = renewals; left > 0 && !isOver(); left -= 1) {
     await world.sleep(random.int(500));
     const [askedMs, wasDisputed] = [clock.nowMs(), isDisputed(world)];
     const answer = await world.attempt(world.anyMachine(), ({ lease }) => lease.keepAlive(ID, {}));
@@ -39,7 +68,7 @@ async function hold(world: World, ID: bigint, isOver: () => boolean): Promise<vo
       promisedUntilMs = Math.max(promisedUntilMs, untilMs);
     }
     const state = auditor.newestState;
-    const isRevoked = state !== undefined && state.applied.index >= granted && !state.lessor.exists(ID);
+    const isRevoked = state !== undefined && state.applied.index >= granted.index && !state.lessor.exists(ID);
     if (!isRevoked && answer?.TTL !== 0n) continue;
     const earlyMs = Math.floor(promisedUntilMs - clock.nowMs());
     if (earlyMs > 0)

@@ -8,8 +8,8 @@ import type { WatchEvent } from '../history/watch-record.ts';
 import { runChores } from './chores.ts';
 import { type ClientLog, runClient } from './clients.ts';
 import { runStorm, type Storm } from './faults.ts';
-import { runLeases } from './leases.ts';
-import { followList, runMemberChanges } from './membership.ts';
+import { runLeaseCrowds, runLeases } from './leases.ts';
+import { followList, runMemberChanges, runRefusedChanges } from './membership.ts';
 import { extendChronicle, runWatcher, type Watcher } from './watchers.ts';
 import { type Setting, World } from './world.ts';
 
@@ -22,6 +22,8 @@ export interface LifeSpec extends Setting {
    */
   readonly areFaithful: boolean;
   readonly changesMembers: boolean;
+  /** Whether many leases expire at the same moment. */
+  readonly hasLeaseCrowds?: boolean;
   readonly storm: Storm;
   readonly lengthMs: number;
 }
@@ -66,7 +68,8 @@ async function liveIn(world: World, spec: LifeSpec): Promise<Life> {
     ),
     ...[1000n, 2000n].map((firstId) => runLeases(world, firstId, isOver)),
     runChores(world, chronicle, isOver),
-    spec.changesMembers && runMemberChanges(world, isOver),
+    spec.hasLeaseCrowds && runLeaseCrowds(world, 10_000n, isOver),
+    (spec.changesMembers ? runMemberChanges : runRefusedChanges)(world, isOver),
     runStorm(world, spec.storm, faults, isOver),
   ]);
 

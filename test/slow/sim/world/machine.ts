@@ -47,6 +47,7 @@ export class Machine {
     const options: MemberOptions = {
       ...setting.options,
       ...this.beginning,
+      ...(this.name === 'm1' && { quotaBytes: setting.firstQuotaBytes ?? 0 }),
       name: this.name,
       peerUrls: [peerUrlOf(this.name)],
       clientUrls: [`http://${this.name}.invalid:2379`],

@@ -1,11 +1,13 @@
 /** An operator who adds, promotes and removes members, and keeps the hosts in line with the list of members. */
 import type { Member as MemberInfo } from '../../../../src/protocol/wire/index.ts';
+import type { Member } from '../../../../src/server/member/index.ts';
 import { Machine, peerUrlOf } from './machine.ts';
 import type { World } from './world.ts';
 
 /** With three voters or more, the others have a quorum even if a removed leader ends before it has told them. */
 const FEWEST_VOTERS = 3;
 const MOST_VOTERS = 5;
+const UNKNOWN_ID = 7n;
 
 export async function runMemberChanges(world: World, isOver: () => boolean): Promise<void> {
   for (let added = 1; !isOver(); added += 1) {
@@ -24,6 +26,22 @@ export async function runMemberChanges(world: World, isOver: () => boolean): Pro
       })
       .catch(() => undefined);
     await followList(world);
+  }
+}
+
+/** Asks for changes that pass through the log and are refused there. The members of the cluster must not change meanwhile. */
+export async function runRefusedChanges(world: World, isOver: () => boolean): Promise<void> {
+  while (!isOver()) {
+    await world.sleep(world.random.int(3000));
+    const [peerURLs, isLearner] = [[peerUrlOf(world.anyMachine().name)], world.random.int(2) === 0];
+    const changes: ((member: Member) => Promise<unknown>)[] = [
+      ({ cluster }) => cluster.add({ peerURLs, isLearner }, {}),
+      ({ cluster }) => cluster.add({ peerURLs, isLearner: !isLearner }, {}),
+      ({ cluster }) => cluster.remove({ ID: UNKNOWN_ID }, {}),
+      ({ cluster, id }) => cluster.promote({ ID: id }, {}),
+    ];
+    if (await world.attempt(world.anyMachine(), world.pick(changes)))
+      world.auditor.report('an invalid change of members was accepted');
   }
 }
 

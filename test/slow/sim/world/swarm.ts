@@ -17,6 +17,8 @@ export function specOf(seed: number): LifeSpec {
     watchers: 2,
     areFaithful: pick(true, false),
     changesMembers: members > 1 && pick(true, false, false),
+    hasLeaseCrowds: pick(true, false, false),
+    firstQuotaBytes: pick(undefined, undefined, undefined, 40_000, 80_000),
     lengthMs: 15_000,
     storm: {
       faults: [pick(...FAULTS), pick(...FAULTS), ...FAULTS.filter(() => random.int(3) === 0)],

@@ -11,6 +11,8 @@ export interface Setting {
   readonly members: number;
   /** The options of all members. Small limits make snapshots, purges and slow watchers common. */
   readonly options: Partial<MemberOptions>;
+  /** The quota of the first member. The others have the default, so they never reach their quota. */
+  readonly firstQuotaBytes?: number | undefined;
   readonly segmentBytes: number;
   /** Receives the members' log, for debugging. */
   readonly trace?: (line: string, fields: object) => void;

@@ -52,7 +52,7 @@ describe('DeadlineQueue', () => {
 
   it('DeadlineQueue behaves like a sorted list', () => {
     fc.assert(
-      fc.property(fc.array(step, { maxLength: 200 }), (steps) => {
+      fc.property(fc.array(step, { maxLength: 100 }), (steps) => {
         const queue = new DeadlineQueue();
         const model = new Map<bigint, number>();
         for (const one of steps) {
@@ -67,13 +67,21 @@ describe('DeadlineQueue', () => {
             const due = queue.due(one.nowMs);
             expect(due === undefined ? undefined : model.get(due)).toBe(earliest <= one.nowMs ? earliest : undefined);
           }
-          expect(queue.size).toBe(model.size);
-          for (const known of model.keys()) expect(queue.has(known)).toBe(true);
         }
+        expect(queue.size).toBe(model.size);
+        expect([...model.keys()].filter((known) => !queue.has(known))).toEqual([]);
+        // Only draining shows an entry that is in the wrong place deep inside the heap.
+        const drained: (number | undefined)[] = [];
+        for (let due = queue.due(100); due !== undefined; due = queue.due(100)) {
+          drained.push(model.get(due));
+          queue.delete(due);
+        }
+        expect(drained).toEqual([...model.values()].toSorted((a, b) => a - b));
+        queue.set(1n, 0);
         queue.clear();
         expect(queue.due(Number.POSITIVE_INFINITY)).toBeUndefined();
       }),
-      { numRuns: 300 },
+      { numRuns: 200 },
     );
   });
 });

@@ -192,3 +192,11 @@ function withLease(id: bigint): FakeLeases {
   leases.grant(id);
   return leases;
 }
+
+it('a put with an unknown lease is refused in the failure branch of a nested transaction', () => {
+  const { store } = openWorld();
+  const never = compare({ key: 'none', target: 0, result: 1, version: 0n });
+  const request = txn([opPut('a'), opTxn([], [opPut('b', '', { lease: 9n })], [never])]);
+  expect(() => store.txn(request)).toThrow('lease not found');
+  expect(read(store)).toEqual([]);
+});

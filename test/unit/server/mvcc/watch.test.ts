@@ -214,3 +214,27 @@ describe('where a watcher begins', () => {
     expect(again.events()).toEqual(['DELETE a @4']);
   });
 });
+
+it('a watcher of the past gets all events of a revision in which the reading of the history pauses', () => {
+  const world = openWorld();
+  // The reading pauses after 10,000 records.
+  putMany(world, 6000);
+  world.store.deleteRange(del(...ALL));
+  const stream = new FakeStream(world.store);
+  stream.watch(...ALL, { start_revision: 1n, filters: [0] });
+  settle(world);
+  expect(stream.events().length).toBe(6000);
+});
+
+it('a slow watcher without a start revision is canceled when a compaction overtakes it', () => {
+  const world = openWorld();
+  const stream = new FakeStream(world.store, { maxWaiting: 2 });
+  stream.watch('a');
+  stream.capacity = 0;
+  for (let i = 0; i < 10; i++) world.store.put(put('a', String(i)));
+  world.store.compact(10n);
+  settle(world);
+  stream.open();
+  settle(world);
+  expect(stream.take().at(-1)).toBe('0 @0 | canceled | compacted 10');
+});
