@@ -94,7 +94,11 @@ async function recover(world: World): Promise<void> {
 }
 
 async function obstacleIn(world: World): Promise<string | undefined> {
-  if (!(await followList(world))) return 'it does not list its members';
+  if (!(await followList(world))) {
+    // The quorum may need a new member that has failed to join.
+    for (const machine of world.machines) await machine.start();
+    return 'it does not list its members';
+  }
   for (const machine of world.machines) {
     // This request goes through the log.
     if (!machine.running?.isLearner()) await world.within(machine, 1000, ({ auth }) => auth.roleList({}));
