@@ -300,12 +300,13 @@ export const nodeFiles: FileSystem = {
   },
 };
 
+/** A write-only directory cannot be opened, and Go's tools write there too. */
+const isWriteOnly = ({ code }: FileError): boolean => code === 'EACCES';
+
 /** Opens a directory for a sync. Returns undefined if it cannot be synced, and that is harmless. */
 function openDirectory(path: string): number | undefined {
   // Windows cannot open a directory, and makes renames durable itself.
   if (process.platform === 'win32') return undefined;
-  // A write-only directory cannot be opened, and Go's tools write there too.
-  const isWriteOnly = ({ code }: FileError): boolean => code === 'EACCES';
   return ifReadable(() => attempt('open', path, () => fs.openSync(path, 'r')), isWriteOnly);
 }
 

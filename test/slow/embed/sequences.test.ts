@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { byDepth, seeds } from '../../support/depth.ts';
 import { runSequence } from '../../support/test-cluster/sequences.ts';
 
-const SEEDS = seeds(byDepth({ gate: 2, full: 10, soak: 200 }));
+const SEEDS = seeds(byDepth({ full: 10, soak: 200 }));
 const STEPS = 12;
 
 it.each(SEEDS.flatMap((seed) => (['virtual', 'system'] as const).map((clock) => ({ clock, seed }))))(

@@ -11,22 +11,20 @@ interface TlsFiles {
   read(): { readonly cert: Buffer; readonly key: Buffer; readonly ca: Buffer | undefined };
 }
 
-/**
- * Refuses a key that belongs to another certificate, also in a pair that no listener uses. Files that cannot be read or
- * parsed are reported where they are used.
- * @throws SettingsError
- */
+/** A pipe can be read only once, so it is left to its user. */
+const pemIn = (path: string): Buffer | string => (statSync(path).isFile() ? new WatchedFile(path).read() : '');
+
+function checkKeyPair(cert: string, key: string, flag: string): void {
+  if (attempt(() => new X509Certificate(pemIn(cert)).checkPrivateKey(createPrivateKey(pemIn(key)))) !== false) return;
+  throw new SettingsError(
+    `tls: private key does not match public key: ${flag}key-file ${key} is not the key of ${flag}cert-file ${cert}`,
+  );
+}
+
+/** Refuses a key that belongs to another certificate, also in a pair that no listener uses. @throws SettingsError */
 export function checkKeyPairs(tls: TlsSettings, prefix: '' | 'peer-'): void {
-  // A pipe can be read only once.
-  const read = (path: string): Buffer | string => (statSync(path).isFile() ? new WatchedFile(path).read() : '');
-  const check = (cert: string, key: string, flag: string): void => {
-    if (attempt(() => new X509Certificate(read(cert)).checkPrivateKey(createPrivateKey(read(key)))) !== false) return;
-    throw new SettingsError(
-      `tls: private key does not match public key: ${flag}key-file ${key} is not the key of ${flag}cert-file ${cert}`,
-    );
-  };
-  check(tls.certFile, tls.keyFile, `--${prefix}`);
-  check(tls.clientCertFile, tls.clientKeyFile, `--${prefix}client-`);
+  checkKeyPair(tls.certFile, tls.keyFile, `--${prefix}`);
+  checkKeyPair(tls.clientCertFile, tls.clientKeyFile, `--${prefix}client-`);
 }
 
 /**

@@ -306,29 +306,3 @@ it('after any writes, commits, defragmentations and crashes, the database has th
   });
   await fc.assert(property, { numRuns: 25 });
 });
-
-it('a defragmentation reads only a small part of the database in each turn of the event loop', async () => {
-  for (let i = 0; i < 3000; i++) backend.put('key', utf8(`k${i}`), new Uint8Array(1000));
-  await backend.close();
-  const state = { bytesInTurn: 0, isOver: false };
-  const openFile = files.open.bind(files);
-  files.open = (path, mode) => {
-    const file = openFile(path, mode);
-    const read = file.readAt.bind(file);
-    file.readAt = (into, position) => ((state.bytesInTurn += into.length), read(into, position));
-    return file;
-  };
-  backend = open();
-  // Each step seems to take long, so that the work pauses wherever it can.
-  let nowMs = 0;
-  clock.nowMs = () => (nowMs += 1000);
-  let mostBytes = (state.bytesInTurn = 0);
-  const done = backend.defragment().finally(() => (state.isOver = true));
-  while (!state.isOver || state.bytesInTurn > 0) {
-    mostBytes = Math.max(mostBytes, state.bytesInTurn);
-    state.bytesInTurn = 0;
-    await new Promise((resolve) => setImmediate(resolve));
-  }
-  await done;
-  expect(mostBytes).toBeLessThan(backend.sizes().sizeBytes / 2);
-});

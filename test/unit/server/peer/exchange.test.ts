@@ -157,8 +157,8 @@ describe('a member at the address of another member', () => {
   it('a member drops a message for another member that arrives on a stream', async () => {
     const member = await Side.start(3n);
     const peer = createServer(({ url }, response) => {
-      if (url !== '/raft/stream/message/3') return void response.writeHead(404).end();
-      for (const to of [2n, 3n]) response.write(Buffer.concat(frameMessage(beat(1n, to, 1n))));
+      if (url !== '/raft/stream/message/3') response.writeHead(404).end();
+      else for (const to of [2n, 3n]) response.write(Buffer.concat(frameMessage(beat(1n, to, 1n))));
     });
     await once(peer.listen(0, '127.0.0.1'), 'listening');
     atEnd(() => peer.close().closeAllConnections());

@@ -1,49 +1,20 @@
 /** Each security setting of etcd 3.7 is enforced, refused or warned about, wherever it is given. */
 import { X509Certificate } from 'node:crypto';
-import { once } from 'node:events';
-import { readFileSync, writeFileSync } from 'node:fs';
-import http, { type IncomingMessage } from 'node:http';
-import https, { type RequestOptions } from 'node:https';
-import { join } from 'node:path';
-import type { TLSSocket } from 'node:tls';
+import { readFileSync } from 'node:fs';
+import type { RequestOptions } from 'node:https';
 import { beforeAll, expect, it } from 'vitest';
 import { formatJson, type LogEvent, messageOf, nodeFiles } from '../../../../src/base/index.ts';
-import { Metrics } from '../../../../src/server/metrics/index.ts';
-import { type Configuration, configure } from '../../../../src/server/process/configure.ts';
-import { parseCommandLine } from '../../../../src/server/process/flags/command-line.ts';
+import type { Configuration } from '../../../../src/server/process/configure.ts';
 import { authFlags, securityFlags } from '../../../../src/server/process/flags/security.ts';
-import { environmentName, findFlag } from '../../../../src/server/process/flags/table.ts';
 import { memberOptions } from '../../../../src/server/process/member-options.ts';
-import { openPeers } from '../../../../src/server/process/open-peers.ts';
 import { startServer } from '../../../../src/server/process/server.ts';
-import type { ServerSettings } from '../../../../src/server/process/settings.ts';
-import { revocationList } from '../../../support/certificate-builder.ts';
 import { atEnd } from '../../../support/cleanups.ts';
-import { issueAuthority, writePair } from '../../../support/pki.ts';
-import { lastingPorts, portOf } from '../../../support/servers/ports.ts';
+import { lastingPorts } from '../../../support/servers/ports.ts';
 import { temporaryFolder } from '../../../support/temporary-folder.ts';
+import { admits, at, dial, pairOf, presents, Server, type Side, speaks, writeCertificates } from './security-probes.ts';
+import { configureWith, FIELDS, fileOf, type Given, sourcesOf } from './setting-sources.ts';
 
-const folder = temporaryFolder('security-');
-const at = (name: string): string => join(folder, name);
-const pairOf = (name: string) => ({ cert: readFileSync(at(`${name}.crt`)), key: readFileSync(at(`${name}.key`)) });
-
-/** The authority `ca` has signed `good`, `other`, `comma` and `remote`. Another authority has signed `foreign`. */
-beforeAll(async () => {
-  const [ca, foreign] = await Promise.all([issueAuthority('ca'), issueAuthority('foreign')]);
-  const hosts = ['127.0.0.1'];
-  await writePair(folder, 'ca', ca);
-  await writePair(folder, 'good', await ca.issue({ commonName: 'good', hosts: [...hosts, 'good.example'] }));
-  await writePair(folder, 'other', await ca.issue({ commonName: 'other', hosts }));
-  await writePair(folder, 'comma', await ca.issue({ commonName: 'other,good', hosts }));
-  await writePair(folder, 'remote', await ca.issue({ commonName: 'remote', hosts: ['192.0.2.10'] }));
-  await writePair(folder, 'ed25519', await ca.issue({ commonName: 'good', hosts, keyType: 'Ed25519' }));
-  await writePair(folder, 'foreign', await foreign.issue({ commonName: 'good', hosts }));
-  writeFileSync(at('crl'), revocationList([new X509Certificate(pairOf('other').cert).serialNumber]));
-});
-
-type Side = 'client' | 'peer';
-/** Settings by the names of their flags. */
-type Given = Readonly<Record<string, string | boolean | number | readonly string[]>>;
+beforeAll(writeCertificates);
 
 interface Row {
   readonly given: Given;
@@ -55,66 +26,6 @@ interface Row {
   /** Matches the message and the fields of one warning. */
   readonly warned?: RegExp;
   readonly enforced?: (server: Server) => Promise<void> | void;
-}
-
-class Server {
-  readonly settings: ServerSettings;
-
-  constructor(settings: ServerSettings) {
-    this.settings = settings;
-  }
-
-  /** Returns undefined if the server refuses the connection. */
-  ask(side: Side, options: RequestOptions = {}): Promise<IncomingMessage | undefined> {
-    const url = `${(side === 'client' ? this.settings.listenClientUrls : this.settings.listenPeerUrls)[0]}/version`;
-    const { get } = url.startsWith('https') ? https : http;
-    return new Promise((resolve) => {
-      const request = get(url, { agent: false, rejectUnauthorized: false, ...options }, resolve);
-      request.on('error', () => resolve(undefined));
-      atEnd(() => request.destroy());
-    });
-  }
-
-  async admitted(side: Side): Promise<string[]> {
-    const names = ['nobody', 'good', 'other', 'comma', 'foreign'];
-    const answers = await Promise.all(names.map((name) => this.ask(side, name === 'nobody' ? {} : pairOf(name))));
-    return names.filter((_, i) => answers[i]?.statusCode === 200);
-  }
-}
-
-const admits =
-  (side: Side, ...names: string[]) =>
-  async (server: Server): Promise<void> =>
-    expect(await server.admitted(side)).toEqual(names);
-
-const presents =
-  (side: Side, commonName: string) =>
-  async (server: Server): Promise<void> =>
-    expect(((await server.ask(side))!.socket as TLSSocket).getPeerCertificate().subject.CN).toBe(commonName);
-
-const speaks =
-  (allowed: RequestOptions, forbidden: RequestOptions) =>
-  async (server: Server): Promise<void> => {
-    for (const side of ['client', 'peer'] as const) {
-      expect((await server.ask(side, allowed))?.statusCode).toBe(200);
-      expect(await server.ask(side, forbidden)).toBeUndefined();
-    }
-  };
-
-/** Lets the member connect to a peer with this certificate. Returns the name that the member has shown, if it got through. */
-async function dial({ settings }: Server, certificate: string): Promise<string | undefined> {
-  let shown: string | undefined;
-  const options = { ...pairOf(certificate), requestCert: true, rejectUnauthorized: false };
-  const peer = https.createServer(options, ({ socket }, response) => {
-    shown = String((socket as TLSSocket).getPeerCertificate().subject?.CN ?? 'nobody');
-    response.writeHead(404).end();
-  });
-  await once(peer.listen(0, '127.0.0.1'), 'listening');
-  const { network } = await openPeers({ ...settings, listenPeerUrls: [] }, new Metrics(), () => undefined);
-  await network.clusterAt([`https://127.0.0.1:${portOf(peer)}`]).catch(() => undefined);
-  network.close();
-  peer.close();
-  return shown;
 }
 
 const filesOf = (prefix: string, cert = 'good', key = cert): Given => ({
@@ -285,45 +196,6 @@ const ROWS: Record<string, Row> = {
       expect(memberOptions(settings, undefined as never, nodeFiles, () => undefined).authTokenTtlSeconds).toBe(7),
   },
 };
-
-/** The fields of etcd's two sections for TLS, each with the end of the name of its flag. */
-const FIELDS: Readonly<Record<string, string>> = {
-  'cert-file': 'cert-file',
-  'key-file': 'key-file',
-  'client-cert-file': 'client-cert-file',
-  'client-key-file': 'client-key-file',
-  'client-cert-auth': 'client-cert-auth',
-  'trusted-ca-file': 'trusted-ca-file',
-  'auto-tls': 'auto-tls',
-  'cert-allowed-cn': 'allowed-cn',
-  'cert-allowed-hostname': 'allowed-hostname',
-  'skip-client-san-verification': 'skip-client-san-verification',
-};
-
-function fileOf(given: Given): string {
-  const sections: Record<string, Record<string, unknown>> = {};
-  const others: Record<string, unknown> = {};
-  for (const [flag, value] of Object.entries(given)) {
-    const field = FIELDS[flag] ?? FIELDS[flag.replace(/^(peer|client)-/, '')];
-    if (field === undefined) others[flag] = value;
-    else (sections[`${flag.startsWith('peer-') ? 'peer' : 'client'}-transport-security`] ??= {})[field] = value;
-  }
-  return JSON.stringify({ ...others, ...sections });
-}
-
-function configureWith(flags: readonly string[], env: Record<string, string> = {}, file = ''): Configuration {
-  return configure({ commandLine: parseCommandLine(flags), env, readFile: () => file });
-}
-
-/** Returns a function for each source that can express the settings. etcd takes an empty variable for an unset one. */
-function sourcesOf(given: Given): (() => Configuration)[] {
-  const texts = Object.entries(given).map(([flag, value]) => [flag, String(value)] as const);
-  const env = Object.fromEntries(texts.map(([flag, text]) => [environmentName(flag), text]));
-  const sources = [() => configureWith(['--config-file=file'], {}, fileOf(given))];
-  if (texts.some(([flag]) => findFlag(flag) === undefined)) return sources;
-  sources.push(() => configureWith(texts.map(([flag, text]) => `--${flag}=${text}`)));
-  return texts.some(([, text]) => text === '') ? sources : [...sources, () => configureWith([], env)];
-}
 
 async function addressesOf({ secure = [], hasPeer }: Row): Promise<Given> {
   const ports = await lastingPorts(3);
