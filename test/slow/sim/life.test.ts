@@ -16,6 +16,17 @@ it.each(seeds(byDepth({ gate: 40, full: 150, soak: 1000 })).slice(QUICK_SEEDS))(
   },
 );
 
+// Other faults usually depose such a leader again before its revocations have timed out.
+it.each(seeds(byDepth({ gate: 5, full: 20, soak: 200 })))(
+  'a leader that is cut off while many leases expire, and then leads again, revokes no renewed lease (seed %i)',
+  async (seed) => {
+    const storm = { faults: ['isolate and return'], sources: 1, syncMs: 5, stallRate: 0 } as const;
+    const calm = { members: 3, clients: 1, watchers: 0, changesMembers: false, firstQuotaBytes: undefined };
+    const life = await live({ ...specOf(seed), ...calm, hasLeaseCrowds: true, storm });
+    expect(problemsOf(life), life.faults.join('; ')).toEqual([]);
+  },
+);
+
 // An empty history would pass every check.
 it('a simulated run does real work, and repeats from its seed', async () => {
   const runs = [];
