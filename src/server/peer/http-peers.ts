@@ -16,8 +16,6 @@ import type { PeerTls } from './tls-agent.ts';
 import { sendSnapshot } from './send-snapshot.ts';
 import { PeerUrls } from './urls.ts';
 
-export type { PeerTls };
-
 export interface HttpPeersOptions {
   readonly clock: Clock;
   readonly log: LogSink;

@@ -6,4 +6,4 @@
  *
  * {@link HttpPeers} is the network of one member. The listener on the member's peer URLs passes requests to `handle`.
  */
-export { HttpPeers, type PeerTls } from './http-peers.ts';
+export { HttpPeers } from './http-peers.ts';
