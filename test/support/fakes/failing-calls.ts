@@ -45,7 +45,7 @@ export async function withFailingCall<Result>(
     return { result: await work(), calls };
   } finally {
     Object.assign(nodeFiles, original);
-    statFiles.stat = original.stat;
+    statFiles.stat = (path) => original.stat(path);
   }
 }
 

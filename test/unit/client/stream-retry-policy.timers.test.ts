@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { Deadline } from '../../../src/base/index.ts';
-import { type StreamKind, StreamRetryPolicy } from '../../../src/client/stream-retry-policy.ts';
+import { StreamRetryPolicy } from '../../../src/client/stream-retry-policy.ts';
 import { GrpcError, OwnFailureCode, StatusCode, TransportFailure } from '../../../src/protocol/grpc/index.ts';
 
 beforeEach(() => {
@@ -18,13 +18,13 @@ const reset = transport(StatusCode.ResourceExhausted, 'ENHANCE_YOUR_CALM');
 const page = transport(StatusCode.Unimplemented, OwnFailureCode.ForeignResponse);
 const stale = error(StatusCode.Unauthenticated, 'etcdserver: invalid auth token');
 
-function recoveryOf({ isLasting = true, lasting = 'watch' as StreamKind, isClosed = false, renews = false } = {}) {
+function recoveryOf({ isLasting = true, renewsLease = false, isClosed = false, renews = false } = {}) {
   const renewToken = vi.fn(async (_: GrpcError, renewals: number) => renews && renewals === 0);
   const stalled = vi.fn();
   return {
     recovery: new StreamRetryPolicy(
       { renewToken, isClosed, stalled, maxLearnerRefusals: 3, beforeRetry: () => {}, hasUser: false },
-      isLasting ? lasting : 'read',
+      renewsLease ? 'renewal' : isLasting ? 'watch' : 'read',
     ),
     renewToken,
     stalled,
@@ -47,7 +47,7 @@ describe('StreamRetryPolicy', () => {
     [error(StatusCode.PermissionDenied, 'etcdserver: permission denied'), false],
     [error(StatusCode.NotFound, 'etcdserver: requested lease not found'), false],
   ])('only a refusal ends the renewals of a lease: %s', async (failure, goesOn) => {
-    expect(await after(recoveryOf({ lasting: 'renewal' }).recovery, failure)).toBe(goesOn ? 'again' : failure);
+    expect(await after(recoveryOf({ renewsLease: true }).recovery, failure)).toBe(goesOn ? 'again' : failure);
   });
 
   it.each([
