@@ -1,5 +1,6 @@
 /** A home folder that cannot be read, as on a dead mount. */
 import { beforeEach, expect, it, onTestFinished, vi } from 'vitest';
+import { nodeFiles } from '../../../../../src/base/files/node-files.ts';
 import { statFiles } from '../../../../../src/base/files/system-files.ts';
 import { FileError } from '../../../../../src/base/index.ts';
 import { runCli } from '../../../../support/cli.ts';
@@ -14,11 +15,13 @@ const run = (line: string, env = {}) =>
   runCli(line.split(' '), new KeyStore({ a: '1' }).client, { env: { ...home.env, ...env } });
 
 it.each(['get a', 'put a 2', MIRROR])('`%s` is refused, and works in both ways that its error shows', async (line) => {
-  const stat = vi.spyOn(statFiles, 'stat').mockImplementation((path) => {
-    if (path.startsWith(home.path)) throw new FileError('stat', path, 'ENOTCONN', 'socket is not connected');
-    return undefined;
-  });
-  onTestFinished(() => stat.mockRestore());
+  for (const files of [statFiles, nodeFiles]) {
+    const stat = vi.spyOn(files, 'stat').mockImplementation((path) => {
+      if (path.startsWith(home.path)) throw new FileError('stat', path, 'ENOTCONN', 'socket is not connected');
+      return undefined;
+    });
+    onTestFinished(() => stat.mockRestore());
+  }
   expect(await run(line)).toMatchObject({
     code: 1,
     err: expect.stringContaining('add --context="" or set ETCDCTL_CONTEXT=""'),
