@@ -121,9 +121,12 @@ describeReleases(RELEASES, 'rescue of data written by etcd', (release) => {
           const isEqual = isDeepStrictEqual(result?.model, history.model);
           const isRight = name === 'after' || name === 'origin';
           const isUsed = result?.database === '/data/old.db';
+          const hasKeys = database !== 'missing' && database !== 'reused root of the keys';
           const broken = {
             refused: isRight && !result,
-            'not exact': name === 'after' && !(result?.verdict === 'exact' && isEqual),
+            // A restored log may repeat the values of an earlier backup, so only the database's keys can confirm the backup.
+            'not exact': name === 'after' && hasKeys && result?.verdict !== 'exact',
+            'not equal': name === 'after' && !isEqual,
             'called complete': result && result.verdict !== 'doubtful' && !isEqual,
             'unused in silence': result && !isUsed && !result.warnings.join().includes('old.db'),
             'lacks keys of the log':
