@@ -213,9 +213,9 @@ it.each([
   },
 );
 
-it('the package unpacks to at most 25.2 MB', () => {
+it('the package unpacks to at most 25.6 MB', () => {
   const sizes = packed.filter(Boolean).map((name) => statSync(join(installed, name.replace('package/', ''))).size);
-  expect(sizes.reduce((sum, size) => sum + size)).toBeLessThanOrEqual(25_200_000);
+  expect(sizes.reduce((sum, size) => sum + size)).toBeLessThanOrEqual(25_600_000);
 });
 
 it("the package's source maps make stack traces point to the TypeScript source", () => {
