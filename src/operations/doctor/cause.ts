@@ -7,6 +7,8 @@ import { flatMapAsync } from './lists.ts';
 import type { Brief, CheckName, Level, Values } from './report.ts';
 import type { Fix } from './fix.ts';
 
+export type Fault = Readonly<Record<string, string | number | readonly string[]>>;
+
 /** One occurrence of a cause. */
 export interface Detection {
   /** Absent if the finding concerns the whole cluster or this client. */
@@ -23,6 +25,8 @@ export interface Detection {
   readonly logged?: Pick<LogEvent, 'rule' | 'line'> | undefined;
   /** The errors with which etcd would end, if the detection infers a failed start from the node's state. */
   readonly predicts?: readonly (RuleName | RegExp)[] | undefined;
+  /** The wrong values, for each fault that the text names. The trial of a fix tells old and new faults apart by them. */
+  readonly faults?: readonly Fault[] | undefined;
   /** Whether this occurrence is only advice, although its cause is a warning. */
   readonly isAdvice?: boolean | undefined;
   /** The detection is left out if another check reports a failure with one of these codes in the same subject. */

@@ -141,6 +141,17 @@ export const stepsOf = (fix: Fix | undefined): Step[] => partsOf(fix).filter(isS
 export const editsOf = (fix: Fix | undefined): Edits =>
   Object.fromEntries(stepsOf(fix).flatMap((step) => (step.kind === 'edit' ? Object.entries(step.edits) : [])));
 
+/** Says that the word, wherever the new values of the step have it, is for the user to replace. */
+export const withPlaceholder = (placeholder: string, step: EditStep): EditStep => ({ ...step, placeholder });
+
+/** The flags whose new values the user has to complete. */
+export const openFlagsOf = (fix: Fix | undefined): string[] =>
+  stepsOf(fix).flatMap((step) => {
+    if (step.kind !== 'edit' || step.placeholder === undefined) return [];
+    const { edits, placeholder } = step;
+    return Object.keys(edits).filter((flag) => edits[flag]?.includes(placeholder));
+  });
+
 /** What is printed: words, a command, or an item in a list of edits. */
 type Piece = string | CommandPart | { readonly kind: 'item'; readonly text: string };
 

@@ -2,6 +2,7 @@
  * Tries each fix that edits the member's definition, before it is printed. The edits are applied to a copy of the
  * settings, and the checks of a definition run again as if the member were about to start with that copy.
  */
+import { isDeepStrictEqual } from 'node:util';
 import {
   type DataDirectory,
   type Edits,
@@ -12,24 +13,28 @@ import {
   withEdits,
 } from '../../host/machine/facts/index.ts';
 import { catalogue } from './catalogue.ts';
-import { listed } from './cause.ts';
+import { type Fault, listed } from './cause.ts';
 import type { FindingCode } from './codes.ts';
 import type { Facts } from './evidence/facts.ts';
 import { situations } from './evidence/node/situation.ts';
 import { flatMapAsync } from './lists.ts';
 import type { Found } from './ranking.ts';
-import { editsOf, type Fix, phrase } from './fix.ts';
+import { editsOf, type Fix, openFlagsOf, phrase } from './fix.ts';
 
 /** The causes that a definition alone can have, and with which etcd does not start. */
 const OBSTACLES: readonly FindingCode[] = ['setting-refused', 'address-not-on-node', 'initial-cluster-differs'];
-/** A value in capitals, such as FILE, is for the user to fill in. */
-const PLACEHOLDER = /^[A-Z]+$|\/\/ADDRESS:/;
+
+interface Obstacle {
+  readonly code: FindingCode;
+  readonly fault: Fault;
+  readonly text: string;
+}
 
 /** Adds the list of edits to a finding, or replaces a fix whose edits do not pass. */
 export async function tried(facts: Facts, found: Found): Promise<Found> {
   const edits = editsOf(found.fix);
   if (facts.node === undefined || Object.keys(edits).length === 0) return found;
-  const objection = await objectionTo(edits, found.code, facts);
+  const objection = await objectionTo(edits, found, facts);
   if (objection !== undefined) return { ...found, fix: withoutEdits(edits, objection) };
   return {
     ...found,
@@ -42,12 +47,12 @@ function withoutEdits(edits: Edits, objection: string): Fix {
   return phrase`correct ${flags.join(', ')} by hand, and run doctor again before you start etcd. doctor has tried its usual edit on a copy, and then ${objection}`;
 }
 
-/** Returns why the edits are no repair, or undefined if they pass. @param code the cause that they should cure */
-async function objectionTo(edits: Edits, code: FindingCode, facts: Facts): Promise<string | undefined> {
+/** Returns why the edits of a finding's fix are no repair, or undefined if they pass. */
+async function objectionTo(edits: Edits, { code, fix }: Found, facts: Facts): Promise<string | undefined> {
   const [situation] = await situations(facts);
   if (situation === undefined) return undefined;
   const { node, other, stored } = situation;
-  const edited = withoutPlaceholders(withEdits(node.settings, edits), edits);
+  const edited = withUnknownValues(withEdits(node.settings, edits), openFlagsOf(fix));
   // A member that joins takes its list from the running cluster, and etcd refuses any other list.
   const joins = other !== undefined && valueOf(edited, 'initial-cluster-state') === 'existing';
   const dropped = joins ? [] : droppedMembers(node.settings, edited);
@@ -57,17 +62,18 @@ async function objectionTo(edits: Edits, code: FindingCode, facts: Facts): Promi
   const obstaclesOf = (settings: MemberSettings) => obstacles(facts, aboutToStart(node, settings, isNew));
   const [before, after] = await Promise.all([obstaclesOf(node.settings), obstaclesOf(edited)]);
   // The definition may have further faults, which have findings of their own.
-  const added = after.find(({ text }) => !before.some((each) => each.text.includes(text)));
+  const added = after.find((each) => !isAmong(before, each));
   const own = before.filter((each) => each.code === code);
-  const remains = own.every(({ text }) => after.some((each) => each.text === text)) ? own[0] : undefined;
+  const remains = own.every((each) => isAmong(after, each)) ? own[0] : undefined;
   return (added ?? remains)?.text;
 }
 
+const isAmong = (all: readonly Obstacle[], { code, fault }: Obstacle): boolean =>
+  all.some((each) => each.code === code && isDeepStrictEqual(each.fault, fault));
+
 /** The value of a placeholder is not known, so no check judges it. */
-function withoutPlaceholders(member: MemberSettings, edits: Edits): MemberSettings {
-  const settings = member.settings.map((each) =>
-    Object.hasOwn(edits, each.flag) && PLACEHOLDER.test(edits[each.flag] ?? '') ? { ...each, value: undefined } : each,
-  );
+function withUnknownValues(member: MemberSettings, flags: readonly string[]): MemberSettings {
+  const settings = member.settings.map((each) => (flags.includes(each.flag) ? { ...each, value: undefined } : each));
   return { ...member, settings };
 }
 
@@ -99,13 +105,13 @@ function aboutToStart(node: LocalNode, settings: MemberSettings, isNew: boolean)
   };
 }
 
-function obstacles(facts: Facts, node: LocalNode): Promise<{ code: FindingCode; text: string }[]> {
+function obstacles(facts: Facts, node: LocalNode): Promise<Obstacle[]> {
   const alone: Facts = { ...facts, node, members: [], states: async () => [] };
   return flatMapAsync(
     catalogue.filter(({ code }) => OBSTACLES.includes(code)),
     async ({ code, detect }) => {
       const found = await Promise.all([detect.node ?? []].flat().map(async (each) => each(alone)));
-      return listed(found).map(({ text }) => ({ code, text }));
+      return listed(found).flatMap(({ text, faults = [{}] }) => faults.map((fault) => ({ code, fault, text })));
     },
   );
 }

@@ -197,6 +197,8 @@ export interface ControlStep {
 export interface EditStep {
   readonly kind: 'edit';
   readonly edits: Edits;
+  /** A word in the new values, such as FILE, that the user has to replace. */
+  readonly placeholder?: string;
   /** The instruction, or the heading of `list`. It is empty if nothing changes. */
   readonly text: string;
   /** The instructions for the single edits, if there are several. */

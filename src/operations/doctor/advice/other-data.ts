@@ -7,7 +7,7 @@ import type { Facts } from '../evidence/facts.ts';
 import { servesApiServer } from '../evidence/node/other-data.ts';
 import type { Situation } from '../evidence/node/situation.ts';
 import { haveSameItems } from '../evidence/urls.ts';
-import { command, type Fix, inline, inTurn, phrase } from '../fix.ts';
+import { command, type Fix, inline, inTurn, phrase, withPlaceholder } from '../fix.ts';
 import { timeText } from '../times.ts';
 
 const MAX_NAMED_STORES = 3;
@@ -51,7 +51,8 @@ export function useStore({ node, now }: Situation, store: OtherStore): Fix {
   const walDir = isTaken ? 'LOG-FOLDER' : store.walDir;
   const lost =
     walDir === 'LOG-FOLDER' ? ", with that database's log (if it is lost, restore the database instead)" : '';
-  const withLog = walDir === present ? undefined : phrase`${advice.change({ 'wal-dir': walDir })}${lost}`;
+  const edit = withPlaceholder('LOG-FOLDER', advice.change({ 'wal-dir': walDir }));
+  const withLog = walDir === present ? undefined : phrase`${edit}${lost}`;
   const access = accessCommand && phrase`run ${command(accessCommand)}`;
   if (own === memberDir) return inTurn(access, withLog);
   if (dataDir !== undefined && !isGenerated)

@@ -14,11 +14,11 @@ import {
   valueOf,
 } from '../../../host/machine/facts/index.ts';
 import type { Detection } from '../cause.ts';
-import { type Fix, inline, phrase } from '../fix.ts';
+import { type Fix, inline, phrase, withPlaceholder } from '../fix.ts';
 import { LISTEN_FLAGS } from '../evidence/node/ports.ts';
 import { IMITATED_SERIES } from '../../../base/etcd/releases.ts';
 
-export interface Refusal extends Pick<Detection, 'predicts'> {
+export interface Refusal extends Pick<Detection, 'predicts' | 'faults'> {
   readonly text: string;
   readonly fix: Fix;
 }
@@ -63,7 +63,7 @@ export function refusalOf(mistake: SettingMistake, { advice }: LocalNode): Refus
     // A URL can contain a password.
     const value = mistake.type === 'urls' ? 'value' : `value ${JSON.stringify(setting.value)}`;
     const text = `etcd refuses the ${value} of ${setting.name}, which takes ${TYPES[mistake.type]}`;
-    const fix = advice.change({ [setting.flag]: withoutUnit(setting) ?? 'VALUE' });
+    const fix = withPlaceholder('VALUE', advice.change({ [setting.flag]: withoutUnit(setting) ?? 'VALUE' }));
     return { text, fix, predicts: ['invalid-value', /unmarshal|pars(e|ing)|URL (scheme|address|must)/] };
   }
   if (mistake.kind !== 'unknown' || setting.kind !== 'flag') return undefined;
@@ -99,6 +99,7 @@ export function refusedListeners({ settings }: LocalNode): Refusal[] {
         text: `its --${flag} has the name ${host}, but etcd listens only at IP addresses`,
         fix: `replace ${host} with its IP address in --${flag}`,
         predicts: ['name-in-listen-url'],
+        faults: [{ flag, host }],
       }),
     ),
     ...(sharesPorts ? [] : overlapping).map(
@@ -106,6 +107,7 @@ export function refusedListeners({ settings }: LocalNode): Refusal[] {
         text: `it listens at port ${port} of all addresses and of ${host} too, so it fails with "address already in use"`,
         fix: `remove the URL with ${host} from --${flag}`,
         predicts: ['port-in-use'],
+        faults: [{ host, port }],
       }),
     ),
   ];
@@ -125,7 +127,7 @@ function timing({ settings, advice }: LocalNode): Refusal[] {
   const heartbeat = minMs > wantedMs && { 'heartbeat-interval': String(wantedMs / 10) };
   const text = `its election timeout is ${electionMs} ms, but etcd starts only if that is at least ${MIN_HEARTBEATS} heartbeat intervals (${minMs} ms) and at most ${MAX_ELECTION_MS} ms`;
   const fix = advice.change({ ...heartbeat, 'election-timeout': String(wantedMs) });
-  return [{ text, fix, predicts: [/election-timeout/] }];
+  return [{ text, fix, predicts: [/election-timeout/], faults: [{ electionMs, minMs }] }];
 }
 
 function missingPair(node: LocalNode, side: 'client' | 'peer'): Refusal[] {
@@ -144,11 +146,14 @@ function missingPair(node: LocalNode, side: 'client' | 'peer'): Refusal[] {
       each.kind === 'misplaced' && each.setting.name.startsWith('peer-') === (side === 'peer') ? each.setting.name : [],
     );
   const predicts = ['tls-without-certificate'] as const;
-  if (!keys.some((key) => missing.includes(key.replace(/(client-)?transport-security\./, ''))))
-    return [{ text, fix: advice.change(Object.fromEntries(missing.map((flag) => [flag, 'FILE']))), predicts }];
+  const faults = missing.map((flag) => ({ missing: flag }));
+  if (!keys.some((key) => missing.includes(key.replace(/(client-)?transport-security\./, '')))) {
+    const files = advice.change(Object.fromEntries(missing.map((flag) => [flag, 'FILE'])));
+    return [{ text, fix: withPlaceholder('FILE', files), predicts, faults }];
+  }
   const section = `${side}-transport-security`;
   const surplus = keys.some((key) => key.includes('.')) ? `${section}.` : prefix;
   const fix = `in ${settings.configFile}, move ${keys.join(', ')} into the section ${section}${surplus && `, without the prefix "${surplus}"`}`;
   const reason = 'etcd ignores TLS settings at the top level of its configuration file';
-  return [{ text: `${text}, because ${reason}`, fix, predicts }];
+  return [{ text: `${text}, because ${reason}`, fix, predicts, faults }];
 }

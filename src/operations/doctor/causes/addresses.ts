@@ -17,7 +17,7 @@ import type { Situation } from '../evidence/node/situation.ts';
 import { peerUrlFaults } from '../evidence/peers.ts';
 import { addressOf, isLocalhost, withHost, withOtherScheme } from '../evidence/urls.ts';
 import { flatMapAsync } from '../lists.ts';
-import { type Fix, inline, joined, phrase, stop, variant } from '../fix.ts';
+import { type Fix, inline, joined, phrase, stop, variant, withPlaceholder } from '../fix.ts';
 import { joinStep, MOVE_DATA, updateCommand } from '../advice/rejoin.ts';
 import { onItsHost } from '../advice/reach.ts';
 
@@ -34,7 +34,7 @@ function moveFix({ node: { settings, advice }, isRunning, stored }: Situation, {
   const entries = stored?.kind === 'member' || owner !== undefined ? [] : initialCluster(settings);
   const isListed = entries.some(({ url }) => hostOf(url) === host);
   const list = isListed && { 'initial-cluster': entries.map(({ name, url }) => `${name}=${moved(url)}`).join(',') };
-  const edits = advice.change({ ...Object.fromEntries(changes), ...list });
+  const edits = withPlaceholder('ADDRESS', advice.change({ ...Object.fromEntries(changes), ...list }));
   const same = isListed && entries.length > 1 ? `; ${SAME_LIST}` : '';
   const choice = candidates.length > 1 ? `with one of ${candidates.join(', ')} as ADDRESS, ` : '';
   const lead =
@@ -55,6 +55,7 @@ export const addressNotOnNode = failure('address-not-on-node', {
       fix: moveFix(fault, fault),
       predicts: ['address-not-on-node', 'k3s-address-changed'],
       values: { host: fault.host },
+      faults: [{ host: fault.host }],
     })),
     when(addressFaults, 'advertised-dead', async (fault) => {
       const { node, settings, flag, listenFlag, url, move } = fault;
@@ -71,7 +72,8 @@ export const addressNotOnNode = failure('address-not-on-node', {
           ? phrase`${advice.change({ [flag]: reachable })}; then ${advice.restart}`
           : phrase`make the flags agree, or make etcd listen at that URL too: ${advice.change({ [listenFlag]: `${listened},${bindable}` })}; then ${advice.restart}`;
       const text = `its --${flag} has ${url}, where nothing answers; the member listens at ${listened}`;
-      return { level: 'warn', text, fix: move ? moveFix(fault, move) : agree, values: { host: hostOf(url) } };
+      const fix = move ? moveFix(fault, move) : agree;
+      return { level: 'warn', text, fix, values: { host: hostOf(url) }, faults: [{ flag, url }] };
     }),
   ],
 });

@@ -10,7 +10,7 @@ import { type Situation, situations } from '../evidence/node/situation.ts';
 import { idOf, isSameSubject } from '../evidence/subject.ts';
 import { isLocalhost, withHost } from '../evidence/urls.ts';
 import { filterAsync } from '../lists.ts';
-import { type Fix, inline, inTurn, onHost, phrase } from '../fix.ts';
+import { type Fix, inline, inTurn, onHost, phrase, withPlaceholder } from '../fix.ts';
 import { CERTIFICATES } from '../advice/log-wording/wording.ts';
 
 const isUnspecified = (url: string): boolean => addressOf(url) !== undefined && isWildcard(hostOf(url));
@@ -43,10 +43,11 @@ export const clientUrlLocal = warning('client-url-local', {
     const kept = clientURLs.filter((url) => !isLocalhost(url));
     const value = kept.length > 0 ? kept.join(',') : suggested;
     const { advice } = situation?.node ?? {};
+    const edit = advice && withPlaceholder('ADDRESS', advice.change({ 'advertise-client-urls': value }));
     return {
       text: `${outside === undefined ? '' : `answers at ${outside}, but `}advertises ${isOnlyLocal ? 'only ' : ''}${wrong.join(',')}, so clients that take their endpoints from the member list connect to their own host instead of this member`,
       fix: advice
-        ? phrase`advertise an address that its clients can reach: ${inTurn(advice.change({ 'advertise-client-urls': value }), advice.restart)}`
+        ? phrase`advertise an address that its clients can reach: ${inTurn(edit, advice.restart)}`
         : onHost(
             `restart it with an address that its clients can reach, such as ${flagWord('advertise-client-urls', value)}`,
           ),

@@ -16,7 +16,8 @@ function refusals({ node, isRunning }: Situation, refused: readonly Refusal[], s
   const text = `${isRunning ? 'its next start fails: ' : ''}${refused.map((each) => each.text).join('; ')}${suffix}`;
   const steps = [...refused.map(({ fix }) => fix), node.advice.reload, isRunning ? undefined : node.advice.start];
   const predicts = refused.every((each) => each.predicts) ? refused.flatMap((each) => each.predicts ?? []) : undefined;
-  return refused.length > 0 && { text, fix: inTurn(...steps), predicts };
+  const faults = refused.flatMap((each) => each.faults ?? []);
+  return refused.length > 0 && { text, fix: inTurn(...steps), predicts, faults };
 }
 
 /** The running process shows that etcd accepts the settings that it has, so only other settings can be refused. */

@@ -9,7 +9,7 @@ import { restoreOneFile, unlessRestoring } from '../advice/restore.ts';
 import { saveAndCompare, sidesHere } from '../advice/two-clusters.ts';
 import { type Detection, failure, when } from '../cause.ts';
 import { type Facts, voterStates } from '../evidence/facts.ts';
-import { type StoredMember, valueOf } from '../../../host/machine/facts/index.ts';
+import { listOf, type StoredMember, valueOf } from '../../../host/machine/facts/index.ts';
 import { hasFormed } from '../evidence/list-change.ts';
 import { membershipFaults } from '../evidence/node/membership.ts';
 import { isSetAside, otherData } from '../evidence/node/other-data.ts';
@@ -158,8 +158,12 @@ export const initialClusterDiffers = failure('initial-cluster-differs', {
     when(membershipFaults, 'own-entry-differs', (fault) => {
       const { settings, advice } = fault.node;
       const { text, edits, elsewhere } = ownEntryRepair(settings, fault);
+      const { name, ownUrls } = fault;
+      const faults = [
+        ownUrls.length === 0 ? { name } : { ownUrls, advertised: listOf(settings, 'initial-advertise-peer-urls') },
+      ];
       const byHand = `nothing shows which setting is wrong. Both --initial-advertise-peer-urls and its entry of --initial-cluster need the URL at which the other members reach it`;
-      return { text, fix: inTurn(edits ? advice.change(edits) : byHand, elsewhere, advice.start) };
+      return { text, fix: inTurn(edits ? advice.change(edits) : byHand, elsewhere, advice.start), faults };
     }),
   ],
   members: when(silentConditions, 'never-formed', neverFormed),

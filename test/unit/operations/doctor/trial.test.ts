@@ -14,7 +14,7 @@ const CLONED = { name: 'db', 'initial-cluster': listOf('db', 'db', 'db') };
 
 /** Returns the fix that is printed if a cause proposes these edits. */
 async function proposing(flags: Flags, code: FindingCode, edits: Edits): Promise<string | undefined> {
-  const fix = phrase`set ${{ kind: 'edit', edits, text: '--something, in any words' }}`;
+  const fix = phrase`set ${{ kind: 'edit', edits, placeholder: 'ADDRESS', text: '--something, in any words' }}`;
   return fixText((await tried(newMember(flags), { check: 'node', level: 'fail', code, text: '', fix })).fix ?? '');
 }
 
@@ -51,6 +51,7 @@ describe('the trial of a fix', () => {
     ['listens at a name', {}, { 'listen-peer-urls': 'https://m1.example:2380' }, /only at IP addresses/],
     ['listens twice at one port', {}, { 'listen-metrics-urls': 'http://0.0.0.0:2379' }, /already in use/],
     ['makes the election timeout too short', {}, { 'heartbeat-interval': '500' }, /election timeout/],
+    ['gives it a name in capitals that the list lacks', {}, { name: 'MASTER' }, /lacks its name MASTER/],
     ['leaves its own cause as it is', { 'election-timeout': '10' }, { 'snapshot-count': '5' }, /election timeout/],
   ] as const)('doctor withholds an edit that %s', async (_, flags, edits, objection) => {
     const fix = await proposing(flags, 'setting-refused', edits);
@@ -63,6 +64,14 @@ describe('the trial of a fix', () => {
       'cures its cause, although the definition has another fault',
       { 'election-timeout': '10', name: 'x' },
       { 'election-timeout': '1000' },
+    ],
+    [
+      'cures the second of three faults that one finding names',
+      {
+        'listen-peer-urls': 'https://a.example:2380',
+        'listen-client-urls': 'https://b.example:2379,https://c.example:2379,https://d.example:2379',
+      },
+      { 'listen-client-urls': 'https://b.example:2379,https://d.example:2379' },
     ],
     ['has a placeholder', {}, { 'initial-advertise-peer-urls': 'https://ADDRESS:2380' }],
   ] as const)('doctor prints an edit that %s', async (_, flags, edits) => {

@@ -12,7 +12,7 @@ import { currentSettings } from '../../evidence/node/identity.ts';
 import { timeText } from '../../times.ts';
 import { fileTitle, unloadedTitle } from './titles.ts';
 import { fileOf, isSet, type LocalNode } from '../../../../host/machine/facts/index.ts';
-import { bare, inTurn, phrase } from '../../fix.ts';
+import { bare, inTurn, phrase, withPlaceholder } from '../../fix.ts';
 
 /** The file is sound, so the setting that names it is more likely wrong than the file. */
 function misnamedFile({ holds, path, role }: Unloaded, node: LocalNode): Detection | false {
@@ -24,7 +24,7 @@ function misnamedFile({ holds, path, role }: Unloaded, node: LocalNode): Detecti
   const beside = holds === 'certificate' ? [`${stem}.key`, `${stem}-key.pem`] : [];
   const key = beside.find((each) => role && hasKeyOf(node, role, settings.pathOf(each)));
   const correct = inTurn(
-    advice.change({ [setting.flag]: key ?? 'FILE' }),
+    key ? advice.change({ [setting.flag]: key }) : withPlaceholder('FILE', advice.change({ [setting.flag]: 'FILE' })),
     advice.reload,
     node.process ? advice.restart : advice.start,
   );
