@@ -10,7 +10,8 @@ const ALPN_H2 = Buffer.from('\x02h2');
 
 /**
  * Connects with Bun's socket API, with the same options and checks as the Node dialer. The standalone build uses this
- * class instead of the dialer in grpc/.
+ * class instead of the dialer in grpc/, because loading `node:net` and `node:tls` is slow. A failed attempt is repeated
+ * with those modules, so that the errors are the same as on Node.js.
  */
 export class Dialer extends NodeDialer {
   protected override connect(): ClientSocket {

@@ -29,7 +29,7 @@ const { symbols: kernel32 } = dlopen<Kernel32>('kernel32.dll', {
   CloseHandle: { args: ['i64'], returns: 'i32' },
 });
 
-/** The standalone build for Windows uses this function instead of the version that relies on libuv's flags. */
+/** The standalone build for Windows uses this function, because Bun ignores libuv's flag for an unshared file. */
 export const openUnshared: typeof openWithLibuv = (path, isTemporary) => {
   const name = Buffer.from(`${toNamespacedPath(path)}\0`, 'utf16le');
   const [how, flags] = isTemporary ? [OPEN_ALWAYS, FILE_FLAG_DELETE_ON_CLOSE] : [OPEN_EXISTING, 0];
