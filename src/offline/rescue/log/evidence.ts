@@ -34,6 +34,11 @@ export interface Tested {
 export interface Evidence {
   /** The database records whose value appears in a put in the log. */
   readonly confirmed: readonly Row[];
+  /**
+   * The confirmed records that match an update of an earlier revision, after which the log has as many writes as the
+   * database has revisions.
+   */
+  readonly updated: readonly Row[];
   /** The database records that a put in the log wrote, but whose stored value differs from that put's value. */
   readonly altered: ReadonlyMap<Row, PutPosition>;
   /**
@@ -121,11 +126,13 @@ function conclude(
   const unexplained: Row[] = [];
   const similar: Row[] = [];
   const lostAt: Position[] = [];
+  const isCounted = (row: Row, put: Position | undefined): boolean =>
+    put !== undefined && database.revision - records.main(row) === BigInt(traces.position.writes - put.writes);
   // Whether a put that resembles a database record has probably succeeded. An update of an existing key usually
   // succeeds, because it fails only in a race with another client. Any other put has probably succeeded if the log has
   // as many writes after the put as the database has revisions after the record.
-  const hasProbablySucceeded = (row: Row, { isUpdate, writes }: NonNullable<Trace['closest']>): boolean =>
-    isUpdate || database.revision - records.main(row) === BigInt(traces.position.writes - writes);
+  const hasProbablySucceeded = (row: Row, put: NonNullable<Trace['closest']>): boolean =>
+    put.isUpdate || isCounted(row, put);
   live.forEach((row, i) => {
     const trace = traces.byKey.get(records.keyId(row));
     const refutation = trace?.isRefuted ? traces.refutationOf(trace) : undefined;
@@ -146,7 +153,8 @@ function conclude(
     if (refutation) missing.set(id, refutation);
   }
   const loss = locateLoss(database, anchors, traces, [...lostAt, ...missing.values()]);
-  return { confirmed, altered, outdated, missing: [...missing.keys()], unexplained, similar, ...loss };
+  const updated = confirmed.filter((row) => isCounted(row, traces.byKey.get(records.keyId(row))?.equalUpdate));
+  return { confirmed, updated, altered, outdated, missing: [...missing.keys()], unexplained, similar, ...loss };
 }
 
 /** @param positions the log entries whose records the database lacks */

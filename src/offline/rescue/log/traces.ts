@@ -41,6 +41,8 @@ export interface Trace {
   isRepeated?: boolean;
   /** Whether one such put does not depend on the key's absence or value. A put that does may well have failed. */
   hasPlainEqual?: boolean;
+  /** The last such put that requires the key to have a certain revision, which is lower than the record's revision. */
+  equalUpdate?: Position;
   /** The first and the last put after the entry `refutation` whose value equals the key's value in the database. */
   firstEqual?: Position | undefined;
   lastEqual?: Position | undefined;
@@ -222,6 +224,7 @@ export class Traces {
       trace.isRefuted = false;
       trace.isRepeated = trace.lastEqualIndex !== undefined;
       trace.hasPlainEqual ||= requiresKey || operationsOf(entry).compares.length === 0;
+      if (requiresKey) trace.equalUpdate = this.position;
       trace.lastEqualIndex = this.position.index;
       trace.firstEqual ??= this.position;
       trace.lastEqual = this.position;

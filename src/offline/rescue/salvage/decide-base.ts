@@ -16,6 +16,8 @@ export interface LogEvidence {
   readonly endsBeforeBackup: boolean;
   /** Whether `snapshot restore` created the log. */
   readonly isRestored: boolean;
+  /** Whether the revisions that clients compared show that the member had the backup's revision at the backup's index. */
+  readonly isRevisionConfirmed: boolean;
 }
 
 /**
@@ -32,8 +34,8 @@ export function relateToLog(log: LogEvidence): LogRelation {
   const fitsAtIndex = confirmedKeys > 0 && contradictedKeys === 0 && entry !== 'other-term' && !log.endsBeforeBackup;
   if (log.isRestored && !fitsAtIndex) return 'origin';
   if (contradictedKeys > confirmedKeys || entry === 'other-term') return 'foreign';
-  // The clients of a restored cluster may put the same values again as before its backup, so only its database is proof.
-  if (log.isRestored) return 'unconfirmed';
+  // The clients of a restored cluster may put the same values again as before its backup, so values alone are no proof.
+  if (log.isRestored && !log.isRevisionConfirmed) return 'unconfirmed';
   return entry === 'fits' && log.isNewestConfirmed ? 'confirmed' : 'unconfirmed';
 }
 

@@ -1,9 +1,14 @@
+import { rawText } from '../../../base/index.ts';
 import { OperationError } from '../../../base/operation-error.ts';
+import type { Compare } from '../../../protocol/wire/index.ts';
 import { META } from '../../../storage/schema/index.ts';
 import { otherBaseHint, salvageCommand } from '../advice.ts';
 import { Buckets } from '../database/buckets.ts';
 import type { Remains } from '../database/remains.ts';
+import { requiredRevision } from '../log/compare.ts';
 import { compareWithLog, contradictedKeys } from '../log/evidence.ts';
+import { operationsOf } from '../log/requests.ts';
+import type { Row } from '../records.ts';
 import type { Steps } from '../workspace.ts';
 import { bumpDoubt, mayHideEnd, withBump } from './bump.ts';
 import { type Candidate, compareKeys, crossCheck } from './cross-check.ts';
@@ -79,10 +84,8 @@ function refuseLaterBase({ options: { toRevision, output } }: Job, base: Remains
   });
 }
 
-function* compareBaseWithLog(
-  { work, log }: Job,
-  base: Remains,
-): Steps<{ relation: LogRelation; contradicted: Uint8Array[] }> {
+function* compareBaseWithLog(job: Job, base: Remains): Steps<{ relation: LogRelation; contradicted: Uint8Array[] }> {
+  const { work, log } = job;
   const { index, term } = base.buckets.position;
   const evidence = yield* compareWithLog(work, log, { ...base, index });
   const { confirmed } = evidence;
@@ -95,8 +98,24 @@ function* compareBaseWithLog(
     entry: entry === undefined ? 'missing' : term > 0n && entry.term !== term ? 'other-term' : 'fits',
     endsBeforeBackup: log.hasCleanEnd && index > log.lastIndex,
     isRestored: log.isRestored,
+    isRevisionConfirmed: log.isRestored && (yield* isComparedLater(job, evidence.updated, index)),
   });
   return { relation, contradicted };
+}
+
+/**
+ * Whether an entry after `index` requires the revision of one of these records. Clients get revisions from the cluster.
+ * So if the log's update of the key requires a lower revision, that update has created the record's revision.
+ */
+function* isComparedLater({ work, log }: Job, updated: readonly Row[], index: bigint): Steps<boolean> {
+  const revisions = new Map(updated.map((row) => [rawText(work.records.key(row)), work.records.main(row)]));
+  const isOfRecord = (compare: Compare): boolean =>
+    revisions.has(rawText(compare.key)) && requiredRevision(compare) === revisions.get(rawText(compare.key));
+  for (const entry of revisions.size > 0 ? log.entries(index + 1n) : []) {
+    if (work.step()) yield;
+    if (operationsOf(entry).compares.some(isOfRecord)) return true;
+  }
+  return false;
 }
 
 /** Returns a backup's buckets as a restore leaves them. The log of the restored cluster then adds the new members. */

@@ -4,6 +4,7 @@ import { updateFile } from '../../../../src/storage/bbolt/index.ts';
 import { encodeUint64 } from '../../../../src/base/index.ts';
 import { AlarmRequest_AlarmAction, AlarmType, Compare_CompareTarget } from '../../../../src/protocol/wire/index.ts';
 import { DB, ENABLE_AUTH, Log, put, type Request, run } from './fixture.ts';
+import { update } from './partial-log.ts';
 
 const key = Buffer.from('a');
 const version = (minor: number): Request => ({ cluster_version_set: { ver: `3.${minor}.0` } });
@@ -173,5 +174,26 @@ describe('a backup of etcd 3.3', () => {
     );
     updateFile('/backup.db', (root) => root.bucket('meta')!.put('consistent_index', encodeUint64(log.index)), files);
     expect((await run(files, { base: '/backup.db' })).verdict).toBe('doubtful');
+  });
+
+  // In the backup, the key a has the revision 3. The backup has no digest, so `unverified` is the best verdict.
+  it.each<[string, Request[], Request[], string]>([
+    ['updates of the revision before and of that revision', [update('a', 2, '1')], [update('a', 3, '2')], 'unverified'],
+    ['an update that has led to another revision', [update('a', 2, '1')], [update('a', 4, '2')], 'doubtful'],
+    ['an update that no later request confirms', [update('a', 2, '1')], [update('b', 3, '2')], 'doubtful'],
+    ['a repeated value, and an outdated update', [put('a', '1')], [update('a', 3, '2')], 'doubtful'],
+    ['updates that repeat the value', [update('a', 3, '1')], [update('a', 3, '2')], 'doubtful'],
+    ['more writes than revisions', [update('a', 2, '1'), put('a', '1')], [update('a', 3, '2')], 'doubtful'],
+  ])('the log of a restored cluster with %s', async (_, before, after, verdict) => {
+    const saved = await new Log().add(version(3), put('a', '0'), put('a', '1')).commit().database();
+    const log = new Log().restored().add(version(3), ...before);
+    const { index } = log;
+    const files = log
+      .add(...after)
+      .commit()
+      .files();
+    files.put('/backup.db', saved);
+    updateFile('/backup.db', (root) => root.bucket('meta')!.put('consistent_index', encodeUint64(index)), files);
+    expect((await run(files, { base: '/backup.db' })).verdict).toBe(verdict);
   });
 });

@@ -15,11 +15,13 @@ describe('relateToLog', () => {
     entry: 'fits',
     endsBeforeBackup: false,
     isRestored: false,
+    isRevisionConfirmed: false,
   };
 
   // The last two columns are the relations to an ordinary log, and to the log of a restored cluster.
   it.each<[string, Partial<LogEvidence>, LogRelation, LogRelation]>([
     ['confirms the newest record', {}, 'confirmed', 'unconfirmed'],
+    ['confirms the revision too', { isRevisionConfirmed: true }, 'confirmed', 'confirmed'],
     ['confirms only older records', { isNewestConfirmed: false }, 'unconfirmed', 'unconfirmed'],
     ['confirms no record', { confirmedKeys: 0, isNewestConfirmed: false }, 'unconfirmed', 'origin'],
     ["lacks the entry at the backup's index", { entry: 'missing' }, 'unconfirmed', 'unconfirmed'],
