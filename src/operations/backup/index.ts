@@ -8,4 +8,4 @@ export { BackupError } from './errors.ts';
 export { type KeptSnapshot, listBackups } from './list.ts';
 export { PartFile, PartFileError } from './part-file.ts';
 export { type BackupOptions, saveBackup, type SavedSnapshot } from './save.ts';
-export { requireSameHistory, requireSavedValues, savedKeys } from './safety-copy.ts';
+export { firstUnsavedKey, lacksValue, requireSameHistory, savedKeys } from './safety-copy.ts';

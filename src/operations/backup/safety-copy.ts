@@ -23,7 +23,7 @@ const unfit = (database: Database, problem: string, cause: string, otherWay = ''
 const foreign = (database: Database, cause: string): OperationError =>
   unfit(database, 'is not a snapshot of this cluster as it is now', cause);
 
-const lacksValue = (database: Database, key: Uint8Array, otherWay?: string): OperationError =>
+export const lacksValue = (database: Database, key: Uint8Array, otherWay?: string): OperationError =>
   unfit(database, 'lacks the present value of a key', `${printable(key)} was written after the snapshot`, otherWay);
 
 interface Dependencies {
@@ -91,19 +91,18 @@ export async function* savedKeys(deps: Dependencies, database: Database, range: 
 }
 
 /**
- * Requires that the snapshot has each value that a command is about to replace or delete.
+ * Returns the first key whose value a command is about to replace or delete, although the snapshot lacks that value.
  * @param changes in the order of their keys. `currentValue` is undefined for a key that does not exist.
- * @throws OperationError `unfit-snapshot`
  */
-export async function requireSavedValues(
+export async function firstUnsavedKey(
   database: Database,
   range: KeyRange,
   changes: Iterable<{ readonly key: Uint8Array; readonly currentValue: Uint8Array | undefined }>,
   signal: AbortSignal,
-): Promise<void> {
+): Promise<Uint8Array | undefined> {
   const { liveKeys } = await import('../../offline/snapshot/index.ts');
   for await (const [change, saved] of joinKeys(listing(changes), liveKeys(database, { range, signal }))) {
-    if (change?.currentValue && !(saved && equalBytes(saved.peek().value, change.currentValue)))
-      throw lacksValue(database, change.key, ', or leave such keys as they are with --skip-conflicts');
+    if (change?.currentValue && !(saved && equalBytes(saved.peek().value, change.currentValue))) return change.key;
   }
+  return undefined;
 }

@@ -11,6 +11,8 @@ import { defragDependencies, explainFailure } from '../defrag/output.ts';
 export interface Saved {
   readonly database: Database;
   readonly revision: bigint;
+  /** Whether this run has saved the snapshot. */
+  readonly isNew: boolean;
 }
 
 /** The estimate errs on the high side, for the other buckets, the branch pages and the overhead of the quota check. */

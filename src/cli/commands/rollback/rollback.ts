@@ -51,6 +51,24 @@ function remedyText({ fits, fitsDefragmented }: NoSpaceError): string {
   return `${problem}, so ${fitsDefragmented ? '' : 'the saved history is compacted and '}each member is defragmented first`;
 }
 
+/**
+ * Refuses an existing file that lacks a value which the plan replaces. A new file gets only a warning, because no snapshot
+ * can keep up with a busy key, and `--free-space` keeps the history after the snapshot.
+ */
+async function checkSavedValues(
+  options: Options,
+  plan: RollbackPlan,
+  saved: Saved,
+  signal: AbortSignal,
+): Promise<string[]> {
+  const { firstUnsavedKey, lacksValue } = await import('../../../operations/backup/index.ts');
+  const key = await firstUnsavedKey(saved.database, options.range, inKeyOrder(plan.changes), signal);
+  if (key === undefined) return [];
+  if (!saved.isNew) throw lacksValue(saved.database, key, ', or leave such keys as they are with --skip-conflicts');
+  const problem = `the snapshot lacks the values that were written after revision ${saved.revision}, as for ${printable(key)}`;
+  return [`${problem}; once they are rolled back, only etcd's history has them`];
+}
+
 /** Builds the plan, checks it, and asks for confirmation. Returns undefined if there is nothing to write. */
 async function prepare(
   context: Context,
@@ -62,10 +80,7 @@ async function prepare(
   const warn = (warnings: readonly string[]): void => warnings.forEach((text) => context.note(`Warning: ${text}`));
   const plan = await makePlan(context, options, state);
   const listed = asListed(plan);
-  if (saved) {
-    const { requireSavedValues } = await import('../../../operations/backup/index.ts');
-    await requireSavedValues(saved.database, options.range, inKeyOrder(plan.changes), signal);
-  }
+  if (saved) warn(await checkSavedValues(options, plan, saved, signal));
   warn(plan.warnings);
   if (plan.deletions !== undefined) warn([deletionLines(options, plan.deletions).join('\n  ')]);
   checkPrefix(context, options, plan);
@@ -192,8 +207,8 @@ async function run(context: Context, options: Options): Promise<void> {
     const { withSavedFirst } = await import('../snapshot/save-first.ts');
     // The plan is made from the saved file, which proves that a second run can finish the job after a compaction.
     const fromFile = { ...options, from: from || saveFirst };
-    await withSavedFirst(context, saveFirst, signal, (database, revision) =>
-      rollBack(context, fromFile, { spool, signal, saved: { database, revision } }),
+    await withSavedFirst(context, saveFirst, signal, (database, revision, isNew) =>
+      rollBack(context, fromFile, { spool, signal, saved: { database, revision, isNew } }),
     );
   } finally {
     spool.close();

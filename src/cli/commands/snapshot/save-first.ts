@@ -28,14 +28,14 @@ async function requireSound(path: string, signal: AbortSignal): Promise<void> {
 /**
  * Saves a snapshot unless the file exists, verifies the file, and lets `work` read it. An existing file is never
  * replaced, because after a first run it may be the only copy of the removed data.
- * @param work gets the revision of the snapshot
+ * @param work gets the revision of the snapshot, and whether this run has saved it
  * @throws {CliError} exit code 5 if the save fails; OperationError if the file does not fit the cluster
  */
 export async function withSavedFirst<T>(
   context: Context,
   path: string,
   signal: AbortSignal,
-  work: (database: Database, revision: bigint) => Promise<T>,
+  work: (database: Database, revision: bigint, isNew: boolean) => Promise<T>,
 ): Promise<T> {
   const exists = isPresent(path);
   await orInterrupted(signal, async () => {
@@ -51,6 +51,6 @@ export async function withSavedFirst<T>(
     );
     if (attempt(() => volumeOf(path).isOverlay))
       context.note(`Warning: ${file} seems to be inside a container, and is lost when the container is removed`);
-    return work(database, revision);
+    return work(database, revision, !exists);
   });
 }

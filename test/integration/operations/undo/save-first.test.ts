@@ -104,11 +104,14 @@ describe.each(members)('--save-first on %s', (_name, start) => {
     expect(await count()).toBe(2n);
   });
 
-  it('rollback --skip-conflicts skips a key that is written while it saves its file', async () => {
+  it.each([
+    ['skips', ['--skip-conflicts'], { out: expect.stringContaining('! /app/busy: skipped') }, 2n],
+    ['reverts, with a warning,', [], { err: expect.stringMatching(/Warning: the snapshot lacks .* \/app\/busy/) }, 1n],
+  ])('rollback %s a key that is written while it saves its file (%s)', async (_, flags, output, left) => {
     const { file, put, rollback, count } = await setUp();
     await put('/app/b', 'mistake');
     let isWritten = false;
-    const result = await rollback(['--to-rev=2', '--skip-conflicts'], async (config) => {
+    const result = await rollback(['--to-rev=2', ...flags], async (config) => {
       const client = await openClient(config);
       const range: Client['kv']['range'] = async (...args) => {
         if (!isWritten && (isWritten = existsSync(file))) await put('/app/busy', 'unsaved');
@@ -116,8 +119,8 @@ describe.each(members)('--save-first on %s', (_name, start) => {
       };
       return { ...client, kv: { ...client.kv, range } };
     });
-    expect(result).toMatchObject({ code: 0, out: expect.stringContaining('! /app/busy: skipped') });
-    expect(await count()).toBe(2n);
+    expect(result).toMatchObject({ code: 0, ...output });
+    expect(await count()).toBe(left);
   });
 
   it.each([[['--free-space']], [['--free-space', '--dry-run']], [['--dry-run']]])(
