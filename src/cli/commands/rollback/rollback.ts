@@ -63,7 +63,11 @@ async function checkSavedValues(
 ): Promise<string[]> {
   const { firstUnsavedKey, lacksValue } = await import('../../../operations/backup/index.ts');
   const key = await firstUnsavedKey(saved.database, options.range, inKeyOrder(plan.changes), signal);
-  if (key === undefined) return [];
+  const skipsForFile =
+    !saved.isNew && options.undoRev.length === 0 && plan.skipped.some(({ reason }) => reason === 'modified');
+  const skipping =
+    'keys that were written after the existing snapshot are skipped; to roll them back, give --save-first=NEW_FILE';
+  if (key === undefined) return skipsForFile ? [skipping] : [];
   if (!saved.isNew) throw lacksValue(saved.database, key, ', or leave such keys as they are with --skip-conflicts');
   const problem = `the snapshot lacks the values that were written after revision ${saved.revision}, as for ${printable(key)}`;
   return [`${problem}; once they are rolled back, only etcd's history has them`];

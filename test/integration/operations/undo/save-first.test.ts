@@ -101,6 +101,7 @@ describe.each(members)('--save-first on %s', (_name, start) => {
     await put('/app/busy', 'unsaved');
     const result = await rollback(['--to-rev=2', '--skip-conflicts']);
     expect(result).toMatchObject({ code: 0, out: expect.stringContaining('! /app/busy: skipped') });
+    expect(result.err).toContain('Warning: keys that were written after the existing snapshot are skipped');
     expect(await count()).toBe(2n);
   });
 
