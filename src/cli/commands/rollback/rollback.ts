@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import { isPresent, printable } from '../../../base/index.ts';
 import { Spool } from '../../../base/files/spool.ts';
+import { failedWith } from '../../../client/index.ts';
 import { createInspector } from '../../../operations/cluster/index.ts';
 import {
   applyRollback,
@@ -97,7 +98,12 @@ async function prepare(
     printLines(print, planLines(listed, settings.hex, options.dryRun ? Infinity : MAX_LISTED_CHANGES));
     print.line(`nothing was changed${options.dryRun ? ' (--dry-run)' : ''}`);
     print.report(rollbackReport({ ...listed, transactions: 0, revision: plan.store.revision, undo: '' }));
-    const space = plan.changes.length > 0 ? await check() : undefined;
+    // A user who may only read can still preview a rollback.
+    const warnIfDenied = (error: unknown): void => {
+      if (!failedWith(error, 'permission-denied')) throw error;
+      warn(['this user may not write all these keys, so the rollback itself needs another user']);
+    };
+    const space = plan.changes.length > 0 ? await check().catch(warnIfDenied) : undefined;
     if (space instanceof NoSpaceError) context.note(remedyText(space));
     requireComplete(options, plan);
     return undefined;

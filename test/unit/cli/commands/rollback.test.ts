@@ -106,6 +106,19 @@ it.each([
   expect(store.state).toBe('/app/a=1');
 });
 
+it('a user who may only read gets the plan of --dry-run with a warning, but cannot roll back', async () => {
+  const store = new WatchedStore().write('a=1', 'a=2');
+  store.onTxn = () => {
+    throw new ClientError('rpc', 'etcdserver: permission denied');
+  };
+  expect(await rollback(store, 'a --to-rev=2 --dry-run')).toMatchObject({
+    code: 0,
+    out: expect.stringContaining('~ a'),
+    err: expect.stringContaining('Warning: this user may not write all these keys'),
+  });
+  expect([(await rollback(store, 'a --to-rev=2')).code, store.state]).toEqual([1, 'a=2']);
+});
+
 it('rollback undoes the revisions of each --undo-rev', async () => {
   const store = new WatchedStore().write('a=1', 'b=1', 'c=1');
   await rollback(store, '--undo-rev=2 --undo-rev=4');
