@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import { isPresent, printable } from '../../../base/index.ts';
 import { Spool } from '../../../base/files/spool.ts';
+import { failedWith } from '../../../client/index.ts';
 import { createInspector } from '../../../operations/cluster/index.ts';
 import {
   applyRollback,
@@ -51,6 +52,28 @@ function remedyText({ fits, fitsDefragmented }: NoSpaceError): string {
   return `${problem}, so ${fitsDefragmented ? '' : 'the saved history is compacted and '}each member is defragmented first`;
 }
 
+/**
+ * Refuses an existing file that lacks a value which the plan replaces. A new file gets only a warning, because no snapshot
+ * can keep up with a busy key, and `--free-space` keeps the history after the snapshot.
+ */
+async function checkSavedValues(
+  options: Options,
+  plan: RollbackPlan,
+  saved: Saved,
+  signal: AbortSignal,
+): Promise<string[]> {
+  const { firstUnsavedKey, lacksValue } = await import('../../../operations/backup/index.ts');
+  const key = await firstUnsavedKey(saved.database, options.range, inKeyOrder(plan.changes), signal);
+  const skipsForFile =
+    !saved.isNew && options.undoRev.length === 0 && plan.skipped.some(({ reason }) => reason === 'modified');
+  const skipping =
+    'keys that were written after the existing snapshot are skipped; to roll them back, give --save-first=NEW_FILE';
+  if (key === undefined) return skipsForFile ? [skipping] : [];
+  if (!saved.isNew) throw lacksValue(saved.database, key, ', or leave such keys as they are with --skip-conflicts');
+  const problem = `the snapshot lacks the values that were written after revision ${saved.revision}, as for ${printable(key)}`;
+  return [`${problem}; once they are rolled back, only etcd's history has them`];
+}
+
 /** Builds the plan, checks it, and asks for confirmation. Returns undefined if there is nothing to write. */
 async function prepare(
   context: Context,
@@ -62,10 +85,7 @@ async function prepare(
   const warn = (warnings: readonly string[]): void => warnings.forEach((text) => context.note(`Warning: ${text}`));
   const plan = await makePlan(context, options, state);
   const listed = asListed(plan);
-  if (saved) {
-    const { requireSavedValues } = await import('../../../operations/backup/index.ts');
-    await requireSavedValues(saved.database, options.range, inKeyOrder(plan.changes), signal);
-  }
+  if (saved) warn(await checkSavedValues(options, plan, saved, signal));
   warn(plan.warnings);
   if (plan.deletions !== undefined) warn([deletionLines(options, plan.deletions).join('\n  ')]);
   checkPrefix(context, options, plan);
@@ -78,7 +98,12 @@ async function prepare(
     printLines(print, planLines(listed, settings.hex, options.dryRun ? Infinity : MAX_LISTED_CHANGES));
     print.line(`nothing was changed${options.dryRun ? ' (--dry-run)' : ''}`);
     print.report(rollbackReport({ ...listed, transactions: 0, revision: plan.store.revision, undo: '' }));
-    const space = plan.changes.length > 0 ? await check() : undefined;
+    // A user who may only read can still preview a rollback.
+    const warnIfDenied = (error: unknown): void => {
+      if (!failedWith(error, 'permission-denied')) throw error;
+      warn(['this user may not write all these keys, so the rollback itself needs another user']);
+    };
+    const space = plan.changes.length > 0 ? await check().catch(warnIfDenied) : undefined;
     if (space instanceof NoSpaceError) context.note(remedyText(space));
     requireComplete(options, plan);
     return undefined;
@@ -192,8 +217,8 @@ async function run(context: Context, options: Options): Promise<void> {
     const { withSavedFirst } = await import('../snapshot/save-first.ts');
     // The plan is made from the saved file, which proves that a second run can finish the job after a compaction.
     const fromFile = { ...options, from: from || saveFirst };
-    await withSavedFirst(context, saveFirst, signal, (database, revision) =>
-      rollBack(context, fromFile, { spool, signal, saved: { database, revision } }),
+    await withSavedFirst(context, saveFirst, signal, (database, revision, isNew) =>
+      rollBack(context, fromFile, { spool, signal, saved: { database, revision, isNew } }),
     );
   } finally {
     spool.close();
