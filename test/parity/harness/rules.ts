@@ -46,7 +46,7 @@ const NAMED = {
    * etcd 3.3 tries a leadership transfer until the call's deadline. Its error then races with the client's own error.
    */
   'expired transfer': (text) =>
-    text.replace(/rpc error: .* request timed out, leader transfer took too long/, 'context deadline exceeded'),
+    text.replace(/rpc error: .* request timed out, leader transfer took too long/g, 'context deadline exceeded'),
   /** Sizes of the database file depend on when it was written to disk. */
   'database size': (text) =>
     text

@@ -35,6 +35,10 @@ const EXAMPLES: Readonly<Record<RuleName, readonly (readonly [before: string, af
       'Error: rpc error: code = Unknown desc = etcdserver: request timed out, leader transfer took too long',
       'Error: context deadline exceeded',
     ],
+    [
+      'rpc error: code = Unknown desc = etcdserver: request timed out, leader transfer took too long\n'.repeat(2),
+      'context deadline exceeded\n'.repeat(2),
+    ],
     ['Error: etcdserver: bad leader transferee', 'Error: etcdserver: bad leader transferee'],
   ],
   'database size': [
