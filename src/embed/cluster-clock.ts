@@ -17,6 +17,8 @@ const MAX_SILENCE_MS = 5000;
 const MAX_CLIENT_TURNS = 100;
 /** The requests that wait for the clock are let in at most this often during one `advance`. */
 const MAX_RELEASES = 100;
+/** Clients that send nothing for this long are not in a loop, as when they react to the expiry of leases. */
+const MIN_CLIENT_PAUSE_MS = 500;
 
 /** Tells the virtual clock whether the members are still busy, so that it knows when it can advance. */
 export interface Activity {
@@ -38,8 +40,9 @@ export class EmbeddedClock implements ClusterClock {
   readonly #heartbeatMs: number;
   readonly #electionMs: number;
   #turn = 0;
-  /** The turns of the running advances in which clients have sent requests. */
+  /** The turns of the running advances in which clients have sent requests since their last pause. */
   readonly #clientTurns = new Set<number>();
+  #admittedAtMs = 0;
   readonly #heldRequests: (() => void)[] = [];
 
   constructor(kind: 'system' | 'virtual', activity: Activity, heartbeatMs: number, electionTicks: number) {
@@ -84,12 +87,17 @@ export class EmbeddedClock implements ClusterClock {
    * never be beside a client that writes in a loop. Turns are counted instead of real time, so that a run can be repeated.
    */
   admit(): Promise<void> | undefined {
+    if (this.#advances.size === 0) return undefined;
+    const hasPaused = this.#heldRequests.length === 0 && this.nowMs() - this.#admittedAtMs >= MIN_CLIENT_PAUSE_MS;
+    if (hasPaused) this.#clientTurns.clear();
     if (this.#clientTurns.size >= MAX_CLIENT_TURNS) return new Promise((resolve) => this.#heldRequests.push(resolve));
-    if (this.#advances.size > 0) this.#clientTurns.add(this.#turn);
+    this.#clientTurns.add(this.#turn);
+    this.#admittedAtMs = this.nowMs();
     return undefined;
   }
 
   #releaseRequests(): void {
+    if (this.#heldRequests.length > 0) this.#admittedAtMs = this.nowMs();
     for (const release of this.#heldRequests.splice(0)) release();
   }
 

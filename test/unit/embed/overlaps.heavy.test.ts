@@ -37,6 +37,23 @@ it('beside a busy client, an advance by an hour revokes every lease that expires
   expect(await run()).toEqual(await run());
 });
 
+it('advance does not delay a client that only reacts to the expiry of leases', async () => {
+  await using cluster = await startCluster({ ...VIRTUAL, size: 1 });
+  const client = cluster.client();
+  let sessions = 0;
+  const register = async (): Promise<void> => {
+    const { ID } = await client.leaseClient.leaseGrant({ TTL: 10 });
+    await client.put('session').value('x').lease(ID);
+    sessions += 1;
+  };
+  const watcher = await client.watch().key('session').create();
+  watcher.on('delete', () => void register());
+  await register();
+  await cluster.clock.advance(805_000);
+  await watcher.cancel();
+  expect(sessions).toBe(81);
+});
+
 it('a follower that has restarted during a pause of the leader answers after the resume', async () => {
   await using cluster = await startCluster(VIRTUAL);
   const leader = await cluster.waitForLeader();
