@@ -26,7 +26,7 @@ it.each<[string[], string | undefined]>([
 
 it.each<[string[], boolean]>([
   [[FILE], true],
-  [[], false],
+  [[], true],
   [[FILE, 'PassEnvironment=DAEMON_ARGS'], false],
   [[FILE, 'ExecStartPre=/bin/systemctl set-environment DAEMON_ARGS=--name=m'], false],
 ])('with %j, an unset $DAEMON_ARGS leaves the definition complete: %s', (lines, isComplete) => {

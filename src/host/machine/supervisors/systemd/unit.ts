@@ -115,8 +115,8 @@ export function unitLaunch(
  */
 function commandOf(start: Directive, env: Variables, directives: ReadonlyMap<string, readonly Directive[]>) {
   const setsVariables = directives.get('ExecStartPre')?.some(({ value }) => value.includes('set-environment'));
-  // A word such as Debian's `$DAEMON_ARGS` is optional, if only an environment file can set it.
-  const hasOptions = directives.has('EnvironmentFile') && !directives.has('PassEnvironment') && !setsVariables;
+  // A word such as Debian's `$DAEMON_ARGS` is optional, unless the unit takes variables from systemd.
+  const hasOptions = !directives.has('PassEnvironment') && !setsVariables;
   const argFiles = new Map<string, string>();
   const counted = expansionCounter(start.file);
   const words = wordsOf(start.value.replace(/^[-:+!]+/, '')).flatMap((word) => {
