@@ -162,7 +162,7 @@ export function observe(
       if (shown === undefined || shown.kv !== kv) yield [(shown = { kv })];
     }
   }
-  return iterate(options, CALL, leaders, ({ kv }) => kv && scope.entry(kv));
+  return iterate(options, CALL, leaders, ({ kv }) => kv && scope.entry(kv), { endsOnSignal: true });
 }
 
 function oldest(candidates: Iterable<KeyValue>): KeyValue | undefined {

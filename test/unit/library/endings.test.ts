@@ -153,3 +153,22 @@ it.each(['list', 'keys'] as const)('%s rejects at the next entry after its signa
   stop.abort(new Error('stopped'));
   await expect(entries.next()).rejects.toBe(stop.signal.reason);
 });
+
+it('observe ends without an error if its signal fires just as the leader changes', async () => {
+  const { etcd } = await setUp();
+  // The live map gets the change in the same turn as the observer, and each round aborts one microtask later.
+  for (let microtasks = 0; microtasks < 24; microtasks++) {
+    const name = `election-${microtasks}`;
+    const stop = new AbortController();
+    const leaders = etcd.observe(name, { signal: stop.signal });
+    await leaders.next();
+    const onChange = async (): Promise<void> => {
+      for (let count = 0; count < microtasks; count++) await Promise.resolve();
+      stop.abort();
+    };
+    const map = await etcd.liveMap({ prefix: `${name}/` }, { onChange });
+    await Promise.all([leaders.next(), etcd.put(`${name}/1`, ''), fired(stop.signal)]);
+    expect(await leaders.next()).toMatchObject({ done: true });
+    await map.close();
+  }
+});
