@@ -80,7 +80,8 @@ export function readEnvironment(
           warnings.push(`${variable} is ignored: --${flagName(name)} was given`);
       } catch (error) {
         // Go takes an invalid boolean for false. To ignore ETCDCTL_INSECURE_TRANSPORT=no would mean plaintext.
-        const isSwitchedOff = spec.default === true && !given.has(name);
+        // A word that means true stays ignored, because earlier releases have then done what the user meant.
+        const isSwitchedOff = spec.default === true && !given.has(name) && !/^(y|yes|on)$/i.test(text);
         if (isSwitchedOff) values.set(name, false);
         warnings.push(`${variable} ${isSwitchedOff ? 'counts as false' : 'is ignored'}: ${messageOf(error)}`);
       }

@@ -94,6 +94,15 @@ describe('global flags and variables', () => {
     expect(err).toContain('Warning: ETCDCTL_INSECURE_TRANSPORT counts as false');
   });
 
+  it.each(['yes', 'Y', 'on'])('ETCDCTL_INSECURE_TRANSPORT=%s is ignored, and keeps plaintext', async (text) => {
+    const { err, configs } = await runCli(['get', 'k'], fakeClient({ kv: { range: {} } }), {
+      env: { ETCDCTL_INSECURE_TRANSPORT: text },
+      tty: true,
+    });
+    expect(configs.map(({ tls }) => tls)).toEqual([undefined]);
+    expect(err).toContain('Warning: ETCDCTL_INSECURE_TRANSPORT is ignored');
+  });
+
   it('without a terminal, warnings are printed only if the command fails, before its error', async () => {
     const client = fakeClient({ kv: { range: new Error('broken') } });
     const { code, err } = await runCli(['get', 'k'], client, { env: { ETCDCTL_BOGUS: 'x' } });
