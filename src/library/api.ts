@@ -132,7 +132,7 @@ export interface Etcd<Value = string> extends AsyncDisposable {
    * Watches keys. Resolves when a server has created the watch, so every later write is reported. Changes arrive in
    * order, and none is skipped or repeated when the connection or the leader is lost. The iteration ends when `signal`
    * fires. It throws an EtcdError with the reason `compacted` if an undelivered change has been compacted, or if the
-   * cluster was restored from a snapshot.
+   * cluster was restored from a snapshot. A value that the codec cannot decode also ends it, with the reason `options`.
    * @example
    * for await (const change of await etcd.watch({ prefix: 'config/' }, { signal })) {
    *   console.log(change.key, change.type === 'put' ? change.entry.value : 'was deleted');
@@ -143,8 +143,9 @@ export interface Etcd<Value = string> extends AsyncDisposable {
     options?: WatchOptions & { readonly initial?: false | undefined; readonly progress?: undefined },
   ): Promise<AsyncIterableIterator<Change<Value>>>;
   /**
-   * Watches keys, and also yields `progress` events. With the option `initial`, a `progress` event follows the existing
-   * entries. Further `progress` events arrive when the store's revision advances without a change to the watched keys.
+   * With `progress: true`, the watch also yields `Progress` events. With `initial`, the first follows the existing
+   * entries. Further events arrive when the store's revision advances without a change to the watched keys. Older
+   * releases of etcd, such as 3.3, report that only every ten minutes.
    */
   watch(
     keys: KeyRange,
@@ -159,7 +160,7 @@ export interface Etcd<Value = string> extends AsyncDisposable {
     keys: KeyRange,
     options: WatchOptions & { initial: true } & ({ fromRevision: bigint } | { only: 'delete' }),
   ): unknown;
-  /** Watches keys; with `initial`, begins with a `put` for each existing key. */
+  /** With `initial: true`, the watch begins with a `put` for each existing key. */
   watch(keys: KeyRange, options?: WatchOptions): Promise<AsyncIterableIterator<Change<Value>>>;
   /**
    * Loads a range into a map that stays up to date, even through outages, compactions and restores. Resolves after the
@@ -191,6 +192,7 @@ export interface Etcd<Value = string> extends AsyncDisposable {
   /**
    * Waits for a lock, runs `work`, and releases the lock. The lock is compatible with Go's `etcdctl lock` of the same
    * name. `held.signal` fires if the lock is lost. `work` must then stop, or it may overlap with the next holder.
+   * The call resolves or rejects as `work` does, even if the lock was lost meanwhile.
    * @example
    * await etcd.withLock('migration', ({ signal }) => migrate(signal));
    */
@@ -230,7 +232,8 @@ export interface Etcd<Value = string> extends AsyncDisposable {
   /**
    * Cancels all calls and closes all connections. Leases are no longer renewed and expire after their TTL, but their
    * `lost` signals do not fire. If a lock, leadership, lease or registration is still being released in the background,
-   * `close` first waits up to two seconds for the release.
+   * `close` first waits up to two seconds for the release. A client and the clients from its `namespace` and
+   * `withValues` are closed together, whichever of them gets the call. Their watches end without an error.
    */
   close(): Promise<void>;
 }

@@ -32,7 +32,7 @@ export interface ConnectOptions<
   readonly syncEndpointsMs?: number | undefined;
   /** Called when `etcd.connection` changes. Not called for `close`. */
   readonly onConnection?: ((state: ConnectionState) => void) | undefined;
-  /** The user to sign in as, if the server has authentication enabled. */
+  /** The user to sign in as, such as `{ name, password }` (see `Login`), if the server has authentication enabled. */
   readonly user?: User | undefined;
   /** A token, such as a JWT, instead of `user`. It is not renewed. */
   readonly token?: string | undefined;

@@ -168,7 +168,7 @@ function propertyRows(owner: string, path: string, members: readonly Member[]): 
       code(isOptional && !isOption ? `${name}?` : name),
       code(shown),
       inline(stated ?? fallback),
-      inline(meaning),
+      keepLinks(inline(meaning)),
     ];
     return [
       row,
@@ -176,6 +176,9 @@ function propertyRows(owner: string, path: string, members: readonly Member[]): 
     ];
   });
 }
+
+/** `inline` escapes every bracket, but a comment may link to another page. */
+const keepLinks = (text: string): string => text.replaceAll(/\\(?=\[[^\]]+\]\()/g, '');
 
 function nestedLiteral(type: ts.Node | undefined): ts.TypeLiteralNode | undefined {
   if (type === undefined || ts.isFunctionTypeNode(type)) return undefined;

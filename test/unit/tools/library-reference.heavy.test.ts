@@ -39,3 +39,7 @@ it('no option hides its default in the column of meanings', () => {
   expect(rows.length).toBeGreaterThan(20);
   expect(rows.filter((row) => /default/i.test(row))).toEqual([]);
 });
+
+it('a link in a comment stays a link', () => {
+  expect(page).toContain('One of [the codes](doctor-codes.md)');
+});
