@@ -85,22 +85,15 @@ describe('global flags and variables', () => {
     expect(await get(argv, { env })).toMatchObject({ code: 0, err: '' });
   });
 
-  it('an invalid ETCDCTL_INSECURE_TRANSPORT selects TLS, as in Go', async () => {
-    const { err, configs } = await runCli(['get', 'k'], fakeClient({ kv: { range: {} } }), {
-      env: { ETCDCTL_INSECURE_TRANSPORT: 'no' },
-      tty: true,
-    });
-    expect(configs[0]?.tls).toBeDefined();
-    expect(err).toContain('Warning: ETCDCTL_INSECURE_TRANSPORT counts as false');
-  });
-
-  it.each(['yes', 'Y', 'on'])('ETCDCTL_INSECURE_TRANSPORT=%s is ignored, and keeps plaintext', async (text) => {
-    const { err, configs } = await runCli(['get', 'k'], fakeClient({ kv: { range: {} } }), {
-      env: { ETCDCTL_INSECURE_TRANSPORT: text },
-      tty: true,
-    });
-    expect(configs.map(({ tls }) => tls)).toEqual([undefined]);
-    expect(err).toContain('Warning: ETCDCTL_INSECURE_TRANSPORT is ignored');
+  it.each([
+    ['no', true, 'counts as false'],
+    ['yes', false, 'is ignored'],
+    ['ON', false, 'is ignored'],
+  ])('the invalid ETCDCTL_INSECURE_TRANSPORT=%s selects TLS: %s', async (text, usesTls, warning) => {
+    const options = { env: { ETCDCTL_INSECURE_TRANSPORT: text }, tty: true };
+    const { err, configs } = await runCli(['get', 'k'], fakeClient({ kv: { range: {} } }), options);
+    expect(configs.map(({ tls }) => tls !== undefined)).toEqual([usesTls]);
+    expect(err).toContain(`Warning: ETCDCTL_INSECURE_TRANSPORT ${warning}`);
   });
 
   it('without a terminal, warnings are printed only if the command fails, before its error', async () => {

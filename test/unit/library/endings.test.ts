@@ -162,11 +162,11 @@ it('observe ends without an error if its signal fires just as the leader changes
     const stop = new AbortController();
     const leaders = etcd.observe(name, { signal: stop.signal });
     await leaders.next();
-    const onChange = async (): Promise<void> => {
+    const abortSoon = async (): Promise<void> => {
       for (let count = 0; count < microtasks; count++) await Promise.resolve();
       stop.abort();
     };
-    const map = await etcd.liveMap({ prefix: `${name}/` }, { onChange });
+    const map = await etcd.liveMap({ prefix: `${name}/` }, { onChange: () => void abortSoon() });
     await Promise.all([leaders.next(), etcd.put(`${name}/1`, ''), fired(stop.signal)]);
     expect(await leaders.next()).toMatchObject({ done: true });
     await map.close();
