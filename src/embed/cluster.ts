@@ -1,5 +1,5 @@
 import type { Etcd3 } from 'etcd3';
-import { type LogEvent, messageOf, oneAtATime } from '../base/index.ts';
+import { type LogEvent, messageOf } from '../base/index.ts';
 import type { Address } from '../protocol/grpc/index.ts';
 import type { Login } from '../library/index.ts';
 import type {
@@ -53,8 +53,6 @@ export class EmbeddedCluster implements Cluster {
   readonly #reset: ClusterReset;
   readonly #opened = new Set<Etcd3>();
   readonly #ended = new AbortController();
-  /** Raft drops a change of members while another change or a leadership transfer is under way. */
-  readonly #inTurn = oneAtATime();
   #stopped: Promise<void> | undefined;
 
   constructor({ environment, nodes: created, tls, openEtcd3, firstKeys }: ClusterParts) {
@@ -149,23 +147,23 @@ export class EmbeddedCluster implements Cluster {
   }
 
   moveLeader(to: MemberName): Promise<void> {
-    return this.#inTurn(() => this.#changes.moveLeader(to));
+    return this.#changes.moveLeader(to);
   }
 
   addMember(options: { readonly name?: string } = {}): Promise<ClusterMember> {
-    return this.#inTurn(() => this.#changes.add(options.name, false));
+    return this.#changes.add(options.name, false);
   }
 
   addLearner(options: { readonly name?: string } = {}): Promise<ClusterMember> {
-    return this.#inTurn(() => this.#changes.add(options.name, true));
+    return this.#changes.add(options.name, true);
   }
 
   promote(learner: MemberName): Promise<void> {
-    return this.#inTurn(() => this.#changes.promote(learner));
+    return this.#changes.promote(learner);
   }
 
   removeMember(member: MemberName): Promise<void> {
-    return this.#inTurn(() => this.#changes.remove(member));
+    return this.#changes.remove(member);
   }
 
   async clear(): Promise<void> {

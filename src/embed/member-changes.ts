@@ -1,4 +1,4 @@
-import { isError } from '../base/index.ts';
+import { isError, oneAtATime } from '../base/index.ts';
 import { etcdErrors } from '../protocol/wire/etcd-error.ts';
 import type { Member } from '../server/member/index.ts';
 import type { MemberName } from './api.ts';
@@ -24,26 +24,47 @@ export interface ChangeParts {
 /** Adds, promotes and removes members, and moves leadership. Each call resolves when the change is complete. */
 export class MemberChanges {
   readonly #parts: ChangeParts;
+  /**
+   * Raft drops a change of members while another change or a leadership transfer is under way. A change that has to
+   * wait for its member takes a turn for each attempt, so that it does not hold up the other changes.
+   */
+  readonly #inTurn = oneAtATime();
 
   constructor(parts: ChangeParts) {
     this.#parts = parts;
   }
 
   async moveLeader(to: MemberName): Promise<void> {
-    const { nodes, leaders, requests, poller } = this.#parts;
-    const target = nodes.find(to);
-    const isAwake = (): true | undefined => {
-      if (!target.isRunning) throw new StartError(`member ${target.name} is not running`);
-      return !target.isPaused || undefined;
-    };
-    // A transfer to a member that cannot answer would block all writes for an election timeout.
-    await poller.waitFor(isAwake, `member ${target.name} is paused, and did not resume`);
-    const leader = await leaders.wait();
-    if (leader === target) return;
-    await requests.ask(leader, ({ maintenance }, caller) => maintenance.moveLeader({ targetID: target.id }, caller));
+    const failure = `member ${nameOf(to)} is paused, and did not resume`;
+    await this.#parts.poller.waitFor(() => this.#inTurn(() => this.#tryMove(to)), failure);
   }
 
-  async add(name: string | undefined, isLearner: boolean): Promise<ClusterNode> {
+  add(name: string | undefined, isLearner: boolean): Promise<ClusterNode> {
+    return this.#inTurn(() => this.#add(name, isLearner));
+  }
+
+  async promote(learner: MemberName): Promise<void> {
+    const failure = `learner ${nameOf(learner)} did not catch up`;
+    await this.#parts.poller.waitFor(() => this.#inTurn(() => this.#tryPromote(learner)), failure);
+  }
+
+  remove(member: MemberName): Promise<void> {
+    return this.#inTurn(() => this.#remove(member));
+  }
+
+  async #tryMove(to: MemberName): Promise<true | undefined> {
+    const { nodes, leaders, requests } = this.#parts;
+    const target = nodes.find(to);
+    if (!target.isRunning) throw new StartError(`member ${target.name} is not running`);
+    // A transfer to a member that cannot answer would block all writes for an election timeout.
+    if (target.isPaused) return undefined;
+    const leader = await leaders.wait();
+    if (leader !== target)
+      await requests.ask(leader, ({ maintenance }, caller) => maintenance.moveLeader({ targetID: target.id }, caller));
+    return true;
+  }
+
+  async #add(name: string | undefined, isLearner: boolean): Promise<ClusterNode> {
     const { nodes, environment, leaders, requests, poller } = this.#parts;
     if (name !== undefined && !isName(name)) throw new RangeError(`${NAME_RULE}, not ${JSON.stringify(name)}`);
     if (name !== undefined && nodes.all.some((node) => node.name === name)) {
@@ -67,26 +88,22 @@ export class MemberChanges {
     return node;
   }
 
-  async promote(learner: MemberName): Promise<void> {
+  async #tryPromote(learner: MemberName): Promise<true | undefined> {
     const { nodes, leaders, requests, poller } = this.#parts;
     const node = nodes.find(learner);
-    const promoted = async (): Promise<true | undefined> => {
-      const leader = await leaders.waitForChange();
-      try {
-        await requests.ask(leader, ({ cluster }, caller) => cluster.promote({ ID: node.id }, caller));
-        return true;
-      } catch (error) {
-        if (isBehind(error)) return undefined;
-        throw error;
-      }
-    };
-    await poller.waitFor(promoted, `learner ${node.name} did not catch up`);
+    const leader = await leaders.waitForChange();
+    try {
+      await requests.ask(leader, ({ cluster }, caller) => cluster.promote({ ID: node.id }, caller));
+    } catch (error) {
+      if (isBehind(error)) return undefined;
+      throw error;
+    }
     // The learner refuses requests until it has applied its own promotion.
     const isVoter = (): true | undefined => !nodes.find(learner).isLearner || undefined;
-    await poller.waitFor(isVoter, `member ${node.name} did not learn of its promotion`);
+    return poller.waitFor(isVoter, `member ${node.name} did not learn of its promotion`);
   }
 
-  async remove(member: MemberName): Promise<void> {
+  async #remove(member: MemberName): Promise<void> {
     const { nodes, environment, leaders, requests, poller } = this.#parts;
     const node = nodes.find(member);
     const leader = await leaders.waitForChange();
@@ -125,5 +142,7 @@ export class MemberChanges {
     await poller.waitFor(condition, `member ${node.name} did not become part of the cluster`);
   }
 }
+
+const nameOf = (member: MemberName): string => (typeof member === 'string' ? member : member.name);
 
 const isBehind = (error: unknown): boolean => isError(error) && hasReason(error.message, 'learner-behind');

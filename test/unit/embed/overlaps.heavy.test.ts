@@ -116,6 +116,26 @@ it.each(['system', 'virtual'] as const)(
   },
 );
 
+it.each(['promote', 'moveLeader'] as const)(
+  '%s waits for a paused member without holding up other changes',
+  async (change) => {
+    await using cluster = await startCluster(VIRTUAL);
+    const leader = await cluster.waitForLeader();
+    const [next, follower] = cluster.members.filter((member) => member !== leader);
+    if (next === undefined || follower === undefined) throw new Error('the cluster lacks two followers');
+    const paused = change === 'promote' ? await cluster.addLearner() : follower;
+    paused.pause();
+    await using client = await cluster.connect();
+    for (let i = 0; i < 10; i++) await client.put('key', 'value');
+    const waiting = cluster[change](paused);
+    await cluster.moveLeader(next);
+    expect(await cluster.waitForLeader()).toBe(next);
+    paused.resume();
+    await waiting;
+    expect(change === 'promote' ? !paused.isLearner : (await cluster.waitForLeader()) === paused).toBe(true);
+  },
+);
+
 it('a member on a virtual clock grants new lease IDs after a kill and a start from its dataDir', async () => {
   const options = { clock: 'virtual', storage: 'disk', dataDir: temporaryFolder('leases-'), listen: false } as const;
   const ids = new Set<string>();
