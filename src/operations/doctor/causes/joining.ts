@@ -159,9 +159,11 @@ export const initialClusterDiffers = failure('initial-cluster-differs', {
       const { settings, advice } = fault.node;
       const { text, edits, elsewhere } = ownEntryRepair(settings, fault);
       const { name, ownUrls } = fault;
-      const faults = [
-        ownUrls.length === 0 ? { name } : { ownUrls, advertised: listOf(settings, 'initial-advertise-peer-urls') },
-      ];
+      const advertised = listOf(settings, 'initial-advertise-peer-urls');
+      const further = ownUrls.filter((url) => !advertised.includes(url));
+      // If only the name's further entries are wrong, a new address of the member itself leaves the same fault.
+      const isOwnListed = advertised.every((url) => ownUrls.includes(url));
+      const faults = [ownUrls.length === 0 || isOwnListed ? { name, further } : { ownUrls, advertised }];
       const byHand = `nothing shows which setting is wrong. Both --initial-advertise-peer-urls and its entry of --initial-cluster need the URL at which the other members reach it`;
       return { text, fix: inTurn(edits ? advice.change(edits) : byHand, elsewhere, advice.start), faults };
     }),

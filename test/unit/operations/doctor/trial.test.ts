@@ -73,6 +73,11 @@ describe('the trial of a fix', () => {
       },
       { 'listen-client-urls': 'https://b.example:2379,https://d.example:2379' },
     ],
+    [
+      'moves the address of a member whose name others have too',
+      { ...CLONED, 'initial-advertise-peer-urls': peerUrl(7), 'initial-cluster': `db=${peerUrl(7)},db=${peerUrl(2)}` },
+      { 'initial-advertise-peer-urls': peerUrl(1), 'initial-cluster': listOf('db', 'db') },
+    ],
     ['has a placeholder', {}, { 'initial-advertise-peer-urls': 'https://ADDRESS:2380' }],
   ] as const)('doctor prints an edit that %s', async (_, flags, edits) => {
     expect(await proposing(flags, 'setting-refused', edits)).toMatch(/^set --/);
