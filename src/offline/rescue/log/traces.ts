@@ -41,7 +41,12 @@ export interface Trace {
   isRepeated?: boolean;
   /** Whether one such put does not depend on the key's absence or value. A put that does may well have failed. */
   hasPlainEqual?: boolean;
-  /** The last such put that requires the key to have a certain revision, which is lower than the record's revision. */
+  /** Whether a put of another value requires the key to have a revision that is lower than the record's revision. */
+  hasOtherUpdate?: boolean;
+  /**
+   * The last put of the record's value that requires a lower revision, and follows such a put. On its own, it could be a
+   * client's failed retry after a restore.
+   */
   equalUpdate?: Position;
   /** The first and the last put after the entry `refutation` whose value equals the key's value in the database. */
   firstEqual?: Position | undefined;
@@ -219,12 +224,14 @@ export class Traces {
       return;
     }
     const record = this.#records.read(trace.row);
-    if (record.value.length !== put.value.length || !conditions.every((each) => canPrecede(each, record))) return;
+    if (!conditions.every((each) => canPrecede(each, record))) return;
+    trace.hasOtherUpdate ||= requiresKey && !equalBytes(record.value, put.value);
+    if (record.value.length !== put.value.length) return;
     if (equalBytes(record.value, put.value)) {
       trace.isRefuted = false;
       trace.isRepeated = trace.lastEqualIndex !== undefined;
       trace.hasPlainEqual ||= requiresKey || operationsOf(entry).compares.length === 0;
-      if (requiresKey) trace.equalUpdate = this.position;
+      if (requiresKey && trace.hasOtherUpdate) trace.equalUpdate = this.position;
       trace.lastEqualIndex = this.position.index;
       trace.firstEqual ??= this.position;
       trace.lastEqual = this.position;

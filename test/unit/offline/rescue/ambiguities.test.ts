@@ -177,13 +177,20 @@ describe('a backup of etcd 3.3', () => {
   });
 
   // In the backup, the key a has the revision 3. The backup has no digest, so `unverified` is the best verdict.
+  const first = update('a', 1, '0');
   it.each<[string, Request[], Request[], string]>([
-    ['updates of the revision before and of that revision', [update('a', 2, '1')], [update('a', 3, '2')], 'unverified'],
-    ['an update that has led to another revision', [update('a', 2, '1')], [update('a', 4, '2')], 'doubtful'],
-    ['an update that no later request confirms', [update('a', 2, '1')], [update('b', 3, '2')], 'doubtful'],
-    ['a repeated value, and an outdated update', [put('a', '1')], [update('a', 3, '2')], 'doubtful'],
-    ['updates that repeat the value', [update('a', 3, '1')], [update('a', 3, '2')], 'doubtful'],
-    ['more writes than revisions', [update('a', 2, '1'), put('a', '1')], [update('a', 3, '2')], 'doubtful'],
+    [
+      'updates of the revision before and of that revision',
+      [first, update('a', 2, '1')],
+      [update('a', 3, '2')],
+      'unverified',
+    ],
+    ['a single update, which may be a failed retry', [update('a', 2, '1')], [update('a', 3, '2')], 'doubtful'],
+    ['an update that has led to another revision', [first, update('a', 2, '1')], [update('a', 4, '2')], 'doubtful'],
+    ['an update that no later request confirms', [first, update('a', 2, '1')], [update('b', 3, '2')], 'doubtful'],
+    ['a repeated value, and an outdated update', [first, put('a', '1')], [update('a', 3, '2')], 'doubtful'],
+    ['updates that repeat the value', [first, update('a', 3, '1')], [update('a', 3, '2')], 'doubtful'],
+    ['more writes than revisions', [first, update('a', 2, '1'), put('a', '1')], [update('a', 3, '2')], 'doubtful'],
   ])('the log of a restored cluster with %s', async (_, before, after, verdict) => {
     const saved = await new Log().add(version(3), put('a', '0'), put('a', '1')).commit().database();
     const log = new Log().restored().add(version(3), ...before);
