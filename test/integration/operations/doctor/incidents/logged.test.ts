@@ -63,10 +63,13 @@ describeIncidents('in its log', [
     obstacle: whyNoStrace(),
     build: async (scene) => {
       const [first, , third] = await scene.three(logging(scene));
-      await tamperWithSyncs(third, 'error=EIO', async () => {
+      const writeUntilEnd = async () => {
         await first.go('put', 'a', 'b');
         await eventually(() => expect(third.process.alive).toBe(false));
-      });
+      };
+      // If a sync of the database fails first, the bbolt of etcd 3.3 may panic without naming the disk.
+      const log = join(scene.directory, 'm3.data/member/wal/0000000000000000-0000000000000000.wal');
+      await tamperWithSyncs(third, 'error=EIO', writeUntilEnd, log);
       return withLog(scene, third);
     },
     cure: startAfter(/Copy the data directory to a sound disk/, async (host, scene) => {
