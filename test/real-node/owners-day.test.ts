@@ -72,7 +72,7 @@ describeOnNode("the owner's day", { kind: 'kubeadm', etcd: findRelease('3.3') },
     expect(err).toContain('Local member: kubeadm');
     expect({ code, out }).toEqual({
       code: 0,
-      out: expect.stringMatching(/^ok +members, leader, certificates, node,/m),
+      out: expect.stringMatching(/^ok +node .* created from nothing .*\nok +members, leader, certificates, log,/m),
     });
   });
 
