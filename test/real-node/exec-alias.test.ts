@@ -61,6 +61,9 @@ describeOnNode('the kubectl exec -it alias', { kind: 'kubeadm', etcd: findReleas
     await node.until(
       'kubectl apply -f /root/pod.json && kubectl -n kube-system wait --for=condition=Ready --timeout=5m pod/tools',
     );
+    // The kubelet 1.16 may take a minute to register the changed static pod, and until then kubectl cannot enter it.
+    await node.until(`kubectl -n kube-system get pod etcd-control-plane-1 -o yaml | grep quota-backend-bytes &&
+      kubectl -n kube-system exec etcd-control-plane-1 -- etcd --version`);
   });
 
   it('the commands for a NOSPACE alarm end the alarm, and change nothing where the pod has the etcdctl of Go', async () => {
