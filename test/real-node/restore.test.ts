@@ -99,9 +99,10 @@ describeOnNode('a restore on a kubeadm node', { kind: 'kubeadm' }, (node) => {
     'as %s with the %s build, Kubernetes runs on the restored data after the steps that %s prints',
     async (who, build, from) => {
       await node.install(build);
-      await node.must(`kubectl create configmap ${who}`);
+      // The kubelet 1.16 may still be replacing the containers of the control plane after the previous restore.
+      await node.until(`kubectl get configmap ${who} || kubectl create configmap ${who}`);
       await saveAndSpoil(node, go, OPERATORS[who]);
-      await node.must(`kubectl delete configmap ${who}`);
+      await node.until(`kubectl delete configmap ${who} --ignore-not-found`);
       await restoreByPrintedSteps(node, OPERATORS[who], from);
       expect(await stateOf(node, go)).toBe('good\n');
       await node.until(`kubectl get configmap ${who}`);
