@@ -125,7 +125,7 @@ it.each(['promote', 'moveLeader'] as const)(
     if (next === undefined || follower === undefined) throw new Error('the cluster lacks two followers');
     const paused = change === 'promote' ? await cluster.addLearner() : follower;
     paused.pause();
-    await using client = await cluster.connect();
+    await using client = await cluster.connect({ member: leader });
     for (let i = 0; i < 10; i++) await client.put('key', 'value');
     const waiting = cluster[change](paused);
     await cluster.moveLeader(next);
