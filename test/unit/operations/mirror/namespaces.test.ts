@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import type { Client } from '../../../../src/client/index.ts';
 import type { Init, RangeRequest } from '../../../../src/protocol/wire/index.ts';
 import { checkedRename } from '../../../../src/operations/mirror/rename.ts';
@@ -30,9 +30,7 @@ function check(source: string, destination: string, hasCheckpoint: boolean) {
       bounds: () => ({}),
     });
   };
-  return checkedRename(side('source', source), side('destination', destination), hasCheckpoint).then(
-    ({ rename }) => rename,
-  );
+  return checkedRename(side('source', source), side('destination', destination), hasCheckpoint);
 }
 
 it.each([
@@ -47,7 +45,12 @@ it.each([
   [':', '/backup:'],
   ['/team:', ':/team/backup/'],
 ])('a plain mirror refuses to run from %s to %s, where it would copy its own copies', async (from, to) => {
-  expect((await refusalOf(check(from, to, false)))[0]).toBe('overlap');
+  expect(await refusalOf(check(from, to, false))).toEqual([
+    'overlap',
+    'cannot tell whether the prefixes overlap in the same cluster',
+    expect.stringContaining('a gRPC proxy may put a namespace before them'),
+    expect.stringContaining("hint: give the members' own addresses"),
+  ]);
 });
 
 it('a plain mirror refuses prefixes that overlap within one namespace', async () => {
@@ -60,5 +63,31 @@ it.each([
   ['/team:/empty/', '/team:/copy/', true],
   ['/empty:/app/', '/empty:/copy/', true],
 ])('a mirror runs from %s to %s (with a checkpoint: %s)', async (from, to, hasCheckpoint) => {
-  expect(await check(from, to, hasCheckpoint)).toBeTypeOf('function');
+  expect((await check(from, to, hasCheckpoint)).rename).toBeTypeOf('function');
+});
+
+describe('a plain mirror between two namespaces of one cluster', () => {
+  /** The steps are the revisions that the mirror writes (`w5`) and that it receives from its source (`r5`). */
+  async function follow(steps: string): Promise<void> {
+    const { ownWrites } = await check('/team:/app/', '/other:/app/', false);
+    for (const step of steps.split(' ')) ownWrites![step.startsWith('w') ? 'wrote' : 'refuse'](BigInt(step.slice(1)));
+  }
+
+  it.each([
+    ['at once', 'w5 r5'],
+    ['after an earlier change of the source', 'w5 r4 r5'],
+    ['after it has written again', 'w5 w6 r5'],
+    ['although the source did not report an earlier write', 'w5 r6 w7 r7'],
+  ])('stops if it receives its own write %s', async (_, steps) => {
+    expect(await refusalOf(follow(steps))).toEqual([
+      'overlap',
+      'the namespaces of the source and the destination overlap in the same cluster',
+      expect.stringContaining('The keys that it has written remain'),
+      expect.stringContaining('hint: give a destination outside the source'),
+    ]);
+  });
+
+  it('goes on while it receives only the writes of other clients', async () => {
+    await expect(follow('r3 w5 r4 r6 w7 r8')).resolves.toBeUndefined();
+  });
 });
