@@ -194,6 +194,42 @@ it('backup rotation keeps a backup whose data conflicts with newer backups, even
   expect(bench.names()).toEqual(['r3', 'r4', 'h2-r5']);
 });
 
+it.each([
+  [
+    'the latest backup',
+    [
+      [2, 'a=x'],
+      [4, 'a=1 a=2 a=3'],
+    ],
+  ],
+  [
+    'a backup in the middle',
+    [
+      [2, 'a=x'],
+      [3, 'a=1 a=2'],
+      [4, 'a=1 a=2 a=3 compact'],
+    ],
+  ],
+  [
+    'the backups of its revision and the next revision',
+    [
+      [2, 'a=x'],
+      [2, 'a=1'],
+      [3, 'a=1 a=2'],
+    ],
+  ],
+] as const)(
+  'backup rotation removes nothing if the snapshot is compacted, and the oldest backup conflicts only with %s',
+  async (_, backups) => {
+    for (const [at, [revision, changes]] of backups.entries())
+      bench.files.put(`/b/etcd-abc-2020010${at + 1}T000000Z-r${revision}.db`, snapshotAfter(changes));
+    expect(await bench.save('a=1 a=2 a=3 a=4 compact', 1)).toMatchObject({
+      path: expect.stringContaining('-h2-'),
+      removed: [],
+    });
+  },
+);
+
 describe('a directory of format 1, from etcd 3.5', () => {
   const read = (path: string) => readFileSync(new URL(`testdata/${path}`, import.meta.url));
   beforeEach(() => {

@@ -109,6 +109,15 @@ it("an ambiguous day and month in a file name are resolved from the file's mtime
   expect(timeOf('e-05-06-2025_1200', '2025-05-20T00:00:00Z')).toBe('2025-05-06T03:00:00');
 });
 
+it.each([
+  ['during that day', '2025-06-05T03:00:00Z', '2025-06-05'],
+  ['some hours before that day, as in another time zone', '2025-06-04T03:00:00Z', '2025-06-05'],
+  ['some hours after that day', '2025-06-06T03:00:00Z', '2025-06-05'],
+  ['two days after that day', '2025-06-07T03:00:00Z', 'unsettled'],
+])('a date that may mean the 5th of June, in the name of a file written %s (%s), is read as %s', (_, modified, day) => {
+  expect(timeOf('e-05-06-2025', modified)?.slice(0, 10)).toBe(day);
+});
+
 it('a file name with an unrelated extension after its date, such as .par2, is not taken for a snapshot', () => {
   const names = [
     'etcd-20250304',
