@@ -152,3 +152,47 @@ describe('the runs of a log', () => {
     expect(rulesOf(await onlyMember(goodStart() + crash))).toEqual(['unexplained']);
   });
 });
+
+describe('the lines that explain a failed run', () => {
+  const fatal = (...messages: string[]): string => messages.map((msg) => zap(1, 'fatal', msg)).join('');
+  const endingOf = async (log: string): Promise<unknown> => (await onlyMember(start(0) + log)).runs.at(-1)?.ending;
+  const quoting = (...texts: string[]): unknown[] => texts.map((text) => ({ text: expect.stringContaining(text) }));
+
+  it('are the first three fatal lines', async () => {
+    expect(await endingOf(fatal('first', 'second', 'third', 'fourth'))).toMatchObject({
+      kind: 'error',
+      lines: quoting('first', 'second', 'third'),
+    });
+  });
+
+  it("do not include Go's repetition of a message when it panics", async () => {
+    expect(await endingOf(`${fatal('first', 'second')}panic: second\n`)).toMatchObject({
+      kind: 'panic',
+      lines: quoting('first', 'second'),
+    });
+  });
+
+  it('end with the line whose cause is known', async () => {
+    expect(await endingOf(failure(1) + fatal('second'))).toMatchObject({
+      lines: quoting('already been bootstrapped'),
+      event: { rule: 'already-bootstrapped' },
+    });
+  });
+});
+
+describe('whether the line "added member" counts as the addition of a voter', () => {
+  const added = (seconds: number, fields: object = {}): string =>
+    zap(seconds, 'info', 'added member', { 'added-peer-id': 'bbbbbbbb', ...fields });
+  const unknown = zap(0, 'info', 'a line that marks nothing');
+
+  it.each([
+    ['after etcd has become ready', goodStart() + added(1), ['bbbbbbbb']],
+    ['during a start, however long it takes', start(0) + added(60), []],
+    ['in the first 30 seconds of an excerpt, which may begin during a start', unknown + added(30), []],
+    ['later in an excerpt', unknown + added(31), ['bbbbbbbb']],
+    ['for a learner', goodStart() + added(1, { 'added-peer-is-learner': true }), []],
+    ['without an ID', goodStart() + zap(1, 'info', 'added member'), []],
+  ])('%s', async (_, log, peers) => {
+    expect((await onlyMember(log)).runs.flatMap(({ addedPeers }) => [...addedPeers.keys()])).toEqual(peers);
+  });
+});
