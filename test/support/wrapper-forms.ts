@@ -4,7 +4,7 @@
  * - `local`: the alias stays on this machine, and is stored without a warning.
  * - `followed`: the alias names a cluster of kubectl, and the context reaches that cluster.
  */
-export type Outcome = 'local' | 'followed' | 'refused' | 'warned';
+export type Outcome = 'local' | 'followed' | 'refused';
 
 /** Nothing connects to this host, or looks it up. */
 const FAR = 'staging.invalid';
@@ -15,17 +15,12 @@ const FORMS: Record<Outcome, readonly string[]> = {
   local: [
     'sudo CALL',
     'sudo -iu etcd env ETCDCTL_API=3 CALL',
-    'timeout -s KILL 60 nice -n 5 CALL',
-    'sudo su - root -c "CALL"',
-    'bash -o pipefail -c "stdbuf -oL CALL"',
-    'kubectx staging && CALL',
+    'export ETCDCTL_API=3; CALL',
+    'sudo -E bash -c "exec CALL"',
   ],
   followed: [
     'kubectl --context staging -n db exec etcd-0 -- CALL',
-    `kubectx staging && ${POD} CALL`,
-    `kubectl config use-context staging >/dev/null; ${POD} sh -c "CALL"`,
-    `kubectl ctx staging && ${POD} CALL`,
-    `kubectx here; kubectx staging && clear && ${POD} CALL`,
+    'kubectl --context staging -n db exec etcd-0 -- sh -c "CALL"',
   ],
   refused: [
     `ssh admin@${FAR} CALL`,
@@ -48,8 +43,9 @@ const FORMS: Record<Outcome, readonly string[]> = {
     'microk8s kubectl run client --image=etcd -- CALL',
     `kubectl exec toolbox -- ssh ${FAR} CALL`,
     `kubectx "$CLUSTER" && ${POD} CALL`,
-  ],
-  warned: [
+    `kubectx staging && ${POD} CALL`,
+    `kubectl config use-context staging >/dev/null; ${POD} sh -c "CALL"`,
+    `kubectl ctx staging && ${POD} CALL`,
     'docker exec -it etcd CALL',
     'docker container exec -it etcd CALL',
     'docker exec etcd /bin/sh -c "export ETCDCTL_API=3 && CALL"',
@@ -94,5 +90,3 @@ export const wrapperForms = Object.entries(FORMS).flatMap(([outcome, forms]) =>
 /** Returns the body of an alias. It contains no single quote. */
 export const bodyOf = (form: string, endpoint: string): string =>
   form.replace('CALL', 'etcdctl --endpoints=ENDPOINT').replace(/\bENDPOINT\b/, endpoint);
-
-export const WARNING = /^Warning: the context reaches .* this machine/m;

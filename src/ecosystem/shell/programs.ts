@@ -7,16 +7,8 @@ import { refusal, requireKnown, startsUnknown } from './unknown.ts';
 export interface Call {
   readonly args: readonly string[];
   readonly scope: Scope;
-  /** The other programs that the text runs before the call, in order. */
-  readonly earlier: readonly OtherCommand[];
-}
-
-/** A command that is not known to run etcdctl. */
-export interface OtherCommand {
-  readonly words: readonly string[];
-  readonly scope: Scope;
-  /** Whether it stands in a pipeline, a subshell or a command substitution. */
-  readonly isInSubshell: boolean;
+  /** The names of the other programs that the text runs before the call, in order. */
+  readonly earlier: readonly string[];
 }
 
 /** Shell text that a program passes to another shell. */
@@ -85,8 +77,6 @@ function enterWrapper(words: readonly string[], scope: Scope): void {
   if (words.length > 0) scope.wrappers = [...scope.wrappers, words];
   let program = '';
   for (const [index, word] of words.entries()) {
-    if (/^(docker|podman)(-compose)?$/.test(basename(word)))
-      scope.engineUrl ??= scope.exported('DOCKER_HOST') ?? scope.exported('CONTAINER_HOST');
     if ((localWrappers.has(basename(word)) && word !== 'exec') || remoteWrappers.has(basename(word))) {
       program = basename(word);
       const kubeconfig = scope.variables.get('KUBECONFIG');

@@ -1,14 +1,26 @@
-import { type AndOr, type Assignment, type Command, forEachChild, parse, type SyntaxNode } from 'unbash';
+import { basename } from 'node:path';
+import {
+  type AndOr,
+  type Assignment,
+  type Command,
+  forEachChild,
+  parse,
+  type ParsedScript,
+  type SyntaxNode,
+} from 'unbash';
 import { shellQuote } from '../../base/index.ts';
 import { pushAll } from '../../base/long-lists.ts';
 import { builtins, splitAssignment } from './builtins.ts';
 import { Expander } from './expand.ts';
-import { type Call, findEtcdctl, type OtherCommand } from './programs.ts';
+import { type Call, findEtcdctl } from './programs.ts';
 import { type Environment, Scope } from './scope.ts';
 import { refusal, unknown } from './unknown.ts';
 
 const MAX_COMMANDS = 5000;
 const MAX_DEPTH = 200;
+const POD_LOOKUP = /^(sudo )?(hostname|(kubectl|k|oc)( \S+)*? get)( |$)/;
+
+const programOf = ([program = '']: readonly string[]): string => basename(program);
 
 /** An alias, whose body is text, or a function. */
 interface Definition {
@@ -30,8 +42,8 @@ class Reader {
   readonly #calls: Call[] = [];
   /** The aliases and functions that the text has defined so far, the most recent first. */
   readonly #definitions: Definition[] = [];
-  #earlier: readonly OtherCommand[] = [];
-  #subshells = 0;
+  /** The words of each other program that has run so far. */
+  #earlier: readonly (readonly string[])[] = [];
   #commands = 0;
   #depth = 0;
 
@@ -54,17 +66,20 @@ class Reader {
     for (const { values } of scope.variables.values()) {
       if (/etcdctl\s|--(endpoints|cacert)/.test(values.join(' '))) this.#visit(parse(values.join(' ')), scope.copy());
     }
-    return this.#calls.length > 0 ? this.#calls : [{ args: [], scope, earlier: all }];
+    return this.#calls.length > 0 ? this.#calls : [{ args: [], scope, earlier: all.map(programOf) }];
   }
 
   #addCall(call: Omit<Call, 'earlier'>): void {
-    this.#calls.push({ ...call, earlier: this.#earlier });
+    this.#calls.push({ ...call, earlier: this.#earlier.map(programOf) });
   }
 
-  #visitSubshell(node: SyntaxNode, scope: Scope): void {
-    this.#subshells++;
-    this.#visit(node, scope.copy());
-    this.#subshells--;
+  /** Reads `$(…)`. A pipeline that only looks up the name of a pod does not count as an earlier program. */
+  #substitute(script: ParsedScript, scope: Scope): void {
+    const earlier = this.#earlier;
+    this.#visit(script, scope.copy());
+    const [statement, ...further] = script.commands;
+    const isPipeline = further.length === 0 && ['Command', 'Pipeline'].includes(statement?.command.type ?? '');
+    if (isPipeline && POD_LOOKUP.test(this.#earlier[earlier.length]?.join(' ') ?? '')) this.#earlier = earlier;
   }
 
   #visit(node: SyntaxNode, scope: Scope): void {
@@ -80,7 +95,7 @@ class Reader {
     if (node.type === 'Command') this.#command(node, scope);
     else if (node.type === 'Function') this.#definitions.unshift({ name: node.name.value, body: node.body });
     else if (node.type === 'AndOr') this.#chain(node, 0, scope);
-    else if (isSubshell(node)) forEachChild(node, (child) => this.#visitSubshell(child, scope));
+    else if (isSubshell(node)) forEachChild(node, (child) => this.#visit(child, scope.copy()));
     else if (sequences.has(node.type)) forEachChild(node, (child) => this.#visit(child, scope));
     else forEachChild(node, (child) => scope.conditionally((branch) => this.#visit(child, branch)));
     this.#depth--;
@@ -98,7 +113,7 @@ class Reader {
   }
 
   #expander(scope: Scope): Expander {
-    return new Expander(scope, (script) => this.#visitSubshell(script, scope));
+    return new Expander(scope, (script) => this.#substitute(script, scope));
   }
 
   #command(node: Command, scope: Scope): void {
@@ -190,7 +205,7 @@ class Reader {
   #program(words: readonly string[], scope: Scope): void {
     const found = findEtcdctl(words, scope);
     if (found === undefined) {
-      this.#earlier = [...this.#earlier, { words, scope, isInSubshell: this.#subshells > 0 }];
+      this.#earlier = [...this.#earlier, words];
       return;
     }
     if ('args' in found) return this.#addCall(found);

@@ -19,10 +19,6 @@ export class Scope {
   wrappers: readonly (readonly string[])[] = [];
   /** The KUBECONFIG that the text passes to the wrapper. */
   kubeconfig: string | undefined;
-  /** The DOCKER_HOST or CONTAINER_HOST that the text passes to the wrapper. */
-  engineUrl: string | undefined;
-  /** The conditional parts of the text that enclose this place. */
-  branches: readonly symbol[] = [];
   /** Whether `set -a` is in effect. */
   exportsAll = false;
   /** The variables declared with `local` in the running function. */
@@ -82,7 +78,6 @@ export class Scope {
   /** Reads commands that may or may not run. The variables that they set are unknown afterwards. */
   conditionally(read: (branch: Scope) => void): void {
     const branch = this.copy();
-    branch.branches = [...this.branches, Symbol('branch')];
     read(branch);
     for (const [name] of this.changesIn(branch)) this.set(name, [unknown('a condition')], true);
   }

@@ -22,7 +22,7 @@ const SELECTORS = ['context', 'kubeconfig', 'flags', '--server', '-s', '--cluste
 const OTHER_LOOPBACK =
   /^(localhost[46]?(\.localdomain[46]?)?|.+\.localhost|ip6-(localhost|loopback)|::ffff:127\.[\d.]+|[0:]+:0*1|0)\.?$/;
 
-export const isRelative = (host: string): boolean => isLoopback(host) || isWildcard(host) || OTHER_LOOPBACK.test(host);
+const isRelative = (host: string): boolean => isLoopback(host) || isWildcard(host) || OTHER_LOOPBACK.test(host);
 
 /**
  * Whether an endpoint of the alias depends on where etcdctl runs, as a Unix socket and the default endpoint also do.

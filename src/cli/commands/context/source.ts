@@ -1,4 +1,4 @@
-import { checkLimit, inputLimits, readLimited } from '../../../base/index.ts';
+import { checkLimit, inputLimits, printable, readLimited } from '../../../base/index.ts';
 import {
   type Connection,
   connectionFlags,
@@ -8,11 +8,11 @@ import {
   variableName,
 } from '../../connection/index.ts';
 import { distributions, recordOf } from '../../../ecosystem/distributions/index.ts';
-import { readPastedText } from '../../connection/pasted/index.ts';
+import { type PastedText, readPastedText } from '../../connection/pasted/index.ts';
 import type { Context } from '../../program/context.ts';
 import { CliError } from '../../errors/errors.ts';
 import { ExitCode } from '../../errors/exit-codes.ts';
-import { guardDroppedWrappers } from './dropped-wrappers.ts';
+import { hasRelativeEndpoint } from './pod-host.ts';
 
 /** The values of `--from`. */
 export const sources = ['alias', 'context', 'flags', 'local', ...distributions] as const;
@@ -84,7 +84,7 @@ export async function connectionOfText(
   const bytes = text === undefined || text === '-' ? await pasted(io) : Buffer.from(text);
   const read = readPastedText(bytes, io.env);
   const { connection: written, left, wrapper, kubectlExec } = read;
-  if (route !== 'direct') await guardDroppedWrappers(context, read, typed, route === 'pod');
+  if (route !== 'direct') refuseOtherProgram(read, typed, route === 'pod');
   const routed =
     kubectlExec === undefined || route === 'direct'
       ? undefined
@@ -102,6 +102,28 @@ export async function connectionOfText(
   const inherited = connectionFlags.filter((flag) => io.env[variableName(flag)] && connection[flag] === undefined);
   for (const flag of inherited) skipped(`${variableName(flag)}, which is set in the environment but not in the text`);
   return connection;
+}
+
+/**
+ * A context stores only the connection. After another program, a loopback or missing endpoint may mean another etcd than
+ * it does on this machine, and `kubectl exec` may enter another pod.
+ * @param typed the flags of `context add`. A pod says which etcd is meant. Without `kubectl exec`, an endpoint does too.
+ * @param needsPod true if the context is to connect through kubectl in any case
+ */
+function refuseOtherProgram(text: PastedText, typed: Connection, needsPod: boolean): void {
+  const { otherProgram, connection, kubectlExec } = text;
+  if (otherProgram === undefined || typed.kubePod !== undefined) return;
+  if (kubectlExec === undefined && !hasRelativeEndpoint(connection, typed)) return;
+  const choices = [
+    ...(kubectlExec === undefined ? ['--endpoints=URL with an address that this machine can reach'] : []),
+    '--kube-pod=NAMESPACE/POD with --kube-context=NAME',
+    ...(needsPod ? [] : ['--direct to connect from this machine']),
+  ];
+  throw new CliError(
+    ExitCode.BadArgs,
+    `the text has "${printable(otherProgram)}" before etcdctl, which may lead to another cluster`,
+    { details: [`hint: to say which etcd you mean, give ${choices.join(', or ')}`] },
+  );
 }
 
 /** An empty line ends the input, unless more input follows within this time, as it does during a paste. */

@@ -1,4 +1,3 @@
 /** pasted/: reads a connection from an alias or another shell text that runs etcdctl. */
-export type { Hop } from './hops.ts';
 export type { KubectlExec } from './kubectl-exec.ts';
 export { type PastedText, readPastedText } from './pasted-text.ts';

@@ -64,16 +64,14 @@ export const entersPod = ({ operands: [verb, pod] }: KubectlLine): boolean =>
 /**
  * Returns undefined unless the text runs etcdctl through a local `kubectl`, `k` or `oc`.
  * @param program the wrapper that takes etcdctl away from this machine
- * @param selected the context that an earlier command has made current
  */
-export function kubectlExecOf(scope: Scope, program: string | undefined, selected?: string): KubectlExec | undefined {
+export function kubectlExecOf(scope: Scope, program: string | undefined): KubectlExec | undefined {
   if (program === undefined || !isKubectl(program)) return undefined;
   const words = scope.wrappers.flat();
   const line = readKubectlLine(words.slice(words.findIndex((word) => basename(word) === program) + 1));
   if (!entersPod(line)) return undefined;
   const { fields, operands } = line;
   if (scope.kubeconfig && !fields.has('kubeconfig')) fields.set('kubeconfig', scope.kubeconfig);
-  if (selected !== undefined && !fields.has('context')) fields.set('context', selected);
   fields.set('pod', (operands[1] ?? '').replace(/^pods?\//, ''));
   // Kubernetes' manual recommends k as an alias for kubectl, but only the shell knows which flags that alias adds.
   const unresolved = [...(program === 'k' ? ['command k'] : []), ...line.unresolved];

@@ -4,8 +4,7 @@ import { DASHES } from '../../flags/typographic-dash.ts';
 import { type Connection, secretFlags } from '../contexts/connection.ts';
 import { type KubectlExec, kubectlExecOf } from './kubectl-exec.ts';
 import { readCall } from './pasted-call.ts';
-import { type Hop, hopsOf } from './hops.ts';
-import { selectionBefore } from './selection.ts';
+import { otherWrapper } from './wrappers.ts';
 import {
   type Call,
   type Environment,
@@ -13,6 +12,7 @@ import {
   MAX_TEXT_LENGTH,
   refusal,
   remoteWrapper,
+  withUnknownAs,
 } from '../../../ecosystem/shell/index.ts';
 
 /** The connection settings found in a pasted shell text. */
@@ -24,8 +24,8 @@ export interface PastedText {
   /** The program that runs etcdctl elsewhere, such as `ssh`. */
   readonly wrapper?: string;
   readonly kubectlExec?: KubectlExec;
-  /** The programs that may make a loopback address mean another etcd than on this machine, or in the pod of `kubectlExec`. */
-  readonly hops?: readonly Hop[];
+  /** A program outside the grammar that runs before or around etcdctl, and may lead it to another etcd. */
+  readonly otherProgram?: string;
 }
 
 /**
@@ -59,27 +59,22 @@ export function readPastedText(bytes: Buffer, env: Environment): PastedText {
   if (text !== original && secretFlags.some((flag) => !original.includes(first.connection[flag] ?? ''))) {
     throw refusal('the text has typographic quotes, dashes or spaces, which may be part of the password');
   }
-  const hops = found.flatMap((each) => each.hops ?? []);
-  return { ...first, ...(hops.length > 0 && { hops }) };
+  return found.find(({ otherProgram }) => otherProgram !== undefined) ?? first;
 }
 
-const targetOf = ({ connection, kubectlExec, wrapper }: PastedText): unknown[] => [connection, kubectlExec, wrapper];
+const targetOf = ({ connection, kubectlExec }: PastedText): unknown[] => [connection, kubectlExec];
 
 function describe(call: Call): PastedText {
-  const { scope } = call;
-  const chain = hopsOf(scope.wrappers, scope.engineUrl);
-  const wrapper = remoteWrapper(scope) ?? chain[0]?.program;
-  const written = kubectlExecOf(scope, wrapper);
-  const selection = selectionBefore(call, written);
-  const kubectlExec = written && kubectlExecOf(scope, wrapper, selection.context);
-  // The context keeps only the first step into a pod.
-  const kept = kubectlExec && chain.find(({ kind }) => kind === 'pod');
-  const hops = [...selection.hops, ...chain.filter((hop) => hop !== kept)];
+  const { scope, earlier } = call;
+  const unplain = otherWrapper(scope.wrappers.flat());
+  const wrapper = remoteWrapper(scope) ?? unplain;
+  const kubectlExec = kubectlExecOf(scope, wrapper);
+  const otherProgram = unplain ?? earlier[0];
   return {
     ...readCall(call),
-    ...(wrapper && { wrapper }),
+    ...(wrapper && { wrapper: withUnknownAs('…', wrapper) }),
     ...(kubectlExec && { kubectlExec }),
-    ...(hops.length > 0 && { hops }),
+    ...(otherProgram !== undefined && { otherProgram: withUnknownAs('…', otherProgram) }),
   };
 }
 

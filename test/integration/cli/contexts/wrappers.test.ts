@@ -10,7 +10,7 @@ import { subject } from '../../../support/processes/subject.ts';
 import { describeNewestEtcd } from '../../../support/servers/describe-etcd.ts';
 import { type EtcdCluster, startCluster } from '../../../support/servers/etcd-server.ts';
 import { temporaryFolder } from '../../../support/temporary-folder.ts';
-import { bodyOf, WARNING, wrapperForms } from '../../../support/wrapper-forms.ts';
+import { bodyOf, wrapperForms } from '../../../support/wrapper-forms.ts';
 
 const LOCAL = 'sudo su sshpass clear'.split(' ');
 const AWAY =
@@ -86,8 +86,6 @@ describeNewestEtcd('aliases with wrappers beside two clusters', (release) => {
     const added = await start(subject('etcdctl'), 'context', 'add', 'c', `alias e='${body}'`);
     if (outcome === 'refused') return expect(added).toMatchObject({ code: 128 });
     const reached = await start(subject('etcdctl'), '--context=c', 'get', 'cluster', '--print-value-only');
-    expect([added.code, WARNING.test(added.err), reached.out], added.err + reached.err).toEqual(
-      outcome === 'warned' ? [0, true, 'here'] : [0, false, meant.out],
-    );
+    expect([added.code, reached.out], added.err + reached.err).toEqual([0, meant.out]);
   });
 });
