@@ -30,7 +30,4 @@ export const commandKindsText =
 
 /** The commands that contact no cluster. */
 export const OFFLINE_COMMANDS = ${await list(({ offline }) => offline === true)};
-
-/** The commands that neither change a cluster nor copy the data of a member. */
-export const READING_COMMANDS = ${await list(({ mutatesCluster, endpointUse }) => mutatesCluster === false && endpointUse !== 'one')};
 `;

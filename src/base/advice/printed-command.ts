@@ -5,7 +5,7 @@
  *     etcdctl`member add ${name} --learner --peer-urls=${urls}`
  *     etcdutl`salvage ${dataDir} ${{ walDir, allEntries }} --output=salvaged.db`
  */
-import { OFFLINE_COMMANDS, READING_COMMANDS } from './gen/command-kinds.ts';
+import { OFFLINE_COMMANDS } from './gen/command-kinds.ts';
 import { rawText } from '../raw-text.ts';
 import { shellWord } from './shell-quote.ts';
 
@@ -27,11 +27,6 @@ export interface PrintedConnection {
   /** The command line that starts etcdctl, if that is more than the word `etcdctl`. */
   readonly program?: readonly string[];
   readonly flags: PrintedFlags;
-  /**
-   * The endpoints of a context that the user has named. A command that may change the cluster repeats them, because the
-   * endpoints of an alias would otherwise overrule the context.
-   */
-  readonly contextEndpoints?: string;
   /** The context in use, if the command line lacks `--context`. A connection flag would then replace that context. */
   readonly implicitContext?: string;
   /**
@@ -69,7 +64,7 @@ export function setPrintedConnection(connection: PrintedConnection = { flags: {}
  */
 export function keepingContext(hint: string): string {
   const { implicitContext: name } = inEffect;
-  const at = hint.search(/--(user|password|cacert|cert|key|endpoints|kube-pod)[= ][A-Z]/);
+  const at = hint.search(/--(user|password|cacert|cert|key|kube-pod)[= ][A-Z]/);
   // A whole command in a hint already has the connection that it needs.
   if (name === undefined || at < 0 || hint.includes('etcdctl ')) return hint;
   return `${hint.slice(0, at)}--context=${shellWord(name)} ${hint.slice(at).replaceAll(/ \(ETCDCTL_[\w, ]+\)/g, '')}`;
@@ -110,12 +105,7 @@ export const systemScript = (line: string): string =>
 /**
  * Builds an etcdctl command with the current connection flags. Call it when the message is built, not at module load.
  */
-export const etcdctl: CommandTag = (literals, ...values) => {
-  const { flags, contextEndpoints: endpoints } = inEffect;
-  // A command that only reads warns if an alias overrules its context, and that is enough.
-  const isPinned = endpoints !== undefined && !isAmong(READING_COMMANDS, literals[0]);
-  return etcdctlAt(isPinned ? { ...flags, endpoints } : flags)(literals, ...values);
-};
+export const etcdctl: CommandTag = (literals, ...values) => etcdctlAt(inEffect.flags)(literals, ...values);
 
 /** Like `etcdctl`, but for a cluster other than the current connection's. */
 export const etcdctlAt =
@@ -164,8 +154,7 @@ export function redirectCommands(text: string, connection: PrintedFlags, reword:
   const redirect = (part: string, index: number): string => {
     if (index % 2 === 1) return part;
     if (!part.startsWith(program)) return reword(part);
-    const current = [...words(inEffect.flags), ...words({ endpoints: inEffect.contextEndpoints })];
-    const own = current.reduce((rest, word) => rest.replace(word, ''), part.slice(program.length));
+    const own = words(inEffect.flags).reduce((rest, word) => rest.replace(word, ''), part.slice(program.length));
     if (isAmong(OFFLINE_COMMANDS, own)) return part;
     const added = words(connection).filter((word) => !own.includes(word.replace(/=.*/s, '=')));
     return `${systemCommand('etcdctl')} ${own.replace(/ -- |$/, (end) => added.join('') + end)}`;

@@ -3,13 +3,7 @@
  * contexts, the member on this node and kubectl. Every command loads this file, so it exports only what is cheap to load.
  * Each subfolder has an index.ts of its own for the rest.
  */
-export {
-  type BypassedContext,
-  bypassedContext,
-  chooseContext,
-  configFolder,
-  hasOnlyCredentials,
-} from './contexts/choose.ts';
+export { chooseContext, configFolder, hasTargetVariable, replacedContext } from './contexts/choose.ts';
 export {
   accessFlags,
   type Connection,

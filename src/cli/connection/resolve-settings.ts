@@ -1,8 +1,9 @@
 import { setPrintedConnection } from '../../base/index.ts';
 import { trimSpace } from '../../base/go/space.ts';
 import type { ClientConfig, TlsFiles } from '../../client/index.ts';
-import { chooseContext, localFlagsOf } from './contexts/choose.ts';
-import { accessFlags, kubeFlags, targetFlags } from './contexts/connection.ts';
+import type { Destination } from './contexts/admit.ts';
+import { chooseContext, localFlagsOf, replacedContext } from './contexts/choose.ts';
+import { accessFlags, kubeFlags, type StoredContext, targetFlags } from './contexts/connection.ts';
 import { readCredentials } from './credentials.ts';
 import { badArgs } from '../errors/errors.ts';
 import { connectionSpecs, type GlobalValues } from './globals.ts';
@@ -11,11 +12,12 @@ import { hasTrait } from '../io/release-traits.ts';
 import type { Notices } from '../io/notices.ts';
 import { printedConnection } from './printed-connection.ts';
 import { formatOf, type Settings, type SettingsSource } from './settings.ts';
-import { formatCsvLine, refuseEmptyFlags } from '../flags/index.ts';
+import { refuseEmptyFlags } from '../flags/index.ts';
 
 /**
  * Converts the merged global flags to settings, with the connection of a context if one is in force.
  * @param typed the flags on the command line, with their values
+ * @throws {CliError} exit code 1 if `admitTarget` refuses the connection
  */
 export async function resolveSettings(
   io: Io,
@@ -24,9 +26,18 @@ export async function resolveSettings(
   typed: ReadonlyMap<string, unknown>,
 ): Promise<Settings> {
   refuseEmptyFlags(connectionSpecs, typed);
+  const given = new Set(typed.keys());
+  const admit = async (selected: StoredContext | string | undefined, merged: Omit<Destination, 'given'>) => {
+    if (selected === undefined) return;
+    const { admitTarget } = await import('./contexts/admit.ts');
+    await admitTarget(io, notices, selected, { ...merged, given });
+  };
   if (usesLocal(io, notices, source, typed)) {
     const { applyLocal, withLocal } = await import('./local/apply.ts');
     const applied = applyLocal(io, notices, source, typed);
+    const { advertisedUrls } = applied.local;
+    if (localFlagsOf(typed).length === 0)
+      await admit(replacedContext(io, given, source.use), { ...source, ...applied, advertisedUrls });
     return withLocal(await settingsOf(io, notices, { ...source, ...applied }), applied);
   }
   // As a kubectl plugin, etcdctl follows kubectl's current context instead of its own current context.
@@ -35,23 +46,18 @@ export async function resolveSettings(
   if (name !== '') {
     const { applyContext } = await import('./contexts/apply.ts');
     const { context, ...applied } = applyContext(io, notices, name, source, typed);
-    const printed = printedConnection(io, { ...source, flags: applied.flags, set: new Set(typed.keys()) }, name);
-    const isNamed = typed.has('context') || io.env['ETCDCTL_CONTEXT'] === name;
-    const { endpoints: own } = context.connection;
-    const isPinned = isNamed && own !== undefined && !targetFlags.some((flag) => typed.has(flag));
-    setPrintedConnection({
-      ...printed,
-      ...(isPinned && { contextEndpoints: formatCsvLine(own) }),
-      ...(!typed.has('context') && { implicitContext: name }),
-    });
+    await admit(context, { ...source, ...applied });
+    const printed = printedConnection(io, { ...source, flags: applied.flags, set: given }, name);
+    setPrintedConnection({ ...printed, ...(!typed.has('context') && { implicitContext: name }) });
     const isUnchanged = !accessFlags.some((flag) => typed.has(flag));
     return { ...(await settingsOf(io, notices, { ...source, ...applied }, isUnchanged ? name : undefined)), context };
   }
+  const searches = isPlugin && !source.set.has('kubePod');
+  const flags = searches ? { ...source.flags, kubePod: 'auto' } : source.flags;
+  await admit(replacedContext(io, given, source.use), { ...source, flags });
   if (io.env['ETCDCTL_CONTEXT'] && !typed.has('context')) {
     notices.add('Warning: ETCDCTL_CONTEXT is ignored: another flag or variable sets the connection');
   }
-  const searches = isPlugin && !source.set.has('kubePod');
-  const flags = searches ? { ...source.flags, kubePod: 'auto' } : source.flags;
   setPrintedConnection(printedConnection(io, { ...source, flags }, ''));
   const settings = await settingsOf(io, notices, { ...source, flags });
   if (settings.route !== undefined) {

@@ -13,6 +13,8 @@ export interface SettingsSource {
   readonly set: ReadonlySet<string>;
   /** The lists of a repeated `--endpoints`, if they differ. */
   readonly endpointLists?: readonly (readonly string[])[] | undefined;
+  /** What the command does with its cluster. The default is `read`. */
+  readonly use?: 'read' | 'save' | 'write' | undefined;
   /** Whether the command goes on if the pod of `--kube-pod` is not running. */
   readonly examinesStoppedPod?: boolean | undefined;
   /** Whether the command has `-w prometheus`. */

@@ -41,6 +41,12 @@ export interface OtherCluster {
   readonly fix: string;
 }
 
+export interface HealthCheck {
+  readonly usesArguments: boolean;
+  /** The command also checks an endpoint that stands after a space or a line break. */
+  readonly addsEndpoints?: boolean;
+}
+
 /** The names that shell completion reads from the cluster. */
 export type ClusterNames = 'keys' | 'leases' | 'members' | 'roles' | 'users';
 
@@ -89,7 +95,7 @@ interface CommandBase<Specs extends FlagSpecs, Options> extends TargetTraits {
   /** If `--local` is given with the endpoints of another cluster, prints a report on that before the error. */
   readonly reportsOtherCluster?: (context: Context, options: Options, finding: OtherCluster) => void;
   /** The command is a health check, so it must not pass in silence if it leaves out an endpoint that the user has named. */
-  readonly checksHealth?: (options: Options) => { readonly usesArguments: boolean };
+  readonly checksHealth?: (options: Options) => HealthCheck;
   /** The first argument is a key or a prefix. If etcd denies the request, the error lists the keys that the user may use. */
   readonly takesKey?: boolean;
   /** With these options, the command contacts no cluster, so contexts, kubectl and TLS files are not consulted. */

@@ -13,8 +13,6 @@ export type OpenClient = (config: ClientConfig, notices: ClientNotices) => Promi
 /** Callbacks for messages from the client that are not responses. */
 export interface ClientNotices {
   warn(text: string): void;
-  /** Warns that a watch may have missed changes. */
-  warnOfGap?(text: string): void;
   /** Only set with --debug. */
   debug?(text: string): void;
   /** Only set with --debug. */
@@ -94,8 +92,6 @@ export class LiveContext implements Context {
     const notices: ClientNotices = {
       ...(suggestion && isConfigured && { suggestion }),
       warn: (text) => this.inform(reword(`Warning: ${text}`)),
-      // A watch never ends, so a warning that is held back for a failure would never reach its script.
-      warnOfGap: (text) => this.note(reword(`Warning: ${text}`)),
       ...(this.settings.debug && (await import('./debug-log.ts')).debugLog(this)),
       ...(this.#waits && {
         onRetry: (explanations) => void this.#reportRetry(explanations, notices, isOneOfSeveral, reword),

@@ -1,12 +1,5 @@
 /** Runs a command that contacts a cluster, in three steps: resolve its target, check the target, and run. */
-import {
-  bypassedContext,
-  defaultSettings,
-  formatOf,
-  hasOnlyCredentials,
-  isDocument,
-  type Settings,
-} from '../connection/index.ts';
+import { defaultSettings, formatOf, isDocument, replacedContext, type Settings } from '../connection/index.ts';
 import { ExitCode } from '../errors/exit-codes.ts';
 import type { Printer } from '../printers/printer.ts';
 import { type AnyCommand, outputUseOf } from './command.ts';
@@ -78,20 +71,15 @@ async function failWithoutTarget(run: Run, line: CommandLine, error: unknown, st
 
 async function runOnTarget(
   context: Context,
-  { command, options, mutation, set, invocation: { given } }: CommandLine,
+  { command, options, mutation, invocation: { given } }: CommandLine,
 ): Promise<number> {
   const { io, settings } = context;
-  const mayBeBypassed = !settings.context && (mutation === true || Boolean(io.env['ETCDCTL_CONTEXT']));
-  const bypassed = mayBeBypassed ? bypassedContext(io, given) : undefined;
-  const runAlone = async (): Promise<number> => (await command.run(context, options)) ?? ExitCode.Success;
-  const run =
-    mayBeBypassed || settings.context || set.has('endpoints') || !hasOnlyCredentials(io.env, given)
-      ? runAlone
-      : async () => (await import('./guard.ts')).readBesideContext(context, command, given, runAlone);
+  const replaced = mutation === true && !settings.context ? replacedContext(io, given, 'write') : undefined;
+  const run = async (): Promise<number> => (await command.run(context, options)) ?? ExitCode.Success;
   try {
     const mayLeaveSandbox = mutation !== false && Boolean(io.env['SANDBOX_ETCD_ENDPOINTS']);
-    if (!settings.context && !bypassed && !mayLeaveSandbox && typeof mutation === 'boolean') return await run();
-    return await (await import('./guard.ts')).runGuarded(context, { mutation, given, bypassed }, run);
+    if (!settings.context && !replaced && !mayLeaveSandbox && typeof mutation === 'boolean') return await run();
+    return await (await import('./guard.ts')).runGuarded(context, { mutation, given, replaced }, run);
   } catch (error) {
     if (!command.takesKey || (settings.client.user ?? settings.client.tls) === undefined) throw error;
     throw await (await import('./denied-hint.ts')).withAllowedKeys(context, error, mutation === true);

@@ -166,7 +166,7 @@ export const command = defineCommand<typeof flags, Options>({
   endpointUse: 'each',
   surveysMembers: true,
   savesOrJudges: true,
-  checksHealth: () => ({ usesArguments: false }),
+  checksHealth: () => ({ usesArguments: false, addsEndpoints: true }),
   mutatesCluster: false,
   flags,
   prints: () => ['endpointHealth'],

@@ -26,7 +26,7 @@ export function applyContext(
   const open = connectionFlags.filter((flag) => !(flag === 'metricsUrls' ? set : typed).has(flag));
   const unused = open.map(variableName).filter((variable) => io.env[variable]);
   if (unused.length > 0) notices.add(`Warning: --context was given, which overrides ${unused.join(', ')}`);
-  // guard.ts warns about the flags that select another cluster.
+  // admit.ts judges the flags that select another cluster.
   const overruled = [...fileFlags, 'user' as const].filter(
     (flag) => typed.has(flag) && ![undefined, typed.get(flag)].includes(context.connection[flag]),
   );

@@ -1,9 +1,18 @@
 import { isAbsolute, join } from 'node:path';
-import { decodeSavedText, FileError, fileError, inputLimits, isPresent, readLimitedFile } from '../../../base/index.ts';
+import {
+  attempt,
+  decodeSavedText,
+  FileError,
+  fileError,
+  inputLimits,
+  isPresent,
+  readLimitedFile,
+} from '../../../base/index.ts';
 import { homeDirectory, variableName } from '../environment.ts';
 import { CliError } from '../../errors/errors.ts';
 import { ExitCode } from '../../errors/exit-codes.ts';
 import type { Io } from '../../io/io.ts';
+import type { SettingsSource } from '../settings.ts';
 import { accessFlags, targetFlags } from './connection.ts';
 
 type Environment = Readonly<Record<string, string | undefined>>;
@@ -49,31 +58,25 @@ export function hasOnlyCredentials(env: Environment, given: ReadonlySet<string>)
   return !targetFlags.some(isSet) && accessFlags.some(isSet);
 }
 
-/** A selected context that a command does not use, because of other flags or variables. */
-export interface BypassedContext {
-  readonly name: string;
-  /**
-   * True if the context was not named explicitly and a variable sets the endpoints, as is usual in scripts for Go's
-   * etcdctl.
-   */
-  readonly isScripted: boolean;
+/**
+ * For a command line that uses no context, returns the name of the context that the user may have expected it to use.
+ * Scripts for Go's etcdctl give their own endpoints, and do not expect the current context.
+ */
+export function replacedContext(
+  { env, stderr, isKubectlPlugin }: Io,
+  given: ReadonlySet<string>,
+  use: SettingsSource['use'],
+): string | undefined {
+  if (declinesContexts(env, given)) return undefined;
+  if (env['ETCDCTL_CONTEXT'] !== undefined) return env['ETCDCTL_CONTEXT'];
+  if (targetFlags.some((flag) => given.has(flag))) return undefined;
+  if (use !== 'write' && (isKubectlPlugin === true || !hasOnlyCredentials(env, given))) return undefined;
+  if (hasTargetVariable(env) && !stderr.isTty) return undefined;
+  // A command that uses no context does not depend on this file.
+  return attempt(() => currentContext(env)) || undefined;
 }
 
-/** For a command line that uses no context, returns the context that the user may have expected it to use. */
-export function bypassedContext({ env, stderr }: Io, given: ReadonlySet<string>): BypassedContext | undefined {
-  const named = env['ETCDCTL_CONTEXT'];
-  if (declinesContexts(env, given)) return undefined;
-  if (named !== undefined) return { name: named, isScripted: false };
-  if (targetFlags.some((flag) => given.has(flag))) return undefined;
-  const isScripted = targetFlags.some((flag) => env[variableName(flag)]);
-  if (isScripted && !stderr.isTty) return undefined;
-  try {
-    const name = currentContext(env);
-    return name === '' ? undefined : { name, isScripted };
-  } catch {
-    return undefined; // A command that uses no context does not depend on this file.
-  }
-}
+export const hasTargetVariable = (env: Environment): boolean => targetFlags.some((flag) => env[variableName(flag)]);
 
 /** Returns the folder of the configuration, or undefined if the environment names none. */
 export function configFolder(env: Environment): string | undefined {

@@ -25,7 +25,7 @@ export function withChosenEndpoints(io: Io, command: TargetTraits, isGo: boolean
   if (!('onlyEndpoints' in values)) return parsed;
   const only = onlyEndpoints(lists('onlyEndpoints').at(-1), io.env[variableName('onlyEndpoints')]);
   if (only !== undefined) {
-    const given = new Set([...invocation.given, 'endpoints', 'onlyEndpoints']);
+    const given = new Set([...invocation.given, 'endpoints']);
     const endpointTexts = [texts('onlyEndpoints').at(-1) ?? io.env[variableName('onlyEndpoints')] ?? ''];
     const { endpoints } = narrowed([only]);
     return {

@@ -31,7 +31,7 @@ export async function readCommandLine(
 ): Promise<CommandLine> {
   const { values, invocation } = parsed;
   const typed = typedFlags(parsed);
-  const replaced = typed.has('onlyEndpoints') ? [variableName('endpoints')] : [];
+  const replaced = String(values['onlyEndpoints'] ?? '') === '' ? [] : [variableName('endpoints')];
   const reading = readEnvironment(io.env, inheritedFlags(path), typed, [...(command.variables ?? []), ...replaced]);
   const merged = { ...values, ...Object.fromEntries(reading.values) };
   const set = new Set([...invocation.given, ...reading.values.keys()]);

@@ -132,13 +132,13 @@ export async function checkLocalCluster(
     const text = `--local was given, but ${endpoints.map(shownEndpoint).join()} does not answer, and is not in this node's member list`;
     throw new CliError(ExitCode.Error, `${text}: nothing was done`, { details: [`hint: ${FOR_THIS_MEMBER}`] });
   }
-  if (endpointUse === 'one' && !line.typed.has('onlyEndpoints'))
+  if (endpointUse === 'one' && !line.set.has('onlyEndpoints'))
     context.note("Warning: this node's member answers at none of the given endpoints, so another member is used");
   return settings;
 }
 
 function judge(context: Context, line: CommandLine, local: LocalMember, placed: readonly Placed[]): void {
-  const { command, options, mutation, typed } = line;
+  const { command, options, mutation, set } = line;
   const find = (wanted: Relation): Placed | undefined => placed.find(({ relation }) => relation === wanted);
   // The steps that let this node rejoin act on the other side of a split. With both sides, chance would pick the side.
   const other = find('other-cluster') ?? (find('this-member') && find('split'));
@@ -147,9 +147,9 @@ function judge(context: Context, line: CommandLine, local: LocalMember, placed: 
   const finding = describe(doubted);
   // A node without data joins through such an endpoint. Then the user has named it, or the node's own CA vouches for it.
   const mayBeJoining =
-    typed.has('onlyEndpoints') || local.connection.cacert !== undefined || command.endpointUse === 'compared';
+    set.has('onlyEndpoints') || local.connection.cacert !== undefined || command.endpointUse === 'compared';
   // doctor's steps add a member while its manifest is away. Nothing then tells which entry would be this node's.
-  if (other === undefined && local.definition === undefined && typed.has('onlyEndpoints')) return;
+  if (other === undefined && local.definition === undefined && set.has('onlyEndpoints')) return;
   if (other === undefined && mayBeJoining) return context.inform(`Warning: ${finding.text}`);
   if (mutation === false && !command.savesOrJudges) return context.note(`Warning: ${finding.text}`);
   if (command.reportsOtherCluster === undefined)

@@ -2,7 +2,7 @@
  * target/: finds out which cluster and which endpoints a command line means, and checks that its sources agree. Every
  * command that contacts a cluster gets its connection here.
  */
-import { includesEndpoint, loadResolver, type Settings } from '../../connection/index.ts';
+import { includesEndpoint, loadResolver, type Settings, type SettingsSource } from '../../connection/index.ts';
 import { CliError } from '../../errors/errors.ts';
 import { ExitCode } from '../../errors/exit-codes.ts';
 import type { Io } from '../../io/io.ts';
@@ -35,18 +35,22 @@ export async function resolveTarget(
     flags,
     set,
     endpointLists: invocation.endpointLists?.lists,
+    use: useOf(line),
     examinesStoppedPod: command.examinesStoppedPod,
     hasMetrics: command.metrics !== undefined,
     beforeLoginPrompt: async () => command.readsBeforeLogin?.(io, line.options),
   };
-  const settings = await (await loadResolver()).resolveSettings(io, notices, source, typed);
+  let settings = await (await loadResolver()).resolveSettings(io, notices, source, typed);
   if (io.env['ETCDCTL_API'] === '2') refuseDroppedEndpoint(io, line, settings);
   const check = command.checksHealth?.(line.options);
-  if (check !== undefined) {
-    const { reportUncheckedEndpoints } = await import('./unchecked-endpoints.ts');
-    reportUncheckedEndpoints(io, line, settings, check.usesArguments ? [] : invocation.args);
-  }
+  if (check !== undefined)
+    settings = (await import('./unchecked-endpoints.ts')).withAllEndpoints(io, line, settings, check);
   return { settings, openClient: (await settings.route?.clientsFor(command, openClient)) ?? openClient };
+}
+
+function useOf({ command, mutation }: CommandLine): SettingsSource['use'] {
+  if (mutation === true) return 'write';
+  return command.savesData === true ? 'save' : 'read';
 }
 
 /** A script with ETCDCTL_API=2 has named its cluster in a variable that v3 does not read. Another cluster may be at the default. */

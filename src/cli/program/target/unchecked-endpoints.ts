@@ -2,6 +2,7 @@
  * Finds the endpoints that a health check was given, but would leave out. Go's etcdctl ignores further arguments and
  * the later lines of a list, so a gate with `--endpoints LIVE DEAD` passes.
  */
+import { withoutPassword } from '../../../base/etcd/endpoint-passwords.ts';
 import {
   distinctEndpoints,
   includesEndpoint,
@@ -12,6 +13,7 @@ import {
 import { CliError } from '../../errors/errors.ts';
 import { ExitCode } from '../../errors/exit-codes.ts';
 import type { Io } from '../../io/io.ts';
+import type { HealthCheck } from '../command.ts';
 import type { CommandLine } from './command-line.ts';
 
 const wordsOf = (texts: readonly string[]): string[] => texts.flatMap((text) => text.match(/[^\s,"]+/g) ?? []);
@@ -32,20 +34,26 @@ function uncheckedEndpoints({ env }: Io, line: CommandLine, settings: Settings, 
 }
 
 /**
- * Names the endpoints that are left out. Scripts for Go's etcdctl keep their exit code.
- * @param args the arguments for which the command has no use
- * @throws {CliError} exit code 1 if Go's etcdctl does not accept the command line
+ * Returns the settings of a health check. A script for Go's `endpoint health` also checks the endpoints that Go leaves
+ * out. Go's other commands keep their result, and name these endpoints.
+ * @throws {CliError} exit code 1 if an endpoint would be left out of a command line that Go does not accept
  */
-export function reportUncheckedEndpoints(io: Io, line: CommandLine, settings: Settings, args: readonly string[]): void {
-  if (line.invocation.endpointTexts?.includes('') && settings.client.endpoints.length > 0)
+export function withAllEndpoints(io: Io, line: CommandLine, settings: Settings, check: HealthCheck): Settings {
+  const { client, context, local, route } = settings;
+  if (line.invocation.endpointTexts?.includes('') && client.endpoints.length > 0)
     io.stderr.write('Warning: one --endpoints is empty, so only the others are checked. A variable may be unset\n');
-  const unchecked = uncheckedEndpoints(io, line, settings, args);
-  if (unchecked.length === 0) return;
+  const unchecked = uncheckedEndpoints(io, line, settings, check.usesArguments ? [] : line.invocation.args);
+  if (unchecked.length === 0) return settings;
+  const isGo = io.isGoCommandLine?.() === true;
+  // The credentials of a context or of this node must not go to an endpoint of another cluster.
+  if (isGo && check.addsEndpoints && (context ?? local ?? route) === undefined)
+    return { ...settings, client: { ...client, endpoints: [...client.endpoints, ...unchecked.map(withoutPassword)] } };
   const problem = `endpoints that were given, but not checked: ${unchecked.map(shownEndpoint).join(', ')}`;
   const hint =
     line.flags.discoverySrv === ''
       ? 'hint: give one list with commas, and without spaces or line breaks, as in --endpoints=URL1,URL2'
       : 'hint: the records of --discovery-srv replace the endpoints, so give only one of the two';
-  if (io.isGoCommandLine?.() !== true) throw new CliError(ExitCode.Error, problem, { details: [hint] });
+  if (!isGo || check.addsEndpoints) throw new CliError(ExitCode.Error, problem, { details: [hint] });
   io.stderr.write(`Warning: ${problem}\n  ${hint}\n`);
+  return settings;
 }
