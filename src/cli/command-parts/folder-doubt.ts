@@ -1,18 +1,35 @@
 /** What `cp`, `mv` and `import` do if their prefixes may not be meant as they were typed. */
 import type { FolderDoubt } from '../../operations/keys/index.ts';
+import { CliError } from '../errors/errors.ts';
+import { ExitCode } from '../errors/exit-codes.ts';
 import { isPersonAtShell } from '../io/audience.ts';
-import { confirm } from '../io/confirm.ts';
+import { canAsk, confirm } from '../io/confirm.ts';
 import type { Context } from '../program/context.ts';
 
-/** @param withSlashes the same command, with prefixes that end with a slash */
-export function warnOfFolders(context: Context, doubt: FolderDoubt | undefined, withSlashes: string): void {
+/** A script is not asked even if it has a terminal, because it would wait for ever. */
+const asksPerson = (io: Context['io']): boolean => isPersonAtShell(io) && canAsk(io);
+
+/**
+ * Tells the user about a doubt, before a dry run, a prompt or a run with `--yes`.
+ * @param withSlashes the same command, with prefixes that end with a slash
+ * @throws {CliError} exit code 1 if the doubt is serious, and nobody can confirm the prefixes
+ */
+export function checkFolders(
+  context: Context,
+  doubt: FolderDoubt | undefined,
+  withSlashes: string,
+  isDryRun: boolean,
+): void {
   if (doubt === undefined) return;
-  const hint = doubt.isSerious ? [`hint: to treat the prefixes as folders: ${withSlashes}`] : [];
-  context.note(`Warning: ${[...doubt.lines, ...hint].join('\n  ')}`);
+  const { lines, isSerious } = doubt;
+  const hints = isSerious ? [`hint: to treat the prefixes as folders: ${withSlashes}`] : [];
+  if (isSerious && !isDryRun && !context.settings.yes && !asksPerson(context.io)) {
+    const details = [...lines.slice(1), ...hints, 'hint: to use the prefixes as you typed them, add --yes'];
+    throw new CliError(ExitCode.Error, `${lines[0]}: nothing was changed`, { details });
+  }
+  context.note(`Warning: ${[...lines, ...hints].join('\n  ')}`);
 }
 
-/** A script is not asked even if it has a terminal, because it would wait for ever. */
 export async function confirmFolders({ io, settings }: Context, doubt: FolderDoubt | undefined): Promise<void> {
-  if (doubt?.isSerious && isPersonAtShell(io))
-    await confirm(io, settings.yes, { text: 'Go on with the prefixes as you typed them?' });
+  if (doubt?.isSerious) await confirm(io, settings.yes, { text: 'Go on with the prefixes as you typed them?' });
 }

@@ -22,7 +22,7 @@ import { isPersonAtShell } from '../io/audience.ts';
 import { progressBar } from '../io/progress.ts';
 import { spoolOptions } from '../io/spooled-output.ts';
 import { writingAccess } from '../command-parts/writing-access.ts';
-import { confirmFolders, warnOfFolders } from '../command-parts/folder-doubt.ts';
+import { checkFolders, confirmFolders } from '../command-parts/folder-doubt.ts';
 import { stopError } from '../command-parts/outcome.ts';
 import { showUndoOfKeys } from '../command-parts/undo-hint.ts';
 import { keyBytes } from '../command-parts/ranges.ts';
@@ -67,7 +67,7 @@ async function importWith(context: Context, spool: Spool, options: Options): Pro
   };
   const plan = await planImport(dependencies, input, options).finally(() => bars.comparing.clear());
   const doubt = plan.renaming.doubt(['--from-prefix', '--to-prefix']);
-  warnOfFolders(context, doubt, commandWithSlashes(options));
+  checkFolders(context, doubt, commandWithSlashes(options), options.dryRun);
   const report = importReport(plan.report, plan.leftOut, options.dryRun);
   if (options.dryRun) {
     for (const line of previewOf(plan, options)) context.note(line);

@@ -1,6 +1,7 @@
 /** Tells a person about surplus and missing arguments. The numbers come from the usage line, so that no command is left out. */
-import { CliError } from '../errors/errors.ts';
+import { badArgs, CliError } from '../errors/errors.ts';
 import { ExitCode } from '../errors/exit-codes.ts';
+import { isPersonAtShell } from '../io/audience.ts';
 import type { Io } from '../io/io.ts';
 import type { AnyCommand } from './command.ts';
 
@@ -15,13 +16,20 @@ export function argumentCount(usage: string): { readonly least: number; readonly
   };
 }
 
-/** The arguments are not repeated, because they may be words of a password or of a secret value. */
+const QUOTES_HINT = 'hint: a value with spaces needs quotes, as in "two words"';
+
+/**
+ * The arguments are not repeated, because they may be words of a password or of a secret value.
+ * @throws {CliError} exit code 128 if a person would store a part of a value
+ */
 export function warnOfSurplus(io: Io, name: string, usage: string, given: number): void {
   const used = argumentCount(usage).most;
   if (given <= used) return;
+  if (name === 'put' && isPersonAtShell(io))
+    throw badArgs('put takes one value, and would store only its first word: nothing was written', [QUOTES_HINT]);
   const ignored = given - used === 1 ? 'last argument' : `last ${given - used} arguments`;
   io.stderr.write(`Warning: ${name} ignores its ${ignored}. Usage: ${`${name} ${usage}`.trim()}\n`);
-  if (name === 'put') io.stderr.write('  hint: a value with spaces needs quotes, as in "two words"\n');
+  if (name === 'put') io.stderr.write(`  ${QUOTES_HINT}\n`);
 }
 
 /** Runs a command. A surplus is named only after the command has accepted its arguments. */

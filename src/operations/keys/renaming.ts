@@ -25,7 +25,7 @@ interface Group {
 
 export interface FolderDoubt {
   readonly lines: readonly string[];
-  /** Whether a person has to confirm the renaming. Otherwise a warning is enough. */
+  /** Whether the user has to confirm the renaming. Otherwise a warning is enough. */
   readonly isSerious: boolean;
 }
 

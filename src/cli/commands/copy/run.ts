@@ -12,7 +12,7 @@ import {
   planCopy,
   targetInFolder,
 } from '../../../operations/key-edits/index.ts';
-import { confirmFolders, warnOfFolders } from '../../command-parts/folder-doubt.ts';
+import { checkFolders, confirmFolders } from '../../command-parts/folder-doubt.ts';
 import { readWithProgress } from '../../command-parts/key-reading.ts';
 import { keyCount, stopError } from '../../command-parts/outcome.ts';
 import { showUndoOfKeys } from '../../command-parts/undo-hint.ts';
@@ -41,7 +41,7 @@ async function copyWith(context: Context, spool: Spool, typed: CopyOptions): Pro
   const plan = await readWithProgress(context, (dependencies) => planCopy(dependencies, spool, options));
   const warn = (text: string): void => context.note(`Warning: ${text}`);
   const doubt = plan.renaming.doubt(['the source', 'the target']);
-  warnOfFolders(context, doubt, copyCommand(asFolders(options)));
+  checkFolders(context, doubt, copyCommand(asFolders(options)), options.dryRun);
   const inspector = createInspector(settings.client);
   const checked = await checkCopy({ access: writingAccess(context), inspector, onWarning: warn }, plan);
   warningsOf(plan).forEach(warn);

@@ -1,4 +1,3 @@
-import { printable } from '../../../base/index.ts';
 import { Permission_Type } from '../../../protocol/wire/index.ts';
 import { defineCommand } from '../../program/command.ts';
 import { badArgs, validValues } from '../../errors/errors.ts';
@@ -26,15 +25,9 @@ export const command = defineCommand({
       throw badArgs('role grant command requires role name, permission type, and key [endkey] as its argument');
     }
     const permType = permissionType(type);
-    const { range, mistypedEnd } = permissionRange(flags, key, end);
-    return { request: { name, perm: { permType, ...range } }, mistypedEnd };
+    return { name, perm: { permType, ...permissionRange(flags, key, end, 'refuse').range } };
   },
-  run: async (context, { request, mistypedEnd }) => {
-    if (mistypedEnd) {
-      context.note(
-        `Warning: ${printable(mistypedEnd.typed)} looks like a flag, but does not begin with a hyphen. The permission covers all keys from ${printable(request.perm.key)} up to that word`,
-      );
-    }
+  run: async (context, request) => {
     const { auth } = await context.client();
     context.print.roleGrantPermission(request.name, await auth.roleGrantPermission(request, context.bounds));
   },

@@ -14,11 +14,12 @@ export const permissionFlags = {
 export function permissionRange(
   flags: { readonly prefix: boolean; readonly fromKey: boolean },
   key: string,
-  end?: string,
+  end: string | undefined,
+  ifMistyped: 'refuse' | 'accept',
 ): TypedRange {
   if (flags.prefix && flags.fromKey) throw badArgs('--from-key and --prefix flags are mutually exclusive');
   if (key === '') return typedRange([flags.prefix || flags.fromKey ? '' : '\0'], flags);
   if (end !== undefined && flags.prefix) throw badArgs('unexpected endkey argument with --prefix flag');
   if (end !== undefined && flags.fromKey) throw badArgs('unexpected endkey argument with --from-key flag');
-  return typedRange(end === undefined ? [key] : [key, end], flags, 'accept');
+  return typedRange(end === undefined ? [key] : [key, end], flags, ifMistyped);
 }

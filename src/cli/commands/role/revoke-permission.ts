@@ -15,7 +15,8 @@ export const command = defineCommand({
     if (role === undefined || key === undefined) {
       throw badArgs('role revoke-permission command requires role name and key [endkey] as its argument');
     }
-    return { typedKey: key, request: { role, ...permissionRange(flags, key, end).range } };
+    // A permission that was granted with a mistyped flag as its end can only be revoked with the same word.
+    return { typedKey: key, request: { role, ...permissionRange(flags, key, end, 'accept').range } };
   },
   run: async (context, { typedKey, request }) => {
     const { auth } = await context.client();

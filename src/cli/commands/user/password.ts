@@ -33,12 +33,19 @@ async function ask(io: Io, prompt: string): Promise<string> {
 }
 
 /**
- * Reads the first word of the first line on stdin, for `--interactive=false`. An empty password
- * creates a user who can only authenticate with a certificate. This prints a warning, because stdin
- * may be empty by mistake.
+ * Reads the first word of the first line on stdin, for `--interactive=false`. An empty line is the only way to create a
+ * user without a password on etcd 3.3.
+ * @throws {CliError} exit code 128 if stdin has no line, as behind `docker exec` without `-i`
  */
 async function readPasswordWord(io: Io, name: string): Promise<string> {
-  const line = (await io.stdin.readLine(inputLimits.password)).replace(/^\ufeff|\r?\n?$/g, '');
+  const input = await io.stdin.readLine(inputLimits.password);
+  if (input === '') {
+    throw badArgs('stdin is empty, so the user would get an empty password, with which anybody may log in', [
+      'hint: docker exec and kubectl exec pass stdin only with -i',
+      'hint: for a user with only a certificate, give --no-password to user add, or on etcd 3.3 send an empty line',
+    ]);
+  }
+  const line = input.replace(/^\ufeff|\r?\n?$/g, '');
   const word = scanWord(line);
   if (word === '') io.stderr.write('Warning: the password read from stdin is empty\n');
   else if (word !== line) {
