@@ -118,7 +118,6 @@ export function openWatch(
         signal: options.signal,
         firstUpdateBy: connection.bounds(options).deadline,
         yieldCreated: true,
-        endOnRestore: true,
         checksStart: true,
         readAt,
         onConnection: (isConnected) => {

@@ -52,13 +52,6 @@ export class Position {
   progress(revision: bigint): void {
     if (revision > this.#reported) this.#reported = revision;
   }
-
-  /** Goes back to the revision after the last event. Returns whether that changes the start revision. */
-  forgetProgress(): boolean {
-    const before = this.startRevision;
-    this.#reported = 0n;
-    return this.startRevision !== before;
-  }
 }
 
 const revisionOf = (event: Event | undefined): bigint => event?.kv?.mod_revision ?? 0n;

@@ -68,7 +68,6 @@ export interface WatchSource extends StreamSource<WatchStream> {
   /** Whether a member is known to keep the deletions of the revision at which it compacts. */
   readonly keepsDeletions?: (memberId: bigint) => Promise<boolean>;
   readonly isProgressOrdered?: IsProgressOrdered;
-  readonly warn?: ((text: string) => void) | undefined;
   /** Whether the client can request a new token. */
   readonly hasUser?: boolean;
   readonly creations?: CreationQueue;
@@ -89,7 +88,7 @@ export class Watcher {
   #tracking: WatchProgress<this> | undefined;
   #isCreated = false;
   #wasDenied = false;
-  #history: History;
+  readonly #history: History;
 
   constructor(spec: WatchSpec, source: WatchSource, options: WatchOptions) {
     this.#spec = spec;
@@ -210,18 +209,11 @@ export class Watcher {
    * @throws GrpcError
    */
   async #checkHistory({ header }: WatchResponse): Promise<WatchUpdate | undefined> {
-    const { read, warn } = this.#source;
+    const { read } = this.#source;
     if (read === undefined || this.#options.yieldResumed) return undefined;
     const difference = await this.#history.difference(header, this.#readableKey, read);
     if (difference === undefined) return undefined;
-    const reason = `the cluster was restored or replaced: ${difference}`;
-    if (this.#options.endOnRestore) return { ...ended(reason), isRestored: true };
-    // The progress was reported by the old cluster, and would make a quiet watch skip changes of the restored cluster.
-    const startsEarlier = this.#position.forgetProgress();
-    warn?.(`${reason}; this watch misses all changes before revision ${this.#position.startRevision}`);
-    this.#history = new History(undefined, this.#spec.filters);
-    if (startsEarlier) throw new GrpcError(StatusCode.Unavailable, reason);
-    return undefined;
+    return { ...ended(`the cluster was restored or replaced: ${difference}`), isRestored: true };
   }
 
   /**
@@ -230,17 +222,17 @@ export class Watcher {
    * @throws GrpcError
    */
   async #checkStart({ header }: WatchResponse): Promise<WatchUpdate | undefined> {
-    const { read, keepsDeletions, warn } = this.#source;
-    const { checksStart, endOnRestore, yieldResumed } = this.#options;
+    const { read, keepsDeletions } = this.#source;
+    const { checksStart, onCompactedStart } = this.#options;
     const start = this.#position.startRevision;
-    if (read === undefined || !(checksStart || this.#isCreated)) return undefined;
+    if (read === undefined || !(checksStart || onCompactedStart || this.#isCreated)) return undefined;
     // etcd's gRPC proxy makes up some headers, which have no cluster ID.
     const isPast = start > 1n && (!header?.cluster_id || start <= header.revision);
     if (!isPast || this.#spec.filters?.includes(Filter.NODELETE)) return undefined;
     if (!(await isCompactedRevision(start, this.#readableKey, read))) return undefined;
     if (await keepsDeletions?.(header?.member_id ?? 0n)) return undefined;
-    if (endOnRestore || yieldResumed) return endedAtCompaction(start);
-    warn?.(`the history is compacted at revision ${start}; this watch may miss the deletions of that revision`);
+    if (this.#isCreated || onCompactedStart === undefined) return endedAtCompaction(start);
+    onCompactedStart(start);
     return undefined;
   }
 

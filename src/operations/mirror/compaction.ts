@@ -46,7 +46,7 @@ export const changesCompacted = (message: string): OperationError =>
     ],
   });
 
-/** The warning of a mirror without a checkpoint that goes on at the compacted revision of an older release. */
+/** The warning of a mirror without a checkpoint that the user starts at the compacted revision of an older release. */
 export const deletionsCompacted = (revision: bigint): string =>
   `the source is compacted at revision ${revision}, and may have dropped the deletions of that revision; keys that it has deleted then stay at the destination\n  ${RESYNC_HINT}`;
 

@@ -25,7 +25,7 @@ const RETRY_MS = 1000;
 export async function runMirror(dependencies: MirrorDependencies, options: MirrorOptions): Promise<void> {
   if (options.checkpoint !== undefined) return runWithCheckpoint(dependencies, options, options.checkpoint);
   const mirror = await connect(dependencies, options);
-  if (options.revision > 1n) return follow(mirror, options.revision);
+  if (options.revision > 1n) return follow(mirror, options.revision, { isGiven: true });
   const copy = new FirstCopy(mirror, dependencies.spool);
   try {
     const revision = await copy.run();
@@ -41,23 +41,23 @@ interface Following {
   /** The first copy. It catches up if the changes that were made while it ran are already compacted. */
   readonly copy?: FirstCopy;
   readonly attempt?: number;
-  /** False if the user has been told that the first revision may lack its deletions. */
-  readonly checksStart?: boolean;
+  /** Whether the user has given the first revision. The mirror then goes on although that revision may lack its deletions. */
+  readonly isGiven?: boolean;
 }
 
 /** Applies the changes of the source from a revision on. */
 async function follow(mirror: Mirror, startRevision: bigint, following: Following = {}): Promise<never> {
-  const { copy, attempt = 1, checksStart = true } = following;
+  const { copy, attempt = 1, isGiven = false } = following;
   let canCatchUp = attempt < MAX_ATTEMPTS;
-  const updates = watchSource(mirror, startRevision, { endOnRestore: true, checksStart, tracksProgress: true });
+  const warn = (revision: bigint): void => mirror.onWarning(deletionsCompacted(revision));
+  const options = { checksStart: true, onCompactedStart: isGiven ? warn : undefined, tracksProgress: true };
+  const updates = watchSource(mirror, startRevision, options);
   for await (const update of receiveAhead(updates, mirror.backlogSpace, mirror.onWarning)) {
     if (update.isRestored) throw sourceRestored(update.cancelReason);
     if (update.compactRevision > 0n) {
       if (copy !== undefined && canCatchUp)
         return follow(mirror, (await copy.catchUp()) + 1n, { copy, attempt: attempt + 1 });
-      if (!update.lacksDeletions) throw changesCompacted(update.error?.message ?? update.cancelReason);
-      mirror.onWarning(deletionsCompacted(update.compactRevision));
-      return follow(mirror, update.compactRevision, { checksStart: false });
+      throw changesCompacted(update.error?.message ?? update.cancelReason);
     }
     // The first copy does not know the keys that the watch writes.
     if ((await applyUpdate(mirror, update)) !== undefined) canCatchUp = false;

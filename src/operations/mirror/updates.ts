@@ -31,6 +31,7 @@ export async function* watchSource(
     let isFirst = true;
     for await (const update of source.client.watch.watch(spec, {
       ...options,
+      ...(last !== undefined && { onCompactedStart: undefined }),
       yieldCreated: true,
       readAt: last?.header,
     })) {

@@ -39,14 +39,19 @@ export const specFor = (spec: WatchSpec, { needsPrevious }: UpdatePrinter): Watc
   needsPrevious ? { ...spec, prevKv: true } : spec;
 
 /** Yields the updates of a watch until the server cancels it. */
-export const watchedBatches = (
+export function watchedBatches(
   context: Context,
   watch: WatchApi,
   spec: WatchSpec,
   tracksProgress = true,
-): AsyncIterable<Batch> =>
+): AsyncIterable<Batch> {
+  const warn = (revision: bigint): void =>
+    context.note(
+      `Warning: the history is compacted at revision ${revision}; this watch may miss the deletions of that revision`,
+    );
   // A script that starts at the compacted revision gets no line that Go's etcdctl does not print.
-  watch.watch(spec, { checksStart: showsRemarks(context.io), tracksProgress });
+  return watch.watch(spec, { onCompactedStart: showsRemarks(context.io) ? warn : undefined, tracksProgress });
+}
 
 /** The watches of an interactive session share their limits. */
 const spaces = new WeakMap<Context, BacklogSpace>();
