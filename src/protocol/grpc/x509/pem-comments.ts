@@ -1,13 +1,15 @@
 /** A byte-order mark may come first, decoded as Latin-1 or as UTF-8. */
-const COMMENT_LINE = /^(?:\xef\xbb\xbf|\ufeff)?[ \t]*(?:#|;|\/\/).*/gm;
-const MARKED_BEGIN = /(?:^;|#|\/\/)[ \t]*-----BEGIN /g;
+const NOT_AT_LINE_START = /-----BEGIN (?<!^(?:\xef\xbb\xbf|\ufeff)?-----BEGIN )/gm;
+const NOT_AFTER_INDENTATION = /-----BEGIN (?<!^(?:\xef\xbb\xbf|\ufeff)?[ \t]*-----BEGIN )/gm;
+const AFTER_COMMENT_SIGN = /(?:^;|#|\/\/)[ \t]*-----BEGIN /g;
 
 /**
- * Removes each BEGIN mark that is commented out, so that no reader finds its block. If the text has lost its line
- * breaks, the end of a comment is unknown, so only a comment sign right before the mark counts.
+ * Removes each BEGIN mark that does not begin a line, as in a comment, so that no reader finds its block. Go does not
+ * find such a block either. Indented marks count only in a text without another block, as when it was copied from YAML.
+ * If the text has lost its line breaks, only a comment sign right before the mark hides a block.
  */
 export function withoutCommentedBlocks(text: string): string {
-  const hasLines = /[\r\n]/.test(text.trim());
-  const rest = hasLines ? text.replaceAll(COMMENT_LINE, (line) => line.replaceAll('-----BEGIN ', '')) : text;
-  return rest.replaceAll(MARKED_BEGIN, '');
+  if (!/[\r\n]/.test(text.trim())) return text.replaceAll(AFTER_COMMENT_SIGN, ' ');
+  const asInGo = text.replaceAll(NOT_AT_LINE_START, '#');
+  return asInGo.includes('-----BEGIN ') ? asInGo : text.replaceAll(NOT_AFTER_INDENTATION, '#');
 }
