@@ -120,7 +120,7 @@ export interface WatchUpdate {
   readonly isProgressNotify: boolean;
   /** Set if the update is known not to have passed etcd's gRPC proxy. It needs `detectsMember`, and etcd 3.4 or later. */
   readonly isFromMember?: true;
-  /** Set when `endOnRestore` ended the watch. */
+  /** Set if the watch has ended because it would have resumed in a cluster that was restored or wiped. */
   readonly isRestored?: boolean;
   /**
    * Set with `compactRevision` if the watch has ended because it would have gone on at that very revision, whose
@@ -140,17 +140,13 @@ export interface WatchOptions extends CallBounds {
    */
   readonly yieldResumed?: boolean;
   /**
-   * If the watch resumes in a cluster that was restored or wiped, end the watch with an update that has `isRestored`.
-   * By default, the client only warns, and the watch waits until the cluster reaches the watch's revision, as in Go's
-   * client.
-   */
-  readonly endOnRestore?: boolean;
-  /**
    * Older releases accept a watch from the compacted revision, although they have dropped its deletions. The client
-   * checks for that whenever a watch resumes, and with this option also when it starts. With `endOnRestore` or
-   * `yieldResumed`, the watch then ends with an update that has `lacksDeletions`. Otherwise the client warns.
+   * checks for that whenever a watch resumes, and with this option also when it starts. The watch then ends with an
+   * update that has `lacksDeletions`.
    */
   readonly checksStart?: boolean;
+  /** Checks the start too, for a first revision that the user has chosen. The watch calls this function, and goes on. */
+  readonly onCompactedStart?: ((revision: bigint) => void) | undefined;
   /** The header of the read that preceded this watch. It is used to detect a restore between the read and the watch. */
   readonly readAt?: pb.ResponseHeader | undefined;
   /**

@@ -38,7 +38,7 @@ const API_VERSION = { 'client-api-version': IMITATED_SERIES };
 const AUTHENTICATE = '/etcdserverpb.Auth/Authenticate';
 /** The server always checks the token of a Range call, so a successful Range confirms that the token is valid. */
 const RANGE = '/etcdserverpb.KV/Range';
-const ROUND_WAIT_MS = 25;
+const TXN = '/etcdserverpb.KV/Txn';
 /**
  * The maximum number of retries after auth errors. A retry with a new token can fail again, for example if users or
  * roles keep changing.
@@ -92,8 +92,8 @@ export class Caller {
   /** The endpoints whose connection is being checked. A trial that hangs after a refusal must not hold up the other check. */
   readonly #checked = { afterDelay: new Set<Node>(), afterRefusal: new Set<Node>() };
   /**
-   * The simple auth token that was in use when a connection was lost or left. Cleared when a server accepts the token
-   * again.
+   * The simple auth token that was in use when a connection was lost or left, or the JWT of an overdue read. Cleared
+   * when a server accepts the token again.
    */
   #unconfirmedToken: string | undefined;
   /** The auth token that was in use when a connection or a stream last broke. */
@@ -141,7 +141,7 @@ export class Caller {
         this.#avoidsLeaderless && leaderlessRefusals < MAX_LEADERLESS_REFUSALS && waitsForLeader(method.path, request);
       const metadata = needsLeader ? { ...usual, ...NEEDS_LEADER } : usual;
       const withinMs = deadline?.remainingMs();
-      const responded = this.expectResponse(node, withinMs);
+      const responded = this.expectResponse(node, withinMs, () => this.#doubtJwt(method.path, token));
       const sentAtMs = performance.now();
       let hedge: Hedge<Res> | undefined;
       try {
@@ -187,7 +187,7 @@ export class Caller {
         // a call without a deadline may retry for minutes.
         if (deadline?.isFinite !== true && !needsLeader && lacksAgreement(error)) this.stalled();
         // Wait briefly after each round over all endpoints.
-        if ((attempt + 1) % this.endpointCount === 0) await pause(jittered(ROUND_WAIT_MS), bounds);
+        if ((attempt + 1) % this.endpointCount === 0) await pause(jittered(attempts.pauseMs), bounds);
         this.beforeRetry(error);
       }
     }
@@ -207,9 +207,10 @@ export class Caller {
    * leaves it for a working connection.
    * @returns the function to call when the wait has ended
    */
-  expectResponse(node: Node, withinMs?: number): () => void {
+  expectResponse(node: Node, withinMs?: number, onOverdue?: () => void): () => void {
     const overdueMs = overdueMsOf(withinMs);
     const timer = setInterval(() => {
+      onOverdue?.();
       // Overdue calls share their checks, because each check may open a connection to every endpoint.
       if (performance.now() < node.checkedAtMs + overdueMs * CHECK_SPACING) return;
       node.checkedAtMs = performance.now();
@@ -330,6 +331,12 @@ export class Caller {
     if (this.#token.hasLogIndex) this.#unconfirmedToken = this.token;
   }
 
+  /** etcd 3.3 never answers a read whose JWT is older than the last change of a user or a role. */
+  #doubtJwt(path: string, sent: string): void {
+    if ((path === RANGE || path === TXN) && sent === this.token && this.#token.isRenewableJwt)
+      this.#unconfirmedToken = sent;
+  }
+
   #isTokenUnconfirmed(): boolean {
     if (!this.#balancer.next.isConnected) this.#doubtToken();
     return this.#unconfirmedToken === this.token;
@@ -345,6 +352,8 @@ export class Caller {
     const waitMs = Math.min((bounds.deadline ?? Deadline.never).remainingMs() / 2, MAX_TOKEN_WAIT_MS);
     if (this.#isTokenUnconfirmed()) {
       await this.#token.renew({ ...bounds, deadline: Deadline.after(waitMs) }).catch(() => undefined);
+      // A sign-in returns the same JWT if nothing has changed.
+      if (this.#token.isRenewableJwt) this.#unconfirmedToken = undefined;
     }
     return this.#balancer.ready(bounds);
   }

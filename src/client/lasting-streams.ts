@@ -35,8 +35,6 @@ export interface StreamSettings {
   readonly onRenewal?: (lease: bigint) => void;
   /** Receives each warning. The text is one sentence without a newline. */
   readonly warn?: (text: string) => void;
-  /** Takes the place of `warn` for the warning that a watch goes on although it may have missed changes. */
-  readonly warnOfGap?: (text: string) => void;
 }
 
 interface Opener<Stream> {
@@ -91,7 +89,6 @@ export class LastingStreams {
       keepsDeletions: async (memberId: bigint) =>
         (await this.#memberSupports(memberId, 'deletionsAtCompaction')) === true,
       isProgressOrdered: (memberId: bigint) => this.#isProgressOrdered(memberId),
-      warn: this.#settings.warnOfGap ?? this.#settings.warn,
       hasUser: this.#caller.hasUser,
       creations: this.#creations,
     };

@@ -14,6 +14,8 @@ export const MAX_ATTEMPTS = 100;
  * would cause, so further attempts are unlikely to help.
  */
 const MAX_UNANSWERED = 10;
+const PAUSE_MS = 25;
+const LONGEST_PAUSE_MS = 1000;
 
 /**
  * Reads, and other calls that are safe to repeat. Any other call is retried only if the server certainly did not
@@ -134,6 +136,7 @@ export class Attempts {
   #answers = 0;
   #unanswered = 0;
   #learnerRefusals = 0;
+  #drained = 0;
   /** Whether a request that may have been applied was repeated. The last error then proves nothing about the call. */
   hasUnknownOutcome = false;
   /** The last error of the call at each endpoint that may have received it, and has not served it. */
@@ -144,6 +147,11 @@ export class Attempts {
     this.#bounds = bounds;
   }
 
+  /** The pause after a round over all endpoints. It grows if a server keeps closing new connections with GOAWAY. */
+  get pauseMs(): number {
+    return Math.min(PAUSE_MS * 2 ** Math.max(this.#drained - MAX_UNANSWERED, 0), LONGEST_PAUSE_MS);
+  }
+
   noteFailure(endpoint: Endpoint, error: unknown): void {
     if (error instanceof GrpcError && !error.unprocessed && isEndpointFault(error)) this.failures.set(endpoint, error);
   }
@@ -152,7 +160,8 @@ export class Attempts {
     if (!isTransportError(error) || !error.unprocessed) this.#answers += 1;
     // A proxy may close each connection gracefully after a number of requests, before this request has had its turn.
     const isDrained = transportFailureOf(error)?.code === OwnFailureCode.GoAway;
-    if (isUnanswered(error) && !isGivenUp(error) && !isDrained) this.#unanswered += 1;
+    if (isDrained) this.#drained += 1;
+    else if (isUnanswered(error) && !isGivenUp(error)) this.#unanswered += 1;
     if (this.#answers >= MAX_ATTEMPTS || this.#unanswered >= MAX_UNANSWERED) return false;
     if (isGivenUp(error) && boundsError(this.#bounds) !== undefined) return false;
     if (isLearnerRefusal(error)) return ++this.#learnerRefusals < maxLearnerRefusals;

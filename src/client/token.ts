@@ -50,6 +50,11 @@ export class Token {
     return this.isRenewable && /^\w+\.\d+$/.test(this.value);
   }
 
+  /** Whether this is a JWT that the client can replace. */
+  get isRenewableJwt(): boolean {
+    return this.isRenewable && /^[\w-]+\.[\w-]+\.[\w-]+$/.test(this.value);
+  }
+
   /**
    * Whether the client must try to sign in before each call, in order to notice when authentication gets enabled.
    * Normally the client notices that by sending a dummy token, but old servers reject a dummy token even while

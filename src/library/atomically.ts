@@ -124,7 +124,7 @@ class Attempt<Value> implements Draft<Value> {
     const key = this.#scope.key(name);
     if (this.#isDeleted(key)) return undefined;
     const found = this.#puts.get(rawText(key)) ?? (await this.#read(key)).kvs[0];
-    return found && this.#scope.decodeExactly(key, found.value);
+    return found && this.#scope.decodeCopy(key, found.value);
   }
 
   put(name: Key, value: Value, options: LeaseOrTtl = {}): void {

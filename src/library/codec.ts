@@ -1,4 +1,4 @@
-import { utf8Decode, utf8DecodeStrict, utf8Encode } from '../base/index.ts';
+import { utf8DecodeStrict, utf8Encode } from '../base/index.ts';
 import { isBytes, typeName } from './check.ts';
 
 /** Converts values to the bytes that etcd stores, and back. Both functions throw if they cannot convert their input. */
@@ -9,7 +9,7 @@ export interface Codec<Value> {
   decode(bytes: Uint8Array): Value;
 }
 
-/** Strings in UTF-8, the default. Bytes that are not UTF-8 decode to U+FFFD. */
+/** Strings in UTF-8, the default. A value that is not UTF-8 is rejected, and needs the codec `bytes`. */
 export const text: Codec<string> = {
   encode(value) {
     if (typeof value !== 'string') {
@@ -20,7 +20,11 @@ export const text: Codec<string> = {
     if (/[\ud800-\udfff]/u.test(value)) throw new TypeError('UTF-8 cannot store a lone surrogate');
     return utf8Encode(value);
   },
-  decode: utf8Decode,
+  decode(value) {
+    const decoded = utf8DecodeStrict(value);
+    if (decoded === undefined) throw new TypeError('not valid UTF-8; to read such a value, use withValues(bytes)');
+    return decoded;
+  },
 };
 
 /** Bytes as they are. */

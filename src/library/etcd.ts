@@ -15,7 +15,6 @@ import type {
   TransactionResult,
 } from './data.ts';
 import { lead, observe, readLeader } from './elections.ts';
-import { reportError } from './errors.ts';
 import type {
   GrantedLease,
   Held,
@@ -29,7 +28,7 @@ import type {
 import { iterate } from './iterate.ts';
 import { grantLease } from './lease.ts';
 import { openLiveMap } from './live-map.ts';
-import { lock, tryLock } from './locks.ts';
+import { takeTurn, tryLock, withLock } from './locks.ts';
 import type {
   CallOptions,
   ConnectionState,
@@ -156,19 +155,12 @@ export class EtcdClient<Value> implements Etcd<Value> {
     return register(this.#scope, key, value, options);
   }
 
-  async withLock<T>(name: string, work: (held: Held) => Promise<T>, options?: TurnOptions): Promise<T> {
-    check('work', work, FUNCTION);
-    const held = await this.lock(name, options);
-    try {
-      return await work({ signal: held.signal, key: held.key, revision: held.revision });
-    } finally {
-      // The work has finished, so a failed release must not replace its result.
-      await held.release().catch((error: unknown) => reportError(error, options?.onError));
-    }
+  withLock<T>(name: string, work: (held: Held) => Promise<T>, options: TurnOptions = {}): Promise<T> {
+    return withLock(this.#scope, name, work, options);
   }
 
-  lock(name: string, options: TurnOptions = {}): Promise<Lock> {
-    return lock(this.#scope, name, options);
+  async lock(name: string, options: TurnOptions = {}): Promise<Lock> {
+    return (await takeTurn(this.#scope, name, options)).lock;
   }
 
   tryLock(name: string, options: TurnOptions = {}): Promise<Lock | undefined> {

@@ -3,9 +3,17 @@
  * lost.
  */
 import { childController, Deadline } from '../base/index.ts';
-import { isExpired, openSession, type Session, untilAnswered } from '../client/concurrency/index.ts';
-import { isTransient } from '../client/outcome.ts';
-import { type CallBounds, pause, within } from '../client/index.ts';
+import {
+  isExpired,
+  openSession,
+  type Released,
+  type Session,
+  untilAnswered,
+  wasLost,
+  withoutValue,
+} from '../client/concurrency/index.ts';
+import { isTransient, mayHaveBeenApplied } from '../client/outcome.ts';
+import { type CallBounds, ClientError, pause, within } from '../client/index.ts';
 import { GrpcError } from '../protocol/grpc/index.ts';
 import { Compare_CompareResult, Compare_CompareTarget } from '../protocol/wire/index.ts';
 import { BOOLEAN, CALL, FUNCTION, type Rules, TTL } from './check.ts';
@@ -108,6 +116,8 @@ export interface Turn {
   readonly lock: Lock;
   /** Fires the lock's signal. Used when the holder detects the loss before the watch does. */
   readonly lose: () => void;
+  /** Releases the lock at the end of its work, and returns whether it was lost before. @param onRefusal gets a failure */
+  readonly finish: (onRefusal: (error: unknown) => void) => Promise<boolean>;
 }
 
 /**
@@ -128,18 +138,29 @@ export function hold<Value>(scope: Scope<Value>, session: Session, claims: Claim
   if (over.signal.aborted) onOver();
   // If the watch fails, treat the lock as lost, because the holder could no longer detect a real loss.
   const onFailure = (error: unknown): void => (over.signal.aborted ? undefined : lose(toEtcdError(error)));
-  const onGone = (): void => (over.signal.aborted ? undefined : lose());
+  let isKeyGone = false;
+  const onGone = (): void => {
+    if (over.signal.aborted) return;
+    isKeyGone = true;
+    lose();
+  };
   for (const claim of claims) claim.untilGone(over.signal).then(onGone, onFailure);
   untilFoundGone(session, claims, over.signal).then(onGone, onFailure);
-  let released: Promise<void> | undefined;
-  const end = (): Promise<void> => {
+  let released: Promise<Released> | undefined;
+  const letGo = (): Promise<Released> => {
     over.signal.removeEventListener('abort', onOver);
     over.abort();
     return (released ??= release(connection, session, signal ? { signal } : {}, claims));
   };
+  const end = async (): Promise<void> => void (await letGo());
+  const finish: Turn['finish'] = async (onRefusal) => {
+    const tryRelease = (): Promise<Released> => letGo().catch((error: unknown) => (onRefusal(error), 'unknown'));
+    return (await wasLost(lost.signal.aborted, tryRelease)) || isKeyGone;
+  };
   const [{ key, revision }] = claims;
   const name = scope.name(keyBytes(key));
-  return { lock: { signal: lost.signal, key: name, revision, release: end, [Symbol.asyncDispose]: end }, lose: onGone };
+  const lock = { signal: lost.signal, key: name, revision, release: end, [Symbol.asyncDispose]: end };
+  return { lock, lose: onGone, finish };
 }
 
 /**
@@ -162,7 +183,7 @@ function readWithinTtl({ client, ttlSeconds }: Session, key: Uint8Array, parent:
   const bounds = { signal: stop.signal };
   const reads = Array.from({ length: READS_PER_TTL }, async (_, earlier) => {
     if (earlier > 0) await pause((earlier * ttlSeconds * 1000) / READS_PER_TTL, bounds);
-    return untilAnswered(() => client.kv.range({ key }, bounds), bounds);
+    return untilAnswered(() => client.kv.range(withoutValue(key), bounds), bounds);
   });
   return within(Promise.race(reads), { deadline: Deadline.after(ttlSeconds * 1000) }).finally(() => stop.abort());
 }
@@ -176,11 +197,13 @@ export async function release(
   session: Session,
   bounds: CallBounds,
   claims: readonly Claim[] = [],
-): Promise<void> {
+): Promise<Released> {
+  let found: Released = 'unknown';
   async function revoke(): Promise<void> {
     try {
-      await session.close(connection.bounds()).catch(async (error: unknown) => {
-        if (isLeaseGone(error)) return;
+      const closing = session.close(connection.bounds()).then((): Released => 'held');
+      found = await closing.catch(async (error: unknown): Promise<Released> => {
+        if (isLeaseGone(error)) return error instanceof ClientError && mayHaveBeenApplied(error) ? 'unknown' : 'gone';
         if (isTransient(error)) throw error;
         // etcd refused to revoke the lease. After a failed attempt to lock, `claims` is empty, so a key that may have
         // been created cannot be deleted directly. Throw, so that the lease is remembered and the next `acquire`
@@ -189,6 +212,7 @@ export async function release(
         // The revocation was refused, because somebody attached a key to the lease that this user may not delete.
         // Delete only our own keys instead.
         for (const { key } of claims) await deleteOwn(connection, keyBytes(key), session.lease);
+        return 'held';
       });
     } catch (error) {
       connection.abandonedLeases.add(session.lease);
@@ -197,6 +221,7 @@ export async function release(
     }
   }
   await connection.awaitRelease(revoke(), bounds);
+  return found;
 }
 
 async function deleteOwn(connection: Connection, key: Uint8Array, lease: bigint): Promise<void> {

@@ -7,16 +7,40 @@ import {
   untilAnswered,
   untilDeleted,
 } from '../client/concurrency/index.ts';
-import { checkFields } from './check.ts';
-import { reportError } from './errors.ts';
-import type { Lock } from './handles.ts';
+import { check, checkFields, FUNCTION } from './check.ts';
+import { EtcdError, reportError } from './errors.ts';
+import type { Held, Lock } from './handles.ts';
 import type { TurnOptions } from './options.ts';
 import { MisuseError } from './recovery.ts';
 import type { Scope } from './scope.ts';
-import { type Claim, type Claims, acquire, hold, recoveryOf, release, TURN } from './lock-queue.ts';
+import { type Claim, type Claims, acquire, hold, recoveryOf, release, TURN, type Turn } from './lock-queue.ts';
+
+/** See Etcd.withLock. */
+export async function withLock<Value, Result>(
+  scope: Scope<Value>,
+  name: string,
+  work: (held: Held) => Promise<Result>,
+  options: TurnOptions,
+): Promise<Result> {
+  check('work', work, FUNCTION);
+  const turn = await takeTurn(scope, name, options);
+  const { signal, key, revision } = turn.lock;
+  // The work has finished, so a failed release must not replace its result.
+  const finish = (): Promise<boolean> => turn.finish((error) => reportError(error, options.onError));
+  let result: Result;
+  try {
+    result = await work({ signal, key, revision });
+  } catch (error) {
+    await finish();
+    throw error;
+  }
+  if (!(await finish())) return result;
+  const message = `the lock ${JSON.stringify(name)} was lost during its work, so another holder may have run at the same time`;
+  throw new EtcdError('refused', message, [], signal.reason, { mayHaveBeenApplied: true });
+}
 
 /** See Etcd.lock. */
-export async function lock<Value>(scope: Scope<Value>, name: string, options: TurnOptions): Promise<Lock> {
+export async function takeTurn<Value>(scope: Scope<Value>, name: string, options: TurnOptions): Promise<Turn> {
   checkFields('options', options, TURN);
   const key = scope.key(name);
   const recovery = recoveryOf(options);
@@ -33,7 +57,7 @@ export async function lock<Value>(scope: Scope<Value>, name: string, options: Tu
       await untilDeleted(own.client, key, ({ mod_revision }) => mod_revision <= revision, signal);
     }
   });
-  return hold(scope, session, claims, options).lock;
+  return hold(scope, session, claims, options);
 }
 
 /** See Etcd.tryLock. */

@@ -1,4 +1,4 @@
-import { messageOf, rawText, utf8DecodeStrict } from '../base/index.ts';
+import { messageOf, rawText } from '../base/index.ts';
 import type { KeyValue } from '../protocol/wire/index.ts';
 import { check, CODEC, isBytes, typeName } from './check.ts';
 import { type Codec, text } from './codec.ts';
@@ -52,14 +52,8 @@ export class Scope<Value> {
     }
   }
 
-  /**
-   * Decodes a value for an update that may write it back. Invalid UTF-8 is therefore an error, since replacing it would
-   * corrupt the value. The bytes are copied first, because the program may change the result in place.
-   */
-  decodeExactly(key: Uint8Array, value: Uint8Array): Value {
-    if (Object.is(this.#codec, text) && utf8DecodeStrict(value) === undefined) {
-      throw this.#codecError('decode', key, new TypeError('not valid UTF-8'), false);
-    }
+  /** Decodes a value for an update. The bytes are copied first, because the program may change the result in place. */
+  decodeCopy(key: Uint8Array, value: Uint8Array): Value {
     return this.#decode(key, Buffer.from(value), false);
   }
 

@@ -1,5 +1,5 @@
-import { messageOf } from '../../base/index.ts';
-import { ClientError } from '../../client/index.ts';
+import { Deadline, messageOf } from '../../base/index.ts';
+import { type CallBounds, ClientError } from '../../client/index.ts';
 import type { Session } from '../../client/concurrency/index.ts';
 import type { Context } from '../program/context.ts';
 import { CliError } from '../errors/errors.ts';
@@ -30,12 +30,6 @@ export function causeOfLoss({ lost, overdueCause, ttlSeconds }: Session): string
   return failure === undefined ? undefined : `the lease could not be renewed: ${messageOf(failure)}`;
 }
 
-/** The exit code may not tell of a loss, so the process does not end before a slow reader has taken its warning. */
-export function awaitStderr({ io }: Context, isAwaited = true): void {
-  const pending = io.stderr.pending?.();
-  if (pending !== undefined) pending.isAwaited = isAwaited;
-}
-
 /** @param message Go's message */
 export function lossError(message: string, session: Session): CliError {
   const cause = causeOfLoss(session);
@@ -45,30 +39,30 @@ export function lossError(message: string, session: Session): CliError {
 /**
  * Runs `use`, then revokes the session's lease, even after a failure. Without the revocation, other clients would have
  * to wait for the TTL, as they do with Go's etcdctl. A failed revocation is ignored, because the lease expires anyway.
- * @param use may start the revocation in parallel with its last request, which saves a round trip
  */
-export async function withSession<T>(
-  context: Context,
-  session: Session,
-  use: (startRevoking: () => void) => Promise<T>,
-): Promise<T> {
-  let closing: Promise<void> | undefined;
-  const close = (): Promise<void> => (closing ??= session.close(context.freshBounds()).catch(() => undefined));
+export async function withSession<T>(context: Context, session: Session, use: () => Promise<T>): Promise<T> {
   try {
-    return await use(() => void close());
+    return await use();
   } finally {
-    await close();
+    await session.close(context.freshBounds()).catch(() => undefined);
   }
 }
 
 /**
  * Releases a lock or leadership, so that other clients can acquire it immediately.
+ * Unless `--command-timeout` is given, it waits through an outage for as long as the lease would block other clients.
  * @param what names it in the error message, e.g. `the lock`
  * @throws {CliError} with the cause, and how long other clients may have to wait
  */
-export async function giveUp(what: string, { ttlSeconds }: Session, release: () => Promise<void>): Promise<void> {
+export async function giveUp<T>(
+  { settings: { commandTimeoutMs, hasExplicitTimeout } }: Context,
+  what: string,
+  { ttlSeconds }: Session,
+  release: (bounds: CallBounds) => Promise<T>,
+): Promise<T> {
+  const timeoutMs = hasExplicitTimeout ? commandTimeoutMs : Math.max(commandTimeoutMs, ttlSeconds * 1000);
   try {
-    await release();
+    return await release({ deadline: Deadline.after(timeoutMs) });
   } catch (error) {
     if (!(error instanceof ClientError)) throw error;
     const consequence = `${what} may stay held until its lease expires, ${ttlSeconds}s after it was last renewed`;

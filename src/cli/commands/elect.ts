@@ -35,7 +35,7 @@ async function campaign(context: Context, name: string, proposal: string): Promi
     }
     context.print.get(await client.kv.range({ key: keyBytes(election.key) }, context.freshBounds()));
     if ((await heldUntil(interrupted, session)) === 'lost') throw expired();
-    await giveUp('the leadership', session, () => election.resign(context.freshBounds()));
+    await giveUp(context, 'the leadership', session, (bounds) => election.resign(bounds));
   });
 }
 

@@ -1,6 +1,14 @@
 import { childController, formatMs, printable, systemClock } from '../../base/index.ts';
 import type { Client } from '../../client/index.ts';
-import { directoryOf, Mutex, oldest, openSession, type Session } from '../../client/concurrency/index.ts';
+import {
+  directoryOf,
+  Mutex,
+  oldest,
+  openSession,
+  type Released,
+  type Session,
+  wasLost,
+} from '../../client/concurrency/index.ts';
 import { hiddenVariables, imitates } from '../io/release-traits.ts';
 import { defineCommand } from '../program/command.ts';
 import type { Context } from '../program/context.ts';
@@ -9,7 +17,7 @@ import { ExitCode } from '../errors/exit-codes.ts';
 import { bool, duration, int } from '../flags/index.ts';
 import type { ChildExit } from '../io/io.ts';
 import { hex16 } from '../printers/text.ts';
-import { awaitStderr, causeOfLoss, giveUp, heldUntil, lossError, withSession } from '../command-parts/holding.ts';
+import { causeOfLoss, giveUp, heldUntil, lossError, withSession } from '../command-parts/holding.ts';
 import { keyBytes } from '../command-parts/ranges.ts';
 import { showsRemarks } from '../io/audience.ts';
 
@@ -37,7 +45,7 @@ interface Held {
   readonly mutex: Mutex;
   readonly session: Session;
   readonly interrupted: AbortSignal;
-  readonly unlock: () => Promise<void>;
+  readonly unlock: () => Promise<Released>;
 }
 
 async function run(context: Context, options: Options): Promise<void> {
@@ -50,14 +58,10 @@ async function run(context: Context, options: Options): Promise<void> {
   if (session.ttlSeconds !== ttlSeconds) {
     context.inform(`Warning: --ttl must be above zero: using ${session.ttlSeconds} seconds instead`);
   }
-  await withSession(context, session, async (startRevoking) => {
+  await withSession(context, session, async () => {
     const mutex = new Mutex(session, options.name);
     await acquire(context, mutex, options, interrupted);
-    const unlock = (): Promise<void> => {
-      const unlocking = giveUp('the lock', session, () => mutex.unlock(context.freshBounds()));
-      startRevoking();
-      return unlocking;
-    };
+    const unlock = (): Promise<Released> => giveUp(context, 'the lock', session, (own) => mutex.unlock(own));
     const held: Held = { mutex, session, interrupted, unlock };
     await (exec.length > 0 ? runHolding(context, held, exec) : hold(context, client, held));
   });
@@ -118,12 +122,11 @@ async function hold(context: Context, client: Client, { mutex, session, interrup
 /**
  * Runs a command while holding the lock. Unless we are process 1, signals to this process do not end the command: on a
  * terminal, Ctrl-C reaches it directly, and other senders can signal it themselves.
- * @throws {CliError} with the exit code of the command
+ * @throws {CliError} with the exit code of the command, or with 1 if the command has succeeded without the lock
  */
 async function runHolding(context: Context, { mutex, session, unlock }: Held, exec: readonly string[]): Promise<void> {
   const onLost = (): void => {
     context.note(`Warning: the lock was lost while the command runs: ${causeOfLoss(session) ?? 'its lease is gone'}`);
-    awaitStderr(context);
     // The command runs on, so keep other jobs out if etcd still has the lease.
     if (session.overdueCause !== undefined) void session.renewAfterLoss();
   };
@@ -138,9 +141,13 @@ async function runHolding(context: Context, { mutex, session, unlock }: Held, ex
   session.lost.removeEventListener('abort', onLost);
   const failure = failureOf(exit, imitates(context.io, 'lockHidesExitCode'));
   try {
-    await unlock();
+    if (await wasLost(session.lost.aborted, unlock))
+      throw lossError(
+        'the lock was lost while the command ran, so another holder may have run at the same time',
+        session,
+      );
   } catch (error) {
-    // If the command failed too, its failure is the error and the failed unlock is a detail.
+    // If the command failed too, its failure is the error and the lock's failure is a detail.
     if (failure === undefined || !(error instanceof CliError)) throw error;
     throw new CliError(failure.exitCode, failure.message, { details: [error.message, ...error.details], cause: error });
   }

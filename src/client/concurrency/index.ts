@@ -5,8 +5,9 @@
  */
 export { Election } from './election.ts';
 export { ConcurrencyError, isExpired } from './errors.ts';
+export { type Released, wasLost } from './loss.ts';
 export { Mutex } from './mutex.ts';
 export { observe } from './observe.ts';
-export { directoryOf, isCreatedAt, oldest, untilDeleted } from './queue.ts';
+export { directoryOf, isCreatedAt, oldest, untilDeleted, withoutValue } from './queue.ts';
 export { type ConcurrencyClient, openSession, type Session } from './session.ts';
 export { untilAnswered } from './until-answered.ts';

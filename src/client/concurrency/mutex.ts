@@ -1,6 +1,7 @@
 import type { Compare, Init, ResponseHeader } from '../../protocol/wire/index.ts';
 import type { CallBounds } from '../api.ts';
 import { lockReleased, sessionExpired } from './errors.ts';
+import type { Released } from './loss.ts';
 import { Contender, holdPlace, isCreatedAt, oldest, readPlace, waitForTurn } from './queue.ts';
 import { untilAnswered } from './until-answered.ts';
 
@@ -48,10 +49,17 @@ export class Mutex extends Contender {
    * Releases the lock by deleting this session's key.
    * @throws ClientError, ConcurrencyError when the lock is not held
    */
-  async unlock(bounds: CallBounds = {}): Promise<void> {
-    if (this.place.revision === 0n) throw lockReleased();
-    await untilAnswered(() => this.place.session.client.kv.deleteRange({ key: this.place.key }, bounds), bounds);
+  async unlock(bounds: CallBounds = {}): Promise<Released> {
+    const { session, key, revision } = this.place;
+    if (revision === 0n) throw lockReleased();
+    let attempts = 0;
+    const { deleted } = await untilAnswered(() => {
+      attempts += 1;
+      return session.client.kv.deleteRange({ key }, bounds);
+    }, bounds);
     this.place.revision = 0n;
+    if (deleted > 0n) return 'held';
+    return attempts === 1 ? 'gone' : 'unknown';
   }
 
   /**

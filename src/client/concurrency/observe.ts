@@ -47,7 +47,7 @@ async function firstPut(
   signal: AbortSignal,
 ): Promise<Leader | 'compacted' | 'lost'> {
   const spec: WatchSpec = { key: directory, rangeEnd: prefixEnd(directory), startRevision: revision + 1n };
-  for await (const update of client.watch.watch(spec, { signal, endOnRestore: true })) {
+  for await (const update of client.watch.watch(spec, { signal })) {
     if (update.compactRevision > 0n || update.isRestored) return 'compacted';
     if (update.canceled) throw cancellationError(update);
     const kv = update.events.find((event) => event.type !== Event_EventType.DELETE)?.kv;
@@ -69,10 +69,7 @@ async function* follow(
 ): AsyncGenerator<RangeResponse, bigint | 'lost', undefined> {
   const startRevision = (header?.revision ?? 0n) + 1n;
   let shown = kv.mod_revision;
-  for await (const update of client.watch.watch(
-    { key: kv.key, startRevision },
-    { signal, endOnRestore: true, checksStart: true },
-  )) {
+  for await (const update of client.watch.watch({ key: kv.key, startRevision }, { signal, checksStart: true })) {
     for (const event of update.events) {
       if (event.type === Event_EventType.DELETE) return shown;
       if (event.kv === undefined) continue;

@@ -10,6 +10,7 @@ import {
   RangeRequest_SortOrder,
   RangeRequest_SortTarget,
   type ResponseHeader,
+  WatchCreateRequest_FilterType,
 } from '../../protocol/wire/index.ts';
 import { cancellationError, type ConcurrencyError, interrupted, lostWatcher } from './errors.ts';
 import type { ConcurrencyClient, Session } from './session.ts';
@@ -75,6 +76,16 @@ export function oldest(directory: Uint8Array): Init<RangeRequest> {
   };
 }
 
+/**
+ * A request for a key without its value, which may be above the client's limit for responses. etcd 3.7 leaves out the
+ * lease too, unless it sorts by value.
+ */
+export const withoutValue = (key: Uint8Array): Init<RangeRequest> => ({
+  key,
+  keys_only: true,
+  sort_target: RangeRequest_SortTarget.VALUE,
+});
+
 /** A comparison that succeeds if the key was created at `revision`; with 0, if the key does not exist. */
 export const isCreatedAt = (key: Uint8Array, revision: bigint): Init<Compare> => ({
   key,
@@ -100,6 +111,7 @@ export async function waitForTurn({ session, directory, revision }: Place, signa
     sort_target: RangeRequest_SortTarget.CREATE,
     limit: 1n,
     max_create_revision: revision - 1n,
+    keys_only: true,
   };
   for (let hasWaited = false; ; hasWaited = true) {
     if (signal.aborted) throw interrupted();
@@ -117,7 +129,7 @@ export async function readPlace(
   { session, key, revision }: Place,
   signal: AbortSignal,
 ): Promise<ResponseHeader | undefined> {
-  const { header, kvs } = await untilAnswered(() => session.client.kv.range({ key }, { signal }), { signal });
+  const { header, kvs } = await untilAnswered(() => session.client.kv.range(withoutValue(key), { signal }), { signal });
   return kvs[0]?.create_revision === revision ? header : undefined;
 }
 
@@ -137,10 +149,11 @@ export async function untilDeleted(
 ): Promise<void> {
   const stop = childController(signal);
   const bounds = { signal: stop.signal };
-  const read = () => untilAnswered(() => client.kv.range({ key }, bounds), bounds);
+  const read = () => untilAnswered(() => client.kv.range(withoutValue(key), bounds), bounds);
   // The watch does not await the reads, so that a stuck read cannot delay the news of a deletion.
   async function follow(resolve: () => void, reject: (error: unknown) => void): Promise<void> {
-    for await (const update of client.watch.watch({ key }, { ...bounds, yieldCreated: true, yieldResumed: true })) {
+    const spec = { key, filters: [WatchCreateRequest_FilterType.NOPUT] };
+    for await (const update of client.watch.watch(spec, { ...bounds, yieldCreated: true, yieldResumed: true })) {
       if (update.compactRevision > 0n) return follow(resolve, reject);
       if (update.canceled) throw cancellationError(update);
       const hasDeletion = update.events.some(({ type }) => type === Event_EventType.DELETE);

@@ -2,7 +2,6 @@ import { defineCommand } from '../../program/command.ts';
 import type { Context } from '../../program/context.ts';
 import { bool } from '../../flags/index.ts';
 import { leaseIdArgument, only } from '../../command-parts/arguments.ts';
-import { awaitStderr } from '../../command-parts/holding.ts';
 import { asBadConnection } from './failures.ts';
 
 const flags = {
@@ -30,6 +29,12 @@ async function run(context: Context, { id, once }: Options): Promise<void> {
     const hex = BigInt.asUintN(64, id).toString(16).padStart(16, '0');
     context.io.stdout.write(`lease ${hex} expired or revoked.\n`);
   }
+}
+
+/** The exit code may not tell of a loss, so the process does not end before a slow reader has taken its warning. */
+function awaitStderr({ io }: Context, isAwaited = true): void {
+  const pending = io.stderr.pending?.();
+  if (pending !== undefined) pending.isAwaited = isAwaited;
 }
 
 export const command = defineCommand({
