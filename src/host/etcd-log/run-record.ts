@@ -74,6 +74,7 @@ export class RunRecord {
   #lastWords: LogEvent | undefined;
   /** Whether the stack of a crash has shown where in etcd it happened. */
   #hasFrame = false;
+  #lastLevel: Entry['level'];
 
   constructor(position: Position) {
     this.#first = position;
@@ -124,6 +125,8 @@ export class RunRecord {
 
   add(entry: Entry, match: Match | undefined, position: Position): void {
     if (entry.writer !== 'other') this.etcdLineCount++;
+    if (entry.writer === 'etcd' && entry.level !== undefined && entry.level !== 'fatal') this.#logOn();
+    this.#lastLevel = entry.level;
     this.#remember(entry, match, position);
     // etcd logs its variables before it applies its log level.
     if (match?.name !== 'variable') {
@@ -151,6 +154,14 @@ export class RunRecord {
     else if (match === undefined) this.addUnknown(entry, position);
   }
 
+  /** A crash of etcd has both a message and a stack in etcd's code. If etcd logs on, one of them alone was no crash. */
+  #logOn(): void {
+    const { ending } = this;
+    if (ending.kind !== 'panic' || ending.lines.length > 1 || ending.event || this.exit) return;
+    this.ending = { kind: 'open' };
+    this.#hasFrame = false;
+  }
+
   #remember(entry: Entry, match: Match | undefined, position: Position): void {
     if (this.#first.timeMs === undefined) this.#first = { ...position, number: this.#first.number };
     this.#last = position.timeMs === undefined ? { ...this.#last, number: position.number } : position;
@@ -167,7 +178,8 @@ export class RunRecord {
   /** Adds a line of a Go stack. Only the innermost frame of etcd matters. */
   addFrame(text: string, position: Position): void {
     this.etcdLineCount++;
-    if (this.#hasFrame) return;
+    // In the console format, a stack follows each line of the level `error`.
+    if (this.#hasFrame || (this.#lastLevel === 'error' && !this.hasFailed)) return;
     this.#hasFrame = true;
     const line = lineOf(text.replace(/\([^()]*\)$/, ''), position);
     if (this.ending.kind === 'open') this.ending = { kind: 'panic', lines: [], event: undefined };

@@ -70,7 +70,7 @@ export class RunSplitter {
     if (this.etcdLineCount === 0) this.others.lookForSigns(placed);
     if (entry.writer === 'unknown' && this.#addSupervisor(placed, position)) return;
     const match = matchOf(entry);
-    const isFrame = entry.level === undefined && crash.etcdFrame.test(entry.text);
+    const isFrame = entry.level === undefined && crash.etcdFrame.test(entry.text) && this.#mayBeEtcd(placed);
     if (!isFrame && !this.#concernsEtcd(placed, match)) {
       this.others.add(placed, position);
       this.#addComplaint(placed, position);
@@ -86,6 +86,11 @@ export class RunSplitter {
     const run = this.#runOf(stream, placed, match, position);
     if (isFrame) run.addFrame(entry.text, position);
     else if (!precedesNextRun(run, match)) run.add(entry, match, position);
+  }
+
+  /** Clients of etcd have its packages in their stacks too. */
+  #mayBeEtcd({ wrapper: { program, origin } }: PlacedEntry): boolean {
+    return program === undefined || isEtcdProgram(program) || program === this.#streams.get(origin)?.program;
   }
 
   #concernsEtcd({ entry, wrapper }: PlacedEntry, match: Match | undefined): boolean {

@@ -70,10 +70,9 @@ function observeGiven({ records, subject, member, last, current, hasServed }: Lo
   const runs = member?.runs ?? [];
   const lines = runs.reduce((sum, { etcdLineCount }) => sum + etcdLineCount, 0);
   const since = atTime(runs[0]?.first).replace(' at', ', beginning at');
-  const alarm = /^3\.[0-5]\./.test(last.version ?? '') ? '' : ', and from 3.6 on an alarm need not leave a line';
   const isTooShort =
     runs.length <= MIN_FAILURES && !((last.last.timeMs ?? 0) - (runs[0]?.first.timeMs ?? 0) > MAX_PERIOD_MS);
-  const text = `etcd${last.version === undefined ? '' : ` ${last.version}`} serves when its log ends${atTime(last.last)} (${counted(lines, 'line')}${since}). A kill after that would leave no line${alarm}${isTooShort ? `. The log holds only ${counted(runs.length, 'run')}, so it cannot show a restart loop` : ''}`;
+  const text = `etcd${last.version === undefined ? '' : ` ${last.version}`} serves when its log ends${atTime(last.last)} (${counted(lines, 'line')}${since}). A kill after that would leave no line, and an alarm may stand without a line${isTooShort ? `. The log holds only ${counted(runs.length, 'run')}, so it cannot show a restart loop` : ''}`;
   const values = { source: records.sources.join(', '), lines, runs: member?.runCount ?? 0 };
   return [measured(values, subject), skipped('end-of-log', text, subject)];
 }
