@@ -162,11 +162,12 @@ async function readAuth({ access, members }: Cluster): Promise<boolean | Unread>
 /** The certificates that a member serves, and the certificate of this client. */
 async function seenCertificates(facts: Facts, { member }: AnsweringMember) {
   const shown = (await shownCertificates(facts)).filter((each) => each.state?.member.ID === member.ID);
-  const own = (await facts.files()).flatMap(({ flag, certificate }) => (flag === '--cert' ? certificate : []));
+  const files = await facts.files();
+  const given = (wanted: string) => files.flatMap(({ flag, certificate }) => (flag === wanted ? certificate : []));
   return shown
     .filter(({ certificate }) => !isAutoTls(certificate))
-    .flatMap((each) => certificateFacts(each.use === 'peer' ? 'peer' : 'server', chainOf(each)))
-    .concat(certificateFacts('client', own));
+    .flatMap((each) => certificateFacts(each.use === 'peer' ? 'peer' : 'server', chainOf(each), given('--cacert')))
+    .concat(certificateFacts('client', given('--cert'), given('--cacert')));
 }
 
 async function readMember(cluster: Cluster, member: MemberMetrics, request: UpgradeRequest): Promise<MemberFacts> {

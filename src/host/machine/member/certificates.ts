@@ -41,8 +41,11 @@ export function serverCertificate(definition: MemberDefinition): X509Certificate
 export const definedCertificates = (definition: MemberDefinition) =>
   (['client', 'peer'] as const).flatMap((side) => {
     const hasTls = /(https|unixs):/.test(valueOf(definition, `listen-${side}-urls`) ?? '');
-    const read = () => certificatesIn(definition, fileOf(definition, side === 'peer' ? 'peer-cert-file' : 'cert-file'));
-    return certificateFacts(side === 'peer' ? side : 'server', (hasTls && attempt(read)) || []);
+    const prefix = side === 'peer' ? 'peer-' : '';
+    const read = (flag: string) => attempt(() => certificatesIn(definition, fileOf(definition, prefix + flag))) ?? [];
+    return hasTls
+      ? certificateFacts(side === 'peer' ? side : 'server', read('cert-file'), read('trusted-ca-file'))
+      : [];
   });
 
 /** Returns the possible paths, without an extension, of a file that etcd's settings do not lead to. */

@@ -50,7 +50,11 @@ it.each<[string, Partial<MemberFacts>, string, number?, string?]>([
     { definition: flags(PEER_CA), ...forServers },
     'unsafe, fail certificates-required',
   ],
-  ['such peers whose variables cannot be seen', { definition: flags({}, ['variables']), ...forServers }, WARNED],
+  [
+    'such peers whose variables cannot be seen',
+    { definition: flags({}, ['variables']), ...forServers },
+    'unknown, warn certificates-required, unknown not-checked',
+  ],
   ['such peers without a CA', forServers, 'safe'],
   ['such a certificate without peers', { definition: flags(PEER_CA), ...forServers }, 'safe', 1],
   ['peers with SHA-1', having('peer', { hasWeakSignature: true }), 'unsafe, fail certificate-outdated'],
@@ -82,7 +86,7 @@ it.each<[string, Partial<MemberFacts>, string, number?, string?]>([
 it("a chain is as weak as its weakest signature, and has the leaf's names and usages", async () => {
   const root = await issueAuthority('root');
   const weak = await root.issueAuthority('intermediate', true);
-  const factsOf = (...pems: string[]) => certificateFacts('peer', certificatesOf(pems.join('\n')));
+  const factsOf = (...pems: string[]) => certificateFacts('peer', certificatesOf(pems.join('\n')), []);
   const request = { commonName: 'm1', hosts: ['m1'] };
   expect(factsOf((await root.issue(request)).cert, root.cert)).toMatchObject([SOUND]);
   expect(factsOf((await weak.issue(request)).cert, weak.cert)).toMatchObject([{ ...SOUND, hasWeakSignature: true }]);
