@@ -19,8 +19,6 @@ export interface DistributionRecord {
   readonly hidesPassword?: boolean;
   /** Set if the distribution has an image that starts etcd through scripts, and is also used without Kubernetes. */
   readonly image?: ImageScripts;
-  /** Where the distribution leaves copies of the data directory that it never deletes. */
-  readonly dataCopies?: { readonly folder: string; readonly prefix: string };
   /** Undefined if no program generates the member's manifest, unit or configuration file. */
   readonly settings?: GeneratedSettings;
   readonly certificates?: Certificates;

@@ -5,11 +5,20 @@
 export type { MemberDefinition } from './definition/definition.ts';
 export { distributionByPaths, distributionOfFile } from './definition/distributions.ts';
 export { definitionOfCommandLine } from './definition/read-definition.ts';
-export { differenceText, givenValueOf, type MemberSetting, settingKindOf, settingOf, valueOf } from './facts/index.ts';
+export {
+  differenceText,
+  folderDoubt,
+  givenValueOf,
+  type MemberSetting,
+  settingKindOf,
+  settingOf,
+  valueOf,
+} from './facts/index.ts';
 export { isSameFile, resolveLinks, statOf } from './files/node-root.ts';
 export { candidatesOf, choose, type Search } from './find/choose.ts';
 export { adviceFor } from './member/advice.ts';
 export { definedCertificates } from './member/certificates.ts';
+export { droppedFlags } from './member/differences.ts';
 export { findInstallation, type Installation, type InstalledMember } from './member/installed-member.ts';
 export { findLocalMember, type LocalMember } from './member/local-member.ts';
 export { supervisionOf } from './member/restore-commands.ts';

@@ -11,8 +11,6 @@ export const kubeadm: DistributionRecord = {
     certFile: /^\/etc\/kubernetes\/pki\/etcd\/server\.crt$/,
   },
   managesMembers: false,
-  // Each `kubeadm upgrade` makes a copy.
-  dataCopies: { folder: '/etc/kubernetes/tmp', prefix: 'kubeadm-backup-etcd-' },
   settings: {
     flags: `${field('extraArgs')} (names without dashes)`,
     variables: `${field('extraEnvs')} (only v1beta4 has this field; with an older apiVersion, use a flag and extraArgs instead of the variable)`,

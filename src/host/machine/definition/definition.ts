@@ -1,6 +1,6 @@
 import { posix } from 'node:path';
 import { TextError } from '../../../base/index.ts';
-import { unknownIn } from '../../../ecosystem/shell/index.ts';
+import { unknown, unknownIn } from '../../../ecosystem/shell/index.ts';
 import type { NamedFiles } from '../files/named-files.ts';
 import type { NodeUser } from '../files/users.ts';
 import { isImageBefore34, isProgramBefore34 } from './config-variable.ts';
@@ -183,7 +183,9 @@ export function flagSettings({
     const [, flag, inline] = /^--?(\w[\w.-]*)(?:=(.*))?$/s.exec(arg) ?? [];
     if (flag === undefined) return [];
     const next = args[at + 1];
-    const value = inline ?? (next === undefined || /^--?[a-z]/.test(next) ? 'true' : next);
+    // A folder lacks its value if a variable is empty, and must then not be taken for a folder named `true`.
+    const alone = arg.endsWith('-dir') ? unknown(arg) : 'true';
+    const value = inline ?? (next === undefined || /^--?[a-z]/.test(next) ? alone : next);
     return { kind: 'flag', name: `--${flag}`, flag, value: known(value), file: argFiles?.get(arg) ?? source };
   });
 }

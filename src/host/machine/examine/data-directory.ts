@@ -1,10 +1,9 @@
 /** Reads the member's data directory, and the free space of the file systems that hold it. */
-import { lstatSync, readdirSync, readFileSync, type Stats, statSync } from 'node:fs';
+import { lstatSync, readdirSync, readFileSync, realpathSync, type Stats, statSync } from 'node:fs';
 import { basename, dirname, join, relative } from 'node:path';
 import { volumeOf } from '../../../base/files/volume.ts';
 import { nodeFiles } from '../../../base/files/node-files.ts';
 import { attempt, FileError, groupBy, messageOf } from '../../../base/index.ts';
-import { distributions, recordOf } from '../../../ecosystem/distributions/index.ts';
 import {
   dataDirPaths,
   type DataDirPaths,
@@ -19,13 +18,14 @@ import {
 import {
   type DataContents,
   type DataDirectory,
+  isSetAside,
   type SpaceUser,
   type UnreadData,
   valueOf,
   type Volume,
 } from '../facts/index.ts';
 import type { MemberDefinition } from '../definition/definition.ts';
-import { below, isDenied, isSameFile } from '../files/node-root.ts';
+import { below, isDenied, isSameFile, linkTarget } from '../files/node-root.ts';
 import { userWithId } from '../files/users.ts';
 
 /** A temporary file newer than this may belong to a defragmentation or snapshot that is still running. */
@@ -33,11 +33,15 @@ const LEFTOVER_AGE_MS = 60 * 60 * 1000;
 /** Smaller files are not reported, because deleting them would free too little space. */
 const MIN_NAMED_BYTES = 1_000_000;
 
-/** @param isMember whether a process that was not found with the member is the member too, as after a restart */
+/**
+ * @param isMember whether a process that was not found with the member is the member too, as after a restart
+ * @param alsoInUse the folders of the member's next start, and of the node's other members
+ */
 export function dataDirectoryOf(
   view: MemberDefinition,
   root: string,
   isMember: (pid: string) => boolean = () => false,
+  alsoInUse: readonly (string | undefined)[] = [],
 ): DataDirectory | undefined {
   const { dataDir, walDir } = view;
   if (dataDir === undefined) return undefined;
@@ -73,6 +77,7 @@ export function dataDirectoryOf(
       })),
     // These two drop the error for an unreadable file, because `read` and `readList` report such files.
     databaseGap: () => attempt(() => permitted(() => findDatabaseGap(nodeFiles, paths))),
+    missingLogFiles: () => missingLogFiles(view.source, paths.walDir),
     clusterVersion: () => {
       const state = attempt(() => permitted(() => readStoredState(nodeFiles, dataDir, walDir)));
       return state === undefined || 'error' in state ? undefined : state.clusterVersion;
@@ -83,7 +88,7 @@ export function dataDirectoryOf(
     },
     contents: () => attempt(() => permitted(() => contentsOf(paths, root))),
     alarms: () => attempt(() => permitted(() => readStoredAlarms(nodeFiles, paths))),
-    volumes: () => volumesOf(view, paths, root),
+    volumes: () => volumesOf(view, paths, root, () => oldCopies(paths, alsoInUse)),
     createdAt: () =>
       attempt(() => permitted(() => readFoundingTime(nodeFiles, paths.walDir, statSync(paths.memberDir).mtimeMs))),
     hasKeys: async () => attempt(() => permitted(() => hasStoredKeys(nodeFiles, paths)))?.catch(() => undefined),
@@ -111,6 +116,15 @@ export function lockHolderOf(database: string, proc: string, ownProcess: string)
       return { pid: Number(pid), name: readFileSync(join(proc, pid, 'comm'), 'utf8').trim() };
   }
   return undefined;
+}
+
+/** etcd keeps each file of its log open until a snapshot covers that file, and purges only the files that it has closed. */
+function missingLogFiles(ownProcess: string, walDir: string): string[] {
+  const open = pathsIn(join(ownProcess, 'fd')).flatMap(
+    (path) => /[\da-f-]{33}\.wal/.exec(linkTarget(path) ?? '')?.[0] ?? [],
+  );
+  const present = attempt(() => readdirSync(walDir)) ?? open;
+  return open.filter((name) => !present.includes(name));
 }
 
 /** Returns the disk space that a file or folder uses, without following symbolic links. */
@@ -145,7 +159,7 @@ function contentsOf({ dataDir, memberDir, snapDir, walDir }: DataDirPaths, root:
   };
 }
 
-function volumesOf(view: MemberDefinition, paths: DataDirPaths, root: string): Volume[] {
+function volumesOf(view: MemberDefinition, paths: DataDirPaths, root: string, copies: () => string[]): Volume[] {
   const { dataDir, snapDir, walDir, database } = paths;
   const ofDatabase = [snapDir, dataDir].find(tryStat);
   const ofWal = [walDir, dataDir].find(tryStat);
@@ -166,7 +180,7 @@ function volumesOf(view: MemberDefinition, paths: DataDirPaths, root: string): V
       isInMemory: volume.isMemory && (root === '' || deviceOf(root) !== device),
       databaseBytes: deviceOf(database) === device ? (tryStat(database)?.size ?? 0) : 0,
       walBytes: deviceOf(walDir) === device ? pathsIn(walDir).reduce((sum, each) => sum + bytesOf(each), 0) : 0,
-      spaceUsers: () => spaceUsers(view, paths, root).filter((each) => deviceOf(each.path) === device),
+      spaceUsers: () => spaceUsers(view, paths, copies()).filter((each) => deviceOf(each.path) === device),
     };
   });
 }
@@ -174,7 +188,7 @@ function volumesOf(view: MemberDefinition, paths: DataDirPaths, root: string): V
 const named = (kind: SpaceUser['kind'], found: readonly string[]): SpaceUser[] =>
   found.map((path) => ({ kind, path, bytes: bytesOf(path) }));
 
-function spaceUsers(view: MemberDefinition, paths: DataDirPaths, root: string): SpaceUser[] {
+function spaceUsers(view: MemberDefinition, paths: DataDirPaths, copies: readonly string[]): SpaceUser[] {
   const outputs = (valueOf(view, 'log-outputs') ?? '')
     .split(',')
     .flatMap((path) => (path.startsWith('/') && attempt(() => view.pathOf(path))) || []);
@@ -182,28 +196,20 @@ function spaceUsers(view: MemberDefinition, paths: DataDirPaths, root: string): 
     (path) =>
       /^(db\.tmp|tmp\d)/.test(basename(path)) && Date.now() - (tryStat(path)?.mtimeMs ?? Date.now()) > LEFTOVER_AGE_MS,
   );
-  return [...named('copy', oldCopies(paths, root)), ...named('leftover', leftovers), ...named('output', outputs)]
+  return [...named('copy', copies), ...named('leftover', leftovers), ...named('output', outputs)]
     .filter(({ bytes }) => bytes >= MIN_NAMED_BYTES)
     .toSorted((a, b) => b.bytes - a.bytes);
 }
 
-const hasData = (path: string): boolean => ['member/snap/db', 'snap/db'].some((file) => tryStat(join(path, file)));
-
-const isNamedAsCopy = (path: string): boolean =>
-  /(^|[^a-z])(ba?k|backup|old|orig|copy|prev|broken|saved?)([^a-z]|$)|\d{8}|\d{4}-\d\d-\d\d/i.test(basename(path));
-
-/**
- * Finds old copies of the data. A neighbouring data directory may belong to another member, so it is reported only if
- * its name suggests a copy.
- */
-function oldCopies({ dataDir, memberDir }: DataDirPaths, root: string): string[] {
-  return [
-    ...pathsIn(dataDir).filter((path) => path !== memberDir && (hasData(path) || path.endsWith('.db'))),
-    ...pathsIn(dirname(dataDir)).filter((path) => path !== dataDir && isNamedAsCopy(path) && hasData(path)),
-    ...distributions
-      .flatMap((name) => recordOf(name).dataCopies ?? [])
-      .flatMap(({ folder, prefix }) =>
-        pathsIn(below(root, folder)).filter((path) => basename(path).startsWith(prefix)),
-      ),
-  ];
+/** Finds the folders that were set aside from this member's folders, unless a link or a mount puts them to use again. */
+function oldCopies(
+  { dataDir, memberDir, snapDir, walDir }: DataDirPaths,
+  alsoInUse: readonly (string | undefined)[],
+): string[] {
+  const used = [snapDir, walDir, ...alsoInUse].flatMap((path) => (path && attempt(() => realpathSync(path))) || []);
+  const holds = (folder: string, path: string): boolean =>
+    isSameFile(folder, path) || (dirname(path) !== path && holds(folder, dirname(path)));
+  return [dataDir, memberDir, walDir]
+    .flatMap((own) => pathsIn(dirname(own)).filter((path) => path.startsWith(`${own}.old-`) && isSetAside({ path })))
+    .filter((copy) => !used.some((path) => holds(copy, path)));
 }

@@ -5,7 +5,14 @@ import { attempt, ifReadable, PROBE_NAME } from '../../../base/index.ts';
 import type { ClientConfig } from '../../../client/index.ts';
 import { askPeer, tryCertificate } from '../../../client/inspect/index.ts';
 import { recordOf } from '../../../ecosystem/distributions/index.ts';
-import { dialingPair, type LocalNode, type MemberSettings, type PairFiles, valueOf } from '../facts/index.ts';
+import {
+  dialingPair,
+  folderDoubt,
+  type LocalNode,
+  type MemberSettings,
+  type PairFiles,
+  valueOf,
+} from '../facts/index.ts';
 import { standardChain, standardKey } from '../../../protocol/grpc/index.ts';
 import { refusedSettings } from '../../../ecosystem/upgrade/index.ts';
 import type { MemberDefinition } from '../definition/definition.ts';
@@ -57,6 +64,9 @@ export function localNode(
   const readFile = (path: string): Buffer => (readers.get(path) ?? definition.files).read(path);
   const load = ({ cert, key }: PairFiles) => ({ cert: standardChain(readFile(cert)), key: standardKey(readFile(key)) });
   const reach = { variables: config.variables, redirects: config.redirects, defaultSni: PROBE_NAME };
+  // A folder that is only a guess proves nothing about the member.
+  const doubt = definition.dataDirDoubt ?? folderDoubt(definition);
+  const alsoInUse = [next.dataDir, next.walDir, ...local.otherDataDirs];
   return {
     settings,
     process,
@@ -76,7 +86,7 @@ export function localNode(
     container: local.container?.record?.advice,
     replacedProgram: ifReadable(() => replacedProgram(local)),
     duplicates: local.manifestCopies,
-    data: dataDirectoryOf(definition, root, (pid) => isOwnOrGone(local, pid)),
+    data: doubt ? undefined : dataDirectoryOf(definition, root, (pid) => isOwnOrGone(local, pid), alsoInUse),
     nextData: local.differences.length > 0 ? dataDirectoryOf(next, root) : undefined,
     otherStores: (lastRun) => otherStores(local, next, lastRun),
     diskFault: () => diskFault(local, next),

@@ -1,7 +1,7 @@
 /** node/facts/: the data that the readers of a node give to `doctor`. Importing this folder loads no reader. */
 export { certificateFacts } from './certificates.ts';
 export { type Difference, differenceText } from './differences.ts';
-export type * from './local-node.ts';
+export * from './local-node.ts';
 export type * from './records.ts';
 export { type Edits, newSetting, settingKindOf, withEdits } from './edits.ts';
 export {
@@ -9,6 +9,7 @@ export {
   defaultOf,
   dialingPair,
   fileOf,
+  folderDoubt,
   givenValueOf,
   initialCluster,
   isComplete,

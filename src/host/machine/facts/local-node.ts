@@ -103,6 +103,8 @@ export interface DataDirectory {
    * starts. Returns undefined if the two match or cannot be read. Reads the whole log.
    */
   databaseGap(): { readonly index: bigint | undefined; readonly start: bigint } | undefined;
+  /** The files of the write-ahead log that the running member still needs, and that are not in their folder. */
+  missingLogFiles?(): readonly string[];
   /** The cluster version in the database; undefined if it has none, or cannot be read. Reads the whole log. */
   clusterVersion(): string | undefined;
   /**
@@ -140,6 +142,9 @@ export interface OtherStore {
   /** The command that lets etcd's user write its files, if that user cannot. */
   readonly accessCommand?: string | undefined;
 }
+
+/** `snapshot restore --replace` and doctor's own steps give this suffix to the data that they set aside. */
+export const isSetAside = ({ path }: { readonly path: string }): boolean => /\.old-\d{8}T\d{6}Z$/.test(path);
 
 /** The directories of a run, as etcd saw them. */
 export type RunDirectories = Readonly<Record<'dataDir' | 'walDir', string | undefined>>;

@@ -63,6 +63,14 @@ export const givenValueOf = (settings: Written, flag: string): string | undefine
 export const valueOf = (settings: MemberSettings, flag: string): string | undefined =>
   isSet(settings, flag) || !isComplete(settings) ? givenValueOf(settings, flag) : defaultOf(flag);
 
+/** Says that the data or log directory is not known, if its setting gets a value only when etcd starts. */
+export function folderDoubt(settings: Written): string | undefined {
+  const open = ['data-dir', 'wal-dir']
+    .map((flag) => settingOf(settings, flag))
+    .find((each) => each && each.value === undefined);
+  return open && `the value of ${open.name} in ${open.file} is known only when etcd starts`;
+}
+
 export const isOn = (settings: MemberSettings, flag: string): boolean =>
   /^(1|t|true|yes|on)$/i.test(valueOf(settings, flag) ?? '');
 

@@ -32,6 +32,12 @@ export function differencesOf(running: MemberDefinition, nextStart: MemberDefini
   return [...moved, ...changed];
 }
 
+/** The flags that the process has in a form which its next start lacks, even if the value stays the same. */
+export const droppedFlags = (running: MemberDefinition, next: MemberDefinition): string[] =>
+  running.settings
+    .filter((now) => !next.settings.some(({ name }) => name === now.name) && isComparable(now, undefined, next))
+    .map(({ flag }) => flag);
+
 /** The tolerance for a process's start time, because Linux reports the boot time only in whole seconds. */
 const START_TIME_ERROR_MS = 2000;
 

@@ -1,6 +1,7 @@
 /** The figures and gaps of the checks that read certificates, the node's files, and Kubernetes' objects. */
 import { formatId } from '../../../base/etcd/member-ids.ts';
 import { ClientError } from '../../../client/index.ts';
+import { folderDoubt } from '../../../host/machine/facts/index.ts';
 import { onItsHost } from '../advice/reach.ts';
 import { unloadedTitle } from '../causes/certificates/titles.ts';
 import { lifetimes } from '../evidence/certificates/lifetimes.ts';
@@ -69,6 +70,8 @@ function unreadData(situation: Situation): Observation[] {
   const skip = (text: string, fix: string): Observation[] => [skipped('out-of-reach', text, subject, fix)];
   if (data === undefined)
     return skip(`${settings.source} does not show where the data directory is`, 'run doctor while etcd is running');
+  const doubt = folderDoubt(settings);
+  if (doubt !== undefined) return skip(doubt, 'check that value before you restart etcd');
   if (isDataHidden(situation))
     return skip(`its data cannot be seen in ${data.path}`, "run doctor where the node's data directory is mounted");
   return unread?.kind === 'denied' ? skip(`its data cannot be read: ${unread.error}`, AS_ROOT) : [];

@@ -28,12 +28,14 @@ it('doctor reports an old copy of the data directory that fills the disk, until 
 }) => {
   if (spawnSync('unshare', ['-rm', 'true']).status !== 0) skip('this user cannot create a mount namespace');
   const { root, doctor } = await stoppedNode('root');
-  const script = `mount -t tmpfs -o size=80m none var/lib && mkdir -p var/lib/etcd var/lib/etcd.bak/member/snap &&
-    head -c 30000000 /dev/zero > var/lib/etcd.bak/member/snap/db
-    ${doctor}; mv var/lib/etcd.bak .; ${doctor}`;
+  const script = `mount -t tmpfs -o size=80m none var/lib && mkdir -p var/lib/etcd var/lib/etcd.old-20261201T000000Z/member/snap &&
+    head -c 30000000 /dev/zero > var/lib/etcd.old-20261201T000000Z/member/snap/db
+    ${doctor}; mv var/lib/etcd.old-20261201T000000Z .; ${doctor}`;
   const { stdout } = spawnSync('unshare', ['-rm', 'sh', '-c', script], { cwd: root.path });
   const [full, cured] = firstFixes(stdout);
-  expect(full).toContain(`(30 MB) to another file system with \`mv '${root.at('/var/lib/etcd.bak')}' FOLDER\``);
+  expect(full).toContain(
+    `(30 MB) to another file system with \`mv '${root.at('/var/lib/etcd.old-20261201T000000Z')}' FOLDER\``,
+  );
   expect(cured).toContain('systemctl start etcd.service');
 });
 

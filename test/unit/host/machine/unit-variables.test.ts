@@ -19,6 +19,10 @@ it.each<[string[], string | undefined]>([
   [['RuntimeDirectory=etcd', `${ETCD} --data-dir=\${RUNTIME_DIRECTORY}`], undefined],
   [[FILE, `${ETCD} --data-dir=\${HOME}/etcd`], undefined],
   [[FILE, `${ETCD} --data-dir $DATA`], undefined],
+  [[FILE, `${ETCD} --name=m --data-dir=\${DATA}`], '/m.etcd'],
+  [[FILE, `${ETCD} --data-dir=\${BASE}/etcd`], '/etcd'],
+  [['PassEnvironment=DATA', `${ETCD} --data-dir=\${DATA}`], undefined],
+  [['EnvironmentFile=/etc/%m', `${ETCD} --listen-client-urls=http://127.0.0.1:1 --data-dir=\${DATA}`], undefined],
   [['Environment=BASE=', `${ETCD} --data-dir=\${BASE}/etcd`], '/etcd'],
 ])('the unit %j has the data directory %s', (lines, dataDir) => {
   expect(read(lines).dataDir).toBe(dataDir);

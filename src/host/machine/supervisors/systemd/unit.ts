@@ -79,7 +79,7 @@ export function unitLaunch(
   }
 
   const start = directives.get('ExecStart')?.at(-1) ?? { value: '', file };
-  const { words, argFiles } = commandOf(start, env, directives);
+  const { words, argFiles } = commandOf(start, env, gaps.length > 0 || takesVariables(directives));
   for (const word of (directives.get('UnsetEnvironment') ?? []).flatMap(({ value }) => wordsOf(value))) {
     const [variable, value] = splitAssignment(word);
     if (value === undefined || value === env.get(variable)?.value) env.delete(variable);
@@ -109,21 +109,29 @@ export function unitLaunch(
   };
 }
 
+/** The variables that systemd sets by itself. */
+const OWN_VARIABLES = /^(\w+_DIRECTORY|HOME|USER|LOGNAME|SHELL|PATH|LANG|INVOCATION_ID|NOTIFY_SOCKET)$/;
+
+/** Whether the unit gets variables from systemd's own environment. */
+const takesVariables = (directives: ReadonlyMap<string, readonly Directive[]>): boolean =>
+  directives.has('PassEnvironment') ||
+  (directives.get('ExecStartPre') ?? []).some(({ value }) => value.includes('set-environment'));
+
 /**
  * Returns the words of ExecStart= with their variables expanded, and the file that each word comes from. A variable that
- * the unit does not define is unknown, because systemd has variables of its own.
+ * the unit does not define is empty, unless systemd may set it.
  */
-function commandOf(start: Directive, env: Variables, directives: ReadonlyMap<string, readonly Directive[]>) {
-  const setsVariables = directives.get('ExecStartPre')?.some(({ value }) => value.includes('set-environment'));
-  // A word such as Debian's `$DAEMON_ARGS` is optional, unless the unit takes variables from systemd.
-  const hasOptions = !directives.has('PassEnvironment') && !setsVariables;
+function commandOf(start: Directive, env: Variables, mayHaveMore: boolean) {
+  const valueOf = (name: string, written: string): string =>
+    env.get(name)?.value ?? (mayHaveMore || OWN_VARIABLES.test(name) ? unknown(written) : '');
   const argFiles = new Map<string, string>();
   const counted = expansionCounter(start.file);
   const words = wordsOf(start.value.replace(/^[-:+!]+/, '')).flatMap((word) => {
-    const unset = { ...start, value: hasOptions && /ARG|OPT|FLAG|PARAM/i.test(word) ? '' : unknown(word) };
-    const whole = /^\$\w+$/.test(word) ? (env.get(word.slice(1)) ?? unset) : undefined;
-    const parts = whole === undefined ? [substituted(word, env, counted)] : wordsOf(counted(whole.value));
-    for (const part of parts) argFiles.set(part, (whole ?? start).file);
+    const name = /^\$(\w+)$/.exec(word)?.[1];
+    const parts = name
+      ? wordsOf(counted(valueOf(name, word)))
+      : [substituted(word, (...found) => counted(valueOf(...found)))];
+    for (const part of parts) argFiles.set(part, (env.get(name ?? '') ?? start).file);
     return parts;
   });
   return { words, argFiles };
@@ -228,10 +236,8 @@ function withSpecifiers(text: string, name: string, host: string): string {
   return text.replaceAll(/%([%a-zA-Z])/g, (match, letter: string) => specifiers[letter] ?? unknown(match));
 }
 
-const substituted = (word: string, env: Variables, counted: (value: string) => string): string =>
-  word.replaceAll(/\$\$|\$\{(\w+)\}/g, (all, name?: string) =>
-    name ? counted(env.get(name)?.value ?? unknown(all)) : '$',
-  );
+const substituted = (word: string, valueOf: (name: string, written: string) => string): string =>
+  word.replaceAll(/\$\$|\$\{(\w+)\}/g, (all, name?: string) => (name ? valueOf(name, all) : '$'));
 
 /** Splits at spaces outside of quotes, and removes quotes and backslashes. */
 export const wordsOf = (text: string): string[] =>

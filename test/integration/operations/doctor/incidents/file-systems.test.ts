@@ -163,10 +163,12 @@ describeIncidents('on its node, the file system of the data', [
       await scene.mountTmpfs(scene.host(1).dataDir, 300);
       const host = await scene.one();
       await host.process.stop();
-      await scene.shell(`cd ${shellQuote(host.dataDir)} && cp -a member member.old`);
+      await scene.shell(`cd ${shellQuote(host.dataDir)} && cp -a member member.old-20261201T000000Z`);
       host.start();
       await host.go('put', 'newer-than-the-copy', 'kept');
-      await scene.shell(`cd ${shellQuote(host.dataDir)} && { cat /dev/zero > member.old/filler || true; }`);
+      await scene.shell(
+        `cd ${shellQuote(host.dataDir)} && { cat /dev/zero > member.old-20261201T000000Z/filler || true; }`,
+      );
       // The write-ahead log is preallocated, so etcd runs until its database has to grow.
       const writes = withClient(host, async ({ kv }) => {
         for (let turn = 0; turn < 50; turn++)
@@ -182,7 +184,9 @@ describeIncidents('on its node, the file system of the data', [
       const [host, folder] = [scene.host(1), join(scene.directory, 'other-disk')];
       mkdirSync(folder);
       await scene.shell(commandWith(fix, 'mv').replace('FOLDER', shellQuote(folder)));
-      expect(readFileSync(join(folder, 'member.old/snap/db')).includes('written-before-the-incident')).toBe(true);
+      expect(
+        readFileSync(join(folder, 'member.old-20261201T000000Z/snap/db')).includes('written-before-the-incident'),
+      ).toBe(true);
       expect(fix).toMatch(/ then .*start/);
       host.start();
       expect(await host.go('get', 'newer-than-the-copy')).toContain('kept');
