@@ -149,12 +149,14 @@ function leastPatch({ from, to, leastPatch: least, guide }: Step, { version, adv
 }
 
 /**
- * Lists the checks that were not made. If no data directory was read at all, the level is `unknown` instead of
- * `skipped`, because most obstacles are found there.
+ * Lists the checks that were not made. If no member's data directory or no member's definition was read at all, the
+ * level is `unknown` instead of `skipped`, because most obstacles are found there.
  */
 function unchecked(step: Step, facts: UpgradeFacts, target: string): Obstacle[] {
   const needed = needsDataDir(step).join(', ');
   const isOnHost = facts.members.some(({ stored }) => stored !== undefined);
+  const hasDefinition = facts.members.some(({ stored, definition }) => stored && definition);
+  const ofSettings = hasDefinition ? 'skipped' : 'unknown';
   const onItsHost = `on that node, run: ${etcdctlAt({})`doctor --local --upgrade-to=${target}`}`;
   return membersBefore(step, facts).flatMap(({ name, version, stored, definition, v2Api }) => {
     const found: Obstacle[] = [];
@@ -169,9 +171,10 @@ function unchecked(step: Step, facts: UpgradeFacts, target: string): Obstacle[] 
     const definitionFix = isRunning
       ? onItsHost
       : "add --definition=FILE with the member's manifest, unit or configuration file";
-    if (definition === undefined) add('skipped', 'not checked without its definition: removed settings', definitionFix);
+    if (definition === undefined)
+      add(ofSettings, 'not checked without its definition: removed settings', definitionFix);
     for (const gap of definition?.gaps ?? [])
-      add('skipped', `not all settings are checked: ${gap}`, stored === undefined ? onItsHost : undefined);
+      add(ofSettings, `not all settings are checked: ${gap}`, stored === undefined ? onItsHost : undefined);
     return found;
   });
 }

@@ -19,6 +19,8 @@ import {
   differenceText,
   distributionByPaths,
   distributionOfFile,
+  droppedFlags,
+  folderDoubt,
   type LocalMember,
   type MemberDefinition,
   readDefinition,
@@ -49,7 +51,11 @@ function localFacts(local: LocalMember, inEffect: MemberDefinition): UpgradeRequ
   return {
     name: givenValueOf(inEffect, 'name'),
     definition: nextStart ?? inEffect,
-    running: nextStart && running && { ...running, changedFlags: differences.map(({ flag }) => flag) },
+    running: nextStart &&
+      running && {
+        ...running,
+        changedFlags: [...differences.map(({ flag }) => flag), ...droppedFlags(running, nextStart)],
+      },
     advice,
     obstacles: nodeObstacles(local),
     certificates: definedCertificates(nextStart ?? inEffect),
@@ -72,17 +78,10 @@ function storedStateOf({ source, dataDir, walDir, files }: MemberDefinition): St
  * Returns the upgrade obstacles on this node. They include edited settings that are not yet in effect, because the
  * upgrade restarts etcd and would activate them.
  */
-function nodeObstacles({ differences, manifestCopies, nextStartError }: LocalMember): Obstacle[] {
-  const unread: Obstacle[] =
-    nextStartError === undefined
-      ? []
-      : [
-          {
-            level: 'unknown',
-            code: 'not-checked',
-            text: `the settings for its next start were not checked: ${nextStartError}`,
-          },
-        ];
+function nodeObstacles({ differences, manifestCopies, nextStart, nextStartError }: LocalMember): Obstacle[] {
+  const error = nextStartError ?? (nextStart && folderDoubt(nextStart));
+  const text = `the settings for its next start were not checked: ${error}`;
+  const unread: Obstacle[] = error === undefined ? [] : [{ level: 'unknown', code: 'not-checked', text }];
   const changed = differences.map(
     (difference): Obstacle => ({
       // A changed data or WAL directory fails the check, because the new release would start on data that was not

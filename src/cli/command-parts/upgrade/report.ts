@@ -1,4 +1,4 @@
-import { assert, printable } from '../../../base/index.ts';
+import { assert, compareReleases, printable } from '../../../base/index.ts';
 import type { Obstacle, UpgradeReport } from '../../../ecosystem/upgrade/index.ts';
 import type { Report, View } from '../../printers/report.ts';
 import { metricFinding } from '../doctor/metrics.ts';
@@ -72,9 +72,11 @@ function verdictLine({ verdict, from, to, obstacles, steps: [next, following] }:
   // If an upgrade step is already in progress, avoid the words "not safe", which users would take as advice to roll
   // back.
   const isUnderWay = obstacles.every(({ level, code }) => level !== 'fail' || code === 'cluster-version');
+  const downgrade = compareReleases(next?.to ?? to, '3.6') < 0 ? '' : '`downgrade`, or ';
+  const back = `. Once all members run ${next?.to}, the way back is ${downgrade}a snapshot from before the step`;
   return {
-    safe: `${step} is safe${again}`,
-    partial: `no obstacle to ${step} was found, but not everything was checked${again}`,
+    safe: `${step} is safe${again}${back}`,
+    partial: `no obstacle to ${step} was found, but not everything was checked${again}${back}`,
     done: `the cluster version is already ${from}: no step is left`,
     unsafe: `${step} is not ${isUnderWay ? 'finished' : 'safe'}`,
     unknown: `it is unknown whether ${step} is safe`,

@@ -49,6 +49,7 @@ const withStored = (changes: Partial<StoredState>, version = '3.5.32'): MemberFa
   member(version, { stored: { ...clean, ...changes } });
 
 describe('the verdict', () => {
+  const onlyFlags = member('3.3.15', { stored: undefined, definition: { settings: [], gaps: ['variables'] } });
   const remote = member('3.5.32', { name: 'm2', stored: undefined });
   it.each<[string, string, MemberFacts[], string, Partial<UpgradeFacts>?]>([
     ['all is checked', '3.6', [member('3.5.32')], 'safe'],
@@ -56,7 +57,10 @@ describe('the verdict', () => {
     ['a step that needs no data directory', '3.5', [member('3.4.38', { stored: undefined })], 'safe'],
     ["only this host's data directory", '3.6', [member('3.5.32'), remote], 'partial, skipped not-checked'],
     ['an unreadable one', '3.6', [member('3.5.32', { stored: { error: 'x' } })], 'unknown, unknown not-checked'],
-    ['no definition', '3.6', [member('3.5.32', { definition: undefined })], 'partial, skipped not-checked'],
+    ['no definition', '3.6', [member('3.5.32', { definition: undefined })], 'unknown, unknown not-checked'],
+    ["only a member's flags", '3.4', [onlyFlags], 'unknown, unknown not-checked'],
+    ["only this host's definition", '3.4', [member('3.3.15'), onlyFlags], 'partial, skipped not-checked'],
+    ['an upgraded member on this host', '3.4', [onlyFlags, member('3.4.42')], 'partial, skipped not-checked'],
     ['no HTTP', '3.6', [member('3.5.32', { v2Api: undefined })], 'partial, skipped not-checked'],
     ['an old patch of 3.5', '3.6', [member('3.5.31')], 'safe, warn least-patch'],
     ['an old patch of 3.6', '3.7', [member('3.6.10')], 'unsafe, fail least-patch'],

@@ -109,25 +109,27 @@ describe('inspect without --upgrade-to', () => {
 });
 
 describe('--upgrade-to', () => {
-  it('inspect --upgrade-to prints the upgrade steps and the skipped checks, and does not call a partial check safe', async () => {
+  it('inspect --upgrade-to prints the upgrade steps and the skipped checks, and fails without any definition', async () => {
     const { root, path } = await dataDir(logOf35());
     const { code, out } = await runOffline('etcdutl', ['inspect', path, '--upgrade-to=3.7']);
-    expect(code).toBe(0);
+    expect(code).toBe(1);
     expect(out.replaceAll(path, 'DIR').split('\n\n')[1]).toMatchInlineSnapshot(`
       "next: 3.5 to 3.6 (use 3.6.11 or later)
+        ?     DIR: not checked without its definition: removed settings
+              add --definition=FILE with the member's manifest, unit or configuration file
         skip  not checked: the patch releases and the health of the running members
               while they run: etcdctl doctor --upgrade-to=3.7
-        skip  DIR: not checked without its definition: removed settings
-              add --definition=FILE with the member's manifest, unit or configuration file
       then: 3.6 to 3.7
         FAIL  DIR: etcd 3.7 crashes on the v2 requests that etcd 3.5 and older wrote to the log at startup
               start it once with etcd 3.6 and --snapshot-count=1 until it is healthy, then undo that change
-      no obstacle to the step to 3.6 was found, but not everything was checked; finish it on all members, and check again before 3.7
+      it is unknown whether the step to 3.6 is safe
       "
     `);
     const definition = `--definition=${root.put('etcd.yml', 'name: m1\nlogger: zap\nenable-v2: true\n')}`;
     const table = await runOffline('etcdutl', ['inspect', path, '--upgrade-to=3.6', definition, '-w', 'table']);
     expect(table.out).toMatch(/warn .* etcd 3\.6 ignores enable-v2/);
+    expect(table.code).toBe(0);
+    expect(table.out).toContain('Once all members run 3.6, the way back is `downgrade`, or a snapshot');
   });
 
   it('inspect --upgrade-to reports that it has checked the flags in the --definition file', async () => {
