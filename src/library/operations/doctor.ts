@@ -10,9 +10,9 @@ import { withCluster } from './access.ts';
 
 /** The options of `doctor`. */
 export interface DoctorOptions extends CallOptions {
-  /** The checks to run, by the names that `etcdctl doctor --only` takes. Default: all but `hash` and `objects`. */
+  /** The checks to run, by the names that `etcdctl doctor --only` takes. Default: all but `objects`, and `hash` only where it is cheap. */
   readonly checks?: readonly CheckName[] | undefined;
-  /** Adds the check `hash`, for which each member reads its whole database. */
+  /** Demands the check `hash`, for which each member reads its whole database. */
   readonly hash?: boolean | undefined;
   /** Adds the check `objects`, which reads all of Kubernetes' objects. */
   readonly objects?: boolean | undefined;

@@ -127,6 +127,7 @@ export type SkipCode =
   | 'skip-requested'
   | 'reported-elsewhere'
   | 'too-little-evidence'
+  | 'not-compared'
   | 'end-of-log'
   | 'out-of-reach'
   | 'no-log'

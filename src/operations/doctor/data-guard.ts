@@ -1,8 +1,9 @@
 /** No fix starts an empty cluster, or restores over a folder, without naming the data that lies elsewhere on this host. */
 import { etcdctl, printable } from '../../base/index.ts';
+import { isSetAside } from '../../host/machine/facts/index.ts';
 import { storesText, switchToStore, useStore } from './advice/other-data.ts';
 import type { Facts } from './evidence/facts.ts';
-import { diskFaults, isSetAside, otherData } from './evidence/node/other-data.ts';
+import { diskFaults, otherData } from './evidence/node/other-data.ts';
 import { inline, phrase, stepsOf } from './fix.ts';
 import type { Found } from './ranking.ts';
 

@@ -6,8 +6,9 @@ import { followsLeader, hasNoLeader, type MemberState, metricValue } from '../cl
 import { catalogue } from './catalogue.ts';
 import { type Cause, listed } from './cause.ts';
 import { checks as definitions, observe } from './checks/index.ts';
-import { type Observation, withoutMemberList } from './checks/observation.ts';
+import { type Observation, skipped as skippedFor, withoutMemberList } from './checks/observation.ts';
 import { type DoctorDependencies, type Facts, factsWithoutCluster, gatherFacts } from './evidence/facts.ts';
+import { isLeaderless, missingVoters } from './evidence/member-conditions.ts';
 import { isSameSubject, memberName, type Subject } from './evidence/subject.ts';
 import { type Found, merge, order, rootsOf } from './ranking.ts';
 import {
@@ -24,6 +25,7 @@ import {
 import { withOtherData } from './data-guard.ts';
 import { placed } from './places.ts';
 import { guarded } from './quorum-guard.ts';
+import { reasonNotToHash } from './unasked-hash.ts';
 import { tried } from './trial.ts';
 import { type Fix, fixLines, fixText, nextStepOf } from './fix.ts';
 import { evidenceOf } from './exhibits/index.ts';
@@ -32,12 +34,14 @@ import { withoutPasswords } from '../../base/passwords.ts';
 
 export interface DoctorOptions {
   /**
-   * The checks to run. The default is all checks except `hash` and `objects`. The `node` check runs by default only if
-   * doctor runs on a member's node.
+   * The checks to run. The default is all checks except `objects`. By default, `node` runs only on a member's node, and
+   * `hash` only where it is cheap.
    */
   readonly checks?: readonly CheckName[] | undefined;
-  /** Adds the check `hash`, for which each member reads its whole database. */
+  /** Demands the check `hash`, for which each member reads its whole database. */
   readonly hash?: boolean | undefined;
+  /** Whether the run is one of many on a schedule, which compares no hashes unless they are demanded. */
+  readonly isScheduled?: boolean | undefined;
   /** Adds the check `objects`, which reads all of Kubernetes' objects. */
   readonly objects?: boolean | undefined;
   /** Checks to leave out. They are reported as skipped, and never count as failures. */
@@ -64,7 +68,7 @@ export const connectionFailure = ({ listError }: Facts): Error | undefined =>
 /** @param startMs when the run began, according to `performance.now` */
 export async function diagnose(facts: Facts, options: DoctorOptions, startMs: number): Promise<DoctorReport> {
   const checks = selectChecks(options, facts);
-  const examined = await examine(facts, checks, options.skip, options.causes);
+  const examined = await examine(facts, checks, options);
   const readsMember = (['node', 'log'] as const).some(
     (check) => checks.includes(check) && !options.skip?.includes(check),
   );
@@ -76,7 +80,7 @@ export async function diagnose(facts: Facts, options: DoctorOptions, startMs: nu
     ...examined,
     ...(evidence.length > 0 && { evidence }),
     isOk,
-    overview: await overviewOf(facts),
+    overview: await overviewOf(facts, isOk ? [] : await missingVoters(facts)),
     tookMs: performance.now() - startMs,
   });
 }
@@ -138,15 +142,35 @@ interface CheckRun {
 
 type Examination = Pick<DoctorReport, 'results' | 'findings'>;
 
-export const examine = async (
+/** @param options by default, the user has asked for all `checks` */
+export async function examine(
   facts: Facts,
   checks: readonly CheckName[],
-  skip: readonly CheckName[] = [],
-  causes: readonly Cause[] = catalogue,
-): Promise<Examination> =>
-  combine(
-    await Promise.all(checks.map(async (check) => (skip.includes(check) ? leftOut(check) : run(facts, check, causes)))),
+  options: DoctorOptions = { checks },
+): Promise<Examination> {
+  const skip: readonly CheckName[] = options.skip ?? [];
+  const isUnasked = (check: CheckName): boolean =>
+    check === 'hash' && !options.hash && options.checks === undefined && !skip.includes(check);
+  const asked = checks.filter((check) => !isUnasked(check));
+  const runs = await Promise.all(
+    asked.map(async (check) => (skip.includes(check) ? leftOut(check) : run(facts, check, options.causes))),
   );
+  if (checks.some(isUnasked)) runs.splice(checks.indexOf('hash'), 0, await runUnaskedHash(facts, runs, options));
+  return combine(runs);
+}
+
+/** A comparison that nobody has asked for fails a run only if it shows a difference. */
+async function runUnaskedHash(facts: Facts, others: readonly CheckRun[], options: DoctorOptions): Promise<CheckRun> {
+  const notCompared = ({ text, subject }: Pick<Found, 'text' | 'subject'>): Observation =>
+    skippedFor('not-compared', `data not compared (${text}); --hash demands the comparison`, subject);
+  const earlier = others.flatMap(({ found }) => found);
+  const text = options.isScheduled ? 'metrics are collected on a schedule' : await reasonNotToHash(facts, earlier);
+  if (text !== undefined) return { check: 'hash', observations: [notCompared({ text })], found: [] };
+  const { observations, found } = await run(facts, 'hash', options.causes);
+  const gaps = [...observations, ...found].flatMap((each) => (each.level === 'unknown' ? notCompared(each) : []));
+  const differences = found.filter(({ level }) => level === 'fail');
+  return { check: 'hash', observations: gaps.length > 0 ? gaps : observations, found: differences };
+}
 
 const leftOut = (check: CheckName): CheckRun => ({
   check,
@@ -292,6 +316,7 @@ const HARMLESS_SKIPS: readonly Skip['code'][] = [
   'no-log',
   'end-of-log',
   'skip-requested',
+  'not-compared',
   'too-little-evidence',
   'reported-elsewhere',
 ];
@@ -300,7 +325,7 @@ const passes = ({ findings, skipped }: CheckResult, isStrict = false): boolean =
   findings.every(({ level, isAdvice }) => isAdvice || (level === 'warn' && !isStrict)) &&
   skipped.every(({ code }) => !isStrict || HARMLESS_SKIPS.includes(code));
 
-async function overviewOf(facts: Facts): Promise<Overview> {
+async function overviewOf(facts: Facts, missing: readonly { member: Subject }[]): Promise<Overview> {
   const [states, metrics] = await Promise.all([facts.states(), facts.metrics()]);
   const uptimeOf = ({ member }: MemberState): Pick<MemberSummary, 'uptimeMs'> => {
     const samples = metrics.find(({ state }) => state.member.ID === member.ID)?.metrics.samples ?? [];
@@ -315,6 +340,7 @@ async function overviewOf(facts: Facts): Promise<Overview> {
       name: memberName(state.member),
       id: formatId(state.member.ID),
       role: roleOf(state),
+      ...((isLeaderless(state) || missing.some(({ member }) => member.ID === state.member.ID)) && { isMissing: true }),
       ...(state.status && { version: state.status.version, dbSize: Number(state.status.dbSize) }),
       ...uptimeOf(state),
     })),

@@ -93,8 +93,6 @@ export const command = (text: string, changes?: CommandStep['changes']): Step =>
 /** A command that changes the member's entry in the member list, and ends its sentence. */
 export const listChange = (text: string): Step => ({ kind: 'command', text, form: 'bare', changes: 'membership' });
 
-export const change = (text: string, changes: ChangeStep['changes']): Step => ({ kind: 'change', text, changes });
-
 /** Stops etcd on a host whose supervisor is unknown. */
 export const stop = (text: string = 'stop etcd'): Step => ({ kind: 'stop', text });
 

@@ -91,6 +91,8 @@ const sortKey = (found: Found): number[] => [
   REPORT_ORDER.indexOf(found.level),
   Number(found.cause?.comesFirst !== true),
   Number(found.mustWait === true),
+  // Most other fixes start etcd, which would then drop the other members.
+  Number(found.code !== 'force-new-cluster'),
   Number(found.explainsEnd !== true),
   Number(found.cause?.comesLast === true),
   Number(found.cause?.isAdvice === true),

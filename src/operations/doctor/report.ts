@@ -161,6 +161,8 @@ export interface MemberSummary {
   readonly id: string;
   /** `voter` stands for a voting member that follows no leader, or that could not be asked. */
   readonly role: 'leader' | 'follower' | 'voter' | 'learner';
+  /** Whether the member is known to take no part in a quorum. */
+  readonly isMissing?: boolean;
   readonly version?: string;
   /** The size of its database file in bytes. */
   readonly dbSize?: number;

@@ -40,7 +40,7 @@ import { doctorTarget } from './metrics-target.ts';
 import { keepingContext, pipeline } from '../../../base/index.ts';
 
 const flags = {
-  hash: bool(false, "also compare the members' data (reads each entire database)"),
+  hash: bool(false, "compare the members' data even where that is not cheap (reads each entire database)"),
   objects: bool(false, "check Kubernetes' objects and namespaces too (reads all their values)"),
   encryptionConfig: string(
     '',
@@ -181,7 +181,8 @@ async function run(context: Context, options: Options): Promise<number> {
   const failure = connectionFailure(facts);
   if (failure)
     progress.show('no client request succeeds, so doctor is checking the peer ports, the metrics and the files');
-  const diagnosed = await diagnose(facts, options, startMs).finally(() => progress.clear());
+  const isScheduled = context.settings.format === 'prometheus';
+  const diagnosed = await diagnose(facts, { ...options, isScheduled }, startMs).finally(() => progress.clear());
   if (failure) return reportFailure(context, diagnosed, options, failure);
   const request = await upgradeRequestOf(context, options);
   const { report, upgrade } = request ? await checkUpgrade(deps, facts, diagnosed, request) : { report: diagnosed };
@@ -288,7 +289,7 @@ export const command = defineCommand<typeof flags, Options>({
     'etcdctl doctor --metrics-urls=http://127.0.0.1:2381 --skip=disk',
     'etcdctl doctor --only=certificates -w json',
     'etcdctl doctor -w prometheus',
-    'etcdctl doctor --upgrade-to=3.6',
+    'etcdctl doctor --local --upgrade-to=3.6',
   ],
   endpointUse: 'compared',
   surveysMembers: true,
@@ -303,7 +304,7 @@ A check that the cluster's setup does not allow is skipped, with the reason and 
 With --local, the check "node" compares this node's process, definition and data directory with the member list.
 With --local or --kube-pod, the check "log" reads etcd's log, and tells how its last runs ended.
 With --log, explain a log of etcd in any common form. Without --local, nothing else is checked.
-With --upgrade-to, also check the next step of the upgrade; --local adds this node's definition and data directory.
+With --upgrade-to, also check the next step of the upgrade; it needs --local to read a member's settings.
 With -w prometheus, print metrics for node_exporter's textfile collector, also if the run fails.
 
 Exit codes: 0 no failure, 1 a failure or something that could not be checked, 2 no member could be reached.`,

@@ -14,6 +14,7 @@ import type { Member } from '../../../protocol/wire/index.ts';
 import { memberName as printableName } from '../../cluster/index.ts';
 import { answeringStates, type Facts } from '../evidence/facts.ts';
 import { hasFormed, type ListAccess } from '../evidence/list-change.ts';
+import type { MemberCondition } from '../evidence/member-conditions.ts';
 import { hasStarted, localSubject } from '../evidence/node/identity.ts';
 import { isSameSubject } from '../evidence/subject.ts';
 import { initialCluster, listOf, valueOf } from '../../../host/machine/facts/index.ts';
@@ -21,7 +22,6 @@ import { endpointsOf, hasQuorum, type OtherCluster, type Situation } from '../ev
 import { haveSameItems, isLocalhost } from '../evidence/urls.ts';
 import {
   bare,
-  change,
   command,
   fallback,
   type Fix,
@@ -34,6 +34,7 @@ import {
   stop,
   variant,
 } from '../fix.ts';
+import type { Absence, LocalProof, Proof, RemoteProof } from './proof.ts';
 
 /**
  * The entries of `--initial-cluster` for some members. etcd compares only the other members' URLs, not their names. So a
@@ -48,13 +49,20 @@ function joinFlags(members: readonly Member[], { ID }: Member): string {
   return `--initial-cluster-state=existing ${flagWord('initial-cluster', entriesOf(named).join(','))}`;
 }
 
-export const removeCommand = ({ ID }: Member, endpoints?: string): string =>
+const removeCommand = ({ ID }: Member, endpoints?: string): string =>
   etcdctl`member remove ${formatId(ID)} ${{ endpoints }}`;
 
 export const updateCommand = ({ ID }: Member, urls: string, endpoints?: string): string =>
   etcdctl`member update ${formatId(ID)} --peer-urls=${urls} ${{ endpoints }}`;
 
-export const MOVE_DATA = change('move its data directory away', 'data');
+export const moveData = (_proof: Proof, text = 'move its data directory away'): Fix => ({
+  kind: 'change',
+  text,
+  changes: 'data',
+});
+
+export const removeIfGone = ({ member, endpoints }: Absence): Fix =>
+  phrase`, or remove it if it is gone for good: ${bare(removeCommand(member, endpoints))}`;
 
 /** Describes a member of the member list. @param endpoints see `Returning` */
 export const returning = (member: Member, endpoints?: string): Returning => ({
@@ -71,17 +79,17 @@ export function joinStep(way: WayBack): Fix {
 }
 
 /** Nothing shows from here what is left on the host of a member that is down, so each case stands under its condition. */
-export async function waysBack(facts: Facts, member: Member, endpoints: string | undefined) {
+export async function waysBack(facts: Facts, proof: Absence) {
   const [other] = await answeringStates(facts);
   const distribution =
     facts.node?.advice.installation?.distribution ??
     (other && distributionOfCommandLine(await facts.commandLine(other)));
-  const known = { ...returning(member, endpoints), distribution };
+  const known = { ...returning(proof.member, proof.endpoints), distribution };
   const way = wayBack(known, 'defined');
   if (way.kind === 'managed')
     return { ifDataLost: '', ifHostNew: phrase`. If its data or its host is lost, ${way.steps}` };
   return {
-    ifDataLost: phrase`. If only its data is lost, ${stop('stop etcd there')}, ${MOVE_DATA}, ${joinStep(way)}`,
+    ifDataLost: phrase`. If only its data is lost, ${stop('stop etcd there')}, ${moveData(proof)}, ${joinStep(way)}`,
     ifHostNew: phrase`. If its host was installed again, or is gone, ${wayBack(known, 'new').steps}`,
   };
 }
@@ -109,30 +117,41 @@ function regainQuorum(members: readonly Member[], missing: readonly Member[] = [
   return phrase`${NO_QUORUM}: start the member that was added with the peer URL ${printable(urls)}. If it cannot run there, ${withoutNewMember(members)}`;
 }
 
-const isLocal = ({ peerURLs }: Member): boolean => peerURLs.every(isLocalhost);
+/** Finds a member that is listed at localhost, where a member with these peer URLs cannot reach it. */
+const hiddenFrom = (urls: readonly string[], members: readonly Member[]): Member | undefined =>
+  urls.every(isLocalhost) ? undefined : members.find((each) => hasStarted(each) && each.peerURLs.every(isLocalhost));
 
 /** The fix for a member that was added and has not joined. */
-export function startOrRemove(facts: Facts, member: Member, access: ListAccess): Fix {
-  const { members } = facts;
+export function startOrRemove(facts: Facts, proof: MemberCondition & { readonly kind: 'not-started' }): Fix {
+  const [{ members }, { member }] = [facts, proof];
   const start = `start etcd there with an empty data directory and ${joinFlags(members, member)}`;
-  if (access.hasQuorum) return phrase`${start}; or remove it: ${bare(removeCommand(member, access.endpoints))}`;
-  const hidden = isLocal(member) ? undefined : members.find((each) => hasStarted(each) && isLocal(each));
+  if (proof.hasQuorum) return phrase`${start}; or remove it: ${bare(removeCommand(member, proof.endpoints))}`;
+  const hidden = hiddenFrom(member.peerURLs, members);
   if (hidden !== undefined)
     return phrase`it cannot join from another host, because the member list has ${printableName(hidden)} at localhost, and cannot be changed without a quorum. To regain the quorum, ${withoutNewMember(members, facts)}`;
   return phrase`${start}; it cannot be removed without a quorum. If it cannot run at that peer URL, ${withoutNewMember(members, facts)}`;
 }
 
-/** Returns the steps that make a member on another host join again without its current data. */
-export function rejoinThere({ node }: Facts, members: readonly Member[], member: Member, access: ListAccess): Fix {
+/**
+ * Returns the steps that make a member on another host join again without its current data.
+ * @param via the endpoints for the change of the member list
+ */
+export function rejoinThere(
+  { node, members }: Pick<Facts, 'node' | 'members'>,
+  proof: RemoteProof,
+  member: Member,
+  access: ListAccess,
+  via = access.endpoints,
+): Fix {
   if (hasStarted(member) && !access.hasQuorum)
     return orRecover('start it with its own data directory, or start the other members');
   const distribution = node?.advice.installation?.distribution;
-  const way = wayBack({ ...returning(member, access.endpoints), distribution }, 'defined');
+  const way = wayBack({ ...returning(member, via), distribution }, 'defined');
   if (way.kind === 'managed') return access.hasQuorum ? onHost(way.steps, 'on its host: ') : regainQuorum(members);
   // Of separate clusters, the operator may keep the cluster in which this member runs.
   const condition =
     access.endpoints === undefined ? '' : `only if you keep the cluster at ${printable(access.endpoints)}: `;
-  const clear = phrase`${condition}${onHost(stop(), 'on its host, ')} and ${MOVE_DATA}`;
+  const clear = phrase`${condition}${onHost(stop(), 'on its host, ')} and ${moveData(proof)}`;
   if (way.kind === 'start-empty') return phrase`${clear}. Then start etcd with ${joinFlags(members, member)}`;
   return phrase`${clear}. Then ${joinStep(way)}`;
 }
@@ -179,6 +198,12 @@ export function startJoining(
 ): Fix {
   const { settings, advice } = node;
   const ownUrls = entry?.peerURLs ?? listOf(settings, 'initial-advertise-peer-urls');
+  const hidden = hiddenFrom(
+    ownUrls,
+    members.filter((member) => member !== entry),
+  );
+  if (hidden !== undefined)
+    return phrase`it cannot join while the member list has ${printableName(hidden)} at localhost. On that member's host, run: ${bare(etcdctlAt({})`doctor --local`)}`;
   const wanted = [
     ...entriesOf(members.filter((member) => member !== entry)),
     ...ownUrls.map((url) => `${valueOf(settings, 'name') ?? 'NAME'}=${url}`),
@@ -216,16 +241,19 @@ const startAfterStop = ({ node: { settings, advice } }: Situation): Fix =>
 
 /**
  * Returns the steps that make the node's member join again without its current data.
- * @param entry the entry of the member list that has the member's peer URL
  * @param compare the steps that save and compare the data of the stopped member, if it belongs to another cluster
  */
-export function rejoinHere(situation: Situation, other: OtherCluster, entry: Member | undefined, compare?: Fix): Fix {
-  const { advice, settings } = situation.node;
+export function rejoinHere(situation: LocalProof, other: OtherCluster, compare?: Fix): Fix {
+  const [{ entry }, { advice, settings, isStopped }] = [situation, situation.node];
   // Only a member that has served can give the data back.
   if (!hasFormed(other) && !holdsNoData(situation))
     return phrase`keep its data: the other members have never had a quorum, so this may be the only copy. Find out why they differ: on their hosts, run: ${bare(etcdctlAt({})`doctor --local`)}`;
   const ownUrls = listOf(settings, 'initial-advertise-peer-urls');
   const own = { name: valueOf(settings, 'name'), peerUrls: ownUrls, endpoints: endpointsOf(other) };
+  // A name proves nothing about a host, and neither does a peer URL that leads to another host's etcd.
+  const listed = entry ?? other.members.find(({ name }) => name === own.name);
+  if (listed !== undefined && (entry === undefined || (isStopped && situation.isRunning)))
+    return phrase`the member list has ${printableName(listed)} at ${printable(listed.peerURLs.join(','))}. If that is the successor of this host, leave etcd stopped here. Otherwise this shows whether that member works, and how to remove it: ${bare(etcdctl`doctor ${{ endpoints: own.endpoints }}`)}`;
   const distribution = advice.installation?.distribution;
   const way = wayBack({ entry: entry && returning(entry).entry, ...own, distribution }, 'defined');
   // A distribution's procedure removes the member even if it has never started, so the procedure always needs a quorum.

@@ -1,7 +1,8 @@
 /** While a restore goes from host to host, the restored members and the others are two clusters. */
 import { etcdctl, etcdutl } from '../../../base/index.ts';
-import { initialCluster, type LocalNode, valueOf } from '../../../host/machine/facts/index.ts';
+import { initialCluster, valueOf } from '../../../host/machine/facts/index.ts';
 import { command, type Fix, inline, phrase, stop, variant } from '../fix.ts';
+import type { LocalProof } from './proof.ts';
 
 export const PARTIAL_RESTORE = 'a restore from a snapshot has reached only some of the members';
 
@@ -20,7 +21,7 @@ export const restoreOneFile = (): Fix =>
   phrase`keep the data directories. Choose one snapshot file, usually the file with the highest revision, and ${{ kind: 'restore', text: 'restore that same file on every member' }}, as ${inline(etcdctl`help recovery`)} describes`;
 
 /** The snapshot of a host that has run alone lists only that host, so the restore has to name every member. */
-export function restoreAsOneCluster({ settings, data }: LocalNode): Fix {
+export function restoreAsOneCluster({ node: { settings, data } }: LocalProof): Fix {
   const peer = initialCluster(settings).map(({ name, url }) => `${name}=${url}`);
   const own = valueOf(settings, 'name');
   if (own !== undefined && !peer.some((entry) => entry.startsWith(`${own}=`)))

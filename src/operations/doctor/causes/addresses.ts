@@ -2,23 +2,21 @@
 import { printable, systemCommand } from '../../../base/index.ts';
 import { hostOf, isLoopback, isPlaceholder, isWildcard } from '../../../base/etcd/member-urls.ts';
 import { ClientError } from '../../../client/index.ts';
-import { wayBack } from '../../../ecosystem/distributions/index.ts';
 import type { Member } from '../../../protocol/wire/index.ts';
 import { isDenied } from '../../cluster/index.ts';
 import { SAME_LIST } from '../advice/own-entry.ts';
 import { type Detection, failure, warning, when } from '../cause.ts';
 import { type Facts } from '../evidence/facts.ts';
 import { listAccess } from '../evidence/list-change.ts';
-import { areAllVotersWell, voterConditions } from '../evidence/member-conditions.ts';
+import { voterConditions } from '../evidence/member-conditions.ts';
 import { addressFaults, hostsOf, type Move, URL_FLAGS } from '../evidence/node/addresses.ts';
 import { hasStarted } from '../evidence/node/identity.ts';
 import { initialCluster, listOf, type PortHolder } from '../../../host/machine/facts/index.ts';
 import type { Situation } from '../evidence/node/situation.ts';
-import { peerUrlFaults } from '../evidence/peers.ts';
 import { addressOf, isLocalhost, withHost, withOtherScheme } from '../evidence/urls.ts';
 import { flatMapAsync } from '../lists.ts';
-import { type Fix, inline, joined, phrase, stop, variant, withPlaceholder } from '../fix.ts';
-import { joinStep, MOVE_DATA, updateCommand } from '../advice/rejoin.ts';
+import { type Fix, inline, joined, phrase, withPlaceholder } from '../fix.ts';
+import { updateCommand } from '../advice/rejoin.ts';
 import { onItsHost } from '../advice/reach.ts';
 
 /** Returns the fix that replaces an old address in all URLs of the settings. */
@@ -111,13 +109,7 @@ async function unlistedFix(facts: Facts, endpoint: string): Promise<Fix> {
   if (!facts.members.every(hasStarted)) return 'start the new member if this is its address, or correct --endpoints';
   if ((await facts.peer(endpoint)).kind === 'hangs')
     return phrase`an etcd that waits for the quorum of another cluster behaves like this, as after restores with different member lists. Correct --endpoints only if it does not belong in this cluster. Otherwise keep its data, and ${onItsHost()}`;
-  const correct = 'correct --endpoints: no member advertises this address';
-  const { hasQuorum, endpoints } = await listAccess(facts);
-  if (!hasQuorum || !(await areAllVotersWell(facts)) || (await peerUrlFaults(facts)).length > 0)
-    return `${correct}. If it belongs to a member that was removed, follow the other findings first, and run doctor again`;
-  const comeBack = phrase`. A member that was removed ("permanently removed") can come back. ${stop('Stop etcd there')}, ${MOVE_DATA}, ${joinStep(wayBack({ entry: undefined, endpoints }, 'defined'))}`;
-  const look = phrase`. If a member should run there, then ${onItsHost()}`;
-  return phrase`${correct}${variant(comeBack, 'screen', look)}`;
+  return phrase`correct --endpoints: no member advertises this address. If a member should run there, then ${onItsHost()}`;
 }
 
 export const endpointUnreachable = failure('endpoint-unreachable', {

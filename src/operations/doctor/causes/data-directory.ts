@@ -52,7 +52,7 @@ export const dataUnreadable = failure('data-unreadable', {
       text: `its data is damaged: the database is ${state}, but the log continues from a snapshot at index ${gap.start}, so etcd does not start with "snapshot file doesn't exist"`,
       fix:
         other && entry && hasQuorum(other)
-          ? rejoinHere(situation, other, entry)
+          ? rejoinHere({ ...situation, kind: 'database-gap', entry }, other)
           : phrase`keep its files, and follow the steps that this prints: ${bare(inspect)}`,
     };
   }),

@@ -1,32 +1,37 @@
 /** Members whose data is behind the other members' data, or differs from it. */
-import { etcdctl, groupBy } from '../../../base/index.ts';
-import type { Member } from '../../../protocol/wire/index.ts';
+import { etcdctl } from '../../../base/index.ts';
 import { isSoundMajority } from '../../cluster/index.ts';
+import { onItsHost } from '../advice/reach.ts';
 import { rejoinThere } from '../advice/rejoin.ts';
 import { type Detections, failure, forEach, warning, when } from '../cause.ts';
 import { activeAlarms } from '../evidence/databases.ts';
 import { answeringStates, type Facts } from '../evidence/facts.ts';
-import { memberHashes } from '../evidence/hashes.ts';
+import { type HashDifference, memberHashes } from '../evidence/hashes.ts';
 import { levelOf } from '../evidence/latency.ts';
 import { listAccess } from '../evidence/list-change.ts';
+import { voterConditions } from '../evidence/member-conditions.ts';
 import { type Gap, LAG_LIMITS, lags, revisionGaps, revisionOf } from '../evidence/progress.ts';
 import { isSameSubject, memberName } from '../evidence/subject.ts';
-import { flatMapAsync } from '../lists.ts';
-import { bare, type Fix, inline, phrase } from '../fix.ts';
+import { isLocalhost } from '../evidence/urls.ts';
+import { bare, type Fix, inline, onHost, phrase } from '../fix.ts';
 
-/**
- * The members that differ are replaced only if a majority of all voters is known to agree.
- * @param agreeing the members that have the same data
- */
-async function differentDataFix(facts: Facts, agreeing: readonly Member[], odd: readonly Member[]): Promise<Fix> {
-  const save = phrase`save a snapshot of each member with ${inline(etcdctl`snapshot save FILE --only-endpoints=URL`)}`;
-  const { hasQuorum, endpoints } = await listAccess(facts);
-  const [first, ...more] = odd;
-  if (first === undefined || !hasQuorum || !isSoundMajority(facts.members, agreeing))
-    return phrase`${save}, and remove no member, because no majority is known to have the right data. Choose the right snapshot, and restore it on all members: ${bare(etcdctl`help recovery`)}`;
+const saveEach = (): Fix =>
+  phrase`save a snapshot of each member with ${inline(etcdctl`snapshot save FILE --only-endpoints=URL`)}`;
+
+/** A member that differs is replaced only if a majority of all voters is known to agree. */
+async function differentDataFix(facts: Facts, proof: HashDifference): Promise<Fix> {
+  const [agreeing = [], ...rest] = proof.groups.map((group) => group.map(({ member }) => member));
+  const [odd, ...more] = rest.flat();
+  const access = await listAccess(facts);
+  if (odd === undefined || !access.hasQuorum || !isSoundMajority(facts.members, agreeing))
+    return phrase`${saveEach()}, and remove no member, because no majority is known to have the right data. Choose the right snapshot, and restore it on all members: ${bare(etcdctl`help recovery`)}`;
   const hasAlarm = (await activeAlarms(facts)).some(({ alarm }) => alarm === 'CORRUPT');
   const again = more.length > 0 || hasAlarm ? ', and run doctor again afterwards' : '';
-  return phrase`${save}. Then replace ${memberName(first)}, which differs from the majority${again}: ${rejoinThere(facts, facts.members, first, { hasQuorum, endpoints })}`;
+  // The present connection may lead to the member that is stopped first, and so does localhost on that member's host.
+  const sound = (await answeringStates(facts)).filter(({ member }) => agreeing.some(({ ID }) => ID === member.ID));
+  const urls = sound.map(({ endpoint }) => endpoint);
+  const via = [...new Set(urls.every(isLocalhost) ? urls : urls.filter((url) => !isLocalhost(url)))].join(',');
+  return phrase`${saveEach()}. Then replace ${memberName(odd)}, which differs from the majority${again}: ${rejoinThere(facts, proof, odd, access, via)}`;
 }
 
 const whereIs = ({ revision, newest }: Gap): string =>
@@ -36,33 +41,26 @@ const whereIs = ({ revision, newest }: Gap): string =>
 const gapsForLag = async (facts: Facts) => ((await lags(facts)).length > 0 ? revisionGaps(facts) : []);
 const gapsForHash = async (facts: Facts) => ((await memberHashes(facts)) ? revisionGaps(facts) : []);
 
-async function sameLog(gap: Gap, facts: Facts): Promise<Detections> {
-  const gaps = await revisionGaps(facts);
-  const newest = (await answeringStates(facts)).filter(({ member }) => !gaps.some((each) => each.member === member));
-  const odd = gaps.filter(({ kind }) => kind === 'same-log');
-  return {
-    text: `${whereIs(gap)}, although it has applied the same log: the data of the members differ`,
-    fix: await differentDataFix(facts, membersOf(newest), membersOf(odd)),
-  };
+/** Revisions show that the data differ, but not whose data is right. */
+const sameLog = (gap: Gap): Detections => ({
+  text: `${whereIs(gap)}, although it has applied the same log: the data of the members differ`,
+  fix: phrase`${saveEach()}, and remove no member yet. This command finds the member that differs, but makes each member read all its data: ${bare(etcdctl`doctor --hash`)}`,
+});
+
+async function fromHashes(facts: Facts): Promise<Detections> {
+  const difference = (await memberHashes(facts))?.difference;
+  if (difference === undefined) return when(gapsForHash, 'same-log', sameLog)(facts);
+  const { groups } = difference;
+  const list = groups.map((group) => `${group.map(({ member }) => memberName(member)).join(', ')}: ${group[0].hash}`);
+  const revisions = [...new Set(groups.map(([{ revision }]) => String(revision)))];
+  const text = `the data of the members differ at revision ${revisions.join(' and ')} (${list.join('; ')})`;
+  return { text, fix: await differentDataFix(facts, difference), values: { revision: revisions[0] ?? '' } };
 }
-
-const membersOf = (items: readonly { readonly member: Member }[]): Member[] => items.map(({ member }) => member);
-
-const fromHashes = async (facts: Facts): Promise<Detections> =>
-  flatMapAsync((await memberHashes(facts))?.ranges ?? [], async (comparable) => {
-    const groups = [...groupBy(comparable, ({ hash }) => String(hash))];
-    if (groups.length < 2) return [];
-    const list = groups.map(([hash, group]) => `${membersOf(group).map(memberName).join(', ')}: ${hash}`);
-    const revision = String(comparable[0].revision);
-    const text = `the data of the members differ at revision ${revision} (${list.join('; ')})`;
-    const [largest = [], ...rest] = groups.map(([, group]) => membersOf(group)).toSorted((a, b) => b.length - a.length);
-    return [{ text, fix: await differentDataFix(facts, largest, rest.flat()), values: { revision } }];
-  });
 
 export const dataDiffer = failure('data-differ', {
   summary: 'Members have different hashes at the same revision, or different revisions after the same log.',
   explains: ['alarm-corrupt'],
-  hash: [when(gapsForHash, 'same-log', sameLog), fromHashes],
+  hash: fromHashes,
   lag: when(gapsForLag, 'same-log', sameLog),
 });
 
@@ -70,8 +68,15 @@ const notCaughtUp = (gap: Gap): Detections => ({ level: 'unknown', text: `${wher
 
 export const memberLagging = warning('member-lagging', {
   summary:
-    'A member is 1,000 entries behind the leader. From 5,000 entries on, it refuses requests. In a log, snapshots fail to reach a member.',
+    'A member is 1,000 entries behind the leader. From 5,000 entries on, it refuses requests. A voter that is out of reach fails if the leader shows that it does not catch up. In a log, snapshots fail to reach a member.',
   explains: ['read-failed'],
+  members: when(voterConditions, 'falls-behind', ({ subject, connection }) => ({
+    level: 'fail',
+    text: `does not answer. It is connected to ${connection?.witness}, but does not catch up with the leader, so it stores no writes`,
+    fix: onHost(
+      phrase`open ${subject.peerURLs.join(',')} to the other members, and make etcd listen there. To check its settings and its disk, ${onItsHost()}`,
+    ),
+  })),
   lag: [
     forEach(lags, ({ lag = 0 }) => {
       const level = levelOf(lag, LAG_LIMITS);

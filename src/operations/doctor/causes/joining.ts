@@ -4,19 +4,19 @@ import { formatId } from '../../../base/etcd/member-ids.ts';
 import { followsLeader, majorityOf, memberName } from '../../cluster/index.ts';
 import { canSnapshot, saveFirst, storesText, useStore } from '../advice/other-data.ts';
 import { ownEntryRepair } from '../advice/own-entry.ts';
-import { rejoinHere, startJoining } from '../advice/rejoin.ts';
+import { moveData, rejoinHere, startJoining } from '../advice/rejoin.ts';
 import { restoreOneFile, unlessRestoring } from '../advice/restore.ts';
 import { saveAndCompare, sidesHere } from '../advice/two-clusters.ts';
 import { type Detection, failure, when } from '../cause.ts';
 import { type Facts, voterStates } from '../evidence/facts.ts';
-import { listOf, type StoredMember, valueOf } from '../../../host/machine/facts/index.ts';
+import { isSetAside, listOf, type StoredMember, valueOf } from '../../../host/machine/facts/index.ts';
 import { hasFormed } from '../evidence/list-change.ts';
 import { membershipFaults } from '../evidence/node/membership.ts';
-import { isSetAside, otherData } from '../evidence/node/other-data.ts';
+import { otherData } from '../evidence/node/other-data.ts';
 import type { OtherCluster, Situation } from '../evidence/node/situation.ts';
 import { type SilentCondition, silentConditions } from '../evidence/silent-cluster.ts';
 import { timeText } from '../times.ts';
-import { bare, change, type Fix, inline, inTurn, phrase, stop, variant } from '../fix.ts';
+import { bare, type Fix, inline, inTurn, phrase, stop, variant } from '../fix.ts';
 
 const explains = ['member-stopped', 'member-not-serving', 'wrong-cluster'] as const;
 
@@ -27,10 +27,14 @@ const idsText = (memberId: bigint, clusterId: bigint): string =>
   `member ${formatId(memberId)} of cluster ${formatId(clusterId)}`;
 
 /** A member can be replaced only if the other members have the data and a quorum. */
-async function withoutDirectoryFix(situation: Situation, facts: Facts): Promise<Fix> {
+async function withoutDirectoryFix(
+  situation: Situation,
+  facts: Facts,
+  hasSnapshot = canSnapshot(situation),
+): Promise<Fix> {
   const others = (await voterStates(facts)).filter(({ member }) => member.ID !== situation.own?.member.ID);
   if (others.filter(followsLeader).length >= majorityOf(others.length + 1)) return 'replace the member';
-  if (canSnapshot(situation)) return phrase`restore that snapshot: ${bare(etcdctl`help recovery`)}`;
+  if (hasSnapshot) return phrase`restore that snapshot: ${bare(etcdctl`help recovery`)}`;
   return others.length > 0
     ? phrase`restore a backup, as ${inline(etcdctl`help recovery`)} describes, and import the saved keys`
     : phrase`${situation.node.advice.restart}, which leaves it empty, and import the keys: ${bare(etcdctl`import ${'running.jsonl'}`)}`;
@@ -52,7 +56,7 @@ export const foreignData = failure('foreign-data', {
       // The steps keep the data, and the commands of the comparison would push their conditions off the screen.
       const inShort = 'compare the sides as --verbose shows, because each may have writes of its own';
       const compare = variant(saveAndCompare(await sidesHere(facts, fault, fault.other)), 'screen', inShort);
-      const rejoin = rejoinHere(fault, fault.other, fault.entry, compare);
+      const rejoin = rejoinHere(fault, fault.other, compare);
       // A restore that is under way would list this member. A cluster that serves without it has left it out.
       if (fault.entry === undefined && hasFormed(fault.other))
         return {
@@ -70,7 +74,8 @@ export const foreignData = failure('foreign-data', {
 });
 
 export const dataLost = failure('data-lost', {
-  summary: "The member's data is gone or was reverted to an earlier state, but the member is still in the member list.",
+  summary:
+    "The member's data is gone, lacks a file of its log, or was reverted to an earlier state, but the member is still in the member list.",
   explains,
   node: [
     when(membershipFaults, 'data-gone', async (fault, facts) => {
@@ -82,9 +87,13 @@ export const dataLost = failure('data-lost', {
         fix: phrase`${saveFirst(fault, facts)}. Then put the directory back${back}, or ${await withoutDirectoryFix(fault, facts)}`,
       };
     }),
+    when(membershipFaults, 'log-gap', async (fault, facts) => ({
+      text: `it is running, but its write-ahead log lacks ${fault.files.join(', ')}, which its next start needs`,
+      fix: phrase`do not restart etcd yet. Save its data with ${inline(etcdctl`snapshot save ${'running.db'} ${{ endpoints: fault.own?.endpoint }}`)}. If the file was only moved, put it back. Otherwise ${await withoutDirectoryFix(fault, facts, true)}`,
+    })),
     when(membershipFaults, 'reverted', (fault) => ({
       text: `its log ends at entry ${fault.lastIndex}, but it has acknowledged entry ${fault.acknowledged} to the leader. Its disk was reverted to an earlier state or has lost writes, so starting it again fails with "tocommit is out of range"`,
-      fix: phrase`if the disk with its latest data still exists, mount that disk. Otherwise ${rejoinHere(fault, fault.other, fault.entry)}`,
+      fix: phrase`if the disk with its latest data still exists, mount that disk. Otherwise ${rejoinHere(fault, fault.other)}`,
       values: { last_index: String(fault.lastIndex), acknowledged_index: String(fault.acknowledged) },
     })),
     when(membershipFaults, 'data-lost', async (fault, facts) => {
@@ -94,7 +103,7 @@ export const dataLost = failure('data-lost', {
       const moved = store && phrase`${storesText([store])}. If that is this member's latest data, ${steps}. Otherwise `;
       return {
         text: `${fault.node.data?.path} has lost the data of member ${formatId(fault.entry.ID)}. That member is still in the member list, but etcd cannot start again as that member`,
-        fix: phrase`${moved}first check that its disk is mounted. If the disk is mounted, ${rejoinHere(fault, fault.other, fault.entry)}`,
+        fix: phrase`${moved}first check that its disk is mounted. If the disk is mounted, ${rejoinHere(fault, fault.other)}`,
       };
     }),
   ],
@@ -106,7 +115,7 @@ export const memberRemoved = failure('member-removed', {
   node: when(membershipFaults, 'removed', (fault) => ({
     text: `member ${formatId(fault.stored.memberId)}, whose data is in ${fault.node.data?.path}, was removed from the cluster, and cannot come back with that data`,
     fix: fault.other
-      ? rejoinHere(fault, fault.other, fault.entry)
+      ? rejoinHere(fault, fault.other)
       : phrase`to add it back, run doctor again with the client URL of another member: ${bare(etcdctl`doctor --only-endpoints=${'URL'}`)}`,
   })),
 });
@@ -119,7 +128,7 @@ export const memberNotAdded = failure('member-not-added', {
     const unused = other.members.filter(({ name }) => name === '').flatMap(({ peerURLs }) => peerURLs);
     const also = unused.length === 0 ? '' : `; a member was added with ${unused.join(', ')}, but has not started`;
     const text = `its peer URL ${valueOf(node.settings, 'initial-advertise-peer-urls')} is not in the member list of the cluster at ${other.urls[0]}${also}`;
-    return { text, fix: rejoinHere(fault, other, undefined) };
+    return { text, fix: rejoinHere(fault, other) };
   }),
 });
 
@@ -129,7 +138,7 @@ export const clusterStateNew = failure('cluster-state-new', {
   node: [
     when(membershipFaults, 'founded-anew', (fault) => ({
       text: `it ${valueOf(fault.settings, 'initial-cluster-state') === 'existing' ? 'was once' : 'was'} started with --initial-cluster-state=new, so it created a new cluster instead of joining (${mismatch(fault)})`,
-      fix: rejoinHere(fault, fault.other, fault.entry),
+      fix: rejoinHere(fault, fault.other),
     })),
     when(membershipFaults, 'would-found-anew', (fault) => ({
       text: 'it was added to a running cluster, but its --initial-cluster-state is new, so it would create a cluster of its own',
@@ -145,7 +154,7 @@ export const initialClusterDiffers = failure('initial-cluster-differs', {
   node: [
     when(membershipFaults, 'founded-differently', (fault) => ({
       text: `it was first started with another --initial-cluster or --initial-cluster-token than the other members (${mismatch(fault)})`,
-      fix: rejoinHere(fault, fault.other, fault.entry),
+      fix: rejoinHere(fault, fault.other),
     })),
     when(membershipFaults, 'list-differs', (fault) => {
       const differences = [
@@ -183,6 +192,6 @@ function neverFormed(
     return { text: `${ids}. They were not restored from the same snapshot file`, fix: restoreOneFile() };
   return {
     text: `${ids}. They were restored from different snapshot files, or first started with different values of --initial-cluster or --initial-cluster-token`,
-    fix: phrase`if they were restored, ${restoreOneFile()}. Only if the cluster is new and has never had data: ${stop('stop all members')}, ${change('move their data directories away', 'data')}, and start them with the same --initial-cluster and --initial-cluster-token`,
+    fix: phrase`if they were restored, ${restoreOneFile()}. Only if the cluster is new and has never had data: ${stop('stop all members')}, ${moveData(found, 'move their data directories away')}, and start them with the same --initial-cluster and --initial-cluster-token`,
   };
 }

@@ -1,7 +1,7 @@
 /** Learners that do not work, or that could vote. */
 import { etcdctl } from '../../../base/index.ts';
 import { formatId } from '../../../base/etcd/member-ids.ts';
-import { removeCommand, startOrRemove } from '../advice/rejoin.ts';
+import { removeIfGone, startOrRemove } from '../advice/rejoin.ts';
 import { failure, forEach, warning, when } from '../cause.ts';
 import { learnerStates } from '../evidence/facts.ts';
 import { listAccess } from '../evidence/list-change.ts';
@@ -38,18 +38,14 @@ export const learnerNotStarted = warning('learner-not-started', {
   summary: 'A learner was added, but has never joined.',
   learners: when(learnerConditions, 'not-started', (learner, facts) => ({
     text: 'learner that was never started',
-    fix: startOrRemove(facts, learner.subject, learner),
+    fix: startOrRemove(facts, learner),
   })),
 });
 
 export const learnerUnreachable = warning('learner-unreachable', {
   summary: 'A learner does not answer.',
-  learners: when(learnerConditions, 'unreachable', ({ subject, error, hasQuorum, endpoints }) => {
-    const text = `learner: ${error.summary()}`;
-    const start = 'start etcd there';
-    if (!hasQuorum) return { text, fix: onHost(start) };
-    const remove = bare(removeCommand(subject, endpoints));
-    const orRemove = fallback(phrase`, or remove it: ${remove}`);
-    return { text, fix: onHost(phrase`${start}${orRemove}`) };
-  }),
+  learners: when(learnerConditions, 'unreachable', (learner) => ({
+    text: `learner: ${learner.error.summary()}`,
+    fix: onHost(phrase`start etcd there${learner.hasQuorum ? fallback(removeIfGone(learner)) : ''}`),
+  })),
 });

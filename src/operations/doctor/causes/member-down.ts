@@ -18,6 +18,7 @@ import {
   REACH_FIX,
   startThere,
 } from '../advice/reach.ts';
+import type { Absence } from '../advice/proof.ts';
 import { startOrRemove, waysBack } from '../advice/rejoin.ts';
 import { startFix } from '../advice/restart.ts';
 import { type Detection, type Detections, failure, forEach, when } from '../cause.ts';
@@ -133,15 +134,15 @@ export const memberStopping = failure('member-stopping', {
 
 const noAnswer = ({ endpoint, error }: MemberCondition): string => `does not answer at ${endpoint}: ${error.summary()}`;
 
-async function silent(member: MemberCondition, facts: Facts): Promise<Detection> {
-  const { subject, peer, hasQuorum, endpoints } = member;
+async function silent(member: Absence, facts: Facts): Promise<Detection> {
+  const { peer, hasQuorum } = member;
   const isBlocked = member.failure !== undefined && member.failure in BLOCKED;
   const hangs = !isBlocked && peer.kind === 'hangs';
   const text = `${noAnswer(member)}${hangs ? '; its peer port also accepts connections without answering, so the process hangs' : ''}`;
   const restart = onHost('check the disk and the memory of its host, and restart etcd there');
   const first = isBlocked ? FIREWALL_FIX : hangs ? restart : startThere();
   if (!hasQuorum) return { text, fix: orRecover(first) };
-  const { ifDataLost, ifHostNew } = await waysBack(facts, subject, endpoints);
+  const { ifDataLost, ifHostNew } = await waysBack(facts, member);
   if (isBlocked) return { text, fix: phrase`${first}${ifHostNew}` };
   const onScreen =
     ifDataLost && phrase`. If only its data is lost, that prints the steps of ${inline('member replace')}`;
@@ -193,7 +194,7 @@ export const memberNotStarted = failure('member-not-started', {
   explains: ['no-leader', 'even-voters'],
   members: when(voterConditions, 'not-started', (member, facts) => ({
     text: 'was added, but never started, and counts for the quorum',
-    fix: startOrRemove(facts, member.subject, member),
+    fix: startOrRemove(facts, member),
   })),
   log: forEach(unjoinedPeers, ({ peer, line, level, hasNoLeader }) => ({
     level,

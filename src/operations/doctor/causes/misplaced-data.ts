@@ -1,8 +1,9 @@
 /** A member that runs, or would start, on another store than its owner thinks. */
 import { etcdctl, printable, systemCommand, timeInName } from '../../../base/index.ts';
+import { isSetAside } from '../../../host/machine/facts/index.ts';
 import { mountStep, restartOfClients, saveFirst, storesText, switchToStore } from '../advice/other-data.ts';
 import { failure, forEach, warning } from '../cause.ts';
-import { diskFaults, isSetAside, otherData, runElsewhere, servesApiServer } from '../evidence/node/other-data.ts';
+import { diskFaults, lostFilesBefore, otherData, runElsewhere, servesApiServer } from '../evidence/node/other-data.ts';
 import { situations } from '../evidence/node/situation.ts';
 import { bare, inline, inTurn, phrase } from '../fix.ts';
 import { isRecent, timeText } from '../times.ts';
@@ -74,7 +75,10 @@ const newStore = forEach(situations, async (situation, facts) => {
   const createdAt = node.data?.createdAt?.();
   if (!isRecent(createdAt, now) || node.unmountedData) return false;
   const workedAt = servesApiServer(situation) ? node.kubernetesWorkedAt?.() : undefined;
-  const earlier = workedAt && workedAt < createdAt && `this node's API server already worked at ${timeText(workedAt)}`;
+  // An API server that is younger than the store shows a deliberate new start, as after `kubeadm reset`.
+  const earlier = workedAt
+    ? workedAt < createdAt && `this node's API server already worked at ${timeText(workedAt)}`
+    : (await lostFilesBefore(facts, createdAt)) && 'etcd served before, and ended because its files were gone';
   const [found] = await otherData(facts);
   // A restore without --data-dir writes NAME.etcd, perhaps after etcd has already started without data.
   const isMissed = (path: string) => path.endsWith('.etcd') && (earlier || !found?.hasKeys);
@@ -83,7 +87,9 @@ const newStore = forEach(situations, async (situation, facts) => {
   const created = `its store in ${node.data?.path} was created from nothing at ${timeText(createdAt)}`;
   if (found === undefined || first === undefined) {
     const fix = phrase`${DELIBERATE}. Otherwise give etcd its old data directory again, or restore a backup: ${bare(etcdctl`help recovery`)}`;
-    return earlier ? { text: `${created}, but ${earlier}, so the objects of that time are missing`, fix } : false;
+    return earlier
+      ? { text: `${created}, but ${earlier}, so the ${workedAt ? 'objects' : 'keys'} of that time are missing`, fix }
+      : false;
   }
   const text = `${created}${found.hasKeys ? '' : ' and has no keys'}, but ${earlier ? `${earlier}, and ` : ''}${storesText([first, ...more])}`;
   const fix = phrase`${DELIBERATE}. To go back to ${printable(first.path)}${found.hasKeys ? ', which lacks the later writes' : ''}, ${switchToStore(found, first)}`;
@@ -101,7 +107,7 @@ const olderStore = forEach(situations, async ({ node, now }, facts) => {
 
 export const dataLeftBehind = warning('data-left-behind', {
   summary:
-    'Within the last week, the member has returned to an older store, or started from nothing although the node has older data or its API server worked before.',
+    'Within the last week, the member has returned to an older store, or started from nothing although the node has older data, its API server worked before, or etcd lost its files while it served.',
   comesFirst: true,
   node: [newStore, olderStore],
 });

@@ -2,14 +2,15 @@
 import { etcdctl } from '../../../base/index.ts';
 import { formatId } from '../../../base/etcd/member-ids.ts';
 import { wayBack } from '../../../ecosystem/distributions/index.ts';
-import type { ClusterList } from '../../../host/machine/facts/index.ts';
+import { type ClusterList, initialCluster } from '../../../host/machine/facts/index.ts';
 import type { Member } from '../../../protocol/wire/index.ts';
 import { type ClusterGroup, clusterIdOf, describeGroup, followsLeader, memberName } from '../../cluster/index.ts';
 import { quoted } from '../advice/logged.ts';
+import type { Proof, RemoteProof } from '../advice/proof.ts';
 import {
   awaitQuorum,
   joinStep,
-  MOVE_DATA,
+  moveData,
   rejoinHere,
   rejoinThere,
   returning,
@@ -28,7 +29,7 @@ import { endpointsOf, hasQuorum, type OtherCluster } from '../evidence/node/situ
 import { type SilentCondition, silentConditions } from '../evidence/silent-cluster.ts';
 import { haveSameItems } from '../evidence/urls.ts';
 import { listSome } from '../lists.ts';
-import { bare, change, type Fix, inline, inTurn, joined, onHost, orRecover, phrase, stop } from '../fix.ts';
+import { bare, type Fix, inline, inTurn, joined, onHost, orRecover, phrase, stop } from '../fix.ts';
 
 const peerUrls = (members: readonly Member[] = []): string[] => members.flatMap(({ peerURLs }) => peerURLs);
 
@@ -58,13 +59,13 @@ async function joinSteps(facts: Facts, groups: readonly ClusterGroup[]): Promise
   const add = joinStep(wayBack({ entry: undefined, endpoints: 'KEPT-ENDPOINT' }, 'defined'));
   const others = phrase` bring back one host at a time. ${joined('', listed)}For a host that the kept cluster does not list,`;
   const lead = listed.length > 0 ? others : ' for one host at a time,';
-  const steps = phrase`${choice}. On each other host, ${stop()} and ${MOVE_DATA}. Then${lead} ${add}`;
+  const steps = phrase`${choice}. On each other host, ${stop()} and ${moveData(groups)}. Then${lead} ${add}`;
   return chooseSide(sides, steps, sides.filter((side) => !isBlank(side)).length < 2 && steps);
 }
 
 /** For a cluster that does not list the hosts of the other side. */
-const addOthers = (endpoints: string): Fix =>
-  phrase`${stop('stop etcd on all other hosts')}, and ${change('move their data directories away', 'data')}. Then for one host at a time, ${joinStep(wayBack({ entry: undefined, endpoints }, 'defined'))}`;
+const addOthers = (proof: Proof, endpoints: string): Fix =>
+  phrase`${stop('stop etcd on all other hosts')}, and ${moveData(proof, 'move their data directories away')}. Then for one host at a time, ${joinStep(wayBack({ entry: undefined, endpoints }, 'defined'))}`;
 
 async function fromEndpoints(facts: Facts): Promise<Detections> {
   const groups = await facts.clusters();
@@ -110,16 +111,17 @@ export const separateClusters = failure('separate-clusters', {
     const sides = await sidesHere(facts, fault, other);
     const text = `it is a cluster of its own, with its own data: ${strangers.join(' and ')} of its --initial-cluster ${strangers.length > 1 ? 'are' : 'is'} not in its member list`;
     if (entry !== undefined) {
-      const rejoin = phrase`if the other members have the data that you want, ${rejoinHere(fault, other, entry)}`;
-      const steps = phrase`${rejoin}. To keep this member's data instead, ${addOthers(own?.endpoint ?? 'URL')}`;
+      const rejoin = phrase`if the other members have the data that you want, ${rejoinHere(fault, other)}`;
+      const steps = phrase`${rejoin}. To keep this member's data instead, ${addOthers(fault, own?.endpoint ?? 'URL')}`;
       const fix = chooseSide(sides, steps, isBlank(sides[0]) && rejoin);
       return { text: `${text}, although their member list includes it`, fix };
     }
     // --local refuses to save another host that runs alone, because nothing relates that host's cluster to this node.
-    const fix = inTurn(saveAndCompare(other.members.length > 1 ? sides : 'each-host'), restoreAsOneCluster(fault.node));
-    // If the other members have a different cluster ID, only warn. An unrelated cluster may have taken over their
-    // addresses since this member first started.
-    return { level: other.clusterId === own?.cluster.clusterId ? 'fail' : 'warn', text, fix };
+    const fix = inTurn(saveAndCompare(other.members.length > 1 ? sides : 'each-host'), restoreAsOneCluster(fault));
+    // Otherwise an unrelated cluster may have taken over the other members' addresses.
+    const named = initialCluster(fault.settings).filter(({ url }) => strangers.includes(url));
+    const runsAlone = other.members.length === 1 && named.some(({ name }) => name === other.members[0]?.name);
+    return { level: runsAlone || other.clusterId === own?.cluster.clusterId ? 'fail' : 'warn', text, fix };
   }),
   log: forEach(loggedProblems, calledByOtherCluster),
 });
@@ -165,12 +167,12 @@ async function inOtherCluster(
   facts: Facts,
 ): Promise<Detection> {
   const { subject, cluster, endpoint = 'URL' } = found;
-  const rejoin = rejoinThere(facts, facts.members, subject, found);
+  const rejoin = rejoinThere(facts, found, subject, found);
   const listsUs = cluster.members.some(({ peerURLs }) =>
     facts.members.some((each) => each !== subject && each.peerURLs.some((url) => peerURLs.includes(url))),
   );
   const askThere = phrase`ask it for the steps: ${bare(etcdctl`doctor --only-endpoints=${endpoint}`)}`;
-  const keepOther = phrase`. To keep that side instead, ${listsUs ? askThere : addOthers(endpoint)}`;
+  const keepOther = phrase`. To keep that side instead, ${listsUs ? askThere : addOthers(found, endpoint)}`;
   // A cluster that has never had a quorum has taken no write.
   const fix = hasFormed(cluster) ? await beforeRejoining(found, facts, rejoin, keepOther) : rejoin;
   return {
@@ -181,29 +183,27 @@ async function inOtherCluster(
 }
 
 /** The etcd that answers may be this member with other data, or a member that another cluster needs. */
-async function otherClusterAnswers(found: MemberCondition, facts: Facts): Promise<Detection> {
+async function otherClusterAnswers(found: MemberCondition & RemoteProof, facts: Facts): Promise<Detection> {
   const { subject, endpoint, error } = found;
   const check =
     'check its data directory and --advertise-client-urls, and that no member was left out of a restore. If the other cluster needs that URL, leave its etcd running, and give this member another client URL';
-  const rejoin = rejoinThere(facts, facts.members, subject, found);
+  const rejoin = rejoinThere(facts, found, subject, found);
   return {
     text: `does not answer at ${endpoint}: ${error.summary()}`,
     fix: found.hasQuorum ? phrase`${check}. Otherwise ${await beforeRejoining(found, facts, rejoin, '')}` : check,
   };
 }
 
-const addThere = (other: OtherCluster, url: string, compare: Fix | undefined): Fix =>
+const addThere = (proof: Proof, other: OtherCluster, url: string, compare: Fix | undefined): Fix =>
   inTurn(
     ...stepsBeforeAdding(other, [url]),
     stop('stop etcd there'),
     compare,
-    phrase`${MOVE_DATA}. Then ${joinStep(wayBack({ entry: undefined, peerUrls: [url], endpoints: endpointsOf(other) }, 'defined'))}`,
+    phrase`${moveData(proof)}. Then ${joinStep(wayBack({ entry: undefined, peerUrls: [url], endpoints: endpointsOf(other) }, 'defined'))}`,
   );
 
-function withoutClients(
-  { url, cluster, peer, theirs }: SilentCondition & { readonly kind: 'ids-differ' },
-  facts: Facts,
-): Detection {
+function withoutClients(found: SilentCondition & { readonly kind: 'ids-differ' }, facts: Facts): Detection {
+  const { url, cluster, peer, theirs } = found;
   const listed = theirs.members.find(({ peerURLs }) => peerURLs.includes(url));
   // A member announces its client URLs once it has been part of a quorum.
   if (!theirs.members.some(hasStarted))
@@ -219,7 +219,7 @@ function withoutClients(
   if (listed === undefined)
     return {
       text: `is not in the member list of the cluster that it tries to join: it has the cluster ID ${formatId(cluster.clusterId)}, and ${memberName(peer)} has ${formatId(theirs.clusterId)}, and etcd logs "cluster ID mismatch"`,
-      fix: hasQuorum(theirs) ? addThere(theirs, url, compare) : awaitQuorum(theirs),
+      fix: hasQuorum(theirs) ? addThere(found, theirs, url, compare) : awaitQuorum(theirs),
     };
   const askThem = phrase`ask the other members: ${bare(etcdctl`doctor --only-endpoints=${endpointsOf({ ...theirs, answering: theirs.members })}`)}`;
   // Only the other members can tell whether they have the quorum that a change of the member list needs.
@@ -227,7 +227,10 @@ function withoutClients(
   const changesList = wayBack({ ...returning(listed), distribution }, 'defined').kind !== 'start-empty';
   const fix = changesList
     ? askThem
-    : afterStop(compare, rejoinThere(facts, theirs.members, listed, { hasQuorum: false, endpoints: undefined }));
+    : afterStop(
+        compare,
+        rejoinThere({ ...facts, ...theirs }, found, listed, { hasQuorum: false, endpoints: undefined }),
+      );
   return {
     text: otherClusterText(cluster, theirs.members, listed),
     fix: mayBeRestoring(listed, cluster, theirs.members) ? unlessRestoring(fix) : fix,

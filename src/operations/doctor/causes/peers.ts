@@ -3,7 +3,7 @@ import { etcdctl } from '../../../base/index.ts';
 import { formatId } from '../../../base/etcd/member-ids.ts';
 import type { Member } from '../../../protocol/wire/index.ts';
 import { followsLeader } from '../../cluster/index.ts';
-import { listenFlag, startOthersFix, withFailure } from '../advice/reach.ts';
+import { listenFlag, onItsHost, startOthersFix, withFailure } from '../advice/reach.ts';
 import { updateCommand } from '../advice/rejoin.ts';
 import { andStart } from '../advice/restart.ts';
 import { failure, forEach, warning, when } from '../cause.ts';
@@ -66,7 +66,11 @@ export const peerUrlDiffers = failure('peer-url-differs', {
     return listedElsewhere(fault.entry, fault.size, urls, fixOnNode(fault, fault.entry, fault.size, urls, endpoints));
   }),
   members: [
-    when(peerUrlFaults, 'listens-elsewhere', async ({ subject, actualUrl }, facts) => {
+    when(peerUrlFaults, 'listens-elsewhere', async ({ subject, actualUrl, isProven }, facts) => {
+      if (!isProven) {
+        const text = `it works, but this client finds its peer port at ${actualUrl}, and not at ${subject.peerURLs.join(',')} of the member list`;
+        return { level: 'warn', text, fix: onItsHost(), values: { ...idOf(subject), peer_url: actualUrl } };
+      }
       const access = await listAccess(facts);
       const fix = access.hasQuorum
         ? bare(updateCommand(subject, actualUrl, access.endpoints))

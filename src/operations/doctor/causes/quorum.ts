@@ -13,7 +13,7 @@ import { ALONE_FIX, PEER_FIX, PEERS_FIX, startOthersFix, withFailure } from '../
 import { type Detections, failure, forEach, listed, warning } from '../cause.ts';
 import { answeringVoters, type Facts, hasQuorumIn, voterStates } from '../evidence/facts.ts';
 import { sampledMembers } from '../evidence/latency.ts';
-import { areAllVotersWell, doesMajorityRun, isLeaderless, voterConditions } from '../evidence/member-conditions.ts';
+import { doesMajorityRun, isLeaderless, missingVoters, voterConditions } from '../evidence/member-conditions.ts';
 import { failureOf } from '../evidence/peers.ts';
 import { isRouteIndirect } from '../evidence/reach.ts';
 import { type Attendance, silentConditions } from '../evidence/silent-cluster.ts';
@@ -225,7 +225,8 @@ export const evenVoters = warning('even-voters', {
     if (count === 0 || count % 2 === 1) return false;
     const text = `${count} voting members tolerate the loss of ${count / 2 - 1}, the same as a cluster of ${count - 1}`;
     // Removing a member that works would bring a weakened cluster closer to the loss of its quorum.
-    const isWhole = await areAllVotersWell(facts);
+    const isWhole =
+      (await hasQuorumIn(facts)) && [...(await missingVoters(facts)), ...(await voterConditions(facts))].length === 0;
     const fix = isWhole
       ? 'use an odd number of voting members: add one, or remove one'
       : 'follow the other findings first, and change the number of voting members only when all of them work';

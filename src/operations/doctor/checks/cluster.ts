@@ -85,24 +85,24 @@ export const hash: Observer = async (facts) => {
       ),
     ];
   }
-  const { hashes, ranges, missing } = read;
+  const { hashes, ranges, missing, difference } = read;
   const hidden = (await facts.hiddenPeers())?.length === 0 ? [] : [behindProxy];
   const covered = hashes.map(({ member, compacted, revision }) => `${memberName(member)} ${compacted} to ${revision}`);
   const again = 'run doctor again; if the result is the same, a member has missed a compaction';
+  const equal = ranges.filter((range) => range.every((each) => each.hash === range[0].hash));
   const observed = [
     ...missing.map(({ member, error }) => {
       const fix = hasReason(error, 'deadline-exceeded') ? 'give it more time with --command-timeout=5m' : undefined;
       return unknown('hash-unavailable', `no hash: ${error}`, member, fix);
     }),
-    ...ranges
-      .flatMap((range) => (range.every((each) => each.hash === range[0].hash) ? range : []))
-      .map((each) => measured({ hash: each.hash, revision: String(each.revision) }, each.member)),
+    ...equal.flat().map((each) => measured({ hash: each.hash, revision: String(each.revision) }, each.member)),
     // The user has asked to compare the members' hashes, so the check must not pass if a member was skipped.
     ...[...(await facts.states()).flatMap(notChecked), ...hidden].map((each) =>
       each.level === 'skipped' ? unknown('hash-unavailable', `no hash: ${each.text}`, each.subject, each.fix) : each,
     ),
   ];
-  if (ranges.length < 2) return observed;
-  const text = `the hashes cover different revisions: ${covered.join(', ')}`;
+  if (difference !== undefined || (ranges.length < 2 && equal.length === ranges.length)) return observed;
+  const problem = ranges.length > 1 ? 'cover different revisions' : 'change while they are compared';
+  const text = `the hashes ${problem}: ${covered.join(', ')}`;
   return [...observed, unknown('hashes-not-comparable', text, undefined, again)];
 };

@@ -48,7 +48,10 @@ export const checks: Readonly<Record<CheckName, Check>> = {
   watchers: { observe: watchers, needsEveryMember: true },
   files: { observe: files, needsEveryMember: true },
   transport: { observe: transport, needsList: true },
-  hash: { observe: hash, isDefault: () => false },
+  hash: {
+    observe: hash,
+    isDefault: (facts) => facts !== undefined && (facts.members.length > 1 || facts.isBehindProxy),
+  },
   objects: { observe: objects, keepsFigures: true, isDefault: () => false },
 };
 

@@ -133,6 +133,7 @@ export interface Facts {
   files(): Promise<readonly FileCertificate[]>;
   /** Requests the status of one member again. */
   statusOf(state: AnsweringMember): Promise<MemberStatus>;
+  /** Asks one member at a time, because a member of etcd 3.3 applies no write while it hashes. */
   hashes(revision: bigint): Promise<readonly Answer<HashKVResponse>[]>;
   /** Reads all of Kubernetes' objects. Returns undefined if there are none, and the error if the user may not read them. */
   objects(): Promise<Survey | ClientError | undefined>;
@@ -242,11 +243,12 @@ function collectFacts(deps: DoctorDependencies, directory: MemberDirectory, prox
       proxied === undefined ? [] : findHiddenPeers(deps, directory.members, await metrics()),
     ),
     states: memoize(async () => withDefragmentations(deps, await withConnections(deps, await survey(), metrics))),
-    reads: memoize(async () =>
-      askEach(answeringVoters(await survey()).filter(followsLeader), (client) =>
-        readLinearizable(client, access.freshBounds()),
-      ),
-    ),
+    reads: memoize(async () => {
+      const voters = answeringVoters(await survey()).filter(followsLeader);
+      return Promise.all(
+        voters.map(({ member, client }) => answerOf(member, readLinearizable(client, access.freshBounds()))),
+      );
+    }),
     unlisted: memoize(async () =>
       Promise.all(unlistedEndpoints(access, directory).map((each) => statusAt(access, each))),
     ),
@@ -267,8 +269,12 @@ function collectFacts(deps: DoctorDependencies, directory: MemberDirectory, prox
     acknowledged: async (url, id) => (await readDebugVars(deps, url)).acknowledged(id),
     files: memoize(() => inspector.certificateFiles()),
     statusOf: ({ client }) => readStatus(client, access.freshBounds()),
-    hashes: async (revision) =>
-      askEach(await answering(), (client) => client.maintenance.hashKV({ revision }, access.freshBounds())),
+    async hashes(revision) {
+      const answers: Answer<HashKVResponse>[] = [];
+      for (const { member, client } of await answering())
+        answers.push(await answerOf(member, client.maintenance.hashKV({ revision }, access.freshBounds())));
+      return answers;
+    },
     objects: memoize(async () => (await import('./objects.ts')).readObjects(access, deps.encryption)),
     kubernetesRelease: memoize(async () => deps.node?.kubernetesRelease?.() ?? releaseAt(deps, await answering())),
   };
@@ -298,9 +304,6 @@ export async function hasQuorumIn(facts: Facts): Promise<boolean> {
 /** The voting members that answer. */
 export const answeringVoters = (states: readonly MemberState[]): AnsweringMember[] =>
   states.filter(isAnswering).filter(({ member }) => !member.isLearner);
-
-const askEach = <Value>(states: readonly AnsweringMember[], ask: (client: Client) => Promise<Value>) =>
-  Promise.all(states.map(({ member, client }) => answerOf(member, ask(client))));
 
 export const answerOf = <Value>(member: Member, asked: Promise<Value>): Promise<Answer<Value>> =>
   asked.then(

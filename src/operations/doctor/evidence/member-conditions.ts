@@ -22,7 +22,9 @@ type Outcome =
   /** At the member's client URL, another cluster or another member answers. */
   | { readonly kind: 'other-cluster-answers' | 'other-member-answers' }
   /** `down` is confirmed by another member. `down-or-hidden` is seen through a tunnel or a balancer. */
-  | { readonly kind: 'down' | 'down-or-hidden' | 'unreachable' };
+  | { readonly kind: 'down' | 'down-or-hidden' | 'unreachable' }
+  /** The member is connected to the leader, but does not catch up. */
+  | { readonly kind: 'falls-behind' };
 
 /** What the ports of a member show, after its status could not be read. */
 interface Symptoms extends ListAccess {
@@ -46,9 +48,6 @@ export const isUnasked = (state: KnownMember): boolean =>
   state.defragmentation !== undefined ||
   (state.member.isLearner && state.problem === 'other-member' && state.connection === undefined);
 
-export const areAllVotersWell = async (facts: Facts): Promise<boolean> =>
-  (await voterStates(facts)).every((state) => followsLeader(state) || isUnasked(state));
-
 export const voterConditions = classified(voterStates, diagnose);
 export const learnerConditions = classified(learnerStates, diagnose);
 
@@ -61,16 +60,22 @@ const MAY_VOTE: readonly Outcome['kind'][] = [
   'other-member-answers',
 ];
 
-/** The voters that take no part in the quorum. A new member that cannot join exits, so it counts as `mayRun` too. */
+/**
+ * The voters that do not work, for the verdict and for the quorum's guard. A new member that cannot join exits, so it
+ * counts as `mayRun` too.
+ */
 export async function missingVoters(facts: Facts) {
   const voters = await voterStates(facts);
   const silent = (await voterConditions(facts)).filter(({ kind }) => !MAY_VOTE.includes(kind));
   const cutOff = voters.some(followsLeader) ? voters.filter(isLeaderless) : [];
+  // A voter that has a leader, but cannot serve a read that other voters serve, does not get or apply the log.
+  const reads = await facts.reads();
+  const stuck = reads.some(({ error }) => !error) ? reads.filter(({ error }) => error) : [];
   const hidden = ((await facts.hiddenPeers()) ?? []).filter(({ isUp, isMember }) => isUp === false && isMember);
   return [
     ...hidden.map(({ id }) => ({ member: { ID: id, name: '' }, mayRun: false })),
     ...silent.map(({ member, kind }) => ({ member, mayRun: kind !== 'down' && kind !== 'unreachable' })),
-    ...cutOff.map(({ member }) => ({ member, mayRun: true })),
+    ...[...cutOff, ...stuck].map(({ member }) => ({ member, mayRun: true })),
   ];
 }
 
@@ -125,6 +130,7 @@ function ofVoter({ problem, connection }: KnownMember, { error, isIndirect }: Sy
   // etcd loads its certificate and key for each handshake, and sends the TLS alert "internal error" if it cannot load
   // them. These words come from the TLS library.
   if (/alert internal error/.test(error.summary())) return { kind: 'certificate-not-loaded' };
+  if (connection?.fallsBehind) return { kind: 'falls-behind' };
   // If this client connects through a tunnel or a balancer, it may be unable to reach the client URL of a running
   // member.
   const isConclusive = problem === 'not-started' || (problem === 'unreachable' && !isIndirect);

@@ -1,4 +1,5 @@
 /** Asks the peer URLs in the member list whether they really lead to their members, and reads the members' clocks. */
+import { isIP } from 'node:net';
 import { formatId } from '../../../base/etcd/member-ids.ts';
 import type { ConnectFailure, PeerAnswer } from '../../../client/inspect/index.ts';
 import type { Member } from '../../../protocol/wire/index.ts';
@@ -44,7 +45,7 @@ const isDirect = ({ member, endpoint }: AnsweringMember): boolean => member.clie
 const isHere = (state: AnsweringMember): boolean => isLocalhost(state.endpoint) && isDirect(state);
 
 type PeerUrlFault =
-  | { readonly kind: 'listens-elsewhere'; readonly actualUrl: string }
+  | { readonly kind: 'listens-elsewhere'; readonly actualUrl: string; readonly isProven: boolean }
   | { readonly kind: 'unreachable'; readonly answer: AnswerAt; readonly hasLeader: boolean };
 
 /** The members that serve clients, but not at the peer URLs that the member list has for them. */
@@ -65,9 +66,13 @@ async function peerUrlFault(state: AnsweringMember, facts: Facts): Promise<PeerU
   const isRefused = answer.kind !== 'unknown' && answer.kind !== 'hangs';
   const isAtLocalhost = member.peerURLs.length > 0 && member.peerURLs.every(isLocalhost);
   if (isDialled === undefined && !(isDirect(state) && (isRefused || isAtLocalhost))) return [];
-  const actualUrl = await actualPeerUrl(facts, state);
-  if (actualUrl !== undefined) return [{ kind: 'listens-elsewhere', actualUrl }];
   const hasLeader = followsLeader(state);
+  // This client's own connection does not show where a member that works is reached by its peers. A host name may even
+  // have another address for them, as a host's own name has on Debian.
+  const isProven = isDialled === false || !hasLeader || isAtLocalhost;
+  if (!isProven && answer.kind === 'closed' && isIP(hostOf(answer.url)) === 0) return [];
+  const actualUrl = await actualPeerUrl(facts, state);
+  if (actualUrl !== undefined) return [{ kind: 'listens-elsewhere', actualUrl, isProven }];
   const isConfirmed = isDialled === false || (isRefused && !hasLeader);
   return isConfirmed && isDirect(state) ? [{ kind: 'unreachable', answer, hasLeader }] : [];
 }

@@ -33,9 +33,16 @@ export const lags = classified(answeringStates, async (state, facts): Promise<{ 
   // Under load, the member may only seem behind because the leader answered later. So ask the member again, now that
   // the leader has answered.
   const isClose = reached - status.raftAppliedIndex < LAG_LIMITS.warn;
+  if (!isClose && (await hasCaughtUp(facts, state))) return [{ lag: 0 }];
   const { raftAppliedIndex } = isClose ? status : await facts.statusOf(state);
   return [{ lag: Math.max(0, Number(reached - raftAppliedIndex)) }];
 });
+
+/** etcd does not update the applied index of its status when it applies a snapshot. */
+async function hasCaughtUp(facts: Facts, { member, status }: AnsweringMember): Promise<boolean> {
+  const isNewest = (await answeringStates(facts)).every((each) => revisionOf(each.status) <= revisionOf(status));
+  return isNewest && (await facts.reads()).some((read) => read.member.ID === member.ID && read.value !== undefined);
+}
 
 export const revisionOf = ({ header }: MemberStatus): bigint => header?.revision ?? 0n;
 
@@ -52,12 +59,15 @@ export const revisionGaps = classified(answeringStates, async (state, facts): Pr
   const deadline = Deadline.after(CATCH_UP_MS);
   let { status } = state;
   let hasApplied = false;
+  let index: bigint | undefined;
   while (revisionOf(status) < revisionOf(newest.status)) {
     const gap = { revision: revisionOf(status), newest };
     if (hasApplied) return [{ ...gap, kind: 'same-log' }];
+    // etcd 3.3 raises its revision before its index, so only a later status has the index of the newest revision.
+    index ??= (await facts.statusOf(newest)).raftIndex;
     // etcd builds a status by reading the revision first and the applied index second. So the revision in this status
     // may be older than the applied index, and only the next status can prove a difference.
-    hasApplied = status.raftAppliedIndex >= newest.status.raftIndex;
+    hasApplied = status.raftAppliedIndex >= index;
     if (!hasApplied) {
       if (deadline.hasPassed || status.leader === 0n) return [{ ...gap, kind: 'behind' }];
       await sleep(POLL_MS);

@@ -2,15 +2,20 @@
  * Distinguishes a member that is down from a member that only this host cannot reach, for example through a tunnel or
  * on k0s.
  */
+import { formatId } from '../../../base/etcd/member-ids.ts';
 import { withoutScheme } from '../../../base/etcd/member-urls.ts';
 import {
   type AnsweringMember,
+  findMetrics,
   followsLeader,
   isAnswering,
   memberName,
   type MemberState,
   type MetricsDependencies,
+  metricValue,
   observePeers,
+  readDebugVars,
+  sleep,
   type Witness,
 } from '../../cluster/index.ts';
 import { isAutoTls } from './certificates/chains.ts';
@@ -21,13 +26,14 @@ import { isDefragmenting, isUnanswered, type MemberMetrics } from './metrics.ts'
  * to it.
  */
 export type KnownMember = MemberState & {
-  readonly connection?: { readonly witness: string; readonly isUp: boolean };
+  readonly connection?: { readonly witness: string; readonly isUp: boolean; readonly fallsBehind?: boolean };
   /** Set if the member does not answer because it is being defragmented. With `alone`, no other voter serves either. */
   readonly defragmentation?: 'others-serve' | 'alone';
 };
 
 /** Whether the member is working in the cluster, although this host cannot reach it. */
-export const isOutOfReach = ({ connection }: KnownMember): boolean => connection?.isUp === true;
+export const isOutOfReach = ({ connection }: KnownMember): boolean =>
+  connection?.isUp === true && !connection.fallsBehind;
 
 /** Whether the member gives this host no answer, although nothing is wrong with the member or with the cluster. */
 export const isExcused = (state: KnownMember): boolean =>
@@ -72,10 +78,48 @@ export async function withConnections(
   if (witness === undefined) return states;
   const ids = missing.map(({ member }) => member.ID);
   const verdicts = await observePeers(deps, witness, ids);
-  return states.map((state) => {
-    const isUp = verdicts.get(state.member.ID);
-    return isUp === undefined ? state : { ...state, connection: { witness: witness.name, isUp } };
-  });
+  const leader = states.filter(isAnswering).find(({ member, status }) => member.ID === status.leader);
+  const withConnection = async (state: MemberState): Promise<KnownMember> => {
+    const { ID, isLearner } = state.member;
+    const isUp = verdicts.get(ID);
+    if (isUp === undefined) return state;
+    const progress = isUp && leader && !isLearner ? await progressOf(deps, leader, ID) : undefined;
+    // A member that accepts the connection is within reach, and only a snapshot excuses its silence.
+    if (progress === 'current' && (await hangs(deps, state))) return state;
+    return { ...state, connection: { witness: witness.name, isUp, fallsBehind: progress === 'behind' } };
+  };
+  return Promise.all(states.map(withConnection));
+}
+
+const hangs = async ({ inspector }: MetricsDependencies, { problem, endpoint }: MemberState): Promise<boolean> =>
+  problem === 'unreachable' && endpoint !== undefined && (await inspector.peer(endpoint, 1000)).kind === 'hangs';
+
+/** Longer than the leader usually waits for a connection over which it could send a snapshot. */
+const CATCH_UP_MS = 5000;
+
+/** A member answers heartbeats over its own connections, but gets a snapshot only if the leader can connect to it. */
+async function progressOf(deps: MetricsDependencies, leader: AnsweringMember, id: bigint) {
+  const read = async () => {
+    const [vars, { samples = [] }] = await Promise.all([
+      readDebugVars(deps, leader.endpoint),
+      findMetrics(deps, leader),
+    ]);
+    const own = samples.filter(({ labels }) => labels.get('To') === formatId(id));
+    const failures = metricValue(own, 'etcd_network_snapshot_send_failures') ?? 0;
+    const [reached, latest] = [vars.acknowledged(id), vars.acknowledged(leader.member.ID)];
+    return {
+      failures,
+      isCurrent: reached === undefined ? failures === 0 : reached >= leader.status.raftIndex,
+      isReceiving: Boolean(metricValue(own, 'etcd_network_snapshot_send_inflights_total')),
+      lag: (latest ?? 0n) - (reached ?? 0n),
+    };
+  };
+  const first = await read();
+  if (first.isCurrent) return first.isReceiving ? 'catching-up' : 'current';
+  await sleep(CATCH_UP_MS, deps.access.freshBounds().signal);
+  const last = await read();
+  const isStuck = last.lag > 0n && last.lag >= first.lag && !first.isReceiving && !last.isReceiving;
+  return !last.isCurrent && (isStuck || last.failures > first.failures) ? 'behind' : 'catching-up';
 }
 
 /** Returns the leader if its metrics can be read, or else any follower with readable metrics. */

@@ -49,7 +49,7 @@ describe('the fix and the figures', () => {
 
   it('doctor reports an election and a slow member with a fix and the measured values', async () => {
     const cluster = new SimulatedCluster().set(
-      { status: { leader: 2n, raftTerm: 3n, raftAppliedIndex: 8000n, version: '3.6.14' } },
+      { revision: 49n, status: { leader: 2n, raftTerm: 3n, raftAppliedIndex: 8000n, version: '3.6.14' } },
       2,
     );
     expect(await doctor(cluster)).toEqual([

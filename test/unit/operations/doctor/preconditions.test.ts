@@ -57,11 +57,10 @@ describe('without a quorum, no fix changes the member list', () => {
   });
 });
 
-it('a removed member is not told to come back while a voter is down', async () => {
-  expect(await fixOf('endpoint-unreachable', factsOf([up(1), up(2), failing(3)], deadEndpoint))).not.toMatch(
-    LIST_CHANGE,
-  );
-  expect(await fixOf('endpoint-unreachable', factsOf(undefined, deadEndpoint))).toContain('member add');
+it('an endpoint that does not answer may be mistyped, so its fix moves no data and changes no list', async () => {
+  const fix = await fixOf('endpoint-unreachable', factsOf(undefined, deadEndpoint));
+  expect(fix).toMatch(/^correct --endpoints.*doctor --local$/);
+  expect(fix).not.toMatch(/member add|away/);
 });
 
 describe('a change addresses only the cluster that it means', () => {
@@ -108,10 +107,10 @@ describe('the only copy of the data stays in place', () => {
     expect(fix).not.toContain('aside');
   });
 
-  it('no member is replaced if most members have the lower revision', async () => {
+  it('revisions alone replace no member', async () => {
     const behind = (id: number) => up(id, { header: { member_id: BigInt(id), revision: 400n } });
     expect(await fixOf('data-differ', factsOf([up(1), behind(2), behind(3)]))).not.toMatch(LIST_CHANGE);
-    expect(await fixOf('data-differ', factsOf([up(1), up(2), behind(3)]))).toContain('member replace 3');
+    expect(await fixOf('data-differ', factsOf([up(1), up(2), behind(3)]))).toMatch(/remove no member.*doctor --hash$/);
   });
 });
 

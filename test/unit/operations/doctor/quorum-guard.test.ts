@@ -28,7 +28,7 @@ it.each<[string, Cause, KnownMember[], string | undefined]>([
   ['its certificate may shut the other voter out', expiry, third(leaderless(3)), undefined],
   ['its failure may have ended the quorum', expiry, [leaderless(1), leaderless(2), failing(3)], undefined],
 ])('a restart waits only for a missing voter that it cannot bring back: %s', async (_, cause, states, awaited) => {
-  const { findings } = await examine(factsOf(states), ['disk'], [], [cause]);
+  const { findings } = await examine(factsOf(states), ['disk'], { causes: [cause] });
   const { fix = '', nextStep } = findings.find(({ code }) => code === cause.code)!;
   expect(/^wait until (.*) back/.exec(fix)?.[1]).toBe(awaited);
   expect(nextStep?.isOnHost).toBe(true);
@@ -36,11 +36,8 @@ it.each<[string, Cause, KnownMember[], string | undefined]>([
 
 it('a restart waits for a member that is down behind a proxy', async () => {
   const hiddenPeers = async () => [{ id: 3n, isUp: false, isMember: true }];
-  const { findings } = await examine(
-    factsOf([up(1), up(2)], { isBehindProxy: true, hiddenPeers }),
-    ['disk'],
-    [],
-    [tuning],
-  );
+  const { findings } = await examine(factsOf([up(1), up(2)], { isBehindProxy: true, hiddenPeers }), ['disk'], {
+    causes: [tuning],
+  });
   expect(findings[0]?.fix).toMatch(/^wait until 3 is back/);
 });

@@ -221,22 +221,23 @@ describe('runDoctor', () => {
       'check its connection to the other members',
       'id 2',
       'warn learner-unreachable m3: learner: context deadline exceeded: connection refused',
-      'start etcd there, or remove it: etcdctl member remove 3',
+      'start etcd there, or remove it if it is gone for good: etcdctl member remove 3',
       'id 3',
     ]);
   });
 });
 
 const replacing = (id: number): string =>
-  `save a snapshot of each member with \`etcdctl snapshot save FILE --only-endpoints=URL\`. Then replace m${id}, which differs from the majority: on its host, stop etcd and move its data directory away. Then run this command, and start etcd with the settings that it prints: etcdctl member replace ${id} --peer-urls=p${id}`;
+  `save a snapshot of each member with \`etcdctl snapshot save FILE --only-endpoints=URL\`. Then replace m${id}, which differs from the majority: on its host, stop etcd and move its data directory away. Then run this command, and start etcd with the settings that it prints: etcdctl member replace ${id} --peer-urls=p${id} --only-endpoints=${['c1', 'c2', 'c3'].toSpliced(id - 1, 1).join()}`;
 
 describe('the comparison of the data', () => {
-  it('doctor finds a member that lacks revisions, even without hashes', async () => {
+  it('doctor names a member that lacks revisions by its latest hash, although the hashes of the common revision agree', async () => {
     const cluster = new SimulatedCluster().set({ revision: 40n }, 1);
     expect(await doctor(cluster, { checks: ['lag', 'hash'] })).toEqual([
       'not ok',
-      'fail data-differ m1: is at revision 40, m2 at 50, although it has applied the same log: the data of the members differ',
+      'fail data-differ cluster: the data of the members differ at revision 50 and 40 (m2, m3: 1; m1: 1)',
       replacing(1),
+      'revision 50',
     ]);
   });
 

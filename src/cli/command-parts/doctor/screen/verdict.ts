@@ -12,11 +12,12 @@ import { inWords, isGap, isStanding } from './opinion.ts';
 
 type Code = Finding['code'];
 
-/** How a voter can be lost, with the words for one voter and for several. */
+/** Why a voter is missing, with the words for one voter and for several. */
 const LOSSES: readonly (readonly [readonly Code[], string, string])[] = [
   [['member-down', 'member-stopped', 'member-not-started'], 'is down', 'are down'],
   [['member-unreachable'], 'does not answer', 'do not answer'],
   [['member-without-leader', 'member-cut-off'], 'has no leader', 'have no leader'],
+  [['member-lagging'], 'does not catch up', 'do not catch up'],
 ];
 
 /** The failures that stop clients although there is a quorum, the worst first. */
@@ -47,15 +48,12 @@ const failuresOf = ({ findings }: DoctorReport, ...codes: readonly Code[]) =>
 /** A voter that only this client cannot reach is neither serving nor lost. */
 function quorumOf(report: DoctorReport) {
   const voters = report.overview?.members.filter(({ role }) => role !== 'learner') ?? [];
-  const silent = voters.filter(({ role }) => role === 'voter').map(({ name }) => name);
-  const withFailure = (codes: readonly Code[]): string[] => {
-    const failed = new Set(failuresOf(report, ...codes).map(({ member }) => member));
-    return silent.filter((name) => failed.has(name));
-  };
-  const lost = withFailure(LOSSES.flatMap(([codes]) => codes));
+  const lost = voters.filter(({ isMissing }) => isMissing).map(({ name }) => name);
+  const withFailure = (codes: readonly Code[]): string[] =>
+    lost.filter((name) => failuresOf(report, ...codes).some(({ member }) => member === name));
   const [codes = [], one, many] = LOSSES.find(([each]) => withFailure(each).length > 0) ?? [];
   const names = withFailure(codes);
-  const serving = voters.length - silent.length;
+  const serving = voters.filter(({ role, isMissing }) => role !== 'voter' && !isMissing).length;
   return {
     stands: serving >= majorityOf(voters.length),
     spare: voters.length - lost.length - majorityOf(voters.length),

@@ -26,15 +26,11 @@ function entryOf(node: LocalNode, members: readonly Member[]): Member | undefine
 
 /**
  * Returns the entry of the member list that the settings refer to, regardless of the data directory. Like etcd, it
- * matches the peer URL first. If the address has changed, it matches the name.
+ * matches only the peer URL, because the successor of a host often has the same name.
  */
 export function claimedEntry(settings: MemberSettings, members: readonly Member[]): Member | undefined {
   const advertised = listOf(settings, 'initial-advertise-peer-urls');
-  const named = members.filter(({ name }) => name === valueOf(settings, 'name'));
-  return (
-    members.find(({ peerURLs }) => peerURLs.some((url) => advertised.includes(url))) ??
-    (named.length === 1 ? named[0] : undefined)
-  );
+  return members.find(({ peerURLs }) => peerURLs.some((url) => advertised.includes(url)));
 }
 
 /** Whether `--initial-cluster` gives a peer URL to another member, and has a different entry for this member. */

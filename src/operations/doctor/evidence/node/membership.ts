@@ -24,9 +24,10 @@ interface Compared {
 
 type Listed = Compared & { readonly entry: Member };
 
-type Fault =
+export type MembershipFault =
   /** The member runs, but its open files are no longer in its data directory. */
   | { readonly kind: 'data-gone' }
+  | { readonly kind: 'log-gap'; readonly files: readonly string[] }
   | { readonly kind: 'data-replaced'; readonly stored: StoredMember; readonly own: NonNullable<Situation['own']> }
   /** The member has formed a cluster by itself, without the other members from its `--initial-cluster`. */
   | ({ readonly kind: 'own-cluster'; readonly strangers: readonly string[] } & Compared)
@@ -50,7 +51,7 @@ export interface OwnEntry {
 
 export const membershipFaults = classified(situations, classify);
 
-async function classify(situation: Situation, facts: Facts): Promise<Fault[]> {
+async function classify(situation: Situation, facts: Facts): Promise<MembershipFault[]> {
   const { own, stored, settings, lostPeerUrls } = situation;
   // The settings would lead to the entry of another member, so the address has to be corrected first.
   if (lostPeerUrls.some((url) => isOfOtherMember(settings, url))) return [];
@@ -59,14 +60,16 @@ async function classify(situation: Situation, facts: Facts): Promise<Fault[]> {
   return stored?.kind === 'member' ? withData(situation, stored, facts) : [];
 }
 
-export function replacedData({ node, stored }: Situation, own: NonNullable<Situation['own']>): Fault[] {
+export function replacedData({ node, stored }: Situation, own: NonNullable<Situation['own']>): MembershipFault[] {
   if (stored?.kind === 'empty' && node.process !== undefined) return [{ kind: 'data-gone' }];
   if (stored?.kind !== 'member') return [];
   const isOwn = stored.memberId === own.member.ID && stored.clusterId === own.cluster.clusterId;
-  return isOwn ? [] : [{ kind: 'data-replaced', stored, own }];
+  if (!isOwn) return [{ kind: 'data-replaced', stored, own }];
+  const files = node.data?.missingLogFiles?.() ?? [];
+  return files.length > 0 ? [{ kind: 'log-gap', files }] : [];
 }
 
-function ownCluster({ other, settings }: Situation, { cluster }: NonNullable<Situation['own']>): Fault[] {
+function ownCluster({ other, settings }: Situation, { cluster }: NonNullable<Situation['own']>): MembershipFault[] {
   const listed = cluster.members.flatMap(({ peerURLs }) => peerURLs);
   const strangers = other?.urls.filter((url) => !listed.includes(url)) ?? [];
   if (other === undefined || strangers.length === 0 || cluster.members.length > 1) return [];
@@ -74,7 +77,7 @@ function ownCluster({ other, settings }: Situation, { cluster }: NonNullable<Sit
   return [{ kind: 'own-cluster', strangers, other, entry }];
 }
 
-async function withData(situation: Situation, stored: StoredMember, facts: Facts): Promise<Fault[]> {
+async function withData(situation: Situation, stored: StoredMember, facts: Facts): Promise<MembershipFault[]> {
   const { other, storedList: list, settings, isRunning } = situation;
   if (other === undefined) return list?.isRemoved ? [{ kind: 'removed', stored, entry: undefined }] : [];
   const entry = claimedEntry(settings, other.members);
@@ -103,7 +106,7 @@ async function withData(situation: Situation, stored: StoredMember, facts: Facts
  * Checks a member that has no write-ahead log. etcd then starts from its `--initial-*` flags, and compares them with
  * the member list of the other members.
  */
-async function withoutData(situation: Situation): Promise<Fault[]> {
+async function withoutData(situation: Situation): Promise<MembershipFault[]> {
   const { other, node } = situation;
   if (other === undefined) return ownEntry(situation);
   const entry = claimedEntry(node.settings, other.members);
@@ -150,7 +153,7 @@ const hasDiscovery = (member: MemberSettings): boolean =>
  * Checks the member's own entry in `--initial-cluster`. etcd refuses to start if the flag lacks the member's name. It
  * also refuses to start a new cluster if the entry's URLs differ from the member's advertised peer URLs.
  */
-async function ownEntry(situation: Situation): Promise<Fault[]> {
+async function ownEntry(situation: Situation): Promise<MembershipFault[]> {
   const {
     node: { settings },
     isRunning,

@@ -1,7 +1,7 @@
 /** Where else this host has a member's data, and whether the member is about to do without that data. */
-import { givenValueOf, type OtherStore, valueOf } from '../../../../host/machine/facts/index.ts';
+import { givenValueOf, valueOf } from '../../../../host/machine/facts/index.ts';
 import { isRecent } from '../../times.ts';
-import { derived } from '../facts.ts';
+import { derived, type Facts } from '../facts.ts';
 import { histories } from '../histories.ts';
 import { hasFormed } from '../list-change.ts';
 import { ownServers } from '../certificates/roles.ts';
@@ -19,7 +19,9 @@ export const diskFaults = derived(async (facts) => {
   const { node, own, stored, now } = situation;
   // A disk that is mounted only by hand is not meant for a store that has long run without it.
   if (fault.isManual && stored?.kind === 'member' && !isRecent(node.data?.createdAt?.(), now)) return [];
-  return own && !fault.mountPoint && replacedData(situation, own).length > 0 ? [] : [{ ...situation, ...fault }];
+  return own && !fault.mountPoint && replacedData(situation, own).some(({ kind }) => kind !== 'log-gap')
+    ? []
+    : [{ ...situation, ...fault }];
 });
 
 /** The last run in the member's log whose data or log directory differs from the definition. */
@@ -33,8 +35,14 @@ export const runElsewhere = derived(async (facts) => {
     .findLast(({ dataDir, walDir }) => dataDir && (differs('data-dir', dataDir) || differs('wal-dir', walDir)));
 });
 
-/** `snapshot restore --replace` and doctor's own steps give this suffix to the data that they set aside. */
-export const isSetAside = ({ path }: OtherStore): boolean => /\.old-\d{8}T\d{6}Z$/.test(path);
+/** Whether the last run that served before a time has ended because it could not find its own files. */
+export async function lostFilesBefore(facts: Facts, time: Date): Promise<boolean> {
+  const [history] = await histories(facts).catch(() => []);
+  const end = history?.ended.findLast(
+    ({ endMs = Infinity, logged }) => endMs <= time.getTime() && logged?.wasReady,
+  )?.end;
+  return end !== undefined && 'line' in end && /no such file or directory/.test(end.line ?? '');
+}
 
 /**
  * The list has one item if there is such data. `hasKeys` is about the present store, and is true if that is unknown.
