@@ -95,6 +95,8 @@ export interface ChildOptions {
   readonly terminate?: AbortSignal;
   /** Ends the child and its descendants when aborted. */
   readonly signal?: AbortSignal | undefined;
+  /** The caller needs only `startError`. On Node.js, an exact exit status takes a thread for each child. */
+  readonly ignoresExit?: boolean;
 }
 
 /** What a command gets: the access to its process, and what is known about its invocation. */

@@ -18,7 +18,9 @@ export async function childExit(command: readonly string[], options: ChildOption
   const [file = '', ...args] = command;
   // Refuse arguments that are not valid UTF-8, because spawn would replace their bytes with U+FFFD.
   if (command.some(hasRawBytes)) return { code: -1, startError: `fork/exec ${file}: an argument is not valid UTF-8` };
-  const start = await spawnFunction((options.terminate ?? options.signal) !== undefined);
+  const start = await spawnFunction(
+    options.ignoresExit === true || (options.terminate ?? options.signal) !== undefined,
+  );
   return new Promise<ChildExit>((resolve, reject) => {
     const env = { ...process.env, ...options.env };
     const child = start(...inheritingHangup(file, args, env['PATH']), {

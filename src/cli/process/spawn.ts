@@ -19,8 +19,8 @@ parentPort.once('message', (call) => {
   parentPort.postMessage([status, signal === '' ? 'real-time' : signal]);
 }).postMessage('ready');`;
 
-/** @param isSignalled whether we may have to signal the child. Node.js then cannot notice a real-time signal. */
-export async function spawnFunction(isSignalled: boolean): Promise<Spawn> {
+/** @param avoidsThread on Node.js, the child can be signalled and starts fast, but a real-time signal is not noticed */
+export async function spawnFunction(avoidsThread: boolean): Promise<Spawn> {
   // On Windows, Node starts only .exe files. npm and most scripts are .cmd files, which need cmd.exe and its quoting.
   if (process.platform === 'win32') return (await import('cross-spawn')).default;
   if (process.platform !== 'linux') return spawn;
@@ -32,7 +32,7 @@ export async function spawnFunction(isSignalled: boolean): Promise<Spawn> {
       return Object.assign(events, { pid: child.pid, stdin: child.stdin, kill: child.kill.bind(child) });
     };
   }
-  if (isSignalled) return spawn;
+  if (avoidsThread) return spawn;
   // Only `spawnSync` shows the difference in Node.js. It blocks its thread, and does not tell the child's ID in time.
   const { Worker } = await import('node:worker_threads');
   const thread = attempt(() => new Worker(IN_THREAD, { eval: true, execArgv: [], stdout: true, stderr: true }));

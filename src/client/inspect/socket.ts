@@ -22,12 +22,14 @@ import { readTls } from '../tls/tls.ts';
 /**
  * Connects by the same route as gRPC, and closes the socket after `use`, or when the time is up.
  * @param limit a timeout in milliseconds, or a signal that says when the time is up
+ * @param staysOpen if `use` succeeds, the caller closes the socket
  */
 export async function withSocket<T>(
   endpoint: Endpoint,
   reach: Reach,
   limit: number | AbortSignal,
   use: (socket: Socket) => Promise<T>,
+  staysOpen = false,
 ): Promise<T> {
   const { address } = endpoint;
   await reach.tunnel?.prepare([address]);
@@ -44,13 +46,15 @@ export async function withSocket<T>(
     if (socket.connecting) await once(socket, 'connect', { signal });
     return await within(use(socket), { signal });
   } catch (error) {
-    if (signal.aborted) throw new PageError('timeout', { cause: error, wasConnected: socket?.connecting === false });
+    const wasConnected = socket?.connecting === false;
+    socket?.destroy();
+    if (signal.aborted) throw new PageError('timeout', { cause: error, wasConnected });
     const code = codeOf(error);
     if (reach.tunnel === undefined || (code !== 'ECONNRESET' && code !== OwnFailureCode.Closed)) throw error;
     throw new Error(reach.tunnel.explain(address).cause, { cause: error });
   } finally {
     clearTimeout(timer);
-    socket?.destroy();
+    if (!staysOpen) socket?.destroy();
   }
 }
 

@@ -1,6 +1,6 @@
 /** Reads the JSON of an answer. Anything may answer at an endpoint, so no field is trusted to exist. */
-import { quote, TextError } from '../../base/index.ts';
-import { type JsonObject, type JsonValue, parseJson } from '../../base/parse-json.ts';
+import { quote } from '../../base/index.ts';
+import type { JsonObject, JsonValue } from '../../base/parse-json.ts';
 import { NoV2Api, V2Error } from './errors.ts';
 import type { Answer } from './exchange.ts';
 
@@ -12,13 +12,20 @@ export const objectIn = (field: Field): JsonObject =>
   typeof field === 'object' && field !== null && !Array.isArray(field) ? field : {};
 export const listIn = (field: Field): JsonValue[] => (Array.isArray(field) ? field : []);
 export const textIn = (field: Field): string => (typeof field === 'string' ? field : '');
-export const integerIn = (field: Field): bigint => (typeof field === 'bigint' ? field : 0n);
+
+export function integerIn(field: Field): bigint {
+  if (typeof field === 'number') return Number.isInteger(field) ? BigInt(field) : 0n;
+  return /^\d+$/.test(textIn(field)) ? BigInt(textIn(field)) : 0n;
+}
+
+/** An index that `JSON.parse` could round, and that is therefore put in quotes. `parseJson` is too slow for a large listing. */
+const LONG_INDEX = /("(?:createdIndex|modifiedIndex|index)":\s*)(\d{16,})/g;
 
 function fieldsOf({ text }: Answer): JsonObject {
   try {
-    return objectIn(parseJson(text));
+    return objectIn(JSON.parse(text.replace(LONG_INDEX, '$1"$2"')));
   } catch (error) {
-    if (error instanceof TextError) return {};
+    if (error instanceof SyntaxError) return {};
     throw error;
   }
 }

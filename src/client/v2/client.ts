@@ -17,7 +17,7 @@ interface ClientOptions {
 const MAX_REDIRECTS = 10;
 
 const MAY_BE_APPLIED = {
-  cause: 'the change may have been applied, so it was not sent again',
+  cause: 'the change may have been applied',
   hint: 'check its result before you repeat it',
 };
 
@@ -54,8 +54,9 @@ export class V2Client {
   async send(request: V2Request, signal?: AbortSignal): Promise<Answer> {
     const { headerTimeoutMs, totalTimeoutMs } = this.#options;
     const extraMs = request.triesAll && headerTimeoutMs < Infinity ? headerTimeoutMs * this.#urls.length : 0;
-    const deadline = request.waits ? Deadline.never : Deadline.after(totalTimeoutMs + extraMs);
+    const deadline = request.watchSockets ? Deadline.never : Deadline.after(totalTimeoutMs + extraMs);
     const failures: EndpointFailure[] = [];
+    let isInDoubt = false;
     for (const url of this.#urls) {
       try {
         const answer = await this.sendTo(url, request, { totalTimeoutMs: deadline.remainingMs(), signal });
@@ -65,13 +66,13 @@ export class V2Client {
       } catch (error) {
         if (!(error instanceof EndpointFailure) || signal?.aborted) throw error;
         failures.push(error);
-        const isInDoubt = request.method !== 'GET' && error.progress === 'sent';
+        isInDoubt ||= request.method !== 'GET' && error.progress === 'sent';
         const all = new Unavailable(failures, isInDoubt ? [MAY_BE_APPLIED] : []);
         if (error.message === DEADLINE_EXCEEDED) throw new TimedOut(error.message, all.explanations);
-        if (isInDoubt) throw all;
+        if (isInDoubt && !request.isRepeatable) throw all;
       }
     }
-    throw new Unavailable(failures);
+    throw new Unavailable(failures, isInDoubt ? [MAY_BE_APPLIED] : []);
   }
 
   /**

@@ -1,4 +1,4 @@
-/** Sends one request to one URL, over a connection of its own. */
+/** Sends one request to one URL. Only a watch uses a connection more than once. */
 import { type IncomingHttpHeaders, type IncomingMessage, request as httpRequest } from 'node:http';
 import type { Socket } from 'node:net';
 import { childController, MAX_TIMER_MS, rawTextBytes, readLimited, utf8Decode } from '../../base/index.ts';
@@ -6,6 +6,7 @@ import { formatAddress } from '../../protocol/grpc/index.ts';
 import type { Credentials, Reach } from '../config.ts';
 import type { Endpoint } from '../endpoints/endpoints.ts';
 import { handshake, tlsOptionsOf, withSocket } from '../inspect/socket.ts';
+import { within } from '../pause.ts';
 import { EndpointFailure, type Progress } from './errors.ts';
 import { failureOf } from './failures.ts';
 import type { V2Request } from './request.ts';
@@ -36,6 +37,20 @@ const KEEP_ALIVE_MS = 30_000;
 
 /** @throws EndpointFailure; ClientError if a TLS file is unusable */
 export async function exchange(endpoint: Endpoint, request: V2Request, options: ExchangeOptions): Promise<Answer> {
+  const kept = request.watchSockets?.get(endpoint.text);
+  if (!kept?.writable) return exchangeOnNewSocket(endpoint, request, options);
+  const { signal, user } = options;
+  try {
+    return await within(answerOn(kept, endpoint, request, user), { ...(signal && { signal }) });
+  } catch (error) {
+    kept.destroy();
+    if (signal?.aborted) throw error;
+    // The server or a proxy may have closed the connection between two requests.
+    return exchangeOnNewSocket(endpoint, request, options);
+  }
+}
+
+async function exchangeOnNewSocket(endpoint: Endpoint, request: V2Request, options: ExchangeOptions): Promise<Answer> {
   // Unlike gRPC, Go's HTTP client does not send plain requests through HTTPS_PROXY.
   const reach = endpoint.secure ? options.reach : { ...options.reach, variables: undefined };
   const tls = endpoint.secure ? await tlsOptionsOf(endpoint, reach) : undefined;
@@ -46,18 +61,18 @@ export async function exchange(endpoint: Endpoint, request: V2Request, options: 
   const headerTimer = failAfter(options.headerTimeoutMs, `client: endpoint ${endpoint.text} exceeded header timeout`);
   const totalTimer = failAfter(options.totalTimeoutMs, DEADLINE_EXCEEDED);
   let progress: Progress = 'unconnected';
+  const { watchSockets } = request;
+  const use = async (plain: Socket): Promise<Answer> => {
+    progress = 'connected';
+    if (watchSockets) plain.setKeepAlive(true, KEEP_ALIVE_MS);
+    const socket = tls === undefined ? plain : await handshake(plain, endpoint, tls, ['http/1.1']);
+    progress = 'sent';
+    if (watchSockets) for (const timer of [headerTimer, totalTimer]) clearTimeout(timer);
+    watchSockets?.set(endpoint.text, socket);
+    return answerOn(socket, endpoint, request, options.user, () => clearTimeout(headerTimer));
+  };
   try {
-    return await withSocket(endpoint, reach, controller.signal, async (plain) => {
-      progress = 'connected';
-      if (request.waits) plain.setKeepAlive(true, KEEP_ALIVE_MS);
-      const socket = tls === undefined ? plain : await handshake(plain, endpoint, tls, ['http/1.1']);
-      progress = 'sent';
-      if (request.waits) for (const timer of [headerTimer, totalTimer]) clearTimeout(timer);
-      const response = await send(socket, endpoint, request, options.user);
-      clearTimeout(headerTimer);
-      const text = utf8Decode(await readLimited(response, ANSWER_LIMIT));
-      return { endpoint: endpoint.text, status: response.statusCode ?? 0, headers: response.headers, text };
-    });
+    return await withSocket(endpoint, reach, controller.signal, use, watchSockets !== undefined);
   } catch (error) {
     if (!controller.signal.aborted) throw failureOf(error, endpoint, progress, reach);
     const hint =
@@ -70,20 +85,22 @@ export async function exchange(endpoint: Endpoint, request: V2Request, options: 
   }
 }
 
-function send(
+async function answerOn(
   socket: Socket,
-  { address }: Endpoint,
-  { method, path, body }: V2Request,
+  { address, text: endpoint }: Endpoint,
+  { method, path, body, watchSockets }: V2Request,
   user: Credentials | undefined,
-): Promise<IncomingMessage> {
+  onHeaders?: () => void,
+): Promise<Answer> {
   // As in Go, `-u "$NAME:$PASSWORD"` with empty variables means the guest.
   const login = user?.name && Buffer.from(rawTextBytes(`${user.name}:${user.password}`)).toString('base64');
   const headers = {
     host: address.kind === 'tcp' ? formatAddress(address) : 'localhost',
+    ...(watchSockets && { connection: 'keep-alive' }),
     ...(login && { authorization: `Basic ${login}` }),
     ...(body && { 'content-type': body.type, 'content-length': Buffer.byteLength(body.text) }),
   };
-  return new Promise((resolve, reject) => {
+  const response = await new Promise<IncomingMessage>((resolve, reject) => {
     httpRequest({ method, path, headers, createConnection: () => socket })
       .on('response', resolve)
       .on('upgrade', () => reject(new Error('unexpected status code 101')))
@@ -91,4 +108,7 @@ function send(
       .on('error', reject)
       .end(body?.text);
   });
+  onHeaders?.();
+  const text = utf8Decode(await readLimited(response, ANSWER_LIMIT));
+  return { endpoint, status: response.statusCode ?? 0, headers: response.headers, text };
 }

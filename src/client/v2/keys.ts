@@ -1,3 +1,4 @@
+import type { Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { JsonValue } from '../../base/parse-json.ts';
 import { bodyOf, foreignAnswer, integerIn, listIn, objectIn, textIn } from './answers.ts';
@@ -60,11 +61,12 @@ export async function* watchKey(
   signal: AbortSignal,
 ): AsyncGenerator<KeyEvent> {
   let waitIndex = afterIndex > 0n ? afterIndex + 1n : 0n;
+  const watchSockets = new Map<string, Socket>();
   try {
     while (!signal.aborted) {
       const path = keyPath(key, { wait: true, waitIndex, recursive });
       const nextTryMs = performance.now() + EMPTY_ANSWER_PAUSE_MS;
-      const answer = await client.send({ method: 'GET', path, waits: true }, signal);
+      const answer = await client.send({ method: 'GET', path, watchSockets }, signal);
       if (answer.status === 200 && answer.text === '') {
         await sleep(Math.max(0, nextTryMs - performance.now()));
         continue;
@@ -75,6 +77,8 @@ export async function* watchKey(
     }
   } catch (error) {
     if (!signal.aborted) throw error;
+  } finally {
+    for (const socket of watchSockets.values()) socket.destroy();
   }
 }
 

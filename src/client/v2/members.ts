@@ -46,7 +46,8 @@ export const membersApi = (client: V2Client) => ({
     withStatus(answer, [204], [404, 409].includes(answer.status));
   },
   async remove(id: string): Promise<void> {
-    withStatus(await client.send({ method: 'DELETE', path: pathBelow(MEMBERS, id) }), [204, 410]);
+    // A member may stop before it answers for its own removal. The next member then answers with 410.
+    withStatus(await client.send({ method: 'DELETE', path: pathBelow(MEMBERS, id), isRepeatable: true }), [204, 410]);
   },
 });
 

@@ -1,5 +1,5 @@
 /** Describes requests, and encodes their paths and forms. */
-import { posix } from 'node:path';
+import type { Socket } from 'node:net';
 import { formatJson, type JsonInput, quote, rawTextBytes } from '../../base/index.ts';
 import { V2Error } from './errors.ts';
 
@@ -8,10 +8,16 @@ export interface V2Request {
   /** The encoded path with its query. */
   readonly path: string;
   readonly body?: { readonly type: string; readonly text: string };
-  /** The server answers only when a key changes, so no timeout applies once the request is sent. */
-  readonly waits?: boolean;
+  /**
+   * Set for the requests of a watch, which closes these sockets when it ends. A watch has one request for each event, and
+   * would fall behind with a handshake for each. The server answers only when a key changes, so no timeout applies once
+   * the request is sent.
+   */
+  readonly watchSockets?: Map<string, Socket>;
   /** Every endpoint is tried, however long the earlier endpoints have taken. */
   readonly triesAll?: boolean;
+  /** The change has no further effect if it is applied twice, so it may go to the next endpoint after any failure. */
+  readonly isRepeatable?: boolean;
 }
 
 /** The fields of a query or a form. Undefined fields are left out. */
@@ -30,8 +36,18 @@ export const encodeFields = (fields: Fields): string =>
     .map((name) => `${name}=${escaped(String(fields[name]), /[^\w.~ -]/g).replaceAll(' ', '+')}`)
     .join('&');
 
-/** Resolves `.`, `..` and repeated slashes. The result begins with a slash, and keeps a trailing slash. */
-export const canonicalPath = (path: string): string => posix.normalize(`/${path}`);
+/**
+ * Resolves `.`, `..` and repeated slashes. The result begins with a slash, and keeps a trailing slash. Bun's
+ * `posix.normalize` would replace the bytes that are not UTF-8.
+ */
+export function canonicalPath(path: string): string {
+  const names: string[] = [];
+  for (const name of path.split('/')) {
+    if (name === '..') names.pop();
+    else if (name !== '' && name !== '.') names.push(name);
+  }
+  return `/${names.join('/')}${names.length > 0 && path.endsWith('/') ? '/' : ''}`;
+}
 
 /**
  * Returns the encoded path of a key, a member, a user or a role.

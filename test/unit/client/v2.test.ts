@@ -1,9 +1,14 @@
 import { once } from 'node:events';
 import { createServer } from 'node:https';
+import type { Socket } from 'node:net';
+import { posix } from 'node:path';
+import * as fc from 'fast-check';
 import { expect, it, onTestFinished } from 'vitest';
 import { usersApi } from '../../../src/client/v2/auth.ts';
 import { V2Client } from '../../../src/client/v2/client.ts';
+import { requestKey, watchKey } from '../../../src/client/v2/keys.ts';
 import { membersApi } from '../../../src/client/v2/members.ts';
+import { canonicalPath } from '../../../src/client/v2/request.ts';
 import { serveHttp } from '../../support/servers/http-server.ts';
 import { issueAuthority } from '../../support/pki.ts';
 import { portOf } from '../../support/servers/ports.ts';
@@ -39,4 +44,30 @@ it('a v2 member list without IDs is an error, and so is a removal that etcd refu
   await expect(membersApi(await answering(200, '{"members":[{"name":"a"}]}')).list()).rejects.toThrow();
   await expect(membersApi(await answering(404)).remove('1')).rejects.toThrow('404');
   await expect(membersApi(await answering(410)).remove('1')).resolves.toBeUndefined();
+});
+
+it('a v2 watch keeps its connection, replaces a connection that was cut, and closes it at the end', async () => {
+  const sockets: Socket[] = [];
+  const { url } = await serveHttp(({ path }, response) => {
+    if (sockets.push(response.socket!) === 3) return void response.destroy();
+    const modifiedIndex = Number(/waitIndex=(\d+)/.exec(path)?.[1]);
+    return { status: 200, body: JSON.stringify({ action: 'set', node: { modifiedIndex } }) };
+  });
+  const indexes: bigint[] = [];
+  const events = watchKey(clientOf(url), 'k', { afterIndex: 1n, recursive: false }, new AbortController().signal);
+  for await (const { node } of events) if (indexes.push(node.modifiedIndex) === 4) break;
+  expect(indexes).toEqual([2n, 3n, 4n, 5n]);
+  expect(sockets.map((socket) => sockets.indexOf(socket))).toEqual([0, 0, 0, 3, 3]);
+  await once(sockets[4]!, 'close');
+});
+
+it('a v2 value that looks like a long index stays as it is', async () => {
+  const value = '{"index":12345678901234567890}';
+  const client = await answering(200, JSON.stringify({ action: 'get', node: { value } }));
+  expect((await requestKey(client, 'GET', 'k', {})).node.value).toBe(value);
+});
+
+it('a v2 path is resolved as by posix.normalize', () => {
+  const paths = fc.array(fc.constantFrom('/', '.', '..', 'a', '\udcff')).map((parts) => parts.join(''));
+  fc.assert(fc.property(paths, (path) => canonicalPath(path) === posix.normalize(`/${path}`)));
 });

@@ -20,22 +20,28 @@ const conditions = (value: string, index: bigint): Fields => ({
   prevIndex: BigInt.asUintN(64, index) || undefined,
 });
 
-function change(call: Call, method: 'PUT' | 'POST' | 'DELETE', query: Fields, form?: Fields): Promise<void> {
+function change(
+  call: Call,
+  method: 'PUT' | 'POST' | 'DELETE',
+  query: Fields,
+  form?: () => Promise<Fields>,
+): Promise<void> {
   const key = keyOf(call);
   return withKeys(call, true, async (client) => {
-    const event = await requestKey(client, method, key, query, form);
+    const event = await requestKey(client, method, key, query, await form?.());
     const isForDirectory = method === 'DELETE' ? event.node.dir : query['dir'];
     if (!isForDirectory || call.globals.output !== 'simple') printEvent(call, event);
   });
 }
 
-async function writeValue(call: CallWithTtl, method: 'PUT' | 'POST', query: Fields): Promise<void> {
-  const { io, args } = call;
-  if (args.length === 0) throw missingArgument(io, 'key');
-  const value = args[1] ?? rawText(await readLimited(io.stdin, inputLimits.value));
-  if (args.length === 1 && value === '') throw missingArgument(io, 'value');
-  await change(call, method, query, { value, ...ttlOf(call) });
-}
+/** As in Go, the value is read after the client is set up, because stdin may begin with the password. */
+const writeValue = (call: CallWithTtl, method: 'PUT' | 'POST', query: Fields): Promise<void> =>
+  change(call, method, query, async () => {
+    const { io, args } = call;
+    const value = args[1] ?? rawText(await readLimited(io.stdin, inputLimits.value));
+    if (args.length === 1 && value === '') throw missingArgument(io, 'value');
+    return { value, ...ttlOf(call) };
+  });
 
 /** @param prevExist whether the directory must exist, or must not. Undefined accepts both. */
 const directoryCommand = (summary: string, prevExist: boolean | undefined) =>
@@ -43,7 +49,7 @@ const directoryCommand = (summary: string, prevExist: boolean | undefined) =>
     summary,
     usage: '<key>',
     flags: { ttl },
-    run: (call) => change(call, 'PUT', { dir: true, prevExist }, ttlOf(call)),
+    run: (call) => change(call, 'PUT', { dir: true, prevExist }, async () => ttlOf(call)),
   });
 
 const descendants = ({ nodes }: KeyNode): KeyNode[] =>

@@ -53,7 +53,9 @@ async function runFor(
   };
   // Node's own error for a zero byte would quote the value.
   if ((node.key + node.value).includes('\0')) return watching.abort(`fork/exec ${command[0]}: invalid argument`);
-  const problem = await io.runChild(command, { env }).then(({ startError }) => startError, messageOf);
+  const problem = await io
+    .runChild(command, { env, ignoresExit: true })
+    .then(({ startError }) => startError, messageOf);
   if (problem !== undefined) watching.abort(problem);
 }
 

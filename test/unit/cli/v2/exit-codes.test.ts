@@ -1,5 +1,5 @@
 /** The exit codes by which old scripts decide, in states that the recorded exchanges do not have. */
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { runCli } from '../../../support/cli.ts';
 import { serveHttp } from '../../../support/servers/http-server.ts';
 
@@ -35,4 +35,11 @@ it.each([
   const runChild = async () => ({ code: -1, startError: 'not found' });
   const run = await runCli([...at(url), 'exec-watch', 'k', '--', 'reload'], undefined, { runChild });
   expect(run).toMatchObject({ code: 1, err: `${message}\n` });
+});
+
+it('exec-watch does not ask for the exit status, which would take a thread for each event', async () => {
+  const { url } = await answering({ action: 'set', node: { key: '/k', value: 'v', modifiedIndex: 1 } });
+  const runChild = vi.fn(async () => ({ code: -1, startError: 'not found' }));
+  await runCli([...at(url), 'exec-watch', 'k', '--', 'reload'], undefined, { runChild });
+  expect(runChild).toHaveBeenCalledWith(['reload'], expect.objectContaining({ ignoresExit: true }));
 });

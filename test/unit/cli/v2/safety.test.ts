@@ -80,6 +80,16 @@ describe('the requests of v2', () => {
     expect(await at(urls, 'get k')).toMatchObject({ code: 0, out: 'v\n' });
   });
 
+  it('member remove asks the next member if the first member stops before it answers', async () => {
+    const members = { status: 200, body: '{"id":"1","members":[{"id":"1"}]}' };
+    const answering = (status: number) =>
+      serveHttp(({ method }) => (method === 'GET' ? members : { status, body: '' }));
+    const [removed, other] = [await answering(500), await answering(410)];
+    expect(await at(`${removed.url},${other.url}`, 'member remove 1')).toMatchObject({ code: 0, err: '' });
+    const { code, err } = await at(`${removed.url},http://127.0.0.1:1`, 'member remove 1');
+    expect([code, err]).toEqual([1, expect.stringContaining('may have been applied')]);
+  });
+
   it('a change goes only to the first member that has a leader', async () => {
     const isolated = await serveHttp(({ path }) => (path === LEADER_PATH ? { status: 503, body: '' } : KEY));
     const good = await serveHttp(({ path }) => (path === LEADER_PATH ? LEADER : KEY));
@@ -201,6 +211,13 @@ describe('a protected context and v2', () => {
     });
     expect([out, seen]).toEqual(['v\n', []]);
   });
+});
+
+it("v2's set asks for the password before it looks for the value on stdin", async () => {
+  const { err, io } = await runCli('--no-sync -C http://127.0.0.1:1 -u root set k'.split(' '), undefined, {
+    secrets: ['p'],
+  });
+  expect([io.prompts, err]).toEqual([['Password: '], expect.stringContaining('value required')]);
 });
 
 it("v2's prompts trim a password, and a refused login is repeated with the password as it was typed", async () => {
