@@ -7,6 +7,7 @@ import { CliError } from '../../errors/errors.ts';
 import { ExitCode } from '../../errors/exit-codes.ts';
 import type { Io } from '../../io/io.ts';
 import type { Notices } from '../../io/notices.ts';
+import { hasTrait } from '../../io/release-traits.ts';
 import type { Printer } from '../../printers/printer.ts';
 import { LiveContext, type OpenClient, openRealClient } from '../live-context.ts';
 import type { CommandLine } from './command-line.ts';
@@ -41,7 +42,8 @@ export async function resolveTarget(
     beforeLoginPrompt: async () => command.readsBeforeLogin?.(io, line.options),
   };
   let settings = await (await loadResolver()).resolveSettings(io, notices, source, typed);
-  if (io.env['ETCDCTL_API'] === '2') refuseDroppedEndpoint(io, line, settings);
+  const api = io.env['ETCDCTL_API'];
+  if (api === '2' || (api !== '3' && hasTrait(io.replaces, 'defaultsToV2'))) refuseDroppedEndpoint(io, line, settings);
   const check = command.checksHealth?.(line.options);
   if (check !== undefined)
     settings = (await import('./unchecked-endpoints.ts')).withAllEndpoints(io, line, settings, check);
@@ -53,7 +55,7 @@ function useOf({ command, mutation }: CommandLine): SettingsSource['use'] {
   return command.savesData === true ? 'save' : 'read';
 }
 
-/** A script with ETCDCTL_API=2 has named its cluster in a variable that v3 does not read. Another cluster may be at the default. */
+/** A script for v2 has named its cluster in a variable that v3 does not read. Another cluster may be at the default. */
 function refuseDroppedEndpoint(
   { env }: Io,
   { set, flags }: CommandLine,

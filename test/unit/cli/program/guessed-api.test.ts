@@ -83,3 +83,15 @@ it.each([
   const { code, configs } = await runCli(['del', 'k', ...flags], client, { env: { ETCDCTL_API: '2', ...env } });
   expect([code, configs.length]).toEqual(runs ? [0, 1] : [1, 0]);
 });
+
+it.each([
+  [{}, false],
+  [{ ETCDCTL_API: '3' }, true],
+])(
+  'on a host that replaces 3.3, with ETCDCTL_PEERS and %j, a flag of v3 reaches the default endpoint: %s',
+  async (api, runs) => {
+    const env = { ...OLD, ETCDCTL_PEERS: 'http://127.0.0.1:1', ...api };
+    const { code, configs } = await runCli(['get', 'k', '--prefix'], new KeyStore().client, { env });
+    expect([code, configs.length]).toEqual(runs ? [0, 1] : [1, 0]);
+  },
+);
