@@ -77,6 +77,11 @@ const reasons = [
     /context.*(does not exist|not found|not set)|loading config|^error: stat /,
     'check --kube-context and --kubeconfig',
   ],
+  [
+    'config',
+    /connection to the server localhost:8080 was refused/,
+    'kubectl uses this address if it has no kubeconfig or no current context: set KUBECONFIG, or check --kubeconfig and --kube-context',
+  ],
   ['node', /socat not found/, "install socat on the pod's node: its container runtime needs it to forward ports"],
   [
     'pod',
@@ -114,9 +119,9 @@ function essenceOf(stderr: string): string {
   const [, port, cause] = /error forwarding port (\d+).*: ([^:"\n]+)/.exec(stderr) ?? [];
   if (cause !== undefined) return `lost connection to pod: port ${port}: ${cause.trim()}`;
   const lines = withoutLogLines(stderr);
-  // After the error for a missing login plugin, kubectl prints several paragraphs of help, which are dropped.
-  const missingPlugin = lines.find((line) => /getting credentials: exec: executable \S+ not found/.test(line));
-  return missingPlugin ?? (lines.slice(-3).join('; ') || 'ended without a message');
+  // After the error for a missing login plugin or an unknown flag, kubectl prints paragraphs of help, which are dropped.
+  const first = lines.find((line) => /getting credentials: exec: executable \S+ not found|unknown flag: /.test(line));
+  return first ?? (lines.slice(-3).join('; ') || 'ended without a message');
 }
 
 /**

@@ -19,6 +19,11 @@ const MAX_STDERR_LENGTH = 16_384;
  * garbage collection takes a sixth of kubectl's start-up time. A GOGC that the user has set takes precedence.
  */
 const GO_VARIABLES = { GOGC: '400' };
+/**
+ * Before 1.23, kubectl only logs a failed port-forward and keeps listening, even if the pod's sandbox is gone for good.
+ * Each container runtime has its own words for that, so every failure counts, except the loss of a single connection.
+ */
+const BROKEN_FORWARD = /error forwarding port (?!.*(broken pipe|reset by peer|EOF|closed network connection)).*\n/i;
 
 interface Running {
   /** Resolves when kubectl has ended; to undefined if it succeeded. */
@@ -178,8 +183,8 @@ function observe(child: ChildProcess, onOutput: (chunk: Buffer) => void): Runnin
   child.stdout?.on('data', onOutput);
   child.stderr?.on('data', (chunk: Buffer) => {
     stderr = (stderr + chunk.toString()).slice(-MAX_STDERR_LENGTH);
-    // Before 1.23, kubectl only logs a failed port-forward and keeps listening.
-    if (/error forwarding port .*(socat not found|connection refused).*\n/i.test(stderr)) stop(stderr);
+    const [brokenForward] = BROKEN_FORWARD.exec(stderr) ?? [];
+    if (brokenForward !== undefined) stop(brokenForward);
   });
   child.on('error', ({ code }: NodeJS.ErrnoException) =>
     end(new KubectlError(`cannot be started: ${code === 'ENOENT' ? 'not found' : code}`)),

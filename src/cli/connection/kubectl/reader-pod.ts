@@ -47,9 +47,7 @@ export async function readFromNode(
   paths: readonly string[],
 ): Promise<Buffer[] | undefined> {
   const name = `etcdctl-certificates-${randomBytes(4).toString('hex')}`;
-  const deletion = ['delete', 'pod', name, '--ignore-not-found', '--wait=false'];
-  // Tries the deletion first, so that a missing permission to delete pods is noticed before a pod is created.
-  await kubectl.output(...deletion);
+  const deletion = await triedDeletion(kubectl, name);
   const read = async (signal: AbortSignal): Promise<Buffer[] | undefined> => {
     if (!(await hasStarted(kubectl, name, signal))) return undefined;
     const contents = await Promise.all(paths.map((path) => readFromPod(kubectl, { name, container: CONTAINER }, path)));
@@ -67,6 +65,20 @@ export async function readFromNode(
       await remove(kubectl, name, deletion).finally(cancel);
     }
   });
+}
+
+/** Returns the arguments that delete a pod. They are tried before the pod exists, so that a missing permission is noticed. */
+async function triedDeletion(kubectl: Kubectl, name: string): Promise<string[]> {
+  const deletion = ['delete', 'pod', name, '--ignore-not-found', '--wait=false'];
+  try {
+    // A kuberc can make kubectl ask. A kubectl without this flag never asks.
+    await kubectl.output(...deletion, '--interactive=false');
+    return [...deletion, '--interactive=false'];
+  } catch (error) {
+    if (!messageOf(error).includes('unknown flag: --interactive')) throw error;
+    await kubectl.output(...deletion);
+    return deletion;
+  }
 }
 
 const manifest = (name: string, nodeName: string, image: string, paths: readonly string[]): JsonObject => ({

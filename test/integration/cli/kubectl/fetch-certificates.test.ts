@@ -153,6 +153,15 @@ it.each<[string, string[], Partial<Script>, string, number]>([
   expect([created().length, existsSync(join(home, '.config'))]).toEqual([count, false]);
 });
 
+it.each(['default', 'unknown'] as const)(
+  '--fetch-certificates removes its pod if the flag --interactive of kubectl delete is %s',
+  async (interactive) => {
+    script({ interactive });
+    expect(await etcdctl(add)).toMatchObject({ code: 0 });
+    expect(readdirSync(join(home, 'running'))).toEqual([]);
+  },
+);
+
 it('--fetch-certificates prints how to remove a pod that it cannot delete', async () => {
   script({ isDeleteFailing: true });
   const { code, err } = await etcdctl(add);

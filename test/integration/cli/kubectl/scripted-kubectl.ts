@@ -26,6 +26,8 @@ export interface Script {
   readonly createMs?: number;
   /** Whether deleting a created pod fails. */
   readonly isDeleteFailing?: boolean;
+  /** Whether `delete` asks by default, as with a kuberc, or lacks `--interactive`, as in kubectl 1.16. */
+  readonly interactive?: 'default' | 'unknown';
 }
 
 const home = homedir();
@@ -75,6 +77,10 @@ function statusOf(image: string): object {
 
 function output([verb, what = '', name = '']: readonly string[]): string | Buffer {
   if (verb === 'run') create();
+  const declines = args.includes('--interactive=false');
+  if (declines && script.interactive === 'unknown')
+    fail('Error: unknown flag: --interactive\n\nExamples:\na\nUsage:\nb');
+  if (verb === 'delete' && !declines && script.interactive === 'default') return 'deletion is cancelled';
   if (verb === 'delete' && script.isDeleteFailing && imageOf(name)) fail('etcdserver: request timed out');
   if (verb === 'delete') rmSync(`${home}/running/${name}`, { force: true });
   if (verb === 'run' || verb === 'delete') return '';

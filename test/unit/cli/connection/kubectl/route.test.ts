@@ -159,6 +159,27 @@ describe('kubectl', () => {
   });
 
   it.each([
+    'container not running (3f1c)',
+    'Error: No such container: 3f1c',
+    'failed to find sandbox "3f1c" in store: does not exist',
+  ])('a port-forward survives the loss of a connection, and is stopped after "%s"', async (cause) => {
+    const log = (text: string): string =>
+      `echo 'E0101 error forwarding port 2379 to pod a, uid : ${text}' >&2; sleep 0.1`;
+    const lost = log('exit status 1: socat[7] E write(5, 0x1, 9): Broken pipe');
+    const kubectl = kubectlOf(`echo '127.0.0.1:1 -> 2379'; sleep 0.1; ${lost}; ${log(cause)}; exec sleep 60`);
+    const ended = await (await kubectl.forward('a', 2379)).ended;
+    expect([ended.reason, ended.message]).toEqual(['pod', expect.stringContaining(cause.split(': ').at(-1)!)]);
+  });
+
+  it.each([
+    ['localhost:8080', 'has no kubeconfig'],
+    ['192.0.2.10:6443', 'the API server is unreachable'],
+  ])('a refused connection of kubectl to %s gets the hint "%s"', (server, hint) => {
+    const message = `The connection to the server ${server} was refused - did you specify the right host or port?`;
+    expect(new KubectlError(message).hint).toContain(hint);
+  });
+
+  it.each([
     ['exec: executable kubelogin not found\n\nIt looks like\na\nb\nc', 'install the login plugin'],
     ['exec plugin cannot support interactive mode: standard input is not a terminal', 'needs a terminal'],
     ['exec: executable kubelogin failed with exit code 1', 'log in again'],
