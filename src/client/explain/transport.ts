@@ -98,8 +98,8 @@ function explainHttp2(endpoint: Endpoint, failure: TransportFailure, situation: 
           hint: 'if it is a proxy or a load balancer, check that etcd is running behind it',
         };
       return {
-        cause: 'the server does not answer in plaintext HTTP/2: it probably wants TLS (or is not etcd)',
-        hint: 'use https:// in --endpoints, with --cacert=FILE, and --cert=FILE and --key=FILE if it asks for a client certificate',
+        cause: 'the server does not answer in plaintext HTTP/2: it wants TLS, is restarting, or is not etcd',
+        hint: 'if this lasts, use https:// in --endpoints, with --cacert=FILE, and --cert=FILE and --key=FILE if it asks for a client certificate',
       };
     case OwnFailureCode.ClosedBeforeSettings:
       return explainTls(endpoint, failure, situation);

@@ -132,7 +132,7 @@ it('a call that waits for its first connection emits a warning with the cause', 
   onTestFinished(() => warn.mockRestore());
   const etcd = await open({ endpoints: cluster.endpoints[0]!.replace('https:', 'http:') });
   etcd.lock('a').catch(() => undefined);
-  await eventually(() => expect(String(warn.mock.lastCall?.[0])).toMatch(/still waiting for etcd.*probably wants TLS/));
+  await eventually(() => expect(String(warn.mock.lastCall?.[0])).toMatch(/still waiting for etcd.*it wants TLS/));
 });
 
 it('an open watch emits a warning when the server restarts with a certificate from another CA', async () => {

@@ -223,7 +223,7 @@ describeEtcd('TLS', (release) => {
     );
     const expired = { ...trusted, certFile: `${directory}/expired.crt`, keyFile: `${directory}/expired.key` };
     expect(await told(endpoint, expired)).toMatch(/rejected the client certificate .*expired.crt/);
-    expect(await told(`http://${endpoint}`, trusted)).toMatch(/it probably wants TLS/);
+    expect(await told(`http://${endpoint}`, trusted)).toMatch(/it wants TLS/);
   });
 
   it('connecting with TLS to a plaintext server fails with an explanation', async () => {

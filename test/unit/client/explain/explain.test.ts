@@ -50,7 +50,7 @@ describe('a connection that cannot be made', () => {
     ['connect', 'ENOENT', /there is no such socket/, /is etcd running\?/],
     ['connect', 'EACCES', /permission denied to connect to the socket/, /user/],
     ['connect', 'EWEIRD', /cannot connect: a message/, /--endpoints/],
-    ['http2', 'NOT_HTTP2', /does not answer in plaintext HTTP\/2: it probably wants TLS/, /https:\/\/.*--cacert/],
+    ['http2', 'NOT_HTTP2', /does not answer in plaintext HTTP\/2: it wants TLS, is restarting/, /https:\/\/.*--cacert/],
     ['http2', 'NO_ANSWER', /accepted, but the server sends nothing/, /--endpoints/],
     ['http2', 'ETIMEDOUT', /accepted, but the server sends nothing/, /--endpoints/],
     [

@@ -191,7 +191,7 @@ describe('the wrong protocol', () => {
     const endpoint = `http://${await secureServer()}`;
     const [cause, hint] = await trouble(endpoint);
     expect(cause).toBe(
-      `${endpoint}: the server does not answer in plaintext HTTP/2: it probably wants TLS (or is not etcd)`,
+      `${endpoint}: the server does not answer in plaintext HTTP/2: it wants TLS, is restarting, or is not etcd`,
     );
     expect(hint).toMatch(/https:\/\/.*--cacert/);
   });
