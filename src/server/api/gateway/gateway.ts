@@ -91,8 +91,12 @@ export class Gateway {
   /** Writes each response as one line. An error after the first response is also written as a line. */
   async #stream(route: GatewayRoute, request: GatewayRequest, reply: GatewayReply): Promise<void> {
     const call = this.#channel.open(route.method, optionsOf(request));
-    const sent = sendAll(call, route, request);
-    sent.catch(() => undefined); // The failure is reported below, when the responses have ended.
+    // The end of the responses does not wait for the end of the requests, which a WebSocket never sends.
+    let sendFailure: unknown;
+    sendAll(call, route, request).catch((error: unknown) => {
+      sendFailure = error;
+      if (error instanceof TextError) call.cancel();
+    });
     let hasBegun = false;
     try {
       for await (const response of call) {
@@ -100,12 +104,9 @@ export class Gateway {
         hasBegun = true;
         await reply.write(`{"result":${messageToJson(route.response, response)}}\n`);
       }
-      await sent;
+      if (sendFailure !== undefined) throw sendFailure;
     } catch (error) {
-      const cause = await sent.then(
-        () => error,
-        (failure: unknown) => failure,
-      );
+      const cause = sendFailure ?? error;
       if (!hasBegun) throw cause;
       const { code, text } = reasonOf(cause);
       await reply.write(`{"error":${errorJson(code, text)}}\n`);
@@ -130,11 +131,9 @@ async function sendAll(call: Call<object, object>, route: GatewayRoute, { body }
     // request body has ended, because an HTTP client cannot keep the body open.
     if (!route.method.path.endsWith('/Watch')) call.end();
   } catch (error) {
-    if (!(error instanceof TextError)) throw error;
+    if (!(error instanceof TextError) || count === 0) throw error;
     // The requests that came before the invalid JSON have already been forwarded, so let the service answer them.
-    if (count > 0) return call.end();
-    call.cancel();
-    throw error;
+    call.end();
   }
 }
 
