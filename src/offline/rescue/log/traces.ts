@@ -4,12 +4,12 @@
  * back. The test needs neither the revisions of entries nor an earlier state, so it also works on a partial log and on
  * transactions.
  */
-import { equalBytes, rangeContains } from '../../../base/index.ts';
-import type { Compare, PutRequest, RequestOp } from '../../../protocol/wire/index.ts';
+import { equalBytes, groupBy } from '../../../base/index.ts';
+import type { Compare, PutRequest, RequestOp, TxnRequest } from '../../../protocol/wire/index.ts';
 import { max } from '../ranges.ts';
 import { Flag, type Records, type Row } from '../records.ts';
 import { type Admission, liftsRestriction } from './admission.ts';
-import { ABSENT, allHold, holds, type KeyState, requiredRevision, stateOf } from './compare.ts';
+import { ABSENT, allHold, holds, requiredRevision, stateOf } from './compare.ts';
 import { type LogEntry, operationsOf, requestOps } from './requests.ts';
 
 /** A log entry, and the number of entries up to that entry that may have created a revision. */
@@ -67,6 +67,15 @@ export interface Trace {
   replacedAt: bigint;
 }
 
+/** What an entry requires before one of its puts is applied. */
+interface PutGuard {
+  /** The comparisons of the put's own key that must hold. */
+  readonly conditions: readonly Compare[];
+  /** Whether the put is the only way in which its entry can create a revision. */
+  readonly isOnlyOutcome: boolean;
+  readonly entryCompares: boolean;
+}
+
 export class Traces {
   /** The log's evidence about each key, by key id. It has only the keys that the log writes. */
   readonly byKey = new Map<number, Trace>();
@@ -97,32 +106,42 @@ export class Traces {
   take(entry: LogEntry): void {
     if (entry.index !== this.position.index + 1n) this.skipTo(entry.index - 1n);
     const { lease_revoke: revoke } = entry.request ?? {};
-    const { puts, deletes } = operationsOf(entry);
+    const { puts, deletes, compares } = operationsOf(entry);
     const mayWrite = puts.length + deletes.length > 0 || revoke !== undefined;
     this.position = { index: entry.index, writes: this.position.writes + Number(mayWrite) };
     this.takeLater(entry);
     const leaseExists = revoke && this.#admission.leaseExists(revoke.ID);
     const isAdmitted = this.#admission.take(entry);
     if (revoke) this.#revoke(revoke.ID, isAdmitted, leaseExists !== undefined);
-    const ops = requestOps(entry);
-    const check = (id: number, key: Uint8Array): void => {
+    const changed = isAdmitted ? this.#changedBy(requestOps(entry)) : undefined;
+    const check = (id: number): void => {
       const trace = this.#trace(id);
-      if (!isAdmitted || !this.#changes(ops, key, trace.row)) return;
+      if (!changed?.has(id)) return;
       this.#refute(trace);
       if (entry.kind === 'txn') return;
       trace.replacedAt = entry.index;
       trace.mayKeepValue = false;
     };
-    for (const { key } of puts) check(this.#records.idOf(key), key);
+    for (const { key } of puts) check(this.#records.idOf(key));
     // A deletion may also explain why the database lacks a key. For example, a transaction may create the key in one
     // branch and delete it in the other branch.
     for (const { key, range_end } of deletes) {
       this.#records.eachIdIn(key, range_end, (id) => {
-        if (this.#row(id) !== undefined) check(id, this.#records.keyOf(id));
+        if (this.#row(id) !== undefined) check(id);
         else if (this.byKey.has(id)) mayBeDeleted(this.#trace(id));
       });
     }
-    for (const [place, put] of puts.entries()) this.#put(entry, put, place);
+    const { txn, put: plainPut } = entry.request ?? {};
+    const successPuts = new Set(txn?.success.map((op) => op.request_put));
+    const onlyReadsOtherwise = txn?.failure.every((op) => op.request_range) === true;
+    const comparesOf = comparesByKey(txn?.compare ?? []);
+    for (const [place, put] of puts.entries()) {
+      this.#put(put, place, {
+        conditions: successPuts.has(put) ? comparesOf(put.key) : [],
+        isOnlyOutcome: plainPut !== undefined || (successPuts.has(put) && onlyReadsOtherwise),
+        entryCompares: compares.length > 0,
+      });
+    }
   }
 
   /** Processes a log entry only for what it reveals about earlier requests: whether etcd may have rejected them. */
@@ -203,16 +222,12 @@ export class Traces {
     }
   }
 
-  #put(entry: LogEntry, put: PutRequest, place: number): void {
-    const { request } = entry;
+  #put(put: PutRequest, place: number, { conditions, isOnlyOutcome, entryCompares }: PutGuard): void {
     const id = this.#records.idOf(put.key);
     const trace = this.#trace(id);
     if (put.lease !== 0n) this.#attach(put.lease, id);
-    const txn = request?.txn?.success.some((op) => op.request_put === put) ? request.txn : undefined;
-    const conditions = txn?.compare ?? [];
-    const requiresKey = conditions.some((each) => requiredRevision(each) && equalBytes(each.key, put.key));
+    const requiresKey = conditions.some((each) => requiredRevision(each));
     if (trace.row === undefined) {
-      const isOnlyOutcome = request?.put !== undefined || txn?.failure.every((op) => op.request_range) === true;
       // Do not count a put with `ignore_lease`. The key may keep a lease that the log does not show, and may have
       // expired with that lease.
       if (isOnlyOutcome && !put.ignore_lease) (trace.puts ??= []).push(this.position);
@@ -230,7 +245,7 @@ export class Traces {
     if (equalBytes(record.value, put.value)) {
       trace.isRefuted = false;
       trace.isRepeated = trace.lastEqualIndex !== undefined;
-      trace.hasPlainEqual ||= requiresKey || operationsOf(entry).compares.length === 0;
+      trace.hasPlainEqual ||= requiresKey || !entryCompares;
       if (requiresKey && trace.hasOtherUpdate) trace.equalUpdate = this.position;
       trace.lastEqualIndex = this.position.index;
       trace.firstEqual ??= this.position;
@@ -243,20 +258,32 @@ export class Traces {
       trace.closest = { ...this.position, put: place, differentBytes, isUpdate: requiresKey };
   }
 
-  /**
-   * Whether the operations are certain to change a key whose current record is `row` (undefined if it has no record).
-   */
-  #changes(ops: readonly RequestOp[], key: Uint8Array, row: Row | undefined): boolean {
-    if (ops.some((op) => !op.request_txn && this.#admission.mayFail(op))) return false;
-    return ops.some(({ request_put: put, request_delete_range: deletion, request_txn: txn }) => {
-      if (put) return equalBytes(put.key, key);
-      if (deletion) return row !== undefined && rangeContains(deletion, key);
-      if (!txn) return false;
+  /** Returns the ids of the keys that the operations are certain to change, if each key is in the state that the database shows. */
+  #changedBy(ops: readonly RequestOp[]): Set<number> {
+    const ids = new Set<number>();
+    if (ops.some((op) => !op.request_txn && this.#admission.mayFail(op))) return ids;
+    for (const { request_put: put, request_delete_range: deletion, request_txn: txn } of ops) {
+      if (put) ids.add(this.#records.idOf(put.key));
+      else if (deletion)
+        this.#records.eachIdIn(deletion.key, deletion.range_end, (id) => {
+          if (this.#row(id) !== undefined) ids.add(id);
+        });
+      else if (txn) for (const id of this.#changedByTxn(txn)) ids.add(id);
+    }
+    return ids;
+  }
+
+  #changedByTxn({ compare, success, failure }: TxnRequest): number[] {
+    const changedIn = (branch: readonly RequestOp[]): Set<number> =>
+      branch.some((op) => this.#admission.mayFail(op)) ? new Set() : this.#changedBy(branch);
+    const [onSuccess, onFailure, comparesOf] = [changedIn(success), changedIn(failure), comparesByKey(compare)];
+    return [...onSuccess, ...onFailure].filter((id) => {
+      const row = this.#row(id);
       const state = row === undefined ? ABSENT : stateOf(this.#records.read(row));
-      const isSuccess = allHold(txn.compare.map((compare) => holdsFor(compare, key, state)));
-      const branches = isSuccess === undefined ? [txn.success, txn.failure] : [isSuccess ? txn.success : txn.failure];
-      const mayFail = (branch: RequestOp[]): boolean => branch.some((op) => this.#admission.mayFail(op));
-      return branches.every((branch) => !mayFail(branch) && this.#changes(branch, key, row));
+      const own = comparesOf(this.#records.keyOf(id));
+      const othersHold = own.length === compare.length ? true : undefined;
+      const isSuccess = allHold([othersHold, ...own.map((each) => holds(each, state))]);
+      return (isSuccess === false || onSuccess.has(id)) && (isSuccess === true || onFailure.has(id));
     });
   }
 }
@@ -266,12 +293,17 @@ function mayBeDeleted(trace: Trace): void {
   trace.puts = undefined;
 }
 
-const holdsFor = (compare: Compare, key: Uint8Array, state: KeyState): boolean | undefined =>
-  compare.range_end.length === 0 && equalBytes(compare.key, key) ? holds(compare, state) : undefined;
+/** Returns a look-up of the comparisons that are about exactly one key. A search for each put would take quadratic time. */
+function comparesByKey(compares: readonly Compare[]): (key: Uint8Array) => readonly Compare[] {
+  const textOf = (key: Uint8Array): string => Buffer.from(key).toString('latin1');
+  const ofOneKey = compares.filter(({ range_end }) => range_end.length === 0);
+  const groups = groupBy(ofOneKey, ({ key }) => textOf(key));
+  return (key) => (groups.size === 0 ? [] : (groups.get(textOf(key)) ?? []));
+}
 
-/** Whether a put that was guarded by this comparison can have written the record. */
-function canPrecede(compare: Compare, record: { key: Uint8Array; modRevision: bigint; version: bigint }): boolean {
-  const required = equalBytes(compare.key, record.key) ? requiredRevision(compare) : undefined;
+/** Whether a put that was guarded by this comparison of its key can have written the record. */
+function canPrecede(compare: Compare, record: { modRevision: bigint; version: bigint }): boolean {
+  const required = requiredRevision(compare);
   return required === undefined || (required === 0n ? record.version === 1n : required < record.modRevision);
 }
 
