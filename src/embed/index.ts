@@ -4,6 +4,7 @@
  * members, drop and delay messages, and control the clock. Both functions resolve when the cluster has a leader and
  * serves requests, and reject with a StartError otherwise. `stop()` or `await using` ends a cluster and frees all its
  * resources. All members run in one process, so this is no replacement for a real cluster.
+ * This entry point also has the exports of `etcdctl/client`.
  * @module etcdctl
  */
 export type {
@@ -33,3 +34,4 @@ export {
   type Storage,
   type TlsOptions,
 } from './options.ts';
+export * from '../library/index.ts';

@@ -40,6 +40,7 @@ const body = `
 
 it.each([
   ['import', 'main.mjs', `import { startCluster } from 'etcdctl';\nimport { connect } from 'etcdctl/client';\n${body}`],
+  ['one import', 'one.mjs', `import { connect, startCluster } from 'etcdctl';\n${body}`],
   [
     'require',
     'main.cjs',
