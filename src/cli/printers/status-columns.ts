@@ -1,4 +1,4 @@
-import { formatSize } from '../../base/index.ts';
+import { formatSize, type JsonInput } from '../../base/index.ts';
 import type { StatusResponse } from '../../protocol/wire/index.ts';
 import { supports } from '../../protocol/wire/releases.ts';
 import type { EndpointStatus } from './endpoints.ts';
@@ -7,7 +7,10 @@ import { hex } from './text.ts';
 
 interface Column {
   readonly title: string;
-  readonly cell: (status: StatusResponse) => string;
+  /** The value in JSON, or null if the member does not report it. */
+  readonly value: (status: StatusResponse) => string | bigint | boolean | readonly string[] | null;
+  /** Formats a number for the other formats. */
+  readonly text?: (value: bigint) => string;
 }
 
 const memberId = ({ header }: StatusResponse): bigint => header?.member_id ?? 0n;
@@ -20,33 +23,38 @@ export const hasQuota = ({ dbSizeQuota, version }: StatusResponse): boolean =>
 
 /** The columns of `endpoint status` in the order of the table, by their names in `--columns`. */
 const columns = {
-  id: { title: 'ID', cell: (status) => hex(memberId(status)) },
-  version: { title: 'VERSION', cell: (status) => status.version },
-  'storage-version': { title: 'STORAGE VERSION', cell: (status) => status.storageVersion },
-  size: { title: 'DB SIZE', cell: (status) => formatSize(status.dbSize) },
-  'in-use': { title: 'IN USE', cell: (status) => (hasSizeInUse(status) ? formatSize(status.dbSizeInUse) : '') },
+  id: { title: 'ID', value: (status) => hex(memberId(status)) },
+  version: { title: 'VERSION', value: (status) => status.version },
+  'storage-version': { title: 'STORAGE VERSION', value: (status) => status.storageVersion || null },
+  size: { title: 'DB SIZE', value: (status) => status.dbSize, text: formatSize },
+  'in-use': {
+    title: 'IN USE',
+    value: (status) => (hasSizeInUse(status) ? status.dbSizeInUse : null),
+    text: formatSize,
+  },
   'not-in-use': {
     title: 'PERCENTAGE NOT IN USE',
-    cell: (status) => (hasSizeInUse(status) ? `${unusedPercentage(status)}%` : ''),
+    value: (status) => (hasSizeInUse(status) ? unusedPercentage(status) : null),
+    text: (percentage) => `${percentage}%`,
   },
-  quota: { title: 'QUOTA', cell: (status) => (hasQuota(status) ? formatSize(status.dbSizeQuota) : '') },
-  leader: { title: 'IS LEADER', cell: (status) => String(status.leader === memberId(status)) },
-  learner: { title: 'IS LEARNER', cell: (status) => String(status.isLearner) },
-  term: { title: 'RAFT TERM', cell: (status) => String(status.raftTerm) },
-  index: { title: 'RAFT INDEX', cell: (status) => String(status.raftIndex) },
-  applied: { title: 'RAFT APPLIED INDEX', cell: (status) => String(status.raftAppliedIndex) },
-  errors: { title: 'ERRORS', cell: (status) => status.errors.join(', ') },
+  quota: { title: 'QUOTA', value: (status) => (hasQuota(status) ? status.dbSizeQuota : null), text: formatSize },
+  leader: { title: 'IS LEADER', value: (status) => status.leader === memberId(status) },
+  learner: { title: 'IS LEARNER', value: (status) => status.isLearner },
+  term: { title: 'RAFT TERM', value: (status) => status.raftTerm },
+  index: { title: 'RAFT INDEX', value: (status) => status.raftIndex },
+  applied: { title: 'RAFT APPLIED INDEX', value: (status) => status.raftAppliedIndex },
+  errors: { title: 'ERRORS', value: (status) => status.errors },
   'downgrade-target': {
     title: 'DOWNGRADE TARGET VERSION',
-    cell: (status) => status.downgradeInfo?.targetVersion ?? '',
+    value: (status) => status.downgradeInfo?.targetVersion || null,
   },
-  downgrade: { title: 'DOWNGRADE ENABLED', cell: (status) => String(status.downgradeInfo?.enabled ?? false) },
+  downgrade: { title: 'DOWNGRADE ENABLED', value: (status) => status.downgradeInfo?.enabled ?? false },
 } as const satisfies Readonly<Record<string, Column>>;
 
 /** The columns that can be filled even if the endpoint does not answer. */
 const known = {
-  endpoint: { title: 'ENDPOINT', cell: ({ endpoint }: EndpointStatus) => endpoint },
-  name: { title: 'NAME', cell: ({ name = '' }: EndpointStatus) => name },
+  endpoint: { title: 'ENDPOINT', value: ({ endpoint }: EndpointStatus) => endpoint },
+  name: { title: 'NAME', value: ({ name }: EndpointStatus) => name ?? null },
 } as const;
 
 /** A column that `--columns` can select. */
@@ -63,10 +71,20 @@ export function statusRows(list: readonly EndpointStatus[], selected: readonly S
   };
 }
 
+/** Returns an object for each endpoint, whose fields have the names of the columns. */
+export const statusObjects = (list: readonly EndpointStatus[], selected: readonly StatusColumn[]): JsonInput =>
+  list.map((entry) => Object.fromEntries(selected.map((column) => [column, valueOf(entry, column)])));
+
+function valueOf(entry: EndpointStatus, column: StatusColumn): ReturnType<Column['value']> {
+  if (isKnown(column)) return known[column].value(entry);
+  if (entry.failure !== undefined) return column === 'errors' ? [entry.failure] : null;
+  return columns[column].value(entry.status);
+}
+
 function cellOf(entry: EndpointStatus, column: StatusColumn): string {
-  if (isKnown(column)) return known[column].cell(entry);
-  if (entry.failure !== undefined) return column === 'errors' ? entry.failure : '';
-  return columns[column].cell(entry.status);
+  const value = valueOf(entry, column);
+  const { text = String }: Partial<Column> = isKnown(column) ? {} : columns[column];
+  return typeof value === 'bigint' ? text(value) : [value ?? ''].flat().join(', ');
 }
 
 const isKnown = (column: StatusColumn): column is keyof typeof known => column in known;

@@ -1,9 +1,11 @@
 /** json/: prints one line of JSON per response, identical to the output of Go's encoding/json. */
+import { formatJson } from '../../../base/index.ts';
 import { answered } from '../endpoints.ts';
 import type { PrinterOptions } from '../options.ts';
 import type { Printer } from '../printer.ts';
 import { type Shape, shapePrinter } from '../shapes/index.ts';
 import { printTo } from '../sink.ts';
+import { statusObjects } from '../status-columns.ts';
 import { writeJson } from './encode.ts';
 import { writeRange } from '../range/json-keys.ts';
 
@@ -36,6 +38,7 @@ export function jsonPrinter(options: PrinterOptions): Partial<Printer> {
       }),
     // Failed endpoints are left out, because scripts for Go's etcdctl expect a response in each array element.
     endpointStatus: (list) => printer.endpointStatus(answered(list)),
+    endpointColumns: (list, columns) => options.out.write(`${formatJson(statusObjects(list, columns))}\n`),
     endpointHashKv: (list) => printer.endpointHashKv(answered(list)),
   };
 }

@@ -36,7 +36,7 @@ const matrix: readonly [readonly PrinterMethod[], readonly Format[]][] = [
   [['memberList'], []],
   [memberChanges, ['fields']],
   [endpoints, ['protobuf']],
-  [['endpointColumns'], ['json', 'protobuf']],
+  [['endpointColumns'], ['protobuf']],
   [files, ['protobuf']],
   [['alarm'], []],
   [['report'], ['fields', 'protobuf']],

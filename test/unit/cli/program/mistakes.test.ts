@@ -23,7 +23,7 @@ describe('the hint below the first line of an error', () => {
     ['member list -ojson', 1, 'hint: -w (--write-out) sets the output format, as in -w json'],
     ['get k --output=yaml', 1, 'did you mean --write-out?'],
     ['get --prefix', 128, "hint: for all keys, give '' as the key"],
-    ['endpoint status --columns=name -w json', 4, '--columns does not work with --write-out=json'],
+    ['endpoint status --columns=name -w protobuf', 4, '--columns does not work with --write-out=protobuf'],
     ['get k --decode -w protobuf', 4, '--decode does not work with --write-out=protobuf'],
     ['member replace m1', 128, 'hint: give them with --peer-urls=URL'],
     ['rollback --rev=3', 1, 'did you mean --to-rev, which goes back to a revision, or --undo-rev, which undoes it?'],

@@ -6,18 +6,19 @@ import { fakeClient, type Stubs } from '../../../../support/fakes/fake-client.ts
 const refused = new ClientError('rpc', 'context deadline exceeded', {
   explanations: [{ endpoint: 'http://b', cause: 'connection refused' }],
 });
+const ID = 0xfedcba9876543211n;
 const stubs: Readonly<Record<string, Stubs>> = {
   'http://a,http://b': {
     cluster: {
       memberList: {
         members: [
-          { ID: 1n, name: 'm1', clientURLs: ['http://a'] },
+          { ID, name: 'm1', clientURLs: ['http://a'] },
           { ID: 2n, name: 'm2', clientURLs: ['http://b'] },
         ],
       },
     },
   },
-  'http://a': { maintenance: { status: { header: { member_id: 1n }, leader: 1n, dbSize: 20480n } } },
+  'http://a': { maintenance: { status: { header: { member_id: ID }, leader: ID, dbSize: 20480n } } },
   'http://b': { maintenance: { status: refused } },
 };
 const status = (...more: string[]) =>
@@ -60,8 +61,16 @@ describe('endpoint status --columns', () => {
     expect(out).toMatch(/│ {3}m2 │ +│ +│ context deadline exceeded: connection refused │/);
   });
 
-  it('endpoint status refuses --columns with JSON output, or with an unknown column', async () => {
-    expect(await status(selected, '-w', 'json')).toMatchObject({ code: 4, out: '' });
+  it('endpoint status --columns prints typed JSON, with an ID that a parser cannot round', async () => {
+    const { code, out } = await status('--columns=name,id,size,leader,errors', '-w', 'json');
+    expect(code).toBe(1);
+    expect(JSON.parse(out)).toEqual([
+      { name: 'm1', id: 'fedcba9876543211', size: 20480, leader: true, errors: [] },
+      { name: 'm2', id: null, size: null, leader: null, errors: ['context deadline exceeded: connection refused'] },
+    ]);
+  });
+
+  it('endpoint status refuses an unknown column', async () => {
     const run = await status('--columns=nmae');
     expect(run).toMatchObject({ code: 4, out: '' });
     expect(run.err).toMatch(/^Error: no column "nmae": the columns are endpoint, name, id, /);
