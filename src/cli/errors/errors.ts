@@ -22,8 +22,13 @@ export class CliError extends Error {
 
 /** A read that needs a key has found none. */
 export class NoSuchKeyError extends CliError {
-  constructor(details: readonly string[] = []) {
-    super(ExitCode.Error, 'no such key', { details });
+  constructor(details: readonly string[] = [], message = 'no such key') {
+    super(ExitCode.Error, message, { details });
+  }
+
+  /** With `--must-exist`, a missing key is a false condition, which a script can tell from a failed request. */
+  withExitCodeFor({ mustExist }: { readonly mustExist: boolean }): CliError {
+    return mustExist ? new CliError(ExitCode.ConditionFalse, this.message, { details: this.details }) : this;
   }
 }
 

@@ -194,7 +194,7 @@ function notFound(namespace: string | undefined, { isSnapshot }: ObjectSource, i
     ? 'if it was deleted, use an earlier snapshot'
     : `if it was deleted, use a backup, or --rev=REVISION; to list its revisions: ${etcdctl`history /registry/namespaces/${namespace}`}`;
   const details = inHistory.length > 0 ? inHistory : [hint];
-  return new CliError(ExitCode.Error, `found no such objects in the namespace ${namespace}`, { details });
+  return new NoSuchKeyError(details, `found no such objects in the namespace ${namespace}`);
 }
 
 function omissionLines({ omitted }: Manifests): string[] {

@@ -54,7 +54,7 @@ export const getFlags = {
 type GetFlags = FlagValues<typeof getFlags>;
 
 /** The `--must-exist` flag of commands that print keys. The `get` lines in txn do not accept it. */
-export const mustExist = bool(false, 'fail with exit code 1 if no key was found');
+export const mustExist = bool(false, 'fail with exit code 8 if no key was found');
 
 export interface GetOptions {
   readonly request: Init<RangeRequest>;
@@ -167,7 +167,7 @@ async function run(context: Context, options: Options): Promise<void> {
       await (await import('./hints.ts')).hintAfterRead(context, options, found);
   } catch (error) {
     throw error instanceof NoSuchKeyError
-      ? await (await import('./hints.ts')).withHint(context, options, error)
+      ? (await (await import('./hints.ts')).withHint(context, options, error)).withExitCodeFor(options)
       : error;
   }
 }

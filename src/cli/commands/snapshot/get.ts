@@ -75,7 +75,8 @@ async function run(context: Context, options: Options): Promise<void> {
     if (options.mustExist) throw new NoSuchKeyError();
     if (showsRemarks(context.io)) (await loadMissingObjects()).hintAtMissingObject(context, options);
   } catch (error) {
-    throw error instanceof NoSuchKeyError ? (await loadMissingObjects()).withMissingObjectHint(error, options) : error;
+    if (!(error instanceof NoSuchKeyError)) throw error;
+    throw (await loadMissingObjects()).withMissingObjectHint(error, options).withExitCodeFor(options);
   }
 }
 

@@ -95,7 +95,7 @@ describe('--count-only', () => {
       expect(await count(`--min-create-rev=${last - 1} -w json`)).toContain('"count":1}');
       expect(await count(`--min-mod-rev=${last} -w fields`)).toContain('"Count" : 1501');
       expect(await run(`${get} /c/1 --count-only --must-exist --min-mod-rev=${last}`)).toMatchObject({
-        code: 1,
+        code: 8,
         out: '0\n',
       });
     },

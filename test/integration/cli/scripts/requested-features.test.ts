@@ -220,7 +220,7 @@ describe.each(servers)('users of etcdctl, on $name', ({ backend, release }) => {
 
   it('19. get --must-exist distinguishes a missing key from an empty value', async () => {
     await ok('etcdctl put empty ""; etcdctl get empty --must-exist');
-    expect((await fails('etcdctl get missing --must-exist')).err).toBe('Error: no such key\n');
+    expect((await fails('etcdctl get missing --must-exist', 8)).err).toBe('Error: no such key\n');
     expect(await ok('etcdctl get missing')).toBe('');
   });
 

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { getFlags, getOptions } from '../../../../src/cli/commands/get/get.ts';
 import { parseFlags } from '../../../../src/cli/flags/index.ts';
+import { ClientError } from '../../../../src/client/index.ts';
 import { utf8 } from '../../../support/bytes.ts';
 import { runCli } from '../../../support/cli.ts';
 import { fakeClient, stream } from '../../../support/fakes/fake-client.ts';
@@ -97,8 +98,12 @@ describe('get: run', () => {
 
   it('get --must-exist fails if no key was found', async () => {
     const nothing = fakeClient({ kv: { range: { count: 0n } } });
-    const failed = { code: 1, err: 'Error: no such key\n' };
+    const failed = { code: 8, err: 'Error: no such key\n' };
     expect(await runCli(['get', 'nokey', '--must-exist'], nothing)).toMatchObject({ ...failed, out: '' });
+    const outage = fakeClient({ kv: { range: new ClientError('rpc', 'context deadline exceeded') } });
+    expect(await runCli(['get', 'nokey', '--must-exist'], outage)).toMatchObject({ code: 1 });
+    for (const form of ['--raw', '--manifest', '--decode'])
+      expect(await runCli(['get', 'nokey', '--must-exist', form], nothing), form).toMatchObject({ code: 8 });
     const counting = ['get', 'nokey', '--must-exist', '--count-only', '-w', 'fields'];
     expect(await runCli(counting, nothing)).toMatchObject(failed);
     expect(await runCli(counting, fakeClient({ kv: { range: { count: 2n } } }))).toMatchObject({ code: 0, err: '' });

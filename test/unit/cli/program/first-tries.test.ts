@@ -160,7 +160,7 @@ describe('a Kubernetes object that is gone', () => {
     'the error of get %s mentions the history and backups',
     async (line) => {
       expect(await get(line)).toMatchObject({
-        code: 1,
+        code: line.includes('--must-exist') ? 8 : 1,
         err: expect.stringMatching(`Error: no such key\n  ${HINT}.*\n$`),
       });
     },

@@ -45,7 +45,7 @@ describe('get and ls', () => {
     const cluster = new Cluster(services);
     const { out } = await cluster.run(`get ${PORTS} --count-only -w fields`);
     expect(out).toMatch(/"Revision" : 8\n[^K]*"More" : false\n"Count" : 3\n$/);
-    expect(await cluster.run('get /s/* --glob --must-exist')).toMatchObject({ code: 1 });
+    expect(await cluster.run('get /s/* --glob --must-exist')).toMatchObject({ code: 8 });
   });
 
   it('get reads only the range of the literal beginning, and only the values of the matches, at one revision', async () => {

@@ -61,11 +61,11 @@ describe('snapshot get', () => {
   });
 
   it('snapshot get --must-exist fails if a filter leaves no key', async () => {
-    expect(await get('a/2', '--must-exist', '--min-mod-rev=4')).toMatchObject({ code: 1, out: '' });
+    expect(await get('a/2', '--must-exist', '--min-mod-rev=4')).toMatchObject({ code: 8, out: '' });
   });
 
   it('snapshot get --must-exist fails if no key was found', async () => {
-    const failed = { code: 1, out: '', err: 'Error: no such key\n' };
+    const failed = { code: 8, out: '', err: 'Error: no such key\n' };
     expect(await get('gone', '--must-exist')).toMatchObject(failed);
     expect(await get('gone', '--must-exist', '--rev=5')).toMatchObject({ code: 0, out: 'gone\nx\n', err: '' });
   });
@@ -73,7 +73,7 @@ describe('snapshot get', () => {
   it('snapshot get --namespace --must-exist fails if the namespace has no object', async () => {
     expect(await get('--namespace=none')).toMatchObject({ code: 0, out: '' });
     expect(await get('--namespace=none', '--must-exist')).toMatchObject({
-      code: 1,
+      code: 8,
       out: '',
       err: expect.stringContaining('Error: no such key'),
     });
