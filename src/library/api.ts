@@ -192,7 +192,8 @@ export interface Etcd<Value = string> extends AsyncDisposable {
   /**
    * Waits for a lock, runs `work`, and releases the lock. The lock is compatible with Go's `etcdctl lock` of the same
    * name. `held.signal` fires if the lock is lost. `work` must then stop, or it may overlap with the next holder.
-   * The call resolves or rejects as `work` does, even if the lock was lost meanwhile.
+   * The call resolves or rejects as `work` does. If `work` succeeds although the lock was lost while it ran, the call
+   * rejects with the reason `refused`.
    * @example
    * await etcd.withLock('migration', ({ signal }) => migrate(signal));
    */

@@ -1,7 +1,7 @@
 /** Opens the v2 client inside the steps of a v3 command, which choose the cluster and guard it. */
 import { readTls } from '../../client/tls/tls.ts';
 import { membersApi, TimedOut, Unavailable, V2Client, V2Error } from '../../client/v2/index.ts';
-import { globalFlags, type Settings } from '../connection/index.ts';
+import { globalFlags, type Settings, variableName } from '../connection/index.ts';
 import { CliError } from '../errors/errors.ts';
 import { formatCsvLine, valuesOf } from '../flags/index.ts';
 import { defineCommand } from '../program/command.ts';
@@ -29,7 +29,7 @@ export const connector =
       examples: [],
       flags: {},
       mutatesCluster: changes,
-      options: (_, { given }) => given.has('onlyEndpoints'),
+      options: () => flags.has('onlyEndpoints') || Boolean(env[variableName('onlyEndpoints')]),
       async run(context, isNarrowed) {
         const client = await openClient(context, globals);
         if (syncs && !globals.noSync && !isNarrowed && !hasOwnRoute(context.settings)) await sync(client);

@@ -277,6 +277,19 @@ describe('a stale token', () => {
     expect(callsOf(0)).toBe(6);
   });
 
+  it('an overdue read with a JWT is repeated with a new JWT, because etcd 3.3 never answers an outdated JWT', async () => {
+    vi.useFakeTimers();
+    const serve: Serve = (_path, _request, { metadata }) =>
+      metadata?.['token'] === 'new.j.wt' ? 'fine' : new Promise(() => undefined);
+    const { caller, token, authenticate } = setUp({ servers: [serve], who: alice });
+    for (const jwt of ['old.j.wt', 'new.j.wt']) authenticate.mockResolvedValueOnce({ header: undefined, token: jwt });
+    await token.renew({});
+    void caller.unary(range, '', {});
+    await vi.advanceTimersByTimeAsync(10_000);
+    expect(await caller.unary(range, '', {})).toBe('fine');
+    vi.useRealTimers();
+  });
+
   it('a failed Authenticate call does not trigger a token renewal', async () => {
     const { caller, authenticate } = setUp({ servers: [fails(stale)], who: alice });
     await expect(caller.unary(method('Auth/Authenticate'), '', {})).rejects.toBe(stale);

@@ -145,3 +145,11 @@ it.each(['raft: stopped', 'raft proposal dropped'])(
     ]);
   },
 );
+
+it('the pause between attempts grows to a second if a server keeps answering with GOAWAY', () => {
+  const attempts = new Attempts(kv.range.path, {});
+  const cause = new TransportFailure('connect', OwnFailureCode.GoAway, 'a:1', 'the server has sent GOAWAY');
+  const goAway = new GrpcError(StatusCode.Unavailable, 'draining', { unprocessed: true, cause });
+  const pauses = Array.from({ length: 30 }, () => (attempts.mayGoOnAfter(goAway, 1) ? attempts.pauseMs : 0));
+  expect([pauses[0], pauses[9], pauses[12], pauses[29]]).toEqual([25, 25, 200, 1000]);
+});

@@ -43,7 +43,7 @@ describe('a holder whose place is lost', () => {
     ['its lease is revoked', revokeLeaseOf],
   ])("a lock holder's signal fires immediately when %s", async (_, remove) => {
     // With this TTL, the next lease renewal would reveal the loss only after 200 s.
-    await etcd.withLock(
+    const holding = etcd.withLock(
       'lost',
       async (held) => {
         await remove(held.key);
@@ -52,10 +52,11 @@ describe('a holder whose place is lost', () => {
       },
       { ttlSeconds: 600 },
     );
+    await expect(holding).rejects.toThrow('was lost during its work');
   });
 
   it('a lock stays held when the history is compacted', async () => {
-    await etcd.withLock('kept', async (held) => {
+    const holding = etcd.withLock('kept', async (held) => {
       const revision = await etcd.put('other', '');
       await cluster.client().kv.compact({ revision: String(revision), physical: true });
       await etcd.put('other', '');
@@ -63,6 +64,7 @@ describe('a holder whose place is lost', () => {
       await etcd.delete(held.key);
       await lost(held);
     });
+    await expect(holding).rejects.toThrow('was lost during its work');
   });
 
   it("after a lock is lost, a transaction that is guarded by the lock's key writes nothing", async () => {

@@ -1,8 +1,9 @@
+import { basename } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { decodeSavedText } from '../../../base/index.ts';
 import { DASHES } from '../../flags/typographic-dash.ts';
 import { type Connection, secretFlags } from '../contexts/connection.ts';
-import { type KubectlExec, kubectlExecOf } from './kubectl-exec.ts';
+import { isKubectl, type KubectlExec, kubectlExecOf } from './kubectl-exec.ts';
 import { readCall } from './pasted-call.ts';
 import { otherWrapper } from './wrappers.ts';
 import {
@@ -66,8 +67,9 @@ const targetOf = ({ connection, kubectlExec }: PastedText): unknown[] => [connec
 
 function describe(call: Call): PastedText {
   const { scope, earlier } = call;
-  const unplain = otherWrapper(scope.wrappers.flat());
-  const wrapper = remoteWrapper(scope) ?? unplain;
+  const words = scope.wrappers.flat();
+  const unplain = otherWrapper(words);
+  const wrapper = remoteWrapper(scope) ?? unplain ?? words.map((word) => basename(word)).find(isKubectl);
   const kubectlExec = kubectlExecOf(scope, wrapper);
   const otherProgram = unplain ?? earlier[0];
   return {

@@ -1,6 +1,7 @@
-/** A byte-order mark may come first, decoded as Latin-1 or as UTF-8. */
-const NOT_AT_LINE_START = /-----BEGIN (?<!^(?:\xef\xbb\xbf|\ufeff)?-----BEGIN )/gm;
-const NOT_AFTER_INDENTATION = /-----BEGIN (?<!^(?:\xef\xbb\xbf|\ufeff)?[ \t]*-----BEGIN )/gm;
+/** A byte-order mark may come first, decoded as Latin-1 or as UTF-8. `cat` leaves an END mark before a BEGIN mark. */
+const HARMLESS = String.raw`\xef\xbb\xbf|\ufeff|-----END [A-Z\d ]+-----`;
+const NOT_AT_LINE_START = new RegExp(`-----BEGIN (?<!^(?:${HARMLESS})?-----BEGIN )`, 'gm');
+const NOT_AFTER_INDENTATION = new RegExp(String.raw`-----BEGIN (?<!^(?:${HARMLESS})?[ \t]*-----BEGIN )`, 'gm');
 const AFTER_COMMENT_SIGN = /(?:^;|#|\/\/)[ \t]*-----BEGIN /g;
 
 /**

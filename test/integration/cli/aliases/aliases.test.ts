@@ -126,10 +126,11 @@ function pasteAll(shell: keyof typeof SHELLS, alias: Desk['alias']): void {
     expect({ code, text }).toEqual({ code: 1, text: expect.stringMatching(/FAIL[^]*cluster/) });
   });
 
-  it("a read says that the alias overrules the named context, and Go's commands add no hint for a script", async () => {
+  it("a named context is refused under the alias, and Go's commands add no hint for a script", async () => {
     await put(desk.main, '/color', 'red');
     await desk.type('events context add staging --yes');
-    expect((await desk.type('etcdctl get /color --context=staging')).text).toContain('not in the context staging');
+    const refusal = { code: 1, text: expect.stringContaining('not in the context staging: nothing was done') };
+    expect(await desk.type('etcdctl del /color --context=staging')).toEqual(refusal);
     const repeated = await desk.type(`etcdctl del /color --endpoints=${desk.mainUrls[0]}`);
     expect([repeated, await count(desk.main, '/color')]).toEqual([{ code: 0, text: '1\n' }, 0]);
   });

@@ -24,17 +24,17 @@ function sample(): (readonly State[])[] {
 async function mistakesIn(network: Network, states: readonly State[], cell: Cell): Promise<string[]> {
   const expected = expectedCode(states, cell);
   // A check that fails uses up its time. That time is enough for a whole round, in which a false "ok" would show.
-  const flags = cell.form.replace('--wait', `--wait=${expected === 0 ? 60 : 14}s`).split(' ');
+  const flags = cell.form.replace('--wait', `--wait=${expected === 0 ? 60 : 14}s`).match(/\S+/g) ?? [];
   const endpoints = cell.given.map((host) => endpointOf(host, cell.names));
   const { code, text } = await network.etcdctl(
-    program(),
+    cell.replaces ? ['env', `ETCDCTL_REPLACES=${cell.replaces}`, program()] : program(),
     endpoints,
     'endpoint',
     'health',
     '--command-timeout=8s',
     ...flags,
   );
-  return code === expected ? [] : [`${cell.form} at ${endpoints.join()} exits with ${code}, not ${expected}:\n${text}`];
+  return code === expected ? [] : [`${JSON.stringify(cell)} exits with ${code}, not ${expected}:\n${text}`];
 }
 
 describe.concurrent('endpoint health on etcd 3.3', () => {

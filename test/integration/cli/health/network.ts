@@ -69,9 +69,10 @@ export class Network {
   }
 
   /** Runs an etcdctl on the client's host. */
-  etcdctl(program: string, endpoints: readonly string[], ...words: string[]) {
+  /** @param program the executable, or a command line that starts it */
+  etcdctl(program: string | readonly string[], endpoints: readonly string[], ...words: string[]) {
     const tls = ['--cacert=ca.crt', '--cert=client.crt', '--key=client.key'];
-    return this.#run(program, ...tls, `--endpoints=${endpoints.join()}`, ...words);
+    return this.#run(...[program].flat(), ...tls, `--endpoints=${endpoints.join()}`, ...words);
   }
 
   /** Puts the hosts into these states, and waits until Go's etcdctl or the kernel confirms them. */

@@ -16,7 +16,10 @@ export const HOSTS = [0, 1, 2];
 const ORDERS = HOSTS.flatMap((a) => HOSTS.flatMap((b) => (a === b ? [] : [[a, b, 3 - a - b]])));
 
 export interface Cell {
-  readonly form: '--quorum --exit-codes' | '--cluster --wait';
+  /** The flags of the check. Without flags, it is Go's own check of each endpoint. */
+  readonly form: '--quorum --exit-codes' | '--cluster --wait' | '';
+  /** The value of ETCDCTL_REPLACES. */
+  readonly replaces?: '3.3';
   /** The hosts whose endpoints the check gets. */
   readonly given: readonly number[];
   readonly names: 'advertised' | 'other';
@@ -31,14 +34,22 @@ const answeringClusters = (states: readonly State[]): number =>
 export function cellsOf(states: readonly State[]): Cell[] {
   // With several clusters, the member list depends on the endpoint that answers first.
   const orders = answeringClusters(states) > 1 ? ORDERS : [HOSTS];
-  return (['--quorum --exit-codes', '--cluster --wait'] as const).flatMap((form) => [
+  const own = (['--quorum --exit-codes', '--cluster --wait'] as const).flatMap((form): Cell[] => [
     ...orders.flatMap((given) => (['advertised', 'other'] as const).map((names) => ({ form, given, names }))),
     ...HOSTS.map((host): Cell => ({ form, given: [host], names: 'advertised' })),
   ]);
+  const replacing = { names: 'advertised', replaces: '3.3' } as const;
+  return [
+    ...own,
+    ...(['--quorum --exit-codes', '--cluster --wait'] as const).map((form) => ({ form, given: HOSTS, ...replacing })),
+    ...HOSTS.map((host): Cell => ({ form: '', given: [host], ...replacing })),
+  ];
 }
 
 export function expectedCode(states: readonly State[], { form, given }: Cell): number {
   const asked = given.map((host) => states[host]!);
+  const isServing = (state: State): boolean => state === 'empty' || (state === 'sound' && count(states, 'sound') >= 2);
+  if (form === '') return asked.every(isServing) ? 0 : 1;
   const failure = (code: number): number => (form === '--quorum --exit-codes' ? code : 1);
   if (answeringClusters(asked) === 0) return failure(10);
   if (answeringClusters(asked) > 1) return 1;

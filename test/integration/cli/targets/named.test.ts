@@ -46,13 +46,24 @@ describe('a health check', () => {
       const [args, env] = form(other.url);
       // In these forms the list ends with a comma, and its empty entry fails Go's commands too.
       const plain = ['after a comma and a space', 'in the second line of the variable'].includes(name) ? 1 : 0;
-      const codes = { 'endpoint health': plain, 'endpoint status': plain, 'endpoint health --wait=30s': 1, doctor: 1 };
+      const codes = { 'endpoint status': plain, 'endpoint health --wait=30s': 1, doctor: 1 };
       for (const [line, code] of Object.entries(codes)) {
         const err = expect.stringContaining(`not checked: ${DEAD}\n`);
         expect(await etcdctl([...wordsOf(line), ...args], { env })).toMatchObject({ code, err });
       }
     },
   );
+
+  it.each(Object.entries(forms))('endpoint health checks an endpoint %s', async (_, form) => {
+    const [args, env] = form(other.url);
+    const { code, err } = await etcdctl(['endpoint', 'health', '--command-timeout=2s', ...args], { env });
+    expect({ code, err }).toEqual({ code: 1, err: expect.stringContaining(`${DEAD} is unhealthy`) });
+  });
+
+  it('endpoint health passes if the endpoint after a space is healthy too, and ignores a word that is no endpoint', async () => {
+    const { code, out } = await etcdctl(`endpoint health --endpoints=${other.url} ${cluster[0]!.url} true`);
+    expect([code, out.match(/is healthy/g)?.length]).toEqual([0, 2]);
+  });
 
   it('spaces around the commas, a final line break and a stray word cause no warning', async () => {
     const env = { ETCDCTL_ENDPOINTS: `${cluster.map(({ url }) => url).join(' , ')}\n` };

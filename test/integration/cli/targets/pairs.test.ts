@@ -66,12 +66,12 @@ const SOURCES = [...Object.keys(VALUES).flatMap((key) => [`--${key}`, `$${key}`]
  * to the person in the sandbox's shell, who says no. The variables were set before the sandbox started.
  */
 const EXPECTED = `
---endpoints     flag flag     only only flag    flag     -     flag     pod pod     dns dns     flag     ?
-$endpoints           variable only only context variable local variable pod pod     dns dns     variable sandbox
+--endpoints     flag flag     only only -       -        -     flag     pod pod     dns dns     flag     ?
+$endpoints           variable only only context -        local variable pod pod     dns dns     variable sandbox
 --onlyEndpoints               only only only    only     -     only     pod pod     only only   only     ?
-$onlyEndpoints                     only only    only     -     only     pod pod     only only   only     sandbox
---context                               context context  -     context  pod context dns context context  ?
-$context                                        context  local local    pod pod     dns dns     context  sandbox
+$onlyEndpoints                     only -       -        -     only     pod pod     only only   only     sandbox
+--context                               context context  -     context  -   context -   context context  ?
+$context                                        context  local -        -   -       -   -       context  sandbox
 --local                                                  local local    -   local   -   local   local    ?
 $local                                                         local    pod pod     dns dns     local    sandbox
 --kubePod                                                               pod pod     pod pod     pod      ?

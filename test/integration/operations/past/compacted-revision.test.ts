@@ -105,7 +105,7 @@ describeReleases(releases, 'a read that begins at the compacted revision, on etc
     expect(err).toMatch(new RegExp(`compacted at revision ${revision}: .*deletions`));
   });
 
-  it('etcdctl watch prints the deletion or warns when it resumes', async () => {
+  it('etcdctl watch prints the deletion or fails when it resumes', async () => {
     const { prefix, deleteAndCompact } = await scene();
     const { address, whileCut } = await cuttableLink();
     const { revision } = (await put(`${prefix}first`)).header!;
@@ -113,8 +113,9 @@ describeReleases(releases, 'a read that begins at the compacted revision, on etc
     await expect.poll(() => io.out()).toContain('first');
     await whileCut(deleteAndCompact);
     await put(`${prefix}later`);
-    await expect.poll(() => io.out()).toContain('later');
-    expect([io.out().includes('DELETE'), io.err().includes('may miss the deletions')]).toEqual([isExact, !isExact]);
+    if (isExact) await expect.poll(() => io.out()).toMatch(/DELETE[^]*later/);
+    else await expect.poll(() => io.err()).toContain('required revision has been compacted');
+    expect(io.out().includes('later')).toBe(isExact);
   });
 
   it("the library's watch yields the deletion or fails when it resumes, and a live map loses the key", async () => {

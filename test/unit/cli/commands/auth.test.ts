@@ -56,7 +56,6 @@ describe('user add: where the password comes from', () => {
     [['u', '--interactive=false'], { stdin: '  word more\n' }, { name: 'u', password: 'word' }],
     [['u', '--interactive=false'], { stdin: 'last' }, { name: 'u', password: 'last' }],
     [['u', '--interactive=false'], { stdin: '\nnext line' }, { name: 'u', password: '' }],
-    [['u', '--interactive=false'], {}, { name: 'u', password: '' }],
   ])('user add %j sends the expected password', async (argv, io, request) => {
     const client = fakeClient({ auth: { userAdd: {} }, maintenance: { status: { version: '3.4.0' } } });
     const run = await runCli(['user', 'add', ...argv], client, io);
@@ -64,9 +63,20 @@ describe('user add: where the password comes from', () => {
     expect(client.requests('auth.userAdd')).toMatchObject([request]);
   });
 
-  it('user add warns if the password on stdin is empty', async () => {
-    const { err } = await runCli(['user', 'add', 'u', '--interactive=false'], fakeClient({ auth: { userAdd: {} } }));
+  it('user add warns if the line on stdin is empty', async () => {
+    const client = fakeClient({ auth: { userAdd: {} } });
+    const { err } = await runCli(['user', 'add', 'u', '--interactive=false'], client, { stdin: '\n' });
     expect(err).toBe('Warning: the password read from stdin is empty\n');
+  });
+
+  it.each(['add', 'passwd'])('user %s refuses a stdin without a single byte', async (verb) => {
+    const client = fakeClient({});
+    const { code, err } = await runCli(['user', verb, 'root', '--interactive=false'], client);
+    expect({ code, err, calls: client.calls }).toEqual({
+      code: 128,
+      err: expect.stringContaining('--no-password'),
+      calls: [],
+    });
   });
 
   it('user add prompts for the password twice, and names the user', async () => {

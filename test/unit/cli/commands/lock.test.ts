@@ -146,7 +146,7 @@ describe('waiting for a lock', () => {
     await written(io, 'jobs/1669a2036add6cf8\n\n');
     io.interrupt('SIGINT');
     expect(await running).toMatchObject({ code: 0, err: '' });
-    expect(client.requests('watch.watch')).toEqual([{ key: bytes('jobs/1') }]);
+    expect(client.requests('watch.watch')).toEqual([{ key: bytes('jobs/1'), filters: [0] }]);
   });
 
   it.each(['SIGINT', 'SIGTERM'] as const)('a waiting lock command deletes its own key after %s', async (signal) => {
@@ -218,24 +218,37 @@ describe('lock with a command', () => {
     client.verify();
   });
 
-  it('lock warns if the lock is lost while its command runs, and the warning waits for its reader', async () => {
+  it.each([
+    ['fails if its lease and its key were lost while the command ran', { isLost: true, deleted: 0n, exit: 0 }, 1],
+    ['fails if only the release finds that the key is gone', { isLost: false, deleted: 0n, exit: 0 }, 1],
+    ["keeps a failed command's exit code although the lock was lost", { isLost: true, deleted: 0n, exit: 7 }, 7],
+    ['succeeds if etcd has kept a lease that seemed lost', { isLost: true, deleted: 1n, exit: 0 }, 0],
+  ])('lock %s', async (_, { isLost, deleted, exit }, expected) => {
     const lost = new AbortController();
-    const client = fakeClient({ kv: free, lease: leaseStubs(lost.signal) });
-    const pending = { bytes: 1, isFull: false, isAwaited: false, warning: '', progress: async () => undefined };
+    const client = fakeClient({ kv: { ...free, deleteRange: { deleted } }, lease: leaseStubs(lost.signal) });
     const io = fakeIo({
       runChild: async () => {
-        lost.abort();
-        await expect.poll((): string => io.err()).not.toBe('');
-        return { code: 0 };
+        if (isLost) lost.abort();
+        await expect.poll((): boolean => io.err().startsWith('Warning: the lock was lost')).toBe(isLost);
+        return { code: exit };
       },
     });
-    io.stderr.pending = () => pending;
     const { code, err } = await runCli(['lock', 'jobs', 'x'], client, { io });
-    expect({ code, err, isAwaited: pending.isAwaited }).toEqual({
-      isAwaited: true,
-      code: 0,
-      err: 'Warning: the lock was lost while the command runs: its lease is gone\n',
-    });
+    expect([code, err.includes('another holder may have run')]).toEqual([expected, deleted === 0n]);
+  });
+
+  it.each([
+    ['--ttl=600', 600],
+    ['--ttl=600 --command-timeout=200s', 200],
+  ])('with %s, the release of the lock may take %d seconds', async (flags, seconds) => {
+    let remainingMs = 0;
+    const deleteRange: KvStubs['deleteRange'] = (_request, bounds) => {
+      remainingMs = bounds!.deadline!.remainingMs();
+      return { deleted: 1n };
+    };
+    const client = fakeClient({ kv: { ...free, deleteRange }, lease: leaseStubs() });
+    await runCli(['lock', ...flags.split(' '), 'jobs', 'x'], client, { runChild: ended({ code: 0 }) });
+    expect(Math.ceil(remainingMs / 100_000) * 100).toBe(seconds);
   });
 
   it("if both the command and the release of the lock fail, lock exits with the command's code and reports both failures", async () => {

@@ -35,7 +35,8 @@ function homeWithContexts(): Home {
 describe('a printed command', () => {
   it.each<[string[], Record<string, string>]>([
     [[], {}],
-    [['--context=prod', '--endpoints=127.0.0.1:3'], { ETCDCTL_CACERT: 'unused' }],
+    [['--context=prod', '--endpoints=127.0.0.1:3,127.0.0.1:1'], { ETCDCTL_CACERT: 'unused' }],
+    [['--context=prod', '--only-endpoints=127.0.0.1:3'], {}],
     [['--context='], {}],
     [[], { ETCDCTL_CONTEXT: '' }],
     [[], { ETCDCTL_CONTEXT: 'prod' }],

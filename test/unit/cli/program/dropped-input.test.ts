@@ -9,7 +9,6 @@ import { fakeClient } from '../../../support/fakes/fake-client.ts';
 const errorsOf = async (line: string, options = {}) => (await runCli(line.split(' '), undefined, options)).err;
 
 it.each([
-  ['put k my secret text', 'put ignores its last 2 arguments'],
   ['defrag m1', 'defrag ignores its last argument'],
   ['member list m1', 'member list ignores its last argument'],
   ['role grant-permission r read a b c', 'role grant-permission ignores its last argument'],
@@ -20,6 +19,19 @@ it.each([
   expect(shown).toContain(`Warning: ${warning}`);
   expect(shown).not.toContain('secret');
   expect(await errorsOf(line, { tty: true, isBehindExec: true })).not.toContain('ignores');
+});
+
+it('put refuses a value of several words at an interactive shell, and stores the first word in a script', async () => {
+  const put = async (options: object) => {
+    const client = fakeClient({ kv: { put: {} } });
+    const { code, err } = await runCli(['put', 'k', 'my', 'secret'], client, options);
+    return { code, err, values: client.requests('kv.put').map(({ value }) => Buffer.from(value!).toString()) };
+  };
+  const refused = await put({ tty: true });
+  expect(refused).toEqual({ code: 128, err: expect.stringContaining('needs quotes'), values: [] });
+  expect(refused.err).not.toContain('secret');
+  for (const script of [{}, { tty: true, isBehindExec: true }])
+    expect(await put(script)).toEqual({ code: 0, err: '', values: ['my'] });
 });
 
 it.each([

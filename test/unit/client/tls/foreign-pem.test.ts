@@ -53,6 +53,12 @@ describe.each(Object.keys(forms))('a file with %s', (form) => {
   });
 });
 
+it.each(['x', 'retired: ', '-'])('as in Go, a certificate whose first line begins with %j is skipped', (start) => {
+  const read = (text: string): string => pemOf(Buffer.from(text), 'certificate');
+  expect(read(start + pair.cert + other.cert)).toBe(read(other.cert));
+  expect(read(other.cert + start + pair.cert)).toBe(read(other.cert));
+});
+
 describe('DER', () => {
   it('a DER certificate is read, in binary or base64', () => {
     const der = new X509Certificate(pair.cert).raw;

@@ -14,12 +14,16 @@ interface Case {
   readonly resumes?: boolean;
   readonly spec?: Partial<WatchSpec>;
   readonly options?: WatchOptions;
+  /** Whether the user has chosen the first revision, and is told if that revision is compacted. */
+  readonly isGiven?: boolean;
 }
 
 /** Watches from revision 10. */
-async function outcomeOf({ compacted = 10n, keepsDeletions = false, resumes = true, spec, options = {} }: Case) {
+async function outcomeOf({ compacted = 10n, keepsDeletions = false, resumes = true, ...scene }: Case) {
+  const { spec, options, isGiven } = scene;
   const server = new FakeWatchServer(...(resumes ? [() => [created, CUT]] : []), () => [created, canceled]);
-  const warnings: string[] = [];
+  const warnings: bigint[] = [];
+  const onCompactedStart = isGiven ? (revision: bigint) => void warnings.push(revision) : undefined;
   const source: WatchSource = {
     ...server.source,
     async read({ revision = 0n }) {
@@ -27,31 +31,27 @@ async function outcomeOf({ compacted = 10n, keepsDeletions = false, resumes = tr
       throw new GrpcError(StatusCode.OutOfRange, 'etcdserver: mvcc: required revision has been compacted');
     },
     keepsDeletions: async () => keepsDeletions,
-    warn: (text) => warnings.push(text),
   };
   let last: WatchUpdate | undefined;
-  for await (const update of new Watcher(
-    { key: Uint8Array.of(1), startRevision: 10n, ...spec },
-    source,
-    options,
-  ).updates())
+  for await (const update of new Watcher({ key: Uint8Array.of(1), startRevision: 10n, ...spec }, source, {
+    ...options,
+    onCompactedStart,
+  }).updates())
     last = update;
   return { warnings, endsAt: last?.lacksDeletions && last.compactRevision };
 }
 
 it.each<[string, Case]>([
   ['resumes', {}],
+  ['resumes with yieldResumed', { options: { yieldResumed: true } }],
   ['starts with checksStart', { resumes: false, options: { checksStart: true } }],
-])('a watch that %s at the compacted revision of an older release warns, and goes on', async (_, scene) => {
-  expect(await outcomeOf(scene)).toEqual({ warnings: [expect.stringContaining('at revision 10')], endsAt: undefined });
+])('a watch that %s at the compacted revision of an older release ends', async (_, scene) => {
+  expect(await outcomeOf(scene)).toEqual({ warnings: [], endsAt: 10n });
 });
 
-it.each<WatchOptions>([{ endOnRestore: true }, { yieldResumed: true }])(
-  'with %j, a watch that resumes at the compacted revision of an older release ends',
-  async (options) => {
-    expect(await outcomeOf({ options })).toEqual({ warnings: [], endsAt: 10n });
-  },
-);
+it('a watch that the user starts at the compacted revision of an older release reports that, and goes on', async () => {
+  expect(await outcomeOf({ resumes: false, isGiven: true })).toEqual({ warnings: [10n], endsAt: undefined });
+});
 
 it.each<[string, Case]>([
   ['the member keeps the deletions', { keepsDeletions: true }],

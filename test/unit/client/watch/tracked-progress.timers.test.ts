@@ -3,7 +3,7 @@ import { Watcher } from '../../../../src/client/watch/index.ts';
 import { CUT, FakeWatchServer, header } from '../support/watch-server.ts';
 
 /** A quiet watch begins at revision 10, is answered with revision 20 if it asks, and loses its connection. */
-async function quietWatch({ isMember = true, isOrdered = true, callerAsks = false, clusterId = 1n }) {
+async function quietWatch({ isMember = true, isOrdered = true, callerAsks = false }) {
   vi.useFakeTimers();
   onTestFinished(() => void vi.useRealTimers());
   const server = new FakeWatchServer(
@@ -14,7 +14,7 @@ async function quietWatch({ isMember = true, isOrdered = true, callerAsks = fals
       for (const _ of server.progressRequests) yield { header: header(20n), watch_id: -1n };
       yield CUT;
     },
-    () => [{ header: { ...header(20n), cluster_id: clusterId }, created: true }, { canceled: true }],
+    () => [{ header: header(20n), created: true }, { canceled: true }],
   );
   const read = async () => ({ header: header(20n), kvs: [], more: false, count: 0n });
   const source = { ...server.source, read, isProgressOrdered: async () => isOrdered };
@@ -29,7 +29,6 @@ it.each([
   ["shows the answer to the caller's own request", { callerAsks: true }, { asked: 2, shown: 1, resumesAt: 21n }],
   ['does not ask a proxy', { isMember: false }, { asked: 0, shown: 0, resumesAt: 11n }],
   ['does not trust an old release', { isOrdered: false, callerAsks: true }, { asked: 1, shown: 1, resumesAt: 11n }],
-  ['forgets the progress in a restored cluster', { clusterId: 7n }, { asked: 1, shown: 0, resumesAt: 11n }],
 ])('a quiet watch %s', async (_, situation, expected) => {
   expect(await quietWatch(situation)).toEqual(expected);
 });

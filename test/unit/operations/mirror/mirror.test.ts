@@ -207,7 +207,7 @@ describe('a mirror', () => {
       'the error comes from the source',
       'hint: export the keys of the destination before you start the mirror again',
     ]);
-    expect(from.client.calls.at(-1)?.args).toMatchObject([{ startRevision: 5n }, { endOnRestore: true }]);
+    expect(from.client.calls.at(-1)?.args).toMatchObject([{ startRevision: 5n }, { checksStart: true }]);
   });
 
   it('a mirror fails and writes nothing if removing the source prefix would produce an empty key', async () => {

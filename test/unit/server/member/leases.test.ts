@@ -15,6 +15,17 @@ const valueAt = async (member: Member, key: string): Promise<string | undefined>
   valueOf(await lab.wait(member.kv.range(range(key), ANYONE)));
 
 describe('leases', () => {
+  it('a key that was deleted by prefix and written again does not expire with its old lease', async () => {
+    lab = await Lab.start(1);
+    const { leader } = lab;
+    await grant(leader, 1n, 600n);
+    await lab.write(leader, 'a/1', 'leased', 1n);
+    await lab.wait(leader.kv.deleteRange({ key: range('a/').key, range_end: range('a0').key, prev_kv: false }, ANYONE));
+    await lab.write(leader, 'a/1', 'lasting');
+    await lab.wait(leader.lease.revoke({ ID: 1n }, ANYONE));
+    expect(await lab.read(leader, 'a/1')).toBe('lasting');
+  });
+
   it('an expired lease is revoked, and its keys are deleted in one revision', async () => {
     lab = await Lab.start(3);
     await grant(lab.leader, 1n, 10n);

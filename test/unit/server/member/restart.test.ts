@@ -70,3 +70,15 @@ it('--force-new-cluster makes a learner the only voter, with its data', async ()
   ]);
   expect(valueOf(await lab.wait(member.kv.range(range('a'), ANYONE)))).toBe('1');
 });
+
+it('a disarmed alarm stays disarmed after a restart', async () => {
+  lab = await Lab.start(1);
+  const [GET, ACTIVATE, DEACTIVATE] = [0, 1, 2] as const;
+  const alarm = (action: 0 | 1 | 2) =>
+    lab.wait(lab.leader.maintenance.alarm({ action, memberID: lab.leader.id, alarm: 1 }, ANYONE));
+  await alarm(ACTIVATE);
+  await alarm(DEACTIVATE);
+  await lab.pass(1000);
+  await lab.leaderAmong([await lab.restart(lab.leader)]);
+  expect((await alarm(GET)).alarms).toEqual([]);
+});

@@ -182,3 +182,18 @@ describe('the status', () => {
     expect(before.commit).toBe(1n);
   });
 });
+
+it('a re-elected leader does not answer a read that it queued in an earlier term', () => {
+  const leader = new Instance({ log: [1] });
+  leader.elect(2);
+  leader.receive('MsgAppResp', { from: 2n, term: 2n, index: 2n });
+  leader.node.readIndex(Uint8Array.of(1));
+  leader.drain();
+  leader.receive('MsgHeartbeat', { from: 3n, term: 5n });
+  leader.elect(2);
+  leader.receive('MsgAppResp', { from: 2n, term: 6n, index: 3n });
+  leader.node.readIndex(Uint8Array.of(2));
+  const { context } = ofType(leader.drain(), 'MsgHeartbeat').at(-1)!;
+  leader.receive('MsgHeartbeatResp', { from: 2n, term: 6n, context });
+  expect(leader.readStates.map(({ index }) => index)).toEqual([3n]);
+});

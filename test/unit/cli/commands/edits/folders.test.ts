@@ -37,12 +37,22 @@ describe.each(['cp', 'mv', 'import'])('%s', (command) => {
     it.each([
       ['a person who agrees', '', { tty: true, stdin: 'y\n' }],
       ['a person with --yes', ' --yes', { tty: true }],
-      ['a script', '', {}],
-      ['a script on a terminal', '', { tty: true, isBehindExec: true }],
+      ['a script with --yes', ' --yes', {}],
     ])('%s is warned, and the prefix stays a prefix of bytes', async (_, flag, io) => {
       const cluster = new Cluster(keys);
       expect(await cluster.run(line + flag, io)).toMatchObject({ code: 0, err: expect.stringMatching(examples) });
       expect(newKeys(cluster)).toHaveLength(count);
+    });
+
+    it.each([
+      ['a script', {}],
+      ['a script on a terminal', { tty: true, isBehindExec: true }],
+    ])('%s is refused without --yes, and the hint renames only the folder', async (_, io) => {
+      const cluster = new Cluster(keys);
+      const { code, err } = await cluster.run(line, io);
+      expect([code, err, cluster.keys()]).toEqual([1, expect.stringContaining('add --yes'), keys]);
+      expect(await followHint(cluster, err)).toMatchObject({ code: 0, err: '' });
+      expect(newKeys(cluster)).toEqual(Object.keys(numbered('/main/', 4)));
     });
 
     it('--dry-run shows each group without a prompt, and its hint is a dry run too', async () => {
@@ -65,9 +75,9 @@ it.each([
   ['/app', expect.stringContaining('"db" becomes "/appdb"')],
   ['app:', ''],
   ['/app/', ''],
-])('import --to-prefix=%s alone warns only if it glues two names together', async (prefix, err) => {
+])('import --to-prefix=%s alone is refused only if it glues two names together', async (prefix, err) => {
   expect(await new Cluster().run(`import --to-prefix=${prefix}`, { stdin: '{"db":"x"}' })).toMatchObject({
-    code: 0,
+    code: err === '' ? 0 : 1,
     err,
   });
 });

@@ -177,15 +177,21 @@ describe('other commands with a typographic dash', () => {
     expect(err).toContain('Keys between "–password" and "***"');
   });
 
-  it.each(['–prefix', '\u200b--password=hunter2'])(
-    'role grant-permission warns a script of the range end %j',
-    async (word) => {
-      const client = fakeClient({ auth: { roleGrantPermission: {} } });
-      const { code, err } = await runCli(['role', 'grant-permission', 'app', 'read', '/app/', word], client);
-      expect([code, err]).toEqual([0, expect.stringContaining('covers all keys from /app/ up to that word')]);
-      expect(err).not.toContain('hunter2');
-    },
-  );
+  it.each(['–prefix', '\u200b--password=hunter2'])('role grant-permission refuses the range end %j', async (word) => {
+    const client = fakeClient({ auth: { roleGrantPermission: {} } });
+    const { code, err } = await runCli(['role', 'grant-permission', 'app', 'read', '/app/', word], client);
+    expect([code, client.calls]).toEqual([128, []]);
+    expect(err).not.toContain('hunter2');
+  });
+
+  it.each([
+    ['grant-permission app read /app/ /apq', 'auth.roleGrantPermission'],
+    ['revoke-permission app /app/ –prefix', 'auth.roleRevokePermission'],
+  ])('role %s sends its range', async (line, method) => {
+    const client = fakeClient({ auth: { roleGrantPermission: {}, roleRevokePermission: {} } });
+    expect(await runCli(['role', ...line.split(' ')], client)).toMatchObject({ code: 0 });
+    expect(client.calls).toMatchObject([{ method }]);
+  });
 
   it('a value after -- is not taken for a flag', async () => {
     expect((await new Cluster(keys).run('put k -- –lease', { tty: true })).err).toBe('');

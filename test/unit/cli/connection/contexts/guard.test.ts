@@ -59,55 +59,29 @@ describe('a command that changes something', () => {
   });
 });
 
-const HINT = '  hint: add --context=dev to use that context, or --context="" to silence this warning\n';
+it('a write says so if its context has no endpoints', async () => {
+  home.write('typo', { endpoint: 'x:1' });
+  const err = expect.stringContaining('writing to the default endpoint, because the context typo has no endpoints');
+  expect(await run(['put', 'a', 'b', '--context=typo'])).toEqual({ code: 0, calls: 1, err });
+});
 
-describe('a write that does not go to the selected context', () => {
-  const local = '127.0.0.1:2379';
-  it.each([
-    [['--context=dev', '--endpoints=127.1.1.1:2379,x:1,y:1'], {}, 'x:1, y:1', '--endpoints'],
-    [['--endpoints=x:1'], { ETCDCTL_CONTEXT: 'dev' }, 'x:1', '--endpoints'],
-    [[], { ETCDCTL_CONTEXT: 'dev', ETCDCTL_ENDPOINTS: 'x:1' }, 'x:1', 'ETCDCTL_ENDPOINTS'],
-    [['--user=a:b'], {}, local, '--user'],
-    [['--user=a:b'], { ETCDCTL_CACERT: 'ca' }, local, 'ETCDCTL_CACERT, --user'],
-  ])(
-    'a write to an endpoint outside the current context prints a warning, even in a script: %j %j',
-    async (argv, env, to, cause) => {
-      home.use('dev');
-      const hint = to === local ? HINT : '';
-      const err = `Warning: writing to ${to}, which is not in the context dev: ${cause} is set\n${hint}`;
-      expect(await run(['put', 'a', 'b', ...argv], { env })).toEqual({ code: 0, calls: 1, err });
-      // In a script, a read that succeeds warns only if the user has named the context.
-      const isNamed = argv.join().includes('--context') || 'ETCDCTL_CONTEXT' in env;
-      const ofRead = isNamed ? err.replace('writing to', 'reading from') : '';
-      expect(await run(['get', 'a', ...argv], { env })).toEqual({ code: 0, calls: 1, err: ofRead });
-    },
-  );
+it.each([
+  [['--context=dev', '--endpoints=127.1.1.1:2379'], {}],
+  [['--context=', '--user=a:b'], {}],
+  [['--user=a:b'], { ETCDCTL_CONTEXT: '' }],
+  [['--endpoints=127.1.0.1:2379'], {}],
+  [[], { ETCDCTL_ENDPOINTS: 'x:1' }],
+])('a protected current context does not stop a script that names its own cluster: %j %j', async (argv, env) => {
+  home.use('prod');
+  expect(await run(['put', 'a', 'b', ...argv], { env })).toEqual({ code: 0, calls: 1, err: '' });
+});
 
-  it.each([
-    [['--context=dev', '--endpoints=127.1.1.1:2379'], {}],
-    [['--context=', '--user=a:b'], {}],
-    [['--user=a:b'], { ETCDCTL_CONTEXT: '' }],
-    [['--endpoints=127.1.0.1:2379'], {}],
-    [[], { ETCDCTL_ENDPOINTS: 'x:1' }],
-  ])('a write does not warn if the script names its cluster explicitly: %j %j', async (argv, env) => {
-    home.use('prod');
-    expect(await run(['put', 'a', 'b', ...argv], { env })).toEqual({ code: 0, calls: 1, err: '' });
-  });
-
-  it('on a terminal, a write warns but does not prompt if ETCDCTL_ENDPOINTS points outside the current context', async () => {
-    const options = { env: { ETCDCTL_ENDPOINTS: 'x:1,127.1.0.1:2379' }, tty: true };
-    expect(await run(['put', 'a', 'b'], options)).toEqual({ code: 0, calls: 1, err: '' });
-    home.use('prod');
-    const err = 'Warning: writing to x:1, which is not in the context prod: ETCDCTL_ENDPOINTS is set\n';
-    expect(await run(['put', 'a', 'b'], options)).toEqual({ code: 0, calls: 1, err });
-  });
-
-  it('a write says so if its context has no endpoints, or does not exist', async () => {
-    home.write('typo', { endpoint: 'x:1' });
-    expect((await run(['put', 'a', 'b', '--context=typo'])).err).toContain('context typo: it has no endpoints');
-    const env = { ETCDCTL_CONTEXT: 'gone', HOME: '' };
-    expect((await run(['put', 'a', 'b', '--user=a:b'], { env })).err).toContain('context gone: --user is set');
-  });
+it('on a terminal, a write warns but does not prompt if ETCDCTL_ENDPOINTS points outside the current context', async () => {
+  const options = { env: { ETCDCTL_ENDPOINTS: 'x:1,127.1.0.1:2379' }, tty: true };
+  expect(await run(['put', 'a', 'b'], options)).toEqual({ code: 0, calls: 1, err: '' });
+  home.use('prod');
+  const err = 'Warning: writing to x:1, which is not in the context prod: ETCDCTL_ENDPOINTS is set\n';
+  expect(await run(['put', 'a', 'b'], options)).toEqual({ code: 0, calls: 1, err });
 });
 
 const writes =
@@ -139,8 +113,8 @@ describe('a protected context', () => {
   it.each([
     ['put a b --user=a:b', {}],
     ['put a b --endpoints=x:1,127.1.0.2:2479', { ETCDCTL_CONTEXT: 'prod' }],
-    ['put a b --context=prod --endpoints=x:1', {}],
-    ['put a b --context=dev --endpoints=127.1.0.2:2479', {}],
+    ['put a b --context=prod --only-endpoints=x:1', {}],
+    ['put a b --context=dev --only-endpoints=127.1.0.2:2479', {}],
     ['make-mirror --context=dev HTTP://127.1.0.2:2479/', {}],
     ['make-mirror --endpoints=x:1 [::1]:2379', {}],
     ['make-mirror --endpoints=x:1 http://[127.0.0.1]:2379', {}],
@@ -163,15 +137,15 @@ describe('a protected context', () => {
   });
 });
 
-it('a write prompts only once if --context and --endpoints refer to two different protected contexts', async () => {
+it('a write prompts only once if --context and --only-endpoints refer to two different protected contexts', async () => {
   home.write('other', { endpoints: ['127.0.0.1:1'], protected: true });
-  const argv = ['put', 'a', 'b', '--context=prod', '--endpoints=127.0.0.1:1'];
+  const argv = ['put', 'a', 'b', '--context=prod', '--only-endpoints=127.0.0.1:1'];
   expect(await run(argv, { tty: true, stdin: 'prod\n' })).toMatchObject({ code: 0, calls: 1 });
 });
 
 it.each([
   ['--context=dev', new Error('failed')],
-  ['--user=a:b', new ClientError('rpc', 'failed')],
+  ['--cacert=ca', new ClientError('rpc', 'failed')],
 ])('an error does not name a context that the command did not use: %s', async (flag, put) => {
   home.use('dev');
   const { err } = await runCli(['put', 'a', 'b', flag], fakeClient({ kv: { put } }), home);
@@ -184,7 +158,7 @@ describe.each([
   ['is not valid JSON', '{"endpoints": "[::1]:1,a:1", "b:1": 1, "protected": true,'],
 ])('a context whose file %s', (reason, text) => {
   beforeEach(() => void home.write('refused', text, 0o644));
-  const put = (endpoint: string) => run(['put', 'k', 'v', '--context=dev', `--endpoints=${endpoint}`]);
+  const put = (endpoint: string) => run(['put', 'k', 'v', '--context=dev', `--only-endpoints=${endpoint}`]);
 
   it.each(['a:1', '[::1]:1'])(`a context whose file ${reason} still protects %s`, async (endpoint) => {
     const err = expect.stringContaining('the context refused is protected');
@@ -202,7 +176,7 @@ describe.each([
 
 it('a write to given endpoints warns of a context whose file cannot be read', async () => {
   home.write('large', ' '.repeat(2 ** 20 + 1));
-  expect(await run(['put', 'k', 'v', '--context=dev', '--endpoints=b:1'])).toMatchObject({
+  expect(await run(['put', 'k', 'v', '--context=dev', '--only-endpoints=b:1'])).toMatchObject({
     code: 0,
     err: expect.stringContaining('the file of the context large cannot be read, so its protection is not checked'),
   });

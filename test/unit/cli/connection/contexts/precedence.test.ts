@@ -86,13 +86,16 @@ describe('which connection a command uses', () => {
     ['insecure-discovery', 'true', nothing],
     ['insecure-skip-tls-verify', 'false', nothing],
     ['discovery-srv-name', 'x', nothing],
-  ])('no context is used if --%s or the corresponding variable is set', async (flag, value, expected) => {
-    const variable = `ETCDCTL_${flag.toUpperCase().replaceAll('-', '_')}`;
-    for (const named of [{}, { ETCDCTL_CONTEXT: 'variable' }]) {
-      expect(await connection([`--${flag}=${value}`], named)).toEqual(expected);
-      expect(await connection([], { ...named, [variable]: value })).toEqual(expected);
-    }
-  });
+  ])(
+    '--%s or its variable replaces the current context, and is refused beside ETCDCTL_CONTEXT',
+    async (flag, value, expected) => {
+      const variable = `ETCDCTL_${flag.toUpperCase().replaceAll('-', '_')}`;
+      expect(await connection([`--${flag}=${value}`])).toEqual(expected);
+      expect(await connection([], { [variable]: value })).toEqual(expected);
+      const env = { ...home.env, ETCDCTL_CONTEXT: 'variable', [variable]: value };
+      expect(await runCli(['get', 'k'], undefined, { env })).toMatchObject({ code: 1, configs: [] });
+    },
+  );
 
   it('a command does not fall back to the current context if ETCDCTL_ENDPOINTS is invalid', async () => {
     expect(await connection([], { ETCDCTL_ENDPOINTS: 'x:1,"y' })).toEqual(nothing);
@@ -100,7 +103,7 @@ describe('which connection a command uses', () => {
 
   const flag = all('flag');
   it.each([
-    [['--endpoints=x:1'], { ...flag, endpoints: ['x:1'] }],
+    [['--only-endpoints=x:1'], { ...flag, endpoints: ['x:1'] }],
     [['--user=x:y'], { ...flag, user: { name: 'x', password: 'y' } }],
     [['--password=y'], { ...flag, user: { name: 'flag', password: 'y' } }],
     [['--auth-jwt-token=x'], { ...flag, user: undefined, jwt: 'x' }],
@@ -132,7 +135,7 @@ describe('which connection a command uses', () => {
   });
 
   it('a command warns on a terminal about connection variables that are ignored', async () => {
-    const env = { ...home.env, ETCDCTL_ENDPOINTS: 'x:1' };
+    const env = { ...home.env, ETCDCTL_ENDPOINTS: 'plain:1' };
     const client = fakeClient({ kv: { range: {} } });
     const beside = await runCli(['get', 'k', '--context=plain'], client, { env, tty: true });
     expect(beside.err).toBe('Warning: --context was given, which overrides ETCDCTL_ENDPOINTS\n');

@@ -122,7 +122,11 @@ it('a command does not fall back to the default endpoint if the name of the curr
 it('context add reads pasted text that contains an empty line, and lists the parts that it does not store', async () => {
   const stdin = 'U=127.0.0.1:1\n\nssh localhost etcdctl --endpoints=$U --hex\n\n';
   const env = { ...home.env, ETCDCTL_USER: 'a:b' };
-  const { err } = await runCli(['context', 'add', 'prod', '-', '--yes'], undefined, { env, tty: true, stdin });
+  const { err } = await runCli(['context', 'add', 'prod', '-', '--yes', '--direct'], undefined, {
+    env,
+    tty: true,
+    stdin,
+  });
   expect(home.read('prod')).toEqual({ version: 1, ...connection });
   expect(err.match(/(?<=Not stored in the context: )[\w-]+/g)).toEqual(['ssh', '--hex', 'ETCDCTL_USER']);
 });

@@ -1,0 +1,65 @@
+/** The library rejects where a result would be wrong: after work without its lock, and for bytes that are no text. */
+import { describe, expect, it, vi } from 'vitest';
+import { bytes, type Held } from '../../../src/library/index.ts';
+import { all, eventually, open, setUp } from './support.ts';
+
+describe('withLock', () => {
+  async function setUpRevoking() {
+    const { cluster, etcd } = await setUp();
+    const revoke = async ({ key }: Held): Promise<void> => {
+      const { lease } = (await etcd.get(key))!;
+      await cluster.client().leaseClient.leaseRevoke({ ID: String(lease) });
+    };
+    return { etcd, revoke };
+  }
+
+  it('withLock rejects if its lease was revoked while the work ran, even if the work has succeeded', async () => {
+    const { etcd, revoke } = await setUpRevoking();
+    const rejection = { reason: 'refused', message: expect.stringContaining('"job" was lost during its work') };
+    await expect(etcd.withLock('job', revoke, { ttlSeconds: 600 })).rejects.toMatchObject(rejection);
+  });
+
+  it('withLock rejects with the error of failed work, although the lock was lost too', async () => {
+    const { etcd, revoke } = await setUpRevoking();
+    const failure = new Error('the work has failed');
+    await expect(etcd.withLock('job', (held) => revoke(held).then(() => Promise.reject(failure)))).rejects.toBe(
+      failure,
+    );
+  });
+});
+
+describe('a value that is not UTF-8', () => {
+  const BINARY = Uint8Array.of(0x6b, 0xff);
+
+  it('get and list reject the value, and name the codec for bytes', async () => {
+    const { etcd } = await setUp({ data: { k: BINARY } });
+    await expect(etcd.get('k')).rejects.toThrow('withValues(bytes)');
+    await expect(all(etcd.list({ prefix: 'k' }))).rejects.toThrow('withValues(bytes)');
+  });
+
+  it('the codec for bytes reads the value, and keys lists its key', async () => {
+    const { etcd } = await setUp({ data: { k: BINARY } });
+    expect([...(await etcd.withValues(bytes).get('k'))!.value]).toEqual([...BINARY]);
+    expect(await all(etcd.keys({ prefix: 'k' }))).toEqual(['k']);
+  });
+
+  it('a live map reports the value, and keeps the other keys', async () => {
+    const { etcd } = await setUp({ data: { k1: BINARY, k2: 'text \ufffd' } });
+    const onError = vi.fn();
+    await using map = await etcd.liveMap({ prefix: 'k' }, { onError });
+    expect([...map.keys()]).toEqual(['k2']);
+    expect(onError).toHaveBeenCalledOnce();
+  });
+});
+
+it('register writes a value above maxResponseBytes once, and writes it again only after its deletion', async () => {
+  const { etcd: direct, access } = await setUp();
+  const etcd = await open({ ...access, maxResponseBytes: 10_000 });
+  const onError = vi.fn();
+  await using _registration = await etcd.register('k', 'v'.repeat(20_000), { onError });
+  const revision = (await direct.get('k'))!.createRevision;
+  await direct.delete('k');
+  await eventually(async () => expect(await direct.get('k')).toMatchObject({ createRevision: revision + 2n }));
+  expect(await direct.put('later', '')).toBe(revision + 3n);
+  expect(onError.mock.calls.flat().join()).not.toContain('larger');
+});
