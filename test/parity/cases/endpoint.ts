@@ -31,6 +31,13 @@ const healthCases: readonly Case[] = [
     rules: ['durations'],
   },
   {
+    name: 'endpoint health with a dead endpoint after a space',
+    line: 'ETCDCTL_API=3 etcdctl endpoint health --command-timeout=2s --endpoints $EP $DEAD',
+    bare: true,
+    covers: ['B-051'],
+    rules: ['durations'],
+  },
+  {
     line: 'etcdctl endpoint health --endpoints=$DEAD --command-timeout=500ms',
     covers: ['B-051'],
     rules: ['durations'],

@@ -55,6 +55,11 @@ export const lockCases: readonly Case[] = [
     steps: [HELD, REVOKE_ALL],
     covers: ['B-069'],
   },
+  {
+    name: 'lock whose lease is revoked while its command runs',
+    line: "etcdctl lock n -- sh -c 'etcdctl lease revoke ${ETCD_LOCK_KEY#n/} >/dev/null'",
+    covers: ['B-069'],
+  },
 ];
 
 const LED = { waitFor: /el\/|ZWwv/ } as const;

@@ -56,6 +56,7 @@ export const roleCases: readonly Case[] = [
   { line: 'etcdctl role list x', covers: ['B-079'] },
   { line: 'etcdctl role list', covers: ['B-079'], name: 'role list without roles' },
 
+  grants('read /app/ –prefix', { name: 'role grant-permission with a typographic dash' }),
   { line: 'etcdctl role grant-permission r0 read', covers: ['B-080'] },
   { line: 'etcdctl role grant-permission r0 bad k', covers: ['B-080', 'row 56'] },
   { line: 'etcdctl role grant-permission norole read k', covers: ['B-080'] },

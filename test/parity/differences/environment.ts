@@ -43,14 +43,6 @@ export const environment: readonly DeliberateDifference[] = [
     ours: { exitCode: 1, messages: /^Warning: empty\.crt \(--cacert\) holds no certificate/ },
   },
   {
-    id: 'empty-password',
-    row: '`user add --interactive=false` with empty stdin',
-    reason: 'a user is made without a password when stdin is empty, as in Go, but not in silence',
-    cases: ['user add of empty stdin'],
-    aspects: ['messages'],
-    ours: { exitCode: 0, messages: /^Warning: the password read from stdin is empty$/ },
-  },
-  {
     id: 'cut-password',
     row: '`user add --interactive=false` with a space in the password',
     reason: 'only the first word is stored, as in Go, but not in silence',
