@@ -1,5 +1,6 @@
 import fs from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { attempt } from '../attempt.ts';
 import { tryLockOnWindows } from './file-lock-windows.ts';
 import { FileError } from './files.ts';
 import { flock, NO_LOCK_REASON } from './flock.ts';
@@ -20,6 +21,8 @@ export interface FileLock {
    * no other process holding the lock.
    */
   readonly held: boolean;
+  /** Set if we do not hold the lock, but would have found any process of this machine that holds it. */
+  readonly isSurelyFree?: boolean;
   release(): void;
 }
 
@@ -64,7 +67,7 @@ export function tryLockFile(path: string, kind: LockKind): FileLock | undefined 
   if (process.platform === 'win32') return tryLockOnWindows(path, kind === 'shared');
   const fd = process.platform === 'darwin' ? openLocked(path, kind) : openAndLock(path, kind);
   if (fd === 'busy') return undefined;
-  if (fd === 'unsupported') return { held: false, release: () => undefined };
+  if (fd === 'unsupported') return { held: false, isSurelyFree: seesAllLocks(), release: () => undefined };
   if (isSameFile(fd, path)) {
     if (kind === 'exclusive') lockingDescriptors.add(fd);
     const release = (): void => {
@@ -78,6 +81,9 @@ export function tryLockFile(path: string, kind: LockKind): FileLock | undefined 
   fs.closeSync(fd);
   return tryLockFile(path, kind);
 }
+
+/** /proc/locks has the locks of all processes only in the first PID namespace, which has this fixed number. */
+const seesAllLocks = (): boolean => attempt(() => fs.readlinkSync('/proc/self/ns/pid')) === 'pid:[4026531836]';
 
 /** A file descriptor that holds the lock, or the reason why the lock was not taken. */
 type Locked = number | 'busy' | 'unsupported';

@@ -1,6 +1,6 @@
 import { nodeFiles } from '../../base/files/node-files.ts';
 import { discardTree, formatMs, formatSize, type File, type FileSystem, type LogSink } from '../../base/index.ts';
-import { lockFile, NOT_LOCKED, type TakeLock } from '../../base/files/file-lock.ts';
+import { lockFile, type TakeLock } from '../../base/files/file-lock.ts';
 import { BboltError, copyCompacted, openDatabase, runSteps } from '../../storage/bbolt/index.ts';
 import { existingDataDir } from '../../storage/schema/index.ts';
 import { SnapshotError } from './errors.ts';
@@ -29,7 +29,6 @@ export async function defragment(options: DefragmentOptions): Promise<void> {
   const { files = nodeFiles, lock = lockForChange, log = () => undefined, signal } = options;
   const { database: path } = existingDataDir(files, options.dataDir);
   const database = await LockedDatabase.lock(path, { files, lock, lockTimeoutMs: options.lockTimeoutMs, signal });
-  if (database.isUnprotected) log({ level: 'warn', message: NOT_LOCKED, fields: { path } });
   const startMs = performance.now();
   const temporary = database.temporaryPath();
   try {

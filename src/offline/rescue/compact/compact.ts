@@ -72,7 +72,8 @@ export async function compact(dependencies: CompactDependencies, options: Compac
   refusePackedFile(files, options.dataDir);
   const { dataDir } = findDataDir(files, options.dataDir, options.walDir);
   const given = existingDataDir(files, dataDir, findLog(files, dataDir, options.walDir).walDir);
-  const database = await LockedDatabase.lock(given.database, { ...dependencies, lockTimeoutMs: options.lockTimeoutMs });
+  const locking = { ...dependencies, lockTimeoutMs: options.lockTimeoutMs, acceptsNoLock: true };
+  const database = await LockedDatabase.lock(given.database, locking);
   const paths = { ...given, database: database.path };
   const isUnprotected = database.isUnprotected && !options.dryRun;
   const work = new Workspace(dependencies);

@@ -9,7 +9,7 @@
 import { randomBytes } from 'node:crypto';
 import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { FileLock, TakeLock } from '../../../base/files/file-lock.ts';
+import { type FileLock, NOT_LOCKED, type TakeLock } from '../../../base/files/file-lock.ts';
 import { discardTree, type File, FileError, type FileSystem, quote, writeFully } from '../../../base/index.ts';
 import { BboltError, Database, META_PAGE_BYTES } from '../../../storage/bbolt/index.ts';
 import { SnapshotError } from '../errors.ts';
@@ -37,6 +37,8 @@ export interface LockOptions {
   readonly lock: TakeLock;
   readonly lockTimeoutMs: number;
   readonly signal?: AbortSignal | undefined;
+  /** The caller decides itself what to do if the database cannot be locked. */
+  readonly acceptsNoLock?: boolean;
 }
 
 export class LockedDatabase {
@@ -60,12 +62,20 @@ export class LockedDatabase {
 
   /**
    * Locks a database, which need not exist.
-   * @throws FileError, with code EWOULDBLOCK after the lock timeout; the signal's reason
+   * @throws SnapshotError `exists` if a running etcd could go unnoticed; FileError, with code EWOULDBLOCK after the lock
+   * timeout; the signal's reason
    */
   static async lock(path: string, options: LockOptions): Promise<LockedDatabase> {
     const { files, lock, lockTimeoutMs, signal } = options;
     if (!files.stat(path)) return new LockedDatabase(options, path, undefined);
-    return new LockedDatabase(options, files.linkTarget?.(path) ?? path, await lock(path, lockTimeoutMs, signal));
+    const taken = await lock(path, lockTimeoutMs, signal);
+    // Windows finds a running server without the lock.
+    if (!taken.held && !taken.isSurelyFree && process.platform !== 'win32' && !options.acceptsNoLock) {
+      throw new SnapshotError('exists', `${NOT_LOCKED}, so nothing was changed`, {
+        hint: 'install flock (util-linux) or use the standalone executable, on a file system that has locks',
+      });
+    }
+    return new LockedDatabase(options, files.linkTarget?.(path) ?? path, taken);
   }
 
   /** Whether file locks are unavailable on this machine. A running etcd may then go unnoticed. */

@@ -1,4 +1,4 @@
-import { type FileLock, lockFile, NOT_LOCKED } from '../../../base/files/file-lock.ts';
+import { type FileLock, lockFile } from '../../../base/files/file-lock.ts';
 import { nodeFiles } from '../../../base/files/node-files.ts';
 import { type FileSystem, type LogSink, messageOf } from '../../../base/index.ts';
 import { EntryType, RequestVersion } from '../../../protocol/wire/disk.ts';
@@ -65,7 +65,6 @@ export async function migrate(options: MigrateOptions): Promise<void> {
   const { files = nodeFiles, lock = lockForChange } = options;
   const paths = existingDataDir(files, options.dataDir);
   const database = await LockedDatabase.lock(paths.database, { files, lock, lockTimeoutMs: options.lockTimeoutMs });
-  if (database.isUnprotected) options.log?.({ level: 'warn', message: NOT_LOCKED, fields: { path: paths.database } });
   try {
     migrateLocked(files, paths, options);
   } catch (error) {

@@ -1,5 +1,4 @@
 import { resolve } from 'node:path';
-import { NOT_LOCKED } from '../../../base/files/file-lock.ts';
 import { nodeFiles } from '../../../base/files/node-files.ts';
 import { etcdctl, type FileSystem, formatSize, quote, timeInName } from '../../../base/index.ts';
 import { compareText } from '../../../base/etcd/peer-urls.ts';
@@ -99,7 +98,6 @@ export async function restoreMember(options: MemberRestoreOptions): Promise<Rest
     if (typeof options.source === 'string') checkBeforeCopy(files, options.source, choose);
     const warnings = checkDirectories(files, dataDir, walDir);
     refuseHiddenParts(files, staging.target);
-    if (database.isUnprotected) warnings.push(NOT_LOCKED);
     warnings.push(...killedRestoreWarnings(files, staging.target));
     if (options.replace) discardKilledReplacement(files, staging.target, database);
     checkRoom(files, options, staging.paths, machine);
