@@ -17,6 +17,8 @@ type State = OfflineMember['state'];
 const { userEmpty, userNotFound, permissionDenied, authOldRevision, noSpace, passwordTooLong, roleEmpty } = etcdErrors;
 const EMPTY_PASSWORD = 'sets an empty password, with which a user can log in only before etcd 3.5';
 const APPLIED_TWICE = 'may be in the database already, and was then applied twice to its users and roles';
+/** Such a member applies entries again when it starts, and its auth revision can differ from that of the others. */
+const REFUSED = 'was refused by the replay, but a member before etcd 3.5 may have applied it';
 const DENIALS = [userEmpty, userNotFound, permissionDenied, authOldRevision];
 const isOneOf = (error: Error | undefined, ...known: (() => Error)[]): boolean =>
   error !== undefined && known.some((create) => create().message === error.message);
@@ -26,6 +28,7 @@ export class Ambiguities {
   readonly #member: OfflineMember;
   readonly #log: SurvivingLog;
   readonly #isLikeRestart: boolean;
+  readonly #isRebuild: boolean;
   /** By their reason. */
   readonly doubts = new Map<string, Doubt & { keys: Uint8Array[]; confirmedAt: bigint }>();
   /** Whether the database may already have the next entry. That ends with the first certain change of a key. */
@@ -34,12 +37,14 @@ export class Ambiguities {
   readonly #hidden: { alarm: boolean; auth: boolean; readonly leases: Set<bigint> };
   #isAuthSettled: boolean;
   #hasAccepted = false;
+  #lastGrants: Map<bigint, bigint> | undefined;
 
   /**
    * @param start `lower-bound` if the database may have entries after its index. With `restart`, the replay only has to
    * do what etcd does when it starts: that applies such entries again, and checks permissions during an alarm.
    */
-  constructor(member: OfflineMember, log: SurvivingLog, start: 'exact' | 'lower-bound' | 'restart') {
+  constructor(member: OfflineMember, log: SurvivingLog, start: 'exact' | 'lower-bound' | 'restart', isRebuild = false) {
+    this.#isRebuild = isRebuild;
     this.#member = member;
     this.#log = log;
     this.#isLikeRestart = start === 'restart';
@@ -67,6 +72,8 @@ export class Ambiguities {
     // If a replay for `compact` refuses a change of users or roles, the database's own records stay.
     else if (!(this.#isLikeRestart && error && entry.kind.startsWith('auth_')))
       this.#note(entry, differenceOf(state, entry, error, before.revision));
+    if (this.#isRebuild && error && isBefore(state, 5) && this.#mayHaveSucceeded(entry, error))
+      this.#note(entry, REFUSED);
     if (auth.revision > before.authRevision) this.#checkAuthChange(entry, before.authRevision);
     if (this.#hasAccepted && this.#liftsHiddenRestriction(entry))
       this.#note(entry, 'may be in the database already; if so, the requests before it had failed');
@@ -76,6 +83,14 @@ export class Ambiguities {
       for (const lease of leases) this.#hidden.leases.add(lease);
       this.#mayBeIncluded = leases.length > 0;
     }
+  }
+
+  /** A missing lease is the usual reason for a refusal. That reason holds unless a client grants the same ID later. */
+  #mayHaveSucceeded(entry: LogEntry, error: Error): boolean {
+    if (!changesData(entry) || error.message.endsWith('already exists')) return false;
+    if (!isOneOf(error, etcdErrors.leaseNotFound)) return true;
+    this.#lastGrants ??= lastGrantsIn(this.#log);
+    return operationsOf(entry).puts.some(({ lease }) => (this.#lastGrants?.get(lease) ?? 0n) > entry.index);
   }
 
   #checkAuthChange(entry: LogEntry, authRevision: bigint): void {
@@ -107,6 +122,13 @@ export class Ambiguities {
     const setsPassword = entry.kind === 'auth_user_change_password' || reason === EMPTY_PASSWORD;
     doubt.confirmedAt = setsPassword || doubt.confirmedAt === maxUint64 ? maxUint64 : entry.index;
   }
+}
+
+/** Returns the index of the last grant of each lease. */
+function lastGrantsIn(log: SurvivingLog): Map<bigint, bigint> {
+  const grants = new Map<bigint, bigint>();
+  for (const { request, index } of log.entries()) if (request?.lease_grant) grants.set(request.lease_grant.ID, index);
+  return grants;
 }
 
 /** Says how an older release may have treated an entry that the replay has just applied at a revision. */

@@ -99,9 +99,15 @@ function differentBuckets(one: Buckets, other: Buckets): string[] {
 
 /** Returns the index up to which an intact database confirms the outcomes of a replay, or 0. */
 function* confirmedIndex(job: Job, rebuilt: Candidate, source: Remains): Steps<bigint> {
-  if (!isIntact(source) || rebuilt.revision !== source.revision) return 0n;
-  if (differentBuckets(rebuilt.buckets, source.buckets).length > 0) return 0n;
-  return (yield* crossCheck(job, rebuilt, source)).different.length === 0 ? source.buckets.index : 0n;
+  if (!isIntact(source)) return 0n;
+  // If the rest of the log raises no doubt on this database, the result is what the member has after its next start.
+  const started = yield* fromDatabase({ ...job, options: { ...job.options, toRevision: undefined } }, source);
+  const own = started.doubts.length === 0 ? started : { ...source, index: source.buckets.index };
+  if (rebuilt.revision !== own.revision || differentBuckets(rebuilt.buckets, own.buckets).length > 0) return 0n;
+  // A compaction may have removed all records of a key that only the replay has, so the keys are counted too.
+  const { records } = job.work;
+  if (records.live(rebuilt.history).length !== records.live(own.history).length) return 0n;
+  return (yield* crossCheck(job, rebuilt, { ...source, history: own.history })).different.length === 0 ? own.index : 0n;
 }
 
 function* compareAtSameEntry(job: Job, rebuilt: Candidate, source: Remains): Steps<Doubt[]> {

@@ -18,7 +18,10 @@ import { type Doubt, doubtAbout } from './result.ts';
 
 /** Rebuilds the state from the log alone. */
 export function* fromLog(job: Job): Steps<Candidate> {
-  const replayed = yield* replay(job, { history: [], revision: 1n, index: 0n, buckets: new Buckets() });
+  const replayed = yield* replay(
+    { ...job, isRebuild: true },
+    { history: [], revision: 1n, index: 0n, buckets: new Buckets() },
+  );
   return { ...replayed, database: undefined, holes: [] };
 }
 
@@ -35,7 +38,7 @@ export function* fromBase(job: Job, base: Remains, source: Remains | undefined):
   const buckets = isOrigin ? restoredBuckets(base) : base.buckets.copy();
   const stored: MemberState = { ...base, buckets, index: buckets.index };
   const startOf = (run: Job): MemberState => (isOrigin && source ? withBump(run, stored, source) : stored);
-  const replayed = yield* replay(job, startOf(job));
+  const replayed = yield* replay({ ...job, isRebuild: true }, startOf(job));
 
   // If the log does not confirm the backup, the database has to. With `--to-rev`, the log is then also replayed to its
   // end, because only the final state can be compared with the database's current keys.

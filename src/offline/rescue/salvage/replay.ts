@@ -51,7 +51,7 @@ export interface Replayed extends MemberState {
 /** Receives a call for each log entry that a replay applies to the keys. */
 export interface ReplayObserver {
   /** Called before the entry is applied. It may modify the entry. */
-  before(entry: LogEntry): void;
+  before?(entry: LogEntry): void;
   after(entry: LogEntry, written: readonly Row[]): void;
 }
 
@@ -60,6 +60,8 @@ export type ReplayJob = Omit<Job, 'options'> & {
   readonly options: Pick<SalvageOptions, 'allEntries' | 'toRevision' | 'bcryptCost'>;
   /** Whether the result only has to be what etcd would make of these files when it starts. */
   readonly isRestart?: boolean;
+  /** Whether the replay starts from a backup or from nothing, and not from the member's own database. */
+  readonly isRebuild?: boolean;
 };
 
 /** Applies the committed entries after `start`, up to the first gap or the requested revision. */
@@ -82,7 +84,12 @@ export function* replay(job: ReplayJob, start: MemberState, observer?: ReplayObs
   const { state } = member;
   const bucketsIndex = buckets.index;
   const isExact = bucketsIndex === 0n || buckets.position.precision === 'exact';
-  const ambiguities = new Ambiguities(member, log, job.isRestart ? 'restart' : isExact ? 'exact' : 'lower-bound');
+  const ambiguities = new Ambiguities(
+    member,
+    log,
+    job.isRestart ? 'restart' : isExact ? 'exact' : 'lower-bound',
+    job.isRebuild,
+  );
   const doubts: Doubt[] = [];
   let { index } = start;
   let term = 0n;
@@ -110,7 +117,7 @@ export function* replay(job: ReplayJob, start: MemberState, observer?: ReplayObs
     if (entry.kind === 'unknown')
       doubts.push({ kind: 'entries', message: `entry ${entry.index} has an unknown format and was skipped` });
     const rows = store.history.length;
-    observer?.before(entry);
+    observer?.before?.(entry);
     store.takeValues(entry);
     if (entry.index <= bucketsIndex) applyToKeys(member, entry);
     else if (entry.change) member.changeMembers(entry.change);
