@@ -44,26 +44,20 @@ export async function runBackupCheck(
 /**
  * For a folder of backups, returns the backup that `snapshot verify` reports as the newest, and names it on stderr.
  * Returns any other path unchanged, and also a folder without backups.
- * @param onDoubt what to do if the user may need another backup of the folder
- * @throws {CliError} exit code 1 if no backup can be chosen
+ * @throws {CliError} exit code 1 if no backup can be chosen, or if the user may need another backup of the folder
  */
-export async function chooseBackup(
-  context: Pick<Context, 'io' | 'note'>,
-  path: string,
-  onDoubt: 'warn' | 'refuse',
-): Promise<string> {
+export async function chooseBackup(context: Pick<Context, 'io' | 'note'>, path: string): Promise<string> {
   if (!(await isBackupFolder(path))) return path;
   const check = await runBackupCheck(context, { paths: [path], timeout: 1 });
   if (check.backups.length === 0) return path;
   const { doubtsAboutChoice } = await import('../../operations/backup/check/index.ts');
   const doubts = doubtsAboutChoice(check).map((doubt) => printable(doubt));
-  if (check.newest === undefined || (onDoubt === 'refuse' && doubts.length > 0)) {
+  if (check.newest === undefined || doubts.length > 0) {
     throw new CliError(ExitCode.Error, `cannot choose a backup in ${printable(path)}: ${doubts.join('; ')}`, {
       details: [`hint: give the path of one backup; to list them: ${etcdutl`snapshot verify ${path}`}`],
     });
   }
   context.note(`Using ${printable(check.newest.path)}, the newest sound backup in ${printable(path)}`);
-  for (const doubt of doubts) context.note(`Warning: ${doubt}`);
   return check.newest.path;
 }
 

@@ -1,8 +1,14 @@
-import { duration } from '../flags/index.ts';
+import { bool, duration } from '../flags/index.ts';
 
 /** The flag of commands that open a database file. All etcdutl commands accept it. */
 export const lockFlags = {
   timeout: duration('10s', 'how long to wait for the lock of a database file (0: no limit)'),
+} as const;
+
+/** The flags of commands that read keys from a database file. */
+export const keyFileFlags = {
+  ...lockFlags,
+  skipHashCheck: bool(false, 'read a snapshot even if its digest differs; its keys and values may then be wrong'),
 } as const;
 
 /** Converts `--timeout` to a lock timeout: 0 means no limit. */

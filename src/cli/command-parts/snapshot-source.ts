@@ -56,7 +56,7 @@ export async function withDamageHint<T>(path: SnapshotSource, work: () => Promis
 
 /**
  * Opens a database and passes the path of its file to `work`, with the file system in which to open that path. Always
- * releases the lock and removes temporary files.
+ * releases the lock and removes temporary files. It is only for commands that report damage: others use `withKeys`.
  */
 export async function withSource<T>(
   context: Pick<Context, 'io' | 'note'>,
@@ -65,7 +65,7 @@ export async function withSource<T>(
 ): Promise<T> {
   const { openSource } = await import('../../offline/snapshot/source/database-source.ts');
   const { io } = context;
-  const path = await chooseBackup(context, given, 'warn');
+  const path = await chooseBackup(context, given);
   const signal = io.interrupts('until-output');
   return orInterrupted(signal, async () => {
     const source = await withDamageHint(path, () =>

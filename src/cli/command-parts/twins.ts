@@ -3,7 +3,7 @@ import { formatMs } from '../../base/index.ts';
 import type { PastDependencies } from '../../operations/history/index.ts';
 import { openKeyReader, type ReadDependencies } from '../../operations/keys/index.ts';
 import { clusterKeys, type KeySource, snapshotKeys } from '../../operations/source/index.ts';
-import { lockFlags } from './lock-flags.ts';
+import { keyFileFlags } from './lock-flags.ts';
 import { badArgs } from '../errors/errors.ts';
 import { duration, type FlagSpecs, type FlagValues } from '../flags/index.ts';
 import type { ProgressBar } from '../io/progress.ts';
@@ -12,6 +12,7 @@ import { scanProgress } from '../io/long-work.ts';
 import type { Context } from '../program/context.ts';
 import { only, prefixArgument, prefixFlag } from './arguments.ts';
 import { readDependencies, readWithProgress } from './key-reading.ts';
+import type { KeysOptions } from './snapshot-keys.ts';
 import { selectsObjects } from './values/flags.ts';
 import { withTimeLimit } from '../program/time-limit.ts';
 
@@ -24,6 +25,7 @@ export interface Origin {
    * a cluster.
    */
   readonly timeout: number;
+  readonly skipHashCheck: boolean;
 }
 
 type Help = Pick<AnyCommand, 'long' | 'examples'>;
@@ -60,11 +62,11 @@ export function defineTwins<const Specs extends FlagSpecs, Options>(
     values: FlagValues<FlagSpecs>,
     invocation: Invocation,
   ): Options & Origin => {
-    const timeout = Number(values['timeout']);
+    const [timeout, skipHashCheck] = [Number(values['timeout']), values['skipHashCheck'] === true];
     if (path === undefined && timeout < 0) throw badArgs('--timeout must not be negative');
     const argument = isKey ? keyArgument(name, invocation) : prefixArgument(name, values, invocation.args);
     // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- both commands have all of `flags`
-    return { ...twins.options(argument, values as FlagValues<Specs>, invocation), path, timeout };
+    return { ...twins.options(argument, values as FlagValues<Specs>, invocation), path, timeout, skipHashCheck };
   };
   const common = {
     ...(prints && { prints }),
@@ -85,7 +87,7 @@ export function defineTwins<const Specs extends FlagSpecs, Options>(
       ...common,
       ...twins.snapshot,
       usage: `[options] <filename|data-dir> ${usage}`,
-      flags: { ...flags, ...lockFlags },
+      flags: { ...flags, ...keyFileFlags },
       offline: true,
       options(values, invocation) {
         const [path, ...args] = invocation.args;
@@ -117,18 +119,20 @@ export function readCluster<T>(
 /** Passes the keys of the file or the cluster to `work`. @param bar shows the progress when reading from a cluster */
 export async function withKeySource<T>(
   context: Context,
-  origin: Origin & Pick<PastDependencies, 'past'> & { readonly revision?: bigint; readonly allowStale?: boolean },
+  origin: Origin &
+    Pick<PastDependencies, 'past'> &
+    Pick<KeysOptions, 'range' | 'revision'> & { readonly allowStale?: boolean },
   work: (source: KeySource) => Promise<T>,
   bar?: ProgressBar,
 ): Promise<T> {
-  const { path, timeout, revision, allowStale, past } = origin;
+  const { path, revision, allowStale, past } = origin;
   if (path === undefined) {
     const read = (dependencies: ReadDependencies): Promise<T> =>
       work(clusterKeys({ ...dependencies, past }, (key) => openKeyReader(dependencies, key, allowStale), revision));
     return readCluster(context, origin, read, bar);
   }
   const { withKeys } = await import('./snapshot-keys.ts');
-  return withKeys(context, { path, timeout }, (database, signal) =>
+  return withKeys(context, { ...origin, path }, (database, signal) =>
     work(snapshotKeys(database, signal, revision, scanProgress(context.io))),
   );
 }

@@ -90,7 +90,7 @@ async function printHistory(context: Context, options: Options & Origin): Promis
   const found = await withPast(context, { otherWay }, (past) =>
     withKeySource(
       context,
-      { ...options, past },
+      { ...options, past, range: options.selection ? options.selection.range : options.range },
       (source) => findHistory(source, reading, encryption),
       progressBar(context.io, 'revisions'),
     ),

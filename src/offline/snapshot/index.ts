@@ -5,12 +5,14 @@
  * partial result.
  */
 export { BboltError, type Database, openDatabase } from '../../storage/bbolt/index.ts';
+export { dataDirPaths } from '../../storage/schema/index.ts';
 export type { Progress } from './restore/copy-snapshot.ts';
 export { defragment, type DefragmentOptions } from './defragment.ts';
 export {
   type DatabaseSource,
   isDataDirectory,
   isPlainSnapshot,
+  lockForReading,
   openSource,
   type SourceOptions,
 } from './source/database-source.ts';
@@ -37,7 +39,6 @@ export { type MemberRestoreOptions, type RestoredMember, restoreMember } from '.
 export { type RevisionBounds, revisionBounds } from './verify/revision-bounds.ts';
 export { snapshotStatus, type SnapshotStatus, type StatusOptions } from './read/status.ts';
 export {
-  digestOf,
   hasValidDigest,
   isOtherDatabase,
   laterReleaseNote,

@@ -46,7 +46,7 @@ const run = (context: Context, options: Options): Promise<void> =>
 
 async function printSnapshot(context: Context, options: Options): Promise<void> {
   const { io, print, settings } = context;
-  return withKeySource(context, options, async (allKeys) => {
+  return withKeySource(context, { ...options, range: prefixRange(options.prefix) }, async (allKeys) => {
     const source = await narrow(allKeys, options.filterOf);
     // Scripts rely on rows that begin at the first level, so the shared levels are skipped only for people.
     const isForPeople = io.stdout.isTty && (settings.format === 'simple' || settings.format === 'table');

@@ -1,4 +1,4 @@
-import { etcdctl, rawText } from '../../../base/index.ts';
+import { etcdctl, prefixRange, rawText } from '../../../base/index.ts';
 import { hintAtSnapshot, hintAtWildcard } from '../../command-parts/argument-hints.ts';
 import type { ListEntry } from '../../../operations/list/index.ts';
 import type { KeySource, ListRequest } from '../../../operations/source/index.ts';
@@ -58,7 +58,8 @@ async function run(context: Context, options: Options & Origin): Promise<void> {
   if (options.path === undefined) hintAtSnapshot(context, options.prefix, (file) => etcdctl`snapshot ls ${file}`);
   let first: ListEntry | undefined;
   let count = 0;
-  await withKeySource(context, options, async (source) => {
+  const range = pattern === undefined ? prefixRange(options.prefix) : undefined;
+  await withKeySource(context, { ...options, range }, async (source) => {
     const list = async (print: Printer, out?: SpooledOutput): Promise<void> => {
       const levels = () => (options.tree ? source.tree(request) : source.list(request));
       const entries = pattern === undefined ? levels() : matchesIn(source, pattern);

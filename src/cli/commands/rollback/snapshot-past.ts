@@ -18,21 +18,25 @@ export async function withSnapshotPast<T>(
   signal: AbortSignal,
   work: (past: Past) => Promise<T>,
 ): Promise<T> {
-  const { from, skipHashCheck } = options;
+  const { from, skipHashCheck, toRev } = options;
   const { eachRecord, liveKeys, revisionBounds, unusedPath, verifySnapshot } = await import(
     '../../../offline/snapshot/index.ts'
   );
   const salvage = (): string =>
     etcdutl`salvage ${isStored(from) ? from : 'FILE'} --output=${unusedPath(nodeFiles, 'salvaged', '.db', [from])}`;
-  return withKeys(context, { path: from, timeout: context.settings.commandTimeoutMs }, async (database) => {
+  const file = {
+    path: from,
+    timeout: context.settings.commandTimeoutMs,
+    skipHashCheck,
+    range: options.range,
+    revision: toRev,
+  };
+  return withKeys(context, file, async (database) => {
     // Verify the snapshot first. If a key in it were unreadable, the rollback would delete that key from the cluster.
-    const { isSound, problems, digest } = await verifySnapshot(database.file.path, { signal });
-    if (!isSound) {
+    const { problemCount, problems, digest } = await verifySnapshot(database.file.path, { signal });
+    if (problemCount > 0) {
       throw new CliError(ExitCode.Error, `${from} is damaged: nothing was changed`, {
-        details: [
-          problems[0] ?? 'its digest differs',
-          `hint: use another backup, or recover the readable data: ${salvage()}`,
-        ],
+        details: [...problems.slice(0, 1), `hint: use another backup, or recover the readable data: ${salvage()}`],
       });
     }
     if (digest === 'absent' && !skipHashCheck) {

@@ -9,7 +9,7 @@ import { ExitCode } from '../../errors/exit-codes.ts';
 import { prefixArgument } from '../../command-parts/arguments.ts';
 import { keyBytes } from '../../command-parts/ranges.ts';
 import { withKeys } from '../../command-parts/snapshot-keys.ts';
-import { lockFlags } from '../../command-parts/lock-flags.ts';
+import { keyFileFlags } from '../../command-parts/lock-flags.ts';
 
 /** Reports a compacted or future revision before the browser opens. */
 function checkRevision(database: Database, asked: bigint): void {
@@ -40,7 +40,7 @@ export const command = defineCommand({
 Without a prefix, the levels that all keys share are skipped.
 Press ? for the keyboard shortcuts, and q to quit.`,
   examples: ['etcdutl snapshot browse backup.db', 'etcdutl snapshot browse /var/lib/etcd /registry/'],
-  flags: { ...browserFlags, ...lockFlags },
+  flags: { ...browserFlags, ...keyFileFlags },
   offline: true,
   options(flags, { args }) {
     const [path, ...rest] = args;
@@ -56,7 +56,7 @@ Press ? for the keyboard shortcuts, and q to quit.`,
   },
   async run(context, options) {
     requireTerminal(context.io);
-    return withKeys(context, options, (database) => {
+    return withKeys(context, { ...options, revision: options.rev }, (database) => {
       if (options.rev > 0n) checkRevision(database, options.rev);
       const source = snapshotSource(database, options.path, keyBytes(options.delimiter), options.rev);
       return startBrowser(context.io, source, options);

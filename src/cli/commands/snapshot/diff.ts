@@ -14,7 +14,7 @@ import { keyRange } from '../../command-parts/ranges.ts';
 import { valueFlags, type ValueOptions, valueOptions } from '../../command-parts/values/flags.ts';
 import { printInBatches } from '../../command-parts/batches.ts';
 import { withKeys } from '../../command-parts/snapshot-keys.ts';
-import { lockFlags } from '../../command-parts/lock-flags.ts';
+import { keyFileFlags } from '../../command-parts/lock-flags.ts';
 import type { DiffJson } from '../../printers/documents/keys.ts';
 
 const flags = {
@@ -22,7 +22,7 @@ const flags = {
   exitCode: bool(false, 'exit with 1 if there are differences'),
   decode: bool(false, 'show the changed lines of Kubernetes objects, text and JSON'),
   encryptionConfig: valueFlags.encryptionConfig,
-  ...lockFlags,
+  ...keyFileFlags,
 } as const;
 
 interface Options {
@@ -30,11 +30,12 @@ interface Options {
   readonly range: KeyRange | undefined;
   readonly exitCode: boolean;
   readonly timeout: number;
+  readonly skipHashCheck: boolean;
   readonly values: ValueOptions;
 }
 
 function options(values: FlagValues<typeof flags>, { args, given }: Invocation): Options {
-  const { prefix, exitCode, timeout } = values;
+  const { prefix, exitCode, timeout, skipHashCheck } = values;
   const [first, second, key, ...more] = args;
   if (first === undefined || second === undefined || more.length > 0) {
     const hints =
@@ -47,7 +48,7 @@ function options(values: FlagValues<typeof flags>, { args, given }: Invocation):
   }
   if (first === '-' && second === '-') throw badArgs('only one of the two snapshots can come from stdin');
   const range = key === undefined ? undefined : keyRange(key, { prefix, fromKey: false });
-  return { paths: [first, second], range, exitCode, timeout, values: valueOptions(values, given) };
+  return { paths: [first, second], range, exitCode, timeout, skipHashCheck, values: valueOptions(values, given) };
 }
 
 /** The report for one batch of changes. Keys have the structure that `get` uses. */
@@ -90,12 +91,13 @@ function* peeked(keys: readonly LiveKey[]): Generator<{ readonly key: Uint8Array
   for (const key of keys) yield key.peek();
 }
 
-async function run(context: Context, { paths, range, exitCode, timeout, values }: Options): Promise<number> {
+async function run(context: Context, options: Options): Promise<number> {
+  const { paths, range, exitCode, values } = options;
   const { diffKeys, hasKeysIn } = await import('../../../offline/snapshot/index.ts');
   const print = await printerOf(context, values);
   const [first, second] = paths;
-  const differences = await withKeys(context, { path: first, timeout }, (before, signal) =>
-    withKeys(context, { path: second, timeout }, async (after) => {
+  const differences = await withKeys(context, { ...options, path: first }, (before, signal) =>
+    withKeys(context, { ...options, path: second }, async (after) => {
       const diff = (keys: KeyRange | undefined) =>
         diffKeys(before, after, { ...(keys && { range: keys }), signal, onProgress: scanProgress(context.io) });
       try {

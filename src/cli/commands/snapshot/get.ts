@@ -24,14 +24,13 @@ import {
 import type { PrintRange } from '../../command-parts/values/print.ts';
 import { rangeMethod, rangePrinter } from '../../command-parts/values/printer.ts';
 import { selectKeys } from './get-order.ts';
-import { withKeys } from '../../command-parts/snapshot-keys.ts';
-import { lockFlags } from '../../command-parts/lock-flags.ts';
-import type { SourceOptions } from '../../command-parts/snapshot-source.ts';
+import { type KeysOptions, withKeys } from '../../command-parts/snapshot-keys.ts';
+import { keyFileFlags } from '../../command-parts/lock-flags.ts';
 
 const { consistency: _consistency, stream: _stream, ...rangeFlags } = getFlags;
-const flags = { ...rangeFlags, ...globFlag, mustExist, ...objectFlags, ...lockFlags } as const;
+const flags = { ...rangeFlags, ...globFlag, mustExist, ...objectFlags, ...keyFileFlags } as const;
 
-interface Options extends SourceOptions, GetOptions {
+interface Options extends KeysOptions, GetOptions {
   readonly range: KeyRange;
   readonly revision: bigint;
   /** 0 means no limit. */
@@ -56,6 +55,7 @@ function options(values: FlagValues<typeof flags>, { args, given }: Invocation):
     ...asGet,
     path,
     timeout: values.timeout,
+    skipHashCheck: values.skipHashCheck,
     range,
     pattern: values.glob ? patternOf({ args: args.slice(1), given }, globConflicts) : undefined,
     selection: objectSelectionOf(values, given, key === undefined ? undefined : range),
@@ -84,36 +84,17 @@ async function run(context: Context, options: Options): Promise<void> {
 async function read(context: Context, options: Options): Promise<boolean> {
   const { format } = context.settings;
   if (options.valueOnly && format !== 'simple') throw badArgs('print-value-only is only for `--write-out=simple`');
+  const isRange = options.selection === undefined && options.pattern === undefined;
+  const file = { ...options, range: isRange ? options.range : options.selection?.range };
   if (options.selection !== undefined || options.values.form === 'manifest') {
-    return withCheckedKeys(context, options, (database, signal) => getObjects(context, database, options, signal));
+    return withKeys(context, file, (database, signal) => getObjects(context, database, options, signal));
   }
   const printRange = await rangePrinter(context, options.values, options);
   const isStreamed = format === 'simple' && options.values.form !== 'raw';
-  return withCheckedKeys(context, options, (database, signal) =>
+  return withKeys(context, file, (database, signal) =>
     print(context, database, options, { printRange, isStreamed }, signal),
   );
 }
-
-/**
- * Checks the digest if the output is meant to go back into a cluster. A damaged file is still read, because it may be
- * the only copy.
- */
-function withCheckedKeys(
-  context: Context,
-  options: Options,
-  work: (database: Database, signal: AbortSignal) => Promise<boolean>,
-): Promise<boolean> {
-  return withKeys(context, options, async (database, signal) => {
-    if (options.values.form === 'manifest' || options.values.form === 'raw') {
-      const { digestOf } = await import('../../../offline/snapshot/index.ts');
-      if ((await digestOf(database.file, signal)) === 'differs') context.note(OTHER_DIGEST);
-    }
-    return work(database, signal);
-  });
-}
-
-const OTHER_DIGEST = `Warning: the snapshot's digest differs from its content, so the printed values may be altered
-  hint: use another copy of the snapshot, or check the output before you write it to a cluster`;
 
 async function getObjects(
   context: Context,
@@ -135,7 +116,7 @@ async function getObjects(
     range: options.range,
     versions: snapshotVersions(database, signal),
     command: (form: PrintedFlags) =>
-      etcdutl`snapshot get ${options.path} ${options.typed.args} ${{ ...options.typed.flags, ...form }}`,
+      etcdutl`snapshot get ${options.path} ${options.typed.args} ${{ ...options.typed.flags, skipHashCheck: options.skipHashCheck, ...form }}`,
     header: () => header,
     readRange: (printRange: PrintRange) =>
       print(context, database, options, { printRange, isStreamed: false, prefetch }, signal),
@@ -209,8 +190,7 @@ async function headerOf(database: Database): Promise<ResponseHeader> {
 
 export const command = defineCommand({
   usage: '[options] <filename|data-dir> <key> [range_end]',
-  long: `Read a key or a range of keys from a snapshot or data directory, without a server.
-The database of a member that was killed may lack the last changes, which are in its write-ahead log.`,
+  long: `Read a key or a range of keys from a snapshot or data directory, without a server.`,
   examples: [
     'etcdutl snapshot get monday.db /app/ --prefix',
     pipeline(

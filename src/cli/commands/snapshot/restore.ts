@@ -232,6 +232,5 @@ result, --as asks first, or fails without a terminal. For this node's commands, 
     runsLong: true,
     prints: ({ member }) => (member ? ['report', 'fields'] : []),
     options,
-    run: async (context, given) =>
-      run(tool, context, { ...given, path: await chooseBackup(context, given.path, 'refuse') }),
+    run: async (context, given) => run(tool, context, { ...given, path: await chooseBackup(context, given.path) }),
   });

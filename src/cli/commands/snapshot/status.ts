@@ -1,13 +1,17 @@
 import { defineCommand } from '../../program/command.ts';
 import type { Context } from '../../program/context.ts';
+import { damageOf } from '../../program/offline-hints.ts';
+import { CliError } from '../../errors/errors.ts';
+import { ExitCode } from '../../errors/exit-codes.ts';
 import { progressBar } from '../../io/progress.ts';
 import { only } from '../../command-parts/arguments.ts';
 import { lockFlags } from '../../command-parts/lock-flags.ts';
 import { type SourceOptions, withSource } from '../../command-parts/snapshot-source.ts';
-import { formatSize } from '../../../base/index.ts';
+import { formatSize, messageOf } from '../../../base/index.ts';
 
 async function run(context: Context, options: SourceOptions): Promise<void> {
   const { snapshotStatus } = await import('../../../offline/snapshot/read/status.ts');
+  const { requireOwnDigest } = await import('../../../offline/snapshot/verify/verify.ts');
   const bar = progressBar(context.io, 'reading', formatSize);
   await withSource(context, options, async (path, signal, files) => {
     try {
@@ -18,6 +22,11 @@ async function run(context: Context, options: SourceOptions): Promise<void> {
       });
       bar.clear();
       context.print.snapshotStatus(status);
+      await requireOwnDigest(files, path, signal).catch((error: unknown) => {
+        if (damageOf(error) === undefined) throw error;
+        const details = ['hint: it was damaged after it was written, and a restore refuses it; use another copy'];
+        throw new CliError(ExitCode.Error, messageOf(error), { details, cause: error });
+      });
     } finally {
       bar.clear();
     }
@@ -27,7 +36,7 @@ async function run(context: Context, options: SourceOptions): Promise<void> {
 export const command = defineCommand({
   usage: '<filename>',
   examples: ['etcdctl snapshot status backup.db -w table'],
-  long: `Check every page of a snapshot or database and print its hash, revision, number of keys, size and storage version.
+  long: `Check every page and the digest of a snapshot, and print its hash, revision, number of keys, size and storage version.
 It reads a file, the database of a data directory, or with - a snapshot from stdin.`,
   flags: lockFlags,
   offline: true,

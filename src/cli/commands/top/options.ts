@@ -4,6 +4,7 @@ import type { Rank } from '../../../operations/usage/index.ts';
 import type { WriteGrouping } from '../../../operations/write-counts/index.ts';
 import { prefixArgument, prefixFlag } from '../../command-parts/arguments.ts';
 import { allowsStale, consistencyFlag } from '../../command-parts/key-reading.ts';
+import { keyFileFlags } from '../../command-parts/lock-flags.ts';
 import { keyBytes } from '../../command-parts/ranges.ts';
 import { selectionFlags, selectionOf, valueFlags } from '../../command-parts/values/flags.ts';
 import { badArgs } from '../../errors/errors.ts';
@@ -37,6 +38,7 @@ export const flags = {
     empty: 'refused',
     emptyError: '--snapshot needs a filename',
   }),
+  skipHashCheck: keyFileFlags.skipHashCheck,
   ...writeFlags,
   ...selectionFlags,
   ...prefixFlag,
@@ -49,6 +51,8 @@ interface CommonOptions {
   readonly limit: number;
   /** Undefined for the cluster. */
   readonly path: string | undefined;
+  readonly skipHashCheck: boolean;
+  readonly timeout: number;
 }
 
 export interface KeyOptions extends CommonOptions {
@@ -69,7 +73,7 @@ export interface WriteOptions extends CommonOptions {
 }
 
 export function options(values: FlagValues<typeof flags>, { args, given }: Invocation): KeyOptions | WriteOptions {
-  const { limit, snapshot } = values;
+  const { limit, snapshot, skipHashCheck } = values;
   const prefix = keyBytes(prefixArgument('top', values, args));
   const writeFlag = Object.keys(writeFlags).find((name) => given.has(name));
   const by = writeFlag !== undefined && !given.has('by') ? 'writes' : ranks.find((name) => name === values.by);
@@ -82,7 +86,8 @@ export function options(values: FlagValues<typeof flags>, { args, given }: Invoc
   }
   if (limit === 0) throw badArgs('--limit has to be 1 or more');
   const selection = selectionOf(values, given, prefix.length === 0 ? undefined : prefixRange(prefix));
-  const common = { prefix, selection, limit, path: snapshot === '' ? undefined : snapshot };
+  const file = { path: snapshot === '' ? undefined : snapshot, skipHashCheck, timeout: keyFileFlags.timeout.default };
+  const common = { prefix, selection, limit, ...file };
   if (by === 'writes' || by === 'written-bytes') return { ...common, by, ...writeOptions(values, given) };
   if (writeFlag !== undefined)
     throw badArgs(`--${flagName(writeFlag)} only works with --by=writes or --by=written-bytes, not with --by=${by}`);

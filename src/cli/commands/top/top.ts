@@ -1,10 +1,9 @@
-import { etcdctl } from '../../../base/index.ts';
+import { etcdctl, prefixRange } from '../../../base/index.ts';
 import { findLargestKeys, rankKeys } from '../../../operations/usage/index.ts';
 import { narrow } from '../../../operations/source/index.ts';
 import { hintAtSnapshot, hintAtWildcard } from '../../command-parts/argument-hints.ts';
 import { withKeyFilter } from '../../command-parts/key-filter.ts';
 import { readWithProgress } from '../../command-parts/key-reading.ts';
-import { lockFlags } from '../../command-parts/lock-flags.ts';
 import { withKeySource } from '../../command-parts/twins.ts';
 import { defineCommand } from '../../program/command.ts';
 import type { Context } from '../../program/context.ts';
@@ -18,7 +17,7 @@ async function printKeys(context: Context, request: KeyOptions): Promise<void> {
   const usage = await withKeyFilter(context, selection, 'objects', (filterOf) =>
     path === undefined
       ? readWithProgress(context, (dependencies) => findLargestKeys(dependencies, { ...request, filterOf }))
-      : withKeySource(context, { path, timeout: lockFlags.timeout.default }, async (source) =>
+      : withKeySource(context, { ...request, range: prefixRange(request.prefix) }, async (source) =>
           rankKeys(await narrow(source, filterOf), request),
         ),
   );

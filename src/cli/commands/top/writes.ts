@@ -10,7 +10,6 @@ import {
 } from '../../../operations/write-counts/index.ts';
 import { type FilterOf, withKeyFilter } from '../../command-parts/key-filter.ts';
 import { readWithProgress } from '../../command-parts/key-reading.ts';
-import { lockFlags } from '../../command-parts/lock-flags.ts';
 import { withPast } from '../../command-parts/past-reading.ts';
 import { readEncryptionConfig } from '../../command-parts/values/encryption-config.ts';
 import { ExitCode, interruptExitCode } from '../../errors/exit-codes.ts';
@@ -61,7 +60,7 @@ async function count(
   };
   if (path !== undefined) {
     const { withKeys } = await import('../../command-parts/snapshot-keys.ts');
-    return withKeys(context, { path, timeout: lockFlags.timeout.default }, async (database, signal) =>
+    return withKeys(context, { ...options, path, range: prefixRange(options.prefix) }, async (database, signal) =>
       countSnapshotWrites({ database, signal }, await optionsFor(snapshotKeys(database, signal))),
     );
   }

@@ -1,13 +1,13 @@
 import { defineCommand } from '../../program/command.ts';
 import { int64 } from '../../flags/index.ts';
-import { lockFlags } from '../../command-parts/lock-flags.ts';
-import { withSource } from '../../command-parts/snapshot-source.ts';
+import { keyFileFlags } from '../../command-parts/lock-flags.ts';
+import { withKeys } from '../../command-parts/snapshot-keys.ts';
 import { withLongWork } from '../../io/long-work.ts';
 import { oneArgument } from './usage-errors.ts';
 
 const flags = {
   rev: int64(0n, 'highest revision to hash (0: the latest)'),
-  ...lockFlags,
+  ...keyFileFlags,
 } as const;
 
 export const command = defineCommand({
@@ -16,12 +16,12 @@ export const command = defineCommand({
   flags,
   offline: true,
   prints: () => ['offlineHashKv'],
-  options: ({ rev, timeout }, invocation) => ({ path: oneArgument(invocation), revision: rev, timeout }),
-  run: async (context, { revision, ...source }) => {
+  options: ({ rev, ...file }, invocation) => ({ ...file, path: oneArgument(invocation), revision: rev }),
+  run: async (context, options) => {
     const { hashKv } = await import('../../../offline/snapshot/read/hash-kv.ts');
-    await withSource(context, source, async (path, signal, files) => {
+    await withKeys(context, options, async ({ file }, signal, files) => {
       context.print.offlineHashKv(
-        await withLongWork(context.io, 'hashing', () => hashKv(path, revision, { files, signal })),
+        await withLongWork(context.io, 'hashing', () => hashKv(file.path, options.revision, { files, signal })),
       );
     });
   },

@@ -35,7 +35,7 @@ export interface Plan extends PlannedDatabase {
  * Holds the records that the log replay writes in memory instead of in a file, because the disk may be full and a dry
  * run must write nothing. The size is acceptable, because etcd keeps the same log entries in memory.
  */
-class MemorySpool implements Spool {
+export class MemorySpool implements Spool {
   readonly #records: Uint8Array[] = [];
 
   append(bytes: Uint8Array): number {

@@ -74,7 +74,7 @@ function contentOf({ kind, request, change, v2 }: LogEntry): object {
   return Object.fromEntries(fields.map(([name, value]) => [name, SECRET_FIELD.test(name) && value ? '***' : value]));
 }
 
-function touches(entry: LogEntry, keys: KeyOrRange): boolean {
+export function touches(entry: LogEntry, keys: KeyOrRange): boolean {
   const { puts, deletes, compares } = operationsOf(entry);
   return [...puts, ...deletes, ...compares].some(
     (range) => rangeContains(range, keys.key) || rangeContains(keys, range.key),

@@ -37,7 +37,7 @@ export function isPlainSnapshot(files: FileSystem, path: string): boolean {
   }
 }
 
-const lockForReading: TakeLock = (path, timeoutMs, signal) => lockFile(path, 'shared', timeoutMs, signal);
+export const lockForReading: TakeLock = (path, timeoutMs, signal) => lockFile(path, 'shared', timeoutMs, signal);
 
 /**
  * Opens a database for reading. The source is a snapshot file, a member's database or data directory, a stream, or a

@@ -3,6 +3,7 @@ import { nodeFiles } from '../../../base/files/node-files.ts';
 import { attempt, equalBytes, type File, type FileSystem, readFully } from '../../../base/index.ts';
 import { type BucketVisitor, Checker, Database, type Page, Problems, runSteps } from '../../../storage/bbolt/index.ts';
 import { DIGEST_BYTES, hasDigest, SECTOR_BYTES } from '../source/digest.ts';
+import { SnapshotError } from '../errors.ts';
 import { refusePackedFile } from '../source/packed/refusal.ts';
 import { checkEntry, ENTRY_CHECKS, isUnknownKey } from './entry-checks.ts';
 import { readLeaseIds } from '../lease-ids.ts';
@@ -90,11 +91,22 @@ export const isOtherDatabase = ({ digest, missingBuckets, problemCount }: Verifi
   digest === 'absent' && missingBuckets > 0 && missingBuckets === problemCount;
 
 /** Compares the digest of an open file with its content. @throws FileError, the signal's reason */
-export const digestOf = (file: File, signal?: AbortSignal): Promise<Verification['digest']> =>
+const digestOf = (file: File, signal?: AbortSignal): Promise<Verification['digest']> =>
   runSteps(
     checkDigest(file, () => undefined),
     { signal },
   );
+
+/**
+ * Refuses a file that a restore refuses, except for a database that was copied without a digest.
+ * @throws SnapshotError `digest-wrong`; FileError, the signal's reason
+ */
+export const requireOwnDigest = (files: FileSystem, path: string, signal: AbortSignal): Promise<void> =>
+  withFile(files, path, async (file) => {
+    const isDatabase = file.size() % SECTOR_BYTES === 0;
+    if (isDatabase || (await digestOf(file, signal)) === 'matches') return;
+    throw new SnapshotError('digest-wrong', 'the snapshot does not end with the sha256 digest of its content');
+  });
 
 /** Whether a file ends with the digest of its content. @throws FileError, the signal's reason */
 export const hasValidDigest = (files: FileSystem, path: string, signal?: AbortSignal): Promise<boolean> =>
