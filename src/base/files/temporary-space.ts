@@ -17,6 +17,9 @@ const MIB = 1024 * 1024;
  * database, and for the writes that other processes make after they have seen the same free space as we have.
  */
 const DISK_RESERVE = { share: 0.1, minBytes: 128 * MIB, maxBytes: 256 * MIB };
+/** The bytes that our files leave free on a volume of this size. */
+export const reserveOf = (totalBytes: number): number =>
+  Math.max(DISK_RESERVE.minBytes, Math.min(DISK_RESERVE.maxBytes, DISK_RESERVE.share * totalBytes));
 /** Files in memory count for no process. If they reach a limit, the kernel kills the member instead of us. */
 const MEMORY_RESERVE = { share: 0.5, maxBytes: 1024 * MIB };
 /** Data that finds no room in a file takes at most half of the free memory, or all of it except this amount. */
@@ -133,8 +136,7 @@ export class TemporarySpace {
     const volume = this.#machine.volumeOf(directory);
     if (volume === undefined) return undefined;
     const { totalBytes, freeBytes, isMemory } = volume;
-    const { share, minBytes, maxBytes } = DISK_RESERVE;
-    const onVolume = freeBytes - Math.max(minBytes, Math.min(maxBytes, share * totalBytes));
+    const onVolume = freeBytes - reserveOf(totalBytes);
     const inMemory = (isMemory ? this.#machine.memoryLimits() : []).map(
       (limit) => limit.freeBytes - Math.min(MEMORY_RESERVE.maxBytes, MEMORY_RESERVE.share * limit.limitBytes),
     );

@@ -1,8 +1,8 @@
 import { OperationError } from '../../base/operation-error.ts';
 
-/** If the reason is `not-rotated`, the snapshot was saved. With any other reason, no backup was added or removed. */
+/** If the reason is `not-rotated` or `outdated`, the snapshot was saved. With any other reason, no backup was added or removed. */
 export class BackupError extends OperationError<
-  'corrupt' | 'no-space' | 'no-directory' | 'not-rotated' | 'too-many-files'
+  'corrupt' | 'no-space' | 'no-directory' | 'not-rotated' | 'outdated' | 'too-many-files'
 > {}
 
 /** Explains why a backup has no verdict. */

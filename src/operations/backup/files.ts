@@ -30,6 +30,17 @@ export function backupsIn(files: FileSystem, directory: string): BackupFile[] {
     .toSorted((a, b) => b.savedAt.getTime() - a.savedAt.getTime() || b.history - a.history || byRevision(a, b));
 }
 
+const PACKED_ENDING = /(?:\.(?:tar|t?gz|zst|xz|bz2|lz4|zip|7z|gpg|age|enc))+$/;
+
+/** The rotation removes no backup that was compressed or encrypted, because the user may have meant to keep it. */
+export function packedBackupWarnings(files: FileSystem, directory: string, clusterId: string): string[] {
+  const packed = files
+    .list(directory)
+    .filter((name) => PACKED_ENDING.test(name) && parseName(name.replace(PACKED_ENDING, ''))?.clusterId === clusterId);
+  if (packed.length === 0) return [];
+  return [`compressed or encrypted backups are neither counted nor removed: ${packed.length}, such as ${packed[0]}`];
+}
+
 function parseName(name: string): Description | undefined {
   const [, clusterId = '', year, month, day, hour, minute, second, history = 1, revision = 0] =
     namePattern.exec(name) ?? [];

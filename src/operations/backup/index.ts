@@ -7,5 +7,5 @@ export { download, type OnProgress, type SnapshotTarget } from './download.ts';
 export { BackupError } from './errors.ts';
 export { type KeptSnapshot, listBackups } from './list.ts';
 export { PartFile, PartFileError } from './part-file.ts';
-export { type BackupOptions, saveBackup, type SavedSnapshot } from './save.ts';
+export { type BackupOptions, OutdatedBackupError, saveBackup, type SavedSnapshot } from './save.ts';
 export { firstUnsavedKey, lacksValue, requireSameHistory, savedKeys } from './safety-copy.ts';

@@ -1,10 +1,13 @@
 import { randomInt } from 'node:crypto';
 import { join } from 'node:path';
 import { bugBehind } from '../../base/bugs.ts';
+import { reserveOf } from '../../base/files/temporary-space.ts';
 import {
+  attempt,
   type Clock,
   Deadline,
   discardTree,
+  etcdctl,
   FileError,
   type FileSystem,
   formatSize,
@@ -16,7 +19,7 @@ import { downloadCurrent } from './current-snapshot.ts';
 import { type Disk, localDisk } from './disk.ts';
 import type { OnProgress } from './download.ts';
 import { BackupError } from './errors.ts';
-import { type BackupFile, backupName, backupsIn } from './files.ts';
+import { type BackupFile, backupName, backupsIn, packedBackupWarnings } from './files.ts';
 import type { Histories, MayBeAhead } from './histories.ts';
 import { PartFile } from './part-file.ts';
 import { hasRules, type Retention } from './retention.ts';
@@ -39,7 +42,7 @@ interface BackupDependencies {
 
 export interface BackupOptions {
   readonly directory: string;
-  /** The space that must remain free after saving, as a multiple of the snapshot's size. */
+  /** The space that must remain free beyond etcd's reserve, as a multiple of the snapshot's size. 0 keeps no reserve. */
   readonly minFree: number | undefined;
   readonly keep: Retention;
 }
@@ -67,6 +70,21 @@ const MIN_STALL_MS = 30_000;
 /** The maximum difference between the start times of concurrent runs, including the clock skew between their hosts. */
 const OVERLAP_MS = 60_000;
 const MAX_PART_NUMBER = 2 ** 40;
+/** etcd allocates this much for each file of its log, so a volume with less other data has no member. */
+const LOG_FILE_BYTES = 64e6;
+/** A larger volume can always spare the reserve. If it compresses files, their sizes also say little about its use. */
+const SMALL_VOLUME_BYTES = 2 ** 32;
+
+/** The snapshot was kept, but it is no backup of the cluster's present state. */
+export class OutdatedBackupError extends BackupError {
+  readonly saved: SavedSnapshot;
+
+  constructor(saved: SavedSnapshot) {
+    const hint = `hint: check the cluster: ${etcdctl`doctor`}`;
+    super('outdated', `${saved.path} was kept, but it may lack committed writes`, { details: [hint] });
+    this.saved = saved;
+  }
+}
 
 /**
  * Saves a snapshot to a directory. The file gets its final name only if it is valid, and older backups are removed only
@@ -88,7 +106,7 @@ export async function saveBackup(dependencies: BackupDependencies, options: Back
   for (const path of partFiles(files, directory, clusterId)) {
     if (startMs - (disk.modifiedMs(path) ?? startMs) > ABANDONED_AFTER_MS) discardTree(files, path);
   }
-  if (minFree !== undefined) checkSpace(disk, directory, Number(dbSize), minFree);
+  if (minFree !== 0) checkSpace(files, disk, options, Number(dbSize));
   const v2 = await v2KeysWarnings({ inspector, endpoint: first.endpoint, version, timeoutMs: access.requestTimeoutMs });
   const snapshot = await downloadCurrent(
     {
@@ -121,7 +139,10 @@ export async function saveBackup(dependencies: BackupDependencies, options: Back
     const saved = unusedName(files, directory, { clusterId, history, savedAt: new Date(startMs), revision });
     part.rename(saved.path);
     const result = { path: saved.path, size: part.size, sha256, revision, keys, endpoint: source.endpoint, isCurrent };
+    if (source.mayBeStale || (snapshot.doubt !== undefined && snapshot.lacksEntries))
+      throw new OutdatedBackupError({ ...result, removed: [], warnings });
     if (!hasRules(keep)) return { ...result, removed: [], warnings };
+    warnings.push(...packedBackupWarnings(files, directory, clusterId));
     if (isTrusted && isGuessed) warnings.push('the snapshot lacks changes that the previous backup has');
     if (!isSound || isGuessed)
       return { ...result, removed: [], warnings: [...warnings, 'no older snapshot was removed'] };
@@ -166,14 +187,22 @@ const partFiles = (files: FileSystem, directory: string, clusterId: string): str
     .filter((name) => new RegExp(`^etcd-${clusterId}-\\d+\\.db\\.part$`).test(name))
     .map((name) => join(directory, name));
 
-function checkSpace(disk: Disk, directory: string, size: number, times: number): void {
-  const left = disk.freeBytes(directory) - size;
-  if (left >= times * size) return;
-  const need = `--min-free=${times}x asks for ${formatSize(times * size)}`;
+function checkSpace(files: FileSystem, disk: Disk, { directory, minFree = 0 }: BackupOptions, size: number): void {
+  const { freeBytes, totalBytes } = disk.volumeOf(directory);
+  const backupBytes = files.list(directory).reduce((sum, name) => sum + sizeOf(files, join(directory, name)), 0);
+  const hasOnlyBackups = totalBytes <= SMALL_VOLUME_BYTES && totalBytes - freeBytes - backupBytes < LOG_FILE_BYTES;
+  const needed = (hasOnlyBackups ? 0 : reserveOf(totalBytes)) + minFree * size;
+  const left = freeBytes - size;
+  if (left >= needed) return;
   throw new BackupError('no-space', `${directory} has too little space: nothing was saved`, {
-    details: [`${formatSize(Math.max(0, left))} would be left after a snapshot of ${formatSize(size)}, and ${need}`],
+    details: [
+      `${formatSize(Math.max(0, left))} would be left after a snapshot of ${formatSize(size)}, and ${formatSize(needed)} must stay free`,
+      'hint: free some space, because etcd stops if its disk is full. To save anyway, give --min-free=0x',
+    ],
   });
 }
+
+const sizeOf = (files: FileSystem, path: string): number => attempt(() => files.stat(path)?.size) ?? 0;
 
 /** @param reported the member's revision, which names a snapshot whose records cannot be read */
 async function verify(

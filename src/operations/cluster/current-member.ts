@@ -21,6 +21,8 @@ export interface SourceMember {
    * picked only if no current member was found.
    */
   readonly isCurrent: boolean;
+  /** Whether a fault is the reason why it is not current, such as a lost quorum. */
+  readonly mayBeStale?: boolean;
   /**
    * Whether this member is a fallback because all members that serve linearizable reads were rejected, for example for
    * having lost data.
@@ -84,7 +86,18 @@ export async function pickCurrentMember(access: ClusterAccess, options: SourceOp
   if (corruptIds(status).length > 0)
     warnings.push(`the cluster has a CORRUPT alarm: the data of ${endpoint} may be wrong`);
   const hasRejectedOthers = complete === undefined && current.length > 0;
-  return { endpoint, client, isCurrent: isCurrent(picked), isAlone, hasRejectedOthers, header, status, warnings };
+  const mayBeStale = doubt !== undefined && !picked.isDoubtUsual;
+  return {
+    endpoint,
+    client,
+    isCurrent: isCurrent(picked),
+    mayBeStale,
+    isAlone,
+    hasRejectedOthers,
+    header,
+    status,
+    warnings,
+  };
 }
 
 const clusterOf = ({ header }: Probe): bigint => header?.cluster_id ?? 0n;

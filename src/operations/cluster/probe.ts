@@ -42,6 +42,8 @@ export interface Probe {
   readonly header: ResponseHeader | undefined;
   /** Why the member may lack committed writes. Undefined if it is proved to have all of them. */
   readonly doubt: string | undefined;
+  /** Set if the doubt is no sign of a fault, as for a learner that has a leader. */
+  readonly isDoubtUsual?: boolean;
 }
 
 export interface ProbeOptions {
@@ -73,9 +75,9 @@ export async function probeEndpoint(
     if (answer instanceof ClientError && !isDenied(answer)) return answer;
     const status = answer instanceof ClientError ? undefined : answer;
     const probe = { endpoint, client, status, header: status?.header };
-    if (status?.isLearner) return { ...probe, doubt: 'it is a learner' };
     if (hasOwnCorruptAlarm(status)) return { ...probe, doubt: 'it has a CORRUPT alarm' };
     const hasNoLeader = status?.leader === 0n;
+    if (status?.isLearner) return { ...probe, doubt: 'it is a learner', isDoubtUsual: !hasNoLeader };
     if (hasNoLeader) void sleep(electedBy?.remainingMs() ?? ELECTION_MS, done.signal).then(() => done.abort());
     const read = await reading;
     if (read instanceof ClientError)
@@ -85,7 +87,8 @@ export async function probeEndpoint(
     const alarms = await withResends({ ...access.freshBounds(), ...(signal && { signal }) }, (each) =>
       readAlarms(client, each),
     );
-    return { ...probe, header, status: { ...status, alarms }, doubt: alarmDoubt({ ...status, alarms }) };
+    const doubt = alarmDoubt({ ...status, alarms });
+    return { ...probe, header, status: { ...status, alarms }, doubt, isDoubtUsual: alarms === undefined };
   } finally {
     done.abort();
   }

@@ -20,8 +20,8 @@ const MAX_COMPARED_KEYS = 1000;
 export function canFollow(older: Database, newer: Database): boolean {
   const [before, after] = [positionOf(older), positionOf(newer)];
   if (!canCountersFollow(before, after) || !canAuthFollow(older, newer)) return false;
-  // If a lower index is excused, only the auth revision can show a lost permission or password.
-  if (after.index < before.index && authRevisionOf(newer) < authRevisionOf(older)) return false;
+  // Unless the index has grown, only the auth revision can show a lost permission or password.
+  if (after.index <= before.index && authRevisionOf(newer) < authRevisionOf(older)) return false;
   // If `newer` has not finished a compaction, it may still have records that `older` has already removed.
   const isCompacting = (readCompactions(newer).finished ?? -1n) < before.compacted;
   return sharesRecords(
