@@ -1,4 +1,3 @@
-import { isDeepStrictEqual } from 'node:util';
 import type { JsonObject } from '../../base/parse-json.ts';
 import { groupBy, type KeyRange, prefixRange, printable, utf8Encode } from '../../base/index.ts';
 import { ClientError } from '../../client/index.ts';
@@ -17,7 +16,6 @@ import {
   namespaceOmissions,
   omissionDoubts,
   parseRegistryKey,
-  releaseText,
   rootOf,
   textAt,
   whyNotRestorable,
@@ -40,8 +38,6 @@ interface Options {
   readonly isWholeNamespace: boolean;
   /** The release that the manifests are for. By default, they are for a current cluster. */
   readonly targetRelease?: KubernetesRelease | undefined;
-  /** The release of the cluster that stored the objects. Without a target, the manifests are checked against it. */
-  readonly ownRelease?: KubernetesRelease | undefined;
 }
 
 interface Omission {
@@ -56,8 +52,6 @@ export interface Manifests {
   readonly omitted: readonly Omission[];
   /** Each warning stands once, after the keys that it concerns. */
   readonly warnings: readonly string[];
-  /** Whether the objects' own release needs other manifests. A warning then says so. */
-  readonly needsTarget: boolean;
   /** Whether applying the objects resets the binding of existing volumes. */
   readonly rebindsVolumes: boolean;
 }
@@ -77,7 +71,7 @@ export function manifestRanges(objects: KeyRange): KeyRange[] {
 export async function buildManifests(
   { store, current, encryption }: Dependencies,
   kvs: readonly KeyValue[],
-  { isWholeNamespace, targetRelease, ownRelease }: Options,
+  { isWholeNamespace, targetRelease }: Options,
 ): Promise<Manifests> {
   const stored = await decodeEntries(kvs, encryption);
   if (isWholeNamespace) refuseTerminating(stored);
@@ -95,19 +89,11 @@ export async function buildManifests(
   const definitions = await readDefinitions(store, entries, encryption);
   const keys = new Set(entries.map(({ key }) => key));
   const target = await loadTarget(targetRelease);
-  const own = targetRelease === undefined && ownRelease !== undefined ? await loadTarget(ownRelease) : undefined;
-  const flag = ownRelease === undefined ? '' : `--kubernetes-version=${releaseText(ownRelease)}`;
-  const misfits: string[] = [];
   const pairs = entries.map((entry) => {
     const definition = definitions.get(definitionKeyOf(entry));
     const options = { definition, isCustom: isCustom(entry), rebind: rebound.has(entry) };
     const manifest = manifestOf(entry.object, { ...options, target });
-    const fitting = own && manifestOf(entry.object, { ...options, target: own }).object;
-    if (manifest.object === undefined) {
-      const hints = fitting ? [`hint: to restore it on the release that stored it, add ${flag}`] : [];
-      throw refusal(entry.key, manifest.problem, ...hints);
-    }
-    if (fitting && !isDeepStrictEqual(fitting, manifest.object)) misfits.push(entry.key);
+    if (manifest.object === undefined) throw refusal(entry.key, manifest.problem);
     for (const text of [entry.notice, ...manifest.warnings, dependencyWarning(entry, keys)]) {
       if (text !== undefined) warnings.push({ key: entry.key, text });
     }
@@ -118,14 +104,7 @@ export async function buildManifests(
     manifest,
     stored: storedOf.get(manifest) ?? {},
   }));
-  const misfit = `the release that stored this would reject or change the manifest; to restore it there, add ${flag}`;
-  return {
-    objects,
-    omitted,
-    warnings: warningLines([...misfits.map((key) => ({ key, text: misfit })), ...warnings]),
-    needsTarget: misfits.length > 0,
-    rebindsVolumes: rebound.size > 0,
-  };
+  return { objects, omitted, warnings: warningLines(warnings), rebindsVolumes: rebound.size > 0 };
 }
 
 interface Warning {

@@ -38,9 +38,13 @@ export const objectFlags = {
   ...valueFlags,
   manifest: bool(false, 'print Kubernetes objects for kubectl create, or kubectl apply --server-side'),
   fieldManagers: bool(false, 'print a shell script that restores the field managers, to run after --manifest'),
-  kubernetesVersion: string('', 'the release of Kubernetes that gets the output of --manifest, such as 1.16', {
-    empty: 'refused',
-  }),
+  kubernetesVersion: string(
+    '',
+    'the release of Kubernetes that gets the output of --manifest, such as 1.16 (default: the stored release)',
+    {
+      empty: 'refused',
+    },
+  ),
   ...selectionFlagsForKey,
   raw: bool(false, 'print the bytes of one value and nothing else'),
 } as const;

@@ -26,14 +26,7 @@ import { ExitCode } from '../../errors/exit-codes.ts';
 import type { ObjectOptions, ObjectSource } from './object-source.ts';
 import type { PrintRange } from './print.ts';
 import { deletedBeforeWarning, namespaceInHistory, objectsInHistory } from './deleted-objects.ts';
-import {
-  clusterCheck,
-  createCommand,
-  needsOwnManifests,
-  rebindCommand,
-  restoreCommands,
-  targetFlags,
-} from './restore-commands.ts';
+import { clusterCheck, createCommand, needsOwnManifests, rebindCommand, restoreCommands } from './restore-commands.ts';
 import { isPersonAtShell } from '../../io/audience.ts';
 import { safeFor } from '../../io/terminal-text.ts';
 
@@ -42,22 +35,23 @@ const MAX_LISTED_NAMES = 10;
 /** Prints the manifests of a response, or the script of --field-managers. */
 export function manifestPrinter(
   context: Context,
-  read: ObjectSource,
+  source: ObjectSource,
   { selection, values }: ObjectOptions,
   encryption: EncryptionConfig | undefined,
 ): PrintRange {
   const isSimple = context.settings.format === 'simple';
   if (values.isFieldManagers && !isSimple) throw badArgs('--field-managers is only for `--write-out=simple`');
-  const targetRelease = targetReleaseOf(values.kubernetesVersion);
+  const givenRelease = targetReleaseOf(values.kubernetesVersion);
   return async ({ kvs }) => {
     const namespace = wholeNamespace(selection, kvs);
     const root = kvs[0] && rootOf(keyOf(kvs[0]));
     const place = namespace === undefined ? undefined : { root, name: namespace };
     // Reading a cluster's history may take a snapshot, which a mistyped key does not justify.
-    if (kvs.length === 0 && !read.isSnapshot && selection?.namespace === undefined) throw notFound(undefined, read, []);
-    const release = targetRelease ?? (await storedRelease(firstKeysOf(read.current ?? read.store), encryption, root));
-    const forRelease = { ...read, command: (form: PrintedFlags) => read.command({ ...targetFlags(release), ...form }) };
-    const source = needsOwnManifests(release) ? forRelease : read;
+    if (kvs.length === 0 && !source.isSnapshot && selection?.namespace === undefined)
+      throw notFound(undefined, source, []);
+    const release =
+      givenRelease ?? (await storedRelease(firstKeysOf(source.current ?? source.store), encryption, root));
+    const targetRelease = releaseHas(release, 'serverSideApply') ? release : undefined;
     if (kvs.length === 0) {
       const hints = place
         ? await namespaceInHistory(source, place, encryption)
@@ -67,28 +61,19 @@ export function manifestPrinter(
     const manifests = await buildManifests({ ...source, encryption }, kvs, {
       isWholeNamespace: namespace !== undefined,
       targetRelease,
-      ownRelease: releaseHas(release, 'serverSideApply') ? release : undefined,
     }).catch(async (error: unknown) => {
       if (!(error instanceof OperationError)) throw error;
       const details = [
         ...error.details,
-        ...(error.reason === 'unreadable-object' && kvs.length > 1 ? [othersHint(read)] : []),
+        ...(error.reason === 'unreadable-object' && kvs.length > 1 ? [othersHint(source)] : []),
         ...(place ? await namespaceInHistory(source, place, encryption) : []),
       ];
       throw new OperationError(error.reason, error.message, { details, cause: error });
     });
-    const fitting = manifests.needsTarget ? forRelease : source;
     const command = (form: PrintedFlags): string =>
-      fitting.command({ ...form, ...(!isSimple && { writeOut: 'simple' }) });
-    if (values.isFieldManagers) {
-      if (targetRelease === undefined && (manifests.needsTarget || needsOwnManifests(release))) {
-        const again = command({ fieldManagers: true });
-        printNotes(context, [
-          `Warning: this script is for a current cluster. For the release that stored the objects: ${again}`,
-        ]);
-      }
+      source.command({ ...form, ...(!isSimple && { writeOut: 'simple' }) });
+    if (values.isFieldManagers)
       return context.io.stdout.write(safeFor(context.io.stdout, fieldManagerScript(manifests.objects, targetRelease)));
-    }
     const notes = [
       ...manifests.warnings.map((warning) => `Warning: ${warning}`),
       ...omissionLines(manifests),

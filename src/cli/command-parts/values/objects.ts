@@ -1,5 +1,7 @@
-import type { EncryptionConfig } from '../../../ecosystem/kubernetes/index.ts';
+import { printable } from '../../../base/index.ts';
+import { builtInResources, type EncryptionConfig, namesResource } from '../../../ecosystem/kubernetes/index.ts';
 import { selectObjects } from '../../../operations/objects/index.ts';
+import { invalidInput } from '../../errors/errors.ts';
 import type { Context } from '../../program/context.ts';
 import { readEncryptionConfig } from './encryption-config.ts';
 import { manifestPrinter } from './manifests.ts';
@@ -28,6 +30,9 @@ export async function printObjects(
   }
   const keysOnly = options.keysOnly || countOnly;
   const { kvs, unknownKinds } = await selectObjects(source.store, selection, { keysOnly, encryption });
+  const mistyped = unknownKinds.find((kind) => !builtInResources().some((resource) => namesResource(kind, resource)));
+  if (values.form === 'manifest' && mistyped !== undefined)
+    throw invalidInput(`unknown kind ${printable(mistyped)}: no manifests were printed`, ['hint: check --kind']);
   warnOfUnknownKinds(context, selection, unknownKinds);
   const count = BigInt(kvs.length);
   const more = limit > 0n && count > limit;

@@ -10,12 +10,7 @@ import {
   type PrintedFlags,
   shellQuote,
 } from '../../../base/index.ts';
-import {
-  type KubernetesRelease,
-  releaseHas,
-  releaseText,
-  RESTORE_MANAGER,
-} from '../../../ecosystem/kubernetes/index.ts';
+import { type KubernetesRelease, releaseHas, RESTORE_MANAGER } from '../../../ecosystem/kubernetes/index.ts';
 import type { ClaimedVolume } from '../../../operations/objects/index.ts';
 
 /** The release of the cluster that the commands are for. Undefined if it is unknown. */
@@ -27,10 +22,6 @@ export const createCommand = (release: Release): string =>
 /** Whether a release rejects the usual manifests of common objects, such as a finished Job. */
 export const needsOwnManifests = (release: Release): boolean =>
   releaseHas(release, 'serverSideApply') && !releaseHas(release, 'suspendedJobs');
-
-/** The flags of a command that prints manifests for a release. */
-export const targetFlags = (release: Release): PrintedFlags =>
-  release === undefined ? {} : { kubernetesVersion: releaseText(release) };
 
 interface WholeNamespace {
   readonly name: string;

@@ -5,10 +5,8 @@ import { deletedBeforeLines } from '../../command-parts/values/deleted-objects.t
 import {
   clusterCheck,
   createCommand,
-  needsOwnManifests,
   rebindCommand,
   restoreCommands,
-  targetFlags,
 } from '../../command-parts/values/restore-commands.ts';
 import type { Options } from './options.ts';
 
@@ -40,7 +38,6 @@ function steps({ from, encryptionConfig }: Options, object: DeletedObject, relea
   const common = {
     rev: intactRevision,
     encryptionConfig: encryptionConfig || (hasEncryptedSecrets ? 'FILE' : undefined),
-    ...(needsOwnManifests(release) && targetFlags(release)),
   };
   const reader =
     (keys: readonly string[], selection: PrintedFlags) =>

@@ -66,12 +66,18 @@ function resetPod(draft: Draft): void {
     draft.warnings.push(`the Pod may start on another node than ${node}, ${NO_RECORD} that node`);
 }
 
-/** The API server adds these label keys to the selectors of a new Pod, and rejects a Pod that has them there already. */
+/** For each of these label keys, the API server appends one requirement to the selector of a new Pod. */
 function removeMergedLabelKeys(value: JsonValue): void {
   if (typeof value === 'object' && value !== null) Object.values(value).forEach(removeMergedLabelKeys);
-  const keys = [...textsAt(value, 'matchLabelKeys'), ...textsAt(value, 'mismatchLabelKeys')];
   const expressions = objectsAt(value, 'labelSelector', 'matchExpressions');
-  const own = expressions.filter((each) => !keys.includes(textAt(each, 'key')));
+  const merged = Object.entries({ matchLabelKeys: 'In', mismatchLabelKeys: 'NotIn' }).flatMap(([field, operator]) =>
+    textsAt(value, field).map((key) =>
+      expressions.findLast(
+        (each) => each['key'] === key && each['operator'] === operator && textsAt(each, 'values').length === 1,
+      ),
+    ),
+  );
+  const own = expressions.filter((each) => !merged.includes(each));
   if (own.length < expressions.length) objectAt(value, 'labelSelector')['matchExpressions'] = own;
 }
 
@@ -102,10 +108,8 @@ function resetService(draft: Draft): void {
   const applied = objectAt(lastApplied(draft.stored), 'spec');
   const isChosen = (field: string): boolean => Boolean(applied[field]) || isSetByClient(draft, `f:${field}`);
   const addresses = ['clusterIP', 'clusterIPs'];
-  const hasRecord = Object.keys(applied).length > 0 || hasManagers(draft);
-  if (!hasRecord && !['', 'None'].includes(textAt(spec, 'clusterIP')))
-    draft.warnings.push(`the Service gets a new cluster IP and new node ports, ${NO_RECORD} the old ones`);
-  if (spec['clusterIP'] !== 'None' && !addresses.some(isChosen)) remove(spec, ...addresses);
+  const isAllocated = spec['clusterIP'] !== 'None' && !addresses.some(isChosen);
+  const address = isAllocated ? textAt(remove(spec, ...addresses), 'clusterIP') : '';
   const dropped = isChosen('healthCheckNodePort') ? [] : [remove(spec, 'healthCheckNodePort')];
   const appliedPorts = new Set(objectsAt(applied, 'ports').map((port) => numberOf(port['nodePort'])));
   const managedPorts = new Set(
@@ -118,9 +122,12 @@ function resetService(draft: Draft): void {
     if (!appliedPorts.has(numberOf(port['nodePort'])) && !managedPorts.has(entry))
       dropped.push(remove(port, 'nodePort'));
   }
-  // The last applied configuration does not show a later `kubectl patch` or `kubectl edit`.
+  // The last applied configuration shows neither how the Service was created, nor a `kubectl patch` or `kubectl edit`.
+  if (hasManagers(draft)) return;
+  if (address !== '')
+    draft.warnings.push(`the Service gets a new cluster IP in place of ${address}, ${NO_RECORD} that address`);
   const ports = dropped.flatMap((each) => Object.values(each).map(numberOf)).filter(Boolean);
-  if (ports.length > 0 && hasRecord && !hasManagers(draft))
+  if (ports.length > 0)
     draft.warnings.push(`the Service gets new node ports in place of ${ports.join(', ')}, ${NO_RECORD} the old ones`);
 }
 
