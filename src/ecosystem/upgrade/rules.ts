@@ -16,13 +16,21 @@ export interface DataFault {
   readonly since?: readonly string[];
   /** Whether a defragmentation brings the fault about. */
   readonly isInDefrag?: true;
+  /** Whether its cause is the `db.tmp` that a killed defragmentation has left. */
+  readonly reusesStaleCopy?: true;
   readonly source: string;
 }
 
 /** From etcd's changelogs, the worst first. */
 export const DATA_FAULTS: readonly DataFault[] = [
   { effect: 'a killed member can lose committed writes', fixedIn: ['3.5.3'], source: pull(13908) },
-  { effect: 'defragmentation can corrupt data', fixedIn: ['3.3.19', '3.4.4'], isInDefrag: true, source: pull(11613) },
+  {
+    effect: 'defragmentation can corrupt data',
+    fixedIn: ['3.3.19', '3.4.4'],
+    isInDefrag: true,
+    reusesStaleCopy: true,
+    source: pull(11613),
+  },
   { effect: 'members can differ after a restart', fixedIn: ['3.3.21', '3.4.8'], source: pull(11652) },
   { effect: 'the log and the snapshot can disagree after a crash', fixedIn: ['3.3.21', '3.4.8'], source: pull(11888) },
   { effect: 'a single member can lose an acknowledged write', fixedIn: ['3.4.21', '3.5.5'], source: pull(14424) },

@@ -29,6 +29,8 @@ export interface Outlook {
 /** What `alarm resolve` found and did. A step that was not reached is absent. */
 export interface AlarmResolution {
   readonly alarms: readonly ActiveAlarm[];
+  /** The steps before this step are not needed. */
+  readonly firstStep?: 'compact' | 'defragment' | 'disarm';
   readonly outlook?: Outlook;
   readonly compactedRevision?: bigint;
   readonly defrag?: DefragReport;

@@ -16,6 +16,7 @@ import {
   defragment,
   findScope,
   noThresholds,
+  releaseChecker,
   requestBounds,
   requireLock,
   type Scope,
@@ -25,7 +26,7 @@ import { OperationError } from '../../base/operation-error.ts';
 import { findOutlook } from './outlook.ts';
 import { corruptError, requireKnownLearners, requireLearnerSpace, requireRoom, requireSpace } from './refusals.ts';
 import { type ActiveAlarm, type AlarmResolution, alarmNames } from './report.ts';
-import { measureSpace, type Space, waitUntilCompacted } from './space.ts';
+import { firstNeededStep, measureSpace, type Space, waitUntilCompacted } from './space.ts';
 
 interface ResolveOptions {
   /** The number of revisions of history to keep. */
@@ -45,6 +46,7 @@ interface ResolveOptions {
 export type ResolveEvent =
   | DefragEvent
   | { readonly kind: 'measured' | 'disarmed'; readonly alarms: readonly ActiveAlarm[]; readonly space: Space }
+  | { readonly kind: 'history-kept'; readonly firstStep: 'defragment' | 'disarm' }
   /** In a dry run, `revision` is the revision that would be compacted. Zero or less means nothing to compact. */
   | { readonly kind: 'compacted'; readonly revision: bigint };
 
@@ -53,8 +55,8 @@ interface ResolveDependencies extends DefragDependencies {
 }
 
 /**
- * Removes the history, frees its space member by member, and disarms NOSPACE if that is enough. An interrupted run can
- * be repeated.
+ * Removes the history and frees its space member by member, as far as that is needed, and disarms NOSPACE if that is
+ * enough. An interrupted run can be repeated.
  * @returns what was done, and the error that ended the run early, if any
  */
 export async function resolveAlarms(
@@ -90,9 +92,25 @@ class Resolution {
     // Do not compact if the only alarms are those that `defrag` uses as its lock. Runs that were killed leave such
     // alarms behind.
     if (room === undefined && this.report.alarms.every(({ id }) => isLockAlarm(id))) return this.#requireNoAlarms();
-    const before = await this.#withLock(() => this.#checkAndCompact());
+    const checkRelease = releaseChecker(this.#deps);
+    const before = await this.#withLock(() => this.#checkAndCompact(checkRelease));
+    if (this.report.firstStep !== 'disarm') await this.#defragment(before, checkRelease);
+    if (isDryRun) return;
+    requireKnownLearners(this.#directory);
+    const result = await this.#withLock(() => this.#disarm(before));
+    await this.#requireNoAlarms();
+    this.#deps.onProgress({ kind: 'disarmed', ...result });
+  }
+
+  async #defragment(before: Space, checkRelease: (version: string) => void): Promise<void> {
+    const { isDryRun } = this.#options;
     const options = { thresholds: noThresholds, movesLeader: true, waitBetweenMs: 0, isDryRun };
-    const { report, failure } = await defragment(this.#deps, clusterQueue(this.#deps, this.#directory), options);
+    const { report, failure } = await defragment(
+      this.#deps,
+      clusterQueue(this.#deps, this.#directory),
+      options,
+      checkRelease,
+    );
     this.report = { ...this.report, defrag: report };
     // Some members can be defragmented only from other hosts, so their size is unknown and the alarm must stay. If the
     // members defragmented from here are still full, report that first instead of sending the user to the other hosts.
@@ -102,11 +120,6 @@ class Resolution {
       requireSpace(done, this.#options);
     }
     if (failure !== undefined) throw failure;
-    if (isDryRun) return;
-    requireKnownLearners(this.#directory);
-    const result = await this.#withLock(() => this.#disarm(before));
-    await this.#requireNoAlarms();
-    this.#deps.onProgress({ kind: 'disarmed', ...result });
   }
 
   /** Runs a step under the defrag lock, because a member cannot be measured while another run defragments it. */
@@ -119,7 +132,7 @@ class Resolution {
     }
   }
 
-  async #checkAndCompact(): Promise<Space> {
+  async #checkAndCompact(checkRelease: (version: string) => void): Promise<Space> {
     const { access, signal, timeoutMs = Infinity, onProgress } = this.#deps;
     const { keep, maxUsage, isDryRun, room } = this.#options;
     await waitForHealthyCluster(this.#deps, this.#directory);
@@ -127,8 +140,15 @@ class Resolution {
     onProgress({ kind: 'measured', alarms: this.report.alarms, space });
     requireLearnerSpace(space.usage, maxUsage);
     if (room !== undefined) requireRoom(space.usage, room.neededBytes);
+    const mayKeepHistory = room === undefined && !this.#directory.remote?.states.length;
+    const firstStep = mayKeepHistory ? await firstNeededStep(this.#deps, space, maxUsage) : 'compact';
+    this.report = { ...this.report, firstStep };
+    if (firstStep !== 'compact') onProgress({ kind: 'history-kept', firstStep });
+    if (firstStep === 'disarm') return space;
+    for (const { status } of space.states) checkRelease(status.version);
     const outlook = room === undefined ? await findOutlook(this.#deps, space.states) : undefined;
     if (outlook !== undefined) this.report = { ...this.report, outlook };
+    if (firstStep === 'defragment') return space;
     if (isDryRun) {
       onProgress({ kind: 'compacted', revision: (await latestRevision(access)) - keep });
       return space;

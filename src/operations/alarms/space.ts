@@ -1,9 +1,17 @@
 import type { CallBounds } from '../../client/index.ts';
 import { isCompacted } from '../../client/pages/pages.ts';
-import { type AnsweringMember, isAnswering, problemText, quotaOf, sleep, surveyMembers } from '../cluster/index.ts';
+import {
+  type AnsweringMember,
+  isAnswering,
+  problemText,
+  quotaOf,
+  sleep,
+  surveyMembers,
+  withSizes,
+} from '../cluster/index.ts';
 import { type DefragDependencies, localMembers, type Scope } from '../defrag/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
-import type { Usage } from './report.ts';
+import { type Usage, usagePercent } from './report.ts';
 
 const POLL_MS = 500;
 
@@ -36,6 +44,19 @@ export async function measureSpace(deps: DefragDependencies, directory: Scope, b
     isGuessed: quotas.includes(undefined),
     states,
   };
+}
+
+/** A compaction cannot be undone, so it is left out if the sizes prove that there is room without it. */
+export async function firstNeededStep(
+  deps: DefragDependencies,
+  { usage, isGuessed, states }: Space,
+  maxUsage: number,
+): Promise<'compact' | 'defragment' | 'disarm'> {
+  if (isGuessed) return 'compact';
+  const fits = (each: Usage): boolean => usagePercent(each) < maxUsage;
+  if (usage.every(fits)) return 'disarm';
+  const inUse = await Promise.all(states.map(async (state) => (await withSizes(deps, state)).dbSizeInUse));
+  return usage.every((each, at) => fits({ ...each, size: inUse[at] ?? each.size })) ? 'defragment' : 'compact';
 }
 
 /**

@@ -20,6 +20,8 @@ export interface DefragDependencies {
    */
   readonly timeoutMs: number | undefined;
   readonly onProgress: (event: DefragEvent) => void;
+  /** Returns the path of the file that a killed defragmentation has left at this node's member, if there is one. */
+  readonly findStaleCopy?: () => string | undefined;
 }
 
 /**

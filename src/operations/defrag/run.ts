@@ -32,11 +32,15 @@ export interface DefragRun {
  * because that member may still be busy and two members must not be out of service at once. The exception is an endpoint
  * that cannot be reached.
  */
-export async function defragment(deps: DefragDependencies, queue: Queue, options: DefragOptions): Promise<DefragRun> {
+export async function defragment(
+  deps: DefragDependencies,
+  queue: Queue,
+  options: DefragOptions,
+  checkRelease = releaseChecker(deps),
+): Promise<DefragRun> {
   const { isDryRun, thresholds } = options;
   const members: DefragMember[] = [];
   let leaderMoved: LeaderMove | undefined;
-  const warnOfRelease = releaseWarner(deps);
   const skip = (member: Omit<DefragMember, 'result'>, reason: string, kind: 'notice' | 'warning'): void => {
     members.push({ ...member, result: 'left_out', reason });
     if (!isDryRun)
@@ -49,6 +53,7 @@ export async function defragment(deps: DefragDependencies, queue: Queue, options
     if (!target.isBalanced && isSkipped(target.status, quota, thresholds))
       return skip(member, freeText(member), 'notice');
     try {
+      checkRelease(target.status.version);
       if (target.isBalanced && (hasMinFree(thresholds) || options.movesLeader)) {
         throw refusal(`${target.endpoint} is a load balancer that may send each request to a different member`, [
           'hint: --min-free and --move-leader need the address of one member',
@@ -61,7 +66,6 @@ export async function defragment(deps: DefragDependencies, queue: Queue, options
       members.push({ ...member, result: 'not_started' });
       throw error;
     }
-    warnOfRelease(target.status.version);
     members.push(isDryRun ? { ...member, result: 'planned' } : await defragmentMember(deps, target));
   };
   for (const learner of queue.learners) skip(learner, 'it is a learner', 'warning');
@@ -98,14 +102,24 @@ export async function defragment(deps: DefragDependencies, queue: Queue, options
   };
 }
 
-/** Returns a function that warns once for each release whose defragmentation is known to be able to damage data. */
-function releaseWarner({ onProgress }: DefragDependencies): (version: string) => void {
+/**
+ * Returns a function that warns once for each release whose defragmentation is known to be able to damage data. It
+ * throws if the cause of that damage is present on this node.
+ */
+export function releaseChecker({ onProgress, findStaleCopy }: DefragDependencies): (version: string) => void {
   const warned = new Set<string>();
   return (version) => {
     const fault = dataFaultsOf(version).find(({ isInDefrag }) => isInDefrag);
+    const stale = fault?.reusesStaleCopy && findStaleCopy?.();
+    if (stale) {
+      throw refusal(`etcd ${printable(version)} would bring deleted keys back from ${printable(stale)}`, [
+        'hint: remove that file, which a killed defragmentation has left, and run the command again',
+      ]);
+    }
     if (fault === undefined || warned.has(version)) return;
     warned.add(version);
-    const advice = `Keep a snapshot, and upgrade to ${advisedRelease(version)} or later. To compare the members' data: ${etcdctl`doctor --hash`}`;
+    const check = fault.reusesStaleCopy ? '' : `. To compare the members' data: ${etcdctl`doctor --hash`}`;
+    const advice = `Keep a snapshot, and upgrade to ${advisedRelease(version)} or later${check}`;
     onProgress({
       kind: 'warning',
       text: `Warning: etcd ${printable(version)} has a known bug: ${fault.effect}. ${advice}`,

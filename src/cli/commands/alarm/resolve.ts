@@ -28,6 +28,11 @@ const flags = {
 
 const shownPrefixes = 5;
 
+const KEPT = {
+  defragment: '1/3 the history is kept, because a defragmentation frees enough space',
+  disarm: '1/3 the history is kept, because there is room\n2/3 no defragmentation is needed',
+};
+
 async function largestPrefixes(context: Context): Promise<string[]> {
   const { measureUsage } = await import('../../../operations/usage/index.ts');
   const { readDependencies } = await import('../../command-parts/key-reading.ts');
@@ -59,6 +64,7 @@ async function run(context: Context, options: Options): Promise<void> {
   });
   const onProgress = (event: ResolveEvent): void => {
     if (event.kind === 'compacted') return print.line(`1/3 ${compactionText(event.revision, options)}`);
+    if (event.kind === 'history-kept') return print.line(KEPT[event.firstStep]);
     if (!('space' in event)) return deps.onProgress(event);
     const { alarms, space } = event;
     if (event.kind === 'measured') {
@@ -72,7 +78,7 @@ async function run(context: Context, options: Options): Promise<void> {
   const { report, failure } = await resolveAlarms({ ...deps, onProgress }, await clusterMembers(deps.access), options);
   deps.clear();
   if (report.ok && report.alarms.length === 0) print.line('no alarms');
-  else if (report.ok && report.defrag === undefined)
+  else if (report.ok && report.firstStep === undefined)
     print.line(`${options.isDryRun ? 'would remove' : 'removed'} the lock of an earlier defragmentation`);
   else if (report.ok && options.isDryRun) printPlan(context, report, options);
   print.report(resolutionReport(report));
@@ -125,7 +131,7 @@ function compactionText(revision: bigint, { isDryRun }: Options): string {
 
 function printPlan({ print }: Context, { defrag, alarms }: AlarmResolution, { maxUsage }: Options): void {
   const planned = defrag?.members.filter(({ result }) => result === 'planned') ?? [];
-  print.line(`2/3 would defragment ${planned.map(memberLabel).join(', ')}`);
+  if (defrag) print.line(`2/3 would defragment ${planned.map(memberLabel).join(', ')}`);
   const elsewhere = defrag?.members.filter(({ reason }) => reason === `it ${ELSEWHERE}`) ?? [];
   if (elsewhere.length > 0)
     print.line(`3/3 would not disarm NOSPACE: ${elsewhere.map(memberLabel).join(', ')} ${ELSEWHERE}`);
@@ -164,7 +170,7 @@ export const command = defineCommand({
   usage: '[options]',
   examples: ['etcdctl alarm resolve --dry-run', 'etcdctl alarm resolve --keep=1000'],
   long: `End a NOSPACE alarm, so that etcd accepts writes again: compact the history, defragment one member after the
-other, and disarm the alarm. Watches that start at a compacted revision are cancelled.`,
+other, and disarm the alarm. Steps that are not needed are left out. Watches that start at a compacted revision are cancelled.`,
   flags,
   prints: () => ['line', 'report'],
   options: ({ dryRun, keep, maxUsage }, invocation) => {

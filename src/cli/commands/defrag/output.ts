@@ -1,4 +1,5 @@
 import { etcdctl, formatMs, formatSize, printable } from '../../../base/index.ts';
+import { staleDefragCopy } from '../../../base/etcd/stale-defrag-copy.ts';
 import { createInspector } from '../../../operations/cluster/index.ts';
 import {
   type DefragDependencies,
@@ -26,6 +27,7 @@ export function defragDependencies(
   say: (line: string) => void,
 ): DefragDependencies & { clear(): void } {
   const { io, settings } = context;
+  const dataDir = settings.local?.definition?.dataDir;
   const line = statusLine(io);
   let timer: NodeJS.Timeout | undefined;
   const clear = (): void => {
@@ -54,6 +56,7 @@ export function defragDependencies(
     signal: io.interrupts(),
     timeoutMs: settings.hasExplicitTimeout ? settings.commandTimeoutMs : undefined,
     onProgress,
+    findStaleCopy: () => dataDir && staleDefragCopy(dataDir),
     clear,
   };
 }

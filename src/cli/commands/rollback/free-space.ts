@@ -36,7 +36,7 @@ export async function freeSpace(context: Context, plan: RollbackPlan, saved: Sav
   const onProgress = (event: ResolveEvent): void => {
     if (event.kind === 'compacted') {
       if (event.revision > 0n) print.line(`compacted revision ${event.revision}`);
-    } else if (!('space' in event)) deps.onProgress(event);
+    } else if (!('space' in event || 'firstStep' in event)) deps.onProgress(event);
     else if (event.kind === 'disarmed' && event.alarms.length > 0) print.line('disarmed NOSPACE');
   };
   const room = { compactTo: saved?.revision ?? 0n, neededBytes: saved ? await sizeAfter(saved, plan, deps.signal) : 0 };
