@@ -23,6 +23,8 @@ import { progressBar } from '../io/progress.ts';
 import { spoolOptions } from '../io/spooled-output.ts';
 import { writingAccess } from '../command-parts/writing-access.ts';
 import { checkFolders, confirmFolders } from '../command-parts/folder-doubt.ts';
+import { type GuardFlags, guardFlags, printedGuardFlags } from '../command-parts/guard-flags.ts';
+import { readEncryptionConfig } from '../command-parts/values/encryption-config.ts';
 import { stopError } from '../command-parts/outcome.ts';
 import { showUndoOfKeys } from '../command-parts/undo-hint.ts';
 import { keyBytes } from '../command-parts/ranges.ts';
@@ -34,7 +36,7 @@ const MAX_MEMORY_BYTES = 1024 * 1024 * 1024;
 const policies = ['fail', 'skip', 'replace'] as const;
 const leasePolicies = ['fail', 'skip', 'permanent'] as const;
 
-interface Options extends ImportOptions {
+interface Options extends Omit<ImportOptions, keyof GuardFlags | 'encryption'>, GuardFlags {
   /** `-` for stdin. */
   readonly path: string;
   readonly flatten: boolean;
@@ -65,7 +67,8 @@ async function importWith(context: Context, spool: Spool, options: Options): Pro
     onWarning,
     onProgress: (step: keyof typeof bars, done: number, total: number) => bars[step].update(done, total),
   };
-  const plan = await planImport(dependencies, input, options).finally(() => bars.comparing.clear());
+  const encryption = await readEncryptionConfig(options.encryptionConfig);
+  const plan = await planImport(dependencies, input, { ...options, encryption }).finally(() => bars.comparing.clear());
   const doubt = plan.renaming.doubt(['--from-prefix', '--to-prefix']);
   checkFolders(context, doubt, commandWithSlashes(options), options.dryRun);
   const report = importReport(plan.report, plan.leftOut, options.dryRun);
@@ -104,6 +107,7 @@ function commandWithSlashes(options: Options): string {
     toPrefix: rawText(asFolder(options.toPrefix)),
     ifExists: ifExists === 'fail' ? undefined : ifExists,
     expiredLeases: expiredLeases === 'fail' ? undefined : expiredLeases,
+    ...printedGuardFlags(options),
   };
   return etcdctl`import ${path === '-' ? 'FILE' : path} ${{ ...flags, flatten, includeLocks, resume, dryRun }}`;
 }
@@ -165,7 +169,8 @@ another client is lost.`,
       'what to do with keys whose lease is gone: fail (skip them, exit code 1), skip, or permanent (write without a lease)',
       { values: leasePolicies, empty: 'invalid' },
     ),
-    includeLocks: bool(false, 'also import the keys of locks and elections that the input names with their lease'),
+    includeLocks: bool(false, 'also import the keys of locks and elections'),
+    ...guardFlags,
     dryRun: bool(false, 'print how many keys are new (+), different (~) or equal (=), and write nothing'),
     resume: bool(false, 'continue an interrupted import: skip keys that already have the same value'),
   },
@@ -182,15 +187,12 @@ another client is lost.`,
     // Flattened keys begin with a slash, which a prefix such as /app/ must not double.
     const fromPrefix = flags.fromPrefix || (flags.flatten && flags.toPrefix.endsWith('/') ? '/' : '');
     return {
+      ...flags,
       path,
-      flatten: flags.flatten,
       fromPrefix: keyBytes(fromPrefix),
       toPrefix: keyBytes(given.has('toPrefix') ? flags.toPrefix : flags.fromPrefix),
       ifExists,
       expiredLeases,
-      includeLocks: flags.includeLocks,
-      dryRun: flags.dryRun,
-      resume: flags.resume,
     };
   },
   run,

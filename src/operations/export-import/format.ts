@@ -2,15 +2,16 @@
  * The format of `export`: JSON Lines, one line per key between a line that names the format and one with the number of
  * keys, so that a file that was cut short is recognised.
  *
- *     {"etcdctl":1,"cluster_id":"cdf818194e3a8c32","revision":842,"keys":3}
+ *     {"etcdctl":1,"cluster_id":"cdf818194e3a8c32","revision":842,"keys":4}
  *     {"key":"/app/name","value":"shop"}
- *     {"key":"/app/lock","value64":"/wA=","ttl":30}
+ *     {"key":"/app/seen","value64":"/wA=","ttl":30}
+ *     {"key":"/app/lock/694d77aa9e382611","value":"","ttl":60,"lock":true}
  *     {"key":"/app/node","value":"up","lease":"694d77aa9e38260f"}
- *     {"end":3}
+ *     {"end":4}
  *
  * `key64` and `value64` are base64, for bytes that are not UTF-8. All other text is ASCII with JSON's escapes, because
  * shells and editors of Windows change other characters. `ttl` is that of the key's lease, in seconds. If that lease
- * was already gone, the line has its ID in `lease` instead.
+ * was already gone, the line has its ID in `lease` instead. `lock` marks the key of a lock or an election.
  */
 import { isUtf8 } from 'node:buffer';
 import { isObject } from '../../base/is-object.ts';
@@ -39,6 +40,8 @@ export interface Entry {
   readonly ttl: bigint | undefined;
   /** The ID of the key's lease, if its time to live is not known. */
   readonly lease?: bigint | undefined;
+  /** Set for the key of a lock or an election whose lease ID the input lacks. */
+  readonly isLock?: boolean;
   /** Set if the input has a map or a list for this key, which `value` holds as JSON. */
   readonly nested?: 'map' | 'list';
 }
@@ -71,17 +74,29 @@ export function* entryLines(kvs: PackedKeyValues, ttlOf: TtlOf): Generator<Uint8
     page ??= Buffer.from(pair.bytes.buffer, pair.bytes.byteOffset, pair.bytes.length);
     const key = bytesField(page, pair.keyStart, pair.keyEnd);
     const value = bytesField(page, pair.valueStart, pair.valueEnd);
-    lines += `{"key${key},"value${value}${pair.hasLease ? leaseField(pair.lease, ttlOf) : ''}}\n`;
+    const lease = pair.hasLease ? leaseFields(page.subarray(pair.keyStart, pair.keyEnd), pair.lease, ttlOf) : '';
+    lines += `{"key${key},"value${value}${lease}}\n`;
     if (lines.length < CHUNK_CHARACTERS && index < kvs.length - 1) continue;
     yield Buffer.from(lines, 'latin1');
     lines = '';
   }
 }
 
-function leaseField(lease: bigint, ttlOf: TtlOf): string {
+function leaseFields(key: Uint8Array, lease: bigint, ttlOf: TtlOf): string {
   const ttl = ttlOf(lease);
-  return ttl === undefined ? `,"lease":"${BigInt.asUintN(64, lease).toString(16)}"` : `,"ttl":${ttl}`;
+  if (ttl === undefined) return `,"lease":"${BigInt.asUintN(64, lease).toString(16)}"`;
+  return `,"ttl":${ttl}${isLockKey(key, lease) ? ',"lock":true' : ''}`;
 }
+
+/**
+ * Whether a key is an entry in the queue of a lock or an election. Such a key is named `NAME/LEASE` after its own
+ * lease. etcd's clients write the lease ID in hex, and the npm package etcd3 writes it in decimal.
+ */
+export const isLockKey = (key: Uint8Array, lease: bigint): boolean =>
+  lease !== 0n && [16, 10].some((radix) => latin1(key).endsWith(`/${lease.toString(radix)}`));
+
+export const latin1 = (key: Uint8Array): string =>
+  Buffer.from(key.buffer, key.byteOffset, key.length).toString('latin1');
 
 export const endLine = (keys: bigint): string => `{"end":${keys}}\n`;
 
@@ -132,7 +147,7 @@ function objectOf(text: string): JsonObject | undefined {
 export function parseLine(text: string): Entry | bigint {
   const fields = parseUsualLine(text) ?? parseJson(text);
   if (!isObject(fields)) throw new TextError('it is not an object');
-  const { end, ttl, lease } = fields;
+  const { end, ttl, lease, lock } = fields;
   if (typeof end === 'bigint') return end;
   if (typeof end === 'number' && Number.isInteger(end)) return BigInt(end);
   if (end !== undefined) throw new TextError('end is not the number of keys');
@@ -142,7 +157,9 @@ export function parseLine(text: string): Entry | bigint {
     throw new TextError('ttl is not a number of seconds');
   const key = bytesOf(fields, 'key', 'key64');
   if (key.length === 0) throw new TextError('the key is empty');
-  return { key, value: bytesOf(fields, 'value', 'value64'), ttl, lease: leaseOf(lease, ttl) };
+  if (lock !== undefined && typeof lock !== 'boolean') throw new TextError('lock is neither true nor false');
+  const value = bytesOf(fields, 'value', 'value64');
+  return { key, value, ttl, lease: leaseOf(lease, ttl), ...(lock && { isLock: true }) };
 }
 
 function leaseOf(lease: JsonValue | undefined, ttl: bigint | undefined): bigint | undefined {
@@ -152,7 +169,7 @@ function leaseOf(lease: JsonValue | undefined, ttl: bigint | undefined): bigint 
   return BigInt.asIntN(64, BigInt(`0x${lease}`)) || undefined;
 }
 
-const FIELDS: ReadonlySet<string> = new Set(['key', 'key64', 'value', 'value64', 'ttl', 'lease']);
+const FIELDS: ReadonlySet<string> = new Set(['key', 'key64', 'value', 'value64', 'ttl', 'lease', 'lock']);
 const STRING = String.raw`"[^"\\]*(?:\\.[^"\\]*)*"`;
 const USUAL_LINE = new RegExp(String.raw`^\{"key(?:64)?":${STRING},"value(?:64)?":${STRING}\}$`);
 

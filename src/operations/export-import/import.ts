@@ -1,4 +1,4 @@
-import { assert, hasPrefix, prefixRange, quote } from '../../base/index.ts';
+import { assert, equalBytes, hasPrefix, prefixRange, quote } from '../../base/index.ts';
 import { List } from '../../base/list.ts';
 import type { Spool } from '../../base/files/spool.ts';
 import { type Packing, SpooledList } from '../../base/files/spooled-list.ts';
@@ -6,6 +6,8 @@ import { OperationError } from '../../base/operation-error.ts';
 import { Renaming } from '../keys/index.ts';
 import {
   type GuardedChange,
+  isApiServerObject,
+  isInRegistry,
   openStore,
   type Outcome,
   preflight,
@@ -14,8 +16,8 @@ import {
   type WriteStore,
 } from '../guarded-writer/index.ts';
 import { surveyingOnce, takesReadingTxns } from '../cluster/index.ts';
+import type { GuardOptions } from '../object-guards/index.ts';
 import type { Entry } from './format.ts';
-import { isKubernetesObject, kubernetesWarning, lockWarning, looksLikeLock } from './import-warnings.ts';
 import { guardLeases, type LeaseOptions } from './leases.ts';
 import { type Finding, preview } from './preview.ts';
 import { requireUniqueKeys } from './unique-keys.ts';
@@ -28,7 +30,7 @@ interface ImportDependencies extends PreflightDependencies {
   readonly onProgress: (step: 'comparing' | 'writing', done: number, total: number) => void;
 }
 
-export interface ImportOptions extends LeaseOptions {
+export interface ImportOptions extends LeaseOptions, GuardOptions {
   readonly fromPrefix: Uint8Array;
   readonly toPrefix: Uint8Array;
   readonly ifExists: 'fail' | 'skip' | 'replace';
@@ -71,12 +73,16 @@ export interface ImportPlan {
 
 /** A TTL or a lease ID of 0 encodes "none", because no real lease has either. */
 const entryPacking: Packing<Entry> = {
-  pack: ({ key, value, ttl = 0n, lease = 0n }) => ({ bytes: [key, value], numbers: [ttl, lease] }),
+  pack: ({ key, value, ttl = 0n, lease = 0n, isLock }) => ({
+    bytes: [key, value],
+    numbers: [ttl, lease, isLock ? 1n : 0n],
+  }),
   unpack: (fields) => ({
     key: fields.bytes(),
     value: fields.bytes(),
     ttl: fields.number() || undefined,
     lease: fields.number() || undefined,
+    isLock: fields.number() === 1n,
   }),
 };
 
@@ -90,43 +96,54 @@ export async function planImport(
   options: ImportOptions,
 ): Promise<ImportPlan> {
   const { access, spool, onWarning, onProgress } = dependencies;
-  const { all, hasLocks, hasLeaseIds, hasObjects, nested, renaming } = await collect(input, spool, options);
+  const { all, needsLeaseGuards, hasObjects, nested, renaming } = await collect(input, spool, options);
   const [first = prefixRange(options.toPrefix)] = all;
   const opened = await openStore({ access, onWarning }, first.key);
   const store = options.dryRun ? surveyingOnce(dependencies, opened) : opened;
-  const { entries, expired, warnings } = hasLeaseIds
+  const { entries, expired, warnings } = needsLeaseGuards
     ? await guardLeases(store, all, options)
     : { entries: all, expired: 0, warnings: [] };
   const usesTxns = !options.dryRun || (await takesReadingTxns(dependencies, store));
   const findings = await preview(store, entries, usesTxns, (done) => onProgress('comparing', done, entries.length));
   const report = reportOf(findings, options);
-  const changes = changesOf(entries, findings, options);
+  const planned = changesOf(entries, findings, options);
   const refusal = refusalOf(report, options);
-  const doubts = [
-    ...warnings,
-    refusal === undefined && hasLocks ? lockWarning(changes) : undefined,
-    refusal === undefined && hasObjects ? kubernetesWarning(changes) : undefined,
-  ];
-  for (const doubt of doubts) if (doubt !== undefined) onWarning(doubt);
+  for (const warning of warnings) onWarning(warning);
+  const changes = hasObjects && !refusal ? await guarded(dependencies, store, planned, options) : planned;
   const incompleteness = expired > 0 && options.expiredLeases === 'fail' ? expiredError(expired) : undefined;
   const firstKeys = Array.from(entries.slice(0, MAX_EXAMPLES), ({ key }) => Buffer.from(key));
   const leftOut = all.length - entries.length;
   return { report, leftOut, renaming, firstKeys, nested, refusal, incompleteness, store, changes };
 }
 
+async function guarded(
+  dependencies: ImportDependencies,
+  store: WriteStore,
+  planned: List<PlannedChange>,
+  options: GuardOptions,
+): Promise<List<PlannedChange>> {
+  const { changeOf, guardWrites } = await import('../object-guards/index.ts');
+  const changes = planned.map(({ key, value, modRevision, currentValue }) => {
+    return { ...changeOf(key, undefined, { value }), modRevision, currentValue };
+  });
+  const rankOf = await guardWrites(dependencies, store.client, changes, options);
+  return planned.sortedByInt64(({ key }) => rankOf(key) ?? 0n);
+}
+
 /** Stores the keys under their new names, and notes which checks they need. */
 async function collect(input: AsyncIterable<readonly Entry[]>, spool: Spool, options: ImportOptions) {
   // The keys are needed several times, and parsing the text costs more than all other steps together.
   const parsed = new SpooledList(entryPacking, spool);
-  const found = { hasLocks: false, hasLeaseIds: false, hasObjects: false };
+  const found = { needsLeaseGuards: false, hasObjects: false };
   const nested: NestedValues = { count: 0, examples: [] };
   const renaming = new Renaming(options.fromPrefix, options.toPrefix);
   const hasPrefixes = options.fromPrefix.length > 0 || options.toPrefix.length > 0;
+  const keepsNames = equalBytes(options.fromPrefix, options.toPrefix);
   for await (const batch of input) {
     for (const entry of hasPrefixes ? renamed(batch, options, renaming) : batch) {
-      found.hasLocks ||= looksLikeLock(entry);
-      found.hasLeaseIds ||= entry.lease !== undefined;
-      found.hasObjects ||= isKubernetesObject(entry);
+      found.needsLeaseGuards ||= entry.lease !== undefined || entry.isLock === true;
+      // Under its old key, an object may belong to an API server with another prefix. Under a new key, it is a copy.
+      found.hasObjects ||= isInRegistry(entry.key) || (keepsNames && isApiServerObject(entry.key, entry.value));
       if (entry.nested !== undefined && nested.count++ < MAX_EXAMPLES) nested.examples.push(entry);
       parsed.push(entry);
     }
@@ -139,18 +156,21 @@ async function collect(input: AsyncIterable<readonly Entry[]>, spool: Spool, opt
   return { all, nested, renaming, ...found };
 }
 
+type PlannedChange = GuardedChange & Entry & { readonly currentValue: Uint8Array | undefined };
+
 function changesOf(
   entries: List<Entry>,
   findings: readonly Finding[],
   { ifExists }: ImportOptions,
-): List<GuardedChange & Entry> {
+): List<PlannedChange> {
   const isWritten = (at: number): boolean =>
     findings[at]?.kind === 'new' || (findings[at]?.kind === 'differs' && ifExists !== 'skip');
   return new List((at) => at, entries.length).filter(isWritten).map((at) => {
     const [entry, finding] = [entries.at(at), findings[at]];
     assert(entry !== undefined && finding !== undefined && finding.kind !== 'equal', 'the key is written');
     const { key, value, ttl, lease = finding.lease } = entry;
-    return { key, value, ttl, modRevision: finding.modRevision, lease, currentLease: finding.lease };
+    const { modRevision, currentValue } = finding;
+    return { key, value, ttl, modRevision, lease, currentLease: finding.lease, currentValue };
   });
 }
 

@@ -1,6 +1,6 @@
 /** export-import/: exports and imports keys. */
 export { type DecodedLines, exportKeys, type ExportOptions } from './export.ts';
-export { escapeNonAscii } from './format.ts';
+export { escapeNonAscii, isLockKey, latin1 } from './format.ts';
 export {
   applyImport,
   checkImport,
@@ -9,7 +9,7 @@ export {
   type ImportReport,
   planImport,
 } from './import.ts';
-export { expiredLeases, isLockKey, latin1 } from './leases.ts';
+export { expiredLeases } from './leases.ts';
 export { childKey } from './mapping/keys.ts';
 export { readInput } from './read-input.ts';
 export { requireUniqueKeys } from './unique-keys.ts';

@@ -1,20 +1,10 @@
 /** The guards for keys that are written back with the ID of the lease that they once had. */
 import type { List } from '../../base/list.ts';
 import { forEachParallel } from '../keys/index.ts';
-import type { Entry } from './format.ts';
+import { type Entry, isLockKey } from './format.ts';
 import { type Connection, Tally } from '../guarded-writer/index.ts';
 
 const LEASE_REQUESTS_IN_FLIGHT = 64;
-
-/**
- * Whether a key is an entry in the queue of a lock or an election. Such a key is named `NAME/LEASE` after its own
- * lease. etcd's clients write the lease ID in hex, and the npm package etcd3 writes it in decimal.
- */
-export const isLockKey = (key: Uint8Array, lease: bigint): boolean =>
-  lease !== 0n && [16, 10].some((radix) => latin1(key).endsWith(`/${lease.toString(radix)}`));
-
-export const latin1 = (key: Uint8Array): string =>
-  Buffer.from(key.buffer, key.byteOffset, key.length).toString('latin1');
 
 /** Returns the IDs of the leases that the cluster does not have. */
 export async function expiredLeases(
@@ -54,7 +44,8 @@ interface GuardedEntries {
 
 /** Leaves out the keys of locks and the keys whose lease is gone, unless the options allow them. */
 export async function guardLeases(store: Connection, all: List<Entry>, options: LeaseOptions): Promise<GuardedEntries> {
-  const isLock = ({ key, lease = 0n }: Entry): boolean => !options.includeLocks && isLockKey(key, lease);
+  const isLock = ({ key, lease = 0n, isLock: isMarked }: Entry): boolean =>
+    !options.includeLocks && (isMarked === true || isLockKey(key, lease));
   const others = all.filter((entry) => !isLock(entry));
   const gone = await expiredLeases(store, others);
   const isExpired = ({ lease = 0n }: Entry): boolean => gone.has(lease);

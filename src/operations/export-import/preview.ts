@@ -2,7 +2,14 @@ import { compareBytes, equalBytes } from '../../base/index.ts';
 import type { List } from '../../base/list.ts';
 import type { CallBounds, Client } from '../../client/index.ts';
 import type { KeyValue } from '../../protocol/wire/index.ts';
-import { type Connection, isNoSpace, MAX_TXN_OPS, readKeys, sendInBatches } from '../guarded-writer/index.ts';
+import {
+  type Connection,
+  isApiServerObject,
+  isNoSpace,
+  MAX_TXN_OPS,
+  readKeys,
+  sendInBatches,
+} from '../guarded-writer/index.ts';
 import type { Entry } from './format.ts';
 import { EXPIRED_TTL, LeaseTtls } from './lease-ttls.ts';
 
@@ -17,6 +24,8 @@ export type Finding =
        * owner may be renewing it.
        */
       readonly lease?: bigint;
+      /** The value that is replaced, if it is an object of Kubernetes. */
+      readonly currentValue?: Uint8Array | undefined;
     };
 
 // These findings are shared objects to save memory, because an export can have millions of keys.
@@ -81,11 +90,13 @@ async function isRangeEmpty(kv: Client['kv'], bounds: () => CallBounds, entries:
 function findingOf({ value, ttl, lease: wanted }: Entry, stored: KeyValue | undefined, ttls: LeaseTtls): Finding {
   if (stored === undefined) return isNew;
   const { lease, mod_revision: modRevision } = stored;
+  const currentValue = isApiServerObject(stored.key, stored.value) ? Buffer.from(stored.value) : undefined;
+  const differs = { kind: 'differs', modRevision, currentValue } as const;
   if (wanted !== undefined)
-    return lease === wanted && equalBytes(stored.value, value) ? isEqual : { kind: 'differs', modRevision, lease };
+    return lease === wanted && equalBytes(stored.value, value) ? isEqual : { ...differs, lease };
   // A key whose lease expired during the export has EXPIRED_TTL, which matches any lease. No real lease has so short a
   // TTL, because the server raises short TTLs to its minimum.
   const hasSameTtl = lease === 0n ? ttl === undefined : ttl === EXPIRED_TTL || ttl === (ttls.of(lease) ?? 0n);
-  if (!hasSameTtl) return { kind: 'differs', modRevision };
-  return equalBytes(stored.value, value) ? isEqual : { kind: 'differs', modRevision, lease };
+  if (!hasSameTtl) return differs;
+  return equalBytes(stored.value, value) ? isEqual : { ...differs, lease };
 }

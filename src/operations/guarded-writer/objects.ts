@@ -1,9 +1,10 @@
-import { rawText } from '../../base/index.ts';
-import { isKubernetes, rootOf } from '../../ecosystem/kubernetes/index.ts';
+import { hasPrefix, utf8Encode } from '../../base/index.ts';
+import { isKubernetes, registryRoots } from '../../ecosystem/kubernetes/index.ts';
 
 const OPENING_BRACE = 0x7b;
+const ROOTS = registryRoots.map((root) => utf8Encode(root));
 
-export const isInRegistry = (key: Uint8Array): boolean => rootOf(rawText(key)) !== undefined;
+export const isInRegistry = (key: Uint8Array): boolean => ROOTS.some((root) => hasPrefix(key, root));
 
 /**
  * Whether a value is an object that Kubernetes' API server has stored under this key. Only the API server writes the

@@ -1,5 +1,5 @@
 /** What the source and the target of a copy or a move mean, and the hints if they cannot be meant as typed. */
-import { etcdctl, hasPrefix, prefixRange, printable } from '../../base/index.ts';
+import { etcdctl, hasPrefix, prefixRange, printable, type PrintedFlags } from '../../base/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import { asFolder, baseName, isFolder, type KeyReader } from '../keys/index.ts';
 
@@ -12,10 +12,13 @@ export interface CopyOptions {
   readonly isMove: boolean;
   readonly ifExists: 'fail' | 'skip' | 'replace';
   readonly dryRun: boolean;
+  /** Further flags that a suggested command repeats. */
+  readonly otherFlags?: PrintedFlags;
 }
 
-export function copyCommand({ source, target, isPrefix: prefix, isMove, ifExists, dryRun }: CopyOptions): string {
-  const flags = { prefix, ifExists: ifExists === 'fail' ? undefined : ifExists, dryRun };
+export function copyCommand(options: CopyOptions): string {
+  const { source, target, isPrefix: prefix, isMove, ifExists, dryRun, otherFlags } = options;
+  const flags = { prefix, ifExists: ifExists === 'fail' ? undefined : ifExists, ...otherFlags, dryRun };
   return isMove ? etcdctl`mv ${source} ${target} ${{ ...flags }}` : etcdctl`cp ${source} ${target} ${{ ...flags }}`;
 }
 

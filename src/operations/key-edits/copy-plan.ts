@@ -8,6 +8,7 @@ import type { KeyValue } from '../../protocol/wire/index.ts';
 import { type KeyReader, openKeyReader, type ReadDependencies, Renaming } from '../keys/index.ts';
 import { isLockKey, latin1 } from '../export-import/index.ts';
 import { type Copy, isApiServerObject, isApplied, isInRegistry, Tally } from '../guarded-writer/index.ts';
+import { type Change, changeOf, changePacking } from '../object-guards/change.ts';
 import { type CopyOptions, folderKeyWarning, missingSource, requireSeparate } from './copy-names.ts';
 
 export interface CopyPlan {
@@ -28,6 +29,8 @@ export interface CopyPlan {
   readonly objects: Tally;
   /** Whether Kubernetes would lose an object, or find an object under a key that is not its own. */
   readonly changesRegistry: boolean;
+  /** The writes and deletions that Kubernetes would see. */
+  readonly objectChanges: List<Change>;
 }
 
 const rangeOf = (key: Uint8Array, { isPrefix }: CopyOptions): KeyRange =>
@@ -83,6 +86,7 @@ export async function planCopy(dependencies: ReadDependencies, spool: Spool, opt
   const targetRange = { ...rangeOf(options.target, options), revision, count_only: true };
   const isTargetEmpty = (await reader.range(targetRange)).count === 0n;
   const copies = new SpooledList(copyPacking(isMove, isTargetEmpty), spool);
+  const objectChanges = new SpooledList(changePacking, spool);
   const found = { existing: new Tally(), locks: new Tally(), objects: new Tally() };
   const plan = { ...found, replaced: 0, equal: 0, changesRegistry: false };
   const add = (source: KeyValue, targets: ReadonlyMap<string, KeyValue>): void => {
@@ -96,6 +100,9 @@ export async function planCopy(dependencies: ReadDependencies, spool: Spool, opt
       copies.push(copy);
       if (target !== undefined) plan.replaced++;
       const replacesObject = target !== undefined && isApiServerObject(target.key, target.value);
+      if (replacesObject || isInRegistry(copy.key)) objectChanges.push(changeOf(copy.key, target, source));
+      if (isMove && isApiServerObject(source.key, source.value))
+        objectChanges.push(changeOf(source.key, source, undefined));
       if (!replacesObject && ![source.key, copy.key].some((key) => isApiServerObject(key, copy.value))) return;
       plan.objects.add(source.key);
       plan.changesRegistry ||= replacesObject || isInRegistry(copy.key) || isMove;
@@ -108,7 +115,7 @@ export async function planCopy(dependencies: ReadDependencies, spool: Spool, opt
     for (const source of sources) add(source, targets);
     dependencies.onProgress?.((done += sources.length), Number(count));
   }
-  return { ...plan, options, revision, renaming, copies: copies.items() };
+  return { ...plan, options, revision, renaming, copies: copies.items(), objectChanges: objectChanges.items() };
 }
 
 /** Returns the existing targets of sources that are in ascending order, by their keys. */

@@ -15,6 +15,7 @@ import {
   writeChanges,
   type WriteStore,
 } from '../guarded-writer/index.ts';
+import type { GuardOptions } from '../object-guards/index.ts';
 import { belongsToLock, type CopyPlan, copyOf, sourceRange } from './copy-plan.ts';
 import { retrying } from './retry.ts';
 
@@ -43,19 +44,31 @@ const keysPerTxn = ({ options, copies }: CopyPlan): number =>
   !options.isMove && copies.at(0)?.isInEmptyRange ? MAX_TXN_OPS - 1 : MAX_TXN_OPS / 2;
 
 /**
- * Checks that no target is in the way, that the keys fit under the quota and in a request, and that the user may write
- * them. Changes no key.
- * @throws ClientError; OperationError `exists`, `no-space`
+ * Checks that no target is in the way, that Kubernetes loses no data, that the keys fit under the quota and in a
+ * request, and that the user may write them. Changes no key.
+ * @throws ClientError; OperationError `exists`, `no-space`, and those of `guardObjects`
  */
-export async function checkCopy(dependencies: PreflightDependencies, plan: CopyPlan): Promise<CheckedCopy> {
-  const { options, copies, existing } = plan;
+export async function checkCopy(
+  dependencies: PreflightDependencies,
+  plan: CopyPlan,
+  guards: GuardOptions,
+): Promise<CheckedCopy> {
+  const { options, objectChanges, existing } = plan;
   if (options.ifExists === 'fail' && existing.count > 0) throw existsError(plan);
   const store = await openStore(dependencies, sourceRange(options).key, plan.revision);
+  let { copies } = plan;
+  if (objectChanges.length > 0) {
+    const { guardWrites } = await import('../object-guards/index.ts');
+    const rankOf = await guardWrites(dependencies, store.client, objectChanges, guards);
+    // In another order than that of their keys, the copies cannot share a comparison.
+    const unshared = copies.map((copy) => ({ ...copy, isInEmptyRange: false }));
+    copies = unshared.sortedByInt64(({ key, source }) => rankOf(key) ?? rankOf(source.key) ?? 0n);
+  }
   const { roomBytes } = await preflight(dependencies, store, copies, {
     isDryRun: options.dryRun,
     isAlwaysCompared: true,
   });
-  return { plan, store, roomBytes };
+  return { plan: { ...plan, copies }, store, roomBytes };
 }
 
 function existsError({ existing: { count, first } }: CopyPlan): OperationError {

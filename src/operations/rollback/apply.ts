@@ -12,10 +12,10 @@ import {
   writeChanges,
   type WriteStore,
 } from '../guarded-writer/index.ts';
+import { protectVolumes } from '../object-guards/index.ts';
 import { type Change, changePacking, inKeyOrder, isSame, joinByKey, nameOf, type Skipped } from './changes.ts';
 import { withoutExpired } from './leases.ts';
 import type { RollbackPlan } from './plan.ts';
-import { protectVolumes } from './volumes.ts';
 
 export interface RollbackResult extends Outcome {
   /**

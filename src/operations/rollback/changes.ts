@@ -1,46 +1,12 @@
 import { compareBytes, equalBytes } from '../../base/index.ts';
-import type { Packing } from '../../base/files/spooled-list.ts';
 import type { List } from '../../base/list.ts';
-import type { KeyValue } from '../../protocol/wire/index.ts';
+import { type Change, nameOf, type Version } from '../object-guards/index.ts';
 
-export type Version = Pick<KeyValue, 'key' | 'value' | 'lease' | 'create_revision' | 'mod_revision'>;
+export { type Change, changePacking, nameOf, type Version } from '../object-guards/index.ts';
+
 type Content = Pick<Version, 'value' | 'lease'>;
 /** Keys in ascending order. */
 export type Pages = AsyncIterable<readonly Version[]>;
-
-export interface Change {
-  readonly key: Uint8Array;
-  /** Undefined deletes the key. */
-  readonly value: Uint8Array | undefined;
-  readonly lease: bigint;
-  /** The key's mod revision when the plan was made; 0 if it did not exist. */
-  readonly modRevision: bigint;
-  /** The create revision of the version that is restored, or 0 for a deletion. */
-  readonly createRevision: bigint;
-  /** The mod revision of the version that is restored; 0 for a deletion. */
-  readonly restoredRevision: bigint;
-  /** The lease that the key had when the plan was made. */
-  readonly currentLease: bigint;
-  /** The value that is replaced. It is kept only with `keepsValues`, and for keys that may belong to Kubernetes. */
-  readonly currentValue: Uint8Array | undefined;
-}
-
-export const changePacking: Packing<Change> = {
-  pack: (change) => ({
-    bytes: [change.key, change.value, change.currentValue],
-    numbers: [change.lease, change.modRevision, change.createRevision, change.restoredRevision, change.currentLease],
-  }),
-  unpack: (fields) => ({
-    key: fields.bytes(),
-    value: fields.optionalBytes(),
-    currentValue: fields.optionalBytes(),
-    lease: fields.number(),
-    modRevision: fields.number(),
-    createRevision: fields.number(),
-    restoredRevision: fields.number(),
-    currentLease: fields.number(),
-  }),
-};
 
 /**
  * A key that the rollback leaves unchanged. `conflict` means that another client modified it after the plan was made.
@@ -54,10 +20,6 @@ export function changeKind({ value, modRevision }: Change): 'added' | 'changed' 
   if (value === undefined) return 'removed';
   return modRevision === 0n ? 'added' : 'changed';
 }
-
-/** Converts a key to a string with one character per byte, for use as a key in a Map. */
-export const nameOf = (key: Uint8Array): string =>
-  Buffer.from(key.buffer, key.byteOffset, key.length).toString('latin1');
 
 export const inKeyOrder = (changes: List<Change>): List<Change> => changes.sortedByText(({ key }) => nameOf(key));
 

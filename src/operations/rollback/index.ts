@@ -9,4 +9,4 @@ export { planRollback, type RollbackOptions, type RollbackPlan } from './plan.ts
 export { formatRevisions, joinRevisions, parseRevisions, type Revisions, revisionsOf, spanOf } from './revisions.ts';
 export { commonScope, undoScopes } from './undo-scopes.ts';
 export type { Past, RollbackTarget } from './targets.ts';
-export { type DeletedObject, type Deletions, TerminatingError } from './terminating.ts';
+export { type DeletedObject, type Deletions, TerminatingError } from '../object-guards/index.ts';

@@ -9,14 +9,20 @@ import type { ClusterAccess } from '../cluster-access.ts';
 import { requireSnapshotNames } from '../cluster/index.ts';
 import { connectCurrent, type PastDependencies, PastReader, type Store } from '../history/index.ts';
 import { expiredLeases, isLockKey } from '../export-import/index.ts';
+import {
+  changeOf,
+  type Deletions,
+  guardObjects,
+  type GuardOptions,
+  type Origin,
+  rootOf,
+} from '../object-guards/index.ts';
 import { type Change, changePacking, nameOf, type Skipped } from './changes.ts';
 import { withoutExpired } from './leases.ts';
-import { type Revisions, revisionsOf } from './revisions.ts';
-import { clusterPast, type Difference, eachDifference, type RollbackTarget } from './targets.ts';
-import { checkTerminating, type Deletions } from './terminating.ts';
-import { protectVolumes, rootOf, type VolumeOptions } from './volumes.ts';
+import { type Revisions, revisionsOf, spanOf } from './revisions.ts';
+import { clusterPast, type Difference, eachDifference, type Past, type RollbackTarget } from './targets.ts';
 
-export interface RollbackOptions extends VolumeOptions {
+export interface RollbackOptions extends GuardOptions {
   readonly range: KeyRange;
   readonly target: RollbackTarget;
   /** If a key's lease has expired, write the key without a lease. By default such keys are skipped. */
@@ -25,8 +31,6 @@ export interface RollbackOptions extends VolumeOptions {
   readonly includeLocks?: boolean;
   /** Skip keys that change after the plan. By default the rollback stops. */
   readonly skipConflicts?: boolean;
-  /** Write Kubernetes objects even if Kubernetes will delete them again. By default such a plan is refused. */
-  readonly allowTerminating?: boolean;
   /** The plan will not be applied, so making it must not raise an alarm. */
   readonly dryRun?: boolean;
   /** Keep each value that is replaced in the plan, so that it can be compared with a safety copy. */
@@ -92,7 +96,7 @@ export async function planRollback(
   const reading = { reader, spool, onWarning: (text: string) => void doubts.push(text) };
   const hasKeys = await eachDifference(reading, range, target, (difference) => {
     const { current, wanted, isModified } = difference;
-    const change = changeOf(difference, keepsValues);
+    const change = plannedChange(difference, keepsValues);
     const { key, lease, currentLease } = change;
     if (!includeLocks && (isLockKey(key, lease) || isLockKey(key, currentLease))) {
       locks.push({ key: Buffer.from(key), reason: 'lock' });
@@ -111,8 +115,8 @@ export async function planRollback(
   const conflicts = Array.from(open(modified), ({ key }): Skipped => ({ key: Buffer.from(key), reason: 'modified' }));
   // The store's own revision may be compacted by now, so that only the reader's snapshot has it.
   const planned: Store = { ...store, pagesAt: (keys, revision) => reader.pagesAt(keys, revision) };
-  const deletions = await checkTerminating(planned, target.snapshot ?? clusterPast(reading), changes, options);
-  const { ordered, hasObjects, warnings } = await protectVolumes(planned, changes, options);
+  const origin = originOf(target, target.snapshot ?? clusterPast(reading));
+  const { ordered, hasObjects, warnings, deletions } = await guardObjects(planned, changes, options, origin);
   return {
     store,
     options,
@@ -128,17 +132,17 @@ export async function planRollback(
   };
 }
 
-const changeOf = ({ key, current, wanted }: Difference, keepsValue: boolean): Change => ({
-  key,
-  value: wanted?.value,
-  lease: wanted?.lease ?? 0n,
-  modRevision: current?.mod_revision ?? 0n,
-  createRevision: wanted?.create_revision ?? 0n,
-  restoredRevision: wanted?.mod_revision ?? 0n,
-  currentLease: current?.lease ?? 0n,
-  currentValue:
-    current && (keepsValue || rootOf(key) !== undefined || isKubernetes(current.value)) ? current.value : undefined,
-});
+function plannedChange({ key, current, wanted }: Difference, keepsValue: boolean): Change {
+  const change = changeOf(key, current, wanted);
+  const isKept = current === undefined || keepsValue || rootOf(key) !== undefined || isKubernetes(current.value);
+  return isKept ? change : { ...change, currentValue: undefined };
+}
+
+function originOf(target: RollbackTarget, past: Past): Origin {
+  if (target.kind === 'revision') return { past, revision: target.revision || past.revision };
+  const undoneRevisions = target.revisions.reduce((count, { from, to }) => count + to - from + 1n, 0n);
+  return { past, revision: spanOf(target.revisions)[0] - 1n, undoneRevisions };
+}
 
 async function differingUnder(
   reading: Parameters<typeof eachDifference>[0],

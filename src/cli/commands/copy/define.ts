@@ -1,6 +1,7 @@
 /** `cp` and `mv` differ only in whether the source is deleted. */
 import type { CopyOptions } from '../../../operations/key-edits/index.ts';
 import { type AnyCommand, defineCommand } from '../../program/command.ts';
+import { type GuardFlags, guardFlags, printedGuardFlags } from '../../command-parts/guard-flags.ts';
 import { keyBytes } from '../../command-parts/ranges.ts';
 import { badArgs } from '../../errors/errors.ts';
 import { bool, string } from '../../flags/index.ts';
@@ -23,12 +24,13 @@ export function defineCopy({
         values: policies,
         empty: 'invalid',
       }),
+      ...guardFlags,
       dryRun: bool(false, 'make the checks and print the numbers of keys, but change nothing'),
     },
     mutatesCluster: ({ dryRun }) => !dryRun,
     runsLong: true,
     prints: () => ['line', 'report'],
-    options: (flags, { args }): CopyOptions => {
+    options: (flags, { args }): CopyOptions & GuardFlags => {
       const [source = '', target = ''] = args;
       if (args.length !== 2) {
         const hint = args.length > 2 ? [`hint: to ${verb} several keys, give their common beginning and --prefix`] : [];
@@ -38,8 +40,8 @@ export function defineCopy({
       const ifExists = policies.find((policy) => policy === flags.ifExists);
       if (ifExists === undefined)
         throw badArgs(`unknown --if-exists "${flags.ifExists}": must be fail, skip or replace`);
-      const { prefix: isPrefix, dryRun } = flags;
-      return { source: keyBytes(source), target: keyBytes(target), isPrefix, isMove, ifExists, dryRun };
+      const keys = { source: keyBytes(source), target: keyBytes(target), isPrefix: flags.prefix };
+      return { ...flags, ...keys, isMove, ifExists, otherFlags: printedGuardFlags(flags) };
     },
     run,
   });

@@ -13,6 +13,8 @@ import {
   targetInFolder,
 } from '../../../operations/key-edits/index.ts';
 import { checkFolders, confirmFolders } from '../../command-parts/folder-doubt.ts';
+import type { GuardFlags } from '../../command-parts/guard-flags.ts';
+import { readEncryptionConfig } from '../../command-parts/values/encryption-config.ts';
 import { readWithProgress } from '../../command-parts/key-reading.ts';
 import { keyCount, stopError } from '../../command-parts/outcome.ts';
 import { showUndoOfKeys } from '../../command-parts/undo-hint.ts';
@@ -28,12 +30,12 @@ import { type CopyCounts, copyReport } from './report.ts';
 /** How much of the values is held in memory if the temporary file cannot be written. */
 const MAX_MEMORY_BYTES = 1024 * 1024 * 1024;
 
-export function run(context: Context, options: CopyOptions): Promise<void> {
+export function run(context: Context, options: CopyOptions & GuardFlags): Promise<void> {
   const spool = new Spool({ ...spoolOptions(context.io), maxMemoryBytes: MAX_MEMORY_BYTES });
   return copyWith(context, spool, options).finally(() => spool.close());
 }
 
-async function copyWith(context: Context, spool: Spool, typed: CopyOptions): Promise<void> {
+async function copyWith(context: Context, spool: Spool, typed: CopyOptions & GuardFlags): Promise<void> {
   const newKey = targetInFolder(typed);
   const options = { ...typed, target: newKey ?? typed.target };
   const { io, print, settings } = context;
@@ -43,7 +45,8 @@ async function copyWith(context: Context, spool: Spool, typed: CopyOptions): Pro
   const doubt = plan.renaming.doubt(['the source', 'the target']);
   checkFolders(context, doubt, copyCommand(asFolders(options)), options.dryRun);
   const inspector = createInspector(settings.client);
-  const checked = await checkCopy({ access: writingAccess(context), inspector, onWarning: warn }, plan);
+  const guards = { ...typed, encryption: await readEncryptionConfig(typed.encryptionConfig) };
+  const checked = await checkCopy({ access: writingAccess(context), inspector, onWarning: warn }, plan, guards);
   warningsOf(plan).forEach(warn);
   if (options.dryRun) {
     for (const line of plan.renaming.examples()) context.inform(line);

@@ -47,10 +47,8 @@ export function explainRefusal(error: unknown, options: Options): unknown {
       error.causeLine,
       ...spaceHints(options, error),
     ]);
-  if (error instanceof TerminatingError) {
-    const force = 'hint: --allow-terminating writes the stored versions anyway';
-    return failure(error.message, [...deletionLines(options, error.deletions), force]);
-  }
+  if (error instanceof TerminatingError)
+    return failure(error.message, [...deletionLines(options, error.deletions), TerminatingError.hint]);
   if (error instanceof OperationError && error.reason === 'compacted')
     return failure(error.message, backupHints(options));
   const isDenied = error instanceof ClientError && hasReason(error.message, 'permission-denied');

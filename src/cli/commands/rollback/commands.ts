@@ -1,6 +1,7 @@
 /** The rollback commands that a rollback suggests. */
 import { etcdctl } from '../../../base/index.ts';
 import { commonScope, formatRevisions, revisionsOf, type RollbackResult } from '../../../operations/rollback/index.ts';
+import { printedGuardFlags } from '../../command-parts/guard-flags.ts';
 import { type RangeWords, wordsFor } from '../../command-parts/undo-hint.ts';
 import type { Options } from './options.ts';
 
@@ -9,12 +10,11 @@ import type { Options } from './options.ts';
  * plan.
  */
 export function rollbackCommand(options: Options, changes: Partial<Options> = {}): string {
-  const { args, undoRev, toRev, from, expiredLeases, encryptionConfig, maxRequestBytes, ...switches } = {
+  const { args, undoRev, toRev, from, expiredLeases, maxRequestBytes, ...switches } = {
     ...options,
     ...changes,
   };
-  const { prefix, fromKey, skipHashCheck, includeLocks, skipConflicts, allowVolumeDeletion, allowTerminating, dryRun } =
-    switches;
+  const { prefix, fromKey, skipHashCheck, includeLocks, skipConflicts, dryRun } = switches;
   const rest = {
     from: from === switches.saveFirst ? undefined : from || undefined,
     skipHashCheck,
@@ -23,9 +23,7 @@ export function rollbackCommand(options: Options, changes: Partial<Options> = {}
     expiredLeases: expiredLeases === 'fail' ? undefined : expiredLeases,
     includeLocks,
     skipConflicts,
-    allowVolumeDeletion,
-    allowTerminating,
-    encryptionConfig: encryptionConfig || undefined,
+    ...printedGuardFlags(switches),
     maxRequestBytes: maxRequestBytes || undefined,
     dryRun,
   };
@@ -47,6 +45,7 @@ export function undoCommand(options: Options, result: RollbackResult): string {
     skipConflicts: false,
     allowVolumeDeletion: false,
     allowTerminating: false,
+    allowUnreadable: false,
   });
 }
 

@@ -3,7 +3,7 @@ import type { Invocation } from '../../program/command.ts';
 import { badArgs } from '../../errors/errors.ts';
 import { bool, type FlagSpec, type FlagValues, int64, string } from '../../flags/index.ts';
 import { type TypedRange, typedRange } from '../../command-parts/ranges.ts';
-import { valueFlags } from '../../command-parts/values/flags.ts';
+import { guardFlags } from '../../command-parts/guard-flags.ts';
 
 const undoRev: FlagSpec<Revisions> = {
   typeName: 'revisions',
@@ -23,7 +23,10 @@ export const flags = {
     empty: 'refused',
     emptyError: '--from needs a filename',
   }),
-  skipHashCheck: bool(false, 'with --from, accept a database or data directory, which has no digest'),
+  skipHashCheck: bool(
+    false,
+    'with --from, accept a database or data directory, which has no digest, or a snapshot whose digest differs',
+  ),
   saveFirst: string(
     '',
     'first save and verify a snapshot in this file, and read the history there; a second run uses the file again',
@@ -41,12 +44,7 @@ export const flags = {
   ),
   includeLocks: bool(false, 'also roll back the keys of locks and elections; two clients may then hold the same lock'),
   skipConflicts: bool(false, 'skip keys that other clients have modified, and continue with the rest'),
-  allowVolumeDeletion: bool(false, 'continue even if Kubernetes could delete the data of a volume'),
-  allowTerminating: bool(
-    false,
-    'write Kubernetes objects even if they were being deleted; Kubernetes will delete them again',
-  ),
-  encryptionConfig: valueFlags.encryptionConfig,
+  ...guardFlags,
 } as const;
 
 export interface Options extends FlagValues<typeof flags>, TypedRange {

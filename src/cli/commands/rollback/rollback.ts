@@ -137,6 +137,7 @@ async function makePlan(context: Context, options: Options, { spool, signal, sav
     skipConflicts,
     allowVolumeDeletion,
     allowTerminating,
+    allowUnreadable: options.allowUnreadable,
     encryption,
     dryRun: options.dryRun,
     keepsValues: saved !== undefined,

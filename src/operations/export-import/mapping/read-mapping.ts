@@ -4,7 +4,7 @@ import { type Entry, invalidInput, READABLE_INPUTS } from '../format.ts';
 import { jsonParts } from './json.ts';
 import { type KeyMaker, LeafKeys, MemberKeys } from './keys.ts';
 import { Lookalikes } from './lookalikes.ts';
-import { MappingError, type Part, type Warn } from './parts.ts';
+import { MappingError, type Warn } from './parts.ts';
 
 export type Syntax = 'JSON' | 'YAML';
 
@@ -37,6 +37,7 @@ export async function* readMapping(
     doubts.add(doubt);
   };
   try {
+    if (syntax === 'JSON') refuseReplacementCharacter(text);
     const parts = syntax === 'JSON' ? jsonParts(text, warn) : (await import('./yaml.ts')).yamlParts(text, warn);
     const keys: KeyMaker = flatten ? new LeafKeys() : new MemberKeys();
     const lookalikes = new Lookalikes(syntax === 'JSON' ? 'JSON' : /\.ya?ml$/i.test(fileName) ? 'YAML file' : 'text');
@@ -45,7 +46,8 @@ export async function* readMapping(
       lookalikes.push(part);
       const entry = keys.push(part);
       if (entry === undefined) continue;
-      if (syntax === 'JSON') warnAboutJq(part, warn);
+      if (syntax === 'JSON' && part.kind === 'scalar' && part.json === 'null')
+        warn('null is stored as the text "null". For an empty value, write ""', () => part.line);
       if (batch.push(entry) < BATCH_KEYS) continue;
       yield batch;
       batch = [];
@@ -78,10 +80,10 @@ async function readText(input: AsyncIterable<Uint8Array>): Promise<string> {
 }
 
 /** People make such a mapping from a dump with jq, which cannot decode an empty or a binary value. */
-function warnAboutJq(part: Part, warn: Warn): void {
-  if (part.kind !== 'scalar') return;
-  if (part.json === 'null') warn('null is stored as the text "null". For an empty value, write ""', () => part.line);
-  if (!part.text.includes('\ufffd')) return;
-  const cause = "a value has U+FFFD, which jq's @base64d writes for binary data and for an empty value";
-  warn(`${cause}. Import the dump itself to keep those values`, () => part.line);
+function refuseReplacementCharacter(text: string): void {
+  const at = text.indexOf('\ufffd');
+  if (at < 0) return;
+  const problem = "it has U+FFFD, which jq's @base64d writes for binary data and for an empty value";
+  const hint = 'import the dump itself to keep those values. If you mean that character, write "\\ufffd"';
+  throw new MappingError(text.slice(0, at).split('\n').length, problem, hint);
 }

@@ -132,7 +132,8 @@ export class YamlChecks {
       throw this.#error(start, 'YAML reads a word that begins with "&" as an anchor, and the value as empty', QUOTE_IT);
     }
     if (!this.#matches(/[ \t]+#[^\s#]/y, start)) return;
-    this.#onWarning(`"#" begins a comment, so the value is empty; ${QUOTE_IT}`, () => this.#lineOf(start));
+    const hint = `${QUOTE_IT}; if it is a comment, put a space after "#"`;
+    throw this.#error(start, 'YAML reads a word that begins with "#" as a comment, and the value as empty', hint);
   }
 
   #lastAliasOf(anchor: string): number {

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { applyRollback, planRollback, type RollbackOptions } from '../../../../src/operations/rollback/index.ts';
-import { ownerKeys } from '../../../../src/operations/rollback/registry.ts';
+import { ownerKeys } from '../../../../src/operations/object-guards/registry.ts';
 import type { Init, RangeRequest } from '../../../../src/protocol/wire/index.ts';
 import { denied } from '../../../support/fakes/key-store.ts';
 import { ALL, text } from '../history/fake-store.ts';

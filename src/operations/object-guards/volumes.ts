@@ -1,6 +1,6 @@
 /**
  * Kubernetes erases a volume with the reclaim policy Delete or Recycle as soon as it sees that the volume's claim is
- * gone. So a rollback must keep every such volume together with its claim, even between two transactions.
+ * gone. So a write of several keys must keep every such volume together with its claim, even between two transactions.
  */
 import { printable } from '../../base/index.ts';
 import { pushAll } from '../../base/long-lists.ts';
@@ -9,13 +9,13 @@ import type { EncryptionConfig } from '../../ecosystem/kubernetes/index.ts';
 import { isDenied, requestFailure } from '../cluster/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import type { Store } from '../history/index.ts';
-import { type Change, nameOf } from './changes.ts';
+import { type Change, nameOf } from './change.ts';
 import { decodeObject, field, ownerKeys, Registry, type StoredObject, textField } from './registry.ts';
 
 export interface VolumeOptions {
-  /** Report volumes at risk as warnings, instead of refusing the rollback. */
-  readonly allowVolumeDeletion: boolean;
-  readonly encryption: EncryptionConfig | undefined;
+  /** Report volumes at risk as warnings, instead of refusing the changes. */
+  readonly allowVolumeDeletion?: boolean;
+  readonly encryption?: EncryptionConfig | undefined;
 }
 
 /**
@@ -42,7 +42,7 @@ export async function protectVolumes(
   if (roots.size === 0) return { ordered: writesFirst(changes), hasObjects: false, warnings: [] };
   const phases = new Map<string, bigint>();
   const risks: string[] = [];
-  let fix = 'roll back claims and their owners first, or set the reclaim policy to Retain';
+  let fix = 'write claims and their owners first, or set the reclaim policy to Retain';
   for (const root of roots) {
     const registry = new Registry(store, root, changes, encryption);
     const claims = registry.changesUnder('persistentvolumeclaims/');
@@ -56,7 +56,7 @@ export async function protectVolumes(
     } catch (error) {
       if (!isDenied(requestFailure(error))) throw error;
       risks.push(printable(`volumes were not checked: this user may not read all objects under ${root}`));
-      fix = 'run the rollback as a user who may read those objects';
+      fix = 'run the command as a user who may read those objects';
     }
   }
   if (risks.length > 0 && !allowVolumeDeletion) {
@@ -134,12 +134,12 @@ interface Reference {
   /** Where the object may be stored. */
   readonly keys: readonly string[];
   readonly uid: string;
-  /** Whether the rollback writes an object that depends on this one. */
+  /** Whether the changes write an object that depends on this one. */
   readonly isAffected: boolean;
 }
 
 /**
- * Checks that a claim and its chain of owners exist after the rollback, because Kubernetes' garbage collector deletes
+ * Checks that a claim and its chain of owners exist after the changes, because Kubernetes' garbage collector deletes
  * an object whose owner is gone.
  */
 async function findLost(

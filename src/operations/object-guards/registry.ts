@@ -3,12 +3,12 @@ import { prefixRange } from '../../base/index.ts';
 import type { List } from '../../base/list.ts';
 import { decoderFor, type EncryptionConfig } from '../../ecosystem/kubernetes/index.ts';
 import type { Store } from '../history/index.ts';
-import { type Change, nameOf } from './changes.ts';
+import { type Change, nameOf } from './change.ts';
 
 /** Undefined if the key does not exist or is not an object of Kubernetes. */
 export type StoredObject = JsonObject | 'unreadable' | undefined;
 
-/** Kubernetes' objects before and after a rollback. Keys are relative to the API server's prefix. */
+/** Kubernetes' objects before and after some changes. Keys are relative to the API server's prefix. */
 export class Registry {
   readonly #store: Store;
   readonly #root: string;
@@ -27,7 +27,7 @@ export class Registry {
     this.#encryption = encryption;
   }
 
-  /** Returns the keys with a prefix that exist before or after the rollback. */
+  /** Returns the keys with a prefix that exist before or after the changes. */
   async list(prefix: string): Promise<string[]> {
     const start = this.#bytes(prefix);
     for await (const page of this.#store.pagesAt(prefixRange(start), this.#store.revision)) {

@@ -4,7 +4,7 @@
  * removed is terminating, and Kubernetes would delete it again. Such an object must be restored from its manifest,
  * taken at the revision before the first of these writes.
  */
-import { type KeyRange, prefixRange, rawText, singleKey, utf8Encode } from '../../base/index.ts';
+import { type KeyRange, prefixRange, printable, rawText, singleKey, utf8Encode } from '../../base/index.ts';
 import type { List } from '../../base/list.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import { ClientError } from '../../client/index.ts';
@@ -18,7 +18,7 @@ import {
   type KubernetesRelease,
 } from '../../ecosystem/kubernetes/index.ts';
 import { isDenied } from '../cluster/index.ts';
-import type { Store } from '../history/index.ts';
+import type { ReadVersions, Store } from '../history/index.ts';
 import {
   type ClaimedVolume,
   claimedVolumeOf,
@@ -28,10 +28,8 @@ import {
   orUnreadable,
   storedRelease,
 } from '../objects/index.ts';
-import type { Change, Version } from './changes.ts';
+import type { Change, Version } from './change.ts';
 import { decodeObject, type StoredObject } from './registry.ts';
-import { spanOf } from './revisions.ts';
-import type { Past, RollbackTarget } from './targets.ts';
 
 /** The history is searched for at most this many objects, because each object takes several reads. */
 const MAX_DESCRIBED = 10;
@@ -41,7 +39,7 @@ export interface DeletedObject {
   /** The resource and the name; undefined under a custom `--etcd-prefix`. */
   readonly place: { readonly kind: string; readonly name: string } | undefined;
   /**
-   * `terminating`: after the rollback, the object would be terminating.
+   * `terminating`: after the changes, the object would be terminating.
    * `missing`: it is a namespace that would be missing, although objects in it are written.
    * `empty`: it is a namespace that is written without any object in it.
    */
@@ -69,23 +67,40 @@ export interface Deletions {
 }
 
 export class TerminatingError extends OperationError<'terminating'> {
+  static readonly hint = 'hint: --allow-terminating writes the stored versions anyway';
   readonly deletions: Deletions;
 
   constructor(deletions: Deletions) {
-    super('terminating', 'Kubernetes would delete the restored objects again: nothing was changed');
+    const doomed = deletions.objects.filter(({ problem }) => problem === 'terminating');
+    const details = [...doomed.map(({ key }) => `${printable(key)} has a deletionTimestamp`), TerminatingError.hint];
+    super('terminating', 'Kubernetes would delete the restored objects again: nothing was changed', { details });
     this.deletions = deletions;
   }
 }
 
-interface TerminatingOptions {
-  readonly target: RollbackTarget;
-  readonly encryption: EncryptionConfig | undefined;
+/** The history of a cluster or a snapshot. */
+interface Past {
+  pagesAt(range: KeyRange, revision: bigint): AsyncIterable<readonly Version[]>;
+  readonly versions: ReadVersions;
+}
+
+export interface Origin {
+  readonly past: Past;
+  /** The state that the changes aim at. */
+  readonly revision: bigint;
+  /** The number of revisions that are undone; undefined if the changes restore a whole state. */
+  readonly undoneRevisions?: bigint;
+}
+
+export interface TerminatingOptions {
+  readonly encryption?: EncryptionConfig | undefined;
+  /** Write Kubernetes objects even if Kubernetes will delete them again. */
   readonly allowTerminating?: boolean;
 }
 
 interface Sources {
   readonly store: Store;
-  readonly past: Past;
+  readonly past: Past | undefined;
   readonly encryption: EncryptionConfig | undefined;
 }
 
@@ -113,14 +128,14 @@ interface Writes {
  */
 export async function checkTerminating(
   store: Store,
-  past: Past,
   changes: List<Change>,
-  { target, encryption, allowTerminating }: TerminatingOptions,
+  { encryption, allowTerminating }: TerminatingOptions,
+  { past, revision = 0n, undoneRevisions = 1n }: Partial<Origin> = {},
 ): Promise<Deletions | undefined> {
   if (allowTerminating) return undefined;
   const sources = { store, past, encryption };
   const writes = await writesOf(changes, encryption);
-  const namespaces = await namespaceProblems(sources, writes, revisionOf(target, past));
+  const namespaces = await namespaceProblems(sources, writes, revision);
   const isDoomed = new Set(
     [...writes.terminating, ...namespaces].filter(({ problem }) => problem === 'terminating').map(({ key }) => key),
   );
@@ -142,24 +157,12 @@ export async function checkTerminating(
     (sum, [namespace = '', count]) => sum + (isDoomed.has(namespace) ? 0 : count),
     0,
   );
-  if (writes.endsLiveNamespace || (isDoomed.size > 0 && !isBulkRestore(target, lasting)))
-    throw new TerminatingError(deletions);
+  // Among many keys that were deleted directly in etcd, a few may have been terminating by chance, and must not block
+  // the rest. The API server deletes one key per revision, so it did not delete more keys than there are revisions.
+  const isBulkRestore = lasting >= undoneRevisions;
+  if (writes.endsLiveNamespace || (isDoomed.size > 0 && !isBulkRestore)) throw new TerminatingError(deletions);
   return deletions;
 }
-
-/**
- * Whether the rollback restores many keys that were deleted directly in etcd. A few of those objects may have been
- * terminating by chance, and must not block the rest. The API server deletes one key per revision, so if there are more
- * keys than revisions, the API server did not delete them.
- * @param lasting the number of objects that are created and will stay
- */
-function isBulkRestore(target: RollbackTarget, lasting: number): boolean {
-  if (target.kind === 'revision') return lasting > 0;
-  return lasting >= target.revisions.reduce((count, { from, to }) => count + to - from + 1n, 0n);
-}
-
-const revisionOf = (target: RollbackTarget, past: Past): bigint =>
-  target.kind === 'undo' ? spanOf(target.revisions)[0] - 1n : target.revision || past.revision;
 
 const hasDeletionTimestamp = (object: StoredObject): boolean => object !== 'unreadable' && isTerminating(object);
 
@@ -190,7 +193,7 @@ async function writesOf(changes: List<Change>, encryption: Sources['encryption']
   return writes;
 }
 
-/** @param revision the state that the rollback aims at */
+/** @param revision the state that the changes aim at */
 async function namespaceProblems(sources: Sources, writes: Writes, revision: bigint): Promise<Suspect[]> {
   const { store, past, encryption } = sources;
   const suspects: Suspect[] = [];
@@ -227,7 +230,7 @@ async function describe(
   const secrets = prefixRange(utf8Encode(`${rootOf(key)}secrets/${place?.name}/`));
   const secret = version && place?.kind === 'namespaces' ? await firstVersion(past, secrets, at) : undefined;
   const deletion =
-    version && place?.kind === 'namespaces'
+    past && version && place?.kind === 'namespaces'
       ? await orUnreadable(
           findDeletedNamespace({ versions: past.versions, encryption }, { root: rootOf(key), name: place.name }, at),
         )
@@ -247,12 +250,12 @@ async function describe(
 
 /** Returns undefined also if the revision is compacted, or if the user may not read the range. */
 async function firstVersion(
-  source: Pick<Past, 'pagesAt'>,
+  source: Pick<Past, 'pagesAt'> | undefined,
   range: KeyRange,
   revision: bigint,
 ): Promise<Version | undefined> {
   try {
-    for await (const [first] of source.pagesAt(range, revision)) if (first !== undefined) return first;
+    for await (const [first] of source?.pagesAt(range, revision) ?? []) if (first !== undefined) return first;
     return undefined;
   } catch (error) {
     if (error instanceof OperationError && error.reason === 'compacted') return undefined;

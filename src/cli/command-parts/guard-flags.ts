@@ -1,0 +1,22 @@
+/** The flags of the commands whose writes pass the guards for Kubernetes. */
+import type { PrintedFlags } from '../../base/index.ts';
+import { bool, type FlagValues } from '../flags/index.ts';
+import { valueFlags } from './values/flags.ts';
+
+export const guardFlags = {
+  allowVolumeDeletion: bool(false, 'continue even if Kubernetes could delete the data of a volume'),
+  allowTerminating: bool(
+    false,
+    'write Kubernetes objects even if they were being deleted; Kubernetes will delete them again',
+  ),
+  allowUnreadable: bool(false, 'write Kubernetes objects even if the API server could not read them'),
+  encryptionConfig: valueFlags.encryptionConfig,
+} as const;
+
+export type GuardFlags = FlagValues<typeof guardFlags>;
+
+/** Repeats these flags in a suggested command. */
+export function printedGuardFlags(flags: GuardFlags): PrintedFlags {
+  const { allowVolumeDeletion, allowTerminating, allowUnreadable, encryptionConfig } = flags;
+  return { allowVolumeDeletion, allowTerminating, allowUnreadable, encryptionConfig: encryptionConfig || undefined };
+}
