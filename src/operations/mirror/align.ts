@@ -23,22 +23,27 @@ export const hasEqualValues = ({ original, copy }: Pair): boolean =>
 /** Whether the destination's key needs no write. A copy has no lease, because nobody would renew the lease there. */
 export const isCopied = (pair: Pair): boolean => hasEqualValues(pair) && pair.copy?.lease === 0n;
 
+/** Throws if a key of the destination must not be replaced or deleted. */
+export type Guard = (pair: Pair) => void;
+
 /** Yields the changes that make the destination equal to `originals`. */
 export async function* differences(
   { destination, rename, unsettled }: Mirror,
   originals: Keys,
+  guard?: Guard,
 ): AsyncGenerator<Change & { readonly isNew: boolean }, undefined> {
   for await (const pair of pairs(originals, await destination.read(), rename)) {
     // Only a new write makes the comparison of a late write fail.
     if (isCopied(pair) && !unsettled?.has(rawText(pair.key))) continue;
+    if (!isCopied(pair)) guard?.(pair);
     yield { key: pair.key, value: pair.original?.value, isNew: pair.copy === undefined };
   }
 }
 
 /** Makes the destination equal to `originals`: writes the keys that differ, and deletes those that the source lacks. */
-export async function align(mirror: Mirror, originals: Keys): Promise<void> {
+export async function align(mirror: Mirror, originals: Keys, guard?: Guard): Promise<void> {
   const { progress } = mirror;
-  await forEachParallel(differences(mirror, originals), MAX_CONCURRENT_WRITES, async (change) => {
+  await forEachParallel(differences(mirror, originals, guard), MAX_CONCURRENT_WRITES, async (change) => {
     await writeChanges(mirror, [change]);
     if (change.isNew) progress.copied(Number(originals.count));
     else progress.applied(1);

@@ -2,9 +2,12 @@
 import { quote } from '../../base/index.ts';
 import { Spool, type SpoolOptions } from '../../base/files/spool.ts';
 import { type Packing, SpooledList } from '../../base/files/spooled-list.ts';
+import { failedWith } from '../../client/index.ts';
 import { keyAfter } from '../../client/pages/pages.ts';
 import type { KeyValue } from '../../protocol/wire/index.ts';
 import type { MemberStatus } from '../cluster/index.ts';
+import { isLockKey } from '../export-import/index.ts';
+import { Tally } from '../guarded-writer/index.ts';
 import { forEachParallel } from '../keys/index.ts';
 import { MAX_CONCURRENT_WRITES, pairs } from './align.ts';
 import { compactedOrRestored, isSourceCompacted, RESYNC_HINT, retryIfCompacted } from './compaction.ts';
@@ -22,9 +25,12 @@ const versionPacking: Packing<Version> = {
   unpack: (fields) => ({ key: fields.bytes(), mod_revision: fields.number() }),
 };
 
-const changePacking: Packing<Change> = {
-  pack: ({ key, value }) => ({ bytes: [key, value], numbers: [] }),
-  unpack: (fields) => ({ key: fields.bytes(), value: fields.optionalBytes() }),
+/** A change with the ID of its key's lease at the source. */
+type LeasedChange = Change & { readonly lease: bigint };
+
+const changePacking: Packing<LeasedChange> = {
+  pack: ({ key, value, lease }) => ({ bytes: [key, value], numbers: [lease] }),
+  unpack: (fields) => ({ key: fields.bytes(), value: fields.optionalBytes(), lease: fields.number() }),
 };
 
 const restored = (evidence: string) => sourceRestored(`the cluster was restored or replaced: ${evidence}`);
@@ -45,7 +51,9 @@ export class FirstCopy {
   /** The position of the source at the first read. */
   #start: Position | undefined;
   #total = 0;
-  #leasedKey: Uint8Array | undefined;
+  readonly #locks = new Tally();
+  /** For each lease of the source, its counterpart at the destination. */
+  readonly #leases = new Map<bigint, Promise<bigint | undefined>>();
 
   constructor(mirror: Mirror, spool: SpoolOptions) {
     this.#mirror = mirror;
@@ -58,15 +66,14 @@ export class FirstCopy {
     const { source, rename, progress } = this.#mirror;
     // `rename` throws if a key would become empty. That can happen only to the first key, so nothing has been written by
     // then.
-    async function* renamed(originals: AsyncIterable<KeyValue>): AsyncGenerator<Change, undefined> {
-      for await (const { key, value } of originals) yield { key: rename(key), value };
+    async function* renamed(originals: AsyncIterable<KeyValue>): AsyncGenerator<LeasedChange, undefined> {
+      for await (const { key, value, lease } of originals) yield { key: rename(key), value, lease };
     }
     // If the source is at fault, the first read reports it.
     this.#status = await optionalStatusOf(source);
     await checkRoom(this.#mirror, async () => renamed((await source.read()).keys));
     await forEachParallel(renamed(this.#originals()), MAX_CONCURRENT_WRITES, async (change) => {
-      await writeAlone(this.#mirror, change);
-      progress.copied(this.#total);
+      if (await this.#write(change)) progress.copied(this.#total);
     });
     if (this.#revision === undefined) return this.catchUp();
     progress.reached(this.#revision, this.#revision);
@@ -86,20 +93,16 @@ export class FirstCopy {
     if (missingKey !== undefined && !isRestoreRuledOut) throw compactedOrRestored(missingKey);
     await checkRoom(this.#mirror, async () => changes.items());
     await forEachParallel(changes.items(), MAX_CONCURRENT_WRITES, async (change) => {
-      await writeAlone(this.#mirror, change);
-      progress.applied(1);
+      if (await this.#write(change)) progress.applied(1);
     });
     this.#copied = versions;
     progress.reached(revision, revision);
     return revision;
   }
 
-  /** Warns that copied keys have lost their lease. That matters if no mirror will delete them when they expire. */
-  warnAboutLeases(): void {
-    if (this.#leasedKey === undefined) return;
-    this.#mirror.onWarning(
-      `keys with a lease, such as ${quote(this.#leasedKey)}, were copied without it. At the destination, they never expire, and a lock among them is never released. To copy keys with their TTL, use export and import`,
-    );
+  warnAboutLocks(): void {
+    const lines = this.#locks.lines('keys of locks or elections are left out');
+    if (lines.length > 0) this.#mirror.onWarning(lines.join('\n'));
   }
 
   /** Warns if the destination has more keys than were copied, as after an earlier copy of keys that are now deleted. */
@@ -109,7 +112,7 @@ export class FirstCopy {
     const count = await destination
       .count()
       .catch((error: unknown) => (error instanceof SideError ? 0n : Promise.reject(error)));
-    const others = Number(count) - this.#copied.length;
+    const others = Number(count) - (this.#copied.length - this.#locks.count);
     if (others <= 0) return;
     const text = `keys at the destination that the source does not have: ${others}. Without a checkpoint, the mirror leaves deleted keys behind`;
     // Without a prefix, the other keys may be anybody's.
@@ -136,7 +139,6 @@ export class FirstCopy {
         this.#total = done + Number(count);
         for await (const original of keys) {
           this.#copied.push(original);
-          this.#noteLease(original);
           from = keyAfter(original.key);
           yield original;
         }
@@ -159,7 +161,7 @@ export class FirstCopy {
       for await (const { key, original, copy } of pairs(listed, { keys: copied[Symbol.iterator]() }, (same) => same)) {
         if (original === undefined) {
           missingKey ??= Buffer.from(key);
-          changes.push({ key: rename(key), value: undefined });
+          changes.push({ key: rename(key), value: undefined, lease: 0n });
           continue;
         }
         versions.push(original);
@@ -171,8 +173,7 @@ export class FirstCopy {
     await forEachParallel(changedKeys(), MAX_CONCURRENT_WRITES, async (key) => {
       const [original] = (await source.kv((kv, bounds) => kv.range({ key, revision: listed.revision }, bounds))).kvs;
       if (original === undefined) throw restored(`${quote(key)} is no longer in revision ${listed.revision}`);
-      changes.push({ key: rename(key), value: original.value });
-      this.#noteLease(original);
+      changes.push({ key: rename(key), value: original.value, lease: original.lease });
     });
     return { revision: listed.revision, versions, changes, missingKey };
   }
@@ -192,7 +193,35 @@ export class FirstCopy {
     return now.maxIndexLead !== undefined;
   }
 
-  #noteLease({ key, lease }: KeyValue): void {
-    if (lease !== 0n) this.#leasedKey ??= Buffer.from(key);
+  /**
+   * Returns whether it has written the key. A mirror that goes on deletes a key when its lease ends at the source. After
+   * a single copy, nobody would, so the key needs a lease of its own.
+   */
+  async #write(change: LeasedChange): Promise<boolean> {
+    const { key, lease } = change;
+    if (lease === 0n || this.#mirror.isPlain) return writeAlone(this.#mirror, change).then(() => true);
+    if (isLockKey(key, lease)) {
+      this.#locks.add(key);
+      return false;
+    }
+    if (!this.#leases.has(lease)) this.#leases.set(lease, this.#grantRemainingTtl(lease));
+    const granted = await this.#leases.get(lease);
+    if (granted === undefined) return false;
+    try {
+      await writeAlone(this.#mirror, change, granted);
+      return true;
+    } catch (error) {
+      // The lease has ended during the copy, and has taken its other keys with it.
+      if (error instanceof SideError && failedWith(error.cause, 'lease-not-found')) return false;
+      throw error;
+    }
+  }
+
+  /** Returns undefined if the source's lease has expired. */
+  async #grantRemainingTtl(ID: bigint): Promise<bigint | undefined> {
+    const { source, destination } = this.#mirror;
+    const { TTL } = await source.call(({ lease }, bounds) => lease.leaseTimeToLive({ ID }, bounds));
+    if (TTL < 0n) return undefined;
+    return (await destination.call(({ lease }, bounds) => lease.leaseGrant({ TTL: TTL || 1n }, bounds))).ID;
   }
 }

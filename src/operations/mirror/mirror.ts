@@ -9,6 +9,7 @@ import { connectToCurrent, isTransient } from '../keys/index.ts';
 import { CheckpointFile } from './checkpoint.ts';
 import { changesCompacted, deletionsCompacted, MAX_ATTEMPTS, retryIfCompacted } from './compaction.ts';
 import { FirstCopy } from './first-copy.ts';
+import { PendingWrites } from './pending-writes.ts';
 import { sourceRestored } from './position.ts';
 import { checkedRename } from './rename.ts';
 import { Session } from './session.ts';
@@ -30,7 +31,7 @@ export async function runMirror(dependencies: MirrorDependencies, options: Mirro
   try {
     const revision = await copy.run();
     if (!options.once) return await follow(mirror, revision + 1n, { copy });
-    copy.warnAboutLeases();
+    copy.warnAboutLocks();
     await copy.warnAboutOtherKeys();
   } finally {
     copy.close();
@@ -77,7 +78,7 @@ async function runWithCheckpoint(
   let lock: ReturnType<MirrorDependencies['tryLock']>;
   let lastWarning: string | undefined;
   const runSession = async (): Promise<void> => {
-    const mirror = { ...(await connect(dependencies, options)), unsettled };
+    const mirror = { ...(await connect(dependencies, options)), unsettled, pending: new PendingWrites(files, path) };
     lock ??= lockCheckpoint(dependencies, path);
     const session = await Session.open(mirror, file);
     const canFollow = await session.check(resync, onWarning);

@@ -17,8 +17,6 @@ const CHECK_INTERVAL_MS = 2000;
 type Observations = Record<SideName, Observation>;
 type Copied = Pick<Checkpoint, 'revision' | 'destRevision'>;
 
-const nothingCopied: Copied = { revision: 0n, destRevision: undefined };
-
 /**
  * One run of a mirror that has a checkpoint. It starts by checking that neither cluster was restored, and lasts until a
  * connection is lost.
@@ -27,12 +25,14 @@ export class Session {
   readonly #mirror: Mirror;
   readonly #file: CheckpointFile;
   readonly #seen: Observations;
-  #copied = nothingCopied;
+  #copied: Copied;
+  #isResync = false;
 
   private constructor(mirror: Mirror, file: CheckpointFile, seen: Observations) {
     this.#mirror = mirror;
     this.#file = file;
     this.#seen = seen;
+    this.#copied = { revision: 0n, destRevision: seen.destination.revision };
   }
 
   static async open(mirror: Mirror, file: CheckpointFile): Promise<Session> {
@@ -51,6 +51,7 @@ export class Session {
     const mirror = this.#mirror;
     // Even with `resync`, a checkpoint file that belongs to a mirror of other prefixes is not overwritten.
     const checkpoint = this.#file.read(resync ? this.#prefixes() : this.#identity());
+    this.#isResync = resync;
     if (resync) return false;
     const isEmpty = (await mirror.destination.count()) === 0n;
     if (checkpoint === undefined) {
@@ -63,7 +64,7 @@ export class Session {
       });
     }
     if (await isCopyOf(mirror, checkpoint.revision)) {
-      this.#save({ revision: checkpoint.revision, destRevision: mirror.destination.revision });
+      this.#saveEqual(checkpoint.revision);
       return true;
     }
     const evidence = findSetback(checkpoint, this.#seen);
@@ -92,16 +93,20 @@ export class Session {
 
   /** Makes the destination equal to the source. */
   async align(): Promise<void> {
-    const { source, destination } = this.#mirror;
+    const { source, destination, pending } = this.#mirror;
+    const guard = this.#isResync ? undefined : pending?.guard(this.#copied);
+    // The guard also runs during the copy. This pass makes the mirror stop before its first write.
+    if (guard && destination.revision > (this.#copied.destRevision ?? Infinity))
+      for await (const _ of differences(this.#mirror, await source.read(), guard));
     await checkRoom(this.#mirror, async () => differences(this.#mirror, await source.read()));
     const originals = await source.read();
     await this.#checkPositions();
     // Save the checkpoint before copying. It records that copying has begun in case the run is killed, and saving it
     // detects a full disk early.
     this.#save(this.#copied);
-    await align(this.#mirror, originals);
+    await align(this.#mirror, originals, guard);
     await this.#checkPositions();
-    this.#save({ revision: originals.revision, destRevision: destination.revision });
+    this.#saveEqual(originals.revision);
   }
 
   /** Applies the changes of the source. Returns when both clusters have to be checked for a restore again. */
@@ -121,7 +126,7 @@ export class Session {
       })) {
         if (update.created || update.compactRevision > 0n) return;
         const revision = await applyUpdate(mirror, update);
-        if (revision !== undefined) this.#save({ revision, destRevision: mirror.destination.revision });
+        if (revision !== undefined) this.#saveEqual(revision);
       }
     } finally {
       end();
@@ -147,6 +152,12 @@ export class Session {
       if (problem !== undefined) throw historyChanged(`the ${side} ${problem}`);
       this.#seen[side] = now;
     }
+  }
+
+  /** Records that the destination is now equal to a revision of the source. */
+  #saveEqual(revision: bigint): void {
+    this.#save({ revision, destRevision: this.#mirror.destination.revision });
+    this.#mirror.pending?.clear();
   }
 
   #save(copied: Copied): void {

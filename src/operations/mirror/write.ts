@@ -31,6 +31,7 @@ export async function writeChanges(mirror: Mirror, changes: readonly Change[]): 
       if (!isNoSpace(cause) || !first || first.value || batch.length > 1) throw cause;
       return writeAlone(mirror, first);
     });
+  mirror.pending?.add(changes);
   for (const { key } of changes) unsettled?.add(rawText(key));
   const sending = sendInBatches(changes, {
     sizeOf: ({ key, value }) => key.length + (value?.length ?? 0),
@@ -57,8 +58,8 @@ async function writeBatch({ destination, unsettled, ownWrites }: Mirror, batch: 
 }
 
 /** Writes a change without a transaction. @throws SideError */
-export async function writeAlone({ destination }: Mirror, { key, value }: Change): Promise<void> {
+export async function writeAlone({ destination }: Mirror, { key, value }: Change, lease = 0n): Promise<void> {
   await destination.kv<{ header: ResponseHeader | undefined }>((kv, bounds) =>
-    value === undefined ? kv.deleteRange({ key }, bounds) : kv.put({ key, value }, bounds),
+    value === undefined ? kv.deleteRange({ key }, bounds) : kv.put({ key, value, lease }, bounds),
   );
 }

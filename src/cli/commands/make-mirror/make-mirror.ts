@@ -118,17 +118,21 @@ const flags = {
   checkpoint: string('', 'file that records the last copied revision, so that the next run continues from there', {
     empty: 'ignored',
   }),
-  resync: bool(false, 'with --checkpoint: make the destination equal to the source, even after a restore or a wipe'),
+  resync: bool(
+    false,
+    'with --checkpoint: make the destination equal to the source, even after a restore or a failover',
+  ),
   ...destinationFlags,
 } as const;
 
 interface Options extends MirrorOptions {
   readonly destination: string;
-  readonly flags: FlagValues<typeof destinationFlags>;
+  /** Only the first call prompts for the password. */
+  readonly config: (io: Io) => Promise<ConfigChanges>;
 }
 
 async function run(context: Context, options: Options): Promise<void> {
-  const config = await destinationConfig(context.io, options.destination, options.flags);
+  const config = await options.config(context.io);
   const reword = destinationWording(config);
   const progress = new Tally(context);
   const dependencies = {
@@ -181,9 +185,10 @@ export const command = defineCommand({
     }
     if (flags.resync && flags.checkpoint === '') throw badArgs('`--resync` needs `--checkpoint`');
     const destPrefix = flags.noDestPrefix ? '' : flags.destPrefix || flags.prefix;
+    let config: Promise<ConfigChanges> | undefined;
     return {
       destination,
-      flags,
+      config: (io) => (config ??= destinationConfig(io, destination, flags)),
       prefix: keyBytes(flags.prefix),
       destPrefix: keyBytes(destPrefix),
       revision: flags.rev,
@@ -193,6 +198,7 @@ export const command = defineCommand({
       resync: flags.resync,
     };
   },
+  readsBeforeLogin: (io, { config }) => config(io),
   mutatesCluster: ({ destination }) => ({ endpoints: [destination] }),
   runsLong: true,
   run,
