@@ -14,7 +14,7 @@ export interface BackupOptions extends CallOptions {
   readonly keep?:
     | { readonly last?: number | undefined; readonly daily?: number | undefined; readonly weekly?: number | undefined }
     | undefined;
-  /** The free disk space that must remain, as a multiple of the snapshot's size. */
+  /** The free space that must remain beyond etcd's reserve, as a multiple of the snapshot's size. 0 keeps no reserve. */
   readonly minFree?: number | undefined;
   /** Called for each part of the snapshot that is downloaded. */
   readonly onProgress?: ((progress: { readonly doneBytes: number; readonly totalBytes: number }) => void) | undefined;
@@ -53,6 +53,7 @@ const KEPT: Rule = ['an integer of at least 0', (value) => Number.isSafeInteger(
 
 /**
  * Saves and verifies a snapshot, then removes the older backups that `keep` does not retain.
+ * If the member has no contact with a quorum, the file is kept, and the call rejects with the reason `outdated`.
  * @param cluster the options of `connect`
  * @throws EtcdError, OperationError, errors of the file system
  * @example

@@ -58,8 +58,8 @@ async function writeBatch({ destination, unsettled, ownWrites }: Mirror, batch: 
 }
 
 /** Writes a change without a transaction. @throws SideError */
-export async function writeAlone({ destination }: Mirror, { key, value }: Change, lease = 0n): Promise<void> {
+export async function writeAlone({ destination }: Mirror, { key, value }: Change, lease?: bigint): Promise<void> {
   await destination.kv<{ header: ResponseHeader | undefined }>((kv, bounds) =>
-    value === undefined ? kv.deleteRange({ key }, bounds) : kv.put({ key, value, lease }, bounds),
+    value === undefined ? kv.deleteRange({ key }, bounds) : kv.put({ key, value, ...(lease && { lease }) }, bounds),
   );
 }

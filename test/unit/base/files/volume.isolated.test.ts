@@ -12,5 +12,5 @@ it.each([
   ['virtiofs', { bsize: 1_048_576, frsize: 4096, blocks: 10, bavail: 2 }, 8192],
 ])('a restore and a backup find the same room on %s', (_, stats, freeBytes) => {
   statfsSync.mockReturnValue(stats);
-  expect([thisMachine.freeBytes('/'), localDisk.freeBytes('/')]).toEqual([freeBytes, freeBytes]);
+  expect([thisMachine.freeBytes('/'), localDisk.volumeOf('/').freeBytes]).toEqual([freeBytes, freeBytes]);
 });

@@ -20,6 +20,7 @@ const took = (out: string): string => out.replaceAll(/took \S+/g, 'took 1s');
 function full(size = 2): ModelCluster {
   const cluster = new ModelCluster([1n, 2n, 3n].slice(0, size).map((id) => ({ id, urls: [urlOf(id)] })));
   cluster.quota = 100_000_000n;
+  cluster.needsCompaction = true;
   cluster.alarms = [
     { memberID: 1n, alarm: 1 },
     { memberID: 2n, alarm: 1 },
@@ -46,6 +47,21 @@ describe('alarm resolve', () => {
     expect(cluster.events).toEqual(steps);
     expect((await run(cluster, 'alarm resolve')).out).toBe('no alarms\n');
     expect(cluster.events).toEqual(steps);
+  });
+
+  it('alarm resolve says that it keeps the history after the quota was raised', async () => {
+    const cluster = full();
+    cluster.quota *= 2n;
+    expect(await run(cluster, 'alarm resolve')).toMatchObject({
+      code: 0,
+      out: `NOSPACE on m1, m2: 100 MB of 200 MB used
+1/3 the history is kept, because there is room
+2/3 no defragmentation is needed
+3/3 disarmed NOSPACE on m1, m2
+100 MB of 200 MB used; writes work again
+`,
+    });
+    expect(cluster.events).toEqual(['disarm m1', 'disarm m2']);
   });
 
   it('alarm resolve can be repeated after it has already compacted', async () => {

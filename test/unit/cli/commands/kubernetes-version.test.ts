@@ -31,24 +31,21 @@ it.each([
   ['1.16', [kubeadm('v1.16.4'), node('n', 'v1.15.0')]],
   ['1.20', [node('a', 'v1.19.1'), node('b', 'v1.20.4+k3s1')]],
   ['1.18', [kubeadm('stable-1'), node('a', 'v1.18.8')]],
-])(
-  'the usual manifests of Kubernetes %s get one warning, and the printed steps have the flag',
-  async (release, evidence) => {
-    const { out, err } = await etcdctl([...evidence, ...SHOP], READ);
-    expect(out).toContain('apiVersion: batch/v1\n');
-    expect(err.match(/^Warning.*/gm)).toEqual([
-      expect.stringMatching(`cronjobs/shop/a, /registry/cronjobs/shop/b: .* add --kubernetes-version=${release}$`),
-    ]);
-    const flagged = expect.stringContaining(`--kubernetes-version=${release}`);
-    expect(printedCommands(err)).toEqual([flagged, flagged]);
-    expect(err).not.toMatch(/--dry-run|create --field-manager/);
-  },
-);
+])('the manifests and the printed steps fit the stored Kubernetes %s', async (release, evidence) => {
+  const { out, err } = await etcdctl([...evidence, ...SHOP], READ);
+  expect(out).toContain('apiVersion: batch/v1beta1\n');
+  expect(out).toBe((await etcdctl(SHOP, `${READ} --kubernetes-version=${release}`)).out);
+  expect(err).not.toMatch(/Warning|--dry-run|create --field-manager/);
+});
 
 it.each([[[kubeadm('v1.34.3')]], [[]]])(
-  'a current or unknown release gets no word about the flag',
+  'a current or unknown release gets the manifests for a current cluster',
   async (evidence) => {
-    expect(await etcdctl([...evidence, ...SHOP], READ)).toMatchObject({ code: 0, err: '' });
+    expect(await etcdctl([...evidence, ...SHOP], READ)).toMatchObject({
+      code: 0,
+      out: expect.stringContaining('apiVersion: batch/v1\n'),
+      err: '',
+    });
   },
 );
 
@@ -60,12 +57,19 @@ it("--kubernetes-version decides the manifests and the commands, whatever the st
   expect(current).toMatchObject({ out: expect.stringContaining('apiVersion: batch/v1\n'), err: '' });
 });
 
-it('--field-managers warns that its usual script does not fit an old release', async () => {
-  const writes = [kubeadm('v1.16.4'), ...SHOP];
-  const usual = await etcdctl(writes, 'get --namespace=shop --field-managers');
-  expect(usual.out).toContain('--patch-file');
-  const fitting = await etcdctl(writes, printedCommands(usual.err)[0]?.replace('etcdctl ', '') ?? '');
+it("--field-managers prints a script for the stored release's kubectl", async () => {
+  const line = 'get --namespace=shop --field-managers';
+  expect((await etcdctl(SHOP, line)).out).toContain('--patch-file');
+  const fitting = await etcdctl([kubeadm('v1.16.4'), ...SHOP], line);
   expect(fitting).toMatchObject({ code: 0, out: expect.not.stringContaining('--patch-file'), err: '' });
+});
+
+it('--manifest refuses a mistyped kind, but accepts a known kind without objects', async () => {
+  const refused = await etcdctl(SHOP, `${READ} --kind=cronjobs,secrts`);
+  expect(refused).toMatchObject({ out: '', err: expect.stringContaining('unknown kind secrts') });
+  expect(refused.code).not.toBe(0);
+  const accepted = await etcdctl(SHOP, `${READ} --kind=cronjobs,secrets`);
+  expect(accepted).toMatchObject({ code: 0, out: expect.stringContaining('kind: CronJob') });
 });
 
 it('the steps that rollback prints for a deleted namespace fit an old release', async () => {
@@ -73,8 +77,8 @@ it('the steps that rollback prints for a deleted namespace fit an old release', 
   const writes = [kubeadm('v1.16.4'), NAMESPACE, ending, '/registry/namespaces/shop'];
   const { err } = await etcdctl(writes, 'rollback --yes --undo-rev=5');
   expect(printedCommands(err).slice(0, 2)).toEqual([
-    expect.stringMatching(/--kubernetes-version=1\.16 .*dryRun=All/),
-    expect.stringContaining('--kubernetes-version=1.16'),
+    expect.stringMatching(/--manifest .*dryRun=All/),
+    expect.stringContaining('--field-managers'),
   ]);
 });
 

@@ -54,6 +54,9 @@ export class ModelCluster {
     this.members = members;
   }
 
+  /** Whether the free half of each database is history until the first compaction. */
+  needsCompaction = false;
+
   static of(size: number): ModelCluster {
     const ids = Array.from({ length: size }, (_, at) => BigInt(at + 1));
     return new ModelCluster(ids.map((id) => ({ id, urls: [`http://m${id}:1`] })));
@@ -120,7 +123,7 @@ export class ModelCluster {
       header: { cluster_id: 1n, member_id: id, revision: 1n, raft_term: 1n },
       leader: this.leader,
       dbSize,
-      dbSizeInUse: dbSize / 2n,
+      dbSizeInUse: this.needsCompaction && this.compacted === 0n ? dbSize : dbSize / 2n,
       dbSizeQuota: this.quota,
       raftIndex: 1000n,
       raftAppliedIndex: 1000n - lag,

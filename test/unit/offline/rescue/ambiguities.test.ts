@@ -48,15 +48,40 @@ describe('a log of an older release', () => {
   it.each<[string, Request[]]>([
     ['a denial', [...ENABLE_AUTH, DELETE]],
     ['a denial after an alarm', [...ENABLE_AUTH, FULL, DISARM, DELETE]],
-    ['a denied read during an alarm', [...ENABLE_AUTH, FULL, { range: { key } }]],
     [
       'a transaction that every release denies',
       [...ENABLE_AUTH, { txn: { success: [{ request_put: PUT_LEASED.put }] } }],
     ],
     ['puts during NOSPACE', [FULL, put('b'), { txn: { success: [{ request_put: put('b').put }] } }]],
+  ])('salvage of etcd 3.3 doubts %s, unless the database confirms the refusal', async (_, requests) => {
+    const log = logOf(3, requests);
+    const files = log.files();
+    const doubt = { message: expect.stringContaining('a member before etcd 3.5 may have applied it') };
+    expect(await run(log.files())).toMatchObject({ verdict: 'doubtful', doubts: [doubt] });
+    files.put(DB, await log.database());
+    expect(await run(files)).toMatchObject({ verdict: 'exact' });
+    expect(await run(logOf(5, requests).files())).toMatchObject({ verdict: 'exact' });
+  });
+
+  it.each<[string, Request[]]>([
+    ['a denied read during an alarm', [...ENABLE_AUTH, FULL, { range: { key } }]],
     ['a user without a password', [{ auth_user_add: { name: 'u', options: { no_password: true } } }]],
+    ['a put with a lease that has ended', [GRANT_LEASE, { lease_revoke: { ID: 7n } }, PUT_LEASED]],
+    ['a second revocation of a lease', [GRANT_LEASE, { lease_revoke: { ID: 7n } }, { lease_revoke: { ID: 7n } }]],
+    ['a repeated compaction', [{ compaction: { revision: 2n } }, { compaction: { revision: 2n } }]],
   ])('salvage of etcd 3.3 stays exact after %s', async (_, requests) => {
     expect(await run(logOf(3, requests).files())).toMatchObject({ verdict: 'exact' });
+  });
+
+  it('a database does not confirm a replay that has a key more', async () => {
+    const start = [put('b'), ...ENABLE_AUTH, FULL];
+    const compaction = asRoot({ compaction: { revision: 5n } });
+    const deleted = (name: string): Request => ({ delete_range: { key: Buffer.from(name) } });
+    const touch = [DISARM, asRoot(put('z'))];
+    const files = logOf(5, [...start, DELETE, DISARM, asRoot(put('b')), ...touch, compaction]).files();
+    const applied = [...start, asRoot(DELETE), DISARM, asRoot(deleted('none')), ...touch, compaction];
+    files.put(DB, await logOf(5, applied).database());
+    expect(await run(files)).not.toMatchObject({ verdict: 'exact' });
   });
 
   it.each([
@@ -137,8 +162,13 @@ describe('a backup of etcd 3.3', () => {
   };
   it.each<[string, Request[], Request[], Request[]]>([
     ['lease grants and failed comparisons', [put('a')], [GRANT_LEASE, failed], [PUT_LEASED]],
-    ['logins and denials', withRole, [{ authenticate: { name: 'root' } }, DELETE], [asRoot(put('b'), 4n)]],
-    ['a whole alarm', [put('a')], [FULL, put('b'), DISARM], [put('c')]],
+    [
+      'logins and denied reads',
+      withRole,
+      [{ authenticate: { name: 'root' } }, { range: { key } }],
+      [asRoot(put('b'), 4n)],
+    ],
+    ['a whole alarm', [put('a')], [FULL, DISARM], [put('c')]],
     ['a repeated grant of a lease', [GRANT_LEASE, put('a')], [], [PUT_LEASED, GRANT_LEASE]],
     ['a later grant of a permission', withRole, [], [asRoot(permit('a'), 4n), asRoot(put('b'), 5n)]],
     ['the set-up of authentication', [put('a')], [], [ADD_ROLE, permit('a'), ...ENABLE_AUTH]],

@@ -27,13 +27,19 @@ function run(files: MemoryFiles, more: Partial<DefragmentOptions> = {}): { done:
 }
 
 describe('defragmenting a data directory', () => {
-  it('offline defrag warns if it cannot lock the database', async () => {
-    const { done, told } = run(directory(), { lock: async () => ({ held: false, release: () => undefined }) });
-    await done;
-    expect(told[0]).toMatchObject({
-      level: 'warn',
-      message: expect.stringContaining('a running etcd may go unnoticed'),
-    });
+  it('offline defrag changes nothing if a running etcd could go unnoticed', async () => {
+    const files = directory();
+    const before = files.bytes(DATABASE);
+    const { done } = run(files, { lock: async () => ({ held: false, release: () => undefined }) });
+    await expect(done).rejects.toMatchObject({ hint: expect.stringMatching(/flock .* standalone/) });
+    expect(files.bytes(DATABASE)).toEqual(before);
+  });
+
+  it('offline defrag needs no lock if /proc/locks shows all processes', async () => {
+    const files = directory();
+    const before = files.bytes(DATABASE).length;
+    await run(files, { lock: async () => ({ held: false, isSurelyFree: true, release: () => undefined }) }).done;
+    expect(files.bytes(DATABASE).length).toBeLessThan(before);
   });
 
   it('offline defrag keeps the content in fewer pages, and reports the difference in size', async () => {

@@ -105,7 +105,9 @@ describe('a database that exists', () => {
   it('without file locks, a server that has started meanwhile prevents the replacement', async () => {
     let calls = 0;
     const database = await lock({}, async () =>
-      calls++ === 1 ? Promise.reject(failure('EWOULDBLOCK')) : { held: false, release: () => undefined },
+      calls++ === 1
+        ? Promise.reject(failure('EWOULDBLOCK'))
+        : { held: false, isSurelyFree: true, release: () => undefined },
     );
     await expect(database.replace(next)).rejects.toMatchObject({ code: 'EWOULDBLOCK' });
     expect([database.isUnprotected, readFileSync(path)]).toEqual([true, OLD]);

@@ -174,7 +174,7 @@ describe('a member that is in the way', () => {
     expect(files.bytes('/out/new/member.restoring/snap/db')).toEqual(old);
   });
 
-  it('restore --replace warns if the file system has no locks, and stops if taking a lock fails', async () => {
+  it('restore --replace changes nothing if the file system has no locks, or if taking a lock fails', async () => {
     const lock: typeof machine.lock = (path, timeoutMs) =>
       path === DATA ? Promise.reject(new FileError('lock', path, 'EIO', 'failed')) : machine.lock(path, timeoutMs);
     await expect(restore('m1', { replace: true, machine: { ...machine, lock } })).rejects.toMatchObject({
@@ -182,7 +182,8 @@ describe('a member that is in the way', () => {
     });
     expect(files.bytes(DATABASE)).toEqual(old);
     const withoutLocks = { ...machine, lock: async () => ({ held: false, release: () => undefined }) };
-    expect((await restore('m1', { replace: true, machine: withoutLocks })).warnings).toContain(NOT_LOCKED);
+    await expect(restore('m1', { replace: true, machine: withoutLocks })).rejects.toThrow(NOT_LOCKED);
+    expect(files.bytes(DATABASE)).toEqual(old);
   });
 
   it('restore --replace keeps the old database without copying it if a copy would fill the disk', async () => {

@@ -11,6 +11,9 @@ import {
   STATUS_OF_33,
 } from '../cluster/simulated-cluster.ts';
 
+/** With this limit, a member has room only after a compaction. */
+const TIGHT = { maxUsage: 30 };
+
 function start(cluster: SimulatedCluster, options: object = {}, lines: string[] = []) {
   const onProgress = (event: ResolveEvent): void => {
     if (event.kind === 'compacted') lines.push(`revision ${event.revision}`);
@@ -63,6 +66,34 @@ describe('resolveAlarms', () => {
     ]);
   });
 
+  it.each([
+    ['only disarms if every file is below the limit', 600n, 'disarm m2'],
+    ['keeps the history if a defragmentation is enough', 900n, 'defragment m2, lead m2, defragment m1, disarm m2'],
+  ])('alarm resolve %s', async (_, size, changes) => {
+    const cluster = new SimulatedCluster(2).with({ alarms: [{ memberID: 2n, alarm: 1 }] }).set({ size }, 1);
+    expect((await resolve(cluster)).slice(0, 2)).toEqual([changes, 'ok, found [m2], 0 left']);
+  });
+
+  it.each([
+    ["one member's data is above the limit", { status: { dbSizeInUse: 850n } }],
+    ['the size in use is unknown', { status: STATUS_OF_33, metrics: 'etcd_server_quota_backend_bytes 1000' }],
+  ])('alarm resolve compacts if %s', async (_, state) => {
+    const cluster = new SimulatedCluster(2).with({ alarms: [{ memberID: 2n, alarm: 1 }] });
+    expect((await resolve(cluster.set({ size: 900n, ...state }, 1)))[0]).toMatch(/^compact 45 .*disarm m2$/);
+  });
+
+  it('alarm resolve advises a snapshot before it compacts', async () => {
+    const cluster = new SimulatedCluster(2)
+      .with({ alarms: [{ memberID: 2n, alarm: 1 }] })
+      .set({ status: STATUS_OF_33 });
+    const advice: unknown[] = [];
+    const onProgress = (event: ResolveEvent): void =>
+      void (event.kind === 'warning' && advice.push([event.text, cluster.changes.length]));
+    const dependencies = { ...cluster.dependencies(), timeoutMs: undefined, onProgress };
+    await finish(resolveAlarms(dependencies, cluster.directory(), { keep: 0n, maxUsage: 80, isDryRun: false }));
+    expect(advice).toEqual([[expect.stringContaining('Keep a snapshot'), 0]]);
+  });
+
   it('alarm resolve keeps the alarm if the keys need the space', async () => {
     const cluster = new SimulatedCluster(2).with({ alarms: [{ memberID: 2n, alarm: 1 }] });
     expect(await resolve(cluster, { maxUsage: 29, keep: 0n })).toEqual([
@@ -87,7 +118,7 @@ describe('resolveAlarms', () => {
     const cluster = new SimulatedCluster(2)
       .with({ alarms: [{ memberID: 2n, alarm: 1 }] })
       .set({ status: STATUS_OF_33, metrics: 'etcd_server_quota_backend_bytes 1000' });
-    expect(await resolve(cluster)).toEqual([
+    expect(await resolve(cluster, TIGHT)).toEqual([
       `${'compact 45 physically, '.repeat(3)}defragment m2, lead m2, defragment m1, disarm m2`,
       'ok, found [m2], 0 left',
       'measured m2: 600 B of 1.0 kB used',
@@ -124,7 +155,7 @@ describe('resolveAlarms', () => {
     const cluster = new SimulatedCluster()
       .with({ alarms: [{ memberID: 2n, alarm: 1 }] })
       .set({ before: { alarm: ({ action }) => action && denied() } });
-    expect(await resolve(cluster, { isDryRun: true })).toEqual([
+    expect(await resolve(cluster, { ...TIGHT, isDryRun: true })).toEqual([
       'no change',
       'ok, found [m2], 1 left',
       'measured m2: 600 B of 1.0 kB used',
@@ -155,10 +186,9 @@ describe('resolveAlarms', () => {
       .set({ isLearner: true, size: 800n }, 3, 4)
       .set({ name: '', clientURLs: [] }, 4);
     expect(await resolve(cluster)).toEqual([
-      'compact 45 physically, defragment m2, lead m2, defragment m1, disarm m2',
+      'defragment m2, lead m2, defragment m1, disarm m2',
       'ok, found [m2], 0 left',
       'measured m2: 800 B of 1.0 kB used',
-      'revision 45',
       'disarmed m2: 800 B of 1.0 kB used',
     ]);
   });
@@ -226,7 +256,7 @@ describe('resolveAlarms', () => {
     const cluster = new SimulatedCluster()
       .with({ alarms: [{ memberID: 2n, alarm: 1 }] })
       .set({ before: { defragment: denied } });
-    expect(await resolve(cluster)).toEqual([
+    expect(await resolve(cluster, TIGHT)).toEqual([
       'compact 45 physically',
       'not ok, found [m2], 1 left',
       'measured m2: 600 B of 1.0 kB used',
@@ -255,18 +285,17 @@ describe('resolveAlarms', () => {
       .set({ status: { dbSizeQuota: -1n } })
       .set({ size: 700n }, 2);
     expect(await resolve(cluster)).toEqual([
-      'compact 45 physically, defragment m2, lead m2, defragment m1, disarm m2',
+      'disarm m2',
       'ok, found [m2], 0 left',
       'measured m2: 700 B used',
-      'revision 45',
-      'disarmed m2: 300 B used',
+      'disarmed m2: 700 B used',
     ]);
   });
 
   it('alarm resolve fails if the alarm comes back', async () => {
     const cluster = new SimulatedCluster(2).with({ alarms: [{ memberID: 2n, alarm: 1 }] });
     cluster.m(1).before.alarm = ({ memberID }) => memberID === 2n && cluster.alarms.push({ memberID: 1n, alarm: 1 });
-    expect(await resolve(cluster)).toEqual([
+    expect(await resolve(cluster, TIGHT)).toEqual([
       'compact 45 physically, defragment m2, lead m2, defragment m1, disarm m2',
       'not ok, found [m2], 1 left',
       'measured m2: 600 B of 1.0 kB used',
@@ -289,7 +318,7 @@ describe('resolveAlarms', () => {
 it('alarm resolve waits until all members have removed the history, and reports each step', async () => {
   const cluster = new SimulatedCluster(2).with({ alarms: [{ memberID: 2n, alarm: 1 }] });
   setTimeout(() => cluster.set({ status: { dbSizeInUse: 200n } }, 2), 400);
-  expect((await finish(start(cluster))).report).toMatchObject({
+  expect((await finish(start(cluster, TIGHT))).report).toMatchObject({
     compactedRevision: 45n,
     defrag: { ok: true },
     disarmed: [2n],
@@ -301,7 +330,7 @@ it('alarm resolve waits until all members have removed the history, and reports 
 it('two concurrent runs of alarm resolve both succeed after an earlier run was killed', async () => {
   const cluster = new SimulatedCluster().with({ alarms: [{ memberID: 2n, alarm: 1 }] });
   cluster.alarms.push({ memberID: newLockAlarmId(), alarm: 1 });
-  const runs = await finish(Promise.all([start(cluster), start(cluster)]));
+  const runs = await finish(Promise.all([start(cluster, TIGHT), start(cluster, TIGHT)]));
   expect([runs.map(({ failure }) => failure), cluster.maxBusy, cluster.alarms]).toEqual([
     [undefined, undefined],
     1,

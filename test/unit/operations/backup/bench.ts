@@ -1,5 +1,6 @@
 import { basename } from 'node:path';
 import { ClientError } from '../../../../src/client/index.ts';
+import { type Disk, localDisk } from '../../../../src/operations/backup/disk.ts';
 import { type BackupOptions, saveBackup } from '../../../../src/operations/backup/index.ts';
 import { type FakeClient, fakeClient, stream } from '../../../support/fakes/fake-client.ts';
 import { MemoryFiles } from '../../../support/fakes/memory-files.ts';
@@ -27,6 +28,11 @@ export function snapshotAfter(
 }
 
 export const flipped = (bytes: Uint8Array, at = bytes.length - 1): Uint8Array => bytes.with(at, bytes[at]! ^ 1);
+
+export const diskWith = (freeBytes: number, totalBytes = 1e12): Disk => ({
+  ...localDisk,
+  volumeOf: () => ({ freeBytes, totalBytes }),
+});
 
 type Dependencies = Parameters<typeof saveBackup>[0];
 
@@ -91,6 +97,7 @@ export class BackupBench {
         access,
         inspector: { page: async () => ({ status: 404, text: '' }) },
         files: this.files,
+        disk: diskWith(1e12),
         clock: { wallMs: () => wallMs },
         ...more,
       },

@@ -25,11 +25,11 @@ it("snapshot save downloads again while the snapshot is behind the cluster's rev
   expect([downloads(), bench.names()]).toEqual([5, ['r3']]);
 });
 
-it("if every download is behind the cluster's revision, snapshot save keeps the snapshot but removes no older backup", async () => {
+it("if every download is behind the cluster's revision, snapshot save keeps the snapshot, and fails", async () => {
   bench.revision = 4n;
-  expect(await bench.save('a=1 a=2', 1)).toMatchObject({
-    isCurrent: false,
-    ...nothingRemoved('it has revision 3, but the cluster had 4'),
+  await expect(bench.save('a=1 a=2', 1)).rejects.toMatchObject({
+    reason: 'outdated',
+    saved: { isCurrent: false, warnings: [expect.stringContaining('it has revision 3, but the cluster had 4')] },
   });
   expect([downloads(), bench.names()]).toEqual([6, ['r2', 'r3']]);
 });

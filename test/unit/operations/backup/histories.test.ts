@@ -63,7 +63,7 @@ it.each([
   ['is restored to the same index', { authRevision: 1 }, false],
   ['is restored, and gets another user', { users: ['bob'], authRevision: 2 }, false],
   ['has deleted the user', { authRevision: 3 }, true],
-  ['has a member with a lower auth revision', { users: ['alice'], authRevision: 1 }, true],
+  ['is restored, and has the user with an older password', { users: ['alice'], authRevision: 1 }, false],
 ])('backup rotation decides by the users whether to remove a backup if etcd 3.3 %s', async (_, after, isRemoved) => {
   const restored = { otherEntries: -1, term: 1, version: '3.3.0' };
   const old = await bench.save(snapshotAfter('a=1', { ...restored, users: ['alice'], authRevision: 2 }));
@@ -77,7 +77,7 @@ it.each([
 ])('after an unproved snapshot, the next rotation finds out that its cluster %s', async (_, otherEntries, names) => {
   await bench.save('a=1');
   bench.isCurrent = false;
-  await bench.save(snapshotAfter('a=1', { otherEntries: 2 }), 1);
+  await expect(bench.save(snapshotAfter('a=1', { otherEntries: 2 }), 1)).rejects.toThrow('was kept');
   bench.isCurrent = true;
   await bench.save(snapshotAfter('a=1', { otherEntries }), 1);
   expect(bench.names()).toEqual(names);
@@ -166,13 +166,12 @@ it('backup rotation removes nothing during a CORRUPT alarm', async () => {
   expect(bench.names()).toEqual(['r2', 'r3']);
 });
 
-it('backup rotation removes nothing if the snapshot came from a member that may lack recent writes', async () => {
+it('a backup of a member that may lack recent writes is kept, removes nothing, and fails', async () => {
   await bench.save('a=1 a=2');
   bench.isCurrent = false;
-  expect(await bench.save('a=1', 1)).toMatchObject({
-    isCurrent: false,
-    removed: [],
-    warnings: [expect.stringContaining('may lack recent writes'), 'no older snapshot was removed'],
+  await expect(bench.save('a=1', 1)).rejects.toMatchObject({
+    reason: 'outdated',
+    saved: { isCurrent: false, removed: [], warnings: [expect.stringContaining('may lack recent writes')] },
   });
   expect(bench.names()).toEqual(['r3', 'r2']);
 });

@@ -5,7 +5,7 @@ import { Deadline } from '../../../../src/base/index.ts';
 import { localDisk } from '../../../../src/operations/backup/disk.ts';
 import { listBackups } from '../../../../src/operations/backup/index.ts';
 import { databaseBytes, withDigest } from '../../offline/snapshot/sample-snapshot.ts';
-import { BackupBench, flipped, snapshotAfter } from './bench.ts';
+import { BackupBench, diskWith, flipped, snapshotAfter } from './bench.ts';
 
 let bench: BackupBench;
 beforeEach(() => {
@@ -115,15 +115,40 @@ it.each(['/missing', '/file'])('snapshot save --dir refuses the directory %s', a
   expect(bench.client.calls).toEqual([]);
 });
 
-it('snapshot save --dir saves a snapshot only if the space that --min-free requires stays free', async () => {
-  const save = (free: number) => bench.save(bytes, 0, { minFree: 2, disk: { ...localDisk, freeBytes: () => free } });
-  await expect(save(2900)).rejects.toMatchObject({
+const MIB = 1024 * 1024;
+
+it.each([
+  ['the reserve for etcd', undefined, 256 * MIB],
+  ['the reserve and the room that --min-free asks for', 2, 256 * MIB + 2000],
+])('snapshot save --dir saves a snapshot only if it leaves %s', async (_, minFree, needed) => {
+  const save = (left: number) => bench.save(bytes, 0, { minFree, disk: diskWith(left + 1000) });
+  await expect(save(needed - 1)).rejects.toMatchObject({
     reason: 'no-space',
     message: '/b has too little space: nothing was saved',
-    details: ['1.9 kB would be left after a snapshot of 1.0 kB, and --min-free=2x asks for 2.0 kB'],
+    details: [expect.stringContaining('268 MB must stay free'), expect.stringContaining('--min-free=0x')],
   });
-  await save(3000);
+  await save(needed);
   expect(bench.names()).toEqual(['r3']);
+});
+
+it('snapshot save --dir --min-free=0x keeps no reserve', async () => {
+  await bench.save(bytes, 0, { minFree: 0, disk: diskWith(1000) });
+  expect(bench.names()).toEqual(['r3']);
+});
+
+it('snapshot save --dir keeps no reserve on a small volume that has only backups', async () => {
+  await expect(bench.save(bytes, 0, { disk: diskWith(20 * MIB, 100 * MIB) })).rejects.toThrow('too little space');
+  await bench.save(bytes, 0, { disk: diskWith(20 * MIB, 50 * MIB) });
+  expect(bench.names()).toEqual(['r3']);
+});
+
+it('snapshot save --dir names its compressed backups, and does not remove them', async () => {
+  const packed = 'etcd-abc-20260101T000000Z-r1.db.gz';
+  for (const name of [packed, 'etcd-def-20260101T000000Z-r1.db.gz', 'other.gz']) bench.files.put(`/b/${name}`, bytes);
+  expect(await bench.save(bytes, 1)).toMatchObject({
+    removed: [],
+    warnings: [`compressed or encrypted backups are neither counted nor removed: 1, such as ${packed}`],
+  });
 });
 
 it('snapshot save --dir removes its abandoned partial files, even if the disk is full', async () => {
@@ -135,7 +160,7 @@ it('snapshot save --dir removes its abandoned partial files, even if the disk is
     'etcd-def-4.db.part': 2 * dayMs,
   };
   for (const name of Object.keys(ages)) bench.files.put(`/b/${name}`, bytes);
-  const disk = { freeBytes: () => 0, modifiedMs: (path: string) => bench.nowMs - ages[path.slice(3)]! };
+  const disk = { ...diskWith(0), modifiedMs: (path: string) => bench.nowMs - ages[path.slice(3)]! };
   await expect(bench.save(bytes, 0, { disk, minFree: 1 })).rejects.toThrow('too little space');
   expect(bench.names()).toEqual(Object.keys(ages).slice(1));
 });
@@ -143,7 +168,7 @@ it('snapshot save --dir removes its abandoned partial files, even if the disk is
 it('localDisk reads mtimes and free space from the real disk', () => {
   expect(localDisk.modifiedMs('package.json')).toBe(statSync('package.json').mtimeMs);
   expect(localDisk.modifiedMs('no-such-file')).toBeUndefined();
-  expect(localDisk.freeBytes('.') % 512).toBe(0);
+  expect(localDisk.volumeOf('.').freeBytes % 512).toBe(0);
 });
 
 it('snapshot save --dir does not overwrite a backup that has the same timestamp and revision', async () => {

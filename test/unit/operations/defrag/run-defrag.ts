@@ -1,5 +1,6 @@
 import {
   clusterQueue,
+  type DefragDependencies,
   type DefragEvent,
   type DefragOptions,
   defragment,
@@ -9,15 +10,21 @@ import {
 } from '../../../../src/operations/defrag/index.ts';
 import { errorLines, finish, type SimulatedCluster } from '../cluster/simulated-cluster.ts';
 
-type Options = Partial<DefragOptions> & { readonly endpoints?: string[]; readonly timeoutMs?: number };
+type Options = Partial<DefragOptions> &
+  Pick<DefragDependencies, 'findStaleCopy'> & { readonly endpoints?: string[]; readonly timeoutMs?: number };
 
 /** Without `endpoints`, defragments the whole cluster. */
 export async function start(
   cluster: SimulatedCluster,
-  { endpoints, timeoutMs, ...options }: Options = {},
+  { endpoints, timeoutMs, findStaleCopy = () => undefined, ...options }: Options = {},
   events: DefragEvent[] = [],
 ) {
-  const deps = { ...cluster.dependencies(), timeoutMs, onProgress: (event: DefragEvent) => events.push(event) };
+  const deps = {
+    ...cluster.dependencies(),
+    timeoutMs,
+    findStaleCopy,
+    onProgress: (event: DefragEvent) => events.push(event),
+  };
   const queue = endpoints
     ? endpointQueue(deps, endpoints)
     : clusterQueue(deps, await findScope(deps, cluster.directory()));

@@ -31,6 +31,14 @@ describe('defragment', () => {
     );
   });
 
+  it.each([
+    ['3.3.15', 'no change', /would bring deleted keys back from db\.tmp/],
+    ['3.3.19', 'defragment m1', /^ok/m],
+  ])('with the db.tmp of a killed defragmentation, defrag on etcd %s makes: %s', async (version, changes, line) => {
+    const said = await defrag(new SimulatedCluster(1).set({ status: { version } }), { findStaleCopy: () => 'db.tmp' });
+    expect([said[0], said.join('\n')]).toEqual([changes, expect.stringMatching(line)]);
+  });
+
   it('if the cluster has no leader, defrag waits until a leader is elected', async () => {
     const cluster = new SimulatedCluster(1).with({ leader: 0n });
     setTimeout(() => (cluster.leader = 1n), 4000);

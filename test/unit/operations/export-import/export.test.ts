@@ -23,6 +23,14 @@ describe('export', () => {
     expect(out()).toBe(file);
   });
 
+  it('export marks the key of a lock, and no other key of its lease', async () => {
+    const store = new KeyStore();
+    store.put({ '/job/65': '', '/job/66': '' }, store.grant(60n));
+    const { done, out } = exporting(store);
+    await done;
+    expect(out()).toContain('/65","value":"","ttl":60,"lock":true}\n{"key":"/job/66","value":"","ttl":60}\n');
+  });
+
   it.each([
     [0n, ',"ttl":1'],
     [11n, ',"lease":"65"'],

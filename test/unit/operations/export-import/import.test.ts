@@ -37,21 +37,17 @@ describe('import', () => {
     ]);
   });
 
-  it('import warns when it writes lock keys that will have no owner', async () => {
+  it.each([
+    [false, ['node/694d77aa9e382613']],
+    [true, ['lock/694d77aa9e382611', 'node/694d77aa9e382613']],
+  ])('import writes a key that is marked as a lock only with --include-locks: %s', async (includeLocks, keys) => {
     const store = new KeyStore();
-    store.put({ 'held/694d77aa9e38260f': 'old' }, store.grant(900n));
     const file = fileOf(
-      { key: 'election/7587862072907194895', value: 'me', ttl: 60 },
-      { key: 'held/694d77aa9e38260f', value: '', ttl: 900 },
-      { key: 'lock/694d77aa9e382611', value: '', ttl: 600 },
-      { key: 'node/1', value: '', ttl: 700 },
-      { key: 'permanent/694d77aa9e382613', value: '' },
+      { key: 'lock/694d77aa9e382611', value: '', ttl: 600, lock: true },
+      { key: 'node/694d77aa9e382613', value: '', ttl: 700 },
     );
-    const warnings: string[] = [];
-    const dependencies = { ...store.reading(), onWarning: vi.fn((text: string) => void warnings.push(text)) };
-    expect(await importInto(store, file, replace, dependencies)).toEqual([4, 1, 0, 0]);
-    expect(await importInto(store, file, replace, dependencies)).toEqual([0, 0, 5, 0]);
-    expect(warnings).toEqual([expect.stringMatching(/elections: 2, such as "lock\/694d77aa9e382611".* up to 600 s/)]);
+    await importInto(store, file, { includeLocks });
+    expect(Object.keys(store.keys())).toEqual(keys);
   });
 
   it('import refuses existing keys, and with --resume refuses only the keys that differ', async () => {

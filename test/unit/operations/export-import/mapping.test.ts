@@ -50,14 +50,28 @@ describe('the values of a mapping', () => {
     expect(await pairsOf(file)).toEqual([...numbers.map((at) => [`${at}`, `${at}`]), ['k', JSON.stringify(numbers)]]);
   });
 
-  it.each([
-    ['{"a": 1,\n"k": null, "l": null}', 'null', 'line 2: null is stored as the text "null"'],
-    ['{"k": "\\ufffd\\ufffd"}', '\ufffd\ufffd', 'line 1: a value has U+FFFD'],
-    ['a: # none\nk: #ff0000\nl: #00ff00', '', 'line 2: "#" begins a comment, so the value is empty'],
-  ])('import stores the value of %j, and warns once', async (file, value, warning) => {
+  it('import stores null as text, and warns once', async () => {
     const onWarning = vi.fn<(text: string) => void>();
-    expect(await pairsOf(file, { onWarning })).toContainEqual(['k', value]);
-    expect(onWarning.mock.calls).toEqual([[expect.stringContaining(warning)]]);
+    expect(await pairsOf('{"a": 1,\n"k": null, "l": null}', { onWarning })).toContainEqual(['k', 'null']);
+    expect(onWarning.mock.calls).toEqual([[expect.stringContaining('line 2: null is stored as the text "null"')]]);
+  });
+
+  it.each([
+    ['{"a": 1,\n"k": "a\ufffd"}', /line 2\b.*U\+FFFD/],
+    ['a: # none\nk: #s3cret', /line 2\b.*as a comment/],
+  ])('import refuses %j, and names the line', async (file, message) => {
+    await expect(pairsOf(file)).rejects.toThrow(message);
+  });
+
+  it.each([
+    ['{"k": "\\ufffd"}', '\ufffd'],
+    ['k: # none', ''],
+    ['k: red #ff0000', 'red'],
+    ['k: #first\n  a: 1', '{"a":1}'],
+  ])('import accepts %j without a warning', async (file, value) => {
+    const onWarning = vi.fn<(text: string) => void>();
+    expect(await pairsOf(file, { onWarning })).toEqual([['k', value]]);
+    expect(onWarning).not.toHaveBeenCalled();
   });
 });
 

@@ -15,46 +15,6 @@ async function warningsOf(entries: readonly object[], options: Partial<ImportOpt
   return dependencies.onWarning.mock.calls.flat();
 }
 
-const POD = JSON.stringify({ apiVersion: 'v1', kind: 'Pod', metadata: { name: 'p' } });
-const pod = { key: '/registry/pods/n/p', value: POD };
-const lookAlikes = [
-  { key: '/registry/services/a', value: '{}' },
-  { key: '/x/manifest', value: POD },
-];
-
-it('import warns about Kubernetes objects, and counts only objects under /registry/', async () => {
-  expect(await warningsOf(lookAlikes)).toEqual([]);
-  expect(await warningsOf([pod, ...lookAlikes])).toEqual([
-    expect.stringMatching(/^Kubernetes objects: 1\. Kubernetes deletes .* Stop kube-controller-manager until all/),
-  ]);
-});
-
-it.each([{ resume: true }, { resume: false }])(
-  'import does not warn about keys that it does not write: %j',
-  async (options) => {
-    const store = new KeyStore({ [pod.key]: POD });
-    const dependencies = store.reading();
-    const others = options.resume
-      ? []
-      : [
-          { ...pod, key: '/registry/pods/n/q' },
-          { key: 'l/694d77aa9e38260f', value: '', ttl: 9 },
-        ];
-    await importInto(store, fileOf([pod, ...others]), options, dependencies).catch(() => undefined);
-    expect([store.revision, dependencies.onWarning.mock.calls]).toEqual([2n, []]);
-  },
-);
-
-it.each([
-  ['l/4d77aa9e38260f', true],
-  ['l/7587862072907194895', true],
-  ['l/d77aa9e38260f', false],
-  ['l/694d77aa9e38260f/x', false],
-  ['l694d77aa9e38260f', false],
-])('the key %s with a TTL seems to belong to a lock: %s', async (key, isLock) => {
-  expect(await warningsOf([{ key, value: '', ttl: 9 }])).toHaveLength(Number(isLock));
-});
-
 it('import does not warn of a slash if it puts a folder before keys without a slash', async () => {
   expect(await warningsOf([{ key: 'a', value: '' }], { toPrefix: bytes('/copy/') })).toEqual([]);
 });

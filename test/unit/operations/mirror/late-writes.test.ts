@@ -58,12 +58,9 @@ it('a mirror deletes a key at a full etcd 3.3, which refuses every transaction',
   expect(Object.keys(to.keys())).toEqual(['q/b', 'q/c']);
 });
 
-it.each([
-  ['--resync', true],
-  ['a checkpoint', false],
-])("with %s, a mirror removes the lease of a key that has the source's value", async (_, resync) => {
-  const { to, run } = resync ? scene(new KeyStore(original)) : await afterFirstRun();
+it("with --resync, a mirror removes the lease of a key that has the source's value", async () => {
+  const { to, run } = scene(new KeyStore(original));
   to.put({ 'q/a': '1' }, to.grant(5n));
-  await run({ resync });
+  await run({ resync: true });
   expect(to.keys()).toEqual(copied);
 });

@@ -94,7 +94,11 @@ it('a Pod keeps the node of its last applied configuration', async () => {
 });
 
 it("a Pod's selectors lose the label keys that the API server adds again", async () => {
-  const [own, ...merged] = ['app', 'rev', 'tenant'].map((key) => ({ key, operator: 'In', values: ['a'] }));
+  const [own, ...merged] = Object.entries({ app: 'In', rev: 'In', tenant: 'NotIn' }).map(([key, operator]) => ({
+    key,
+    operator,
+    values: ['a'],
+  }));
   const specWith = (matchExpressions: JsonObject[]) => {
     const term = { labelSelector: { matchExpressions }, matchLabelKeys: ['rev'], mismatchLabelKeys: ['tenant'] };
     const podAffinity = { preferredDuringSchedulingIgnoredDuringExecution: [{ podAffinityTerm: term }] };
@@ -107,4 +111,19 @@ it("a Pod's selectors lose the label keys that the API server adds again", async
   };
   const { manifest } = await build(object('v1', 'Pod', { spec: specWith([own ?? {}, ...merged]) }));
   expect(manifest?.['spec']).toEqual(specWith([own ?? {}]));
+});
+
+it("a Pod's selector keeps its own requirement for a label key that the API server has added too", async () => {
+  const own = { key: 'tenant', operator: 'Exists' };
+  const specWith = (...matchExpressions: JsonObject[]) => {
+    const term = { labelSelector: { matchExpressions }, mismatchLabelKeys: ['tenant'] };
+    return { affinity: { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [term] } } };
+  };
+  const spec = specWith(own, { key: 'tenant', operator: 'NotIn', values: ['a'] });
+  expect((await build(object('v1', 'Pod', { spec }))).manifest?.['spec']).toEqual(specWith(own));
+});
+
+it('a warning names the cluster IP that the last applied configuration of a Service lacks', async () => {
+  const service = object('v1', 'Service', { ...applied({ ports: [] }), spec: { clusterIP: '192.0.2.10' } });
+  expect((await build(service)).warnings).toEqual([expect.stringContaining('in place of 192.0.2.10')]);
 });

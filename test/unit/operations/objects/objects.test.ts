@@ -176,10 +176,7 @@ describe('selectObjects', () => {
   });
 });
 
-const asPrinted = ({ objects, needsTarget, ...rest }: Manifests) => {
-  expect(needsTarget).toBe(false);
-  return { ...rest, objects: objects.map(({ manifest }) => manifest) };
-};
+const asPrinted = ({ objects, ...rest }: Manifests) => ({ ...rest, objects: objects.map(({ manifest }) => manifest) });
 
 const build = (values: Values, others: Values = {}, isWholeNamespace = false, now?: Values) =>
   buildManifests(

@@ -25,7 +25,7 @@ const claim = (more = {}) => object(PVC, { uid: 'c1', ...more });
 const owned = { ownerReferences: [{ apiVersion: 'apps/v1', kind: 'StatefulSet', name: 's', uid: 's1' }] };
 const set = object(SET, { uid: 's1', ...owned });
 const terminating = { deletionTimestamp: 'now' };
-const encrypted = `${PV}=k8s:enc:aescbc:v1:key:data`;
+const encrypted = `${PV}=k8s:enc:secretbox:v1:key:data`;
 const lost = (key: string) =>
   `it depends on ${key.slice('/registry/'.length)}, which would be missing, terminating or unreadable`;
 

@@ -31,13 +31,15 @@ it('snapshot restore takes the snapshot in a folder, and repeats its path for th
   expect((await utl('get', scratch.path('from-folder'), 'a/1')).out).toBe('a/1\nuno\n');
 });
 
-it('if the newest backup in a folder is damaged, snapshot get warns and reads the backup before it, but snapshot restore refuses', async () => {
+it('if the newest backup in a folder is damaged, snapshot get and snapshot restore refuse the folder', async () => {
   const [cut, sound] = [named(1), named(25)];
   const folder = folderOf({ [cut]: snapshot.subarray(0, 3000), [sound]: snapshot });
   expect(await utl('get', folder, 'a/1')).toMatchObject({
-    out: 'a/1\nuno\n',
-    err: expect.stringMatching(new RegExp(`^Using .*${sound}.*\nWarning: .*${cut}, cannot be used`)),
+    code: 1,
+    out: '',
+    err: expect.stringMatching(`cannot choose a backup.*${cut}, cannot be used`),
   });
+  expect(await utl('get', join(folder, sound), 'a/1')).toMatchObject({ code: 0, out: 'a/1\nuno\n' });
   const { code, err } = await utl('restore', folder, `--data-dir=${scratch.path('refused')}`);
   expect([code, err]).toEqual([1, expect.stringContaining('cannot choose a backup')]);
   expect(scratch.names()).not.toContain('refused');

@@ -123,31 +123,23 @@ describe('snapshot get', () => {
     expect(response.kvs.map(({ key }) => Buffer.from(key).toString())).toEqual(['a/1', 'a/2']);
   });
 
-  it.each([
-    ['--manifest', true],
-    ['--field-managers', true],
-    ['--raw', true],
-    ['--decode', false],
-    ['--print-value-only', false],
-  ])('whether snapshot get %s warns of a digest that differs is %s, and it still prints', async (flag, warns) => {
-    const key = '/registry/configmaps/n/c';
-    const history = new History();
-    const metadata = { name: 'c', namespace: 'n' };
-    history.commit([[key, JSON.stringify({ apiVersion: 'v1', kind: 'ConfigMap', metadata, data: { a: 'x1000' } })]]);
-    const bytes = withDigest(databaseOf(history));
-    const read = (content: Uint8Array) =>
-      runOffline('etcdutl', ['snapshot', 'get', scratch.put('objects.db', content), key, flag]);
-    const sound = await read(bytes);
-    bytes.write('9', bytes.indexOf('x1000') + 1);
-    const altered = await read(bytes);
-    const withoutDigest = await read(bytes.subarray(0, -32));
-    expect([sound, altered, withoutDigest].map(({ err }) => err.includes('digest differs'))).toEqual([
-      false,
-      warns,
-      false,
-    ]);
-    expect(altered).toMatchObject({ code: 0, out: sound.out.replace('x1000', 'x9000') });
-  });
+  it.each(['--manifest', '--field-managers', '--raw'])(
+    'snapshot get %s reads a snapshot whose digest differs only with --skip-hash-check',
+    async (flag) => {
+      const key = '/registry/configmaps/n/c';
+      const history = new History();
+      const metadata = { name: 'c', namespace: 'n' };
+      history.commit([[key, JSON.stringify({ apiVersion: 'v1', kind: 'ConfigMap', metadata, data: { a: 'x1000' } })]]);
+      const bytes = withDigest(databaseOf(history));
+      const read = (...flags: string[]) =>
+        runOffline('etcdutl', ['snapshot', 'get', scratch.put('objects.db', bytes), key, flag, ...flags]);
+      const sound = await read();
+      bytes.write('9', bytes.indexOf('x1000') + 1);
+      expect(await read()).toMatchObject({ code: 1, out: '' });
+      const altered = await read('--skip-hash-check');
+      expect(altered).toMatchObject({ code: 0, out: sound.out.replace('x1000', 'x9000') });
+    },
+  );
 
   it('snapshot get reads from a data directory and from stdin', async () => {
     const dataDir = await dataDirectory(scratch, 'data', database);

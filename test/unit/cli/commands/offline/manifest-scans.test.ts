@@ -50,6 +50,6 @@ it('snapshot get --manifest of one key scans the snapshot once', async () => {
 it('snapshot get --manifest of a namespace finds its volumes and the release of Kubernetes in one scan', async () => {
   const { out, err, scans } = await manifests('--namespace=shop');
   expect(out.match(/^kind: PersistentVolume$/gm)).toHaveLength(2);
-  expect(err).toContain('--kubernetes-version=1.16');
+  expect(err).toContain('dryRun=All');
   expect(scans).toBe(1);
 });

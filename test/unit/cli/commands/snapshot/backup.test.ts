@@ -1,9 +1,11 @@
 import { readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it } from 'vitest';
+import { ClientError } from '../../../../../src/client/index.ts';
 import { runCli } from '../../../../support/cli.ts';
 import { fakeClient, stream } from '../../../../support/fakes/fake-client.ts';
 import { temporaryFolder } from '../../../../support/temporary-folder.ts';
+import { snapshotAfter } from '../../../operations/backup/bench.ts';
 
 let directory: string;
 beforeEach(() => {
@@ -29,6 +31,34 @@ describe('snapshot save --dir', () => {
       expect(readdirSync(directory)).toEqual([old]);
     },
   );
+
+  const memberWith = (status: object, range: object = new ClientError('rpc', 'context deadline exceeded')) =>
+    fakeClient({
+      kv: { range },
+      cluster: { memberList: {} },
+      maintenance: {
+        status: { leader: 1n, version: '3.6.0', ...status },
+        snapshot: () => stream([{ blob: snapshotAfter('a=1') }]),
+      },
+    });
+
+  it('snapshot save --dir at a member without a quorum keeps the file, prints its path, and fails', async () => {
+    const { code, out, err } = await runCli(['snapshot', 'save', `--dir=${directory}`], memberWith({}));
+    expect(readdirSync(directory).map((name) => `${join(directory, name)}\n`)).toEqual([out]);
+    expect([code, err]).toEqual([1, expect.stringContaining('was kept, but it may lack committed writes')]);
+  });
+
+  it('snapshot save FILE succeeds at a member without a quorum', async () => {
+    expect(await runCli(['snapshot', 'save', join(directory, 'now.db')], memberWith({}))).toMatchObject({ code: 0 });
+  });
+
+  it.each([
+    [1n, 0],
+    [0n, 1],
+  ])('snapshot save --dir at a learner whose leader is %i exits with %i', async (leader, code) => {
+    const learner = memberWith({ isLearner: true, leader });
+    expect(await runCli(['snapshot', 'save', `--dir=${directory}`], learner)).toMatchObject({ code });
+  });
 
   it('snapshot save --dir contacts no server if the directory is missing', async () => {
     const missing = join(directory, 'not-mounted');

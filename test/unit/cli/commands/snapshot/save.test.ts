@@ -1,7 +1,19 @@
+import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
-import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import {
+  closeSync,
+  lstatSync,
+  mkdirSync,
+  openSync,
+  readdirSync,
+  readFileSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { join } from 'node:path';
-import { beforeEach, describe, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it, onTestFinished } from 'vitest';
+import { leadsToDevice } from '../../../../../src/base/files/special-paths.ts';
 import { throughTemporaryFile } from '../../../../../src/cli/commands/snapshot/stdout-target.ts';
 import { etcdctlTree } from '../../../../../src/cli/etcdctl-tree.ts';
 import type { ClientNotices } from '../../../../../src/cli/program/live-context.ts';
@@ -10,6 +22,7 @@ import { ClientError } from '../../../../../src/client/index.ts';
 import { runCli } from '../../../../support/cli.ts';
 import { fakeClient, stream } from '../../../../support/fakes/fake-client.ts';
 import { fakeIo } from '../../../../support/fakes/fake-io.ts';
+import { itWith } from '../../../../support/skipped.ts';
 import { temporaryFolder } from '../../../../support/temporary-folder.ts';
 
 let dir: string;
@@ -93,6 +106,36 @@ describe('snapshot save to a file', () => {
     });
     const { code, err } = await runCli(['snapshot', 'save', join(dir, 's.db')], client, { tty: true, ...options });
     expect([code, err.split('still waiting').length - 1]).toEqual([0, Number(isTold)]);
+  });
+
+  const refused = { code: 128, err: expect.stringContaining('snapshot save -') };
+
+  it('snapshot save does not replace a pipe', async () => {
+    const path = join(dir, 'pipe');
+    execFileSync('mkfifo', [path]);
+    expect(await save(path, whole)).toMatchObject(refused);
+    expect(lstatSync(path).isFIFO()).toBe(true);
+  });
+
+  itWith('/proc')('snapshot save does not replace a link that leads through /proc to a regular file', async () => {
+    const descriptor = openSync(join(dir, 'redirected'), 'w');
+    onTestFinished(() => closeSync(descriptor));
+    const path = join(dir, 'stdout');
+    symlinkSync(`/proc/self/fd/${descriptor}`, path);
+    expect(await save(path, whole)).toMatchObject(refused);
+    expect(lstatSync(path).isSymbolicLink()).toBe(true);
+  });
+
+  it('snapshot save accepts a link to a regular file', async () => {
+    const path = join(dir, 'latest.db');
+    writeFileSync(join(dir, 'old.db'), 'old');
+    symlinkSync('old.db', path);
+    expect(await save(path, whole)).toMatchObject({ code: 0 });
+    expect(readFileSync(path).equals(whole)).toBe(true);
+  });
+
+  it('a new file in /dev/shm is no device', () => {
+    expect(leadsToDevice('/dev/shm/no-such-backup.db')).toBe(false);
   });
 
   it('snapshot save reports a path that it cannot write', async () => {

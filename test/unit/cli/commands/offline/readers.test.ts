@@ -1,0 +1,161 @@
+/** Runs every command that reads a snapshot against each check that a restore makes. */
+import { utimesSync, writeFileSync } from 'node:fs';
+import { beforeAll, describe, expect, it } from 'vitest';
+import { etcdctlTree } from '../../../../../src/cli/etcdctl-tree.ts';
+import { etcdutlTree } from '../../../../../src/cli/etcdutl-tree.ts';
+import { runOffline } from '../../../../support/cli.ts';
+import { allCommands } from '../../../../support/command-tree.ts';
+import { ENABLE_AUTH, Log, put, type Request, WAL } from '../../../offline/rescue/fixture.ts';
+import { Cluster } from '../edits/cluster.ts';
+import { useScratch, withDigest } from './scratch.ts';
+
+/** The command lines that read the key `a` from FILE. */
+const READERS: Readonly<Record<string, string>> = {
+  'snapshot get': 'etcdutl snapshot get FILE a',
+  'snapshot ls': 'etcdutl snapshot ls FILE',
+  'snapshot du': 'etcdutl snapshot du FILE',
+  'snapshot history': 'etcdutl snapshot history FILE a',
+  'snapshot diff': 'etcdutl snapshot diff SOUND FILE',
+  'snapshot browse': 'etcdutl snapshot browse FILE --rev=0',
+  hashkv: 'etcdutl hashkv FILE',
+  top: 'etcdctl top --snapshot FILE',
+  rollback: 'etcdctl rollback a --from FILE --dry-run',
+};
+
+const EXEMPT = {
+  'it reports the damage': ['snapshot status', 'snapshot verify', 'snapshot list', 'salvage', 'inspect', 'wal'],
+  'it has the checks of a restore, and tests of its own': ['snapshot restore'],
+  'it only writes a snapshot': ['snapshot save'],
+  'it works on the files of a stopped member, and prints no keys': ['backup', 'compact', 'defrag', 'migrate', 'check'],
+  'it reads no file': ['completion', 'help', 'version'],
+};
+
+it('every command that can read a snapshot is listed', async () => {
+  const online = (await allCommands(etcdctlTree)).filter(
+    ([name, { flags }]) =>
+      name.startsWith('snapshot ') ||
+      ['snapshot', 'skipHashCheck'].some((flag) => flag in flags) ||
+      /snapshot|backup/.test(flags['from']?.usage ?? ''),
+  );
+  const names = [...online, ...(await allCommands(etcdutlTree))].map(([name]) => name);
+  const listed = [...Object.keys(READERS), ...Object.values(EXEMPT).flat()];
+  expect(names.filter((name) => !listed.some((each) => `${name} `.startsWith(`${each} `)))).toEqual([]);
+});
+
+const scratch = useScratch();
+let sound: Buffer;
+let altered: Buffer;
+let folders = 0;
+
+/** Returns a data directory whose database lacks the last entries of its log. */
+async function dataDirWith(applied: Request[], later: Request[]): Promise<string> {
+  const name = `data-${folders++}`;
+  const log = new Log().add({ cluster_version_set: { ver: '3.5.0' } }, ...applied).commit();
+  scratch.put(`${name}/member/snap/db`, await log.database());
+  scratch.put(
+    WAL.replace('/data', name),
+    log
+      .add(...later)
+      .commit()
+      .bytes(),
+  );
+  return scratch.path(name);
+}
+
+beforeAll(async () => {
+  sound = withDigest(await new Log().add(put('a', 'horse')).commit().database());
+  altered = Buffer.from(sound).fill('m', sound.indexOf('horse'), sound.indexOf('horse') + 1);
+  scratch.put('sound.db', sound);
+  for (const [day, bytes] of [
+    [1, sound],
+    [2, altered],
+  ] as const) {
+    // The check waits for a damaged file that may still be being written.
+    const savedAt = new Date(Date.UTC(2020, 0, day));
+    utimesSync(scratch.put(`backups/etcd-9-2020010${day}T000000Z-r2.db`, bytes), savedAt, savedAt);
+  }
+});
+
+function run(line: string, file: string, ...flags: string[]) {
+  const paths: Record<string, string> = { FILE: file, SOUND: scratch.path('sound.db') };
+  const [tool, ...argv] = [...line.split(' ').map((word) => paths[word] ?? word), ...flags];
+  const options = line.includes('browse') ? { tty: true, stdin: 'q' } : {};
+  return tool === 'etcdutl' ? runOffline(tool, argv, options) : new Cluster({ a: 'now' }).run(argv);
+}
+const failure = (text: string | RegExp) => ({ code: 1, out: '', err: expect.stringMatching(text) });
+
+describe.each(Object.entries(READERS))('%s', (name, line) => {
+  it(`${name} refuses a snapshot whose digest differs, and names --skip-hash-check`, async () => {
+    expect(await run(line, scratch.put('altered.db', altered))).toMatchObject(failure(/digest.*--skip-hash-check/s));
+  });
+
+  it(`${name} refuses a folder whose newest backup is damaged`, async () => {
+    expect(await run(line, scratch.path('backups'))).toMatchObject(failure('cannot choose a backup'));
+  });
+
+  it(`${name} refuses a data directory whose log has a newer value`, async () => {
+    const dataDir = await dataDirWith([put('a', 'old')], [put('a', 'new')]);
+    expect(await run(line, dataDir)).toMatchObject(failure(/salvage.*member.snap.db/s));
+  });
+});
+
+// The browser needs a person at a terminal.
+const PLAIN_READERS = Object.entries(READERS).filter(([name]) => name !== 'snapshot browse');
+
+it.each(PLAIN_READERS)('%s reads a damaged snapshot with --skip-hash-check', async (_, line) => {
+  expect(await run(line, scratch.put('altered.db', altered), '--skip-hash-check')).toMatchObject({ code: 0 });
+});
+
+// A rollback writes to a cluster, so it accepts such a database only with --skip-hash-check, like a restore.
+it.each(PLAIN_READERS.filter(([name]) => name !== 'rollback'))(
+  '%s reads a database without a digest',
+  async (_, line) => {
+    expect(await run(line, scratch.put('copied.db', sound.subarray(0, -32)))).toMatchObject({ code: 0 });
+  },
+);
+
+it.each([
+  ['snapshot verify FILE', /digest differs/],
+  ['salvage FILE --output=OUT', /digest/],
+  ['snapshot status FILE', /^[\da-f]+, 2, 1, .*digest/s],
+])('%s opens a snapshot whose digest differs without a flag, reports that, and fails', async (words, report) => {
+  const line = `etcdutl ${words.replace(' --output=OUT', '')}`;
+  const output = words.includes('OUT') ? [`--output=${scratch.path('salvaged.db')}`] : [];
+  const { code, out, err } = await run(line, scratch.put('altered.db', altered), ...output);
+  expect(out + err).toMatch(report);
+  expect(code).not.toBe(0);
+});
+
+describe('a data directory whose log is longer than its database', () => {
+  const get = (path: string, ...flags: string[]) => run('etcdutl snapshot get FILE a', path, ...flags);
+  const oldValue = { code: 0, out: 'a\nold\n', err: '' };
+  const key = Buffer.from('a');
+
+  it.each<[string, Request[]]>([
+    ['change other keys', [put('b')]],
+    ['were refused', [...ENABLE_AUTH, put('a', 'new')]],
+    [
+      'have a comparison that failed',
+      [{ txn: { compare: [{ key, version: 9n }], success: [{ request_put: { key } }] } }],
+    ],
+  ])('snapshot get reads a data directory whose later entries %s', async (_, later) => {
+    expect(await get(await dataDirWith([put('a', 'old')], later))).toMatchObject(oldValue);
+  });
+
+  it('snapshot get refuses a key whose lease is revoked in the log', async () => {
+    const leased = [{ lease_grant: { ID: 7n, TTL: 60n } }, { put: { key, lease: 7n } }];
+    expect(await get(await dataDirWith(leased, [{ lease_revoke: { ID: 7n } }]))).toMatchObject(failure('salvage'));
+  });
+
+  it('snapshot get reads the older value from the database file, or with --rev', async () => {
+    const dataDir = await dataDirWith([put('a', 'old')], [put('a', 'new')]);
+    expect(await get(`${dataDir}/member/snap/db`)).toMatchObject(oldValue);
+    expect(await get(dataDir, '--rev=2')).toMatchObject(oldValue);
+  });
+
+  it('snapshot get reads the database if the log cannot be read', async () => {
+    const dataDir = await dataDirWith([put('a', 'old')], [put('a', 'new')]);
+    writeFileSync(WAL.replace('/data', dataDir), Buffer.alloc(4096, 0xff));
+    expect(await get(dataDir)).toMatchObject(oldValue);
+  });
+});
