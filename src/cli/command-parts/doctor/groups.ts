@@ -90,6 +90,17 @@ export const notesOf = (report: DoctorReport): Note[] =>
     ...history.map((event) => ({ ...event, check, level: 'note' as const })),
   ]);
 
+/** The last day of each certificate whose dates give no finding. */
+export const certificateNotes = (report: DoctorReport): Note[] =>
+  report.results.flatMap(({ check, measured }) =>
+    (check === 'certificates' ? measured : []).map(({ member, values: { path, url, not_after: end } }) => ({
+      check,
+      level: passedChecks(report).includes(check) ? 'ok' : 'note',
+      member,
+      text: `${path ?? url} is valid until ${String(end).slice(0, 10)}`,
+    })),
+  );
+
 /** The checks that have passed, except those that say so in a note. */
 export const silentlyPassed = (report: DoctorReport, notes: readonly Note[]): string[] =>
   passedChecks(report).filter((name) => !notes.some(({ check, level }) => check === name && level === 'ok'));

@@ -6,6 +6,7 @@ import type { Paint } from '../../printers/options.ts';
 import type { Report, View } from '../../printers/report.ts';
 import type { Listing } from '../../printers/table/draw.ts';
 import {
+  certificateNotes,
   type FindingGroup,
   findingGroups,
   joinUnknown,
@@ -24,28 +25,23 @@ import { evidenceLines, screenLines, type ScreenOptions } from './screen/index.t
 export function doctorReport(report: DoctorReport, screen: ScreenOptions = {}): Report & { evidence(): string[] } {
   // The report comes masked, but the notices can quote an endpoint.
   const options = withoutPasswords(screen);
+  const notes = [...notesOf(report), ...(screen.listsCertificates ? certificateNotes(report) : [])];
   return {
-    lines: (view) => (view.columns === undefined ? pipeLines(report, view) : screenLines(report, view, options)),
+    lines: (view) => (view.columns === undefined ? pipeLines(report, notes, view) : screenLines(report, view, options)),
     shape: () => doctorShape(report),
-    table: () => doctorTable(report),
+    table: () => doctorTable(report, notes),
     metrics: () => doctorMetrics(report),
     evidence: () => evidenceLines(report),
   };
 }
 
-const doctorTable = (report: DoctorReport): Listing => ({
+const doctorTable = (report: DoctorReport, notes: readonly Note[]): Listing => ({
   texts: [],
   head: ['CHECK', 'LEVEL', 'MEMBERS', 'FINDING', 'FIX'],
   rows: [
     ...findingGroups(report).map((group) => [group.check, group.level, membersOf(group), group.text, group.fix ?? '']),
-    ...notesOf(report).map(({ check, level, member = '', text }) => [
-      check,
-      level,
-      printable(member),
-      printable(text),
-      '',
-    ]),
-    ...silentlyPassed(report, notesOf(report)).map((check) => [check, 'ok', '', '', '']),
+    ...notes.map(({ check, level, member = '', text }) => [check, level, printable(member), printable(text), '']),
+    ...silentlyPassed(report, notes).map((check) => [check, 'ok', '', '', '']),
   ],
 });
 
@@ -65,9 +61,8 @@ function markOf(level: FindingGroup['level'] | Note['level'], { paint }: View): 
 }
 
 /** Each finding and each fix is one line, and one more line lists the checks that passed. */
-function* pipeLines(report: DoctorReport, view: View): Generator<string> {
+function* pipeLines(report: DoctorReport, notes: readonly Note[], view: View): Generator<string> {
   const groups = joinUnknown(findingGroups(report));
-  const notes = notesOf(report);
   const entries = [
     ...groups.map((group) => ({ ...group, text: sentenceOf(group) })),
     ...notes.map((note) => ({ ...note, text: noteText(note), fix: undefined })),

@@ -107,6 +107,7 @@ function show(
     hasOnlyEndpoints,
     localCommand: hasOnlyEndpoints && isOnScreen(context) ? localDoctorCommand(context.io) : undefined,
     showsAll: options.showsAll,
+    listsCertificates: options.showsAll || options.checks?.join() === 'certificates',
   });
   context.print.report(extend(own));
   if (isOnScreen(context)) return;

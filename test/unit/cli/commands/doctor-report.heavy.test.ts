@@ -4,6 +4,7 @@ import { doctorReport } from '../../../../src/cli/command-parts/doctor/report.ts
 import { parseMetrics } from '../../../../src/client/inspect/index.ts';
 import { isAnswering } from '../../../../src/operations/cluster/index.ts';
 import { diagnose, type DoctorReport } from '../../../../src/operations/doctor/index.ts';
+import type { Finding } from '../../../../src/operations/doctor/report.ts';
 import { failing, stoppedNode } from '../../operations/doctor/causes/scenes.ts';
 import { factsOf, up } from '../../operations/doctor/facts.ts';
 
@@ -133,5 +134,33 @@ describe('the report of an incident', () => {
   it("a failure is not hidden behind a warning, and a stopped member's start is not hidden behind its cause", async () => {
     const report = await diagnose(stoppedNode({ duplicates: ['/etc/kubernetes/manifests/etcd.bak'] })(), {}, 0);
     expect(linesOf(report, 200).join('\n')).toMatch(/^FAIL +m1: etcd does not run.*\nfix +on m1: start/m);
+  });
+});
+
+describe('the list of certificates', () => {
+  const measured = Array.from({ length: 30 }, (_, at) => ({
+    member: 'm1',
+    values: {
+      ...(at === 0 ? { url: 'https://m1:2379' } : { path: `/pki/${at}.crt` }),
+      not_after: '2031-02-03T04:05:06Z',
+    },
+  }));
+  const listed = (findings: Finding[], columns?: number, listsCertificates = true): string[] => {
+    const results = [{ check: 'certificates', findings, skipped: [], measured }] as const;
+    const all = findings.map((each) => ({ ...each, check: 'certificates' as const }));
+    const report = { isOk: findings.length === 0, results, findings: all, tookMs: 0 };
+    return [...doctorReport(report, { listsCertificates }).lines({ hex: false, columns })].map(String);
+  };
+
+  it.each([undefined, 80])('with %s columns, each healthy certificate has a line with its last day', (columns) => {
+    const lines = listed([], columns).filter((line) => line.endsWith(' is valid until 2031-02-03'));
+    expect(lines).toHaveLength(30);
+    expect(lines.slice(0, 2).join('\n')).toMatch(/m1: https:\/\/m1:2379 .*\n.*m1: \/pki\/1\.crt /);
+    expect(listed([], columns, false).join()).not.toContain('2031');
+  });
+
+  it('beside a failure of the check, a valid certificate is not marked ok', () => {
+    const lines = listed([{ level: 'fail', code: 'certificate-expired', text: 'has expired' }]);
+    expect(new Set(lines.slice(0, -1).map((line) => line.slice(0, 4)))).toEqual(new Set(['FAIL', 'note']));
   });
 });

@@ -10,7 +10,16 @@ import type {
 } from '../../../../operations/doctor/report.ts';
 import { alignColumns, type View } from '../../../printers/report.ts';
 import { displayWidth } from '../../../printers/table/width.ts';
-import { findingGroups, joinUnknown, notesOf, noteText, sentenceOf, silentlyPassed, summary } from '../groups.ts';
+import {
+  certificateNotes,
+  findingGroups,
+  joinUnknown,
+  notesOf,
+  noteText,
+  sentenceOf,
+  silentlyPassed,
+  summary,
+} from '../groups.ts';
 import { evidenceRows } from './evidence.ts';
 import { adviceRows, conclusionOf, isGap, labelOf, opinionRows } from './opinion.ts';
 import { linesOfFix } from './fix-lines.ts';
@@ -25,6 +34,8 @@ export interface ScreenOptions {
   readonly localCommand?: string | undefined;
   /** Whether to print all evidence and each finding in full, however long that is. */
   readonly showsAll?: boolean;
+  /** Whether to list each certificate with its last day, however long that is. */
+  readonly listsCertificates?: boolean;
   /** The number of lines that the command prints after the report. */
   readonly linesAfter?: number;
   readonly clientNeeds?: ClientNeeds | undefined;
@@ -153,7 +164,7 @@ function marksOf({ findings, isOk }: DoctorReport): string[] {
 }
 
 export function screenLines(report: DoctorReport, { columns = 0, paint }: View, options: ScreenOptions): string[] {
-  const { showsAll = false, linesAfter = 0, notices = [], refusal, clientNeeds } = options;
+  const { showsAll = false, linesAfter = 0, notices = [], refusal, clientNeeds, listsCertificates } = options;
   const good = refusal ? 'no check has failed, but etcd refuses the read of this client' : goodVerdict(report);
   const verdict = report.isOk ? good : badVerdict(report, mainEvidence(report));
   const counts = summary(findingGroups(report).filter((group) => group.level !== 'skipped' && !isGap(group)));
@@ -165,6 +176,9 @@ export function screenLines(report: DoctorReport, { columns = 0, paint }: View, 
     ...(showsAll ? [] : wayOutRows(report)),
     ...rowIf('this client', refusal, NEED.always),
     ...notices.flatMap((line) => rowIf('note', line, line === options.localSummary ? NEED.low : NEED.high)),
+    ...(listsCertificates ? certificateNotes(report) : []).flatMap((note) =>
+      rowIf('certificate', noteText(note), NEED.always),
+    ),
     ...coverageRows(report, options),
     ...rowIf('clients', clientNeeds && clientNeedsText(clientNeeds), NEED.high),
     ...adviceRows(report, showsAll),
@@ -175,7 +189,7 @@ export function screenLines(report: DoctorReport, { columns = 0, paint }: View, 
     layOut(
       [...rows, ...rowIf(label, ending || (label && verdict), NEED.always)],
       columns,
-      showsAll ? undefined : HEIGHT - linesAfter,
+      showsAll || listsCertificates ? undefined : HEIGHT - linesAfter,
     );
   const plain = endingWith('');
   // If no finding of a level is shown, the last line carries its mark, so that a script still finds it.
