@@ -12,6 +12,7 @@ export interface FindingGroup {
   readonly text: string;
   readonly fix?: string | undefined;
   readonly fixLines?: Finding['fixLines'];
+  readonly isAdvice?: boolean | undefined;
   /** The number of findings that the group stands for. */
   readonly count: number;
 }
@@ -33,9 +34,19 @@ export function findingGroups({ findings, results }: DoctorReport): FindingGroup
   const remarks: Remark[] = [...findings, ...skips];
   const alike = groupBy(remarks, ({ check, level, text, fix }) => JSON.stringify([check, level, text, fix]));
   const groups = [...alike.values()].map((group): FindingGroup => {
-    const [{ check, level, code, text, fix, fixLines }] = group;
+    const [{ check, level, code, text, fix, fixLines, isAdvice }] = group;
     const members = [...new Set(group.flatMap(({ member }) => member ?? []).map(printable))].toSorted();
-    return { check, level, code, members, text: printable(text), fix: fix && printable(fix), fixLines, count: 1 };
+    return {
+      check,
+      level,
+      code,
+      members,
+      text: printable(text),
+      fix: fix && printable(fix),
+      fixLines,
+      isAdvice,
+      count: 1,
+    };
   });
   return summarised(groups);
 }

@@ -64,7 +64,12 @@ function markOf(level: FindingGroup['level'] | Note['level'], { paint }: View): 
 function* pipeLines(report: DoctorReport, notes: readonly Note[], view: View): Generator<string> {
   const groups = joinUnknown(findingGroups(report));
   const entries = [
-    ...groups.map((group) => ({ ...group, text: sentenceOf(group) })),
+    // Scripts take WARN for a line that fails --strict, which advice never does.
+    ...groups.map((group) => ({
+      ...group,
+      ...(group.isAdvice && { level: 'note' as const }),
+      text: sentenceOf(group),
+    })),
     ...notes.map((note) => ({ ...note, text: noteText(note), fix: undefined })),
   ];
   const width = Math.max(0, ...entries.map(({ check }) => (check.includes(',') ? 0 : check.length)));

@@ -56,7 +56,7 @@ it('a check that was skipped for one member is not also listed as ok in text', (
 it('a check with advice is not also listed as ok in text, but keeps its ok entry in JSON', async () => {
   const report = await freshCluster('3.3.15');
   expect(linesOf(report).filter((line) => line.includes('versions'))).toEqual([
-    expect.stringMatching(/^WARN +versions/),
+    expect.stringMatching(/^note +versions/),
   ]);
   expect(JSON.stringify(doctorReport(report).table({ hex: false, columns: undefined }))).not.toContain(
     '["versions","ok"',
