@@ -94,3 +94,12 @@ it("a chain is as weak as its weakest signature, and has the leaf's names and us
     { hasWeakSignature: false, hasAlternativeNames: false, allowsClientAuth: false },
   ]);
 });
+
+it("a weak signature counts in a leaf with its authority's subject, but not in a trusted intermediate", async () => {
+  const root = await issueAuthority('root');
+  const weak = await root.issueAuthority('intermediate', true);
+  const isWeak = (chain: string[], trusted: string) =>
+    certificateFacts('peer', certificatesOf(chain.join('\n')), certificatesOf(trusted))[0]?.hasWeakSignature;
+  expect(isWeak([(await root.issue({ commonName: 'root', weak: true })).cert], root.cert)).toBe(true);
+  expect(isWeak([(await weak.issue({ commonName: 'm1' })).cert, weak.cert], weak.cert)).toBe(false);
+});

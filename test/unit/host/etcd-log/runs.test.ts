@@ -196,3 +196,20 @@ describe('whether the line "added member" counts as the addition of a voter', ()
     expect((await onlyMember(log)).runs.flatMap(({ addedPeers }) => [...addedPeers.keys()])).toEqual(peers);
   });
 });
+
+describe('a stack in a run that has not crashed', () => {
+  const FRAME = 'go.etcd.io/etcd/server/v3/etcdserver.(*EtcdServer).promoteMember(0x1)\n';
+  const error = '2030-01-01T00:00:05.000Z\terror\tetcdserver/server.go:1\trejecting promote learner\t{}\n';
+
+  it.each([
+    ['follows an error of the console format', goodStart() + error + FRAME],
+    ['is followed by more lines of etcd', goodStart() + FRAME + zap(9, 'info', 'saved snapshot')],
+    ['belongs to another program', journal('etcd[1]', goodStart()) + journal('kube-apiserver[2]', FRAME)],
+  ])('a stack that %s does not end the run', async (_, log) => {
+    expect(assess(await onlyMember(log)).failed).toBeUndefined();
+  });
+
+  it("a stack that is the last thing in etcd's log ends the run", async () => {
+    expect(assess(await onlyMember(goodStart() + FRAME)).failed).toBeDefined();
+  });
+});

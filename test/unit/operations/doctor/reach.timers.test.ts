@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { type DoctorOptions, runDoctor } from '../../../../src/operations/doctor/index.ts';
-import { finish, SimulatedCluster, timeout } from '../cluster/simulated-cluster.ts';
+import { badVerdict } from '../../../../src/cli/command-parts/doctor/screen/verdict.ts';
+import { activePeers, finish, SimulatedCluster, timeout } from '../cluster/simulated-cluster.ts';
 import { doctor } from './run-doctor.ts';
 import { downFix } from './wording.ts';
 
@@ -75,6 +76,39 @@ describe('members that cannot be reached from here', () => {
   ])('doctor fails for a member that %s, even though the other members are connected to it', async (_what, change) => {
     const cluster = change(new SimulatedCluster().set({ metrics: peers(1, 1) }));
     expect((await doctor(cluster, { checks: ['members'] }))[1]).toMatch(/^fail member-unreachable m3/);
+  });
+});
+
+describe('a voter that is connected, but gives this client no answer', () => {
+  const RECEIVING = 'etcd_network_snapshot_send_inflights_total{To="3"} 1';
+
+  /** @param matches the entries that m3 has acknowledged at each reading. The leader's log ends at 9000 */
+  function membersCheck(matches: number[], metric = '', peers: SimulatedCluster['peers'] = {}) {
+    const cluster = new SimulatedCluster().set({ metrics: `${activePeers({ 2: 1, 3: 1 })}\n${metric}` }, 1);
+    const { access, inspector } = cluster.set({ state: 'down' }, 3).with({ peers }).dependencies();
+    const page = async () => {
+      const progress = { 1: { match: 9000 }, 3: { match: matches.length > 1 ? matches.shift() : matches[0] } };
+      return { status: 200, text: JSON.stringify({ 'raft.status': { progress } }) };
+    };
+    return finish(runDoctor({ access, inspector: { ...inspector, page } }, { checks: ['members'] }));
+  }
+
+  it.each<[string, number[], string?]>([
+    ['has all entries', [9000]],
+    ['is catching up', [100, 5000]],
+    ['is receiving a snapshot', [100], RECEIVING],
+  ])('doctor passes such a voter if it %s', async (_, matches, metric) => {
+    expect(await membersCheck(matches, metric)).toMatchObject({ isOk: true, findings: [] });
+  });
+
+  it('doctor fails such a voter if it stays behind, and the verdict counts it as missing', async () => {
+    const report = await membersCheck([100]);
+    expect(report.findings).toMatchObject([{ level: 'fail', code: 'member-lagging', member: 'm3' }]);
+    expect(badVerdict(report, undefined)).toBe('one more failure would lose the quorum: m3 does not catch up');
+  });
+
+  it('doctor fails such a voter if its client port accepts the connection', async () => {
+    expect((await membersCheck([9000], '', { c3: { kind: 'hangs', error: 'no answer in time' } })).isOk).toBe(false);
   });
 });
 

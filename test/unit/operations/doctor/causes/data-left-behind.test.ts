@@ -7,6 +7,7 @@ import { factsOf, now, up } from '../facts.ts';
 import { dataOf, nodeOf, settingsOf } from '../node-facts.ts';
 import { smallScreen } from '../screen-rules.ts';
 import { describeCause } from './describe-cause.ts';
+import { given, logOf, READY, TERMINATED } from './past-runs.ts';
 import { emptyData, noPeerAnswers, peersList, stoppedNode } from './scenes.ts';
 
 const daysAgo = (days: number): Date => new Date(now.getTime() - days * 86_400_000);
@@ -34,8 +35,19 @@ const kubernetes = (workedAt: Date | undefined, server = 'https://127.0.0.1:2379
 });
 const oldKubernetes = kubernetes(daysAgo(100));
 
+const PURGE = 'C | etcdserver: failed to purge wal file open /var/lib/etcd/member/wal: no such file or directory';
+
+/** A new store whose member has served before, in a run that ended with this line. */
+const afterRun =
+  (end: string, node: Partial<LocalNode> = {}) =>
+  async (): Promise<Facts> => ({
+    ...running({ createdAt: () => now }, node)(),
+    records: (await given(logOf([READY, end], [READY]))()).records,
+  });
+
 describeCause('data-left-behind', {
   reports: {
+    'a new store after a run that lost its files': [afterRun(PURGE), { level: 'warn' }],
     'a new store under an API server that worked before': [
       running({}, oldKubernetes, 2n),
       { level: 'warn', fix: expect.stringMatching(/^if the new start was deliberate, do nothing/) },
@@ -51,6 +63,8 @@ describeCause('data-left-behind', {
     'a new store with keys, as advice': [running({}, beside(), 2n), { isAdvice: true }],
   },
   ignores: {
+    'a new store after a planned stop': afterRun(TERMINATED),
+    'a new Kubernetes cluster after `kubeadm reset` under the running member': afterRun(PURGE, kubernetes(now)),
     'a new Kubernetes cluster': running({}, kubernetes(daysAgo(5))),
     'a node without a sign of a working API server': running({}, kubernetes(undefined)),
     'a restored or joined member of an old Kubernetes': running({ createdAt: () => undefined }, oldKubernetes),

@@ -1,3 +1,5 @@
+import { expect, it } from 'vitest';
+import { type Found, order } from '../../../../../src/operations/doctor/ranking.ts';
 import { up } from '../facts.ts';
 import { type Flags, settingsOf } from '../node-facts.ts';
 import { describeCause } from './describe-cause.ts';
@@ -51,4 +53,16 @@ describeCause('gateway-off', {
     'etcd 3.5 with a configuration file': configured('3.5.30', 'etcd.yaml'),
     'a gateway that was turned off on purpose': configured('3.4.23', 'etcd.yaml', { 'enable-grpc-gateway': 'false' }),
   },
+});
+
+it('the removal of --force-new-cluster comes before the fix of the error that has ended etcd', () => {
+  const found = (code: Found['code'], explainsEnd: boolean): Found => ({
+    check: 'node',
+    level: 'fail',
+    code,
+    text: '',
+    explainsEnd,
+  });
+  const ordered = order([found('data-not-writable', true), found('force-new-cluster', false)]);
+  expect(ordered.map(({ code }) => code)).toEqual(['force-new-cluster', 'data-not-writable']);
 });

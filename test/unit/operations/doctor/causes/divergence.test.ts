@@ -54,6 +54,9 @@ describeCause('member-lagging', {
     ],
   },
   ignores: {
+    'a member that has caught up through a snapshot, and serves reads': behindBy(5000n, {
+      reads: async () => [{ member: memberOf(3), value: 1 }],
+    }),
     'a member that is 999 entries behind': behindBy(999n),
     'a member that only answered earlier than the leader': behindBy(5000n, { statusOf: async () => statusOf(3) }),
   },

@@ -1,5 +1,5 @@
-import { expect } from 'vitest';
-import { memberOf } from '../facts.ts';
+import { expect, it } from 'vitest';
+import { examine, memberOf } from '../facts.ts';
 import { dataOf, type Flags, settingsOf, three } from '../node-facts.ts';
 import { describeCause } from './describe-cause.ts';
 import {
@@ -20,6 +20,8 @@ const others = three.slice(1);
 const added = peersList([memberOf(1, { name: '', clientURLs: [] }), ...others]);
 /** The member list of a cluster whose initial member m1 has not started yet. */
 const founding = peersList([memberOf(1, { clientURLs: [] }), ...others]);
+/** The member list after a host with another address has taken the name m1. */
+const succeeded = peersList([memberOf(9, { name: 'm1' }), ...others]);
 const existing = (flags: Flags = {}) => settingsOf({ 'initial-cluster-state': 'existing', ...flags });
 
 const logOf = (clusterId: bigint, changes: { isRemoved?: boolean; isBlank?: boolean }) =>
@@ -62,12 +64,17 @@ describeCause('data-lost', {
   reports: {
     'an empty directory of a member that has run before': [stoppedNode({ data: emptyData }), fails('m1')],
     'a new log of a member that has run before': [stoppedNode({ data: logOf(0n, { isBlank: true }) }), fails('m1')],
+    'a file of the log that was deleted while etcd ran': [
+      servingNode({ data: dataOf(0n, { missingLogFiles: () => ['0-0.wal'] }) }),
+      { ...fails('m1'), fix: expect.stringMatching(/^do not restart etcd yet/) },
+    ],
     'a directory that was emptied while etcd ran': [
       servingNode({ data: emptyData, process: settingsOf() }),
       fails('m1'),
     ],
   },
   ignores: {
+    'an empty directory of a host whose successor has the same name': stoppedNode({ data: emptyData, ...succeeded }),
     'an empty directory of a member that has never run': stoppedNode({ data: emptyData, ...founding }),
     'a serving member whose directory and process cannot be seen': servingNode({ data: emptyData }),
   },
@@ -141,4 +148,19 @@ describeCause('initial-cluster-differs', {
     }),
     'new members whose peer ports show the same cluster ID': firstStart(7n),
   },
+});
+
+it.each([
+  ['its old data', dataOf(0n)],
+  ['no data', emptyData],
+])('on a retired host with %s, no fix hits the successor that has the same name', async (_, data) => {
+  const [first] = (await examine(stoppedNode({ data, ...succeeded })(), 'node')).findings;
+  expect(first?.fix).toMatch(/If that is the successor of this host, leave etcd stopped/);
+  expect(first?.fix).not.toMatch(/member (replace|remove|add)|aside/);
+});
+
+it('a joining host is not told to list its peer at localhost', async () => {
+  const members = [memberOf(1, { name: '', clientURLs: [] }), memberOf(2, { peerURLs: ['http://localhost:2380'] })];
+  const { findings } = await examine(stoppedNode({ data: emptyData, ...peersList(members) })(), 'node');
+  expect(findings[0]?.fix).toMatch(/^it cannot join while the member list has m2 at localhost/);
 });

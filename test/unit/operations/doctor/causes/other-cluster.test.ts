@@ -29,6 +29,10 @@ describeCause('separate-clusters', {
       servingNode(peersList(three, 8n), [up(1)]),
       { ...fails('m1'), check: 'node' },
     ],
+    'a member that is alone, as are the other hosts under the names of its --initial-cluster': [
+      servingNode(peersList(three.slice(1, 2), 8n), [up(1)]),
+      fails('m1'),
+    ],
     'a member that is alone, and whose first peers are now an unrelated cluster': [
       servingNode(peersList(three.slice(1), 8n), [up(1)]),
       warns('m1'),

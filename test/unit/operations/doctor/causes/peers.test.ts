@@ -36,6 +36,11 @@ const listedElsewhere = (isDialled: number) =>
     ...ports({ [peerUrl(3)]: etcdOf(0n) }),
     ...dialled(isDialled),
   });
+const refusedHere = (host: string) =>
+  withThird(
+    up(3, {}, { peerURLs: [`https://${host}:2380`] }),
+    ports({ [`https://${host}:2380`]: closed, [peerUrl(3)]: etcdOf(0n) }),
+  );
 const listedAs = (url: string, others = [up(2), up(3)]) =>
   servingNode({ process: settingsOf() }, [up(1, {}, { peerURLs: [url] }), ...others]);
 const withoutTls = [1, 2, 3].map((id) => memberOf(id, { peerURLs: [`http://10.0.0.${id}:2380`] }));
@@ -55,6 +60,10 @@ describeCause('peer-url-differs', {
       listedElsewhere(0),
       fails('m3', { id: '3', peer_url: peerUrl(3) }),
     ],
+    'a working member of etcd 3.3 whose listed peer URL refuses only this client': [
+      refusedHere('192.168.0.3'),
+      { ...warns('m3'), fix: expect.not.stringContaining('member update') },
+    ],
     'a silent member that is listed with http, and answers with https': [
       withoutService({ [peerUrl(1)]: etcdOf(0n, withoutTls) }),
       fails('m1'),
@@ -62,6 +71,7 @@ describeCause('peer-url-differs', {
   },
   ignores: {
     'a member that is listed with a name of its address': listedAs('https://m1.example:2380'),
+    'a working member of etcd 3.3 whose host name has another address here': refusedHere('node3'),
     'a member that its peers reach on a separate network': listedElsewhere(1),
   },
 });
