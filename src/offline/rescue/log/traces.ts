@@ -293,9 +293,10 @@ function mayBeDeleted(trace: Trace): void {
   trace.puts = undefined;
 }
 
+const textOf = (key: Uint8Array): string => Buffer.from(key).toString('latin1');
+
 /** Returns a look-up of the comparisons that are about exactly one key. A search for each put would take quadratic time. */
 function comparesByKey(compares: readonly Compare[]): (key: Uint8Array) => readonly Compare[] {
-  const textOf = (key: Uint8Array): string => Buffer.from(key).toString('latin1');
   const ofOneKey = compares.filter(({ range_end }) => range_end.length === 0);
   const groups = groupBy(ofOneKey, ({ key }) => textOf(key));
   return (key) => (groups.size === 0 ? [] : (groups.get(textOf(key)) ?? []));
