@@ -2,14 +2,17 @@ import { printable, rawTextBytes, utf8DecodeStrict, utf8Encode } from '../../bas
 import type { Client } from '../../client/index.ts';
 import { RoundTrip } from '../../client/pages/round-trip.ts';
 import { listKeys } from '../../operations/list/index.ts';
-import { globalFlags, loadResolver, onlyEndpoints, readEnvironment, variableName } from '../connection/index.ts';
-import { type FlagSpecs, type ParsedFlags, parseFlags } from '../flags/index.ts';
 import type { Io } from '../io/io.ts';
-import type { ClusterNames } from './command.ts';
+import { type ClusterNames, defineCommand } from './command.ts';
+import type { CommandNode } from './command-node.ts';
 import { LiveContext, type OpenClient } from './live-context.ts';
 import { Notices } from '../io/notices.ts';
 import { createPrinter } from '../printers/index.ts';
 import { hex, hex16 } from '../printers/text.ts';
+import { type Parsed, TreeCommand } from './program.ts';
+import { withChosenEndpoints } from './target/chosen-endpoints.ts';
+import { readCommandLine } from './target/command-line.ts';
+import { checkTarget, resolveTarget, type Run } from './target/target.ts';
 import { withTimeLimit } from './time-limit.ts';
 
 /** The timeout for keys is short, because they are completed level by level, with many presses of Tab. */
@@ -37,9 +40,9 @@ const PLAIN_WORD = /^(?![-:=])[\p{L}\p{M}\p{N}_@%+=./:-]+$/u;
 const PRINTABLE_WORD = /^(?![-:])[^\p{C}\p{Zl}\p{Zp}]+$/u;
 
 export interface CommandLine {
-  readonly flags: FlagSpecs;
-  /** The complete words after the command's name. */
-  readonly args: readonly string[];
+  readonly tool: CommandNode;
+  /** The complete words after the tool's name. */
+  readonly before: readonly string[];
   readonly typed: string;
 }
 
@@ -51,7 +54,7 @@ export interface CommandLine {
 export async function completeNames(
   io: Io,
   names: ClusterNames,
-  { flags, args, typed }: CommandLine,
+  { tool, before, typed }: CommandLine,
   openClient?: OpenClient,
 ): Promise<Candidate[]> {
   const silent: Io = {
@@ -59,26 +62,24 @@ export async function completeNames(
     stderr: { write: () => undefined, isTty: false, columns: undefined },
     stdin: { ...io.stdin, isTty: false, readSecret: () => Promise.reject(new Error('no password')) },
   };
-  try {
-    const parsed = parseFlags({ ...flags, ...globalFlags }, args);
-    if (parsed.kind === 'help') return [];
+  let candidates: Candidate[] = [];
+  const program = TreeCommand.program(tool, async (command, parsed) => {
     // ETCDCTL_COMMAND_TIMEOUT is ignored: users set it for slow commands, and it would make Tab hang while the cluster
     // is down.
     const usualMs = names === 'keys' ? KEYS_TIMEOUT_MS : NAMES_TIMEOUT_MS;
-    const timeoutMs = parsed.given.has('commandTimeout') ? parsed.values.commandTimeout : usualMs;
-    const candidates = await withTimeLimit(timeoutMs, new Error('timeout'), async (signal) => {
-      const context = await openContext(silent, parsed, openClient);
+    const timeoutMs = parsed.invocation.given.has('commandTimeout') ? Number(parsed.values['commandTimeout']) : usualMs;
+    candidates = await withTimeLimit(timeoutMs, new Error('timeout'), async (signal) => {
+      const context = await openContext({ io: silent, notices: new Notices(silent), openClient }, command, parsed);
       try {
         return await readers[names](await context.client(), typed, signal);
       } finally {
         context.close();
       }
     });
-    const safe = io.env['COMP_QUOTES_WORDS'] ? PRINTABLE_WORD : PLAIN_WORD;
-    return candidates.filter(({ word }) => word.startsWith(typed) && safe.test(word));
-  } catch {
-    return [];
-  }
+  });
+  await program.parseAsync(before, { from: 'user' }).catch(() => undefined);
+  const safe = io.env['COMP_QUOTES_WORDS'] ? PRINTABLE_WORD : PLAIN_WORD;
+  return candidates.filter(({ word }) => word.startsWith(typed) && safe.test(word));
 }
 
 type Reader = (client: Client, typed: string, signal: AbortSignal) => Promise<Candidate[]>;
@@ -113,22 +114,23 @@ const readers: Readonly<Record<ClusterNames, Reader>> = {
   users: async ({ auth }, _typed, signal) => (await auth.userList({ signal })).users.map((word) => ({ word })),
 };
 
-/** Connects with the same settings as the command that is being completed. */
-async function openContext(
-  io: Io,
-  parsed: ParsedFlags<typeof globalFlags>,
-  openClient: OpenClient | undefined,
-): Promise<LiveContext> {
-  const given = new Map<string, unknown>([...parsed.given].map((name) => [name, Reflect.get(parsed.values, name)]));
-  const only = parsed.given.has('onlyEndpoints') ? parsed.values.onlyEndpoints : undefined;
-  const endpoints = onlyEndpoints(only, io.env[variableName('onlyEndpoints')]);
-  if (endpoints !== undefined) given.set('endpoints', endpoints);
-  const variables = readEnvironment(io.env, globalFlags, given).values;
-  const source = {
-    flags: { ...parsed.values, ...Object.fromEntries(variables), ...(endpoints && { endpoints }) },
-    set: new Set([...given.keys(), ...variables.keys()]),
-  };
-  const { resolveSettings } = await loadResolver();
-  const settings = await resolveSettings(io, new Notices(io), source, given);
-  return new LiveContext(io, settings, await createPrinter(io, settings, []), openClient);
+/**
+ * Finds the cluster by the same steps as the command that is being completed. Lists of `--endpoints` must name one
+ * cluster even for Go's commands, which could otherwise go to another cluster than Tab did.
+ */
+async function openContext(run: Run, { path, definition }: TreeCommand, parsed: Parsed): Promise<LiveContext> {
+  // The command itself would refuse its incomplete arguments.
+  const standIn = defineCommand({
+    usage: '',
+    examples: [],
+    flags: {},
+    mutatesCluster: Boolean(definition?.mutatesCluster),
+    options: () => undefined,
+    run: async () => undefined,
+  });
+  const chosen = withChosenEndpoints(run.io, standIn, false, parsed);
+  const line = await readCommandLine(run.io, run.notices, path, standIn, chosen);
+  const target = await resolveTarget(run, line);
+  const print = await createPrinter(run.io, target.settings, []);
+  return new LiveContext(run.io, await checkTarget(run, line, target, print), print, target.openClient);
 }

@@ -38,26 +38,26 @@ export async function complete(
   withAbout: boolean,
   openClient?: OpenClient,
 ): Promise<void> {
-  const { candidates, directive } = await completionOf(tool, words.slice(0, -1), words.at(-1) ?? '', io, openClient);
+  const text = io.env['COMP_COMMAND_TEXT'];
+  const alias = text ? (await import('./complete-alias.ts')).readAlias(text, io.env) : { args: [], env: io.env };
+  const line = { tool, before: [...(alias?.args ?? []), ...words.slice(0, -1)], typed: words.at(-1) ?? '' };
+  const own = { ...io, env: alias?.env ?? io.env };
+  const { candidates, directive } = await completionOf(line, (source, part) =>
+    candidatesOf(source, part, own, { isKnown: alias !== undefined, openClient }),
+  );
   const lines = candidates.map(({ word, about }) => (withAbout && about ? `${word}\t${about}\n` : `${word}\n`));
   io.stdout.write(`${lines.join('')}:${directives[directive]}\n`);
   io.stderr.write(`Completion ended with directive: ShellCompDirective${directive}\n`);
 }
 
 async function completionOf(
-  tool: CommandNode,
-  before: readonly string[],
-  typed: string,
-  io: Io,
-  openClient: OpenClient | undefined,
+  { tool, before, typed }: CommandLine,
+  lookUp: (source: CompletionSource, line: CommandLine) => Promise<Candidate[]>,
 ): Promise<Completion> {
   const found = await findCommand(tool, before);
   if (found === undefined) return nothing;
   const { path, node: command, definition: leaf, flags: known } = found;
   const shown = { ...shownInheritedFlags(path), ...leaf?.flags, ...helpFlag(command.name) };
-
-  const lookUp = (source: CompletionSource, args: readonly string[], text: string): Promise<Candidate[]> =>
-    candidatesOf(source, { flags: known, args, typed: text }, io, openClient);
 
   const isJoined = typed.startsWith('-') && typed.includes('=');
   const flag = flagAwaitingValue(known, before.at(-1), typed);
@@ -70,7 +70,11 @@ async function completionOf(
     const values =
       source === undefined
         ? [...(flag.values ?? []), ...ownFormats].map((word) => ({ word }))
-        : await lookUp(source, isJoined ? found.words : found.words.slice(0, -1), value.slice(earlier.length));
+        : await lookUp(source, {
+            tool,
+            before: isJoined ? before : before.slice(0, -1),
+            typed: value.slice(earlier.length),
+          });
     const candidates = values.map(({ word }) => ({ word: earlier + word }));
     return { candidates, directive: flag.completes === undefined ? 'Default' : 'NoFileComp' };
   }
@@ -78,7 +82,7 @@ async function completionOf(
   if (command.children !== undefined) return { candidates: children(command, typed), directive: 'NoFileComp' };
 
   const source = [leaf?.completions ?? []].flat()[scanFlags(known, found.words).args.length];
-  const candidates = source === undefined ? [] : await lookUp(source, found.words, typed);
+  const candidates = source === undefined ? [] : await lookUp(source, { tool, before, typed });
   if (command.name === 'help') {
     const topic = await findCommand(tool, found.words);
     const commands = children(topic?.words.length === 0 ? topic.node : undefined, typed);
@@ -93,14 +97,15 @@ async function candidatesOf(
   source: CompletionSource,
   line: CommandLine,
   io: Io,
-  openClient: OpenClient | undefined,
+  cluster: { readonly isKnown: boolean; readonly openClient: OpenClient | undefined },
 ): Promise<Candidate[]> {
   const fitting = (words: readonly string[]): Candidate[] =>
     words.filter((word) => word.startsWith(line.typed)).map((word) => ({ word }));
   if (typeof source === 'object') return fitting(source.words);
   if (source === 'contexts') return fitting(await contextNames(io));
   if (source === 'kinds') return fitting((await import('../../ecosystem/kubernetes/index.ts')).builtInResources());
-  return (await import('./complete-names.ts')).completeNames(io, source, line, openClient);
+  if (!cluster.isKnown) return [];
+  return (await import('./complete-names.ts')).completeNames(io, source, line, cluster.openClient);
 }
 
 async function contextNames(io: Io): Promise<readonly string[]> {

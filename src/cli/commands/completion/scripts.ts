@@ -6,6 +6,8 @@ export type Shell = (typeof shells)[number];
  * per line, followed by a tab and its description, and ends with a line `:<directive>`, where 4
  * means not to complete file names, and 6 also to add no space. A script that quotes what it
  * inserts sets COMP_QUOTES_WORDS, and then also gets names with spaces and other special characters.
+ * COMP_COMMAND_TEXT has the aliases and functions that may apply, in bash's syntax, and then the line up to the
+ * command's name. No script runs them. A text that does not call the tool, such as `:`, means an unknown cluster.
  */
 
 const bashSplit = (
@@ -54,7 +56,7 @@ const bash = (tool: string): string => `# bash completion for ${tool}
 ${bashSplit(tool)}
 
 __${tool}_complete() {
-    local words=() kept= quote= flag= typed line directive=0
+    local words=() kept= quote= flag= typed line directive=0 name=\${COMP_LINE-$1} text
     if [[ \${COMP_LINE-} ]]; then
         __${tool}_split "\${COMP_LINE:0:COMP_POINT}" "\${2-\${COMP_WORDS[COMP_CWORD]}}"
     else
@@ -62,6 +64,12 @@ __${tool}_complete() {
     fi
     typed=\${words[\${#words[@]} - 1]}
     [[ $typed == -*=* ]] && flag=\${typed%%=*}=
+    name=\${name%%[[:space:]]*}
+    text=$(exec 2>/dev/null; alias -- "$name"; declare -f -- "$name"; [[ $name == ${tool} ]] || { alias ${tool}; declare -f ${tool}; })
+    [[ $text ]] && text+=$'\\n'$name
+    # bash-completion has removed a word such as sudo from the line.
+    [[ \${FUNCNAME[*]} == *command_offset* ]] && text=:
+    type -P -- "\${words[0]}" >/dev/null || words[0]=${tool}
     COMPREPLY=()
     while IFS= read -r line; do
         if [[ $line == :* ]]; then
@@ -78,7 +86,7 @@ __${tool}_complete() {
             [[ $quote && $line == *"$quote" ]] && line+=$quote
             COMPREPLY+=("$line")
         fi
-    done < <(COMP_QUOTES_WORDS=1 "\${words[0]}" __completeNoDesc "\${words[@]:1}" 2>/dev/null)
+    done < <(COMP_COMMAND_TEXT=$text COMP_QUOTES_WORDS=1 command "\${words[0]}" __completeNoDesc "\${words[@]:1}" 2>/dev/null)
     if ((\${#COMPREPLY[@]} == 0 && directive != 4)); then
         compopt -o default 2>/dev/null
     elif ((directive == 6)); then
@@ -92,14 +100,36 @@ complete -F __${tool}_complete ${tool}
 const zsh = (tool: string): string => `#compdef ${tool}
 (( $+functions[compdef] )) || { autoload -Uz compinit && compinit -i }
 compdef _${tool} ${tool}
+compdef -p __${tool}_behind_alias '^${tool}'
 
 # zsh completion for ${tool}
 
+# Sets "head" to the words up to the command's name, and "args" to the complete words after it, as they were typed.
+# zsh's own "words" has the aliases expanded, and lacks the variables that they set.
+__${tool}_split() {
+    args=(\${(z)\${:-$PREBUFFER\${LBUFFER%"$PREFIX"}x}})
+    args=(\${args[\${args[(I)(*[\\;\\|\\&]|[\\(\\{!]|if|then|else|while|until|do)]}+1,-2]})
+    local at=\${args[(i)(*/|\\\\|)${tool}]}
+    ((at > $#args)) && at=\${args[(i)^*=*]}
+    head=(\${args[1,at]}) args=(\${args[at+1,-1]})
+}
+
+# With an alias such as "kubectl exec POD -- ${tool}", zsh would complete the line as a line of kubectl.
+__${tool}_behind_alias() {
+    local -a head args
+    [[ $+aliases[${tool}] == 1 && $words[1] != ${tool} ]] && __${tool}_split && [[ $head == ${tool} ]] || return
+    _${tool}
+    _compskip=all
+}
+
 _${tool}() {
-    local word line directive=0 quote=\${compstate[quote]}
-    local -a before candidates described match mbegin mend
+    local word line directive=0 quote=\${compstate[quote]} text
+    local -a head args before candidates described match mbegin mend
+    __${tool}_split
+    text=$(for word in \${(u)\${=:-$head ${tool}}}; do alias -L -- $word; functions -- $word; done 2>/dev/null; print -r -- $head)
+    [[ $text == ${tool} ]] && text=
     # Removes quotes, and replaces ~/ and plain variables. Nothing on the line is run.
-    for word in "\${(@)words[1,CURRENT-1]}"; do
+    for word in $head[-1] $args; do
         if [[ $word == *[\\'\\\\]* ]]; then
             before+=("\${(Q)word}")
         else
@@ -107,6 +137,7 @@ _${tool}() {
             before+=("\${word//(#b)\\$(\\{|)([A-Za-z_][A-Za-z0-9_]#)(\\}|)/\${(P)match[2]}}")
         fi
     done
+    whence -p -- $before[1] >/dev/null || before[1]=${tool}
     word=$quote$PREFIX$quote
     word=\${(Q)word}
     while IFS= read -r line; do
@@ -115,7 +146,7 @@ _${tool}() {
         *$'\\t'*) described+=("\${\${\${line%%$'\\t'*}//\\\\/\\\\\\\\}//:/\\\\:}:\${line#*$'\\t'}") ;;
         *) candidates+=("$line") ;;
         esac
-    done < <(COMP_QUOTES_WORDS=1 "\${before[1]}" __complete "\${(@)before[2,-1]}" "$word" 2>/dev/null)
+    done < <(COMP_COMMAND_TEXT=$text COMP_QUOTES_WORDS=1 command "\${before[1]}" __complete "\${(@)before[2,-1]}" "$word" 2>/dev/null)
     # Of --flag=value, only the value is completed.
     [[ $word == -*=* ]] && compset -P 1 '*='
     if ((directive == 6)); then
@@ -140,7 +171,16 @@ const fish = (tool: string): string => `# fish completion for ${tool}
 
 function __${tool}_candidates
     set -l words (commandline -opc) (commandline -ct)
-    $words[1] __complete $words[2..-1] 2>/dev/null
+    set -lx COMP_COMMAND_TEXT
+    if status stack-trace | string match -q '*subcommand*'
+        # fish has removed a word such as sudo from the line.
+        set COMP_COMMAND_TEXT :
+    else if functions -q -- $words[1]
+        set -l body (functions -- $words[1] | string match -rv '^(#|function |end$)' | string replace -a '$argv' '"$@"')
+        set COMP_COMMAND_TEXT (string join \\n -- "$words[1]() {" $body '}' $words[1] | string collect)
+    end
+    command -q -- $words[1]; or set words[1] ${tool}
+    command $words[1] __complete $words[2..-1] 2>/dev/null
 end
 
 function __${tool}_wants_files
