@@ -1,3 +1,4 @@
+import type { StatusOptions } from '../../../offline/snapshot/index.ts';
 import { defineCommand } from '../../program/command.ts';
 import type { Context } from '../../program/context.ts';
 import { damageOf } from '../../program/offline-hints.ts';
@@ -14,22 +15,18 @@ async function run(context: Context, options: SourceOptions): Promise<void> {
   const { requireOwnDigest } = await import('../../../offline/snapshot/verify/verify.ts');
   const bar = progressBar(context.io, 'reading', formatSize);
   await withSource(context, options, async (path, signal, files) => {
-    try {
-      const status = await snapshotStatus(path, {
-        files,
-        signal,
-        onProgress: ({ doneBytes, totalBytes }) => bar.update(doneBytes, totalBytes),
-      });
-      bar.clear();
-      context.print.snapshotStatus(status);
-      await requireOwnDigest(files, path, signal).catch((error: unknown) => {
-        if (damageOf(error) === undefined) throw error;
-        const details = ['hint: it was damaged after it was written, and a restore refuses it; use another copy'];
-        throw new CliError(ExitCode.Error, messageOf(error), { details, cause: error });
-      });
-    } finally {
-      bar.clear();
-    }
+    const onProgress: StatusOptions['onProgress'] = ({ doneBytes, totalBytes }) => bar.update(doneBytes, totalBytes);
+    const [digest, status] = await Promise.allSettled([
+      requireOwnDigest(files, path, signal),
+      snapshotStatus(path, { files, signal, onProgress }),
+    ]);
+    bar.clear();
+    if (status.status === 'rejected') throw status.reason;
+    context.print.snapshotStatus(status.value);
+    if (digest.status === 'fulfilled') return;
+    if (damageOf(digest.reason) === undefined) throw digest.reason;
+    const details = ['hint: it was damaged after it was written, and a restore refuses it; use another copy'];
+    throw new CliError(ExitCode.Error, messageOf(digest.reason), { details, cause: digest.reason });
   });
 }
 

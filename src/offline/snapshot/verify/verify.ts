@@ -14,6 +14,8 @@ import type { StatusOptions } from '../read/status.ts';
 import { quoteStart } from '../quote-start.ts';
 import { laterReleaseOf, laterReleaseText } from '../../../base/etcd/releases.ts';
 
+/** A smaller file is hashed in less time than a thread needs to start. */
+const THREAD_BYTES = 32 * 1024 * 1024;
 const CHUNK_BYTES = 1024 * 1024;
 const MAX_UNCHECKED = 5;
 
@@ -103,8 +105,13 @@ const digestOf = (file: File, signal?: AbortSignal): Promise<Verification['diges
  */
 export const requireOwnDigest = (files: FileSystem, path: string, signal: AbortSignal): Promise<void> =>
   withFile(files, path, async (file) => {
-    const isDatabase = file.size() % SECTOR_BYTES === 0;
-    if (isDatabase || (await digestOf(file, signal)) === 'matches') return;
+    const size = file.size();
+    if (size % SECTOR_BYTES === 0) return;
+    if (size >= THREAD_BYTES && files === nodeFiles && hasDigest(size)) {
+      const { matchesInThread } = await import('./digest-thread.ts');
+      if (await matchesInThread(path, size - DIGEST_BYTES, signal)) return;
+    }
+    if ((await digestOf(file, signal)) === 'matches') return;
     throw new SnapshotError('digest-wrong', 'the snapshot does not end with the sha256 digest of its content');
   });
 

@@ -1,7 +1,11 @@
 import { createHash } from 'node:crypto';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { array, assert, property, uint8Array } from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { hasDigest, TrailingDigest } from '../../../../src/offline/snapshot/source/digest.ts';
+import { matchesInThread } from '../../../../src/offline/snapshot/verify/digest-thread.ts';
+import { temporaryFolder } from '../../../support/temporary-folder.ts';
 
 describe('a trailing digest', () => {
   it('TrailingDigest separates the last 32 bytes and hashes all earlier bytes, however the input is chunked', () => {
@@ -36,4 +40,16 @@ describe('a trailing digest', () => {
   ])('a file of %d bytes has a digest: %s', (size, expected) => {
     expect(hasDigest(size)).toBe(expected);
   });
+});
+
+it('a thread tells whether a file ends with its digest, and gives no match for a file that it cannot read', async () => {
+  const path = join(temporaryFolder('digest-'), 'snap.db');
+  const content = Buffer.alloc(600_000, 'pages');
+  const matches = () => matchesInThread(path, content.length, new AbortController().signal);
+  expect(await matches()).toBe(false);
+  const snapshot = Buffer.concat([content, createHash('sha256').update(content).digest()]);
+  writeFileSync(path, snapshot);
+  expect(await matches()).toBe(true);
+  writeFileSync(path, snapshot.fill(0, 599_999, 600_000));
+  expect(await matches()).toBe(false);
 });
