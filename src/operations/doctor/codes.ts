@@ -41,6 +41,7 @@ export type FindingCode =
   | 'data-outside-volumes'
   | 'data-unreadable'
   | 'definition-differs'
+  | 'defrag-copy-stale'
   | 'disk-failing'
   | 'disk-nearly-full'
   | 'disk-stalls'

@@ -1,6 +1,7 @@
 /** Reads the member's data directory, and the free space of the file systems that hold it. */
 import { lstatSync, readdirSync, readFileSync, realpathSync, type Stats, statSync } from 'node:fs';
 import { basename, dirname, join, relative } from 'node:path';
+import { staleDefragCopy } from '../../../base/etcd/stale-defrag-copy.ts';
 import { volumeOf } from '../../../base/files/volume.ts';
 import { nodeFiles } from '../../../base/files/node-files.ts';
 import { attempt, FileError, groupBy, messageOf } from '../../../base/index.ts';
@@ -86,6 +87,7 @@ export function dataDirectoryOf(
       const holder = attempt(() => lockHolderOf(paths.database, below(root, '/proc'), view.source));
       return holder && !isMember(String(holder.pid)) ? holder : undefined;
     },
+    staleDefragCopy: () => attempt(() => permitted(() => staleDefragCopy(dataDir))),
     contents: () => attempt(() => permitted(() => contentsOf(paths, root))),
     alarms: () => attempt(() => permitted(() => readStoredAlarms(nodeFiles, paths))),
     volumes: () => volumesOf(view, paths, root, () => oldCopies(paths, alsoInUse)),

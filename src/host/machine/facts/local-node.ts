@@ -112,6 +112,8 @@ export interface DataDirectory {
    * seen.
    */
   lockHolder(): { readonly pid: number; readonly name: string } | undefined;
+  /** Returns the path of the `db.tmp` that a killed defragmentation has left, if there is such a file. */
+  staleDefragCopy(): string | undefined;
   /** The file systems of the data. The list is empty if they cannot be examined. */
   volumes(): readonly Volume[];
   /** Undefined if the directory cannot be examined. */

@@ -1,5 +1,6 @@
 /** The node's data directory, and the file system that it is on. */
 import { chain, etcdctl, etcdutl, formatSize, printable, systemCommand, timeInName } from '../../../base/index.ts';
+import { dataFaultsOf } from '../../../ecosystem/upgrade/index.ts';
 import { RESTART_KUBERNETES } from '../advice/other-data.ts';
 import { rejoinHere } from '../advice/rejoin.ts';
 import { andStart } from '../advice/restart.ts';
@@ -75,6 +76,20 @@ export const dataLocked = failure('data-locked', {
         isRunning ? undefined : node.advice.start,
       ),
       values: { pid },
+    };
+  }),
+});
+
+export const defragCopyStale = failure('defrag-copy-stale', {
+  summary: 'A killed defragmentation has left a file from which this release of etcd would bring deleted keys back.',
+  node: forEach(situations, ({ node, own }) => {
+    const isAffected = own && dataFaultsOf(own.status.version).some(({ reusesStaleCopy }) => reusesStaleCopy);
+    const path = isAffected && node.data?.staleDefragCopy();
+    if (!path) return false;
+    return {
+      text: `a killed defragmentation has left ${path}, from which the next defragmentation would bring deleted keys back`,
+      fix: bare(systemCommand('rm', path)),
+      values: { path },
     };
   }),
 });

@@ -36,6 +36,7 @@ export const dataOf = (clusterId: bigint, changes: Partial<DataDirectory> = {}):
   databaseGap: () => undefined,
   clusterVersion: () => undefined,
   lockHolder: () => undefined,
+  staleDefragCopy: () => undefined,
   volumes: () => [],
   ...changes,
 });

@@ -1,6 +1,6 @@
 /** Failures of one member or of a client, which the state of the cluster or of the node shows. */
 import { spawn } from 'node:child_process';
-import { readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { copyFileSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { connect, createServer, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { expect } from 'vitest';
@@ -176,6 +176,18 @@ describeIncidents('a failure', [
     cure: async (scene, fix) => {
       expect(fix).toContain('a tool that has member/snap/db open');
       culprits.get(scene)?.();
+    },
+  },
+  {
+    cause: 'the file of a killed defragmentation',
+    code: 'defrag-copy-stale',
+    notOn: Object.fromEntries(
+      ['3.4', '3.5', '3.6', '3.7'].map((series) => [series, 'it does not use that file again']),
+    ),
+    build: async (scene) => {
+      const host = await scene.one();
+      copyFileSync(join(host.dataDir, 'member/snap/db'), join(host.dataDir, 'member/snap/db.tmp'));
+      return onNode(scene, host);
     },
   },
   {

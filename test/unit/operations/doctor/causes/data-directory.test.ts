@@ -92,6 +92,22 @@ describeCause('data-locked', {
   },
 });
 
+const staleCopy = { data: dataOf(0n, { staleDefragCopy: () => '/var/lib/etcd/member/snap/db.tmp' }) };
+const running = (version: string) => [1, 2, 3].map((id) => up(id, { version }));
+
+describeCause('defrag-copy-stale', {
+  reports: {
+    'the file of a killed defragmentation on etcd 3.3.15': [
+      servingNode(staleCopy, running('3.3.15')),
+      { ...fails('m1'), fix: 'rm /var/lib/etcd/member/snap/db.tmp' },
+    ],
+  },
+  ignores: {
+    'that file on a release that does not use it again': servingNode(staleCopy, running('3.3.19')),
+    'etcd 3.3.15 without that file': servingNode({}, running('3.3.15')),
+  },
+});
+
 function dataOn(changes: Partial<Volume>, data = dataOf(0n)): Partial<LocalNode> {
   const volume: Volume = {
     path: '/var/lib/etcd',
