@@ -170,7 +170,8 @@ export const command = defineCommand({
   usage: '[options]',
   examples: ['etcdctl alarm resolve --dry-run', 'etcdctl alarm resolve --keep=1000'],
   long: `End a NOSPACE alarm, so that etcd accepts writes again: compact the history, defragment one member after the
-other, and disarm the alarm. Steps that are not needed are left out. Watches that start at a compacted revision are cancelled.`,
+other, and disarm the alarm. Steps that are not needed are left out.
+Watches that start at a compacted revision are cancelled.`,
   flags,
   prints: () => ['line', 'report'],
   options: ({ dryRun, keep, maxUsage }, invocation) => {
