@@ -107,7 +107,7 @@ describeTogether('history and rollback', {}, (scene) => {
     writeFileSync(file, Buffer.concat([readFileSync(file).subarray(0, -32), Buffer.alloc(32)]));
     expect(await run(`rollback ask --prefix --from ${file} --yes`)).toMatchObject({
       code: 1,
-      err: expect.stringContaining('is damaged'),
+      err: expect.stringContaining('was damaged'),
     });
     writeFileSync(file, readFileSync(file).subarray(0, -32));
     expect(await run(`rollback ask --prefix --from ${file} --yes`)).toMatchObject({

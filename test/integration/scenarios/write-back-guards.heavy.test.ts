@@ -128,18 +128,7 @@ const object =
   async (kit, prefix) =>
     void (await kit.put(`${prefix}object`, JSON.stringify({ apiVersion: 'v1', kind: 'Any', metadata: {}, ...fields })));
 
-const mirrorWithoutLeases = {
-  reason: "Go's make-mirror copies keys without their leases, and deletes them when the source does",
-  warns: /copied without it/,
-};
-const importOfObjects = {
-  reason: 'an import often fills a cluster that Kubernetes does not use yet, and must not refuse a complete copy',
-  warns: /Kubernetes objects: 1\./,
-};
 const kubernetesExceptions = {
-  'export | import': importOfObjects,
-  'get | import': importOfObjects,
-  'snapshot get | import': importOfObjects,
   'make-mirror': { reason: 'a mirror copies the current state, in which Kubernetes does the same at the source' },
 };
 
@@ -151,27 +140,23 @@ const hazards: Hazard[] = [
     says: /lease is gone/,
     // The copy has the same lease, so it is gone too.
     copySays: /no key begins with/,
-    exceptions: { 'make-mirror': mirrorWithoutLeases },
+    exceptions: {
+      'make-mirror': { reason: 'the first copy got a lease of its own, which ends after the remaining TTL' },
+    },
   },
   {
     name: 'a lock whose lease is gone',
     arrange: leased(lockName, true),
     isHarmed: isBack,
     says: /locks? or (an )?election/,
-    exceptions: { 'make-mirror': mirrorWithoutLeases },
+    exceptions: {},
   },
   {
     name: 'a released lock whose lease is alive',
     arrange: leased(lockName, false),
     isHarmed: isBack,
     says: /locks? or (an )?election/,
-    exceptions: {
-      'export | import': {
-        reason: 'an export has only the TTL, so the lock is a guess; it gets a new lease, which expires',
-        warns: /block other clients for up to 600 s/,
-      },
-      'make-mirror': mirrorWithoutLeases,
-    },
+    exceptions: {},
   },
   {
     name: "another client's concurrent write",
@@ -204,7 +189,6 @@ const hazards: Hazard[] = [
     arrange: object({ metadata: { deletionTimestamp: '2024-01-15T00:00:00Z' } }),
     isHarmed: isBack,
     says: /Kubernetes would delete the restored objects again/,
-    copySays: /would change Kubernetes' objects/,
     exceptions: kubernetesExceptions,
   },
   {
@@ -215,7 +199,6 @@ const hazards: Hazard[] = [
     }),
     isHarmed: isBack,
     says: /Kubernetes could delete the data of volumes/,
-    copySays: /would change Kubernetes' objects/,
     exceptions: kubernetesExceptions,
   },
 ];

@@ -15,7 +15,7 @@ export const FLAGS_WITHOUT_ROW: Readonly<Record<string, readonly string[]>> = {
     ...of('get, snapshot get', 'manifest field-managers kubernetes-version raw'),
     ...of('history, snapshot history', 'diff keys-only managers'),
     ...of('export, get, history, watch, snapshot diff, snapshot get, snapshot history', 'decode encryption-config'),
-    ...of('doctor, put, rollback, top', 'encryption-config'),
+    ...of('cp, doctor, import, mv, put, rollback, top', 'encryption-config'),
     ...of('watch', 'only debounce'),
     ...of('doctor', 'verbose'),
     ...of('endpoint status', 'columns'),
@@ -35,10 +35,9 @@ export const FLAGS_WITHOUT_ROW: Readonly<Record<string, readonly string[]>> = {
     ...of('doctor', 'objects'),
   ],
   'decides by the content of the keys, in any state; test/integration/scenarios/write-back-guards.heavy.test.ts has the guards':
-    [
-      ...of('import, rollback', 'expired-leases include-locks'),
-      ...of('rollback', 'allow-volume-deletion allow-terminating'),
-    ],
+    [...of('import, rollback', 'expired-leases include-locks')],
+  'decides by the content of the keys, in any state; test/unit/cli/commands/edits/object-guards.test.ts has the guards':
+    of('cp, import, mv, rollback', 'allow-volume-deletion allow-terminating allow-unreadable'),
   'leaves out steps of a row, or moves a threshold': [
     ...of('alarm resolve, defrag', 'max-usage'),
     ...of('doctor', 'strict skip'),
@@ -60,7 +59,8 @@ export const FLAGS_WITHOUT_ROW: Readonly<Record<string, readonly string[]>> = {
   'concerns only local files, so no state of a cluster affects it': [
     ...of('backup', 'backup-dir backup-wal-dir data-dir timeout wal-dir with-v3'),
     ...of('import', 'flatten'),
-    ...of('rollback', 'skip-hash-check'),
+    ...of('rollback, top, snapshot browse, snapshot diff, snapshot du', 'skip-hash-check'),
+    ...of('hashkv, snapshot get, snapshot history, snapshot ls', 'skip-hash-check'),
     ...of('top', 'snapshot'),
     ...of('doctor', 'log'),
     ...of('defrag', 'data-dir'),

@@ -15,6 +15,7 @@ import type { Doubt } from './result.ts';
 type State = OfflineMember['state'];
 
 const { userEmpty, userNotFound, permissionDenied, authOldRevision, noSpace, passwordTooLong, roleEmpty } = etcdErrors;
+const { leaseNotFound, leaseExists, userExists, roleExists } = etcdErrors;
 const EMPTY_PASSWORD = 'sets an empty password, with which a user can log in only before etcd 3.5';
 const APPLIED_TWICE = 'may be in the database already, and was then applied twice to its users and roles';
 /** Such a member applies entries again when it starts, and its auth revision can differ from that of the others. */
@@ -87,8 +88,8 @@ export class Ambiguities {
 
   /** A missing lease is the usual reason for a refusal. That reason holds unless a client grants the same ID later. */
   #mayHaveSucceeded(entry: LogEntry, error: Error): boolean {
-    if (!changesData(entry) || error.message.endsWith('already exists')) return false;
-    if (!isOneOf(error, etcdErrors.leaseNotFound)) return true;
+    if (!changesData(entry) || isOneOf(error, leaseExists, userExists, roleExists)) return false;
+    if (!isOneOf(error, leaseNotFound)) return true;
     this.#lastGrants ??= lastGrantsIn(this.#log);
     return operationsOf(entry).puts.some(({ lease }) => (this.#lastGrants?.get(lease) ?? 0n) > entry.index);
   }

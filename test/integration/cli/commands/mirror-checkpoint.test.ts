@@ -1,3 +1,5 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
@@ -5,6 +7,7 @@ import { type Client, openClient } from '../../../../src/client/index.ts';
 import { defaultSettings } from '../../../../src/cli/connection/settings.ts';
 import { utf8 } from '../../../support/bytes.ts';
 import { type CliRun, runCli } from '../../../support/cli.ts';
+import { PATIENT_ENV } from '../../../support/processes/run.ts';
 import { describeEtcd } from '../../../support/servers/describe-etcd.ts';
 import { type EtcdCluster, startCluster } from '../../../support/servers/etcd-server.ts';
 import { lastingPorts } from '../../../support/servers/ports.ts';
@@ -94,13 +97,35 @@ describeEtcd('make-mirror --once and --checkpoint, on etcd', (release) => {
     // A checkpoint in the past, whose next revision is compacted.
     const past = join(directory, 'past');
     writeFileSync(past, readFileSync(file, 'utf8'));
-    await put('live/stale', 'not at the source', target);
     const { header } = await put('live/last', 'x');
     await source.kv.compact({ revision: header?.revision ?? 0n });
     void mirror(['--prefix=live/', `--checkpoint=${past}`]);
-    await until(async () => !(await pairs(target, 'live/')).includes('stale=not at the source'));
     await until(async () => (await pairs(target, 'live/')).includes('last=x'));
     expect(await pairs(target, 'live/')).toEqual(await pairs(source, 'live/'));
+  });
+
+  it('a mirror that is killed 20 times under writes converges without --resync', async () => {
+    const words = ['--prefix=busy/', `--checkpoint=${join(directory, 'killed')}`];
+    const [from = '', to = ''] = clusters.map(({ endpoints }) => endpoints.join());
+    const revisionOf = async () => (await target.kv.range({ key: utf8('busy') })).header?.revision ?? 0n;
+    const stop = new AbortController();
+    const writing = (async () => {
+      for (let n = 0; !stop.signal.aborted; n++) await (n % 3 ? put(`busy/${n % 40}`, `${n}`) : del(`busy/${n % 40}`));
+    })();
+    for (let round = 0; round < 20; round++) {
+      // Some runs are killed while they compare the keys, and the others while they follow the changes.
+      const killAt = (await revisionOf()) + BigInt(1 + 5 * round);
+      const argv = ['bin/etcdctl.js', 'make-mirror', ...words, `--endpoints=${from}`, to];
+      const child = spawn(process.execPath, argv, { env: PATIENT_ENV, stdio: ['ignore', 'ignore', 'inherit'] });
+      const ending = once(child, 'exit');
+      while (child.exitCode === null && (await revisionOf()) < killAt);
+      child.kill('SIGKILL');
+      expect(await ending).toEqual([null, 'SIGKILL']);
+    }
+    stop.abort();
+    await writing;
+    expect(await mirror([...words, '--once'])).toMatchObject({ code: 0 });
+    expect(await pairs(target, 'busy/')).toEqual(await pairs(source, 'busy/'));
   });
 
   it.each([[[]], [['--checkpoint=unreached']]])(

@@ -51,12 +51,12 @@ describe('a compaction of the source', () => {
     expect(from.client.requests('kv.range')).toContainEqual(expect.objectContaining({ keys_only: true }));
   });
 
-  it('a mirror with --once warns about a key with a lease that it finds only after a compaction', async () => {
-    const { from, run, warnings } = scene(new KeyStore(many));
+  it('a mirror with --once gives a lease to a key that it finds only after a compaction', async () => {
+    const { from, to, run } = scene(new KeyStore(many));
     const actions = [() => (from.put({ 'p/100': 'leased' }, from.grant(9n)), from.compact())];
     from.before = (_, request) => (Reflect.get(request, 'revision') > 0n ? actions.pop()?.() : undefined);
     await run(plain);
-    expect(warnings).toEqual([expect.stringMatching(/^keys with a lease, such as "p\/100", were copied without it/)]);
+    expect(to.keys()['q/100']).toMatch(/^leased@\d/);
   });
 
   it('a mirror catches up if the changes during its first copy are compacted before it watches them', async () => {
