@@ -58,6 +58,7 @@ export const lockCases: readonly Case[] = [
   {
     name: 'lock whose lease is revoked while its command runs',
     line: "etcdctl lock n -- sh -c 'etcdctl lease revoke ${ETCD_LOCK_KEY#n/} >/dev/null'",
+    stdin: '',
     covers: ['B-069'],
   },
 ];

@@ -20,7 +20,6 @@ export const putCases: readonly Case[] = [
     name: 'put of several words at an interactive shell',
     line: "bash --norc -ic 'etcdctl put foo bar ignored; exit $?'",
     terminal: true,
-    effectOnly: true,
     covers: ['B-017'],
     after: ALL,
   },

@@ -135,8 +135,8 @@ export const mended: readonly DeliberateDifference[] = [
     row: '`put k two words` at an interactive shell',
     reason: 'a person who forgets the quotes means the whole value',
     cases: ['put of several words at an interactive shell'],
-    aspects: ['exitCode', 'after'],
-    ours: { exitCode: 128, after: '' },
+    aspects: ['exitCode', 'stdout', 'after'],
+    ours: { exitCode: 128, stdout: /needs quotes/, after: /^(?!.*kvs)/ },
   },
   {
     id: 'endpoint-after-a-space',

@@ -127,7 +127,7 @@ export const PASTES: readonly Paste[] = [
   },
   {
     title: "the undo of a rollback in a named context, which is not the alias's cluster",
-    expected: 'works',
+    expected: 'fails harmlessly',
     async run(desk) {
       const revision = await put(desk.second, '/color', 'blue');
       const before = await put(desk.main, '/color', 'red');

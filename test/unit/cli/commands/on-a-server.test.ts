@@ -71,7 +71,9 @@ it('snapshot save takes a single endpoint even if its member is cut off, and oth
     expect(await at(endpoints)(`snapshot save ${file} --command-timeout=10s`)).toMatchObject({ code: 0 });
     return (await runOffline('etcdctl', ['snapshot', 'get', file, '', '--prefix', '--keys-only'])).out;
   };
-  expect(await Promise.all([keysFrom(alone), keysFrom(alone, leader)])).toEqual(['early\n\n', 'early\n\nlate\n\n']);
+  const [old, current] = ['early\n\n', 'early\n\nlate\n\n'];
+  const saved = [keysFrom(alone), keysFrom(alone, leader), keysFrom(alone, 'http://127.0.0.1:1')];
+  expect(await Promise.all(saved)).toEqual([old, current, current]);
 });
 
 it('get prints all keys of a range that is larger than the part that it holds back', async () => {
