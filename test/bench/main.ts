@@ -25,6 +25,7 @@ import { salvageBench } from './salvage.ts';
 import { rollbackBench } from './rollback.ts';
 import { standaloneBench } from './start-up.ts';
 import { unevenBench } from './uneven.ts';
+import { v2Bench } from './v2.ts';
 import { watchMemoryBench } from './watch-memory.ts';
 
 // A host that names a release to replace must not change the output of the measured programs. This folder has no such file.
@@ -44,6 +45,7 @@ const parts: Readonly<Record<string, Part>> = {
   uneven: unevenBench,
   history: historyBench,
   import: importBench,
+  v2: v2Bench,
   rollback: rollbackBench,
   offline: offlineBench,
   salvage: salvageBench,

@@ -5,6 +5,7 @@ import { PAST_COMMANDS, pastSection } from './history.ts';
 import { amount, isOurs, type Results, type Run } from './results.ts';
 import { table } from './section-text.ts';
 import { UNEVEN_COMMANDS, unevenSection } from './uneven.ts';
+import { V2_SECTIONS } from './v2.ts';
 
 interface Row {
   readonly label: string;
@@ -57,6 +58,9 @@ const ROWS: readonly Row[] = [
   { ...wholePast('history --prefix'), isOnNode: true },
   wholePast('top --by=writes'),
   { label: '`import`, 300,000 keys', section: 'etcdctl import of 300000 keys' },
+  { label: 'v2: `-o json ls -r`, 20,000 keys', section: V2_SECTIONS.ls },
+  { label: 'v2: `watch --forever`, 1,000 events', section: V2_SECTIONS.watch },
+  { label: 'v2: `exec-watch`, 1,000 events', section: V2_SECTIONS.execWatch },
   { ...SALVAGE, label: '`salvage`, 2 GiB', contender: 'ours, salvage' },
   { ...SALVAGE, label: '`salvage`, 2 GiB and a log' },
   {
