@@ -45,6 +45,14 @@ describeOnNode("the owner's day", { kind: 'kubeadm', etcd: findRelease('3.3') },
     await must('kubectl create configmap precious --from-literal=state=good');
   });
 
+  it("README's lines for kubectl show the status of the member", async () => {
+    const lines = recipe('README.md', '--fetch-certificates');
+    const steps = [{ waitFor: '[y/N]' }, { send: 'y\n' }];
+    const { code, out } = await node.run(lines.join('\n'), { user: USER, terminal: true, steps });
+    expect({ code, out }).toEqual({ code: 0, out: expect.stringMatching(/192\.0\.2\.10:2379 .* 3\.3\.\d+ /) });
+    await must('etcdctl context rm prod --yes');
+  });
+
   it('the kubectl exec alias becomes a context that reads what the alias reads', async () => {
     const alias = `alias etcdctl=${shellQuote(EXEC)}`;
     const added = await type(`${alias}\ncommand etcdctl context add prod "$(alias etcdctl)"`);
