@@ -50,7 +50,7 @@ function columnOf(name: StateName, start: StartServers, route?: Route): Column {
 
 type NamedRow = Row & { readonly name: string };
 type Prepared = NamedRow & Job;
-type Checked = Result & { readonly undoneWork: string | undefined };
+type Checked = Result & { readonly undoneWork: string | undefined; readonly mayFail: boolean | undefined };
 
 const lineOf = ({ name, args = '' }: Prepared, { timeoutMs, directory }: World): string =>
   `${name.replace('TIMEOUT', `${timeoutMs}ms`).replaceAll('HOME', directory)} ${args}`.trimEnd();
@@ -134,7 +134,7 @@ async function runJob(world: World, job: Prepared, state: Column, step: number):
       for (const { password } of [ROOT, APP_USER]) expect(text).not.toContain(password);
       expect(result.err, 'a crash').not.toMatch(/TypeError|Cannot read prop|is not a function|\n {4}at .*:\d+:\d+/);
       await job.safety?.(outcome);
-      checked.push({ ...result, undoneWork: job.undoneWork?.(outcome) });
+      checked.push({ ...result, mayFail: job.mayFail, undoneWork: job.undoneWork?.(outcome) });
       if (claimsSuccess(job, result)) await job.goal(outcome);
       else if (result.code !== 130) expect(text, 'a failure names its cause').not.toBe('');
       if (isUndone && result.code === 0) await checkUndo(world, env, outcome, line.includes('--save-first'));
@@ -172,7 +172,7 @@ async function checkAlarms(row: NamedRow, state: Column, first: Checked[]): Prom
   const mustSucceed = (row.succeedsIn ?? name) === name && !row.needs.some((need) => lacks.includes(need));
   const hasQuorum = !row.isOffline && !lacks.includes('quorum') && !lacks.includes('solitude');
   const falseAlarm = (results: Checked[]): string | undefined => {
-    if (mustSucceed && !results.some((result) => claimsSuccess(row, result))) return 'has to succeed';
+    if (mustSucceed && !results.some((result) => result.mayFail || claimsSuccess(row, result))) return 'has to succeed';
     if (hasQuorum && results.some(({ out, err }) => DENIES_QUORUM.test(out + err))) return 'denies the quorum';
     return results.find(({ undoneWork }) => undoneWork !== undefined)?.undoneWork;
   };

@@ -14,6 +14,8 @@ export interface Outcome extends Result {
 export interface Job {
   /** The arguments after the row's name. */
   readonly args?: string;
+  /** Set if the command cannot succeed on these servers, whatever their state. */
+  readonly mayFail?: boolean;
   /** Runs when the cluster is in its state, just before the command. */
   readonly beforeRun?: () => unknown;
   /** Asserts that the command did what exit code 0 claims. */

@@ -5,7 +5,7 @@ import type { Found } from './ranking.ts';
 
 /**
  * A member of etcd 3.3 applies no write while it hashes, and the smallest keys take longest. With such keys, writes to
- * etcd 3.3.15 on two cores waited up to 223 ms at this size, and up to 414 ms at 24 MB.
+ * etcd 3.3.15 on two cores waited up to 226 ms at this size, and up to 301 ms at 20 MB.
  */
 const MAX_BYTES = 16_000_000;
 

@@ -82,7 +82,7 @@ async function versionsAt({ gatewayUrl }: Server): Promise<{ server: string; clu
 }
 
 /**
- * Checks an upgrade to the newest release in use, or from 3.3 to 3.4, because later steps need a node's files. A new or
+ * Checks an upgrade to the newest release in use, or from 3.3 to 3.4. A step passes only with a node's files. A new or
  * restored cluster, or a learner that replays the log, reports the cluster version 3.0 for some seconds, and the check
  * does not succeed during that time.
  */
@@ -97,7 +97,8 @@ function upgradeCheck(): Row {
         releases = versions.map(({ server }) => server).sort();
         return versions.every(({ cluster }) => cluster === releases[0]);
       });
-      return { ...(await row.prepare(world)), args: [...releases, '3.4'].sort().at(-1)! };
+      const target = [...releases, '3.4'].sort().at(-1)!;
+      return { ...(await row.prepare(world)), args: target, mayFail: releases[0] !== target };
     },
   };
 }

@@ -16,7 +16,8 @@ const QUICK = '--skip=disk,load,network';
 async function check(scene: Scene, args: readonly string[]) {
   const { exitCode, output } = await scene.doctor(QUICK, '--upgrade-to=3.4', ...args);
   const { upgrade }: { upgrade: UpgradeReport } = JSON.parse(output.slice(0, output.lastIndexOf('}') + 1));
-  const found = upgrade.obstacles.filter(({ level }) => level !== 'skipped');
+  // The members' settings cannot be read from outside, so the exit code is never 0.
+  const found = upgrade.obstacles.filter(({ code }) => code !== 'not-checked');
   return {
     exitCode,
     found: [...new Set(found.map(({ level, code }) => `${level} ${code}`))],
@@ -79,7 +80,7 @@ else
       );
       expect((await scene.doctor(QUICK, ...args)).exitCode).toBe(0);
       await issue({});
-      expect((await check(scene, args)).exitCode).toBe(0);
+      expect((await check(scene, args)).found).toEqual([]);
       await upgradeAll(scene, hosts);
     });
 
@@ -97,12 +98,11 @@ else
         'key-file': file('server.key'),
         'trusted-ca-file': file('ca.crt'),
       });
-      const { exitCode, fix } = await eventually(async () => {
+      const { fix } = await eventually(async () => {
         const checked = await check(scene, [endpointsOf(host)]);
         expect(checked.found).toEqual(['warn certificates-required']);
         return checked;
       });
-      expect(exitCode).toBe(0);
       const [, flag = ''] = /or remove --([\w-]+)/.exec(fix) ?? [];
       host.flags = { ...host.flags, [flag]: undefined };
       await upgradeAll(scene, [host]);

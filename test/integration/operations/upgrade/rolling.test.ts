@@ -53,8 +53,8 @@ describe.skipIf(!e33 || !e34 || !e35)('a rolling upgrade from 3.3', TIMEOUT, () 
   it('doctor lists the upgrade steps, and finds the flag with which etcd 3.4 would not start', async () => {
     const checked = await cluster.doctor('3.7');
     expect(checked.upgrade.steps.map(({ to }) => to)).toEqual(['3.4', '3.5', '3.6', '3.7']);
-    expect(checked.summary).toBe('1, fail removed-setting, warn v2-off-by-default');
-    expect((await cluster.inspect(m1, '3.4')).summary).toBe(checked.summary);
+    expect(checked.summary).toBe('1, fail removed-setting, unknown not-checked, warn v2-off-by-default');
+    expect((await cluster.inspect(m1, '3.4')).summary).toBe('1, fail removed-setting, warn v2-off-by-default');
     expect(await cluster.crash(m1, e34)).toContain('not defined: -ca-file');
 
     cluster.editFlags(checked);
@@ -71,7 +71,7 @@ describe.skipIf(!e33 || !e34 || !e35)('a rolling upgrade from 3.3', TIMEOUT, () 
     const { out } = await cluster.etcdctl('doctor --skip=disk,network --upgrade-to=3.5');
     expect(out).toMatch(/\nthe step to 3\.4 is not finished\n$/);
     const [command = ''] = printedCommands(checked.fix('cluster-version'));
-    expect((await runPrinted(`${command} --skip=disk,network`)).out).toContain('no obstacle to the step to 3.4');
+    expect((await runPrinted(`${command} --skip=disk,network`)).out).toContain('unknown whether the step to 3.4');
     await cluster.roll([m2, m3], e34);
     await cluster.reaches('3.4');
     expect((await cluster.doctor('3.4')).upgrade.verdict).toBe('done');
@@ -98,8 +98,8 @@ describe.skipIf(!e33 || !e34 || !e35)('a rolling upgrade from 3.3', TIMEOUT, () 
     const timeout = '--dial-timeout=30s';
     cluster.login = ['--user=root:secret', timeout];
     const checked = await cluster.doctor('3.5');
-    expect(checked.summary).toBe('1, fail auth-enabled');
-    expect((await cluster.inspect(m1, '3.5')).summary).toBe(checked.summary);
+    expect(checked.summary).toBe('1, fail auth-enabled, unknown not-checked');
+    expect((await cluster.inspect(m1, '3.5')).summary).toBe('1, fail auth-enabled');
 
     await cluster.roll([m1], e35);
     await cluster.must('user add app:password', m1);
@@ -113,7 +113,8 @@ describe.skipIf(!e33 || !e34 || !e35)('a rolling upgrade from 3.3', TIMEOUT, () 
     const env = { ETCDCTL_PASSWORD: 'secret' };
     expect(await runPrinted(`${command} ${timeout}`, { env })).toMatchObject({ code: 0 });
     cluster.login = [];
-    expect((await cluster.doctor('3.5')).summary).toBe('0');
+    expect((await cluster.doctor('3.5')).summary).toBe('1, unknown not-checked');
+    expect((await cluster.doctorOnNode(m2, '3.5')).summary).toBe('0');
     await cluster.roll([m2, m3], e35);
     await cluster.reaches('3.5');
     expect(await cluster.must('get app/key --print-value-only')).toBe('kept\n');
