@@ -71,7 +71,7 @@ function suite(folder: string, minor: number, release: EtcdRelease): void {
     checkNamespaceComesBack({ minor, etcdctl: 'etcdctl', run, finishJob: FINISH_JOB }, source),
   );
 
-  it('objects of retired kinds and versions come back unchanged with the flag that the error names', async () => {
+  it('objects of retired kinds and versions come back unchanged on the release that stored them', async () => {
     const list = JSON.stringify({ apiVersion: 'v1', kind: 'List', items: RETIRED });
     const contents = async () =>
       JSON.parse(await plane.kubectl('get -o json -f -', list)).items.map((item: object) => ({
@@ -85,10 +85,8 @@ function suite(folder: string, minor: number, release: EtcdRelease): void {
     await plane.kubectl('delete -f -', list);
 
     const read = `etcdutl snapshot get retired.db olds.example.test --kind=${RETIRED.map(({ kind }) => kind).join()} --manifest`;
-    const refused = await run(read);
-    expect(refused).toMatchObject({ code: 1, out: '' });
-    const flag = /--kubernetes-version=\S+/.exec(refused.err)?.[0];
-    expect(await run(`set -o pipefail; ${read} ${flag} | kubectl create -f -`)).toMatchObject({ code: 0, err: '' });
+    expect(await run(`${read} --kubernetes-version=1.34`)).toMatchObject({ code: 1, out: '' });
+    expect(await run(`set -o pipefail; ${read} | kubectl create -f -`)).toMatchObject({ code: 0, err: '' });
     expect(await eventually(contents)).toEqual(before);
   });
 }
