@@ -60,7 +60,8 @@ async function runV3(
       isGo && io.replaces !== undefined && tool.name === 'etcdctl'
         ? (await import('./program/imitation.ts')).withImitation(io, nameOf(command.path), chosen)
         : { io, parsed: chosen };
-    exitCode = await runSelected({ io: line.io, notices, openClient }, command, line.parsed);
+    const isQuiet = parsed.values['quiet'] === true && parsed.values['help'] !== true;
+    exitCode = await (isQuiet ? runQuiet : runSelected)({ io: line.io, notices, openClient }, command, line.parsed);
   });
   try {
     if ((argv[0] === '__complete' || argv[0] === '__completeNoDesc') && argv.length > 1)
@@ -96,6 +97,21 @@ async function reportFailure(io: Io, error: unknown, command: TreeCommand, argv:
   return exitCode;
 }
 
+async function runQuiet(run: Run, command: TreeCommand, parsed: Parsed): Promise<number> {
+  const { path, definition } = command;
+  const format = askedFormat(run.io, path, parsed) || 'simple';
+  const hasData =
+    format !== 'simple' ||
+    definition?.writesFileToStdout?.(await definition.options(parsed.values, parsed.invocation)) === true;
+  const { runQuietly } = await import('./program/quiet.ts');
+  return runQuietly(run, hasData, (quiet) => runSelected(quiet, command, parsed));
+}
+
+function askedFormat({ env }: Io, path: readonly CommandNode[], { values, invocation }: Parsed): unknown {
+  const isVariable = !invocation.given.has('writeOut') && path[0]?.readsVariables === true;
+  return isVariable ? env[variableName('writeOut')] : values['writeOut'];
+}
+
 /** Runs a leaf command. A parent command prints its help, or fails if it was given an unknown subcommand. */
 async function runSelected(run: Run, command: TreeCommand, parsed: Parsed): Promise<number> {
   const { path, definition, node } = command;
@@ -121,13 +137,10 @@ async function runSelected(run: Run, command: TreeCommand, parsed: Parsed): Prom
 
 async function runLeaf(run: Run, path: readonly CommandNode[], command: AnyCommand, parsed: Parsed): Promise<number> {
   const { io } = run;
-  const { values, invocation } = parsed;
-  const isVariable = !invocation.given.has('writeOut') && path[0]?.readsVariables === true;
-  const format = isVariable ? io.env[variableName('writeOut')] : values['writeOut'];
-  if (format !== METRICS_FORMAT) return runCommand(run, path, command, parsed);
+  if (askedFormat(io, path, parsed) !== METRICS_FORMAT) return runCommand(run, path, command, parsed);
   const { runForMetrics, runWithoutMetrics } = await import('./program/metrics-run.ts');
   if (command.metrics === undefined) return runWithoutMetrics(path, () => runCommand(run, path, command, parsed));
-  const spec = command.metrics({ env: io.env, typed: typedFlags(parsed), args: invocation.args });
+  const spec = command.metrics({ env: io.env, typed: typedFlags(parsed), args: parsed.invocation.args });
   return runForMetrics(io, spec, (metricsPrinter) => runCommand({ ...run, metricsPrinter }, path, command, parsed));
 }
 

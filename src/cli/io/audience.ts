@@ -4,7 +4,9 @@
  */
 import type { Io, Output } from './io.ts';
 
-export type Audience = Pick<Io, 'stderr' | 'isShellJob' | 'isGoCommandLine'> & { readonly stdout?: Output | undefined };
+export type Audience = Pick<Io, 'stderr' | 'isShellJob' | 'isGoCommandLine' | 'endQuiet'> & {
+  readonly stdout?: Output | undefined;
+};
 
 /** Whether an interactive shell has started the command, and shows its stderr. Any hint may then be added. */
 export const isPersonAtShell = (io: Audience): boolean => io.stderr.isTty && io.isShellJob?.() === true;

@@ -120,6 +120,8 @@ interface ProcessIo {
   interrupts(scope?: 'until-output'): AbortSignal;
   /** Called before a command runs. Until then, stdout counts as the result of a short command. */
   useOutput?(use: OutputUse): Promise<void>;
+  /** Only set with `--quiet`. Prints what was held back, and all later output. A warning on stderr does that by itself. */
+  endQuiet?(): void;
   /** Runs a program that inherits stdout and stderr. It inherits stdin only if `options.stdin` says so. */
   runChild(command: readonly string[], options: ChildOptions): Promise<ChildExit>;
   /** True if an interactive shell started the process. False for a script, `ssh -t` or `kubectl exec`. */

@@ -21,7 +21,7 @@ const silent: StatusLine = { show: () => {}, clear: () => {} };
 
 export function statusLine(io: Audience): StatusLine {
   const { stderr } = io;
-  if (!isScreen(stderr) || !showsRemarks(io)) return silent;
+  if (!isScreen(stderr) || !showsRemarks(io) || io.endQuiet !== undefined) return silent;
   let latest = '';
   let isShown = false;
   let pause: NodeJS.Timeout | undefined;

@@ -21,6 +21,7 @@ import {
   upgradeWithoutAnswer,
 } from '../../../operations/doctor/index.ts';
 import { clusterAccess } from '../../command-parts/cluster-access.ts';
+import { quietFlag } from '../../command-parts/quiet-flag.ts';
 import { defineCommand, type Invocation } from '../../program/command.ts';
 import type { Context } from '../../program/context.ts';
 import { badArgs, badFeature, CliError } from '../../errors/errors.ts';
@@ -59,6 +60,7 @@ const flags = {
   }),
   verbose: bool(false, 'on a terminal, print all evidence, and each finding in full with its own fix'),
   upgradeTo: upgradeToFlag,
+  ...quietFlag,
 } as const;
 
 type Options = DoctorOptions & {
@@ -109,6 +111,10 @@ function show(
     showsAll: options.showsAll,
     listsCertificates: options.showsAll || options.checks?.join() === 'certificates',
   });
+  // The report's own warnings go to stdout, and so do all others on a terminal.
+  const hasWarning = report.findings.some(({ level, isAdvice }) => level === 'warn' && !isAdvice);
+  if (hasWarning || (isOnScreen(context) && screen.refusal) || notices.some((line) => line.startsWith('Warning: ')))
+    context.io.endQuiet?.();
   context.print.report(extend(own));
   if (isOnScreen(context)) return;
   const evidence = format === 'simple' && (!report.isOk || options.showsAll) ? own.evidence() : [];
@@ -187,6 +193,7 @@ async function run(context: Context, options: Options): Promise<number> {
   if (failure) return reportFailure(context, diagnosed, options, failure);
   const request = await upgradeRequestOf(context, options);
   const { report, upgrade } = request ? await checkUpgrade(deps, facts, diagnosed, request) : { report: diagnosed };
+  if (upgrade?.obstacles.some(({ level }) => level === 'warn')) context.io.endQuiet?.();
   const clientNeeds = showsClientNeeds(context, options, report)
     ? await readClientNeeds(deps, facts, client.user !== undefined || client.jwt !== undefined).catch(() => undefined)
     : undefined;

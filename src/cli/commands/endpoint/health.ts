@@ -3,6 +3,7 @@ import { type Client, ClientError, hasReason } from '../../../client/index.ts';
 import { createInspector, type MemberDirectory, votersOf } from '../../../operations/cluster/index.ts';
 import type { ClusterAccess } from '../../../operations/index.ts';
 import { clusterAccess } from '../../command-parts/cluster-access.ts';
+import { quietFlag } from '../../command-parts/quiet-flag.ts';
 import { defineCommand } from '../../program/command.ts';
 import type { ConfigChanges, Context } from '../../program/context.ts';
 import { CliError } from '../../errors/errors.ts';
@@ -24,6 +25,7 @@ const flags = {
     false,
     'show the cause in the exit code: 10 unreachable, 11 certificate, 12 authentication, 13 no leader, 14 alarm, 1 several or other',
   ),
+  ...quietFlag,
 } as const;
 
 interface Options {

@@ -1,6 +1,7 @@
 import { nodeFiles } from '../../../base/files/node-files.ts';
 import { etcdutl, type FileSystem, formatSize, isError, printable } from '../../../base/index.ts';
 import type { Verification } from '../../../offline/snapshot/index.ts';
+import { quietFlag } from '../../command-parts/quiet-flag.ts';
 import { METRICS_FORMAT } from '../../printers/printer.ts';
 import { factTable, fieldOf, type Report } from '../../printers/report.ts';
 import { jsonObject } from '../../printers/shapes/struct.ts';
@@ -181,6 +182,7 @@ With -w prometheus, it prints metrics for node_exporter's textfile collector, al
     acceptEncrypted: bool(false, 'count encrypted files as backups, and check only their age'),
     strict: bool(false, 'check the paths as backups, and fail on warnings too'),
     ...lockFlags,
+    ...quietFlag,
   },
   offline: true,
   prints: () => ['report', 'fields'],

@@ -96,6 +96,12 @@ describe('doctor', () => {
     );
   });
 
+  it.each([false, true])('doctor --quiet prints its report if it has a warning (terminal: %s)', async (tty) => {
+    const warned = await doctor({}, ['--only=disk,quota', '--quiet'], { tty });
+    expect(warned).toMatchObject({ code: 0, out: expect.stringContaining('WARN') });
+    expect(await doctor({}, ['--only=quota', '--quiet'], { tty })).toMatchObject({ code: 0, out: '', err: '' });
+  });
+
   it('doctor exits with 1 for a failure, and with --strict also for a warning', async () => {
     expect((await doctor({ status: { ...status, dbSize: 99n } }, ['--only=quota'])).code).toBe(1);
     expect((await doctor({}, ['--only=disk', '--strict'])).code).toBe(1);

@@ -22,6 +22,7 @@ it.each([
   [`--context=prod --endpoints=${OTHER} --endpoints=${OWN}`, {}, undefined],
   [`--context=prod --only-endpoints=${OTHER}`, {}, OTHER],
   ['--context=prod', { ETCDCTL_ONLY_ENDPOINTS: OTHER }, undefined],
+  ['', { ETCDCTL_CONTEXT: 'prod', ETCDCTL_ENDPOINTS: OTHER }, undefined],
   ['', { ETCDCTL_API: '2', ETCDCTL_PEERS: OTHER }, undefined],
 ])('Tab after "%s" with %j is admitted like the command, and asks %s', async (flags, env, endpoints) => {
   expect(await askedBy(flags, env)).toBe(endpoints);
