@@ -56,13 +56,18 @@ export async function wronglyListed(facts: Facts, groups: readonly ClusterGroup[
   return (await Promise.all(checked)).flat();
 }
 
-/** Finds the entries that a cluster still has for members which now run in another of the clusters. */
+/**
+ * Finds the entries that a cluster still has for members which now run in another of the clusters. Only an address proves
+ * that, because two clusters often have members with the same names.
+ */
 export const listedByOthers = (groups: readonly ClusterGroup[]) =>
   groups.flatMap((group) => {
     const own = group.map(({ status }) => status.header?.member_id);
     const elsewhere = groups.flatMap((each) => (each === group ? [] : each.flatMap((view) => ownEntry(view) ?? [])));
-    const isElsewhere = ({ name, peerURLs }: Member): boolean =>
-      elsewhere.some((each) => each.name === name || haveSameItems(each.peerURLs, peerURLs));
+    const theirUrls = elsewhere.flatMap(({ clientURLs }) => clientURLs).filter((url) => !isLocalhost(url));
+    const isElsewhere = ({ clientURLs, peerURLs }: Member): boolean =>
+      clientURLs.some((url) => theirUrls.includes(url)) ||
+      elsewhere.some((each) => haveSameItems(each.peerURLs, peerURLs));
     const members = group[0].members ?? [];
     return members.flatMap((member) => (!own.includes(member.ID) && isElsewhere(member) ? { group, member } : []));
   });

@@ -116,7 +116,7 @@ export const layouts: Readonly<Record<string, Layout>> = {
       'advertise-client-urls': `https://${first.lo}:2379`,
     }),
     connect: onNode('https'),
-    skips: ['out-of-reach'],
+    skips: ['not-compared', 'out-of-reach'],
   },
   Talos: {
     tls: 'shared',
@@ -151,7 +151,7 @@ export const layouts: Readonly<Record<string, Layout>> = {
   'one tunnel to a follower': {
     flags: remote,
     connect: (cluster, [follower = 0]) => behind(cluster, byConnection, [cluster.urls[follower]!]),
-    skips: ['out-of-reach'],
+    skips: ['not-compared', 'out-of-reach'],
     waitsForTimeout: true,
     fault: 'pause',
   },

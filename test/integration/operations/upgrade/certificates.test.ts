@@ -80,7 +80,7 @@ else
       );
       expect((await scene.doctor(QUICK, ...args)).exitCode).toBe(0);
       await issue({});
-      expect((await check(scene, args)).found).toEqual([]);
+      expect((await check(scene, args)).found).not.toContainEqual(expect.stringMatching(/^fail/));
       await upgradeAll(scene, hosts);
     });
 

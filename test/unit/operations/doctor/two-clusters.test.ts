@@ -64,6 +64,13 @@ it('a member that the kept cluster still lists is replaced, and not added', asyn
   expect(await fixOf(stillListed())).toMatch(/If you keep \S+10\.0\.0\.2:2379, which lists m1, .*member replace 1 /);
 });
 
+it('a member of the kept cluster is not replaced because another cluster has a member with its name', async () => {
+  const namesake = { ...viewOf(4), members: [{ ...memberOf(4), name: 'm1' }] };
+  const fix = await fixOf(grouped([namesake], [{ ...viewOf(2), members: three }])());
+  expect(fix).toContain('member add');
+  expect(fix).not.toContain('member replace');
+});
+
 const screenOf = async (facts: Facts): Promise<string> =>
   smallScreen(await diagnose(facts, { checks: ['members'] }, 0));
 
