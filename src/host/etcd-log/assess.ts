@@ -17,8 +17,6 @@ export interface Assessment {
   readonly hasServed: boolean;
   /** The recent warnings and errors of the last run that no rule knows. */
   readonly notUnderstood: readonly UnknownLine[];
-  /** Recent symptoms that stay below their thresholds. */
-  readonly minor: readonly LogEvent[];
   /** The stalls, alarms, faults and rejections of all runs, whether they are over or not. */
   readonly incidents: readonly LogEvent[];
 }
@@ -59,7 +57,6 @@ export function assess({ runs }: MemberLog, nowMs?: number, clockMs: number = no
     unjoined: unjoinedIn(runs),
     hasServed: last.wasReady || (!last.hasStart && last.endsWithAnswer && problems.length === 0),
     notUnderstood: last.unknownLines.filter((line) => !(msBetween(line, last.last) > UNKNOWN_RECENT_MS)),
-    minor: current.filter((event) => !matters(event)),
     incidents: mergedEvents(runs.flatMap(({ incidents }) => incidents)),
   };
 }

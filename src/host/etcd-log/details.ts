@@ -50,7 +50,6 @@ export function detailsOf(entry: Entry): Details {
     caller: callerOf(entry),
     address: /(?:(?:listen|dial) tcp[46]? |https?:\/\/)([\w.[\]:-]+:\d+)/.exec(entry.text)?.[1],
     listener: /^rejected connection on (client|peer) /.exec(entry.text)?.[1],
-    path: find(entry, ['path', 'dir'], /(?:^|[\s"(])(\/[\w.@-]+\/[\w./@-]*\w)/),
     setting: flag === undefined ? find(entry, ['environment-variable'], /\b(ETCD_[A-Z\d_]+)/) : `--${flag}`,
     release: find(
       entry,

@@ -210,7 +210,6 @@ export interface Details {
   readonly address?: string;
   /** `client` or `peer`: the kind of port at which a connection was rejected. Older releases do not say it. */
   readonly listener?: string;
-  readonly path?: string;
   /** A flag with its dashes, or a variable. */
   readonly setting?: string;
   /** The minor release of the data or the cluster, such as `3.5`, in a line that refuses a downgrade. */

@@ -15,6 +15,7 @@ export {
   isComplete,
   isOn,
   isSet,
+  LISTEN_FLAGS,
   listOf,
   type MemberSetting,
   type MemberSettings,

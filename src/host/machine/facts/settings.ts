@@ -71,6 +71,8 @@ export function folderDoubt(settings: Written): string | undefined {
   return open && `the value of ${open.name} in ${open.file} is known only when etcd starts`;
 }
 
+export const LISTEN_FLAGS = ['peer', 'client', 'client-http', 'metrics'].map((use) => `listen-${use}-urls`);
+
 export const isOn = (settings: MemberSettings, flag: string): boolean =>
   /^(1|t|true|yes|on)$/i.test(valueOf(settings, flag) ?? '');
 

@@ -2,6 +2,7 @@
 import { join } from 'node:path';
 import { isLoopback, isWildcard } from '../../../base/etcd/member-urls.ts';
 import type { Redirects } from '../../../client/index.ts';
+import { LISTEN_FLAGS } from '../facts/index.ts';
 import { below, linkTarget } from '../files/node-root.ts';
 import { addressesOf, isNeighbour } from '../files/proc.ts';
 import type { Candidate, Place } from '../supervisors/supervisor.ts';
@@ -45,8 +46,6 @@ const keyOf = ({ host, port }: Place): string => `${host}:${port}`;
 
 const onLoopback = (port: string): Place[] =>
   ['127.0.0.1', '::1', 'localhost', '0.0.0.0', '::'].map((host) => ({ host, port }));
-
-const LISTEN_FLAGS = ['listen-client-urls', 'listen-peer-urls', 'listen-metrics-urls', 'listen-client-http-urls'];
 
 /** An address counts only if the node has a direct route to it. Elsewhere, it may belong to another machine. */
 function reachOfProcess(process: string, root: string): Reach {

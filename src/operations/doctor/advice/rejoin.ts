@@ -156,12 +156,12 @@ export function rejoinThere(
   return phrase`${clear}. Then ${joinStep(way)}`;
 }
 
-const missingVoters = ({ members, answering }: OtherCluster, except?: Member): Member[] =>
+const silentVoters = ({ members, answering }: OtherCluster, except?: Member): Member[] =>
   members.filter((member) => !member.isLearner && member !== except && !answering.includes(member));
 
 /** The fix for a member that needs a change of a member list which has no quorum. */
 export const awaitQuorum = (other: OtherCluster, entry?: Member): Fix =>
-  regainQuorum(other.members, missingVoters(other, entry));
+  regainQuorum(other.members, silentVoters(other, entry));
 
 /**
  * Returns the steps without which another cluster refuses a new member, or loses its quorum by accepting it.
@@ -179,7 +179,7 @@ export function stepsBeforeAdding(other: OtherCluster, ownUrls: readonly string[
       ? phrase`correct the peer URL of ${printableName(member)}, which a new member could not reach, with ${inline(update)}`
       : [];
   });
-  const absences = missingVoters(other, entry).map(
+  const absences = silentVoters(other, entry).map(
     (member) =>
       phrase`start ${printableName(member)}, because no member should be added while a voter is missing${fallback(phrase`, or remove it with ${inline(removeCommand(member, endpoints))} if it is gone for good`)}`,
   );
@@ -198,16 +198,11 @@ export function startJoining(
 ): Fix {
   const { settings, advice } = node;
   const ownUrls = entry?.peerURLs ?? listOf(settings, 'initial-advertise-peer-urls');
-  const hidden = hiddenFrom(
-    ownUrls,
-    members.filter((member) => member !== entry),
-  );
+  const others = members.filter((member) => member !== entry);
+  const hidden = hiddenFrom(ownUrls, others);
   if (hidden !== undefined)
     return phrase`it cannot join while the member list has ${printableName(hidden)} at localhost. On that member's host, run: ${bare(etcdctlAt({})`doctor --local`)}`;
-  const wanted = [
-    ...entriesOf(members.filter((member) => member !== entry)),
-    ...ownUrls.map((url) => `${valueOf(settings, 'name') ?? 'NAME'}=${url}`),
-  ];
+  const wanted = [...entriesOf(others), ...ownUrls.map((url) => `${valueOf(settings, 'name') ?? 'NAME'}=${url}`)];
   const given = initialCluster(settings).map((each) => `${each.name}=${each.url}`);
   const changes = {
     ...(!haveSameItems(given, wanted) && { 'initial-cluster': wanted.join(',') }),

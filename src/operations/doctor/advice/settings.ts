@@ -7,6 +7,7 @@ import {
   isComplete,
   isOn,
   isSet,
+  LISTEN_FLAGS,
   listOf,
   type LocalNode,
   type SettingMistake,
@@ -15,7 +16,6 @@ import {
 } from '../../../host/machine/facts/index.ts';
 import type { Detection } from '../cause.ts';
 import { type Fix, inline, phrase, withPlaceholder } from '../fix.ts';
-import { LISTEN_FLAGS } from '../evidence/node/ports.ts';
 import { IMITATED_SERIES } from '../../../base/etcd/releases.ts';
 
 export interface Refusal extends Pick<Detection, 'predicts' | 'faults'> {

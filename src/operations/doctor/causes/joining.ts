@@ -181,10 +181,7 @@ export const initialClusterDiffers = failure('initial-cluster-differs', {
 });
 
 /** The peer ports do not show whether the members have data, because a restore also forgets who has served. */
-function neverFormed(
-  found: SilentCondition & { readonly kind: 'never-formed' | 'ids-differ' },
-  { node }: Facts,
-): Detection {
+function neverFormed(found: SilentCondition & { readonly kind: 'never-formed' }, { node }: Facts): Detection {
   const { cluster, peer, theirs } = found;
   const ids = `the cluster has never formed: it has the cluster ID ${formatId(cluster.clusterId)}, and ${memberName(peer)} has ${formatId(theirs.clusterId)}, and etcd logs "cluster ID mismatch"`;
   const stored = node?.data?.read();

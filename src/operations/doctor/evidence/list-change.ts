@@ -1,6 +1,7 @@
 /** The preconditions for a change of a member list: a quorum, the right endpoints, and peer URLs that work. */
 import type { Member } from '../../../protocol/wire/index.ts';
 import { type ClusterGroup, clusterIdOf, type EndpointView } from '../../cluster/index.ts';
+import { flatMapAsync } from '../lists.ts';
 import { derived, type Facts, hasQuorumIn } from './facts.ts';
 import { hasStarted } from './node/identity.ts';
 import { askPeerUrls } from './peers.ts';
@@ -44,7 +45,7 @@ export async function wronglyListed(facts: Facts, groups: readonly ClusterGroup[
       return member === undefined ? [] : { group, view, member };
     }),
   );
-  const checked = all.map(async (each) => {
+  return flatMapAsync(all, async (each) => {
     const { group, view, member } = each;
     const urls = member.peerURLs;
     if (urls.every(isLocalhost) && !isLocalhost(view.endpoint)) return [each];
@@ -53,7 +54,6 @@ export async function wronglyListed(facts: Facts, groups: readonly ClusterGroup[
     const answer = await askPeerUrls(facts, urls);
     return answer.kind === 'closed' || (answer.kind === 'etcd' && answer.clusterId !== clusterIdOf(view)) ? [each] : [];
   });
-  return (await Promise.all(checked)).flat();
 }
 
 /**

@@ -4,7 +4,7 @@ import { ClientError } from '../../../client/index.ts';
 import type { PeerCluster } from '../../../client/inspect/index.ts';
 import type { Member } from '../../../protocol/wire/index.ts';
 import { isDenied, isFromLearner, majorityOf } from '../../cluster/index.ts';
-import { filterAsync } from '../lists.ts';
+import { filterAsync, flatMapAsync } from '../lists.ts';
 import { derived, type Facts } from './facts.ts';
 import { isUnanswered } from './metrics.ts';
 import { hasStarted } from './node/identity.ts';
@@ -60,10 +60,9 @@ export const silentConditions = derived(async (facts): Promise<SilentCondition[]
   if (running.length > 0) return Promise.all(running.map((each) => classify(facts, each, gauges)));
   const leaderless = [...gauges].filter(([, hasLeader]) => !hasLeader);
   if (leaderless.length > 0) return leaderless.map(([name]) => ({ kind: 'metrics-show-no-leader', subject: { name } }));
-  const locked = ports.map(async ({ kind, endpoint }) =>
-    kind === 'locked' && (await facts.peer(endpoint)).kind === 'hangs' ? { kind, subject: { name: endpoint } } : [],
+  return flatMapAsync(ports, async ({ kind, endpoint }) =>
+    kind === 'locked' && (await facts.peer(endpoint)).kind === 'hangs' ? [{ kind, subject: { name: endpoint } }] : [],
   );
-  return (await Promise.all(locked)).flat();
 });
 
 async function classify(facts: Facts, found: Running, gauges: ReadonlyMap<string, boolean>): Promise<SilentCondition> {

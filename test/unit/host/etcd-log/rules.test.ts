@@ -88,7 +88,8 @@ describe('the rules, on logs that real etcd wrote', () => {
     '$name is found in the log of $release',
     async ({ release, log, rule }) => {
       const member = await onlyMember(log);
-      const minor = assess(member).minor.map((event) => event.rule);
+      const logged = assess(member).last.events.map((event) => event.rule);
+      const minor = logged.filter((each) => !rulesOf(member).includes(each));
       const found = BELOW_THRESHOLD.includes(`${release} ${rule}`) ? minor : rulesOf(member);
       expect(found).toContain(ONLY_ALARM.includes(`${release} ${rule}`) ? 'corruption-alarm' : rule);
     },

@@ -8,6 +8,7 @@ import { addressOf, haveSameItems, withOtherScheme } from '../urls.ts';
 import {
   initialCluster,
   isSet,
+  LISTEN_FLAGS,
   listOf,
   type MemberSettings,
   type NodeNetwork,
@@ -15,7 +16,7 @@ import {
   valueOf,
 } from '../../../../host/machine/facts/index.ts';
 import { type Situation, situations } from './situation.ts';
-import { blocks, LISTEN_FLAGS, listenUrls, portHolders, rivalsOfFailedUnit } from './ports.ts';
+import { blocks, listenUrls, portHolders, rivalsOfFailedUnit } from './ports.ts';
 
 const ADVERTISE_FLAGS = [
   { flag: 'initial-advertise-peer-urls', listenFlag: 'listen-peer-urls' },

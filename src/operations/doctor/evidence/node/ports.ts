@@ -1,15 +1,8 @@
 /** Who listens at the addresses that the member needs. */
 import { addressOf, isWildcard } from '../../../../base/etcd/member-urls.ts';
-import { listOf, type MemberSettings, type PortHolder } from '../../../../host/machine/facts/index.ts';
+import { LISTEN_FLAGS, listOf, type MemberSettings, type PortHolder } from '../../../../host/machine/facts/index.ts';
 import { derived } from '../facts.ts';
 import { currentSettings } from './identity.ts';
-
-export const LISTEN_FLAGS = [
-  'listen-peer-urls',
-  'listen-client-urls',
-  'listen-client-http-urls',
-  'listen-metrics-urls',
-];
 
 export const listenUrls = (settings: MemberSettings): string[] =>
   LISTEN_FLAGS.flatMap((flag) => listOf(settings, flag)).filter((url) => addressOf(url));
