@@ -138,7 +138,7 @@ const otherEntries = [
   '^src/host/machine/(examine|facts)/index\\.ts$',
   '^src/operations/backup/check/index\\.ts$',
   '^src/operations/(alarms|defrag)/report\\.ts$',
-  '^src/(protocol/grpc/(tunnel|optional-proxy)|ecosystem/kubernetes/fields)\\.ts$',
+  '^src/(protocol/grpc/tunnel|ecosystem/kubernetes/fields)\\.ts$',
   '^src/protocol/grpc/server/index\\.ts$',
   '^src/embed/sandbox/index\\.ts$',
   // The index exports only types and enum values. Codecs, JSON and errors are imported directly where they are used.

@@ -29,8 +29,6 @@ export interface ClientConfig {
   readonly jwt?: string;
   /** The environment variables HTTPS_PROXY and NO_PROXY (or in lower case), SSL_CERT_FILE and SSL_CERT_DIR, if set. */
   readonly variables?: Readonly<Record<string, string>>;
-  /** Whether to connect directly if no member answers through HTTPS_PROXY. */
-  readonly isProxyOptional?: boolean;
   /** If there is no CA file, trust Node's CAs in addition to the system's CAs, as Node.js programs expect. */
   readonly trustsRuntime?: boolean;
   /** Where members serve their metrics, if not at their client URLs. */
@@ -70,10 +68,10 @@ export interface ClientTunnel extends Tunnel {
 
 /** The settings that every connection to a member needs, whatever its protocol. */
 export type Reach = {
-  readonly [Name in 'tls' | 'variables' | 'isProxyOptional' | 'trustsRuntime' | 'tunnel' | 'redirects']?:
+  readonly [Name in 'tls' | 'variables' | 'trustsRuntime' | 'tunnel' | 'redirects']?:
     | ClientConfig[Name]
     | undefined;
-} & Partial<Pick<TlsOptions, 'defaultSni'> & Pick<ClientConfig, 'dialTimeoutMs'>>;
+} & Partial<Pick<TlsOptions, 'defaultSni'>>;
 
 /** Names of the TLS files, which are read when the client is opened. */
 export interface TlsFiles {

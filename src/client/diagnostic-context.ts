@@ -26,7 +26,7 @@ export class DiagnosticContext {
   }
 
   now(): Situation {
-    const { user, jwt, tls, variables, isProxyOptional, tunnel, redirects } = this.#config;
+    const { user, jwt, tls, variables, tunnel, redirects } = this.#config;
     const endpoints = new Set([...this.#endpoints, ...this.#access.nodes.map(({ endpoint }) => endpoint)]);
     return {
       endpoints: Array.from(endpoints, (endpoint) => {
@@ -35,7 +35,6 @@ export class DiagnosticContext {
       }),
       tls,
       variables,
-      isProxyOptional,
       tunnel,
       redirects,
       userName: jwt === undefined && user?.name !== '' ? user?.name.replace(/:.*/s, ':***') : undefined,

@@ -8,7 +8,7 @@ import { readCredentials } from './credentials.ts';
 import { badArgs } from '../errors/errors.ts';
 import { connectionSpecs, type GlobalValues } from './globals.ts';
 import type { Io } from '../io/io.ts';
-import { hasTrait } from '../io/release-traits.ts';
+import { imitates } from '../io/release-traits.ts';
 import type { Notices } from '../io/notices.ts';
 import { printedConnection } from './printed-connection.ts';
 import { formatOf, type Settings, type SettingsSource } from './settings.ts';
@@ -157,13 +157,11 @@ async function routed(
 }
 
 /** The proxy and certificate variables that all Go programs use. An empty variable counts as unset. */
-function networkVariables({ env, matchedRelease }: Io): Pick<ClientConfig, 'variables' | 'isProxyOptional'> {
-  const names = ['HTTPS_PROXY', 'https_proxy', 'NO_PROXY', 'no_proxy', 'SSL_CERT_FILE', 'SSL_CERT_DIR'];
+function networkVariables(io: Io): Pick<ClientConfig, 'variables'> {
+  const proxyNames = imitates(io, 'ignoresProxy') ? [] : ['HTTPS_PROXY', 'https_proxy', 'NO_PROXY', 'no_proxy'];
   const variables: Record<string, string> = {};
-  for (const name of names) if (env[name]) variables[name] = env[name];
-  return Object.keys(variables).length === 0
-    ? {}
-    : { variables, isProxyOptional: hasTrait(matchedRelease, 'ignoresProxy') };
+  for (const name of [...proxyNames, 'SSL_CERT_FILE', 'SSL_CERT_DIR']) if (io.env[name]) variables[name] = io.env[name];
+  return Object.keys(variables).length === 0 ? {} : { variables };
 }
 
 function tlsFiles(flags: GlobalValues): TlsFiles | undefined {

@@ -18,7 +18,7 @@ const TRAITS = {
   hidesApiVariable: { until: '3.6.0' },
   /** `-w` has no effect on the commands that print only sentences, and ETCDCTL_WRITE_OUT none on `snapshot status`. */
   ignoresFormat: { until: '3.6.0' },
-  /** v3 ignores HTTPS_PROXY. We still try the proxy first, because scripts for our earlier releases may need it. */
+  /** v3 ignores HTTPS_PROXY. */
   ignoresProxy: { until: '3.4.28' },
   /** The client waits for its first connection for `--dial-timeout`, before any other timeout begins. */
   connectsAtOnce: { until: '3.3.14' },

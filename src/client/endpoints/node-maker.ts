@@ -56,12 +56,12 @@ const isUsable = (endpoint: Endpoint | BadEndpoint): endpoint is Endpoint => !('
  */
 export async function chooseProxy(
   endpoints: readonly Endpoint[],
-  { variables = {}, isProxyOptional = false, dialTimeoutMs, tunnel, redirects }: Reach,
+  { variables = {}, tunnel, redirects }: Reach,
 ): Promise<ProxyOf | undefined> {
   if (tunnel !== undefined) return () => tunnel;
   const hasProxy = (variables['HTTPS_PROXY'] ?? variables['https_proxy']) !== undefined;
   const proxyOf = hasProxy
-    ? (await import('./proxies.ts')).chooseProxies(endpoints, variables, { isOptional: isProxyOptional, dialTimeoutMs })
+    ? (await import('./proxies.ts')).chooseProxies(endpoints, variables)
     : undefined;
   return redirects === undefined ? proxyOf : (await import('./redirects.ts')).withRedirects(redirects, proxyOf);
 }

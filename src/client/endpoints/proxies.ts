@@ -16,7 +16,6 @@ const DEFAULT_PORT = 443;
 export function chooseProxies(
   endpoints: readonly Endpoint[],
   variables: Variables,
-  optional: Pick<Proxy, 'isOptional' | 'dialTimeoutMs'> = {},
 ): (endpoint: Endpoint) => Proxy | undefined {
   const proxy = readProxy(variables['HTTPS_PROXY'] ?? variables['https_proxy'] ?? '');
   const noProxy = variables['NO_PROXY'] ?? variables['no_proxy'] ?? '';
@@ -27,7 +26,7 @@ export function chooseProxies(
   };
   const [first] = endpoints;
   const isUnused = first === undefined || (first.address.kind === 'tcp' && isDirect(first));
-  return (endpoint) => (isUnused || isDirect(endpoint) ? undefined : proxy && { ...proxy, ...optional });
+  return (endpoint) => (isUnused || isDirect(endpoint) ? undefined : proxy);
 }
 
 /**

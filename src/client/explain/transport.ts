@@ -1,8 +1,6 @@
-import { codeOf, messageOf } from '../../base/index.ts';
-import { OwnFailureCode, plaintextPeers, TransportFailure } from '../../protocol/grpc/index.ts';
+import { OwnFailureCode, plaintextPeers, type TransportFailure } from '../../protocol/grpc/index.ts';
 import type { Endpoint } from '../endpoints/endpoints.ts';
 import type { Explanation } from '../errors.ts';
-import { needsOtherCertificate } from '../retry.ts';
 import { explainHttpAnswer } from './server.ts';
 import type { Situation } from './situation.ts';
 import { explainTls } from './tls.ts';
@@ -28,17 +26,7 @@ export function explainTransport(endpoint: Endpoint, failure: TransportFailure, 
   if (situation.tunnel !== undefined && (failure.phase === 'connect' || tunnelCodes.has(failure.code))) {
     return { endpoint: endpoint.text, ...situation.tunnel.explain(endpoint.address) };
   }
-  const { proxyError, peer } = failure;
-  const inTunnel = new TransportFailure('tls', codeOf(proxyError) ?? '', peer, messageOf(proxyError), proxyError);
-  if (needsOtherCertificate(inTunnel) || inTunnel.code === OwnFailureCode.ClosedBeforeSettings) {
-    const refusal = explainTls(endpoint, inTunnel, situation);
-    return { ...refusal, endpoint: endpoint.text, cause: `${refusal.cause} (${failure.message})` };
-  }
-  const direct = { endpoint: endpoint.text, ...byPhase[failure.phase](endpoint, failure, situation) };
-  const { proxyProblem } = failure;
-  return proxyProblem === undefined
-    ? direct
-    : { ...direct, cause: `${proxyProblem}; on a direct connection: ${direct.cause}` };
+  return { endpoint: endpoint.text, ...byPhase[failure.phase](endpoint, failure, situation) };
 }
 
 type Explain = (endpoint: Endpoint, failure: TransportFailure, situation: Situation) => Explanation;

@@ -2,15 +2,7 @@ import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import type { TLSSocket } from 'node:tls';
 import { codeOf, MAX_TIMER_MS } from '../../base/index.ts';
-import {
-  type Address,
-  connectTls,
-  OwnFailureCode,
-  type Proxy,
-  type TlsOptions,
-  type Tunnel,
-} from '../../protocol/grpc/index.ts';
-import { throughProxyOrDirectly } from '../../protocol/grpc/optional-proxy.ts';
+import { connectTls, OwnFailureCode, type TlsOptions } from '../../protocol/grpc/index.ts';
 import { openTunnel } from '../../protocol/grpc/tunnel.ts';
 import type { Reach } from '../config.ts';
 import { type Endpoint, readEndpoints } from '../endpoints/endpoints.ts';
@@ -41,7 +33,7 @@ export async function withSocket<T>(
   const signal = typeof limit === 'number' ? controller.signal : limit;
   let socket: Socket | undefined;
   try {
-    socket = proxy === undefined ? connect({ ...address, noDelay: true }) : await openWay(proxy, address, signal);
+    socket = proxy === undefined ? connect({ ...address, noDelay: true }) : await openTunnel(proxy, address, signal);
     socket.on('error', () => undefined);
     if (socket.connecting) await once(socket, 'connect', { signal });
     return await within(use(socket), { signal });
@@ -56,15 +48,6 @@ export async function withSocket<T>(
     clearTimeout(timer);
     if (!staysOpen) socket?.destroy();
   }
-}
-
-/** With an optional proxy, such a socket only explains a failure of gRPC. So the proxy's word is enough here. */
-function openWay(proxy: Proxy | Tunnel, address: Address, signal: AbortSignal): Promise<Socket> {
-  if ('open' in proxy || proxy.isOptional !== true || address.kind !== 'tcp') return openTunnel(proxy, address, signal);
-  return throughProxyOrDirectly(proxy, address, signal, {
-    confirm: async (tunnel) => tunnel,
-    adopt: (socket) => socket,
-  });
 }
 
 /** The TLS settings with which gRPC connects to the endpoint. */

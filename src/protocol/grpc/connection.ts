@@ -201,8 +201,7 @@ export class Connection {
   #explain(error: unknown): TransportFailure {
     if (this.#goAway !== undefined) return goAwayFailure(this.#goAway, this.peer, error);
     const { phase, isEncrypted } = this.#handshake;
-    const loss = explainLoss({ peer: this.peer, phase, encrypted: isEncrypted, established: this.#established, error });
-    return this.#established ? loss : this.#handshake.withProxyProblem(loss);
+    return explainLoss({ peer: this.peer, phase, encrypted: isEncrypted, established: this.#established, error });
   }
 
   #fail(failure: TransportFailure): void {

@@ -67,11 +67,6 @@ export class Dialer {
       await prepare();
       if (this.#proxy === undefined) return this.connect();
       late.emit('lookup');
-      if (!('open' in this.#proxy) && this.#proxy.isOptional === true && this.address.kind === 'tcp') {
-        const { connectToMember } = await import('./optional-proxy.ts');
-        const secure = (socket: Socket): ClientSocket => this.#secure(socket);
-        return connectToMember(this.#proxy, this.address, secure, signal, (state) => late.emit('waiting', state));
-      }
       return this.#secure(await this.#tunnel(this.#proxy, signal));
     });
   }

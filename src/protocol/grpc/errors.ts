@@ -16,10 +16,6 @@ export class TransportFailure extends Error {
   readonly code: string;
   /** The remote address, as `host:port` or `unix:path`. */
   readonly peer: string;
-  /** If this is the failure of a direct connection, why an optional proxy has not worked either. */
-  proxyProblem?: string;
-  /** If neither an optional proxy nor a direct connection has worked, the error of the way through the proxy. */
-  proxyError?: unknown;
 
   constructor(phase: TransportPhase, code: string, peer: string, message: string, cause?: unknown) {
     super(message, cause === undefined ? undefined : { cause });

@@ -1,6 +1,6 @@
 import { isIpAddress } from './address.ts';
 import { OwnFailureCode, TransportFailure, type TransportPhase } from './errors.ts';
-import type { ClientSocket, WayStates } from './transport.ts';
+import type { ClientSocket } from './transport.ts';
 import type { Address } from './types.ts';
 
 const waitingFor = {
@@ -17,7 +17,6 @@ export class Handshake {
   readonly #peer: string;
   readonly #isConnecting: boolean;
   #phase: TransportPhase;
-  #ways: WayStates | undefined;
 
   /** @param onRefused called if the TLS server did not select HTTP/2 */
   constructor(socket: ClientSocket, address: Address, peer: string, onRefused: (error: Error) => void) {
@@ -28,9 +27,6 @@ export class Handshake {
     // A socket emits these events again when it retries, for example with another address.
     socket.on('lookup', () => {
       this.#phase = 'connect';
-    });
-    socket.on('waiting', (state: WayStates) => {
-      this.#ways = state;
     });
     socket.on('connect', () => {
       this.#phase = this.isEncrypted ? 'tls' : 'http2';
@@ -62,20 +58,8 @@ export class Handshake {
     return this.#unanswered('ETIMEDOUT', `still waiting for ${waitingFor[this.#phase]} after ${afterMs} ms`);
   }
 
-  /** Adds the problem of an optional proxy to the failure of the direct connection. */
-  withProxyProblem(failure: TransportFailure): TransportFailure {
-    if (this.#phase === 'connect') failure.proxyError = this.#ways?.proxyError;
-    else if (this.#ways !== undefined) failure.proxyProblem = this.#ways.proxy;
-    return failure;
-  }
-
   #unanswered(code: string, message: string): TransportFailure {
-    const ways = this.#ways;
-    return this.withProxyProblem(
-      ways !== undefined && this.#phase === 'connect'
-        ? new TransportFailure('connect', OwnFailureCode.ProxyFailed, this.#peer, ways.proxy + ways.direct)
-        : new TransportFailure(this.#phase, code, this.#peer, message),
-    );
+    return new TransportFailure(this.#phase, code, this.#peer, message);
   }
 }
 

@@ -4,7 +4,7 @@ import type { Duplex } from 'node:stream';
 /**
  * The socket of a client connection, or an object with the subset of its interface that HTTP/2 needs. Its events are
  * `lookup`, `connect`, `secureConnect`, `data` (the chunk's memory may be reused after the listener returns), `drain`,
- * `end`, `error` and `close`. With an optional proxy, it also emits `waiting` with the WayStates.
+ * `end`, `error` and `close`.
  */
 export interface ClientSocket extends EventEmitter {
   readonly destroyed: boolean;
@@ -26,15 +26,6 @@ export interface ClientSocket extends EventEmitter {
   /** `ref` keeps the process alive while the connection is open; `unref` does not. */
   ref(): unknown;
   unref(): unknown;
-}
-
-/** Why neither an optional proxy nor a direct connection has worked so far. Together, the two texts form a sentence. */
-export interface WayStates {
-  readonly proxy: string;
-  /** Empty until a direct connection is tried. */
-  readonly direct: string;
-  /** The error that has ended the attempt through the proxy. */
-  readonly proxyError?: unknown;
 }
 
 /** A duplex stream that can be used as a socket, on the client's or the server's side. */

@@ -18,12 +18,10 @@ export async function openTunnel(proxy: Proxy | Tunnel, address: Address, signal
   return throughProxy(proxy, address, signal);
 }
 
-export const connectTcp = ({ host, port }: Pick<Proxy, 'host' | 'port'>, signal: AbortSignal, lookedUp?: () => void) =>
-  connectToHost(host, (ip) => net.connect({ host: ip, port, noDelay: true }), signal, lookedUp);
-
 async function throughProxy(proxy: Proxy, address: Address, signal: AbortSignal): Promise<Socket> {
-  const { credentials } = proxy;
-  const socket = await connectTcp(proxy, signal).catch((error: Error) => {
+  const { host, port, credentials } = proxy;
+  const connect = (ip: string): Socket => net.connect({ host: ip, port, noDelay: true });
+  const socket = await connectToHost(host, connect, signal).catch((error: Error) => {
     const isUnknown = 'syscall' in error && String(error.syscall).startsWith('getaddrinfo');
     throw signal.aborted ? error : failure(proxy, isUnknown ? 'host name not found' : error.message, error);
   });
@@ -40,10 +38,8 @@ async function throughProxy(proxy: Proxy, address: Address, signal: AbortSignal)
   throw failure(proxy, status === null ? 'the answer is not HTTP' : `it answers ${status[0]}`);
 }
 
-export const proxyName = ({ host, port }: Proxy): string => `the proxy ${formatAddress({ kind: 'tcp', host, port })}`;
-
-function failure(proxy: Proxy, why: string, cause?: unknown): Error {
-  const message = `${proxyName(proxy)} refused the connection: ${why}`;
+function failure({ host, port }: Proxy, why: string, cause?: unknown): Error {
+  const message = `the proxy ${formatAddress({ kind: 'tcp', host, port })} refused the connection: ${why}`;
   return Object.assign(new Error(message, { cause }), { code: OwnFailureCode.ProxyFailed });
 }
 

@@ -72,10 +72,6 @@ export interface Proxy {
   readonly port: number;
   /** User name and password, as `name:password`. */
   readonly credentials?: string;
-  /** Whether to connect directly if no member answers through the proxy. */
-  readonly isOptional?: boolean;
-  /** The time to connect, which an optional proxy has to share with the direct connection. 0 means no limit. */
-  readonly dialTimeoutMs?: number | undefined;
 }
 
 export interface ChannelOptions {

@@ -79,10 +79,11 @@ it.each([
   ['3.5.0', 'put k v', false],
   ['', 'put k v', false],
   ['3.3.15', 'endpoint health --quorum', false],
-])('in place of the release %j, "%s" may connect without HTTPS_PROXY: %s', async (release, line, expected) => {
+])('in place of the release %j, "%s" ignores HTTPS_PROXY: %s', async (release, line, expected) => {
   const { configs } = await onHost(release, line, { HTTPS_PROXY: '127.0.0.1:1' });
   const endpoint = readEndpoints(['etcd.invalid:2379'], false)[0] as Endpoint;
-  expect((await chooseProxy([endpoint], configs[0]!))?.(endpoint)).toMatchObject({ isOptional: expected });
+  const proxy = (await chooseProxy([endpoint], configs[0]!))?.(endpoint);
+  expect(proxy).toEqual(expected ? undefined : { host: '127.0.0.1', port: 1 });
 });
 
 it.each([

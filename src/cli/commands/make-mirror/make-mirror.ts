@@ -91,13 +91,12 @@ async function destinationConfig(io: Io, endpoint: string, flags: DestinationFla
 }
 
 /** The source's credentials and metrics URLs say nothing about the destination. */
-function destinationInspector(source: ClientConfig, { endpoints = [], tls }: ConfigChanges): Inspector {
-  const { variables, isProxyOptional = false } = source;
+function destinationInspector({ variables }: ClientConfig, { endpoints = [], tls }: ConfigChanges): Inspector {
   return createInspector({
     ...defaultSettings.client,
     endpoints,
     ...(tls && { tls }),
-    ...(variables && { variables, isProxyOptional }),
+    ...(variables && { variables }),
   });
 }
 

@@ -13,26 +13,23 @@ import { builtFile, onNode } from '../../package/standalone/file.ts';
 needs('strace');
 
 const NAME = 'member.test';
-/** A firewall drops every connection to `firewalled`, and the direct connections to `behindProxy`. */
+/** A firewall drops every connection to `firewalled`. */
 const PORTS = {
   http: 2379,
   https: 2479,
-  behindProxy: 2579,
   silent: 3001,
   refusing: 3002,
   firewalled: 3003,
   proxy: 3128,
 };
 const FIREWALL = `table ip test { chain input { type filter hook input priority 0;
-  tcp dport ${PORTS.firewalled} drop; ip saddr != 192.0.2.14 tcp dport ${PORTS.behindProxy} drop; udp dport 53 drop; }; }`;
+  tcp dport ${PORTS.firewalled} drop; udp dport 53 drop; }; }`;
 
 const proxyAt = (port: number) => ({ HTTPS_PROXY: `http://127.0.0.1:${port}` });
-const optionalProxyAt = (port: number) => ({ ...proxyAt(port), ETCDCTL_REPLACES: '3.3.11' });
 const WAYS = {
   directly: {},
   'through a proxy': proxyAt(PORTS.proxy),
-  'through an optional proxy': optionalProxyAt(PORTS.proxy),
-  'past an optional proxy that is down': optionalProxyAt(PORTS.refusing),
+  'past a proxy that the replaced release ignores': { ...proxyAt(PORTS.refusing), ETCDCTL_REPLACES: '3.3.15' },
   'through a tunnel': { ETCDCTL_KUBE_POD: 'kube-system/etcd-0' },
 } satisfies Record<string, Record<string, string>>;
 type Way = keyof typeof WAYS;
@@ -49,7 +46,7 @@ async function startNetwork(program: string) {
   await writePair(home, 'other', await issueAuthority('other'));
   await writePair(home, 'etcd', await authority.issue({ commonName: 'etcd', hosts: [NAME, NODE_ADDRESS] }));
   const urls = (host: string): string =>
-    `http://${host}:${PORTS.http},https://${host}:${PORTS.https},https://${host}:${PORTS.behindProxy}`;
+    `http://${host}:${PORTS.http},https://${host}:${PORTS.https}`;
   const command = ['etcd', `--advertise-client-urls=${urls(NAME)},${urls(NODE_ADDRESS)}`];
   const metadata = { name: 'etcd-0', namespace: 'kube-system', labels: { component: 'etcd' } };
   const pods = [{ metadata, spec: { containers: [{ name: 'etcd', command }] }, status: { phase: 'Running' } }];
@@ -102,13 +99,13 @@ function socketsIn(trace: string) {
 
 /** What the error says for each kind of port. A tunnel accepts every connection, so it cannot tell the phases apart. */
 function expectedCauses(way: Way, scheme: string) {
-  const isProxied = way === 'through a proxy' || way === 'through an optional proxy';
+  const isProxied = way === 'through a proxy';
   const silent = scheme === 'https' ? 'no answer during the TLS handshake' : 'accepted, but the server sends nothing';
   if (way === 'through a tunnel') return { silent: 'through kubectl', refusing: 'connection refused' };
   return {
     silent,
     refusing: isProxied ? '502 Bad Gateway' : /connection refused|ECONNREFUSED/,
-    firewalled: way.includes('optional') ? 'a direct connection got no answer' : 'timed out while connecting',
+    firewalled: 'timed out while connecting',
   };
 }
 
@@ -159,28 +156,5 @@ describe.each([
       const { err } = await etcdctl(`${scheme}://other.test:2379`, {}, 'get k --command-timeout=2s');
       expect(err).toContain('the name server gave no answer');
     }
-  });
-
-  it('a missing certificate is named if an optional proxy is the only way, also while a backup waits', async ({
-    skip,
-  }) => {
-    skip(reason !== undefined, reason);
-    const { home, etcdctl } = await startNetwork(program());
-    const url = `https://${NODE_ADDRESS}:${PORTS.behindProxy}`;
-    const env = { ...proxyAt(PORTS.proxy), ETCDCTL_REPLACES: '3.3.15', ETCDCTL_CERT: '', ETCDCTL_KEY: '' };
-    expect((await etcdctl(url, env, 'get k')).err).toContain('hint: give --cert=FILE');
-    // Without a limit on the direct way, the warning would come only after the 20 seconds that a connection may take.
-    const { err } = await etcdctl(url, env, `snapshot save backup.db`, ['env', `--chdir=${home}`, 'timeout', '15']);
-    expect(err).toMatch(/Warning: .*client certificate/s);
-  });
-
-  it('an optional proxy that hangs leaves a part of a short --dial-timeout to the direct connection', async ({
-    skip,
-  }) => {
-    skip(reason !== undefined, reason);
-    const { etcdctl } = await startNetwork(program());
-    const check = () =>
-      etcdctl(`http://${NODE_ADDRESS}:2379`, optionalProxyAt(PORTS.silent), 'endpoint health --dial-timeout=450ms');
-    await eventually(async () => expect(await check()).toMatchObject({ code: 0 }));
   });
 });
