@@ -40,9 +40,7 @@ function page({ node, names, usage, description, flags, examples, children }: Co
 
 const environment = `Each global option can be set by a variable: ETCDCTL_DIAL_TIMEOUT sets --dial-timeout.
 
-ETCDCTL_LAYOUT=3.4 or 3.5 prints the columns of those releases, for scripts that read them by position.
-
-ETCDCTL_REPLACES=3.3, or that number in /etc/etcdctl-replaces, also gives the default API and the version line of that release.`;
+ETCDCTL_REPLACES=3.3, or that number in /etc/etcdctl-replaces, gives the default API, the columns and the version line of that release.`;
 
 function options(flags: FlagSpecs): string[] {
   const shown = Object.entries(flags).filter(([, { hidden }]) => !hidden);

@@ -50,8 +50,6 @@ export function readEnvironment(
 
   for (const [variable, text] of Object.entries(env)) {
     if (!variable.startsWith(prefix) || text === undefined || silent.includes(variable)) continue;
-    if (variable === 'ETCDCTL_RUNTIME') continue; // has no effect, but scripts may set it
-    if (variable === 'ETCDCTL_LAYOUT') continue; // read by the printers
     if (variable === 'ETCDCTL_REPLACES') continue; // read before the command line is parsed
     if (variable === 'ETCDCTL_API') {
       if (text === '2') warnings.push('ETCDCTL_API=2 is ignored: only the v3 API has this command with these flags');

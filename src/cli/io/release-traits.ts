@@ -1,6 +1,6 @@
 /**
  * What differs between the releases of Go's etcdctl that we can replace, as far as a working script may rely on it. The
- * columns and lines that ETCDCTL_LAYOUT selects too are in printers/old-layout.ts.
+ * columns of their tables are in printers/old-layout.ts.
  */
 import type { ReplacedRelease } from './invocation.ts';
 import type { Io } from './io.ts';

@@ -1,7 +1,8 @@
 import { badFeature, validValues } from '../errors/errors.ts';
 import type { Io } from '../io/io.ts';
 import { styles, wantsColor } from '../io/colors.ts';
-import { isOldLayout, layoutHas, layoutOf, type Paint, type PrinterOptions } from './options.ts';
+import { imitates } from '../io/release-traits.ts';
+import { isOldLayout, layoutOf, type Paint, type PrinterOptions } from './options.ts';
 import { type Format, formats, type Printer, type PrinterFactory, type PrinterMethod } from './printer.ts';
 import { IMITATED } from '../../base/etcd/releases.ts';
 
@@ -34,7 +35,7 @@ export async function createPrinter(
   const options: PrinterOptions = {
     isOldLayout: isOldLayout(layout),
     isLayout33: layout === '3.3',
-    isHealthyOnStderr: layoutHas(io, 'healthyOnStderr'),
+    isHealthyOnStderr: imitates(io, 'healthyOnStderr'),
     matchedRelease: io.matchedRelease,
     out: escapes ? (await import('./escaping-writer.ts')).escapingWriter(io.stdout, format) : io.stdout,
     err: io.stderr,

@@ -1,16 +1,14 @@
-/** The layouts of etcdctl 3.3 to 3.6, for scripts that read columns or lines by position (ETCDCTL_LAYOUT). */
+/** The layouts of etcdctl 3.3 to 3.6, for scripts that read columns or lines by position. */
 import { trimSpace } from '../../base/go/space.ts';
-import { formatJson, printable, quote } from '../../base/index.ts';
+import { formatJson, printable } from '../../base/index.ts';
 import { maxOf } from '../../base/long-lists.ts';
 import type { SnapshotStatus } from '../../offline/snapshot/index.ts';
-import { badFeature } from '../errors/errors.ts';
 import { answered } from './endpoints.ts';
 import type { PrinterOptions } from './options.ts';
 import type { Printer } from './printer.ts';
 import { hashKvRows, healthRows, memberRows, type Rows, snapshotRows } from './rows.ts';
 import { type StatusColumn, statusRows } from './status-columns.ts';
 import { displayWidth } from './table/width.ts';
-import { IMITATED_SERIES, REPLACEABLE } from '../../base/etcd/releases.ts';
 
 const statusColumns = [
   'endpoint',
@@ -30,19 +28,15 @@ const columnsOf33: readonly StatusColumn[] = ['endpoint', 'id', 'version', 'size
 /**
  * Returns the printer methods that differ in an older etcdctl's output. They override the methods of the `current`
  * printer.
- * @throws {CliError} exit code 4 for an unknown layout
  */
 export function oldLayoutPrinter(
   layout: string,
   format: string,
   current: Printer,
-  { out, isOldLayout, isLayout33 }: PrinterOptions,
+  { out, isLayout33 }: PrinterOptions,
 ): Partial<Printer> {
-  if (!REPLACEABLE.some((release) => release.layout === layout))
-    throw badFeature(`ETCDCTL_LAYOUT must be a release from 3.3 to ${IMITATED_SERIES}, not ${quote(layout)}`);
   const showTable = (rows: Rows): void => out.write(asciiTable(rows, layout === '3.6'));
   if (layout === '3.6') return layout36(format, current, showTable);
-  if (!isOldLayout) return {};
   const oldColumns = (show: (rows: Rows) => void): Partial<Printer> => ({
     memberList: (response) => show(firstColumns(isLayout33 ? 5 : 6, memberRows(response))),
     endpointStatus: (list) => show(statusRows(answered(list), isLayout33 ? columnsOf33 : statusColumns)),

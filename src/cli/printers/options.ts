@@ -1,5 +1,4 @@
 import type { Io } from '../io/io.ts';
-import { imitates } from '../io/release-traits.ts';
 import { compareReleases, IMITATED, REPLACEABLE } from '../../base/etcd/releases.ts';
 
 /** The options of a format's printer. */
@@ -37,27 +36,9 @@ export interface Writer {
   write(chunk: string | Uint8Array): void;
 }
 
-/**
- * Returns the layout that the user asked for, with ETCDCTL_LAYOUT or as the release that we replace. An invalid value is
- * returned as it is, and the printers refuse it.
- */
-export function layoutOf({ env, replaces }: Pick<Io, 'env' | 'replaces'>): string {
-  const named = env['ETCDCTL_LAYOUT'] || replaces?.series;
-  if (named === undefined) return IMITATED.layout;
-  return REPLACEABLE.find(({ series }) => series === named)?.layout ?? named;
-}
+/** Returns the layout of the release that we replace, or else of the release that we imitate. */
+export const layoutOf = ({ replaces }: Pick<Io, 'replaces'>): string =>
+  (REPLACEABLE.find(({ series }) => series === replaces?.series) ?? IMITATED).layout;
 
-/** Whether a layout lacks the columns and lines that etcdctl 3.6 has added. An invalid layout counts as old. */
-export function isOldLayout(layout: string): boolean {
-  if (layout === IMITATED.layout) return false;
-  return !REPLACEABLE.some((release) => release.layout === layout) || compareReleases(layout, '3.6') < 0;
-}
-
-/** Asks for a trait that the layout of 3.3 has too. The matched release decides, unless ETCDCTL_LAYOUT names another. */
-export function layoutHas(
-  io: Pick<Io, 'env' | 'replaces' | 'matchedRelease'>,
-  trait: 'healthyOnStderr' | 'defragOmitsDuration',
-): boolean {
-  const layout = layoutOf(io);
-  return layout === io.matchedRelease?.series ? imitates(io, trait) : layout === '3.3';
-}
+/** Whether a layout lacks the columns and lines that etcdctl 3.6 has added. */
+export const isOldLayout = (layout: string): boolean => compareReleases(layout, '3.6') < 0;

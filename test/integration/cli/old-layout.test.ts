@@ -19,7 +19,7 @@ const releases = findReleases().filter(({ series }) => series === '3.4' || serie
 const withAsciiBorders = (text: string): string =>
   text.replaceAll('─', '-').replaceAll('│', '|').replaceAll(/[┌-┼]/g, '+');
 
-describeReleases(releases, 'ETCDCTL_LAYOUT prints the bytes of etcdctl', (release) => {
+describeReleases(releases, 'ETCDCTL_REPLACES prints the bytes of etcdctl', (release) => {
   let cluster: EtcdCluster;
   let folder: string;
   const argv = (line: string): string[] => [
@@ -28,8 +28,8 @@ describeReleases(releases, 'ETCDCTL_LAYOUT prints the bytes of etcdctl', (releas
   ];
   const theirs = async (line: string): Promise<string> =>
     String((await run({ argv: [release.etcdctl, ...argv(line)] })).stdout);
-  const ours = async (line: string, layout: string = release.series) => {
-    const io = fakeIo({ env: { ETCDCTL_LAYOUT: layout } });
+  const ours = async (line: string) => {
+    const io = fakeIo({ env: { ETCDCTL_REPLACES: release.series } });
     return { code: await main(etcdctlTree, argv(line), io), out: io.out() };
   };
 
@@ -40,16 +40,12 @@ describeReleases(releases, 'ETCDCTL_LAYOUT prints the bytes of etcdctl', (releas
   });
   afterAll(() => cluster.stop());
 
-  it.each(lines)('with ETCDCTL_LAYOUT, %s prints the same as the old etcdctl', async (line) => {
+  it.each(lines)('with ETCDCTL_REPLACES, %s prints the same as the old etcdctl', async (line) => {
     expect(await ours(line)).toEqual({ code: 0, out: withAsciiBorders(await theirs(line)) });
   });
 
-  it('with ETCDCTL_LAYOUT, member add --learner prints the old message', async () => {
+  it('with ETCDCTL_REPLACES, member add --learner prints the old message', async () => {
     const { out } = await ours('member add m --learner --peer-urls=http://127.0.0.1:1');
     expect(out).toMatch(/^Member +\w+ added to cluster /);
-  });
-
-  it('an unknown ETCDCTL_LAYOUT is refused', async () => {
-    expect(await ours('endpoint status', '3')).toEqual({ code: 4, out: '' });
   });
 });

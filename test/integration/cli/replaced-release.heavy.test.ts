@@ -42,11 +42,9 @@ it.each([
   ['3.4', '', {}, 'err'],
   ['3.5.0', '', {}, 'out'],
   ['3.4', ' --exit-codes', {}, 'out'],
-  ['3.3.13', ' --exit-codes', {}, 'err'],
+  ['3.3.15', ' --exit-codes', {}, 'out'],
   ['3.4', ' --max-recv-bytes=100000', {}, 'out'],
   ['3.4', '', { SANDBOX_ETCD_ENDPOINTS: 'http://127.0.0.1:1' }, 'out'],
-  ['3.4', '', { ETCDCTL_LAYOUT: '3.7' }, 'out'],
-  ['', '', { ETCDCTL_LAYOUT: '3.4' }, 'out'],
 ] as const)(
   'in place of "%s", endpoint health%s with %j says "is healthy" on std%s',
   async (release, flag, env, stream) => {

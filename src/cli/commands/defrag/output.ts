@@ -10,8 +10,8 @@ import {
 import { type DefragResult, memberLabel } from '../../../operations/defrag/report.ts';
 import { OperationError } from '../../../base/operation-error.ts';
 import { clusterAccess } from '../../command-parts/cluster-access.ts';
+import { imitates } from '../../io/release-traits.ts';
 import type { Context } from '../../program/context.ts';
-import { layoutHas } from '../../printers/options.ts';
 import { CliError, SilentExit } from '../../errors/errors.ts';
 import { ExitCode, interruptExitCode } from '../../errors/exit-codes.ts';
 import { statusLine } from '../../io/status-line.ts';
@@ -46,7 +46,7 @@ export function defragDependencies(
       show();
       timer = setInterval(show, 1000).unref();
     } else if (event.kind === 'defragmented') {
-      const took = layoutHas(io, 'defragOmitsDuration') ? '' : `. took ${formatMs(tookMs)}`;
+      const took = imitates(io, 'defragOmitsDuration') ? '' : `. took ${formatMs(tookMs)}`;
       say(`Finished defragmenting etcd member[${printable(endpoint)}]${took}`);
     } else if (showsRemarks(io)) context.note(`  ${name}: ${formatSize(sizeBefore)} -> ${formatSize(sizeAfter)}`);
   };
@@ -100,7 +100,7 @@ function reportMember(context: Context, { outcome, cause }: MemberFailure, summa
     result === 'busy'
       ? [`${name} is still defragmenting and cannot serve requests`, ...summary, hint]
       : [...cause.lines(), ...summary];
-  const took = layoutHas(context.io, 'defragOmitsDuration') ? '' : `. took ${formatMs(tookMs)}.`;
+  const took = imitates(context.io, 'defragOmitsDuration') ? '' : `. took ${formatMs(tookMs)}.`;
   context.note(`Failed to defragment etcd member[${endpoint}]${took} (${cause.message})`);
   for (const line of lines) context.note(`  ${line}`);
 }

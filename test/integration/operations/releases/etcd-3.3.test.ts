@@ -27,12 +27,12 @@ describe.skipIf(release === undefined)('an alias on etcd 3.3 with mutual TLS', (
       ?.map((cell) => cell.slice(2, 4))
       .toSorted();
 
-  it('with ETCDCTL_LAYOUT=3.3, the output equals that of etcdctl 3.3', async () => {
+  it('with ETCDCTL_REPLACES=3.3, the output equals that of etcdctl 3.3', async () => {
     await put('/registry/a', '1');
-    const env = { ETCDCTL_LAYOUT: '3.3' };
+    const env = { ETCDCTL_REPLACES: '3.3', ETCDCTL_API: '3' };
     for (const line of ['member list -w table', 'get /registry --prefix', 'endpoint hashkv'])
       expect(await cluster.ours(line, { env })).toEqual(await cluster.theirs(line));
-    expect(await cluster.ours('endpoint health --quorum', { env })).toMatchObject({
+    expect(await cluster.ours('endpoint health --cluster', { env })).toMatchObject({
       code: 0,
       out: '',
       err: expect.stringMatching(/^(\S+ is healthy: .*\n){3}$/),

@@ -62,10 +62,6 @@ describe.skipIf(why !== undefined)('on an ordinary system', () => {
     expect(await ofItself('cat /proc/$PPID/comm')).toBe('etcdctl\n');
   });
 
-  it.each(['small', 'complete'])('the standalone executable silently ignores ETCDCTL_RUNTIME=%s', async (value) => {
-    expect(await ofItself(`ETCDCTL_RUNTIME=${value} ${shellQuote(builtFile())} put k v 2>&1`)).toBe('OK\n');
-  });
-
   it.each([
     ['-s 512', 'Revision'],
     ['-S -s 128', 'Revision'],

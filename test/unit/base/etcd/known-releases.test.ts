@@ -32,8 +32,8 @@ it('the manual names the imitated release and the newest known files', () => {
   expect(readFileSync('docs/reference/older-releases.md', 'utf8')).toContain(`the files of etcd up to ${NEWEST_FILES}`);
 });
 
-it.each(REPLACEABLE)('ETCDCTL_REPLACES=$series and its layout are accepted', async ({ series, version }) => {
-  const env = { ETCDCTL_REPLACES: series, ETCDCTL_LAYOUT: series, ETCDCTL_API: '3' };
+it.each(REPLACEABLE)('ETCDCTL_REPLACES=$series is accepted', async ({ series, version }) => {
+  const env = { ETCDCTL_REPLACES: series, ETCDCTL_API: '3' };
   expect(await runOffline('etcdctl', ['version'], { env })).toMatchObject({
     code: 0,
     out: expect.stringContaining(version),
