@@ -87,6 +87,4 @@ export interface TlsFiles {
 export interface Credentials {
   readonly name: string;
   readonly password: string;
-  /** Is tried if the server refuses `password`. */
-  readonly fallbackPassword?: string;
 }

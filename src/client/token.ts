@@ -2,7 +2,7 @@ import { Deadline } from '../base/index.ts';
 import { GrpcError, StatusCode } from '../protocol/grpc/index.ts';
 import type { AuthenticateRequest, AuthenticateResponse, Init } from '../protocol/wire/index.ts';
 import type { CallBounds } from './api.ts';
-import type { ClientConfig, Credentials } from './config.ts';
+import type { ClientConfig } from './config.ts';
 import { boundsError, within } from './pause.ts';
 import { mayBeLost } from './retry.ts';
 import { hasReason } from './reasons.ts';
@@ -68,7 +68,7 @@ export class Token {
   async signIn(bounds: CallBounds): Promise<boolean> {
     if (this.#user === undefined) return false;
     try {
-      this.value = (await this.#tryPasswords(this.#user, bounds)).token;
+      this.value = (await this.#authenticate(this.#user, bounds)).token;
       return true;
     } catch (error) {
       if (!(error instanceof GrpcError) || !hasReason(error.details, 'auth-disabled')) throw error;
@@ -76,19 +76,6 @@ export class Token {
       this.#isPlaceholderRejected ||= this.value === PLACEHOLDER;
       this.value = this.#hasCertificate && !this.#isPlaceholderRejected ? PLACEHOLDER : '';
       return false;
-    }
-  }
-
-  async #tryPasswords(
-    { name, password, fallbackPassword }: Credentials,
-    bounds: CallBounds,
-  ): Promise<AuthenticateResponse> {
-    try {
-      return await this.#authenticate({ name, password }, bounds);
-    } catch (error) {
-      const isRefused = error instanceof GrpcError && hasReason(error.details, 'wrong-password');
-      if (!isRefused || fallbackPassword === undefined) throw error;
-      return this.#authenticate({ name, password: fallbackPassword }, bounds);
     }
   }
 

@@ -18,7 +18,5 @@ export async function readCredentials(
   if (colon >= 0) return { name: user.slice(0, colon), password: user.slice(colon + 1) };
   await beforePrompt?.();
   const line = await (await import('../io/password.ts')).askPassword(io, prompt);
-  const trimmed = trimSpace(line) || line;
-  // Earlier releases have stored a new password with the spaces that were typed around it.
-  return { name: user, password: trimmed, ...(trimmed !== line && { fallbackPassword: line }) };
+  return { name: user, password: trimSpace(line) || line };
 }

@@ -87,7 +87,7 @@ export class V2Client {
     for (let redirects = 0; redirects <= MAX_REDIRECTS; redirects++) {
       this.#options.debug?.(curlLine(endpoint.text + path, request));
       const keepsLogin = endpoint.serverName === first.serverName && (endpoint.secure || !first.secure);
-      const answer = await tryPasswords(
+      const answer = await exchange(
         endpoint,
         { ...request, path },
         keepsLogin ? options : { ...options, user: undefined },
@@ -105,14 +105,6 @@ export class V2Client {
     if (!('problem' in endpoint)) return endpoint;
     throw new EndpointFailure('unconnected', `invalid endpoint ${quote(endpoint.text)}: ${endpoint.problem}`);
   }
-}
-
-/** A request that is answered with 401 was not applied, so even a change may be sent again. */
-async function tryPasswords(endpoint: Endpoint, request: V2Request, options: ExchangeOptions): Promise<Answer> {
-  const answer = await exchange(endpoint, request, options);
-  const { user } = options;
-  if (answer.status !== 401 || user?.fallbackPassword === undefined) return answer;
-  return exchange(endpoint, request, { ...options, user: { name: user.name, password: user.fallbackPassword } });
 }
 
 const withFirst = (urls: readonly string[], first: string | undefined): string[] =>
