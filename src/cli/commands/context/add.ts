@@ -173,8 +173,7 @@ async function connectionFrom(
   const member = node.member || (from === '' || from === 'local' ? (env['ETCDCTL_LOCAL_MEMBER'] ?? '') : from);
   const own = from === '' ? variables : {};
   const root = node.root || (env['ETCDCTL_LOCAL_ROOT'] ?? '');
-  const isAskedFor = from !== '' || isLocal;
-  return { ...(await connectionOfNode(context, { member, root, isAskedFor }, { ...own, ...typed })), ...own };
+  return { ...(await connectionOfNode(context, { member, root }, { ...own, ...typed })), ...own };
 }
 
 /** An empty entry usually comes from a variable that is not set, as in `--endpoints=$FIRST,$SECOND`. */

@@ -25,33 +25,20 @@ export function connectionOfVariables({ env }: Context['io']): Connection {
   return Object.fromEntries([...values].filter(([name]) => connectionFlags.some((flag) => flag === name)));
 }
 
-/**
- * If a node has several etcd members, `context add` without flags picks the member that one of these Kubernetes
- * distributions installed. Existing scripts rely on this choice.
- */
-const controlPlanes = ['k3s', 'kubeadm', 'kubespray', 'openshift', 'rke2'] as const;
-
 export const isNodeSource = (from: string): boolean => from === 'local' || distributions.some((name) => name === from);
 
 /**
  * Returns the connection to this node's member.
- * @param node `member` is the member's name, or empty to search for it. `isAskedFor` is false if no flag or variable
- * names a source.
+ * @param node `member` is the member's name, or empty to search for it.
  * @throws {CliError} exit code 1 if the node has no member, or several
  */
 export async function connectionOfNode(
   context: Context,
-  node: { member: string; root: string; isAskedFor: boolean },
+  node: { member: string; root: string },
   typed: Connection,
 ): Promise<Connection> {
   const { localMemberOf, rootOf } = await import('../../connection/local/index.ts');
-  const prefers = node.isAskedFor ? [] : controlPlanes;
-  const search = {
-    root: rootOf(node.root || context.io.nodeRoot),
-    member: node.member,
-    acceptsCertificates: true,
-    prefers,
-  };
+  const search = { root: rootOf(node.root || context.io.nodeRoot), member: node.member, acceptsCertificates: true };
   const { connection, definition, distribution, summary, warnings } = localMemberOf(context.io, search, typed);
   context.inform(summary);
   for (const warning of warnings) context.inform(`Warning: ${warning}`);

@@ -24,8 +24,6 @@ export interface Search {
    * known distribution's default location.
    */
   readonly acceptsCertificates?: boolean;
-  /** If the node has a member of one of these distributions, other candidates are ignored. */
-  readonly prefers?: readonly Distribution[];
 }
 
 /** Returns all members of the node, each once. */
@@ -95,14 +93,10 @@ function named(all: readonly Candidate[], member: string): Candidate[] {
  * Returns the candidate that the search selects, or undefined if the node has none.
  * @throws {OperationError | FileError} if several candidates match, or none has the requested name
  */
-export function choose(all: readonly Candidate[], { member, root, prefers = [] }: Search): Candidate | undefined {
+export function choose(all: readonly Candidate[], { member, root }: Search): Candidate | undefined {
   const wanted = member === '' ? [...all] : named(all, member);
-  const isPreferred = ({ distribution }: Candidate): boolean => prefers.includes(distribution);
-  const present = narrowed(wanted, (each) => isPreferred(each) || !isDisplaced(each, wanted));
-  const preferred = narrowed(
-    narrowed(present, ({ isFallback }) => !isFallback),
-    isPreferred,
-  );
+  const present = narrowed(wanted, (each) => !isDisplaced(each, wanted));
+  const preferred = narrowed(present, ({ isFallback }) => !isFallback);
   const main = preferred.filter(({ purpose }) => member !== '' || purpose === undefined);
   if (main.length === 1) return main[0];
   const denied = main.find(({ error }) => isDenied(error));
