@@ -34,8 +34,6 @@ interface Options {
   readonly cluster: SandboxOptions;
   /** The command to run. If empty: a shell if stdin is a terminal, otherwise none. */
   readonly exec: readonly string[];
-  /** Whether the command line ends with `--`. */
-  readonly lacksCommand: boolean;
 }
 
 /** Starts the embedded cluster. Tests replace it with a fake. */
@@ -46,15 +44,10 @@ const startReal: StartSandbox = async (options) => (await import('../../embed/sa
 
 async function run(
   context: Pick<Context, 'io' | 'note' | 'inform'>,
-  { cluster, exec, lacksCommand }: Options,
+  { cluster, exec }: Options,
   start: StartSandbox,
 ): Promise<number> {
   const { io } = context;
-  const hint = 'hint: if the command comes from a variable, check that the variable is set';
-  if (exec[0] === '') throw badArgs('the command after -- is missing', [hint]);
-  // A wrapper that ends in `-- "$@"` may want a cluster without a command, so this is no error.
-  if (lacksCommand && !io.stdin.isTty)
-    context.note(`Warning: the command after -- is missing, so the cluster runs until a signal ends it\n  ${hint}`);
   const interrupted = io.interrupts();
   const sandbox = await started(cluster, start);
   try {
@@ -213,6 +206,10 @@ The shell reads none of your start-up files, runs this etcdctl, and asks before 
       if (args.length > 0 && argsBeforeDash !== 0) {
         throw badArgs(`sandbox command takes the command to run after --, as in: ${etcdctl`sandbox -- npm test`}`);
       }
+      if (argsBeforeDash === 0 && !args[0]) {
+        const hint = 'hint: if the command comes from a variable, check that the variable is set';
+        throw badArgs('the command after -- is missing', [hint]);
+      }
       if (size < 1 || size > LARGEST_SIZE) throw badArgs(`invalid --size ${size}: must be 1 to ${LARGEST_SIZE}`);
       if (port < 0 || (port > 0 && port + size - 1 > LARGEST_PORT)) {
         throw badArgs(`invalid --port ${port}: must be 0 to ${LARGEST_PORT - size + 1}`);
@@ -220,7 +217,6 @@ The shell reads none of your start-up files, runs this etcdctl, and asks before 
       return {
         cluster: { size, port, dataDir: dataDir || undefined, ...tlsOf(tls), auth, tmpDir: tmpdir() },
         exec: args,
-        lacksCommand: argsBeforeDash === 0 && args.length === 0,
       };
     },
     run: (context, options) => run(context, options, start),

@@ -33,8 +33,8 @@ export const variableName = (flag: string): string => prefix + flagName(flag).to
 
 /**
  * Reads the `ETCDCTL_*` variables. A flag on the command line overrides its variable, with a
- * warning if the values differ (Go's etcdctl fails in that case). A variable with an invalid value
- * or without a matching flag is ignored with a warning.
+ * warning if the values differ (Go's etcdctl fails in that case). An invalid boolean counts as false. Any other
+ * invalid value, and a variable without a matching flag, is ignored. Both cause a warning.
  * @param given the flags on the command line, with their values
  * @param silent variables that the command itself reads
  */
@@ -78,8 +78,7 @@ export function readEnvironment(
           warnings.push(`${variable} is ignored: --${flagName(name)} was given`);
       } catch (error) {
         // Go takes an invalid boolean for false. To ignore ETCDCTL_INSECURE_TRANSPORT=no would mean plaintext.
-        // A word that means true stays ignored, because earlier releases have then done what the user meant.
-        const isSwitchedOff = spec.default === true && !given.has(name) && !/^(y|yes|on)$/i.test(text);
+        const isSwitchedOff = spec.default === true && !given.has(name);
         if (isSwitchedOff) values.set(name, false);
         warnings.push(`${variable} ${isSwitchedOff ? 'counts as false' : 'is ignored'}: ${messageOf(error)}`);
       }
