@@ -5,29 +5,10 @@ const { existsSync } = require('node:fs');
 const path = require('node:path');
 const { requireTable } = require('./code-cache.js');
 
-/** The packages that are ES modules only. Before 20.19 and 22.12, Node.js cannot `require` them. */
-const ES_MODULES = [
-  '@noble/ciphers/salsa.js',
-  'ansi-escapes',
-  'chalk',
-  'log-update',
-  'modern-tar',
-  'unbash',
-  'zstddec/stream',
-];
-
 const dist = path.join(__dirname, '..', 'dist');
 const loaded = new Map();
 
 function launch(tool) {
-  if (process.features.require_module) return run(tool);
-  const imports = ES_MODULES.map(async (name) => {
-    loaded.set(name, { exports: { __esModule: true, ...(await import(name)) } });
-  });
-  void Promise.all(imports).then(() => run(tool));
-}
-
-function run(tool) {
   const filename = path.join(dist, `${tool}.cjs`);
   // This only chooses between two builds of the same code, so a wrong guess costs nothing but time.
   const isDebug = [...process.argv, `--debug=${process.env.ETCDCTL_DEBUG}`].some((word) =>

@@ -14,7 +14,7 @@ export function sharedSignal(signal: AbortSignal | undefined): { readonly signal
 
 /**
  * Returns a controller that is aborted when any parent signal is aborted. Aborting the controller removes its listeners
- * from the parents. This replaces `AbortSignal.any`, which Node.js before 20.3 lacks.
+ * from the parents. Unlike the signal of `AbortSignal.any`, it can also be aborted by itself.
  */
 export function childController(...parents: readonly (AbortSignal | undefined)[]): AbortController {
   const child = new AbortController();

@@ -68,9 +68,7 @@ export interface ClientTunnel extends Tunnel {
 
 /** The settings that every connection to a member needs, whatever its protocol. */
 export type Reach = {
-  readonly [Name in 'tls' | 'variables' | 'trustsRuntime' | 'tunnel' | 'redirects']?:
-    | ClientConfig[Name]
-    | undefined;
+  readonly [Name in 'tls' | 'variables' | 'trustsRuntime' | 'tunnel' | 'redirects']?: ClientConfig[Name] | undefined;
 } & Partial<Pick<TlsOptions, 'defaultSni'>>;
 
 /** Names of the TLS files, which are read when the client is opened. */

@@ -27,8 +27,7 @@ export async function buildLibrary(dist: string): Promise<void> {
     plugins: [requireEsModules, timerPromises],
     entryPoints: ENTRY_POINTS,
   });
-  const staticBuiltins = replace(/\/builtins\.ts$/, 'static-builtins.ts');
-  await bundle({ ...options, ...FOR_BUNDLERS, plugins: [staticBuiltins, timerPromises], entryPoints: CLIENTS });
+  await bundle({ ...options, ...FOR_BUNDLERS, plugins: [timerPromises], entryPoints: CLIENTS });
   writeDeclarations(
     Object.values(ENTRY_POINTS).map((path) => join(root, path)),
     `${outdir}/types`,

@@ -43,8 +43,7 @@ export const fromProc: ReadProcess = (pid) => {
 export const fromPs: ReadProcess = (pid) => {
   const columns = ['-o', 'ppid=', '-o', 'pgid=', '-o', 'comm='];
   // Loading this module takes milliseconds, and the caller cannot wait for `import()`.
-  const { spawnSync }: typeof import('node:child_process') =
-    process.getBuiltinModule?.('node:child_process') ?? require('node:child_process');
+  const { spawnSync } = process.getBuiltinModule('node:child_process');
   const { stdout } = spawnSync('/bin/ps', [...columns, '-p', String(pid)], { encoding: 'utf8' });
   const [, parent, group, path] = /^\s*(\d+)\s+(\d+)\s+(.+)/.exec(stdout ?? '') ?? [];
   if (path === undefined) return undefined;

@@ -60,9 +60,7 @@ export async function chooseProxy(
 ): Promise<ProxyOf | undefined> {
   if (tunnel !== undefined) return () => tunnel;
   const hasProxy = (variables['HTTPS_PROXY'] ?? variables['https_proxy']) !== undefined;
-  const proxyOf = hasProxy
-    ? (await import('./proxies.ts')).chooseProxies(endpoints, variables)
-    : undefined;
+  const proxyOf = hasProxy ? (await import('./proxies.ts')).chooseProxies(endpoints, variables) : undefined;
   return redirects === undefined ? proxyOf : (await import('./redirects.ts')).withRedirects(redirects, proxyOf);
 }
 

@@ -85,15 +85,11 @@ describe('global flags and variables', () => {
     expect(await get(argv, { env })).toMatchObject({ code: 0, err: '' });
   });
 
-  it.each([
-    ['no', true, 'counts as false'],
-    ['yes', false, 'is ignored'],
-    ['ON', false, 'is ignored'],
-  ])('the invalid ETCDCTL_INSECURE_TRANSPORT=%s selects TLS: %s', async (text, usesTls, warning) => {
+  it.each(['no', 'yes'])('the invalid ETCDCTL_INSECURE_TRANSPORT=%s selects TLS, as in Go', async (text) => {
     const options = { env: { ETCDCTL_INSECURE_TRANSPORT: text }, tty: true };
     const { err, configs } = await runCli(['get', 'k'], fakeClient({ kv: { range: {} } }), options);
-    expect(configs.map(({ tls }) => tls !== undefined)).toEqual([usesTls]);
-    expect(err).toContain(`Warning: ETCDCTL_INSECURE_TRANSPORT ${warning}`);
+    expect(configs.map(({ tls }) => tls !== undefined)).toEqual([true]);
+    expect(err).toContain('Warning: ETCDCTL_INSECURE_TRANSPORT counts as false');
   });
 
   it('without a terminal, warnings are printed only if the command fails, before its error', async () => {

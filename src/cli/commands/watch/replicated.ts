@@ -1,6 +1,5 @@
 /** The batches of --initial and --until, which come from a replica, so that they go on when the history is gone. */
-import { createHash } from 'node:crypto';
-import zlib from 'node:zlib';
+import { crc32 } from 'node:zlib';
 import { Deadline, type KeyRange } from '../../../base/index.ts';
 import { untilAnswered } from '../../../client/concurrency/index.ts';
 import { type Client, ClientError, pause, type WatchSpec, type WatchUpdate } from '../../../client/index.ts';
@@ -24,12 +23,8 @@ const ROUND_PAUSE_MS = 100;
 const MAX_FAILED_READS = 3;
 const NO_BYTES = new Uint8Array();
 
-/** CRC-32 is several times faster, but Node.js has it only since 20.15. */
-const checksum: (value: Uint8Array) => number | string =
-  typeof zlib.crc32 === 'function' ? zlib.crc32 : (value) => createHash('sha256').update(value).digest('base64');
-
 const fingerprint = ({ mod_revision, create_revision, value }: KeyValue): string =>
-  [mod_revision, create_revision, checksum(value)].join();
+  [mod_revision, create_revision, crc32(value)].join();
 
 /** Keeps no values, so that the memory depends only on the keys. */
 const fingerprints: Keeper<string> = { keep: fingerprint, isSame: (kept, kv) => kept === fingerprint(kv) };

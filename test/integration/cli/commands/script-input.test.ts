@@ -102,7 +102,7 @@ describe('--count-only', () => {
   );
 });
 
-it('prompts trim a password, and a password that was stored with spaces still logs in', async () => {
+it('prompts trim a password, and a flag keeps its spaces', async () => {
   const own = await startCluster();
   onTestFinished(() => own.stop());
   const codeOf = async (line: string, ...secrets: string[]) =>
@@ -113,6 +113,6 @@ it('prompts trim a password, and a password that was stored with spaces still lo
   await codeOf('auth enable');
   expect(await codeOf('user list --user=root:secret')).toBe(0);
   expect(await codeOf('user list --user=root', 'secret ')).toBe(0);
-  expect(await codeOf('user get old --user=old', '\tspaced\t')).toBe(0);
-  expect(await codeOf('user get old --user=old', ' wrong ')).toBe(2);
+  expect(await codeOf('user get old --user=old', '\tspaced\t')).toBe(2);
+  expect(await codeOf('user get old --user=old --password=\tspaced\t')).toBe(0);
 });

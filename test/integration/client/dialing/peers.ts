@@ -8,8 +8,7 @@ createServer((socket) => socket.on('error', () => {})).listen(silentPort, '0.0.0
 
 createProxy()
   .on('connect', ({ url = '' }, near) => {
-    // The firewall tells the proxy's connections by their source address.
-    const far = connect({ host: '192.0.2.10', port: Number(url.split(':')[1]), localAddress: '192.0.2.14' }, () => {
+    const far = connect({ host: '192.0.2.10', port: Number(url.split(':')[1]) }, () => {
       near.write('HTTP/1.1 200 OK\r\n\r\n');
       far.pipe(near).pipe(far);
     });

@@ -45,8 +45,7 @@ async function startNetwork(program: string) {
   await writePair(home, 'ca', authority);
   await writePair(home, 'other', await issueAuthority('other'));
   await writePair(home, 'etcd', await authority.issue({ commonName: 'etcd', hosts: [NAME, NODE_ADDRESS] }));
-  const urls = (host: string): string =>
-    `http://${host}:${PORTS.http},https://${host}:${PORTS.https}`;
+  const urls = (host: string): string => `http://${host}:${PORTS.http},https://${host}:${PORTS.https}`;
   const command = ['etcd', `--advertise-client-urls=${urls(NAME)},${urls(NODE_ADDRESS)}`];
   const metadata = { name: 'etcd-0', namespace: 'kube-system', labels: { component: 'etcd' } };
   const pods = [{ metadata, spec: { containers: [{ name: 'etcd', command }] }, status: { phase: 'Running' } }];
@@ -54,9 +53,7 @@ async function startNetwork(program: string) {
   installKubectl(home);
   writeFileSync(`${home}/script.json`, JSON.stringify({ pods, ports, programs: {}, fields: {} }));
 
-  expect(await node.run(['sh', '-c', 'ip address add 192.0.2.14/32 dev lo && nft "$0"', FIREWALL])).toMatchObject({
-    code: 0,
-  });
+  expect(await node.run(['nft', FIREWALL])).toMatchObject({ code: 0 });
   const { code } = transformSync(readFileSync(new URL('peers.ts', import.meta.url), 'utf8'), {
     loader: 'ts',
     format: 'cjs',

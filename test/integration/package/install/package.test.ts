@@ -117,21 +117,6 @@ it.each(['etcd3', 'commander', 'chalk', 'cli-table3', 'js-yaml'])('the package d
   expect(scripts.some((script) => script.includes(`require("${name}`))).toBe(true);
 });
 
-it('all dependencies load on a Node.js that cannot require an ES module', () => {
-  const script = ['common', 'more']
-    .map((part) => readFileSync(join(installed, `dist/etcdctl-${part}.cjs`), 'utf8'))
-    .join();
-  const names = [...new Set(script.match(/(?<=require\(")[^.][^":]*(?="\))/g))];
-  const code = `for (const name of ${JSON.stringify(names)}) try { require(name); } catch { console.log(name); }`;
-  const failing = project.run(process.execPath, ['--no-experimental-require-module', '--eval', code]).output.trim();
-  const launcher = readFileSync(join(installed, 'bin/etcdctl.js'), 'utf8');
-  for (const name of failing.split('\n')) expect(launcher).toContain(`'${name}'`);
-  const args = ['--no-experimental-require-module', join(installed, 'bin/etcdctl.js'), 'context', 'add', 'a'];
-  expect(
-    project.run(process.execPath, [...args, 'etcdctl --endpoints=127.0.0.1:1'], { XDG_CONFIG_HOME: project.directory }),
-  ).toMatchObject({ status: 0 });
-});
-
 it('the package contains all required files and no code cache', () => {
   expect(readdirSync(installed)).toEqual(expect.arrayContaining(['LICENSE', 'NOTICE', 'README.md', 'bin', 'dist']));
   expect(packed.filter((path) => /cache|node_modules/.test(path))).toEqual(['package/bin/code-cache.js']);

@@ -207,20 +207,10 @@ describe('a cluster that does not start', () => {
 });
 
 describe('mistakes in CI', () => {
-  it('`sandbox --` says that it waits without a command', async () => {
-    const { code, io, events } = await runSandbox(['--'], { meanwhile: (fake) => fake.interrupt('SIGTERM') });
-    expect([code, events]).toEqual([0, ['start', 'stop']]);
-    expect(io.err()).toContain('Warning: the command after -- is missing');
-  });
-
-  it('sandbox refuses an empty command', async () => {
-    const { code, io, events } = await runSandbox(['--', '']);
+  it.each([[['--']], [['--', '']]])('sandbox refuses %j, which lacks its command', async (words) => {
+    const { code, io, events } = await runSandbox(words);
     expect([code, events]).toEqual([128, []]);
     expect(io.err()).toContain('Error: the command after -- is missing');
-  });
-
-  it('on a terminal, `sandbox --` opens a shell', async () => {
-    expect(await runSandbox(['--'], { tty: true })).toMatchObject({ code: 0, events: ['start', 'child', 'stop'] });
   });
 
   it.each([

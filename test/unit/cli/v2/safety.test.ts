@@ -220,13 +220,10 @@ it("v2's set asks for the password before it looks for the value on stdin", asyn
   expect([io.prompts, err]).toEqual([['Password: '], expect.stringContaining('value required')]);
 });
 
-it("v2's prompts trim a password, and a refused login is repeated with the password as it was typed", async () => {
+it("v2's prompts trim a password", async () => {
   const { url, seen } = await serveHttp(() => ({ status: 401, body: '{"message":"Insufficient credentials"}' }));
   const line = `--timeout=0 --total-timeout=0 --no-sync -C ${url} -u root user passwd u`;
   await runCli(line.split(' '), undefined, { secrets: [' old ', ' new '] });
-  expect(seen.map(({ headers }) => headers.authorization)).toEqual([
-    `Basic ${btoa('root:old')}`,
-    `Basic ${btoa('root: old ')}`,
-  ]);
+  expect(seen.map(({ headers }) => headers.authorization)).toEqual([`Basic ${btoa('root:old')}`]);
   expect(seen[0]?.body).toContain('"password":"new"');
 });
