@@ -1,7 +1,7 @@
 import { messageOf, printable, shellWord } from '../../../base/index.ts';
 import { OperationError } from '../../../base/operation-error.ts';
 import { givenValueOf } from '../facts/index.ts';
-import { type Distribution, distributions, recordOf } from '../../../ecosystem/distributions/index.ts';
+import { distributions, recordOf } from '../../../ecosystem/distributions/index.ts';
 import { isDenied } from '../files/node-root.ts';
 import { usualConnection } from '../member/usual-files.ts';
 import { containerNameOf, hasData, nameOf } from './candidate.ts';

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import process from 'node:process';
 import { describe, expect, it } from 'vitest';
 import { HEADER_BYTES, offsetOf, readElf } from '../../../../tools/standalone/loader/elf.ts';
-import { run, shellQuote } from '../../../support/processes/run.ts';
+import { run } from '../../../support/processes/run.ts';
 import { temporaryFolder } from '../../../support/temporary-folder.ts';
 import { builtFile } from './file.ts';
 
