@@ -30,7 +30,6 @@ export interface FlagSpec<T> {
   readonly defaultText: string;
   readonly usage: string;
   readonly short?: string;
-  readonly hidden?: boolean;
   /** Values that shell completion suggests. */
   readonly values?: readonly string[];
   /** Names that shell completion looks up and suggests. */
@@ -55,7 +54,7 @@ export type FlagValues<Specs extends FlagSpecs> = {
   readonly [Name in keyof Specs]: Specs[Name] extends FlagSpec<infer T> ? T : never;
 };
 
-type Extra = Pick<FlagSpec<unknown>, 'short' | 'hidden' | 'values' | 'completes' | 'empty' | 'emptyError'>;
+type Extra = Pick<FlagSpec<unknown>, 'short' | 'values' | 'completes' | 'empty' | 'emptyError'>;
 
 const spec = <T>(
   typeName: string,

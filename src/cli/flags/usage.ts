@@ -4,7 +4,7 @@ import type { FlagSpec, FlagSpecs } from './spec.ts';
 
 /**
  * Formats the flags for help texts like pflag: one flag per line, sorted by name, with aligned
- * descriptions and without hidden flags. The result is empty or ends with a line feed.
+ * descriptions. The result is empty or ends with a line feed.
  */
 export function flagUsages(specs: FlagSpecs): string {
   const lines = flagLines(specs);
@@ -17,10 +17,9 @@ export function flagUsages(specs: FlagSpecs): string {
     .join('');
 }
 
-/** The visible flags, sorted by name, for a caller that lays them out itself. */
+/** The flags, sorted by name, for a caller that lays them out itself. */
 export const flagLines = (specs: FlagSpecs): FlagLine[] =>
   Object.entries(specs)
-    .filter(([, spec]) => spec.hidden !== true)
     .map(([key, spec]) => flagLine(flagName(key), spec))
     .sort((a, b) => (a.name < b.name ? -1 : 1));
 

@@ -20,8 +20,6 @@ export interface CommandNode {
   readonly name: string;
   readonly summary: string;
   readonly group?: Group;
-  /** Leaves the command out of help and suggestions. */
-  readonly hidden?: boolean;
   readonly load?: () => Promise<AnyCommand>;
   readonly children?: readonly CommandNode[];
   /** Only set on the root: whether `ETCDCTL_*` variables can set its flags. */

@@ -134,11 +134,11 @@ function flagAwaitingValue(
 
 function flagCandidates(shown: FlagSpecs, before: readonly string[], typed: string): Candidate[] {
   const list: Candidate[] = [];
-  for (const [key, { usage, short, hidden }] of Object.entries(shown).sort(([a], [b]) =>
+  for (const [key, { usage, short }] of Object.entries(shown).sort(([a], [b]) =>
     flagName(a) < flagName(b) ? -1 : 1,
   )) {
     const isGiven = before.some((word) => word === `--${flagName(key)}` || word.startsWith(`--${flagName(key)}=`));
-    if (hidden === true || isGiven) continue;
+    if (isGiven) continue;
     list.push({ word: `--${flagName(key)}`, about: usage });
     if (short !== undefined) list.push({ word: `-${short}`, about: usage });
   }

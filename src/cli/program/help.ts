@@ -85,7 +85,7 @@ function registerFlags(command: TreeCommand): void {
     command
       .optionFor(key, spec)
       .helpGroup(key in inherited ? INHERITED_FLAGS : OWN_FLAGS)
-      .hideHelp(spec.hidden === true || !(key in inherited || key in own));
+      .hideHelp(!(key in inherited || key in own));
   }
 }
 

@@ -143,7 +143,7 @@ export class TreeCommand extends Commander {
       const alias = aliasOf(node, this.node);
       if (alias !== undefined) child.alias(alias);
       if (node.group !== undefined) child.helpGroup(groups[node.group]);
-      this.addCommand(child, { hidden: node.hidden === true });
+      this.addCommand(child);
     }
     this.hook('preSubcommand', async (_parent, child) => {
       if (!(child instanceof TreeCommand)) return;

@@ -49,7 +49,7 @@ export function suggestCommands(path: readonly CommandNode[], typed: string): st
   const byMeaning = commandsByMeaning(parent, path.length === 1, typed.toLowerCase());
   if (byMeaning.length > 0) return byMeaning;
   // Like cobra, never suggests `help`.
-  const children = (parent.children ?? []).filter(({ name, hidden }) => hidden !== true && name !== 'help');
+  const children = (parent.children ?? []).filter(({ name }) => name !== 'help');
   return suggest(
     typed,
     children.map(({ name }) => name),
@@ -88,12 +88,11 @@ const FLAG_SYNONYMS = new Map([
  * @param own the command's own flags. They come first: on `get`, `--keys` means `--keys-only` and not the global `--key`
  */
 export function suggestFlag(typed: string, own: FlagSpecs, all: FlagSpecs): string | undefined {
-  const names = visibleNames(all);
+  const names = Object.keys(all).map(flagName);
   const exact = names.find((name) => name === typed || name === FLAG_SYNONYMS.get(typed));
   const nearest = nearestFlag(typed, names);
-  const ownWithWord = visibleNames(own).filter((name) => `-${name}-`.includes(`-${typed}-`));
+  const ownWithWord = Object.keys(own)
+    .map(flagName)
+    .filter((name) => `-${name}-`.includes(`-${typed}-`));
   return exact ?? (ownWithWord.length === 1 ? ownWithWord[0] : nearest);
 }
-
-const visibleNames = (flags: FlagSpecs): string[] =>
-  Object.entries(flags).flatMap(([key, { hidden }]) => (hidden === true ? [] : flagName(key)));

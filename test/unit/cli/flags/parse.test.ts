@@ -71,7 +71,6 @@ describe('parseFlags', () => {
       wait: 0,
       endpoints: ['a:1'],
       peers: [],
-      secret: 'x',
       quoted: 'a"b\u200b',
     });
     expect(parsed.given.size).toBe(0);

@@ -15,6 +15,5 @@ export const specs = {
   wait: duration('0s', 'no default'),
   endpoints: stringSlice(['a:1'], 'where to'),
   peers: stringSlice([], 'none by default', { short: 'p' }),
-  secret: string('x', 'hidden one', { hidden: true }),
   quoted: string('a"b\u200b', 'needs quoting'),
 } as const;

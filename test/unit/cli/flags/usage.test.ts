@@ -9,9 +9,8 @@ describe('flagUsages', () => {
     expect(flagUsages(specs)).toBe(recorded<string>('usages')[0]);
   });
 
-  it('the flag help is empty if there are no flags, or only hidden flags', () => {
+  it('the flag help is empty if there are no flags', () => {
     expect(flagUsages({})).toBe('');
-    expect(flagUsages({ a: bool(false, 'x', { hidden: true }) })).toBe('');
   });
 
   it('the flag help prints an unpaired backquote unchanged', () => {

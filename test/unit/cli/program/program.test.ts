@@ -43,8 +43,7 @@ const root: CommandNode = {
       persistentFlags: { cluster: bool(false, '') },
     },
     ...leaves('elect', 'lock', 'compaction'),
-    { name: 'secret', summary: '', hidden: true },
-    ...leaves('completion', 'help'),
+    ...leaves('secret', 'completion', 'help'),
   ],
 };
 
