@@ -144,7 +144,7 @@ const otherEntries = [
   // The index exports only types and enum values. Codecs, JSON and errors are imported directly where they are used.
   '^src/protocol/wire/(services/)?[^/]+\\.ts$',
   // The offline commands that scripts run most often load only their own part.
-  '^src/offline/snapshot/(read/(hash-kv|position|status)|source/(database-source|digest)|verify/verify)\\.ts$',
+  '^src/offline/snapshot/(read/(hash-kv|position|status)|source/(database-source|digest|packed/formats)|verify/verify)\\.ts$',
   // `--kube-pod` reads a pod's flags without loading the readers of a node's files.
   '^src/host/machine/pods/container\\.ts$',
   // An embedded cluster opens clients with internal options.

@@ -1,4 +1,5 @@
 /** Recognises the input of `import` by its beginning and its file name. */
+import { formatOf, startsLikeDatabase } from '../../offline/snapshot/source/packed/formats.ts';
 import { invalidInput, READABLE_INPUTS } from './format.ts';
 import type { Syntax } from './mapping/read-mapping.ts';
 
@@ -51,8 +52,7 @@ const OTHER_FILES: readonly (readonly [start: RegExp, what: string, hint: string
  * @throws OperationError `invalid-export` for a kind of file that is known, but cannot be imported
  */
 export function kindOf(head: Buffer, fileName: string): 'export' | 'dump' | Syntax {
-  refuseDatabase(head);
-  refuseTar(head);
+  refuseBinaryFile(head);
   const text = head.toString('utf8', 0, HEAD_BYTES);
   // `trimStart` also removes a byte order mark.
   const start = text.trimStart();
@@ -75,20 +75,16 @@ function isMeantAsJson(start: string, content: string, fileName: string): boolea
   return JSON_STARTS.some((pattern) => pattern.test(start));
 }
 
-/** A database file has bbolt's magic number after the header of its first page. */
-function refuseDatabase(head: Buffer): void {
-  if (head.toString('hex', 16, 20) !== 'edda0ced') return;
-  throw invalidInput(
-    'the input is a snapshot',
-    'use rollback --from=FILE, or import the output of snapshot get FILE PREFIX --prefix -w json',
-  );
-}
-
-/** The magic of POSIX and of GNU tar ends with a zero byte, which no text has. */
-function refuseTar(head: Buffer): void {
-  const magic = head.toString('latin1', 257, 265);
-  if (magic.startsWith('ustar\0') || magic === 'ustar  \0')
-    throw invalidInput('the input is a tar archive', 'unpack it first');
+function refuseBinaryFile(head: Buffer): void {
+  if (startsLikeDatabase(head)) {
+    throw invalidInput(
+      'the input is a snapshot',
+      'use rollback --from=FILE, or import the output of snapshot get FILE PREFIX --prefix -w json',
+    );
+  }
+  // Some other formats begin with letters, and so can a key of a YAML file.
+  const format = formatOf(head);
+  if (format?.reader || format?.needs) throw invalidInput(`the input is ${format.name}`, 'unpack it first');
 }
 
 function refuseLateStart(text: string): void {

@@ -17,15 +17,6 @@ export interface SavedLine {
 }
 
 const MAX_EMPTY_LINES = 100_000;
-const MAGIC_BYTES = 10;
-/** The first bytes in hex. bzip2 begins with letters, so its pattern is long enough to match no key of a YAML file. */
-const compressions = {
-  gzip: /^1f8b/,
-  zip: /^504b0304/,
-  zstd: /^28b52ffd/,
-  xz: /^fd377a58/,
-  bzip2: /^425a683\d314159265359/,
-};
 
 /**
  * Reads the lines of a UTF-8 file that any editor may have saved: with a byte order mark, or with CRLF. Skips empty
@@ -83,7 +74,7 @@ export class SavedLines {
  * @throws OperationError `invalid-export` if the file is compressed, or is invalid UTF-16
  */
 export async function* asUtf8(input: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, undefined> {
-  const { head, chunks } = await peek(input, MAGIC_BYTES);
+  const { head, chunks } = await peek(input, 4);
   let toUtf8: ToUtf8 | undefined;
   // The converter is chosen within the loop, so that the input is closed if it is refused.
   for await (const chunk of chunks) yield (toUtf8 ??= converterFor(head))(chunk, false);
@@ -94,10 +85,7 @@ type ToUtf8 = (chunk: Uint8Array, isLast: boolean) => Uint8Array;
 
 /** An input in UTF-16 has a zero byte in its first character, or a byte order mark. */
 function converterFor(head: Uint8Array): ToUtf8 {
-  const start = Buffer.from(head.subarray(0, MAGIC_BYTES)).toString('hex');
-  for (const [name, magic] of Object.entries(compressions)) {
-    if (magic.test(start)) throw notText(`the input is compressed with ${name}`, 'unpack it first');
-  }
+  const start = Buffer.from(head.subarray(0, 4)).toString('hex');
   if (/^(?:fffe0000|0000feff)/.test(start)) throw notText('the input is in UTF-32');
   if (/^(?:0000|(?!fffe|feff|00|..00))/.test(start)) return (chunk) => chunk;
   const isBigEndian = /^(?:feff|00)/.test(start);

@@ -287,8 +287,8 @@ describe('an export file', () => {
     ['/a\n1\n', noHeader],
     ['keys.json'.padEnd(257, '\0') + 'ustar\0', invalid('the input is a tar archive', 'unpack it first')],
     ['keys.json'.padEnd(257, '\0') + 'ustar  \0', invalid('the input is a tar archive', 'unpack it first')],
-    [Buffer.from('1f8b0800', 'hex'), ['the input is compressed with gzip', 'hint: unpack it first']],
-    [Buffer.from('28b52ffd00', 'hex'), ['the input is compressed with zstd', 'hint: unpack it first']],
+    [Buffer.from('1f8b0800', 'hex'), invalid('the input is packed with gzip', 'unpack it first')],
+    [Buffer.from('28b52ffd00', 'hex'), invalid('the input is packed with zstd', 'unpack it first')],
     [Buffer.from(fileOf({ key: 'ü' }), 'latin1'), ['line 2 is not UTF-8', saveHint]],
     [utf16(abc).subarray(0, -1), ['the file is not UTF-16LE', saveHint]],
   ])('import refuses an invalid file before it sends any request (%#)', async (file, refusal) => {

@@ -7,7 +7,8 @@ import { type FileSystem, isExecutable, readFully } from '../../../../base/index
 export const HEAD_BYTES = 512;
 const BBOLT_MAGIC = Buffer.from('edda0ced', 'hex');
 const BBOLT_MAGIC_AT = 16;
-const TAR_MARK_AT = 257;
+/** The marks of POSIX and of GNU tar end with a zero byte, which no text has. */
+const TAR_MARK = /^.{257}ustar(?: {2})?\0/s;
 
 export interface Format {
   /** The words that follow "the file is" in a message. */
@@ -68,7 +69,7 @@ const TAR: Format = { name: 'a tar archive', kind: 'archive', command: 'tar -tvf
 /** Returns undefined for a database or an unknown format. */
 export function formatOf(head: Buffer): Format | undefined {
   if (startsLikeDatabase(head)) return undefined;
-  if (head.toString('latin1', TAR_MARK_AT, TAR_MARK_AT + 5) === 'ustar') return TAR;
+  if (TAR_MARK.test(head.toString('latin1', 0, HEAD_BYTES))) return TAR;
   const start = head.toString('hex', 0, 32);
   const format = FORMATS.find(([pattern]) => new RegExp(`^(${pattern})`).test(start))?.[1];
   if (format?.needs === undefined) return format;
