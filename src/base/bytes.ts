@@ -55,24 +55,23 @@ export function encodeUint64(value: bigint): Uint8Array {
   return bytesOfWord.slice();
 }
 
-// A table of the two hex digits for each byte value. It speeds up dumps, which convert millions of keys byte by byte.
-// It is created on first use, because most commands do not need it.
-let digitPairs: readonly string[] | undefined;
-const hexPairs = (): readonly string[] =>
-  (digitPairs ??= Array.from({ length: 256 }, (_, byte) => byte.toString(16).padStart(2, '0')));
+/** Returns a Buffer that shares the memory of the bytes. */
+export const asBuffer = (bytes: Uint8Array): Buffer => Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
+
+/** Converts bytes to a string with one character per byte, for maps and sets. These strings sort in byte order. */
+export const latin1 = (bytes: Uint8Array): string => asBuffer(bytes).toString('latin1');
 
 /** Returns the bytes as lower-case hex, two digits each: `666f6f`. */
-export function hexOf(bytes: Uint8Array): string {
-  const pairs = hexPairs();
-  let text = '';
-  for (const byte of bytes) text += pairs[byte] ?? '';
-  return text;
-}
+export const hexOf = (bytes: Uint8Array): string => asBuffer(bytes).toString('hex');
+
+// With this table, a dump with --hex takes half the time of a replacement in the result of `hexOf`. It is created on
+// first use, because most commands do not need it.
+let escapes: readonly string[] | undefined;
 
 /** Returns every byte as an escape sequence: `\x66\x6f\x6f`. */
 export function hexEscape(bytes: Uint8Array): string {
-  const pairs = hexPairs();
+  escapes ??= Array.from({ length: 256 }, (_, byte) => `\\x${byte.toString(16).padStart(2, '0')}`);
   let text = '';
-  for (const byte of bytes) text += `\\x${pairs[byte] ?? ''}`;
+  for (const byte of bytes) text += escapes[byte];
   return text;
 }

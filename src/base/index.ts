@@ -6,12 +6,14 @@ export { assert } from './assert.ts';
 export { attempt } from './attempt.ts';
 export { builtins } from './builtins.ts';
 export {
+  asBuffer,
   compareBytes,
   concatBytes,
   encodeUint64,
   equalBytes,
   hexEscape,
   hexOf,
+  latin1,
   prefixEnd,
 } from './bytes.ts';
 export type { CancelSignal } from './cancel-signal.ts';

@@ -16,7 +16,7 @@
 import { isUtf8 } from 'node:buffer';
 import { isObject } from '../../base/is-object.ts';
 import { type JsonObject, type JsonValue, parseJson } from '../../base/parse-json.ts';
-import { TextError } from '../../base/index.ts';
+import { latin1, TextError } from '../../base/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import { KeyValueReader } from '../../protocol/wire/key-value-reader.ts';
 import type { PackedKeyValues } from '../../protocol/wire/packed-range.ts';
@@ -94,9 +94,6 @@ function leaseFields(key: Uint8Array, lease: bigint, ttlOf: TtlOf): string {
  */
 export const isLockKey = (key: Uint8Array, lease: bigint): boolean =>
   lease !== 0n && [16, 10].some((radix) => latin1(key).endsWith(`/${lease.toString(radix)}`));
-
-export const latin1 = (key: Uint8Array): string =>
-  Buffer.from(key.buffer, key.byteOffset, key.length).toString('latin1');
 
 export const endLine = (keys: bigint): string => `{"end":${keys}}\n`;
 

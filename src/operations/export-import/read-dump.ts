@@ -11,11 +11,12 @@ import {
   type InputLimit,
   InputLimitError,
   inputLimits,
+  latin1,
   messageOf,
   quote,
   TextError,
 } from '../../base/index.ts';
-import { type Entry, fromBase64, invalidInput, latin1 } from './format.ts';
+import { type Entry, fromBase64, invalidInput } from './format.ts';
 
 const [QUOTE, BACKSLASH, OPEN_BRACE, CLOSE_BRACE, OPEN_BRACKET, CLOSE_BRACKET] = Buffer.from('"\\{}[]');
 /** The number of brackets around a key-value pair: the response, and its list `kvs`. */

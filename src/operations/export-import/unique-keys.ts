@@ -1,7 +1,6 @@
 import { crc32c } from '../../base/crc32c.ts';
-import { compareBytes, quote } from '../../base/index.ts';
+import { compareBytes, latin1, quote } from '../../base/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
-import { latin1 } from './format.ts';
 
 type Keys = Iterable<{ readonly key: Uint8Array }> & { readonly length: number };
 

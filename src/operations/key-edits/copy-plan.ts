@@ -1,12 +1,12 @@
 /** Decides what a copy or a move does with each key. It changes nothing. */
-import { type KeyRange, prefixRange, singleKey } from '../../base/index.ts';
+import { type KeyRange, latin1, prefixRange, singleKey } from '../../base/index.ts';
 import type { List } from '../../base/list.ts';
 import type { Spool } from '../../base/files/spool.ts';
 import { type Packing, SpooledList } from '../../base/files/spooled-list.ts';
 import { eachKey, keyAfter, readPages } from '../../client/pages/pages.ts';
 import type { KeyValue } from '../../protocol/wire/index.ts';
 import { type KeyReader, openKeyReader, type ReadDependencies, Renaming } from '../keys/index.ts';
-import { isLockKey, latin1 } from '../export-import/index.ts';
+import { isLockKey } from '../export-import/index.ts';
 import { type Copy, isApiServerObject, isApplied, isInRegistry, Tally } from '../guarded-writer/index.ts';
 import { type Change, changeOf, changePacking } from '../object-guards/change.ts';
 import { type CopyOptions, folderKeyWarning, missingSource, requireSeparate } from './copy-names.ts';

@@ -52,7 +52,3 @@ export const changeOf = (
   currentLease: current?.lease ?? 0n,
   currentValue: current?.value,
 });
-
-/** Converts a key to a string with one character per byte, for use as a key in a Map. */
-export const nameOf = (key: Uint8Array): string =>
-  Buffer.from(key.buffer, key.byteOffset, key.length).toString('latin1');

@@ -1,4 +1,4 @@
-import { printable, singleKey } from '../../base/index.ts';
+import { latin1, printable, singleKey } from '../../base/index.ts';
 import type { List } from '../../base/list.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import type { Client } from '../../client/index.ts';
@@ -6,7 +6,7 @@ import { whyUnreadable } from '../../ecosystem/kubernetes/index.ts';
 import { isApiServerObject, isInRegistry } from '../guarded-writer/index.ts';
 import { type Store, storeOn } from '../history/index.ts';
 import type { ReadDependencies } from '../keys/index.ts';
-import { type Change, nameOf } from './change.ts';
+import { type Change } from './change.ts';
 import { checkTerminating, type Deletions, type Origin, type TerminatingOptions } from './terminating.ts';
 import { protectVolumes, type VolumeOptions } from './volumes.ts';
 
@@ -48,8 +48,8 @@ export async function guardWrites(
   for (const { key, problem } of deletions?.objects ?? [])
     if (problem === 'terminating') onWarning(`Kubernetes will delete ${printable(key)}, which is terminating`);
   for (const warning of warnings) onWarning(warning);
-  const ranks = new Map(Array.from(ordered, ({ key }, rank) => [nameOf(key), BigInt(rank)]));
-  return (key) => ranks.get(nameOf(key));
+  const ranks = new Map(Array.from(ordered, ({ key }, rank) => [latin1(key), BigInt(rank)]));
+  return (key) => ranks.get(latin1(key));
 }
 
 async function refuseUnreadable(changes: List<Change>, { encryption }: GuardOptions): Promise<void> {

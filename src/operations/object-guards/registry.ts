@@ -1,9 +1,9 @@
 import type { JsonObject } from '../../base/parse-json.ts';
-import { prefixRange } from '../../base/index.ts';
+import { latin1, prefixRange } from '../../base/index.ts';
 import type { List } from '../../base/list.ts';
 import { decoderFor, type EncryptionConfig } from '../../ecosystem/kubernetes/index.ts';
 import type { Store } from '../history/index.ts';
-import { type Change, nameOf } from './change.ts';
+import { type Change } from './change.ts';
 
 /** Undefined if the key does not exist or is not an object of Kubernetes. */
 export type StoredObject = JsonObject | 'unreadable' | undefined;
@@ -23,7 +23,7 @@ export class Registry {
     this.#root = root;
     this.#changes = changes;
     let index = 0;
-    for (const { key } of changes) this.#indexes.set(nameOf(key), index++);
+    for (const { key } of changes) this.#indexes.set(latin1(key), index++);
     this.#encryption = encryption;
   }
 
@@ -31,7 +31,7 @@ export class Registry {
   async list(prefix: string): Promise<string[]> {
     const start = this.#bytes(prefix);
     for await (const page of this.#store.pagesAt(prefixRange(start), this.#store.revision)) {
-      for (const { key, value } of page) this.#listed.set(nameOf(key), value);
+      for (const { key, value } of page) this.#listed.set(latin1(key), value);
     }
     const names = [...this.#listed.keys(), ...this.#indexes.keys()].filter((name) =>
       name.startsWith(this.#root + prefix),

@@ -2,14 +2,14 @@
  * Kubernetes erases a volume with the reclaim policy Delete or Recycle as soon as it sees that the volume's claim is
  * gone. So a write of several keys must keep every such volume together with its claim, even between two transactions.
  */
-import { printable } from '../../base/index.ts';
+import { latin1, printable } from '../../base/index.ts';
 import { pushAll } from '../../base/long-lists.ts';
 import type { List } from '../../base/list.ts';
 import type { EncryptionConfig } from '../../ecosystem/kubernetes/index.ts';
 import { isDenied, requestFailure } from '../cluster/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import type { Store } from '../history/index.ts';
-import { type Change, nameOf } from './change.ts';
+import { type Change } from './change.ts';
 import { decodeObject, field, ownerKeys, Registry, type StoredObject, textField } from './registry.ts';
 
 export interface VolumeOptions {
@@ -26,7 +26,7 @@ const ROOT = /^.*?\/(?=persistentvolume(?:claim)?s\/)|^\/registry\//;
 const PHASE = { disarm: 0n, other: 1n, claim: 2n, volume: 3n };
 
 /** Returns the API server's prefix if the key may belong to Kubernetes. */
-export const rootOf = (key: Uint8Array): string | undefined => ROOT.exec(nameOf(key))?.[0];
+export const rootOf = (key: Uint8Array): string | undefined => ROOT.exec(latin1(key))?.[0];
 
 /**
  * Orders the changes so that no volume is erased. Within each phase, writes come before deletions, because the key to
@@ -64,7 +64,7 @@ export async function protectVolumes(
       details: [...risks, `hint: ${fix}; --allow-volume-deletion accepts the risk`],
     });
   }
-  const phaseOf = ({ key }: Change): bigint => phases.get(nameOf(key)) ?? PHASE.other;
+  const phaseOf = ({ key }: Change): bigint => phases.get(latin1(key)) ?? PHASE.other;
   // Namespaces and owners are usually older than the objects that depend on them.
   const ordered = writesFirst(changes.sortedByInt64(({ createRevision }) => createRevision)).sortedByInt64(phaseOf);
   const advice = 'stop kube-controller-manager until all keys are written: it deletes objects whose owner is missing';

@@ -1,3 +1,4 @@
+import { latin1 } from '../../base/index.ts';
 import type { List } from '../../base/list.ts';
 import { SpooledList } from '../../base/files/spooled-list.ts';
 import { type CallBounds, failedWith } from '../../client/index.ts';
@@ -13,7 +14,7 @@ import {
   type WriteStore,
 } from '../guarded-writer/index.ts';
 import { protectVolumes } from '../object-guards/index.ts';
-import { type Change, changePacking, inKeyOrder, isSame, joinByKey, nameOf, type Skipped } from './changes.ts';
+import { type Change, changePacking, inKeyOrder, isSame, joinByKey, type Skipped } from './changes.ts';
 import { withoutExpired } from './leases.ts';
 import type { RollbackPlan } from './plan.ts';
 
@@ -95,9 +96,9 @@ class Obstacles {
   };
 
   async #passConflict(store: WriteStore, pending: List<Change>, error: ConflictError): Promise<List<Change>> {
-    const names = new Set(error.keys.map(nameOf));
+    const names = new Set(error.keys.map(latin1));
     if (names.size === 0 && ++this.#vanishedConflicts > MAX_VANISHED_CONFLICTS) throw error;
-    const modified = Array.from(pending.filter(({ key }) => names.has(nameOf(key))));
+    const modified = Array.from(pending.filter(({ key }) => names.has(latin1(key))));
     const found = await readKeys(store, modified);
     // A key that already has the wanted state is not a conflict. For example, a key that is to be deleted may have
     // expired.
@@ -107,7 +108,7 @@ class Obstacles {
     );
     if (keys.length > 0 && !this.#plan.options.skipConflicts) throw new ConflictError(keys, revisions);
     this.skipped = this.skipped.concat(keys.map((key) => ({ key, reason: 'conflict' })));
-    const rest = pending.filter(({ key }) => !names.has(nameOf(key)));
+    const rest = pending.filter(({ key }) => !names.has(latin1(key)));
     if (keys.length > 0) await this.#checkVolumes(store, rest);
     return rest;
   }

@@ -1,8 +1,8 @@
-import { compareBytes, equalBytes } from '../../base/index.ts';
+import { compareBytes, equalBytes, latin1 } from '../../base/index.ts';
 import type { List } from '../../base/list.ts';
-import { type Change, nameOf, type Version } from '../object-guards/index.ts';
+import { type Change, type Version } from '../object-guards/index.ts';
 
-export { type Change, changePacking, nameOf, type Version } from '../object-guards/index.ts';
+export { type Change, changePacking, type Version } from '../object-guards/index.ts';
 
 type Content = Pick<Version, 'value' | 'lease'>;
 /** Keys in ascending order. */
@@ -21,7 +21,7 @@ export function changeKind({ value, modRevision }: Change): 'added' | 'changed' 
   return modRevision === 0n ? 'added' : 'changed';
 }
 
-export const inKeyOrder = (changes: List<Change>): List<Change> => changes.sortedByText(({ key }) => nameOf(key));
+export const inKeyOrder = (changes: List<Change>): List<Change> => changes.sortedByText(({ key }) => latin1(key));
 
 /** Revisions are not compared, because a rollback cannot restore them. */
 export const isSame = (a: Content | undefined, b: Content | undefined): boolean =>

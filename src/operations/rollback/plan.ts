@@ -1,4 +1,4 @@
-import { compareBytes, equalBytes, type KeyRange, maxInt64, prefixRange } from '../../base/index.ts';
+import { compareBytes, equalBytes, type KeyRange, latin1, maxInt64, prefixRange } from '../../base/index.ts';
 import type { List } from '../../base/list.ts';
 import { memorySpool, type Spool } from '../../base/files/spool.ts';
 import { SpooledList } from '../../base/files/spooled-list.ts';
@@ -17,7 +17,7 @@ import {
   type Origin,
   rootOf,
 } from '../object-guards/index.ts';
-import { type Change, changePacking, nameOf, type Skipped } from './changes.ts';
+import { type Change, changePacking, type Skipped } from './changes.ts';
 import { withoutExpired } from './leases.ts';
 import { type Revisions, revisionsOf, spanOf } from './revisions.ts';
 import { clusterPast, type Difference, eachDifference, type Past, type RollbackTarget } from './targets.ts';
@@ -103,14 +103,14 @@ export async function planRollback(
       return;
     }
     if (dropExpiredLeases && current?.lease === 0n && wanted !== undefined && equalBytes(current.value, wanted.value))
-      lackingLease.add(nameOf(key));
+      lackingLease.add(latin1(key));
     (isModified || change.modRevision > modifiedAfter ? modified : unmodified).push(change);
     for (const revision of difference.laterRevisions) laterRevisions.add(revision);
   });
   const expired = await expiredLeases({ ...store, onLeases }, unmodified.items(), modified.items());
   // Leave out the keys that an earlier run has already restored without their expired lease.
   const open = (list: SpooledList<Change>): List<Change> =>
-    list.items().filter(({ key, lease }) => !(expired.has(lease) && lackingLease.has(nameOf(key))));
+    list.items().filter(({ key, lease }) => !(expired.has(lease) && lackingLease.has(latin1(key))));
   const { changes, skipped, permanent } = withoutExpired(open(unmodified), expired, dropExpiredLeases);
   const conflicts = Array.from(open(modified), ({ key }): Skipped => ({ key: Buffer.from(key), reason: 'modified' }));
   // The store's own revision may be compacted by now, so that only the reader's snapshot has it.

@@ -1,10 +1,10 @@
 /** Traces the changes of each key, starting at the first revision to undo. */
 import { isInRanges } from '../../base/etcd/revision-ranges.ts';
-import { equalBytes } from '../../base/index.ts';
+import { equalBytes, latin1 } from '../../base/index.ts';
 import { collectGarbage } from '../../base/process/garbage.ts';
 import type { Spool } from '../../base/files/spool.ts';
 import { type Packing, SpooledList } from '../../base/files/spooled-list.ts';
-import { nameOf, type Version } from './changes.ts';
+import { type Version } from './changes.ts';
 import { type Revisions, spanOf } from './revisions.ts';
 import { UndoneKeys } from './undone-keys.ts';
 
@@ -77,7 +77,7 @@ export class Traces implements Iterable<Trace> {
 
   *[Symbol.iterator](): Generator<Trace, undefined> {
     let trace: Trace | undefined;
-    const writes = this.#writes.items().sortedByText(({ key }) => nameOf(key));
+    const writes = this.#writes.items().sortedByText(({ key }) => latin1(key));
     collectGarbage();
     for (const write of writes) {
       if (trace !== undefined && !equalBytes(trace.key, write.key)) {

@@ -1,8 +1,8 @@
 /** The keys that the revisions to undo have written. Only these keys have to be read, however large their range is. */
-import { compareBytes } from '../../base/index.ts';
+import { compareBytes, latin1 } from '../../base/index.ts';
 import { keyAfter } from '../../client/pages/pages.ts';
 import type { PastReader } from '../history/index.ts';
-import { nameOf, type Pages } from './changes.ts';
+import { type Pages } from './changes.ts';
 
 /** More keys are read in pages, together with the other keys between them. */
 const MAX_SINGLE_KEYS = 1000;
@@ -16,14 +16,14 @@ export class UndoneKeys {
   add(key: Uint8Array): void {
     if (this.#lowest === undefined || compareBytes(key, this.#lowest) < 0) this.#lowest = Buffer.from(key);
     if (this.#highest === undefined || compareBytes(key, this.#highest) > 0) this.#highest = Buffer.from(key);
-    if ((this.#single?.set(nameOf(key), Buffer.from(key)).size ?? 0) > MAX_SINGLE_KEYS) this.#single = undefined;
+    if ((this.#single?.set(latin1(key), Buffer.from(key)).size ?? 0) > MAX_SINGLE_KEYS) this.#single = undefined;
   }
 
   /** False only if the key was not added. */
   mayHave(key: Uint8Array): boolean {
     if (this.#lowest === undefined || this.#highest === undefined) return false;
     if (compareBytes(key, this.#lowest) < 0 || compareBytes(key, this.#highest) > 0) return false;
-    return this.#single?.has(nameOf(key)) ?? true;
+    return this.#single?.has(latin1(key)) ?? true;
   }
 
   /**

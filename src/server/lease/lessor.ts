@@ -1,4 +1,4 @@
-import { type Clock, encodeUint64 } from '../../base/index.ts';
+import { type Clock, encodeUint64, latin1 } from '../../base/index.ts';
 import { LeaseRecord } from '../../protocol/wire/disk.ts';
 import { etcdErrors } from '../../protocol/wire/etcd-error.ts';
 import type { BucketReader, Capture, Journal, Record } from '../backend/index.ts';
@@ -133,11 +133,11 @@ export class Lessor {
 
   /** Ignores an unknown lease, because a database may contain a key whose lease no longer exists. */
   attach(id: bigint, key: Uint8Array): void {
-    this.#leases.get(id)?.attach(textOf(key));
+    this.#leases.get(id)?.attach(latin1(key));
   }
 
   detach(id: bigint, key: Uint8Array): void {
-    this.#leases.get(id)?.detach(textOf(key));
+    this.#leases.get(id)?.detach(latin1(key));
   }
 
   exists(id: bigint): boolean {
@@ -275,8 +275,6 @@ function byExpiry(a: LeaseState, b: LeaseState): number {
   if (a.expiresAtMs !== b.expiresAtMs) return a.expiresAtMs < b.expiresAtMs ? -1 : 1;
   return a.id < b.id ? -1 : 1;
 }
-
-const textOf = (key: Uint8Array): string => Buffer.from(key.buffer, key.byteOffset, key.byteLength).toString('latin1');
 
 const bytesOf = (text: string): Uint8Array => Buffer.from(text, 'latin1');
 

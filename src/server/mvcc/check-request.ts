@@ -1,3 +1,4 @@
+import { latin1 } from '../../base/index.ts';
 import { etcdErrors } from '../../protocol/wire/etcd-error.ts';
 import {
   type DeleteRangeRequest,
@@ -9,7 +10,6 @@ import {
   type TxnRequest,
 } from '../../protocol/wire/index.ts';
 import { IntervalSet } from './interval-set.ts';
-import { textOf } from './key-text.ts';
 
 const SORT_ORDERS = Object.keys(RangeRequest_SortOrder).length;
 const SORT_TARGETS = Object.keys(RangeRequest_SortTarget).length;
@@ -69,7 +69,7 @@ function isBelow(value: number, limit: number): boolean {
   return value >= 0 && value < limit;
 }
 
-/** The keys that a list of operations puts (indexed by `textOf`), and the ranges that it deletes. */
+/** The keys that a list of operations puts (indexed by `latin1`), and the ranges that it deletes. */
 interface Changes {
   readonly puts: Map<string, Uint8Array>;
   readonly deletes: IntervalSet;
@@ -99,7 +99,7 @@ function checkOverlap(ops: readonly RequestOp[]): Changes {
     deletes.addAll(failure.deletes);
   }
   for (const { request_put: request } of ops) {
-    if (request) addPut(changes, textOf(request.key), request.key);
+    if (request) addPut(changes, latin1(request.key), request.key);
   }
   return changes;
 }

@@ -7,13 +7,9 @@ import { writeJson } from '../json/encode.ts';
 // Copied to constants for speed, because the bundle looks up an imported function at each call.
 const { copyBytes, writeDecimal } = packedBytes;
 
-const BASE64 = Buffer.from('ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/');
-const PADDING = 0x3d;
 const QUOTE = 0x22;
 export const COMMA = 0x2c;
 const [OPEN, CLOSE] = [0x7b, 0x7d] as const;
-/** Above this size, the runtime's native base64 encoder is faster. */
-const FEW_BYTES = 192;
 /** Longer key-value pairs use the generic JSON writer, whose overhead per field is then negligible. */
 export const SHORT_BYTES = 1024;
 /** The maximum size of the field names, punctuation and numbers of one key-value pair. */
@@ -110,33 +106,10 @@ function writeBytes(
   if (first === end) return start;
   let at = copyBytes(bytes, start, label);
   bytes[at++] = QUOTE;
-  if (end - first <= FEW_BYTES) at = writeBase64(bytes, at, from, first, end);
-  else at += bytes.write(Buffer.from(from.buffer, from.byteOffset + first, end - first).toString('base64'), at);
+  at += bytes.write(Buffer.from(from.buffer, from.byteOffset + first, end - first).toString('base64'), at);
   bytes[at] = QUOTE;
   bytes[at + 1] = COMMA;
   return at + 2;
-}
-
-function writeBase64(bytes: Buffer, start: number, from: Uint8Array, first: number, end: number): number {
-  let at = start;
-  const whole = end - ((end - first) % 3);
-  for (let index = first; index < whole; index += 3) {
-    const group = ((from[index] ?? 0) << 16) | ((from[index + 1] ?? 0) << 8) | (from[index + 2] ?? 0);
-    bytes[at] = BASE64[group >> 18] ?? 0;
-    bytes[at + 1] = BASE64[(group >> 12) & 63] ?? 0;
-    bytes[at + 2] = BASE64[(group >> 6) & 63] ?? 0;
-    bytes[at + 3] = BASE64[group & 63] ?? 0;
-    at += 4;
-  }
-  if (whole < end) {
-    const group = ((from[whole] ?? 0) << 8) | (whole + 1 < end ? (from[whole + 1] ?? 0) : 0);
-    bytes[at] = BASE64[group >> 10] ?? 0;
-    bytes[at + 1] = BASE64[(group >> 4) & 63] ?? 0;
-    bytes[at + 2] = end - whole === 2 ? (BASE64[(group << 2) & 63] ?? 0) : PADDING;
-    bytes[at + 3] = PADDING;
-    at += 4;
-  }
-  return at;
 }
 
 function writeNumber(bytes: Buffer, start: number, label: Uint8Array, value: bigint | number): number {

@@ -1,6 +1,6 @@
 import { createDecipheriv, type KeyObject } from 'node:crypto';
 import { xsalsa20poly1305 } from '@noble/ciphers/salsa.js';
-import { quote } from '../../../base/index.ts';
+import { asBuffer, quote } from '../../../base/index.ts';
 import type { EncryptionConfig, KeyProvider } from './config.ts';
 
 /** The provider and key that encrypted a value, according to its prefix, such as `k8s:enc:aescbc:v1:key1:`. */
@@ -109,5 +109,3 @@ function orUndefined(decipher: () => Buffer): Buffer | undefined {
  */
 export const looksStored = (value: Uint8Array): boolean =>
   /^(k8s[\0:]|\{\s*"|\xd9\xd9\xf7)/.test(asBuffer(value).toString('latin1', 0, 16));
-
-const asBuffer = (bytes: Uint8Array): Buffer => Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);

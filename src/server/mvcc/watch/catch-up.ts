@@ -1,5 +1,5 @@
+import { latin1 } from '../../../base/index.ts';
 import type { Event } from '../../../protocol/wire/index.ts';
-import { textOf } from '../key-text.ts';
 import type { ReadView } from '../read-view.ts';
 import { EventSource } from './event-source.ts';
 import type { Receiver, Watcher } from './watcher.ts';
@@ -92,7 +92,7 @@ function read(view: ReadView, fromId: number, group: WatcherGroup, batches: Map<
     }
     records++;
     last = revision;
-    group.visit(textOf(source.key), (watcher) => {
+    group.visit(latin1(source.key), (watcher) => {
       const batch = batches.get(watcher);
       if (batch && watcher.wants(source.isDelete)) addEvent(batch, source, watcher);
     });

@@ -1,6 +1,5 @@
-import type { Clock } from '../../../base/index.ts';
+import { type Clock, latin1 } from '../../../base/index.ts';
 import type { Event } from '../../../protocol/wire/index.ts';
-import { textOf } from '../key-text.ts';
 import type { ReadView } from '../read-view.ts';
 import { catchUp } from './catch-up.ts';
 import { EventSource } from './event-source.ts';
@@ -60,7 +59,7 @@ export class WatchHub {
     const batches = new Map<Watcher, Event[]>();
     space.log.walk(firstId, (segment, slot) => {
       const source = new EventSource(space, compactRevision, segment, slot);
-      this.#synced.visit(textOf(source.key), (watcher) => {
+      this.#synced.visit(latin1(source.key), (watcher) => {
         if (watcher.nextRevision <= revision) addEvent(batches, watcher, source);
       });
       return true;

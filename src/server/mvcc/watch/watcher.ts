@@ -1,5 +1,5 @@
+import { latin1 } from '../../../base/index.ts';
 import { type Event, type WatchCreateRequest, WatchCreateRequest_FilterType } from '../../../protocol/wire/index.ts';
-import { textOf } from '../key-text.ts';
 
 /** Receives the events of its watchers. */
 export interface Receiver {
@@ -39,9 +39,9 @@ export class Watcher {
     const { range_end: end } = request;
     this.id = id;
     this.receiver = receiver;
-    this.key = textOf(request.key);
+    this.key = latin1(request.key);
     this.isRange = end.length > 0;
-    this.end = end.length === 1 && end[0] === 0 ? undefined : textOf(end);
+    this.end = end.length === 1 && end[0] === 0 ? undefined : latin1(end);
     this.startRevision = request.start_revision;
     this.nextRevision = request.start_revision;
     this.wantsPrevious = request.prev_kv;
