@@ -219,6 +219,13 @@ module.exports = {
   forbidden: [
     { name: 'no-cycles', severity: 'error', from: {}, to: { circular: true } },
     {
+      name: 'advice-is-printed-last',
+      comment: 'Return advice as a value. Only its printer knows the connection that a suggested command needs',
+      severity: 'error',
+      from: { path: '^src/', pathNot: within(['base', 'cli', 'library', 'member', 'process']) },
+      to: { path: '^src/base/advice/render\\.ts$', dependencyTypesNot: ['type-only'] },
+    },
+    {
       name: 'no-unlisted-packages',
       severity: 'error',
       from: { path: '^src/' },

@@ -76,20 +76,26 @@ export { escapeControls, printable, unprintable } from './printable.ts';
 export { chain, group, pipeline } from './advice/printed-chain.ts';
 export { decodeSavedText } from './saved-text.ts';
 export {
+  type Advice,
+  advice,
+  askedFlags,
+  byRoute,
+  correction,
+  distinctAdvice,
+  joinAdvice,
+  mapWords,
+} from './advice/advice.ts';
+export {
+  bare,
+  type ShellCommand,
   etcdctl,
   etcdctlAt,
   etcdutl,
-  flagsForV3,
-  isConnectedThroughKubectl,
-  keepingContext,
+  inline,
   kubectl,
   kubectlScriptRunner,
-  type PrintedConnection,
   type PrintedFlags,
-  redirectCommands,
-  setPrintedConnection,
-  setPrintedLauncher,
-  setPrintedV2Test,
+  shell,
   systemCommand,
   systemScript,
 } from './advice/printed-command.ts';

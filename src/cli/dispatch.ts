@@ -1,6 +1,8 @@
 /** The first step of every command line: reads which release we replace, and hands the line to v2 or to v3. */
-import { messageOf, printable, setPrintedV2Test } from '../base/index.ts';
+import { messageOf, printable } from '../base/index.ts';
 import { chooseContext } from './connection/index.ts';
+import { Adviser } from './io/adviser.ts';
+import { isPersonAtShell } from './io/audience.ts';
 import type { Io } from './io/io.ts';
 import { hasTrait } from './io/release-traits.ts';
 import { readReplacedRelease } from './io/replaced-release.ts';
@@ -19,7 +21,8 @@ type Runner = (tool: CommandNode, argv: readonly string[], io: Io, openClient?: 
 
 export const withChoiceOfApi =
   (runV3: Runner): Runner =>
-  async (tool, argv, processIo, openClient) => {
+  async (tool, argv, sharedIo, openClient) => {
+    const processIo = { ...sharedIo, adviser: new Adviser(() => isPersonAtShell(sharedIo)) };
     const api = processIo.env['ETCDCTL_API'];
     const isEtcdctl = tool.name === 'etcdctl';
     const surroundingsOf = (io: Io): Surroundings => ({
@@ -31,7 +34,7 @@ export const withChoiceOfApi =
     try {
       const io = withSetting(isEtcdctl ? withoutInvalidApi(processIo, argv) : processIo, isV2);
       // A printed command may be pasted without the alias, the variable or the context that has chosen v3 for this run.
-      if (api === '2' || hasTrait(io.replaces, 'defaultsToV2')) setPrintedV2Test(existsInV2);
+      if (api === '2' || hasTrait(io.replaces, 'defaultsToV2')) io.adviser.getsV2 = existsInV2;
       const chosen = isV2(io) ? 2 : 3;
       const runner = chosen === 2 ? (await import('./v2/main.ts')).runV2 : runV3;
       const run = (own: Io): Promise<number> => runner(tool, argv, own, openClient);
@@ -42,8 +45,6 @@ export const withChoiceOfApi =
     } catch (error) {
       const { reportError } = await import('./program/report-error.ts');
       return (await reportError(processIo, error, argv)).exitCode;
-    } finally {
-      setPrintedV2Test();
     }
   };
 

@@ -1,4 +1,3 @@
-import { setPrintedConnection, setPrintedLauncher } from '../base/index.ts';
 import { showsRemarks } from './io/audience.ts';
 import { type AnyCommand, outputUseOf } from './program/command.ts';
 import type { CommandNode } from './program/command-node.ts';
@@ -66,16 +65,13 @@ async function runV3(
   try {
     if ((argv[0] === '__complete' || argv[0] === '__completeNoDesc') && argv.length > 1)
       return await answerCompletion(io, tool, argv, openClient);
-    if (io.env['SUDO_COMMAND']) setPrintedLauncher((await import('./process/sudo.ts')).sudoLauncher(io));
+    if (io.env['SUDO_COMMAND']) io.adviser.launcher = (await import('./process/sudo.ts')).sudoLauncher(io);
     await program.parseAsync(argv, { from: 'user' });
     if (exitCode !== ExitCode.Success) notices.release();
     return exitCode;
   } catch (error) {
     notices.release();
     return await reportFailure(io, error, program.selected, argv);
-  } finally {
-    setPrintedConnection();
-    setPrintedLauncher();
   }
 }
 

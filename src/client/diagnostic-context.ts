@@ -67,7 +67,7 @@ export class WaitingNotice {
     const { explainEndpoints, withPeerPorts } = await import('./explain/index.ts');
     const quorum = await this.#situation.quorum();
     const explanations = explainEndpoints({ ...(await withPeerPorts(this.#situation.now())), quorum });
-    const text = explanationLines(explanations).join('\n');
+    const text = JSON.stringify(explanationLines(explanations));
     if (text === this.#reported) return;
     this.#reported = text;
     this.#report(explanations);

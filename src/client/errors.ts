@@ -1,3 +1,5 @@
+import { type Advice, advice, distinctAdvice } from '../base/index.ts';
+
 /**
  * The kind of a failure, which determines the exit code. `config`: the configuration has unusable files or values;
  * `construction`: the client could not be created (no endpoints, wrong password); `discovery`: DNS discovery found no
@@ -11,7 +13,7 @@ export interface Explanation {
   readonly endpoint?: string;
   readonly cause: string;
   /** The flag, environment variable or command that fixes the problem. */
-  readonly hint?: string;
+  readonly hint?: Advice;
 }
 
 /** Why a call reached no endpoint: no connection could be made, or one side refused the other's certificate. */
@@ -67,7 +69,7 @@ export class ClientError extends Error {
    * Returns a copy of the error with a hint for its first cause. The new hint is printed first.
    * @param isOnlyHint whether to drop the other hints
    */
-  withHint(hint: string | undefined, isOnlyHint = false): ClientError {
+  withHint(hint: Advice | undefined, isOnlyHint = false): ClientError {
     const { kind, message, code, explanations, obstacle, isSilent, tlsCode, cause } = this;
     const [first] = explanations;
     if (hint === undefined || first === undefined) return this;
@@ -83,16 +85,16 @@ export class ClientError extends Error {
   }
 
   /** Formats the explanations: one line per cause, then each distinct hint. */
-  lines(): string[] {
+  lines(): Advice[] {
     return explanationLines(this.explanations);
   }
 }
 
 /** Formats each cause as `endpoint: cause`, then the hints; omits repeated lines. */
-export function explanationLines(explanations: readonly Explanation[]): string[] {
+export function explanationLines(explanations: readonly Explanation[]): Advice[] {
   const causes = explanations.map(({ endpoint, cause }) => (endpoint === undefined ? cause : `${endpoint}: ${cause}`));
-  const hints = explanations.flatMap(({ hint }) => (hint === undefined ? [] : [`hint: ${hint}`]));
-  return [...new Set([...causes, ...hints])];
+  const hints = explanations.flatMap(({ hint }) => (hint === undefined ? [] : [advice`hint: ${hint}`]));
+  return distinctAdvice([...causes, ...hints]);
 }
 
 /** An HTTP request to a member, such as for its metrics, has timed out or has got an unexpected status. */

@@ -1,4 +1,4 @@
-import { Deadline } from '../base/index.ts';
+import { type Advice, Deadline } from '../base/index.ts';
 import { type ChannelOptions, GrpcError, OwnFailureCode, TransportFailure } from '../protocol/grpc/index.ts';
 import type { AuthenticateRequest, AuthenticateResponse, Init } from '../protocol/wire/index.ts';
 import type { CallBounds, Client } from './api.ts';
@@ -41,7 +41,7 @@ export interface ClientDeps extends StreamSettings {
    */
   readonly onLongWait?: (explanations: readonly Explanation[]) => void;
   /** Returns a hint for a call that has reached no endpoint. If nothing listens, it replaces the general hint. */
-  readonly suggestion?: (obstacle: Obstacle, hasNoListener: boolean) => Promise<string | undefined>;
+  readonly suggestion?: (obstacle: Obstacle, hasNoListener: boolean) => Promise<Advice | undefined>;
   /** Called when a connection has been established or has ended. */
   readonly onConnectivity?: () => void;
   /**

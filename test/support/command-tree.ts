@@ -1,5 +1,6 @@
 import type { AnyCommand } from '../../src/cli/program/command.ts';
 import type { CommandNode } from '../../src/cli/program/command-node.ts';
+import { textOf } from './advice.ts';
 
 /** Loads all commands of a tool, by their names such as `member add`. */
 export async function allCommands(node: CommandNode, name = ''): Promise<(readonly [string, AnyCommand])[]> {
@@ -20,7 +21,7 @@ const NOT_PLAIN = /[^\w ./=,-]|\d\.\d+\.\d|localhost|\w\.(?:com|org|net)\b|[ =]\
  */
 function plainExample(name: string, { examples }: AnyCommand): string | undefined {
   return examples
-    .map((example) => example.replace(/^etcd[cu]tl /, ''))
+    .map((example) => textOf(example).replace(/^etcd[cu]tl /, ''))
     .find((line) => `${line} `.startsWith(`${name} `) && !NOT_PLAIN.test(line));
 }
 

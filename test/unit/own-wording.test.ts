@@ -13,6 +13,7 @@ const FOREIGN: Readonly<Record<string, string>> = {
   'base/bugs.ts': "the runtime's errors for a lack of memory",
   'cli/commands/sandbox.ts': "the operating system's text for EADDRINUSE",
   'cli/commands/snapshot/old-failures.ts': "etcdutl's error for a used data directory",
+  'cli/connection/kubectl/reader-pod.ts': "kubectl's error for an unknown flag",
   'cli/program/argument-count.ts': "Go's errors for a missing argument",
   'cli/v2/v3-hint.ts': "etcd's error for a missing v2 key",
   'client/tls/tls-diagnostics.ts': "the prefix of Go's x509 errors",

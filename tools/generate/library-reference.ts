@@ -89,6 +89,7 @@ export function withLibraryReference(page: string): string {
 /** The names of the types in a declaration, without those in its implementation. */
 function typeNamesIn(node: ts.Node): string[] {
   if (ts.isBlock(node) || ts.isConstructorDeclaration(node)) return [];
+  if (ts.isPropertyDeclaration(node) && isHiddenField(node)) return [];
   const isBase = ts.isExpressionWithTypeArguments(node);
   const names = ts.isTypeReferenceNode(node) ? [node.typeName.getText()] : isBase ? [node.expression.getText()] : [];
   ts.forEachChild(node, (child) => void names.push(...typeNamesIn(child)));
@@ -110,7 +111,9 @@ function describe(first: Declaration, overloads: readonly Declaration[]): string
   const comment = inline(commentOf(first, name));
   if (ts.isTypeAliasDeclaration(first)) return `${comment}\n\n${fenced('ts', tidy(first.getText()))}`;
   const bases = (first.heritageClauses ?? []).flatMap(({ types }) => types.map((type) => code(type.getText())));
-  const members = [...first.members].filter((member) => !ts.isConstructorDeclaration(member) && !isOverride(member));
+  const members = [...first.members].filter(
+    (member) => !ts.isConstructorDeclaration(member) && !isOverride(member) && !isHiddenField(member),
+  );
   const calls = members.filter((member) => !isProperty(member));
   return [
     bases.length > 0 ? `${comment} It extends ${bases.join(' and ')}.` : comment,
@@ -127,6 +130,7 @@ function describe(first: Declaration, overloads: readonly Declaration[]): string
 const nameOf = (member: Member): string => member.name?.getText() ?? '';
 const isProperty = (member: Member): member is ts.PropertySignature | ts.PropertyDeclaration =>
   ts.isPropertySignature(member) || ts.isPropertyDeclaration(member);
+const isHiddenField = (member: Member): boolean => isProperty(member) && hasTag(member, 'hidden');
 const isOverride = (member: Member): boolean => member.getText().startsWith('override ');
 
 function propertyTable(owner: string, members: readonly Member[]): string[] {

@@ -3,6 +3,8 @@ import { closeSync, openSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import process from 'node:process';
 import chalk from 'chalk';
+import { spansOf } from '../../src/base/advice/render.ts';
+import { advice, bare } from '../../src/base/index.ts';
 import { wrapAdvice, wrapCommand, wrapWords } from '../../src/cli/printers/wrap-advice.ts';
 import type { Step } from './steps.ts';
 
@@ -87,5 +89,8 @@ export async function runStep(
 }
 
 /** Breaks a long line between its words. A command in the line is continued with backslashes. */
-const fitted = (line: string): string =>
-  line.length <= COLUMNS ? line : wrapAdvice(line, COLUMNS - INDENT.length).join(`\n${INDENT}`);
+function fitted(line: string): string {
+  const [words = '', command] = line.split(/(?<=: )(etcd[cu]tl .*)/);
+  const spans = spansOf(command === undefined ? words : advice`${words}${bare(command)}`);
+  return line.length <= COLUMNS ? line : wrapAdvice(spans, COLUMNS - INDENT.length).join(`\n${INDENT}`);
+}

@@ -1,13 +1,11 @@
 /**
- * Builds every etcdctl, etcdutl and kubectl command that a message suggests. Interpolated values are quoted for the
- * shell. test/unit/cli/printed-commands.heavy.test.ts checks that the subcommands and flags in each template exist. Examples:
+ * Builds every etcdctl, etcdutl and kubectl command that a message suggests. Interpolated values are quoted when
+ * the command is printed. test/unit/cli/printed-commands.heavy.test.ts checks that the subcommands and flags in each template exist. Examples:
  *
  *     etcdctl`member add ${name} --learner --peer-urls=${urls}`
  *     etcdutl`salvage ${dataDir} ${{ walDir, allEntries }} --output=salvaged.db`
  */
-import { OFFLINE_COMMANDS } from './gen/command-kinds.ts';
 import { rawText } from '../raw-text.ts';
-import { shellWord } from './shell-quote.ts';
 
 type Word = string | Uint8Array | number | bigint;
 
@@ -20,159 +18,85 @@ export type PrintedFlags = { readonly [name: string]: Word | readonly string[] |
 /** A value interpolated into a command template: a word or part of a word, a list of operands, or optional flags. */
 type Value = Word | readonly Word[] | PrintedFlags;
 
-type CommandTag = (literals: TemplateStringsArray, ...values: readonly Value[]) => string;
-
-/** The settings with which a suggested command connects to a cluster. They contain no secrets. */
-export interface PrintedConnection {
-  /** The command line that starts etcdctl, if that is more than the word `etcdctl`. */
-  readonly program?: readonly string[];
-  readonly flags: PrintedFlags;
-  /** The context in use, if the command line lacks `--context`. A connection flag would then replace that context. */
-  readonly implicitContext?: string;
-  /**
-   * Set only for a connection through kubectl. `launcher` is the part of the command line before `kubectl`, and `flags`
-   * select the Kubernetes cluster.
-   */
-  readonly kubectl?: { readonly launcher: readonly string[]; readonly flags: PrintedFlags };
-}
-
-interface Token {
+export interface Token {
   text: string;
   /** Whether the word begins with an interpolated value. Such a word is never treated as a flag. */
   readonly isOperand: boolean;
 }
 
-const isAmong = (commands: readonly string[], line = ''): boolean =>
-  commands.some((name) => `${line} `.startsWith(`${name} `));
-
-// The connection settings that are added to suggested commands. They are global because the client and the operations
-// build hints without knowing the flags of the running command. That is safe, because a process runs only one command
-// line.
-let inEffect: PrintedConnection = { flags: {} };
-
 /**
- * Sets the connection flags that the `etcdctl` tag adds. Only the CLI calls this, so the library's hints have no
- * connection flags.
+ * A call of one program. `system` is a program that works on the node's files or services, and `kubectl-script` is a
+ * shell that passes the flags of kubectl to a script from stdin.
  */
-export function setPrintedConnection(connection: PrintedConnection = { flags: {} }): void {
-  inEffect = connection;
+export interface Call {
+  readonly kind: 'etcdctl' | 'etcdutl' | 'kubectl' | 'kubectl-script' | 'system';
+  readonly tokens: readonly Token[];
+  /** The connection flags of etcdctl, if the call is not for the cluster of the running command. */
+  readonly target?: PrintedFlags;
+  /** Whether the call runs etcdctl itself, even if the running command is a plugin of kubectl. */
+  readonly isDirect?: boolean;
 }
 
-/**
- * Puts `--context=NAME` before the first connection flag that a hint asks for, if that flag alone would replace the
- * context in use. The variables are left out then, because `--context` overrides them.
- */
-export function keepingContext(hint: string): string {
-  const { implicitContext: name } = inEffect;
-  const at = hint.search(/--(user|password|cacert|cert|key|kube-pod)[= ][A-Z]/);
-  // A whole command in a hint already has the connection that it needs.
-  if (name === undefined || at < 0 || hint.includes('etcdctl ')) return hint;
-  return `${hint.slice(0, at)}--context=${shellWord(name)} ${hint.slice(at).replaceAll(/ \(ETCDCTL_[\w, ]+\)/g, '')}`;
+/** A command within a command. A `later-step` follows `&&` or `|`. A `system-script` has patterns that only root can expand. */
+interface Nested {
+  readonly kind: 'later-step' | 'system-script';
+  readonly command: ShellCommand;
 }
 
-let launcherInEffect: readonly string[] = [];
-
-/** Sets the words, such as `sudo`, that give a suggested command the rights that it needs. Only the CLI calls this. */
-export function setPrintedLauncher(words: readonly string[] = []): void {
-  launcherInEffect = words;
+/** A command line for a shell. Its strings are the shell's own text. */
+export interface ShellCommand {
+  readonly kind: 'command';
+  readonly pieces: readonly (string | Call | Nested)[];
+  /**
+   * A terminal keeps an `inline` command within its sentence, and gives the other commands lines of their own. In one
+   * line of text, only a `bare` command has no backticks.
+   */
+  readonly form: 'block' | 'inline' | 'bare';
 }
 
-type V2Test = (words: readonly string[]) => boolean;
+type CommandTag = (literals: TemplateStringsArray, ...values: readonly Value[]) => ShellCommand;
 
-let getsV2: V2Test | undefined;
+export const commandOf = (...pieces: ShellCommand['pieces']): ShellCommand => ({
+  kind: 'command',
+  pieces,
+  form: 'bare',
+});
 
-/** Sets the test for commands that this host would send to the v2 API. Only the CLI calls this. */
-export function setPrintedV2Test(test?: V2Test): void {
-  getsV2 = test;
-}
+/** A command that stands alone, or that follows a colon and ends its sentence. A string is taken as the shell's text. */
+export const bare = (command: ShellCommand | string): ShellCommand =>
+  typeof command === 'string' ? commandOf(command) : commandOf(...command.pieces);
 
-/**
- * Returns a flag without effect that only v3 has, if the words after `etcdctl` need it to get v3. A variable before the
- * command would not pass through `sudo` or `kubectl exec`.
- */
-export const flagsForV3 = (words: readonly string[]): string[] => (getsV2?.(words) ? ['-w', 'simple'] : []);
+/** A command in the middle of a sentence. */
+export const inline = (command: ShellCommand | string): ShellCommand => ({ ...bare(command), form: 'inline' });
 
-const etcdctlProgram = (): string[] => [...launcherInEffect, ...(inEffect.program ?? ['etcdctl'])];
+/** The template tag for a shell's text around commands. It quotes nothing. */
+export const shell = (texts: TemplateStringsArray, ...commands: readonly (ShellCommand | string)[]): ShellCommand =>
+  commandOf(...texts.flatMap((text, at) => [text, ...bare(commands[at] ?? '').pieces]));
 
-/** Builds a command that works on the node's files or services, such as `mv` or `systemctl`. */
-export const systemCommand = (...words: readonly string[]): string =>
-  [...launcherInEffect, ...words].map(shellWord).join(' ');
+const tagOf =
+  (call: Omit<Call, 'tokens'>): CommandTag =>
+  (literals, ...values) =>
+    commandOf({ ...call, tokens: tokensOf(literals, values) });
 
-/** Like `systemCommand`, for a command line whose patterns match files that only root can list. */
-export const systemScript = (line: string): string =>
-  launcherInEffect.length === 0 ? line : systemCommand('sh', '-c', line);
-
-/**
- * Builds an etcdctl command with the current connection flags. Call it when the message is built, not at module load.
- */
-export const etcdctl: CommandTag = (literals, ...values) => etcdctlAt(inEffect.flags)(literals, ...values);
+/** Builds an etcdctl command for the cluster of the running command. */
+export const etcdctl = tagOf({ kind: 'etcdctl' });
 
 /** Like `etcdctl`, but for a cluster other than the current connection's. */
-export const etcdctlAt =
-  (connection: PrintedFlags): CommandTag =>
-  (literals, ...values) => {
-    const own = tokensOf(literals, values);
-    const added = isAmong(OFFLINE_COMMANDS, literals[0]) ? [] : flagTokens(connection);
-    const tokens = [...own, ...added.filter((flag) => !isReplaced(flag, own))];
-    const forV3 = flagsForV3(tokens.map(({ text, isOperand }) => (isOperand ? 'operand' : text)));
-    return format([...etcdctlProgram(), ...forV3], tokens);
-  };
+export const etcdctlAt = (target: PrintedFlags): CommandTag => tagOf({ kind: 'etcdctl', target });
 
-export const etcdutl: CommandTag = (literals, ...values) =>
-  format([...launcherInEffect, 'etcdutl'], tokensOf(literals, values));
+export const etcdutl = tagOf({ kind: 'etcdutl' });
 
 /** Builds a kubectl command with the kubeconfig and the context of the current connection. */
-export const kubectl: CommandTag = (literals, ...values) => withKubectlFlags(['kubectl'], tokensOf(literals, values));
+export const kubectl = tagOf({ kind: 'kubectl' });
 
-/**
- * Returns the `sh` command that runs a script from stdin. The current connection's kubectl flags are passed as
- * arguments to the script, which forwards them to kubectl.
- */
-export function kubectlScriptRunner(): string {
-  const hasFlags = flagTokens(inEffect.kubectl?.flags ?? {}).length > 0;
-  return withKubectlFlags(hasFlags ? ['sh', '-s', '--'] : ['sh'], []);
-}
+export const kubectlScriptRunner = (): ShellCommand => commandOf({ kind: 'kubectl-script', tokens: [] });
 
-/**
- * Whether etcdctl is connected through kubectl. Only then is a suggested kubectl command known to reach the same
- * cluster.
- */
-export const isConnectedThroughKubectl = (): boolean => inEffect.kubectl !== undefined;
+/** Builds a command that works on the node's files or services, such as `mv` or `systemctl`. */
+export const systemCommand = (...words: readonly string[]): ShellCommand =>
+  commandOf({ kind: 'system', tokens: words.map((text) => ({ text, isOperand: false })) });
 
-function withKubectlFlags(program: readonly string[], tokens: readonly Token[]): string {
-  const { launcher = [], flags = {} } = inEffect.kubectl ?? {};
-  return format([...launcher, ...program], [...tokens, ...flagTokens(flags)]);
-}
-
-/**
- * Rewrites a finished message, such as a client error, so that it refers to a different cluster. The commands in the
- * message get that cluster's connection flags, and `reword` changes the text around them.
- */
-export function redirectCommands(text: string, connection: PrintedFlags, reword: (text: string) => string): string {
-  const program = `${format(etcdctlProgram(), [])} `;
-  const words = (flags: PrintedFlags): string[] => flagTokens(flags).map((flag) => ` ${shellWord(flag.text)}`);
-  const redirect = (part: string, index: number): string => {
-    if (index % 2 === 1) return part;
-    if (!part.startsWith(program)) return reword(part);
-    const own = words(inEffect.flags).reduce((rest, word) => rest.replace(word, ''), part.slice(program.length));
-    if (isAmong(OFFLINE_COMMANDS, own)) return part;
-    const added = words(connection).filter((word) => !own.includes(word.replace(/=.*/s, '=')));
-    return `${systemCommand('etcdctl')} ${own.replace(/ -- |$/, (end) => added.join('') + end)}`;
-  };
-  // In a message, a command is either enclosed in backticks, or runs from a colon to the end of the line.
-  return text
-    .split(/(`|\n|: (?=(?:sudo|env|kubectl|etcdctl) ))/)
-    .map(redirect)
-    .join('');
-}
-
-const isFlag = ({ text, isOperand }: Token): boolean => !isOperand && text.startsWith('-');
-const nameOf = ({ text }: Token): string =>
-  text.replace(/=.*/s, '').replace(/^--(discovery-srv.*|endpoints)$/, '--only-endpoints');
-
-/** A command's own flag, such as `--only-endpoints` for one member, replaces only the connection flag of the same name. */
-const isReplaced = (flag: Token, own: readonly Token[]): boolean =>
-  own.some((token) => isFlag(token) && nameOf(token) === nameOf(flag));
+/** Like `systemCommand`, for a command line whose patterns match files that only root can list. */
+export const systemScript = (line: string): ShellCommand => commandOf({ kind: 'system-script', command: bare(line) });
 
 const isWord = (value: Value): value is Word => typeof value !== 'object' || value instanceof Uint8Array;
 const isList = (value: Value): value is readonly Word[] => Array.isArray(value);
@@ -182,7 +106,7 @@ const operand = (word: Word): Token => ({
   isOperand: typeof word === 'string' || typeof word === 'object',
 });
 
-function flagTokens(flags: PrintedFlags): Token[] {
+export function flagTokens(flags: PrintedFlags): Token[] {
   return Object.entries(flags).flatMap(([key, value]) => {
     if (value === undefined || value === false) return [];
     const name = `--${key.replaceAll(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
@@ -211,16 +135,3 @@ function tokensOf(literals: readonly string[], values: readonly Value[]): Token[
   }
   return tokens;
 }
-
-/** If an operand looks like a flag, it is placed after `--`, and all later flags are moved before the `--`. */
-function format(program: readonly string[], tokens: readonly Token[]): string {
-  const at = tokens.findIndex(({ text, isOperand }) => isOperand && /^-./s.test(text));
-  const rest = at < 0 ? [] : tokens.slice(at);
-  const flags = rest.filter((token, index) => isFlag(token) || isFlagValue(token, rest[index - 1]));
-  const operands = rest.filter((token) => !flags.includes(token));
-  const ordered = at < 0 ? tokens : [...tokens.slice(0, at), ...flags, { text: '--' }, ...operands];
-  return [...program, ...ordered.map(({ text }) => text)].map(shellWord).join(' ');
-}
-
-const isFlagValue = (token: Token, previous: Token | undefined): boolean =>
-  !token.isOperand && previous !== undefined && isFlag(previous) && !previous.text.includes('=');

@@ -7,7 +7,7 @@
  * 3. a salvage without doubts;
  * 4. a doubtful salvage or a backup.
  */
-import { bare, type Instruction, instruction } from './instruction.ts';
+import { type Advice, advice, bare, inline, joinAdvice, type ShellCommand } from '../index.ts';
 import { printable } from '../printable.ts';
 import { etcdctl, etcdctlAt, etcdutl } from './printed-command.ts';
 
@@ -17,7 +17,7 @@ export const START_FIRST = 'start the members that still have their data, becaus
 export const IF_LOST = 'if hosts or data are lost for good, and no quorum can be started';
 
 /** The condition and the command fit one line of `doctor`'s screen each. */
-export const wayOut = (): Instruction => instruction(`${IF_LOST}: `, bare(etcdctl`help recovery`));
+export const wayOut = (): Advice => joinAdvice([`${IF_LOST}: `, bare(etcdctl`help recovery`)]);
 
 /** A timeout cannot tell a dead host from a partition. */
 export const ENSURE_OFF =
@@ -44,14 +44,14 @@ export interface LogPosition {
  * The step that comes before any use of a damaged copy.
  * @param others the names of the other voters; empty if they are unknown
  */
-export function lookForIntactMember(others: readonly string[], own: LogPosition | undefined): string {
+export function lookForIntactMember(others: readonly string[], own: LogPosition | undefined): Advice {
   const hosts = others.length === 0 ? 'each other host' : `the hosts of ${others.map(printable).join(', ')}`;
   const here = own?.index ? ` (here: term ${own.term}, entry ${own.index})` : '';
-  return `look for better data before you use this copy. On ${hosts}, stop etcd and run \`${etcdutl`inspect DATA-DIR`}\`. Recover from ${BEST_MEMBER}${here}. These are the steps: ${etcdutl`help recovery`}`;
+  return advice`look for better data before you use this copy. On ${hosts}, stop etcd and run ${inline(etcdutl`inspect DATA-DIR`)}. Recover from ${BEST_MEMBER}${here}. These are the steps: ${etcdutl`help recovery`}`;
 }
 
 /** Two hosts that return with their old data have a quorum of the old cluster. */
 export const BRING_BACK =
   'bring the missing hosts back one at a time, because together they could revive the old cluster. On each of them, this prints the steps that add its member';
 
-export const bringBackCommand = (): string => etcdctlAt({})`doctor --local`;
+export const bringBackCommand = (): ShellCommand => etcdctlAt({})`doctor --local`;

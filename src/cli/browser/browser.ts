@@ -1,3 +1,4 @@
+import { type AdviceText } from '../io/adviser.ts';
 import type { FileSystem } from '../../base/index.ts';
 import type { EncryptionConfig } from '../../ecosystem/kubernetes/index.ts';
 import { sleep } from '../../operations/cluster/index.ts';
@@ -33,6 +34,7 @@ export interface BrowserOptions {
   readonly encryptionConfig: string | undefined;
   readonly files: FileSystem;
   readonly hasColor: boolean;
+  readonly adviceText: AdviceText;
   readonly signal: AbortSignal;
 }
 
@@ -68,6 +70,7 @@ class Browser implements Host {
   readonly sizes: Sizes;
   showsSizes = false;
   readonly #terminal: Terminal;
+  readonly #adviceText: AdviceText;
   readonly #ended = new AbortController();
   /** The views to go back to. */
   readonly #parents: View[] = [];
@@ -84,9 +87,10 @@ class Browser implements Host {
   constructor(
     source: Source,
     { prefix, watchedPrefix, keysOutside }: Start,
-    { encryption, encryptionConfig, files, hasColor }: BrowserOptions,
+    { encryption, encryptionConfig, files, hasColor, adviceText }: BrowserOptions,
   ) {
     this.source = source;
+    this.#adviceText = adviceText;
     this.encryption = encryption;
     this.encryptionConfig = encryptionConfig;
     this.files = files;
@@ -243,7 +247,7 @@ class Browser implements Host {
     const footer = [
       ...(error === undefined ? [] : [[span(`Error: ${error}`, 'red')]]),
       ...(this.#notice ? [[this.#notice]] : []),
-      [span('$ ', 'dim'), span(view.command(), 'green')],
+      [span('$ ', 'dim'), span(this.#adviceText(view.command()), 'green')],
       this.#prompt
         ? [span(this.#prompt.label, 'bold'), span(`${this.#prompt.typed.join('')}_`)]
         : [span(hints.filter(Boolean).join('  '), 'dim')],

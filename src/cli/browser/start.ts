@@ -36,6 +36,7 @@ export async function startBrowser(
   const { browse } = await import('./browser.ts');
   const signal = io.interrupts();
   await browse(source, {
+    adviceText: io.adviser.text,
     prefix: keyBytes(options.prefix),
     encryption,
     encryptionConfig: encryption && options.encryptionConfig,

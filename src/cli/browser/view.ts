@@ -1,4 +1,4 @@
-import { type FileSystem, messageOf } from '../../base/index.ts';
+import { type Advice, type FileSystem, messageOf } from '../../base/index.ts';
 import { ClientError } from '../../client/index.ts';
 import type { EncryptionConfig } from '../../ecosystem/kubernetes/index.ts';
 import type { Activity, Change } from './activity.ts';
@@ -61,7 +61,7 @@ export abstract class View {
   }
 
   /** The command line that prints what the view shows. */
-  abstract command(): string;
+  abstract command(): Advice;
   abstract lines(size: Size): Line[];
   /** Returns false if the key has no use in this view. */
   abstract onKey(key: string): boolean;

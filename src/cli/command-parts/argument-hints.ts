@@ -1,6 +1,18 @@
 /** Hints for arguments that are valid keys, but were probably meant as something else. */
 import { nodeFiles } from '../../base/files/node-files.ts';
-import { attempt, etcdctl, prefixRange, printable, quote, rawText, shellWord } from '../../base/index.ts';
+import {
+  advice,
+  type Advice,
+  attempt,
+  correction,
+  etcdctl,
+  prefixRange,
+  printable,
+  quote,
+  rawText,
+  type ShellCommand,
+  shellWord,
+} from '../../base/index.ts';
 import { hasDigest } from '../../offline/snapshot/source/digest.ts';
 import type { Init, RangeRequest } from '../../protocol/wire/index.ts';
 import type { Context } from '../program/context.ts';
@@ -8,12 +20,6 @@ import { mistypedFlag } from '../flags/typographic-dash.ts';
 import { isPersonAtShell, showsRemarks } from '../io/audience.ts';
 
 const [ASTERISK, SLASH] = [0x2a, 0x2f];
-
-/** Returns a command that shows which keys a flag selects. It changes nothing. */
-function preview(command: 'get' | 'del' | 'ls', key: Uint8Array, flag: { glob: true } | { prefix: true }): string {
-  if (command === 'del') return etcdctl`del ${key} ${flag} --dry-run --prev-kv`;
-  return command === 'get' ? etcdctl`get ${key} ${flag}` : etcdctl`ls ${key} ${flag}`;
-}
 
 /** The count only decides a hint, so errors such as a missing permission give undefined. */
 const countKeys = (context: Context, range: Init<RangeRequest>): Promise<bigint | undefined> =>
@@ -25,16 +31,24 @@ const countKeys = (context: Context, range: Init<RangeRequest>): Promise<bigint 
 /** A flag with a typographic dash has its own warning. A hint would repeat the flag's value, which may be a password. */
 const hasDashedFlag = (...words: string[]): boolean => words.some(mistypedFlag);
 
-/** For a key that has matched nothing, tells a person that `*` is a wildcard only with `--glob`. */
-export function hintAtWildcard(context: Context, key: Uint8Array, command: 'get' | 'del' | 'ls' = 'ls'): void {
+/**
+ * For a key that has matched nothing, tells a person that `*` is a wildcard only with `--glob`.
+ * @param command the running command, if it has that flag itself
+ */
+export function hintAtWildcard(context: Context, key: Uint8Array, command?: 'ls'): void {
   const hint = wildcardHint(context, key, command);
   if (hint !== undefined) context.note(hint);
 }
 
-function wildcardHint({ io }: Context, key: Uint8Array, command: 'get' | 'del' | 'ls'): string | undefined {
+function wildcardHint({ io }: Context, key: Uint8Array, command?: 'get' | 'del' | 'ls'): Advice | undefined {
   if (!key.includes(ASTERISK) || !showsRemarks(io) || hasDashedFlag(rawText(key))) return undefined;
-  const matches = preview(command, key, { glob: true });
-  return `hint: * is a wildcard only with --glob, where ** also crosses levels. To see the matches: ${matches}`;
+  const matches = {
+    get: correction('add --glob', etcdctl`get ${key} --glob`),
+    del: correction('add --glob --dry-run --prev-kv', etcdctl`del ${key} --glob --dry-run --prev-kv`),
+    ls: correction('add --glob', etcdctl`ls ${key} --glob`),
+    other: etcdctl`ls ${key} --glob`,
+  }[command ?? 'other'];
+  return advice`hint: * is a wildcard only with --glob, where ** also crosses levels. To see the matches: ${matches}`;
 }
 
 /** For a request that has matched nothing, returns a hint for a person if its key looks like a pattern, or is a folder of keys. */
@@ -42,7 +56,7 @@ export async function missingKeyHint(
   context: Context,
   command: 'get' | 'del',
   { key = new Uint8Array(0), range_end: end, revision = 0n, serializable = false }: Init<RangeRequest>,
-): Promise<string | undefined> {
+): Promise<Advice | undefined> {
   if (key.includes(ASTERISK)) return wildcardHint(context, key, command);
   if (end?.length || !isPersonAtShell(context.io)) return undefined;
   const folder = key.at(-1) === SLASH ? key : Buffer.concat([key, Uint8Array.of(SLASH)]);
@@ -50,7 +64,9 @@ export async function missingKeyHint(
   if (!count) return undefined;
   const keys = count === 1n ? '1 key begins' : `${count} keys begin`;
   const finding = `there is no key ${printable(key)}, but ${keys} with ${printable(folder)}`;
-  return `hint: ${finding}. To see what --prefix selects: ${preview(command, folder, { prefix: true })}`;
+  const flags = command === 'del' ? '--prefix --dry-run --prev-kv' : '--prefix';
+  const change = folder === key ? `add ${flags}` : `use ${shellWord(folder)} with ${flags}`;
+  return `hint: ${finding}. To see them, ${change}`;
 }
 
 /** Returns the hint for a person that several arguments of `get` are not several keys. */
@@ -67,7 +83,7 @@ export async function hintAtExportArgument(context: Context, prefix: Uint8Array)
   if ((await countKeys(context, prefixRange(prefix))) !== 0n) return;
   if (prefix.includes(ASTERISK)) return hintAtWildcard(context, prefix);
   const finding = `no key begins with ${printable(path)}, which export takes as a prefix`;
-  context.note(`hint: ${finding}. To write all keys to that file: ${etcdctl`export`} >${shellWord(path)}`);
+  context.note(`hint: ${finding}. To write all keys to that file, use >${shellWord(path)}`);
 }
 
 /**
@@ -75,9 +91,15 @@ export async function hintAtExportArgument(context: Context, prefix: Uint8Array)
  * because a user who has a snapshot may have no cluster.
  * @param commandFor returns the command that reads the file
  */
-export function hintAtSnapshot(context: Context, argument: Uint8Array, commandFor: (path: string) => string): void {
+export function hintAtSnapshot(
+  context: Context,
+  argument: Uint8Array,
+  commandFor: (path: string) => ShellCommand,
+): void {
   const path = rawText(argument);
   const file = path === '' ? undefined : attempt(() => nodeFiles.stat(path));
   if (file?.kind !== 'file' || !(path.endsWith('.db') || hasDigest(file.size))) return;
-  context.note(`hint: ${printable(path)} is taken as a key of the cluster. To read that file: ${commandFor(path)}`);
+  context.note(
+    advice`hint: ${printable(path)} is taken as a key of the cluster. To read that file: ${commandFor(path)}`,
+  );
 }

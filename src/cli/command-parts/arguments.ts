@@ -1,4 +1,4 @@
-import { messageOf, parseInt64, parseUint64 } from '../../base/index.ts';
+import { type Advice, messageOf, parseInt64, parseUint64 } from '../../base/index.ts';
 import { bool } from '../flags/index.ts';
 import type { Invocation } from '../program/command.ts';
 import { badArgs } from '../errors/errors.ts';
@@ -27,7 +27,7 @@ export const decimalIdHint = (text: string): string[] =>
  * Parses a lease ID: signed hexadecimal without 0x.
  * @param hintForKey is for a text that is no number at all, and so may be a key
  */
-export function leaseIdArgument(text: string, hintForKey?: () => string): bigint {
+export function leaseIdArgument(text: string, hintForKey?: () => Advice): bigint {
   try {
     return parseInt64(text, 16);
   } catch (error) {

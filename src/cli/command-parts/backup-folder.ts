@@ -1,6 +1,6 @@
 /** Checks folders of backups, and chooses the backup that a command reads if it is given such a folder. */
 import { nodeFiles } from '../../base/files/node-files.ts';
-import { etcdutl, formatSize, printable, statIfPermitted, systemClock } from '../../base/index.ts';
+import { advice, etcdutl, formatSize, printable, statIfPermitted, systemClock } from '../../base/index.ts';
 import type { BackupCheck } from '../../operations/backup/check/index.ts';
 import { CliError } from '../errors/errors.ts';
 import { ExitCode } from '../errors/exit-codes.ts';
@@ -54,7 +54,7 @@ export async function chooseBackup(context: Pick<Context, 'io' | 'note'>, path: 
   const doubts = doubtsAboutChoice(check).map((doubt) => printable(doubt));
   if (check.newest === undefined || doubts.length > 0) {
     throw new CliError(ExitCode.Error, `cannot choose a backup in ${printable(path)}: ${doubts.join('; ')}`, {
-      details: [`hint: give the path of one backup; to list them: ${etcdutl`snapshot verify ${path}`}`],
+      details: [advice`hint: give the path of one backup; to list them: ${etcdutl`snapshot verify ${path}`}`],
     });
   }
   context.note(`Using ${printable(check.newest.path)}, the newest sound backup in ${printable(path)}`);

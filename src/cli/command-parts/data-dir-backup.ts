@@ -1,6 +1,6 @@
 /** The part that `etcdctl backup` and `etcdutl backup` share. */
 import { nodeFiles } from '../../base/files/node-files.ts';
-import { etcdctl, FileError } from '../../base/index.ts';
+import { advice, etcdctl, FileError } from '../../base/index.ts';
 import { CliError } from '../errors/errors.ts';
 import { ExitCode } from '../errors/exit-codes.ts';
 import { bool, type FlagValues, string } from '../flags/index.ts';
@@ -32,15 +32,16 @@ export async function runBackup(
   } catch (error) {
     if (!(error instanceof FileError)) throw error;
     if (dataDir === '') {
-      const hint = `hint: give --data-dir=DIR and --backup-dir=DIR. To back up the v3 keys of a cluster: ${save}`;
+      const hint = advice`hint: give --data-dir=DIR and --backup-dir=DIR. To back up the v3 keys of a cluster: ${save}`;
       throw new CliError(ExitCode.Error, error.message, { details: [hint] });
     }
     if (error.code !== 'EWOULDBLOCK') throw error;
-    const details = [`hint: --with-v3 needs a stopped member. To save the v3 keys of a running member: ${save}`];
+    const details = [advice`hint: --with-v3 needs a stopped member. To save the v3 keys of a running member: ${save}`];
     throw new CliError(ExitCode.Error, `timed out waiting to acquire lock on ${source.database}`, { details });
   }
   if (!withV3)
-    io.stderr.write(
-      `Warning: this copy has no keys of the v3 API, and so no data of Kubernetes. To save them: ${save}\n`,
+    io.adviser.write(
+      io.stderr,
+      advice`Warning: this copy has no keys of the v3 API, and so no data of Kubernetes. To save them: ${save}`,
     );
 }

@@ -1,3 +1,4 @@
+import { advice } from '../../base/index.ts';
 import { type CallBounds, type Client, ClientError } from '../../client/index.ts';
 import {
   connectTo,
@@ -119,5 +120,5 @@ export async function askEach<Answer>(
 /** Reports the failure of one endpoint on stderr: etcdctl's line, followed by indented lines with the cause. */
 export function noteFailure(context: Context, line: string, error: ClientError): void {
   context.note(line);
-  for (const detail of error.lines()) context.note(`  ${detail}`);
+  for (const detail of error.lines()) context.note(advice`  ${detail}`);
 }

@@ -1,4 +1,5 @@
 /** What `cp`, `mv` and `import` do if their prefixes may not be meant as they were typed. */
+import { advice, correction, joinAdvice, type ShellCommand } from '../../base/index.ts';
 import type { FolderDoubt } from '../../operations/keys/index.ts';
 import { CliError } from '../errors/errors.ts';
 import { ExitCode } from '../errors/exit-codes.ts';
@@ -17,17 +18,19 @@ const asksPerson = (io: Context['io']): boolean => isPersonAtShell(io) && canAsk
 export function checkFolders(
   context: Context,
   doubt: FolderDoubt | undefined,
-  withSlashes: string,
+  withSlashes: ShellCommand,
   isDryRun: boolean,
 ): void {
   if (doubt === undefined) return;
   const { lines, isSerious } = doubt;
-  const hints = isSerious ? [`hint: to treat the prefixes as folders: ${withSlashes}`] : [];
+  const hints = isSerious
+    ? [advice`hint: to treat the prefixes as folders: ${correction('end both with a slash', withSlashes)}`]
+    : [];
   if (isSerious && !isDryRun && !context.settings.yes && !asksPerson(context.io)) {
     const details = [...lines.slice(1), ...hints, 'hint: to use the prefixes as you typed them, add --yes'];
     throw new CliError(ExitCode.Error, `${lines[0]}: nothing was changed`, { details });
   }
-  context.note(`Warning: ${[...lines, ...hints].join('\n  ')}`);
+  context.note(advice`Warning: ${joinAdvice([...lines, ...hints], '\n  ')}`);
 }
 
 export async function confirmFolders({ io, settings }: Context, doubt: FolderDoubt | undefined): Promise<void> {

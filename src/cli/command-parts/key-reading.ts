@@ -1,4 +1,5 @@
 /** Flags and helpers for the commands that read all keys of a prefix. */
+import { advice } from '../../base/index.ts';
 import type { ReadDependencies } from '../../operations/keys/index.ts';
 import type { Grouping } from '../../operations/usage/index.ts';
 import type { Invocation } from '../program/command.ts';
@@ -24,7 +25,7 @@ export function allowsStale(consistency: string): boolean {
 
 export const readDependencies = (context: Context): ReadDependencies => ({
   access: clusterAccess(context),
-  onWarning: (text) => context.note(`Warning: ${text}`),
+  onWarning: (text) => context.note(advice`Warning: ${text}`),
 });
 
 /** Runs an operation with a progress bar. */

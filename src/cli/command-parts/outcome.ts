@@ -1,5 +1,5 @@
 /** Errors of the commands that change many keys in several transactions. */
-import { messageOf } from '../../base/index.ts';
+import { type Advice, messageOf } from '../../base/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import { ClientError } from '../../client/index.ts';
 import type { Outcome } from '../../operations/guarded-writer/index.ts';
@@ -11,7 +11,7 @@ export const keyCount = (count: number | bigint): string => (Number(count) === 1
 interface Stopped {
   /** How far the command got, such as `mv stopped after 64 of 100 keys`. */
   readonly progress: string;
-  readonly hints?: readonly string[];
+  readonly hints?: readonly Advice[];
   /** Replaces the lines that say whether the outcome is certain, and what has caused the error. */
   readonly explanation?: readonly string[];
   readonly signal: AbortSignal;
@@ -20,7 +20,7 @@ interface Stopped {
 export function stopError({ error, uncertain }: NonNullable<Outcome['stop']>, stopped: Stopped): CliError {
   const { progress, hints = [], explanation, signal } = stopped;
   const isInterrupt = signal.aborted && error === signal.reason;
-  const causes = error instanceof ClientError ? error.lines() : error instanceof OperationError ? error.details : [];
+  const causes = error instanceof ClientError ? error.lines() : error instanceof OperationError ? error.advice : [];
   const doubt = uncertain.length > 0 ? ['it is unknown whether one more transaction was applied'] : [];
   return new CliError(
     isInterrupt ? interruptExitCode(signal) : ExitCode.Error,

@@ -1,6 +1,6 @@
 /** Provides what a command needs to read a large history: temporary snapshots, and the user's consent. */
 import { once } from 'node:events';
-import { formatSize, messageOf } from '../../base/index.ts';
+import { type Advice, advice, formatSize, joinAdvice, messageOf } from '../../base/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import { createInspector } from '../../operations/cluster/index.ts';
 import { type CostlyWatch, type PastResources, TemporarySnapshots } from '../../operations/history/index.ts';
@@ -18,7 +18,7 @@ interface Options {
   /** Is shown while the work lasts, for a command that has no progress bar of its own. */
   readonly activity?: string;
   /** A hint that says how this command can do without a large history. */
-  readonly otherWay?: string;
+  readonly otherWay?: Advice;
   /** The signal of `io.interrupts()`, if the command has called it. It ends the wait for an answer. */
   readonly interrupts?: AbortSignal | undefined;
 }
@@ -45,8 +45,8 @@ async function withResources<T>(
   const metrics = { access: clusterAccess(context), inspector: createInspector(settings.client) };
   let answer: Promise<void> | undefined;
   const ask = async (watch: CostlyWatch): Promise<void> => {
-    const hints = [remedyText(watch), otherWay].flatMap((hint) => (hint === undefined ? [] : `hint: ${hint}`));
-    context.note([...costLines(watch), ...hints].join('\n  '));
+    const hints = [remedyText(watch), otherWay].flatMap((hint) => (hint === undefined ? [] : advice`hint: ${hint}`));
+    context.note(joinAdvice([...costLines(watch), ...hints], '\n  '));
     const asking = confirm(io, settings.yes, { text: 'Read the history anyway?' }).catch((cause: unknown) => {
       // As an OperationError, a no ends only the search if the history is needed just for a hint.
       throw new OperationError('not-confirmed', messageOf(cause), { cause });

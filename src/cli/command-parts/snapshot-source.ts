@@ -1,5 +1,5 @@
 import { nodeFiles } from '../../base/files/node-files.ts';
-import { type FileSystem, messageOf } from '../../base/index.ts';
+import { advice, type Advice, type FileSystem, messageOf } from '../../base/index.ts';
 import type { SnapshotSource } from '../../offline/snapshot/index.ts';
 import type { Context } from '../program/context.ts';
 import { badArgs, CliError } from '../errors/errors.ts';
@@ -29,12 +29,12 @@ export function snapshotSource({ stdin }: Io, path: SnapshotSource): SnapshotSou
 }
 
 /** The hints for a failure to read the file or data directory at `path`. */
-export async function hintsFor(error: unknown, path: SnapshotSource): Promise<string[]> {
+export async function hintsFor(error: unknown, path: SnapshotSource): Promise<Advice[]> {
   const { damageOf, offlineHints } = await import('../program/offline-hints.ts');
   const fault = damageOf(error);
   if (fault === undefined || !isStored(path)) return offlineHints(error);
   const { damageHint } = await import('../../offline/snapshot/index.ts');
-  return [`hint: ${damageHint(nodeFiles, path, fault)}`];
+  return [advice`hint: ${damageHint(nodeFiles, path, fault)}`];
 }
 
 /** Whether the source is a file or directory, which unlike a pipe can be read a second time. */

@@ -1,5 +1,5 @@
 /** Shows a person the commands that revert a change. */
-import { etcdctl, rawText } from '../../base/index.ts';
+import { advice, etcdctl, rawText } from '../../base/index.ts';
 import { formatRevisions, revisionsOf, undoScopes } from '../../operations/rollback/index.ts';
 import type { Connection } from '../../operations/guarded-writer/index.ts';
 import { showsRemarks } from '../io/audience.ts';
@@ -22,7 +22,7 @@ export const wordsFor = (key: Uint8Array, isPrefix: boolean): RangeWords => ({
 export function showUndo(context: Context, revisions: readonly bigint[], { args, prefix, fromKey }: RangeWords): void {
   if (revisions.length === 0 || !showsRemarks(context.io)) return;
   const undone = formatRevisions(revisionsOf(revisions));
-  context.note(`to undo: ${etcdctl`rollback --undo-rev ${undone} ${{ prefix, fromKey }} ${args}`}`);
+  context.note(advice`to undo: ${etcdctl`rollback --undo-rev ${undone} ${{ prefix, fromKey }} ${args}`}`);
 }
 
 /** Shows the way back that needs no history. Unlike the undo, it also reverts later changes of the range. */
@@ -34,7 +34,7 @@ export function showSavedState(
   // `rollback --from` refuses a mistyped range end.
   if (!showsRemarks(context.io) || mistypedEnd) return;
   const command = etcdctl`rollback ${{ from, prefix, fromKey }} ${args}`;
-  context.note(`after a compaction, to return the whole range to the saved state: ${command}`);
+  context.note(advice`after a compaction, to return the whole range to the saved state: ${command}`);
 }
 
 interface ChangedKeys {

@@ -1,3 +1,4 @@
+import { type Advice } from '../../base/index.ts';
 import type { Client } from '../../client/index.ts';
 import type { ClusterAccess } from '../../operations/index.ts';
 import { clusterAccess } from './cluster-access.ts';
@@ -14,7 +15,7 @@ const MAX_GRPC_MESSAGE_BYTES = 2 ** 31 - 1;
 export function writingAccess(
   context: Context,
   config: ConfigChanges = {},
-  reword?: (text: string) => string,
+  reword?: (text: Advice) => Advice,
 ): ClusterAccess {
   const { endpoints, maxRequestBytes, maxReceiveBytes } = context.settings.client;
   // The send limit must not exceed the receive limit. So if the user has set only a receive limit, keep the default

@@ -1,3 +1,4 @@
+import { type Advice } from '../../base/index.ts';
 import { ConcurrencyError, Election, observe, openSession } from '../../client/concurrency/index.ts';
 import { ClientError } from '../../client/index.ts';
 import { defineCommand } from '../program/command.ts';
@@ -53,7 +54,7 @@ async function listen(context: Context, name: string): Promise<void> {
   if (!interrupted.aborted) throw observerLost([]);
 }
 
-const observerLost = (details: readonly string[]): CliError =>
+const observerLost = (details: readonly Advice[]): CliError =>
   new CliError(ExitCode.Error, 'elect: observer lost', { details });
 
 export const command = defineCommand({

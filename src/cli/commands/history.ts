@@ -1,4 +1,13 @@
-import { attempt, etcdutl, type KeyRange, prefixRange, printable, utf8Decode, utf8Encode } from '../../base/index.ts';
+import {
+  advice,
+  attempt,
+  etcdutl,
+  type KeyRange,
+  prefixRange,
+  printable,
+  utf8Decode,
+  utf8Encode,
+} from '../../base/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import type { List } from '../../base/list.ts';
 import { Spool } from '../../base/files/spool.ts';
@@ -86,7 +95,7 @@ async function printHistory(context: Context, options: Options & Origin): Promis
     isDocument(settings.format) ||
     ((isSimple || settings.format === 'table') && (options.showsManagers || context.io.stdout.isTty));
   const reading = { ...options, withPrevious: isDiff || namesManagers, keysOnly: keysOnly && !namesManagers };
-  const otherWay = `or ask for fewer changes with --limit or --rev, or read a backup: ${etcdutl`snapshot history FILE KEY`}`;
+  const otherWay = advice`or ask for fewer changes with --limit or --rev, or read a backup: ${etcdutl`snapshot history FILE KEY`}`;
   const found = await withPast(context, { otherWay }, (past) =>
     withKeySource(
       context,

@@ -1,4 +1,4 @@
-import { etcdctl, printable, rawText } from '../../base/index.ts';
+import { etcdctl, printable, rawText, type ShellCommand } from '../../base/index.ts';
 import { Spool } from '../../base/files/spool.ts';
 import { createInspector } from '../../operations/cluster/index.ts';
 import { asFolder } from '../../operations/keys/index.ts';
@@ -100,7 +100,7 @@ async function importWith(context: Context, spool: Spool, options: Options): Pro
   if (plan.incompleteness !== undefined) throw plan.incompleteness;
 }
 
-function commandWithSlashes(options: Options): string {
+function commandWithSlashes(options: Options): ShellCommand {
   const { path, flatten, ifExists, expiredLeases, includeLocks, resume, dryRun } = options;
   const flags = {
     fromPrefix: rawText(asFolder(options.fromPrefix)) || undefined,

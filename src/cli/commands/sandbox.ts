@@ -1,6 +1,7 @@
 import { tmpdir } from 'node:os';
 import { resolve as resolvePath } from 'node:path';
-import { etcdctl, etcdutl, isError, isPowerShell, shellWord } from '../../base/index.ts';
+import { adviceText } from '../../base/advice/render.ts';
+import { advice, type Advice, etcdctl, etcdutl, isError, isPowerShell, shellWord } from '../../base/index.ts';
 import type { RunningSandbox, SandboxOptions } from '../../embed/sandbox/index.ts';
 import { type AnyCommand, defineCommand } from '../program/command.ts';
 import type { Context } from '../program/context.ts';
@@ -72,8 +73,8 @@ async function run(
 }
 
 /** Without this warning, a user who tries a restored backup in a sandbox would take the backup for empty. */
-const unreadDataWarning = (directory: string): string =>
-  `Warning: ${directory} is the data directory of an etcd member. The sandbox keeps its own data there, and does not serve that member's keys
+const unreadDataWarning = (directory: string): Advice =>
+  advice`Warning: ${directory} is the data directory of an etcd member. The sandbox keeps its own data there, and does not serve that member's keys
   hint: list those keys with: ${etcdutl`snapshot ls ${directory} -r`}`;
 
 async function runShell(
@@ -204,7 +205,9 @@ The shell reads none of your start-up files, runs this etcdctl, and asks before 
     offline: true,
     options: ({ size, port, dataDir, auth, ...tls }, { args, argsBeforeDash }): Options => {
       if (args.length > 0 && argsBeforeDash !== 0) {
-        throw badArgs(`sandbox command takes the command to run after --, as in: ${etcdctl`sandbox -- npm test`}`);
+        throw badArgs(
+          `sandbox command takes the command to run after --, as in: ${adviceText(etcdctl`sandbox -- npm test`)}`,
+        );
       }
       if (argsBeforeDash === 0 && !args[0]) {
         const hint = 'hint: if the command comes from a variable, check that the variable is set';

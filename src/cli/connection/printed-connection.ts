@@ -1,4 +1,4 @@
-import type { PrintedConnection } from '../../base/index.ts';
+import type { PrintedConnection } from '../../base/advice/render.ts';
 import { connectionFlags, kubeFlags } from './contexts/connection.ts';
 import { formatCsvLine } from '../flags/csv.ts';
 import type { Io } from '../io/io.ts';

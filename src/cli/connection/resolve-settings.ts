@@ -1,4 +1,3 @@
-import { setPrintedConnection } from '../../base/index.ts';
 import { trimSpace } from '../../base/go/space.ts';
 import type { ClientConfig, TlsFiles } from '../../client/index.ts';
 import type { Destination } from './contexts/admit.ts';
@@ -48,7 +47,7 @@ export async function resolveSettings(
     const { context, ...applied } = applyContext(io, notices, name, source, typed);
     await admit(context, { ...source, ...applied });
     const printed = printedConnection(io, { ...source, flags: applied.flags, set: given }, name);
-    setPrintedConnection({ ...printed, ...(!typed.has('context') && { implicitContext: name }) });
+    io.adviser.connection = { ...printed, ...(!typed.has('context') && { implicitContext: name }) };
     const isUnchanged = !accessFlags.some((flag) => typed.has(flag));
     return { ...(await settingsOf(io, notices, { ...source, ...applied }, isUnchanged ? name : undefined)), context };
   }
@@ -58,14 +57,14 @@ export async function resolveSettings(
   if (io.env['ETCDCTL_CONTEXT'] && !typed.has('context')) {
     notices.add('Warning: ETCDCTL_CONTEXT is ignored: another flag or variable sets the connection');
   }
-  setPrintedConnection(printedConnection(io, { ...source, flags }, ''));
+  io.adviser.connection = printedConnection(io, { ...source, flags }, '');
   const settings = await settingsOf(io, notices, { ...source, flags });
   if (settings.route !== undefined) {
     // Suggested commands name the pod that was found. With `--kube-pod=auto` they would search again, and could reach
     // another cluster if kubectl's current context has changed.
     const { namespace, pod } = settings.route.target;
     const found = { flags: { ...flags, kubePod: `${namespace}/${pod}` }, set: new Set([...source.set, 'kubePod']) };
-    setPrintedConnection(printedConnection(io, { ...source, ...found }, ''));
+    io.adviser.connection = printedConnection(io, { ...source, ...found }, '');
     return settings;
   }
   return {

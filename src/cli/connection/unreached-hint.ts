@@ -1,5 +1,5 @@
 /** Says which cluster the user may have meant. Loaded only after a connection has failed. */
-import { attempt, etcdctlAt } from '../../base/index.ts';
+import { advice, type Advice, attempt, etcdctlAt, inline } from '../../base/index.ts';
 import type { Io } from '../io/io.ts';
 import { ContextStore } from './contexts/index.ts';
 import type { SettingsSource } from './settings.ts';
@@ -13,7 +13,7 @@ export async function unreachedHint(
   io: Io,
   source: SettingsSource,
   hasNoListener: boolean,
-): Promise<string | undefined> {
+): Promise<Advice | undefined> {
   if (source.flags.discoverySrv !== '') return undefined;
   const hint = variableHint(io, source) ?? (await localHint(io, source));
   if (hint !== undefined || !hasNoListener || CLUSTER_SETTINGS.some((name) => source.set.has(name))) return hint;
@@ -35,8 +35,8 @@ function contextHint(io: Io, { set }: SettingsSource): string | undefined {
 }
 
 /** Somebody who has given neither an address nor credentials may have no cluster yet. */
-const sandboxHint = (): string =>
-  `is etcd running there? check --endpoints (ETCDCTL_ENDPOINTS), or start a temporary cluster with \`${etcdctlAt({})`sandbox`}\``;
+const sandboxHint = (): Advice =>
+  advice`is etcd running there? check --endpoints (ETCDCTL_ENDPOINTS), or start a temporary cluster with ${inline(etcdctlAt({})`sandbox`)}`;
 
 function variableHint({ env }: Io, { set }: SettingsSource): string | undefined {
   if (set.has('endpoints')) return undefined;

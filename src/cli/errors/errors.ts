@@ -1,16 +1,17 @@
+import type { Advice } from '../../base/index.ts';
 import { ExitCode } from './exit-codes.ts';
 
 /** A failure with its `Error: …` message and exit code. `details` are additional lines with the cause and a fix. */
 export class CliError extends Error {
   readonly exitCode: number;
-  readonly details: readonly string[];
+  readonly details: readonly Advice[];
   /** Whether to print the command's usage on stderr, as for flag errors. */
   readonly showUsage: boolean;
 
   constructor(
     exitCode: number,
     message: string,
-    options: { details?: readonly string[]; showUsage?: boolean; cause?: unknown } = {},
+    options: { details?: readonly Advice[]; showUsage?: boolean; cause?: unknown } = {},
   ) {
     super(message, options.cause === undefined ? undefined : { cause: options.cause });
     this.name = 'CliError';
@@ -22,7 +23,7 @@ export class CliError extends Error {
 
 /** A read that needs a key has found none. */
 export class NoSuchKeyError extends CliError {
-  constructor(details: readonly string[] = [], message = 'no such key') {
+  constructor(details: readonly Advice[] = [], message = 'no such key') {
     super(ExitCode.Error, message, { details });
   }
 
@@ -43,11 +44,11 @@ export class SilentExit extends Error {
   }
 }
 
-export const badArgs = (message: string, details: readonly string[] = []): CliError =>
+export const badArgs = (message: string, details: readonly Advice[] = []): CliError =>
   new CliError(ExitCode.BadArgs, message, { details });
-export const badFeature = (message: string, details: readonly string[] = []): CliError =>
+export const badFeature = (message: string, details: readonly Advice[] = []): CliError =>
   new CliError(ExitCode.BadFeature, message, { details });
-export const invalidInput = (message: string, details: readonly string[] = []): CliError =>
+export const invalidInput = (message: string, details: readonly Advice[] = []): CliError =>
   new CliError(ExitCode.InvalidInput, message, { details });
 
 /** The details of an error whose first line is Go's, and does not list the closed set from which a value has to come. */

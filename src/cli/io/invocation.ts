@@ -1,3 +1,5 @@
+import type { Adviser } from './adviser.ts';
+
 export interface ReplacedRelease {
   /** Such as `3.3`. */
   readonly series: string;
@@ -9,6 +11,7 @@ export interface ReplacedRelease {
 
 /** How this program was started, and how its command line relates to Go's tools. */
 export interface Invocation {
+  readonly adviser: Adviser;
   /** True if Go's tool accepts the running command line too. For hints, ask audience.ts instead. */
   isGoCommandLine?(): boolean;
   /** Go's tool has no such output, even if it accepts the command line. */

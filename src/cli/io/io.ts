@@ -15,6 +15,8 @@ export interface Output {
   beforeTerminalWrite?(listener: (() => void) | undefined): void;
   /** Returns undefined if each write is complete when it returns. */
   pending?(): PendingOutput | undefined;
+  /** The width at which hints are broken, if a person reads this output. */
+  hintWidth?(): number | undefined;
   readonly isTty: boolean;
   /** Width of the terminal in columns; undefined if the output is not a terminal. */
   readonly columns: number | undefined;

@@ -1,5 +1,6 @@
+import type { Advice } from '../../base/index.ts';
 import { type Audience, showsRemarks } from './audience.ts';
-import { safeFor } from './terminal-text.ts';
+import type { Io } from './io.ts';
 
 /**
  * Writes warnings and similar lines to stderr while the run may still succeed. For a person each
@@ -8,20 +9,21 @@ import { safeFor } from './terminal-text.ts';
  * if each of several connections gives the same warning.
  */
 export class Notices {
-  readonly #io: Audience;
-  readonly #held: string[] = [];
+  readonly #io: Audience & Pick<Io, 'adviser'>;
+  readonly #held = new Map<string, Advice>();
   readonly #known = new Set<string>();
   #isHolding = true;
   #isCollecting = false;
 
-  constructor(io: Audience) {
+  constructor(io: Audience & Pick<Io, 'adviser'>) {
     this.#io = io;
   }
 
-  add(line: string): void {
-    if (this.#known.has(line)) return;
-    this.#known.add(line);
-    if (this.#isHolding && (this.#isCollecting || !showsRemarks(this.#io))) this.#held.push(line);
+  add(line: Advice): void {
+    const text = this.#io.adviser.text(line);
+    if (this.#known.has(text)) return;
+    this.#known.add(text);
+    if (this.#isHolding && (this.#isCollecting || !showsRemarks(this.#io))) this.#held.set(text, line);
     else this.#write(line);
   }
 
@@ -32,24 +34,25 @@ export class Notices {
 
   /** Returns the lines that were held back from a person. The caller has to show them. */
   take(): string[] {
-    const lines = this.#isCollecting ? this.#held.splice(0) : [];
+    const lines = this.#isCollecting ? [...this.#held.keys()] : [];
+    for (const line of lines) this.#held.delete(line);
     this.#isCollecting = false;
     return lines;
   }
 
   /** Discards a held-back line, because the caller is about to write the same line itself. */
-  drop(line: string): void {
-    if (this.#held.includes(line)) this.#held.splice(this.#held.indexOf(line), 1);
+  drop(line: Advice): void {
+    this.#held.delete(this.#io.adviser.text(line));
   }
 
   /** Writes the lines held back so far. Later lines are written immediately. */
   release(): void {
     this.#isHolding = false;
-    for (const line of this.#held.splice(0)) this.#write(line);
+    for (const line of this.#held.values()) this.#write(line);
+    this.#held.clear();
   }
 
-  #write(line: string): void {
-    const { stderr } = this.#io;
-    stderr.write(safeFor(stderr, `${line}\n`));
+  #write(line: Advice): void {
+    this.#io.adviser.write(this.#io.stderr, line);
   }
 }

@@ -7,7 +7,6 @@ import { attempt, builtins, codeOf, fileError, FileError, messageOf } from '../.
 import { SilentExit } from '../errors/errors.ts';
 import { ExitCode, interruptExitCode } from '../errors/exit-codes.ts';
 import { wrappingWidth } from '../io/audience.ts';
-import { wrapHints } from '../io/wrap-hints.ts';
 import { isOwnShellJob } from './shell-job.ts';
 import type { Output, OutputUse } from '../io/io.ts';
 import type { QueuedOutputs } from './queued-outputs.ts';
@@ -130,11 +129,11 @@ export function descriptorOutput(descriptor: 1 | 2): Output {
       onTerminalWrite = listener;
     },
     pending: () => queued?.queues[descriptor],
-    write(text) {
-      const isHint = descriptor === 2 && typeof text === 'string' && /(hint|cause): /.test(text);
-      // A script may read stderr through a terminal too, and must get each hint on one line.
-      const columns = isHint && this.isTty && isOwnShellJob() ? wrappingWidth(this) : undefined;
-      const chunk = isHint && columns !== undefined ? wrapHints(text, columns) : text;
+    // A script may read stderr through a terminal too, and must get each hint on one line.
+    hintWidth() {
+      return this.isTty && isOwnShellJob() ? wrappingWidth(this) : undefined;
+    },
+    write(chunk) {
       if (onTerminalWrite && isTerminal(descriptor)) onTerminalWrite();
       // A Windows console reads bytes in its code page. Node's stream converts them from UTF-8, and is synchronous there.
       if (IS_WINDOWS && this.isTty) (descriptor === 1 ? process.stdout : process.stderr).write(chunk);

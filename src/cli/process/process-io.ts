@@ -1,3 +1,4 @@
+import { Adviser } from '../io/adviser.ts';
 import { childController, ignoresHangup, isFirstProcess } from '../../base/index.ts';
 import { interruptExitCodes } from '../errors/exit-codes.ts';
 import type { ChildExit, ChildOptions, Input, Interrupt, Io } from '../io/io.ts';
@@ -26,6 +27,7 @@ export function processIo(env: Io['env'] = process.env): Io {
   // sandbox removes it, and Go's etcdctl warns about it.
   const nodeRoot = env['TEST_ETCD_HOST_ROOT'] ?? '';
   return {
+    adviser: new Adviser(),
     stdin: processInput(),
     stdout: descriptorOutput(1),
     stderr: descriptorOutput(2),

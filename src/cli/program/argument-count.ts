@@ -1,4 +1,5 @@
 /** Tells a person about surplus and missing arguments. The numbers come from the usage line, so that no command is left out. */
+import { advice } from '../../base/index.ts';
 import { badArgs, CliError } from '../errors/errors.ts';
 import { ExitCode } from '../errors/exit-codes.ts';
 import { isPersonAtShell } from '../io/audience.ts';
@@ -57,7 +58,7 @@ export async function withArgumentHints(
     const [example] = command.examples;
     if (!isMissing || example === undefined) throw error;
     throw new CliError(error.exitCode, error.message, {
-      details: [...error.details, `for example: ${example}`],
+      details: [...error.details, advice`for example: ${example}`],
       showUsage: error.showUsage,
       cause: error,
     });

@@ -1,6 +1,6 @@
 /** Describes a bug of ours to the user. */
 import { withCauses } from '../../base/bugs.ts';
-import { etcdctlAt, parseBool } from '../../base/index.ts';
+import { advice, type Advice, etcdctlAt, parseBool } from '../../base/index.ts';
 import type { Io } from '../io/io.ts';
 
 /** Reads --debug from the words, because a bug may strike before the flags are parsed. */
@@ -15,9 +15,9 @@ export function wantsStack(argv: readonly string[], env: Io['env']): boolean {
 }
 
 /** Returns the lines that follow the message of a bug. */
-export const bugLines = (error: unknown, hasStack: boolean): string[] => [
+export const bugLines = (error: unknown, hasStack: boolean): Advice[] => [
   'This is a bug in this program. Check whether the command had its effect before you repeat it.',
-  `Please open an issue in this program's repository (not in etcd's). Include this output, and the output of: ${etcdctlAt({})`version --build`}`,
+  advice`Please open an issue in this program's repository (not in etcd's). Include this output, and the output of: ${etcdctlAt({})`version --build`}`,
   ...(hasStack ? stackLines(error) : ['hint: --debug adds the stack trace. For etcdutl, set ETCDCTL_DEBUG=true']),
 ];
 

@@ -1,7 +1,8 @@
+import { type Advice } from '../../base/index.ts';
 import type { Context } from './context.ts';
 import type { FlagSpecs, FlagValues } from '../flags/index.ts';
 import type { OutputUse } from '../io/io.ts';
-import type { Printer, PrinterMethod } from '../printers/printer.ts';
+import type { PrinterMethod } from '../printers/printer.ts';
 import type { Settings, TargetTraits } from '../connection/index.ts';
 
 /** The parsed command line without flag values, as a command receives it. */
@@ -71,7 +72,7 @@ interface CommandBase<Specs extends FlagSpecs, Options> extends TargetTraits {
    * Complete command lines for the help text and the man page, e.g. `etcdctl get --prefix /app/`. The first plain
    * example is also run by the tests that cover all commands (see CONTRIBUTING.md).
    */
-  readonly examples: readonly string[];
+  readonly examples: readonly Advice[];
   readonly flags: Specs;
   /** The responses that the command prints. An unsupported output format is rejected before any request is sent. */
   readonly prints?: (options: Options) => readonly PrinterMethod[];
@@ -81,7 +82,7 @@ interface CommandBase<Specs extends FlagSpecs, Options> extends TargetTraits {
    * With `-w json`, `yaml` and `prometheus`, prints a document if the connection cannot be set up, as when kubectl fails.
    * @param startMs when the set-up began, by `performance.now`
    */
-  readonly printsFailure?: (print: Printer, options: Options, error: unknown, startMs: number) => Promise<void>;
+  readonly printsFailure?: (context: Context, options: Options, error: unknown, startMs: number) => Promise<void>;
   /**
    * If `--local` has found no member that can be reached, may print a report on the reason before the error.
    * @param context has the default settings, and must not be used to connect

@@ -1,3 +1,4 @@
+import type { Advice } from '../../base/index.ts';
 import type { CallBounds, Client, ClientConfig } from '../../client/index.ts';
 import type { Io } from '../io/io.ts';
 import type { Printer } from '../printers/printer.ts';
@@ -28,7 +29,7 @@ export interface Context {
    * @param reword rewrites the client's messages about its settings, e.g. to name the command's own
    * flags
    */
-  connect(changes: ConfigChanges, reword?: (text: string) => string): Promise<Client>;
+  connect(changes: ConfigChanges, reword?: (text: Advice) => Advice): Promise<Client>;
   /**
    * A single deadline for all requests of a short command. It expires `--command-timeout` after this property is first
    * read.
@@ -42,9 +43,9 @@ export interface Context {
   /** A deadline only if the user set `--command-timeout`, for commands that may take long. */
   readonly explicitBounds: CallBounds;
   /** Writes a line to stderr immediately: a failure or a problem. */
-  note(text: string): void;
+  note(text: Advice): void;
   /** Writes a line to stderr that only matters if the run fails. Without a terminal it is held back until then. */
-  inform(text: string): void;
+  inform(text: Advice): void;
   /** Returns the lines of `inform` that were held back for a command with `showsNotices`. */
   takeNotices(): string[];
 }

@@ -3,7 +3,7 @@
  * commander, which writes the text.
  */
 import type { Help, Option } from 'commander';
-import { flagsForV3 } from '../../base/index.ts';
+import { adviceText, flagsForV3 } from '../../base/advice/render.ts';
 import type { AnyCommand } from './command.ts';
 import type { CommandNode } from './command-node.ts';
 import type { FlagSpecs } from '../flags/index.ts';
@@ -33,10 +33,10 @@ export function printHelp(io: Io, command: TreeCommand): void {
   const { path, definition } = command;
   const width = wrappingWidth(io.stdout);
   configure(io, command, (helper) => {
-    const examples = definition === undefined ? '' : examplesBlock(examplesOf(path, definition), width);
+    const examples = definition === undefined ? '' : examplesBlock(io, examplesOf(path, definition), width);
     const description = helpProse(helper.commandDescription(command), width);
-    const usage = usageBlock(command, helper, examples + recipeBlock(path, width), width).trimEnd();
-    return `${description}\n\n${usage}\n${helpProse(optionsLine(path), width)}${firstStepsBlock(command.node, width)}`;
+    const usage = usageBlock(command, helper, examples + recipeBlock(io, path, width), width).trimEnd();
+    return `${description}\n\n${usage}\n${helpProse(optionsLine(path), width)}${firstStepsBlock(io, command.node, width)}`;
   });
   command.outputHelp();
 }
@@ -134,7 +134,7 @@ const aliasesBlock = (command: TreeCommand): string =>
  */
 export function examplesOf(path: readonly CommandNode[], { examples }: AnyCommand): string[] {
   const own = new RegExp(`\\betcd[cu]tl ${names(path.slice(1))}\\b`, 'g');
-  return [...new Set(examples.map((example) => example.replace(own, names(path))))];
+  return [...new Set(examples.map((example) => adviceText(example).replace(own, names(path))))];
 }
 
 const indented = (text: string): string => text.replaceAll(/^/gm, '  ');
@@ -142,16 +142,16 @@ const indented = (text: string): string => text.replaceAll(/^/gm, '  ');
 const MANUAL = `The guides begin at docs/README.md, in the source and in the npm package.
 The archive of a release has a man page for each command.`;
 
-function firstStepsBlock({ firstSteps }: CommandNode, width: Width): string {
+function firstStepsBlock(io: Io, { firstSteps }: CommandNode, width: Width): string {
   if (firstSteps === undefined) return '';
   const { connecting, examples } = firstSteps;
   const howToConnect = connecting === undefined ? '' : `\nTo connect:\n${helpProse(indented(connecting), width)}\n`;
-  return `${howToConnect}${examplesBlock(examples, width)}\nManual:\n${helpProse(indented(MANUAL), width)}\n`;
+  return `${howToConnect}${examplesBlock(io, examples, width)}\nManual:\n${helpProse(indented(MANUAL), width)}\n`;
 }
 
-const forV3 = (example: string): string =>
+const forV3 = ({ adviser }: Io, example: string): string =>
   example.replace(/\betcdctl(?= ([^|;&)\n]*))/g, (tool, rest: string) =>
-    [tool, ...flagsForV3(rest.split(' '))].join(' '),
+    [tool, ...flagsForV3(rest.split(' '), adviser)].join(' '),
   );
 
 function commandsBlock(heading: string, commands: readonly string[], width: Width): string {
@@ -159,12 +159,18 @@ function commandsBlock(heading: string, commands: readonly string[], width: Widt
   return `\n${heading}:\n${lines.flatMap((line) => fitCommand(line, width ?? Infinity)).join('\n')}\n`;
 }
 
-const examplesBlock = (examples: readonly string[], width: Width): string =>
-  commandsBlock('Examples', examples.map(forV3), width);
+const examplesBlock = (io: Io, examples: readonly string[], width: Width): string =>
+  commandsBlock(
+    'Examples',
+    examples.map((example) => forV3(io, example)),
+    width,
+  );
 
-function recipeBlock(path: readonly CommandNode[], width: Width): string {
+function recipeBlock({ adviser }: Io, path: readonly CommandNode[], width: Width): string {
   const recipe = recipeInHelp(names(path.slice(1)));
-  return recipe === undefined ? '' : commandsBlock(helpProse(recipe.heading, width), recipe.commands, width);
+  return recipe === undefined
+    ? ''
+    : commandsBlock(helpProse(recipe.heading, width), recipe.commands.map(adviser.text), width);
 }
 
 const optionsLine = ([root]: readonly CommandNode[]): string =>

@@ -1,11 +1,10 @@
-import { Deadline, keepingContext } from '../../base/index.ts';
+import { type Advice, Deadline, joinAdvice } from '../../base/index.ts';
 import type { CallBounds, Client, ClientConfig, ClientDeps, Explanation } from '../../client/index.ts';
 import type { ConfigChanges, Context } from './context.ts';
 import type { Io } from '../io/io.ts';
 import { Notices } from '../io/notices.ts';
 import type { Printer } from '../printers/printer.ts';
 import type { Settings } from '../connection/index.ts';
-import { safeFor } from '../io/terminal-text.ts';
 
 /** Creates a client. Tests replace it with a fake. */
 export type OpenClient = (config: ClientConfig, notices: ClientNotices) => Promise<Client>;
@@ -84,7 +83,7 @@ export class LiveContext implements Context {
     return this.#client;
   }
 
-  async connect(changes: ConfigChanges, reword = (text: string) => text): Promise<Client> {
+  async connect(changes: ConfigChanges, reword = (text: Advice) => text): Promise<Client> {
     if (changes.endpoints?.length === 1 && changes.endpoints[0] === '') throw await emptyEntryError();
     const isOneOfSeveral = changes.endpoints?.length === 1 && this.settings.client.endpoints.length > 1;
     const { suggestion, client: configured } = this.settings;
@@ -109,15 +108,16 @@ export class LiveContext implements Context {
     explanations: readonly Explanation[],
     reporter: object,
     isOneOfSeveral: boolean,
-    reword: (text: string) => string,
+    reword: (text: Advice) => Advice,
   ): Promise<void> {
     const { explanationLines } = await import('../../client/index.ts');
     const isReached = explanations.every(({ endpoint }) => endpoint === undefined);
     const unreachable = isOneOfSeveral ? 'an endpoint cannot be reached' : 'no endpoint can be reached';
     const what = isReached ? 'no leader can be reached' : unreachable;
-    const text = [`Warning: ${what}, still trying`, ...explanationLines(explanations)].map(reword).join('\n  ');
-    if ((this.#reporters.get(text) ?? reporter) !== reporter) return;
-    this.#reporters.set(text, reporter);
+    const text = joinAdvice([`Warning: ${what}, still trying`, ...explanationLines(explanations)].map(reword), '\n  ');
+    const key = this.io.adviser.text(text);
+    if ((this.#reporters.get(key) ?? reporter) !== reporter) return;
+    this.#reporters.set(key, reporter);
     this.note(text);
   }
 
@@ -125,12 +125,12 @@ export class LiveContext implements Context {
     return { deadline: Deadline.after(this.settings.commandTimeoutMs) };
   }
 
-  note(text: string): void {
+  note(text: Advice): void {
     this.#notices.drop(text);
-    this.io.stderr.write(safeFor(this.io.stderr, `${text.replaceAll(/hint: .*/g, keepingContext)}\n`));
+    this.io.adviser.write(this.io.stderr, text);
   }
 
-  inform(text: string): void {
+  inform(text: Advice): void {
     this.#notices.add(text);
   }
 

@@ -1,15 +1,15 @@
-import { etcdutl, isError } from '../../base/index.ts';
+import { advice, type Advice, etcdutl, isError } from '../../base/index.ts';
 
 /**
  * Suggests a fix for a failure of an offline command, based on the error's `fault` or `code`.
  * Errors are matched by name, so that the storage modules need not be loaded to report an unrelated
  * failure.
  */
-export function offlineHints(error: unknown): string[] {
+export function offlineHints(error: unknown): Advice[] {
   const known = hints();
   for (let at = error; isError(at); at = at.cause) {
-    const hint = known[at.name] && (textOf(at, 'hint') ?? known[at.name]?.[keyOf(at)]);
-    if (hint !== undefined) return [`hint: ${hint}`];
+    const hint = known[at.name] && (ownHint(at) ?? known[at.name]?.[keyOf(at)]);
+    if (hint !== undefined) return [advice`hint: ${hint}`];
   }
   return [];
 }
@@ -18,7 +18,7 @@ export function offlineHints(error: unknown): string[] {
 export function damageOf(error: unknown): string | undefined {
   for (let at = error; isError(at); at = at.cause) {
     const fault = textOf(at, 'fault') ?? '';
-    if (textOf(at, 'hint') !== undefined) return undefined;
+    if (ownHint(at) !== undefined) return undefined;
     if (at.name === 'DecodeError') return 'corrupt';
     if (DAMAGES[at.name]?.includes(fault)) return fault;
   }
@@ -31,6 +31,8 @@ const DAMAGES: Readonly<Record<string, readonly string[]>> = {
   WalError: ['corrupt', 'gap', 'metadata-conflict', 'snapshot-missing', 'snapshot-mismatch'],
 };
 
+const ownHint = (error: Error & { readonly hint?: Advice }): Advice | undefined => error.hint;
+
 const keyOf = (error: Error): string => textOf(error, 'fault') ?? textOf(error, 'code') ?? '';
 
 function textOf(error: Error, field: string): string | undefined {
@@ -42,14 +44,15 @@ function textOf(error: Error, field: string): string | undefined {
  * The hints below are used only if the damaged snapshot came from a pipe. They suggest saving it to a file first,
  * because a pipe cannot be salvaged.
  */
-const fromFile = (): string => `save it to a file and recover its data: ${etcdutl`salvage FILE --output=salvaged.db`}`;
-const anotherCopy = (): string =>
-  `it was cut short or damaged after it was written; use another copy of it, or ${fromFile()}`;
+const fromFile = (): Advice =>
+  advice`save it to a file and recover its data: ${etcdutl`salvage FILE --output=salvaged.db`}`;
+const anotherCopy = (): Advice =>
+  advice`it was cut short or damaged after it was written; use another copy of it, or ${fromFile()}`;
 
-const hints = (): Readonly<Record<string, Readonly<Record<string, string>>>> => ({
+const hints = (): Readonly<Record<string, Readonly<Record<string, Advice>>>> => ({
   SnapshotError: {
-    'digest-missing': `it was cut short, or is a database copied from a data directory, which lacks the last writes in the log; accept a copied database with --skip-hash-check, or ${fromFile()}`,
-    'digest-wrong': `it was damaged after it was written; use another copy of it, accept it anyway with --skip-hash-check, or ${fromFile()}`,
+    'digest-missing': advice`it was cut short, or is a database copied from a data directory, which lacks the last writes in the log; accept a copied database with --skip-hash-check, or ${fromFile()}`,
+    'digest-wrong': advice`it was damaged after it was written; use another copy of it, accept it anyway with --skip-hash-check, or ${fromFile()}`,
     archive: anotherCopy(),
     exists:
       'a restore creates new directories: move the existing directory away (--as=NAME with --replace does that), or choose another path with --data-dir=DIR or --wal-dir=DIR',

@@ -1,33 +1,33 @@
 /** Jobs that users try as a command or a flag of their own, and how each job is done. docs/guides/keys.md has the recipes. */
-import { chain, etcdctl, pipeline } from '../../base/index.ts';
+import { advice, type Advice, chain, etcdctl, pipeline, type ShellCommand } from '../../base/index.ts';
 import type { FlagSpecs } from '../flags/index.ts';
 
-const search = (): string => pipeline(etcdctl`export PREFIX --decode`, 'grep -F TEXT');
+const search = (): ShellCommand => pipeline(etcdctl`export PREFIX --decode`, 'grep -F TEXT');
 
-export const ttlOfKeyHint = (): string =>
-  `hint: on a terminal, this shows the time that a key has left: ${etcdctl`get KEY -w table`}`;
+export const ttlOfKeyHint = (): Advice =>
+  advice`hint: on a terminal, this shows the time that a key has left: ${etcdctl`get KEY -w table`}`;
 
 /** The recipes by the words that users try. */
-const recipes = (): Readonly<Record<string, readonly string[]>> => ({
-  'grep search find': [`hint: to search in keys and values: ${search()}`],
-  'ttl expiry': [ttlOfKeyHint(), `hint: to write a key that expires: ${etcdctl`put KEY VALUE --ttl=10m`}`],
+const recipes = (): Readonly<Record<string, readonly Advice[]>> => ({
+  'grep search find': [advice`hint: to search in keys and values: ${search()}`],
+  'ttl expiry': [ttlOfKeyHint(), advice`hint: to write a key that expires: ${etcdctl`put KEY VALUE --ttl=10m`}`],
   'wait await': [
-    `hint: to wait for a key: ${etcdctl`watch KEY --until=exists --timeout=1m`}`,
-    `hint: to wait for a healthy cluster: ${etcdctl`endpoint health --cluster --wait=1m`}`,
+    advice`hint: to wait for a key: ${etcdctl`watch KEY --until=exists --timeout=1m`}`,
+    advice`hint: to wait for a healthy cluster: ${etcdctl`endpoint health --cluster --wait=1m`}`,
   ],
   'diff compare': [
-    `hint: to compare two clusters: ${etcdctl`export --compare-endpoints=URLS`}`,
-    `hint: to compare two snapshots: ${etcdctl`snapshot diff FIRST SECOND`}`,
+    advice`hint: to compare two clusters: ${etcdctl`export --compare-endpoints=URLS`}`,
+    advice`hint: to compare two snapshots: ${etcdctl`snapshot diff FIRST SECOND`}`,
   ],
 });
 
 /** Returns the lines of the recipe for a word that is not a command of etcdctl. They are empty if there is no recipe. */
-export const recipeFor = (word: string): readonly string[] =>
+export const recipeFor = (word: string): readonly Advice[] =>
   Object.entries(recipes()).find(([words]) => words.split(' ').includes(word))?.[1] ?? [];
 
 interface HelpRecipe {
   readonly heading: string;
-  readonly commands: readonly string[];
+  readonly commands: readonly Advice[];
 }
 
 /** Returns the recipe for a job that people look for in the help of this command, but that needs other commands too. */
@@ -50,7 +50,7 @@ export function recipeInHelp(command: string): HelpRecipe | undefined {
 const TIME_FLAGS = new Set(['since', 'after', 'before', 'at', 'time', 'to-time', 'newer-than']);
 
 /** Returns a hint if an unknown flag asks for a time, and the command can take a revision instead. */
-export function timeFlagHint(typed: string, own: FlagSpecs): string[] {
+export function timeFlagHint(typed: string, own: FlagSpecs): Advice[] {
   if (!TIME_FLAGS.has(typed) || !('rev' in own || 'toRev' in own)) return [];
   const instead =
     'toRev' in own
@@ -60,7 +60,7 @@ export function timeFlagHint(typed: string, own: FlagSpecs): string[] {
         : '--rev=N';
   return [
     `hint: etcd records revisions, but no times: use ${instead}`,
-    `hint: to see the latest revisions: ${etcdctl`history PREFIX --prefix --keys-only --limit=20`}`,
+    advice`hint: to see the latest revisions: ${etcdctl`history PREFIX --prefix --keys-only --limit=20`}`,
   ];
 }
 

@@ -1,6 +1,6 @@
 import { OperationError } from '../../base/operation-error.ts';
 import { isBug } from '../../base/bugs.ts';
-import { keepingContext, messageOf } from '../../base/index.ts';
+import { type Advice, advice, messageOf } from '../../base/index.ts';
 import { CliError, SilentExit } from '../errors/errors.ts';
 import { ExitCode } from '../errors/exit-codes.ts';
 import { FlagError, UnknownCommandError } from '../flags/index.ts';
@@ -35,32 +35,32 @@ export async function reportError(
   // Colour the whole line at once, so that no escape code interrupts `Error: …` when a script searches terminal output.
   const paint = await errorPaint(io);
   io.stderr.write(`${paint(`Error: ${shown(failure.message)}`)}\n`);
-  const details = [
-    ...remarks.filter((remark) => !failure.details.includes(remark)),
-    ...failure.details.map(keepingContext),
-  ];
-  for (const line of await fitted(io, failure, details.map(shown))) io.stderr.write(`  ${line}\n`);
+  const details = [...remarks.filter((remark) => !failure.details.includes(remark)), ...failure.details];
+  const { adviser, stderr } = io;
+  if (stderr.columns !== undefined && isUsageError(failure)) await writeWrapped(io, details, shown, stderr.columns);
+  else for (const detail of details) adviser.write(stderr, advice`  ${detail}`, mask);
   const hasStack = wantsStack(argv, io.env);
   // An error of no known class may be a bug too, although it is not called one.
   const lines = isBug(error) ? bugLines(error, hasStack) : hasStack && !known ? stackLines(error) : [];
-  for (const line of lines) io.stderr.write(`  ${shown(line)}\n`);
+  for (const line of lines) stderr.write(`  ${shown(adviser.text(line))}\n`);
   return { exitCode: failure.exitCode, showUsage: failure.showUsage };
 }
 
 /** Returns the report of an error that no code has caught, such as an error in a timer's callback. */
 export function crashReport(io: Io, error: unknown, argv: readonly string[]): string {
   const lines = [`Error: ${messageOf(error)}`, ...bugLines(error, wantsStack(argv, io.env))];
-  return safeFor(io.stderr, secretMask(argv)(`${lines.join('\n  ')}\n`));
+  return safeFor(io.stderr, secretMask(argv)(`${lines.map(io.adviser.text).join('\n  ')}\n`));
 }
 
 const isUsageError = ({ showUsage, cause }: CliError): boolean => showUsage || cause instanceof UnknownCommandError;
 
 /** Wraps the hints of a usage error on a terminal. */
-async function fitted({ stderr }: Io, failure: CliError, details: readonly string[]): Promise<readonly string[]> {
-  const { columns } = stderr;
-  if (columns === undefined || !isUsageError(failure)) return details;
+async function writeWrapped(io: Io, details: readonly Advice[], shown: (text: string) => string, columns: number) {
   const { wrapAdvice } = await import('../printers/wrap-advice.ts');
-  return details.flatMap((detail) => wrapAdvice(detail, columns - 2));
+  for (const detail of details) {
+    const spans = io.adviser.spans(detail).map((span) => ({ ...span, text: shown(span.text) }));
+    for (const line of wrapAdvice(spans, columns - 2)) io.stderr.write(`  ${line}\n`);
+  }
 }
 
 /** The only place that maps errors to exit codes. */
@@ -72,7 +72,7 @@ async function asCliError(error: unknown): Promise<CliError | undefined> {
     return new CliError(exitCodeOf(error.kind), error.message, { details: error.lines(), cause: error });
   }
   if (error instanceof OperationError) {
-    return new CliError(ExitCode.Error, error.message, { details: error.details, cause: error });
+    return new CliError(ExitCode.Error, error.message, { details: error.advice, cause: error });
   }
   return undefined;
 }

@@ -65,7 +65,7 @@ async function failWithoutTarget(run: Run, line: CommandLine, error: unknown, st
   const prints = isDocument(flags.writeOut) ? command.printsFailure : undefined;
   if (examines === undefined && prints === undefined) throw error;
   const context = await contextWithoutCluster(run, line);
-  if (!(await examines?.(context, options, flags))) await prints?.(context.print, options, error, startMs);
+  if (!(await examines?.(context, options, flags))) await prints?.(context, options, error, startMs);
   throw error;
 }
 

@@ -1,4 +1,4 @@
-import { etcdctl, quote } from '../../base/index.ts';
+import { advice, type Advice, etcdctl, quote } from '../../base/index.ts';
 import { CliError } from '../errors/errors.ts';
 import { ExitCode } from '../errors/exit-codes.ts';
 import { type FlagError, flagName, scanFlags, UnknownCommandError } from '../flags/index.ts';
@@ -45,7 +45,7 @@ export function withUsageHint(
   return usageError(error, [...dashesHint(error, command), ...shorthandHint(error, command)].slice(0, 1));
 }
 
-const usageError = (cause: FlagError, details: readonly string[]): CliError =>
+const usageError = (cause: FlagError, details: readonly Advice[]): CliError =>
   new CliError(ExitCode.Error, cause.message, { details, showUsage: true, cause });
 
 /** Some flags take a duration with a unit, and others a number of seconds. */
@@ -92,8 +92,8 @@ function isInPlaceOfValue({ message }: FlagError, { path, flags, words }: TreeCo
   return [words.slice(0, at), words.toSpliced(at, 1)].every((others) => scanFlags(flags, others).args.length === 1);
 }
 
-const valueHints = (): string[] => [
-  `hint: write -- before a value that begins with a dash, and all flags before --. Or give the value on stdin: ${etcdctl`put KEY`} <FILE`,
+const valueHints = (): Advice[] => [
+  advice`hint: write -- before a value that begins with a dash, and all flags before --. Or give the value on stdin: ${etcdctl`put KEY`} <FILE`,
 ];
 
 /** Returns a hint to use `--` if a word that was meant as an argument has been parsed as a flag. */
@@ -131,20 +131,22 @@ export function unknownTopic(topic: string, path: readonly CommandNode[], typed:
   return new CliError(ExitCode.Error, `${message}${suggestions}\nRun '${path[0]?.name} --help' for usage.`);
 }
 
-function recipeAt(path: readonly CommandNode[], typed: string): readonly string[] {
+function recipeAt(path: readonly CommandNode[], typed: string): readonly Advice[] {
   if (path[0]?.readsVariables === true) return path.length === 1 ? recipeFor(typed) : [];
   const saves = path[1]?.name === 'snapshot' && typed === 'save';
-  return saves ? [`hint: etcdutl works only on files. To save a running cluster: ${etcdctl`snapshot save FILE`}`] : [];
+  return saves
+    ? [advice`hint: etcdutl works only on files. To save a running cluster: ${etcdctl`snapshot save FILE`}`]
+    : [];
 }
 
 /** cobra's list of suggestions, to follow a message. It is empty if there are none. */
 const didYouMean = (commands: readonly string[]): string =>
   commands.length === 0 ? '' : `\n\nDid you mean this?\n${commands.map((name) => `\t${name}\n`).join('')}`;
 
-const withHowTo = (hints: readonly string[]): string[] => (hints.length === 0 ? [] : [...hints, ...HOW_TO_GET_V2]);
+const withHowTo = (hints: readonly Advice[]): Advice[] => (hints.length === 0 ? [] : [...hints, ...HOW_TO_GET_V2]);
 
 /** @param unknown the word after the command's path, if it is not a subcommand */
-function v2HintsFor({ path, flags }: TreeCommand, unknown: readonly string[], argv: readonly string[]): string[] {
+function v2HintsFor({ path, flags }: TreeCommand, unknown: readonly string[], argv: readonly string[]): Advice[] {
   if (path[0]?.readsVariables !== true) return [];
   const known = Object.entries(flags).flatMap(([key, { short }]) => [`--${flagName(key)}`, `-${short}`]);
   const name = [...path.slice(1).map((node) => node.name), ...unknown].join(' ');

@@ -1,5 +1,5 @@
 /** Hints for the commands and flags of v2 in a command line that went to v3: their v3 equivalents, and how to get v2. */
-import { etcdctl } from '../../base/index.ts';
+import { advice, type Advice, etcdctl, inline } from '../../base/index.ts';
 import { REPLACES_FILE } from '../io/replaced-release.ts';
 
 /** Follows the hints of `v2Hints`. */
@@ -13,7 +13,7 @@ const NO_DIRECTORIES = 'there are no directories: a key may have any prefix';
 const EMPTY_DIRECTORIES = 'there are no directories: a prefix is gone when its last key is deleted';
 
 /** The v3 equivalent of each v2 command. */
-const commands = (): Readonly<Record<string, string>> => ({
+const commands = (): Readonly<Record<string, Advice>> => ({
   set: etcdctl`put KEY VALUE`,
   mk: etcdctl`put KEY VALUE --if-absent`,
   update: etcdctl`put KEY VALUE --if-mod-rev=REVISION`,
@@ -41,7 +41,7 @@ const GLOBAL_FLAGS: Readonly<Record<string, string>> = {
 };
 
 /** The v3 equivalents of v2 flags, by the first word of the command. */
-const commandFlags = (): Readonly<Record<string, Readonly<Record<string, string>>>> => {
+const commandFlags = (): Readonly<Record<string, Readonly<Record<string, Advice>>>> => {
   const ttl = { '--ttl': 'put has the same flag' };
   const watch = {
     '--forever -f': 'omit it: watch runs until it is stopped',
@@ -70,9 +70,11 @@ const commandFlags = (): Readonly<Record<string, Readonly<Record<string, string>
     update: ttl,
     rm,
     del: rm,
-    user: { '--roles': `\`${etcdctl`user grant-role USER ROLE`}\` or \`${etcdctl`user revoke-role USER ROLE`}\`` },
+    user: {
+      '--roles': advice`${inline(etcdctl`user grant-role USER ROLE`)} or ${inline(etcdctl`user revoke-role USER ROLE`)}`,
+    },
     role: {
-      '--path': `\`${etcdctl`role grant-permission ROLE readwrite KEY`}\` or \`${etcdctl`role revoke-permission ROLE KEY`}\``,
+      '--path': advice`${inline(etcdctl`role grant-permission ROLE readwrite KEY`)} or ${inline(etcdctl`role revoke-permission ROLE KEY`)}`,
       '--read --write --readwrite --rw': 'the argument read, write or readwrite',
     },
   };
@@ -83,7 +85,7 @@ const commandFlags = (): Readonly<Record<string, Readonly<Record<string, string>
  * @param command the words of the command as far as they are known, such as `user remove`
  * @param isKnown whether this command has a flag of that spelling
  */
-export function v2Hints(command: string, argv: readonly string[], isKnown: (flag: string) => boolean): string[] {
+export function v2Hints(command: string, argv: readonly string[], isKnown: (flag: string) => boolean): Advice[] {
   const forms = new Map(Object.entries(commands()));
   const words = argv.includes('--') ? argv.slice(0, argv.indexOf('--')) : argv;
   // The parser takes the word after the unknown flag --no-sync as its value, although that word is the command name.
@@ -94,9 +96,9 @@ export function v2Hints(command: string, argv: readonly string[], isKnown: (flag
   const typed = new Set(words.map((word) => word.replace(/=.*/s, '')).filter((word) => !isKnown(word)));
   const hints = [...typed].flatMap((flag) => {
     const form = flags.find(([spellings]) => spellings.split(' ').includes(flag))?.[1];
-    return form === undefined ? [] : [`${flag} is a flag of the v2 API; in v3: ${form}`];
+    return form === undefined ? [] : [advice`${flag} is a flag of the v2 API; in v3: ${form}`];
   });
   const form = forms.get(name);
-  if (form !== undefined) hints.unshift(`${name} is a command of the v2 API; in v3: ${form}`);
+  if (form !== undefined) hints.unshift(advice`${name} is a command of the v2 API; in v3: ${form}`);
   return hints;
 }

@@ -1,3 +1,4 @@
+import { type AdviceText } from '../io/adviser.ts';
 import { etcdctl } from '../../base/index.ts';
 import type { FlagSpecs } from '../flags/index.ts';
 import { flagUsages } from '../flags/usage.ts';
@@ -8,7 +9,7 @@ const section = (title: string, text: string): string => (text === '' ? '' : `${
 const options = (title: string, specs: FlagSpecs): string => section(title, flagUsages(specs));
 
 /** @param name a command, a group of commands such as `member`, or an empty string for all commands */
-export function helpText(commands: V2Commands, name: string): string {
+export function helpText(commands: V2Commands, name: string, text: AdviceText): string {
   const command = commands[name];
   const title = name || 'etcdctl';
   const usage = `${name}${command ? '' : ' <command>'} [options] ${command?.usage ?? '[arguments]'}`.trim();
@@ -19,6 +20,6 @@ export function helpText(commands: V2Commands, name: string): string {
     section('COMMANDS', listed.map(([each, { summary }]) => `   ${each.padEnd(16)}${summary}\n`).join('')),
     options('OPTIONS', command?.flags ?? {}),
     name === '' ? options('GLOBAL OPTIONS', v2Globals) : '',
-    `This is the help of the v2 API. For the commands of v3, run: ${etcdctl`help`}\n`,
+    `This is the help of the v2 API. For the commands of v3, run: ${text(etcdctl`help`)}\n`,
   ].join('');
 }

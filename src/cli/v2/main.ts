@@ -2,7 +2,6 @@
  * v2/: the command line that etcdctl 3.3 has by default, and 3.4 and 3.5 have with ETCDCTL_API=2. It exists for old
  * scripts, and gets no features that Go lacks. ../dispatch.ts loads it only for a v2 command line.
  */
-import { setPrintedConnection } from '../../base/index.ts';
 import { globalFlags } from '../connection/index.ts';
 import { CliError } from '../errors/errors.ts';
 import { valuesOf } from '../flags/index.ts';
@@ -50,12 +49,11 @@ export async function runV2(
     await runCommand({ io, notices, openClient }, tool, name, words, typed);
     return 0;
   } catch (error) {
-    if (error instanceof UsageError) io.stdout.write(`Incorrect Usage.\n\n${helpText(v2Commands, name)}`);
+    if (error instanceof UsageError)
+      io.stdout.write(`Incorrect Usage.\n\n${helpText(v2Commands, name, io.adviser.text)}`);
     const exitCode = reportFailure(io, withV3Hint(io, error, name, argv), argv);
     notices.release();
     return exitCode;
-  } finally {
-    setPrintedConnection();
   }
 }
 
@@ -84,7 +82,8 @@ async function runCommand(run: Run, tool: CommandNode, name: string, words: stri
     takesValue: command?.usage.endsWith('<value>') === true,
     imitates: io.replaces !== undefined,
   });
-  if (command === undefined || typed.get('help') === true) return io.stdout.write(helpText(v2Commands, name));
+  if (command === undefined || typed.get('help') === true)
+    return io.stdout.write(helpText(v2Commands, name, io.adviser.text));
   // The commands for members, users and roles refuse surplus arguments.
   if (!name.includes(' ') && isPersonAtShell(io)) warnOfSurplus(io, name, command.usage, positional.args.length);
   return command.run({

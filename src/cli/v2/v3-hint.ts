@@ -22,7 +22,7 @@ export function withV3Hint(io: Io, error: unknown, name: string, argv: readonly 
   const ignored = suspectedVariables(io, error).filter((variable) => io.env[variable]);
   if (ignored.length === 0) return error;
   const details = [
-    ...detailsOf(error).filter((line) => !line.startsWith('hint: ')),
+    ...detailsOf(error).filter((line) => !io.adviser.text(line).startsWith('hint: ')),
     `hint: set ETCDCTL_API=3. This host's default is the v2 API, which has separate keys and ignores ${ignored.join(', ')}`,
   ];
   const exitCode = error instanceof CliError ? error.exitCode : V2Exit.Failure;
@@ -31,7 +31,7 @@ export function withV3Hint(io: Io, error: unknown, name: string, argv: readonly 
 
 /** Returns the variables of v3 that point to the wrong API, if they are set when this error occurs. */
 function suspectedVariables(io: Io, error: unknown): readonly string[] {
-  if (detailsOf(error).some((line) => ASKS_FOR_TLS.test(line))) {
+  if (detailsOf(error).some((line) => ASKS_FOR_TLS.test(io.adviser.text(line)))) {
     const hasV2Tls = io.env['ETCDCTL_CA_FILE'] || io.env['ETCDCTL_CERT_FILE'];
     return hasV2Tls ? [] : TLS_VARIABLES;
   }

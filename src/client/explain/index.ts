@@ -2,7 +2,7 @@
  * explain/: converts the error of a failed call to a ClientError, with the message of Go's etcdctl, the causes and the
  * fixes. Loaded only after a failure.
  */
-import { type DeadlineSource, etcdctl } from '../../base/index.ts';
+import { advice, type DeadlineSource, etcdctl } from '../../base/index.ts';
 import { GrpcError, OwnFailureCode, StatusCode, TransportFailure } from '../../protocol/grpc/index.ts';
 import type { CallBounds } from '../api.ts';
 import { ClientError, type Explanation, type Obstacle } from '../errors.ts';
@@ -121,6 +121,6 @@ function explainEndpoint(
   return {
     endpoint: endpoint.text,
     cause: 'connected, but the request was not answered in time',
-    hint: `${MORE_TIME[limit]}to see whether there is a leader: ${etcdctl`endpoint status --cluster -w table`}`,
+    hint: advice`${MORE_TIME[limit]}to see whether there is a leader: ${etcdctl`endpoint status --cluster -w table`}`,
   };
 }

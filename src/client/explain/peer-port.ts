@@ -1,3 +1,4 @@
+import { advice } from '../../base/index.ts';
 import { OwnFailureCode } from '../../protocol/grpc/index.ts';
 import type { Reach } from '../config.ts';
 import type { Endpoint } from '../endpoints/endpoints.ts';
@@ -70,7 +71,7 @@ export function mentionPeerPort(state: EndpointState, explanation: Explanation):
     'address' in endpoint && endpoint.address.kind === 'tcp' && endpoint.address.port === DEFAULT_PEER_PORT;
   if (!isDefault || (phase !== 'tls' && phase !== 'http2')) return explanation;
   const hint = '2380 is the peer port of etcd by default: the client port is 2379';
-  return { ...explanation, hint: explanation.hint === undefined ? hint : `${hint}; else ${explanation.hint}` };
+  return { ...explanation, hint: explanation.hint === undefined ? hint : advice`${hint}; else ${explanation.hint}` };
 }
 
 /** Returns the client URLs of the member that has this peer port, or undefined if this is not a peer port. */

@@ -1,4 +1,4 @@
-import { etcdctl, isError } from '../../base/index.ts';
+import { advice, etcdctl, isError } from '../../base/index.ts';
 import { GrpcError, TransportFailure } from '../../protocol/grpc/index.ts';
 import type { Explanation } from '../errors.ts';
 import type { Quorum, Situation, Voter } from './situation.ts';
@@ -19,7 +19,7 @@ const noLeader = (isProxy = false): Explanation => ({
   cause: 'this member sees no leader: half of the voting members or more are down, or this member is cut off from them',
   hint: isProxy
     ? 'name the members themselves in --endpoints (ETCDCTL_ENDPOINTS)'
-    : `try the other members, or start them again; if none has a leader and their disks are gone: ${etcdctl`help recovery`}`,
+    : advice`try the other members, or start them again; if none has a leader and their disks are gone: ${etcdctl`help recovery`}`,
 });
 
 /**
@@ -52,7 +52,7 @@ function summaryOf(voters: readonly Voter[], missing: number): Explanation {
   if (missing > 0) {
     return {
       cause: `quorum is lost: ${answer}, ${up.length + missing} are needed`,
-      hint: `start ${missing === 1 ? 'one' : missing} of them again; if their disks are gone: ${etcdctl`help recovery`}`,
+      hint: advice`start ${missing === 1 ? 'one' : missing} of them again; if their disks are gone: ${etcdctl`help recovery`}`,
     };
   }
   return {

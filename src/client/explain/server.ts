@@ -1,4 +1,4 @@
-import { etcdctl } from '../../base/index.ts';
+import { advice, type Advice, askedFlags, etcdctl } from '../../base/index.ts';
 import { type GrpcError, ReceiveLimitError, StatusCode } from '../../protocol/grpc/index.ts';
 import { type Feature, firstRelease } from '../../protocol/wire/releases.ts';
 import type { Explanation } from '../errors.ts';
@@ -24,8 +24,8 @@ export function explainServer(error: GrpcError, situation: Situation): Explanati
 
 type Causes = Readonly<Partial<Record<ServerReason, Explanation>>>;
 
-const memberStatus = (): string => `to see the members: ${etcdctl`endpoint status --cluster -w table`}`;
-const showVersion = (): string => `to see the version: ${etcdctl`endpoint status`}`;
+const memberStatus = (): Advice => advice`to see the members: ${etcdctl`endpoint status --cluster -w table`}`;
+const showVersion = (): Advice => advice`to see the version: ${etcdctl`endpoint status`}`;
 
 const clusterCauses = (): Causes => ({
   'no-leader': {
@@ -40,7 +40,7 @@ const clusterCauses = (): Causes => ({
   },
   'leader-failed': {
     cause: 'the leader failed while the request was under way',
-    hint: `try again; ${memberStatus()}`,
+    hint: advice`try again; ${memberStatus()}`,
   },
   'peers-lost': {
     cause: 'this member lost the connection to the others',
@@ -57,7 +57,7 @@ const clusterCauses = (): Causes => ({
   },
   'too-few-started': {
     cause: 'the change would leave too few started members for a quorum',
-    hint: `first start the members that are listed as unstarted: ${etcdctl`member list`}`,
+    hint: advice`first start the members that are listed as unstarted: ${etcdctl`member list`}`,
   },
   learner: {
     cause: 'this endpoint is a learner, which serves only a few kinds of request',
@@ -69,11 +69,11 @@ const clusterCauses = (): Causes => ({
   },
   'member-not-found': {
     cause: 'the cluster has no member with this ID',
-    hint: `to see the IDs (hex): ${etcdctl`member list`}`,
+    hint: advice`to see the IDs (hex): ${etcdctl`member list`}`,
   },
   'bad-transferee': {
     cause: 'leadership can only go to a voting member that is up',
-    hint: `to see the members: ${etcdctl`member list`}`,
+    hint: advice`to see the members: ${etcdctl`member list`}`,
   },
 });
 
@@ -86,17 +86,17 @@ const requestCauses = (): Causes => ({
   overloaded: { cause: 'the server has too many requests waiting', hint: 'try again with fewer requests at a time' },
   corrupt: {
     cause: 'a CORRUPT alarm is on: the data of the members differ',
-    hint: `replace the member that differs; to find it: ${etcdctl`doctor --hash`}`,
+    hint: advice`replace the member that differs; to find it: ${etcdctl`doctor --hash`}`,
   },
   'lease-not-found': {
     cause: 'the lease has expired or been revoked, or never existed',
-    hint: `to see the leases (hex): ${etcdctl`lease list`}`,
+    hint: advice`to see the leases (hex): ${etcdctl`lease list`}`,
   },
   'ttl-too-large': { cause: 'a lease lasts 9000000000 seconds at most' },
   'no-root-user': { cause: 'authentication needs a user root first', hint: etcdctl`user add root` },
   'auth-disabled': {
     cause: 'the server does not require a user',
-    hint: `remove --user, or enable authentication: ${etcdctl`auth enable`}`,
+    hint: advice`remove --user, or enable authentication: ${etcdctl`auth enable`}`,
   },
   'bad-downgrade-target': {
     cause: 'a cluster can be downgraded by only one minor version at a time',
@@ -175,17 +175,17 @@ function explainAccess(
       if (lacksPassword)
         return {
           cause: `authentication is on, and ${named} came without a password`,
-          hint: 'add --password=PASSWORD (ETCDCTL_PASSWORD)',
+          hint: advice`add ${askedFlags('--password=PASSWORD (ETCDCTL_PASSWORD)')}`,
         };
       return {
         cause: 'authentication is on, and the request came without a user',
-        hint: `give ${USER_FLAG}, or a client certificate whose CN is a user`,
+        hint: advice`give ${askedFlags(USER_FLAG)}, or a client certificate whose CN is a user`,
       };
     case 'user-not-found':
       if (named !== undefined || !tls?.certFile || rpc === undefined || namesUser(rpc)) return undefined;
       return {
         cause: `the CN in ${tls.certFile} is not a user of etcd`,
-        hint: `give ${USER_FLAG}, or another certificate`,
+        hint: advice`give ${askedFlags(USER_FLAG)}, or another certificate`,
       };
     case 'permission-denied': {
       const who =
@@ -198,12 +198,12 @@ function explainAccess(
       if (rpc !== undefined && !asksForKeys(rpc)) {
         return {
           cause: `${who} may not do this: it requires the role root`,
-          hint: `root can grant it: ${etcdctl`user grant-role ${argument} root --user=root`}`,
+          hint: advice`root can grant it: ${etcdctl`user grant-role ${argument} root --user=root`}`,
         };
       }
       return {
         cause: `${who} may not do this`,
-        hint: `root can grant it with role grant-permission; to see the user's roles: ${etcdctl`user get ${argument} --detail --user=root`}`,
+        hint: advice`root can grant it with role grant-permission; to see the user's roles: ${etcdctl`user get ${argument} --detail --user=root`}`,
       };
     }
     case 'wrong-password':
@@ -211,7 +211,7 @@ function explainAccess(
         cause: `wrong password, or there is no ${named ?? 'such user'}`,
         hint: hasColon
           ? 'with --password (ETCDCTL_PASSWORD), the whole value of --user is taken as the name: give the password only once'
-          : `check ${USER_FLAG} and --password (ETCDCTL_PASSWORD)`,
+          : advice`check ${askedFlags(`${USER_FLAG} and --password (ETCDCTL_PASSWORD)`)}`,
       };
     case 'invalid-token':
       if (usesJwt)

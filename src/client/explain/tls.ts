@@ -1,5 +1,5 @@
 import { X509Certificate } from 'node:crypto';
-import { isError } from '../../base/index.ts';
+import { advice, askedFlags, isError } from '../../base/index.ts';
 import { certificateDate, OwnFailureCode, type TransportFailure } from '../../protocol/grpc/index.ts';
 import { allows } from '../tls/certificate-contents.ts';
 import type { Endpoint } from '../endpoints/endpoints.ts';
@@ -125,7 +125,10 @@ const fixedCauses: Readonly<Record<string, Explanation>> = {
 function explainAuthority({ tls }: Situation): Explanation {
   const cause = "TLS: the server's certificate is signed by an unknown authority";
   if (tls === undefined || tls.caFile === '') {
-    return { cause, hint: 'give the certificate of the authority that signed it with --cacert=FILE (ETCDCTL_CACERT)' };
+    return {
+      cause,
+      hint: advice`give the certificate of the authority that signed it with ${askedFlags('--cacert=FILE (ETCDCTL_CACERT)')}`,
+    };
   }
   return { cause: `${cause}: ${tls.caFile} did not sign it`, hint: `check ${AUTHORITY}` };
 }
@@ -170,7 +173,7 @@ function explainRequired({ tls }: Situation): Explanation {
   if (tls === undefined || tls.certFile === '') {
     return {
       cause: 'TLS: the server asks for a client certificate',
-      hint: 'give --cert=FILE and --key=FILE (ETCDCTL_CERT, ETCDCTL_KEY)',
+      hint: advice`give ${askedFlags('--cert=FILE and --key=FILE (ETCDCTL_CERT, ETCDCTL_KEY)')}`,
     };
   }
   const problem = certificateProblem(tls.certFile);

@@ -1,3 +1,4 @@
+import { advice, askedFlags } from '../../base/index.ts';
 import { OwnFailureCode, plaintextPeers, type TransportFailure } from '../../protocol/grpc/index.ts';
 import type { Endpoint } from '../endpoints/endpoints.ts';
 import type { Explanation } from '../errors.ts';
@@ -87,7 +88,7 @@ function explainHttp2(endpoint: Endpoint, failure: TransportFailure, situation: 
         };
       return {
         cause: 'the server does not answer in plaintext HTTP/2: it wants TLS, is restarting, or is not etcd',
-        hint: 'if this lasts, use https:// in --endpoints, with --cacert=FILE, and --cert=FILE and --key=FILE if it asks for a client certificate',
+        hint: advice`if this lasts, use https:// in --endpoints, with ${askedFlags('--cacert=FILE')}, and --cert=FILE and --key=FILE if it asks for a client certificate`,
       };
     case OwnFailureCode.ClosedBeforeSettings:
       return explainTls(endpoint, failure, situation);

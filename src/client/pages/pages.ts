@@ -19,7 +19,7 @@
  * - If the revision is compacted meanwhile, the iteration throws an error for which `isCompacted` is true. The caller
  *   must then start again at a later revision.
  */
-import { atTurnEnd, equalBytes, etcdctl, isError, type KeyRange } from '../../base/index.ts';
+import { advice, atTurnEnd, equalBytes, etcdctl, isError, type KeyRange } from '../../base/index.ts';
 import { StatusCode } from '../../protocol/grpc/index.ts';
 import type { Init, KeyValue, RangeRequest, ResponseHeader } from '../../protocol/wire/index.ts';
 import { ClientError } from '../errors.ts';
@@ -243,7 +243,7 @@ const membersDiffer = (message: string): ClientError =>
     explanations: [
       {
         cause: 'the cluster was restored meanwhile, or its members differ',
-        hint: `compare the members: ${etcdctl`doctor --hash`}`,
+        hint: advice`compare the members: ${etcdctl`doctor --hash`}`,
       },
     ],
   });

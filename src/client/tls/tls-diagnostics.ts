@@ -1,5 +1,5 @@
 import { createPrivateKey, X509Certificate } from 'node:crypto';
-import { codeOf, InputLimitError, messageOf } from '../../base/index.ts';
+import { advice, askedFlags, bare, codeOf, inline, InputLimitError, messageOf } from '../../base/index.ts';
 import {
   checkAuthorities,
   pemBlocks,
@@ -128,7 +128,7 @@ function leaf(pem: Uint8Array, file: string, foreign: ForeignFormat | undefined)
 
 const aboutForeign = ({ name, command }: ForeignFormat, file: string, flag: string): Explanation => ({
   cause: `${file} is ${name}`,
-  hint: `convert it for ${flag}: ${command}`,
+  hint: advice`convert it for ${flag}: ${bare(command)}`,
 });
 
 function parseKey(
@@ -151,7 +151,7 @@ function parseKey(
   if (isEncrypted(standardKey(pem))) {
     throw unusable('tls: failed to parse private key', {
       cause: `the private key in ${file} is encrypted with a passphrase`,
-      hint: 'give a decrypted copy as --key=PLAIN.key (`openssl pkey -in KEY -out PLAIN.key`, mode 0600)',
+      hint: advice`give a decrypted copy as ${askedFlags('--key=PLAIN.key')} (${inline('openssl pkey -in KEY -out PLAIN.key')}, mode 0600)`,
     });
   }
   if (kinds.includes('OPENSSH PRIVATE KEY')) {

@@ -1,5 +1,5 @@
 /** Reads the JSON of an answer. Anything may answer at an endpoint, so no field is trusted to exist. */
-import { quote } from '../../base/index.ts';
+import { isError, quote } from '../../base/index.ts';
 import type { JsonObject, JsonValue } from '../../base/parse-json.ts';
 import { NoV2Api, V2Error } from './errors.ts';
 import type { Answer } from './exchange.ts';
@@ -25,7 +25,7 @@ function fieldsOf({ text }: Answer): JsonObject {
   try {
     return objectIn(JSON.parse(text.replace(LONG_INDEX, '$1"$2"')));
   } catch (error) {
-    if (error instanceof SyntaxError) return {};
+    if (isError(error) && error.name === 'SyntaxError') return {};
     throw error;
   }
 }

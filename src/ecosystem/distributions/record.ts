@@ -1,5 +1,5 @@
 /** The shape of the record that holds everything we know about one distribution. */
-import { type Instruction } from '../../base/advice/instruction.ts';
+import { type Advice } from '../../base/index.ts';
 
 export interface DistributionRecord {
   /** The name in messages. */
@@ -115,11 +115,11 @@ export interface Renewal {
   /** Whether the distribution renews a certificate only when someone restarts it, however short the lifetime is. */
   readonly isOnlyAtRestart?: boolean;
   /** The fix that gives a certificate new dates, a new key and the signature of the node's authority. */
-  readonly renew: (input: RenewalInput) => Instruction;
+  readonly renew: (input: RenewalInput) => Advice;
   /** The fix that renews all certificates of a node, if `renew` covers only one certificate. */
-  readonly renewAll?: (input: RenewalInput) => Instruction;
+  readonly renewAll?: (input: RenewalInput) => Advice;
   /** The fix that gives a certificate other names or key usages, if the distribution has one. */
-  readonly reissue?: (input: RenewalInput) => Instruction;
+  readonly reissue?: (input: RenewalInput) => Advice;
 }
 
 export interface RenewalInput {

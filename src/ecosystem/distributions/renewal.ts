@@ -1,7 +1,7 @@
 /** Finds the distribution that issued a certificate, and so knows how to replace it. */
+import { type Advice, joinAdvice } from '../../base/index.ts';
 import { type Distribution, distributionsByPrecedence, recordOf } from './catalogue.ts';
 import type { RenewalInput } from './record.ts';
-import { type Instruction, instruction } from '../../base/advice/instruction.ts';
 
 const BY_HAND = 'issue a new certificate for the same names';
 
@@ -25,7 +25,7 @@ export const isRenewedOnlyAtRestart = (certificate: RenewalInput['certificate'])
  * @param change what the new certificate needs, such as `with this name as subjectAltName`. Undefined if it needs only
  * new dates, a new key and the signature of the node's authority.
  */
-export function renewalAdvice({ local, isOneOfSeveral, ...request }: RenewalRequest, change?: string): Instruction {
+export function renewalAdvice({ local, isOneOfSeveral, ...request }: RenewalRequest, change?: string): Advice {
   const issuers = distributionsByPrecedence.flatMap((name) => {
     const { title, certificates } = recordOf(name);
     const input = { ...request, dataDir: name === local?.distribution ? local.dataDir : undefined };
@@ -39,7 +39,7 @@ export function renewalAdvice({ local, isOneOfSeveral, ...request }: RenewalRequ
     return text === undefined ? [] : { title, text };
   });
   const choices = ways.flatMap(({ title, text }, at) => [`${at > 0 ? '; ' : ''}with ${title}, `, text]);
-  const way = ways.length > 1 ? instruction(...choices) : ways[0]?.text;
+  const way = ways.length > 1 ? joinAdvice([...choices]) : ways[0]?.text;
   if (change === undefined) return way ?? BY_HAND;
-  return way === undefined ? `issue it ${change}` : instruction(`issue it ${change}: `, way);
+  return way === undefined ? `issue it ${change}` : joinAdvice([`issue it ${change}: `, way]);
 }

@@ -3,10 +3,9 @@
  * take their steps from here, and a test compares the manual's table with them.
  */
 import { isIP } from 'node:net';
-import { bare, inline, type Instruction, instruction } from '../../base/advice/instruction.ts';
 import { formatId } from '../../base/etcd/member-ids.ts';
 import { hostOf, isLoopback } from '../../base/etcd/member-urls.ts';
-import { etcdctl, systemCommand } from '../../base/index.ts';
+import { type Advice, bare, etcdctl, inline, joinAdvice, type ShellCommand, systemCommand } from '../../base/index.ts';
 import { type Distribution, recordOf } from './catalogue.ts';
 
 /**
@@ -36,16 +35,12 @@ export type WayBack =
   /** The data is set aside, and etcd is started with the settings for joining. The member list stays as it is. */
   | { readonly kind: 'start-empty' }
   /** The data is set aside, the command is run, and etcd is started with the settings that the command prints. */
-  | { readonly kind: 'replace' | 'add'; readonly command: string }
+  | { readonly kind: 'replace' | 'add'; readonly command: ShellCommand }
   /** The steps need nothing from the member's old host. */
-  | { readonly kind: 'new-host' | 'managed'; readonly steps: Instruction };
+  | { readonly kind: 'new-host' | 'managed'; readonly steps: Advice };
 
 /** The host's state `new` always has steps of its own. */
-export function wayBack(
-  member: Returning,
-  host: 'new',
-  tag?: typeof etcdctl,
-): WayBack & { readonly steps: Instruction };
+export function wayBack(member: Returning, host: 'new', tag?: typeof etcdctl): WayBack & { readonly steps: Advice };
 /** @param tag builds the commands, if they need another connection than the current one */
 export function wayBack(member: Returning, host: HostState, tag?: typeof etcdctl): WayBack;
 export function wayBack(member: Returning, host: HostState, tag = etcdctl): WayBack {
@@ -62,7 +57,7 @@ export function wayBack(member: Returning, host: HostState, tag = etcdctl): WayB
   if (host === 'new') {
     const join = joinSteps(member, add);
     const remove = id && { ...bare(tag`member remove ${id} ${{ endpoints }}`), form: 'block' as const };
-    return { kind: 'new-host', steps: remove ? instruction('remove the member: ', remove, '; then ', join) : join };
+    return { kind: 'new-host', steps: remove ? joinAdvice(['remove the member: ', remove, '; then ', join]) : join };
   }
   if (id === undefined) return { kind: 'add', command: add };
   // A member that has run cannot come back under its old ID without its log.
@@ -72,20 +67,20 @@ export function wayBack(member: Returning, host: HostState, tag = etcdctl): WayB
 }
 
 /** `kubeadm join` adds the member itself, and fails halfway if the member was added before. */
-function joinSteps({ distribution, peerUrls = [] }: Returning, add: string): Instruction {
+function joinSteps({ distribution, peerUrls = [] }: Returning, add: ShellCommand): Advice {
   if (distribution !== 'kubeadm') {
     const unlessKubeadm = distribution
       ? []
       : ['with kubeadm, run ', inline('kubeadm join --control-plane'), '. Otherwise '];
-    return instruction(...unlessKubeadm, `${RUN_AND_START}: `, bare(add));
+    return joinAdvice([...unlessKubeadm, `${RUN_AND_START}: `, bare(add)]);
   }
   // Without an address, kubeadm takes the address of the default route.
   const address = peerUrls.map(hostOf).find((host) => isIP(host) !== 0 && !isLoopback(host));
   // `kubeadm init phase upload-certs` could copy the files, but fails on a node without a default route.
-  return instruction(
+  return joinAdvice([
     'copy ca.*, sa.*, front-proxy-ca.* and etcd/ca.* in /etc/kubernetes/pki from a working node to the new node. On the working node, ',
     inline(systemCommand('kubeadm', 'token', 'create', '--print-join-command')),
     " prints the arguments for the join. On the new node, add them to this command, which needs that node's address: ",
     bare(systemCommand('kubeadm', 'join', '--control-plane', `--apiserver-advertise-address=${address ?? 'ADDRESS'}`)),
-  );
+  ]);
 }

@@ -1,4 +1,4 @@
-import { compareReleases, etcdctl, etcdctlAt, seriesOf } from '../../base/index.ts';
+import { advice, type Advice, compareReleases, etcdctl, etcdctlAt, seriesOf } from '../../base/index.ts';
 import { certificateObstacles } from './certificate-obstacles.ts';
 import { isUnread, type MemberFacts, type Obstacle, type UpgradeFacts, type UpgradeReport } from './facts.ts';
 import { authObstacles, memberObstacles, needsDataDir } from './obstacles.ts';
@@ -96,7 +96,7 @@ function clusterVersionObstacles({ clusterVersion, members }: UpgradeFacts, to: 
   const from = seriesOf(clusterVersion);
   const ahead = newest([from, ...members.flatMap((member) => seriesAt(member) ?? [])]) ?? from;
   if (compareReleases(ahead, to) > 0) {
-    const fix = `this checks upgrades only; for the other direction: ${etcdctl`help downgrade`}`;
+    const fix = advice`this checks upgrades only; for the other direction: ${etcdctl`help downgrade`}`;
     return [
       { level: 'fail', code: 'target-older', text: `${ahead} is already in use, which is newer than ${to}`, fix },
     ];
@@ -110,7 +110,7 @@ function clusterVersionObstacles({ clusterVersion, members }: UpgradeFacts, to: 
   if (behind.length > 0 && to === step.to) return [];
   const fix =
     behind.length > 0
-      ? `first upgrade ${behind.join(', ')} to ${step.to}: ${etcdctl`doctor --upgrade-to=${step.to}`}`
+      ? advice`first upgrade ${behind.join(', ')} to ${step.to}: ${etcdctl`doctor --upgrade-to=${step.to}`}`
       : 'wait a few seconds: the cluster version rises once the leader has reached every member, including learners, at its peer URL';
   const text = `the cluster version is still ${from}, although ${ahead} is in use`;
   return [{ level: 'fail', code: 'cluster-version', text, fix, source: step.guide }];
@@ -157,10 +157,10 @@ function unchecked(step: Step, facts: UpgradeFacts, target: string): Obstacle[] 
   const isOnHost = facts.members.some(({ stored }) => stored !== undefined);
   const hasDefinition = facts.members.some(({ stored, definition }) => stored && definition);
   const ofSettings = hasDefinition ? 'skipped' : 'unknown';
-  const onItsHost = `on that node, run: ${etcdctlAt({})`doctor --local --upgrade-to=${target}`}`;
+  const onItsHost = advice`on that node, run: ${etcdctlAt({})`doctor --local --upgrade-to=${target}`}`;
   return membersBefore(step, facts).flatMap(({ name, version, stored, definition, v2Api }) => {
     const found: Obstacle[] = [];
-    const add = (level: Obstacle['level'], text: string, fix?: string): void =>
+    const add = (level: Obstacle['level'], text: string, fix?: Advice): void =>
       void found.push({ level, code: 'not-checked', member: name, text, ...(fix !== undefined && { fix }) });
     const isRunning = version !== undefined;
     if (needed !== '' && isUnread(stored)) add('unknown', `not checked: ${needed}: ${stored.error}`);

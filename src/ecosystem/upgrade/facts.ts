@@ -1,3 +1,4 @@
+import { type Advice } from '../../base/index.ts';
 import type { RuleName, SettingCheck } from './rules.ts';
 
 /** A flag, an `ETCD_*` variable or a key of a configuration file. */
@@ -141,7 +142,7 @@ export interface Obstacle {
     | 'not-checked';
   readonly member?: string;
   readonly text: string;
-  readonly fix?: string;
+  readonly fix?: Advice;
   readonly source?: string;
 }
 

@@ -1,5 +1,5 @@
 /** Applies each upgrade rule to one member, and describes how to fix the obstacles found. */
-import { compareReleases, etcdctl, shellWord } from '../../base/index.ts';
+import { advice, compareReleases, etcdctl, shellWord } from '../../base/index.ts';
 import { isUnread, type MemberFacts, type Obstacle, type StoredState, type UpgradeFacts } from './facts.ts';
 import { DEFAULT_MAX_LEARNERS, REPAIRS_MEMBERS, type RuleName, SKIPS_V2_CHECK, type Step } from './rules.ts';
 import { withAdvice, valueIn } from './settings.ts';
@@ -174,7 +174,7 @@ export function authObstacles({ rules }: Step, { isAuthEnabled, size }: UpgradeF
       level: 'fail',
       code: 'auth-enabled',
       text: 'authentication is on: while etcd 3.4 and 3.5 run together, the members on 3.4 store wrong passwords',
-      fix: `stop all members before you start any member with etcd 3.5; or turn authentication off (which gives every client full access) and change no users until all members run 3.5: ${etcdctl`auth disable`}`,
+      fix: advice`stop all members before you start any member with etcd 3.5; or turn authentication off (which gives every client full access) and change no users until all members run 3.5: ${etcdctl`auth disable`}`,
       source,
     },
   ];

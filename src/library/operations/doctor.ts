@@ -1,3 +1,4 @@
+import { spansOf } from '../../base/advice/render.ts';
 import { messageOf } from '../../base/index.ts';
 import { certificatesOf } from '../../client/tls/certificate-contents.ts';
 import { type ClientConfig, within } from '../../client/index.ts';
@@ -77,7 +78,10 @@ export async function doctor(
       ...createInspector({ ...config, metricsUrls }),
       certificateFiles: async () => ownCertificates(config),
     };
-    return within(runDoctor({ access, inspector, encryption }, { checks, hash, objects, skip, isStrict }), { signal });
+    return within(
+      runDoctor({ access, inspector, encryption, print: spansOf }, { checks, hash, objects, skip, isStrict }),
+      { signal },
+    );
   });
 }
 

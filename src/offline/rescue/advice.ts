@@ -1,6 +1,14 @@
 /** The commands that reports and errors suggest. */
 import { basename, resolve } from 'node:path';
-import { etcdctlAt, etcdutl, type FileSystem, ifReadable } from '../../base/index.ts';
+import {
+  advice,
+  type Advice,
+  etcdctlAt,
+  etcdutl,
+  type FileSystem,
+  ifReadable,
+  type ShellCommand,
+} from '../../base/index.ts';
 import {
   ENSURE_OFF,
   IF_LOST,
@@ -17,28 +25,36 @@ import type { SalvageOptions } from './salvage/result.ts';
 
 type Salvage = Omit<SalvageOptions, 'lockTimeoutMs'>;
 
-export function salvageCommand({ source, output, walDir, base, toRevision, allEntries, disableAuth }: Salvage): string {
+export function salvageCommand({
+  source,
+  output,
+  walDir,
+  base,
+  toRevision,
+  allEntries,
+  disableAuth,
+}: Salvage): ShellCommand {
   return etcdutl`salvage ${source} ${{ walDir, base, toRev: toRevision, allEntries, disableAuth }} --output=${output}`;
 }
 
-export const walCommand = ({ source, walDir }: Salvage, key: Uint8Array): string =>
+export const walCommand = ({ source, walDir }: Salvage, key: Uint8Array): ShellCommand =>
   etcdutl`wal ${source} ${{ walDir }} --key=${key}`;
 
 /** The advice for freeing space in a cluster with several voters. */
-export function resolveStep(voters: readonly MemberRecord[]): string {
+export function resolveStep(voters: readonly MemberRecord[]): Advice {
   const urls = voters.flatMap(({ clientUrls }) => clientUrls);
   const etcdctl = etcdctlAt({ endpoints: urls.join(',') || undefined });
   const tls = urls.some((url) => url.startsWith('https:')) ? ', with the flags for your certificates' : '';
-  return `start the members, and then free space on all of them${tls}: ${etcdctl`alarm resolve`}`;
+  return advice`start the members, and then free space on all of them${tls}: ${etcdctl`alarm resolve`}`;
 }
 
 /**
  * Suggests a salvage without a backup, but only if the source has a database and `--to-rev` was not given. Otherwise
  * such a salvage cannot work.
  */
-export const otherBaseHint = (options: Salvage, hasDatabase: boolean): string =>
+export const otherBaseHint = (options: Salvage, hasDatabase: boolean): Advice =>
   hasDatabase && options.toRevision === undefined
-    ? `hint: use another backup, or salvage without a backup: ${salvageCommand({ ...options, base: undefined })}`
+    ? advice`hint: use another backup, or salvage without a backup: ${salvageCommand({ ...options, base: undefined })}`
     : 'hint: use another backup';
 
 const namedVoters = (members: readonly MemberRecord[]): MemberRecord[] =>
@@ -60,10 +76,10 @@ interface Origin {
 }
 
 /** The steps that keep the salvage of damaged files from being restored over a member that has better data. */
-export function betterSourceSteps({ members, memberId, end }: Origin, isDoubtful: boolean): string[] {
+export function betterSourceSteps({ members, memberId, end }: Origin, isDoubtful: boolean): Advice[] {
   if (members.length < 2) return [];
   return [
-    `${IF_LOST}, ${lookForIntactMember(otherVoterNames(members, memberId), end)}`,
+    advice`${IF_LOST}, ${lookForIntactMember(otherVoterNames(members, memberId), end)}`,
     isDoubtful
       ? `go on with this snapshot only if no member is intact. Salvage the other members too, and choose: ${LAST_RESORT}`
       : 'go on with this snapshot only if every intact member is behind this member',
@@ -74,7 +90,7 @@ export function betterSourceSteps({ members, memberId, end }: Origin, isDoubtful
  * The advice for restoring a salvaged snapshot. If the source is the data directory of a known member, the restore
  * replaces that directory.
  */
-export function restoreSteps(files: FileSystem, salvage: Salvage, paths: SourcePaths, origin: Origin): string[] {
+export function restoreSteps(files: FileSystem, salvage: Salvage, paths: SourcePaths, origin: Origin): Advice[] {
   const voters = namedVoters(origin.members);
   const precaution = voters.length > 1 ? [`before a restore, ${ENSURE_OFF}`] : [];
   const dataDir = paths.dataDir ?? dataDirAround(files, paths);
@@ -101,7 +117,7 @@ function restoreChoices(
   dataDir: string | undefined,
   voters: readonly MemberRecord[],
   memberId: bigint | undefined,
-): string[] {
+): Advice[] {
   const newDir = unusedPath(files, 'restored', '.etcd');
   const hasUniqueNames = new Set(voters.map(({ name }) => name)).size === voters.length;
   const self = voters.length === 1 && memberId === undefined ? voters[0] : voters.find(({ id }) => id === memberId);
@@ -109,7 +125,7 @@ function restoreChoices(
   if (!first || !hasUniqueNames) {
     const command = etcdutl`snapshot restore ${output} --data-dir=${newDir}`;
     return [
-      `restore it as a new cluster; add --name=NAME, --initial-cluster=NAME=URL and --initial-advertise-peer-urls=URL with the values that etcd uses: ${command}`,
+      advice`restore it as a new cluster; add --name=NAME, --initial-cluster=NAME=URL and --initial-advertise-peer-urls=URL with the values that etcd uses: ${command}`,
     ];
   }
   const others = voters.length > 1 ? ', which prints the commands for the other hosts' : '';
@@ -117,7 +133,7 @@ function restoreChoices(
     const { name } = self ?? first;
     const choice = self ? '' : ` (or as another of ${voters.map((voter) => voter.name).join(', ')})`;
     return [
-      `restore it as ${name}${choice}${others}: ${etcdutl`snapshot restore ${output} --as=${name} --data-dir=${newDir}`}`,
+      advice`restore it as ${name}${choice}${others}: ${etcdutl`snapshot restore ${output} --as=${name} --data-dir=${newDir}`}`,
     ];
   }
   // If the old member has no write-ahead log, add `--wal-dir`. Without that flag, the restore refuses to replace such a
@@ -125,12 +141,12 @@ function restoreChoices(
   const target = originalPath(dataDir);
   const own = dataDirPaths(target).walDir;
   const flags = { walDir: walDir === undefined ? (logExists(files, own) ? undefined : own) : originalPath(walDir) };
-  const without = (gone: readonly string[]): string =>
+  const without = (gone: readonly string[]): ShellCommand =>
     etcdutl`snapshot restore ${output} --as=${self.name} --data-dir=${target} ${flags} ${{ peer: gone.map((name) => `${name}=`) }} --replace`;
-  if (voters.length === 1) return [`restore it; the old files are kept: ${without([])}`];
+  if (voters.length === 1) return [advice`restore it; the old files are kept: ${without([])}`];
   const names = otherVoterNames(voters, self.id);
   return [
-    `if all other hosts are gone (${names.join(', ')}), restore it as the only member, and add members later: ${without(names)}`,
-    `otherwise, if the cluster has no quorum, stop all members and restore it${others}; the old files are kept: ${without([])}`,
+    advice`if all other hosts are gone (${names.join(', ')}), restore it as the only member, and add members later: ${without(names)}`,
+    advice`otherwise, if the cluster has no quorum, stop all members and restore it${others}; the old files are kept: ${without([])}`,
   ];
 }

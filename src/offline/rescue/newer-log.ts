@@ -1,5 +1,5 @@
 /** A member acknowledges a write when its log has it. If the member is killed, its database lacks the last writes. */
-import { type KeyRange, printable, rangeContains } from '../../base/index.ts';
+import { advice, type KeyRange, printable, rangeContains } from '../../base/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import { type DataDirPaths, dataDirPaths } from '../../storage/schema/index.ts';
 import { type Database, type StoredPosition, storedPosition, unusedPath } from '../snapshot/index.ts';
@@ -36,7 +36,7 @@ export async function refuseNewerLog(
     `the log in ${dataDir} has a change of ${printable(key)} that its database lacks`,
     {
       details: [
-        `hint: make a snapshot that has all writes, and read that file: ${salvageCommand({ source: dataDir, output })}`,
+        advice`hint: make a snapshot that has all writes, and read that file: ${salvageCommand({ source: dataDir, output })}`,
         `hint: or read the older values, by giving the path ${paths.database}`,
       ],
     },

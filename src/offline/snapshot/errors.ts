@@ -1,3 +1,4 @@
+import { type Advice } from '../../base/index.ts';
 /**
  * Why an operation on a snapshot or data directory failed.
  * - `argument`: the options are invalid, whatever the files contain
@@ -29,7 +30,7 @@ export type SnapshotFault =
 type SnapshotReason = 'encrypted' | 'no-snapshot' | 'etcd-runs';
 
 interface SnapshotErrorOptions extends ErrorOptions {
-  readonly hint?: string;
+  readonly hint?: Advice;
   readonly reason?: SnapshotReason | undefined;
 }
 
@@ -39,7 +40,7 @@ export class SnapshotError extends Error {
   readonly fault: SnapshotFault;
   readonly reason: SnapshotReason | undefined;
   /** How to solve the problem, if that depends on the file. */
-  readonly hint: string | undefined;
+  readonly hint: Advice | undefined;
 
   constructor(fault: SnapshotFault, message: string, options: SnapshotErrorOptions = {}) {
     super(message, options);

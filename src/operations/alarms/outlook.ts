@@ -1,5 +1,5 @@
 /** Explains why the database will fill up again, because resolving the alarm only removes the symptom. */
-import { etcdctl } from '../../base/index.ts';
+import { advice, etcdctl } from '../../base/index.ts';
 import { type AnsweringMember, findMetrics, type MetricsDependencies, withMetrics } from '../cluster/index.ts';
 import { compactionFix, explainGrowth, type Growth, writerFix, writerText } from '../growth/index.ts';
 import type { Outlook } from './report.ts';
@@ -35,7 +35,7 @@ function outlookOf(growth: Growth, size: bigint, free: bigint): Outlook {
   }
   if (isMostlyFree) {
     const text = 'most of the file was free space, and a compaction does not shrink the file';
-    const fix = `run this every night (it pauses each member in turn): ${etcdctl`defrag --cluster --min-free=20MB,45%`}`;
+    const fix = advice`run this every night (it pauses each member in turn): ${etcdctl`defrag --cluster --min-free=20MB,45%`}`;
     return { code: 'space-reclaimable', text, fix };
   }
   const text = `compaction is on, but the last ${revisions} revisions filled the database${writerText(growth)}`;

@@ -1,4 +1,4 @@
-import { formatSize, printable } from '../../base/index.ts';
+import { type Advice, formatSize, printable } from '../../base/index.ts';
 import type { AlarmType } from '../../protocol/wire/index.ts';
 import type { DefragReport } from '../defrag/report.ts';
 
@@ -23,7 +23,7 @@ export interface ActiveAlarm {
 export interface Outlook {
   readonly code: 'no-auto-compaction' | 'runaway-writer' | 'keys-fill-quota' | 'space-reclaimable';
   readonly text: string;
-  readonly fix: string;
+  readonly fix: Advice;
 }
 
 /** What `alarm resolve` found and did. A step that was not reached is absent. */

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { bugBehind } from '../../base/bugs.ts';
 import { reserveOf } from '../../base/files/temporary-space.ts';
 import {
+  advice,
   attempt,
   type Clock,
   Deadline,
@@ -80,7 +81,7 @@ export class OutdatedBackupError extends BackupError {
   readonly saved: SavedSnapshot;
 
   constructor(saved: SavedSnapshot) {
-    const hint = `hint: check the cluster: ${etcdctl`doctor`}`;
+    const hint = advice`hint: check the cluster: ${etcdctl`doctor`}`;
     super('outdated', `${saved.path} was kept, but it may lack committed writes`, { details: [hint] });
     this.saved = saved;
   }

@@ -1,4 +1,4 @@
-import { Deadline, etcdctl } from '../../base/index.ts';
+import { advice, Deadline, etcdctl } from '../../base/index.ts';
 import { formatId } from '../../base/etcd/member-ids.ts';
 import { ClientError, hasReason } from '../../client/index.ts';
 import type { MemberPromoteResponse } from '../../protocol/wire/index.ts';
@@ -61,14 +61,16 @@ export async function promoteMember(
     if (!isBehind(result) && !(waitMs > 0 && lacksQuorum(result))) throw result;
     const state = await learnerState(access, id).catch(() => `${formatId(id)} is still a learner`);
     if (deadline.remainingMs() <= RETRY_MS) {
-      const hint = `hint: ${waitMs > 0 ? 'to continue' : 'to wait until it has caught up'}: ${again}`;
+      const hint = advice`hint: ${waitMs > 0 ? 'to continue' : 'to wait until it has caught up'}: ${again}`;
       throw new OperationError('not-ready', result.message, { details: [state, hint], cause: result });
     }
     onProgress(state);
     await sleep(RETRY_MS, signal);
     if (signal?.aborted) break;
   }
-  throw new OperationError('interrupted', `${formatId(id)} is still a learner. To continue: ${again}`);
+  throw new OperationError('interrupted', `${formatId(id)} is still a learner`, {
+    details: [advice`To continue: ${again}`],
+  });
 }
 
 const isBehind = ({ message }: ClientError): boolean => hasReason(message, 'learner-behind');

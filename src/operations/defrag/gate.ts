@@ -1,4 +1,4 @@
-import { etcdctl } from '../../base/index.ts';
+import { advice, type Advice, etcdctl } from '../../base/index.ts';
 import { ClientError } from '../../client/index.ts';
 import { AlarmType } from '../../protocol/wire/index.ts';
 import {
@@ -56,7 +56,7 @@ export async function waitForHealthyCluster(
     }
     // An election takes about a second.
     if (deadline.remainingMs() <= PAUSE_MS) {
-      throw refusal('the members do not agree on a leader', [`hint: to see the cause: ${etcdctl`doctor`}`]);
+      throw refusal('the members do not agree on a leader', [advice`hint: to see the cause: ${etcdctl`doctor`}`]);
     }
     await sleep(PAUSE_MS, signal);
   }
@@ -86,7 +86,7 @@ function refuseUnasked(state: UnaskedMember): OperationError {
   if (state.problem === 'other-member') {
     return refusal(`${state.endpoint}, the client URL of ${name}, leads to another member`, [
       `${name} is not known to be connected to the cluster`,
-      `hint: if it is running, name each member in --endpoints, or run on each host: ${etcdctl`defrag`}`,
+      advice`hint: if it is running, name each member in --endpoints, or run on each host: ${etcdctl`defrag`}`,
     ]);
   }
   return refusal(`${problemText(state)}, so defragmenting would take a second member out of service`, [
@@ -120,5 +120,5 @@ async function requireCurrent(deps: DefragDependencies, { member, client }: Answ
   throw refusal(`${memberName(member)} is behind or cut off: a read failed (${read.message})`, read.lines());
 }
 
-export const refusal = (why: string, details: readonly string[]): OperationError =>
+export const refusal = (why: string, details: readonly Advice[]): OperationError =>
   new OperationError('unsafe', `no member may be defragmented now: ${why}`, { details });

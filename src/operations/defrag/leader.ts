@@ -1,4 +1,4 @@
-import { Deadline } from '../../base/index.ts';
+import { type Advice, Deadline } from '../../base/index.ts';
 import { ClientError } from '../../client/index.ts';
 import { memberName, requestFailure, sleep } from '../cluster/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
@@ -48,7 +48,7 @@ export async function moveLeadership({ signal, onProgress }: DefragDependencies,
   }
 }
 
-function notMoved(leader: Target, toWhom: string, causes: readonly string[] = []): OperationError {
+function notMoved(leader: Target, toWhom: string, causes: readonly Advice[] = []): OperationError {
   const name = memberLabel(leader);
   return new OperationError('leader-not-moved', `leadership could not be moved from ${name} to ${toWhom}`, {
     details: [

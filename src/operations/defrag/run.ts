@@ -1,4 +1,4 @@
-import { etcdctl, printable } from '../../base/index.ts';
+import { advice, etcdctl, printable } from '../../base/index.ts';
 import { advisedRelease, dataFaultsOf } from '../../ecosystem/upgrade/index.ts';
 import { quotaOf, sleep, withSizes } from '../cluster/index.ts';
 import type { DefragDependencies } from './dependencies.ts';
@@ -118,11 +118,11 @@ export function releaseChecker({ onProgress, findStaleCopy }: DefragDependencies
     }
     if (fault === undefined || warned.has(version)) return;
     warned.add(version);
-    const check = fault.reusesStaleCopy ? '' : `. To compare the members' data: ${etcdctl`doctor --hash`}`;
-    const advice = `Keep a snapshot, and upgrade to ${advisedRelease(version)} or later${check}`;
+    const check = fault.reusesStaleCopy ? '' : advice`. To compare the members' data: ${etcdctl`doctor --hash`}`;
+    const remedy = advice`Keep a snapshot, and upgrade to ${String(advisedRelease(version))} or later${check}`;
     onProgress({
       kind: 'warning',
-      text: `Warning: etcd ${printable(version)} has a known bug: ${fault.effect}. ${advice}`,
+      text: advice`Warning: etcd ${printable(version)} has a known bug: ${fault.effect}. ${remedy}`,
     });
   };
 }

@@ -27,7 +27,7 @@ import { placed } from './places.ts';
 import { guarded } from './quorum-guard.ts';
 import { reasonNotToHash } from './unasked-hash.ts';
 import { tried } from './trial.ts';
-import { type Fix, fixLines, fixText, nextStepOf } from './fix.ts';
+import { type Fix, fixLines, fixText, nextStepOf, type PrintAdvice } from './fix.ts';
 import { evidenceOf } from './exhibits/index.ts';
 import { situations } from './evidence/node/situation.ts';
 import { withoutPasswords } from '../../base/passwords.ts';
@@ -105,11 +105,12 @@ export async function diagnoseNode(deps: DoctorDependencies, error: unknown, opt
     .filter((check) => !options.skip?.includes(check))
     .map((check) => run(facts, check));
   const found = (await Promise.all(runs)).flatMap((each) => each.found.filter(isCertain));
-  return reportWithoutEvidence(error, options, startMs, found);
+  return reportWithoutEvidence(deps.print, error, options, startMs, found);
 }
 
 /** The report of a run that failed before it had the settings for a connection, so that there is no evidence at all. */
 export function reportWithoutEvidence(
+  print: PrintAdvice,
   error: unknown,
   options: DoctorOptions,
   startMs: number,
@@ -123,7 +124,7 @@ export function reportWithoutEvidence(
       : { check, observations: [withoutMemberList(error, check)], found: found.filter((each) => each.check === check) },
   );
   const overview = { time: new Date().toISOString(), members: [] };
-  return withoutPasswords({ ...combine(runs), isOk: false, overview, tookMs: performance.now() - startMs });
+  return withoutPasswords({ ...combine(runs, print), isOk: false, overview, tookMs: performance.now() - startMs });
 }
 
 function selectChecks({ checks, hash, objects }: DoctorOptions, facts?: Facts): CheckName[] {
@@ -156,7 +157,7 @@ export async function examine(
     asked.map(async (check) => (skip.includes(check) ? leftOut(check) : run(facts, check, options.causes))),
   );
   if (checks.some(isUnasked)) runs.splice(checks.indexOf('hash'), 0, await runUnaskedHash(facts, runs, options));
-  return combine(runs);
+  return combine(runs, facts.print);
 }
 
 /** A comparison that nobody has asked for fails a run only if it shows a difference. */
@@ -233,7 +234,7 @@ function distinct<Item extends Observation | Found>(items: readonly Item[]): Ite
 
 const exactness = ({ cause, check }: Found): number => Object.keys(cause?.detect ?? {}).indexOf(check);
 
-function combine(runs: readonly CheckRun[]): Examination {
+function combine(runs: readonly CheckRun[], print: PrintAdvice): Examination {
   const merged = merge(runs.flatMap(({ found }) => found).toSorted((a, b) => exactness(a) - exactness(b)));
   const ordered = order(
     runs.flatMap(({ check, observations }) => [
@@ -245,22 +246,22 @@ function combine(runs: readonly CheckRun[]): Examination {
   return {
     findings: ordered.map((found, at) => ({
       check: found.check,
-      ...findingOf(found),
+      ...findingOf(found, print),
       ...(roots[at] !== undefined && { causeIndex: roots[at] }),
     })),
-    results: runs.map((each) => resultOf(each, ordered)),
+    results: runs.map((each) => resultOf(each, ordered, print)),
   };
 }
 
 const named = (subject: Subject | undefined): { member?: string } => (subject ? { member: memberName(subject) } : {});
 
-function rendered(fix: Fix, occasions: readonly 'local'[] = []): Pick<Finding, 'fix' | 'fixLines'> {
-  const lines = fixLines(fix, occasions);
+function rendered(fix: Fix, print: PrintAdvice, occasions: readonly 'local'[] = []): Pick<Finding, 'fix' | 'fixLines'> {
+  const lines = fixLines(fix, print, occasions);
   const hasParts = lines.some(({ kind, spans }) => kind !== 'text' || spans !== undefined);
-  return { fix: fixText(fix, occasions), ...(hasParts && { fixLines: lines }) };
+  return { fix: fixText(fix, print, occasions), ...(hasParts && { fixLines: lines }) };
 }
 
-function findingOf(found: Found): Finding {
+function findingOf(found: Found, print: PrintAdvice): Finding {
   const { check, level, code, subject, text, brief, fix, edits, values, cause, isLocal } = found;
   const occasions = isLocal ? (['local'] as const) : [];
   const isFromHost = isLocal === true || (subject !== undefined && check === 'log' && found.explainsEnd === true);
@@ -270,7 +271,10 @@ function findingOf(found: Found): Finding {
     ...named(subject),
     text,
     ...(brief && { brief }),
-    ...(fix !== undefined && { ...rendered(fix, occasions), nextStep: nextStepOf(fix, occasions, isFromHost) }),
+    ...(fix !== undefined && {
+      ...rendered(fix, print, occasions),
+      nextStep: nextStepOf(fix, print, occasions, isFromHost),
+    }),
     ...(edits && { edits }),
     ...(values && { values }),
     ...(cause?.isAdvice && { isAdvice: true }),
@@ -282,7 +286,11 @@ const REPORTED_ELSEWHERE: Skip = {
   text: 'another check reports what this check has found',
 };
 
-function resultOf({ check, observations, found }: CheckRun, ordered: readonly Found[]): CheckResult {
+function resultOf(
+  { check, observations, found }: CheckRun,
+  ordered: readonly Found[],
+  print: PrintAdvice,
+): CheckResult {
   const own = ordered.filter((each) => each.check === check);
   const problems = found.filter(({ cause }) => !cause?.isAdvice);
   // A check must not pass because its finding was merged into the finding of another check.
@@ -292,13 +300,13 @@ function resultOf({ check, observations, found }: CheckRun, ordered: readonly Fo
   const skipped = observations.flatMap((each): Skip[] => {
     if (each.level !== 'skipped' || (['too-little-evidence', 'end-of-log'].includes(each.code) && isJudged(each)))
       return [];
-    return [{ code: each.code, ...named(each.subject), text: each.text, ...(each.fix && rendered(each.fix)) }];
+    return [{ code: each.code, ...named(each.subject), text: each.text, ...(each.fix && rendered(each.fix, print)) }];
   });
   const measured = observations
     .flatMap((each) => (each.level !== 'ok' || isElsewhere || isJudged(each) ? [] : each))
     .toSorted((a, b) => b.load - a.load)
     .map(({ subject, values }) => ({ ...named(subject), values }));
-  const findings = own.map(findingOf);
+  const findings = own.map((each) => findingOf(each, print));
   const history = observations.flatMap((each) =>
     each.level === 'past' ? { ...named(each.subject), ...each.past } : [],
   );

@@ -1,20 +1,22 @@
 /** A fix is data until the report is written, so that the screen, the trial and the tests do not depend on its wording. */
-import { type CommandPart, commandText, type Instruction } from '../../base/advice/instruction.ts';
+import { type AdvicePart, adviceParts } from '../../base/advice/advice.ts';
+import { type Advice, bare, type ShellCommand } from '../../base/index.ts';
+import type { Span } from '../../base/advice/render.ts';
 import { wayOut } from '../../base/advice/recovery-plan.ts';
 import type { ControlStep, Edits, EditStep } from '../../host/machine/facts/index.ts';
 import type { FixLine, FixSpan, NextStep } from './report.ts';
 
-export { bare, inline } from '../../base/advice/instruction.ts';
+export { bare, inline } from '../../base/index.ts';
 
 /** A shell command. `changes` is set if it changes the data or the membership of the member that the fix is for. */
-interface CommandStep extends CommandPart {
+interface CommandStep extends ShellCommand {
   readonly changes?: 'data' | 'membership' | undefined;
 }
 
 /** A change of a member's data or membership that is told in words. */
 interface ChangeStep {
   readonly kind: 'change';
-  readonly text: string;
+  readonly text: Advice;
   readonly changes: 'data' | 'membership';
 }
 
@@ -23,7 +25,7 @@ export type Step =
   | EditStep
   | CommandStep
   | ChangeStep
-  | { readonly kind: 'restore'; readonly text: string };
+  | { readonly kind: 'restore'; readonly text: Advice };
 
 /** `screen` is the short report on a terminal. `local` means that doctor has just examined the member's own host. */
 type Occasion = 'screen' | 'local';
@@ -39,7 +41,7 @@ interface Variant {
 /** Says that the fix is for the member's host. The screen names that host in place of `text`. */
 interface HostMark {
   readonly kind: 'host';
-  readonly text: string;
+  readonly text: Advice;
   /** Whether the fix is for other hosts instead, which its own words name. */
   readonly isOther?: true;
 }
@@ -47,11 +49,11 @@ interface HostMark {
 /** The pointer to the recovery of a cluster. The screen shows it once, whichever fix comes first. */
 interface WayOut {
   readonly kind: 'way-out';
-  readonly text: Instruction;
+  readonly text: Advice;
 }
 
 /** The strings are the words around the steps. */
-type Part = string | Step | HostMark | WayOut;
+type Part = Exclude<AdvicePart, ShellCommand> | Step | HostMark | WayOut;
 
 /** A plain hint is a string. */
 export type Fix = Part | Variant | { readonly kind: 'sequence'; readonly parts: readonly Fix[] };
@@ -83,15 +85,14 @@ export const inTurn = (...fixes: readonly (Fix | undefined)[]): Fix => joined(';
 
 export const oneOf = (...fixes: readonly Fix[]): Fix => joined('; or ', fixes);
 
-export const command = (text: string, changes?: CommandStep['changes']): Step => ({
-  kind: 'command',
-  text,
+export const command = (line: ShellCommand | string, changes?: CommandStep['changes']): Step => ({
+  ...bare(line),
   form: 'block',
   changes,
 });
 
 /** A command that changes the member's entry in the member list, and ends its sentence. */
-export const listChange = (text: string): Step => ({ kind: 'command', text, form: 'bare', changes: 'membership' });
+export const listChange = (line: ShellCommand): Step => ({ ...bare(line), changes: 'membership' });
 
 /** Stops etcd on a host whose supervisor is unknown. */
 export const stop = (text: string = 'stop etcd'): Step => ({ kind: 'stop', text });
@@ -132,7 +133,8 @@ export const orRecover = (fix: Fix): Fix => sequence([fix, { kind: 'way-out', te
 
 const isWayOut = (part: Part): part is WayOut => typeof part === 'object' && part.kind === 'way-out';
 
-const isStep = (part: Part): part is Step => typeof part === 'object' && part.kind !== 'host' && !isWayOut(part);
+const isStep = (part: Part): part is Step =>
+  typeof part === 'object' && !['host', 'way-out', 'flags', 'choice'].includes(part.kind);
 
 export const stepsOf = (fix: Fix | undefined): Step[] => partsOf(fix).filter(isStep);
 
@@ -150,61 +152,81 @@ export const openFlagsOf = (fix: Fix | undefined): string[] =>
     return Object.keys(edits).filter((flag) => edits[flag]?.includes(placeholder));
   });
 
-/** What is printed: words, a command, or an item in a list of edits. */
-type Piece = string | CommandPart | { readonly kind: 'item'; readonly text: string };
+/** Prints advice. The caller of `doctor` gives this function, because only the caller knows how commands connect. */
+export type PrintAdvice = (value: Advice) => readonly Span[];
+
+/** What is printed: advice, or an item in a list of edits. */
+type Piece = AdvicePart | { readonly kind: 'item'; readonly text: string };
 
 function piecesOf(part: Part): readonly Piece[] {
-  if (typeof part === 'string' || part.kind === 'command') return [part];
+  if (typeof part === 'string' || part.kind === 'command' || part.kind === 'flags' || part.kind === 'choice')
+    return [part];
   if (part.kind === 'way-out') return ['; ', ...partsOf(part.text).flatMap(piecesOf)];
   if (part.kind !== 'edit') return partsOf(part.text).flatMap(piecesOf);
-  return [part.text, ...(part.list ?? []).map((text, at) => ({ kind: 'item', text: `(${at + 1}) ${text}` }) as const)];
+  return [
+    ...adviceParts(part.text),
+    ...(part.list ?? []).map((text, at) => ({ kind: 'item', text: `(${at + 1}) ${text}` }) as const),
+  ];
 }
 
-function textOf(piece: Piece, at: number, all: readonly Piece[]): string {
-  if (typeof piece === 'string') return piece;
-  if (piece.kind === 'item') return ` ${piece.text}`;
+type Printed = Span & { readonly isItem?: true };
+
+const printed = (parts: readonly Part[], print: PrintAdvice): Printed[] =>
+  parts
+    .flatMap(piecesOf)
+    .flatMap((piece) =>
+      typeof piece === 'object' && piece.kind === 'item' ? { text: piece.text, isItem: true } : print(piece),
+    );
+
+function textOf({ text, command, isItem }: Printed, at: number, all: readonly Printed[]): string {
+  if (isItem) return ` ${text}`;
   // A full stop would be copied as a part of the command.
-  const next = all[at + 1];
-  return commandText(typeof next === 'string' && next.startsWith('.') ? { ...piece, form: 'inline' } : piece);
+  return command !== undefined && all[at + 1]?.text.startsWith('.') ? `\`${command.line}\`` : text;
 }
 
-/** Renders a fix as one line. */
-export const fixText = (fix: Fix, occasions: readonly Occasion[] = []): string =>
-  partsOf(fix, occasions).flatMap(piecesOf).map(textOf).join('');
+/** Prints a fix as one line. */
+export const fixText = (fix: Fix, print: PrintAdvice, occasions: readonly Occasion[] = []): string =>
+  printed(partsOf(fix, occasions), print).map(textOf).join('');
 
-/** Renders a fix for a terminal, where a command and each edit of a list have lines of their own. */
-export function fixLines(fix: Fix, occasions: readonly Occasion[] = []): FixLine[] {
+/** Prints a fix for a terminal, where a command and each edit of a list have lines of their own. */
+export function fixLines(fix: Fix, print: PrintAdvice, occasions: readonly Occasion[] = []): FixLine[] {
   const lines: FixLine[] = [];
-  const prose: Piece[] = [];
-  for (const piece of partsOf(fix, occasions).flatMap(piecesOf)) {
+  const prose: Span[] = [];
+  for (const piece of printed(partsOf(fix, occasions), print)) {
+    const { text, command, isItem } = piece;
+    if (isItem) lines.push(...proseLine(prose.splice(0)), { kind: 'edit', text });
     // The line break takes the place of the punctuation after a command or a list.
-    if (typeof piece === 'string') prose.push(prose.length === 0 ? piece.replace(/^[;,.] /, '') : piece);
-    else if (piece.kind === 'command' && piece.form === 'inline') prose.push(piece);
-    else
-      lines.push(...proseLine(prose.splice(0)), { kind: piece.kind === 'item' ? 'edit' : 'command', text: piece.text });
+    else if (command === undefined) prose.push({ text: prose.length === 0 ? text.replace(/^[;,.] /, '') : text });
+    else if (command.form === 'inline') prose.push(piece);
+    else lines.push(...proseLine(prose.splice(0)), { kind: 'command', text: command.line });
   }
   return [...lines, ...proseLine(prose)];
 }
 
-function proseLine(pieces: readonly Piece[]): FixLine[] {
+function proseLine(pieces: readonly Span[]): FixLine[] {
   const text = pieces.map(textOf).join('').trim();
-  const spans = pieces.map((each): FixSpan => (typeof each === 'string' ? each : { command: each.text }));
+  const spans = pieces.map((each): FixSpan => (each.command ? { command: each.command.line } : each.text));
   return text === '' ? [] : [{ kind: 'text', text, ...(spans.some((each) => typeof each === 'object') && { spans }) }];
 }
 
 /**
- * Renders the part of a fix that the screen shows.
+ * Prints the part of a fix that the screen shows.
  * @param isFromHost whether the finding comes from the member's own files, so that its steps are for that host
  */
-export function nextStepOf(fix: Fix, occasions: readonly Occasion[], isFromHost: boolean): NextStep {
+export function nextStepOf(
+  fix: Fix,
+  print: PrintAdvice,
+  occasions: readonly Occasion[],
+  isFromHost: boolean,
+): NextStep {
   const parts = partsOf(fix, [...occasions, 'screen']);
   const [first] = parts;
   const isMarked = typeof first === 'object' && first.kind === 'host';
   const recovery = parts.find(isWayOut);
   return {
-    lines: fixLines(sequence(parts.slice(Number(isMarked)).filter((part) => !isWayOut(part)))),
-    ...(recovery && { wayOut: fixLines(recovery.text) }),
+    lines: fixLines(sequence(parts.slice(Number(isMarked)).filter((part) => !isWayOut(part))), print),
+    ...(recovery && { wayOut: fixLines(recovery.text, print) }),
     isOnHost: isMarked ? !first.isOther : isFromHost && parts.some(isStep),
-    isWholeFix: fixText(sequence(parts)) === fixText(fix, occasions),
+    isWholeFix: fixText(sequence(parts), print) === fixText(fix, print, occasions),
   };
 }

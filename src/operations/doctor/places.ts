@@ -1,5 +1,6 @@
 /** Makes every fix for this host name the place from which its member reads a setting at that step. */
 import { basename } from 'node:path';
+import { mapWords } from '../../base/index.ts';
 import { type LocalNode, RELOAD_REMARK } from '../../host/machine/facts/index.ts';
 import type { Facts } from './evidence/facts.ts';
 import { mapParts, stepsOf } from './fix.ts';
@@ -36,7 +37,7 @@ export function placed({ node }: Facts, found: Found): Found {
     // A static pod is stopped by moving its manifest away.
     if (part.kind === 'stop' || part.kind === 'start') isMoved = kind === 'pod' && part === node.advice.stop;
     if (part.kind !== 'edit') return part;
-    return { ...part, text: atThisStep(part.text), ...(part.list && { list: part.list.map(atThisStep) }) };
+    return { ...part, text: mapWords(part.text, atThisStep), ...(part.list && { list: part.list.map(atThisStep) }) };
   });
   return { ...found, fix };
 }

@@ -1,5 +1,5 @@
 /** The message texts that `doctor` and `alarm resolve` share. */
-import { etcdctl, printable } from '../../base/index.ts';
+import { advice, type Advice, etcdctl, inline, printable } from '../../base/index.ts';
 import type { Growth } from './cause.ts';
 import type { Compaction } from './compaction.ts';
 
@@ -19,10 +19,10 @@ export const writerText = ({ busiest }: Growth): string =>
  * The fix for a client that writes more between two compactions than the quota holds.
  * @param history `removed` if the user reads the fix after a compaction, so that only new writes can be counted
  */
-export function writerFix({ busiest, compaction }: Growth, history: 'kept' | 'removed' = 'kept'): string {
+export function writerFix({ busiest, compaction }: Growth, history: 'kept' | 'removed' = 'kept'): Advice {
   const writer = busiest === undefined ? 'writes most' : `writes to ${printable(busiest)}`;
   const top = history === 'kept' ? etcdctl`top --by=written-bytes` : etcdctl`top --by=written-bytes --for=30s`;
-  return `slow down the client that ${writer}, or ${compactSooner(compaction)}; \`${top}\` shows who writes how much`;
+  return advice`slow down the client that ${writer}, or ${compactSooner(compaction)}; ${inline(top)} shows who writes how much`;
 }
 
 /** Names the setting of the program that compacts. */

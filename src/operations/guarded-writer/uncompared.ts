@@ -2,7 +2,7 @@
  * Writes for which etcd accepts no transaction: a value that leaves no room for a comparison, and any deletion in an etcd
  * 3.3 whose file has reached the quota. Reads take the place of the comparison.
  */
-import { etcdctl, quote } from '../../base/index.ts';
+import { advice, etcdctl, quote } from '../../base/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import { type GuardedChange, isUnmodified, txnOf } from './change.ts';
 import { ConflictError, type Connection, readKeys } from './store.ts';
@@ -39,7 +39,7 @@ export async function requireNoneOverwritten(
   await store.client.kv.txn(txnOf([undo]), store.bounds()).catch(() => {
     throw new OperationError('conflict', 'another client modified a key', {
       details: [
-        `that client's change of ${quote(key)} was overwritten; to see it: ${etcdctl`get --rev=${revision - 1n} ${key}`}`,
+        advice`that client's change of ${quote(key)} was overwritten; to see it: ${etcdctl`get --rev=${revision - 1n} ${key}`}`,
       ],
     });
   });

@@ -1,5 +1,15 @@
 /** What the source and the target of a copy or a move mean, and the hints if they cannot be meant as typed. */
-import { etcdctl, hasPrefix, prefixRange, printable, type PrintedFlags } from '../../base/index.ts';
+import {
+  advice,
+  type Advice,
+  correction,
+  etcdctl,
+  hasPrefix,
+  prefixRange,
+  printable,
+  type PrintedFlags,
+  type ShellCommand,
+} from '../../base/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import { asFolder, baseName, isFolder, type KeyReader } from '../keys/index.ts';
 
@@ -16,7 +26,7 @@ export interface CopyOptions {
   readonly otherFlags?: PrintedFlags;
 }
 
-export function copyCommand(options: CopyOptions): string {
+export function copyCommand(options: CopyOptions): ShellCommand {
   const { source, target, isPrefix: prefix, isMove, ifExists, dryRun, otherFlags } = options;
   const flags = { prefix, ifExists: ifExists === 'fail' ? undefined : ifExists, ...otherFlags, dryRun };
   return isMove ? etcdctl`mv ${source} ${target} ${{ ...flags }}` : etcdctl`cp ${source} ${target} ${{ ...flags }}`;
@@ -49,7 +59,7 @@ export function requireSeparate(options: CopyOptions): void {
       `the keys that begin with "${printable(longer)}" also begin with "${printable(shorter)}"`,
       overlaps(folders)
         ? 'hint: take two steps through a third prefix'
-        : `hint: to treat the prefixes as folders: ${copyCommand(folders)}`,
+        : advice`hint: to treat the prefixes as folders: ${correction('end both with a slash', copyCommand(folders))}`,
     ],
   });
 }
@@ -61,8 +71,8 @@ const countUnder = (reader: KeyReader, prefix: Uint8Array): Promise<bigint> =>
     () => 0n,
   );
 
-const folderHint = (options: CopyOptions): string =>
-  `hint: for the keys in that folder: ${copyCommand(asFolders(options))}`;
+const folderHint = (options: CopyOptions): Advice =>
+  advice`hint: for the keys in that folder: ${correction('end both names with a slash, and add --prefix', copyCommand(asFolders(options)))}`;
 
 export async function missingSource(reader: KeyReader, options: CopyOptions): Promise<OperationError> {
   const { source, isPrefix } = options;
@@ -71,16 +81,18 @@ export async function missingSource(reader: KeyReader, options: CopyOptions): Pr
   return new OperationError('missing-source', `${what}: nothing was changed`, { details });
 }
 
-async function prefixHints(reader: KeyReader, options: CopyOptions): Promise<string[]> {
+async function prefixHints(reader: KeyReader, options: CopyOptions): Promise<Advice[]> {
   if ((await countUnder(reader, asFolder(options.source))) > 0n) return [folderHint(options)];
   if ((await countUnder(reader, options.source)) === 0n) return [];
-  return [`hint: for the keys that begin with it: ${copyCommand({ ...options, isPrefix: true })}`];
+  return [
+    advice`hint: for the keys that begin with it: ${correction('add --prefix', copyCommand({ ...options, isPrefix: true }))}`,
+  ];
 }
 
 /** Warns if the source is an existing single key that looks like a folder, and other keys lie below it. */
-export async function folderKeyWarning(reader: KeyReader, options: CopyOptions): Promise<string | undefined> {
+export async function folderKeyWarning(reader: KeyReader, options: CopyOptions): Promise<Advice | undefined> {
   const { source, isPrefix } = options;
   const below = isPrefix || !isFolder(source) ? 0n : (await countUnder(reader, source)) - 1n;
   if (below <= 0n) return undefined;
-  return `without --prefix, ${printable(source)} is one key. The keys below it are left alone: ${below}\n  ${folderHint(options)}`;
+  return advice`without --prefix, ${printable(source)} is one key. The keys below it are left alone: ${below}\n  ${folderHint(options)}`;
 }

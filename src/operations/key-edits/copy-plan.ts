@@ -1,5 +1,5 @@
 /** Decides what a copy or a move does with each key. It changes nothing. */
-import { type KeyRange, latin1, prefixRange, singleKey } from '../../base/index.ts';
+import { type Advice, type KeyRange, latin1, prefixRange, singleKey } from '../../base/index.ts';
 import type { List } from '../../base/list.ts';
 import type { Spool } from '../../base/files/spool.ts';
 import { type Packing, SpooledList } from '../../base/files/spooled-list.ts';
@@ -31,6 +31,7 @@ export interface CopyPlan {
   readonly changesRegistry: boolean;
   /** The writes and deletions that Kubernetes would see. */
   readonly objectChanges: List<Change>;
+  readonly warning: Advice | undefined;
 }
 
 const rangeOf = (key: Uint8Array, { isPrefix }: CopyOptions): KeyRange =>
@@ -81,14 +82,13 @@ export async function planCopy(dependencies: ReadDependencies, spool: Spool, opt
   const { revision, count, pages } = await readPages(reader.range, range);
   if (count === 0n) throw await missingSource(reader, options);
   const warning = await folderKeyWarning(reader, options);
-  if (warning !== undefined) dependencies.onWarning(warning);
   const renaming = new Renaming(options.source, options.target);
   const targetRange = { ...rangeOf(options.target, options), revision, count_only: true };
   const isTargetEmpty = (await reader.range(targetRange)).count === 0n;
   const copies = new SpooledList(copyPacking(isMove, isTargetEmpty), spool);
   const objectChanges = new SpooledList(changePacking, spool);
   const found = { existing: new Tally(), locks: new Tally(), objects: new Tally() };
-  const plan = { ...found, replaced: 0, equal: 0, changesRegistry: false };
+  const plan = { ...found, warning, replaced: 0, equal: 0, changesRegistry: false };
   const add = (source: KeyValue, targets: ReadonlyMap<string, KeyValue>): void => {
     const target = targets.get(latin1(targetOf(source.key, options)));
     const copy = copyOf(source, target, options);

@@ -1,4 +1,4 @@
-import { Deadline, etcdctl } from '../../base/index.ts';
+import { advice, type Advice, Deadline, etcdctl } from '../../base/index.ts';
 import { formatId } from '../../base/etcd/member-ids.ts';
 import {
   CORRUPT_TEXT,
@@ -29,7 +29,7 @@ export type MemberChange =
 const WARNING_TIMEOUT_MS = 1000;
 
 /** Returns the warnings about a change, each as its lines. */
-export async function changeWarnings(deps: MetricsDependencies, change: MemberChange): Promise<string[][]> {
+export async function changeWarnings(deps: MetricsDependencies, change: MemberChange): Promise<Advice[][]> {
   const states = await askVoters(deps, Math.min(WARNING_TIMEOUT_MS, deps.access.requestTimeoutMs));
   const [first] = servingVoters(states);
   const status = first && (await withAlarms(first, { deadline: Deadline.after(WARNING_TIMEOUT_MS) }));
@@ -47,7 +47,7 @@ async function quorumWarning(
   deps: MetricsDependencies,
   states: MemberState[],
   change: MemberChange,
-): Promise<string[]> {
+): Promise<Advice[]> {
   if (change.kind === 'add' && change.isLearner) return [];
   // etcd refuses a peer URL that is in use, whatever the state of the members.
   const usedUrls = states.flatMap(({ member }) => member.peerURLs);
@@ -68,7 +68,7 @@ async function quorumWarning(
   return [
     `once ${name} is added, the cluster stops until ${name} runs: ${count}`,
     ...down.map(problemText),
-    `without a quorum, ${name} cannot be removed again. If it does not start, see: ${etcdctl`help recovery`}`,
+    advice`without a quorum, ${name} cannot be removed again. If it does not start, see: ${etcdctl`help recovery`}`,
     'from etcd 3.4 on, --learner adds a member without this risk',
   ];
 }
@@ -77,13 +77,13 @@ async function quorumWarning(
  * Explains which voters made etcd refuse a membership change. Returns no lines if no voter is known to be out of
  * service.
  */
-export async function explainRefusal(deps: MetricsDependencies, change: MemberChange): Promise<string[]> {
+export async function explainRefusal(deps: MetricsDependencies, change: MemberChange): Promise<Advice[]> {
   const down = await downAmong(deps, await askVoters(deps, deps.access.requestTimeoutMs));
   const blocking = down.filter(({ member }) => change.kind === 'add' || member.ID !== change.id);
   const effect = change.kind === 'add' ? 'etcd adds no member' : 'etcd removes no running member';
   return blocking.flatMap((state) => [
     `${problemText(state)}, and ${effect} until it is in service or removed`,
-    `hint: start ${memberName(state.member)}; if it is gone for good, remove it first: ${etcdctl`member remove ${formatId(state.member.ID)}`}`,
+    advice`hint: start ${memberName(state.member)}; if it is gone for good, remove it first: ${etcdctl`member remove ${formatId(state.member.ID)}`}`,
   ]);
 }
 

@@ -1,4 +1,4 @@
-import { etcdctl, printable } from '../../base/index.ts';
+import { advice, type Advice, etcdctl, printable } from '../../base/index.ts';
 import { formatId } from '../../base/etcd/member-ids.ts';
 import type { Member } from '../../protocol/wire/index.ts';
 import { supports } from '../../protocol/wire/releases.ts';
@@ -6,7 +6,7 @@ import { followsLeader, majorityOf, type MemberState, memberName, problemText } 
 import { OperationError } from '../../base/operation-error.ts';
 import type { Service } from './service.ts';
 
-const refusal = (text: string, ...details: string[]): OperationError =>
+const refusal = (text: string, ...details: Advice[]): OperationError =>
   new OperationError('refused', text, { details });
 
 const voters = (states: readonly MemberState[]): MemberState[] => states.filter(({ member }) => !member.isLearner);
@@ -48,7 +48,7 @@ export async function requireQuorum({ states, isUp, hasQuorum }: Service): Promi
   throw refusal(
     count('in service'),
     ...down.map(problemText),
-    `hint: start them first; if their disks are gone: ${etcdctl`help recovery`}`,
+    advice`hint: start them first; if their disks are gone: ${etcdctl`help recovery`}`,
   );
 }
 
@@ -70,7 +70,7 @@ export function requireRoomForVoter(staying: readonly MemberState[], version: st
   if (staying.length >= majorityOf(staying.length + 1)) return;
   throw refusal(
     `etcd ${printable(version)} has no learners: with a second voting member, the cluster has no quorum until the new member runs`,
-    `hint: if that is acceptable, save a snapshot, and begin with: ${etcdctl`member add NAME --peer-urls=URL`}`,
+    advice`hint: if that is acceptable, save a snapshot, and begin with: ${etcdctl`member add NAME --peer-urls=URL`}`,
   );
 }
 
@@ -83,7 +83,7 @@ export function requireUnused(name: string, peerURLs: readonly string[], staying
     if (url !== undefined) {
       throw refusal(
         `${url} is already a peer URL of ${memberName(member)}`,
-        `hint: give another URL; if an earlier member replace added that member, finish with: ${etcdctl`member remove OLD_MEMBER`}`,
+        advice`hint: give another URL; if an earlier member replace added that member, finish with: ${etcdctl`member remove OLD_MEMBER`}`,
       );
     }
   }

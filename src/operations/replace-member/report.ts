@@ -1,7 +1,9 @@
+import type { ShellCommand } from '../../base/index.ts';
+
 /** One step of a replacement, with the command that does the same by hand. */
 export interface StepReport {
   readonly title: string;
-  readonly command: string;
+  readonly command: ShellCommand;
   readonly result: 'done' | 'failed' | 'not_started' | 'planned';
 }
 

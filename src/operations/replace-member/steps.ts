@@ -1,4 +1,4 @@
-import { Deadline, messageOf } from '../../base/index.ts';
+import { Deadline, messageOf, type ShellCommand } from '../../base/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import { type Client, ClientError, failedWith } from '../../client/index.ts';
 import { mayHaveBeenApplied } from '../../client/outcome.ts';
@@ -21,7 +21,7 @@ export interface ReplaceDependencies extends MetricsDependencies {
 export interface Step {
   readonly title: string;
   /** The command that does the same by hand. */
-  readonly command: () => string;
+  readonly command: () => ShellCommand;
   readonly run: (deps: ReplaceDependencies) => Promise<void>;
 }
 

@@ -1,6 +1,8 @@
 import { writeSync } from 'node:fs';
 import process from 'node:process';
+import { adviceText } from '../../base/advice/render.ts';
 import {
+  advice,
   attempt,
   etcdutl,
   type FileSystem,
@@ -84,8 +86,12 @@ function failureOf(
   const isMistyped = error instanceof MemberStartError && error.code === 'peerUrls';
   if (isMistyped) return { level: 'warn', message: 'failed to start', fields };
   const isDamage = isError(error) && ['BboltError', 'WalError'].includes(error.name);
-  const hint = `to see what can be done: ${etcdutl`inspect ${dataDir} ${{ walDir: walDir || undefined }}`}`;
-  return { level: 'fatal', message: 'discovery failed', fields: isDamage ? { ...fields, hint } : fields };
+  const hint = advice`to see what can be done: ${etcdutl`inspect ${dataDir} ${{ walDir: walDir || undefined }}`}`;
+  return {
+    level: 'fatal',
+    message: 'discovery failed',
+    fields: isDamage ? { ...fields, hint: adviceText(hint) } : fields,
+  };
 }
 
 interface Settled {

@@ -3,6 +3,7 @@ import { expect, it } from 'vitest';
 import { etcdctlTree } from '../../../src/cli/etcdctl-tree.ts';
 import { flagName } from '../../../src/cli/flags/index.ts';
 import { writeManPages } from '../../../tools/release/man-pages.ts';
+import { textOf } from '../../support/advice.ts';
 import { allCommands } from '../../support/command-tree.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
@@ -20,7 +21,7 @@ it('groff renders a man page for each command without warnings, with examples th
   context.skip(error?.message.includes('ENOENT') === true, 'groff is not installed');
   expect(stderr).toBe('');
   const texts = commands.flatMap(([, { examples, flags }]) => [
-    ...examples.flatMap((example) => example.split('\n')),
+    ...examples.flatMap((example) => textOf(example).split('\n')),
     ...Object.entries(flags).flatMap(([key, { hidden }]) => (hidden ? [] : `--${flagName(key)}`)),
   ]);
   expect(texts.filter((text) => !stdout.includes(text))).toEqual([]);

@@ -1,3 +1,4 @@
+import { Adviser } from '../../../src/cli/io/adviser.ts';
 import { childController } from '../../../src/base/index.ts';
 import { LineReader } from '../../../src/cli/io/input.ts';
 import type { ChildExit, ChildOptions, Interrupt, Io } from '../../../src/cli/io/io.ts';
@@ -47,6 +48,7 @@ export function fakeIo(options: FakeIoOptions = {}): FakeIo {
     write: (chunk) => void sink.push(Buffer.from(chunk)),
   });
   return {
+    adviser: new Adviser(),
     env: options.env ?? {},
     userId: options.userId ?? process.geteuid?.(),
     nodeRoot: process.env['TEST_ETCD_HOST_ROOT'],

@@ -2,6 +2,7 @@
  * nanny is a supervisor that does not exist. /etc/nanny/etcd.json has etcd's arguments, and /var/lib/nanny/etcd.json has
  * its runs. A test copies this folder into src/host/machine/supervisors.
  */
+import { bare } from '../../../src/base/index.ts';
 import { definitionOf } from '../../../src/host/machine/definition/definition.ts';
 import { filesNamedIn } from '../../../src/host/machine/definition/read-definition.ts';
 import type { SupervisorAdvice } from '../../../src/host/machine/facts/index.ts';
@@ -31,7 +32,7 @@ const supervisor: Supervisor = {
     await logs.add(log, () => readEnd(new NamedFiles(root), log));
     const { runs, count, bytes, sinceMs } = JSON.parse(readLines(below(root, '/var/lib/nanny/etcd.json')));
     return {
-      logCommand: 'nannyctl logs etcd',
+      logCommand: bare('nannyctl logs etcd'),
       ownsCgroup: () => false,
       supervisor: {
         title: 'nanny',

@@ -8,6 +8,7 @@ import { etcdctlTree } from '../../../src/cli/etcdctl-tree.ts';
 import { flagName, scanFlags } from '../../../src/cli/flags/index.ts';
 import { findCommand } from '../../../src/cli/program/program.ts';
 import { COMMAND_KINDS_FILE, commandKindsText } from '../../../tools/generate/command-kinds.ts';
+import { textOf } from '../../support/advice.ts';
 import { allCommands } from '../../support/command-tree.ts';
 import { isBuilt, parse, placeOf, sourceNodes } from '../../support/source-nodes.ts';
 
@@ -31,9 +32,7 @@ async function problemOf(node: ts.TaggedTemplateExpression): Promise<string | un
   const command = found?.definition;
   if (found === undefined || command === undefined) return 'no such command';
   const { stop } = scanFlags(found.flags, found.words);
-  if (stop instanceof Error) return stop.message;
-  const isAtLoad = ts.findAncestor(node, ts.isFunctionLike) === undefined;
-  return isAtLoad && !command.offline ? 'built when the module is loaded, before the connection is known' : undefined;
+  return stop instanceof Error ? stop.message : undefined;
 }
 
 async function problems(among: readonly ts.Node[]): Promise<string[]> {
@@ -44,7 +43,7 @@ async function problems(among: readonly ts.Node[]): Promise<string[]> {
 
 /** Help texts are exempt because they refer to no particular cluster, and so is the command builder itself. */
 const isExempt = (node: ts.Node): boolean =>
-  /^src\/(base\/advice\/printed-(command|chain)|cli\/(connection\/globals|program\/go-commands|commands\/help\/topics)\.ts)/.test(
+  /^src\/(base\/advice\/(printed-command|printed-chain|render)|cli\/(connection\/globals|program\/go-commands|commands\/help\/topics)\.ts)/.test(
     node.getSourceFile().fileName,
   ) ||
   ts.findAncestor(node, (each) => ts.isPropertyAssignment(each) && /^(examples|long)$/.test(each.name.getText())) !==
@@ -127,7 +126,6 @@ describe('printed commands', () => {
     '() => etcdctl`salvage ${path}`',
     '() => etcdctl`defrag --all`',
     '() => etcdutl`salvage ${path} ${{ walFolder }}`',
-    'etcdctl`alarm list`',
   ])('the check of suggested commands rejects %s', async (source) => {
     expect(await problems(parse('x.ts', source))).toHaveLength(1);
   });
@@ -138,7 +136,7 @@ describe('printed commands', () => {
 
   it('a suggested command includes the connection flags only if it contacts a cluster', async () => {
     for (const [name, { offline }] of await allCommands(etcdctlTree)) {
-      const printed = etcdctlAt({ context: 'prod' })(Object.assign([name], { raw: [name] }));
+      const printed = textOf(etcdctlAt({ context: 'prod' })(Object.assign([name], { raw: [name] })));
       expect(printed).toBe(`etcdctl ${name}${offline ? '' : ' --context=prod'}`);
     }
   });

@@ -52,8 +52,12 @@ describe('the release that we replace', () => {
   ])('where we replace %s, a printed command that both APIs have begins with "%s"', async (release, start) => {
     const env = { ETCDCTL_REPLACES: release, ETCDCTL_API: '3' };
     const printed: string[] = [];
-    const print = async () => printed.push(etcdctl`member list`, etcdctl`get ${'-k'}`, etcdctl`get k --raw`);
-    await withChoiceOfApi(print)(etcdctlTree, ['doctor'], fakeIo({ env }));
+    const commands = [etcdctl`member list`, etcdctl`get ${'-k'}`, etcdctl`get k --raw`];
+    await withChoiceOfApi(async (_tool, _argv, io) => printed.push(...commands.map(io.adviser.text)))(
+      etcdctlTree,
+      ['doctor'],
+      fakeIo({ env }),
+    );
     expect(printed).toEqual([`${start} member list`, `${start} get -- -k`, 'etcdctl get k --raw']);
     expect((await onHost('', 'user list --help', env)).out).toContain(`  ${start} user list\n`);
   });

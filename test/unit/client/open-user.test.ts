@@ -1,5 +1,6 @@
 import { describe, expect, it, vi } from 'vitest';
 import { StatusCode } from '../../../src/protocol/grpc/index.ts';
+import { textOf } from '../../support/advice.ts';
 import { type EtcdDouble, StatusError } from './support/etcd-double.ts';
 import { deadEndpoint, double, failureOf, open } from './support/opening.ts';
 
@@ -83,7 +84,9 @@ describe('a user', () => {
     });
     const config = { ...alice, dialTimeoutMs: 60_000 };
     const error = await failureOf(open([server.endpoint], config));
-    expect(error.lines().join('\n')).toContain('hint: --dial-timeout (ETCDCTL_DIAL_TIMEOUT) allows more time');
+    expect(error.lines().map(textOf).join('\n')).toContain(
+      'hint: --dial-timeout (ETCDCTL_DIAL_TIMEOUT) allows more time',
+    );
   });
 
   it('if authentication is off, a configured user causes a warning and not an error', async () => {

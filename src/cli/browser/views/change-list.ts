@@ -1,4 +1,4 @@
-import { printable, prefixRange } from '../../../base/index.ts';
+import { type Advice, prefixRange, printable } from '../../../base/index.ts';
 import type { KeyHistory } from '../../../operations/history/index.ts';
 import { type Change, signOf } from '../activity.ts';
 import { commandsOn } from '../command-line.ts';
@@ -54,7 +54,7 @@ export class PrefixHistoryView extends ChangeListView<PastChange> {
     this.#loader = new HistoryLoader(host, prefixRange(prefix), false);
   }
 
-  command(): string {
+  command(): Advice {
     return commandsOn(this.host, this.#prefix).prefixHistory(MAX_VERSIONS);
   }
 

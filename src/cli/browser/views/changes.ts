@@ -1,4 +1,4 @@
-import { childController, etcdctl, printable } from '../../../base/index.ts';
+import { type Advice, childController, etcdctl, printable } from '../../../base/index.ts';
 import type { WatchSpec } from '../../../client/index.ts';
 import { decoderForAny } from '../../../ecosystem/kubernetes/index.ts';
 import { describeWrite } from '../../../operations/write-counts/index.ts';
@@ -53,7 +53,7 @@ export class ChangesView extends ChangeListView<Change> {
     return this.#prefix;
   }
 
-  command(): string {
+  command(): Advice {
     const { groupBy, depth } = this.#groupingOptions;
     const { source, encryptionConfig } = this.host;
     const delimiter = idOf(source.delimiter) === '/' ? undefined : Buffer.from(source.delimiter).toString();

@@ -1,4 +1,4 @@
-import { etcdctl, etcdutl } from '../../../base/index.ts';
+import { type Advice, etcdctl, etcdutl } from '../../../base/index.ts';
 import { span } from '../line.ts';
 import { SHORTCUTS } from '../shortcuts.ts';
 import { TextView } from '../view.ts';
@@ -7,7 +7,7 @@ export class HelpView extends TextView {
   readonly title = 'Help';
   readonly hints = 'The browser never changes any key.';
 
-  command(): string {
+  command(): Advice {
     return this.host.source.file === undefined ? etcdctl`help browse` : etcdutl`help snapshot browse`;
   }
 

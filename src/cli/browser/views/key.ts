@@ -1,4 +1,4 @@
-import { formatSize, messageOf, printable, singleKey } from '../../../base/index.ts';
+import { type Advice, formatSize, messageOf, printable, singleKey } from '../../../base/index.ts';
 import { type DecodedValue, type Decoder, decoderFor } from '../../../ecosystem/kubernetes/index.ts';
 import type { KeyHistory } from '../../../operations/history/index.ts';
 import type { Event, KeyValue } from '../../../protocol/wire/index.ts';
@@ -83,7 +83,7 @@ export class ValueView extends KeyView {
     return `${this.toggleHints}${isShown ? 'y copy  S save  ' : ''}H history${this.has.secret ? '' : '  / find'}`;
   }
 
-  command(): string {
+  command(): Advice {
     return commandsOn(this.host, this.key).get;
   }
 
@@ -175,7 +175,7 @@ export class HistoryView extends KeyView {
     return `${this.toggleHints}/ find`;
   }
 
-  command(): string {
+  command(): Advice {
     return commandsOn(this.host, this.key).history;
   }
 

@@ -1,4 +1,12 @@
-import { equalBytes, formatSize, pipeline, printable, shellWord, utf8Decode } from '../../../base/index.ts';
+import {
+  type Advice,
+  equalBytes,
+  formatSize,
+  pipeline,
+  printable,
+  shellWord,
+  utf8Decode,
+} from '../../../base/index.ts';
 import type { ListEntry } from '../../../operations/list/index.ts';
 import { displayWidth } from '../../printers/table/width.ts';
 import type { Change } from '../activity.ts';
@@ -67,7 +75,7 @@ export class LevelView extends View {
     return this.host.showsSizes && !this.#search;
   }
 
-  command(): string {
+  command(): Advice {
     const { all, du, ls } = commandsOn(this.host, this.prefix);
     if (this.#search) return pipeline(all, `grep -iFe ${shellWord(this.#search)}`);
     return this.#showsSizes ? du : ls;

@@ -1,4 +1,4 @@
-import { formatSize, etcdctl } from '../../../base/index.ts';
+import { advice, type Advice, etcdctl, formatSize } from '../../../base/index.ts';
 import { memberName, problemText } from '../../../operations/cluster/index.ts';
 import type { DoctorReport } from '../../../operations/doctor/report.ts';
 import { findingGroups, passedChecks, sentenceOf } from '../../command-parts/doctor/groups.ts';
@@ -30,8 +30,8 @@ export class MembersView extends TextView {
     this.#cluster = cluster;
   }
 
-  command(): string {
-    return `${etcdctl`endpoint status --cluster -w table`}; ${etcdctl`doctor`}`;
+  command(): Advice {
+    return advice`${etcdctl`endpoint status --cluster -w table`}; ${etcdctl`doctor`}`;
   }
 
   protected async fetch(signal: AbortSignal): Promise<void> {

@@ -2,7 +2,7 @@
  * Reads the member's data and settings from disk for `--upgrade-to`. This module is loaded only if that flag is given.
  */
 import { nodeFiles } from '../../../base/files/node-files.ts';
-import { etcdctl, FileError } from '../../../base/index.ts';
+import { advice, etcdctl, FileError } from '../../../base/index.ts';
 import { type Inspection, readStoredState } from '../../../offline/rescue/index.ts';
 import type { UpgradeRequest } from '../../../operations/doctor/index.ts';
 import {
@@ -117,7 +117,7 @@ export function assessInspected(
     level: 'skipped',
     code: 'not-checked',
     text: 'not checked: the patch releases and the health of the running members',
-    fix: `while they run: ${etcdctl`doctor --upgrade-to=${target}`}`,
+    fix: advice`while they run: ${etcdctl`doctor --upgrade-to=${target}`}`,
   };
   const facts = members.map(({ dataDir, walDir }, at) => {
     const definition = definitions[at];

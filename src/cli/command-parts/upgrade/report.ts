@@ -1,3 +1,4 @@
+import { type AdviceText } from '../../io/adviser.ts';
 import { assert, compareReleases, printable } from '../../../base/index.ts';
 import type { Obstacle, UpgradeReport } from '../../../ecosystem/upgrade/index.ts';
 import type { Report, View } from '../../printers/report.ts';
@@ -13,13 +14,13 @@ const ORDER = Object.keys(MARKS);
 type Group = Obstacle & { readonly members: readonly string[] };
 
 /** Appends the upgrade report to a command's own report. JSON and YAML output remains a single document. */
-export const withUpgrade = (own: Report, upgrade: UpgradeReport): Report => ({
-  lines: (view) => [...own.lines(view), '', ...stepLines(upgrade, view), verdictLine(upgrade)],
-  table: (view) => [own.table(view), upgradeTable(upgrade)].flat(),
+export const withUpgrade = (own: Report, upgrade: UpgradeReport, print: AdviceText): Report => ({
+  lines: (view) => [...own.lines(view), '', ...stepLines(upgrade, view, print), verdictLine(upgrade)],
+  table: (view) => [own.table(view), upgradeTable(upgrade, print)].flat(),
   shape() {
     const document = own.shape();
     assert(document instanceof Struct, 'a report is an object');
-    return new Struct([...document.fields, ['upgrade', upgradeShape(upgrade)]]);
+    return new Struct([...document.fields, ['upgrade', upgradeShape(upgrade, print)]]);
   },
   metrics() {
     const { findings = [], gauges = [] } = own.metrics?.() ?? {};
@@ -27,12 +28,18 @@ export const withUpgrade = (own: Report, upgrade: UpgradeReport): Report => ({
   },
 });
 
-const upgradeTable = (upgrade: UpgradeReport): Listing => ({
+const upgradeTable = (upgrade: UpgradeReport, print: AdviceText): Listing => ({
   texts: [],
   head: ['BEFORE', 'LEVEL', 'MEMBERS', 'OBSTACLE', 'FIX'],
   rows: [
     ...(upgrade.steps.length === 0 ? [upgrade] : upgrade.steps).flatMap(({ to }, at) =>
-      groupsOf(upgrade, at).map(({ level, members, text, fix = '' }) => [to, level, members.join(', '), text, fix]),
+      groupsOf(upgrade, at).map(({ level, members, text, fix = '' }) => [
+        to,
+        level,
+        members.join(', '),
+        text,
+        print(fix),
+      ]),
     ),
     [upgrade.steps[0]?.to ?? upgrade.to, upgrade.verdict, '', verdictLine(upgrade), ''],
   ].map((row) => row.map((cell) => printable(cell))),
@@ -49,7 +56,7 @@ function groupsOf({ steps, obstacles, later }: UpgradeReport, at: number): Group
   return [...groups.values()].toSorted((a, b) => ORDER.indexOf(a.level) - ORDER.indexOf(b.level));
 }
 
-function stepLines(upgrade: UpgradeReport, { paint }: View): string[] {
+function stepLines(upgrade: UpgradeReport, { paint }: View, print: AdviceText): string[] {
   const mark = (level: Obstacle['level']): string =>
     paint?.out === undefined || level === 'skipped'
       ? MARKS[level]
@@ -57,7 +64,7 @@ function stepLines(upgrade: UpgradeReport, { paint }: View): string[] {
   const obstacleLines = (at: number): string[] =>
     groupsOf(upgrade, at).flatMap(({ level, members, text, fix }) => [
       `  ${mark(level)}  ${printable(members.length === 0 ? text : `${members.join(', ')}: ${text}`)}`,
-      ...(fix === undefined ? [] : [`        ${printable(fix)}`]),
+      ...(fix === undefined ? [] : [`        ${printable(print(fix))}`]),
     ]);
   if (upgrade.steps.length === 0) return obstacleLines(0);
   return upgrade.steps.flatMap(({ from, to, advised }, at) => [
@@ -83,10 +90,16 @@ function verdictLine({ verdict, from, to, obstacles, steps: [next, following] }:
   }[verdict];
 }
 
-const obstacleShape = ({ level, code, member, text, fix, source }: Obstacle, before?: string): Struct<ObstacleJson> =>
-  jsonObject({ before, level, code, member, text, fix, source });
+const obstacleShape = (
+  { level, code, member, text, fix, source }: Obstacle,
+  print: AdviceText,
+  before?: string,
+): Struct<ObstacleJson> => jsonObject({ before, level, code, member, text, fix: fix && print(fix), source });
 
-const upgradeShape = ({ from, to, verdict, steps, obstacles, later }: UpgradeReport): Struct<UpgradeJson> =>
+const upgradeShape = (
+  { from, to, verdict, steps, obstacles, later }: UpgradeReport,
+  print: AdviceText,
+): Struct<UpgradeJson> =>
   jsonObject({
     from: from ?? null,
     to,
@@ -94,6 +107,6 @@ const upgradeShape = ({ from, to, verdict, steps, obstacles, later }: UpgradeRep
     steps: steps.map((step) =>
       jsonObject({ from: step.from, to: step.to, advised: step.advised ?? null, guide: step.guide }),
     ),
-    obstacles: obstacles.map((obstacle) => obstacleShape(obstacle)),
-    later: later.map((obstacle) => obstacleShape(obstacle, obstacle.before)),
+    obstacles: obstacles.map((obstacle) => obstacleShape(obstacle, print)),
+    later: later.map((obstacle) => obstacleShape(obstacle, print, obstacle.before)),
   });

@@ -1,5 +1,5 @@
 /** Tells at which revision the history still has objects that a read does not find. */
-import { prefixRange, printable, utf8Encode } from '../../../base/index.ts';
+import { advice, type Advice, prefixRange, printable, utf8Encode } from '../../../base/index.ts';
 import { type EncryptionConfig, parseRegistryKey } from '../../../ecosystem/kubernetes/index.ts';
 import {
   type DeletedObjects,
@@ -62,12 +62,12 @@ export async function namespaceInHistory(
   source: ObjectSource,
   namespace: { readonly root: string | undefined; readonly name: string },
   encryption: EncryptionConfig | undefined,
-): Promise<string[]> {
+): Promise<Advice[]> {
   const { versions, revision } = source;
   const found = await orUnreadable(findDeletedNamespace({ versions, encryption }, namespace, revision));
   if (found === undefined || found === 'unreadable' || (revision > 0n && found.revision >= revision)) return [];
   return [
-    `hint: the history has the namespace as it was before its deletion: ${source.command({ rev: found.revision, manifest: true })}`,
+    advice`hint: the history has the namespace as it was before its deletion: ${source.command({ rev: found.revision, manifest: true })}`,
     ...deletedBeforeLines(found.before, found.revision),
   ];
 }
@@ -77,7 +77,7 @@ export async function objectsInHistory(
   source: ObjectSource,
   selection: ObjectOptions['selection'],
   encryption: EncryptionConfig | undefined,
-): Promise<string[]> {
+): Promise<Advice[]> {
   const { versions, revision } = source;
   const keys =
     selection === undefined
@@ -89,7 +89,7 @@ export async function objectsInHistory(
   const which = together.count === objects.length ? 'them' : `the first ${together.count}`;
   return [
     `the history has deleted objects: ${listOf(found)}`,
-    `hint: to read ${which}: ${source.command({ rev: together.revision, manifest: true })}`,
+    advice`hint: to read ${which}: ${source.command({ rev: together.revision, manifest: true })}`,
   ];
 }
 

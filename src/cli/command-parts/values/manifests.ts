@@ -1,4 +1,12 @@
-import { etcdctl, kubectl, printable, type PrintedFlags } from '../../../base/index.ts';
+import {
+  advice,
+  type Advice,
+  etcdctl,
+  kubectl,
+  printable,
+  type PrintedFlags,
+  type ShellCommand,
+} from '../../../base/index.ts';
 import { OperationError } from '../../../base/operation-error.ts';
 import {
   type EncryptionConfig,
@@ -70,7 +78,7 @@ export function manifestPrinter(
       ];
       throw new OperationError(error.reason, error.message, { details, cause: error });
     });
-    const command = (form: PrintedFlags): string =>
+    const command = (form: PrintedFlags): ShellCommand =>
       source.command({ ...form, ...(!isSimple && { writeOut: 'simple' }) });
     if (values.isFieldManagers)
       return context.io.stdout.write(safeFor(context.io.stdout, fieldManagerScript(manifests.objects, targetRelease)));
@@ -85,14 +93,15 @@ export function manifestPrinter(
         : namespaceSteps(manifests, namespace, command, source, release);
     // Advise the user to check that kubectl points to the cluster that was read. Skip this advice for a snapshot, whose
     // objects are often restored into another cluster on purpose.
-    if (steps.length > 0 && !source.isSnapshot) steps.push(...clusterCheck(await clusterUid(source.store, encryption)));
+    if (steps.length > 0 && !source.isSnapshot)
+      steps.push(...clusterCheck(context, await clusterUid(source.store, encryption)));
     printNotes(context, [...notes, ...steps]);
     context.print.decodedManifests(manifests.objects.map(({ manifest }) => manifest));
   };
 }
 
-const othersHint = (read: ObjectSource): string =>
-  `hint: to get the other objects, select them by their keys or with --kind=KIND. To list the keys: ${read.command({ keysOnly: true, kubernetesVersion: undefined })}`;
+const othersHint = (read: ObjectSource): Advice =>
+  advice`hint: to get the other objects, select them by their keys or with --kind=KIND. To list the keys: ${read.command({ keysOnly: true, kubernetesVersion: undefined })}`;
 
 function targetReleaseOf(flag = ''): KubernetesRelease | undefined {
   const release = parseRelease(flag);
@@ -102,7 +111,7 @@ function targetReleaseOf(flag = ''): KubernetesRelease | undefined {
 }
 
 /** Behind `kubectl exec -it`, the notes would arrive inside the manifests, and kubectl might apply only some objects. */
-function printNotes(context: Context, notes: readonly string[]): void {
+function printNotes(context: Context, notes: readonly Advice[]): void {
   const { io } = context;
   if (notes.length > 0 && io.stdout.lacksSize === true && io.stderr.isTty && !isPersonAtShell(io)) {
     throw new CliError(ExitCode.Error, 'this terminal would mix the notes of --manifest into the manifests', {
@@ -115,14 +124,14 @@ function printNotes(context: Context, notes: readonly string[]): void {
 const TWO_STEPS =
   'Restore in these two steps. Without the second step, the next kubectl apply or Helm upgrade may conflict, or keep or remove the wrong fields:';
 
-const indented = (commands: readonly string[]): string[] => commands.map((line) => `  ${line}`);
+const indented = (commands: readonly ShellCommand[]): Advice[] => commands.map((line) => advice`  ${line}`);
 const hasApplied = ({ objects }: Manifests): boolean => objects.some(({ stored }) => isApplied(stored));
 
 function objectSteps(
   manifests: Manifests,
   command: ObjectSource['command'],
   release: KubernetesRelease | undefined,
-): string[] {
+): Advice[] {
   const lines = hasApplied(manifests) ? [TWO_STEPS, ...indented(restoreCommands(command, release))] : [];
   const volumes = manifests.objects.flatMap(({ stored }) => claimedVolumeOf(stored) ?? []);
   if (volumes.length === 0) return lines;
@@ -139,14 +148,14 @@ function namespaceSteps(
   command: ObjectSource['command'],
   { current }: ObjectSource,
   release: KubernetesRelease | undefined,
-): string[] {
+): Advice[] {
   // The commands in the manual and in the help do not work on an old release.
   if (!manifests.rebindsVolumes && !hasApplied(manifests) && !needsOwnManifests(release)) return [];
   const isLacking = !manifests.objects.some(({ manifest }) => manifest['kind'] === 'Namespace');
   const lines = [
     TWO_STEPS,
     ...indented(restoreCommands(command, release, { name, isLacking })),
-    `The first step stops if the namespace exists. To add only the objects that an existing namespace lacks, pipe the manifests into this instead: ${createCommand(release)}`,
+    advice`The first step stops if the namespace exists. To add only the objects that an existing namespace lacks, pipe the manifests into this instead: ${createCommand(release)}`,
   ];
   if (!manifests.rebindsVolumes) return lines;
   const annotate = kubectl`annotate pvc --all -n ${name} pv.kubernetes.io/bind-completed-`;
@@ -154,10 +163,10 @@ function namespaceSteps(
     ...lines,
     ...(current === undefined
       ? [
-          `The first step rebinds retained volumes, so check before it that no other claim has them now: ${kubectl`get pv`}`,
+          advice`The first step rebinds retained volumes, so check before it that no other claim has them now: ${kubectl`get pv`}`,
         ]
       : []),
-    `If the manifests were applied to claims that still existed, these claims are Lost. To bind them again: ${annotate}`,
+    advice`If the manifests were applied to claims that still existed, these claims are Lost. To bind them again: ${annotate}`,
   ];
 }
 
@@ -173,11 +182,11 @@ function wholeNamespace(selection: Selection | undefined, kvs: readonly KeyValue
 }
 
 /** @param inHistory the hints on where the history has the objects, if it has them */
-function notFound(namespace: string | undefined, { isSnapshot }: ObjectSource, inHistory: readonly string[]): CliError {
+function notFound(namespace: string | undefined, { isSnapshot }: ObjectSource, inHistory: readonly Advice[]): CliError {
   if (namespace === undefined) return new NoSuchKeyError(inHistory);
   const hint = isSnapshot
     ? 'if it was deleted, use an earlier snapshot'
-    : `if it was deleted, use a backup, or --rev=REVISION; to list its revisions: ${etcdctl`history /registry/namespaces/${namespace}`}`;
+    : advice`if it was deleted, use a backup, or --rev=REVISION; to list its revisions: ${etcdctl`history /registry/namespaces/${namespace}`}`;
   const details = inHistory.length > 0 ? inHistory : [hint];
   return new NoSuchKeyError(details, `found no such objects in the namespace ${namespace}`);
 }

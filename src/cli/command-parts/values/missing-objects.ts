@@ -1,5 +1,5 @@
 /** Says where a Kubernetes object that a read does not find may still be. Unlike deleted-objects.ts, it reads no history. */
-import { etcdctl, etcdutl, type KeyOrRange, rawText } from '../../../base/index.ts';
+import { advice, type Advice, etcdctl, etcdutl, type KeyOrRange, rawText } from '../../../base/index.ts';
 import { rootOf } from '../../../ecosystem/kubernetes/index.ts';
 import { NoSuchKeyError } from '../../errors/errors.ts';
 import { isPersonAtShell } from '../../io/audience.ts';
@@ -16,7 +16,7 @@ export interface Read extends Pick<ObjectOptions, 'selection' | 'values'> {
 }
 
 /** A deletion is suggested only for Kubernetes objects, and only if the key does not point to a forgotten flag. */
-function hintsFor({ request, selection, values, pattern, path, hasNoKeysBelow = false }: Read): string[] {
+function hintsFor({ request, selection, values, pattern, path, hasNoKeysBelow = false }: Read): Advice[] {
   const { key = new Uint8Array(0), range_end } = request;
   const isOneKey = selection === undefined && pattern === undefined && !range_end?.length;
   const text = rawText(key);
@@ -27,8 +27,8 @@ function hintsFor({ request, selection, values, pattern, path, hasNoKeysBelow = 
   const shown = isOneKey ? key : 'KEY';
   return [
     path === undefined
-      ? `hint: if an object was deleted, a backup or the history may have it: ${etcdctl`history ${shown} ${{ prefix }}`}`
-      : `hint: if an object was deleted, an earlier backup or this file's history may have it: ${etcdutl`snapshot history ${path} ${shown}`}`,
+      ? advice`hint: if an object was deleted, a backup or the history may have it: ${etcdctl`history ${shown} ${{ prefix }}`}`
+      : advice`hint: if an object was deleted, an earlier backup or this file's history may have it: ${etcdutl`snapshot history ${path} ${shown}`}`,
   ];
 }
 

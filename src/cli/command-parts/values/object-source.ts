@@ -1,4 +1,4 @@
-import type { KeyRange, PrintedFlags } from '../../../base/index.ts';
+import { type KeyRange, type PrintedFlags, type ShellCommand } from '../../../base/index.ts';
 import type { ReadVersions } from '../../../operations/history/index.ts';
 import type { Selection } from '../../../operations/objects/index.ts';
 import type { KeySource } from '../../../operations/source/index.ts';
@@ -19,7 +19,7 @@ export interface ObjectSource {
   /** Reads the history, also beyond `revision`. */
   readonly versions: ReadVersions;
   /** Returns the command line that reads the same objects again. `form` holds the flags that choose its output form. */
-  command(form: PrintedFlags): string;
+  command(form: PrintedFlags): ShellCommand;
   /** The response header to print with the keys that were read from `store`. */
   header(): ResponseHeader | undefined;
   /** Reads the command's range as a plain `get` does. */

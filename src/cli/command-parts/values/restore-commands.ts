@@ -1,22 +1,26 @@
 /** Builds the suggested commands that recreate Kubernetes objects from their manifests. */
 import {
+  advice,
+  type Advice,
   chain,
   group,
-  isConnectedThroughKubectl,
   kubectl,
   kubectlScriptRunner,
   pipeline,
   printable,
   type PrintedFlags,
+  shell,
+  type ShellCommand,
   shellQuote,
 } from '../../../base/index.ts';
 import { type KubernetesRelease, releaseHas, RESTORE_MANAGER } from '../../../ecosystem/kubernetes/index.ts';
 import type { ClaimedVolume } from '../../../operations/objects/index.ts';
+import type { Context } from '../../program/context.ts';
 
 /** The release of the cluster that the commands are for. Undefined if it is unknown. */
 type Release = KubernetesRelease | undefined;
 
-export const createCommand = (release: Release): string =>
+export const createCommand = (release: Release): ShellCommand =>
   kubectl`create ${{ fieldManager: releaseHas(release, 'kubectlFlags') ? RESTORE_MANAGER : undefined }} -f -`;
 
 /** Whether a release rejects the usual manifests of common objects, such as a finished Job. */
@@ -36,10 +40,10 @@ interface WholeNamespace {
  * @param namespace the namespace, if all of its objects are restored
  */
 export function restoreCommands(
-  read: (form: PrintedFlags) => string,
+  read: (form: PrintedFlags) => ShellCommand,
   release: Release,
   namespace?: WholeNamespace,
-): [string, string] {
+): ShellCommand[] {
   // A whole namespace needs `kubectl apply`, because only apply can rebind a volume that still exists. For other
   // selections `kubectl create` is safer, because it never changes an existing object.
   const write = namespace === undefined ? createCommand(release) : guardedApply(namespace, release);
@@ -51,9 +55,9 @@ export function restoreCommands(
  * guard is inside the pipeline, so that the step is one line that cannot be pasted without it. The guard changes
  * nothing, because it also runs if the manifests could not be read.
  */
-function guardedApply({ name, isPartlyBack, isLacking }: WholeNamespace, release: Release): string {
+function guardedApply({ name, isPartlyBack, isLacking }: WholeNamespace, release: Release): ShellCommand {
   const guard = isPartlyBack
-    ? `! ${pipeline(kubectl`get pvc --namespace=${name} --output=name`, 'grep .')}`
+    ? shell`! ${pipeline(kubectl`get pvc --namespace=${name} --output=name`, 'grep .')}`
     : isLacking
       ? kubectl`create namespace ${name}`
       : tryNamespace(name, release);
@@ -61,17 +65,17 @@ function guardedApply({ name, isPartlyBack, isLacking }: WholeNamespace, release
 }
 
 /** Returns a command that fails if the namespace exists. The dry run of an old kubectl does not ask the server. */
-function tryNamespace(name: string, release: Release): string {
+function tryNamespace(name: string, release: Release): ShellCommand {
   if (releaseHas(release, 'kubectlFlags')) return kubectl`create namespace ${name} --dry-run=server`;
   const namespace = `printf %s ${shellQuote(JSON.stringify({ metadata: { name } }))}`;
-  return `${pipeline(namespace, kubectl`create --raw=${'/api/v1/namespaces?dryRun=All'} -f -`)} >/dev/null`;
+  return shell`${pipeline(namespace, kubectl`create --raw=${'/api/v1/namespaces?dryRun=All'} -f -`)} >/dev/null`;
 }
 
 /**
  * Returns the command that lets a retained volume bind to its restored claim. The command changes nothing unless the
  * volume was released by that very claim, so it cannot take a volume that is in use.
  */
-export function rebindCommand({ name, claimUid }: ClaimedVolume): string {
+export function rebindCommand({ name, claimUid }: ClaimedVolume): ShellCommand {
   const patch = JSON.stringify([
     { op: 'test', path: '/status/phase', value: 'Released' },
     { op: 'test', path: '/spec/claimRef/uid', value: claimUid },
@@ -85,10 +89,10 @@ export function rebindCommand({ name, claimUid }: ClaimedVolume): string {
  * direct connection to etcd does not reveal the matching kubectl context.
  * @param uid the UID of the namespace kube-system as stored in etcd; empty if it is not known
  */
-export function clusterCheck(uid: string): string[] {
-  if (isConnectedThroughKubectl()) return [];
+export function clusterCheck({ io }: Context, uid: string): Advice[] {
+  if (io.adviser.connection?.kubectl !== undefined) return [];
   const problem = 'kubectl acts on its current context';
   if (uid === '') return [`${problem}, so check first that the context points to this cluster`];
   const check = kubectl`get namespace kube-system --output=jsonpath={.metadata.uid}`;
-  return [`${problem}, which is this cluster if the following command prints ${printable(uid)}: ${check}`];
+  return [advice`${problem}, which is this cluster if the following command prints ${printable(uid)}: ${check}`];
 }

@@ -1,4 +1,5 @@
-import { etcdctl, formatSize } from '../../../base/index.ts';
+import { type AdviceText } from '../../io/adviser.ts';
+import { advice, etcdctl, formatSize } from '../../../base/index.ts';
 import { type ResolveEvent, resolveAlarms } from '../../../operations/alarms/index.ts';
 import { alarmNames, type AlarmResolution, usagePercent, usageText } from '../../../operations/alarms/report.ts';
 import { ELSEWHERE, memberLabel } from '../../../operations/defrag/report.ts';
@@ -81,15 +82,15 @@ async function run(context: Context, options: Options): Promise<void> {
   else if (report.ok && report.firstStep === undefined)
     print.line(`${options.isDryRun ? 'would remove' : 'removed'} the lock of an earlier defragmentation`);
   else if (report.ok && options.isDryRun) printPlan(context, report, options);
-  print.report(resolutionReport(report));
+  print.report(resolutionReport(report, context.io.adviser.text));
   if (!report.ok) throw await explain(context, report, failure, deps.signal);
   if (report.outlook === undefined) return;
   context.note(`Warning: the database will fill again: ${report.outlook.text}`);
-  context.note(`  hint: ${report.outlook.fix}`);
+  context.note(advice`  hint: ${report.outlook.fix}`);
 }
 
 /** In the text formats each step was already printed as it ran, so this report has no lines. */
-function resolutionReport(resolution: AlarmResolution): Report {
+function resolutionReport(resolution: AlarmResolution, text: AdviceText): Report {
   const { alarms, outlook, compactedRevision, defrag, disarmed, usage, ok } = resolution;
   const spaceOf = (member: string): string[] => {
     const space = usage?.find(({ name }) => name === member);
@@ -104,7 +105,7 @@ function resolutionReport(resolution: AlarmResolution): Report {
         defrag: defrag && defragShape(defrag),
         disarmed: disarmed?.map(hex),
         usage: usage?.map(({ name, size, quota }) => jsonObject({ name, size, quota })),
-        cause: outlook && jsonObject({ code: outlook.code, text: outlook.text, fix: outlook.fix }),
+        cause: outlook && jsonObject({ code: outlook.code, text: outlook.text, fix: text(outlook.fix) }),
         ok,
       }),
     table: (view) => [
@@ -156,9 +157,9 @@ async function explain(
   const error = defrag?.ok === false ? explainFailure(context, { report: defrag, failure }, signal) : failure;
   const reason = failure instanceof OperationError ? failure.reason : undefined;
   const again = reason === 'out-of-reach' ? etcdctl`alarm disarm` : etcdctl`alarm resolve`;
-  const next = `NOSPACE stays on ${alarmNames(alarms)}${reason === 'history-kept' ? '' : `; afterwards run: ${again}`}`;
+  const next = advice`NOSPACE stays on ${alarmNames(alarms)}${reason === 'history-kept' ? '' : advice`; afterwards run: ${again}`}`;
   if (signal.aborted || !(error instanceof OperationError || error instanceof CliError)) {
-    context.note(`  ${next}`);
+    context.note(advice`  ${next}`);
     return signal.aborted ? new SilentExit(interruptExitCode(signal)) : error;
   }
   const largest =

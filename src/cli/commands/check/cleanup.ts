@@ -1,4 +1,4 @@
-import { Deadline, etcdctl, etcdctlAt, prefixRange, quote } from '../../../base/index.ts';
+import { advice, Deadline, etcdctl, etcdctlAt, prefixRange, quote } from '../../../base/index.ts';
 import { ClientError, type Client } from '../../../client/index.ts';
 import type { Context } from '../../program/context.ts';
 import { CliError } from '../../errors/errors.ts';
@@ -21,12 +21,14 @@ export async function requireNoKeys(context: Context, client: Client, prefix: st
   );
   if (kvs.length > 0) {
     // The error message shows the `del` command without connection flags (`bare`), to match Go's etcdctl.
-    const [bare, whole] = [etcdctlAt({})`del --prefix ${prefix}`, etcdctl`del --prefix ${prefix}`];
+    const { text } = context.io.adviser;
+    const [bare, whole] = [text(etcdctlAt({})`del --prefix ${prefix}`), etcdctl`del --prefix ${prefix}`];
     throw new CliError(
       ExitCode.InvalidInput,
       `prefix ${quote(prefix)} has keys. Delete with ${mark}${bare}${mark} first`,
       {
-        details: whole === bare ? [] : [`hint: choose another --prefix, or delete them in this cluster: ${whole}`],
+        details:
+          text(whole) === bare ? [] : [advice`hint: choose another --prefix, or delete them in this cluster: ${whole}`],
       },
     );
   }

@@ -1,7 +1,7 @@
 import { availableParallelism } from 'node:os';
 import { dirname, join } from 'node:path';
 import { Worker } from 'node:worker_threads';
-import { messageOf } from '../../../base/index.ts';
+import { type Advice, messageOf } from '../../../base/index.ts';
 import type { Context } from '../../program/context.ts';
 import { CliError } from '../../errors/errors.ts';
 import { ExitCode } from '../../errors/exit-codes.ts';
@@ -13,7 +13,7 @@ import { divide, runShare, type Share } from './share.ts';
 export type FromThread =
   | { readonly kind: 'answered'; readonly puts: number }
   | { readonly kind: 'result'; readonly result: LoadResult }
-  | { readonly kind: 'failed'; readonly message: string; readonly details: readonly string[] };
+  | { readonly kind: 'failed'; readonly message: string; readonly details: readonly Advice[] };
 
 /** Messages to a worker thread. */
 export type ToThread = 'stop' | 'abandon';

@@ -1,5 +1,5 @@
 import { nodeFiles } from '../../../base/files/node-files.ts';
-import { etcdctl, FileError, printable, shellWord } from '../../../base/index.ts';
+import { advice, etcdctl, FileError, joinAdvice, printable, shellWord } from '../../../base/index.ts';
 import { defineCommand, type Invocation } from '../../program/command.ts';
 import { confirm } from '../../io/confirm.ts';
 import type { Context } from '../../program/context.ts';
@@ -153,7 +153,8 @@ async function run(context: Context, options: Options): Promise<void> {
   context.print.outcome(`Context ${name}: ${printable(shown)}\n`, { context: name, hosts });
   if (io.isKubectlPlugin === true)
     context.inform(`The plugin has no current context. To use this context, add ${shellWord(`--context=${name}`)}`);
-  else if (store.current !== name) context.inform(`To make it the current context: ${etcdctl`context use ${name}`}`);
+  else if (store.current !== name)
+    context.inform(advice`To make it the current context: ${etcdctl`context use ${name}`}`);
 }
 
 async function connectionFrom(
@@ -206,7 +207,7 @@ async function withRoute(
     return { ...fixed, ...store.writeCertificates(name, contents) };
   }
   const problem = await routeProblem(context.io, fixed, name);
-  if (problem !== undefined) context.note([`Warning: ${problem.message}`, ...problem.details].join('\n  '));
+  if (problem !== undefined) context.note(joinAdvice([`Warning: ${problem.message}`, ...problem.details], '\n  '));
   return fixed;
 }
 

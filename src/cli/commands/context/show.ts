@@ -1,4 +1,4 @@
-import { etcdctl } from '../../../base/index.ts';
+import { advice, etcdctl } from '../../../base/index.ts';
 import { ContextStore, readEntry } from '../../connection/contexts/index.ts';
 import { defineCommand } from '../../program/command.ts';
 import { badArgs, CliError } from '../../errors/errors.ts';
@@ -25,8 +25,8 @@ export const command = defineCommand({
     if (name === '') {
       throw new CliError(ExitCode.Error, 'no current context is set', {
         details: [
-          `hint: to list the contexts: ${etcdctl`context ls`}`,
-          `hint: to select one: ${etcdctl`context use NAME`}`,
+          advice`hint: to list the contexts: ${etcdctl`context ls`}`,
+          advice`hint: to select one: ${etcdctl`context use NAME`}`,
         ],
       });
     }

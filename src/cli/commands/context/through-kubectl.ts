@@ -1,6 +1,6 @@
 import { accessSync, constants } from 'node:fs';
 import { delimiter, resolve } from 'node:path';
-import { etcdctlAt, fileError, messageOf, isPresent, printable, shellWord } from '../../../base/index.ts';
+import { advice, etcdctlAt, fileError, isPresent, messageOf, printable, shellWord } from '../../../base/index.ts';
 import { acceptsConnections } from '../../../client/inspect/index.ts';
 import type { Context } from '../../program/context.ts';
 import {
@@ -142,9 +142,9 @@ async function workingRoute(context: Context, alias: Connection, given: Connecti
     return viaPod(remote);
   const denied = files.find((path) => accessTo(path) === 'denied');
   if (denied !== undefined) {
-    const direct = `sudo ${etcdctlAt({ local: true })`endpoint health`}`;
+    const direct = advice`sudo ${etcdctlAt({ local: true })`endpoint health`}`;
     context.note(
-      `You cannot read ${printable(denied)}, so the context uses kubectl. To connect without kubectl: ${direct}`,
+      advice`You cannot read ${printable(denied)}, so the context uses kubectl. To connect without kubectl: ${direct}`,
     );
     return viaPod(remote);
   }

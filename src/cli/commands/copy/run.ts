@@ -1,4 +1,4 @@
-import { printable } from '../../../base/index.ts';
+import { advice, type Advice, printable, type ShellCommand } from '../../../base/index.ts';
 import { Spool } from '../../../base/files/spool.ts';
 import { createInspector } from '../../../operations/cluster/index.ts';
 import {
@@ -41,7 +41,8 @@ async function copyWith(context: Context, spool: Spool, typed: CopyOptions & Gua
   const { io, print, settings } = context;
   const { isMove, isPrefix, source, target } = options;
   const plan = await readWithProgress(context, (dependencies) => planCopy(dependencies, spool, options));
-  const warn = (text: string): void => context.note(`Warning: ${text}`);
+  const warn = (text: Advice): void => context.note(advice`Warning: ${text}`);
+  if (plan.warning !== undefined) warn(plan.warning);
   const doubt = plan.renaming.doubt(['the source', 'the target']);
   checkFolders(context, doubt, copyCommand(asFolders(options)), options.dryRun);
   const inspector = createInspector(settings.client);
@@ -68,7 +69,7 @@ async function copyWith(context: Context, spool: Spool, typed: CopyOptions & Gua
   if (stop === undefined) return requireComplete(plan, result);
   const written = result.added + result.replaced;
   const progress = `${isMove ? 'mv' : 'cp'} stopped after ${written} of ${keyCount(plan.copies.length)}`;
-  throw stopError(stop, { progress, hints: [`hint: to continue: ${continuation(options)}`], signal });
+  throw stopError(stop, { progress, hints: [advice`hint: to continue: ${continuation(options)}`], signal });
 }
 
 const countsOf = (plan: CopyPlan, { added, replaced }: Pick<CopyResult, 'added' | 'replaced'>): CopyCounts => ({
@@ -80,7 +81,7 @@ const countsOf = (plan: CopyPlan, { added, replaced }: Pick<CopyResult, 'added' 
 });
 
 /** The targets that a copy has written exist, whereas the keys that a move has written are no longer sources. */
-const continuation = (options: CopyOptions): string =>
+const continuation = (options: CopyOptions): ShellCommand =>
   copyCommand(options.isMove || options.ifExists !== 'fail' ? options : { ...options, ifExists: 'skip' });
 
 function warningsOf({ locks, objects, changesRegistry }: CopyPlan): string[] {
@@ -107,7 +108,7 @@ async function confirmObjects({ io, settings }: Context): Promise<void> {
   await confirm(io, settings.yes, { text: "Change the keys of Kubernetes' objects?" });
 }
 
-function fail(message: string, details: readonly string[] = []): never {
+function fail(message: string, details: readonly Advice[] = []): never {
   throw new CliError(ExitCode.Error, message, { details });
 }
 
@@ -125,11 +126,13 @@ function requireComplete({ options, existing, locks, equal }: CopyPlan, ending: 
       ...(locks.count > 0 ? [`keys of locks or elections: ${locks.count}`] : []),
       ...contendedLines,
       ...(newKeys > 0 ? [`keys that other clients have created meanwhile: ${newKeys}`] : []),
-      ...(mayContinue ? [`hint: stop the clients that write these keys, and then run: ${continuation(options)}`] : []),
+      ...(mayContinue
+        ? [advice`hint: stop the clients that write these keys, and then run: ${continuation(options)}`]
+        : []),
     ]);
   }
   if (!options.isMove && contendedLines.length > 0)
-    fail('some keys were not copied', [...contendedLines, `hint: to continue: ${continuation(options)}`]);
+    fail('some keys were not copied', [...contendedLines, advice`hint: to continue: ${continuation(options)}`]);
   if (added + replaced + equal + existing.count > 0) return;
   const cause = locks.count > 0 ? 'the keys belong to locks or elections' : 'another client has deleted the source';
   fail(`${cause}: nothing was changed`);

@@ -1,4 +1,4 @@
-import { etcdctl, formatMs, formatSize, printable } from '../../../base/index.ts';
+import { advice, etcdctl, formatMs, formatSize, printable } from '../../../base/index.ts';
 import { staleDefragCopy } from '../../../base/etcd/stale-defrag-copy.ts';
 import { createInspector } from '../../../operations/cluster/index.ts';
 import {
@@ -86,7 +86,7 @@ export function explainFailure(
     return new SilentExit(interruptExitCode(signal));
   }
   if (!(failure instanceof OperationError) || done.length === 0) return failure;
-  return new CliError(ExitCode.Error, failure.message, { details: [...failure.details, ...summary], cause: failure });
+  return new CliError(ExitCode.Error, failure.message, { details: [...failure.advice, ...summary], cause: failure });
 }
 
 function reportMember(context: Context, { outcome, cause }: MemberFailure, summary: readonly string[]): void {
@@ -95,12 +95,12 @@ function reportMember(context: Context, { outcome, cause }: MemberFailure, summa
   const waits = context.settings.hasExplicitTimeout
     ? 'without --command-timeout, defrag waits until it finishes; '
     : '';
-  const hint = `hint: ${waits}to see when ${name} is back: ${etcdctl`endpoint health --only-endpoints=${endpoint}`}`;
+  const hint = advice`hint: ${waits}to see when ${name} is back: ${etcdctl`endpoint health --only-endpoints=${endpoint}`}`;
   const lines =
     result === 'busy'
       ? [`${name} is still defragmenting and cannot serve requests`, ...summary, hint]
       : [...cause.lines(), ...summary];
   const took = imitates(context.io, 'defragOmitsDuration') ? '' : `. took ${formatMs(tookMs)}.`;
   context.note(`Failed to defragment etcd member[${endpoint}]${took} (${cause.message})`);
-  for (const line of lines) context.note(`  ${line}`);
+  for (const line of lines) context.note(advice`  ${line}`);
 }

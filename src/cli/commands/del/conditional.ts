@@ -1,4 +1,4 @@
-import { etcdctl, messageOf } from '../../../base/index.ts';
+import { advice, etcdctl, messageOf } from '../../../base/index.ts';
 import { failedWith } from '../../../client/index.ts';
 import { type Condition, requireCondition, writeIf } from '../../../operations/key-edits/index.ts';
 import { clusterAccess } from '../../command-parts/cluster-access.ts';
@@ -27,8 +27,8 @@ export async function deleteIf(context: Context, condition: Condition, options: 
     throw new CliError(ExitCode.Error, messageOf(error), {
       details: [
         'cause: a condition needs a transaction, and a full etcd 3.3 refuses all transactions. Nothing was deleted',
-        `hint: the condition was true just now. To delete the key without it: ${etcdctl`del ${key}`}`,
-        `hint: or first free the space of the history: ${etcdctl`alarm resolve`}`,
+        advice`hint: the condition was true just now. To delete the key without it: ${etcdctl`del ${key}`}`,
+        advice`hint: or first free the space of the history: ${etcdctl`alarm resolve`}`,
       ],
       cause: error,
     });

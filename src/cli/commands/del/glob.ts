@@ -1,4 +1,4 @@
-import { compareBytes, etcdctl, quote, rawText } from '../../../base/index.ts';
+import { advice, compareBytes, etcdctl, quote, rawText } from '../../../base/index.ts';
 import { Spool } from '../../../base/files/spool.ts';
 import { SpooledList } from '../../../base/files/spooled-list.ts';
 import { createInspector } from '../../../operations/cluster/index.ts';
@@ -69,10 +69,13 @@ async function deleteWith(context: Context, spool: Spool, pattern: string, optio
   const again = etcdctl`del ${pattern} --glob`;
   if (stop !== undefined) {
     const progress = `del stopped after ${deleted} of ${keyCount(matched.length)}`;
-    throw stopError(stop, { progress, hints: [`hint: to continue: ${again}`], signal: io.interrupts() });
+    throw stopError(stop, { progress, hints: [advice`hint: to continue: ${again}`], signal: io.interrupts() });
   }
   if (contended.count === 0) return;
   throw new CliError(ExitCode.Error, 'some keys were not deleted', {
-    details: [...contended.lines('keys that other clients wrote meanwhile'), `hint: to delete them too: ${again}`],
+    details: [
+      ...contended.lines('keys that other clients wrote meanwhile'),
+      advice`hint: to delete them too: ${again}`,
+    ],
   });
 }

@@ -1,3 +1,4 @@
+import { type Io } from '../../io/io.ts';
 import { ClientError, explanationLines } from '../../../client/index.ts';
 import { createInspector } from '../../../operations/cluster/index.ts';
 import {
@@ -38,7 +39,7 @@ import { withoutPasswords } from '../../../base/passwords.ts';
 import { withObjectCounts } from '../../command-parts/values/object-counts.ts';
 import { localDoctorCommand } from './local-hint.ts';
 import { doctorTarget } from './metrics-target.ts';
-import { keepingContext, pipeline } from '../../../base/index.ts';
+import { advice, askedFlags, pipeline } from '../../../base/index.ts';
 
 const flags = {
   hash: bool(false, "compare the members' data even where that is not cheap (reads each entire database)"),
@@ -80,9 +81,8 @@ async function upgradeRequestOf({ settings }: Context, { target, isStrict }: Opt
 }
 
 const REFUSALS = {
-  'no-user': 'cannot read or write any key: authentication is enabled, so log in with --user=NAME',
-  'permission-denied':
-    'may not read the key "health". If its own keys are refused too, grant its user a role, or log in with --user=NAME',
+  'no-user': advice`cannot read or write any key: authentication is enabled, so log in with ${askedFlags('--user=NAME')}`,
+  'permission-denied': advice`may not read the key "health". If its own keys are refused too, grant its user a role, or log in with ${askedFlags('--user=NAME')}`,
 };
 
 /** The room on the screen for an error with its hints. */
@@ -124,9 +124,9 @@ function show(
 }
 
 const withoutAnswer =
-  ({ target }: Options) =>
+  ({ adviser }: Io, { target }: Options) =>
   (own: Report): Report =>
-    target === undefined ? own : withUpgrade(own, upgradeWithoutAnswer('no member was asked', target));
+    target === undefined ? own : withUpgrade(own, upgradeWithoutAnswer('no member was asked', target), adviser.text);
 
 function recordsReader({ settings: { local, route } }: Context): DoctorDependencies['records'] {
   if (local) return async () => [await (await import('../../../host/machine/examine/index.ts')).nodeRecords(local)];
@@ -151,6 +151,7 @@ async function runOnLog(context: Context, options: Options): Promise<number> {
   const startMs = performance.now();
   const given = await (await import('./given-log.ts')).givenRecords(context, options.logs);
   const deps = {
+    print: context.io.adviser.spans,
     access: clusterAccess(context),
     inspector: createInspector(context.settings.client),
     records: async () => [given],
@@ -175,6 +176,7 @@ async function run(context: Context, options: Options): Promise<number> {
   const { client, local } = context.settings;
   const access = clusterAccess(context);
   const deps = {
+    print: context.io.adviser.spans,
     access,
     inspector: createInspector(client),
     node: local && (await import('./node-advice.ts')).advisedNode(local, client, access.requestTimeoutMs),
@@ -200,11 +202,13 @@ async function run(context: Context, options: Options): Promise<number> {
   const refusal = (options.checks?.includes('leader') ?? true) ? await readRefusal(deps, facts) : undefined;
   const screen = {
     clientNeeds,
-    refusal: refusal && keepingContext(REFUSALS[refusal]),
+    refusal: refusal && context.io.adviser.text(REFUSALS[refusal]),
     linesAfter: options.objects ? 2 : 0,
   };
   show(context, options, report, screen, (own) =>
-    upgrade ? withUpgrade(withObjectCounts(own, report), upgrade) : withObjectCounts(own, report),
+    upgrade
+      ? withUpgrade(withObjectCounts(own, report), upgrade, context.io.adviser.text)
+      : withObjectCounts(own, report),
   );
   return report.isOk ? ExitCode.Success : ExitCode.Error;
 }
@@ -221,7 +225,7 @@ function reportFailure(context: Context, report: DoctorReport, options: Options,
   const hasFix = report.findings.some(({ fix }) => fix !== undefined);
   // With --local, doctor has already looked for the reason on this host.
   const mayHaveStopped = !context.settings.local && failure instanceof ClientError && failure.obstacle === 'connection';
-  const error = connectionError(report, failure, mayHaveStopped);
+  const error = connectionError(context.io, report, failure, mayHaveStopped);
   const isOnOneScreen = isOnScreen(context) && context.io.stderr.isTty && !options.showsAll;
   // Below the cause, gRPC's "context deadline exceeded" would read as a second fault.
   if (isOnOneScreen && (hasFix || report.evidence) && error instanceof CliError) {
@@ -229,15 +233,17 @@ function reportFailure(context: Context, report: DoctorReport, options: Options,
     const mayServe = report.evidence?.some(({ state }) => state === 'serving') ?? true;
     const explanations = mayServe && !namesCause(report) && failure instanceof ClientError ? failure.explanations : [];
     const notices = [
-      ...new Set(explanations.flatMap(({ hint }) => (hint === undefined ? [] : `hint: ${keepingContext(hint)}`))),
+      ...new Set(
+        explanations.flatMap(({ hint }) => (hint === undefined ? [] : `hint: ${context.io.adviser.text(hint)}`)),
+      ),
     ];
-    show(context, options, report, { notices }, withoutAnswer(options));
+    show(context, options, report, { notices }, withoutAnswer(context.io, options));
     return ExitCode.BadConnection;
   }
   // Without a fix, the findings would add nothing to the error message. A screen still begins with the verdict.
   const hasVerdict = isOnScreen(context) && report.findings.some(({ level }) => level === 'fail');
   if (hasFix || hasVerdict || isDocument(context.settings.format))
-    show(context, options, report, { linesAfter: ERROR_LINES }, withoutAnswer(options));
+    show(context, options, report, { linesAfter: ERROR_LINES }, withoutAnswer(context.io, options));
   else for (const line of doctorReport(report).evidence()) context.note(line);
   throw error;
 }
@@ -245,7 +251,7 @@ function reportFailure(context: Context, report: DoctorReport, options: Options,
 const namesCause = ({ findings }: DoctorReport): boolean =>
   findings.some(({ level, fix }) => level === 'fail' && fix !== undefined);
 
-function connectionError(report: DoctorReport, failure: Error, mayHaveStopped: boolean): Error {
+function connectionError({ adviser }: Io, report: DoctorReport, failure: Error, mayHaveStopped: boolean): Error {
   if (!(failure instanceof ClientError) || failure.kind === 'config') return failure;
   // The general hints about --endpoints would distract from the cause that the report names.
   const isNamed = namesCause(report);
@@ -253,7 +259,7 @@ function connectionError(report: DoctorReport, failure: Error, mayHaveStopped: b
     cause,
     ...(endpoint !== undefined && { endpoint }),
   }));
-  const ifStopped = mayHaveStopped ? [`hint: if etcd has stopped: ${fixText(findOutWhyDown())}`] : [];
+  const ifStopped = mayHaveStopped ? [`hint: if etcd has stopped: ${fixText(findOutWhyDown(), adviser.spans)}`] : [];
   const unnamed = [...failure.lines(), ...ifStopped];
   const details = isNamed ? explanationLines(causes) : unnamed;
   // gRPC's message alone, such as "context deadline exceeded", would read as if doctor itself had failed.
@@ -332,16 +338,19 @@ Exit codes: 0 no failure, 1 a failure or something that could not be checked, 2 
   }),
   async examinesNode(context, options, search) {
     const report = await (await import('./without-member.ts')).examineWithoutMember(context, options, search);
-    if (report !== undefined) show(context, options, report, { linesAfter: ERROR_LINES }, withoutAnswer(options));
+    if (report !== undefined)
+      show(context, options, report, { linesAfter: ERROR_LINES }, withoutAnswer(context.io, options));
     return report !== undefined;
   },
   reportsOtherCluster(context, options, finding) {
     const found = { check: 'members', code: 'endpoint-not-a-member', level: 'fail', ...finding } as const;
     const reason = new Error("the endpoints are not those of this node's cluster");
-    const report = reportWithoutEvidence(reason, options, performance.now(), [found]);
-    show(context, options, report, { linesAfter: ERROR_LINES }, withoutAnswer(options));
+    const report = reportWithoutEvidence(context.io.adviser.spans, reason, options, performance.now(), [found]);
+    show(context, options, report, { linesAfter: ERROR_LINES }, withoutAnswer(context.io, options));
   },
-  printsFailure: async (print, options, error, startMs) =>
-    print.report(withoutAnswer(options)(doctorReport(reportWithoutEvidence(error, options, startMs)))),
+  printsFailure: async ({ io, print }, options, error, startMs) =>
+    print.report(
+      withoutAnswer(io, options)(doctorReport(reportWithoutEvidence(io.adviser.spans, error, options, startMs))),
+    ),
   run,
 });

@@ -10,7 +10,7 @@ export function localDoctorCommand(io: Io): string | undefined {
   if (root === undefined || !isPersonAtShell(io)) return undefined;
   const { main, unknown } = findInstallation({ root, member: '' });
   if (main === undefined ? unknown === undefined : main.mayBeUnused) return undefined;
-  const command = etcdctlAt({})`doctor --local`;
+  const command = io.adviser.text(etcdctlAt({})`doctor --local`);
   // Only root can read the member's keys and data.
   return io.userId && !command.startsWith('sudo ') ? `sudo ${command}` : command;
 }

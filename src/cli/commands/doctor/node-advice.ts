@@ -1,6 +1,6 @@
 /** Builds the advice on how to reconfigure, stop and start this node's member. */
 import { basename } from 'node:path';
-import { systemCommand } from '../../../base/index.ts';
+import { type Advice, inline, joinAdvice, systemCommand } from '../../../base/index.ts';
 import { recordOf } from '../../../ecosystem/distributions/index.ts';
 import type { ClientConfig } from '../../../client/index.ts';
 import { isFlagOfEtcd, localNode } from '../../../host/machine/examine/index.ts';
@@ -14,7 +14,6 @@ import {
   settingKindOf,
   valueOf,
 } from '../../../host/machine/index.ts';
-import { inline, type Instruction, instruction } from '../../../base/advice/instruction.ts';
 
 /** Reads the node for `doctor`, and adds the advice. Undefined if the member's settings are unknown. */
 export function advisedNode(local: LocalMember, config: ClientConfig, requestTimeoutMs: number): LocalNode | undefined {
@@ -75,17 +74,17 @@ function controls(local: LocalMember, definition: MemberDefinition) {
       restart: `restart etcd by moving ${file} out of its folder, and moving it back once etcd has exited`,
     };
   }
-  const step = (verb: 'stop' | 'start' | 'restart'): Instruction =>
-    instruction(`${verb} etcd with `, quoted(control[verb]));
+  const step = (verb: 'stop' | 'start' | 'restart'): Advice =>
+    joinAdvice([`${verb} etcd with `, quoted(control[verb])]);
   const killAll = service?.killAll?.(valueOf(definition, 'data-dir'));
   if (killAll !== undefined) {
-    const stop = instruction(
+    const stop = joinAdvice([
       'stop etcd with ',
       inline(killAll),
       ", which also stops the node's other pods (stopping the unit leaves etcd running)",
-    );
-    return { stop, start: step('start'), restart: instruction(stop, ', and ', step('start')) };
+    ]);
+    return { stop, start: step('start'), restart: joinAdvice([stop, ', and ', step('start')]) };
   }
-  const reload = control.reload && { reload: instruction('run ', quoted(control.reload)) };
+  const reload = control.reload && { reload: joinAdvice(['run ', quoted(control.reload)]) };
   return { stop: step('stop'), start: step('start'), restart: step('restart'), ...reload };
 }

@@ -1,7 +1,7 @@
 /** What `doctor --local` can tell if the node has no member, or a member that cannot be reached from the node. */
-import { attempt, etcdctlAt } from '../../../base/index.ts';
+import { stepByStep } from '../../../base/advice/advice.ts';
+import { advice, type Advice, attempt, etcdctlAt } from '../../../base/index.ts';
 import { OperationError } from '../../../base/operation-error.ts';
-import { instructionText } from '../../../base/advice/instruction.ts';
 import { wayBack } from '../../../ecosystem/distributions/index.ts';
 import { findApiServer } from '../../../host/machine/examine/index.ts';
 import { createInspector } from '../../../operations/cluster/index.ts';
@@ -39,18 +39,18 @@ export async function examineWithoutMember(
     error instanceof OperationError && error.reason === 'no-member' ? apiServerTargets(root) : undefined;
   const deps = { access: clusterAccess(context), inspector: createInspector(client), apiServer, host: localHost(root) };
   const report = await diagnoseNode(
-    { ...deps, node: node && { ...node, askPeer: async () => undefined } },
+    { ...deps, print: context.io.adviser.spans, node: node && { ...node, askPeer: async () => undefined } },
     error,
     options,
     startMs,
   );
   if (report.findings.some(({ fix }) => fix !== undefined)) return report;
-  if (apiServer !== undefined && apiServer.servers.length > 0) context.note(`hint: ${apiServerHint(root)}`);
+  if (apiServer !== undefined && apiServer.servers.length > 0) context.note(advice`hint: ${apiServerHint(root)}`);
   else if (error instanceof OperationError && error.reason === 'no-member') {
     // Most hosts without a member never had one, so this hint comes last. A document still has to be printed for the error.
-    const hint = `hint: ${newHostHint()}`.split('\n');
+    const hint = context.io.adviser.text(advice`hint: ${newHostHint()}`).split('\n');
     if (!isDocument(context.settings.format))
-      throw new OperationError(error.reason, error.message, { details: [...error.details, ...hint], cause: error });
+      throw new OperationError(error.reason, error.message, { details: [...error.advice, ...hint], cause: error });
     context.note(hint.join('\n'));
   }
   return undefined;
@@ -65,13 +65,13 @@ function failureOf(search: () => unknown): unknown {
   }
 }
 
-function newHostHint(): string {
+function newHostHint(): Advice {
   const { steps } = wayBack({ entry: { id: 'ID', hasStarted: true } }, 'new', etcdctlAt({}));
-  return `if this host was installed again, run doctor on another member's host, which fills in these steps:\n${instructionText(steps)}`;
+  return advice`if this host was installed again, run doctor on another member's host, which fills in these steps:\n${stepByStep(steps)}`;
 }
 
-function apiServerHint(root: string): string {
+function apiServerHint(root: string): Advice {
   const { servers = [], caFile, pair } = findApiServer(root) ?? {};
   const flags = { onlyEndpoints: servers.join(','), cacert: caFile, cert: pair?.cert, key: pair?.key };
-  return `to examine the etcd that this node's API server uses: ${etcdctlAt(flags)`doctor`}`;
+  return advice`to examine the etcd that this node's API server uses: ${etcdctlAt(flags)`doctor`}`;
 }

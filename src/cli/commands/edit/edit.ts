@@ -1,4 +1,14 @@
-import { atLeast, equalBytes, etcdctl, inputLimits, messageOf, printable, shellWord } from '../../../base/index.ts';
+import {
+  advice,
+  type Advice,
+  atLeast,
+  equalBytes,
+  etcdctl,
+  inputLimits,
+  messageOf,
+  printable,
+  shellWord,
+} from '../../../base/index.ts';
 import { OperationError } from '../../../base/operation-error.ts';
 import { ClientError } from '../../../client/index.ts';
 import { readKey, writeKey } from '../../../operations/key-edits/index.ts';
@@ -28,7 +38,7 @@ interface Options {
   readonly dryRun: boolean;
 }
 
-const failure = (message: string, ...details: string[]): CliError => new CliError(ExitCode.Error, message, { details });
+const failure = (message: string, ...details: Advice[]): CliError => new CliError(ExitCode.Error, message, { details });
 
 async function run(context: Context, { key, dryRun }: Options): Promise<void> {
   const { io, print, settings } = context;
@@ -67,7 +77,7 @@ async function run(context: Context, { key, dryRun }: Options): Promise<void> {
 function editable(key: Uint8Array, kv: KeyValue | undefined): KeyValue {
   const name = printable(key);
   if (kv === undefined)
-    throw failure(`there is no key ${name}`, `hint: to create it: ${etcdctl`put ${key} VALUE --if-absent`}`);
+    throw failure(`there is no key ${name}`, advice`hint: to create it: ${etcdctl`put ${key} VALUE --if-absent`}`);
   if (isApiServerObject(key, kv.value)) {
     throw failure(
       `${name} is a Kubernetes object, which only the API server should write`,
@@ -78,9 +88,9 @@ function editable(key: Uint8Array, kv: KeyValue | undefined): KeyValue {
   return kv;
 }
 
-const byHand = ({ key, mod_revision: revision }: KeyValue): string[] => [
-  `hint: save the value: ${etcdctl`get ${key} --raw`} >FILE`,
-  `hint: write the changed file, unless the key has changed: ${etcdctl`put ${key} --if-mod-rev=${revision}`} <FILE`,
+const byHand = ({ key, mod_revision: revision }: KeyValue): Advice[] => [
+  advice`hint: save the value: ${etcdctl`get ${key} --raw`} >FILE`,
+  advice`hint: write the changed file, unless the key has changed: ${etcdctl`put ${key} --if-mod-rev=${revision}`} <FILE`,
 ];
 
 const noEditor = (kv: KeyValue, cause: string): CliError =>
@@ -126,8 +136,8 @@ async function conflict(access: ClusterAccess, key: Uint8Array, draft: Draft, va
   const overwrite = etcdctl`put ${key} --if-mod-rev=${kv?.mod_revision ?? 0n}`;
   return failure(
     `${printable(key)} was ${kv ? 'changed' : 'deleted'} while you edited it: nothing was written`,
-    `hint: to see that change: ${etcdctl`history ${key} --diff --limit=3`}`,
-    `hint: to write your text anyway: ${overwrite} <${shellWord(draft.path)}`,
+    advice`hint: to see that change: ${etcdctl`history ${key} --diff --limit=3`}`,
+    advice`hint: to write your text anyway: ${overwrite} <${shellWord(draft.path)}`,
   );
 }
 

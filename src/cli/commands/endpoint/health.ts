@@ -1,4 +1,4 @@
-import type { Deadline } from '../../../base/index.ts';
+import { type Deadline, distinctAdvice } from '../../../base/index.ts';
 import { type Client, ClientError, hasReason } from '../../../client/index.ts';
 import { createInspector, type MemberDirectory, votersOf } from '../../../operations/cluster/index.ts';
 import type { ClusterAccess } from '../../../operations/index.ts';
@@ -48,7 +48,7 @@ async function run(context: Context, options: Options): Promise<void> {
     context.print.endpointHealth(round.findings);
     for (const text of round.missed) context.note(`Warning: ${text}`);
     if (round.state === 'healthy') return await noteUnlistedEndpoints(context, round, clients);
-    throw new CliError(await round.exitCode(clients), 'unhealthy cluster', { details: [...new Set(round.details)] });
+    throw new CliError(await round.exitCode(clients), 'unhealthy cluster', { details: distinctAdvice(round.details) });
   } catch (error) {
     if (!options.hasExitCodes || !(error instanceof ClientError) || error.kind === 'config') throw error;
     const { failureCode } = await import('./health-codes.ts');

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Deadline } from '../../../base/index.ts';
+import { advice, Deadline } from '../../../base/index.ts';
 import { ClientError } from '../../../client/index.ts';
 import type { Io } from '../../io/io.ts';
 import { statusLine } from '../../io/status-line.ts';
@@ -40,7 +40,9 @@ export async function repeatRounds(
         if (round.state === 'healthy' || isLast() || round.findings.some(({ endpoint }) => endpoint === ''))
           return round;
         line.show(
-          `waiting: ${round.missed[0] ?? round.details[0] ?? round.findings.find(({ error }) => error !== '')?.error ?? ''}`,
+          io.adviser.text(
+            advice`waiting: ${round.missed[0] ?? round.details[0] ?? round.findings.find(({ error }) => error !== '')?.error ?? ''}`,
+          ),
         );
       } catch (error) {
         // Fetching the member list may fail while the servers are still starting, so a failed request is retried until

@@ -1,4 +1,5 @@
 /** Chooses the one hint for a `get` that has found nothing, or has ignored arguments. */
+import { type Advice } from '../../../base/index.ts';
 import type { Init, RangeRequest } from '../../../protocol/wire/index.ts';
 import { missingKeyHint, rangeHint } from '../../command-parts/argument-hints.ts';
 import { hintAtMissingObject, type Read, withMissingObjectHint } from '../../command-parts/values/missing-objects.ts';
@@ -9,7 +10,7 @@ import type { Context } from '../../program/context.ts';
 type Get = Read & { readonly request: Init<RangeRequest>; readonly args: readonly string[] };
 
 /** A mistake in the arguments is likelier than a deletion. */
-async function argumentHint(context: Context, { request, args, pattern, selection }: Get): Promise<string | undefined> {
+async function argumentHint(context: Context, { request, args, pattern, selection }: Get): Promise<Advice | undefined> {
   if (pattern !== undefined || selection !== undefined) return undefined;
   return args.length > 1 ? rangeHint(context, args) : missingKeyHint(context, 'get', request);
 }

@@ -1,5 +1,15 @@
-import { instructionText } from '../../../base/advice/instruction.ts';
-import { chain, etcdctlAt, etcdutl, printable, setPrintedLauncher, systemCommand } from '../../../base/index.ts';
+import { mapAdvice, stepByStep } from '../../../base/advice/advice.ts';
+import {
+  advice,
+  type Advice,
+  chain,
+  etcdctlAt,
+  etcdutl,
+  inline,
+  joinAdvice,
+  printable,
+  systemCommand,
+} from '../../../base/index.ts';
 import {
   BEST_MEMBER,
   BRING_BACK,
@@ -16,13 +26,18 @@ import { localDistribution } from '../../connection/local/index.ts';
 import type { Io } from '../../io/io.ts';
 import { wrapAdvice, wrapWords } from '../../printers/wrap-advice.ts';
 
-export type Topic = (tool: string, io: Pick<Io, 'env' | 'nodeRoot' | 'userId'>) => string;
+export type Topic = (tool: string, io: Pick<Io, 'env' | 'nodeRoot' | 'userId' | 'adviser'>) => Advice;
 
 /** Help topics that describe a task instead of a command. Each takes the name of the running tool. */
 export const helpTopics: Readonly<Record<string, Topic>> = { recovery };
 
-const block = (commands: readonly string[]): string =>
-  commands.length === 0 ? '' : `\n\n${commands.map((command) => `     ${command}`).join('\n')}`;
+const block = (commands: readonly Advice[]): Advice =>
+  commands.length === 0
+    ? ''
+    : advice`\n\n${joinAdvice(
+        commands.map((command) => advice`     ${command}`),
+        '\n',
+      )}`;
 
 const PAGE_WIDTH = 105;
 
@@ -33,11 +48,11 @@ function paragraph(lead: string, text: string): string {
 }
 
 /** On a node, the commands have the name, directories and supervisor of its member. Elsewhere they have placeholders. */
-function recovery(tool: string, { env, nodeRoot, userId }: Parameters<Topic>[1]): string {
+function recovery(tool: string, { env, nodeRoot, userId, adviser }: Parameters<Topic>[1]): Advice {
   const root = env['ETCDCTL_LOCAL_ROOT'] || nodeRoot;
   const installation = root === undefined ? undefined : findInstallation({ root, member: '' });
   const member = installation?.main;
-  if (userId && (member ?? installation?.unknown)) setPrintedLauncher(['sudo']);
+  if (userId && (member ?? installation?.unknown)) adviser.launcher = ['sudo'];
   const { name = 'NAME', dataDir = 'DATA-DIR', definition, connection = { local: true } } = member ?? {};
   const walDir = definition?.walDir;
   const etcdctl = etcdctlAt(connection);
@@ -48,8 +63,12 @@ function recovery(tool: string, { env, nodeRoot, userId }: Parameters<Topic>[1])
   const ownRestore = supervision ? '' : `${ownRestoreHelp(root === undefined ? undefined : localDistribution(root))}\n`;
   // The restore has dropped the members that were left out.
   const { steps } = wayBack({ entry: undefined, distribution: member?.distribution }, 'new', etcdctl);
-  const newHost = `If a host was installed again, and lacks etcd's settings: ${instructionText(steps, 'inline')}.`;
-  return `Recover a cluster that has lost its quorum
+  // Within their sentences, the commands are not run by a user who pastes whole lines.
+  const inSentences = mapAdvice(stepByStep(steps), (part) =>
+    typeof part === 'object' && part.kind === 'command' ? inline(part) : part,
+  );
+  const newHost = advice`If a host was installed again, and lacks etcd's settings: ${inSentences}.`;
+  return advice`Recover a cluster that has lost its quorum
 
 ${paragraph('', `while half or more of the voting members are down, the others accept no writes and no linearizable reads. First ${START_FIRST}. On each host, this says why its member is down:`)}
 
@@ -105,7 +124,7 @@ ${paragraph('6. ', `if you have left members out, ${BRING_BACK}:`)}
 
      ${bringBackCommand()}
 
-   ${wrapAdvice(newHost, PAGE_WIDTH - 3).join('\n   ')}
+   ${wrapAdvice(adviser.spans(newHost), PAGE_WIDTH - 3).join('\n   ')}
 
 Writes that the chosen member had not received are lost. The revision is raised by 1000000000 or more, and all
 history before it is compacted, so that watching clients, such as Kubernetes controllers, read everything again.
@@ -115,7 +134,7 @@ warned about keys of the v2 API. No snapshot has these keys, so the old data is 
 }
 
 /** Says whose name and directories the commands have. */
-function origin(tool: string, installation: Installation | undefined): string {
+function origin(tool: string, installation: Installation | undefined): Advice {
   if (installation?.main?.runsElsewhere !== undefined)
     return `Warning: ${differenceText(installation.main.runsElsewhere)}.\nThe commands below have the directory of the next start. Check it before you stop etcd.`;
   const [unmounted] = installation?.main?.definition.containerOnlyDirectories ?? [];
@@ -129,6 +148,6 @@ function origin(tool: string, installation: Installation | undefined): string {
     return "The commands below are for this node's member. Run this help on each host to get its commands.";
   const placeholders = "Replace NAME and DATA-DIR with the member's --name and with its data directory on the host.";
   if (installation?.unknown?.needsRoot)
-    return `${placeholders}\nOnly root can read the settings of this node's member. To get its commands, run:${block([systemCommand(tool, 'help', 'recovery')])}`;
+    return advice`${placeholders}\nOnly root can read the settings of this node's member. To get its commands, run:${block([systemCommand(tool, 'help', 'recovery')])}`;
   return `${placeholders}\nOn a host with etcd's unit, manifest or container, this help fills them in, and shows how to stop and start etcd.`;
 }

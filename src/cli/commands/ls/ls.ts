@@ -1,4 +1,4 @@
-import { etcdctl, prefixRange, rawText } from '../../../base/index.ts';
+import { etcdctl, prefixRange, shellWord } from '../../../base/index.ts';
 import { hintAtSnapshot, hintAtWildcard } from '../../command-parts/argument-hints.ts';
 import type { ListEntry } from '../../../operations/list/index.ts';
 import type { KeySource, ListRequest } from '../../../operations/source/index.ts';
@@ -38,16 +38,9 @@ async function* matchesIn(source: KeySource, pattern: string): AsyncGenerator<Li
 }
 
 /** Tells a person how to look into the only folder. The prefix `/registry` selects the folder `/registry/`, not its entries. */
-function hintAtNextLevel(context: Context, { name, isPrefix }: ListEntry, options: Options & Origin): void {
-  const { path, tree, by, delimiter, revision, allowStale } = options;
-  if (!isPrefix || tree || by !== 'prefix' || !isPersonAtShell(context.io)) return;
-  const same = {
-    delimiter: rawText(delimiter) === flags.delimiter.default ? undefined : rawText(delimiter),
-    rev: revision || undefined,
-    consistency: allowStale ? 's' : undefined,
-  };
-  const next = path === undefined ? etcdctl`ls ${name} ${same}` : etcdctl`snapshot ls ${path} ${name} ${same}`;
-  context.note(`hint: to list the entries of this folder: ${next}`);
+function hintAtNextLevel(context: Context, { name, isPrefix }: ListEntry, { tree, by }: Options): void {
+  if (isPrefix && !tree && by === 'prefix' && isPersonAtShell(context.io))
+    context.note(`hint: to list the entries of this folder, use ${shellWord(name)}`);
 }
 
 async function run(context: Context, options: Options & Origin): Promise<void> {
@@ -77,7 +70,7 @@ async function run(context: Context, options: Options & Origin): Promise<void> {
     );
   });
   if (count === 0 && pattern !== undefined) hintAtGlobSyntax(context);
-  if (count === 0 && options.path === undefined && pattern === undefined) hintAtWildcard(context, options.prefix);
+  if (count === 0 && options.path === undefined && pattern === undefined) hintAtWildcard(context, options.prefix, 'ls');
   if (count === 1 && first !== undefined) hintAtNextLevel(context, first, options);
 }
 

@@ -1,5 +1,5 @@
+import { type Advice, forOtherCluster, withOtherFlags } from '../../../base/advice/advice.ts';
 import { tryLockFile } from '../../../base/files/file-lock.ts';
-import { redirectCommands } from '../../../base/index.ts';
 import { callerFiles } from '../../process/sudo.ts';
 import { withoutPassword } from '../../../base/etcd/endpoint-passwords.ts';
 import { type ClientConfig, ClientError, type TlsFiles } from '../../../client/index.ts';
@@ -18,11 +18,11 @@ import { writingAccess } from '../../command-parts/writing-access.ts';
 import { Tally } from './tally.ts';
 
 /** Adds a line to a client error that says whether the source or the destination failed. */
-function explainSide({ side, cause: error }: SideError, forDestination: (text: string) => string): ClientError {
-  const reword = side === 'destination' ? forDestination : (text: string): string => text;
+function explainSide({ side, cause: error }: SideError, forDestination: (text: Advice) => Advice): ClientError {
+  const reword = side === 'destination' ? forDestination : (text: Advice): Advice => text;
   const explanations = error.explanations.map(({ endpoint, cause, hint }) => ({
     ...(endpoint !== undefined && { endpoint }),
-    cause: reword(cause),
+    cause: side === 'destination' ? inDestinationFlags(cause) : cause,
     ...(hint !== undefined && { hint: reword(hint) }),
   }));
   return new ClientError(error.kind, error.message, {
@@ -43,7 +43,7 @@ const inDestinationFlags = (text: string): string =>
  * Returns a function that rewrites the destination client's messages, so that their suggested commands target the
  * destination.
  */
-function destinationWording({ endpoints = [], tls, user }: ConfigChanges): (text: string) => string {
+function destinationWording({ endpoints = [], tls, user }: ConfigChanges): (text: Advice) => Advice {
   const connection = {
     endpoints: endpoints.join(','),
     cacert: tls?.caFile || undefined,
@@ -52,7 +52,7 @@ function destinationWording({ endpoints = [], tls, user }: ConfigChanges): (text
     insecureTransport: tls && !tls.caFile && !tls.certFile ? 'false' : undefined,
     user: user?.name.replace(/:.*/s, ''),
   };
-  return (text) => redirectCommands(text, connection, inDestinationFlags);
+  return (text) => forOtherCluster(withOtherFlags(text, inDestinationFlags), connection);
 }
 
 /** The flags for the destination's client. It does not inherit the corresponding flags of the source. */

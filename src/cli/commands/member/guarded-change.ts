@@ -1,5 +1,5 @@
 import { failedWith } from '../../../client/index.ts';
-import { messageOf } from '../../../base/index.ts';
+import { advice, messageOf } from '../../../base/index.ts';
 import { createInspector } from '../../../operations/cluster/index.ts';
 import { changeWarnings, explainRefusal, type MemberChange } from '../../../operations/membership/index.ts';
 import { clusterAccess } from '../../command-parts/cluster-access.ts';
@@ -19,7 +19,7 @@ export async function sendChange<Response>(
 ): Promise<Response> {
   const deps = { access: clusterAccess(context), inspector: createInspector(context.settings.client) };
   for (const warning of await changeWarnings(deps, change).catch(() => []))
-    for (const [at, line] of warning.entries()) context.note(at === 0 ? `Warning: ${line}` : `  ${line}`);
+    for (const [at, line] of warning.entries()) context.note(at === 0 ? advice`Warning: ${line}` : advice`  ${line}`);
   try {
     return await send();
   } catch (error) {

@@ -1,3 +1,4 @@
+import { joinAdvice } from '../../../base/index.ts';
 import { limitToWait, promoteMember } from '../../../operations/cluster/index.ts';
 import { OperationError } from '../../../base/operation-error.ts';
 import { clusterAccess } from '../../command-parts/cluster-access.ts';
@@ -27,7 +28,7 @@ export const command = defineCommand({
       context.print.memberPromote(id, await promoteMember(deps, id, waitMs).finally(() => line.clear()));
     } catch (error) {
       if (!signal?.aborted || !(error instanceof OperationError)) throw error;
-      context.note(error.message);
+      context.note(joinAdvice([error.message, ...error.advice], '. '));
       throw new SilentExit(interruptExitCode(signal));
     }
   },

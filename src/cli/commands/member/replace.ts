@@ -1,6 +1,7 @@
-import { etcdctl, messageOf } from '../../../base/index.ts';
+import { type AdviceText } from '../../io/adviser.ts';
+import { stepByStep } from '../../../base/advice/advice.ts';
+import { advice, type Advice, etcdctl, messageOf } from '../../../base/index.ts';
 import { formatId } from '../../../base/etcd/member-ids.ts';
-import { instructionText } from '../../../base/advice/instruction.ts';
 import { wayBack } from '../../../ecosystem/distributions/index.ts';
 import type { Member } from '../../../protocol/wire/index.ts';
 import { ClientError } from '../../../client/index.ts';
@@ -98,11 +99,11 @@ async function plan(context: Context, options: Options) {
 }
 
 /** Only the operator knows whether the host is new. @param dead the old member, unless it runs or was removed */
-function newNodeNote(dead: Member | undefined, peerUrls: readonly string[]): string {
+function newNodeNote(dead: Member | undefined, peerUrls: readonly string[]): Advice {
   const entry = dead && { id: dead.ID, hasStarted: true };
   const { steps } = wayBack({ entry, peerUrls, distribution: 'kubeadm' }, 'new');
-  return `Note: go on only if the new member's host has etcd's manifest and certificates. A kubeadm node that is new, or was installed again, needs kubeadm join, which fails after member replace.
-For such a node, ${instructionText(steps)}`;
+  return advice`Note: go on only if the new member's host has etcd's manifest and certificates. A kubeadm node that is new, or was installed again, needs kubeadm join, which fails after member replace.
+For such a node, ${stepByStep(steps)}`;
 }
 
 /** @param rest the plan for the case that an earlier run has removed the member */
@@ -110,8 +111,8 @@ function noSuchMember(text: string, found: CliError | undefined, rest: Replaceme
   const { exitCode, message, details } = found ?? new CliError(ExitCode.Error, `there is no member ${text}`);
   const condition = 'hint: if an earlier run removed the member';
   const hint = rest
-    ? [`${condition}, these steps are left to do:`, ...rest.steps.map(({ command }) => `  ${command()}`)]
-    : [`${condition}, check whether the new member was added: ${etcdctl`member list`}`];
+    ? [`${condition}, these steps are left to do:`, ...rest.steps.map(({ command }) => advice`  ${command()}`)]
+    : [advice`${condition}, check whether the new member was added: ${etcdctl`member list`}`];
   return new CliError(exitCode, message, { details: [...details, ...hint] });
 }
 
@@ -132,34 +133,34 @@ async function run(context: Context, options: Options): Promise<void> {
     options,
   );
   line.clear();
-  context.print.report(replacementReport(report));
+  context.print.report(replacementReport(report, context.io.adviser.text));
   if (failure instanceof OperationError && failure.reason === 'unknown-outcome' && !signal.aborted) {
     // The command of a single step would fail if the step was applied.
     const { text, name, peerURLs } = options;
     const member = old ? formatId(old.member.ID) : text;
     const again = etcdctl`member replace ${member} ${{ name: name || old?.member.name }} --peer-urls=${peerURLs.join(',')}`;
     throw new CliError(ExitCode.Error, failure.message, {
-      details: [...failure.details, `hint: to continue: ${again}`],
+      details: [...failure.advice, advice`hint: to continue: ${again}`],
     });
   }
   if (failure !== undefined) throw explain(context, report, failure, signal);
 }
 
 /** In the text formats each step was already printed as it ran, so this report only adds the plan of `--dry-run`. */
-const replacementReport = ({ steps, isDryRun }: ReplacementReport): Report => ({
+const replacementReport = ({ steps, isDryRun }: ReplacementReport, text: AdviceText): Report => ({
   lines: () =>
     isDryRun
       ? [...steps.map(({ title }, at) => `${at + 1}/${steps.length} ${title}`), 'nothing was done (--dry-run)']
       : [],
   shape: () =>
     jsonObject<ReplaceJson>({
-      steps: steps.map(({ title, command, result }) => jsonObject({ step: title, command, result })),
+      steps: steps.map(({ title, command, result }) => jsonObject({ step: title, command: text(command), result })),
       dry_run: isDryRun || undefined,
       ok: steps.every(({ result }) => result === 'done' || result === 'planned'),
     }),
   table: () => ({
     head: ['STEP', 'COMMAND', 'RESULT'],
-    rows: steps.map(({ title, command, result }) => [title, command, result.replaceAll('_', ' ')]),
+    rows: steps.map(({ title, command, result }) => [title, text(command), result.replaceAll('_', ' ')]),
     texts: ['STEP', 'COMMAND'],
   }),
 });
@@ -188,7 +189,7 @@ function show(context: Context, line: StatusLine, event: ReplaceEvent, kind: Set
 
 /** Returns the error to throw, with the commands for the remaining steps. */
 function explain(context: Context, { steps }: ReplacementReport, failure: unknown, signal: AbortSignal): Error {
-  const commands = steps.filter(({ result }) => result !== 'done').map(({ command }) => `  ${command}`);
+  const commands = steps.filter(({ result }) => result !== 'done').map(({ command }) => advice`  ${command}`);
   if (signal.aborted) {
     for (const text of ['Left to do:', ...commands]) context.note(text);
     return new SilentExit(interruptExitCode(signal));
@@ -198,7 +199,9 @@ function explain(context: Context, { steps }: ReplacementReport, failure: unknow
   const details = [
     ...(failure instanceof ClientError ? failure.lines() : []),
     // A step's own hint to continue would leave out the later steps.
-    ...(failure instanceof OperationError ? failure.details.filter((line) => !line.includes('to continue: ')) : []),
+    ...(failure instanceof OperationError
+      ? failure.advice.filter((line) => !context.io.adviser.text(line).includes('to continue: '))
+      : []),
     'left to do:',
     ...commands,
   ];

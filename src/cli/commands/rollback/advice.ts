@@ -1,7 +1,7 @@
 /**
  * Builds the messages for a rollback that is refused, stops early or is incomplete, including the command to run next.
  */
-import { etcdctl, etcdutl, printable, timeInName } from '../../../base/index.ts';
+import { type Advice, advice, correction, etcdctl, etcdutl, printable, timeInName } from '../../../base/index.ts';
 import { ClientError, hasReason } from '../../../client/index.ts';
 import { OperationError } from '../../../base/operation-error.ts';
 import {
@@ -21,7 +21,7 @@ import { rollbackCommand } from './commands.ts';
 import { deletionLines } from './deleted-objects.ts';
 import type { Options } from './options.ts';
 
-const failure = (message: string, details: readonly string[]): CliError =>
+const failure = (message: string, details: readonly Advice[]): CliError =>
   new CliError(ExitCode.Error, message, { details });
 
 const isSeparator = (byte = 0): boolean => '/:'.includes(String.fromCharCode(byte));
@@ -34,21 +34,21 @@ export function checkPrefix(context: Context, options: Options, { keysUnderPrefi
   if (keysUnderPrefix.length === 0) return;
   const { key } = options.range;
   const problem = `there is no key ${printable(key)}, but keys with this prefix differ: ${keysUnderPrefix.length}`;
-  const hint = `hint: to roll them back: ${rollbackCommand(options, { prefix: true })}`;
+  const hint = advice`hint: to roll them back: ${correction('add --prefix', rollbackCommand(options, { prefix: true }))}`;
   if (isSeparator(key.at(-1)) || keysUnderPrefix.some((other) => isSeparator(other[key.length])))
     throw failure(problem, [hint]);
-  context.note(`Warning: ${problem}\n  ${hint}`);
+  context.note(advice`Warning: ${problem}\n  ${hint}`);
 }
 
 /** Adds hints to an error that occurred before the first write. */
-export function explainRefusal(error: unknown, options: Options): unknown {
+export function explainRefusal(context: Context, error: unknown, options: Options): unknown {
   if (error instanceof NoSpaceError)
     return failure('the database has no space for the rollback: nothing was changed', [
       error.causeLine,
       ...spaceHints(options, error),
     ]);
   if (error instanceof TerminatingError)
-    return failure(error.message, [...deletionLines(options, error.deletions), TerminatingError.hint]);
+    return failure(error.message, [...deletionLines(context, options, error.deletions), TerminatingError.hint]);
   if (error instanceof OperationError && error.reason === 'compacted')
     return failure(error.message, backupHints(options));
   const isDenied = error instanceof ClientError && hasReason(error.message, 'permission-denied');
@@ -70,40 +70,40 @@ export function requireHistory(options: Options, compacted: bigint): void {
   throw failure(`revision ${revision} has been compacted in ${printable(options.from)}: nothing was changed`, [
     `cause: its history begins at revision ${compacted}`,
     ...backupHints(options),
-    ...(options.toRev > 0n ? [`hint: or use the oldest revision in the snapshot: ${oldest}`] : []),
+    ...(options.toRev > 0n ? [advice`hint: or use the oldest revision in the snapshot: ${oldest}`] : []),
   ]);
 }
 
-function backupHints(options: Options): string[] {
+function backupHints(options: Options): Advice[] {
   const range =
     options.args.length > 0 && !options.mistypedEnd ? {} : { args: ['PREFIX'], prefix: true, fromKey: false };
   const revision = neededRevision(options);
   const fromBackup = rollbackCommand(options, { ...range, undoRev: [], toRev: 0n, from: 'BACKUP' });
   return [
-    `hint: a snapshot from before the compaction has this history: ${rollbackCommand(options, { from: 'SNAPSHOT' })}`,
-    `hint: or make the keys equal to an older backup: ${fromBackup}`,
-    `hint: such a backup may be recoverable from a member's write-ahead log: ${etcdutl`salvage DATA-DIR --to-rev=${revision} --output=BACKUP`}`,
+    advice`hint: a snapshot from before the compaction has this history: ${rollbackCommand(options, { from: 'SNAPSHOT' })}`,
+    advice`hint: or make the keys equal to an older backup: ${fromBackup}`,
+    advice`hint: such a backup may be recoverable from a member's write-ahead log: ${etcdutl`salvage DATA-DIR --to-rev=${revision} --output=BACKUP`}`,
   ];
 }
 
 /** Returns hints for freeing space. Each is one command, so that no shell can skip the save before a compaction. */
-function spaceHints(options: Options, space: Partial<NoSpaceError>): string[] {
+function spaceHints(options: Options, space: Partial<NoSpaceError>): Advice[] {
   const { fits, fitsDefragmented, hasAlarm, reachesAll } = space;
-  if (fits) return [`hint: the keys fit under the quota, so disarm the alarm: ${etcdctl`alarm disarm`}`];
+  if (fits) return [advice`hint: the keys fit under the quota, so disarm the alarm: ${etcdctl`alarm disarm`}`];
   const directly = reachesAll
     ? []
     : ["hint: that command needs the root role, and each member's own address as an endpoint"];
   if (fitsDefragmented && !options.freeSpace) {
     const command = rollbackCommand(options, { freeSpace: true, dryRun: false });
-    return [`hint: a defragmentation frees enough space, and keeps the history: ${command}`, ...directly];
+    return [advice`hint: a defragmentation frees enough space, and keeps the history: ${command}`, ...directly];
   }
   // The file of an earlier --save-first lacks the latest history, which is the history that can still be removed.
   const saveFirst = `history-${timeInName(new Date())}.db`;
   const command = rollbackCommand(options, { saveFirst, freeSpace: true, dryRun: false });
-  const disarm = hasAlarm ? `, and disarm the alarm: ${etcdctl`alarm disarm`}` : '';
+  const disarm = hasAlarm ? advice`, and disarm the alarm: ${etcdctl`alarm disarm`}` : '';
   return [
-    `hint: raise --quota-backend-bytes=BYTES on the members${disarm}`,
-    `hint: or save the history to a file, free its space, and roll back from that file: ${command}`,
+    advice`hint: raise --quota-backend-bytes=BYTES on the members${disarm}`,
+    advice`hint: or save the history to a file, free its space, and roll back from that file: ${command}`,
     ...directly,
   ];
 }
@@ -133,9 +133,9 @@ function uncertainLines(batch: readonly GuardedChange[]): string[] {
   ];
 }
 
-function stopHints(options: Options, error: unknown): string[] {
+function stopHints(options: Options, error: unknown): Advice[] {
   if (isNoSpace(error)) return spaceHints(options, { hasAlarm: true });
-  const causes = error instanceof ClientError ? error.lines() : error instanceof OperationError ? error.details : [];
+  const causes = error instanceof ClientError ? error.lines() : error instanceof OperationError ? error.advice : [];
   const reason: unknown = error instanceof OperationError ? error.reason : undefined;
   // If the cluster was restored meanwhile, the same revision numbers refer to different data. So do not suggest running
   // the command again.
@@ -143,9 +143,9 @@ function stopHints(options: Options, error: unknown): string[] {
   if (reason === 'conflict' && !options.skipConflicts)
     return [
       ...causes,
-      `hint: to continue, and skip keys that other clients change: ${rollbackCommand(options, { skipConflicts: true })}`,
+      advice`hint: to continue, and skip keys that other clients change: ${rollbackCommand(options, { skipConflicts: true })}`,
     ];
-  return [...causes, `hint: to continue: ${rollbackCommand(options)}`];
+  return [...causes, advice`hint: to continue: ${rollbackCommand(options)}`];
 }
 
 /**
@@ -171,7 +171,7 @@ export function requireComplete(options: Options, { skipped, laterRevisions }: R
  */
 const MAX_NAMED_INTERVALS = 20;
 
-function modifiedLines(options: Options, count: number, later: RollbackPlan['laterRevisions']): string[] {
+function modifiedLines(options: Options, count: number, later: RollbackPlan['laterRevisions']): Advice[] {
   const problem = `keys that were modified later: ${count}`;
   const accept = 'hint: to leave these keys as they are, add --skip-conflicts';
   if (later.length === 0) return [`${problem}; they were deleted after the snapshot`, accept];
@@ -182,5 +182,5 @@ function modifiedLines(options: Options, count: number, later: RollbackPlan['lat
   // Undoing the later revisions is not suggested with `--from`, because the snapshot does not contain them.
   if (!isShort || options.from !== '') return [named, accept];
   const withLater = rollbackCommand(options, { undoRev: joinRevisions(options.undoRev, later) });
-  return [named, `hint: to undo those revisions too: ${withLater}`, accept];
+  return [named, advice`hint: to undo those revisions too: ${withLater}`, accept];
 }

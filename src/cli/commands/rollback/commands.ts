@@ -1,5 +1,5 @@
 /** The rollback commands that a rollback suggests. */
-import { etcdctl } from '../../../base/index.ts';
+import { etcdctl, type ShellCommand } from '../../../base/index.ts';
 import { commonScope, formatRevisions, revisionsOf, type RollbackResult } from '../../../operations/rollback/index.ts';
 import { printedGuardFlags } from '../../command-parts/guard-flags.ts';
 import { type RangeWords, wordsFor } from '../../command-parts/undo-hint.ts';
@@ -9,7 +9,7 @@ import type { Options } from './options.ts';
  * Returns the rollback command line with some options changed. It never includes `--yes`, so the user confirms the new
  * plan.
  */
-export function rollbackCommand(options: Options, changes: Partial<Options> = {}): string {
+export function rollbackCommand(options: Options, changes: Partial<Options> = {}): ShellCommand {
   const { args, undoRev, toRev, from, expiredLeases, maxRequestBytes, ...switches } = {
     ...options,
     ...changes,
@@ -33,7 +33,7 @@ export function rollbackCommand(options: Options, changes: Partial<Options> = {}
 }
 
 /** Returns the command that reverts exactly the transactions that this rollback wrote. */
-export function undoCommand(options: Options, result: RollbackResult): string {
+export function undoCommand(options: Options, result: RollbackResult): ShellCommand {
   return rollbackCommand(options, {
     ...writtenRange(options, result),
     undoRev: revisionsOf(result.revisions),

@@ -1,5 +1,15 @@
 /** Says how to bring back Kubernetes objects that were deleted through the API, which a rollback cannot do. */
-import { etcdctl, etcdutl, kubectl, printable, type PrintedFlags } from '../../../base/index.ts';
+import { type Context } from '../../program/context.ts';
+import {
+  advice,
+  type Advice,
+  etcdctl,
+  etcdutl,
+  kubectl,
+  printable,
+  type PrintedFlags,
+  type ShellCommand,
+} from '../../../base/index.ts';
 import type { DeletedObject, Deletions } from '../../../operations/rollback/index.ts';
 import { deletedBeforeLines } from '../../command-parts/values/deleted-objects.ts';
 import {
@@ -16,7 +26,11 @@ const problems: Readonly<Record<DeletedObject['problem'], string>> = {
   empty: 'is restored without any object in it; if it was deleted through the API, its objects were deleted too',
 };
 
-export function deletionLines(options: Options, { objects, more, clusterUid, release }: Deletions): string[] {
+export function deletionLines(
+  context: Context,
+  options: Options,
+  { objects, more, clusterUid, release }: Deletions,
+): Advice[] {
   const lines = objects.flatMap((object) => [
     `${printable(object.key)} ${problems[object.problem]}`,
     ...steps(options, object, release),
@@ -25,13 +39,13 @@ export function deletionLines(options: Options, { objects, more, clusterUid, rel
   if (options.from === '' && objects.some(({ intactRevision }) => intactRevision !== undefined)) {
     const file = `history-${new Date().toISOString().replaceAll(/[-:]|\.\d+/g, '')}.db`;
     lines.push(
-      `hint: the API server compacts this history within five to ten minutes. To keep the history for --from, save a snapshot: ${etcdctl`snapshot save ${file}`}`,
+      advice`hint: the API server compacts this history within five to ten minutes. To keep the history for --from, save a snapshot: ${etcdctl`snapshot save ${file}`}`,
     );
   }
-  return [...lines, ...clusterCheck(clusterUid).map((line) => `hint: ${line}`)];
+  return [...lines, ...clusterCheck(context, clusterUid).map((line) => advice`hint: ${line}`)];
 }
 
-function steps({ from, encryptionConfig }: Options, object: DeletedObject, release: Deletions['release']): string[] {
+function steps({ from, encryptionConfig }: Options, object: DeletedObject, release: Deletions['release']): Advice[] {
   const { key, place, problem, intactRevision, isStillTerminating, hasEncryptedSecrets, volume } = object;
   const namespace = place?.kind === 'namespaces' ? place.name : undefined;
   const file = intactRevision === undefined ? 'BACKUP' : from;
@@ -41,7 +55,7 @@ function steps({ from, encryptionConfig }: Options, object: DeletedObject, relea
   };
   const reader =
     (keys: readonly string[], selection: PrintedFlags) =>
-    (form: PrintedFlags): string => {
+    (form: PrintedFlags): ShellCommand => {
       const flags = { ...selection, ...common, ...form };
       return file === '' ? etcdctl`get ${keys} ${{ ...flags }}` : etcdutl`snapshot get ${file} ${keys} ${{ ...flags }}`;
     };
@@ -67,14 +81,16 @@ function steps({ from, encryptionConfig }: Options, object: DeletedObject, relea
   const rebinds = volume === undefined ? '' : '. The first command frees its volume, if that was retained';
   return [
     `hint: ${wait}restore it from ${source}${keyFile}${rebinds}:`,
-    ...commands.map((command) => `  ${command}`),
+    ...commands.map((command) => advice`  ${command}`),
     ...(isPartlyBack
       ? [
-          `hint: the first command stops if the namespace has claims. In that case, pipe the manifests into this instead: ${createCommand(release)}`,
+          advice`hint: the first command stops if the namespace has claims. In that case, pipe the manifests into this instead: ${createCommand(release)}`,
         ]
       : []),
     ...(namespace !== undefined && file !== ''
-      ? [`hint: that rebinds retained volumes, so check first that no other claim has them now: ${kubectl`get pv`}`]
+      ? [
+          advice`hint: that rebinds retained volumes, so check first that no other claim has them now: ${kubectl`get pv`}`,
+        ]
       : []),
     ...deletedBeforeLines(object.deletedBefore, intactRevision ?? 0n),
   ];

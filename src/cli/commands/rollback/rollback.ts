@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { isPresent, printable } from '../../../base/index.ts';
+import { advice, type Advice, isPresent, joinAdvice, printable } from '../../../base/index.ts';
 import { Spool } from '../../../base/files/spool.ts';
 import { failedWith } from '../../../client/index.ts';
 import { createInspector } from '../../../operations/cluster/index.ts';
@@ -82,12 +82,13 @@ async function prepare(
 ): Promise<{ readonly plan: RollbackPlan; readonly roomBytes: number } | undefined> {
   const { signal, saved } = state;
   const { io, print, settings } = context;
-  const warn = (warnings: readonly string[]): void => warnings.forEach((text) => context.note(`Warning: ${text}`));
+  const warn = (warnings: readonly Advice[]): void =>
+    warnings.forEach((text) => context.note(advice`Warning: ${text}`));
   const plan = await makePlan(context, options, state);
   const listed = asListed(plan);
   if (saved) warn(await checkSavedValues(options, plan, saved, signal));
   warn(plan.warnings);
-  if (plan.deletions !== undefined) warn([deletionLines(options, plan.deletions).join('\n  ')]);
+  if (plan.deletions !== undefined) warn([joinAdvice(deletionLines(context, options, plan.deletions), '\n  ')]);
   checkPrefix(context, options, plan);
   const deps = { access: clusterAccess(context), inspector: createInspector(settings.client) };
   const check = (): Promise<Space | NoSpaceError> =>
@@ -187,7 +188,7 @@ function conclude(context: Context, options: Options, plan: RollbackPlan, result
   const permanent = [...plan.permanent, ...result.permanent];
   const revision = revisions.at(-1) ?? plan.store.revision;
   const transactions = revisions.length;
-  const undo = transactions > 0 ? undoCommand(options, result) : '';
+  const undo = transactions > 0 ? context.io.adviser.text(undoCommand(options, result)) : '';
   for (const line of exceptionLines(result, settings.hex)) print.line(line);
   for (const key of result.concurrent)
     context.note(`Warning: another client modified ${printable(key)} during the rollback; the key keeps that change`);
@@ -229,7 +230,7 @@ async function run(context: Context, options: Options): Promise<void> {
 async function rollBack(context: Context, options: Options, state: Run): Promise<void> {
   const { signal } = state;
   const prepared = await orInterrupted(signal, () => prepare(context, options, state)).catch((error: unknown) => {
-    throw explainRefusal(error, options);
+    throw explainRefusal(context, error, options);
   });
   if (prepared === undefined) return;
   const { plan, roomBytes } = prepared;

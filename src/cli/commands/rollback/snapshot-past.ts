@@ -1,5 +1,5 @@
 import { nodeFiles } from '../../../base/files/node-files.ts';
-import { etcdutl } from '../../../base/index.ts';
+import { advice, etcdutl, type ShellCommand } from '../../../base/index.ts';
 import { OperationError } from '../../../base/operation-error.ts';
 import { snapshotVersions } from '../../../operations/history/index.ts';
 import { type Past, spanOf } from '../../../operations/rollback/index.ts';
@@ -22,7 +22,7 @@ export async function withSnapshotPast<T>(
   const { eachRecord, liveKeys, revisionBounds, unusedPath, verifySnapshot } = await import(
     '../../../offline/snapshot/index.ts'
   );
-  const salvage = (): string =>
+  const salvage = (): ShellCommand =>
     etcdutl`salvage ${isStored(from) ? from : 'FILE'} --output=${unusedPath(nodeFiles, 'salvaged', '.db', [from])}`;
   const file = {
     path: from,
@@ -36,14 +36,17 @@ export async function withSnapshotPast<T>(
     const { problemCount, problems, digest } = await verifySnapshot(database.file.path, { signal });
     if (problemCount > 0) {
       throw new CliError(ExitCode.Error, `${from} is damaged: nothing was changed`, {
-        details: [...problems.slice(0, 1), `hint: use another backup, or recover the readable data: ${salvage()}`],
+        details: [
+          ...problems.slice(0, 1),
+          advice`hint: use another backup, or recover the readable data: ${salvage()}`,
+        ],
       });
     }
     if (digest === 'absent' && !skipHashCheck) {
       throw new CliError(ExitCode.Error, `${from} has no digest: nothing was changed`, {
         details: [
           "cause: its values cannot be verified, and a member's database lacks the last writes, which are in the log",
-          `hint: add --skip-hash-check, or make a snapshot of it: ${salvage()}`,
+          advice`hint: add --skip-hash-check, or make a snapshot of it: ${salvage()}`,
         ],
       });
     }

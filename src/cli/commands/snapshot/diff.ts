@@ -1,4 +1,13 @@
-import { etcdctl, etcdutl, type KeyRange, messageOf, pipeline, prefixRange, printable } from '../../../base/index.ts';
+import {
+  advice,
+  etcdctl,
+  etcdutl,
+  type KeyRange,
+  messageOf,
+  pipeline,
+  prefixRange,
+  printable,
+} from '../../../base/index.ts';
 import type { KeyChange, LiveKey } from '../../../offline/snapshot/index.ts';
 import { writeKv } from '../../printers/fields/kv.ts';
 import type { Report } from '../../printers/report.ts';
@@ -42,7 +51,7 @@ function options(values: FlagValues<typeof flags>, { args, given }: Invocation):
       first === undefined || second !== undefined
         ? []
         : [
-            `hint: to compare it with the cluster: ${pipeline(etcdctl`snapshot save -`, etcdctl`snapshot diff ${first} -`)}`,
+            advice`hint: to compare it with the cluster: ${pipeline(etcdctl`snapshot save -`, etcdctl`snapshot diff ${first} -`)}`,
           ];
     throw badArgs('snapshot diff needs two filenames as arguments and an optional key', hints);
   }
@@ -126,7 +135,8 @@ async function blameEither(error: unknown, paths: readonly string[]): Promise<ne
   const { damageOf } = await import('../../program/offline-hints.ts');
   if (damageOf(error) === undefined) throw error;
   const details = paths.map(
-    (path) => `hint: check whether this file is damaged, and how to salvage it: ${etcdutl`snapshot verify ${path}`}`,
+    (path) =>
+      advice`hint: check whether this file is damaged, and how to salvage it: ${etcdutl`snapshot verify ${path}`}`,
   );
   throw new CliError(ExitCode.Error, messageOf(error), { details, cause: error });
 }

@@ -1,6 +1,6 @@
 import { basename } from 'node:path';
 import { nodeFiles } from '../../../base/files/node-files.ts';
-import { etcdutl, formatSize, printable, systemClock } from '../../../base/index.ts';
+import { advice, etcdutl, formatSize, printable, type ShellCommand, systemClock } from '../../../base/index.ts';
 import { BackupError, type KeptSnapshot, listBackups } from '../../../operations/backup/index.ts';
 import { linesOf, type Report } from '../../printers/report.ts';
 import { jsonObject, type Struct } from '../../printers/shapes/struct.ts';
@@ -73,13 +73,15 @@ async function run(context: Context, directory: string): Promise<void> {
   const { namesSnapshot } = await import('../../../operations/backup/check/index.ts');
   const listed = new Set(list.map(({ path }) => basename(path)));
   if (nodeFiles.list(directory).some((name) => !listed.has(name) && namesSnapshot(name)))
-    context.inform(`Warning: snapshots with other names were not verified; to check all: ${verifyCommand(directory)}`);
+    context.inform(
+      advice`Warning: snapshots with other names were not verified; to check all: ${verifyCommand(directory)}`,
+    );
   const damaged = list.filter(({ problem }) => problem !== '').length;
   const state = list.some(({ isUnchecked }) => isUnchecked) ? 'not known to be sound' : 'damaged';
   if (damaged > 0) throw new CliError(ExitCode.Error, `${damaged} of ${list.length} snapshots ${state}`);
 }
 
-const verifyCommand = (directory: string): string => etcdutl`snapshot verify ${directory}`;
+const verifyCommand = (directory: string): ShellCommand => etcdutl`snapshot verify ${directory}`;
 
 /**
  * Checks the backups in the folder that other tools made. They are not listed, but the command must not exit with 0 if
@@ -95,7 +97,7 @@ async function checkOthers(context: Context, directory: string): Promise<void> {
   );
   const noFiles = `${directory} has no files written by snapshot save --dir`;
   if (backups.length === 0) return context.note(`Warning: nothing was verified: ${noFiles}`);
-  context.note(`Warning: ${noFiles}; to list its other backups and check their age: ${verifyCommand(directory)}`);
+  context.note(advice`Warning: ${noFiles}; to list its other backups and check their age: ${verifyCommand(directory)}`);
   const damaged = backups.filter(({ state }) => state === 'damaged');
   const stopped = backups.filter((backup) => backup.state === 'unreadable' && backup.isBug);
   const details = [

@@ -1,4 +1,4 @@
-import { printable, quote, systemCommand } from '../../../base/index.ts';
+import { advice, type Advice, printable, quote, type ShellCommand, systemCommand } from '../../../base/index.ts';
 import { BRING_BACK, bringBackCommand } from '../../../base/advice/recovery-plan.ts';
 import {
   type MemberRestoreOptions,
@@ -33,10 +33,10 @@ export interface Start {
   /** Whether etcd's settings show that it reads the restored write-ahead log. */
   readonly isLogVerified: boolean;
   /** The commands that start etcd. Empty if they are unknown, or if the kubelet starts etcd by itself. */
-  readonly commands: readonly string[];
-  readonly healthCheck: string;
+  readonly commands: readonly Advice[];
+  readonly healthCheck: Advice;
   /** The commands that start the Kubernetes control plane. */
-  readonly controlPlane: readonly string[];
+  readonly controlPlane: readonly Advice[];
 }
 
 /** Lists the remaining steps after one member has been restored: restore the other members, then start all of them. */
@@ -45,7 +45,7 @@ export function nextSteps(
   restored: RestoredMember & { readonly hasV2Keys: boolean },
   repeated: Repeated,
   start: Start,
-): string[] {
+): Advice[] {
   const { name, members, learners } = restored;
   const bump = restored.revisionNow - restored.revision;
   const others = members.filter((member) => member.name !== name);
@@ -59,7 +59,8 @@ export function nextSteps(
       ? [`the same file has to be restored on ${others.map((member) => printable(member.name)).join(' and ')}:`]
       : []),
     ...others.map(
-      (member) => `  ${commandLine(tool, member.name, repeated, bump)}    # on ${printable(placeOf(member.peerUrls))}`,
+      (member) =>
+        advice`  ${commandLine(tool, member.name, repeated, bump)}    # on ${printable(placeOf(member.peerUrls))}`,
     ),
     ...(restored.mayHaveFormer
       ? [
@@ -72,7 +73,7 @@ export function nextSteps(
     ...(restored.oldRevision === undefined ? unchecked(repeated, bump, start) : []),
     ...(restored.oldestRelease === undefined ? [] : [releaseNote(restored.oldestRelease)]),
     ...startSteps(start, members.length),
-    ...(repeated.peers.some((peer) => peer.endsWith('=')) ? [`later, ${BRING_BACK}: ${bringBackCommand()}`] : []),
+    ...(repeated.peers.some((peer) => peer.endsWith('=')) ? [advice`later, ${BRING_BACK}: ${bringBackCommand()}`] : []),
   ];
 }
 
@@ -83,15 +84,15 @@ export function nextSteps(
 export const releaseNote = (oldestRelease: string): string =>
   `the restored data needs etcd ${oldestRelease} or later: ${oldestRelease === '3.6' ? '' : 'etcd 3.6 refuses it, and '}releases before 3.6 do not check its storage version`;
 
-const indented = (lines: readonly string[]): string[] => lines.map((line) => `  ${line}`);
+const indented = (lines: readonly Advice[]): Advice[] => lines.map((line) => advice`  ${line}`);
 
-function startSteps({ preconditions, commands, healthCheck, controlPlane }: Start, size: number): string[] {
+function startSteps({ preconditions, commands, healthCheck, controlPlane }: Start, size: number): Advice[] {
   const etcd = size === 1 ? 'etcd' : `etcd on all ${size}`;
   const here = size === 1 ? '' : '; on this host';
   return [
     ...preconditions,
     ...(commands.length === 0
-      ? [`then start ${etcd}; ${healthCheck}`]
+      ? [advice`then start ${etcd}; ${healthCheck}`]
       : [`then start ${etcd}, and check its health${here}:`, ...indented([...commands, healthCheck])]),
     ...(controlPlane.length === 0 ? [] : ['when etcd is healthy, start the control plane:', ...indented(controlPlane)]),
   ];
@@ -121,7 +122,7 @@ export function droppedMembersWarning(
   path: string,
   cluster: Omit<RestoreOptions, 'source'>,
   { dataDir, droppedMembers }: Restored,
-): string {
+): Advice {
   const dropped = droppedMembers.map(({ name, peerUrls }) => `${name || 'unstarted'} (${peerUrls.join(', ')})`);
   const listed = [...new Set(dropped)].toSorted().join(', ');
   const names = new Set(droppedMembers.flatMap(({ name, isLearner }) => (name === '' || isLearner ? [] : name)));
@@ -129,10 +130,8 @@ export function droppedMembersWarning(
   const { walDir = '', initialCluster } = cluster;
   const command = replacingCommand(tool, path, cluster, { name, dataDir, walDir });
   const where = names.size === 1 ? '' : ' on each host, with the name of its member';
-  return (
-    `the restored cluster has only the member ${initialCluster}, and drops the members of the snapshot: ${printable(listed)}\n` +
-    `  hint: to keep them, restore with --as=NAME${where}: ${command}`
-  );
+  const problem = `the restored cluster has only the member ${initialCluster}, and drops the members of the snapshot: ${printable(listed)}`;
+  return advice`${problem}\n  hint: to keep them, restore with --as=NAME${where}: ${command}`;
 }
 
 /** Returns the command that repeats a restore with `--as` and `--replace`, for another target. */
@@ -141,14 +140,14 @@ export function replacingCommand(
   path: string,
   given: Pick<MemberRestoreOptions, 'skipHashCheck' | 'bumpRevision' | 'autoBump' | 'peers'>,
   { name = 'NAME', dataDir, walDir }: Target,
-): string {
+): ShellCommand {
   const { skipHashCheck = false, bumpRevision = 0n, autoBump = bumpRevision === 0n, peers = [] } = given;
   const file = isStored(path) ? path : 'FILE';
   const repeated = { path: file, dataDir, walDir, peers, replace: true, skipHashCheck, autoBump };
   return commandLine(tool, name, repeated, autoBump ? REVISION_STEP : bumpRevision);
 }
 
-function commandLine(tool: string, name: string, repeated: Repeated, bump: bigint): string {
+function commandLine(tool: string, name: string, repeated: Repeated, bump: bigint): ShellCommand {
   const { path, dataDir, walDir, peers, replace, skipHashCheck, autoBump } = repeated;
   const words = [
     tool,

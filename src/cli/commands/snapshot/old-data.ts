@@ -1,7 +1,7 @@
 /** Tells the user where `snapshot restore --replace` has kept the old data, and how to see what only that data has. */
 import { basename } from 'node:path';
 import { nodeFiles } from '../../../base/files/node-files.ts';
-import { attempt, etcdutl } from '../../../base/index.ts';
+import { advice, type Advice, attempt, etcdutl } from '../../../base/index.ts';
 import { type RestoredMember, unusedPath } from '../../../offline/snapshot/index.ts';
 import { isStored } from '../../command-parts/snapshot-source.ts';
 
@@ -11,7 +11,7 @@ import { isStored } from '../../command-parts/snapshot-source.ts';
  * @param path the snapshot, as the user has named it
  * @param dataDir the directory of the restored member
  */
-export function oldDataLines({ movedAside }: RestoredMember, path: string, dataDir: string): string[] {
+export function oldDataLines({ movedAside }: RestoredMember, path: string, dataDir: string): Advice[] {
   const source = movedAside.dataDir ?? movedAside.walDir;
   if (source === undefined) return [];
   const kept = Object.values(movedAside);
@@ -22,8 +22,8 @@ export function oldDataLines({ movedAside }: RestoredMember, path: string, dataD
   return [
     ...kept.map((directory) => `the old data is in ${directory}`),
     'the restored member has only what the snapshot holds; to see the difference,',
-    `  read the old data with its log: ${etcdutl`salvage ${source} ${{ walDir }} --all-entries --output=${output}`}`,
-    `  ${when} compare (+ marks a key that only the old data has): ${etcdutl`snapshot diff ${restored} ${output}`}`,
+    advice`  read the old data with its log: ${etcdutl`salvage ${source} ${{ walDir }} --all-entries --output=${output}`}`,
+    advice`  ${when} compare (+ marks a key that only the old data has): ${etcdutl`snapshot diff ${restored} ${output}`}`,
   ];
 }
 

@@ -1,7 +1,7 @@
 /** Fits a restore and its next steps to the member that this node runs. */
 import { dirname, resolve } from 'node:path';
 import { nodeFiles } from '../../../base/files/node-files.ts';
-import { etcdctl, etcdctlAt, ifReadable, printable, setPrintedLauncher } from '../../../base/index.ts';
+import { advice, etcdctl, etcdctlAt, ifReadable, printable, type ShellCommand } from '../../../base/index.ts';
 import { accessProblem, SnapshotError } from '../../../offline/snapshot/index.ts';
 import { dataDirPaths } from '../../../offline/rescue/index.ts';
 import {
@@ -38,10 +38,10 @@ export class RestoreOnNode {
     const installation: Installation =
       root === undefined ? { members: [], main: undefined } : findInstallation({ root, member: typed.member });
     // An ordinary user can neither write the member's directory nor start its service.
-    if (io.userId && installation.main !== undefined) setPrintedLauncher(['sudo']);
+    if (io.userId && installation.main !== undefined) io.adviser.launcher = ['sudo'];
     this.placement = placementOf(installation, target, commandFor);
     // The next steps for any other directory need no more rights than this restore.
-    if (io.userId && (this.placement.isUnrelated || this.placement.member === undefined)) setPrintedLauncher();
+    if (io.userId && (this.placement.isUnrelated || this.placement.member === undefined)) io.adviser.launcher = [];
     this.#io = io;
     this.#typed = typed;
     this.#target = target;
@@ -66,7 +66,7 @@ export class RestoreOnNode {
   withStopCommands(error: unknown): unknown {
     const stop = this.#member && supervisionOf(this.#member, 'now')?.stop;
     if (!(error instanceof SnapshotError) || error.reason !== 'etcd-runs' || !stop?.length) return error;
-    const details = ['hint: stop etcd, and then run this again:', ...stop.map((command) => `  ${command}`)];
+    const details = ['hint: stop etcd, and then run this again:', ...stop.map((command) => advice`  ${command}`)];
     return new CliError(ExitCode.Error, error.message, { details, cause: error });
   }
 
@@ -92,7 +92,7 @@ export class RestoreOnNode {
     };
   }
 
-  #healthCheck(): string {
+  #healthCheck(): ShellCommand {
     const typed = this.#typed.connection;
     const flags = typed
       ? printedConnection(this.#io, typed, typed.flags.context).flags
@@ -102,7 +102,7 @@ export class RestoreOnNode {
 }
 
 /** Without old files to take the owner from, a restore by root leaves files that etcd's user cannot open. */
-function ownerCommands({ definition: { user, kind } }: InstalledMember, { dataDir, walDir }: Target): string[] {
+function ownerCommands({ definition: { user, kind } }: InstalledMember, { dataDir, walDir }: Target): ShellCommand[] {
   if (user === undefined) return [];
   const paths = dataDirPaths(resolve(dataDir), walDir === '' ? undefined : resolve(walDir));
   // The command must never give etcd's user a shared folder such as /var/lib.

@@ -1,6 +1,6 @@
 /** Compares the target of a restore with the directories from which this node's etcd reads its data. */
 import { join, resolve, sep } from 'node:path';
-import { etcdutl, printable } from '../../../base/index.ts';
+import { advice, type Advice, etcdutl, printable, type ShellCommand } from '../../../base/index.ts';
 import { recordOf } from '../../../ecosystem/distributions/index.ts';
 import {
   adviceFor,
@@ -28,7 +28,7 @@ export interface Target {
 export interface Mismatch {
   readonly message: string;
   /** How to restore so that etcd reads the result. */
-  readonly hint: string;
+  readonly hint: Advice;
   /** How to make etcd read the target instead. */
   readonly change: string;
   /** Whether etcd may read the target after all. `change` then says what to check. */
@@ -46,7 +46,7 @@ export interface Placement {
 const NOWHERE: Placement = { member: undefined, mismatch: undefined, isUnrelated: false };
 
 /** Returns the command line of the same restore with another target. */
-export type RestoreCommand = (target: Target) => string;
+export type RestoreCommand = (target: Target) => ShellCommand;
 
 export function placementOf(installation: Installation, target: Target, commandFor: RestoreCommand): Placement {
   const { members, main, obscure = [] } = installation;
@@ -72,8 +72,8 @@ export function placementOf(installation: Installation, target: Target, commandF
   const { title, restore } = recordOf(member.distribution);
   const hint =
     restore === undefined
-      ? `to restore this node's member: ${commandFor({ name: isUnrelated ? name : (target.name ?? name), dataDir, walDir: member.definition.walDir ?? '' })}`
-      : `${title} has its own restore command: ${etcdutl`help recovery`}`;
+      ? advice`to restore this node's member: ${commandFor({ name: isUnrelated ? name : (target.name ?? name), dataDir, walDir: member.definition.walDir ?? '' })}`
+      : advice`${title} has its own restore command: ${etcdutl`help recovery`}`;
   return { member, mismatch: { message, hint, change: changeOf(member, target, reader === undefined) }, isUnrelated };
 }
 
@@ -145,9 +145,9 @@ function realPath(path: string): string {
 const isSameDirectory = (a: string, b: string): boolean => isSameFile(realPath(a), realPath(b));
 const contains = (outer: string, inner: string): boolean => realPath(inner).startsWith(realPath(outer) + sep);
 
-export function mismatchWarning({ message, hint, change }: Mismatch): string {
+export function mismatchWarning({ message, hint, change }: Mismatch): Advice {
   const other = change === hint ? '' : `\n  hint: or, before you start etcd: ${printable(change)}`;
-  return `${printable(message)}\n  hint: ${hint}${other}`;
+  return advice`${printable(message)}\n  hint: ${hint}${other}`;
 }
 
 /**
@@ -156,9 +156,9 @@ export function mismatchWarning({ message, hint, change }: Mismatch): string {
  */
 export async function confirmMismatch({ io, settings }: Context, mismatch: Mismatch): Promise<void> {
   if (settings.yes) return;
-  if (canAsk(io)) return confirm(io, false, { text: `${mismatchWarning(mismatch)}\nRestore anyway?` });
+  if (canAsk(io)) return confirm(io, false, { text: `${io.adviser.text(mismatchWarning(mismatch))}\nRestore anyway?` });
   const intent = mismatch.isDoubt ? 'you have checked that' : "you will change etcd's settings";
   throw new CliError(ExitCode.Error, printable(mismatch.message), {
-    details: [`hint: ${mismatch.hint}`, `hint: add --yes if ${intent}, or only want a copy`],
+    details: [advice`hint: ${mismatch.hint}`, `hint: add --yes if ${intent}, or only want a copy`],
   });
 }

@@ -1,5 +1,5 @@
 import { nodeFiles } from '../../../base/files/node-files.ts';
-import { formatSize, type LogSink } from '../../../base/index.ts';
+import { advice, type Advice, formatSize, type LogSink } from '../../../base/index.ts';
 import { ownRestoreSteps } from '../../../ecosystem/distributions/index.ts';
 import type { MemberRestoreOptions, RestoreOptions } from '../../../offline/snapshot/index.ts';
 import { type AnyCommand, defineCommand, type Invocation } from '../../program/command.ts';
@@ -140,7 +140,7 @@ async function checkTarget(
   const node = new RestoreOnNode(context.io, typed, target, (other) => replacingCommand(tool, path, given, other));
   const { mismatch, isUnrelated } = node.placement;
   if (mismatch === undefined) return node;
-  if (member === undefined || isUnrelated) context.note(`Warning: ${mismatchWarning(mismatch)}`);
+  if (member === undefined || isUnrelated) context.note(advice`Warning: ${mismatchWarning(mismatch)}`);
   else await confirmMismatch(context, mismatch);
   return node;
 }
@@ -175,7 +175,7 @@ async function run(tool: string, context: Context, chosen: Options): Promise<voi
       })
       .finally(() => bar.clear());
   await orInterrupted(signal, async () => {
-    const warnings: string[] = [];
+    const warnings: Advice[] = [];
     if (cluster) {
       const restored = await withHints(() => restore({ ...cluster, ...common, log }));
       if (hasDefaultMembers && restored.droppedMembers.length > 0) {
@@ -195,12 +195,12 @@ async function run(tool: string, context: Context, chosen: Options): Promise<voi
       const { oldDataLines } = await import('./old-data.ts');
       const oldData = oldDataLines(restored, path, dataDir || `${restored.name}.etcd`);
       const steps = nextSteps(tool, { ...restored, hasV2Keys }, { ...member.repeated, path }, start);
-      print.report(restoreReport(restored, [...oldData, ...steps]));
+      print.report(restoreReport(restored, [...oldData, ...steps].map(io.adviser.text)));
       // The other formats name the directory too, but have no place for sentences.
       if (context.settings.format !== 'simple') for (const line of oldData) context.note(line);
       warnings.push(...restored.warnings);
     }
-    for (const warning of warnings) context.note(`Warning: ${warning}`);
+    for (const warning of warnings) context.note(advice`Warning: ${warning}`);
   });
 }
 

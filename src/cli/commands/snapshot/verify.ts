@@ -1,5 +1,5 @@
 import { nodeFiles } from '../../../base/files/node-files.ts';
-import { etcdutl, type FileSystem, formatSize, isError, printable } from '../../../base/index.ts';
+import { advice, etcdutl, type FileSystem, formatSize, isError, printable } from '../../../base/index.ts';
 import type { Verification } from '../../../offline/snapshot/index.ts';
 import { quietFlag } from '../../command-parts/quiet-flag.ts';
 import { METRICS_FORMAT } from '../../printers/printer.ts';
@@ -35,7 +35,7 @@ async function run(context: Context, options: BackupCheckOptions): Promise<void>
   context.print.report({ ...verificationReport(result), metrics });
   if (nodeFiles.stat(path)?.kind === 'directory') {
     context.note(
-      `Only the database was checked, not the write-ahead log or the .snap files. To check all: ${etcdutl`inspect ${path}`}`,
+      advice`Only the database was checked, not the write-ahead log or the .snap files. To check all: ${etcdutl`inspect ${path}`}`,
     );
   }
   if (result.isEmpty) {
@@ -100,7 +100,7 @@ async function verifyBackups(context: Context, options: BackupCheckOptions): Pro
   const isEncrypted =
     !options.acceptEncrypted && check.backups.some((backup) => 'isEncrypted' in backup && backup.isEncrypted);
   const hints = [
-    `hint: decrypt or unpack each backup, and pipe it into: ${etcdutl`snapshot verify -`}`,
+    advice`hint: decrypt or unpack each backup, and pipe it into: ${etcdutl`snapshot verify -`}`,
     ...(isEncrypted ? ['hint: to check only the age of encrypted backups, add --accept-encrypted'] : []),
   ];
   throw new CliError(ExitCode.Error, printable(check.problems.map(({ message }) => message).join('; ')), {

@@ -1,5 +1,5 @@
 import { scanWord, trimSpace } from '../../../base/go/space.ts';
-import { etcdctl, inputLimits, messageOf } from '../../../base/index.ts';
+import { advice, etcdctl, inputLimits, messageOf } from '../../../base/index.ts';
 import { badArgs } from '../../errors/errors.ts';
 import type { Io } from '../../io/io.ts';
 import { askPassword } from '../../io/password.ts';
@@ -49,8 +49,11 @@ async function readPasswordWord(io: Io, name: string): Promise<string> {
   const word = scanWord(line);
   if (word === '') io.stderr.write('Warning: the password read from stdin is empty\n');
   else if (word !== line) {
-    io.stderr.write(`Warning: the password read from stdin has a space, and only its first word is stored
-  hint: to set the whole password, type it at the prompts, or send its line twice, to: ${etcdctl`user passwd ${name}`}\n`);
+    io.adviser.write(
+      io.stderr,
+      advice`Warning: the password read from stdin has a space, and only its first word is stored
+  hint: to set the whole password, type it at the prompts, or send its line twice, to: ${etcdctl`user passwd ${name}`}`,
+    );
   }
   return word;
 }

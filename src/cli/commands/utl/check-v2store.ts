@@ -1,5 +1,5 @@
 import { nodeFiles } from '../../../base/files/node-files.ts';
-import { etcdutl } from '../../../base/index.ts';
+import { advice, etcdutl } from '../../../base/index.ts';
 import { CliError } from '../../errors/errors.ts';
 import { ExitCode } from '../../errors/exit-codes.ts';
 import { string } from '../../flags/index.ts';
@@ -31,7 +31,7 @@ export const command = defineCommand({
     if (found === undefined) context.note('Warning: there is no write-ahead log, so nothing was checked');
     else if (found.inSnapshot || found.inLog) {
       const message = `detected custom ${found.inSnapshot ? 'content in v2store' : 'v2 content in WAL records'}`;
-      const hint = `hint: for the fix: ${etcdutl`inspect --upgrade-to=3.6 ${dataDir || '.'} ${{ walDir }}`}`;
+      const hint = advice`hint: for the fix: ${etcdutl`inspect --upgrade-to=3.6 ${dataDir || '.'} ${{ walDir }}`}`;
       throw new CliError(ExitCode.Error, message, { details: [hint] });
     }
     context.io.stdout.write('No custom content found in v2store.\n');

@@ -50,14 +50,20 @@ With --upgrade-to, it is 0 only if the next step of the upgrade has no obstacle 
       inspectDataDirs(dependencies, targets, lockTimeoutMs(timeout)),
     );
     if (target === undefined) {
-      print.report(inspectionReport(result, false));
+      print.report(inspectionReport(result, false, io.adviser.text));
       return result.members.every(({ starts }) => starts === 'yes') ? ExitCode.Success : ExitCode.Error;
     }
     const { assessInspected } = await import('../../command-parts/upgrade/facts.ts');
     const upgrade = assessInspected(result.members, definitionFiles, target);
     // `nextRelease` is dropped, because the upgrade report lists the same obstacles together with their fixes.
     const members = result.members.map((member) => ({ ...member, nextRelease: undefined }));
-    print.report(withUpgrade(inspectionReport({ ...result, members }, definitionFiles.length > 0), upgrade));
+    print.report(
+      withUpgrade(
+        inspectionReport({ ...result, members }, definitionFiles.length > 0, io.adviser.text),
+        upgrade,
+        io.adviser.text,
+      ),
+    );
     return hasPassed(upgrade) ? ExitCode.Success : ExitCode.Error;
   },
 });

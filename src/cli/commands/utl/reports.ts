@@ -1,4 +1,5 @@
 /** The reports of `etcdutl inspect`, `wal` and `salvage`. */
+import { type AdviceText } from '../../io/adviser.ts';
 import { maxInt64, printable, quote } from '../../../base/index.ts';
 import type { Doubt, Inspection, Inspections, ListedEntry, Salvaged } from '../../../offline/rescue/index.ts';
 import { Compare_CompareResult, Compare_CompareTarget } from '../../../protocol/wire/index.ts';
@@ -27,9 +28,13 @@ const STARTS = { yes: 'etcd will start', no: 'etcd will not start', unsafe: 'etc
  * @param hasDefinitions whether the members' manifests, units or settings files were given, so that the upgrade check
  * covers etcd's flags
  */
-export const inspectionReport = ({ members, furthest }: Inspections, hasDefinitions: boolean): Report => ({
+export const inspectionReport = (
+  { members, furthest }: Inspections,
+  hasDefinitions: boolean,
+  text: AdviceText,
+): Report => ({
   lines: () => [
-    ...members.flatMap(inspectionLines),
+    ...members.flatMap((member) => inspectionLines(member, text)),
     ...(members.length > 1
       ? [
           `furthest: ${furthest.map((path) => furthestText(path, members)).join(', ') || 'unknown, because the cluster IDs differ'}`,
@@ -37,14 +42,14 @@ export const inspectionReport = ({ members, furthest }: Inspections, hasDefiniti
       : []),
     `not checked: etcd's flags${hasDefinitions ? ' (except for the upgrade)' : ''}, the other members, and values that are not in the log (database pages have no checksums)`,
   ],
-  shape: () => jsonObject<InspectJson>({ members: members.map(inspectionShape), furthest }),
+  shape: () => jsonObject<InspectJson>({ members: members.map((member) => inspectionShape(member, text)), furthest }),
   table: () => ({
     head: ['DATA DIRECTORY', 'STARTS', 'FURTHEST', 'DETAILS'],
     rows: members.map((member) => [
       printable(member.dataDir),
       member.starts,
       String(furthest.includes(member.dataDir)),
-      inspectionLines(member)
+      inspectionLines(member, text)
         .slice(1)
         .map((line) => line.trim())
         .join('\n'),
@@ -71,7 +76,7 @@ function verdictOf({ starts, release, laterRelease, needsRoot, neverJoined }: In
   return `${STARTS[starts]} (${checked}${needsRoot && starts === 'yes' ? ', running as root' : ''})`;
 }
 
-function inspectionLines(member: Inspection): string[] {
+function inspectionLines(member: Inspection, text: AdviceText): string[] {
   const { dataDir, memberId, clusterId, name, database, log, term, findings, nextRelease, nextSteps } = member;
   const details = [
     memberId !== undefined &&
@@ -80,14 +85,15 @@ function inspectionLines(member: Inspection): string[] {
       `database: ${database.isPartial ? 'partial, readable up to ' : ''}revision ${database.revision}, index ${database.index}`,
     log && `log: entries ${log.firstIndex} to ${log.lastIndex}, committed ${log.commit}, term ${term}`,
     ...findings.map(({ severity, part, message }) => `${severity}: ${part}: ${printable(message)}`),
-    ...(nextRelease?.obstacles.map((text) => `obstacle to etcd ${nextRelease.release}: ${printable(text)}`) ?? []),
-    ...nextSteps.map((step) => `next: ${printable(step)}`),
-    nextRelease && `next: before you start etcd ${nextRelease.release}, see how to fix that: ${nextRelease.command}`,
+    ...(nextRelease?.obstacles.map((each) => `obstacle to etcd ${nextRelease.release}: ${printable(each)}`) ?? []),
+    ...nextSteps.map((step) => `next: ${printable(text(step))}`),
+    nextRelease &&
+      `next: before you start etcd ${nextRelease.release}, see how to fix that: ${text(nextRelease.command)}`,
   ];
   return [`${printable(dataDir)}: ${verdictOf(member)}`, ...details.flatMap((line) => (line ? `  ${line}` : []))];
 }
 
-function inspectionShape(member: Inspection): Struct<InspectedMember> {
+function inspectionShape(member: Inspection, text: AdviceText): Struct<InspectedMember> {
   const { nextRelease: next, database, log } = member;
   return jsonObject({
     dataDir: member.dataDir,
@@ -95,7 +101,9 @@ function inspectionShape(member: Inspection): Struct<InspectedMember> {
     starts: member.starts,
     release: member.release ?? null,
     laterRelease: member.laterRelease ?? null,
-    nextRelease: next ? jsonObject({ release: next.release, obstacles: next.obstacles, command: next.command }) : null,
+    nextRelease: next
+      ? jsonObject({ release: next.release, obstacles: next.obstacles, command: text(next.command) })
+      : null,
     needsRoot: member.needsRoot,
     neverJoined: member.neverJoined,
     memberId: member.memberId?.toString(16) ?? null,
@@ -109,7 +117,7 @@ function inspectionShape(member: Inspection): Struct<InspectedMember> {
     index: member.index,
     findings: member.findings.map(({ part, severity, message }) => jsonObject({ part, severity, message })),
     needsBackup: member.needsBackup,
-    nextSteps: member.nextSteps,
+    nextSteps: member.nextSteps.map(text),
   });
 }
 
@@ -119,7 +127,7 @@ const VERDICTS = {
   doubtful: 'the snapshot may differ from what the member had',
 };
 
-export const salvageReport = (result: Salvaged): Report => ({
+export const salvageReport = (result: Salvaged, text: AdviceText): Report => ({
   lines: () => [
     `${result.verdict}: ${VERDICTS[result.verdict]}`,
     `snapshot: ${printable(result.output)}, revision ${result.revision}, index ${result.index}`,
@@ -127,7 +135,7 @@ export const salvageReport = (result: Salvaged): Report => ({
     `keys: ${result.keys}, leases: ${result.leases}, users: ${result.users}, roles: ${result.roles}, members: ${result.members}`,
     `authentication: ${result.isAuthEnabled ? 'on' : 'off'}`,
     ...result.doubts.flatMap(doubtLines),
-    ...result.nextSteps.map((step) => `next: ${printable(step)}`),
+    ...result.nextSteps.map((step) => `next: ${printable(text(step))}`),
   ],
   shape: () =>
     jsonObject<SalvageJson>({
@@ -143,8 +151,8 @@ export const salvageReport = (result: Salvaged): Report => ({
       users: result.users,
       roles: result.roles,
       members: result.members,
-      warnings: result.warnings,
-      nextSteps: result.nextSteps,
+      warnings: result.warnings.map(text),
+      nextSteps: result.nextSteps.map(text),
       authEnabled: result.isAuthEnabled,
       doubts: result.doubts.map(doubtShape),
     }),

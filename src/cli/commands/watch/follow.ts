@@ -1,3 +1,4 @@
+import { advice } from '../../../base/index.ts';
 import type { WatchApi, WatchSpec, WatchUpdate } from '../../../client/index.ts';
 import { type Event, Event_EventType } from '../../../protocol/wire/index.ts';
 import type { Context } from '../../program/context.ts';
@@ -123,5 +124,5 @@ async function handle(
 
 function noteCancellation(context: Context, { cancelReason, error }: WatchUpdate): void {
   context.note(`watch was canceled (${cancelReason})`);
-  for (const line of error?.lines() ?? []) context.note(`  ${line}`);
+  for (const line of error?.lines() ?? []) context.note(advice`  ${line}`);
 }

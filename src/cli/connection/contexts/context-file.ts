@@ -1,6 +1,6 @@
 import { basename, dirname, resolve } from 'node:path';
 import { type JsonObject, type JsonValue, parseJson } from '../../../base/parse-json.ts';
-import { decodeSavedText, etcdctl, formatJson, messageOf } from '../../../base/index.ts';
+import { advice, decodeSavedText, etcdctl, formatJson, messageOf } from '../../../base/index.ts';
 import { withoutPassword } from '../../../base/etcd/endpoint-passwords.ts';
 import { expandHome } from '../environment.ts';
 import { CliError } from '../../errors/errors.ts';
@@ -109,10 +109,10 @@ export const holdsSecret = ({ password, authJwtToken }: Connection): boolean =>
 export const unusable = (
   path: string,
   cause: string,
-  fix = `correct it, or replace it: ${etcdctl`context add ${basename(path, '.json')} --only-endpoints=URL`}`,
+  fix = advice`correct it, or replace it: ${etcdctl`context add ${basename(path, '.json')} --only-endpoints=URL`}`,
 ): CliError =>
   new CliError(ExitCode.Error, `${path}: ${cause}`, {
-    details: [`hint: ${fix}`, 'hint: to run without a context, add --context=""'],
+    details: [advice`hint: ${fix}`, 'hint: to run without a context, add --context=""'],
   });
 
 function objectIn(path: string, bytes: Buffer): JsonObject {

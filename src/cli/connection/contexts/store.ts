@@ -1,6 +1,7 @@
 import { closeSync, fstatSync, openSync, type Stats } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import {
+  advice,
   attempt,
   builtins,
   decodeSavedText,
@@ -11,6 +12,7 @@ import {
   inputLimits,
   makeDirectoriesDurably,
   readLimitedFile,
+  shell,
   shellWord,
 } from '../../../base/index.ts';
 import { exposureWarnings, readBytes, replacePrivateText, restrictMode } from '../../../base/files/text-files.ts';
@@ -85,7 +87,7 @@ export class ContextStore {
     this.#checkOwner(path, stats);
     const found = parseContext(name, path, bytes, homeDirectory(this.#io.env));
     if ((stats.mode & othersMayRead) !== 0 && holdsSecret(found.context.connection)) {
-      throw unusable(path, 'it holds a password, and others can read it', `chmod 600 ${shellWord(path)}`);
+      throw unusable(path, 'it holds a password, and others can read it', shell`chmod 600 ${shellWord(path)}`);
     }
     return found;
   }
@@ -230,11 +232,11 @@ export class ContextStore {
     const names = this.names();
     const known =
       names.length === 0
-        ? `no contexts exist yet; to add this one: ${etcdctl`context add ${name} --only-endpoints=URL`}`
+        ? advice`no contexts exist yet; to add this one: ${etcdctl`context add ${name} --only-endpoints=URL`}`
         : `available contexts: ${names.join(', ')}`;
     const isCurrent =
       name === this.current
-        ? [`the missing context is set as the current context; to select another: ${etcdctl`context use NAME`}`]
+        ? [advice`the missing context is set as the current context; to select another: ${etcdctl`context use NAME`}`]
         : [];
     return new CliError(ExitCode.Error, `there is no context ${name}`, { details: [known, ...isCurrent] });
   }

@@ -1,3 +1,4 @@
+import { advice, type Advice, askedFlags } from '../../../base/index.ts';
 import { CliError } from '../../errors/errors.ts';
 import { ExitCode } from '../../errors/exit-codes.ts';
 
@@ -86,7 +87,7 @@ const reasons = [
   [
     'pod',
     /error forwarding|lost connection to pod|pod is not running|container not (found|running)|container \S+ is not running/i,
-    'the pod is stopped or restarting, or etcd does not listen on this port of its localhost; choose another pod with --kube-pod=NAMESPACE/POD',
+    advice`the pod is stopped or restarting, or etcd does not listen on this port of its localhost; choose another pod with ${askedFlags('--kube-pod=NAMESPACE/POD')}`,
   ],
   ['node', /error dialing backend/, "the API server cannot reach the pod's node; try another pod"],
   [
@@ -99,12 +100,14 @@ const reasons = [
 /** A failure of kubectl, explained from its stderr. */
 export class KubectlError extends CliError {
   readonly reason: (typeof reasons)[number][0] | undefined;
-  readonly hint: string | undefined;
+  readonly hint: Advice | undefined;
 
   constructor(stderr: string) {
     const message = essenceOf(stderr);
     const [reason, , hint] = reasons.find(([, pattern]) => pattern.test(message)) ?? [];
-    super(ExitCode.BadConnection, `kubectl: ${message}`, { details: hint === undefined ? [] : [`hint: ${hint}`] });
+    super(ExitCode.BadConnection, `kubectl: ${message}`, {
+      details: hint === undefined ? [] : [advice`hint: ${hint}`],
+    });
     this.reason = reason;
     this.hint = hint;
   }
@@ -131,5 +134,5 @@ function essenceOf(stderr: string): string {
 export const runtimeErrorIn = (stdout: Buffer): string | undefined =>
   /^(OCI runtime \w+|rpc error: code|Error response from daemon)[^\r\n]*/i.exec(stdout.toString('utf8', 0, 1024))?.[0];
 
-export const routeError = (message: string, ...details: readonly string[]): CliError =>
+export const routeError = (message: string, ...details: readonly Advice[]): CliError =>
   new CliError(ExitCode.BadConnection, message, { details });

@@ -1,4 +1,12 @@
-import { etcdctl, type PrintedFlags, shellQuote, shellWord } from '../../../base/index.ts';
+import {
+  advice,
+  type Advice,
+  etcdctl,
+  type PrintedFlags,
+  type ShellCommand,
+  shellQuote,
+  shellWord,
+} from '../../../base/index.ts';
 import { type Connection, fileFlags } from '../contexts/connection.ts';
 import { formatCsvLine } from '../../flags/csv.ts';
 import type { Pod } from './pod.ts';
@@ -12,7 +20,7 @@ export function contextCommand(
   connection: Connection,
   contextName: string | undefined,
   changes: PrintedFlags,
-): string {
+): ShellCommand {
   if (contextName !== undefined) return etcdctl`context add ${contextName} --from=context ${changes}`;
   const { kubeContext, kubeconfig, endpoints, cacert, cert, key, user, insecureSkipTlsVerify } = connection;
   const flags = {
@@ -31,7 +39,7 @@ export function contextCommand(
 }
 
 /** The commands with which a user copies the `pod:` files of a connection from the node. */
-export function sshCommands(pod: Pod, connection: Connection, contextName: string | undefined): string[] {
+export function sshCommands(pod: Pod, connection: Connection, contextName: string | undefined): Advice[] {
   const files = fileFlags.flatMap((flag) => {
     const [, path] = /^pod:(.*)/s.exec(connection[flag] ?? '') ?? [];
     const local = `${contextName ?? pod.name}-${flag}.pem`;
@@ -50,6 +58,6 @@ export function sshCommands(pod: Pod, connection: Connection, contextName: strin
       ({ onNode, local }) =>
         `  (umask 077; ssh ${shellWord(pod.node)} sudo cat ${shellWord(shellQuote(onNode))} > ${shellWord(local)})`,
     ),
-    `  ${contextCommand(pod, connection, contextName, copies)}`,
+    advice`  ${contextCommand(pod, connection, contextName, copies)}`,
   ];
 }

@@ -1,3 +1,4 @@
+import { advice, askedFlags } from '../../../base/index.ts';
 import type { JsonObject } from '../../../base/parse-json.ts';
 import { objectsAt } from '../../../ecosystem/kubernetes/fields.ts';
 import type { Io } from '../../io/io.ts';
@@ -69,11 +70,11 @@ export async function searchPods(io: Io, target: KubeTarget): Promise<Pods> {
     const names = pods.map(({ name }) => `${namespace}/${name}`).join(', ');
     throw routeError(
       `the namespace ${namespace} has several etcd clusters`,
-      `hint: add --kube-pod=POD with one of ${names}`,
+      advice`hint: add ${askedFlags('--kube-pod=POD')} with one of ${names}`,
     );
   }
   throw routeError(
     `found no etcd pod in ${namespaces.join(' or ')}`,
-    'hint: name one with --kube-pod=NAMESPACE/POD; k3s and managed control planes have none',
+    advice`hint: name one with ${askedFlags('--kube-pod=NAMESPACE/POD')}; k3s and managed control planes have none`,
   );
 }

@@ -1,5 +1,5 @@
 /** kubectl/: connects to etcd pods through `kubectl port-forward`. Loaded only for `--kube-pod`. */
-import { Deadline, shellWord } from '../../../base/index.ts';
+import { advice, Deadline, shellWord } from '../../../base/index.ts';
 import type { Client, ClientConfig } from '../../../client/index.ts';
 import type { Member } from '../../../protocol/wire/index.ts';
 import type { Connection } from '../contexts/connection.ts';
@@ -175,7 +175,7 @@ async function requireCertificate(
     (await readSource(kubectl, pod, files.cacert).catch(() => undefined)) !== undefined;
   throw routeError(
     `etcd in ${pod.name} requires a client certificate`,
-    `hint: to fetch it once and keep it in a context: ${contextCommand(pod, connection, contextName, { fetchCertificates: true })}`,
+    advice`hint: to fetch it once and keep it in a context: ${contextCommand(pod, connection, contextName, { fetchCertificates: true })}`,
     ...(isReadable ? [`hint: or read it for each command: add ${flags.join(' ')}`] : []),
   );
 }

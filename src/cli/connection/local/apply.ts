@@ -1,4 +1,4 @@
-import { etcdutl, setPrintedConnection } from '../../../base/index.ts';
+import { advice, etcdutl } from '../../../base/index.ts';
 import { type LocalMember, valueOf } from '../../../host/machine/index.ts';
 import { localFlagsOf } from '../contexts/choose.ts';
 import { type Connection, connectionFlags, kubeFlags, secretFlags, targetFlags } from '../contexts/connection.ts';
@@ -72,7 +72,7 @@ function setPrinted(io: Io, source: SettingsSource): void {
   const printed = printedConnection(io, source, '');
   const { context: _, ...own } = printed.flags;
   const search = { localMember: localMember || undefined, localRoot: localRoot || undefined };
-  setPrintedConnection({ ...printed, flags: { local: true, ...search, ...own } });
+  io.adviser.connection = { ...printed, flags: { local: true, ...search, ...own } };
 }
 
 /**
@@ -86,7 +86,8 @@ export function withLocal(settings: Settings, { local, hasOwnEndpoints }: Applie
   const client = { ...settings.client, localMember, redirects: local.redirects };
   if (hasOwnEndpoints) return { ...settings, client, local };
   const { dataDir, walDir } = definition ?? {};
-  const inspect = dataDir === undefined ? '' : `; if it does not start: ${etcdutl`inspect ${dataDir} ${{ walDir }}`}`;
-  const hint = `while this node's member is down, add --endpoints=URL with the client URL of another member${inspect}`;
+  const inspect =
+    dataDir === undefined ? '' : advice`; if it does not start: ${etcdutl`inspect ${dataDir} ${{ walDir }}`}`;
+  const hint = advice`while this node's member is down, add --endpoints=URL with the client URL of another member${inspect}`;
   return { ...settings, client, local, suggestion: async (obstacle) => (obstacle === 'connection' ? hint : undefined) };
 }

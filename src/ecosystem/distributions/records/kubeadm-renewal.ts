@@ -1,7 +1,6 @@
 /** How the certificates of a kubeadm node are renewed. */
-import { shellWord, systemCommand, systemScript } from '../../../base/index.ts';
+import { type Advice, bare, joinAdvice, shell, shellWord, systemCommand, systemScript } from '../../../base/index.ts';
 import { addressOf } from '../../../base/etcd/member-urls.ts';
-import { bare, type Instruction, instruction } from '../../../base/advice/instruction.ts';
 import type { Renewal, RenewalInput } from '../record.ts';
 
 export const KUBELET_CONF = '/etc/kubernetes/kubelet.conf';
@@ -25,10 +24,10 @@ function partOf({ certificate, memberPart, kubelet }: RenewalInput): string | un
   return clientPart ?? (isOfNode ? memberPart : undefined);
 }
 
-function renewCommand({ mayBeOldKubeadm, isOldKubeadm }: RenewalInput, part = ''): Instruction {
+function renewCommand({ mayBeOldKubeadm, isOldKubeadm }: RenewalInput, part = ''): Advice {
   const command = (...first: string[]) => bare(systemCommand('kubeadm', ...first, 'certs', 'renew', part));
-  if (isOldKubeadm) return instruction(command('alpha'));
-  return instruction(command(), ...(mayBeOldKubeadm ? ['; before kubeadm 1.20: ', command('alpha')] : []));
+  if (isOldKubeadm) return joinAdvice([command('alpha')]);
+  return joinAdvice([command(), ...(mayBeOldKubeadm ? ['; before kubeadm 1.20: ', command('alpha')] : [])]);
 }
 
 /** The command changes nothing in a kubelet.conf that already names a file. */
@@ -44,14 +43,17 @@ const useRotatedCertificate = () =>
   );
 
 /** Returns the step that gives the kubelet a lasting certificate, or undefined if it needs no step. */
-function kubeletStep({ kubelet, kubernetesVersion, address }: RenewalInput): Instruction | undefined {
+function kubeletStep({ kubelet, kubernetesVersion, address }: RenewalInput): Advice | undefined {
   if (kubelet === undefined) {
     const condition = `if ${KUBELET_CONF} has client-certificate-data, which kubeadm does not renew`;
-    return instruction(`${condition}, make it use the certificate that the kubelet rotates: `, useRotatedCertificate());
+    return joinAdvice([
+      `${condition}, make it use the certificate that the kubelet rotates: `,
+      useRotatedCertificate(),
+    ]);
   }
   if (kubelet.need === 'nothing') return undefined;
   if (kubelet.need === 'rotated-file')
-    return instruction('make kubelet.conf use the certificate that the kubelet rotates: ', useRotatedCertificate());
+    return joinAdvice(['make kubelet.conf use the certificate that the kubelet rotates: ', useRotatedCertificate()]);
   const { host, port } = addressOf(kubelet.server) ?? {};
   const flags = [
     `--node-name=${kubelet.node}`,
@@ -62,35 +64,35 @@ function kubeletStep({ kubelet, kubernetesVersion, address }: RenewalInput): Ins
     `--apiserver-advertise-address=${address ?? 'ADDRESS'}`,
     ...(host === address && port !== undefined && port !== '6443' ? [`--apiserver-bind-port=${port}`] : []),
   ];
-  return instruction(
+  return joinAdvice([
     'move kubelet.conf away: ',
     bare(systemCommand('mv', '--backup=numbered', KUBELET_CONF, `${KUBELET_CONF}.old`)),
     '; then create it again: ',
     bare(systemCommand('kubeadm', 'init', 'phase', 'kubeconfig', 'kubelet', ...flags)),
-  );
+  ]);
 }
 
-const restartKubelet = (): Instruction =>
-  instruction('; then restart the kubelet: ', bare(systemCommand('systemctl', 'restart', 'kubelet')));
+const restartKubelet = (): Advice =>
+  joinAdvice(['; then restart the kubelet: ', bare(systemCommand('systemctl', 'restart', 'kubelet'))]);
 
 /**
  * The kubelet replaces a pod whose manifest has changed, whichever runtime it uses. If the manifests were moved away and
  * back instead, a slow kubelet could miss that. etcd needs no restart, because it reads its certificates again.
  */
-const restartControlPlane = (): Instruction =>
-  instruction(
+const restartControlPlane = (): Advice =>
+  joinAdvice([
     "; then restart the control plane's static pods by giving them a new label: ",
     bare(
       systemScript(
         'sed -i "/^    renewed:/d; s/^    tier: control-plane/&\\n    renewed: at-$(date +%s)/" /etc/kubernetes/manifests/kube-*.yaml',
       ),
     ),
-  );
+  ]);
 
-function renewAll(input: RenewalInput): Instruction {
+function renewAll(input: RenewalInput): Advice {
   const forKubelet = kubeletStep(input);
-  const copy = `${systemCommand('install', '--backup=numbered', '-m', '600')} -o "$(id -u)" /etc/kubernetes/admin.conf ~/.kube/config`;
-  return instruction(
+  const copy = shell`${systemCommand('install', '--backup=numbered', '-m', '600')} -o "$(id -u)" /etc/kubernetes/admin.conf ~/.kube/config`;
+  return joinAdvice([
     renewCommand(input, 'all'),
     ...(forKubelet === undefined ? [] : ['; then ', forKubelet]),
     restartControlPlane(),
@@ -99,33 +101,33 @@ function renewAll(input: RenewalInput): Instruction {
     '; then if your kubeconfig is a copy of admin.conf, copy it again: ',
     bare(copy),
     '; then do the same on each node whose certificates are as old',
-  );
+  ]);
 }
 
 /**
  * `kubeadm certs renew` would copy the old names and key usages, and `kubeadm init phase` keeps existing files. That phase
  * takes the node's address only from a file. Otherwise it uses the address of the default route, and fails without one.
  */
-function reissue(input: RenewalInput): Instruction {
+function reissue(input: RenewalInput): Advice {
   const { missingName, memberPart, address = 'ADDRESS', configVersion = 'VERSION' } = input;
   const names = `etcd.local.${memberPart === 'etcd-peer' ? 'peer' : 'server'}CertSANs`;
   const isNameNeeded = missingName !== undefined && memberPart !== undefined && missingName !== address;
   const own = `\\n---\\napiVersion: kubeadm.k8s.io/${configVersion}\\nkind: InitConfiguration\\nlocalAPIEndpoint: {advertiseAddress: "${address}"}\\n`;
-  return instruction(
+  return joinAdvice([
     'save the ClusterConfiguration of the ConfigMap kube-system/kubeadm-config as FILE',
     isNameNeeded ? `, and add ${missingName} to ${names} in both` : ', if you can read it',
     `. Add the node's address${input.configVersion ? '' : ", with the VERSION of FILE's apiVersion"}: `,
     bare(`printf ${shellWord(own)} >>FILE`),
     '; then move the certificate and its key away, and run: ',
     bare(systemCommand('kubeadm', 'init', 'phase', 'certs', partOf(input) ?? '', '--config=FILE')),
-  );
+  ]);
 }
 
 export const kubeadmRenewal: Renewal = {
   isIssuer: (input) => partOf(input) !== undefined,
   renew: (input) =>
     partOf(input) === KUBELET
-      ? instruction(kubeletStep(input) ?? '', restartKubelet())
+      ? joinAdvice([kubeletStep(input) ?? '', restartKubelet()])
       : renewCommand(input, partOf(input)),
   renewAll,
   reissue,

@@ -1,5 +1,5 @@
+import { bare, joinAdvice } from '../../../base/index.ts';
 import type { DistributionRecord } from '../record.ts';
-import { bare, instruction } from '../../../base/advice/instruction.ts';
 
 export const openshift: DistributionRecord = {
   title: 'OpenShift',
@@ -19,10 +19,10 @@ export const openshift: DistributionRecord = {
     renewal: {
       isIssuer: ({ certificate }) => /^CN=openshift-etcd_etcd-signer@\d+$/m.test(certificate.issuer),
       renew: () =>
-        instruction(
+        joinAdvice([
           "OpenShift's etcd operator renews it long before it expires, so find out what holds the operator up: ",
           bare('oc describe clusteroperator etcd'),
-        ),
+        ]),
     },
   },
   restore: {

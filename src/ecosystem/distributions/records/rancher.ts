@@ -1,7 +1,6 @@
 /** k3s, and RKE2, which is built from k3s and has the same files and flags. */
-import { chain, shellWord } from '../../../base/index.ts';
+import { chain, inline, joinAdvice, shell, shellWord } from '../../../base/index.ts';
 import type { DistributionRecord, GeneratedSettings, OwnRestore, Renewal } from '../record.ts';
-import { inline, instruction } from '../../../base/advice/instruction.ts';
 
 type Program = 'k3s' | 'rke2';
 
@@ -55,19 +54,19 @@ const restoreOf = (program: Program, stop: (dataDir: string | undefined) => stri
 
 function renewalOf(program: Program, unit: string): Renewal {
   const rotate: Renewal['renew'] = ({ dataDir }) =>
-    instruction(
+    joinAdvice([
       'run ',
       inline(
-        `${chain(`systemctl stop ${unit}`, `${program} certificate rotate --service=etcd${dataDirFlag(program, dataDir)}`)}; systemctl start ${unit}`,
+        shell`${chain(`systemctl stop ${unit}`, `${program} certificate rotate --service=etcd${dataDirFlag(program, dataDir)}`)}; systemctl start ${unit}`,
       ),
-    );
+    ]);
   return {
     // The number is the time at which the authority was created.
     isIssuer: ({ certificate }) => /^CN=(.+-)?etcd-(server|peer)-ca@\d+$/m.test(certificate.issuer),
     isOnlyAtRestart: true,
     renew: rotate,
     reissue: (input) =>
-      instruction(`add any missing name to tls-san in /etc/rancher/${program}/config.yaml, and `, rotate(input)),
+      joinAdvice([`add any missing name to tls-san in /etc/rancher/${program}/config.yaml, and `, rotate(input)]),
   };
 }
 

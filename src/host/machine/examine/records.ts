@@ -1,6 +1,6 @@
 /** Finds the log of this node's member, and what its supervisor has recorded. Loaded only with `--local`. */
 import { readFileSync } from 'node:fs';
-import { attempt, systemCommand } from '../../../base/index.ts';
+import { attempt, bare, type ShellCommand, systemCommand } from '../../../base/index.ts';
 import { logPlaceOf, recordOf } from '../../../ecosystem/distributions/index.ts';
 import { givenValueOf, type MemberRecords, type SupervisorRecords } from '../facts/index.ts';
 import { purposeIn } from '../find/candidate.ts';
@@ -37,6 +37,7 @@ export async function nodeRecords(local: LocalMember, tools: SystemTools = syste
   const supervised = await local.supervisor.read(local, search);
   // A second copy of the same lines would count each run twice.
   const fileCommand = logsOnlyToFiles || search.logs.isEmpty ? await readFiles(search, named[0]) : undefined;
+  const ownCommand = logPlaceOf(local.distribution, 'command')?.command;
   const isSupervisorUsed = supervised !== undefined && (fileCommand === undefined || search.logs.isEmpty);
   return {
     name: definition && givenValueOf(definition, 'name'),
@@ -44,7 +45,7 @@ export async function nodeRecords(local: LocalMember, tools: SystemTools = syste
     ...(await search.logs.read()),
     logCommand: isSupervisorUsed
       ? supervised.logCommand
-      : (fileCommand ?? logPlaceOf(local.distribution, 'command')?.command),
+      : (fileCommand ?? (ownCommand === undefined ? undefined : bare(ownCommand))),
     supervisor: supervised && (await withMemoryKills(supervised, search)),
   };
 }
@@ -66,7 +67,7 @@ function isRunning(
 }
 
 /** Reads the file of `--log-outputs`, or else the distribution's file. Returns a command that prints the file's end. */
-async function readFiles({ local, logs }: Search, output: string | undefined): Promise<string | undefined> {
+async function readFiles({ local, logs }: Search, output: string | undefined): Promise<ShellCommand | undefined> {
   const { definition, root, distribution } = local;
   const purpose = purposeIn((definition && givenValueOf(definition, 'name')) ?? '');
   const usual = recordOf(distribution).log.find((place) => place.kind === 'file' && place.purpose === purpose);

@@ -1,6 +1,7 @@
 /**
  * The types for the information that `doctor --local` reads on a member's node. Nothing here changes the node.
  */
+import { type Advice, type ShellCommand } from '../../../base/index.ts';
 import type { AccessProblem } from '../../../offline/snapshot/index.ts';
 import type { RenewalRequest } from '../../../ecosystem/distributions/index.ts';
 import type { ConnectFailure, Reception } from '../../../client/inspect/index.ts';
@@ -9,7 +10,6 @@ import type { DefinitionAdvice, RefusedSetting, Setting } from '../../../ecosyst
 import type { Difference } from './differences.ts';
 import type { MemberSettings, PairFiles } from './settings.ts';
 import type { Edits } from './edits.ts';
-import { type Instruction } from '../../../base/advice/instruction.ts';
 
 export interface ApiServer {
   /** The API server's `--etcd-servers`. */
@@ -142,7 +142,7 @@ export interface OtherStore {
   /** Whether etcd last ran on it, and has since returned to a store that was put in place earlier. */
   readonly isNewer?: boolean;
   /** The command that lets etcd's user write its files, if that user cannot. */
-  readonly accessCommand?: string | undefined;
+  readonly accessCommand?: ShellCommand | undefined;
 }
 
 /** `snapshot restore --replace` and doctor's own steps give this suffix to the data that they set aside. */
@@ -197,7 +197,7 @@ export interface NodeNetwork {
 /** A step of a fix that stops or starts etcd. */
 export interface ControlStep {
   readonly kind: 'stop' | 'start' | 'restart';
-  readonly text: Instruction;
+  readonly text: Advice;
 }
 
 /** A step of a fix that edits the member's definition. */
@@ -207,7 +207,7 @@ export interface EditStep {
   /** A word in the new values, such as FILE, that the user has to replace. */
   readonly placeholder?: string;
   /** The instruction, or the heading of `list`. It is empty if nothing changes. */
-  readonly text: string;
+  readonly text: Advice;
   /** The instructions for the single edits, if there are several. */
   readonly list?: readonly string[];
 }
@@ -224,7 +224,7 @@ export interface NodeAdvice {
   readonly start: ControlStep;
   readonly restart: ControlStep;
   /** The step that makes the supervisor read an edited definition, if it needs such a step. */
-  readonly reload?: Instruction;
+  readonly reload?: Advice;
   /** The member's distribution and data directory, for the advice on rejoining and on renewing certificates. */
   readonly installation?: RenewalRequest['local'];
 }
@@ -260,7 +260,7 @@ export interface ContainerAdvice {
   /** Says how a folder of the node is mounted into such a container. */
   readonly howToMount: string;
   /** Returns the command that copies a path of the container to the node, even while the container is stopped. */
-  copyCommand(path: string, copy: string): string;
+  copyCommand(path: string, copy: string): ShellCommand;
 }
 
 export interface LocalNode {

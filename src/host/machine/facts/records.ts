@@ -2,8 +2,8 @@
  * What etcd and its supervisor have written down about a member's runs. It is read on the node, or through
  * kubectl. Texts that come from a log or a supervisor have passed `quoteLine`.
  */
+import { type Advice, type ShellCommand } from '../../../base/index.ts';
 import type { EtcdLog, LogLine, SupervisedEnd } from '../../etcd-log/index.ts';
-import { type Instruction } from '../../../base/advice/instruction.ts';
 
 export type { SupervisedEnd };
 
@@ -22,7 +22,7 @@ export interface MemberRecords {
   readonly sources: readonly string[];
   readonly unread: readonly UnreadPlace[];
   /** A command that prints the log. Undefined if the place of the log is unknown. */
-  readonly logCommand: string | undefined;
+  readonly logCommand: ShellCommand | undefined;
   readonly supervisor: SupervisorRecords | undefined;
 }
 
@@ -74,22 +74,22 @@ export interface RestartCounter {
 
 /** Each step is a clause without a full stop. */
 export interface SupervisorAdvice {
-  raiseLimit(limit: MemoryLimit, gib: number): readonly Instruction[];
+  raiseLimit(limit: MemoryLimit, gib: number): readonly Advice[];
   /**
    * Explains why the supervisor cannot start etcd. Undefined if it knows no reason.
    * @param error the error of the last run, if that run never started and the settings have not changed since
    */
   startProblem(error: string | undefined): StartProblem | undefined;
   /** Says how to find out who keeps ending etcd with a signal. */
-  readonly findSender: Instruction;
+  readonly findSender: Advice;
   /** The step that must come before the start of an etcd that has failed. */
-  readonly beforeStart?: Instruction;
+  readonly beforeStart?: Advice;
 }
 
 export interface StartProblem {
   readonly text: string;
   /** The steps that correct the cause. They do not include the start of etcd. */
-  readonly steps: readonly Instruction[];
+  readonly steps: readonly Advice[];
 }
 
 export interface Probing {

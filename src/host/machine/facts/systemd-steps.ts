@@ -2,9 +2,8 @@
  * The steps at which systemd can fail before it runs a unit's program, with the statuses of systemd.exec(5). They are
  * here and not in systemd's folder, because a log that the user gives has the same messages.
  */
-import { systemCommand } from '../../../base/index.ts';
+import { type Advice, inline, joinAdvice, systemCommand } from '../../../base/index.ts';
 import type { StartProblem } from './records.ts';
-import { inline, type Instruction, instruction } from '../../../base/advice/instruction.ts';
 
 const STEPS = [
   {
@@ -18,11 +17,11 @@ const STEPS = [
     name: 'EXEC',
     means:
       'cannot execute the program. The file is missing, is not executable, is built for another processor, or is blocked by SELinux or a noexec mount',
-    fix: instruction(
+    fix: joinAdvice([
       'check the program of ExecStart= with ',
       inline('ls -lZ'),
       ' and `file`, and correct the file or its path',
-    ),
+    ]),
   },
   {
     status: 205,
@@ -63,7 +62,7 @@ const STEPS = [
 ] as const;
 
 /** @param error systemd's own words, which name the step or the status */
-function failedStepOf(error: string): { meaning: string; fix: Instruction } | undefined {
+function failedStepOf(error: string): { meaning: string; fix: Advice } | undefined {
   if (/control process exited|start-pre operation timed out/i.test(error))
     return {
       meaning: 'A command that the unit runs before etcd has failed, so etcd was not run',
@@ -78,14 +77,14 @@ function failedStepOf(error: string): { meaning: string; fix: Instruction } | un
 /** Follows the name of a unit's file in an instruction to edit that file. */
 export const RELOAD_REMARK = ' (then run systemctl daemon-reload)';
 
-export const runSystemctl = (...words: readonly string[]): Instruction =>
-  instruction('run ', inline(systemCommand('systemctl', ...words)));
+export const runSystemctl = (...words: readonly string[]): Advice =>
+  joinAdvice(['run ', inline(systemCommand('systemctl', ...words))]);
 
 /** @param place says where the cause is to be corrected, and begins with a comma */
-export function unitStartProblem(error: string, place: Instruction = ''): StartProblem {
+export function unitStartProblem(error: string, place: Advice = ''): StartProblem {
   const step = failedStepOf(error);
   return {
     text: `etcd could not be started: ${error}${step === undefined ? '' : `. ${step.meaning}`}`,
-    steps: [instruction(step?.fix ?? 'correct the cause of this error', place)],
+    steps: [joinAdvice([step?.fix ?? 'correct the cause of this error', place])],
   };
 }

@@ -1,4 +1,4 @@
-import { attempt, messageOf, printable } from '../../../base/index.ts';
+import { advice, attempt, messageOf, printable } from '../../../base/index.ts';
 import { addressOf, isLoopback } from '../../../base/etcd/member-urls.ts';
 import { OperationError } from '../../../base/operation-error.ts';
 import type { DefinitionAdvice } from '../../../ecosystem/upgrade/index.ts';
@@ -168,7 +168,7 @@ function withHints(error: unknown, chosen: Candidate | undefined): OperationErro
     ? 'run as root'
     : 'give the connection with --endpoints=URLS, --cacert=FILE, --cert=FILE and --key=FILE';
   const log = chosen?.container?.logCommand;
-  const details = [`hint: ${hint}`, ...(log ? [`hint: to see the log of etcd's container: ${log}`] : [])];
+  const details = [`hint: ${hint}`, ...(log ? [advice`hint: to see the log of etcd's container: ${log}`] : [])];
   return new OperationError('unreadable-member', messageOf(error), { details, cause: error });
 }
 

@@ -1,6 +1,6 @@
 /** Builds the commands that stop and start this node's member around a restore. */
 import { basename, join } from 'node:path';
-import { ifReadable, systemCommand } from '../../../base/index.ts';
+import { type Advice, advice, ifReadable, type ShellCommand, systemCommand } from '../../../base/index.ts';
 import { recordOf } from '../../../ecosystem/distributions/index.ts';
 import { manifestFolders } from '../pods/manifests.ts';
 import type { Command } from '../supervisors/supervisor.ts';
@@ -10,11 +10,11 @@ import { exists } from '../files/node-root.ts';
 /** Each list has shell commands, and is empty if there is nothing to do. */
 export interface Supervision {
   /** Stops etcd, after the Kubernetes control plane of this node. */
-  readonly stop: readonly string[];
+  readonly stop: readonly Advice[];
   /** Starts etcd. */
-  readonly start: readonly string[];
+  readonly start: readonly Advice[];
   /** Starts the control plane, once etcd is healthy. */
-  readonly startControlPlane: readonly string[];
+  readonly startControlPlane: readonly Advice[];
 }
 
 /** These components cache objects, and would act on state that the restored cluster does not have. */
@@ -35,16 +35,17 @@ export function supervisionOf(member: InstalledMember, moment: 'before-stop' | '
   if (control === undefined) return undefined;
 
   const { active, stopped } = manifestFolders(root);
-  const moveOut = (names: readonly string[]): string[] =>
+  const moveOut = (names: readonly string[]): ShellCommand[] =>
     present(active, names).map((name) => systemCommand('mv', join(active, name), stopped));
   // A manifest in the kubelet's folder is never overwritten with one that an earlier restore has left behind.
-  const moveBack = (names: readonly string[]): string[] =>
+  const moveBack = (names: readonly string[]): ShellCommand[] =>
     names
       .filter((name) =>
         present(active, [name]).length > 0 ? moment === 'before-stop' : present(stopped, [name]).length > 0,
       )
       .map((name) => systemCommand('mv', join(stopped, name), active));
-  const onNode = (command: Command): string => systemCommand(...(root === '' ? [] : ['chroot', root]), ...command);
+  const onNode = (command: Command): ShellCommand =>
+    systemCommand(...(root === '' ? [] : ['chroot', root]), ...command);
 
   // A container that no Kubernetes distribution has set up belongs to an application, even on a control plane node.
   const clients = distribution === 'docker' ? [] : CONTROL_PLANE;
@@ -65,10 +66,10 @@ export function supervisionOf(member: InstalledMember, moment: 'before-stop' | '
 }
 
 /** The kubelet stops a pod some time after its manifest has gone. etcd locks its database until it exits. */
-function waitForExit({ dataDir }: InstalledMember): string[] {
+function waitForExit({ dataDir }: InstalledMember): Advice[] {
   const database = join(dataDir, 'member/snap/db');
   // flock would create a missing file.
   return ifReadable(() => exists(database))
-    ? [`${systemCommand('flock', database, 'true')}    # waits until etcd has exited`]
+    ? [advice`${systemCommand('flock', database, 'true')}    # waits until etcd has exited`]
     : [];
 }

@@ -1,4 +1,5 @@
 /** What every supervisor offers. A supervisor is the program that starts etcd, and starts it again. */
+import { type ShellCommand } from '../../../base/index.ts';
 import type { Address } from '../../../base/etcd/member-urls.ts';
 import type { Distribution } from '../../../ecosystem/distributions/index.ts';
 import type { Launch, MemberDefinition } from '../definition/definition.ts';
@@ -94,7 +95,7 @@ export interface Container {
   readonly id: string;
   readonly supervisor: Supervisor;
   /** A command that prints the end of the container's log. */
-  readonly logCommand: string;
+  readonly logCommand: ShellCommand;
   /** Undefined if the supervisor's files cannot be read. */
   readonly record: ContainerRecord | undefined;
 }
@@ -153,7 +154,7 @@ export interface PodContainer {
   /** The path on the node that the kubelet has chosen for the log. A file need not be there. */
   readonly log: string;
   readonly run: SupervisedRun;
-  readonly logCommand: string;
+  readonly logCommand: ShellCommand;
   addLog(reading: Reading): Promise<void>;
 }
 
@@ -171,7 +172,7 @@ export interface Recorded {
   /** Undefined if the supervisor's records cannot be read. */
   readonly supervisor: SupervisorRecords | undefined;
   /** A command that prints the end of the log. */
-  readonly logCommand: string;
+  readonly logCommand: ShellCommand;
   /** Whether a cgroup in the kernel's report of a kill is the member's. */
   readonly ownsCgroup: (cgroup: string) => boolean;
   /** The member's entries in the journal as JSON, if they show etcd's process IDs. */

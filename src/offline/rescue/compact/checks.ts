@@ -1,5 +1,5 @@
 /** Checks that refuse an offline compaction when it is unsafe. Each check throws an `OperationError`. */
-import { etcdutl, printable } from '../../../base/index.ts';
+import { advice, type Advice, etcdutl, printable } from '../../../base/index.ts';
 import { formatId } from '../../../base/etcd/member-ids.ts';
 import { OperationError } from '../../../base/operation-error.ts';
 import { AlarmType } from '../../../protocol/wire/index.ts';
@@ -15,13 +15,13 @@ import type { Steps } from '../workspace.ts';
 /** The files of a member that has a database. */
 export type Member = Subject & { readonly database: Remains };
 
-function inspectHint({ paths: { dataDir, walDir } }: Subject): string {
+function inspectHint({ paths: { dataDir, walDir } }: Subject): Advice {
   const flags = { walDir: walDir === dataDirPaths(dataDir).walDir ? undefined : walDir };
-  return `hint: see how to recover the data: ${etcdutl`inspect ${dataDir} ${flags}`}`;
+  return advice`hint: see how to recover the data: ${etcdutl`inspect ${dataDir} ${flags}`}`;
 }
 
-const defragHint = ({ paths }: Subject): string =>
-  `hint: a defragmentation frees unused pages and changes no data: ${etcdutl`defrag --data-dir=${paths.dataDir}`}`;
+const defragHint = ({ paths }: Subject): Advice =>
+  advice`hint: a defragmentation frees unused pages and changes no data: ${etcdutl`defrag --data-dir=${paths.dataDir}`}`;
 
 /**
  * Refuses a damaged database, because rewriting it would hide the damage. The rewrite would also remove the history and
@@ -70,7 +70,7 @@ export function refuseOtherVoters(member: Member, committed: bigint): void {
   const role = voters.has(own) ? `one of ${voters.size} voters` : 'not a voter';
   const message = `member ${formatId(own)} in ${paths.dataDir} is ${role}: after an offline compaction, its data would differ from the other members' data`;
   throw new OperationError('several-voters', message, {
-    details: [`hint: ${resolveStep(members.filter(({ id }) => voters.has(id)))}`, defragHint(member)],
+    details: [advice`hint: ${resolveStep(members.filter(({ id }) => voters.has(id)))}`, defragHint(member)],
   });
 }
 

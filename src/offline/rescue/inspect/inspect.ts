@@ -1,4 +1,4 @@
-import { maxInt64 } from '../../../base/index.ts';
+import { advice, type Advice, maxInt64 } from '../../../base/index.ts';
 import { accessProblem, likelyEtcdUser, refusePackedFile } from '../../snapshot/index.ts';
 import { readRemains, type Remains } from '../database/remains.ts';
 import { SurvivingLog } from '../log/surviving-log.ts';
@@ -49,7 +49,7 @@ export interface Inspection extends Target {
    */
   readonly needsBackup: boolean;
   /** Alternative ways to proceed, the least destructive first. */
-  readonly nextSteps: readonly string[];
+  readonly nextSteps: readonly Advice[];
 }
 
 export interface Inspections {
@@ -161,7 +161,7 @@ function checkOwners({ work: { files }, paths }: Subject): Finding[] {
       part,
       severity: 'notice',
       message,
-      fix: `unless etcd runs as root, give the files to its user: ${problem.command}`,
+      fix: advice`unless etcd runs as root, give the files to its user: ${problem.command}`,
     },
   ];
 }

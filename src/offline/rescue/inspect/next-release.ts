@@ -2,7 +2,7 @@
  * Checks whether the next minor release of etcd would start on a member's files. A member that fails to start has often
  * just been upgraded, while its files still show the old release.
  */
-import { etcdutl, type FileSystem } from '../../../base/index.ts';
+import { etcdutl, type FileSystem, type ShellCommand } from '../../../base/index.ts';
 import { assessFiles, TARGETS } from '../../../ecosystem/upgrade/index.ts';
 import { readStoredState } from '../upgrade/stored-state.ts';
 
@@ -12,7 +12,7 @@ export interface NextRelease {
   /** The problems that block the upgrade. There is always at least one. */
   readonly obstacles: readonly string[];
   /** The command that prints how to fix the obstacles. */
-  readonly command: string;
+  readonly command: ShellCommand;
 }
 
 /** Returns undefined if the files show no obstacle to the release after `3.<minor>`. */

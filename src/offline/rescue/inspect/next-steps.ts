@@ -1,6 +1,6 @@
 /** Chooses the advice for a data directory on which etcd should not be started. */
 import { join } from 'node:path';
-import { etcdctlAt, etcdutl, type FileSystem } from '../../../base/index.ts';
+import { advice, type Advice, etcdctlAt, etcdutl, type FileSystem } from '../../../base/index.ts';
 import { IF_LOST, type LogPosition, lookForIntactMember, START_FIRST } from '../../../base/advice/recovery-plan.ts';
 import { ownRestoreSteps, wayBack } from '../../../ecosystem/distributions/index.ts';
 import { type DataDirPaths, type MemberRecord, snapDatabaseName } from '../../../storage/schema/index.ts';
@@ -88,10 +88,13 @@ function* lossOf({ work, paths, log, database }: Subject): Steps<Situation['loss
 export const isBehind = (a: LogPosition, b: LogPosition): boolean =>
   a.term && b.term && a.term !== b.term ? a.term < b.term : a.index < b.index;
 
-const prefixed = (words: string, [first, ...rest]: readonly string[]): string[] => [`${words}${first}`, ...rest];
+const prefixed = (words: string, [first = '', ...rest]: readonly Advice[]): Advice[] => [
+  advice`${words}${first}`,
+  ...rest,
+];
 
 /** Returns alternative ways to recover, the least destructive first. @param all the directories inspected together */
-export function nextSteps(files: FileSystem, own: Situation, all: readonly Situation[]): string[] {
+export function nextSteps(files: FileSystem, own: Situation, all: readonly Situation[]): Advice[] {
   const salvage = salvageSteps(files, own, all);
   const rejoin = rejoinStep(own);
   if (rejoin === undefined && own.members?.length === 1) return salvage;
@@ -100,13 +103,13 @@ export function nextSteps(files: FileSystem, own: Situation, all: readonly Situa
     : ['in a cluster of several members, ', 'only if there is no other member, or none is intact: '];
   return [
     ...(rejoin === undefined ? [] : [rejoin, `otherwise ${START_FIRST}`]),
-    `${ifNotAlone}${IF_LOST}, ${intactMemberStep(files, own, all)}`,
+    advice`${ifNotAlone}${IF_LOST}, ${intactMemberStep(files, own, all)}`,
     ...prefixed(ifNoneIsIntact, salvage),
   ];
 }
 
 /** Names the best of the inspected directories, or else sends the operator to the other hosts. */
-function intactMemberStep(files: FileSystem, own: Situation, all: readonly Situation[]): string {
+function intactMemberStep(files: FileSystem, own: Situation, all: readonly Situation[]): Advice {
   const intact = all.filter(({ isIntact, clusterId }) => isIntact && clusterId === (own.clusterId ?? clusterId));
   const best = intact.find((each) => !intact.some((other) => isBehind(each.end, other.end)));
   if (best === undefined) return lookForIntactMember(otherVoterNames(own.members ?? [], own.memberId), own.end);
@@ -115,21 +118,21 @@ function intactMemberStep(files: FileSystem, own: Situation, all: readonly Situa
   const gap = isBehind(best.end, own.end)
     ? `, but ends at entry ${best.end.index}; its snapshot can be the --base of a salvage of this member`
     : '';
-  return `recover from the member in ${paths.dataDir}, which is intact${gap}: ${salvageCommand({ source: paths.dataDir, walDir, output, allEntries: true })}`;
+  return advice`recover from the member in ${paths.dataDir}, which is intact${gap}: ${salvageCommand({ source: paths.dataDir, walDir, output, allEntries: true })}`;
 }
 
 /** The advice for clearing the NOSPACE alarm of a member that starts. Empty if there is no such alarm. */
-export function spaceSteps({ isFull, members = [], memberId, paths, walDir }: Situation): string[] {
+export function spaceSteps({ isFull, members = [], memberId, paths, walDir }: Situation): Advice[] {
   if (!isFull) return [];
   const voters = members.filter(({ isLearner }) => !isLearner);
   if (voters.length !== 1 || voters[0]?.id !== memberId) return [resolveStep(voters)];
-  return [`to free space, remove the history of the keys: ${etcdutl`compact ${paths.dataDir} ${{ walDir }}`}`];
+  return [advice`to free space, remove the history of the keys: ${etcdutl`compact ${paths.dataDir} ${{ walDir }}`}`];
 }
 
 /**
  * The advice for joining the cluster again. Undefined if the other members cannot form a quorum without this member.
  */
-function rejoinStep({ members, memberId, isRemoved, walDir }: Situation): string | undefined {
+function rejoinStep({ members, memberId, isRemoved, walDir }: Situation): Advice | undefined {
   const old = walDir === undefined ? 'the directory' : 'the directory and its --wal-dir';
   const others = members?.filter(({ id, isLearner }) => id !== memberId && !isLearner);
   const self = members?.find(({ id }) => id === memberId);
@@ -139,14 +142,15 @@ function rejoinStep({ members, memberId, isRemoved, walDir }: Situation): string
   const entry = isRemoved ? undefined : { id: memberId ?? 'MEMBER', hasStarted: true };
   const way = wayBack({ entry, name: self?.name, peerUrls: self?.peerUrls }, 'defined', etcdctl);
   if (!('command' in way)) return undefined;
-  if (way.kind === 'add') return `to join the cluster again, move ${old} away and add a member${tls}: ${way.command}`;
+  if (way.kind === 'add')
+    return advice`to join the cluster again, move ${old} away and add a member${tls}: ${way.command}`;
   const voters = (others?.length ?? 0) + Number(self !== undefined && !self.isLearner);
   if (others && (others.length <= voters / 2 || (memberId === undefined && voters < 3))) return undefined;
   const condition = others ? 'if the other members have a quorum' : 'if there are other members with a quorum';
-  return `${condition}, stop etcd, move ${old} away, and replace this member${tls}: ${way.command}`;
+  return advice`${condition}, stop etcd, move ${old} away, and replace this member${tls}: ${way.command}`;
 }
 
-function salvageSteps(files: FileSystem, own: Situation, all: readonly Situation[]): string[] {
+function salvageSteps(files: FileSystem, own: Situation, all: readonly Situation[]): Advice[] {
   const { paths, walDir, loss, logRange } = own;
   if (loss === 'all') {
     const [first, ...rest] = ownRestoreSteps(files, paths.dataDir) ?? ['restore a backup'];
@@ -154,7 +158,8 @@ function salvageSteps(files: FileSystem, own: Situation, all: readonly Situation
   }
   const output = unusedPath(files, 'salvaged', '.db', [paths.dataDir, paths.walDir]);
   const options = { source: paths.dataDir, walDir, output };
-  if (loss === undefined) return [`recover the data into a snapshot, and restore that: ${salvageCommand(options)}`];
+  if (loss === undefined)
+    return [advice`recover the data into a snapshot, and restore that: ${salvageCommand(options)}`];
   const other = all.find(
     ({ clusterId, baseIndex }) =>
       clusterId === own.clusterId && baseIndex !== undefined && baseIndex >= logRange[0] && baseIndex <= logRange[1],
@@ -163,11 +168,11 @@ function salvageSteps(files: FileSystem, own: Situation, all: readonly Situation
   const withBase = salvageCommand({ ...options, base: other?.paths.database ?? 'BACKUP' });
   return loss === 'keys'
     ? [
-        `the database is lost and the log lacks the earlier keys, so apply the log to ${base}: ${withBase}`,
-        `without a backup, recover only the keys that the log writes: ${salvageCommand({ ...options, allEntries: true })}`,
+        advice`the database is lost and the log lacks the earlier keys, so apply the log to ${base}: ${withBase}`,
+        advice`without a backup, recover only the keys that the log writes: ${salvageCommand({ ...options, allEntries: true })}`,
       ]
     : [
-        `the user root is lost, so apply the log to ${base}: ${withBase}`,
-        `without a backup, turn authentication off: ${salvageCommand({ ...options, disableAuth: true })}`,
+        advice`the user root is lost, so apply the log to ${base}: ${withBase}`,
+        advice`without a backup, turn authentication off: ${salvageCommand({ ...options, disableAuth: true })}`,
       ];
 }

@@ -1,4 +1,5 @@
 /** The input and result types of the checks of a data directory. */
+import { type Advice } from '../../../base/index.ts';
 import type { DataDirPaths } from '../../../storage/schema/index.ts';
 import type { ReadRules } from '../../../storage/wal/index.ts';
 import type { Remains } from '../database/remains.ts';
@@ -17,7 +18,7 @@ export interface Finding {
   readonly severity: 'fatal' | 'unsafe' | 'notice';
   readonly message: string;
   /** The next step, for a finding that needs neither a salvage nor a replacement of the member. */
-  readonly fix?: string;
+  readonly fix?: Advice;
 }
 
 export interface Subject {

@@ -1,6 +1,6 @@
 /** Recognizes the files left by an unfinished restore, join or snapshot. They look damaged, but are not. */
 import { join, resolve } from 'node:path';
-import { chain, etcdctlAt, etcdutl, type FileSystem, systemCommand } from '../../../base/index.ts';
+import { advice, chain, etcdctlAt, etcdutl, type FileSystem, inline, systemCommand } from '../../../base/index.ts';
 import { BboltError, type Database, openDatabase } from '../../../storage/bbolt/index.ts';
 import { type DataDirPaths, isSnapFileName, KEY_BUCKET } from '../../../storage/schema/index.ts';
 import { readSnapFile, WalError } from '../../../storage/wal/index.ts';
@@ -18,7 +18,7 @@ export function checkRestore({ work: { files }, paths }: Subject): Finding | und
     part: 'database',
     severity: 'fatal',
     message: `a snapshot restore was killed while it replaced this member${moved ? `; the old member is in ${moved}` : ''}`,
-    fix: `run the restore again: ${restore}`,
+    fix: advice`run the restore again: ${restore}`,
   };
 }
 
@@ -53,10 +53,10 @@ function isBlank(files: FileSystem, path: string): boolean {
 export function failedJoin({ work: { files }, paths, log }: Subject): Finding {
   const remains = 'these files are the remains of a first start or a join that did not finish, and hold no data';
   const doctor = etcdctlAt({})`doctor --only-endpoints=URL`;
-  const cause = `etcd's own log has the cause; to check the cluster that this member should join: \`${doctor}\``;
+  const cause = advice`etcd's own log has the cause; to check the cluster that this member should join: ${inline(doctor)}`;
   if (!log.exists) {
     const message = `${remains}: etcd starts as a new member, according to its flags; if etcd runs with --wal-dir, give that flag here too`;
-    return { part: 'log', severity: 'unsafe', message, fix: `these files have nothing to recover, and ${cause}` };
+    return { part: 'log', severity: 'unsafe', message, fix: advice`these files have nothing to recover, and ${cause}` };
   }
   const moves = [paths.memberDir, separateLog(paths) ?? []]
     .flat()
@@ -66,7 +66,7 @@ export function failedJoin({ work: { files }, paths, log }: Subject): Finding {
     part: 'log',
     severity: 'notice',
     message: `${remains}: etcd waits for the other members, with the member ID and cluster ID in this log`,
-    fix: `${cause}. If the member was added again or its --initial-cluster flags have changed, move these files away so that etcd starts fresh: ${chain(...moves)}`,
+    fix: advice`${cause}. If the member was added again or its --initial-cluster flags have changed, move these files away so that etcd starts fresh: ${chain(...moves)}`,
   };
 }
 
@@ -96,7 +96,7 @@ export function checkNewestSnapFile(subject: Subject, startIndex: bigint): Findi
       part: 'snap',
       severity: 'unsafe',
       message: `${unrecorded}, so etcd starts only if its release is ${patch} or later`,
-      fix: `make etcd start from the snapshot that the log records, which loses no entry of the log: ${chain(...moves)}`,
+      fix: advice`make etcd start from the snapshot that the log records, which loses no entry of the log: ${chain(...moves)}`,
     },
   ];
 }

@@ -1,4 +1,4 @@
-import { etcdutl, type KeyOrRange, rangeContains, utf8Decode } from '../../../base/index.ts';
+import { advice, type Advice, etcdutl, type KeyOrRange, rangeContains, utf8Decode } from '../../../base/index.ts';
 import { formatId } from '../../../base/etcd/member-ids.ts';
 import { refusePackedFile, unusedPath } from '../../snapshot/index.ts';
 import { salvageCommand } from '../advice.ts';
@@ -36,7 +36,7 @@ export async function listEntries(
   dependencies: RescueDependencies,
   options: ListOptions,
   onEntry: (entry: ListedEntry) => void,
-): Promise<{ damages: readonly string[]; hint: string }> {
+): Promise<{ damages: readonly string[]; hint: Advice }> {
   refusePackedFile(dependencies.files, options.dataDir);
   const { dataDir, walDir } = findLog(dependencies.files, options.dataDir, options.walDir);
   const work = new Workspace(dependencies);
@@ -52,8 +52,8 @@ export async function listEntries(
     const output = unusedPath(work.files, 'salvaged', '.db', [dataDir ?? walDir]);
     const hint =
       dataDir === undefined
-        ? `hint: apply the surviving entries to a backup: ${salvageCommand({ source: walDir, base: 'BACKUP', output })}`
-        : `hint: for advice on how to recover, run: ${etcdutl`inspect ${dataDir} ${{ walDir: options.walDir }}`}`;
+        ? advice`hint: apply the surviving entries to a backup: ${salvageCommand({ source: walDir, base: 'BACKUP', output })}`
+        : advice`hint: for advice on how to recover, run: ${etcdutl`inspect ${dataDir} ${{ walDir: options.walDir }}`}`;
     return { damages: [...log.damages, ...missing], hint };
   } finally {
     work.close();

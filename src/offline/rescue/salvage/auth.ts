@@ -1,3 +1,4 @@
+import { advice } from '../../../base/index.ts';
 import { OperationError } from '../../../base/operation-error.ts';
 import { salvageCommand } from '../advice.ts';
 import type { Remains } from '../database/remains.ts';
@@ -59,8 +60,8 @@ export function* settleAuth(
     if (wasEnabled && !buckets.hasRootUser) {
       throw new OperationError('auth', 'authentication was on, but the user root is lost', {
         details: [
-          `hint: take the users from a backup: ${salvageCommand({ ...options, base: 'BACKUP' })}`,
-          `hint: or turn authentication off, and set it up again before clients connect: ${salvageCommand({ ...options, disableAuth: true })}`,
+          advice`hint: take the users from a backup: ${salvageCommand({ ...options, base: 'BACKUP' })}`,
+          advice`hint: or turn authentication off, and set it up again before clients connect: ${salvageCommand({ ...options, disableAuth: true })}`,
         ],
       });
     }

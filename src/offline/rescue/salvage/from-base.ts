@@ -1,4 +1,4 @@
-import { rawText } from '../../../base/index.ts';
+import { advice, rawText } from '../../../base/index.ts';
 import { OperationError } from '../../../base/operation-error.ts';
 import type { Compare } from '../../../protocol/wire/index.ts';
 import { META } from '../../../storage/schema/index.ts';
@@ -82,7 +82,7 @@ function refuseLaterBase({ options: { toRevision, output } }: Job, base: Remains
     details: [
       toRevision < base.buckets.compactRevision
         ? 'hint: use an older backup'
-        : `hint: use the backup as the source: ${salvageCommand({ source: base.path, output, toRevision })}`,
+        : advice`hint: use the backup as the source: ${salvageCommand({ source: base.path, output, toRevision })}`,
     ],
   });
 }

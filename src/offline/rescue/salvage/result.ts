@@ -1,3 +1,4 @@
+import { type Advice } from '../../../base/index.ts';
 import type { RevisionRange } from '../ranges.ts';
 
 export interface SalvageOptions {
@@ -64,9 +65,9 @@ export interface Salvaged {
   readonly isAuthEnabled: boolean;
   readonly doubts: readonly Doubt[];
   /** Warnings to read before restoring, even if the result is exact. */
-  readonly warnings: readonly string[];
+  readonly warnings: readonly Advice[];
   /** The suggested next steps. Each ends with a command, and the last command restores the snapshot. */
-  readonly nextSteps: readonly string[];
+  readonly nextSteps: readonly Advice[];
 }
 
 /** Returns a list with one `Doubt` about the keys, or an empty list if there are no keys. */

@@ -1,6 +1,6 @@
 import { dirname, join } from 'node:path';
 import { isInside } from '../../../base/files/files.ts';
-import { etcdutl, FileError } from '../../../base/index.ts';
+import { advice, type Advice, etcdutl, FileError } from '../../../base/index.ts';
 import { OperationError } from '../../../base/operation-error.ts';
 import { snapDatabaseName } from '../../../storage/schema/index.ts';
 import { refusePackedFile, unusedPath } from '../../snapshot/index.ts';
@@ -112,7 +112,7 @@ function* readSource(
   return remains && (remains.keyTree || remains.history.length > 0) ? remains : undefined;
 }
 
-function* readBase(work: Workspace, path: string, context: DatabaseContext, hint: string): Steps<Remains> {
+function* readBase(work: Workspace, path: string, context: DatabaseContext, hint: Advice): Steps<Remains> {
   const base = yield* readRemains(work, path, context);
   if (isIntact(base)) return base;
   throw new OperationError('damaged-base', `${path} is damaged or is not a snapshot`, {
@@ -133,13 +133,13 @@ function compact({ work: { records } }: Job, { history, buckets, holes, revision
  * Suggests `--all-entries` when the result omits log entries, which a restore would lose. That happens, for example, if
  * a backup is older than the log.
  */
-function allEntriesStep({ work, options }: Job): string[] {
+function allEntriesStep({ work, options }: Job): Advice[] {
   if (options.allEntries || options.toRevision !== undefined) return [];
   const stem = options.output.replace(/\.db$/, '');
   const output = unusedPath(work.files, `${stem}-all`, '.db');
   const command = salvageCommand({ ...options, allEntries: true, output });
   return [
-    `the result lacks the last entries of the log; to create a snapshot that includes them, and restore that snapshot instead, run: ${command}`,
+    advice`the result lacks the last entries of the log; to create a snapshot that includes them, and restore that snapshot instead, run: ${command}`,
   ];
 }
 
@@ -151,12 +151,12 @@ const mayBeInBackup = ({ kind }: Doubt, hasGap: boolean): boolean =>
   kind === 'entries' ? hasGap : kind !== 'log' && kind !== 'v2' && kind !== 'release';
 
 /** Suggests `--base` when the result may lack keys, because a restored cluster would continue without them. */
-function baseStep({ work, options }: Job): string {
+function baseStep({ work, options }: Job): Advice {
   const output = unusedPath(work.files, `${options.output.replace(/\.db$/, '')}-with-backup`, '.db');
   const command = salvageCommand({ ...options, base: 'BACKUP', output });
   const which =
     options.base === undefined ? 'a backup; before you restore, try the newest backup' : 'another backup; try it';
-  return `keys that are lost or doubtful may be in ${which}: ${command}`;
+  return advice`keys that are lost or doubtful may be in ${which}: ${command}`;
 }
 
 /** The damage of archives that no doubt names, because it cannot have changed the result. */
@@ -188,7 +188,7 @@ function* assess(job: Job, result: Candidate, source: Remains | undefined, paths
   const isComplete = !doubts.some(
     ({ kind }) => kind === 'root' || kind === 'log' || (kind === 'entries' && mayHaveGap),
   );
-  const warnings = yield* settleAuth(job, result, source, isComplete);
+  const warnings: Advice[] = yield* settleAuth(job, result, source, isComplete);
   warnings.push(...(result.warnings ?? []), ...correctMembers(job, buckets, v2.members));
   warnings.push(...archiveWarnings(job, doubts));
   const laterRelease = source?.laterRelease ?? buckets.laterRelease;
@@ -210,7 +210,7 @@ function* assess(job: Job, result: Candidate, source: Remains | undefined, paths
   if (buckets.count('members') > 1 && paths.dataDir !== undefined && job.log.exists && wantsLatest && !isDamaged) {
     const inspect = etcdutl`inspect ${paths.dataDir} ${{ walDir: job.options.walDir }}`;
     warnings.push(
-      `other members may have later entries; compare the term and index that this command prints on each host: ${inspect}`,
+      advice`other members may have later entries; compare the term and index that this command prints on each host: ${inspect}`,
     );
   }
   const doubted = doubts.find(({ kind }) => kind === 'value' || kind === 'mismatch')?.keys?.[0];
@@ -218,7 +218,7 @@ function* assess(job: Job, result: Candidate, source: Remains | undefined, paths
     ...(isDamaged && wantsLatest ? betterSourceSteps(origin, doubts.length > 0) : []),
     ...(doubts.some(({ kind }) => kind === 'entries') && result.index < job.log.lastIndex ? allEntriesStep(job) : []),
     ...(doubts.some((doubt) => mayBeInBackup(doubt, mayHaveGap)) ? [baseStep(job)] : []),
-    ...(doubted && job.log.exists ? [`to see the entries for a key: ${walCommand(job.options, doubted)}`] : []),
+    ...(doubted && job.log.exists ? [advice`to see the entries for a key: ${walCommand(job.options, doubted)}`] : []),
     ...restoreSteps(job.work.files, job.options, paths, origin),
   ];
   const hasChecksums = database === undefined || database.digest === 'matches';

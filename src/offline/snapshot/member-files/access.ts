@@ -3,7 +3,15 @@
  * can open.
  */
 import { basename, dirname, join, resolve } from 'node:path';
-import { chain, type FileInfo, type FileSystem, ifReadable, inputLimits, systemCommand } from '../../../base/index.ts';
+import {
+  chain,
+  type FileInfo,
+  type FileSystem,
+  ifReadable,
+  inputLimits,
+  type ShellCommand,
+  systemCommand,
+} from '../../../base/index.ts';
 import { readText } from '../../../base/files/text-files.ts';
 import { type DataDirPaths, isLogFileName, isSnapFileName } from '../../../storage/schema/index.ts';
 
@@ -23,7 +31,7 @@ export interface AccessProblem {
   /** `user etcd cannot write /var/lib/etcd/member/snap/db` */
   readonly message: string;
   /** The shell command, for root, that gives the user access to all files of the member. */
-  readonly command: string;
+  readonly command: ShellCommand;
 }
 
 const ACCOUNTS = '/etc/passwd';
@@ -110,7 +118,7 @@ function treesOf(files: FileSystem, paths: DataDirPaths, wrong: readonly string[
   return [...new Set(trees)].filter((path) => files.stat(path));
 }
 
-const shellCommand = (words: readonly string[], paths: readonly string[]): string[] =>
+const shellCommand = (words: readonly string[], paths: readonly string[]): ShellCommand[] =>
   paths.length === 0 ? [] : [systemCommand(...words, ...paths)];
 
 /**

@@ -1,6 +1,6 @@
 import type { TakeLock } from '../../../base/files/file-lock.ts';
 import { nodeFiles } from '../../../base/files/node-files.ts';
-import type { FileSystem, LogSink } from '../../../base/index.ts';
+import { type Advice, type FileSystem, type LogSink } from '../../../base/index.ts';
 import { exposureWarnings } from '../../../base/files/text-files.ts';
 import { BboltError, Database, update } from '../../../storage/bbolt/index.ts';
 import { KEY_BUCKET, META_BUCKET } from '../../../storage/schema/index.ts';
@@ -70,7 +70,7 @@ export async function buildDataDir<Result extends Identity>(
   options: DataDirOptions,
   identify: Identify<Result>,
   place: Place,
-): Promise<Built<Result> & { readonly movedAside: MovedAside; readonly warnings: readonly string[] }> {
+): Promise<Built<Result> & { readonly movedAside: MovedAside; readonly warnings: readonly Advice[] }> {
   const { files = nodeFiles, log = () => undefined, signal } = options;
   const fields = {
     path: sourceName(options),

@@ -1,7 +1,15 @@
 /** Checks of the member that a restore replaces. They run before anything is written. */
 import { basename, dirname, join, resolve } from 'node:path';
 import { isInside } from '../../../base/files/files.ts';
-import { discardTree, type FileSystem, ifReadable, quote, shellQuote, systemCommand } from '../../../base/index.ts';
+import {
+  advice,
+  discardTree,
+  type FileSystem,
+  ifReadable,
+  quote,
+  shellQuote,
+  systemCommand,
+} from '../../../base/index.ts';
 import { type Database, openDatabase } from '../../../storage/bbolt/index.ts';
 import { type DataDirPaths, dataDirPaths } from '../../../storage/schema/index.ts';
 import { logExists } from '../../../storage/wal/index.ts';
@@ -67,10 +75,10 @@ function checkLinks(files: FileSystem, { memberDir, snapDir, database, walDir }:
     const target = files.linkTarget?.(path);
     if (target === undefined) continue;
     const link = `${quote(path)} is a symbolic link to ${quote(target)}`;
-    const remove = `remove the link: ${systemCommand('rm', path)}`;
+    const remove = advice`remove the link: ${systemCommand('rm', path)}`;
     const info = files.stat(path);
     if (!info) {
-      const hint = `mount its disk; or if that disk is lost, ${remove}`;
+      const hint = advice`mount its disk; or if that disk is lost, ${remove}`;
       throw new SnapshotError('argument', `${link}, which does not exist`, { hint });
     }
     // The owner of a directory can create a symbolic link in it that points to any file. So a restore that runs as root
@@ -78,7 +86,7 @@ function checkLinks(files: FileSystem, { memberDir, snapDir, database, walDir }:
     const { uid, gid = 0 } = files.stat(dirname(path)) ?? {};
     if (!uid || canWrite(info, { uid, gid })) continue;
     throw new SnapshotError('argument', `${link}, but user ${uid} controls the link and cannot write its target`, {
-      hint: `if the target has etcd's files, give the target to that user with chown; otherwise ${remove}`,
+      hint: advice`if the target has etcd's files, give the target to that user with chown; otherwise ${remove}`,
     });
   }
 }

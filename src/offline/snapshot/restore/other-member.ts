@@ -1,6 +1,7 @@
 /** Detects a restore command that was pasted on the wrong host. Two hosts would otherwise run as the same member. */
 import { resolve } from 'node:path';
 import {
+  advice,
   FileError,
   type FileSystem,
   printable,
@@ -77,6 +78,6 @@ export function refuseOtherMember(
   const move = systemCommand('mv', memberDir, memberDir + asideSuffix);
   const rightName = voters.has(other.name) ? `on the host of ${own}, use --as=${shellWord(other.name)}; ` : '';
   throw new SnapshotError('argument', `data-dir ${quote(paths.dataDir)} belongs to member ${own}, not to ${wanted}`, {
-    hint: `${rightName}if this host is to become ${wanted}, first move the old member aside: ${move}`,
+    hint: advice`${rightName}if this host is to become ${wanted}, first move the old member aside: ${move}`,
   });
 }

@@ -1,6 +1,6 @@
 import { resolve } from 'node:path';
 import { nodeFiles } from '../../../base/files/node-files.ts';
-import { etcdctl, type FileSystem, formatSize, quote, timeInName } from '../../../base/index.ts';
+import { advice, type Advice, etcdctl, type FileSystem, formatSize, quote, timeInName } from '../../../base/index.ts';
 import { compareText } from '../../../base/etcd/peer-urls.ts';
 import { AlarmMember } from '../../../protocol/wire/disk.ts';
 import { AlarmType } from '../../../protocol/wire/index.ts';
@@ -69,7 +69,7 @@ export interface RestoredMember {
   readonly movedAside: MovedAside;
   /** The oldest release of etcd that supports the data, if that is 3.6 or later. */
   readonly oldestRelease: string | undefined;
-  readonly warnings: readonly string[];
+  readonly warnings: readonly Advice[];
 }
 
 /**
@@ -96,7 +96,7 @@ export async function restoreMember(options: MemberRestoreOptions): Promise<Rest
       return chosen;
     };
     if (typeof options.source === 'string') checkBeforeCopy(files, options.source, choose);
-    const warnings = checkDirectories(files, dataDir, walDir);
+    const warnings: Advice[] = checkDirectories(files, dataDir, walDir);
     refuseHiddenParts(files, staging.target);
     warnings.push(...killedRestoreWarnings(files, staging.target));
     if (options.replace) discardKilledReplacement(files, staging.target, database);
@@ -148,16 +148,16 @@ function killedRestoreWarnings(files: FileSystem, target: DataDirPaths): string[
 }
 
 /** Warns about the alarms that are stored in the snapshot, because they stay active in the restored cluster. */
-function alarmWarnings(database: Database): string[] {
+function alarmWarnings(database: Database): Advice[] {
   const cursor = database.bucket('alarm')?.cursor();
   if (!cursor) return [];
   const alarms = new Set<number>();
   for (let isValid = cursor.first(); isValid; isValid = cursor.next()) alarms.add(AlarmMember.decode(cursor.key).alarm);
   const effect = 'alarm, so the restored cluster is unhealthy and rejects writes; once the cluster is running';
   if (alarms.has(AlarmType.CORRUPT))
-    return [`the snapshot has a CORRUPT ${effect}, check its data, then: ${etcdctl`alarm disarm`}`];
+    return [advice`the snapshot has a CORRUPT ${effect}, check its data, then: ${etcdctl`alarm disarm`}`];
   if (!alarms.has(AlarmType.NOSPACE)) return [];
-  return [`the snapshot has a NOSPACE ${effect}, free space: ${etcdctl`alarm resolve`}`];
+  return [advice`the snapshot has a NOSPACE ${effect}, free space: ${etcdctl`alarm resolve`}`];
 }
 
 /**

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { etcdctl, formatJson, quote, shellWord, utf8Encode } from '../../../base/index.ts';
+import { advice, etcdctl, formatJson, quote, shellWord, utf8Encode } from '../../../base/index.ts';
 import { compareText, formatPeerUrlMap, parsePeerUrls, type PeerUrlMap } from '../../../base/etcd/peer-urls.ts';
 import type { Database } from '../../../storage/bbolt/index.ts';
 import {
@@ -106,7 +106,7 @@ export function readMembers(database: Database): MemberRecord[] {
 function unknownMember(name: string, voters: PeerUrlMap, learners: readonly string[]): SnapshotError {
   if (learners.includes(name)) {
     return new SnapshotError('argument', `${name} is a learner, and only voting members are restored`, {
-      hint: `add the learner again once the cluster is running: ${etcdctl`member add ${name} --learner --peer-urls=URL`}`,
+      hint: advice`add the learner again once the cluster is running: ${etcdctl`member add ${name} --learner --peer-urls=URL`}`,
     });
   }
   const names = [...voters.keys()].join(', ') || 'no named members';

@@ -1,5 +1,5 @@
 import { decodeMeta } from '../../../storage/bbolt/index.ts';
-import { etcdctl, type InputLimit, limited, peek } from '../../../base/index.ts';
+import { advice, etcdctl, type InputLimit, limited, peek } from '../../../base/index.ts';
 import { SnapshotError } from '../errors.ts';
 import { formatOf } from './packed/formats.ts';
 import { refusalOfStream } from './packed/refusal.ts';
@@ -41,7 +41,7 @@ export async function* checkedSnapshotStream(input: AsyncIterable<Uint8Array>): 
       if (format) throw refusalOfStream(format);
       if (statedBytes === 0 && isExport(head)) {
         throw new SnapshotError('invalid', NO_META_PAGE, {
-          hint: `this is an export of keys, and not a snapshot. To see what import would write to a running cluster, give it the export as a plain file: ${etcdctl`import FILE --dry-run`}`,
+          hint: advice`this is an export of keys, and not a snapshot. To see what import would write to a running cluster, give it the export as a plain file: ${etcdctl`import FILE --dry-run`}`,
         });
       }
       if (statedBytes === 0 && head.length >= META_BYTES) throw new SnapshotError('invalid', NO_META_PAGE);

@@ -1,5 +1,5 @@
 /** Turns what a log shows into detections. */
-import { etcdutl, formatMs, formatSize } from '../../../base/index.ts';
+import { etcdutl, formatMs, formatSize, type ShellCommand } from '../../../base/index.ts';
 import type { LogEvent, LogLine } from '../../../host/etcd-log/index.ts';
 import { type Detection, type Detector, forEach } from '../cause.ts';
 import type { FindingCode } from '../codes.ts';
@@ -17,7 +17,7 @@ const LARGE_RESPONSE_BYTES = 5_000_000;
 
 export const quoted = (lines: readonly LogLine[]): string => lines.map(({ text }) => `"${text}"`).join(', ');
 
-export function inspectCommand({ situation }: LoggedMember): string {
+export function inspectCommand({ situation }: LoggedMember): ShellCommand {
   const data = situation?.node.data;
   return etcdutl`inspect ${data?.path ?? 'DATA_DIR'} ${{ walDir: data?.walDir }}`;
 }

@@ -1,6 +1,6 @@
 /** Names the data that lies elsewhere on this host, and says how to use it. */
 import { join } from 'node:path';
-import { chain, etcdctl, formatSize, printable, systemCommand, timeInName } from '../../../base/index.ts';
+import { chain, etcdctl, formatSize, printable, shell, systemCommand, timeInName } from '../../../base/index.ts';
 import { givenValueOf, type LocalNode, type OtherStore, valueOf } from '../../../host/machine/facts/index.ts';
 import { supports } from '../../../protocol/wire/releases.ts';
 import type { Facts } from '../evidence/facts.ts';
@@ -33,7 +33,7 @@ export function saveFirst(situation: Situation, facts: Facts): Fix {
   const endpoints = haveSameItems(facts.endpoints, [endpoint ?? '']) ? undefined : endpoint;
   return canSnapshot(situation)
     ? phrase`while the member is still running, save its data with ${inline(etcdctl`snapshot save ${'running.db'} ${{ endpoints }}`)}`
-    : phrase`while the member is still running, save its keys with ${inline(`${etcdctl`export ${{ endpoints }}`} >running.jsonl`)}. Take no snapshot, which this release may read from the wrong file`;
+    : phrase`while the member is still running, save its keys with ${inline(shell`${etcdctl`export ${{ endpoints }}`} >running.jsonl`)}. Take no snapshot, which this release may read from the wrong file`;
 }
 
 export const RESTART_KUBERNETES =

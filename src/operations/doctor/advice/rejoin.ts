@@ -1,6 +1,15 @@
 /** Turns a member's way back into fixes, with the steps that have to come first. None of them deletes data. */
 import { join } from 'node:path';
-import { chain, etcdctl, etcdctlAt, flagWord, printable, systemCommand, timeInName } from '../../../base/index.ts';
+import {
+  chain,
+  etcdctl,
+  etcdctlAt,
+  flagWord,
+  printable,
+  type ShellCommand,
+  systemCommand,
+  timeInName,
+} from '../../../base/index.ts';
 import { formatId } from '../../../base/etcd/member-ids.ts';
 import { START_FIRST } from '../../../base/advice/recovery-plan.ts';
 import {
@@ -49,10 +58,10 @@ function joinFlags(members: readonly Member[], { ID }: Member): string {
   return `--initial-cluster-state=existing ${flagWord('initial-cluster', entriesOf(named).join(','))}`;
 }
 
-const removeCommand = ({ ID }: Member, endpoints?: string): string =>
+const removeCommand = ({ ID }: Member, endpoints?: string): ShellCommand =>
   etcdctl`member remove ${formatId(ID)} ${{ endpoints }}`;
 
-export const updateCommand = ({ ID }: Member, urls: string, endpoints?: string): string =>
+export const updateCommand = ({ ID }: Member, urls: string, endpoints?: string): ShellCommand =>
   etcdctl`member update ${formatId(ID)} --peer-urls=${urls} ${{ endpoints }}`;
 
 export const moveData = (_proof: Proof, text = 'move its data directory away'): Fix => ({

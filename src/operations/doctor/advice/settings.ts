@@ -1,6 +1,6 @@
 /** Describes the settings that make every release of etcd exit at its start, and how to correct them. */
 import { isIP } from 'node:net';
-import { systemCommand } from '../../../base/index.ts';
+import { type ShellCommand, systemCommand } from '../../../base/index.ts';
 import { addressOf, isWildcard } from '../../../base/etcd/member-urls.ts';
 import type { Setting } from '../../../ecosystem/upgrade/index.ts';
 import {
@@ -46,7 +46,7 @@ function withoutUnit({ flag, value = '' }: Setting): string | undefined {
   return factor ? String(Math.round(Number(number) * factor)) : undefined;
 }
 
-export const createFolderCommand = (path: string, owner: string | undefined): string =>
+export const createFolderCommand = (path: string, owner: string | undefined): ShellCommand =>
   systemCommand('install', '-d', '-m', '700', ...(owner ? ['-o', owner] : []), path);
 
 /** Returns undefined for a mistake with which etcd starts. */

@@ -1,5 +1,5 @@
 /** The steps that come before a cluster is given up. The number of its members says nothing about its data. */
-import { etcdctl, etcdutl } from '../../../base/index.ts';
+import { etcdctl, etcdutl, type ShellCommand } from '../../../base/index.ts';
 import { ClientError } from '../../../client/index.ts';
 import type { Facts } from '../evidence/facts.ts';
 import { endpointsOf, type OtherCluster, type Situation } from '../evidence/node/situation.ts';
@@ -21,7 +21,7 @@ export async function sideAt(facts: Facts, endpoints: string): Promise<Side> {
 const fileOf = (side: Side, at: number): string =>
   `side${at + 1}${'endpoint' in side && side.revision ? `-rev${side.revision}` : ''}.db`;
 
-const saveCommand = (side: Side, at: number): string =>
+const saveCommand = (side: Side, at: number): ShellCommand =>
   'endpoint' in side
     ? etcdctl`snapshot save ${fileOf(side, at)} ${{ endpoints: side.endpoint }}`
     : etcdutl`salvage ${side.dataDir} ${{ walDir: side.walDir }} --all-entries --output=${fileOf(side, at)}`;

@@ -1,5 +1,5 @@
 /** Endpoints and settings with addresses that do not lead to the member. */
-import { printable, systemCommand } from '../../../base/index.ts';
+import { printable, shell, systemCommand } from '../../../base/index.ts';
 import { hostOf, isLoopback, isPlaceholder, isWildcard } from '../../../base/etcd/member-urls.ts';
 import { ClientError } from '../../../client/index.ts';
 import type { Member } from '../../../protocol/wire/index.ts';
@@ -78,7 +78,7 @@ export const addressNotOnNode = failure('address-not-on-node', {
 
 function freePort(url: string, holder: PortHolder['process']): Fix {
   if (holder === undefined)
-    return phrase`stop the program that ${inline(`${systemCommand('ss')} -ltnp sport = :${addressOf(url)?.port}`)} shows`;
+    return phrase`stop the program that ${inline(shell`${systemCommand('ss')} -ltnp sport = :${String(addressOf(url)?.port)}`)} shows`;
   const care = holder.name === 'etcd' ? ', and keep its data if clients have written to it' : '';
   return `unless process ${holder.pid} (${holder.name}) should have that port, stop it${care}`;
 }

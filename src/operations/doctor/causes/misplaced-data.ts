@@ -1,5 +1,5 @@
 /** A member that runs, or would start, on another store than its owner thinks. */
-import { etcdctl, printable, systemCommand, timeInName } from '../../../base/index.ts';
+import { advice, etcdctl, printable, systemCommand, timeInName } from '../../../base/index.ts';
 import { isSetAside } from '../../../host/machine/facts/index.ts';
 import { mountStep, restartOfClients, saveFirst, storesText, switchToStore } from '../advice/other-data.ts';
 import { failure, forEach, warning } from '../cause.ts';
@@ -36,12 +36,12 @@ export const dataOutsideVolumes = failure('data-outside-volumes', {
     const save = own ? etcdctl`snapshot save ${copy}.db` : copyFiles;
     // A member with peers must not be restored alone, because a restore starts a new cluster.
     const restore = own
-      ? `. If the cluster has no other member, restore the snapshot into ${found ? 'the new folder first' : 'that folder first, unless it has data'} (${etcdctl`help recovery`})`
+      ? advice`. If the cluster has no other member, restore the snapshot into ${found ? 'the new folder first' : 'that folder first, unless it has data'} (${etcdctl`help recovery`})`
       : '';
-    const instead = found?.hasKeys ? `. To keep the container's data instead, mount a new folder${restore}` : '';
+    const instead = found?.hasKeys ? advice`. To keep the container's data instead, mount a new folder${restore}` : '';
     return {
       text: `its data directory ${path} is outside every volume of its container, so it is not the node's folder of that name, and a new container starts without this data${onNode}`,
-      fix: phrase`before you restart etcd or edit its definition, save the data with ${inline(save)}; then ${mount}${found ? `, and restore nothing into that folder${instead}` : restore}`,
+      fix: phrase`before you restart etcd or edit its definition, save the data with ${inline(save)}; then ${mount}${found ? advice`, and restore nothing into that folder${instead}` : restore}`,
       values: { path },
     };
   }),

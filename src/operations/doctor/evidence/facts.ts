@@ -1,4 +1,5 @@
 /** Reads from the cluster. All other evidence is derived from these facts, so a test can replace them with plain data. */
+import { type PrintAdvice } from '../fix.ts';
 import { isError, messageOf } from '../../../base/index.ts';
 import { type Client, ClientError } from '../../../client/index.ts';
 import type { ClockOffset, PeerAnswer, ServedCertificate } from '../../../client/inspect/index.ts';
@@ -62,6 +63,7 @@ export interface LocalHost {
 }
 
 export interface DoctorDependencies {
+  readonly print: PrintAdvice;
   readonly access: ClusterAccess;
   readonly inspector: Inspector;
   /** The node that doctor runs on. Set only with `--local`. */
@@ -83,6 +85,7 @@ export type Answer<Value> = { readonly member: Member } & (
 
 /** The data that the checks are based on. Each fact is fetched once, when the first check needs it. */
 export interface Facts {
+  readonly print: PrintAdvice;
   readonly now: Date;
   readonly node?: LocalNode | undefined;
   readonly host?: LocalHost | undefined;
@@ -230,6 +233,7 @@ function collectFacts(deps: DoctorDependencies, directory: MemberDirectory, prox
   const peerTimeoutMs = Math.min(access.requestTimeoutMs, PEER_TIMEOUT_MS);
   return {
     now: new Date(),
+    print: deps.print,
     node: deps.node,
     host: deps.host,
     apiServer: deps.apiServer,

@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import { adviceText } from '../../../base/advice/render.ts';
 import { etcdutl, moveIntoPlace } from '../../../base/index.ts';
 import type { Backend } from '../../backend/index.ts';
 import type { FileSystem, LogSink } from '../../../base/index.ts';
@@ -27,7 +28,9 @@ export function refuseSeveralInitialMembers({ initialMembers }: Bootstrap, { dat
   throw new MemberStartError(
     `there is a database ('${database}'), but no log in '${walDir}'. Add --wal-dir=DIR with the directory of its log. If ` +
       `the log is lost, restore each member of the new cluster from the same copy of the database: ` +
-      etcdutl`snapshot restore COPY --skip-hash-check --name=NAME --initial-cluster=MEMBERS --initial-advertise-peer-urls=URL --data-dir=NEW-DIR`,
+      adviceText(
+        etcdutl`snapshot restore COPY --skip-hash-check --name=NAME --initial-cluster=MEMBERS --initial-advertise-peer-urls=URL --data-dir=NEW-DIR`,
+      ),
   );
 }
 

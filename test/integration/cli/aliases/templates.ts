@@ -1,6 +1,7 @@
 /** Finds the templates in the source that an alias can break: chains, pipes, and commands with their own endpoints. */
 import ts from 'typescript';
 import { etcdctlAt, type PrintedFlags } from '../../../../src/base/index.ts';
+import { textOf } from '../../../support/advice.ts';
 import { isBuilt, placeOf } from '../../../support/source-nodes.ts';
 
 const fileOf = (node: ts.Node): string => node.getSourceFile().fileName.replace(/^src\//, '');
@@ -57,7 +58,9 @@ export function commandsWithEndpoints(nodes: readonly ts.Node[], url: string): s
       return literals[at]!.endsWith('endpoints=') ? url : literals[at]!.endsWith('urls=') ? 'https://127.0.0.1:1' : '1';
     });
     const built = etcdctlAt(isOwn ? {} : { endpoints: url })(Object.assign(literals, { raw: literals }), ...values);
-    return built.replace(/(?<=endpoints=)[A-Z_-]+/, url).replace(/(?<=urls=)[A-Z_-]+/, 'https://127.0.0.1:1');
+    return textOf(built)
+      .replace(/(?<=endpoints=)[A-Z_-]+/, url)
+      .replace(/(?<=urls=)[A-Z_-]+/, 'https://127.0.0.1:1');
   });
   return [...new Set(commands)];
 }

@@ -1,6 +1,7 @@
 import { expect, it, vi } from 'vitest';
 import { Deadline } from '../../../../src/base/index.ts';
 import type { ClientConfig, ClientError } from '../../../../src/client/index.ts';
+import { textOf } from '../../../support/advice.ts';
 import { describeEtcd } from '../../../support/servers/describe-etcd.ts';
 import { ALICE, ROOT } from '../../../support/servers/etcd-auth.ts';
 import { bytes, clientOf, cluster, failureOf } from './support.ts';
@@ -211,7 +212,7 @@ describeEtcd('TLS', (release) => {
     const told = async (at: string, tls?: typeof none): Promise<string> => {
       const error = await failureToConnect(at, tls && { tls });
       expect(error.message).toBe('context deadline exceeded');
-      return error.lines()[0]!;
+      return textOf(error.lines()[0]!);
     };
     expect(await told(endpoint, none)).toBe(`${endpoint}: TLS: the server asks for a client certificate`);
     expect(await told(`https://${endpoint}`)).toMatch(/signed by an unknown authority$/);

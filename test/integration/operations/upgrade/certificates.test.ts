@@ -2,6 +2,7 @@
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import type { UpgradeReport } from '../../../../src/ecosystem/upgrade/index.ts';
+import { textOf } from '../../../support/advice.ts';
 import { type CertificateRequest, issueAuthority, writePair } from '../../../support/pki.ts';
 import { findRelease } from '../../../support/servers/binaries.ts';
 import { lastingPorts } from '../../../support/servers/ports.ts';
@@ -103,7 +104,7 @@ else
         expect(checked.found).toEqual(['warn certificates-required']);
         return checked;
       });
-      const [, flag = ''] = /or remove --([\w-]+)/.exec(fix) ?? [];
+      const [, flag = ''] = /or remove --([\w-]+)/.exec(textOf(fix)) ?? [];
       host.flags = { ...host.flags, [flag]: undefined };
       await upgradeAll(scene, [host]);
     });

@@ -7,6 +7,7 @@ import { expect } from 'vitest';
 import { etcdctlTree } from '../../../../src/cli/etcdctl-tree.ts';
 import { main } from '../../../../src/cli/main.ts';
 import type { UpgradeReport } from '../../../../src/ecosystem/upgrade/index.ts';
+import { textOf } from '../../../support/advice.ts';
 import type { EtcdRelease } from '../../../support/servers/binaries.ts';
 import { runOffline } from '../../../support/cli.ts';
 import { EtcdMember } from '../../../support/servers/etcd-member.ts';
@@ -53,7 +54,7 @@ class Checked {
   }
 
   fix(code: string): string {
-    return this.upgrade.obstacles.find((obstacle) => obstacle.code === code)?.fix ?? `no fix for ${code}`;
+    return textOf(this.upgrade.obstacles.find((obstacle) => obstacle.code === code)?.fix ?? `no fix for ${code}`);
   }
 }
 
@@ -197,7 +198,7 @@ export class Cluster {
     for (const { code, member: name, fix = '' } of upgrade.obstacles) {
       const member = this.members.find((each) => each.name === name || each.dataDir === name);
       if (code !== 'removed-setting' || member === undefined) continue;
-      const [old, ...added] = fix.match(/--\S+/g) ?? [];
+      const [old, ...added] = textOf(fix).match(/--\S+/g) ?? [];
       member.flags = [...member.flags.filter((flag) => flag !== old && !flag.startsWith(`${old}=`)), ...added];
     }
   }

@@ -5,6 +5,7 @@ import { gunzipSync, gzipSync } from 'node:zlib';
 import { beforeAll, describe, expect, it, vi } from 'vitest';
 import { etcdctlTree } from '../../../../src/cli/etcdctl-tree.ts';
 import { etcdutlTree } from '../../../../src/cli/etcdutl-tree.ts';
+import { textOf } from '../../../support/advice.ts';
 import { tarOf, zipOf, zstdOf } from '../../../support/archives.ts';
 import { runCli } from '../../../support/cli.ts';
 import { allCommands } from '../../../support/command-tree.ts';
@@ -163,7 +164,7 @@ describe('both builds', () => {
     ...Object.entries(SAMPLES).map(
       ([line, files]) => `for file in ${Object.keys(files).join(' ')}; do ${line}; echo $?; done`,
     ),
-    ...new Set(examples),
+    ...new Set(examples.map(textOf)),
   ])('both builds give the same result for: %s', async (line, context) => {
     const [standalone, node] = await Promise.all([resultOf(line, true), resultOf(line, false)]);
     context.expect(standalone).toEqual(node);

@@ -2,8 +2,9 @@
 import { expect, it } from 'vitest';
 import { wrapFix } from '../../../../src/cli/command-parts/doctor/screen/fix-lines.ts';
 import { listenFlag } from '../../../../src/operations/doctor/advice/reach.ts';
-import { fixLines, inline, phrase } from '../../../../src/operations/doctor/fix.ts';
+import { inline, phrase } from '../../../../src/operations/doctor/fix.ts';
 import { diagnose, type DoctorReport } from '../../../../src/operations/doctor/index.ts';
+import { fixLines } from '../../../support/advice.ts';
 import { failing, servingNode, withThird } from '../../operations/doctor/causes/scenes.ts';
 import { factsOf, up } from '../../operations/doctor/facts.ts';
 import { smallScreen } from '../../operations/doctor/screen-rules.ts';

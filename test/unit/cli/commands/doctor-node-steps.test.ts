@@ -1,6 +1,7 @@
 /** The steps that doctor prints with the real advice for kubeadm's and systemd's layouts. */
-import { expect, it, onTestFinished } from 'vitest';
-import { setPrintedConnection } from '../../../../src/base/index.ts';
+import { expect, it } from 'vitest';
+import { spansOf } from '../../../../src/base/advice/render.ts';
+import type { Advice } from '../../../../src/base/index.ts';
 import { layOut, NEED } from '../../../../src/cli/command-parts/doctor/screen/rows.ts';
 import { nodeAdvice } from '../../../../src/cli/commands/doctor/node-advice.ts';
 import { findLocalMember } from '../../../../src/host/machine/index.ts';
@@ -49,14 +50,13 @@ it.each([
 ])("kubeadm's steps for rejoining fit the screen with their verdict: %s, case %#", async (code, data, listed) => {
   // Printed commands repeat the flags of an alias.
   const [cacert, cert, key] = ['ca.crt', 'peer.crt', 'peer.key'].map((name) => `/etc/kubernetes/pki/etcd/${name}`);
-  setPrintedConnection({ flags: { local: true, cacert, cert, key } });
-  onTestFinished(() => setPrintedConnection());
+  const print = (value: Advice) => spansOf(value, { connection: { flags: { local: true, cacert, cert, key } } });
   const command = ['etcd', '--cert-file=/etc/kubernetes/pki/etcd/server.crt', '--initial-cluster=a'];
   const advice = adviceOn({ '/etc/kubernetes/manifests/etcd.yaml': manifest('etcd', [{ name: 'etcd', command }]) });
   const askPeer: LocalNode['askPeer'] = async (asked) =>
     asked === url(1, 2380) ? undefined : { clusterId: NEW_ID, members: listed };
   const facts = stoppedNode({ advice, data, askPeer, settings: settingsOf(FIRST_NODE), network: undefined })();
-  const report = await diagnose(facts, { checks: ['node'] }, 0);
+  const report = await diagnose({ ...facts, print }, { checks: ['node'] }, 0);
   const screen = smallScreen(report);
   expect(report.findings[0]?.code).toBe(code);
   expect(screen.replaceAll(/[\s\\]+/g, ' ')).toMatch(

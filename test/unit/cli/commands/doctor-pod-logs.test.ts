@@ -1,6 +1,7 @@
 import { mkdirSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { withText } from '../../../support/advice.ts';
 import { NodeRoot } from '../../../support/host/node-root.ts';
 import { CONTAINER, etcdLine, journalOf, nodeOf, podLog, recordsOf, timeAt, UID } from './node-records.ts';
 
@@ -40,7 +41,7 @@ describe("a static pod's log that is rotated, or that Docker keeps", () => {
     const root = await nodeOf('kubeadm');
     dockerRun(root, killed, 'journald');
     expect(
-      await recordsOf(root, { [`CONTAINER_ID_FULL=${CONTAINER}`]: journalOf(etcdLine('3.3.15').trim()) }),
+      withText(await recordsOf(root, { [`CONTAINER_ID_FULL=${CONTAINER}`]: journalOf(etcdLine('3.3.15').trim()) })),
     ).toMatchObject({
       versions: ['3.3.15'],
       logCommand: `docker logs --tail=200 ${CONTAINER.slice(0, 12)}`,

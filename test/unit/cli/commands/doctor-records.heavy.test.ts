@@ -8,6 +8,7 @@ import { Journal } from '../../../../src/host/machine/logs/journal.ts';
 import { systemTools } from '../../../../src/host/machine/logs/system-tools.ts';
 import { readUnit, runsOfUnit } from '../../../../src/host/machine/supervisors/systemd/records.ts';
 import { readPod } from '../../../../src/cli/connection/kubectl/pod.ts';
+import { withText } from '../../../support/advice.ts';
 import { NodeRoot } from '../../../support/host/node-root.ts';
 import { edit, MANIFEST } from '../connection/local/node.ts';
 import {
@@ -35,7 +36,7 @@ describe('the files of a static pod', () => {
     root.put(podLog(UID, 10), etcdLine('3.3.3', 20));
     root.put(podLog(UID, 0, 'etcd-events-node1'), etcdLine('3.3.4', 30));
     root.put(podLog('0c1f4f7e-5d0a-4c55-9c57-3a4d1c6f0001', 0, 'etcd-backup-1'), etcdLine('3.3.5', 30));
-    expect(await recordsOf(root)).toMatchObject({
+    expect(withText(await recordsOf(root))).toMatchObject({
       versions: ['3.3.1', '3.3.2', '3.3.3'],
       supervisor: { title: 'the kubelet', restarts: { count: 10 } },
       logCommand: `tail -n 100 '${root.path}/var/log/pods'/kube-system_etcd-*/etcd/*.log`,

@@ -21,9 +21,9 @@ describe('ls', () => {
   });
 
   it.each([
-    ['', 'ls /'],
-    ['/a', 'ls /a/'],
-    ['/a --rev=3 --consistency=s', 'ls /a/ --rev=3 --consistency=s'],
+    ['', '/'],
+    ['/a', '/a/'],
+    ['/a --rev=3 --consistency=s', '/a/'],
     ['/a/x --delimiter=1', undefined],
     ['--delimiter=a', undefined],
     ['/a/', undefined],
@@ -34,7 +34,7 @@ describe('ls', () => {
     const script = await runCli(argv, member(), { tty: true, isBehindExec: true });
     const person = await runCli(argv, member(), { tty: true });
     expect([person.code, person.out, script.err.includes('hint')]).toEqual([0, script.out, false]);
-    expect(/hint: to list the entries of this folder: etcdctl (.*)\n/.exec(person.err)?.[1]).toBe(next);
+    expect(/hint: to list the entries of this folder, use (.*)\n/.exec(person.err)?.[1]).toBe(next);
   });
 
   it.each(['-r', '--tree', '-w=table'])('ls %s escapes control characters in keys on a terminal', async (flag) => {

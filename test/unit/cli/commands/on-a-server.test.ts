@@ -27,13 +27,13 @@ async function withCutOffMember() {
   const leader = await cluster.waitForLeader();
   const alone = cluster.members.find((member) => member !== leader)!;
   const others = cluster.members.filter((member) => member !== alone);
-  await at([alone.clientUrl])('get early');
+  await at([alone.clientUrl!])('get early');
   cluster.network.partition(
     [alone.name],
     others.map(({ name }) => name),
   );
-  await at([leader.clientUrl])('put late 1');
-  return { alone: alone.clientUrl, leader: leader.clientUrl };
+  await at([leader.clientUrl!])('put late 1');
+  return { alone: alone.clientUrl!, leader: leader.clientUrl! };
 }
 
 const newFile = (name: string): string => join(temporaryFolder('on-a-server-'), name);

@@ -1,12 +1,8 @@
-import { describe, expect, it, onTestFinished } from 'vitest';
-import {
-  etcdctl,
-  etcdctlAt,
-  kubectl,
-  kubectlScriptRunner,
-  redirectCommands,
-  setPrintedConnection,
-} from '../../../../src/base/index.ts';
+import { EventEmitter, once } from 'node:events';
+import { describe, expect, it } from 'vitest';
+import { forOtherCluster, withOtherFlags } from '../../../../src/base/advice/advice.ts';
+import { adviceText } from '../../../../src/base/advice/render.ts';
+import { advice, askedFlags, etcdctl, inline, kubectl, kubectlScriptRunner } from '../../../../src/base/index.ts';
 import type { GlobalValues } from '../../../../src/cli/connection/globals.ts';
 import { printedConnection } from '../../../../src/cli/connection/printed-connection.ts';
 import { ClientError } from '../../../../src/client/index.ts';
@@ -79,11 +75,10 @@ describe('a printed command', () => {
     [{ KUBECONFIG: '/a' }, false, 'etcdctl get k --kube-pod=ns/etcd --kubeconfig=/a'],
     [{ KUBECONFIG: '/a:/b' }, true, 'env KUBECONFIG=/a:/b kubectl etcdctl get k --kube-pod=ns/etcd'],
   ])('a suggested command for a connection through kubectl keeps %j', (env, isKubectlPlugin, expected) => {
-    onTestFinished(() => setPrintedConnection());
     const flags = { kubePod: 'ns/etcd', kubeconfig: '' } as GlobalValues;
     const io = { ...fakeIo({ env }), isKubectlPlugin };
-    setPrintedConnection(printedConnection(io, { flags, set: new Set(['kubePod']) }, ''));
-    expect(etcdctl`get k`).toBe(expected);
+    const connection = printedConnection(io, { flags, set: new Set(['kubePod']) }, '');
+    expect(adviceText(etcdctl`get k`, { connection })).toBe(expected);
   });
 
   it.each([
@@ -95,23 +90,39 @@ describe('a printed command', () => {
   ])(
     'a suggested kubectl command targets the same Kubernetes cluster as etcdctl did (flags %j, variables %j)',
     (given, env, command, runner) => {
-      onTestFinished(() => setPrintedConnection());
       const flags = { kubePod: 'ns/etcd', kubeconfig: '', kubeContext: '', ...given } as GlobalValues;
       // With a context of etcdctl, the flags have values although none of them was typed.
-      setPrintedConnection(printedConnection(fakeIo({ env }), { flags, set: new Set() }, 'prod'));
-      expect([kubectl`get ns`, kubectlScriptRunner()]).toEqual([command, runner]);
+      const connection = printedConnection(fakeIo({ env }), { flags, set: new Set() }, 'prod');
+      const printed = [kubectl`get ns`, kubectlScriptRunner()].map((each) => adviceText(each, { connection }));
+      expect(printed).toEqual([command, runner]);
     },
   );
 
   it('a command suggested for another cluster contains none of the current connection flags', () => {
-    onTestFinished(() => setPrintedConnection());
-    const message = (tag: typeof etcdctl, flag: string) =>
-      `check ${flag}, or: ${tag`get ${'-k'}`}\nsee \`${tag`user list --user=root`}\`: ${tag`help recovery`}`;
-    const other = { endpoints: '127.0.0.1:2', user: 'b' };
-    setPrintedConnection({ flags: { context: 'prod', user: 'a' } });
-    expect(redirectCommands(message(etcdctl, '--user'), other, (text) => text.replace('--', '--dest-'))).toBe(
-      message(etcdctlAt(other), '--dest-user'),
-    );
+    const hint = advice`check ${askedFlags('--user')}, or: ${etcdctl`get ${'-k'}`}\nsee ${inline(etcdctl`user list --user=root`)}`;
+    const redirected = forOtherCluster(hint, { endpoints: '127.0.0.1:2', user: 'b' });
+    const renamed = withOtherFlags(redirected, (text) => text.replace('--', '--dest-'));
+    expect(adviceText(renamed, { connection: { flags: { context: 'prod', user: 'a' } } }).split('\n')).toEqual([
+      'check --dest-user, or: etcdctl get --only-endpoints=127.0.0.1:2 --user=b -- -k',
+      'see `etcdctl user list --user=root --only-endpoints=127.0.0.1:2`',
+    ]);
+  });
+
+  it('two command lines that run at once in one process each get the hints for their own connection', async () => {
+    const connections = new EventEmitter();
+    let count = 0;
+    // Each request fails only after both command lines have connected.
+    const run = (at: number) =>
+      runCli(['get', 'k', `--endpoints=127.0.0.1:${at + 1}`], async () => {
+        if (++count === 2) connections.emit('both');
+        else await once(connections, 'both');
+        return failing();
+      });
+    const results = await Promise.all([run(0), run(1)]);
+    expect(results.map(({ err }) => printedCommands(err))).toEqual([
+      ['etcdctl get k --only-endpoints=127.0.0.1:1'],
+      ['etcdctl get k --only-endpoints=127.0.0.1:2'],
+    ]);
   });
 
   it("a command suggested for make-mirror's destination connects to the destination", async () => {

@@ -4,6 +4,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { etcdctlTree } from '../../../../src/cli/etcdctl-tree.ts';
 import { main } from '../../../../src/cli/main.ts';
 import { openClient } from '../../../../src/client/index.ts';
+import { textOf } from '../../../support/advice.ts';
 import { fakeIo } from '../../../support/fakes/fake-io.ts';
 import { Home } from '../../../support/home.ts';
 
@@ -11,7 +12,8 @@ import { Home } from '../../../support/home.ts';
 async function hintFor(env: Record<string, string>, ...flags: string[]): Promise<string | undefined> {
   let hint: string | undefined = 'no client was opened';
   await main(etcdctlTree, ['get', 'a', ...flags], fakeIo({ env }), async (_, { suggestion }) => {
-    hint = await suggestion?.('connection', true);
+    const suggested = await suggestion?.('connection', true);
+    hint = suggested && textOf(suggested);
     throw new Error('not reached');
   });
   return hint;

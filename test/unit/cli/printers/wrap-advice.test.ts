@@ -1,4 +1,6 @@
 import { expect, it } from 'vitest';
+import { spansOf } from '../../../../src/base/advice/render.ts';
+import { advice, bare, etcdctl, inline } from '../../../../src/base/index.ts';
 import { wrapAdvice, wrapWords } from '../../../../src/cli/printers/wrap-advice.ts';
 import { printedArguments } from '../../../support/printed-commands.ts';
 
@@ -11,11 +13,12 @@ it('wrapWords keeps a URL whole even if it is longer than the line', () => {
 });
 
 it('wrapAdvice does not change advice that fits on one line', () => {
-  expect(wrapAdvice('run: etcdctl defrag', 40)).toEqual(['run: etcdctl defrag']);
+  expect(wrapAdvice(spansOf(advice`run: ${etcdctl`defrag`}`), 40)).toEqual(['run: etcdctl defrag']);
 });
 
 it('wrapAdvice does not break a line inside a command in backticks', () => {
-  expect(wrapAdvice('first run `etcdctl compaction --latest`, and then: etcdctl defrag', 24)).toEqual([
+  const steps = advice`first run ${inline(etcdctl`compaction --latest`)}, and then: ${etcdctl`defrag`}`;
+  expect(wrapAdvice(spansOf(steps), 24)).toEqual([
     'first run',
     '`etcdctl compaction --latest`,',
     'and then:',
@@ -25,7 +28,7 @@ it('wrapAdvice does not break a line inside a command in backticks', () => {
 
 it('a command that wrapAdvice splits over several lines gives the shell the same arguments', () => {
   const command = `etcdctl del '/a key: with spaces' --prefix --endpoints=10.0.0.1:2379 $'it\\'s a\\ttab'`;
-  const [prose, ...lines] = wrapAdvice(`delete them: ${command}`, 24);
+  const [prose, ...lines] = wrapAdvice(spansOf(advice`delete them: ${bare(command)}`), 24);
   expect(prose).toBe('delete them:');
   expect(lines.length).toBeGreaterThan(2);
   expect(printedArguments(lines.map((line) => `      ${line}`).join('\n'))).toEqual(printedArguments(command));

@@ -25,7 +25,11 @@ it('put refuses a value of several words at an interactive shell, and stores the
   const put = async (options: object) => {
     const client = fakeClient({ kv: { put: {} } });
     const { code, err } = await runCli(['put', 'k', 'my', 'secret'], client, options);
-    return { code, err, values: client.requests('kv.put').map(({ value }) => Buffer.from(value!).toString()) };
+    return {
+      code,
+      err,
+      values: client.requests('kv.put').map((put) => Buffer.from((put as { value: Uint8Array }).value).toString()),
+    };
   };
   const refused = await put({ tty: true });
   expect(refused).toEqual({ code: 128, err: expect.stringContaining('needs quotes'), values: [] });

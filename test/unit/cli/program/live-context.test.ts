@@ -4,6 +4,7 @@ import type { ConfigChanges } from '../../../../src/cli/program/context.ts';
 import { type ClientNotices, LiveContext } from '../../../../src/cli/program/live-context.ts';
 import { openFormat } from '../../../../src/cli/printers/create.ts';
 import { defaultSettings, type Settings } from '../../../../src/cli/connection/settings.ts';
+import { textOf } from '../../../support/advice.ts';
 import { fakeClient } from '../../../support/fakes/fake-client.ts';
 import { fakeIo } from '../../../support/fakes/fake-io.ts';
 import { until } from '../../../support/until.ts';
@@ -47,14 +48,14 @@ describe('connect', () => {
 
   it("warnings from a command's second connection are printed, and the command can change the flag names in them", async () => {
     const { context, io, opened } = await makeContext({}, false, true);
-    await context.connect({}, (text) => text.replace('--user', '--dest-user'));
+    await context.connect({}, (text) => textOf(text).replace('--user', '--dest-user'));
     opened[0]!.notices.warn('--user is ignored');
     expect(io.err()).toBe('Warning: --dest-user is ignored\n');
   });
 
   it('only a command without a deadline prints the warning that it is still trying to connect', async () => {
     const patient = await makeContext({}, true);
-    await patient.context.connect({}, (text) => text.replace('--endpoints', 'the destination'));
+    await patient.context.connect({}, (text) => textOf(text).replace('--endpoints', 'the destination'));
     const explanations = [{ endpoint: 'a:1', cause: 'connection refused', hint: 'check --endpoints' }];
     patient.opened[0]!.notices.onRetry?.(explanations);
     await until(() => patient.io.err() !== '');

@@ -4,6 +4,7 @@ import { BboltError, type BboltFault } from '../../../../src/storage/bbolt/index
 import { offlineHints } from '../../../../src/cli/program/offline-hints.ts';
 import { SnapshotError, type SnapshotFault } from '../../../../src/offline/snapshot/index.ts';
 import { WalError } from '../../../../src/storage/wal/index.ts';
+import { withText } from '../../../support/advice.ts';
 
 const snapshot = (fault: SnapshotFault) => new SnapshotError(fault, 'x');
 const bbolt = (fault: BboltFault) => new BboltError(fault, 'x');
@@ -24,7 +25,7 @@ describe('a failure of the offline commands', () => {
     [file('ENOSPC'), /^hint: free disk space, or choose another directory$/],
     [new SnapshotError('invalid', 'x', { cause: bbolt('truncated') }), /another copy/],
   ])('the offline error %s has a hint on how to fix it', (error, hint) => {
-    expect(offlineHints(error)).toEqual([expect.stringMatching(hint)]);
+    expect(withText(offlineHints(error))).toEqual([expect.stringMatching(hint)]);
   });
 
   it.each([

@@ -6,6 +6,7 @@ import { findCommand } from '../../../../src/cli/program/program.ts';
 import { v2Hints } from '../../../../src/cli/program/v2-hints.ts';
 import { v2Commands } from '../../../../src/cli/v2/commands/index.ts';
 import { v2Globals } from '../../../../src/cli/v2/globals.ts';
+import { textOf } from '../../../support/advice.ts';
 import { runCli } from '../../../support/cli.ts';
 import { fakeClient } from '../../../support/fakes/fake-client.ts';
 
@@ -67,7 +68,7 @@ describe('a command line of the v2 tool', () => {
       `--${flagName(key)}`,
       `-${short}`,
     ]);
-    const forms = v2Hints(name, typed, () => false).map((hint) => hint.replace(/.*?in v3: /, ''));
+    const forms = v2Hints(name, typed, () => false).map((hint) => textOf(hint).replace(/.*?in v3: /, ''));
     const equivalent = /^etcdctl (\w+)/.exec(forms[0]!)?.[1] ?? name.split(' ')[0]!;
     for (const form of forms) {
       const { flags } = (await findCommand(etcdctlTree, [/\b(get) --/.exec(form)?.[1] ?? equivalent])) ?? {

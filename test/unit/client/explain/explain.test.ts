@@ -4,6 +4,7 @@ import { readEndpoints } from '../../../../src/client/endpoints/endpoints.ts';
 import { explainCall, explainEndpoints, type Situation } from '../../../../src/client/explain/index.ts';
 import type { TlsFiles } from '../../../../src/client/index.ts';
 import { GrpcError, StatusCode, TransportFailure } from '../../../../src/protocol/grpc/index.ts';
+import { textOf } from '../../../support/advice.ts';
 
 const files: TlsFiles = {
   certFile: 'cli.crt',
@@ -25,7 +26,7 @@ function atEndpoint(
   const explanations = explainEndpoints({ ...situation, endpoints: [{ endpoint, failure, isConnected }] });
   return explanations.flatMap(({ endpoint, cause, hint }) => [
     `${endpoint}: ${cause}`,
-    ...(hint === undefined ? [] : [hint]),
+    ...(hint === undefined ? [] : [textOf(hint)]),
   ]);
 }
 

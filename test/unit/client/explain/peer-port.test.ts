@@ -4,6 +4,7 @@ import { afterEach, describe, expect, it } from 'vitest';
 import { readEndpoints } from '../../../../src/client/endpoints/endpoints.ts';
 import { explainEndpoints, type Situation, withPeerPorts } from '../../../../src/client/explain/index.ts';
 import { OwnFailureCode, TransportFailure } from '../../../../src/protocol/grpc/index.ts';
+import { withText } from '../../../support/advice.ts';
 
 let server: Server | undefined;
 afterEach(() => {
@@ -74,6 +75,8 @@ describe('an endpoint that answers no gRPC', () => {
 
   it('a failure on port 2380 gets a hint that this is the default peer port', () => {
     const [found] = explainEndpoints(situation('127.0.0.1:2380'));
-    expect(found?.hint).toMatch(/^2380 is the peer port of etcd by default: the client port is 2379; else use https/);
+    expect(withText(found?.hint)).toMatch(
+      /^2380 is the peer port of etcd by default: the client port is 2379; else .*use https/,
+    );
   });
 });

@@ -5,6 +5,7 @@ import { parseMetrics } from '../../../../src/client/inspect/index.ts';
 import { isLate } from '../../../../src/client/pages/pages.ts';
 import { Deadline } from '../../../../src/base/index.ts';
 import { GrpcError, StatusCode } from '../../../../src/protocol/grpc/index.ts';
+import { textOf } from '../../../support/advice.ts';
 import { FakeServer, type Reach, type Serve } from '../support/links.ts';
 
 interface Told {
@@ -55,7 +56,7 @@ async function explained(
   const endpoints = nodes.map(({ endpoint }) => ({ endpoint, failure: undefined, isConnected: true }));
   const error = new GrpcError(StatusCode.DeadlineExceeded, 'context deadline exceeded');
   const { explanations } = explainCall(error, { deadline: Deadline.after(0) }, { endpoints, quorum });
-  return { lines: explanationLines(explanations), servers };
+  return { lines: explanationLines(explanations).map(textOf), servers };
 }
 
 const down: Told = { reach: 'refused' };

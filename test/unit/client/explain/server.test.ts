@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { explainCall, type Situation } from '../../../../src/client/explain/index.ts';
 import type { TlsFiles } from '../../../../src/client/index.ts';
 import { GrpcError, ReceiveLimitError, StatusCode } from '../../../../src/protocol/grpc/index.ts';
+import { textOf } from '../../../support/advice.ts';
 
 const files: TlsFiles = {
   certFile: 'cli.crt',
@@ -14,6 +15,7 @@ const files: TlsFiles = {
 const explain = (error: GrpcError, situation: Partial<Situation> = {}): string =>
   explainCall(error, {}, { endpoints: [], ...situation })
     .lines()
+    .map(textOf)
     .join('\n');
 
 const status = (code: number, details: string): GrpcError => new GrpcError(code, details);

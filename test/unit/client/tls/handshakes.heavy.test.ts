@@ -8,6 +8,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { Deadline } from '../../../../src/base/index.ts';
 import { openClient, type TlsFiles } from '../../../../src/client/index.ts';
 import { explanationLines } from '../../../../src/client/index.ts';
+import { textOf } from '../../../support/advice.ts';
 import { type Authority, issueAuthority, writePair } from '../../../support/pki.ts';
 import { portOf } from '../../../support/servers/ports.ts';
 import { temporaryFolder } from '../../../support/temporary-folder.ts';
@@ -77,7 +78,7 @@ async function trouble(endpoint: string, tls?: TlsFiles): Promise<string[]> {
   const stop = new AbortController();
   const told = new Promise<string[]>((resolve, reject) => {
     openClient(configFor([endpoint], tls && { tls }), {
-      onRetry: (explanations) => resolve(explanationLines(explanations)),
+      onRetry: (explanations) => resolve(explanationLines(explanations).map(textOf)),
     })
       .then((client) => client.kv.put({}, { signal: stop.signal }).finally(() => client.close()))
       .then(

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { renewalAdvice, type RenewalRequest } from '../../../../src/ecosystem/distributions/index.ts';
-import { fixText } from '../../../../src/operations/doctor/fix.ts';
+import { fixText } from '../../../support/advice.ts';
 
 const adviceText = (...given: Parameters<typeof renewalAdvice>): string => fixText(renewalAdvice(...given));
 

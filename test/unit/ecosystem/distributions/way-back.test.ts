@@ -1,13 +1,13 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { instructionText } from '../../../../src/base/advice/instruction.ts';
 import { distributions, type Returning, wayBack } from '../../../../src/ecosystem/distributions/index.ts';
+import { textOf } from '../../../support/advice.ts';
 
 const LISTED = { id: 0xabn, hasStarted: true };
 
 function stepsOf(member: Returning, host: Parameters<typeof wayBack>[1]): string {
   const way = wayBack(member, host);
-  return 'steps' in way ? instructionText(way.steps) : 'command' in way ? way.command : way.kind;
+  return 'steps' in way ? textOf(way.steps) : 'command' in way ? textOf(way.command) : way.kind;
 }
 
 const changesIn = (text: string): string[] => text.match(/member (add|remove|replace)|kubeadm join/g) ?? [];

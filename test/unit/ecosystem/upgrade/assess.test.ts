@@ -11,6 +11,7 @@ import {
   type UpgradeFacts,
   type UpgradeReport,
 } from '../../../../src/ecosystem/upgrade/index.ts';
+import { textOf } from '../../../support/advice.ts';
 
 const clean: StoredState = {
   memberId: 1n,
@@ -181,7 +182,9 @@ describe('a removed setting', () => {
   ])('the upgrade check to %s gives the expected advice for the removed setting %j', (target, setting, expected) => {
     const version = `3.${Number(target.at(-1)) - 1}.99`;
     const { obstacles } = assess(target, [member(version, { definition: { settings: [setting], gaps: [] } })]);
-    expect(obstacles.map(({ level, fix }) => `${level} ${fix?.replace(`for ${target}, `, '')}`).join()).toBe(expected);
+    expect(
+      obstacles.map(({ level, fix }) => `${level} ${(fix && textOf(fix))?.replace(`for ${target}, `, '')}`).join(),
+    ).toBe(expected);
   });
 });
 

@@ -2,6 +2,7 @@ import { utimesSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { nodeRecords } from '../../../../src/host/machine/examine/index.ts';
 import { findLocalMember } from '../../../../src/host/machine/index.ts';
+import { withText } from '../../../support/advice.ts';
 import { type Changes, DockerHost } from '../../../support/host/docker-host.ts';
 
 const find = (host: DockerHost) => findLocalMember({ env: {}, userId: 0 }, { root: host.path, member: '' });
@@ -99,7 +100,7 @@ describe("a container's runs", () => {
 
   it("with another logging driver, Docker's count and limit are still known, and so is the command for the log", async () => {
     const changes = { state: running, config: { RestartCount: 8 }, hostConfig: { LogConfig: { Type: 'local' } } };
-    expect(await recordsOf(changes, start(0))).toMatchObject({
+    expect(withText(await recordsOf(changes, start(0)))).toMatchObject({
       log: undefined,
       logCommand: 'docker logs --tail=200 milvus-etcd',
       supervisor: { restarts: { count: 8 }, memoryLimit: { bytes: 200 * 2 ** 20 } },

@@ -1,6 +1,7 @@
 import { chmodSync, chownSync, lchownSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { findInstallation, findLocalMember, supervisionOf } from '../../../../src/host/machine/index.ts';
+import { withText } from '../../../support/advice.ts';
 import { nodeLayouts } from '../../../support/host/node-layouts.ts';
 import { connect, ports } from '../../cli/connection/local/node.ts';
 import { type Changes, DockerHost, type Name, STOPPED } from '../../../support/host/docker-host.ts';
@@ -181,7 +182,7 @@ describe("a container's files", () => {
     host.put('/etc/kubernetes/manifests/kube-apiserver.yaml', 'kind: Pod');
     const { main } = installed(host);
     expect(main?.dataDir).toBe(host.at(VOLUME));
-    expect(main && supervisionOf(main, 'now')).toMatchObject({
+    expect(withText(main && supervisionOf(main, 'now'))).toMatchObject({
       stop: [`chroot '${host.path}' docker stop milvus-etcd`],
       start: [`chroot '${host.path}' docker start milvus-etcd`],
     });
@@ -199,7 +200,7 @@ describe("a container's files", () => {
     const host = hostWith({ 'milvus-etcd': {} });
     host.put('/etc/systemd/system/etcd.service', '[Service]\nExecStart=/usr/bin/docker run --name milvus-etcd etcd:1');
     const { main } = installed(host);
-    expect(main && [main.dataDir, supervisionOf(main, 'now')?.stop]).toEqual([
+    expect(withText(main && [main.dataDir, supervisionOf(main, 'now')?.stop])).toEqual([
       host.at(VOLUME),
       [`chroot '${host.path}' systemctl stop etcd.service`],
     ]);

@@ -6,11 +6,11 @@ import { nodeFiles } from '../../../../src/base/files/node-files.ts';
 import { ownRestoreSteps } from '../../../../src/ecosystem/distributions/index.ts';
 import { nodeAdvice } from '../../../../src/cli/commands/doctor/node-advice.ts';
 import { findLocalMember } from '../../../../src/host/machine/member/local-member.ts';
+import { fixText } from '../../../support/advice.ts';
 import { runOffline } from '../../../support/cli.ts';
 import { NodeRoot } from '../../../support/host/node-root.ts';
 import { databaseOf, someHistory, withDigest } from '../../cli/commands/offline/scratch.ts';
 import { node } from '../../cli/connection/local/node.ts';
-import { fixText } from '../../../../src/operations/doctor/fix.ts';
 
 describe("a distribution's own restore command", () => {
   it.each([

@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { findInstallation, supervisionOf } from '../../../../src/host/machine/index.ts';
+import { textOf } from '../../../support/advice.ts';
 import { MANIFEST, node } from '../../cli/connection/local/node.ts';
 
 it("the steps of a restore move a second manifest of etcd out of the kubelet's folder, and do not move it back", async () => {
@@ -9,6 +10,6 @@ it("the steps of a restore move a second manifest of etcd out of the kubelet's f
   const [member] = findInstallation({ root: root.path, member: '' }).members;
   const { stop = [], start = [] } = supervisionOf(member!, 'before-stop') ?? {};
   for (const path of [copy, root.at(MANIFEST)])
-    expect(stop.filter((step) => new RegExp(`^mv '?${path}'? `).test(step))).toHaveLength(1);
-  expect(start).toEqual([expect.not.stringContaining('.bak')]);
+    expect(stop.filter((step) => new RegExp(`^mv '?${path}'? `).test(textOf(step)))).toHaveLength(1);
+  expect(start.map(textOf)).toEqual([expect.not.stringContaining('.bak')]);
 });

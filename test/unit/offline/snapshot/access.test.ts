@@ -6,6 +6,7 @@ import { nodeFiles } from '../../../../src/base/files/node-files.ts';
 import type { FileSystem } from '../../../../src/base/index.ts';
 import { accessProblem, likelyEtcdUser } from '../../../../src/offline/snapshot/index.ts';
 import { type DataDirPaths, dataDirPaths } from '../../../../src/storage/schema/index.ts';
+import { textOf } from '../../../support/advice.ts';
 import { temporaryFolder } from '../../../support/temporary-folder.ts';
 
 const USER = { uid: 4242, gid: 4243, groups: [] };
@@ -48,7 +49,7 @@ function canOpen(paths: DataDirPaths): boolean {
 function expectCure(paths: DataDirPaths, path: string, parents: string[] = []): void {
   const problem = accessProblem(nodeFiles, paths, USER, parents);
   expect([canOpen(paths), problem?.path]).toEqual([false, path]);
-  execFileSync('sh', ['-c', problem?.command ?? 'false']);
+  execFileSync('sh', ['-c', textOf(problem?.command ?? 'false')]);
   expect([canOpen(paths), accessProblem(nodeFiles, paths, USER, parents)]).toEqual([true, undefined]);
 }
 

@@ -4,6 +4,7 @@ import {
   type RestoredMember,
   restoreMember,
 } from '../../../../src/offline/snapshot/index.ts';
+import { withText } from '../../../support/advice.ts';
 import { MemoryFiles } from '../../../support/fakes/memory-files.ts';
 import { MEMBERS, record, snapshotOf } from './sample-members.ts';
 import { contentOf, databaseBytes, SAMPLE } from './sample-snapshot.ts';
@@ -58,7 +59,7 @@ describe('a member restored by its name', () => {
   ])('restore --as warns if the snapshot has an alarm (case %#)', async (alarm, warning) => {
     expect((await onHost('m1')).warnings).toEqual([]);
     files.put(SNAPSHOT, snapshotOf(MEMBERS, { alarm: { [alarm]: '' } }));
-    expect((await onHost('m1')).warnings).toEqual([expect.stringMatching(warning)]);
+    expect(withText((await onHost('m1')).warnings)).toEqual([expect.stringMatching(warning)]);
   });
 
   it('members restored with --as get the same cluster ID only if they use the same snapshot and options', async () => {

@@ -8,6 +8,7 @@ import {
   type RestoredMember,
   restoreMember,
 } from '../../../../src/offline/snapshot/index.ts';
+import { textOf } from '../../../support/advice.ts';
 import { MemoryFiles } from '../../../support/fakes/memory-files.ts';
 import { MEMBERS, snapshotOf } from './sample-members.ts';
 import { contentOf } from './sample-snapshot.ts';
@@ -301,7 +302,7 @@ describe('a restore over the directory of another member', () => {
     files.calls.length = 0;
     await expect(restore('m1', { replace: true })).rejects.toMatchObject({
       message: 'data-dir "/out/data" belongs to member m2, not to m1',
-      hint: expect.stringContaining('on the host of m2, use --as=m2;'),
+      hint: expect.toSatisfy((hint) => textOf(hint).includes('on the host of m2, use --as=m2;')),
     });
     expect(files.calls.filter((call) => /^(write|mkdir|rename|remove)/.test(call))).toEqual([]);
   });

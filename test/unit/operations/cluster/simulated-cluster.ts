@@ -1,6 +1,7 @@
 /** A cluster on fake timers that answers as etcd does when members are down, cut off, busy or full. */
 import { Readable } from 'node:stream';
 import { onTestFinished, vi } from 'vitest';
+import { spansOf } from '../../../../src/base/advice/render.ts';
 import { Deadline } from '../../../../src/base/index.ts';
 import { type CallBounds, type Client, type ClientConfig, ClientError } from '../../../../src/client/index.ts';
 import { parseMetrics, type PeerAnswer } from '../../../../src/client/inspect/index.ts';
@@ -9,6 +10,7 @@ import { type Inspector, isLockAlarm, type MemberDirectory, sleep } from '../../
 import { OperationError } from '../../../../src/base/operation-error.ts';
 import type { ClusterAccess } from '../../../../src/operations/index.ts';
 import type { AlarmMember, Member, StatusResponse } from '../../../../src/protocol/wire/index.ts';
+import { textOf } from '../../../support/advice.ts';
 
 export { finish } from './finish.ts';
 
@@ -137,10 +139,11 @@ export class SimulatedCluster {
     return { clusterId: 7n, members, isConfirmed: true };
   }
 
-  dependencies(): { access: ClusterAccess; inspector: Inspector; signal: AbortSignal } {
+  dependencies(): { access: ClusterAccess; inspector: Inspector; signal: AbortSignal; print: typeof spansOf } {
     const { endpoints } = this;
     let client: Promise<Client> | undefined;
     return {
+      print: spansOf,
       signal: this.interrupt.signal,
       access: {
         endpoints,
@@ -332,6 +335,6 @@ export const inTurn =
 
 export function errorLines(error: unknown): string[] {
   if (error instanceof OperationError) return [`${error.reason}: ${error.message}`, ...error.details];
-  if (error instanceof ClientError) return [error.message, ...error.lines()];
+  if (error instanceof ClientError) return [error.message, ...error.lines().map(textOf)];
   return error instanceof Error ? [error.message, ...errorLines(error.cause).slice(1)] : [];
 }

@@ -10,6 +10,7 @@ import {
   surveyMembers,
   viewCluster,
 } from '../../../../src/operations/cluster/index.ts';
+import { withText } from '../../../support/advice.ts';
 import { denied, errorLines, finish, inTurn, rpcError, SimulatedCluster, timeout } from './simulated-cluster.ts';
 
 const view = (cluster: SimulatedCluster) =>
@@ -200,8 +201,9 @@ describe('promoteMember', () => {
   it('promoteMember says how to continue after an interrupt', async () => {
     const cluster = new SimulatedCluster(4).set({ state: 'stalled' });
     setTimeout(() => cluster.interrupt.abort(), 10);
-    expect(await promote(cluster, 9000)).toEqual([
-      'interrupted: 4 is still a learner. To continue: etcdctl member promote 4 --wait=10m',
+    expect(withText(await promote(cluster, 9000))).toEqual([
+      'interrupted: 4 is still a learner',
+      'To continue: etcdctl member promote 4 --wait=10m',
     ]);
   });
 });

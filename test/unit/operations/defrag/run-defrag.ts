@@ -8,6 +8,7 @@ import {
   findScope,
   noThresholds,
 } from '../../../../src/operations/defrag/index.ts';
+import { textOf } from '../../../support/advice.ts';
 import { errorLines, finish, type SimulatedCluster } from '../cluster/simulated-cluster.ts';
 
 type Options = Partial<DefragOptions> &
@@ -49,7 +50,7 @@ export async function defrag(cluster: SimulatedCluster, options?: Options): Prom
       ...reached.map(({ name, endpoint, result }) => `${name || endpoint} ${result}`),
       `${report.members.length - reached.length} left`,
     ].join(', '),
-    ...events.flatMap((event) => ('text' in event ? `${event.kind}: ${event.text}` : [])),
+    ...events.flatMap((event) => ('text' in event ? `${event.kind}: ${textOf(event.text)}` : [])),
     ...errorLines(failure),
   ];
 }

@@ -1,4 +1,5 @@
 /** Builds the facts for the checks of `doctor`. By default they describe a healthy cluster of three members. */
+import { spansOf } from '../../../../src/base/advice/render.ts';
 import type { Sample } from '../../../../src/client/inspect/index.ts';
 import { ClientError } from '../../../../src/client/index.ts';
 import {
@@ -79,6 +80,7 @@ export const probesOf = (changes: Partial<Facts['probes']> = {}): Facts['probes'
 export function factsOf(states: readonly MemberState[] = [up(1), up(2), up(3)], changes: Partial<Facts> = {}): Facts {
   const members = states.map(({ member }) => member);
   return {
+    print: spansOf,
     now,
     clusterId: 0n,
     members,

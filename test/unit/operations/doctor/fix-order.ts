@@ -2,8 +2,9 @@
 import { catalogue } from '../../../../src/operations/doctor/catalogue.ts';
 import { listed } from '../../../../src/operations/doctor/cause.ts';
 import type { Facts } from '../../../../src/operations/doctor/evidence/facts.ts';
-import { type Fix, fixText, stepsOf } from '../../../../src/operations/doctor/fix.ts';
+import { type Fix, stepsOf } from '../../../../src/operations/doctor/fix.ts';
 import type { CheckName } from '../../../../src/operations/doctor/report.ts';
+import { fixText } from '../../../support/advice.ts';
 
 /** `member remove` and `member update` are not listed, because etcd means them for running members too. */
 const CHANGE = /etcdctl member (?:add|replace) |data director(?:y|ies) away|mv \S*\/member /;
@@ -16,8 +17,8 @@ export function faultInOrder(fix: Fix): string | undefined {
   for (const step of stepsOf(fix)) {
     if (['stop', 'start', 'restart'].includes(step.kind)) isStopped = step.kind === 'stop';
     if (!('changes' in step) || step.changes === undefined) continue;
-    if (!isStopped) return `etcd is not stopped before: ${step.text}`;
-    undeclared = undeclared.replace(step.text, '');
+    if (!isStopped) return `etcd is not stopped before: ${fixText(step)}`;
+    undeclared = undeclared.replace(fixText(step).replaceAll('`', ''), '');
   }
   return CHANGE.test(undeclared) ? `a change is not declared as a step: ${undeclared}` : undefined;
 }

@@ -1,7 +1,9 @@
 import { describe, expect, it } from 'vitest';
+import { bare } from '../../../../src/base/index.ts';
 import type { MemberState } from '../../../../src/operations/cluster/index.ts';
 import type { LocalNode, Volume } from '../../../../src/host/machine/facts/local-node.ts';
 import type { Member } from '../../../../src/protocol/wire/index.ts';
+import { textOf } from '../../../support/advice.ts';
 import { examine, factsOf, memberOf, up } from './facts.ts';
 import { dataOf, type Flags, networkOf, nodeOf, settingsOf, three } from './node-facts.ts';
 
@@ -156,10 +158,10 @@ describe('a member that does not run', () => {
     const writeProblem = () => ({
       path: 'db',
       message: 'user etcd cannot write db',
-      command: 'chown -R etcd: /var/lib/etcd',
+      command: bare('chown -R etcd: /var/lib/etcd'),
     });
     expect(await stopped({ writeProblem })).toMatchObject([
-      { code: 'data-not-writable', fix: `run \`${writeProblem().command}\`; then start` },
+      { code: 'data-not-writable', fix: `run \`${textOf(writeProblem().command)}\`; then start` },
     ]);
   });
 

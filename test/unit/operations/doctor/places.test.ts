@@ -1,9 +1,11 @@
 /** The fixes that the scenes of `describeCause` do not reach name the right place too. */
 import { expect, it } from 'vitest';
+import { bare } from '../../../../src/base/index.ts';
 import { wordings } from '../../../../src/operations/doctor/advice/log-wording/index.ts';
 import { RELOAD_REMARK, runSystemctl } from '../../../../src/host/machine/facts/index.ts';
-import { fixLines, fixText, inTurn } from '../../../../src/operations/doctor/fix.ts';
+import { inTurn } from '../../../../src/operations/doctor/fix.ts';
 import { placed } from '../../../../src/operations/doctor/places.ts';
+import { fixLines, fixText } from '../../../support/advice.ts';
 import { neverStarted } from './causes/scenes.ts';
 import { examine, factsOf, up } from './facts.ts';
 import { nodeOf } from './node-facts.ts';
@@ -12,7 +14,7 @@ import { faultsInPlace, flagsIn, PLACES, withPlace, wordsIn } from './setting-pl
 it.each(PLACES)('the fix for each line of the log names the place of its settings: %s', (place) => {
   const facts = factsOf(undefined, { node: withPlace(nodeOf(), place) });
   const fixes = Object.values(wordings)
-    .map((wording) => wording({ setting: 'a setting', who: 'm2', release: '3.5', inspect: 'inspect' }).fix)
+    .map((wording) => wording({ setting: 'a setting', who: 'm2', release: '3.5', inspect: bare('inspect') }).fix)
     .filter((fix) => flagsIn(wordsIn(fixLines(fix))).length > 0)
     .map((fix) => placed(facts, { check: 'log', code: 'setting-refused', level: 'fail', text: '', fix }).fix ?? '');
   expect(fixes).not.toEqual([]);

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { spansOf } from '../../../../src/base/advice/render.ts';
 import { type DoctorOptions, runDoctor } from '../../../../src/operations/doctor/index.ts';
 import { badVerdict } from '../../../../src/cli/command-parts/doctor/screen/verdict.ts';
 import { activePeers, finish, SimulatedCluster, timeout } from '../cluster/simulated-cluster.ts';
@@ -90,7 +91,7 @@ describe('a voter that is connected, but gives this client no answer', () => {
       const progress = { 1: { match: 9000 }, 3: { match: matches.length > 1 ? matches.shift() : matches[0] } };
       return { status: 200, text: JSON.stringify({ 'raft.status': { progress } }) };
     };
-    return finish(runDoctor({ access, inspector: { ...inspector, page } }, { checks: ['members'] }));
+    return finish(runDoctor({ access, print: spansOf, inspector: { ...inspector, page } }, { checks: ['members'] }));
   }
 
   it.each<[string, number[], string?]>([

@@ -1,13 +1,13 @@
 /** A user who ran doctor through sudo pastes its commands into a shell without root's rights. */
-import { afterEach, expect, it } from 'vitest';
-import { setPrintedLauncher, systemScript } from '../../../../src/base/index.ts';
+import { expect, it } from 'vitest';
+import { adviceText, spansOf } from '../../../../src/base/advice/render.ts';
+import { systemScript } from '../../../../src/base/index.ts';
 import { examine, factsOf } from './facts.ts';
 import { dataOf, networkOf, nodeOf, three } from './node-facts.ts';
 
-afterEach(() => setPrintedLauncher([]));
+const SUDO = { launcher: ['sudo'] };
 
 it("under sudo, each command in doctor's fixes for a node begins with sudo", async () => {
-  setPrintedLauncher(['sudo']);
   const node = nodeOf({
     isStopped: true,
     duplicates: ['/etc/kubernetes/manifests/etcd.yaml.bak'],
@@ -16,7 +16,7 @@ it("under sudo, each command in doctor's fixes for a node begins with sudo", asy
     data: dataOf(9n, { lockHolder: () => ({ pid: 5, name: 'backup' }) }),
     askPeer: async (url) => (url.includes('10.0.0.1:') ? undefined : { clusterId: 7n, members: three }),
   });
-  const { findings } = await examine(factsOf([], { node }), 'node');
+  const { findings } = await examine(factsOf([], { node, print: (value) => spansOf(value, SUDO) }), 'node');
   const commands = findings.flatMap(({ fix = '' }) =>
     Array.from(fix.matchAll(/`([^`]+)`/g), ([, command = '']) => command),
   );
@@ -27,7 +27,6 @@ it("under sudo, each command in doctor's fixes for a node begins with sudo", asy
 });
 
 it('under sudo, a pattern is expanded by a shell that has the rights to list its folder', () => {
-  expect(systemScript('tail /a/*.log')).toBe('tail /a/*.log');
-  setPrintedLauncher(['sudo']);
-  expect(systemScript('tail /a/*.log')).toBe("sudo sh -c 'tail /a/*.log'");
+  expect(adviceText(systemScript('tail /a/*.log'))).toBe('tail /a/*.log');
+  expect(adviceText(systemScript('tail /a/*.log'), SUDO)).toBe("sudo sh -c 'tail /a/*.log'");
 });

@@ -4,9 +4,10 @@ import type { Edits } from '../../../../src/host/machine/facts/index.ts';
 import type { FindingCode } from '../../../../src/operations/doctor/codes.ts';
 import { examine } from '../../../../src/operations/doctor/engine.ts';
 import { tried } from '../../../../src/operations/doctor/trial.ts';
+import { fixLines, fixText } from '../../../support/advice.ts';
 import { emptyData, noPeerAnswers, peerUrl, stoppedNode } from './causes/scenes.ts';
 import { type Flags, settingsOf } from './node-facts.ts';
-import { command, fixLines, fixText, inTurn, phrase } from '../../../../src/operations/doctor/fix.ts';
+import { command, inTurn, phrase } from '../../../../src/operations/doctor/fix.ts';
 
 const newMember = (flags: Flags) => stoppedNode({ settings: settingsOf(flags), data: emptyData, ...noPeerAnswers })();
 const listOf = (...names: string[]): string => names.map((name, at) => `${name}=${peerUrl(at + 1)}`).join(',');

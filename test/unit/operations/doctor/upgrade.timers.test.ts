@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { spansOf } from '../../../../src/base/advice/render.ts';
 import {
   checkUpgrade,
   diagnose,
@@ -23,7 +24,7 @@ async function check(cluster: SimulatedCluster, pages: Record<string, string>, r
   const page = async (_url: string, path: string) => ({ status: path in pages ? 200 : 404, text: pages[path] ?? '' });
   const { report, upgrade } = await finish(
     assess(
-      { access, inspector: { ...inspector, page } },
+      { access, print: spansOf, inspector: { ...inspector, page } },
       { checks: ['quota'] },
       { target: '3.6', local: undefined, readCommandLine: () => undefined, ...request },
     ),
@@ -53,7 +54,9 @@ describe('checkUpgrade', () => {
       ...samples,
     ];
     const request = { target: '3.6', local: undefined, readCommandLine: () => undefined };
-    const { upgrade } = await finish(assess({ access, inspector: { ...inspector, metrics } }, {}, request));
+    const { upgrade } = await finish(
+      assess({ access, print: spansOf, inspector: { ...inspector, metrics } }, {}, request),
+    );
     expect(upgrade.from).toBe('3.5');
     expect(upgrade.obstacles.map(({ text }) => text).join()).toContain('not checked: its v2 API');
   });

@@ -6,6 +6,7 @@ import { findOutlook } from '../../../../src/operations/alarms/outlook.ts';
 import type { MetricsDependencies } from '../../../../src/operations/cluster/index.ts';
 import { explainGrowth } from '../../../../src/operations/growth/index.ts';
 import { StatusCode } from '../../../../src/protocol/grpc/index.ts';
+import { withText } from '../../../support/advice.ts';
 import { fakeClient, stream } from '../../../support/fakes/fake-client.ts';
 import { up } from '../doctor/facts.ts';
 
@@ -155,7 +156,7 @@ it.each<[string, Database, RegExp]>([
     /--etcd-compaction-interval is not 0/,
   ],
 ])('if the history is compacted by %s, the fix names a setting that applies', async (_title, database, fix) => {
-  expect((await memberWith(database).outlook())?.fix).toMatch(fix);
+  expect(withText((await memberWith(database).outlook())?.fix)).toMatch(fix);
 });
 
 it('one small write since the last compaction names no busiest key, but one large write does', async () => {

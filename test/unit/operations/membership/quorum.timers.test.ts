@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { changeWarnings, explainRefusal, type MemberChange } from '../../../../src/operations/membership/index.ts';
+import { withText } from '../../../support/advice.ts';
 import { denied, finish, SimulatedCluster } from '../cluster/simulated-cluster.ts';
 
 const voter: MemberChange = { kind: 'add', name: 'new', peerURLs: ['p9'], isLearner: false };
@@ -32,7 +33,7 @@ it.each<[string, () => SimulatedCluster, MemberChange]>([
 
 it('the explanation of a refused membership change names a voter that was never started', async () => {
   const cluster = new SimulatedCluster().set({ name: '', clientURLs: [] }, 3);
-  expect(await finish(explainRefusal(cluster.dependencies(), voter))).toEqual([
+  expect(withText(await finish(explainRefusal(cluster.dependencies(), voter)))).toEqual([
     '3 was never started, and etcd adds no member until it is in service or removed',
     'hint: start 3; if it is gone for good, remove it first: etcdctl member remove 3',
   ]);
@@ -40,5 +41,8 @@ it('the explanation of a refused membership change names a voter that was never 
 
 it('the explanation of a refused membership change names an unreachable member only if it is down', async () => {
   const details = await finish(explainRefusal(new SimulatedCluster().tunnel({ 2: 1, 3: 0 }).dependencies(), voter));
-  expect(details).toEqual([expect.stringMatching(/^m3 does not answer/), expect.stringMatching(/member remove 3$/)]);
+  expect(withText(details)).toEqual([
+    expect.stringMatching(/^m3 does not answer/),
+    expect.stringMatching(/member remove 3$/),
+  ]);
 });

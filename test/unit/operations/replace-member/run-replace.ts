@@ -1,5 +1,6 @@
 import { viewCluster } from '../../../../src/operations/cluster/index.ts';
 import { planReplacement, type ReplaceEvent, replaceMember } from '../../../../src/operations/replace-member/index.ts';
+import { textOf } from '../../../support/advice.ts';
 import { errorLines, finish, type SimulatedCluster } from '../cluster/simulated-cluster.ts';
 
 export async function start(
@@ -24,11 +25,15 @@ export const replace = (...args: Parameters<typeof start>) =>
   finish(start(...args)).then(
     ({ report, failure }) => [
       args[0].changes.join(', ') || 'no change',
-      ...report.steps.filter(({ result }) => result !== 'done').map(({ result, command }) => `${result}: ${command}`),
+      ...report.steps
+        .filter(({ result }) => result !== 'done')
+        .map(({ result, command }) => `${result}: ${textOf(command)}`),
       ...errorLines(failure),
     ],
     errorLines,
   );
 
 export const progress = async (...args: Parameters<typeof start>) =>
-  (await finish(start(...args))).events.map((event) => ('text' in event ? `${event.kind} ${event.text}` : event.kind));
+  (await finish(start(...args))).events.map((event) =>
+    'text' in event ? `${event.kind} ${textOf(event.text)}` : event.kind,
+  );

@@ -3,7 +3,7 @@
  * daemon hangs or is stopped. Their format is private, so every field is optional.
  */
 import { join, posix } from 'node:path';
-import { attempt, systemCommand } from '../../../../base/index.ts';
+import { attempt, type ShellCommand, systemCommand } from '../../../../base/index.ts';
 import { listOf, type Mapping, mappingOf, textOf } from '../../definition/mapping.ts';
 import { below, exists, namesIn, readBytes, statOf } from '../../files/node-root.ts';
 import { cgroupsOf, commandOf } from '../../files/proc.ts';
@@ -32,7 +32,7 @@ const ID = /^[\da-f]{64}$/;
 
 export const shortId = (id: string): string => id.slice(0, 12);
 
-export const logCommandOf = (name: string): string => systemCommand('docker', 'logs', '--tail=200', name);
+export const logCommandOf = (name: string): ShellCommand => systemCommand('docker', 'logs', '--tail=200', name);
 
 export const readJson = (path: string): Mapping => mappingOf(attempt(() => JSON.parse(readBytes(path).toString())));
 

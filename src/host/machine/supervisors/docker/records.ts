@@ -1,6 +1,6 @@
 /** Reads a container's log, and what Docker has recorded about its runs. */
 import { join } from 'node:path';
-import { attempt, systemCommand } from '../../../../base/index.ts';
+import { attempt, inline, joinAdvice, systemCommand } from '../../../../base/index.ts';
 import { quoteLine, type Run } from '../../../etcd-log/index.ts';
 import { listOf, mappingOf, textOf } from '../../definition/mapping.ts';
 import type { SupervisedEnd, SupervisedRun, SupervisorAdvice, SupervisorRecords } from '../../facts/index.ts';
@@ -12,7 +12,6 @@ import { containerEnd, KILLED_STATUS } from '../../logs/container-end.ts';
 import type { Reading } from '../supervisor.ts';
 import { type DockerContainer, timeMsOf } from './containers.ts';
 import { cgroupsOf, textIn } from '../../files/proc.ts';
-import { inline, instruction } from '../../../../base/advice/instruction.ts';
 
 /** Docker notes a start, and writes its files, some time after the event. */
 const RECORDING_MS = 10_000;
@@ -60,11 +59,11 @@ function adviceFor({ name, hostConfig }: DockerContainer): SupervisorAdvice {
       const swap = swapRatio > 0 ? `${Math.ceil(gib * swapRatio)}g` : '-1';
       const update = systemCommand('docker', 'update', `--memory=${gib}g`, `--memory-swap=${swap}`, name);
       return [
-        instruction(
+        joinAdvice([
           'run ',
           inline(update),
           ", and raise or remove the limit in the container's Compose file or `docker run` command too",
-        ),
+        ]),
       ];
     },
     startProblem(error) {

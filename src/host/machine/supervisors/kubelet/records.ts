@@ -1,6 +1,6 @@
 /** Reads what the kubelet and the container runtime have recorded on the node about etcd's static pod. */
 import { basename, dirname, join } from 'node:path';
-import { attempt, shellWord, systemScript } from '../../../../base/index.ts';
+import { attempt, type ShellCommand, shellWord, systemScript } from '../../../../base/index.ts';
 import { cgroupsOf, processFolders } from '../../files/proc.ts';
 import { givenValueOf, type SupervisedRun } from '../../facts/index.ts';
 import { quoteLine } from '../../../etcd-log/index.ts';
@@ -63,7 +63,8 @@ export function staticPodOf(
 const logPattern = (root: string, { namespace, name, container }: StaticPod): string =>
   `${shellWord(join(root, PODS))}/${namespace}_${name}-*/${container}/*.log`;
 
-const podLogCommand = (root: string, pod: StaticPod): string => systemScript(`tail -n 100 ${logPattern(root, pod)}`);
+const podLogCommand = (root: string, pod: StaticPod): ShellCommand =>
+  systemScript(`tail -n 100 ${logPattern(root, pod)}`);
 
 /** Each version of the manifest has its own UID, and so its own folder. */
 interface PodFolder {

@@ -1,5 +1,5 @@
 /** Reads what systemd has recorded about the unit that runs etcd. */
-import { attempt, shellWord, systemCommand } from '../../../../base/index.ts';
+import { attempt, inline, joinAdvice, shellWord, systemCommand } from '../../../../base/index.ts';
 import {
   type MemoryLimit,
   type RestartCounter,
@@ -12,7 +12,6 @@ import {
 import { type UnitRun, UnitRuns } from '../../../etcd-log/index.ts';
 import { readLines, statOf } from '../../files/node-root.ts';
 import type { Journal, JournalEntry } from '../../logs/journal.ts';
-import { inline, instruction } from '../../../../base/advice/instruction.ts';
 
 export function runsOfUnit(entries: readonly JournalEntry[]): SupervisedRun[] {
   const unit = new UnitRuns<JournalEntry>();
@@ -125,11 +124,11 @@ export type UnitState = Pick<
 
 export function recordsOfUnit(unit: string, state: UnitState): SupervisorRecords {
   const reload = runSystemctl('daemon-reload');
-  const inUnit = instruction(
+  const inUnit = joinAdvice([
     ', in the files that ',
     inline(`systemctl cat ${shellWord(unit)}`),
     ' shows or on the node',
-  );
+  ]);
   return {
     ...state,
     title: 'systemd',
@@ -143,11 +142,11 @@ export function recordsOfUnit(unit: string, state: UnitState): SupervisorRecords
         const { text, steps } = unitStartProblem(error, inUnit);
         return { text, steps: [...steps, reload] };
       },
-      findSender: instruction(
+      findSender: joinAdvice([
         'find the script or program that sends the signal, and stop it: see what ran at these times in ',
         inline(systemCommand('journalctl', '--since=-1h')),
         `, and who depends on ${shellWord(unit)}`,
-      ),
+      ]),
       // systemd refuses to start a unit that has just failed several times.
       beforeStart: runSystemctl('reset-failed', unit),
     },

@@ -1,6 +1,6 @@
 /** Extracts the single snapshot from a stream or a packed file. */
 import { dirname, join } from 'node:path';
-import { chain, etcdutl, type FileSystem, printable, shellWord } from '../../../../base/index.ts';
+import { advice, type Advice, chain, etcdutl, type FileSystem, printable, shellWord } from '../../../../base/index.ts';
 import { OperationError } from '../../../../base/operation-error.ts';
 import { SnapshotError } from '../../errors.ts';
 import { hasDigest } from '../digest.ts';
@@ -73,7 +73,7 @@ const subjectOf = (source: SnapshotSource): string => (typeof source === 'string
 function noChoice(files: FileSystem, source: SnapshotSource, found: readonly Names[]): SnapshotError {
   const isZip = typeof source === 'string' && formatOfFile(files, source)?.reader === 'zip';
   const archive = typeof source === 'string' ? operand(source) : 'FILE';
-  const error = (what: string, hint: string, reason?: 'no-snapshot'): SnapshotError =>
+  const error = (what: string, hint: Advice, reason?: 'no-snapshot'): SnapshotError =>
     new SnapshotError('choice', `${subjectOf(source)} has ${what}`, { hint, reason });
   // Backup names contain their time, so the last name in sort order is the newest backup.
   const sorted = found.toSorted((a, b) => (entryName(a) < entryName(b) ? -1 : 1));
@@ -87,7 +87,7 @@ function noChoice(files: FileSystem, source: SnapshotSource, found: readonly Nam
     const salvage = etcdutl`salvage ${join(directory, dirname(dirname(name)))} --output=${output}`;
     return error(
       'no snapshot, but a data directory, whose last writes are in its log',
-      `make a snapshot of it: ${chain(`mkdir ${directory}`, `${extract} ${directory}`, salvage)}`,
+      advice`make a snapshot of it: ${chain(`mkdir ${directory}`, `${extract} ${directory}`, salvage)}`,
     );
   }
   // unzip treats the name as a pattern, so escape its special characters.

@@ -1,5 +1,5 @@
 /** The rules about a member's own settings, system, membership and data. */
-import { etcdctl, etcdctlAt } from '../../../../base/index.ts';
+import { etcdctl, etcdctlAt, shell } from '../../../../base/index.ts';
 import { CERTIFICATES, certificate, MEMBERSHIP, type Wording, type Wordings, type Words } from './wording.ts';
 import { bare, type Fix, inline, phrase, variant } from '../../fix.ts';
 
@@ -191,7 +191,7 @@ export const memberWordings = {
   }),
   'v2-requests': ({ inspect, ownRelease = '3.6' }) => ({
     says: 'its write-ahead log still has requests of the v2 API, on which this release crashes',
-    fix: phrase`start it once with the previous release and --snapshot-count=1, which drops them from the log. This prints all steps: ${bare(`${inspect} --upgrade-to=${ownRelease}`)}`,
+    fix: phrase`start it once with the previous release and --snapshot-count=1, which drops them from the log. This prints all steps: ${bare(shell`${inspect} --upgrade-to=${ownRelease}`)}`,
     examines: true,
   }),
 

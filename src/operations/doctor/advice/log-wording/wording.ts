@@ -1,3 +1,4 @@
+import { type ShellCommand } from '../../../../base/index.ts';
 import type { FindingCode } from '../../codes.ts';
 import type { Fix } from '../../fix.ts';
 
@@ -11,7 +12,7 @@ export interface Words {
   /** The minor release that has written the log, if the log names it. */
   readonly ownRelease?: string | undefined;
   /** The command that examines the data directory. */
-  readonly inspect: string;
+  readonly inspect: ShellCommand;
 }
 
 export interface Wording {

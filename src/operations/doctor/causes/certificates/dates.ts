@@ -1,4 +1,5 @@
 /** Certificates that are not valid now, or not for much longer. */
+import { isDeepStrictEqual } from 'node:util';
 import { basename } from 'node:path';
 import { NEW_AUTHORITY_FIX, NEW_INTERMEDIATE_FIX, type Renew, renewalFor, withRenewal } from '../../advice/renewal.ts';
 import { failure, warning, when } from '../../cause.ts';
@@ -44,8 +45,15 @@ function describe(origin: Origin, renew: Renew): { readonly title: string; reado
 async function describeDue(origin: Origin, facts: Facts): Promise<ReturnType<typeof describe>> {
   const renew = await renewalFor(facts, origin.subject);
   const due = (await lifetimes(facts)).filter(isDue);
-  const commands = due.flatMap((each) => stepsOf(describe(each, renew).fix)[0]?.text ?? []);
-  return describe(origin, await renewalFor(facts, origin.subject, new Set(commands).size > 1));
+  const commands = due.flatMap((each) => stepsOf(describe(each, renew).fix).slice(0, 1));
+  return describe(
+    origin,
+    await renewalFor(
+      facts,
+      origin.subject,
+      commands.some((each) => !isDeepStrictEqual(each, commands[0])),
+    ),
+  );
 }
 
 const daysText = (days: number): string => (days === 0 ? 'less than a day' : counted(days, 'day'));

@@ -1,6 +1,6 @@
 /** Certificates that the other side refuses because of their names, uses or authority. */
 import type { X509Certificate } from 'node:crypto';
-import { keepingContext } from '../../../../base/index.ts';
+import { askedFlags } from '../../../../base/index.ts';
 import { supports } from '../../../../protocol/wire/releases.ts';
 import { NEW_AUTHORITY_FIX, NEW_INTERMEDIATE_FIX, withRenewal } from '../../advice/renewal.ts';
 import { failure, when } from '../../cause.ts';
@@ -129,8 +129,6 @@ export const certificateRefused = failure('certificate-refused', {
   explains: ['no-answer'],
   members: when(voterConditions, 'certificate-refused', ({ endpoint, error }) => ({
     text: `does not answer at ${endpoint}: ${error.summary()}`,
-    fix: keepingContext(
-      'give --cacert=FILE, --cert=FILE and --key=FILE from the authority of that member, or renew the certificate that the error names',
-    ),
+    fix: phrase`give ${askedFlags('--cacert=FILE')}, --cert=FILE and --key=FILE from the authority of that member, or renew the certificate that the error names`,
   })),
 });

@@ -1,13 +1,16 @@
 /** Findings about namespaces whose deletion is stuck, or that were removed without their objects. */
 import type { JsonObject } from '../../../../base/parse-json.ts';
 import {
+  advice,
+  byRoute,
   chain,
   formatJson,
   formatMs,
   groupBy,
-  isConnectedThroughKubectl,
   kubectl,
   pipeline,
+  shell,
+  type ShellCommand,
   shellQuote,
   shellWord,
   timeInName,
@@ -16,7 +19,7 @@ import { isTerminating, nameOf, objectsAt, textAt, textsAt } from '../../../../e
 import type { Detection } from '../../cause.ts';
 import type { Leftover, Survey } from '../../evidence/objects.ts';
 import { counted, listSome, MAX_NAMED } from '../../lists.ts';
-import { bare, type Fix, phrase } from '../../fix.ts';
+import { type Fix, phrase } from '../../fix.ts';
 
 /** Even a healthy deletion can take minutes, for example while a cloud provider removes a load balancer. */
 const STUCK_AFTER_MS = 5 * 60_000;
@@ -26,7 +29,7 @@ interface Obstacle {
   readonly text: string;
   /** Says what the user should try first, and what is lost by running the commands that remove the obstacle. */
   readonly advice: string;
-  readonly commands: readonly string[];
+  readonly commands: readonly (ShellCommand | string)[];
 }
 
 export const terminatingNamespaces = (survey: Survey, now: Date) =>
@@ -44,12 +47,14 @@ export const missingNamespaces = (survey: Survey): Detection[] =>
  * current context may be another cluster. The command line then first checks the UID of the namespace kube-system,
  * which identifies the cluster.
  */
-export function commandLine({ namespaces }: Survey, commands: readonly string[]): Fix {
+export function commandLine({ namespaces }: Survey, commands: readonly (ShellCommand | string)[]): Fix {
   if (commands.length === 0) return '';
   const uid = textAt(namespaces.get('kube-system'), 'metadata', 'uid');
-  if (isConnectedThroughKubectl() || uid === '') return phrase`: ${bare(chain(...commands))}`;
+  const unguarded = advice`: ${chain(...commands)}`;
+  if (uid === '') return unguarded;
   const guard = pipeline(kubectl`get namespace kube-system --output=yaml`, `grep -F -e ${shellWord(uid)}`);
-  return phrase`. The following line runs only if kubectl's current context is this cluster: ${bare(chain(guard, ...commands))}`;
+  const guarded = advice`. The following line runs only if kubectl's current context is this cluster: ${chain(guard, ...commands)}`;
+  return byRoute(unguarded, guarded);
 }
 
 const namesOf = (objects: readonly Leftover[]): string =>
@@ -92,7 +97,10 @@ function unavailableApis(apiServices: readonly JsonObject[], now: Date): Obstacl
     text: `Kubernetes cannot list the objects of the unavailable APIService ${listSome(names)}`,
     advice:
       'start the server behind the APIService. If that server was uninstalled, save and delete the APIService, which removes that API from the cluster',
-    commands: [`${kubectl`get apiservice ${names} --output=yaml`} >> ${file}`, kubectl`delete apiservice ${names}`],
+    commands: [
+      shell`${kubectl`get apiservice ${names} --output=yaml`} >> ${file}`,
+      kubectl`delete apiservice ${names}`,
+    ],
   };
 }
 

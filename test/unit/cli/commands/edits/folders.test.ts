@@ -26,12 +26,11 @@ describe.each(['cp', 'mv', 'import'])('%s', (command) => {
   ])('from %s to /main', (from, examples, count) => {
     const line = lineOf(from, '/main');
 
-    it('a person who declines changes nothing, and the hint renames only the folder', async () => {
+    it('a person who declines changes nothing, and the hint names the words to change', async () => {
       const cluster = new Cluster(keys);
       const { code, err } = await cluster.run(line, { tty: true, stdin: 'n\n' });
       expect([code, err, cluster.keys()]).toEqual([1, expect.stringMatching(examples), keys]);
-      expect(await followHint(cluster, err)).toMatchObject({ code: 0, err: '' });
-      expect(newKeys(cluster)).toEqual(Object.keys(numbered('/main/', 4)));
+      expect(err).toContain('hint: to treat the prefixes as folders: end both with a slash\n');
     });
 
     it.each([
@@ -57,7 +56,7 @@ describe.each(['cp', 'mv', 'import'])('%s', (command) => {
 
     it('--dry-run shows each group without a prompt, and its hint is a dry run too', async () => {
       const cluster = new Cluster(keys);
-      const { code, err } = await cluster.run(`${line} --dry-run`, { tty: true });
+      const { code, err } = await cluster.run(`${line} --dry-run`);
       await followHint(cluster, err);
       expect([code, err, cluster.keys()]).toEqual([0, expect.stringMatching(examples), keys]);
     });

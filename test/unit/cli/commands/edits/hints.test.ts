@@ -6,25 +6,13 @@ const keys = { '/app/host': 'db1', '/app/port': '1', '/one/a': '', 'keys.json': 
 
 describe('a person at a shell', () => {
   it.each([
-    [
-      'get /app/',
-      'there is no key /app/, but 2 keys begin with /app/. To see what --prefix selects: etcdctl get /app/ --prefix',
-    ],
-    [
-      'get /one',
-      'there is no key /one, but 1 key begins with /one/. To see what --prefix selects: etcdctl get /one/ --prefix',
-    ],
-    [
-      'del /app/',
-      'there is no key /app/, but 2 keys begin with /app/. To see what --prefix selects: etcdctl del /app/ --prefix --dry-run --prev-kv',
-    ],
-    [
-      'get /app/*',
-      "* is a wildcard only with --glob, where ** also crosses levels. To see the matches: etcdctl get '/app/*' --glob",
-    ],
+    ['get /app/', 'there is no key /app/, but 2 keys begin with /app/. To see them, add --prefix'],
+    ['get /one', 'there is no key /one, but 1 key begins with /one/. To see them, use /one/ with --prefix'],
+    ['del /app/', 'there is no key /app/, but 2 keys begin with /app/. To see them, add --prefix --dry-run --prev-kv'],
+    ['get /app/*', '* is a wildcard only with --glob, where ** also crosses levels. To see the matches: add --glob'],
     [
       'del /app/*',
-      "* is a wildcard only with --glob, where ** also crosses levels. To see the matches: etcdctl del '/app/*' --glob --dry-run --prev-kv",
+      '* is a wildcard only with --glob, where ** also crosses levels. To see the matches: add --glob --dry-run --prev-kv',
     ],
     [
       'export /app/*',
@@ -40,7 +28,7 @@ describe('a person at a shell', () => {
     ],
     [
       'export keys.jsonl',
-      'no key begins with keys.jsonl, which export takes as a prefix. To write all keys to that file: etcdctl export >keys.jsonl',
+      'no key begins with keys.jsonl, which export takes as a prefix. To write all keys to that file, use >keys.jsonl',
     ],
   ])('%s gives a hint, which no script sees, not even on the terminal of kubectl exec', async (line, hint) => {
     const cluster = new Cluster(keys);

@@ -1,7 +1,9 @@
 /** A flag or variable that names no endpoint replaces the current context, so the command goes to the default endpoint. */
 import { mkdirSync, rmSync } from 'node:fs';
 import { beforeEach, expect, it } from 'vitest';
+import { advice, type Advice, askedFlags } from '../../../../../src/base/index.ts';
 import { ClientError } from '../../../../../src/client/index.ts';
+import { textOf } from '../../../../support/advice.ts';
 import { runCli } from '../../../../support/cli.ts';
 import { fakeClient, type Stubs } from '../../../../support/fakes/fake-client.ts';
 import type { FakeIoOptions } from '../../../../support/fakes/fake-io.ts';
@@ -20,7 +22,7 @@ const warningFor = (cause: string): string =>
 const WARNING = warningFor('--user');
 
 const HEALTHY: Stubs = { kv: { range: {} }, maintenance: { alarm: {} } };
-const failing = (hint?: string): Stubs => ({
+const failing = (hint?: Advice): Stubs => ({
   kv: { range: new ClientError('rpc', 'refused', { explanations: [{ cause: 'a cause', ...(hint && { hint }) }] }) },
 });
 
@@ -77,15 +79,21 @@ it('a context that cannot be read fails no read that passes over it', async () =
 });
 
 it.each([
-  ['give --user NAME[:PASSWORD] (ETCDCTL_USER), or another', 'give --context=dev --user NAME[:PASSWORD], or another'],
-  ['give --cert=FILE and --key=FILE (ETCDCTL_CERT, ETCDCTL_KEY)', 'give --context=dev --cert=FILE and --key=FILE'],
+  [
+    advice`give ${askedFlags('--user NAME[:PASSWORD] (ETCDCTL_USER)')}, or another`,
+    'give --context=dev --user NAME[:PASSWORD], or another',
+  ],
+  [
+    advice`give ${askedFlags('--cert=FILE and --key=FILE (ETCDCTL_CERT, ETCDCTL_KEY)')}`,
+    'give --context=dev --cert=FILE and --key=FILE',
+  ],
   ['check --endpoints (ETCDCTL_ENDPOINTS)', 'check --endpoints (ETCDCTL_ENDPOINTS)'],
-])('the hint "%s" keeps the context that is in use', async (hint, keeping) => {
+])('a hint that asks for flags keeps the context that is in use (case %#)', async (hint, keeping) => {
   const hintOf = async (line: string, env = {}) =>
     /hint: (.*)/.exec((await run(line, { env }, failing(hint))).err)?.[1];
   expect(await hintOf('get a')).toBe(keeping);
   expect(await hintOf('endpoint health')).toBe(keeping);
   expect(await hintOf('get a', { ETCDCTL_CONTEXT: 'dev' })).toBe(keeping);
-  expect(await hintOf('get a --context=dev')).toBe(hint);
-  expect(await hintOf('get a --endpoints=127.1.1.1:2379')).toBe(hint);
+  expect(await hintOf('get a --context=dev')).toBe(textOf(hint));
+  expect(await hintOf('get a --endpoints=127.1.1.1:2379')).toBe(textOf(hint));
 });

@@ -24,18 +24,17 @@ export async function node(...layouts: Layout[]): Promise<NodeRoot> {
 
 /** Runs a command up to its connection, which is not opened. */
 export async function connect(root: NodeRoot, line = '--local', env: Record<string, string> = {}) {
-  let printed = '';
   const { code, out, err, configs } = await runCli(
     ['put', 'a', 'b', ...wordsOf(line).filter(Boolean)],
     () => {
-      printed = etcdctl`doctor`;
-      throw new ClientError('rpc', 'stopped');
+      throw new ClientError('rpc', 'stopped', { explanations: [{ cause: 'the test', hint: etcdctl`doctor` }] });
     },
     { env: { ETCDCTL_LOCAL_ROOT: root.path, ...env } },
   );
+  const [suggestion = '', printed = ''] = / {2}the test\n {2}hint: (.*)\n/.exec(err) ?? [];
   // The earlier connections only check the target.
   const config = configs.at(-1);
-  return { code, out, err, printed, config, endpoint: config?.endpoints.join() };
+  return { code, out, err: err.replace(suggestion, ''), printed, config, endpoint: config?.endpoints.join() };
 }
 
 export const edit = (root: NodeRoot, path: string, from: string | RegExp, to: string): string =>

@@ -1,4 +1,5 @@
 import { expect } from 'vitest';
+import { bare } from '../../../../../src/base/index.ts';
 import type { LocalNode, Volume } from '../../../../../src/host/machine/facts/local-node.ts';
 import { now, up } from '../facts.ts';
 import { dataOf, settingsOf, three } from '../node-facts.ts';
@@ -16,7 +17,11 @@ import {
 } from './scenes.ts';
 
 const MB = 1_000_000;
-const problem = () => ({ path: 'db', message: 'user etcd cannot open db', command: 'chown -R etcd: /var/lib/etcd' });
+const problem = () => ({
+  path: 'db',
+  message: 'user etcd cannot open db',
+  command: bare('chown -R etcd: /var/lib/etcd'),
+});
 
 describeCause('data-not-writable', {
   reports: {

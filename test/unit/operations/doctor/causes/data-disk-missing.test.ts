@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { bare } from '../../../../../src/base/index.ts';
 import type { DiskFault, LocalNode } from '../../../../../src/host/machine/facts/index.ts';
 import { examine } from '../../../../../src/operations/doctor/engine.ts';
 import { factsOf, now, up } from '../facts.ts';
@@ -49,7 +50,7 @@ it('a missing disk comes first, and the fixes that change an owner or start etcd
   const writeProblem = () => ({
     path: '/var/lib/etcd',
     message: 'user etcd cannot write',
-    command: 'chown -R etcd /x',
+    command: bare('chown -R etcd /x'),
   });
   const node = { ...unmounted, ...noPeerAnswers, data: emptyData, writeProblem };
   const [first, ...others] = (await examine(stoppedNode(node)(), ['node'])).findings;

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { bare } from '../../../../../src/base/index.ts';
 import type { DataDirectory, LocalNode, OtherStore } from '../../../../../src/host/machine/facts/index.ts';
 import { doctorReport } from '../../../../../src/cli/command-parts/doctor/report.ts';
 import { diagnose, examine } from '../../../../../src/operations/doctor/engine.ts';
@@ -157,7 +158,7 @@ it.each<[string, Partial<OtherStore>, string | undefined, RegExp]>([
   ["a log directory that has the new store's log", { walDir: '/wal' }, '/wal', /set --wal-dir=LOG-FOLDER/],
   [
     'files of root',
-    { accessCommand: 'chown -R etcd: /x' },
+    { accessCommand: bare('chown -R etcd: /x') },
     undefined,
     /stop; then run `chown -R etcd: \/x`; then mount/,
   ],

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { bare } from '../../../../../src/base/index.ts';
 import { wordings } from '../../../../../src/operations/doctor/advice/log-wording/index.ts';
 import { catalogue } from '../../../../../src/operations/doctor/catalogue.ts';
 import { examine } from '../../../../../src/operations/doctor/engine.ts';
@@ -6,12 +7,12 @@ import type { Facts } from '../../../../../src/operations/doctor/evidence/facts.
 import type { LocalNode } from '../../../../../src/host/machine/facts/local-node.ts';
 import type { MemberRecords } from '../../../../../src/host/machine/facts/records.ts';
 import { rules } from '../../../../../src/host/etcd-log/rules.ts';
+import { fixText } from '../../../../support/advice.ts';
 import { recordedLog } from '../../../../support/etcd-logs/recorded.ts';
 import { goodStart, read, zap } from '../../../host/etcd-log/read.ts';
 import { factsOf, now, up, withoutList } from '../facts.ts';
 import { dataOf, networkOf, nodeOf, settingsOf } from '../node-facts.ts';
 import { describeCause } from './describe-cause.ts';
-import { fixText } from '../../../../../src/operations/doctor/fix.ts';
 
 const recordsOf = (text: string, changes: Partial<MemberRecords>): Pick<Facts, 'records'> => ({
   records: async () => {
@@ -83,7 +84,7 @@ describe('the rules of the log in the catalogue', () => {
 
   it('no fix discards data, or has a value from the log', () => {
     const fixes = Object.values(wordings).map((wording) =>
-      fixText(wording({ setting: 'FROM_LOG', who: 'FROM_LOG', release: '3.5', inspect: 'inspect' }).fix),
+      fixText(wording({ setting: 'FROM_LOG', who: 'FROM_LOG', release: '3.5', inspect: bare('inspect') }).fix),
     );
     expect(
       fixes.filter((fix) =>

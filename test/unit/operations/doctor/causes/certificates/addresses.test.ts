@@ -1,8 +1,9 @@
 /** kubeadm takes the address of the default route, unless its command or its configuration names an address. */
 import { expect, it } from 'vitest';
 import { X509Certificate } from 'node:crypto';
-import { instructionText } from '../../../../../../src/base/advice/instruction.ts';
+import { stepByStep } from '../../../../../../src/base/advice/advice.ts';
 import { renewalAdvice } from '../../../../../../src/ecosystem/distributions/index.ts';
+import { textOf } from '../../../../../support/advice.ts';
 import { examine, up } from '../../facts.ts';
 import { dataOf, networkOf } from '../../node-facts.ts';
 import { peerUrl } from '../scenes.ts';
@@ -49,5 +50,5 @@ it.each([
   const certificate = new X509Certificate((await issue({ commonName: 'system:node:n1' })).cert);
   const kubelet = { need: 'new-kubeconfig', node: 'n1', server } as const;
   const known = { memberPart: undefined, mayBeOldKubeadm: false, address: '192.0.2.10' };
-  expect(instructionText(renewalAdvice({ ...known, certificate, kubelet }))).toContain(flags);
+  expect(textOf(stepByStep(renewalAdvice({ ...known, certificate, kubelet })))).toContain(flags);
 });
