@@ -21,13 +21,15 @@ import { badArgs, CliError } from '../../errors/errors.ts';
 import { ExitCode } from '../../errors/exit-codes.ts';
 import { bool, type FlagSpecs, type FlagValues, string } from '../../flags/index.ts';
 import { requireLastingPaths } from './lasting-paths.ts';
-import { connectionOfNode, connectionOfText, connectionOfVariables, isNodeSource, sources } from './source.ts';
+import { connectionOfNode, connectionOfText, connectionOfVariables } from './source.ts';
 
 /** Returns the same flags, except that each of them refuses an empty value. */
 const refusingEmpty = <Specs extends FlagSpecs>(specs: Specs): Specs => ({
   ...specs,
   ...Object.fromEntries(Object.entries(specs).map(([key, spec]) => [key, { ...spec, empty: 'refused' }])),
 });
+
+const sources = ['alias', 'context', 'flags', 'local'] as const;
 
 const flags = {
   // A stored context would carry the mistake of an unset variable into every later command.
@@ -81,15 +83,15 @@ function options(values: FlagValues<typeof flags>, { args, given, endpointLists 
   if (name === undefined || args.length > 2) throw badArgs('context add takes a name and an optional alias');
   const isLocal = values.local || (!given.has('local') && Boolean(values.localMember || values.localRoot));
   const from = values.from || (text !== undefined ? 'alias' : isLocal ? 'local' : '');
-  if (values.local && !isNodeSource(from)) throw badArgs(`--local and --from=${from} exclude each other`);
-  if (isNodeSource(from) && given.has('kubePod') && isLocal) throw badArgs('--local and --kube-pod exclude each other');
+  if (values.local && from !== 'local') throw badArgs(`--local and --from=${from} exclude each other`);
+  if (from === 'local' && given.has('kubePod') && isLocal) throw badArgs('--local and --kube-pod exclude each other');
   if (from !== '' && !sources.some((source) => source === from)) {
     throw badArgs(`--from must be one of ${sources.join(', ')}, not "${from}"`);
   }
   if (text !== undefined && from !== 'alias') throw badArgs(`--from=${from} takes no alias argument`);
   const typed = connectionFlags.filter((flag) => given.has(flag));
   if (values.direct && given.has('kubePod')) throw badArgs('--direct and --kube-pod exclude each other');
-  if (values.fetchCertificates && (values.direct || isNodeSource(from)))
+  if (values.fetchCertificates && (values.direct || from === 'local'))
     throw badArgs(`--fetch-certificates and ${values.direct ? '--direct' : `--from=${from}`} exclude each other`);
   if (given.has('fetchImage') && !values.fetchCertificates)
     throw badArgs('--fetch-image requires --fetch-certificates');
@@ -171,7 +173,7 @@ async function connectionFrom(
   const { env } = context.io;
   const isLocal = readsLocal(context.io) && !targetFlags.some((flag) => (typed[flag] ?? variables[flag]) !== undefined);
   if (from === 'flags' || (from === '' && ((isGiven && !isLocal) || fetch !== undefined))) return variables;
-  const member = node.member || (from === '' || from === 'local' ? (env['ETCDCTL_LOCAL_MEMBER'] ?? '') : from);
+  const member = node.member || (env['ETCDCTL_LOCAL_MEMBER'] ?? '');
   const own = from === '' ? variables : {};
   const root = node.root || (env['ETCDCTL_LOCAL_ROOT'] ?? '');
   return { ...(await connectionOfNode(context, { member, root }, { ...own, ...typed })), ...own };

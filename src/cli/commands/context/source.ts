@@ -7,15 +7,12 @@ import {
   targetFlags,
   variableName,
 } from '../../connection/index.ts';
-import { distributions, recordOf } from '../../../ecosystem/distributions/index.ts';
+import { recordOf } from '../../../ecosystem/distributions/index.ts';
 import { type PastedText, readPastedText } from '../../connection/pasted/index.ts';
 import type { Context } from '../../program/context.ts';
 import { CliError } from '../../errors/errors.ts';
 import { ExitCode } from '../../errors/exit-codes.ts';
 import { hasRelativeEndpoint } from './pod-host.ts';
-
-/** The values of `--from`. */
-export const sources = ['alias', 'context', 'flags', 'local', ...distributions] as const;
 
 /** Returns the connection that the ETCDCTL_* variables describe. */
 export function connectionOfVariables({ env }: Context['io']): Connection {
@@ -24,8 +21,6 @@ export function connectionOfVariables({ env }: Context['io']): Connection {
   if (invalid !== undefined) throw new CliError(ExitCode.Error, `${variableName(invalid)} has an invalid value`);
   return Object.fromEntries([...values].filter(([name]) => connectionFlags.some((flag) => flag === name)));
 }
-
-export const isNodeSource = (from: string): boolean => from === 'local' || distributions.some((name) => name === from);
 
 /**
  * Returns the connection to this node's member.

@@ -53,7 +53,7 @@ describe('context add on a node that has only certificates', () => {
   ])('context add finds the default certificates of %s', async (layout, cacert = '', cert = '', key = '') => {
     expect(await add()).toContain('no etcd member was found');
     for (const path of [cacert, cert, key]) put(path);
-    expect(await add(`--from=${layout}`)).toEqual(await add());
+    expect(await add(`--local-member=${layout}`)).toEqual(await add());
     expect(await add()).toEqual({
       version: 1,
       endpoints: ['https://127.0.0.1:2379'],
@@ -79,7 +79,7 @@ export ETCDCTL_KEY="${inPod}/secrets/etcd-all-certs/etcd-peer-NODE_NAME.key"
     put(`${kubernetes}/configmaps/etcd-all-bundles/server-ca-bundle.crt`);
     const pair = `${kubernetes}/secrets/etcd-all-certs/etcd-peer-${hostname()}`;
     for (const end of ['crt', 'key']) put(`${pair}.${end}`);
-    expect(await add('--from=openshift')).toEqual({
+    expect(await add('--local-member=openshift')).toEqual({
       version: 1,
       endpoints: ['https://10.0.0.1:2379', 'https://10.0.0.2:2379'],
       cacert: `${root}${kubernetes}/configmaps/etcd-all-bundles/server-ca-bundle.crt`,
@@ -88,13 +88,13 @@ export ETCDCTL_KEY="${inPod}/secrets/etcd-all-certs/etcd-peer-NODE_NAME.key"
     });
   });
 
-  it('context add --from names the certificate file that is missing', async () => {
+  it('context add --local-member names the certificate file that is missing', async () => {
     put('/etc/kubernetes/pki/etcd/ca.crt');
-    expect(await add('--from=kubeadm')).toContain(
+    expect(await add('--local-member=kubeadm')).toContain(
       `this is not a control plane node of kubeadm: there is no ${root}/etc/kubernetes/pki/etcd/healthcheck-client.crt`,
     );
     for (const layout of ['openshift', 'kubespray'] as const) {
-      expect(await add(`--from=${layout}`)).toMatch(/ca\.pem\n|etcd\.env: no such file or directory\n/);
+      expect(await add(`--local-member=${layout}`)).toMatch(/ca\.pem\n|etcd\.env: no such file or directory\n/);
     }
   });
 

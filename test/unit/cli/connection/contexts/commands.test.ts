@@ -116,12 +116,8 @@ describe('context add', () => {
   it.each([
     [['add'], 128, 'context add takes a name and an optional alias'],
     [['add', 'a', 'b', 'c'], 128, 'context add takes a name and an optional alias'],
-    [
-      ['add', 'a', '--from=gke'],
-      128,
-      '--from must be one of alias, context, flags, local, bitnami, debian, docker, k0s, k3s, kops, kubeadm, kubespray, openshift, process, rhel, rke2, systemd, talos, not "gke"',
-    ],
-    [['add', 'a', 'text', '--from=k3s'], 128, '--from=k3s takes no alias argument'],
+    [['add', 'a', '--from=gke'], 128, '--from must be one of alias, context, flags, local, not "gke"'],
+    [['add', 'a', 'text', '--from=local'], 128, '--from=local takes no alias argument'],
     [['add', 'a', '--endpoints=,'], 128, 'the list of endpoints has only empty entries. A variable may be unset'],
     [['add', 'a', '--cert='], 128, 'empty string is passed to --cert option'],
     [['add', 'a/b', '--endpoints=x'], 128, expect.stringContaining('invalid context name "a/b"')],

@@ -20,7 +20,7 @@ describe.each(Object.keys(nodeLayouts) as Layout[])('on %s', (layout) => {
 
     const own = home();
     const env = { ...own.env, ETCDCTL_LOCAL_ROOT: root.path };
-    for (const words of [[], ['--local'], [`--from=${layout}`]]) {
+    for (const words of [[], ['--local'], [`--local-member=${layout}`]]) {
       expect(await runCli(['context', 'add', 'c', '--yes', ...words], undefined, { env })).toMatchObject({ code: 0 });
       const stored = (await connect(root, '--context=c', env)).config;
       expect([stored?.tls, stored?.user]).toEqual([config?.tls, config?.user]);
