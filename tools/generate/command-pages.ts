@@ -93,7 +93,7 @@ const commandBlocks = (command: CommandDoc): string[] => [
   flagsInGo(nameOf(command)) === undefined ? NOT_IN_GO : '',
   helpAsMarkdown(command.description),
   command.alias === undefined ? '' : `You can also write ${code(command.alias)} for ${code(command.node.name)}.`,
-  `For example:\n\n<!-- not run: the examples of the help -->\n${fenced('sh', command.examples.join('\n'))}`,
+  `For example:\n\n${fenced('sh', command.examples.join('\n'))}`,
   flagTable(command),
 ];
 

@@ -9,7 +9,7 @@ import { root } from '../project.ts';
 
 const FOLDER = join(root, 'src/cli/printers/documents');
 const TABLE = /^(<!-- fields of (\w+) -->\n).*?(<!-- end -->)$/gms;
-const TABLE_HEAD = '| field | type | present | meaning |\n|---|---|---|---|\n';
+const TABLE_HEAD = '| field | type | meaning |\n|---|---|---|\n';
 
 /** How the JSON encoder prints each type of TypeScript. */
 const JSON_TYPES: Readonly<Record<string, string>> = {
@@ -65,7 +65,7 @@ function rowsOf(name: string, path: string, documents: Documents): string {
     const heading = documents.headings.get(base.getText());
     return heading === undefined
       ? rowsOf(base.getText(), path, documents)
-      : `| \`${path}*\` | | | The fields of ${link(heading)}. |\n`;
+      : `| \`${path}*\` | | The fields of ${link(heading)}. |\n`;
   });
   const own = declaration.members.filter(ts.isPropertySignature).map((field) => {
     const meaning = ts.getTextOfJSDocComment(ts.getJSDocCommentsAndTags(field)[0]?.comment);
@@ -73,8 +73,8 @@ function rowsOf(name: string, path: string, documents: Documents): string {
     if (meaning === undefined || field.type === undefined)
       throw new Error(`${name}: ${fieldPath} needs a type and a comment`);
     const { text, rows } = describe(field.type, fieldPath, documents);
-    const presence = field.questionToken === undefined ? 'always' : 'sometimes';
-    return `| \`${fieldPath}\` | ${text} | ${presence} | ${meaning.replaceAll('\n', ' ')} |\n${rows}`;
+    const mark = field.questionToken === undefined ? '' : '?';
+    return `| \`${fieldPath}${mark}\` | ${text} | ${meaning.replaceAll('\n', ' ')} |\n${rows}`;
   });
   return [...inherited, ...own].join('');
 }

@@ -26,7 +26,7 @@ it('the generator refuses a page that lacks the table of a document', () => {
 it('docs/reference/json.md lists each setting of a context', () => {
   const names = connectionFlags.map((flag) => flagName(flag).replaceAll('-', '_'));
   const table = /<!-- fields of ContextJson -->.*?<!-- end -->/s.exec(page)?.[0] ?? '';
-  expect(names.filter((name) => !table.includes(`| \`${name}\` |`))).toEqual([]);
+  expect(names.filter((name) => !new RegExp(`^\\| \`${name}\\??\` `, 'm').test(table))).toEqual([]);
 });
 
 it("our own reports name each field of an object, so that the type checker compares it with the manual's types", () => {
