@@ -84,7 +84,9 @@ describeIncidents('a warning about capacity', [
           await kv.put({ key: Buffer.from(`large/${turn}`), value: Buffer.alloc(1_000_000) });
       });
       await host.go('snapshot', 'save', 'commit.db');
-      await scene.shell('fallocate -l $(($(df --output=avail -B1 m1.data | tail -1) - 72000000)) m1.data/backup.db');
+      const copy = 'm1.data/member.old-20240101T000000Z';
+      await scene.shell(`mkdir ${copy}`);
+      await scene.shell(`fallocate -l $(($(df --output=avail -B1 m1.data | tail -1) - 72000000)) ${copy}/db`);
       return onNode(scene, host);
     },
     cure: async (scene, fix) => {

@@ -189,6 +189,9 @@ describeIncidents('a failure', [
       copyFileSync(join(host.dataDir, 'member/snap/db'), join(host.dataDir, 'member/snap/db.tmp'));
       return onNode(scene, host);
     },
+    cure: async (scene, fix) => {
+      await scene.paste(fix.slice(fix.indexOf('rm ')));
+    },
   },
   {
     cause: 'a client that leaks connections up to the limit of open files',

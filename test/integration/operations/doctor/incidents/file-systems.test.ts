@@ -22,6 +22,7 @@ function commandWith(fix: string, program: string): string {
 }
 
 /** The temporary files of a defragmentation, and of a snapshot from the leader. */
+const SET_ASIDE = 'member.old-20240101T000000Z';
 const LEFTOVERS = ['m1.data/member/snap/db.tmp.123', 'm1.data/member/snap/tmp456'];
 
 /** Only a restart shows that the member's files are still complete. */
@@ -98,14 +99,15 @@ describeIncidents('on its node, the file system of the data', [
     },
   },
   {
-    cause: 'a disk that leftover files and a backup have filled',
+    cause: 'a disk that leftover files and data that was set aside have filled',
     code: 'disk-nearly-full',
     ...needsMounts,
     build: async (scene) => {
       await scene.mountTmpfs(scene.host(1).dataDir, 300);
       const host = await scene.one();
       await host.go('snapshot', 'save', 'backup.db');
-      await scene.shell(`cp backup.db m1.data && fallocate -l 50M m1.data/backup.db`);
+      await scene.shell(`mkdir m1.data/${SET_ASIDE} && cp backup.db m1.data/${SET_ASIDE}/db`);
+      await scene.shell(`fallocate -l 50M m1.data/${SET_ASIDE}/db`);
       for (const file of LEFTOVERS) await scene.shell(`fallocate -l 50M ${file} && touch -d '2 hours ago' ${file}`);
       return onNode(scene, host);
     },
@@ -115,8 +117,8 @@ describeIncidents('on its node, the file system of the data', [
       for (const step of removals) await scene.shell(commandWith(step, 'rm'));
       mkdirSync(join(scene.directory, 'other-disk'));
       await scene.shell(commandWith(fix, 'mv').replace('FOLDER', 'other-disk'));
-      expect(readFileSync(join(scene.directory, 'other-disk/backup.db')).includes('written-before')).toBe(true);
-      expect(await scene.shell('ls m1.data m1.data/member/snap')).not.toMatch(/backup|tmp/);
+      expect(readFileSync(join(scene.directory, 'other-disk', SET_ASIDE, 'db')).includes('written-before')).toBe(true);
+      expect(await scene.shell('ls m1.data m1.data/member/snap')).not.toMatch(/old|tmp/);
       await restart(scene.host(1));
     },
     remains: ['data-in-memory'],

@@ -3,7 +3,8 @@ import { join } from 'node:path';
 import { expect } from 'vitest';
 import { printedCommands } from '../../../../support/printed-commands.ts';
 import { shellQuote } from '../../../../support/processes/run.ts';
-import { describeIncidents, writeKeptKey } from './incident.ts';
+import { commandIn, describeIncidents, nextFix, writeKeptKey } from './incident.ts';
+import { onNode } from './on-node.ts';
 import { endpointsOf, eventually, type Host, initialCluster, type Scene } from './scene.ts';
 
 /** Stands for etcd's default, `http://localhost:2380`. Nothing listens there. */
@@ -138,6 +139,11 @@ describeIncidents("a node's address changed", [
       await scene.settles();
       expect(await first.go('member', 'list')).toContain(third.clientUrl);
       return [endpointsOf(first)];
+    },
+    // etcd 3.3 has no metric for its connections, so only the member's own host can prove the fault.
+    cure: async (scene, fix) => {
+      const proven = fix.includes('doctor --local') ? await nextFix(scene, onNode(scene, scene.host(3))) : fix;
+      await scene.paste(commandIn(proven, 'member update'));
     },
   },
 ]);
