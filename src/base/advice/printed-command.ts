@@ -79,15 +79,15 @@ const tagOf =
     commandOf({ ...call, tokens: tokensOf(literals, values) });
 
 /** Builds an etcdctl command for the cluster of the running command. */
-export const etcdctl = tagOf({ kind: 'etcdctl' });
+export const etcdctl: CommandTag = tagOf({ kind: 'etcdctl' });
 
 /** Like `etcdctl`, but for a cluster other than the current connection's. */
 export const etcdctlAt = (target: PrintedFlags): CommandTag => tagOf({ kind: 'etcdctl', target });
 
-export const etcdutl = tagOf({ kind: 'etcdutl' });
+export const etcdutl: CommandTag = tagOf({ kind: 'etcdutl' });
 
 /** Builds a kubectl command with the kubeconfig and the context of the current connection. */
-export const kubectl = tagOf({ kind: 'kubectl' });
+export const kubectl: CommandTag = tagOf({ kind: 'kubectl' });
 
 export const kubectlScriptRunner = (): ShellCommand => commandOf({ kind: 'kubectl-script', tokens: [] });
 
