@@ -18,7 +18,6 @@ const { userEmpty, userNotFound, permissionDenied, authOldRevision, noSpace, pas
 const { leaseNotFound, leaseExists, userExists, roleExists } = etcdErrors;
 const EMPTY_PASSWORD = 'sets an empty password, with which a user can log in only before etcd 3.5';
 const APPLIED_TWICE = 'may be in the database already, and was then applied twice to its users and roles';
-/** Such a member applies entries again when it starts, and its auth revision can differ from that of the others. */
 const REFUSED = 'was refused by the replay, but a member before etcd 3.5 may have applied it';
 const DENIALS = [userEmpty, userNotFound, permissionDenied, authOldRevision];
 const isOneOf = (error: Error | undefined, ...known: (() => Error)[]): boolean =>
@@ -38,7 +37,8 @@ export class Ambiguities {
   readonly #hidden: { alarm: boolean; auth: boolean; readonly leases: Set<bigint> };
   #isAuthSettled: boolean;
   #hasAccepted = false;
-  #lastGrants: Map<bigint, bigint> | undefined;
+  /** The writes that were refused since the last change of a key, by what they lacked: a lease, or access. */
+  readonly #refused = new Map<bigint | 'access', LogEntry[]>();
 
   /**
    * @param start `lower-bound` if the database may have entries after its index. With `restart`, the replay only has to
@@ -73,8 +73,8 @@ export class Ambiguities {
     // If a replay for `compact` refuses a change of users or roles, the database's own records stay.
     else if (!(this.#isLikeRestart && error && entry.kind.startsWith('auth_')))
       this.#note(entry, differenceOf(state, entry, error, before.revision));
-    if (this.#isRebuild && error && isBefore(state, 5) && this.#mayHaveSucceeded(entry, error))
-      this.#note(entry, REFUSED);
+    if (store.revision > before.revision) this.#refused.clear();
+    if (this.#isRebuild && isBefore(state, 5)) this.#checkRefusals(entry, error);
     if (auth.revision > before.authRevision) this.#checkAuthChange(entry, before.authRevision);
     if (this.#hasAccepted && this.#liftsHiddenRestriction(entry))
       this.#note(entry, 'may be in the database already; if so, the requests before it had failed');
@@ -86,12 +86,24 @@ export class Ambiguities {
     }
   }
 
-  /** A missing lease is the usual reason for a refusal. That reason holds unless a client grants the same ID later. */
-  #mayHaveSucceeded(entry: LogEntry, error: Error): boolean {
-    if (!changesData(entry) || isOneOf(error, leaseExists, userExists, roleExists)) return false;
-    if (!isOneOf(error, leaseNotFound)) return true;
-    this.#lastGrants ??= lastGrantsIn(this.#log);
-    return operationsOf(entry).puts.some(({ lease }) => (this.#lastGrants?.get(lease) ?? 0n) > entry.index);
+  /** When a member before etcd 3.5 starts, it applies the entries after its last change of a key again. */
+  #checkRefusals(entry: LogEntry, error: Error | undefined): void {
+    const given = changesAccess(entry) ? 'access' : entry.request?.lease_grant?.ID;
+    if (given !== undefined) {
+      for (const earlier of this.#refused.get(given) ?? []) this.#note(earlier, REFUSED);
+      this.#refused.delete(given);
+    }
+    if (error === undefined || !changesData(entry) || isOneOf(error, leaseExists, userExists, roleExists)) return;
+    if (isOneOf(error, leaseNotFound)) {
+      for (const { lease } of operationsOf(entry).puts) this.#keepRefused(lease, entry);
+    } else if (mayDifferByMember(this.#member.state, entry, error)) this.#note(entry, REFUSED);
+    else this.#keepRefused('access', entry);
+  }
+
+  #keepRefused(lacked: bigint | 'access', entry: LogEntry): void {
+    const entries = this.#refused.get(lacked) ?? [];
+    entries.push(entry);
+    this.#refused.set(lacked, entries);
   }
 
   #checkAuthChange(entry: LogEntry, authRevision: bigint): void {
@@ -121,15 +133,22 @@ export class Ambiguities {
     pushAll(doubt.keys, keysOf(entry));
     // Each member hashes a password with its own salt, so another database cannot confirm the hash.
     const setsPassword = entry.kind === 'auth_user_change_password' || reason === EMPTY_PASSWORD;
-    doubt.confirmedAt = setsPassword || doubt.confirmedAt === maxUint64 ? maxUint64 : entry.index;
+    if (setsPassword) doubt.confirmedAt = maxUint64;
+    else if (entry.index > doubt.confirmedAt) doubt.confirmedAt = entry.index;
   }
 }
 
-/** Returns the index of the last grant of each lease. */
-function lastGrantsIn(log: SurvivingLog): Map<bigint, bigint> {
-  const grants = new Map<bigint, bigint>();
-  for (const { request, index } of log.entries()) if (request?.lease_grant) grants.set(request.lease_grant.ID, index);
-  return grants;
+/** Raising an alarm counts too, because a member that starts with an alarm checks no permissions. */
+const changesAccess = (entry: LogEntry): boolean =>
+  Boolean(entry.request?.alarm?.action) || (entry.kind.startsWith('auth_') && changesData(entry));
+
+/**
+ * Before etcd 3.5, the other members leave out the reads of a transaction, and their checks. A restart can also raise the
+ * auth revision of a single member.
+ */
+function mayDifferByMember({ auth }: State, { request }: LogEntry, error: Error): boolean {
+  const sentAt = request?.header?.auth_revision ?? 0n;
+  return request?.txn !== undefined || (isOneOf(error, ...DENIALS) && sentAt !== 0n && sentAt !== auth.revision);
 }
 
 /** Says how an older release may have treated an entry that the replay has just applied at a revision. */

@@ -46,8 +46,12 @@ describe('a log of an older release', () => {
   });
 
   it.each<[string, Request[]]>([
-    ['a denial', [...ENABLE_AUTH, DELETE]],
-    ['a denial after an alarm', [...ENABLE_AUTH, FULL, DISARM, DELETE]],
+    ['a denial before authentication is disabled', [...ENABLE_AUTH, DELETE, asRoot({ auth_disable: {} })]],
+    ['a denial before a change of roles', [...ENABLE_AUTH, DELETE, asRoot(ADD_ROLE)]],
+    ['a denial before an alarm', [...ENABLE_AUTH, DELETE, FULL]],
+    ['a denial at another auth revision', [...ENABLE_AUTH, asRoot(DELETE, 2n)]],
+    ['a put just before the grant of its lease', [PUT_LEASED, GRANT_LEASE]],
+    ['a put just before the end of NOSPACE', [FULL, put('b'), DISARM]],
     [
       'a transaction that every release denies',
       [...ENABLE_AUTH, { txn: { success: [{ request_put: PUT_LEASED.put }] } }],
@@ -64,6 +68,10 @@ describe('a log of an older release', () => {
   });
 
   it.each<[string, Request[]]>([
+    ['a denial', [...ENABLE_AUTH, DELETE, GRANT_LEASE]],
+    ['a denial after an alarm', [...ENABLE_AUTH, FULL, DISARM, DELETE]],
+    ['a denial, a write and a change of roles', [...ENABLE_AUTH, DELETE, asRoot(put('b')), asRoot(ADD_ROLE)]],
+    ['a put whose lease is granted after another write', [PUT_LEASED, put('c'), GRANT_LEASE]],
     ['a denied read during an alarm', [...ENABLE_AUTH, FULL, { range: { key } }]],
     ['a user without a password', [{ auth_user_add: { name: 'u', options: { no_password: true } } }]],
     ['a put with a lease that has ended', [GRANT_LEASE, { lease_revoke: { ID: 7n } }, PUT_LEASED]],
@@ -163,9 +171,9 @@ describe('a backup of etcd 3.3', () => {
   it.each<[string, Request[], Request[], Request[]]>([
     ['lease grants and failed comparisons', [put('a')], [GRANT_LEASE, failed], [PUT_LEASED]],
     [
-      'logins and denied reads',
+      'logins and denials',
       withRole,
-      [{ authenticate: { name: 'root' } }, { range: { key } }],
+      [{ authenticate: { name: 'root' } }, DELETE],
       [asRoot(put('b'), 4n)],
     ],
     ['a whole alarm', [put('a')], [FULL, DISARM], [put('c')]],
