@@ -65,7 +65,9 @@ for (const shell of ['bash', 'zsh', 'fish'] as const) {
       const [file, text] = START_UP[shell];
       writeFileSync(join(home.path, file), `${text}\n${definition}\n`);
       const env = { ...home.env, PATH: `${home.path}/bin:${process.env.PATH}`, ETCDCTL_DIAL_TIMEOUT: '40s' };
-      const screen = new Screen([shell, '-i'], { ...env, MEANT: meant.endpoints.join(), TERM: 'dumb' }, 250);
+      // Without a locale, fish garbles the accent in the folders of the tests.
+      const terminal = { TERM: 'dumb', LANG: process.env.LANG ?? '' };
+      const screen = new Screen([shell, '-i'], { ...env, ...terminal, MEANT: meant.endpoints.join() }, 250);
       onTestFinished(() => screen.close());
       await screen.shows('ready>');
       // Ctrl-A goes to the start of the line, so that `show` runs instead of etcdctl.
