@@ -1,78 +1,7 @@
 import type { CancelSignal } from '../../base/index.ts';
 import type { Metrics } from '../metrics/index.ts';
 import type { WatchSession, WatchSink } from '../mvcc/index.ts';
-import type {
-  AlarmMember,
-  AlarmRequest,
-  AlarmResponse,
-  AuthDisableResponse,
-  AuthEnableResponse,
-  AuthenticateRequest,
-  AuthenticateResponse,
-  AuthRoleAddRequest,
-  AuthRoleAddResponse,
-  AuthRoleDeleteRequest,
-  AuthRoleDeleteResponse,
-  AuthRoleGetRequest,
-  AuthRoleGetResponse,
-  AuthRoleGrantPermissionRequest,
-  AuthRoleGrantPermissionResponse,
-  AuthRoleListResponse,
-  AuthRoleRevokePermissionRequest,
-  AuthRoleRevokePermissionResponse,
-  AuthStatusResponse,
-  AuthUserAddRequest,
-  AuthUserAddResponse,
-  AuthUserChangePasswordRequest,
-  AuthUserChangePasswordResponse,
-  AuthUserDeleteRequest,
-  AuthUserDeleteResponse,
-  AuthUserGetRequest,
-  AuthUserGetResponse,
-  AuthUserGrantRoleRequest,
-  AuthUserGrantRoleResponse,
-  AuthUserListResponse,
-  AuthUserRevokeRoleRequest,
-  AuthUserRevokeRoleResponse,
-  CompactionRequest,
-  CompactionResponse,
-  DefragmentResponse,
-  DeleteRangeRequest,
-  DeleteRangeResponse,
-  DowngradeRequest,
-  DowngradeResponse,
-  HashKVRequest,
-  HashKVResponse,
-  HashResponse,
-  LeaseGrantRequest,
-  LeaseGrantResponse,
-  LeaseKeepAliveResponse,
-  LeaseLeasesResponse,
-  LeaseRevokeRequest,
-  LeaseRevokeResponse,
-  LeaseTimeToLiveRequest,
-  LeaseTimeToLiveResponse,
-  MemberAddRequest,
-  MemberAddResponse,
-  MemberListRequest,
-  MemberListResponse,
-  MemberPromoteRequest,
-  MemberPromoteResponse,
-  MemberRemoveRequest,
-  MemberRemoveResponse,
-  MemberUpdateRequest,
-  MemberUpdateResponse,
-  MoveLeaderRequest,
-  MoveLeaderResponse,
-  PutRequest,
-  PutResponse,
-  RangeRequest,
-  RangeResponse,
-  ResponseHeader,
-  StatusResponse,
-  TxnRequest,
-  TxnResponse,
-} from '../../protocol/wire/index.ts';
+import type * as wire from '../../protocol/wire/index.ts';
 
 /**
  * The client that sent a request. It is authenticated by its token. If it has no token, the common name of its verified
@@ -106,66 +35,66 @@ type Bare<Res> = (caller: Caller) => Promise<Res>;
  */
 export interface MemberApi {
   readonly kv: {
-    readonly range: Rpc<RangeRequest, RangeResponse>;
-    readonly put: Rpc<PutRequest, PutResponse>;
-    readonly deleteRange: Rpc<DeleteRangeRequest, DeleteRangeResponse>;
-    readonly txn: Rpc<TxnRequest, TxnResponse>;
-    readonly compact: Rpc<CompactionRequest, CompactionResponse>;
+    readonly range: Rpc<wire.RangeRequest, wire.RangeResponse>;
+    readonly put: Rpc<wire.PutRequest, wire.PutResponse>;
+    readonly deleteRange: Rpc<wire.DeleteRangeRequest, wire.DeleteRangeResponse>;
+    readonly txn: Rpc<wire.TxnRequest, wire.TxnResponse>;
+    readonly compact: Rpc<wire.CompactionRequest, wire.CompactionResponse>;
   };
   readonly lease: {
-    readonly grant: Rpc<LeaseGrantRequest, LeaseGrantResponse>;
-    readonly revoke: Rpc<LeaseRevokeRequest, LeaseRevokeResponse>;
+    readonly grant: Rpc<wire.LeaseGrantRequest, wire.LeaseGrantResponse>;
+    readonly revoke: Rpc<wire.LeaseRevokeRequest, wire.LeaseRevokeResponse>;
     /** Renews a lease once; the TTL in the response is 0 if the lease does not exist. */
-    readonly keepAlive: Rpc<bigint, LeaseKeepAliveResponse>;
-    readonly timeToLive: Rpc<LeaseTimeToLiveRequest, LeaseTimeToLiveResponse>;
-    readonly leases: Bare<LeaseLeasesResponse>;
+    readonly keepAlive: Rpc<bigint, wire.LeaseKeepAliveResponse>;
+    readonly timeToLive: Rpc<wire.LeaseTimeToLiveRequest, wire.LeaseTimeToLiveResponse>;
+    readonly leases: Bare<wire.LeaseLeasesResponse>;
   };
   readonly cluster: {
-    readonly list: Rpc<MemberListRequest, MemberListResponse>;
-    readonly add: Rpc<MemberAddRequest, MemberAddResponse>;
-    readonly remove: Rpc<MemberRemoveRequest, MemberRemoveResponse>;
-    readonly update: Rpc<MemberUpdateRequest, MemberUpdateResponse>;
-    readonly promote: Rpc<MemberPromoteRequest, MemberPromoteResponse>;
+    readonly list: Rpc<wire.MemberListRequest, wire.MemberListResponse>;
+    readonly add: Rpc<wire.MemberAddRequest, wire.MemberAddResponse>;
+    readonly remove: Rpc<wire.MemberRemoveRequest, wire.MemberRemoveResponse>;
+    readonly update: Rpc<wire.MemberUpdateRequest, wire.MemberUpdateResponse>;
+    readonly promote: Rpc<wire.MemberPromoteRequest, wire.MemberPromoteResponse>;
   };
   readonly maintenance: {
-    readonly alarm: Rpc<AlarmRequest, AlarmResponse>;
-    readonly status: Bare<StatusResponse>;
-    readonly defragment: Bare<DefragmentResponse>;
-    readonly hash: Bare<HashResponse>;
-    readonly hashKv: Rpc<HashKVRequest, HashKVResponse>;
-    readonly moveLeader: Rpc<MoveLeaderRequest, MoveLeaderResponse>;
-    readonly downgrade: Rpc<DowngradeRequest, DowngradeResponse>;
+    readonly alarm: Rpc<wire.AlarmRequest, wire.AlarmResponse>;
+    readonly status: Bare<wire.StatusResponse>;
+    readonly defragment: Bare<wire.DefragmentResponse>;
+    readonly hash: Bare<wire.HashResponse>;
+    readonly hashKv: Rpc<wire.HashKVRequest, wire.HashKVResponse>;
+    readonly moveLeader: Rpc<wire.MoveLeaderRequest, wire.MoveLeaderResponse>;
+    readonly downgrade: Rpc<wire.DowngradeRequest, wire.DowngradeResponse>;
     readonly snapshot: Bare<SnapshotImage>;
   };
   readonly auth: {
-    readonly enable: Bare<AuthEnableResponse>;
-    readonly disable: Bare<AuthDisableResponse>;
-    readonly status: Bare<AuthStatusResponse>;
-    readonly authenticate: Rpc<AuthenticateRequest, AuthenticateResponse>;
-    readonly userAdd: Rpc<AuthUserAddRequest, AuthUserAddResponse>;
-    readonly userGet: Rpc<AuthUserGetRequest, AuthUserGetResponse>;
-    readonly userList: Bare<AuthUserListResponse>;
-    readonly userDelete: Rpc<AuthUserDeleteRequest, AuthUserDeleteResponse>;
-    readonly userChangePassword: Rpc<AuthUserChangePasswordRequest, AuthUserChangePasswordResponse>;
-    readonly userGrantRole: Rpc<AuthUserGrantRoleRequest, AuthUserGrantRoleResponse>;
-    readonly userRevokeRole: Rpc<AuthUserRevokeRoleRequest, AuthUserRevokeRoleResponse>;
-    readonly roleAdd: Rpc<AuthRoleAddRequest, AuthRoleAddResponse>;
-    readonly roleGet: Rpc<AuthRoleGetRequest, AuthRoleGetResponse>;
-    readonly roleList: Bare<AuthRoleListResponse>;
-    readonly roleDelete: Rpc<AuthRoleDeleteRequest, AuthRoleDeleteResponse>;
-    readonly roleGrantPermission: Rpc<AuthRoleGrantPermissionRequest, AuthRoleGrantPermissionResponse>;
-    readonly roleRevokePermission: Rpc<AuthRoleRevokePermissionRequest, AuthRoleRevokePermissionResponse>;
+    readonly enable: Bare<wire.AuthEnableResponse>;
+    readonly disable: Bare<wire.AuthDisableResponse>;
+    readonly status: Bare<wire.AuthStatusResponse>;
+    readonly authenticate: Rpc<wire.AuthenticateRequest, wire.AuthenticateResponse>;
+    readonly userAdd: Rpc<wire.AuthUserAddRequest, wire.AuthUserAddResponse>;
+    readonly userGet: Rpc<wire.AuthUserGetRequest, wire.AuthUserGetResponse>;
+    readonly userList: Bare<wire.AuthUserListResponse>;
+    readonly userDelete: Rpc<wire.AuthUserDeleteRequest, wire.AuthUserDeleteResponse>;
+    readonly userChangePassword: Rpc<wire.AuthUserChangePasswordRequest, wire.AuthUserChangePasswordResponse>;
+    readonly userGrantRole: Rpc<wire.AuthUserGrantRoleRequest, wire.AuthUserGrantRoleResponse>;
+    readonly userRevokeRole: Rpc<wire.AuthUserRevokeRoleRequest, wire.AuthUserRevokeRoleResponse>;
+    readonly roleAdd: Rpc<wire.AuthRoleAddRequest, wire.AuthRoleAddResponse>;
+    readonly roleGet: Rpc<wire.AuthRoleGetRequest, wire.AuthRoleGetResponse>;
+    readonly roleList: Bare<wire.AuthRoleListResponse>;
+    readonly roleDelete: Rpc<wire.AuthRoleDeleteRequest, wire.AuthRoleDeleteResponse>;
+    readonly roleGrantPermission: Rpc<wire.AuthRoleGrantPermissionRequest, wire.AuthRoleGrantPermissionResponse>;
+    readonly roleRevokePermission: Rpc<wire.AuthRoleRevokePermissionRequest, wire.AuthRoleRevokePermissionResponse>;
   };
   /** Opens one watch stream, which can carry any number of watchers. */
   watch(caller: Caller, sink: WatchSink): WatchSession;
   /** The response header: cluster id, member id, term and current revision. */
-  header(): ResponseHeader;
+  header(): wire.ResponseHeader;
   /** Whether this member knows a leader. Used by streams with the metadata `hasleader` and by health checks. */
   hasLeader(): boolean;
   /** Calls `listener` whenever `hasLeader` changes. Returns a function that removes the listener. */
   onLeaderChange(listener: () => void): () => void;
   /** The active alarms from this member's own state, available even if the other members are unreachable. */
-  alarms(): readonly AlarmMember[];
+  alarms(): readonly wire.AlarmMember[];
   /** Whether this member is a learner, which rejects most requests. */
   isLearner(): boolean;
   /** Whether authentication is enabled. */
@@ -182,7 +111,7 @@ export interface MemberApi {
     /** How often this member has seen a new leader. */
     readonly leaderChanges: number;
     readonly members: readonly bigint[];
-    readonly alarms: readonly AlarmMember[];
+    readonly alarms: readonly wire.AlarmMember[];
   };
   /** The number of watchers, of watchers that lag behind, of watch streams, and of events that wait to be sent. */
   watcherCounts?(): {

@@ -19,19 +19,14 @@ const page = readFileSync('docs/reference/json.md', 'utf8');
 /** Returns a table's rows by their paths, together with the rows of the tables that it links to. */
 function rowsOf(table: string, parent = ''): [string, Row][] {
   const text = new RegExp(`<!-- fields of ${table} -->.*?<!-- end -->`, 's').exec(page)?.[0] ?? '';
-  return [...text.matchAll(/^\| `(.*?)(\?)?` \|(.*?)\|(.*)/gm)].flatMap(
-    ([, name = '', mark, cell = '', meaning]) => {
-      const [path, type] = [parent + name, cell.trim()];
-      const heading = /\[(.*?)\]/.exec(type || (meaning ?? ''))?.[1];
-      const linked = heading && new RegExp(`^#+ ${heading}$.*?fields of (\\w+)`, 'ms').exec(page)?.[1];
-      if (linked && type === '') return rowsOf(linked, path.slice(0, -1));
-      const row: [string, Row] = [
-        path,
-        { type: type.replace(/\[.*\)/, 'object'), isRequired: mark === undefined },
-      ];
-      return [row, ...(linked ? rowsOf(linked, `${path}${type.startsWith('list') ? '[]' : ''}.`) : [])];
-    },
-  );
+  return [...text.matchAll(/^\| `(.*?)(\?)?` \|(.*?)\|(.*)/gm)].flatMap(([, name = '', mark, cell = '', meaning]) => {
+    const [path, type] = [parent + name, cell.trim()];
+    const heading = /\[(.*?)\]/.exec(type || (meaning ?? ''))?.[1];
+    const linked = heading && new RegExp(`^#+ ${heading}$.*?fields of (\\w+)`, 'ms').exec(page)?.[1];
+    if (linked && type === '') return rowsOf(linked, path.slice(0, -1));
+    const row: [string, Row] = [path, { type: type.replace(/\[.*\)/, 'object'), isRequired: mark === undefined }];
+    return [row, ...(linked ? rowsOf(linked, `${path}${type.startsWith('list') ? '[]' : ''}.`) : [])];
+  });
 }
 
 const isObject = (value: unknown): value is object =>

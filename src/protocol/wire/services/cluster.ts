@@ -1,22 +1,11 @@
-import {
-  MemberAddRequest,
-  MemberAddResponse,
-  MemberListRequest,
-  MemberListResponse,
-  MemberPromoteRequest,
-  MemberPromoteResponse,
-  MemberRemoveRequest,
-  MemberRemoveResponse,
-  MemberUpdateRequest,
-  MemberUpdateResponse,
-} from '../gen/rpc/cluster.ts';
+import * as rpc from '../gen/rpc/cluster.ts';
 import { unary } from '../method.ts';
 
 /** The Cluster service: membership. */
 export const cluster = {
-  memberAdd: unary('/etcdserverpb.Cluster/MemberAdd', MemberAddRequest, MemberAddResponse),
-  memberRemove: unary('/etcdserverpb.Cluster/MemberRemove', MemberRemoveRequest, MemberRemoveResponse),
-  memberUpdate: unary('/etcdserverpb.Cluster/MemberUpdate', MemberUpdateRequest, MemberUpdateResponse),
-  memberList: unary('/etcdserverpb.Cluster/MemberList', MemberListRequest, MemberListResponse),
-  memberPromote: unary('/etcdserverpb.Cluster/MemberPromote', MemberPromoteRequest, MemberPromoteResponse),
+  memberAdd: unary('/etcdserverpb.Cluster/MemberAdd', rpc.MemberAddRequest, rpc.MemberAddResponse),
+  memberRemove: unary('/etcdserverpb.Cluster/MemberRemove', rpc.MemberRemoveRequest, rpc.MemberRemoveResponse),
+  memberUpdate: unary('/etcdserverpb.Cluster/MemberUpdate', rpc.MemberUpdateRequest, rpc.MemberUpdateResponse),
+  memberList: unary('/etcdserverpb.Cluster/MemberList', rpc.MemberListRequest, rpc.MemberListResponse),
+  memberPromote: unary('/etcdserverpb.Cluster/MemberPromote', rpc.MemberPromoteRequest, rpc.MemberPromoteResponse),
 } as const;

@@ -1,22 +1,15 @@
-import {
-  LeaseGrantRequest,
-  LeaseGrantResponse,
-  LeaseKeepAliveRequest,
-  LeaseKeepAliveResponse,
-  LeaseLeasesRequest,
-  LeaseLeasesResponse,
-  LeaseRevokeRequest,
-  LeaseRevokeResponse,
-  LeaseTimeToLiveRequest,
-  LeaseTimeToLiveResponse,
-} from '../gen/rpc/lease.ts';
+import * as rpc from '../gen/rpc/lease.ts';
 import { duplex, unary } from '../method.ts';
 
 /** The Lease service: grant, revoke, keep alive, inspect. */
 export const lease = {
-  leaseGrant: unary('/etcdserverpb.Lease/LeaseGrant', LeaseGrantRequest, LeaseGrantResponse),
-  leaseRevoke: unary('/etcdserverpb.Lease/LeaseRevoke', LeaseRevokeRequest, LeaseRevokeResponse),
-  leaseKeepAlive: duplex('/etcdserverpb.Lease/LeaseKeepAlive', LeaseKeepAliveRequest, LeaseKeepAliveResponse),
-  leaseTimeToLive: unary('/etcdserverpb.Lease/LeaseTimeToLive', LeaseTimeToLiveRequest, LeaseTimeToLiveResponse),
-  leaseLeases: unary('/etcdserverpb.Lease/LeaseLeases', LeaseLeasesRequest, LeaseLeasesResponse),
+  leaseGrant: unary('/etcdserverpb.Lease/LeaseGrant', rpc.LeaseGrantRequest, rpc.LeaseGrantResponse),
+  leaseRevoke: unary('/etcdserverpb.Lease/LeaseRevoke', rpc.LeaseRevokeRequest, rpc.LeaseRevokeResponse),
+  leaseKeepAlive: duplex('/etcdserverpb.Lease/LeaseKeepAlive', rpc.LeaseKeepAliveRequest, rpc.LeaseKeepAliveResponse),
+  leaseTimeToLive: unary(
+    '/etcdserverpb.Lease/LeaseTimeToLive',
+    rpc.LeaseTimeToLiveRequest,
+    rpc.LeaseTimeToLiveResponse,
+  ),
+  leaseLeases: unary('/etcdserverpb.Lease/LeaseLeases', rpc.LeaseLeasesRequest, rpc.LeaseLeasesResponse),
 } as const;

@@ -1,31 +1,14 @@
-import {
-  AlarmRequest,
-  AlarmResponse,
-  DefragmentRequest,
-  DefragmentResponse,
-  DowngradeRequest,
-  DowngradeResponse,
-  HashKVRequest,
-  HashKVResponse,
-  HashRequest,
-  HashResponse,
-  MoveLeaderRequest,
-  MoveLeaderResponse,
-  SnapshotRequest,
-  SnapshotResponse,
-  StatusRequest,
-  StatusResponse,
-} from '../gen/rpc/maintenance.ts';
+import * as rpc from '../gen/rpc/maintenance.ts';
 import { serverStream, unary } from '../method.ts';
 
 /** The Maintenance service: alarms, status, hashes, snapshots, leadership, downgrade. */
 export const maintenance = {
-  alarm: unary('/etcdserverpb.Maintenance/Alarm', AlarmRequest, AlarmResponse),
-  status: unary('/etcdserverpb.Maintenance/Status', StatusRequest, StatusResponse),
-  defragment: unary('/etcdserverpb.Maintenance/Defragment', DefragmentRequest, DefragmentResponse),
-  hash: unary('/etcdserverpb.Maintenance/Hash', HashRequest, HashResponse),
-  hashKV: unary('/etcdserverpb.Maintenance/HashKV', HashKVRequest, HashKVResponse),
-  snapshot: serverStream('/etcdserverpb.Maintenance/Snapshot', SnapshotRequest, SnapshotResponse),
-  moveLeader: unary('/etcdserverpb.Maintenance/MoveLeader', MoveLeaderRequest, MoveLeaderResponse),
-  downgrade: unary('/etcdserverpb.Maintenance/Downgrade', DowngradeRequest, DowngradeResponse),
+  alarm: unary('/etcdserverpb.Maintenance/Alarm', rpc.AlarmRequest, rpc.AlarmResponse),
+  status: unary('/etcdserverpb.Maintenance/Status', rpc.StatusRequest, rpc.StatusResponse),
+  defragment: unary('/etcdserverpb.Maintenance/Defragment', rpc.DefragmentRequest, rpc.DefragmentResponse),
+  hash: unary('/etcdserverpb.Maintenance/Hash', rpc.HashRequest, rpc.HashResponse),
+  hashKV: unary('/etcdserverpb.Maintenance/HashKV', rpc.HashKVRequest, rpc.HashKVResponse),
+  snapshot: serverStream('/etcdserverpb.Maintenance/Snapshot', rpc.SnapshotRequest, rpc.SnapshotResponse),
+  moveLeader: unary('/etcdserverpb.Maintenance/MoveLeader', rpc.MoveLeaderRequest, rpc.MoveLeaderResponse),
+  downgrade: unary('/etcdserverpb.Maintenance/Downgrade', rpc.DowngradeRequest, rpc.DowngradeResponse),
 } as const;
