@@ -36,8 +36,9 @@ export function* chooseState(job: Job, source: Remains | undefined, base: Remain
 
   // A log that starts at entry 1 may still lack keys, if etcd was started on a copied database. Only a replay of the
   // whole log reveals that.
-  const isPartial = !base && options.toRevision !== undefined;
-  const full = isPartial ? yield* fromLog({ ...job, options: { ...strict.options, toRevision: undefined } }) : rebuilt;
+  const isPartial = options.toRevision !== undefined;
+  const toEnd = { ...job, options: { ...strict.options, toRevision: undefined } };
+  const full = isPartial && !base ? yield* fromLog(toEnd) : rebuilt;
   const comparison = base ? undefined : yield* crossCheck(job, full, source);
   // A migration writes to the database without the log. A replay then lacks those keys, and has other revisions.
   if (source.isMigrated && comparison?.equal === 0) return yield* fromSource(job, source);
@@ -51,7 +52,10 @@ export function* chooseState(job: Job, source: Remains | undefined, base: Remain
   const isBehind =
     rebuilt.revision < source.revision || (rebuilt.index < source.buckets.index && source.origin === 'newest');
   if (!isBehind || rebuilt.revision === options.toRevision) {
-    const confirmed = rebuilt.doubts.length > 0 ? yield* confirmedIndex(job, full, source) : 0n;
+    const hasDoubts = rebuilt.doubts.length > 0;
+    // The database can only confirm a replay that goes on to the end of the log.
+    const latest = hasDoubts && isPartial && base ? yield* fromBase(toEnd, base, source) : full;
+    const confirmed = hasDoubts ? yield* confirmedIndex(job, latest, source) : 0n;
     const open = rebuilt.doubts.filter(({ confirmedAt = maxUint64 }) => confirmedAt > confirmed);
     return { ...rebuilt, doubts: [...open, ...(yield* compareAtSameEntry(job, full, source))] };
   }

@@ -81,6 +81,18 @@ describe('a log of an older release', () => {
     expect(await run(logOf(3, requests).files())).toMatchObject({ verdict: 'exact' });
   });
 
+  it('the database also confirms a refusal for salvage --base --to-rev', async () => {
+    const log = logOf(3, []);
+    const backup = await log.database();
+    const files = log.add(put('b'), PUT_LEASED, GRANT_LEASE, put('c'), put('d')).commit().files();
+    files.put('/old.db', backup);
+    const options = { base: '/old.db', toRevision: 4n };
+    expect((await run(files, options)).doubts).toContainEqual(expect.objectContaining({ kind: 'entries' }));
+    files.remove('/out.db');
+    files.put(DB, await log.database());
+    expect((await run(files, options)).doubts).toEqual([]);
+  });
+
   it('a database does not confirm a replay that has a key more', async () => {
     const start = [put('b'), ...ENABLE_AUTH, FULL];
     const compaction = asRoot({ compaction: { revision: 5n } });
@@ -170,12 +182,7 @@ describe('a backup of etcd 3.3', () => {
   };
   it.each<[string, Request[], Request[], Request[]]>([
     ['lease grants and failed comparisons', [put('a')], [GRANT_LEASE, failed], [PUT_LEASED]],
-    [
-      'logins and denials',
-      withRole,
-      [{ authenticate: { name: 'root' } }, DELETE],
-      [asRoot(put('b'), 4n)],
-    ],
+    ['logins and denials', withRole, [{ authenticate: { name: 'root' } }, DELETE], [asRoot(put('b'), 4n)]],
     ['a whole alarm', [put('a')], [FULL, DISARM], [put('c')]],
     ['a repeated grant of a lease', [GRANT_LEASE, put('a')], [], [PUT_LEASED, GRANT_LEASE]],
     ['a later grant of a permission', withRole, [], [asRoot(permit('a'), 4n), asRoot(put('b'), 5n)]],
