@@ -13,7 +13,8 @@ import { replay } from './salvage/replay.ts';
 import { type RescueDependencies, type Steps, Workspace } from './workspace.ts';
 
 /**
- * Refuses to read a range from the database of a data directory if committed entries of its log change a key there.
+ * Refuses to read a range from the database of a data directory if later entries of its log change a key there. That includes
+ * entries that are not marked as committed, because a killed member often has not recorded that for its last write.
  * @throws OperationError `log-ahead`; the signal's reason
  */
 export async function refuseNewerLog(
@@ -36,7 +37,7 @@ export async function refuseNewerLog(
     `the log in ${dataDir} has a change of ${printable(key)} that its database lacks`,
     {
       details: [
-        advice`hint: make a snapshot that has all writes, and read that file: ${salvageCommand({ source: dataDir, output })}`,
+        advice`hint: make a snapshot that has all writes, and read that file: ${salvageCommand({ source: dataDir, output, allEntries: true })}`,
         `hint: or read the older values, by giving the path ${paths.database}`,
       ],
     },
@@ -55,10 +56,10 @@ function* findChangedKey(
   for (const entry of log.entries(index + 1n)) mayChange ||= entry.kind === 'lease_revoke' || touches(entry, range);
   if (!mayChange) return undefined;
   const database = yield* readRemains(work, path, { log, snapDir });
-  const job = { work, log, spool: new MemorySpool(), options: {}, appliedRevision: 0n, formerMembers: [] };
+  const job = { work, log, spool: new MemorySpool(), options: { allEntries: true }, appliedRevision: 0n };
   let changed: Uint8Array | undefined;
   yield* replay(
-    { ...job, commit: log.commit },
+    { ...job, commit: log.commit, formerMembers: [] },
     { ...database, index },
     {
       after(entry, written) {

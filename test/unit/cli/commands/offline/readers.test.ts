@@ -147,6 +147,13 @@ describe('a data directory whose log is longer than its database', () => {
     expect(await get(await dataDirWith(leased, [{ lease_revoke: { ID: 7n } }]))).toMatchObject(failure('salvage'));
   });
 
+  it('snapshot get refuses a key whose last write a member of three has not marked as committed', async () => {
+    const log = new Log({ members: 3n }).add(put('a', 'old')).commit();
+    scratch.put('unmarked/member/snap/db', await log.database());
+    scratch.put(WAL.replace('/data', 'unmarked'), log.add(put('a', 'new')).bytes());
+    expect(await get(scratch.path('unmarked'))).toMatchObject(failure('salvage .* --all-entries'));
+  });
+
   it('snapshot get reads the older value from the database file, or with --rev', async () => {
     const dataDir = await dataDirWith([put('a', 'old')], [put('a', 'new')]);
     expect(await get(`${dataDir}/member/snap/db`)).toMatchObject(oldValue);
