@@ -78,6 +78,8 @@ export interface TlsFiles {
   readonly caFile: string;
   readonly serverName: string;
   readonly skipVerify: boolean;
+  /** The contents that are in memory instead of files, by their names, such as a key from a Kubernetes Secret. */
+  readonly contents?: ReadonlyMap<string, Buffer> | undefined;
   /** Certificates that have already been read and checked. If set, the file names are used only in messages. */
   readonly loaded?: TlsOptions;
 }

@@ -1,11 +1,10 @@
-import { X509Certificate } from 'node:crypto';
 import { advice, askedFlags, isError } from '../../base/index.ts';
 import { certificateDate, OwnFailureCode, type TransportFailure } from '../../protocol/grpc/index.ts';
+import type { TlsFiles } from '../config.ts';
+import { readCertificateFile } from '../inspect/certificates.ts';
 import { allows } from '../tls/certificate-contents.ts';
 import type { Endpoint } from '../endpoints/endpoints.ts';
 import type { Explanation } from '../errors.ts';
-import { readForeignPem } from '../tls/foreign-pem.ts';
-import { readTlsFile } from '../tls/tls-file.ts';
 import type { Situation } from './situation.ts';
 
 interface Problem {
@@ -18,8 +17,11 @@ interface Problem {
  * server's TLS alert is too vague: Go servers say "expired" for a certificate that is not valid yet, and "bad" for a
  * certificate without clientAuth.
  */
-export function certificateProblem(file: string, now: Date = new Date()): Problem | undefined {
-  const certificate = read(file);
+export function certificateProblem(
+  files: Pick<TlsFiles, 'certFile' | 'contents'>,
+  now = new Date(),
+): Problem | undefined {
+  const [certificate] = readCertificateFile(files.certFile, files.contents);
   if (certificate === undefined) return undefined;
   const [from, to] = [certificateDate(certificate.validFrom), certificateDate(certificate.validTo)];
   if (from > now) return { text: `it is not valid yet: its validity begins on ${day(from)}` };
@@ -29,15 +31,6 @@ export function certificateProblem(file: string, now: Date = new Date()): Proble
 }
 
 const day = (date: Date): string => date.toISOString().replace('.000Z', 'Z');
-
-function read(file: string): X509Certificate | undefined {
-  try {
-    const pem = readForeignPem(readTlsFile(file), 'certificate');
-    return pem instanceof Uint8Array ? new X509Certificate(pem) : undefined;
-  } catch {
-    return undefined; // the file has been removed or replaced since it was loaded
-  }
-}
 
 const CLIENT_PAIR = '--cert and --key (ETCDCTL_CERT, ETCDCTL_KEY)';
 const AUTHORITY = '--cacert (ETCDCTL_CACERT)';
@@ -176,7 +169,7 @@ function explainRequired({ tls }: Situation): Explanation {
       hint: advice`give ${askedFlags('--cert=FILE and --key=FILE (ETCDCTL_CERT, ETCDCTL_KEY)')}`,
     };
   }
-  const problem = certificateProblem(tls.certFile);
+  const problem = certificateProblem(tls);
   return {
     cause: `TLS: the server rejected the client certificate ${tls.certFile}${problem === undefined ? '' : `: ${problem.text}`}`,
     hint: rejectionHint(problem),
@@ -186,7 +179,7 @@ function explainRequired({ tls }: Situation): Explanation {
 function explainRejected(code: string, situation: Situation): Explanation {
   if (situation.tls === undefined || situation.tls.certFile === '') return explainRequired(situation);
   const { certFile } = situation.tls;
-  const problem = certificateProblem(certFile);
+  const problem = certificateProblem(situation.tls);
   return {
     cause: `TLS: the server rejected the client certificate ${certFile}: ${problem?.text ?? reasonOf(code)}`,
     hint: rejectionHint(problem),

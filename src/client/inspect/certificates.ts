@@ -3,7 +3,7 @@ import type { TLSSocket } from 'node:tls';
 import { codeOf } from '../../base/index.ts';
 import { OwnFailureCode, presentedOn } from '../../protocol/grpc/index.ts';
 import { certificatesOf } from '../tls/certificate-contents.ts';
-import type { Reach } from '../config.ts';
+import type { Reach, TlsFiles } from '../config.ts';
 import { readEndpoints } from '../endpoints/endpoints.ts';
 import { readForeignPem } from '../tls/foreign-pem.ts';
 import { readTlsFile } from '../tls/tls-file.ts';
@@ -95,9 +95,9 @@ function receptionOf(error: unknown): Reception {
  * Reads all certificates of a file.
  * @returns none if the file cannot be read or has another format
  */
-export function readCertificateFile(path: string): X509Certificate[] {
+export function readCertificateFile(path: string, contents?: TlsFiles['contents']): X509Certificate[] {
   try {
-    const pem = readForeignPem(readTlsFile(path), 'certificate');
+    const pem = readForeignPem(readTlsFile(path, contents), 'certificate');
     return pem instanceof Uint8Array ? certificatesOf(pem) : [];
   } catch {
     return [];

@@ -32,16 +32,16 @@ interface PemFile {
 }
 
 /** Reads a file with certificates or a key, and converts its content to PEM text if possible. */
-function readPem(file: string, flag: keyof typeof wantedBy): PemFile {
-  const bytes = read(file, flag);
+function readPem(file: string, flag: keyof typeof wantedBy, contents: TlsFiles['contents']): PemFile {
+  const bytes = read(file, flag, contents);
   const found = readForeignPem(bytes, wantedBy[flag]);
   if (found === undefined || found instanceof Uint8Array) return { pem: found ?? bytes };
   return { pem: bytes, foreign: { ...found, command: found.command.replace('FILE', file) } };
 }
 
-function read(file: string, flag: string): Buffer {
+function read(file: string, flag: string, contents: TlsFiles['contents']): Buffer {
   try {
-    return readTlsFile(file);
+    return readTlsFile(file, contents);
   } catch (error) {
     const code = codeOf(error) ?? '';
     const verb = code === 'EISDIR' ? 'read' : 'open';
@@ -65,19 +65,16 @@ const unusable = (message: string, explanation: Explanation, cause?: unknown): C
  * Reads TLS files that are not plain PEM, or whose certificate and key do not match. Loaded only for such files.
  * @throws ClientError of kind `config`, with the message of Go's etcdctl
  */
-export function loadAndDiagnose({ certFile, keyFile, caFile }: TlsFiles): {
-  material: TlsMaterial;
-  warnings: string[];
-} {
-  const pair = certFile === '' ? {} : readPair(certFile, keyFile);
-  if (caFile === '') return { material: pair, warnings: [] };
-  const { warnings, ...authorities } = readAuthorities(caFile);
+export function loadAndDiagnose(files: TlsFiles): { material: TlsMaterial; warnings: string[] } {
+  const pair = files.certFile === '' ? {} : readPair(files);
+  if (files.caFile === '') return { material: pair, warnings: [] };
+  const { warnings, ...authorities } = readAuthorities(files);
   return { material: { ...pair, ...authorities }, warnings };
 }
 
-function readPair(certFile: string, keyFile: string): { cert: Uint8Array; key: Uint8Array } {
-  const { pem: cert, foreign: foreignCert } = readPem(certFile, '--cert');
-  const { pem: key, foreign: foreignKey } = readPem(keyFile, '--key');
+function readPair({ certFile, keyFile, contents }: TlsFiles): { cert: Uint8Array; key: Uint8Array } {
+  const { pem: cert, foreign: foreignCert } = readPem(certFile, '--cert', contents);
+  const { pem: key, foreign: foreignKey } = readPem(keyFile, '--key', contents);
   const certificate = leaf(cert, certFile, foreignCert);
   const privateKey = parseKey(key, keyFile, foreignKey);
   if (!certificate.checkPrivateKey(privateKey)) {
@@ -170,8 +167,8 @@ function parseKey(
 /**
  * Reads the CA file. Like etcd, accepts a file without certificates, but warns: every TLS connection will then fail.
  */
-function readAuthorities(file: string): { ca: Uint8Array; warnings: string[] } {
-  const { pem: ca, foreign } = readPem(file, '--cacert');
+function readAuthorities({ caFile: file, contents }: TlsFiles): { ca: Uint8Array; warnings: string[] } {
+  const { pem: ca, foreign } = readPem(file, '--cacert', contents);
   const blocks = pemBlocks(ca);
   try {
     checkAuthorities(ca);

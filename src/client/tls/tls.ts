@@ -71,9 +71,9 @@ const PLAIN_PEM = /^(?:-----BEGIN [A-Z0-9 ]+-----\r?\n(?:[A-Za-z0-9+/=]+\r?\n)+-
  * Reads valid files in plain PEM. Returns undefined for all others; tls-diagnostics.ts then converts them or reports the
  * problem.
  */
-function readPlain({ certFile, keyFile, caFile }: TlsFiles): TlsMaterial | undefined {
+function readPlain({ certFile, keyFile, caFile, contents }: TlsFiles): TlsMaterial | undefined {
   try {
-    const [cert, key, ca] = [certFile, keyFile, caFile].map((file) => (file === '' ? undefined : readTlsFile(file)));
+    const [cert, key, ca] = [certFile, keyFile, caFile].map((file) => (file ? readTlsFile(file, contents) : undefined));
     if (![cert, key, ca].every((pem) => pem === undefined || PLAIN_PEM.test(pem.toString('latin1')))) return undefined;
     return materialOf({ cert, key, ca });
   } catch {

@@ -53,9 +53,9 @@ export const createInspector = (config: ClientConfig): Inspector => ({
     ['refused', 'closed'].includes(await (await load()).tryCertificate(url, undefined, asProbe(config), timeoutMs)),
   certificateFiles: async () => {
     const { readCertificateFile } = await load();
-    const { certFile = '', caFile = '' } = config.tls ?? {};
+    const { certFile = '', caFile = '', contents } = config.tls ?? {};
     const read = (flag: FileCertificate['flag'], path: string): FileCertificate[] =>
-      path === '' ? [] : readCertificateFile(path).map((certificate) => ({ flag, path, certificate }));
+      path === '' ? [] : readCertificateFile(path, contents).map((certificate) => ({ flag, path, certificate }));
     const authorities = new Set([caFile, config.localMember?.peerCaFile ?? '']);
     return [...read('--cert', certFile).slice(0, 1), ...[...authorities].flatMap((path) => read('--cacert', path))];
   },

@@ -106,21 +106,20 @@ export async function openRoute(
   // each other and with loading the client code.
   forwards.localPort(pod, portOf(config.endpoints)).catch(() => undefined);
   const named = reading.then((pods) => pods.named);
-  const [pods, certificates, { PodTunnel }, { within }, { provideTlsFile }] = await Promise.all([
+  const [pods, certificates, { PodTunnel }, { within }] = await Promise.all([
     reading,
     readCertificates(kubectl, named, connection, contextName),
     import('./pod-tunnel.ts'),
     import('../../../client/index.ts'),
-    import('../../../client/tls/tls-file.ts'),
     named,
     config.tls && import('../../../client/tls/tls.ts'),
     config.tls && import('node:tls'),
   ]);
-  for (const [source, content] of certificates) provideTlsFile(source, content);
+  const tls = config.tls && { tls: { ...config.tls, contents: new Map(certificates) } };
   const endpoints = connection.endpoints === undefined ? [defaultEndpoint(pods)] : config.endpoints;
   if (portOf(endpoints) !== portOf(config.endpoints)) forwards.close(pod, portOf(config.endpoints));
   const timeoutMs = 2 * (performance.now() - startMs) + START_MARGIN_MS;
-  const client = { ...config, endpoints, tunnel: new PodTunnel(pods, forwards, timeoutMs) };
+  const client = { ...config, ...tls, endpoints, tunnel: new PodTunnel(pods, forwards, timeoutMs) };
   const open = ({ name }: Pod): Promise<number> => forwards.localPort(name, portOf(endpoints));
   const openBriefly = (each: Pod): Promise<number> => within(open(each), { deadline: Deadline.after(timeoutMs) });
   await requireCertificate(kubectl, client, pods.named, connection, contextName);

@@ -28,7 +28,7 @@ it.each<[string, Partial<CertificateRequest>, RegExp | undefined]>([
     // Windows tools write files with a byte order mark, and the problem must be found in such files too.
     for (const text of [cert, `\ufeff${cert}`]) {
       await writeFile(path, text);
-      const flaw = certificateProblem(path)?.text;
+      const flaw = certificateProblem({ certFile: path })?.text;
       if (expected === undefined) expect(flaw).toBeUndefined();
       else expect(flaw).toMatch(expected);
     }
@@ -37,8 +37,8 @@ it.each<[string, Partial<CertificateRequest>, RegExp | undefined]>([
 
 it('the client certificate check reports nothing for a missing file or a file without a certificate', async () => {
   await writeFile(join(directory, 'empty'), '');
-  expect(certificateProblem(join(directory, 'empty'))).toBeUndefined();
-  expect(certificateProblem(join(directory, 'missing'))).toBeUndefined();
+  expect(certificateProblem({ certFile: join(directory, 'empty') })).toBeUndefined();
+  expect(certificateProblem({ certFile: join(directory, 'missing') })).toBeUndefined();
 });
 
 it('if the server rejects an expired client certificate, the hint says to renew the certificate', async () => {
