@@ -66,12 +66,10 @@ describe('a directory that a script may have replaced', () => {
       utimesSync(host.put('/srv/usual/data/member/snap/db'), new Date(day), new Date(day));
       return isCertain();
     };
-    expect([isCertain(), ...['2019-12-31', '2020-01-02', '2020-01-04'].map(afterWriteOn)]).toEqual([
-      false,
-      false,
-      true,
-      false,
-    ]);
+    expect(isCertain(), 'without a database').toBe(false);
+    expect(afterWriteOn('2019-12-31'), 'written before the run').toBe(false);
+    expect(afterWriteOn('2020-01-02'), 'written during the run').toBe(true);
+    expect(afterWriteOn('2020-01-04'), 'written after the run').toBe(false);
   });
 
   it('help recovery warns that the directory is not certain', async () => {

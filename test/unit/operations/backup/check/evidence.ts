@@ -60,8 +60,8 @@ export const nameOf = ({ path }: CheckedBackup): string => path.slice('/b/'.leng
 
 /** Takes the relation of two backups from a function, instead of opening their files. */
 export class GivenLineages extends Lineages {
-  /** The pairs that were compared, such as `1.db>2.db`. */
-  readonly asked: string[] = [];
+  /** The names of the backups that were compared. */
+  readonly asked: [earlier: string, later: string][] = [];
   readonly #relate: (earlier: CheckedBackup, later: CheckedBackup) => Relation;
 
   constructor(relate: (earlier: CheckedBackup, later: CheckedBackup) => Relation = byCounters) {
@@ -70,7 +70,7 @@ export class GivenLineages extends Lineages {
   }
 
   override async relation(earlier: CheckedBackup, later: CheckedBackup): Promise<Relation> {
-    this.asked.push(`${nameOf(earlier)}>${nameOf(later)}`);
+    this.asked.push([nameOf(earlier), nameOf(later)]);
     return this.#relate(earlier, later);
   }
 }
@@ -81,14 +81,17 @@ export const byCounters = ({ identity: earlier }: CheckedBackup, { identity: lat
     ? 'same'
     : 'contradicts';
 
+/** The cluster that a job has saved in one night, or undefined if the job has missed that night. */
+export type Night = string | undefined;
+
 /**
- * One backup for each night, the newest first. Each letter of `nights`, the oldest first, is the member that was saved,
- * and a dash is a night without a backup. The name of a backup is the number of its night.
+ * Returns one backup for each night, the newest first. The name of a backup is the index of its night.
+ * @param nights the oldest first
  */
-export const nightly = (nights: string): CheckedBackup[] =>
+export const nightly = (nights: readonly Night[]): CheckedBackup[] =>
   nights
-    .split('')
-    .flatMap((member, night) =>
-      member === '-' ? [] : backup(`${night}.db`, 24 * (nights.length - night), at(night + 2, { memberIds: [member] })),
-    )
+    .flatMap((cluster, night) => {
+      if (cluster === undefined) return [];
+      return backup(`${night}.db`, 24 * (nights.length - night), at(night + 2, { memberIds: [cluster] }));
+    })
     .toReversed();

@@ -8,9 +8,27 @@ import {
 } from '../../../../../src/operations/backup/check/lineages.ts';
 import type { CheckedBackup } from '../../../../../src/operations/backup/check/results.ts';
 import { findStrays } from '../../../../../src/operations/backup/check/strays.ts';
-import { ago, at, backup, byCounters, GivenLineages, MINUTE, nameOf, nameTime, nightly, options } from './evidence.ts';
+import {
+  ago,
+  at,
+  backup,
+  byCounters,
+  GivenLineages,
+  MINUTE,
+  nameOf,
+  nameTime,
+  type Night,
+  nightly,
+  options,
+} from './evidence.ts';
 
-const textOf = (backups: readonly CheckedBackup[]): string => backups.map(nameOf).join(' ').replaceAll('.db', '');
+/** The clusters that a nightly job may save, by the ID of their member. `at` gives a backup of `prod`. */
+const [prod, staging, lab] = ['a', 'b', 'c'];
+const missed = undefined;
+
+const shortName = (each: CheckedBackup): string => nameOf(each).replace('.db', '');
+const nightOf = (each: CheckedBackup): number => Number(shortName(each));
+const nightsOf = (backups: readonly CheckedBackup[]): number[] => backups.map(nightOf);
 const ofMembers = (...memberIds: string[]): CheckedBackup => backup('a.db', 1, at(2, { memberIds }));
 
 it.each([
@@ -34,34 +52,52 @@ it.each<[string, Partial<CheckedBackup>, Partial<CheckedBackup>, Relation]>([
 
 describe('the runs of a job', () => {
   const runsOf = async (backups: CheckedBackup[], lineages = new GivenLineages()) =>
-    (await lineages.runs(backups)).map(textOf);
+    (await lineages.runs(backups)).map(nightsOf);
 
-  it.each([
-    ['', []],
-    ['a', ['0']],
-    ['aaaa', ['3 2 1 0']],
-    ['aabb', ['3 2', '1 0']],
-    ['abaa', ['3 2', '1', '0']],
-    ['abba', ['3', '2 1', '0']],
-  ])('the nights %j are split wherever a backup does not continue the backup before it', async (nights, runs) => {
-    expect(await runsOf(nightly(nights))).toEqual(runs);
-  });
+  it.each<[Night[], number[][]]>([
+    [[], []],
+    [[prod], [[0]]],
+    [[prod, prod, prod, prod], [[3, 2, 1, 0]]],
+    [
+      [prod, prod, staging, staging],
+      [
+        [3, 2],
+        [1, 0],
+      ],
+    ],
+    [
+      [prod, staging, prod, prod],
+      [[3, 2], [1], [0]],
+    ],
+    [
+      [prod, staging, staging, prod],
+      [[3], [2, 1], [0]],
+    ],
+  ])(
+    'the nightly backups of %j are split wherever a backup does not continue the backup before it',
+    async (nights, runs) => {
+      expect(await runsOf(nightly(nights))).toEqual(runs);
+    },
+  );
 
   it('the newest backup of an unbroken job is compared only with the previous content and the oldest backup', async () => {
-    const [newest, ...earlier] = nightly('aaaaa');
+    const [newest, ...earlier] = nightly([prod, prod, prod, prod, prod]);
     const lineages = new GivenLineages();
     await lineages.runs([newest!, { ...newest!, path: '/b/copy.db' }, ...earlier]);
-    expect(lineages.asked).toEqual(['3.db>4.db', '0.db>4.db']);
+    expect(lineages.asked).toEqual([
+      ['3.db', '4.db'],
+      ['0.db', '4.db'],
+    ]);
   });
 
   it.each([
-    ['before the newest backup', '3', ['3', '2 1 0']],
-    ['after the oldest backup', '0', ['3 2 1', '0']],
+    ['before the newest backup', 3, [[3], [2, 1, 0]]],
+    ['after the oldest backup', 0, [[3, 2, 1], [0]]],
   ])('a break that only the content shows is found %s', async (_, odd, runs) => {
     const lineages = new GivenLineages((earlier, later) =>
-      (textOf([earlier]) === odd) === (textOf([later]) === odd) ? 'possible' : 'unrelated',
+      (nightOf(earlier) === odd) === (nightOf(later) === odd) ? 'possible' : 'unrelated',
     );
-    expect(await runsOf(nightly('aaaa'), lineages)).toEqual(runs);
+    expect(await runsOf(nightly([prod, prod, prod, prod]), lineages)).toEqual(runs);
   });
 
   type Named = Partial<Pick<CheckedBackup, 'nameTime'>>;
@@ -81,144 +117,181 @@ describe('the runs of a job', () => {
   });
 
   it('the oldest backup of a run is its last', () => {
-    const [newest, ...earlier] = nightly('aaa');
+    const [newest, ...earlier] = nightly([prod, prod, prod]);
     expect(nameOf(oldestOf([newest!, ...earlier]))).toBe('0.db');
   });
 });
 
 describe('the histories of a job', () => {
-  async function historiesOf(backups: CheckedBackup[]): Promise<string[]> {
+  async function historiesOf(backups: CheckedBackup[]): Promise<number[][]> {
     const lineages = new GivenLineages();
-    return (await lineages.histories(await lineages.runs(backups))).map((runs) => textOf(runs.flat()));
+    return (await lineages.histories(await lineages.runs(backups))).map((runs) => nightsOf(runs.flat()));
   }
 
   it('runs that continue each other form a history although other runs lie between them', async () => {
-    expect(await historiesOf(nightly('abacba'))).toEqual(['5 2 0', '4 1', '3']);
+    expect(await historiesOf(nightly([prod, staging, prod, lab, staging, prod]))).toEqual([[5, 2, 0], [4, 1], [3]]);
   });
 
   it('a cluster that was never written to continues no history', async () => {
-    expect(await historiesOf([...nightly('-ba'), backup('0.db', 99, at(1))])).toEqual(['2', '1', '0']);
+    expect(await historiesOf([...nightly([missed, staging, prod]), backup('0.db', 99, at(1))])).toEqual([
+      [2],
+      [1],
+      [0],
+    ]);
   });
 
   it('a run must fit before the oldest run of its history', async () => {
-    expect(await historiesOf([...nightly('-baba'), backup('0.db', 999, at(5))])).toEqual(['4 2', '3 1', '0']);
+    expect(await historiesOf([...nightly([missed, staging, prod, staging, prod]), backup('0.db', 999, at(5))])).toEqual(
+      [[4, 2], [3, 1], [0]],
+    );
   });
 
   it('a run is compared only with the eight newest histories', async () => {
-    expect((await historiesOf(nightly('azbcdefghia'))).at(0)).toBe('10 0');
-    expect(await historiesOf(nightly('zazbcdefghi'))).toHaveLength(11);
+    const eightOthers = Array.from({ length: 8 }, (_, number) => `other-${number}`);
+    const [newest] = await historiesOf(nightly([prod, lab, ...eightOthers, prod]));
+    expect(newest).toEqual([10, 0]);
+    expect(await historiesOf(nightly([lab, prod, lab, ...eightOthers]))).toHaveLength(11);
   });
 });
 
 describe('the backups of the wrong cluster, after a job has recovered', () => {
-  it.each([
-    ['aaxaa', '2'],
-    ['aaxxaa', '3 2'],
-    ['aaxaayaa', '5 2'],
-    ['aaxya', '3 2'],
-    ['aaaaa', ''],
-    ['aaaxx', ''],
-    ['xaaaa', ''],
-    ['aaxxxxaa', ''],
-    ['aaxxxaa', '4 3 2'],
-    ['axa', ''],
-    ['a-a-axa-a', ''],
-    ['a-a-ax-a-a', ''],
-    ['a-a-ax--a-a', '5'],
-    ['a---aaaxaa', '7'],
-  ])('in the nights %s, they are %j', async (nights, strays) => {
-    expect(textOf(await findStrays(nightly(nights), new GivenLineages()))).toBe(strays);
+  it.each<[Night[], number[]]>([
+    [[prod, prod, staging, prod, prod], [2]],
+    [
+      [prod, prod, staging, staging, prod, prod],
+      [3, 2],
+    ],
+    [
+      [prod, prod, staging, prod, prod, lab, prod, prod],
+      [5, 2],
+    ],
+    [
+      [prod, prod, staging, lab, prod],
+      [3, 2],
+    ],
+    [[prod, prod, prod, prod, prod], []],
+    [[prod, prod, prod, staging, staging], []],
+    [[staging, prod, prod, prod, prod], []],
+    [[prod, prod, staging, staging, staging, staging, prod, prod], []],
+    [
+      [prod, prod, staging, staging, staging, prod, prod],
+      [4, 3, 2],
+    ],
+    [[prod, staging, prod], []],
+    [[prod, missed, prod, missed, prod, staging, prod, missed, prod], []],
+    [[prod, missed, prod, missed, prod, staging, missed, prod, missed, prod], []],
+    [[prod, missed, prod, missed, prod, staging, missed, missed, prod, missed, prod], [5]],
+    [[prod, missed, missed, missed, prod, prod, prod, staging, prod, prod], [7]],
+  ])('if a job has saved %j, the backups of the nights %j are of the wrong cluster', async (nights, strays) => {
+    expect(nightsOf(await findStrays(nightly(nights), new GivenLineages()))).toEqual(strays);
   });
 
   it('a job has not recovered if the data does not confirm the same history', async () => {
     const unsure = new GivenLineages((earlier, later) =>
       byCounters(earlier, later) === 'same' ? 'possible' : 'contradicts',
     );
-    expect(await findStrays(nightly('aaxaa'), unsure)).toEqual([]);
+    expect(await findStrays(nightly([prod, prod, staging, prod, prod]), unsure)).toEqual([]);
   });
 
   it('a job has not recovered if its cluster had never been written to before the break', async () => {
-    expect(await findStrays([...nightly('-xaaa'), backup('0.db', 120, at(1))], new GivenLineages())).toEqual([]);
+    expect(
+      await findStrays(
+        [...nightly([missed, staging, prod, prod, prod]), backup('0.db', 120, at(1))],
+        new GivenLineages(),
+      ),
+    ).toEqual([]);
   });
 
   it('the times in the names show the missed runs of a job whose files were copied', async () => {
-    const copied = nightly('aaxaa').map((each, place) => ({
+    const copied = nightly([prod, prod, staging, prod, prod]).map((each, place) => ({
       ...each,
       savedAtMs: ago(place),
       nameTime: nameTime(24 * place),
     }));
     const soon = copied.map((each, place) => (place > 2 ? { ...each, savedAtMs: ago(place - 1) - 1 } : each));
-    expect(textOf(await findStrays(soon, new GivenLineages()))).toBe('2');
+    expect(nightsOf(await findStrays(soon, new GivenLineages()))).toEqual([2]);
   });
 });
 
 describe('the clusters of a folder', () => {
-  /** Returns the chains of each cluster. A cluster that is not proven has a question mark. */
+  const proven = (...chains: string[][]) => ({ chains, isProven: true });
+  const unproven = (...chains: string[][]) => ({ chains, isProven: false });
+  type Cluster = ReturnType<typeof proven>;
+
+  /** Returns each cluster with its chains, and each chain as the names of its backups. */
   async function clustersOf(backups: CheckedBackup[], lineages = new GivenLineages(), isRecent = false) {
     const clusters = await splitIntoClusters(backups, () => isRecent, lineages);
     for (const { newest, chains } of clusters) expect(newest).toBe(chains[0]?.[0]);
-    return clusters.map(({ chains, isProven }) => chains.map(textOf).join(', ') + (isProven ? '' : '?'));
+    return clusters.map(({ chains, isProven }) => ({ chains: chains.map((chain) => chain.map(shortName)), isProven }));
   }
   const ofB = (revision: number) => at(revision, { memberIds: ['b'], fingerprint: `b${revision}` });
   const soon = (seconds: number): number => 1 + seconds / 3600;
 
-  it.each<[string, CheckedBackup[], string[]]>([
-    ['one job', nightly('aaa'), ['2 1 0']],
-    ['one job that has changed its cluster', nightly('aabb'), ['3 2 1 0']],
-    ['two clusters that are saved in turn', nightly('ababa'), ['4 2 0', '3 1']],
-    ['a job that was renamed', [backup('x1', 1, at(3)), backup('y1', 25, ofB(2))], ['x1 y1']],
-    ['two files of the same time', [backup('x1', 1, at(3)), backup('y1', 1, ofB(2))], ['x1 y1']],
+  it.each<[string, CheckedBackup[], Cluster[]]>([
+    ['one job', nightly([prod, prod, prod]), [proven(['2', '1', '0'])]],
+    ['one job that has changed its cluster', nightly([prod, prod, staging, staging]), [proven(['3', '2', '1', '0'])]],
+    [
+      'two clusters that are saved in turn',
+      nightly([prod, staging, prod, staging, prod]),
+      [proven(['4', '2', '0']), proven(['3', '1'])],
+    ],
+    ['a job that was renamed', [backup('x1', 1, at(3)), backup('y1', 25, ofB(2))], [proven(['x1', 'y1'])]],
+    ['two files of the same time', [backup('x1', 1, at(3)), backup('y1', 1, ofB(2))], [proven(['x1', 'y1'])]],
     [
       'two jobs of two clusters',
       [backup('x2', 1, at(5)), backup('y2', 2, ofB(4)), backup('x1', 25, at(3)), backup('y1', 26, ofB(2))],
-      ['x2 x1', 'y2 y1'],
+      [proven(['x2', 'x1']), proven(['y2', 'y1'])],
     ],
     [
       'two jobs of one cluster',
       [backup('x2', 1, at(5)), backup('y2', 2, at(4)), backup('x1', 25, at(3)), backup('y1', 26, at(2))],
-      ['x2 x1, y2 y1'],
+      [proven(['x2', 'x1'], ['y2', 'y1'])],
     ],
     [
       'two jobs whose files were copied one after the other',
       [5, 4, 3, 2].map((revision, n) =>
         backup(n < 2 ? `x${n}` : `y${n}`, soon(n), n < 2 ? at(revision) : ofB(revision)),
       ),
-      ['x0 x1', 'y2 y3'],
+      [proven(['x0', 'x1']), proven(['y2', 'y3'])],
     ],
     [
       'a single file after a copied job',
       [backup('x0', 1, at(3)), backup('y1', soon(1), ofB(3)), backup('y2', soon(2), ofB(2))],
-      ['x0 y1 y2'],
+      [proven(['x0', 'y1', 'y2'])],
     ],
     [
       'a single file before a copied job',
       [backup('x0', 1, at(3)), backup('x1', soon(1), at(2)), backup('y2', soon(2), ofB(2))],
-      ['x0 x1 y2'],
+      [proven(['x0', 'x1', 'y2'])],
     ],
     [
       'a renamed job with several backups of each name',
       [backup('x2', 1, at(5)), backup('x1', 25, at(4)), backup('y2', 49, ofB(3)), backup('y1', 73, ofB(2))],
-      ['x2 x1 y2 y1'],
+      [proven(['x2', 'x1', 'y2', 'y1'])],
     ],
     [
       'a renamed job whose names have times',
       [0, 1, 2, 3].map((n) => backup(n < 2 ? `x${n}` : `y${n}`, soon(n), { ...at(9 - n), nameTime: nameTime(1) })),
-      ['x0 x1 y2 y3'],
+      [proven(['x0', 'x1', 'y2', 'y3'])],
     ],
-    ['a data directory before the oldest snapshot', [backup('x1', 1, at(3)), backup('d/snap/db', 2, ofB(2))], ['x1']],
+    [
+      'a data directory before the oldest snapshot',
+      [backup('x1', 1, at(3)), backup('d/snap/db', 2, ofB(2))],
+      [proven(['x1'])],
+    ],
     [
       'only data directories',
       [backup('d/snap/db', 1, at(4)), backup('d/snap/db', 2, at(3)), backup('d/snap/db', 3, at(2))],
-      ['d/snap/db d/snap/db d/snap/db'],
+      [proven(['d/snap/db', 'd/snap/db', 'd/snap/db'])],
     ],
   ])('the check sorts %s', async (_, backups, clusters) => {
     expect(await clustersOf(backups)).toEqual(clusters);
   });
 
   it.each([
-    ['q/x1', true, ['p/x1', 'q/x1']],
-    ['q/x1', false, ['p/x1 q/x1']],
-    ['p/y1', true, ['p/x1 p/y1']],
+    ['q/x1', true, [proven(['p/x1']), proven(['q/x1'])]],
+    ['q/x1', false, [proven(['p/x1', 'q/x1'])]],
+    ['p/y1', true, [proven(['p/x1', 'p/y1'])]],
   ])(
     'an earlier file %s is a job of its own only if it is recent and in another folder (%s)',
     async (name, isRecent, clusters) => {
@@ -238,18 +311,24 @@ describe('the clusters of a folder', () => {
     backup('x1', 73, at(10)),
   ];
 
-  it.each<[Relation, Relation, string[]]>([
-    ['same', 'contradicts', ['x4 x3 x9 x2 x1, y1']],
-    ['unrelated', 'same', ['x4 x3 x9 x2 x1, y1']],
-    ['possible', 'possible', ['x4 x3 x9 x2 x1, y1']],
-    ['possible', 'contradicts', ['x4 x3 x9 x2 x1', 'y1']],
-    ['unrelated', 'contradicts', ['x4 x3 x9 x2 x1', 'y1']],
-    ['unrelated', 'possible', ['x4 x3 x9 x2 x1', 'y1?']],
+  it.each<[Relation, Relation, Cluster[]]>([
+    ['same', 'contradicts', [proven(['x4', 'x3', 'x9', 'x2', 'x1'], ['y1'])]],
+    ['unrelated', 'same', [proven(['x4', 'x3', 'x9', 'x2', 'x1'], ['y1'])]],
+    ['possible', 'possible', [proven(['x4', 'x3', 'x9', 'x2', 'x1'], ['y1'])]],
+    ['possible', 'contradicts', [proven(['x4', 'x3', 'x9', 'x2', 'x1']), proven(['y1'])]],
+    ['unrelated', 'contradicts', [proven(['x4', 'x3', 'x9', 'x2', 'x1']), proven(['y1'])]],
+    ['unrelated', 'possible', [proven(['x4', 'x3', 'x9', 'x2', 'x1']), unproven(['y1'])]],
   ])('a backup that is %s to the sound backup before it, and %s to the next', async (before, after, clusters) => {
-    const given: Record<string, Relation> = { 'x2 y1': before, 'y1 x3': after };
-    const lineages = new GivenLineages((...pair) => given[textOf(pair)] ?? 'same');
+    const lineages = new GivenLineages((earlier, later) => {
+      if (shortName(earlier) === 'x2' && shortName(later) === 'y1') return before;
+      if (shortName(earlier) === 'y1' && shortName(later) === 'x3') return after;
+      return 'same';
+    });
     expect(await clustersOf(around(30, 25), lineages)).toEqual(clusters);
-    expect(lineages.asked.filter((pair) => pair.includes('y1') && pair !== 'y1>y1')).toEqual(['x2>y1', 'y1>x3']);
+    expect(lineages.asked.filter(([earlier, later]) => (earlier === 'y1') !== (later === 'y1'))).toEqual([
+      ['x2', 'y1'],
+      ['y1', 'x3'],
+    ]);
   });
 
   it.each([
@@ -257,7 +336,11 @@ describe('the clusters of a folder', () => {
     [14, 1],
     [15, 2],
   ])('a snapshot that contradicts a snapshot %i minutes later may have been taken after it', async (minutes, count) => {
-    const lineages = new GivenLineages((...pair) => (/^(x. x.|x3 y1)$/.test(textOf(pair)) ? 'same' : 'contradicts'));
+    const lineages = new GivenLineages((earlier, later) => {
+      const areOfJobX = shortName(earlier).startsWith('x') && shortName(later).startsWith('x');
+      const isAfterX3 = shortName(earlier) === 'x3' && shortName(later) === 'y1';
+      return areOfJobX || isAfterX3 ? 'same' : 'contradicts';
+    });
     expect(await clustersOf(around(25 + minutes / 60, 31), lineages)).toHaveLength(count);
   });
 });
