@@ -19,32 +19,34 @@ const hasContext = ({ env, isKubectlPlugin }: Io): boolean =>
 
 type Runner = (tool: CommandNode, argv: readonly string[], io: Io, openClient?: OpenClient) => Promise<number>;
 
+const surroundingsOf = (io: Io): Surroundings => ({
+  api: io.env['ETCDCTL_API'],
+  replaces: io.replaces?.series,
+  hasContext: () => hasContext(io),
+});
+
 export const withChoiceOfApi =
   (runV3: Runner): Runner =>
   async (tool, argv, sharedIo, openClient) => {
-    const processIo = { ...sharedIo, adviser: new Adviser(() => isPersonAtShell(sharedIo)) };
-    const api = processIo.env['ETCDCTL_API'];
+    const lineIo = { ...sharedIo, adviser: new Adviser(() => isPersonAtShell(sharedIo)) };
     const isEtcdctl = tool.name === 'etcdctl';
-    const surroundingsOf = (io: Io): Surroundings => ({
-      api,
-      replaces: io.replaces?.series,
-      hasContext: () => hasContext(io),
-    });
     const isV2 = (io: Io): boolean => isEtcdctl && chooseApi(argv, surroundingsOf(io)) === 2;
     try {
-      const io = withSetting(isEtcdctl ? withoutInvalidApi(processIo, argv) : processIo, isV2);
+      const io = withSetting(isEtcdctl ? withoutInvalidApi(lineIo, argv) : lineIo, isV2);
       // A printed command may be pasted without the alias, the variable or the context that has chosen v3 for this run.
-      if (api === '2' || hasTrait(io.replaces, 'defaultsToV2')) io.adviser.getsV2 = existsInV2;
-      const chosen = isV2(io) ? 2 : 3;
-      const runner = chosen === 2 ? (await import('./v2/main.ts')).runV2 : runV3;
+      if (io.env['ETCDCTL_API'] === '2' || hasTrait(io.replaces, 'defaultsToV2')) io.adviser.getsV2 = existsInV2;
+      const api = isV2(io) ? 2 : 3;
+      const runner = api === 2 ? (await import('./v2/main.ts')).runV2 : runV3;
       const run = (own: Io): Promise<number> => runner(tool, argv, own, openClient);
       // `kubectl etcdctl` replaces no old program, so v3 is no guess there.
-      const mayGuess = isEtcdctl && (chosen === 2 || io.isKubectlPlugin !== true);
-      const guess = mayGuess ? guessOf(argv, surroundingsOf(io), chosen) : undefined;
-      return await (guess ? (await import('./program/guessed-api.ts')).runWithGuess(io, guess, run) : run(io));
+      if (!isEtcdctl || (api === 3 && io.isKubectlPlugin)) return await run(io);
+      const guess = guessOf(argv, surroundingsOf(io), api);
+      if (guess === undefined) return await run(io);
+      const { runWithGuess } = await import('./program/guessed-api.ts');
+      return await runWithGuess(io, guess, run);
     } catch (error) {
       const { reportError } = await import('./program/report-error.ts');
-      return (await reportError(processIo, error, argv)).exitCode;
+      return (await reportError(lineIo, error, argv)).exitCode;
     }
   };
 

@@ -11,13 +11,12 @@ import { keyBytes, type WireRange } from './keys.ts';
 import { lossOf, reportLoss } from './losses.ts';
 import type { CallOptions, LeadOptions } from './options.ts';
 import { rangeRequest, read } from './reads.ts';
+import type { Recovery } from './recovery.ts';
 import { LiveReplica } from './replica.ts';
 import type { Scope } from './scope.ts';
 import { type Claims, acquire, hold, recoveryOf, TURN } from './lock-queue.ts';
 
-/**
- * When a leader's work throws, the client asks etcd whether the leadership was lost. This is the timeout of that read.
- */
+/** The timeout of the read that asks whether the leadership was lost, after a leader's work has thrown. */
 const LOSS_CHECK_MS = 5000;
 
 /** See Etcd.lead. */
@@ -32,18 +31,9 @@ export async function lead<T>(
   checkFields('options', options, { ...TURN, value: STRING, onLost: FUNCTION });
   const { connection } = scope;
   const recovery = recoveryOf(options);
-  const report = (error: unknown): void => reportError(error, options.onError);
-  const accepted = (): void => recovery.accepted();
-  async function campaign(session: Session, signal: AbortSignal): Promise<Claims<Election>> {
-    const win = async (directory: string, onQueued?: () => void): Promise<Election> => {
-      const election = new Election(session, rawText(scope.key(directory)), onQueued);
-      await election.campaign(options.value ?? '', signal);
-      return election;
-    };
-    return options.etcd3 ? [await win(name), await win(`election/${name}`, accepted)] : [await win(name, accepted)];
-  }
+  const enter = (session: Session, signal: AbortSignal) => campaign(scope, name, options, recovery, session, signal);
   for (;;) {
-    const [session, elections] = await acquire(connection, options, recovery, campaign);
+    const [session, elections] = await acquire(connection, options, recovery, enter);
     const { lock, lose } = hold(scope, session, elections, options);
     const { signal, key, revision } = lock;
     let loss: EtcdError | undefined;
@@ -54,29 +44,24 @@ export async function lead<T>(
     };
     if (signal.aborted) onLost();
     else signal.addEventListener('abort', onLost);
+
+    const announce: Leadership['proclaim'] = (value, limits = {}) =>
+      proclaim(connection, elections, value, limits, lose);
     try {
-      const result = await work({
-        signal,
-        key,
-        revision,
-        proclaim: (value, limits = {}) => proclaim(connection, elections, value, limits, lose),
-      });
+      const result = await work({ signal, key, revision, proclaim: announce });
       if (!signal.aborted) return result;
     } catch (error) {
-      // `work` may have failed because the leadership is lost, before the watch has reported that. So check whether the
-      // leader's key still exists.
+      // `work` may have failed because the leadership is lost, before the watch has reported that.
       if (!signal.aborted && (await isGone(connection, elections[0], options.signal))) lose();
       if (!signal.aborted) throw error;
-      // The leadership has ended, so the error may only mean that `work` was cancelled. Its type does not tell, because
-      // libraries such as axios have their own cancellation errors. So report the error instead of throwing it. The
-      // AbortError that is expected after `etcd.close()` is not even reported.
-      if (loss !== undefined && isCancellation(error, signal)) {
-        // "The operation was aborted" would tell a reader of the log nothing. Without `onError`, the loss was reported.
-        if (options.onError !== undefined) report(explained(error, loss));
-      } else if (!connection.closed.aborted || Object(error).name !== 'AbortError') report(error);
+      // Libraries such as axios have their own cancellation errors, so no error is thrown once the leadership has ended.
+      const isClosing = connection.closed.aborted && Object(error).name === 'AbortError';
+      if (loss !== undefined && isCancellation(error, signal)) reportCancellation(error, loss, options);
+      else if (!isClosing) reportError(error, options.onError);
     } finally {
-      await lock.release().catch(report);
+      await lock.release().catch((error: unknown) => reportError(error, options.onError));
     }
+
     const { cause } = signal.reason;
     if (cause === undefined) continue;
     const stop = childController(options.signal, connection.closed);
@@ -84,16 +69,36 @@ export async function lead<T>(
   }
 }
 
+/** Waits until the session leads. With `etcd3`, it also has to win in the directory that the package etcd3 uses. */
+async function campaign(
+  scope: Scope<string>,
+  name: string,
+  { value = '', etcd3 }: LeadOptions,
+  recovery: Recovery,
+  session: Session,
+  signal: AbortSignal,
+): Promise<Claims<Election>> {
+  const accepted = (): void => recovery.accepted();
+  const win = async (directory: string, onQueued?: () => void): Promise<Election> => {
+    const election = new Election(session, rawText(scope.key(directory)), onQueued);
+    await election.campaign(value, signal);
+    return election;
+  };
+  if (!etcd3) return [await win(name, accepted)];
+  return [await win(name), await win(`election/${name}`, accepted)];
+}
+
 /** Whether an error says only that the signal has fired, as the errors of `fetch` and of Node's own functions do. */
 const isCancellation = (error: unknown, { reason }: AbortSignal): error is Error =>
   isError(error) && error.name === 'AbortError' && (error === reason || error.cause === reason);
 
 /** Gives a cancellation the message of the loss. It keeps the name and code by which programs recognise it. */
-const explained = (cancellation: Error, loss: EtcdError): Error =>
-  Object.assign(new Error(loss.message, { cause: cancellation.cause ?? loss }), {
-    name: cancellation.name,
-    code: Object(cancellation).code,
-  });
+function reportCancellation(cancellation: Error, loss: EtcdError, { onError }: LeadOptions): void {
+  // Without `onError`, the loss has been logged already.
+  if (onError === undefined) return;
+  const explained = new Error(loss.message, { cause: cancellation.cause ?? loss });
+  reportError(Object.assign(explained, { name: cancellation.name, code: Object(cancellation).code }), onError);
+}
 
 /**
  * Whether the leader's key has been deleted or replaced. Returns false if the read fails.

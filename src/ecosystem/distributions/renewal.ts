@@ -1,5 +1,5 @@
 /** Finds the distribution that issued a certificate, and so knows how to replace it. */
-import { type Advice, joinAdvice } from '../../base/index.ts';
+import { advice, type Advice, joinAdvice } from '../../base/index.ts';
 import { type Distribution, distributionsByPrecedence, recordOf } from './catalogue.ts';
 import type { RenewalInput } from './record.ts';
 
@@ -25,7 +25,20 @@ export const isRenewedOnlyAtRestart = (certificate: RenewalInput['certificate'])
  * @param change what the new certificate needs, such as `with this name as subjectAltName`. Undefined if it needs only
  * new dates, a new key and the signature of the node's authority.
  */
-export function renewalAdvice({ local, isOneOfSeveral, ...request }: RenewalRequest, change?: string): Advice {
+export function renewalAdvice(request: RenewalRequest, change?: string): Advice {
+  const ways = issuersOf(request).flatMap(({ title, renewal, input }) => {
+    const renew = (request.isOneOfSeveral && renewal.renewAll) || renewal.renew;
+    const steps = change === undefined ? renew(input) : renewal.reissue?.(input);
+    return steps === undefined ? [] : { title, steps };
+  });
+  const choices = ways.map(({ title, steps }) => advice`with ${title}, ${steps}`);
+  const way = ways.length > 1 ? joinAdvice(choices, '; ') : ways[0]?.steps;
+  if (change === undefined) return way ?? BY_HAND;
+  return way === undefined ? `issue it ${change}` : advice`issue it ${change}: ${way}`;
+}
+
+/** Returns the distributions that may have issued a certificate. If the node's own is among them, it is the only issuer. */
+function issuersOf({ local, ...request }: RenewalRequest) {
   const issuers = distributionsByPrecedence.flatMap((name) => {
     const { title, certificates } = recordOf(name);
     const input = { ...request, dataDir: name === local?.distribution ? local.dataDir : undefined };
@@ -33,13 +46,5 @@ export function renewalAdvice({ local, isOneOfSeveral, ...request }: RenewalRequ
     return renewal?.isIssuer(input) ? { name, title, renewal, input } : [];
   });
   const own = issuers.filter(({ name }) => name === local?.distribution);
-  const ways = (own.length > 0 ? own : issuers).flatMap(({ title, renewal, input }) => {
-    const renew = (isOneOfSeveral && renewal.renewAll) || renewal.renew;
-    const text = change === undefined ? renew(input) : renewal.reissue?.(input);
-    return text === undefined ? [] : { title, text };
-  });
-  const choices = ways.flatMap(({ title, text }, at) => [`${at > 0 ? '; ' : ''}with ${title}, `, text]);
-  const way = ways.length > 1 ? joinAdvice([...choices]) : ways[0]?.text;
-  if (change === undefined) return way ?? BY_HAND;
-  return way === undefined ? `issue it ${change}` : joinAdvice([`issue it ${change}: `, way]);
+  return own.length > 0 ? own : issuers;
 }

@@ -92,12 +92,14 @@ export function betterSourceSteps({ members, memberId, end }: Origin, isDoubtful
  */
 export function restoreSteps(files: FileSystem, salvage: Salvage, paths: SourcePaths, origin: Origin): Advice[] {
   const voters = namedVoters(origin.members);
-  const precaution = voters.length > 1 ? [`before a restore, ${ENSURE_OFF}`] : [];
   const dataDir = paths.dataDir ?? dataDirAround(files, paths);
   const ofDistribution = dataDir && ownRestoreSteps(files, dataDir, salvage.output);
-  if (!ofDistribution) return [...precaution, ...restoreChoices(files, salvage, dataDir, voters, origin.memberId)];
+  const steps = ofDistribution || restoreChoices(files, salvage, dataDir, voters, origin.memberId);
+  if (voters.length < 2) return [...steps];
+  const precaution = `before a restore, ${ENSURE_OFF}`;
+  if (!ofDistribution) return [precaution, ...steps];
   const [first, ...rest] = ofDistribution;
-  return [...precaution, `${voters.length > 1 ? 'if the cluster has no quorum, ' : ''}${first}`, ...rest];
+  return [precaution, `if the cluster has no quorum, ${first}`, ...rest];
 }
 
 /** etcd never starts from a directory that a restore has set aside, so the data has to go back to where it came from. */
@@ -113,40 +115,49 @@ function dataDirAround(files: FileSystem, { snapDir }: SourcePaths): string | un
 
 function restoreChoices(
   files: FileSystem,
-  { output, walDir }: Salvage,
+  salvage: Salvage,
   dataDir: string | undefined,
   voters: readonly MemberRecord[],
   memberId: bigint | undefined,
 ): Advice[] {
+  const names = voters.map(({ name }) => name);
   const newDir = unusedPath(files, 'restored', '.etcd');
-  const hasUniqueNames = new Set(voters.map(({ name }) => name)).size === voters.length;
-  const self = voters.length === 1 && memberId === undefined ? voters[0] : voters.find(({ id }) => id === memberId);
-  const [first] = voters;
-  if (!first || !hasUniqueNames) {
-    const command = etcdutl`snapshot restore ${output} --data-dir=${newDir}`;
+  if (names[0] === undefined || new Set(names).size < names.length) {
+    const command = etcdutl`snapshot restore ${salvage.output} --data-dir=${newDir}`;
     return [
       advice`restore it as a new cluster; add --name=NAME, --initial-cluster=NAME=URL and --initial-advertise-peer-urls=URL with the values that etcd uses: ${command}`,
     ];
   }
-  const others = voters.length > 1 ? ', which prints the commands for the other hosts' : '';
-  if (!self || dataDir === undefined) {
-    const { name } = self ?? first;
-    const choice = self ? '' : ` (or as another of ${voters.map((voter) => voter.name).join(', ')})`;
-    return [
-      advice`restore it as ${name}${choice}${others}: ${etcdutl`snapshot restore ${output} --as=${name} --data-dir=${newDir}`}`,
-    ];
-  }
-  // If the old member has no write-ahead log, add `--wal-dir`. Without that flag, the restore refuses to replace such a
-  // member.
-  const target = originalPath(dataDir);
-  const own = dataDirPaths(target).walDir;
-  const flags = { walDir: walDir === undefined ? (logExists(files, own) ? undefined : own) : originalPath(walDir) };
+  const self = voters.length === 1 && memberId === undefined ? voters[0] : voters.find(({ id }) => id === memberId);
+  if (self && dataDir !== undefined) return replacements(files, salvage, originalPath(dataDir), self, voters);
+
+  const name = self?.name ?? names[0];
+  const command = etcdutl`snapshot restore ${salvage.output} --as=${name} --data-dir=${newDir}`;
+  if (voters.length === 1) return [advice`restore it as ${name}: ${command}`];
+  if (self) return [advice`restore it as ${name}, ${PRINTS_OTHERS}: ${command}`];
+  return [advice`restore it as ${name} (or as another of ${names.join(', ')}), ${PRINTS_OTHERS}: ${command}`];
+}
+
+const PRINTS_OTHERS = 'which prints the commands for the other hosts';
+
+/** The restores that replace the data directory of a known member. */
+function replacements(
+  files: FileSystem,
+  { output, walDir }: Salvage,
+  dataDir: string,
+  self: MemberRecord,
+  voters: readonly MemberRecord[],
+): Advice[] {
+  // The restore refuses to replace a member that has no write-ahead log, unless `--wal-dir` is given.
+  const usualWalDir = dataDirPaths(dataDir).walDir;
+  const isLogLost = walDir === undefined && !logExists(files, usualWalDir);
+  const flags = { walDir: isLogLost ? usualWalDir : walDir && originalPath(walDir) };
   const without = (gone: readonly string[]): ShellCommand =>
-    etcdutl`snapshot restore ${output} --as=${self.name} --data-dir=${target} ${flags} ${{ peer: gone.map((name) => `${name}=`) }} --replace`;
+    etcdutl`snapshot restore ${output} --as=${self.name} --data-dir=${dataDir} ${flags} ${{ peer: gone.map((name) => `${name}=`) }} --replace`;
   if (voters.length === 1) return [advice`restore it; the old files are kept: ${without([])}`];
-  const names = otherVoterNames(voters, self.id);
+  const others = otherVoterNames(voters, self.id);
   return [
-    advice`if all other hosts are gone (${names.join(', ')}), restore it as the only member, and add members later: ${without(names)}`,
-    advice`otherwise, if the cluster has no quorum, stop all members and restore it${others}; the old files are kept: ${without([])}`,
+    advice`if all other hosts are gone (${others.join(', ')}), restore it as the only member, and add members later: ${without(others)}`,
+    advice`otherwise, if the cluster has no quorum, stop all members and restore it, ${PRINTS_OTHERS}; the old files are kept: ${without([])}`,
   ];
 }

@@ -89,28 +89,35 @@ export function* compareWithLog(work: Workspace, log: SurvivingLog, database: Te
   if (traces.position.index < index) traces.skipTo(index);
   if (buckets.count('alarm') > 0 || damaged.has('alarm')) traces.voidRefutations();
 
-  const newest = live.at(-1);
-  const trace = newest === undefined ? undefined : traces.byKey.get(records.keyId(newest));
   const startsEmpty = !log.isRestored && !database.isMigrated && traces.start.index === 0n;
-  // The newest record may be older than the log, and a later put with its value may have failed.
-  const isInLog = startsEmpty || live.some((row) => traces.byKey.get(records.keyId(row))?.hasPlainEqual);
-  const isUnexplained = isInLog && traces.start.index < index && !trace?.lastEqualIndex && !trace?.mayKeepValue;
+  const stray = traces.start.index < index ? strayRecord(records, traces, live, startsEmpty) : undefined;
   const mayIncludeLater = index !== buckets.index || buckets.position.precision !== 'exact';
+  const laterEntries = stray !== undefined || mayIncludeLater ? log.entries(index + 1n) : [];
   let isAhead = false;
-  for (const entry of isUnexplained || mayIncludeLater ? log.entries(index + 1n) : []) {
+  for (const entry of laterEntries) {
     if (work.step()) yield;
     if (mayIncludeLater) traces.takeLater(entry);
-    if (!isUnexplained || newest === undefined) continue;
-    const record = records.read(newest);
-    isAhead ||= operationsOf(entry).puts.some(
-      ({ key, value }) => equalBytes(key, record.key) && equalBytes(value, record.value),
-    );
+    if (stray !== undefined) isAhead ||= operationsOf(entry).puts.some((put) => isSamePair(put, records.read(stray)));
   }
+
   // If the log is complete, every revision comes from one of its entries, unless etcd was started on a copied or
   // migrated database.
   const hasAllWrites = startsEmpty && database.revision - 1n <= traces.position.writes;
   return { ...conclude(records, traces, live, database, hasAllWrites), isAhead };
 }
+
+/** Returns the newest record if it should come from the log, although no entry up to the database's index explains it. */
+function strayRecord(records: Records, traces: Traces, live: readonly Row[], startsEmpty: boolean): Row | undefined {
+  const traceOf = (row: Row) => traces.byKey.get(records.keyId(row));
+  const newest = live.at(-1);
+  if (newest === undefined || traceOf(newest)?.lastEqualIndex || traceOf(newest)?.mayKeepValue) return undefined;
+  // The newest record may be older than the log, and a later put with its value may have failed.
+  const isInLog = startsEmpty || live.some((row) => traceOf(row)?.hasPlainEqual);
+  return isInLog ? newest : undefined;
+}
+
+type Pair = Readonly<Record<'key' | 'value', Uint8Array>>;
+const isSamePair = (a: Pair, b: Pair): boolean => equalBytes(a.key, b.key) && equalBytes(a.value, b.value);
 
 function conclude(
   records: Records,
@@ -128,25 +135,25 @@ function conclude(
   const lostAt: Position[] = [];
   const isCounted = (row: Row, put: Position | undefined): boolean =>
     put !== undefined && database.revision - records.main(row) === BigInt(traces.position.writes - put.writes);
-  // Whether a put that resembles a database record has probably succeeded. An update of an existing key usually
-  // succeeds, because it fails only in a race with another client. Any other put has probably succeeded if the log has
-  // as many writes after the put as the database has revisions after the record.
-  const hasProbablySucceeded = (row: Row, put: NonNullable<Trace['closest']>): boolean =>
-    put.isUpdate || isCounted(row, put);
-  live.forEach((row, i) => {
+  // An update of an existing key usually succeeds, because it fails only in a race with another client. Any other put
+  // has probably succeeded if the log has as many writes after the put as the database has revisions after the record.
+  const mayBeCopyOf = (row: Row, put: NonNullable<Trace['closest']>): boolean =>
+    isSimilar(records, row, put) || put.isUpdate || isCounted(row, put);
+  for (const [at, row] of live.entries()) {
     const trace = traces.byKey.get(records.keyId(row));
     const refutation = trace?.isRefuted ? traces.refutationOf(trace) : undefined;
     const closest = fitting.has(row) && !trace?.lastEqualIndex ? trace?.closest : undefined;
-    if (trace?.lastEqualIndex && !refutation) confirmed.push(row);
-    else if (closest && (refutation || ((hasAllWrites || i >= firstInLog) && !trace?.mayKeepValue)))
-      altered.set(row, closest);
+    const isInLog = at >= firstInLog;
+    if (refutation && closest) altered.set(row, closest);
     else if (refutation) {
       outdated.push(row);
       lostAt.push(refutation);
-    } else if (trace?.mayKeepValue) return;
-    else if (i >= firstInLog) unexplained.push(row);
-    else if (closest && (isSimilar(records, row, closest) || hasProbablySucceeded(row, closest))) similar.push(row);
-  });
+    } else if (trace?.lastEqualIndex) confirmed.push(row);
+    else if (trace?.mayKeepValue) continue;
+    else if (closest && (isInLog || hasAllWrites)) altered.set(row, closest);
+    else if (isInLog) unexplained.push(row);
+    else if (closest && mayBeCopyOf(row, closest)) similar.push(row);
+  }
   const missing = findCountedPuts(traces, anchors, database.revision);
   for (const [id, trace] of traces.byKey) {
     const refutation = trace.row === undefined && trace.isRefuted ? traces.refutationOf(trace) : undefined;

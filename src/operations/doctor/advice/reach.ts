@@ -6,22 +6,20 @@ import type { ConnectFailure } from '../../../client/inspect/index.ts';
 import { bare, type Fix, inline, onHost, onOtherHosts, orRecover, phrase, variant } from '../fix.ts';
 
 const localDoctor = (): Fix => bare(etcdctlAt({})`doctor --local`);
+const askWhyDown = (): Fix => phrase`find out why etcd is down: ${localDoctor()}`;
 
 /** Sends the user to the member's host, unless doctor has just examined that host. */
-export const onItsHost = (): Fix =>
-  variant(onHost(phrase`run: ${localDoctor()}`, 'on its host, '), 'local', "read the end of etcd's log on this host");
+export function onItsHost(): Fix {
+  const fromElsewhere = onHost(phrase`run: ${localDoctor()}`, 'on its host, ');
+  return variant(fromElsewhere, 'local', "read the end of etcd's log on this host");
+}
 
 /** The first step for a member that is down changes nothing, because the cure depends on the reason. */
-export const startThere = (): Fix =>
-  variant(
-    variant(
-      phrase`start etcd there; ${findOutWhyDown()}`,
-      'screen',
-      onHost(phrase`find out why etcd is down: ${localDoctor()}`),
-    ),
-    'local',
-    onHost('start etcd if it is stopped. If it runs, or exits again, read the end of its log'),
-  );
+export function startThere(): Fix {
+  const fromElsewhere = variant(phrase`start etcd there; ${findOutWhyDown()}`, 'screen', onHost(askWhyDown()));
+  const onThisHost = onHost('start etcd if it is stopped. If it runs, or exits again, read the end of its log');
+  return variant(fromElsewhere, 'local', onThisHost);
+}
 
 /** For a member that is down on a host whose files doctor cannot read. */
 export const findOutWhyDown = (): Fix =>
@@ -47,24 +45,17 @@ export const BLOCKED: Readonly<Partial<Record<ConnectFailure, string>>> = {
 export const FIREWALL_FIX =
   'etcd may well be running, because a host without it would refuse the connection. Check that the host is up, and that no firewall or security group blocks its client and peer ports';
 
-/** A member that is started without its data can found an empty cluster, so the screen first asks why it is down. */
-const startOthers = (): Fix =>
-  variant(
-    "start the other members, and check that they can reach each other's peer URLs",
-    'screen',
-    onOtherHosts(phrase`find out why etcd is down: ${localDoctor()}`),
-  );
-
 /**
  * The fix for a cluster without a quorum. A dead host and a firewall look the same from here.
  * @param failures why the connections to the missing members have failed
  */
-export const startOthersFix = (failures: readonly (ConnectFailure | undefined)[] = []): Fix =>
-  orRecover(
-    failures.some((failure) => failure !== undefined && failure in BLOCKED)
-      ? `look at the hosts that do not answer: ${FIREWALL_FIX}`
-      : startOthers(),
-  );
+export function startOthersFix(failures: readonly (ConnectFailure | undefined)[] = []): Fix {
+  const isBlocked = failures.some((failure) => failure !== undefined && failure in BLOCKED);
+  if (isBlocked) return orRecover(`look at the hosts that do not answer: ${FIREWALL_FIX}`);
+  const start = "start the other members, and check that they can reach each other's peer URLs";
+  // A member that is started without its data can found an empty cluster, so the screen first asks why it is down.
+  return orRecover(variant(start, 'screen', onOtherHosts(askWhyDown())));
+}
 
 export function withFailure(urls: string, failure: ConnectFailure | undefined): string {
   const error = failure && BLOCKED[failure];
@@ -75,7 +66,6 @@ export function withFailure(urls: string, failure: ConnectFailure | undefined): 
 export function listenFlag(side: 'client' | 'peer', urls: readonly string[]): string {
   const flag = `listen-${side}-urls`;
   const names = urls.map(hostOf).filter((host) => host !== '' && host !== 'localhost' && isIP(host) === 0);
-  return names.length === 0
-    ? flagWord(flag, urls.join(','))
-    : `--${flag} takes the IP address of ${names.join(', ')}, not the name`;
+  if (names.length === 0) return flagWord(flag, urls.join(','));
+  return `--${flag} takes the IP address of ${names.join(', ')}, not the name`;
 }

@@ -154,14 +154,11 @@ const hasDiscovery = (member: MemberSettings): boolean =>
  * also refuses to start a new cluster if the entry's URLs differ from the member's advertised peer URLs.
  */
 async function ownEntry(situation: Situation): Promise<MembershipFault[]> {
-  const {
-    node: { settings },
-    isRunning,
-  } = situation;
+  const { settings } = situation.node;
   const entries = initialCluster(settings);
   const name = valueOf(settings, 'name');
   const advertised = listOf(settings, 'initial-advertise-peer-urls');
-  if (isRunning || entries.length === 0 || name === undefined || advertised.length === 0) return [];
+  if (situation.isRunning || entries.length === 0 || name === undefined || advertised.length === 0) return [];
   const ownUrls = entries.flatMap((each) => (each.name === name ? each.url : []));
   const isNew = valueOf(settings, 'initial-cluster-state') === 'new';
   const isRight = ownUrls.length > 0 && (!isNew || haveSameItems(ownUrls, advertised));
