@@ -37,8 +37,11 @@ export interface Writer {
 }
 
 /** Returns the layout of the release that we replace, or else of the release that we imitate. */
-export const layoutOf = ({ replaces }: Pick<Io, 'replaces'>): string =>
-  (REPLACEABLE.find(({ series }) => series === replaces?.series) ?? IMITATED).layout;
+export function layoutOf({ replaces }: Pick<Io, 'replaces'>): string {
+  const replaced = replaces && REPLACEABLE.find(({ series }) => series === replaces.series);
+  return (replaced ?? IMITATED).layout;
+}
 
-/** Whether a layout lacks the columns and lines that etcdctl 3.6 has added. */
-export const isOldLayout = (layout: string): boolean => compareReleases(layout, '3.6') < 0;
+/** Whether a layout lacks the columns and lines that etcdctl 3.6 has added. The first test saves `get` the comparison. */
+export const isOldLayout = (layout: string): boolean =>
+  layout !== IMITATED.layout && compareReleases(layout, '3.6') < 0;
