@@ -66,7 +66,7 @@ for (const shell of ['bash', 'zsh', 'fish'] as const) {
       writeFileSync(join(home.path, file), `${text}\n${definition}\n`);
       const env = { ...home.env, PATH: `${home.path}/bin:${process.env.PATH}`, ETCDCTL_DIAL_TIMEOUT: '40s' };
       // Without a locale, fish garbles the accent in the folders of the tests.
-      const terminal = { TERM: 'dumb', LANG: process.env.LANG ?? '' };
+      const terminal = { TERM: 'dumb', LANG: 'C.UTF-8' };
       const screen = new Screen([shell, '-i'], { ...env, ...terminal, MEANT: meant.endpoints.join() }, 250);
       onTestFinished(() => screen.close());
       await screen.shows('ready>');
