@@ -15,6 +15,7 @@ import {
 } from './details.ts';
 import type { Entry } from './entry.ts';
 import { EPISODE_PAUSE_MS, isIncident, mergedEvents, msBetween, type Mutable, newEvent } from './events.ts';
+import { finalEnding } from './final-ending.ts';
 import type { Ending, Exit, LogEvent, LogLine, Position, Run } from './log.ts';
 import type { Match } from './match.ts';
 import { PeerChanges } from './peer-changes.ts';
@@ -303,7 +304,7 @@ export class RunRecord {
     const { version, name, memberId, dataDirectory, quotaBytes } = this.identity;
     const events = [...this.#episodes.values()].map(({ event }) => event);
     const lastLines = this.#lastEntries.map(({ text, position }) => lineOf(text, position));
-    const ending = this.#finalEnding(lastLines);
+    const ending = finalEnding(this, this.#lastWords, lastLines);
     const reason = 'event' in ending ? ending.event : undefined;
     const routine = this.#lastRoutine;
     return {
@@ -338,23 +339,5 @@ export class RunRecord {
       listeners: this.#settings.listeners,
       lastLines: lastLines.length > 0 || routine === undefined ? lastLines : [lineOf(routine.text, routine.position)],
     };
-  }
-
-  /** Where the journal has dropped the levels, only the position of a line shows that it was fatal. */
-  #finalEnding(lastLines: readonly LogLine[]): Ending {
-    if (this.ending.kind !== 'open') return this.ending;
-    const end = this.exit?.end;
-    if (this.exit !== undefined && end?.kind === 'never-started' && this.etcdLineCount === 0)
-      return { kind: 'never-started', lines: [this.exit.line] };
-    const hasGivenUp = end?.kind === 'exited' && end.status > 0 && end.status < 128;
-    const event = this.#lastWords;
-    if (hasGivenUp || (event !== undefined && !this.wasReady && end === undefined))
-      return {
-        kind: 'error',
-        lines: event === undefined ? lastLines.slice(-2) : [event.line],
-        event,
-        isPresumed: this.exit === undefined,
-      };
-    return { kind: this.hasExited ? 'silent' : 'open' };
   }
 }

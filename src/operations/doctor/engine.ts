@@ -160,10 +160,11 @@ export async function examine(
   return combine(runs, facts.print);
 }
 
+const notCompared = ({ text, subject }: Pick<Found, 'text' | 'subject'>): Observation =>
+  skippedFor('not-compared', `data not compared (${text}); --hash demands the comparison`, subject);
+
 /** A comparison that nobody has asked for fails a run only if it shows a difference. */
 async function runUnaskedHash(facts: Facts, others: readonly CheckRun[], options: DoctorOptions): Promise<CheckRun> {
-  const notCompared = ({ text, subject }: Pick<Found, 'text' | 'subject'>): Observation =>
-    skippedFor('not-compared', `data not compared (${text}); --hash demands the comparison`, subject);
   const earlier = others.flatMap(({ found }) => found);
   const text = options.isScheduled ? 'metrics are collected on a schedule' : await reasonNotToHash(facts, earlier);
   if (text !== undefined) return { check: 'hash', observations: [notCompared({ text })], found: [] };

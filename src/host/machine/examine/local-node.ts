@@ -70,12 +70,7 @@ export function localNode(
   return {
     settings,
     process,
-    // A missing etcd process does not always mean that the member is stopped. k3s runs etcd inside its own process, and
-    // if even process 1 is not visible, /proc is restricted or not mounted.
-    isStopped:
-      running === undefined &&
-      !recordOf(distribution).service?.embedsEtcd &&
-      ifReadable(() => statOf(below(root, '/proc/1/cmdline'))) !== undefined,
+    isStopped: isStopped(local),
     isGenerated: recordOf(distribution).settings?.regenerated === 'at-each-start',
     clientUrl: local.clientUrl,
     differences: local.differences,
@@ -121,6 +116,15 @@ export function localNode(
     },
   };
 }
+
+/**
+ * A missing etcd process does not always mean that the member is stopped. k3s runs etcd inside its own process, and if even
+ * process 1 is not visible, /proc is restricted or not mounted.
+ */
+const isStopped = ({ running, distribution, root }: LocalMember): boolean =>
+  running === undefined &&
+  !recordOf(distribution).service?.embedsEtcd &&
+  ifReadable(() => statOf(below(root, '/proc/1/cmdline'))) !== undefined;
 
 /** Returns the settings without the keys that etcd ignores. @param onPath is called with each translated path */
 export function settingsOf(view: MemberDefinition, onPath: (path: string) => unknown): MemberSettings {

@@ -51,10 +51,11 @@ async function isUnchanged(facts: Facts, { hashes }: Reading): Promise<boolean> 
   );
 }
 
+const textOf = (all: readonly MemberHash[]): string => all.map(({ member, hash }) => `${member.ID} ${hash}`).join();
+
 /** If a store has no live keys, its hash includes the revisions that a running compaction has yet to delete. */
 async function isRepeated(facts: Facts, { hashes, asked }: Reading): Promise<boolean> {
   const again = await readHashes(facts, asked);
-  const textOf = (all: readonly MemberHash[]): string => all.map(({ member, hash }) => `${member.ID} ${hash}`).join();
   return textOf(again.hashes) === textOf(hashes);
 }
 

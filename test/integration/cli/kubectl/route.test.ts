@@ -210,7 +210,7 @@ it('a context that is created from a kubectl exec alias remembers which kubectl 
   expect(await etcdctl('--context=prod put b 4 --yes')).toEqual({ code: 0, out: 'OK\n', err: '' });
   expect(forwards().at(-1)?.argv).toContain('--context=admin@prod');
   expect((await etcdctl('--context=prod --kube-context=other put b 5')).err).toMatch(
-    /not in the context prod: --kube-context is set\n.*protected/,
+    /--kube-context is set, .* not in the context prod: nothing was done/,
   );
 });
 

@@ -95,3 +95,8 @@ export const nightly = (nights: readonly Night[]): CheckedBackup[] =>
       return backup(`${night}.db`, 24 * (nights.length - night), at(night + 2, { memberIds: [cluster] }));
     })
     .toReversed();
+
+/** The clusters that a nightly job may save, by the ID of their member. `at` gives a backup of `prod`. */
+export const [prod, staging, lab] = ['a', 'b', 'c'];
+
+export const shortName = (each: CheckedBackup): string => nameOf(each).replace('.db', '');

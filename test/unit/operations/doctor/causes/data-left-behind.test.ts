@@ -43,7 +43,7 @@ const afterRun =
   (end: string, node: Partial<LocalNode> = {}) =>
   async (): Promise<Facts> => ({
     ...running({ createdAt: () => now }, node)(),
-    records: (await given(logOf([READY, end], [READY]))()).records,
+    records: async () => (await given(logOf([READY, end], [READY]))()).records(),
   });
 
 describeCause('data-left-behind', {
