@@ -7,7 +7,7 @@ export { formatCsvLine, parseCsvLine } from './csv.ts';
 export { refuseEmptyFlags } from './empty.ts';
 export { FlagError, UnknownCommandError } from './errors.ts';
 export { flagName } from './names.ts';
-export { firstPositional, flagValue, type ParsedFlags, parseFlags, scanFlags, valuesOf } from './parse.ts';
+export { firstPositional, flagValue, parseFlags, scanFlags, valuesOf } from './parse.ts';
 export {
   bool,
   credentialFile,

@@ -3,7 +3,7 @@ import { type FlagIndex, flagName, indexFlags, type NamedFlag } from './names.ts
 import type { FlagSpecs, FlagValues } from './spec.ts';
 
 /** A parsed command line. */
-export interface ParsedFlags<Specs extends FlagSpecs> {
+interface ParsedFlags<Specs extends FlagSpecs> {
   readonly kind: 'parsed';
   /** The value of every flag: from the command line, or the default. */
   readonly values: FlagValues<Specs>;

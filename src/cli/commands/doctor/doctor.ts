@@ -1,5 +1,5 @@
 import { type Io } from '../../io/io.ts';
-import { ClientError, explanationLines } from '../../../client/index.ts';
+import { ClientError } from '../../../client/index.ts';
 import { createInspector } from '../../../operations/cluster/index.ts';
 import {
   checkNames,
@@ -10,8 +10,6 @@ import {
   type DoctorDependencies,
   type DoctorOptions,
   type DoctorReport,
-  findOutWhyDown,
-  fixText,
   gatherFacts,
   type OptionalCheckName,
   optionalChecks,
@@ -37,6 +35,7 @@ import { doctorReport } from '../../command-parts/doctor/report.ts';
 import type { ScreenOptions } from '../../command-parts/doctor/screen/index.ts';
 import { withoutPasswords } from '../../../base/passwords.ts';
 import { withObjectCounts } from '../../command-parts/values/object-counts.ts';
+import { connectionError, namesCause } from './connection-error.ts';
 import { localDoctorCommand } from './local-hint.ts';
 import { doctorTarget } from './metrics-target.ts';
 import { advice, askedFlags, pipeline } from '../../../base/index.ts';
@@ -246,28 +245,6 @@ function reportFailure(context: Context, report: DoctorReport, options: Options,
     show(context, options, report, { linesAfter: ERROR_LINES }, withoutAnswer(context.io, options));
   else for (const line of doctorReport(report).evidence()) context.note(line);
   throw error;
-}
-
-const namesCause = ({ findings }: DoctorReport): boolean =>
-  findings.some(({ level, fix }) => level === 'fail' && fix !== undefined);
-
-function connectionError({ adviser }: Io, report: DoctorReport, failure: Error, mayHaveStopped: boolean): Error {
-  if (!(failure instanceof ClientError) || failure.kind === 'config') return failure;
-  // The general hints about --endpoints would distract from the cause that the report names.
-  const isNamed = namesCause(report);
-  const causes = failure.explanations.map(({ endpoint, cause }) => ({
-    cause,
-    ...(endpoint !== undefined && { endpoint }),
-  }));
-  const ifStopped = mayHaveStopped ? [`hint: if etcd has stopped: ${fixText(findOutWhyDown(), adviser.spans)}`] : [];
-  const unnamed = [...failure.lines(), ...ifStopped];
-  const details = isNamed ? explanationLines(causes) : unnamed;
-  // gRPC's message alone, such as "context deadline exceeded", would read as if doctor itself had failed.
-  const meaning = isNamed
-    ? 'the report above says why no endpoint answers'
-    : 'no endpoint has returned the member list';
-  const message = details.length > 0 ? failure.message : `${failure.message}; ${meaning}`;
-  return new CliError(ExitCode.BadConnection, message, { details, cause: failure });
 }
 
 /** A shell pattern after `--log` gives several words. All but the first arrive as arguments. */

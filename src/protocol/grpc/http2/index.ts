@@ -7,7 +7,6 @@
  */
 export { ClientSession } from './client-session.ts';
 export { Http2ErrorCode } from './errors.ts';
-export { FRAME_HEADER_BYTES, frameHeader, FrameType, PREFACE } from './frames.ts';
 export type { ResponseListener } from './response-reader.ts';
 export type { ReceivedHeaders } from './hpack-decoder.ts';
 export type { SentHeaders } from './hpack-encoder.ts';
