@@ -185,6 +185,7 @@ const cliRules = cliLayers.map((layer, index) => ({
 /** The packages that the source may use, and where. They are the `dependencies` of package.json. */
 const packagesOf = {
   '@bufbuild/protobuf': ['wire'],
+  '@exodus/bytes': ['base'],
   commander: ['cli'],
   chalk: ['cli'],
   'cross-spawn': ['cli'],
@@ -242,7 +243,7 @@ module.exports = {
       name: 'base-imports-nothing',
       severity: 'error',
       from: { path: '^src/base/' },
-      to: { path: 'node_modules|^src/', pathNot: '^src/base/' },
+      to: { path: 'node_modules|^src/', pathNot: '^src/base/|node_modules/@exodus/bytes/' },
     },
     {
       name: 'import-other-modules-by-index',

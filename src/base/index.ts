@@ -1,6 +1,6 @@
 /**
  * base/: functions that every module may use: bytes, deadlines, files, checksums, and Go's text formats of numbers,
- * durations and sizes. It imports no other module of this project and no package.
+ * durations and sizes. It imports no other module of this project, and only the package that decodes UTF-16.
  */
 export { assert } from './assert.ts';
 export { attempt } from './attempt.ts';
@@ -74,7 +74,7 @@ export { fileError, isPresent, systemPath } from './files/system-files.ts';
 export { numberOf } from './number-of.ts';
 export { escapeControls, printable, unprintable } from './printable.ts';
 export { chain, group, pipeline } from './advice/printed-chain.ts';
-export { decodeSavedText } from './saved-text.ts';
+export { asUtf8, decodeSavedText, isWideText, textDecoderFor, WIDE_TEXT } from './saved-text.ts';
 export {
   type Advice,
   advice,

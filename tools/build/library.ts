@@ -27,7 +27,8 @@ export async function buildLibrary(dist: string): Promise<void> {
     plugins: [requireEsModules, timerPromises],
     entryPoints: ENTRY_POINTS,
   });
-  await bundle({ ...options, ...FOR_BUNDLERS, plugins: [timerPromises], entryPoints: CLIENTS });
+  const encodings = replace(/^\.\/encodings\.ts$/, 'static-encodings.ts');
+  await bundle({ ...options, ...FOR_BUNDLERS, plugins: [encodings, timerPromises], entryPoints: CLIENTS });
   writeDeclarations(
     Object.values(ENTRY_POINTS).map((path) => join(root, path)),
     `${outdir}/types`,

@@ -1,23 +1,6 @@
 import { type InputLimit, InputLimitError, LineSplitter, rawText } from '../../base/index.ts';
 import { invalidInput } from '../errors/errors.ts';
 
-/**
- * Streams hand-written input. UTF-16 with a byte order mark, as PowerShell writes it, is converted to UTF-8. The
- * mark itself is removed, also from UTF-8.
- */
-export async function* textOf(input: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, undefined> {
-  let decoder: InstanceType<typeof TextDecoder> | undefined;
-  let isFirst = true;
-  for await (const chunk of input) {
-    if (isFirst && chunk[0] === 0xff && chunk[1] === 0xfe) decoder = new TextDecoder('utf-16le');
-    const hasMark = isFirst && chunk[0] === 0xef && chunk[1] === 0xbb && chunk[2] === 0xbf;
-    isFirst = false;
-    yield decoder === undefined
-      ? chunk.subarray(hasMark ? 3 : 0)
-      : Buffer.from(decoder.decode(chunk, { stream: true }));
-  }
-}
-
 /** Reads an input line by line. */
 export class LineReader {
   readonly #chunks: AsyncIterator<Uint8Array>;

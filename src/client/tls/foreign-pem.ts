@@ -1,5 +1,5 @@
 import { createPrivateKey, X509Certificate } from 'node:crypto';
-import { attempt } from '../../base/index.ts';
+import { attempt, textDecoderFor } from '../../base/index.ts';
 import { withoutCommentedBlocks } from '../../protocol/grpc/index.ts';
 
 /**
@@ -20,7 +20,8 @@ type Wanted = 'certificate' | 'key' | 'authorities';
  * @returns PEM text, the format that must be converted first, or undefined if the content is not recognised
  */
 export function readForeignPem(bytes: Buffer, wanted: Wanted): Buffer | ForeignFormat | undefined {
-  const text = withoutCommentedBlocks(decode(bytes));
+  // Binary data gives meaningless text, in which no PEM block is found.
+  const text = withoutCommentedBlocks(textDecoderFor(bytes).decode(bytes));
   const blocks = [...text.matchAll(/-----BEGIN ([^\r\n]{1,200}?)-----((?:(?!-----BEGIN ).)*?)-----END \1-----/gs)];
   if (blocks.length > 0) {
     if (blocks.some(([, kind]) => kind === 'PKCS7')) return pkcs7('pem');
@@ -29,21 +30,6 @@ export function readForeignPem(bytes: Buffer, wanted: Wanted): Buffer | ForeignF
   const inner = /^[A-Za-z0-9+/=\s]{40,}$/.test(text) ? Buffer.from(text, 'base64') : undefined;
   if (inner !== undefined) return readForeignPem(inner, wanted);
   return fromDer(bytes, wanted);
-}
-
-/** Decodes UTF-8 or UTF-16. Binary data gives meaningless text, in which no PEM block is found. */
-function decode(bytes: Buffer): string {
-  const isUtf16 = (low: number, high: number): boolean => bytes[high] === 0 && (bytes[low] ?? 0) > 0;
-  if ((bytes[0] === 0xff && bytes[1] === 0xfe) || isUtf16(0, 1))
-    return bytes.toString('utf16le').replace(/^\ufeff/, '');
-  if ((bytes[0] === 0xfe && bytes[1] === 0xff) || isUtf16(1, 0)) {
-    const even = bytes.subarray(0, bytes.length - (bytes.length % 2));
-    return Buffer.from(even)
-      .swap16()
-      .toString('utf16le')
-      .replace(/^\ufeff/, '');
-  }
-  return bytes.toString('utf8').replace(/^\ufeff/, '');
 }
 
 /**

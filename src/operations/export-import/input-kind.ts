@@ -1,4 +1,5 @@
 /** Recognises the input of `import` by its beginning and its file name. */
+import { isWideText, WIDE_TEXT } from '../../base/index.ts';
 import { formatOf, startsLikeDatabase } from '../../offline/snapshot/source/packed/formats.ts';
 import { invalidInput, READABLE_INPUTS } from './format.ts';
 import type { Syntax } from './mapping/read-mapping.ts';
@@ -54,7 +55,7 @@ const OTHER_FILES: readonly (readonly [start: RegExp, what: string, hint: string
 export function kindOf(head: Buffer, fileName: string): 'export' | 'dump' | Syntax {
   refuseBinaryFile(head);
   const text = head.toString('utf8', 0, HEAD_BYTES);
-  // `trimStart` also removes a byte order mark.
+  if (isWideText(text)) throw invalidInput(WIDE_TEXT, 'save the file as UTF-8');
   const start = text.trimStart();
   if (start === '' || EXPORT.test(start)) return 'export';
   if (DUMP.test(start)) return 'dump';

@@ -175,7 +175,6 @@ class PairSplitter {
   }
 
   rest(): string {
-    // `trim` also removes a byte order mark.
     return Buffer.from(this.#rest).toString().trim();
   }
 

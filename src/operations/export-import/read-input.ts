@@ -1,11 +1,11 @@
 /** Reads the input of `import`: an export, a dump of `get`, or a mapping of keys to values. */
-import { atLeast, inputLimits, limited, peek } from '../../base/index.ts';
+import { asUtf8, atLeast, inputLimits, limited, peek, TextError } from '../../base/index.ts';
 import { type Entry, invalidInput } from './format.ts';
 import { HEAD_BYTES, kindOf } from './input-kind.ts';
 import { type MappingOptions, readMapping } from './mapping/read-mapping.ts';
 import { readDump } from './read-dump.ts';
 import { readExport } from './read-export.ts';
-import { asUtf8 } from './saved-lines.ts';
+import { notText } from './saved-lines.ts';
 
 export interface InputOptions extends MappingOptions {
   /** Raises the limit of one key, so that a value of this size fits. */
@@ -24,7 +24,7 @@ export async function* readInput(
   options: InputOptions,
 ): AsyncGenerator<readonly Entry[], undefined> {
   const { maxRequestBytes, fileName = '', flatten = false, onWarning } = options;
-  const { head, chunks } = await peek(asUtf8(limited(input, inputLimits.export)), HEAD_BYTES);
+  const { head, chunks } = await peek(decoded(limited(input, inputLimits.export)), HEAD_BYTES);
   const kind = kindOf(head, fileName);
   if (kind === 'JSON' || kind === 'YAML') return yield* readMapping(chunks, kind, options);
   const keyLimit = atLeast(inputLimits.exportLine, ESCAPE_BYTES * maxRequestBytes);
@@ -39,4 +39,12 @@ export async function* readInput(
     yield entries;
   }
   return undefined;
+}
+
+async function* decoded(input: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, undefined> {
+  try {
+    yield* asUtf8(input, true);
+  } catch (error) {
+    throw error instanceof TextError ? notText(error.message) : error;
+  }
 }

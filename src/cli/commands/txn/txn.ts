@@ -1,10 +1,10 @@
 import { trimSpace } from '../../../base/go/space.ts';
-import { atLeast, inputLimits, limited, pipeline } from '../../../base/index.ts';
+import { asUtf8, atLeast, inputLimits, limited, pipeline } from '../../../base/index.ts';
 import type { Compare, Init, RequestOp, TxnRequest, TxnResponse } from '../../../protocol/wire/index.ts';
 import { defineCommand } from '../../program/command.ts';
 import type { Context } from '../../program/context.ts';
 import { bool } from '../../flags/index.ts';
-import { LineReader, textOf } from '../../io/input.ts';
+import { LineReader } from '../../io/input.ts';
 import { exactly } from '../../command-parts/arguments.ts';
 import { checkedRequest, warnOfRange } from '../del/del.ts';
 import { parseCompare } from './compare.ts';
@@ -47,7 +47,7 @@ async function run(context: Context, interactive: boolean): Promise<void> {
     if (interactive) output.write(`${text}\n`);
   };
   const limit = atLeast(inputLimits.transaction, ESCAPE_BYTES * settings.client.maxRequestBytes);
-  const lines = new LineReader(limited(textOf(io.stdin), limit), limit, MAX_LINES);
+  const lines = new LineReader(limited(asUtf8(io.stdin), limit), limit, MAX_LINES);
   const compare: Init<Compare>[] = [];
   prompt('compares:');
   await readPart(lines, (line) => void compare.push(parseCompare(line)));

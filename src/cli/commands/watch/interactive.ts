@@ -1,11 +1,11 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { inputLimits, systemClock } from '../../../base/index.ts';
+import { asUtf8, inputLimits, systemClock } from '../../../base/index.ts';
 import type { WatchApi } from '../../../client/index.ts';
 import { firstRelease } from '../../../protocol/wire/releases.ts';
 import type { Context } from '../../program/context.ts';
 import { badArgs, invalidInput } from '../../errors/errors.ts';
 import { FlagError, parseFlags } from '../../flags/index.ts';
-import { LineReader, textOf } from '../../io/input.ts';
+import { LineReader } from '../../io/input.ts';
 import { versionWithout } from '../../command-parts/server-version.ts';
 import { splitShellArgs } from '../../command-parts/split-shell-args.ts';
 import type { UpdatePrinter } from '../../command-parts/values/print.ts';
@@ -27,7 +27,7 @@ const PROGRESS_BURST_MS = 100;
  * etcdctl, it only ends with an error: exit code 3 at the end of input, 128 for an invalid line.
  */
 export function watchInteractively(context: Context, watch: WatchApi, printer: UpdatePrinter): Promise<never> {
-  const lines = new LineReader(textOf(context.io.stdin), inputLimits.watchLine);
+  const lines = new LineReader(asUtf8(context.io.stdin), inputLimits.watchLine);
   let watches = 0;
   const requestProgress = progressRequester(context, watch);
   let hasFailed = false;

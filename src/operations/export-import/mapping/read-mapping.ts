@@ -73,7 +73,7 @@ const AS_YAML = 'correct that line. If the file is meant as YAML, name it *.yaml
 async function readText(input: AsyncIterable<Uint8Array>): Promise<string> {
   const bytes = await readLimited(input, inputLimits.testData);
   const text = utf8DecodeStrict(bytes);
-  if (text !== undefined) return text.startsWith('\ufeff') ? text.slice(1) : text;
+  if (text !== undefined) return text;
   const lenient = Buffer.from(bytes).toString();
   const line = lenient.slice(0, lenient.indexOf('\ufffd')).split('\n').length;
   throw invalidInput(`the input is not UTF-8 in line ${line}`, 'save the file as UTF-8');

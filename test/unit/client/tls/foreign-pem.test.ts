@@ -14,7 +14,6 @@ beforeAll(async () => {
 const forms: Readonly<Record<string, (text: string) => Buffer>> = {
   'a byte-order mark': (text) => Buffer.from(`\ufeff${text}`),
   'UTF-16 with a mark': (text) => Buffer.from(`\ufeff${text}`, 'utf16le'),
-  'UTF-16 without': (text) => Buffer.from(text, 'utf16le'),
   'UTF-16, the other way around': (text) => Buffer.from(`\ufeff${text}`, 'utf16le').swap16(),
   'CRLF at its line ends': (text) => Buffer.from(text.replaceAll('\n', '\r\n')),
   'CR alone': (text) => Buffer.from(text.replaceAll('\n', '\r')),

@@ -109,7 +109,6 @@ describe('parseEncryptionConfig', () => {
     ['a byte order mark', Buffer.from(`\ufeff${json}`)],
     ['Windows line ends', Buffer.from(JSON.stringify(parseJson(json), null, 2).replaceAll('\n', '\r\n'))],
     ['UTF-16', Buffer.from(`\ufeff${json}`, 'utf16le')],
-    ['UTF-16 without a mark', Buffer.from(json, 'utf16le')],
     ['UTF-16 in the other order', Buffer.from(`\ufeff${json}`, 'utf16le').swap16()],
   ])('an EncryptionConfiguration is read from %s', async (_, bytes) => {
     const { keys } = await parseEncryptionConfig(bytes);

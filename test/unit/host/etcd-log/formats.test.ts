@@ -57,7 +57,7 @@ const forms: Record<string, (log: string) => string | Uint8Array> = {
   'CRLF with a byte order mark': (log) => `\ufeff${log.replaceAll('\n', '\r\n')}`,
   CR: (log) => log.replaceAll('\n', '\r'),
   'UTF-16LE': (log) => Buffer.from(`\ufeff${log}`, 'utf16le'),
-  'UTF-16BE': (log) => Buffer.from(log, 'utf16le').swap16(),
+  'UTF-16BE': (log) => Buffer.from(`\ufeff${log}`, 'utf16le').swap16(),
   gzip: (log) => gzipSync(log),
 };
 
@@ -78,7 +78,8 @@ describe.each(Object.entries(forms))('a log in the form "%s"', (name, form) => {
 
 describe('reading a stream', () => {
   it('the size of the chunks changes nothing', async () => {
-    const bytes = Buffer.from(recordedLog('3.3', 'port-in-use').replaceAll('\n', '\r\n'), 'utf16le').swap16();
+    const text = recordedLog('3.3', 'port-in-use').replaceAll('\n', '\r\n');
+    const bytes = Buffer.from(`\ufeff${text}`, 'utf16le').swap16();
     const single = Readable.from([...bytes].map((byte) => Uint8Array.of(byte)));
     expect(await readLog(single)).toEqual(await read(bytes));
   });

@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it, vi } from 'vitest';
+import { WIDE_TEXT } from '../../../../src/base/index.ts';
 import { fakeClient } from '../../../support/fakes/fake-client.ts';
 import { bytes, denied, KeyStore, refusalOf, text } from '../../../support/fakes/key-store.ts';
 import { importInto } from './importing.ts';
@@ -222,8 +223,6 @@ describe('an export file', () => {
     ['with CRLF and a byte order mark', `\ufeff${abc.replaceAll('\n', '\r\n')}`],
     ['in UTF-16, as PowerShell writes it', utf16(`\ufeff${abc}`)],
     ['in UTF-16BE', utf16(`\ufeff${abc}`).swap16()],
-    ['in UTF-16 without a mark', utf16(abc)],
-    ['in UTF-16BE without a mark', utf16(abc).swap16()],
     ['without the last line end', abc.trimEnd()],
     ['with numbers that another program wrote', abc.replace(':1}', ':1.0}').replace(':3}', ':3.0}')],
     ['with empty lines', `\n${abc}\n\n`],
@@ -290,7 +289,9 @@ describe('an export file', () => {
     [Buffer.from('1f8b0800', 'hex'), invalid('the input is packed with gzip', 'unpack it first')],
     [Buffer.from('28b52ffd00', 'hex'), invalid('the input is packed with zstd', 'unpack it first')],
     [Buffer.from(fileOf({ key: 'ü' }), 'latin1'), ['line 2 is not UTF-8', saveHint]],
-    [utf16(abc).subarray(0, -1), ['the file is not UTF-16LE', saveHint]],
+    [utf16(abc), invalid(WIDE_TEXT, 'save the file as UTF-8')],
+    [utf16(abc).swap16(), invalid(WIDE_TEXT, 'save the file as UTF-8')],
+    [utf16(`\ufeff${abc}`).subarray(0, -1), ['the file is not UTF-16LE', saveHint]],
   ])('import refuses an invalid file before it sends any request (%#)', async (file, refusal) => {
     const store = new KeyStore();
     expect(await refusalOf(importInto(store, file))).toEqual(['invalid-export', ...refusal]);
