@@ -1,5 +1,5 @@
+import { quote } from '../../base/index.ts';
 import { asV2 } from './confchange/index.ts';
-import { quoteBytes } from './quote.ts';
 import type { ConfChange, ConfState } from './types.ts';
 
 export function describeConfState(state: ConfState): string {
@@ -16,7 +16,7 @@ export function describeConfChange(change: ConfChange): string {
     words.push(`changes:{type:${type} node_id:${nodeId}}`);
   }
   if (context.length > 0) {
-    words.push(`context:${quoteBytes(context)}`);
+    words.push(`context:${quote(context)}`);
   }
   return words.join(' ');
 }

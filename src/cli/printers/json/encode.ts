@@ -1,4 +1,4 @@
-import { quoteJson } from '../../../base/index.ts';
+import { asBuffer, quoteJson } from '../../../base/index.ts';
 import { isSequence, type Sequence } from '../sequence.ts';
 import { isZero, type Shape, Struct } from '../shapes/index.ts';
 import type { Sink } from '../sink.ts';
@@ -21,7 +21,7 @@ function writeWith(sink: TextSink, before: string, shape: Shape | undefined): vo
   if (typeof shape === 'bigint') sink.text(`${before}${shape}`);
   else if (typeof shape === 'string') sink.text(before + quoteJson(shape));
   else if (typeof shape !== 'object' || shape === null) sink.text(before + String(shape ?? null));
-  else if (shape instanceof Uint8Array) sink.text(`${before}"${base64(shape)}"`);
+  else if (shape instanceof Uint8Array) sink.text(`${before}"${asBuffer(shape).toString('base64')}"`);
   else writeInner(sink, before, shape);
 }
 
@@ -61,9 +61,4 @@ function writeMessage(sink: TextSink, message: object): void {
     separator = ',';
   }
   sink.text(separator === '{' ? '{}' : '}');
-}
-
-function base64(bytes: Uint8Array): string {
-  const buffer = Buffer.isBuffer(bytes) ? bytes : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
-  return buffer.toString('base64');
 }

@@ -1,6 +1,6 @@
 import { parseJson } from '../../../base/parse-json.ts';
 import { bugBehind } from '../../../base/bugs.ts';
-import { equalBytes, isError, messageOf } from '../../../base/index.ts';
+import { asBuffer, equalBytes, isError, messageOf } from '../../../base/index.ts';
 import {
   AUTH,
   CLUSTER,
@@ -84,6 +84,4 @@ function revision(value: Uint8Array): string | undefined {
   return new RevisionKey().read(value, 0, value.length);
 }
 
-function text(bytes: Uint8Array): string {
-  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).toString();
-}
+const text = (bytes: Uint8Array): string => asBuffer(bytes).toString();

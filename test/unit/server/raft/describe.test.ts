@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
+import { quote } from '../../../../src/base/index.ts';
 import { describeConfChange, describeConfState } from '../../../../src/server/raft/describe.ts';
-import { quoteBytes } from '../../../../src/server/raft/quote.ts';
 
 // The expected texts are the output of Go's %q for these bytes.
 it.each([
@@ -17,7 +17,7 @@ it.each([
   { hex: 'c285d880', text: String.raw`"\u0085\u0600"` },
   { hex: '2760', text: '"\'`"' },
 ])('raft quotes the bytes $hex as $text', ({ hex, text }) => {
-  expect(quoteBytes(Buffer.from(hex, 'hex'))).toBe(text);
+  expect(quote(Buffer.from(hex, 'hex'))).toBe(text);
 });
 
 it('a membership change is described by its transition, changes and context', () => {

@@ -1,9 +1,9 @@
 // The text forms of raft's messages and state in the transcripts.
+import { quote } from '../../../../../src/base/index.ts';
 import { asV2, decodeConfChange } from '../../../../../src/server/raft/confchange/index.ts';
 import { describeConfState } from '../../../../../src/server/raft/describe.ts';
 import type { Message } from '../../../../../src/server/raft/message.ts';
 import { sortedIds } from '../../../../../src/server/raft/quorum/index.ts';
-import { quoteBytes } from '../../../../../src/server/raft/quote.ts';
 import type { Ready } from '../../../../../src/server/raft/ready.ts';
 import { hex, ROLE_TEXT } from '../../../../../src/server/raft/text.ts';
 import { formatProgress, type ProgressMap } from '../../../../../src/server/raft/tracker/index.ts';
@@ -119,7 +119,7 @@ export function describeReady(ready: Ready): string {
 
 function describeContent(entry: Entry): string {
   const change = decodeConfChange(entry);
-  return change === undefined ? quoteBytes(entry.data) : describeChanges(asV2(change).changes);
+  return change === undefined ? quote(entry.data) : describeChanges(asV2(change).changes);
 }
 
 function describeReadState({ index, context }: ReadState): string {
