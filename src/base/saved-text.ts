@@ -39,13 +39,14 @@ export async function* asUtf8(input: AsyncIterable<Uint8Array>, fatal = false): 
   if (decoder.encoding !== 'utf-8') {
     for await (const chunk of chunks) yield Buffer.from(decode(decoder, chunk, true));
     yield Buffer.from(decode(decoder, new Uint8Array(), false));
-    return;
+    return undefined;
   }
   let markBytes = head.indexOf(UTF8_MARK) === 0 ? UTF8_MARK.length : 0;
   for await (const chunk of chunks) {
     yield chunk.subarray(markBytes);
     markBytes = 0;
   }
+  return undefined;
 }
 
 function decode(decoder: InstanceType<typeof TextDecoder>, bytes: Uint8Array, stream: boolean): string {
