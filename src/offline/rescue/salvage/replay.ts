@@ -84,12 +84,8 @@ export function* replay(job: ReplayJob, start: MemberState, observer?: ReplayObs
   const { state } = member;
   const bucketsIndex = buckets.index;
   const isExact = bucketsIndex === 0n || buckets.position.precision === 'exact';
-  const ambiguities = new Ambiguities(
-    member,
-    log,
-    job.isRestart ? 'restart' : isExact ? 'exact' : 'lower-bound',
-    job.isRebuild,
-  );
+  const precision = isExact ? 'exact' : 'lower-bound';
+  const ambiguities = new Ambiguities(member, log, job.isRestart ? 'restart' : precision, job.isRebuild);
   const doubts: Doubt[] = [];
   let { index } = start;
   let term = 0n;

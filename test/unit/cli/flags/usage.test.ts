@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { bool, string } from '../../../../src/cli/flags/index.ts';
+import { string } from '../../../../src/cli/flags/index.ts';
 import { flagUsages } from '../../../../src/cli/flags/usage.ts';
 import { recorded } from './recorded.ts';
 import { specs } from './specs.ts';

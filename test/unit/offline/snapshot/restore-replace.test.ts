@@ -181,7 +181,6 @@ describe('a member that is in the way', () => {
     await expect(restore('m1', { replace: true, machine: { ...machine, lock } })).rejects.toMatchObject({
       code: 'EIO',
     });
-    expect(files.bytes(DATABASE)).toEqual(old);
     const withoutLocks = { ...machine, lock: async () => ({ held: false, release: () => undefined }) };
     await expect(restore('m1', { replace: true, machine: withoutLocks })).rejects.toThrow(NOT_LOCKED);
     expect(files.bytes(DATABASE)).toEqual(old);

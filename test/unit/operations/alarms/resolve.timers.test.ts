@@ -1,45 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { type ResolveEvent, resolveAlarms } from '../../../../src/operations/alarms/index.ts';
-import { alarmNames, usageText } from '../../../../src/operations/alarms/report.ts';
 import { newLockAlarmId } from '../../../../src/operations/cluster/index.ts';
-import {
-  activePeers,
-  denied,
-  errorLines,
-  finish,
-  SimulatedCluster,
-  STATUS_OF_33,
-} from '../cluster/simulated-cluster.ts';
+import { activePeers, denied, finish, SimulatedCluster, STATUS_OF_33 } from '../cluster/simulated-cluster.ts';
+import { resolve, start } from './run-resolve.ts';
 
 /** With this limit, a member has room only after a compaction. */
 const TIGHT = { maxUsage: 30 };
-
-function start(cluster: SimulatedCluster, options: object = {}, lines: string[] = []) {
-  const onProgress = (event: ResolveEvent): void => {
-    if (event.kind === 'compacted') lines.push(`revision ${event.revision}`);
-    if ('space' in event)
-      lines.push(
-        `${event.kind} ${alarmNames(event.alarms)}: ${usageText(event.space.usage)}${event.space.isGuessed ? ' (guessed)' : ''}`,
-      );
-  };
-  return resolveAlarms({ ...cluster.dependencies(), timeoutMs: undefined, onProgress }, cluster.directory(), {
-    keep: 5n,
-    maxUsage: 80,
-    isDryRun: false,
-    ...options,
-  });
-}
-
-async function resolve(cluster: SimulatedCluster, options?: object) {
-  const lines: string[] = [];
-  const { report, failure } = await finish(start(cluster, options, lines));
-  return [
-    cluster.changes.join(', ') || 'no change',
-    `${report.ok ? 'ok' : 'not ok'}, found [${alarmNames(report.alarms)}], ${cluster.alarms.length} left`,
-    ...lines,
-    ...errorLines(failure),
-  ];
-}
 
 describe('resolveAlarms', () => {
   it('alarm resolve does nothing without an alarm', async () => {
