@@ -78,9 +78,10 @@ async function runWithCheckpoint(
   let lock: ReturnType<MirrorDependencies['tryLock']>;
   let lastWarning: string | undefined;
   const runSession = async (): Promise<void> => {
-    const mirror = { ...(await connect(dependencies, options)), unsettled, pending: new PendingWrites(files, path) };
+    const pending = new PendingWrites(files, path);
+    const mirror = { ...(await connect(dependencies, options)), unsettled, beforeWrite: pending.add.bind(pending) };
     lock ??= lockCheckpoint(dependencies, path);
-    const session = await Session.open(mirror, file);
+    const session = await Session.open(mirror, file, pending);
     const canFollow = await session.check(resync, onWarning);
     // --resync applies only once: the user agreed to overwrite the clusters as they are now, not after a later restore.
     resync = false;

@@ -5,6 +5,7 @@ import { PastReader, storeOn } from '../history/index.ts';
 import { align, differences } from './align.ts';
 import type { Checkpoint, CheckpointFile } from './checkpoint.ts';
 import { checkKeys, findSetback, historyChanged, isCopyOf } from './continuity.ts';
+import type { PendingWrites } from './pending-writes.ts';
 import { type Observation, observe, setback } from './position.ts';
 import { checkRoom } from './room.ts';
 import type { SideName } from './side.ts';
@@ -24,19 +25,21 @@ type Copied = Pick<Checkpoint, 'revision' | 'destRevision'>;
 export class Session {
   readonly #mirror: Mirror;
   readonly #file: CheckpointFile;
+  readonly #pending: PendingWrites;
   readonly #seen: Observations;
   #copied: Copied;
   #isResync = false;
 
-  private constructor(mirror: Mirror, file: CheckpointFile, seen: Observations) {
+  private constructor(mirror: Mirror, file: CheckpointFile, pending: PendingWrites, seen: Observations) {
     this.#mirror = mirror;
     this.#file = file;
+    this.#pending = pending;
     this.#seen = seen;
     this.#copied = { revision: 0n, destRevision: seen.destination.revision };
   }
 
-  static async open(mirror: Mirror, file: CheckpointFile): Promise<Session> {
-    return new Session(mirror, file, {
+  static async open(mirror: Mirror, file: CheckpointFile, pending: PendingWrites): Promise<Session> {
+    return new Session(mirror, file, pending, {
       source: await observe(mirror.source),
       destination: await observe(mirror.destination),
     });
@@ -93,8 +96,8 @@ export class Session {
 
   /** Makes the destination equal to the source. */
   async align(): Promise<void> {
-    const { source, destination, pending } = this.#mirror;
-    const guard = this.#isResync ? undefined : pending?.guard(this.#copied);
+    const { source, destination } = this.#mirror;
+    const guard = this.#isResync ? undefined : this.#pending.guard(this.#copied);
     // The guard also runs during the copy. This pass makes the mirror stop before its first write.
     if (guard && destination.revision > (this.#copied.destRevision ?? Infinity))
       for await (const _ of differences(this.#mirror, await source.read(), guard));
@@ -157,7 +160,7 @@ export class Session {
   /** Records that the destination is now equal to a revision of the source. */
   #saveEqual(revision: bigint): void {
     this.#save({ revision, destRevision: this.#mirror.destination.revision });
-    this.#mirror.pending?.clear();
+    this.#pending.clear();
   }
 
   #save(copied: Copied): void {

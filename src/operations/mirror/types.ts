@@ -4,7 +4,6 @@ import type { BacklogSpace } from '../backlog/backlog.ts';
 import type { ClusterAccess } from '../cluster-access.ts';
 import type { Inspector } from '../cluster/index.ts';
 import type { SpaceDependencies } from '../guarded-writer/space.ts';
-import type { PendingWrites } from './pending-writes.ts';
 import type { Mapping } from './rename.ts';
 import type { Side } from './side.ts';
 
@@ -62,6 +61,8 @@ export interface Mirror extends Mapping, Pick<MirrorDependencies, 'progress' | '
    * a checkpoint: that mirror ends after a failed write, and its user may lack the permission to compare keys.
    */
   readonly unsettled?: Set<string> | undefined;
-  /** Undefined without a checkpoint. */
-  readonly pending?: PendingWrites;
+  /** Called before changes are sent. Undefined without a checkpoint. */
+  readonly beforeWrite?: (
+    changes: readonly { readonly key: Uint8Array; readonly value: Uint8Array | undefined }[],
+  ) => void;
 }

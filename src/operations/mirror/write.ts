@@ -31,7 +31,7 @@ export async function writeChanges(mirror: Mirror, changes: readonly Change[]): 
       if (!isNoSpace(cause) || !first || first.value || batch.length > 1) throw cause;
       return writeAlone(mirror, first);
     });
-  mirror.pending?.add(changes);
+  mirror.beforeWrite?.(changes);
   for (const { key } of changes) unsettled?.add(rawText(key));
   const sending = sendInBatches(changes, {
     sizeOf: ({ key, value }) => key.length + (value?.length ?? 0),
