@@ -43,8 +43,7 @@ const environment = `Each global option can be set by a variable: ETCDCTL_DIAL_T
 ETCDCTL_REPLACES=3.3, or that number in /etc/etcdctl-replaces, gives the default API, the columns and the version line of that release.`;
 
 function options(flags: FlagSpecs): string[] {
-  const shown = Object.entries(flags).filter(([, { hidden }]) => !hidden);
-  return shown
+  return Object.entries(flags)
     .sort(([a], [b]) => (flagName(a) < flagName(b) ? -1 : 1))
     .flatMap(([key, { short, typeName, usage, defaultText }]) => {
       const spellings = escape(`${short ? `-${short}, ` : ''}--${flagName(key)}`);

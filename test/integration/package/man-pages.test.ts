@@ -22,7 +22,7 @@ it('groff renders a man page for each command without warnings, with examples th
   expect(stderr).toBe('');
   const texts = commands.flatMap(([, { examples, flags }]) => [
     ...examples.flatMap((example) => textOf(example).split('\n')),
-    ...Object.entries(flags).flatMap(([key, { hidden }]) => (hidden ? [] : `--${flagName(key)}`)),
+    ...Object.keys(flags).map((key) => `--${flagName(key)}`),
   ]);
   expect(texts.filter((text) => !stdout.includes(text))).toEqual([]);
 });
