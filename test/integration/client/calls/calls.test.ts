@@ -65,7 +65,7 @@ describeEtcd('calls', (release) => {
     };
     const error = await failureOf(fill());
     expect(error.message).toBe('etcdserver: mvcc: database space exceeded');
-    expect(error.lines().join()).toMatch(/NOSPACE.*etcdctl alarm resolve/);
+    expect(error.lines().map(textOf).join()).toMatch(/NOSPACE.*etcdctl alarm resolve/);
   });
 });
 
@@ -178,7 +178,7 @@ describeEtcd('authentication', (release) => {
     const rejected = await clientOf(endpoints, { jwt: 'not.a.token' });
     const error = await failureOf(rejected.kv.put({ key }, soon()));
     expect(error.message).toBe('etcdserver: invalid auth token');
-    expect(error.lines().join()).toContain('--auth-jwt-token');
+    expect(error.lines().map(textOf).join()).toContain('--auth-jwt-token');
   });
 
   it('giving a user while authentication is off only causes a warning', async () => {

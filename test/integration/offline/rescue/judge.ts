@@ -2,6 +2,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { OperationError } from '../../../../src/base/operation-error.ts';
 import type { Salvaged } from '../../../../src/offline/rescue/index.ts';
+import { textOf } from '../../../support/advice.ts';
 import { PAGE } from './damage.ts';
 import { DB, type History, type Model, type Tree, WAL } from './history.ts';
 import { filesOf, readSnapshot, salvaged } from './salvaged.ts';
@@ -68,7 +69,7 @@ export async function judge(history: History, tree: Tree, database: string, log:
     [`lacks or alters in silence: ${silent.join()}`]: silent.length > 0,
     [`does not recover ${wrong.map((key) => atob(key)).join()}`]: wrong.length > 0 && history.kind === 'kubernetes',
     'authentication off in silence':
-      hasAuth && !result.isAuthEnabled && !result.warnings.join().includes('authentication is OFF'),
+      hasAuth && !result.isAuthEnabled && !result.warnings.map(textOf).join().includes('authentication is OFF'),
   };
   const kinds = doubts.map(({ kind }) => kind).join();
   return [

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { inspectDataDirs, listEntries } from '../../../../src/offline/rescue/index.ts';
+import { textOf } from '../../../support/advice.ts';
 import { findRelease, findReleases } from '../../../support/servers/binaries.ts';
 import { byDepth, DEPTH, SEED } from '../../../support/depth.ts';
 import { describeReleases } from '../../../support/servers/describe-etcd.ts';
@@ -128,7 +129,7 @@ describeReleases(RELEASES, 'rescue of data written by etcd', (release) => {
             'not exact': name === 'after' && hasKeys && result?.verdict !== 'exact',
             'not equal': name === 'after' && !isEqual,
             'called complete': result && result.verdict !== 'doubtful' && !isEqual,
-            'unused in silence': result && !isUsed && !result.warnings.join().includes('old.db'),
+            'unused in silence': result && !isUsed && !result.warnings.map(textOf).join().includes('old.db'),
             'lacks keys of the log':
               result && isRight && database !== 'missing' && wrongKeys(history, result.model).length > 0,
           };
