@@ -47,7 +47,7 @@ export async function resolveSettings(
     const { context, ...applied } = applyContext(io, notices, name, source, typed);
     await admit(context, { ...source, ...applied });
     const printed = printedConnection(io, { ...source, flags: applied.flags, set: given }, name);
-    io.adviser.connection = { ...printed, ...(!typed.has('context') && { implicitContext: name }) };
+    io.adviser.findConnection = () => ({ ...printed, ...(!typed.has('context') && { implicitContext: name }) });
     const isUnchanged = !accessFlags.some((flag) => typed.has(flag));
     return { ...(await settingsOf(io, notices, { ...source, ...applied }, isUnchanged ? name : undefined)), context };
   }
@@ -57,14 +57,14 @@ export async function resolveSettings(
   if (io.env['ETCDCTL_CONTEXT'] && !typed.has('context')) {
     notices.add('Warning: ETCDCTL_CONTEXT is ignored: another flag or variable sets the connection');
   }
-  io.adviser.connection = printedConnection(io, { ...source, flags }, '');
+  io.adviser.findConnection = () => printedConnection(io, { ...source, flags }, '');
   const settings = await settingsOf(io, notices, { ...source, flags });
   if (settings.route !== undefined) {
     // Suggested commands name the pod that was found. With `--kube-pod=auto` they would search again, and could reach
     // another cluster if kubectl's current context has changed.
     const { namespace, pod } = settings.route.target;
     const found = { flags: { ...flags, kubePod: `${namespace}/${pod}` }, set: new Set([...source.set, 'kubePod']) };
-    io.adviser.connection = printedConnection(io, { ...source, ...found }, '');
+    io.adviser.findConnection = () => printedConnection(io, { ...source, ...found }, '');
     return settings;
   }
   return {
@@ -110,8 +110,8 @@ export async function settingsOf(
   }
   const found = flags.discoverySrv !== '' && flags.onlyEndpoints.length === 0 ? await discovered(notices, flags) : [];
   const tls = tlsFiles(flags);
-  const user =
-    flags.authJwtToken === '' ? await readCredentials(io, flags, 'Password: ', source.beforeLoginPrompt) : undefined;
+  const hasLogin = flags.user !== '' && flags.authJwtToken === '';
+  const user = hasLogin ? await readCredentials(io, flags, 'Password: ', source.beforeLoginPrompt) : undefined;
   const metricsUrls = flags.metricsUrls.map((url) => url.trim()).filter((url) => url !== '');
   const client: ClientConfig = {
     endpoints: found.length > 0 ? found : flags.endpoints.map(trimSpace),

@@ -1,11 +1,12 @@
 import type { InputLimit } from '../../base/index.ts';
+import type { AdviceOutput } from './adviser.ts';
 import type { Invocation } from './invocation.ts';
 
 /**
  * An output of the process. Writes are in order. If the pipe of stdout is closed, `write` ends the process
  * and does not throw. `OutputUse` decides about other failures, and about a slow reader.
  */
-export interface Output {
+export interface Output extends AdviceOutput {
   write(chunk: string | Uint8Array): void;
   /** Writes without blocking the process, one call at a time. Only set for a pipe, a socket or a terminal. */
   readonly writeAsync?: ((bytes: Uint8Array) => Promise<void>) | undefined;
@@ -15,9 +16,6 @@ export interface Output {
   beforeTerminalWrite?(listener: (() => void) | undefined): void;
   /** Returns undefined if each write is complete when it returns. */
   pending?(): PendingOutput | undefined;
-  /** The width at which hints are broken, if a person reads this output. */
-  hintWidth?(): number | undefined;
-  readonly isTty: boolean;
   /** Width of the terminal in columns; undefined if the output is not a terminal. */
   readonly columns: number | undefined;
   /** The output is a terminal that reports no size, so `columns` is only the usual width. */

@@ -72,7 +72,7 @@ function setPrinted(io: Io, source: SettingsSource): void {
   const printed = printedConnection(io, source, '');
   const { context: _, ...own } = printed.flags;
   const search = { localMember: localMember || undefined, localRoot: localRoot || undefined };
-  io.adviser.connection = { ...printed, flags: { local: true, ...search, ...own } };
+  io.adviser.findConnection = () => ({ ...printed, flags: { local: true, ...search, ...own } });
 }
 
 /**

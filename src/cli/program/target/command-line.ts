@@ -31,7 +31,8 @@ export async function readCommandLine(
 ): Promise<CommandLine> {
   const { values, invocation } = parsed;
   const typed = typedFlags(parsed);
-  const replaced = String(values['onlyEndpoints'] ?? '') === '' ? [] : [variableName('endpoints')];
+  const only = values['onlyEndpoints'];
+  const replaced = Array.isArray(only) && only.join() !== '' ? [variableName('endpoints')] : [];
   const reading = readEnvironment(io.env, inheritedFlags(path), typed, [...(command.variables ?? []), ...replaced]);
   const merged = { ...values, ...Object.fromEntries(reading.values) };
   const set = new Set([...invocation.given, ...reading.values.keys()]);
