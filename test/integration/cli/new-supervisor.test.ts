@@ -14,7 +14,7 @@ function sourceWithNanny(): NodeRoot {
     cpSync(join(PROJECT, name), copy.at(name), { recursive: true });
   copy.link('node_modules', join(PROJECT, 'node_modules'));
   const folder = readFileSync(join(PROJECT, 'test/support/made-up-supervisor/index.ts'), 'utf8');
-  copy.put('src/host/machine/supervisors/nanny/index.ts', folder.replaceAll('../../../src/host/machine/', '../../'));
+  copy.put('src/host/machine/supervisors/nanny/index.ts', folder.replaceAll('../../../src/', '../../../../'));
   appendFileSync(copy.at('src/host/machine/supervisors/index.ts'), "export { nanny } from './nanny/index.ts';\n");
   return copy;
 }

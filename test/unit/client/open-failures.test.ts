@@ -2,6 +2,7 @@ import { describe, expect, it, vi } from 'vitest';
 import { Deadline } from '../../../src/base/index.ts';
 import type { Explanation } from '../../../src/client/index.ts';
 import { StatusCode } from '../../../src/protocol/grpc/index.ts';
+import { textOf } from '../../support/advice.ts';
 import { lastingPorts } from '../../support/servers/ports.ts';
 import { EtcdDouble, StatusError } from './support/etcd-double.ts';
 import { cleanups, deadEndpoint, double, failureOf, open } from './support/opening.ts';
@@ -96,10 +97,10 @@ describe('a failure', () => {
     expect(tooLong.message).toMatch(
       /^rpc error: code = ResourceExhausted desc = trying to send message larger than max \(20\d\d vs\. 1000\)$/,
     );
-    expect(tooLong.lines().join()).toContain('--max-request-bytes=BYTES (ETCDCTL_MAX_REQUEST_BYTES)');
+    expect(tooLong.lines().map(textOf).join()).toContain('--max-request-bytes=BYTES (ETCDCTL_MAX_REQUEST_BYTES)');
     const tooMuch = await failureOf(client.kv.range({ key }));
     expect(tooMuch.message).toMatch(/^rpc error: code = ResourceExhausted desc = .*received message larger than max/);
-    expect(tooMuch.lines().join()).toContain('--max-recv-bytes=BYTES (ETCDCTL_MAX_RECV_BYTES)');
+    expect(tooMuch.lines().map(textOf).join()).toContain('--max-recv-bytes=BYTES (ETCDCTL_MAX_RECV_BYTES)');
   });
 
   describe('of a revision', () => {

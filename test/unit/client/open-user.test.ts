@@ -67,7 +67,7 @@ describe('a user', () => {
       message: 'etcdserver: authentication failed, invalid user ID or password',
     });
     expect(error.lines()[0]).toContain('user "alice"');
-    expect(`${error.stack} ${error.lines().join()}`).not.toContain('secret');
+    expect(`${error.stack} ${error.lines().map(textOf).join()}`).not.toContain('secret');
   });
 
   it('signing in takes no longer than the dial timeout', async () => {
@@ -111,7 +111,7 @@ describe('a user', () => {
     });
     const client = await open([server.endpoint], { user: { name: 'alice', password: '' } });
     const error = await failureOf(client.kv.range({ key }));
-    expect(error.lines().join()).toContain('user "alice" came without a password');
+    expect(error.lines().map(textOf).join()).toContain('user "alice" came without a password');
     expect(server.calls).toMatchObject([{ method: 'Range', token: undefined }]);
   });
 
@@ -124,7 +124,7 @@ describe('a user', () => {
     const client = await open([server.endpoint], { ...alice, jwt: 'a.b.c' });
     const error = await failureOf(client.kv.range({ key }));
     expect(server.calls).toMatchObject([{ method: 'Range', token: 'a.b.c' }]);
-    expect(error.lines().join()).toContain('--auth-jwt-token');
-    expect(`${error.stack} ${error.lines().join()}`).not.toContain('a.b.c');
+    expect(error.lines().map(textOf).join()).toContain('--auth-jwt-token');
+    expect(`${error.stack} ${error.lines().map(textOf).join()}`).not.toContain('a.b.c');
   });
 });

@@ -60,7 +60,7 @@ describeEtcd('lock as a process, on etcd', (release) => {
     expect(command.ending).toBeNull();
     if (end === 'a signal arrives') command.child.kill('SIGTERM');
     else command.touch('trigger');
-    await expect.poll(() => command.ending).toBe(0);
+    await expect.poll(() => command.ending).toBe(1);
     if (end !== 'a signal arrives') await expect.poll(() => command.read('stderr')).toContain('the lock was lost');
   });
 

@@ -62,8 +62,11 @@ describeNewestEtcd('printed hints', (release) => {
     '%s names --glob on a terminal if a * matches nothing',
     async (command) => {
       await go('put', '/star/a', '1');
-      const [list] = printedCommands((await onTerminal([command, '/star/*'])).err.replaceAll('\r', '\n'));
-      expect((await paste(list!)).out).toMatch(/^\/star\/a$/m);
+      const hint = (await onTerminal([command, '/star/*'])).err.replaceAll('\r', '\n');
+      // A command that has --glob itself names only the flags to add.
+      const flags = /matches: add (.*)/.exec(hint)?.[1]?.split(' ');
+      const matches = await (flags ? ours([command, '/star/*', ...flags]) : paste(printedCommands(hint)[0]!));
+      expect(matches.out).toMatch(/^\/star\/a$/m);
       expect(await go('get', '/star/a', '--print-value-only')).toBe('1\n');
       expect((await ours([command, '/star/*'])).err).not.toContain('wildcard');
     },

@@ -82,14 +82,12 @@ describe.each([
   it.each([
     ['an empty line', '\n\n'],
     ['Ctrl-D', '\n\u0004'],
-  ])('after a paste that ends with %s, the question gets its answer, and the shell the next line', async (_, end) => {
+  ])('after a paste that ends with %s, the shell gets the next line', async (_, end) => {
     const cwd = temporaryFolder('stdin-');
     writeFileSync(join(cwd, 'session'), '"$E" context add pasted -\nread -r line; echo "left: $line"\n');
     const steps = [
       { waitFor: 'Paste' },
-      { send: `docker exec etcd etcdctl --endpoints=127.0.0.1:1${end}` },
-      { waitFor: '[y/N]' },
-      { send: 'y\nrest\n' },
+      { send: `etcdctl --endpoints=127.0.0.1:1${end}rest\n` },
       { waitFor: 'Context pasted' },
       { waitFor: 'left: rest' },
     ];

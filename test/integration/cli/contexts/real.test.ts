@@ -19,7 +19,7 @@ describeEtcd('contexts of two clusters that require certificates', (release) => 
   });
 
   const etcdctl = async (...argv: string[]): Promise<{ code: number; out: string; err: string }> => {
-    const io = fakeIo({ env: home.env });
+    const io = fakeIo({ env: { ...home.env, PATH: process.env['PATH'] ?? '' } });
     return { code: await main(etcdctlTree, argv, io), out: io.out(), err: io.err() };
   };
 

@@ -73,12 +73,13 @@ describe.each(lastOrEach(kinds))('alarm resolve on $name', (kind) => {
     'alarm resolve frees the space of the history, and writes work again',
     async () => {
       await fill(() => 'one');
-      const plan = await resolve('--dry-run');
+      // Free pages may fill much of the quota, so only a low limit is sure to need a compaction.
+      const plan = await resolve('--dry-run', '--max-usage=20%');
       expect(plan.out).toMatch(
         /^NOSPACE on [^]*would compact[^]*would defragment[^]*nothing was done \(--dry-run\)\n$/,
       );
       expect(await alarms()).toBeGreaterThan(0);
-      const { exitCode, out, err } = await resolve();
+      const { exitCode, out, err } = await resolve('--max-usage=20%');
       expect(exitCode).toBe(0);
       expect(err).toMatch(
         /^Warning: the database will fill again: .*compact.*; most of the latest writes go to one\n {2}hint: .*--auto-compaction-retention=1h\n$/,

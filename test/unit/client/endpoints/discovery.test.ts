@@ -2,6 +2,7 @@ import type { SrvRecord } from 'node:dns';
 import { describe, expect, it, vi } from 'vitest';
 import { discoverEndpoints, type DiscoveryOptions } from '../../../../src/client/endpoints/discovery.ts';
 import { ClientError, explanationLines } from '../../../../src/client/index.ts';
+import { textOf } from '../../../support/advice.ts';
 
 const record = (name: string, port = 2379, priority = 0, weight = 0): SrvRecord => ({ name, port, priority, weight });
 const missing = (code = 'ENOTFOUND'): Error => Object.assign(new Error(`querySrv ${code}`), { code });
@@ -91,6 +92,10 @@ describe('discovery', () => {
     expect(outcome).toMatchObject({
       message: `dns lookup errors: lookup ${SECURE}: i/o timeout and lookup ${PLAIN}: querySrv EWEIRD`,
     });
-    expect(explanationLines(Reflect.get(Object(outcome), 'explanations')).join()).toContain('--discovery-srv');
+    expect(
+      explanationLines(Reflect.get(Object(outcome), 'explanations'))
+        .map(textOf)
+        .join(),
+    ).toContain('--discovery-srv');
   });
 });

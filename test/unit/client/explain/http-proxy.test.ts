@@ -5,6 +5,7 @@ import { mayHaveBeenApplied } from '../../../../src/client/outcome.ts';
 import { hasTooManyBytes } from '../../../../src/operations/guarded-writer/batches.ts';
 import { ForeignResponse } from '../../../../src/protocol/grpc/foreign-response.ts';
 import { GrpcError, TransportFailure } from '../../../../src/protocol/grpc/index.ts';
+import { textOf } from '../../../support/advice.ts';
 
 /** Returns the error of a write that a proxy has answered with an HTTP status. */
 function answered(status: number) {
@@ -17,7 +18,11 @@ function answered(status: number) {
   const failure = new GrpcError(code, details, { cause });
   const endpoint = readEndpoints(['proxy:2379'], false)[0]!;
   const error = explainCall(failure, {}, { endpoints: [{ endpoint, failure, isConnected: true }] });
-  return { lines: error.lines().join('\n'), isUncertain: mayHaveBeenApplied(error), isSplit: hasTooManyBytes(error) };
+  return {
+    lines: error.lines().map(textOf).join('\n'),
+    isUncertain: mayHaveBeenApplied(error),
+    isSplit: hasTooManyBytes(error),
+  };
 }
 
 it('a write that got the status 413 was not applied, is split, and names the limit of the proxy', () => {

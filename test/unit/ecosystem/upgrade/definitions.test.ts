@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { readDefinition } from '../../../../src/host/machine/supervisors/registry.ts';
 import { assessUpgrade } from '../../../../src/ecosystem/upgrade/index.ts';
 import { STEPS } from '../../../../src/ecosystem/upgrade/rules.ts';
+import { textOf } from '../../../support/advice.ts';
 import { NodeRoot } from '../../../support/host/node-root.ts';
 
 /** Returns the level and the fix of each obstacle that a member's definition has for an upgrade to a release. */
@@ -13,7 +14,9 @@ function obstaclesOf(target: string, text: string): string[] {
     { clusterVersion, isAuthEnabled: false, size: 1, members, obstacles: [] },
     target,
   );
-  return obstacles.filter(({ code }) => code.endsWith('-setting')).map(({ level, fix }) => `${level} ${fix}`);
+  return obstacles
+    .filter(({ code }) => code.endsWith('-setting'))
+    .map(({ level, fix }) => `${level} ${textOf(fix ?? '')}`);
 }
 
 const unit = (variables: string, flags: string): string =>
@@ -40,7 +43,7 @@ describe('a definition', () => {
       `replace ${SKIP} with skip-client-san-verification: true in the section peer-transport-security`,
     ],
   ])('the upgrade check to %s fails for the member definition %j', (target, text, fix) => {
-    expect(obstaclesOf(target, text)).toEqual([`fail for ${target}, ${fix}`]);
+    expect(obstaclesOf(target, text)).toEqual([`fail for ${target}, ${textOf(fix ?? '')}`]);
   });
 
   it.each([

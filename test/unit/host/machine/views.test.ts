@@ -5,6 +5,7 @@ import { adviceFor } from '../../../../src/host/machine/member/advice.ts';
 import { upgradeRequest } from '../../../../src/cli/command-parts/upgrade/facts.ts';
 import { findLocalMember } from '../../../../src/host/machine/member/local-member.ts';
 import { assessUpgrade } from '../../../../src/ecosystem/upgrade/index.ts';
+import { textOf } from '../../../support/advice.ts';
 import { asArgs, DEBIAN_UNIT, manifest, nodeLayouts } from '../../../support/host/node-layouts.ts';
 import { NodeRoot } from '../../../support/host/node-root.ts';
 import { connect, edit, MANIFEST, node, ports } from '../../cli/connection/local/node.ts';
@@ -205,7 +206,7 @@ describe('the check of an upgrade', () => {
     const facts = { clusterVersion: '3.6', isAuthEnabled: false, size: 1, members, obstacles: [] };
     return assessUpgrade(facts, '3.7')
       .obstacles.filter(({ code }) => code !== 'not-checked')
-      .map(({ level, code, text, fix }) => relative(root, `${level} ${code}: ${text}: ${fix}`));
+      .map(({ level, code, text, fix }) => relative(root, `${level} ${code}: ${text}: ${textOf(fix ?? '')}`));
   }
 
   it.each([

@@ -5,6 +5,7 @@ import { compact, type CompactOptions, inspectDataDirs } from '../../../../src/o
 import { AlarmType } from '../../../../src/protocol/wire/index.ts';
 import { openDatabase, updateFile } from '../../../../src/storage/bbolt/index.ts';
 import { EMPTY_SNAPSHOT, readLog } from '../../../../src/storage/wal/index.ts';
+import { textOf } from '../../../support/advice.ts';
 import type { MemoryFiles } from '../../../support/fakes/memory-files.ts';
 import { Random } from '../../../support/random.ts';
 import { corrupt, DB, dependenciesOf, ENABLE_AUTH, Log, put, run, WAL } from './fixture.ts';
@@ -87,7 +88,7 @@ describe('compact', () => {
     files.calls.length = 0;
     const planned = await compactIn(files, { dryRun: true }, { freeBytes: () => 1000 });
     expect(files.calls.filter((call) => !/^(open|stat|read|close|list) /.test(call))).toEqual([]);
-    expect(planned.warnings.join()).toContain('only 1.0 kB are free');
+    expect(planned.warnings.map(textOf).join()).toContain('only 1.0 kB are free');
     expect({ ...(await compactIn(files)), warnings: [] }).toEqual({ ...planned, dryRun: false, warnings: [] });
     expect(files.bytes(DB).length).toBe(planned.sizeAfter);
   });
@@ -99,7 +100,7 @@ describe('compact', () => {
       warnings: [expect.stringContaining('fills the quota of 200 kB')],
     });
     expect(await compactIn(await full(), { quotaBytes: 900_000 })).toMatchObject({ isAboveQuota: false, warnings: [] });
-    expect((await compactIn(await full())).warnings.join()).toContain('NOSPACE may soon be raised again');
+    expect((await compactIn(await full())).warnings.map(textOf).join()).toContain('NOSPACE may soon be raised again');
   });
 
   it('offline compact loses no data on a power failure or an error at any file operation, and a second run completes it', async () => {
@@ -141,7 +142,7 @@ describe('compact', () => {
       // The log alone leads to the same state.
       files.remove(DB);
       const { keys, compactRevision, warnings } = await run(files);
-      expect([keys, compactRevision, warnings.join().includes('alarm')]).toEqual([1, 5n, false]);
+      expect([keys, compactRevision, warnings.map(textOf).join().includes('alarm')]).toEqual([1, 5n, false]);
     }
   });
 });

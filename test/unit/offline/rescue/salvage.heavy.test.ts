@@ -3,6 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { FileError } from '../../../../src/base/index.ts';
 import { salvage } from '../../../../src/offline/rescue/index.ts';
 import { Input } from '../../../../src/offline/rescue/input.ts';
+import { textOf } from '../../../support/advice.ts';
 import { MemoryFiles } from '../../../support/fakes/memory-files.ts';
 import { corrupt, DB, dependenciesOf, ENABLE_AUTH, Log, put, run, WAL } from './fixture.ts';
 
@@ -161,7 +162,7 @@ describe('the entries that salvage applies', () => {
     const log = new Log({ members: 3n }).add(put('a'));
     expect(await run(log.files())).toMatchObject({ keys: 0, members: 3, doubts: [{ keys: [Buffer.from('a')] }] });
     for (const allEntries of [false, true])
-      expect((await run(log.files(), { allEntries })).warnings.join()).not.toContain('authentication');
+      expect((await run(log.files(), { allEntries })).warnings.map(textOf).join()).not.toContain('authentication');
     expect(await run(log.files(), { allEntries: true })).toMatchObject({
       verdict: 'doubtful',
       keys: 1,

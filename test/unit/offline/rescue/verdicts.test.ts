@@ -11,6 +11,7 @@ import {
 import { updateFile } from '../../../../src/storage/bbolt/index.ts';
 import { segmentFileName, snapDatabaseName } from '../../../../src/storage/schema/index.ts';
 import { writeSnapFile } from '../../../../src/storage/wal/index.ts';
+import { textOf } from '../../../support/advice.ts';
 import { MemoryFiles } from '../../../support/fakes/memory-files.ts';
 import { corrupt, DB, dependenciesOf, ENABLE_AUTH, Log, put, run, WAL } from './fixture.ts';
 
@@ -184,7 +185,7 @@ describe('salvage', () => {
       ),
       { toRevision: 2n },
     );
-    expect([isAuthEnabled, warnings.join()]).toEqual([false, expect.stringContaining(`it is on in ${DB}`)]);
+    expect([isAuthEnabled, warnings.map(textOf).join()]).toEqual([false, expect.stringContaining(`it is on in ${DB}`)]);
   });
 
   it('salvage finds the log and the database in a renamed member folder, and refuses a folder without them', async () => {
