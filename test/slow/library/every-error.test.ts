@@ -118,12 +118,14 @@ const HELPERS = [
     play: (run: Run) =>
       contend(run, 'Range 7', async (work) => {
         for (;;) {
-          const lost = await run.etcd.withLock('job', (held) => work(held).then(() => held.signal), {
-            ttlSeconds,
-            onError: run.onError,
+          let signal: AbortSignal | undefined;
+          const job = (held: Held): Promise<void> => ((signal = held.signal), work(held));
+          await run.etcd.withLock('job', job, { ttlSeconds, onError: run.onError }).catch((error: unknown) => {
+            // The work ends only when its lock is lost, which rejects the call.
+            if (signal === undefined) throw error;
           });
           // The holder of a lock learns the error from its signal.
-          if (lost.reason.cause !== undefined) run.onError(lost.reason.cause);
+          if (signal?.reason.cause !== undefined) run.onError(signal.reason.cause);
         }
       }),
   },
