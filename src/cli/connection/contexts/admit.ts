@@ -91,6 +91,7 @@ function causeOf({ env }: Io, given: ReadonlySet<string>, isUsed: boolean): stri
   const flags = isUsed ? [...targetFlags, 'discoverySrvName'] : ['local', ...accessFlags];
   const names = flags.flatMap((flag) => {
     const written = flag === 'endpoints' && given.has('onlyEndpoints') ? 'onlyEndpoints' : flag;
+    if (written === 'endpoints' && env[variableName('onlyEndpoints')]) return variableName('onlyEndpoints');
     if (given.has(flag)) return `--${flagName(written)}`;
     return !isUsed && env[variableName(flag)] ? variableName(flag) : [];
   });

@@ -95,6 +95,11 @@ describe('a named context', () => {
     expect(err).toMatch(/--only-endpoints=URL\n.*--context=""/);
   });
 
+  it('the refusal names ETCDCTL_ONLY_ENDPOINTS if that variable has chosen the target', async () => {
+    const { err } = await run(`ETCDCTL_ONLY_ENDPOINTS=${OTHER} --context=dev get k`);
+    expect(err).toMatch(/^Error: ETCDCTL_ONLY_ENDPOINTS is set, so/);
+  });
+
   it('a context without endpoints gives its credentials to the given endpoints', async () => {
     home.write('dev', { user: 'admin', password: 'secret' });
     const { configs } = await run(`--context=dev --endpoints=${OTHER} put k v`);
