@@ -72,7 +72,7 @@ export function manifestPrinter(
     }).catch(async (error: unknown) => {
       if (!(error instanceof OperationError)) throw error;
       const details = [
-        ...error.details,
+        ...error.advice,
         ...(error.reason === 'unreadable-object' && kvs.length > 1 ? [othersHint(source)] : []),
         ...(place ? await namespaceInHistory(source, place, encryption) : []),
       ];

@@ -164,7 +164,8 @@ async function explain(
   }
   const largest =
     reason === 'still-full' || reason === 'history-kept' ? await largestPrefixes(context).catch(() => []) : [];
-  return new CliError(ExitCode.Error, error.message, { details: [...largest, ...error.details, next], cause: error });
+  const causes = error instanceof OperationError ? error.advice : error.details;
+  return new CliError(ExitCode.Error, error.message, { details: [...largest, ...causes, next], cause: error });
 }
 
 export const command = defineCommand({

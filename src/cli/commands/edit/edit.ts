@@ -142,8 +142,8 @@ async function conflict(access: ClusterAccess, key: Uint8Array, draft: Draft, va
 }
 
 function withDraft(error: unknown, draft: Draft): CliError {
-  const isExplained = error instanceof CliError || error instanceof OperationError;
-  const causes = isExplained ? error.details : error instanceof ClientError ? error.lines() : [];
+  const own = error instanceof CliError ? error.details : error instanceof OperationError ? error.advice : [];
+  const causes = error instanceof ClientError ? error.lines() : own;
   return new CliError(error instanceof CliError ? error.exitCode : ExitCode.Error, messageOf(error), {
     details: [`your text is kept in ${printable(draft.path)}`, ...causes],
     cause: error,

@@ -38,8 +38,10 @@ export async function putWithTtl(
       );
     if (!isUncertain && (await revoke())) throw error;
     const rest = `the lease ${hex16(ID)} expires within ${TTL}s${isUncertain ? ', with the key if the put was applied' : ''}`;
+    const causes =
+      error instanceof CliError ? error.details : error instanceof ClientError ? error.lines() : error.advice;
     throw new CliError(error instanceof CliError ? error.exitCode : ExitCode.Error, error.message, {
-      details: [...(error instanceof ClientError ? error.lines() : error.details), rest],
+      details: [...causes, rest],
       cause: error,
     });
   });

@@ -136,6 +136,13 @@ describe('alarm resolve', () => {
     );
   });
 
+  it('each command that a failed alarm resolve suggests goes to the same cluster', async () => {
+    const connection = `--only-endpoints=${urlOf(1n)}`;
+    const { code, err } = await run(full(), `alarm resolve --keep=5 --max-usage=1% ${connection}`);
+    expect(code).toBe(1);
+    expect(err).toContain(`remove all history: etcdctl alarm resolve ${connection}\n`);
+  });
+
   it('alarm resolve --dry-run prints its plan', async () => {
     const cluster = full();
     const { code, out } = await run(cluster, 'alarm resolve --dry-run');
