@@ -136,14 +136,15 @@ export function joinUnknown(groups: readonly FindingGroup[]): FindingGroup[] {
   return [...joined.values()];
 }
 
-export function summary(groups: readonly FindingGroup[]): string {
-  const count = (wanted: FindingGroup['level'], one: string, many: string): string[] => {
+export function summary(groups: readonly { readonly level: string; readonly count: number }[]): string {
+  const count = (wanted: FindingGroup['level'] | 'note', one: string, many: string): string[] => {
     const total = groups.reduce((sum, group) => sum + (group.level === wanted ? group.count : 0), 0);
     return total === 0 ? [] : [`${total} ${total === 1 ? one : many}`];
   };
   return [
     ...count('fail', 'failure', 'failures'),
     ...count('warn', 'warning', 'warnings'),
+    ...count('note', 'note', 'notes'),
     ...count('unknown', 'unknown', 'unknown'),
     ...count('skipped', 'skipped', 'skipped'),
   ].join(', ');

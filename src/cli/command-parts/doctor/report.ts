@@ -63,15 +63,13 @@ function markOf(level: FindingGroup['level'] | Note['level'], { paint }: View): 
 /** Each finding and each fix is one line, and one more line lists the checks that passed. */
 function* pipeLines(report: DoctorReport, notes: readonly Note[], view: View): Generator<string> {
   const groups = joinUnknown(findingGroups(report));
-  const entries = [
-    // Scripts take WARN for a line that fails --strict, which advice never does.
-    ...groups.map((group) => ({
-      ...group,
-      ...(group.isAdvice && { level: 'note' as const }),
-      text: sentenceOf(group),
-    })),
-    ...notes.map((note) => ({ ...note, text: noteText(note), fix: undefined })),
-  ];
+  // Scripts take WARN for a line that fails --strict, which advice never does.
+  const marked = groups.map((group) => ({
+    ...group,
+    level: group.isAdvice ? ('note' as const) : group.level,
+    text: sentenceOf(group),
+  }));
+  const entries = [...marked, ...notes.map((note) => ({ ...note, text: noteText(note), fix: undefined }))];
   const width = Math.max(0, ...entries.map(({ check }) => (check.includes(',') ? 0 : check.length)));
   for (const { level, check, text, fix } of entries) {
     yield `${markOf(level, view)}  ${check.padEnd(width)}  ${text}`;
@@ -79,5 +77,5 @@ function* pipeLines(report: DoctorReport, notes: readonly Note[], view: View): G
   }
   const good = silentlyPassed(report, notes);
   if (good.length > 0) yield `${markOf('ok', view)}  ${good.join(', ')}`;
-  if (groups.length > 0) yield `${summary(groups)} in ${(report.tookMs / 1000).toFixed(1)} s`;
+  if (groups.length > 0) yield `${summary(marked)} in ${(report.tookMs / 1000).toFixed(1)} s`;
 }

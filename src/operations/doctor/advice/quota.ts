@@ -46,7 +46,7 @@ export async function nospaceFix(facts: Facts): Promise<Fix> {
       ? phrase`every database has room again, but etcd keeps the alarm until you run: ${disarm}`
       : phrase`${quotaFix}. Then run: ${disarm}`;
   }
-  const resolve = phrase`remove all history, and defragment one member after the other: ${bare(etcdctl`alarm resolve`)}`;
+  const resolve = phrase`remove the history if necessary, and defragment one member after the other: ${bare(etcdctl`alarm resolve`)}`;
   // If the current keys fill the quota, they must be deleted first, or `alarm resolve` keeps the alarm.
   const first = await fixForFullKeys(facts);
   return first === undefined ? resolve : phrase`${first}. Then ${resolve}`;

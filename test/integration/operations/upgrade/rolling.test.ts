@@ -46,7 +46,7 @@ describe.skipIf(!e33 || !e34 || !e35)('a rolling upgrade from 3.3', TIMEOUT, () 
 
   it('doctor warns about the data faults of etcd 3.3.15, but still exits with 0 under --strict', async () => {
     expect(await cluster.must('doctor --strict --only=versions')).toMatch(
-      /^note +versions +m1, m2, m3: etcd 3\.3\.\d+ has 3 known data faults.*\n +upgrade to 3\.3\.21 or later.*\n1 warning in /,
+      /^note +versions +m1, m2, m3: etcd 3\.3\.\d+ has 3 known data faults.*\n +upgrade to 3\.3\.21 or later.*\n1 note in /,
     );
   });
 

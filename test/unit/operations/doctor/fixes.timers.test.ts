@@ -23,7 +23,7 @@ describe('the fix and the figures', () => {
       'fail alarm-corrupt m1: alarm CORRUPT: the data of the members differ',
       'keep the data of all members, and leave the alarm on. This command finds the member that differs and prints the next steps, but makes each member read all its data: `etcdctl doctor --hash`. Only if it finds no difference, and `etcdctl doctor --only=hash` passes, run `etcdctl alarm disarm`',
       'fail alarm-nospace defrag lock: alarm NOSPACE: the database has reached its quota, and writes are refused',
-      'remove all history, and defragment one member after the other: etcdctl alarm resolve',
+      'remove the history if necessary, and defragment one member after the other: etcdctl alarm resolve',
       'alarm NOSPACE',
       'fail alarm-other cluster: alarm NEW: writes may be refused',
       'etcdctl alarm list',
