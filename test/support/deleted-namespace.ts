@@ -120,9 +120,7 @@ export async function checkNamespaceComesBack(cluster: Cluster, source: 'history
       : commandsIn(await run(`${etcdctl} get --namespace=shop --manifest`))[0];
   const printed = await run(`${sudo}${read}`);
   expect(printed.err).not.toContain('are left out');
-  expect(printed.err.match(/^Warning: .*--kubernetes-version/gm) ?? []).toHaveLength(
-    minor < 21 && source === 'snapshot' ? 1 : 0,
-  );
+  expect(printed.err).not.toContain('--kubernetes-version');
   const steps = commandsIn(printed).map((step) => sudo + step);
   expect(steps).toHaveLength(2);
   const traced = await must([RECORD_ARGUMENTS, ...steps, 'cat recorder/arguments'].join('\n'));

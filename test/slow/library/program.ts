@@ -142,7 +142,8 @@ export class Program {
     while (!signal.aborted) {
       const turn = kind === 'lock' ? this.#etcd.withLock(kind, work, options) : this.#etcd.lead(kind, work, options);
       await turn.catch((error: unknown) => {
-        if (!signal.aborted) this.#fault(`${kind} failed: ${String(error)}`);
+        const wasLost = kind === 'lock' && String(error).includes('was lost during its work');
+        if (!signal.aborted && !wasLost) this.#fault(`${kind} failed: ${String(error)}`);
       });
     }
   }

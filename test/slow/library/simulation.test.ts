@@ -37,8 +37,12 @@ class Contest {
       this.terms.push({ client, held });
       await new Promise((resolve) => held.signal.addEventListener('abort', resolve));
     };
+    // The work ends only when its lock is lost, and `withLock` then rejects.
+    const unlessLost = (error: unknown): void => {
+      if (!String(error).includes('was lost during its work')) throw error;
+    };
     try {
-      for (;;) await etcd[client === 0 ? 'lead' : 'withLock'](name, work, { ttlSeconds });
+      for (;;) await etcd[client === 0 ? 'lead' : 'withLock'](name, work, { ttlSeconds }).catch(unlessLost);
     } catch (error) {
       this.problems.push(error);
     }
