@@ -151,8 +151,8 @@ it('the standalone executable explains a script without #!', async () => {
 it('without the flock utility, each user of a lock in the build for Node.js says so', async () => {
   const { cwd, bash } = hostWith(onNode);
   await bash('etcdctl snapshot save s.db; etcdutl snapshot restore s.db --data-dir=data');
+  // `etcdutl defrag` has no such warning. It refuses, unless the system's list of locks shows that the file is free.
   for (const line of [
-    'etcdutl defrag --data-dir=data',
     'etcdctl backup --with-v3 --data-dir=data --backup-dir=copy',
     'etcdctl context add c',
     'etcdctl make-mirror --once --prefix=k --dest-prefix=copy --checkpoint=c.json $ETCDCTL_ENDPOINTS',
