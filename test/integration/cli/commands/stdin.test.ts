@@ -87,8 +87,9 @@ describe.each([
     writeFileSync(join(cwd, 'session'), '"$E" context add pasted -\nread -r line; echo "left: $line"\n');
     const steps = [
       { waitFor: 'Paste' },
-      { send: `etcdctl --endpoints=127.0.0.1:1${end}rest\n` },
+      { send: `etcdctl --endpoints=127.0.0.1:1${end}` },
       { waitFor: 'Context pasted' },
+      { send: 'rest\n' },
       { waitFor: 'left: rest' },
     ];
     const script = 'unset ETCDCTL_ENDPOINTS; exec bash --norc -ic ". ./session"';
