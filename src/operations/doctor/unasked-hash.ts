@@ -5,9 +5,9 @@ import type { Found } from './ranking.ts';
 
 /**
  * A member of etcd 3.3 applies no write while it hashes, and the smallest keys take longest. With such keys, writes to
- * etcd 3.3.15 on two cores waited up to 226 ms at this size, and up to 301 ms at 20 MB.
+ * etcd 3.3.15 on two cores waited up to 193 ms at this size, and up to 316 ms at 16 MB.
  */
-const MAX_BYTES = 16_000_000;
+const MAX_BYTES = 12_000_000;
 
 const showsStrain = ({ level, check, cause }: Found): boolean =>
   level === 'fail' || check === 'lag' || (cause?.detect.disk ?? cause?.detect.load) !== undefined;
