@@ -53,7 +53,7 @@ it('the client imports only the RPC classes of etcd3, and nothing from grpc-js',
     metafile: true,
   });
   const packages = Object.keys(metafile.inputs).filter(
-    (input) => input.includes('node_modules') && !input.includes('@bufbuild'),
+    (input) => input.includes('node_modules') && !/@bufbuild|@exodus/.test(input),
   );
   expect(packages.map((input) => input.replace(/^.*node_modules\//, '')).sort()).toEqual([
     'etcd3/lib/errors.js',

@@ -98,12 +98,12 @@ export ETCDCTL_KEY="${inPod}/secrets/etcd-all-certs/etcd-peer-NODE_NAME.key"
     }
   });
 
-  it('context add uses the default certificates if the manifest is broken, even if a packaged etcd service exists', async () => {
+  it('context add asks which member is meant if the manifest is broken and a packaged etcd service exists', async () => {
     for (const file of ['ca.crt', 'healthcheck-client.crt', 'healthcheck-client.key'])
       put(`/etc/kubernetes/pki/etcd/${file}`);
     put('/etc/kubernetes/manifests/etcd.yaml', 'spec: [');
     put('/etc/default/etcd', 'ETCD_NAME=other');
-    expect(await add()).toMatchObject({ cacert: `${root}/etc/kubernetes/pki/etcd/ca.crt` });
-    expect(await add('--local')).toContain('which cluster is meant? found kubeadm, debian');
+    expect(await add('--local-member=kubeadm')).toMatchObject({ cacert: `${root}/etc/kubernetes/pki/etcd/ca.crt` });
+    expect(await add()).toContain('which cluster is meant? found kubeadm, debian');
   });
 });

@@ -214,6 +214,6 @@ describe('growth', () => {
   it('the fix for a NOSPACE alarm begins with deleting keys if a compaction would not help', async () => {
     const full = (holds: Growth['holds']) => database(2000n, { holds }, [], { errors: ['memberID:1 alarm:NOSPACE'] });
     expect(await firstFix('alarms', full('keys'))).toMatch(/^delete keys.* Then .*: etcdctl alarm resolve$/);
-    expect(await firstFix('alarms', full('history'))).toMatch(/^remove all history.*: etcdctl alarm resolve$/);
+    expect(await firstFix('alarms', full('history'))).toMatch(/^remove the history.*: etcdctl alarm resolve$/);
   });
 });
