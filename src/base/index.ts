@@ -72,6 +72,7 @@ export {
 export { type LogEvent, logOf, type LogSink, type LogValue } from './log-event.ts';
 export { fileError, isPresent, systemPath } from './files/system-files.ts';
 export { numberOf } from './number-of.ts';
+export { partitionPoint } from './partition-point.ts';
 export { escapeControls, printable, unprintable } from './printable.ts';
 export { chain, group, pipeline } from './advice/printed-chain.ts';
 export { asUtf8, decodeSavedText, isWideText, textDecoderFor, WIDE_TEXT } from './saved-text.ts';

@@ -1,3 +1,5 @@
+import { partitionPoint } from '../partition-point.ts';
+
 /** Revisions from `from` to `to`, both included. `to` is `maxInt64` if the end is unknown. */
 export interface RevisionRange {
   readonly from: bigint;
@@ -17,12 +19,6 @@ export function mergeRanges(ranges: readonly RevisionRange[]): RevisionRange[] {
 
 /** @param ranges as `mergeRanges` returns them */
 export function isInRanges(ranges: readonly RevisionRange[], revision: bigint): boolean {
-  for (let low = 0, high = ranges.length; low < high; ) {
-    const middle = (low + high) >>> 1;
-    const range = ranges[middle];
-    if (!range || revision < range.from) high = middle;
-    else if (revision > range.to) low = middle + 1;
-    else return true;
-  }
-  return false;
+  const range = ranges[partitionPoint(ranges.length, (at) => (ranges[at]?.to ?? revision) < revision)];
+  return range !== undefined && range.from <= revision;
 }

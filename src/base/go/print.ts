@@ -1,5 +1,6 @@
 // The code points that are printable in Go 1.26, which uses Unicode 15.0. JavaScript's regular expression classes are
 // not used, because they change with the runtime, and the escapes in our output must not change.
+import { partitionPoint } from '../partition-point.ts';
 
 /** The lengths, in base 36, of the alternating runs of unprintable and printable code points, from U+0080 on. */
 const runLengths = `
@@ -55,12 +56,6 @@ function runStarts(): Uint32Array {
 export function isPrint(rune: number): boolean {
   if (rune < 0x80) return rune >= 0x20 && rune < 0x7f;
   const runs = runStarts();
-  let low = 0;
-  let high = runs.length;
-  while (high - low > 1) {
-    const middle = (low + high) >> 1;
-    if ((runs[middle] ?? 0) <= rune) low = middle;
-    else high = middle;
-  }
-  return low % 2 === 1;
+  const run = partitionPoint(runs.length, (at) => (runs[at] ?? 0) <= rune) - 1;
+  return run % 2 === 1;
 }

@@ -1,4 +1,4 @@
-import { compareBytes, type KeyRange } from '../../base/index.ts';
+import { compareBytes, type KeyRange, partitionPoint } from '../../base/index.ts';
 
 /** The keys from `begin` (inclusive) to `end` (exclusive); without `end`, all keys from `begin` on. */
 interface Interval {
@@ -30,15 +30,9 @@ export class KeyRanges {
 
   /** Returns the last interval that begins at or before the key. */
   #lastFrom(key: Uint8Array): Interval | undefined {
-    let low = 0;
-    let high = this.#intervals.length;
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      const interval = this.#intervals[middle];
-      if (interval !== undefined && compareBytes(interval.begin, key) <= 0) low = middle + 1;
-      else high = middle;
-    }
-    return this.#intervals[low - 1];
+    const intervals = this.#intervals;
+    const next = partitionPoint(intervals.length, (at) => compareBytes(intervals[at]?.begin ?? key, key) <= 0);
+    return intervals[next - 1];
   }
 }
 

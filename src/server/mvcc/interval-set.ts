@@ -1,4 +1,4 @@
-import { compareBytes, concatBytes } from '../../base/index.ts';
+import { compareBytes, concatBytes, partitionPoint } from '../../base/index.ts';
 
 /** The keys from `start`, inclusive, to `end`, exclusive. */
 interface Interval {
@@ -30,15 +30,8 @@ export class IntervalSet {
 
   has(key: Uint8Array): boolean {
     this.#merge();
-    let low = 0;
-    let high = this.#merged.length;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      const interval = this.#merged[middle];
-      if (interval !== undefined && compareBytes(interval.start, key) <= 0) low = middle + 1;
-      else high = middle;
-    }
-    const candidate = this.#merged[low - 1];
+    const next = partitionPoint(this.#merged.length, (at) => compareBytes(this.#merged[at]?.start ?? key, key) <= 0);
+    const candidate = this.#merged[next - 1];
     return candidate !== undefined && compareBytes(key, candidate.end) < 0;
   }
 

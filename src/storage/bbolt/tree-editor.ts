@@ -1,4 +1,4 @@
-import { compareBytes, equalBytes } from '../../base/index.ts';
+import { compareBytes, equalBytes, partitionPoint } from '../../base/index.ts';
 import { BboltError } from './errors.ts';
 import { bucketValue, INLINE_SHARE } from './bucket-value.ts';
 import { MAX_DEPTH } from './format.ts';
@@ -185,17 +185,8 @@ export class TreeEditor {
 }
 
 /** The number of keys in the node that are less than `key`. */
-function position(node: Node, key: Uint8Array): number {
-  let low = 0;
-  let high = node.elements.length;
+function position({ elements }: Node, key: Uint8Array): number {
+  const isLess = (at: number): boolean => compareBytes(elements[at]?.key ?? key, key) < 0;
   // Most keys are new revisions, which come last.
-  const last = node.elements[high - 1];
-  if (last && compareBytes(last.key, key) < 0) return high;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    const element = node.elements[middle];
-    if (element && compareBytes(element.key, key) < 0) low = middle + 1;
-    else high = middle;
-  }
-  return low;
+  return isLess(elements.length - 1) ? elements.length : partitionPoint(elements.length, isLess);
 }

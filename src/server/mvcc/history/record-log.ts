@@ -1,3 +1,4 @@
+import { partitionPoint } from '../../../base/index.ts';
 import type { Record } from '../../backend/index.ts';
 import { type Place, Segment, SEGMENT_RECORDS } from './segment.ts';
 import { keyValueSize, type PutFields, writeKeyValue } from '../../../storage/schema/index.ts';
@@ -72,15 +73,11 @@ export class RecordLog {
    * is higher than all existing ids.
    */
   idAfter(main: bigint): number {
-    let low = 0;
-    let high = this.#segments.length;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      const segment = this.#segments[middle];
-      if (segment === undefined || (segment.count > 0 && segment.main(0) <= main)) low = middle + 1;
-      else high = middle;
-    }
-    const [segment, next] = [this.#segments[low - 1], this.#segments[low]];
+    const later = partitionPoint(this.#segments.length, (at) => {
+      const segment = this.#segments[at];
+      return segment === undefined || (segment.count > 0 && segment.main(0) <= main);
+    });
+    const [segment, next] = [this.#segments[later - 1], this.#segments[later]];
     const slot = segment?.slotAfter(main) ?? 0;
     if (segment !== undefined && slot < segment.count) return segment.idAt(slot);
     return next !== undefined && next.count > 0 ? next.idAt(0) : this.endId;
@@ -146,14 +143,8 @@ export class RecordLog {
 
   /** Returns the index of the first segment that may contain this id or higher ones. */
   #segmentFrom(id: number): number {
-    let low = 0;
-    let high = this.#segments.length;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if ((this.#segments[middle]?.firstId ?? 0) <= id) low = middle + 1;
-      else high = middle;
-    }
-    return Math.max(0, low - 1);
+    const later = partitionPoint(this.#segments.length, (at) => (this.#segments[at]?.firstId ?? 0) <= id);
+    return Math.max(0, later - 1);
   }
 
   #rewrite(segment: Segment, dropped: ReadonlySet<number>): void {

@@ -1,3 +1,4 @@
+import { partitionPoint } from '../../../base/index.ts';
 import { crc32cRange } from '../../../base/crc32c.ts';
 import { encodeRevisionKey, writeRevisionKey } from '../../../storage/schema/index.ts';
 
@@ -144,26 +145,12 @@ export class Segment {
   /** Returns the first slot with this id or a higher one; `count` if there is none. */
   slotFrom(id: number): number {
     if (this.#ids === undefined) return Math.min(Math.max(0, id - this.firstId), this.count);
-    let low = 0;
-    let high = this.count;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if ((this.#ids[middle] ?? 0) < id) low = middle + 1;
-      else high = middle;
-    }
-    return low;
+    return partitionPoint(this.count, (slot) => (this.#ids?.[slot] ?? 0) < id);
   }
 
   /** Returns the first slot with a higher main revision; `count` if there is none. */
   slotAfter(main: bigint): number {
-    let low = 0;
-    let high = this.count;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if (this.main(middle) <= main) low = middle + 1;
-      else high = middle;
-    }
-    return low;
+    return partitionPoint(this.count, (slot) => this.main(slot) <= main);
   }
 
   main(slot: number): bigint {
