@@ -7,7 +7,7 @@ import { join, resolve } from 'node:path';
 import { installPrograms } from '../install-programs.ts';
 import { root } from '../project.ts';
 import { adaptCodec } from './codecs.ts';
-import { enumsText, type FileDescriptor, schemaText, shapesOf } from './shapes.ts';
+import { enumsText, type FileDescriptor, messagesText, schemaText, shapesOf } from './shapes.ts';
 
 const out = process.argv[2] ?? 'src/protocol/wire/gen';
 const programs = installPrograms();
@@ -47,11 +47,14 @@ for (const name of readdirSync(directory, { recursive: true, encoding: 'utf8' })
   if (path.endsWith('.ts')) writeFileSync(path, adaptCodec(readFileSync(path, 'utf8')));
 }
 
-const { messages, enums } = shapesOf(describeMessages());
+const files = describeMessages();
+const { messages, enums } = shapesOf(files);
 // The shapes of the messages that clients exchange, for reading and writing them as JSON.
 writeFileSync(join(directory, 'schema.ts'), schemaText(messages, enums));
 // The enum values again in a separate file, so that a module that needs only a number loads no codec.
 writeFileSync(join(directory, 'enums.ts'), enumsText(enums));
+// The types of the messages without their codecs, for the same reason.
+writeFileSync(join(directory, 'messages.ts'), messagesText(files));
 
 /** Returns buf's descriptors of the .proto files, as JSON. */
 function describeMessages(): FileDescriptor[] {
