@@ -5,7 +5,6 @@ import type { ClientSocket } from '../protocol/grpc/transport.ts';
 
 /** The part of Bun's socket API that this project uses. */
 interface RawSocket {
-  readonly localAddress: string;
   readonly alpnProtocol?: string | false | null;
   getSession(): Buffer | undefined;
   /** @returns the number of bytes that were written; the others must be written again after `drain` */
@@ -89,10 +88,6 @@ export class BunSocket extends EventEmitter implements ClientSocket {
 
   get bytesRead(): number {
     return this.#other?.bytesRead ?? this.#bytesRead;
-  }
-
-  get localAddress(): string | undefined {
-    return this.#other === undefined ? this.#raw?.localAddress : this.#other.localAddress;
   }
 
   get alpnProtocol(): string | false | null | undefined {

@@ -47,11 +47,6 @@ export class Channel {
     return this.#connector.current?.isEstablished === true;
   }
 
-  /** The local IP address of the current connection; undefined without a connection or on a unix socket. */
-  get localAddress(): string | undefined {
-    return this.#connector.current?.localAddress;
-  }
-
   /** Why the last connection failed. Undefined once a later connection has been established. */
   get lastFailure(): TransportFailure | undefined {
     return this.#connector.lastFailure;

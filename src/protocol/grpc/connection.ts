@@ -98,10 +98,6 @@ export class Connection {
     return !this.#established && this.#retirement !== undefined;
   }
 
-  get localAddress(): string | undefined {
-    return this.#socket.localAddress;
-  }
-
   /** While connecting, returns a failure that names the current phase. Undefined once the connection is established. */
   get progress(): TransportFailure | undefined {
     return this.#established ? undefined : this.#handshake.progress();

@@ -45,10 +45,6 @@ export class LateSocket extends EventEmitter implements ClientSocket {
     return this.#socket?.bytesRead ?? 0;
   }
 
-  get localAddress(): string | undefined {
-    return this.#socket?.localAddress;
-  }
-
   get alpnProtocol(): string | false | null | undefined {
     return this.#socket?.alpnProtocol;
   }

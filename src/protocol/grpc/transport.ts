@@ -9,8 +9,6 @@ import type { Duplex } from 'node:stream';
 export interface ClientSocket extends EventEmitter {
   readonly destroyed: boolean;
   readonly bytesRead: number;
-  /** Absent for transports without an IP address. */
-  readonly localAddress?: string | undefined;
   /** True until the socket is connected, which it reports with `connect`. */
   readonly connecting?: boolean;
   /** The socket uses TLS and emits `secureConnect` after the handshake. */
@@ -31,8 +29,6 @@ export interface ClientSocket extends EventEmitter {
 /** A duplex stream that can be used as a socket, on the client's or the server's side. */
 export interface Transport extends Duplex {
   readonly bytesRead: number;
-  /** Absent for transports without an IP address. */
-  readonly localAddress?: string | undefined;
   /** `ref` keeps the process alive while the connection is open; `unref` does not. */
   ref(): unknown;
   unref(): unknown;

@@ -33,7 +33,6 @@ describe('unary calls', () => {
     const answers = await Promise.all(texts.map((text) => channel.unary(echo.unary, text)));
     expect(answers).toEqual(texts);
     expect(channel.connected).toBe(true);
-    expect(channel.localAddress).toBe('127.0.0.1');
     expect(channel.peer).toBe(`127.0.0.1:${server.port}`);
   });
 
