@@ -1,3 +1,4 @@
+import { isUtf8 } from 'node:buffer';
 import type { CallContext } from '../../protocol/grpc/server/index.ts';
 import type { MemberApi } from '../member/index.ts';
 import { etcdErrors } from '../../protocol/wire/etcd-error.ts';
@@ -40,7 +41,7 @@ export class Guard {
    */
   #checkMetadata(context: CallContext): boolean {
     const version = context.header('client-api-version');
-    if (version !== undefined && !isUtf8(version)) throw etcdErrors.invalidClientApiVersion();
+    if (version !== undefined && !isUtf8Header(version)) throw etcdErrors.invalidClientApiVersion();
     if (context.header('hasleader') !== 'true') return false;
     if (!this.#member.hasLeader()) throw etcdErrors.noLeader();
     return true;
@@ -55,12 +56,4 @@ function isForLearners(path: string, request: unknown): boolean {
 }
 
 /** Whether a header's bytes are valid UTF-8. The string holds the raw bytes, one character per byte. */
-function isUtf8(header: string): boolean {
-  if (!/[\x80-\u{10ffff}]/u.test(header)) return true;
-  try {
-    new TextDecoder('utf-8', { fatal: true }).decode(Buffer.from(header, 'latin1'));
-    return true;
-  } catch {
-    return false;
-  }
-}
+const isUtf8Header = (header: string): boolean => !/[\x80-\xff]/.test(header) || isUtf8(Buffer.from(header, 'latin1'));

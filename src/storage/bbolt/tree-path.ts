@@ -12,11 +12,7 @@ export class TreePath {
   readonly lastKey = new LastKey();
 
   page(level: number): Page {
-    const known = this.#pages[level];
-    if (known) return known;
-    const page = new Page();
-    this.#pages[level] = page;
-    return page;
+    return (this.#pages[level] ??= new Page());
   }
 
   /** Records that the page `id` is now the current page at `level`, with none of its children visited yet. */

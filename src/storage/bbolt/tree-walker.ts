@@ -81,10 +81,6 @@ export class TreeWalker {
   }
 
   #page(level: number): Page {
-    const known = this.#pages[level];
-    if (known) return known;
-    const page = new Page();
-    this.#pages[level] = page;
-    return page;
+    return (this.#pages[level] ??= new Page());
   }
 }

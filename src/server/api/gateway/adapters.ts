@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import type { Readable } from 'node:stream';
+import type { Readable, Writable } from 'node:stream';
 import type { PlainRequest } from '../../../protocol/grpc/server/index.ts';
 import type { GatewayReply, GatewayRequest } from './gateway.ts';
 
@@ -18,7 +18,7 @@ export function fromHttp1(request: IncomingMessage, response: ServerResponse): [
     },
     {
       head: (status, headers) => void response.writeHead(status, headers),
-      write: (text) => written(response, response.write(text)),
+      write: (text) => writeWithRoom(response, text),
       end: (text) => void response.end(text),
     },
   ];
@@ -60,9 +60,9 @@ async function* kept(body: Readable): AsyncGenerator<Uint8Array> {
   }
 }
 
-/** Waits until the response can take more data or is closed. */
-async function written(target: ServerResponse, hasRoom: boolean): Promise<void> {
-  if (hasRoom || target.destroyed) return;
+/** Writes, and waits until the target can take more data or is closed. */
+export async function writeWithRoom(target: Writable, data: string | Uint8Array): Promise<void> {
+  if (target.write(data) || target.destroyed) return;
   const over = new AbortController();
   const options = { signal: over.signal };
   await Promise.race([once(target, 'drain', options), once(target, 'close', options)]).catch(() => undefined);

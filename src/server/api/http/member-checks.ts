@@ -1,12 +1,8 @@
 import { messageOf } from '../../../base/index.ts';
 import type { MemberApi } from '../../member/index.ts';
 import { EtcdError, etcdErrors } from '../../../protocol/wire/etcd-error.ts';
-import {
-  type AlarmMember,
-  type RangeRequest,
-  RangeRequest_SortOrder,
-  RangeRequest_SortTarget,
-} from '../../../protocol/wire/index.ts';
+import type { AlarmMember } from '../../../protocol/wire/index.ts';
+import { rangeOf } from '../services/requests.ts';
 
 /** Errors that mean missing permission, not a health problem. */
 const authRefusals = new Set(
@@ -42,31 +38,14 @@ export class MemberChecks {
    * none fails after the normal request timeout.
    */
   async readFailure(serializable: boolean): Promise<string | undefined> {
+    // The key need not exist.
+    const probe = rangeOf(Buffer.from('health'), { limit: 1n, serializable, keys_only: true });
     try {
-      await this.#member.kv.range(probe(serializable), { asRoot: true });
+      await this.#member.kv.range(probe, { asRoot: true });
       return undefined;
     } catch (error) {
       // A permission error shows that the member answers requests.
       return error instanceof EtcdError && authRefusals.has(error.message) ? undefined : messageOf(error);
     }
   }
-}
-
-/** Reads one key, which need not exist. */
-function probe(serializable: boolean): RangeRequest {
-  return {
-    key: Buffer.from('health'),
-    range_end: new Uint8Array(),
-    limit: 1n,
-    revision: 0n,
-    sort_order: RangeRequest_SortOrder.NONE,
-    sort_target: RangeRequest_SortTarget.KEY,
-    serializable,
-    keys_only: true,
-    count_only: false,
-    min_mod_revision: 0n,
-    max_mod_revision: 0n,
-    min_create_revision: 0n,
-    max_create_revision: 0n,
-  };
 }

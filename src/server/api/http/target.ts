@@ -1,4 +1,5 @@
 import type { IncomingMessage } from 'node:http';
+import { posix } from 'node:path';
 import type { HttpAnswer } from './answer.ts';
 
 const ABSOLUTE_FORM = /^[a-z][a-z\d+.-]*:\/\/(?:[^/?]*@)?([^/?]*)(.*)$/i;
@@ -31,21 +32,11 @@ export function destinationOf(method: string, target: string, hasGateway: boolea
   const mark = target.indexOf('?');
   const path = mark < 0 ? target : target.slice(0, mark);
   const query = mark < 0 ? '' : target.slice(mark);
-  const clean = cleanPath(path);
+  const clean = posix.normalize(path);
   const decoded = decodePath(clean);
   if (hasGateway && decoded === '/v3') return { target, redirect: redirectTo(method, `/v3/${query}`) };
   if (clean !== path) return { target, redirect: redirectTo(method, escapePath(clean) + query) };
   return { target: decoded + query };
-}
-
-/** Resolves empty and dot segments. Keeps a slash at the end. */
-function cleanPath(path: string): string {
-  const kept: string[] = [];
-  for (const segment of path.split('/')) {
-    if (segment === '..') kept.pop();
-    else if (segment !== '' && segment !== '.') kept.push(segment);
-  }
-  return `/${kept.join('/')}${path.endsWith('/') && kept.length > 0 ? '/' : ''}`;
 }
 
 /** Decodes percent-encoding. An encoded slash (%2F) separates segments only in gateway paths. */

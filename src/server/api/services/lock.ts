@@ -1,7 +1,7 @@
+import { type LockRequest, type LockResponse } from '../../../protocol/wire/index.ts';
 import { GrpcError, StatusCode } from '../../../protocol/grpc/index.ts';
 import type { Caller, MemberApi } from '../../member/index.ts';
 import { lock } from '../../../protocol/wire/services/lock.ts';
-import type { ResponseHeader } from '../../../protocol/wire/index.ts';
 import type { Registrar } from '../registrar.ts';
 import { afterwards } from '../rpc-caller.ts';
 import { asUnknown, WaitQueue } from './wait-queue.ts';
@@ -12,7 +12,7 @@ import { deleteOp, ifCreatedAt, putOp, rangeOf, rangeOp } from './requests.ts';
  * compatible with the locks that clients implement themselves.
  */
 export function serveLock(routes: Registrar, member: MemberApi): void {
-  routes.unary(lock.lock, ({ name, lease }, caller) => acquire(member, caller, { name, lease }));
+  routes.unary(lock.lock, (request, caller) => acquire(member, caller, request));
   routes.unary(lock.unlock, async ({ key }, caller) => {
     const { header } = await asUnknown(
       member.kv.deleteRange({ key, range_end: new Uint8Array(), prev_kv: false }, caller),
@@ -21,16 +21,11 @@ export function serveLock(routes: Registrar, member: MemberApi): void {
   });
 }
 
-interface Held {
-  readonly header: ResponseHeader | undefined;
-  readonly key: Uint8Array;
-}
-
 async function acquire(
   member: MemberApi,
   caller: Caller,
-  wanted: { readonly name: Uint8Array; readonly lease: bigint },
-): Promise<Held> {
+  wanted: LockRequest,
+): Promise<LockResponse> {
   const queue = WaitQueue.of(member, caller, wanted.name);
   const lease = await queue.leaseOr(wanted.lease);
   const key = queue.keyOf(lease);

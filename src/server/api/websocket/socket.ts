@@ -1,6 +1,6 @@
-import { once } from 'node:events';
 import type { Socket } from 'node:net';
 import { Readable } from 'node:stream';
+import { writeWithRoom } from '../gateway/adapters.ts';
 import { CloseCode, encodeFrame, type Frame, FrameError, FrameReader, Opcode } from './frames.ts';
 
 /** The maximum size of a WebSocket message. It equals the JSON gateway's limit for a request over plain HTTP. */
@@ -27,11 +27,7 @@ export class WebSocketEnd {
 
   /** Resolves when more data can be sent. */
   async send(text: string): Promise<void> {
-    if (this.#isClosing || this.#socket.write(encodeFrame(Opcode.Text, Buffer.from(text)))) return;
-    const over = new AbortController();
-    const options = { signal: over.signal };
-    await Promise.race([once(this.#socket, 'drain', options), once(this.#socket, 'close', options)]).catch(() => {});
-    over.abort();
+    if (!this.#isClosing) await writeWithRoom(this.#socket, encodeFrame(Opcode.Text, Buffer.from(text)));
   }
 
   /** @param code the close code; absent if the client sent none */
