@@ -21,11 +21,7 @@ export function serveLock(routes: Registrar, member: MemberApi): void {
   });
 }
 
-async function acquire(
-  member: MemberApi,
-  caller: Caller,
-  wanted: LockRequest,
-): Promise<LockResponse> {
+async function acquire(member: MemberApi, caller: Caller, wanted: LockRequest): Promise<LockResponse> {
   const queue = WaitQueue.of(member, caller, wanted.name);
   const lease = await queue.leaseOr(wanted.lease);
   const key = queue.keyOf(lease);
