@@ -6,6 +6,7 @@ import { childController, Deadline } from '../base/index.ts';
 import {
   isExpired,
   openSession,
+  PROMPT_RELEASE_MS,
   type Released,
   type Session,
   untilAnswered,
@@ -154,7 +155,13 @@ export function hold<Value>(scope: Scope<Value>, session: Session, claims: Claim
   };
   const end = async (): Promise<void> => void (await letGo());
   const finish: Turn['finish'] = async (onRefusal) => {
-    const tryRelease = (): Promise<Released> => letGo().catch((error: unknown) => (onRefusal(error), 'unknown'));
+    async function tryRelease(): Promise<Released> {
+      // The lease can be revoked although its key was deleted, and the watch may not have reported the deletion yet.
+      const stop = childController(signal, connection.closed);
+      const reading = within(isAnyGone(session, claims, stop.signal), { deadline: Deadline.after(PROMPT_RELEASE_MS) });
+      if (await reading.catch(() => false).finally(() => stop.abort())) isKeyGone = true;
+      return letGo().catch((error: unknown) => (onRefusal(error), 'unknown'));
+    }
     return (await wasLost(lost.signal.aborted, tryRelease)) || isKeyGone;
   };
   const [{ key, revision }] = claims;
@@ -168,13 +175,13 @@ export function hold<Value>(scope: Scope<Value>, session: Session, claims: Claim
  * breaks the watch but still forwards lease renewals.
  */
 async function untilFoundGone(session: Session, claims: Claims, signal: AbortSignal): Promise<void> {
-  for (;;) {
-    await pause(session.ttlSeconds * 1000, { signal });
-    for (const claim of claims) {
-      const { kvs } = await readWithinTtl(session, keyBytes(claim.key), signal);
-      if (kvs[0]?.lease !== session.lease) return;
-    }
-  }
+  do await pause(session.ttlSeconds * 1000, { signal });
+  while (!(await isAnyGone(session, claims, signal)));
+}
+
+async function isAnyGone(session: Session, claims: Claims, signal: AbortSignal): Promise<boolean> {
+  const responses = await Promise.all(claims.map(({ key }) => readWithinTtl(session, keyBytes(key), signal)));
+  return responses.some(({ kvs }) => kvs[0]?.lease !== session.lease);
 }
 
 /** While the response is late, further requests go out, because a load balancer may have chosen a frozen member. */

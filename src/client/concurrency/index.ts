@@ -5,7 +5,7 @@
  */
 export { Election } from './election.ts';
 export { ConcurrencyError, isExpired } from './errors.ts';
-export { type Released, wasLost } from './loss.ts';
+export { PROMPT_RELEASE_MS, type Released, wasLost } from './loss.ts';
 export { Mutex } from './mutex.ts';
 export { observe } from './observe.ts';
 export { directoryOf, isCreatedAt, oldest, untilDeleted, withoutValue } from './queue.ts';

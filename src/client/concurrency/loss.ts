@@ -7,7 +7,7 @@
 export type Released = 'held' | 'gone' | 'unknown';
 
 /** A lock that a slower release finds gone may have been lost only after the work. */
-const PROMPT_RELEASE_MS = 1000;
+export const PROMPT_RELEASE_MS = 1000;
 
 /**
  * Releases a lock, and returns whether it was lost during the work. A holder learns of a revocation only at its next

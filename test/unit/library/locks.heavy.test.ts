@@ -55,6 +55,14 @@ describe('a holder whose place is lost', () => {
     await expect(holding).rejects.toThrow('was lost during its work');
   });
 
+  it.each([false, true])(
+    'withLock rejects if its work ends before the watch reports a deletion (etcd3: %s)',
+    async (etcd3) => {
+      const holding = etcd.withLock('late', ({ key }) => etcd.delete(etcd3 ? 'late' : key), { etcd3 });
+      await expect(holding).rejects.toThrow('was lost during its work');
+    },
+  );
+
   it('a lock stays held when the history is compacted', async () => {
     const holding = etcd.withLock('kept', async (held) => {
       const revision = await etcd.put('other', '');
