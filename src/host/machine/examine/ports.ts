@@ -27,7 +27,7 @@ function ownersOf(sockets: readonly string[], folders: readonly string[]): Map<s
     const descriptors = (attempt(() => namesIn(join(folder, 'fd'))) ?? []).toSorted((a, b) => Number(a) - Number(b));
     for (const descriptor of descriptors) {
       if (owners.size === sockets.length) return owners;
-      const target = attempt(() => linkTarget(join(folder, 'fd', descriptor))) ?? '';
+      const target = linkTarget(join(folder, 'fd', descriptor)) ?? '';
       if (sockets.includes(target) && !owners.has(target)) owners.set(target, folder);
     }
   }

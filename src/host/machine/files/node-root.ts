@@ -1,6 +1,7 @@
 import { lstatSync, readdirSync, readlinkSync, type Stats, statSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import {
+  attempt,
   decodeSavedText,
   FileError,
   fileError,
@@ -80,13 +81,7 @@ export function followLinks(
 export const isWithin = (path: string, folder: string): boolean =>
   `${path}/`.startsWith(`${folder.replace(/\/$/, '')}/`);
 
-export function linkTarget(path: string): string | undefined {
-  try {
-    return readlinkSync(path);
-  } catch {
-    return undefined;
-  }
-}
+export const linkTarget = (path: string): string | undefined => attempt(() => readlinkSync(path));
 
 /** Returns undefined if the file does not exist. @throws {FileError} for any other failure */
 function ifPresent<T>(path: string, use: () => T): T | undefined {
@@ -105,12 +100,8 @@ export const exists = (path: string): boolean => statOf(path) !== undefined;
 
 /** Identifies a file on this machine. Undefined if it is missing or out of reach. */
 export function inodeOf(path: string): string | undefined {
-  try {
-    const { dev, ino } = statSync(path, { bigint: true });
-    return `${dev}:${ino}`;
-  } catch {
-    return undefined;
-  }
+  const stats = attempt(() => statSync(path, { bigint: true }));
+  return stats && `${stats.dev}:${stats.ino}`;
 }
 
 export const isSameFile = (a: string, b: string): boolean => (inodeOf(a) ?? a) === (inodeOf(b) ?? b);

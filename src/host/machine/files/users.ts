@@ -4,6 +4,7 @@
  */
 import { readFileSync, type Stats } from 'node:fs';
 import { join } from 'node:path';
+import { attempt } from '../../../base/index.ts';
 import type { UserIds } from '../../../base/process/as-user.ts';
 
 export interface NodeUser extends UserIds {
@@ -17,13 +18,8 @@ const NOBODY = 65534;
 export const NOBODY_USER: NodeUser = { name: 'nobody', uid: NOBODY, gid: NOBODY, groups: [] };
 
 function rowsOf(root: string, file: string): string[][] {
-  try {
-    return readFileSync(join(root, file), 'utf8')
-      .split('\n')
-      .map((line) => line.split(':'));
-  } catch {
-    return [];
-  }
+  const text = attempt(() => readFileSync(join(root, file), 'utf8'));
+  return text?.split('\n').map((line) => line.split(':')) ?? [];
 }
 
 export function userWithId(root: string, uid: number): NodeUser {

@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import { attempt } from '../../../base/index.ts';
 import type { MemberDefinition } from '../definition/definition.ts';
 import type { Distribution } from '../../../ecosystem/distributions/index.ts';
 import { exists } from '../files/node-root.ts';
@@ -12,13 +13,8 @@ export const nameOf = ({ distribution, purpose }: Candidate): string =>
 export const containerNameOf = ({ container }: Candidate): string | undefined => container?.record?.name;
 
 /** Whether the member's data directory has data. Undefined if that directory is unknown or out of reach. */
-export function hasData({ dataDir }: MemberDefinition): boolean | undefined {
-  try {
-    return dataDir === undefined ? undefined : exists(join(dataDir, 'member'));
-  } catch {
-    return undefined;
-  }
-}
+export const hasData = ({ dataDir }: MemberDefinition): boolean | undefined =>
+  dataDir === undefined ? undefined : attempt(() => exists(join(dataDir, 'member')));
 
 /** Extracts the name of a secondary cluster, such as `events`, from the name of a pod, a unit or a kops member. */
 export const purposeIn = (name: string): string | undefined => /^etcd-(events|cilium|leases)\b/.exec(name)?.[1];

@@ -1,5 +1,6 @@
 /** Finds out which running etcd process was started from which manifest, unit or settings file. */
 import { join } from 'node:path';
+import { attempt } from '../../../base/index.ts';
 import type { MemberDefinition } from '../definition/definition.ts';
 import { isSameFile, statOf } from '../files/node-root.ts';
 import { nameOf } from './candidate.ts';
@@ -56,11 +57,8 @@ function mayBeStartedBy(file: Candidate, process: Candidate): boolean {
   if (uid === undefined) return false;
   const { user, dataDir } = file.nextStart ?? {};
   if (uid === 0 || uid === user?.uid || hasSameService(file, process)) return true;
-  try {
-    return [file.source, dataDir, dataDir && join(dataDir, 'member')].some((path) => path && statOf(path)?.uid === uid);
-  } catch {
-    return false;
-  }
+  const paths = [file.source, dataDir, dataDir && join(dataDir, 'member')];
+  return attempt(() => paths.some((path) => path && statOf(path)?.uid === uid)) ?? false;
 }
 
 /**

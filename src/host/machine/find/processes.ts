@@ -1,5 +1,6 @@
 import { statSync } from 'node:fs';
 import { basename, join } from 'node:path';
+import { attempt } from '../../../base/index.ts';
 import { recordOf } from '../../../ecosystem/distributions/index.ts';
 import { splitAssignment } from '../../../ecosystem/shell/index.ts';
 import { isEtcdProgram, startsMember } from '../definition/command-line.ts';
@@ -40,15 +41,10 @@ export function processes(root: string): Candidate[] {
 
 /**
  * Reads a process's settings again, and uses the mounts in its pod manifest to translate container paths to paths on
- * the node.
+ * the node. Returns undefined if the process has exited.
  */
-export function seenThrough({ source }: Candidate, nextStart: MemberDefinition, root: string) {
-  try {
-    return runningView(source, root, nextStart);
-  } catch {
-    return undefined; // The process has exited.
-  }
-}
+export const seenThrough = ({ source }: Candidate, nextStart: MemberDefinition, root: string) =>
+  attempt(() => runningView(source, root, nextStart));
 
 /**
  * Returns the user who started a process. It uses the real IDs instead of the effective IDs, because an unprivileged

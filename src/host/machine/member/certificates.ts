@@ -29,13 +29,9 @@ function serverFile(definition: MemberDefinition): string | undefined {
   return fileOf(definition, 'cert-file') ?? made;
 }
 
-export function serverCertificate(definition: MemberDefinition): X509Certificate | undefined {
-  try {
-    return certificatesIn(definition, serverFile(definition))[0];
-  } catch {
-    return undefined; // A client does not need this file.
-  }
-}
+/** Never throws, because a client does not need this file. */
+export const serverCertificate = (definition: MemberDefinition): X509Certificate | undefined =>
+  attempt(() => certificatesIn(definition, serverFile(definition))[0]);
 
 /** The member's own certificates, as far as it listens with TLS and their files can be read. */
 export const definedCertificates = (definition: MemberDefinition) =>

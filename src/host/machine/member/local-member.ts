@@ -186,12 +186,9 @@ function withoutGiven(redirects: Reach['redirects'], endpoints: readonly string[
 
 function withUsualFiles(failed: Candidate, root: string): Candidate {
   const { distribution, purpose, error } = failed;
-  try {
-    const usual = usualConnection(distribution, root);
-    return purpose ? failed : { distribution, source: usual.cert ?? '', usual, warnings: [messageOf(error)] };
-  } catch {
-    return failed;
-  }
+  const usual = attempt(() => usualConnection(distribution, root));
+  if (usual === undefined || purpose) return failed;
+  return { distribution, source: usual.cert ?? '', usual, warnings: [messageOf(error)] };
 }
 
 function originOf({ running, nextStart, source, pid }: Candidate): string {

@@ -1,3 +1,4 @@
+import { attempt } from '../../../../base/index.ts';
 import { recordOf } from '../../../../ecosystem/distributions/index.ts';
 import { textOf } from '../../definition/mapping.ts';
 import { parseMapping } from '../../definition/yaml.ts';
@@ -24,26 +25,15 @@ function dataDirOf(distribution: 'k3s' | 'rke2', root: string): string {
   const config = `/etc/rancher/${distribution}/config.yaml`;
   const unit = `/etc/systemd/system/${recordOf(distribution).service?.unit}.service`;
   const flag = /[\s'"](?:--data-dir|-d)[='"\s\\]+(\/[^\s'"]+)/;
-  const dropIns = orNothing(() => namesIn(below(root, `${config}.d`))) ?? [];
+  // Agent nodes without etcd have such files too, so an unreadable file is no sign of a member, and is ignored.
+  const dropIns = attempt(() => namesIn(below(root, `${config}.d`))) ?? [];
   const files = [config, ...dropIns.filter((name) => /\.ya?ml$/.test(name)).map((name) => `${config}.d/${name}`)];
   const configured = files.map((file) =>
-    orNothing(() => textOf(parseMapping(readLines(below(root, file)), file)['data-dir'])),
+    attempt(() => textOf(parseMapping(readLines(below(root, file)), file)['data-dir'])),
   );
   return (
-    orNothing(() => flag.exec(readLines(below(root, unit)).replaceAll(/^[ \t]*#.*/gm, ''))?.[1]) ??
+    attempt(() => flag.exec(readLines(below(root, unit)).replaceAll(/^[ \t]*#.*/gm, ''))?.[1]) ??
     configured.findLast(Boolean) ??
     `/var/lib/rancher/${distribution}`
   );
-}
-
-/**
- * Ignores errors when reading the configuration of k3s or RKE2. Agent nodes without etcd have such files too, so an
- * unreadable file is no sign of a member.
- */
-function orNothing<T>(read: () => T): T | undefined {
-  try {
-    return read();
-  } catch {
-    return undefined;
-  }
 }
