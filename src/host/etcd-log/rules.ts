@@ -87,9 +87,20 @@ export interface Rule {
 const rejected = (reason: RegExp): RegExp => new RegExp(`^rejected connection.*(?:${reason.source})`);
 /** A peer or a client tries again and again. A port check or a run of doctor makes only a few attempts. */
 const REJECTIONS = { count: 20 };
+
+const rejectedCaller = <Code extends string>(code: Code, reason: RegExp) =>
+  ({ pattern: rejected(reason), code, effect: 'symptom', threshold: REJECTIONS, per: 'caller' }) as const;
+
 const PEER_FAILURE =
   /^(?:prober detected unhealthy|health check for peer \w+ could not connect|failed to (?:dial|reach|get cluster response)|could not get cluster response|peer (?:\w+ )?became inactive)/;
 const peerFailure = (reason: RegExp): RegExp => new RegExp(`${PEER_FAILURE.source}.*(?:${reason.source})`);
+
+const peerFault = <Code extends string>(code: Code, reason: RegExp) =>
+  ({ pattern: peerFailure(reason), code, effect: 'fault', per: 'peer', problem: 'peer' }) as const;
+
+const absentPeer = <Code extends string>(code: Code, pattern: RegExp) =>
+  ({ pattern, code, topic: 'absence', effect: 'symptom', per: 'peer', problem: 'peer' }) as const;
+
 const DNS_ERROR = String.raw`lookup \S+|failed to resolve "`;
 const GAVE_UP = '(?:context canceled|context deadline exceeded|etcdserver: request timed out)';
 
@@ -449,27 +460,12 @@ export const rules = {
     effect: 'fault',
     per: 'caller',
   },
-  'caller-certificate-host': {
-    pattern: rejected(/does not match any of DNSNames|certificate is valid for/),
-    code: 'certificate-wrong-host',
-    effect: 'symptom',
-    threshold: REJECTIONS,
-    per: 'caller',
-  },
-  'caller-certificate-use': {
-    pattern: rejected(/incompatible key usage/),
-    code: 'certificate-wrong-use',
-    effect: 'symptom',
-    threshold: REJECTIONS,
-    per: 'caller',
-  },
-  'caller-certificate-authority': {
-    pattern: rejected(/signed by unknown authority/),
-    code: 'certificate-untrusted',
-    effect: 'symptom',
-    threshold: REJECTIONS,
-    per: 'caller',
-  },
+  'caller-certificate-host': rejectedCaller(
+    'certificate-wrong-host',
+    /does not match any of DNSNames|certificate is valid for/,
+  ),
+  'caller-certificate-use': rejectedCaller('certificate-wrong-use', /incompatible key usage/),
+  'caller-certificate-authority': rejectedCaller('certificate-untrusted', /signed by unknown authority/),
   'caller-refuses-certificate': {
     pattern: rejected(/remote error: tls: /),
     code: 'certificate-refused',
@@ -478,57 +474,24 @@ export const rules = {
     threshold: { count: 3 },
     per: 'caller',
   },
-  'caller-without-certificate': {
-    pattern: rejected(/didn't provide a certificate/),
-    code: 'certificate-refused',
-    effect: 'symptom',
-    threshold: REJECTIONS,
-    per: 'caller',
-  },
-  'caller-without-tls': {
-    pattern: rejected(/does not look like a TLS handshake|oversized record received/),
-    code: 'scheme-differs',
-    effect: 'symptom',
-    threshold: REJECTIONS,
-    per: 'caller',
-  },
+  'caller-without-certificate': rejectedCaller('certificate-refused', /didn't provide a certificate/),
+  'caller-without-tls': rejectedCaller(
+    'scheme-differs',
+    /does not look like a TLS handshake|oversized record received/,
+  ),
 
   // Connections to peers.
-  'peer-certificate-dates': {
-    pattern: peerFailure(/certificate has expired or is not yet valid/),
-    code: 'certificate-expired',
-    effect: 'fault',
-    per: 'peer',
-    problem: 'peer',
-  },
-  'peer-certificate-host': {
-    pattern: peerFailure(/certificate is (?:not )?valid for|doesn't contain any IP SANs/),
-    code: 'certificate-wrong-host',
-    effect: 'fault',
-    per: 'peer',
-    problem: 'peer',
-  },
-  'peer-certificate-authority': {
-    pattern: peerFailure(/signed by unknown authority/),
-    code: 'certificate-untrusted',
-    effect: 'fault',
-    per: 'peer',
-    problem: 'peer',
-  },
-  'peer-refuses-certificate': {
-    pattern: peerFailure(/remote error: tls: |x509: /),
-    code: 'certificate-refused',
-    effect: 'fault',
-    per: 'peer',
-    problem: 'peer',
-  },
-  'peer-without-tls': {
-    pattern: peerFailure(/does not look like a TLS handshake|HTTP response to HTTPS client|malformed HTTP response/),
-    code: 'scheme-differs',
-    effect: 'fault',
-    per: 'peer',
-    problem: 'peer',
-  },
+  'peer-certificate-dates': peerFault('certificate-expired', /certificate has expired or is not yet valid/),
+  'peer-certificate-host': peerFault(
+    'certificate-wrong-host',
+    /certificate is (?:not )?valid for|doesn't contain any IP SANs/,
+  ),
+  'peer-certificate-authority': peerFault('certificate-untrusted', /signed by unknown authority/),
+  'peer-refuses-certificate': peerFault('certificate-refused', /remote error: tls: |x509: /),
+  'peer-without-tls': peerFault(
+    'scheme-differs',
+    /does not look like a TLS handshake|HTTP response to HTTPS client|malformed HTTP response/,
+  ),
   'peer-name-unknown': {
     pattern: peerFailure(/lookup \S+/),
     code: 'peer-name-unresolved',
@@ -542,30 +505,12 @@ export const rules = {
     effect: 'symptom',
     problem: 'names',
   },
-  'peer-refuses-connection': {
-    pattern: peerFailure(/connection refused|actively refused/),
-    code: 'member-down',
-    topic: 'absence',
-    effect: 'symptom',
-    per: 'peer',
-    problem: 'peer',
-  },
-  'peer-silent': {
-    pattern: peerFailure(/no route to host|network is unreachable|timeout|timed out|deadline exceeded/),
-    code: 'member-unreachable',
-    topic: 'absence',
-    effect: 'symptom',
-    per: 'peer',
-    problem: 'peer',
-  },
-  'peer-lost': {
-    pattern: PEER_FAILURE,
-    code: 'member-down',
-    topic: 'absence',
-    effect: 'symptom',
-    per: 'peer',
-    problem: 'peer',
-  },
+  'peer-refuses-connection': absentPeer('member-down', peerFailure(/connection refused|actively refused/)),
+  'peer-silent': absentPeer(
+    'member-unreachable',
+    peerFailure(/no route to host|network is unreachable|timeout|timed out|deadline exceeded/),
+  ),
+  'peer-lost': absentPeer('member-down', PEER_FAILURE),
   'snapshot-not-sent': {
     pattern:
       /^failed to (?:send database snapshot|save incoming database|save KV snapshot)|^database snapshot .* failed to be sent/,
