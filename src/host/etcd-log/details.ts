@@ -1,7 +1,7 @@
 /** Takes names and figures out of an entry, from zap's fields or from the text of older releases. */
 import { numberOf } from '../../base/index.ts';
 import type { Entry } from './entry.ts';
-import type { Details } from './log.ts';
+import type { Details, Identity } from './log.ts';
 import { quoteLine } from './quote.ts';
 import { answeredRead } from './rules.ts';
 
@@ -90,15 +90,6 @@ export const reachesQuota = ({ fields }: Entry, quotaBytes: number = -1): boolea
 /** A database that has raised the alarm was nearly full, so it has been defragmented or restored since. */
 export const isFarBelowQuota = ({ fields }: Entry, quotaBytes: number = -1): boolean =>
   numberOf(fields['backend-size-bytes']) < quotaBytes / 2;
-
-/** What an entry says about the process that wrote it. */
-export interface Identity {
-  version?: string | undefined;
-  name?: string | undefined;
-  memberId?: string | undefined;
-  dataDirectory?: string | undefined;
-  quotaBytes?: number | undefined;
-}
 
 const OWN_ID =
   /^(?:(?:re)?starting member |(?=[\da-f]{12,16} (?:became|is starting|\[term|\[logterm|received|switched)))([\da-f]{12,16})\b/;

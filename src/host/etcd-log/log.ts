@@ -29,8 +29,18 @@ export interface MemberLog {
   readonly runCount: number;
 }
 
+/** What the log says about the process that wrote it. */
+export interface Identity {
+  version?: string | undefined;
+  name?: string | undefined;
+  /** In hexadecimal. */
+  memberId?: string | undefined;
+  dataDirectory?: string | undefined;
+  quotaBytes?: number | undefined;
+}
+
 /** One process of etcd, or as much of it as the log has. */
-export interface Run {
+export interface Run extends Readonly<Identity> {
   /** False if the log begins in the middle of the run. */
   readonly hasStart: boolean;
   /** Whether etcd has started without the level `info`. Its log then does not show that it serves, or that a problem ends. */
@@ -40,12 +50,6 @@ export interface Run {
   readonly first: Position;
   readonly last: Position;
   readonly etcdLineCount: number;
-  readonly version: string | undefined;
-  readonly name: string | undefined;
-  /** In hexadecimal. */
-  readonly memberId: string | undefined;
-  readonly dataDirectory: string | undefined;
-  readonly quotaBytes: number | undefined;
   /** The names and descriptions by which systemd's messages call the run's unit. */
   readonly units: readonly string[];
   /** How often the supervisor had restarted etcd by itself when this run began, if the log or its name says so. */

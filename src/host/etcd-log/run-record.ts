@@ -4,7 +4,6 @@ import {
   completeIdentity,
   detailsOf,
   durationMsOf,
-  type Identity,
   identityOf,
   isFarBelowQuota,
   isQuorumRead,
@@ -14,9 +13,9 @@ import {
   signalNamedIn,
 } from './details.ts';
 import type { Entry } from './entry.ts';
-import { EPISODE_PAUSE_MS, isIncident, mergedEvents, msBetween, type Mutable, newEvent } from './events.ts';
+import { EPISODE_PAUSE_MS, isIncident, mergedEvents, msBetween, type Mutable, newEvent, ruleOf } from './events.ts';
 import { finalEnding } from './final-ending.ts';
-import type { Ending, Exit, LogEvent, LogLine, Position, Run } from './log.ts';
+import type { Ending, Exit, Identity, LogEvent, LogLine, Position, Run } from './log.ts';
 import type { Match } from './match.ts';
 import { PeerChanges } from './peer-changes.ts';
 import { quoteLine } from './quote.ts';
@@ -24,11 +23,6 @@ import { crash, type Marker, type Problem, type Rule, type RuleName, rules, temp
 import { isProblem, RunErrors } from './run-errors.ts';
 import { RunSettings } from './run-settings.ts';
 import { UnknownLines } from './unknown-lines.ts';
-
-interface Episode {
-  readonly event: Mutable<LogEvent>;
-  readonly rule: Rule;
-}
 
 const MAX_EVENTS = 64;
 const MAX_UNIT_NAMES = 4;
@@ -60,7 +54,7 @@ export class RunRecord {
   #hasInfo = false;
   #first: Position;
   #last: Position;
-  readonly #episodes = new Map<string, Episode>();
+  readonly #episodes = new Map<string, Mutable<LogEvent>>();
   /** The incidents among the episodes that have been replaced by later episodes. */
   #incidents: LogEvent[] = [];
   readonly #endedProblems = new Set<Problem>();
@@ -257,9 +251,10 @@ export class RunRecord {
 
   #endProblems(problems: NonNullable<Marker['ends']>, peer: string | undefined, position: Position): void {
     for (const problem of problems) this.#endedProblems.add(problem);
-    for (const { rule, event } of this.#episodes.values()) {
-      if (rule.problem === undefined || !problems.includes(rule.problem)) continue;
-      if (rule.problem !== 'peer' || (event.details.peer ?? peer) === peer) event.isOver = true;
+    for (const event of this.#episodes.values()) {
+      const { problem } = ruleOf(event);
+      if (problem === undefined || !problems.includes(problem)) continue;
+      if (problem !== 'peer' || (event.details.peer ?? peer) === peer) event.isOver = true;
     }
     if (peer !== undefined && problems.includes('peer')) this.#peers.noteReturn(peer, position);
   }
@@ -274,12 +269,12 @@ export class RunRecord {
     // Subjects beyond the limit share one event, so that no rule is ever dropped.
     const own = `${name} ${subject}`;
     const key = this.#episodes.has(own) || this.#episodes.size < MAX_EVENTS ? own : name;
-    let event = this.#episodes.get(key)?.event;
+    let event = this.#episodes.get(key);
     const isFinal = entry.level === 'fatal' || rule.effect === 'stops';
     if (event === undefined || event.isOver || isFinal || msBetween(event.last, position) > EPISODE_PAUSE_MS) {
       if (event !== undefined && isIncident(event)) this.#incidents = mergedEvents([...this.#incidents, event]);
       event = { ...newEvent(name, lineOf(entry.text, position), detailsOf(entry), this.#isStarting), isCut };
-      this.#episodes.set(Buffer.from(key).toString(), { event, rule });
+      this.#episodes.set(Buffer.from(key).toString(), event);
     } else {
       event.count++;
       event.last = position;
@@ -301,8 +296,7 @@ export class RunRecord {
   }
 
   toRun(): Run {
-    const { version, name, memberId, dataDirectory, quotaBytes } = this.identity;
-    const events = [...this.#episodes.values()].map(({ event }) => event);
+    const events = [...this.#episodes.values()];
     const lastLines = this.#lastEntries.map(({ text, position }) => lineOf(text, position));
     const ending = finalEnding(this, this.#lastWords, lastLines);
     const reason = 'event' in ending ? ending.event : undefined;
@@ -314,11 +308,7 @@ export class RunRecord {
       first: this.#first,
       last: this.#last,
       etcdLineCount: this.etcdLineCount,
-      version,
-      name,
-      memberId,
-      dataDirectory,
-      quotaBytes,
+      ...this.identity,
       units: [...this.#units],
       restartsBefore: this.restartsBefore,
       wasReady: this.wasReady,
