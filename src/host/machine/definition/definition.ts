@@ -49,9 +49,11 @@ export type Variables = Map<string, { readonly value: string; readonly file: str
  * The arguments and variables that a manifest, a unit or a process passes to etcd. Strings may contain placeholders
  * from `unknown`.
  */
-export interface Launch {
-  readonly kind: MemberDefinition['kind'];
-  readonly source: string;
+export interface Launch
+  extends Pick<
+    MemberDefinition,
+    'kind' | 'source' | 'warnings' | 'requiredFolder' | 'files' | 'starter' | 'program' | 'placeOf' | 'pathOf'
+  > {
   /** The path of etcd, if the command names it. A start script may give a variable a meaning of its own. */
   readonly executable?: string | undefined;
   readonly args: readonly string[];
@@ -59,12 +61,9 @@ export interface Launch {
   readonly argFiles?: ReadonlyMap<string, string>;
   readonly env: Variables;
   readonly gaps?: readonly string[];
-  readonly warnings?: readonly string[];
   /** The working directory, if it is known. */
   readonly cwd?: string;
-  readonly requiredFolder?: string | undefined;
   readonly user?: NodeUser | undefined;
-  readonly files: NamedFiles;
   /** For a container, whether an absolute path in it lies on a volume from the node. */
   readonly isFromNode?: (path: string) => boolean;
   /** For a container, whether `pathOf` leads to the files at an absolute path. */
@@ -73,11 +72,6 @@ export interface Launch {
   readonly canRead?: (path: string) => boolean;
   /** The keys that a script writes into the configuration file before etcd starts. It creates the file if need be. */
   readonly writtenKeys?: readonly MemberSetting[];
-  readonly starter?: readonly string[] | undefined;
-  readonly program?: string | undefined;
-  readonly placeOf?: MemberDefinition['placeOf'];
-  /** Translates an absolute path from the member's view of the file system to this process's view. */
-  pathOf(path: string): string;
 }
 
 const known = (text: string): string | undefined => (unknownIn(text) === undefined ? text : undefined);

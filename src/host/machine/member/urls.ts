@@ -3,6 +3,7 @@ import { isIP } from 'node:net';
 import { TextError } from '../../../base/index.ts';
 import { isLoopback, isWildcard, urlOf } from '../../../base/etcd/member-urls.ts';
 import type { MemberDefinition } from '../definition/definition.ts';
+import type { Place } from '../supervisors/supervisor.ts';
 import type { Reach } from './reach.ts';
 import { DEFAULTS, givenValueOf, isComplete, settingOf } from '../facts/index.ts';
 
@@ -13,12 +14,7 @@ export interface Vantage extends Reach {
   readonly certificate: X509Certificate | undefined;
 }
 
-interface Address {
-  readonly scheme: string;
-  /** Without brackets. */
-  readonly host: string;
-  readonly port: string;
-}
+type Address = Place & { readonly scheme: string };
 
 const USUAL_LOOPBACK = ['127.0.0.1', '::1'];
 

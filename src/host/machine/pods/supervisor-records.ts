@@ -21,29 +21,28 @@ export interface PodState
 }
 
 export function recordsOfPod(pod: PodState): SupervisorRecords {
-  const { runs, sinceMs, restarts, memoryLimit, stopReason, differingDrivers, definition, probes, listeners } = pod;
+  const { definition, service, startError, probes, listeners, deadlines, ...recorded } = pod;
   return {
+    ...recorded,
     title: 'the kubelet',
-    runs,
-    sinceMs,
     changedMs: undefined,
     showsEdits: false,
     removesRuns: true,
-    restarts,
     willStart: true,
-    memoryLimit,
-    probing: { place: definition, probes, listeners, deadlines: pod.deadlines },
-    stopReason,
-    differingDrivers,
+    probing: { place: definition, probes, listeners, deadlines },
     advice: {
       raiseLimit: ({ setting, place }, gib) => [`set ${setting} to ${gib}Gi in ${place}, or remove the limit`],
-      startProblem: () => startProblemOf(pod),
+      startProblem: () => startProblemOf(definition, service, startError),
       findSender: "The pod's events and the kubelet's log tell why the kubelet has ended etcd",
     },
   };
 }
 
-function startProblemOf({ service, startError, definition }: PodState): StartProblem | undefined {
+function startProblemOf(
+  definition: string,
+  service: PodState['service'],
+  startError?: string,
+): StartProblem | undefined {
   if (service?.isStopped) {
     const start = runSystemctl('start', service.unit);
     const text = `nothing starts etcd, because ${service.unit} is not running`;

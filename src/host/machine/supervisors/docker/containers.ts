@@ -8,23 +8,18 @@ import { listOf, type Mapping, mappingOf, textOf } from '../../definition/mappin
 import { below, exists, namesIn, readBytes, statOf } from '../../files/node-root.ts';
 import { cgroupsOf, commandOf } from '../../files/proc.ts';
 import { writersOf } from '../../files/users.ts';
+import type { ContainerRecord } from '../supervisor.ts';
 
-export interface DockerContainer {
+export interface DockerContainer
+  extends Pick<ContainerRecord, 'name' | 'state' | 'createdMs' | 'startedMs' | 'finishedMs'> {
   readonly id: string;
-  readonly name: string;
   /** Docker's data directory on the node, usually /var/lib/docker. */
   readonly dataRoot: string;
   /** The contents of config.v2.json and of hostconfig.json. */
   readonly config: Mapping;
   readonly hostConfig: Mapping;
-  /** `restarting` means that Docker waits before it starts the container again. */
-  readonly state: 'running' | 'restarting' | 'stopped';
   /** The /proc folder of the container's first process, if it runs and can be seen. */
   readonly process: string | undefined;
-  readonly createdMs: number;
-  /** Undefined if the container has never started, or has never ended. */
-  readonly startedMs: number | undefined;
-  readonly finishedMs: number | undefined;
 }
 
 const USUAL_DATA_ROOTS = ['/var/lib/docker', '/var/snap/docker/common/var-lib-docker'];
