@@ -6,7 +6,7 @@ import { givenValueOf, type MemberRecords, type SupervisorRecords } from '../fac
 import { purposeIn } from '../find/candidate.ts';
 import type { LocalMember } from '../member/local-member.ts';
 import { NamedFiles } from '../files/named-files.ts';
-import { below, exists } from '../files/node-root.ts';
+import { below, hasFile } from '../files/node-root.ts';
 import { FoundLogs, readEnd } from '../logs/found-logs.ts';
 import { entriesIn, Journal } from '../logs/journal.ts';
 import { datedLimit, readMemoryKills, withKills } from '../logs/memory-kills.ts';
@@ -63,7 +63,7 @@ function isRunning(
   const last = supervisor?.runs.at(-1);
   if (recordOf(distribution).service?.embedsEtcd) return last && last.endMs === undefined;
   // If even process 1 is not visible, /proc is restricted or not mounted.
-  return attempt(() => exists(below(root, '/proc/1/cmdline'))) ? false : undefined;
+  return hasFile(root, '/proc/1/cmdline') ? false : undefined;
 }
 
 /** Reads the file of `--log-outputs`, or else the distribution's file. Returns a command that prints the file's end. */

@@ -98,6 +98,9 @@ export const statOf = (path: string): Stats | undefined => ifPresent(path, () =>
 
 export const exists = (path: string): boolean => statOf(path) !== undefined;
 
+/** False also if the file is out of reach. */
+export const hasFile = (root: string, path: string): boolean => attempt(() => exists(below(root, path))) === true;
+
 /** Identifies a file on this machine. Undefined if it is missing or out of reach. */
 export function inodeOf(path: string): string | undefined {
   const stats = attempt(() => statSync(path, { bigint: true }));

@@ -4,7 +4,7 @@ import { isObject } from '../../../base/is-object.ts';
 import type { JsonObject } from '../../../base/parse-json.ts';
 import { attempt } from '../../../base/index.ts';
 import { textAt } from '../../../ecosystem/kubernetes/fields.ts';
-import { below, exists, namesIn } from '../files/node-root.ts';
+import { below, hasFile, namesIn } from '../files/node-root.ts';
 import { LAST_LINES } from './found-logs.ts';
 import type { SystemTools } from './system-tools.ts';
 
@@ -41,16 +41,12 @@ export class Journal {
     this.#tools = tools;
   }
 
-  #has(path: string): boolean {
-    return attempt(() => exists(below(this.#root, path))) === true;
-  }
-
   /**
    * Returns the last entries that match, with a line of JSON for each entry. The text forms lack the priority, which is
    * the only sign of an error in the lines of etcd 3.3 and 3.4.
    */
   async json(matches: readonly string[], lines: number = LAST_LINES): Promise<Buffer> {
-    if (!this.#has(VOLATILE) && !this.#has(PERSISTENT)) return Buffer.alloc(0);
+    if (!hasFile(this.#root, VOLATILE) && !hasFile(this.#root, PERSISTENT)) return Buffer.alloc(0);
     const place = this.#root === '' ? [] : [`--directory=${this.#folder()}`];
     return this.#tools('journalctl', ['--quiet', '--all', '--output=json', `--lines=${lines}`, ...place, ...matches]);
   }
@@ -62,7 +58,7 @@ export class Journal {
   #folder(): string {
     const volatile = below(this.#root, VOLATILE);
     const isInUse = attempt(() => namesIn(volatile).some((id) => namesIn(join(volatile, id)).length > 0)) === true;
-    return isInUse || !this.#has(PERSISTENT) ? volatile : below(this.#root, PERSISTENT);
+    return isInUse || !hasFile(this.#root, PERSISTENT) ? volatile : below(this.#root, PERSISTENT);
   }
 
   /** Returns no entries if the journal cannot be read. */
@@ -72,7 +68,7 @@ export class Journal {
 
   /** Returns no properties if systemd cannot be asked. With `--local-root`, systemctl would ask the wrong systemd. */
   async properties(unit: string, ...names: readonly string[]): Promise<ReadonlyMap<string, string>> {
-    if (this.#root !== '' || !this.#has('/run/systemd/system')) return new Map();
+    if (this.#root !== '' || !hasFile(this.#root, '/run/systemd/system')) return new Map();
     const output = await this.#tools('systemctl', ['show', `--property=${names.join(',')}`, '--', unit]).catch(
       () => '',
     );

@@ -10,8 +10,6 @@ const PROBE_NAMES = ['startupProbe', 'livenessProbe'] as const;
 
 const containersOf = (pod: Mapping): Mapping[] => listOf(mappingOf(pod['spec'])['containers']).map(mappingOf);
 
-export const containerNameOf = (pod: Mapping): string => etcdContainerOf(pod, '').name;
-
 /** @param place the manifest or the pod, for messages */
 export function limitsOf(pod: Mapping, place: string): Pick<PodState, 'memoryLimit' | 'probes' | 'deadlines'> {
   const container = etcdContainerOf(pod, place).spec;

@@ -12,12 +12,13 @@ const CONTAINERD_FOLDERS = ['/var/lib/containerd', '/var/lib/rancher/rke2/agent/
 
 /** @param log the path of a container's log on the node */
 export function containerRun(root: string, files: NamedFiles, log: string): SupervisedRun | undefined {
+  const id = attempt(() => containerIdOf(root, log));
+  if (id === undefined) return undefined;
   const readJson = (path: string): JsonObject | undefined =>
     attempt(() => JSON.parse(files.readLines(below(root, path))));
-  return attempt(() => ofContainerd(containerIdOf(root, log), readJson));
+  const paths = CONTAINERD_FOLDERS.map((folder) => `${folder}/io.containerd.grpc.v1.cri/containers/${id}/status`);
+  return attempt(() => runOf(paths.map(readJson).find(Boolean)));
 }
-
-type ReadJson = (path: string) => JsonObject | undefined;
 
 /** The kubelet links `POD_NAMESPACE_CONTAINER-ID.log` to each log. */
 function containerIdOf(root: string, log: string): string | undefined {
@@ -26,10 +27,7 @@ function containerIdOf(root: string, log: string): string | undefined {
   return /-([\da-f]{64})\.log$/.exec(link ?? '')?.[1];
 }
 
-function ofContainerd(id: string | undefined, readJson: ReadJson): SupervisedRun | undefined {
-  if (id === undefined) return undefined;
-  const paths = CONTAINERD_FOLDERS.map((folder) => `${folder}/io.containerd.grpc.v1.cri/containers/${id}/status`);
-  const status = paths.map(readJson).find(Boolean);
+function runOf(status: JsonObject | undefined): SupervisedRun | undefined {
   const [startMs = 0, endMs = 0] = ['CreatedAt', 'FinishedAt'].map((field) => Number(status?.[field]) / 1e6);
   if (!(startMs > 0)) return undefined;
   if (!(endMs > 0)) return { startMs };

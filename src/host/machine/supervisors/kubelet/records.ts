@@ -9,11 +9,12 @@ import { parseMapping } from '../../definition/yaml.ts';
 import { purposeIn } from '../../find/candidate.ts';
 import type { PodContainer, Reading, Recorded, Supervised } from '../supervisor.ts';
 import { NamedFiles } from '../../files/named-files.ts';
-import { below, exists, namesIn, resolveLinks, statOf } from '../../files/node-root.ts';
+import { below, hasFile, namesIn, resolveLinks, statOf } from '../../files/node-root.ts';
 import { containerRun } from './containers.ts';
 import { readRotatedEnd } from '../../logs/found-logs.ts';
 import type { Journal, JournalEntry } from '../../logs/journal.ts';
-import { containerNameOf, limitsOf, listenersOf } from '../../pods/pod-spec.ts';
+import { etcdContainerOf } from '../../pods/container.ts';
+import { limitsOf, listenersOf } from '../../pods/pod-spec.ts';
 import { type PodState, recordsOfPod } from '../../pods/supervisor-records.ts';
 
 const PODS = '/var/log/pods';
@@ -52,7 +53,7 @@ export function staticPodOf(
   return {
     namespace: label(metadata['namespace'], 'default'),
     name: label(metadata['name'], 'etcd'),
-    container: label(containerNameOf(pod), usual.container),
+    container: label(etcdContainerOf(pod, '').name, usual.container),
     manifest: { file: nextStart.source, pod },
     unit: usual.unit,
     files: nextStart.files,
@@ -182,8 +183,6 @@ function listenersOfManifest({ nextStart }: Supervised): PodState['listeners'] {
   const isKnown = nextStart.settings.every(({ flag, value }) => value !== undefined || !flag.startsWith('listen-'));
   return isKnown ? listenersOf((flag) => givenValueOf(nextStart, flag) ?? '') : undefined;
 }
-
-const hasFile = (root: string, path: string): boolean => attempt(() => exists(below(root, path))) === true;
 
 export async function readStaticPod(
   local: Supervised,
