@@ -34,19 +34,9 @@ export function findingGroups({ findings, results }: DoctorReport): FindingGroup
   const remarks: Remark[] = [...findings, ...skips];
   const alike = groupBy(remarks, ({ check, level, text, fix }) => JSON.stringify([check, level, text, fix]));
   const groups = [...alike.values()].map((group): FindingGroup => {
-    const [{ check, level, code, text, fix, fixLines, isAdvice }] = group;
+    const [first] = group;
     const members = [...new Set(group.flatMap(({ member }) => member ?? []).map(printable))].toSorted();
-    return {
-      check,
-      level,
-      code,
-      members,
-      text: printable(text),
-      fix: fix && printable(fix),
-      fixLines,
-      isAdvice,
-      count: 1,
-    };
+    return { ...first, members, text: printable(first.text), fix: first.fix && printable(first.fix), count: 1 };
   });
   return summarised(groups);
 }

@@ -84,12 +84,8 @@ export type Answer<Value> = { readonly member: Member } & (
 );
 
 /** The data that the checks are based on. Each fact is fetched once, when the first check needs it. */
-export interface Facts {
-  readonly print: PrintAdvice;
+export interface Facts extends Pick<DoctorDependencies, 'print' | 'node' | 'host' | 'apiServer'> {
   readonly now: Date;
-  readonly node?: LocalNode | undefined;
-  readonly host?: LocalHost | undefined;
-  readonly apiServer?: ApiServerTargets | undefined;
   /** Whether doctor has a way to get logs. */
   readonly hasRecords?: boolean;
   records(): Promise<readonly MemberRecords[]>;

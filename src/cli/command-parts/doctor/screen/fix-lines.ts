@@ -3,6 +3,7 @@ import { printable } from '../../../../base/index.ts';
 import type { FixLine, FixSpan } from '../../../../operations/doctor/report.ts';
 import { displayWidth } from '../../../printers/table/width.ts';
 import { fill, wrapCommand } from '../../../printers/wrap-advice.ts';
+import type { FindingGroup } from '../groups.ts';
 
 /** The backticks, and a punctuation mark after them. */
 const QUOTING_WIDTH = 3;
@@ -46,10 +47,5 @@ export function withLead(lead: string, lines: readonly FixLine[]): FixLine[] {
 }
 
 /** The lines of a whole fix. */
-export const linesOfFix = ({
-  fix,
-  fixLines,
-}: {
-  fix?: string | undefined;
-  fixLines?: readonly FixLine[] | undefined;
-}): readonly FixLine[] => (fix ? (fixLines ?? [{ kind: 'text', text: fix }]) : []);
+export const linesOfFix = ({ fix, fixLines }: Pick<FindingGroup, 'fix' | 'fixLines'>): readonly FixLine[] =>
+  fix ? (fixLines ?? [{ kind: 'text', text: fix }]) : [];

@@ -5,7 +5,6 @@ import { bare, type Fix, inline, phrase, variant } from '../../fix.ts';
 
 const askOthers = (): Fix =>
   phrase`run ${inline(etcdctl`doctor --only-endpoints=${'URL'}`)} with the URL of a member that works. It shows whether the other members have a quorum, and how this member can join them again`;
-const setting = (says: string, fix: Fix): Wording => ({ says, fix });
 const membership = (says: string, fix: Fix): Wording => ({ says, fix, examines: true, coveredBy: MEMBERSHIP });
 const damage = (says: string, { inspect }: Words): Wording => ({
   says,
@@ -23,39 +22,35 @@ const unwritable = (says: string): Wording => ({
 });
 
 export const memberWordings = {
-  'unknown-flag': (words) =>
-    setting(
-      `this release of etcd does not know the flag ${words.setting}`,
-      'correct the spelling of that flag. If it belongs to another release of etcd, remove or rename it',
-    ),
-  'invalid-value': (words) =>
-    setting(
-      `the value of ${words.setting} is invalid`,
-      'correct that value. Sizes are numbers of bytes, such as 8589934592, and URLs need a scheme and a port',
-    ),
-  'variable-and-flag': (words) =>
-    setting(`${words.setting} is set both as a variable and as a flag`, "remove one of the two from etcd's definition"),
-  'name-in-listen-url': () =>
-    setting(
-      'a URL at which it should listen has a host name or no host',
-      'use an IP address or 0.0.0.0 in --listen-client-urls, --listen-peer-urls and --listen-metrics-urls',
-    ),
-  'invalid-settings': () => setting('etcd refuses its settings', 'correct the setting that the line names'),
-  'tls-without-certificate': () =>
-    setting(
-      'it should listen at an https URL, but has no certificate and key for that URL',
-      'set --cert-file=FILE and --key-file=FILE for a client URL, or --peer-cert-file=FILE and --peer-key-file=FILE for a peer URL',
-    ),
-  'unsupported-architecture': () =>
-    setting(
-      "this release of etcd does not support the node's processor",
-      'set the variable ETCD_UNSUPPORTED_ARCH as the line says, or use a release that supports the processor',
-    ),
-  'discovery-token-used': () =>
-    setting(
-      'the discovery service has not accepted it. A member with its name or ID has used that token before',
-      'if the member has run before, check that --data-dir leads to its data. For a new cluster, use a new token',
-    ),
+  'unknown-flag': (words) => ({
+    says: `this release of etcd does not know the flag ${words.setting}`,
+    fix: 'correct the spelling of that flag. If it belongs to another release of etcd, remove or rename it',
+  }),
+  'invalid-value': (words) => ({
+    says: `the value of ${words.setting} is invalid`,
+    fix: 'correct that value. Sizes are numbers of bytes, such as 8589934592, and URLs need a scheme and a port',
+  }),
+  'variable-and-flag': (words) => ({
+    says: `${words.setting} is set both as a variable and as a flag`,
+    fix: "remove one of the two from etcd's definition",
+  }),
+  'name-in-listen-url': () => ({
+    says: 'a URL at which it should listen has a host name or no host',
+    fix: 'use an IP address or 0.0.0.0 in --listen-client-urls, --listen-peer-urls and --listen-metrics-urls',
+  }),
+  'invalid-settings': () => ({ says: 'etcd refuses its settings', fix: 'correct the setting that the line names' }),
+  'tls-without-certificate': () => ({
+    says: 'it should listen at an https URL, but has no certificate and key for that URL',
+    fix: 'set --cert-file=FILE and --key-file=FILE for a client URL, or --peer-cert-file=FILE and --peer-key-file=FILE for a peer URL',
+  }),
+  'unsupported-architecture': () => ({
+    says: "this release of etcd does not support the node's processor",
+    fix: 'set the variable ETCD_UNSUPPORTED_ARCH as the line says, or use a release that supports the processor',
+  }),
+  'discovery-token-used': () => ({
+    says: 'the discovery service has not accepted it. A member with its name or ID has used that token before',
+    fix: 'if the member has run before, check that --data-dir leads to its data. For a new cluster, use a new token',
+  }),
   'name-not-in-initial-cluster': () => ({
     says: 'its own name or peer URL does not match its entry in --initial-cluster',
     fix: 'make --initial-cluster contain NAME=URL with exactly the values of --name and --initial-advertise-peer-urls',
