@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { hostname } from 'node:os';
+import { attempt } from './attempt.ts';
 
 /** The rules in `/etc/resolv.conf` for completing short host names. */
 export interface SearchRules {
@@ -52,12 +53,7 @@ export async function resolveSearched<T>(name: string, resolve: (name: string) =
 }
 
 function systemRules(): SearchRules {
-  let text = '';
-  try {
-    // Do not read this path on Windows, where any user could create it.
-    if (process.platform !== 'win32') text = readFileSync('/etc/resolv.conf', 'utf8');
-  } catch {
-    // Without the file, the defaults apply.
-  }
-  return parseSearchRules(text, hostname());
+  // Do not read this path on Windows, where any user could create it. Without the file, the defaults apply.
+  const text = process.platform === 'win32' ? undefined : attempt(() => readFileSync('/etc/resolv.conf', 'utf8'));
+  return parseSearchRules(text ?? '', hostname());
 }

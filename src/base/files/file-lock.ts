@@ -132,12 +132,8 @@ export function openForLock(path: string, kind: LockKind): number {
 
 /** Checks in /proc/locks whether another process holds the lock. Returns false if /proc/locks does not exist. */
 export function isLockedByAnother(fd: number, kind: LockKind, type: 'FLOCK' | 'OFDLCK' = 'FLOCK'): boolean {
-  let list: string;
-  try {
-    list = fs.readFileSync('/proc/locks', 'latin1');
-  } catch {
-    return false;
-  }
+  const list = attempt(() => fs.readFileSync('/proc/locks', 'latin1'));
+  if (list === undefined) return false;
   const { dev, ino } = fs.fstatSync(fd, { bigint: true });
   return list.split('\n').some((line) => conflicts(line, type, deviceName(dev), String(ino), kind));
 }

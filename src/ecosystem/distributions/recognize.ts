@@ -1,6 +1,6 @@
 /** Recognizes a distribution by the signs in its record. */
 import { resolve } from 'node:path';
-import type { FileSystem } from '../../base/index.ts';
+import { attempt, type FileSystem } from '../../base/index.ts';
 import { type Distribution, distributionsByPrecedence, recordOf } from './catalogue.ts';
 import type { Signs } from './record.ts';
 import { k3sOrRke2, RKE2_FILES } from './records/rancher.ts';
@@ -61,9 +61,5 @@ export function distributionOfData(files: FileSystem, dataDir: string): Distribu
 }
 
 function exists(files: FileSystem, path: string): boolean {
-  try {
-    return files.stat(path) !== undefined;
-  } catch {
-    return false;
-  }
+  return attempt(() => files.stat(path)) !== undefined;
 }

@@ -2,7 +2,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { isObject } from '../../base/is-object.ts';
 import { type JsonObject, type JsonValue, parseJson } from '../../base/parse-json.ts';
-import { formatJson } from '../../base/index.ts';
+import { attempt, formatJson } from '../../base/index.ts';
 import { objectAt, objectsAt, textAt, valueAt } from './fields.ts';
 import type { DecodedValue } from './value.ts';
 
@@ -93,9 +93,5 @@ function childFinder(parent: Value): (step: string) => Value {
 }
 
 function itemOfStep(step: string): Value {
-  try {
-    return /^[kv]:/.test(step) ? parseJson(step.slice(2)) : undefined;
-  } catch {
-    return undefined;
-  }
+  return /^[kv]:/.test(step) ? attempt(() => parseJson(step.slice(2))) : undefined;
 }

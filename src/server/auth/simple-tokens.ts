@@ -1,5 +1,5 @@
 import { randomInt } from 'node:crypto';
-import { assert, type CancelSignal, type Clock, parseUint64 } from '../../base/index.ts';
+import { assert, attempt, type CancelSignal, type Clock, parseUint64 } from '../../base/index.ts';
 import type { Identity } from './identity.ts';
 import type { TokenProvider } from './token-provider.ts';
 
@@ -106,11 +106,7 @@ export class SimpleTokens implements TokenProvider {
 
 function parseToken(token: string): { prefix: string; index: bigint } | undefined {
   const [prefix = '', index = '', ...rest] = token.split('.');
-  try {
-    return rest.length === 0 ? { prefix, index: parseUint64(index, 10) } : undefined;
-  } catch {
-    return undefined;
-  }
+  return rest.length === 0 ? attempt(() => ({ prefix, index: parseUint64(index, 10) })) : undefined;
 }
 
 function withNextIndex(token: string): string {

@@ -1,6 +1,6 @@
 import { X509Certificate } from 'node:crypto';
 import { dirname, join } from 'node:path';
-import { type FileSystem, makeDirectoriesDurably } from '../../base/index.ts';
+import { attempt, type FileSystem, makeDirectoriesDurably } from '../../base/index.ts';
 import { readText, writePrivateText } from '../../base/files/text-files.ts';
 import type { EtcdPki, PkiPart } from './etcd-pki.ts';
 
@@ -72,9 +72,5 @@ export function readPki(files: FileSystem, directory: string, nowMs: number): Et
 }
 
 function holds(pem: string, nowMs: number): boolean {
-  try {
-    return nowMs < Date.parse(new X509Certificate(pem).validTo);
-  } catch {
-    return false;
-  }
+  return attempt(() => nowMs < Date.parse(new X509Certificate(pem).validTo)) ?? false;
 }

@@ -1,4 +1,5 @@
 import { networkInterfaces } from 'node:os';
+import { attempt } from '../../base/index.ts';
 import { parseGoUrl } from '../../base/go/url.ts';
 import { splitHostPort } from '../../base/etcd/peer-urls.ts';
 
@@ -19,13 +20,9 @@ export function defaultHost(readFile: (path: string) => string, interfaces = net
 }
 
 function readRoutes(readFile: (path: string) => string, path: string): string[][] {
-  try {
-    return readFile(path)
-      .split('\n')
-      .map((line) => line.trim().split(/\s+/));
-  } catch {
-    return []; // Only Linux has these files. On other systems etcd finds no host either.
-  }
+  // Only Linux has these files. On other systems etcd finds no host either.
+  const lines = attempt(() => readFile(path).split('\n')) ?? [];
+  return lines.map((line) => line.trim().split(/\s+/));
 }
 
 /** Returns the interface if this is the default route: destination and mask are 0. */

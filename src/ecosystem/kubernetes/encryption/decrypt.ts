@@ -1,6 +1,6 @@
 import { createDecipheriv, type KeyObject } from 'node:crypto';
 import { xsalsa20poly1305 } from '@noble/ciphers/salsa.js';
-import { asBuffer, quote } from '../../../base/index.ts';
+import { asBuffer, attempt, quote } from '../../../base/index.ts';
 import type { EncryptionConfig, KeyProvider } from './config.ts';
 
 /** The provider and key that encrypted a value, according to its prefix, such as `k8s:enc:aescbc:v1:key1:`. */
@@ -65,14 +65,15 @@ export function decryptValue(
 /** Returns undefined if the key is wrong or the payload is damaged. */
 type Cipher = (payload: Uint8Array, secret: KeyObject, etcdKey: Uint8Array) => Buffer | undefined;
 
+/** Decryption throws if the payload is too short or was encrypted with another key. */
 const ciphers: Readonly<Record<KeyProvider, Cipher>> = {
   aescbc: (payload, secret) =>
-    orUndefined(() => {
+    attempt(() => {
       const decipher = createDecipheriv(`aes-${bitsOf(secret)}-cbc`, secret, payload.subarray(0, 16));
       return Buffer.concat([decipher.update(payload.subarray(16)), decipher.final()]);
     }),
   aesgcm: (payload, secret, etcdKey) =>
-    orUndefined(() => {
+    attempt(() => {
       const decipher = createDecipheriv(`aes-${bitsOf(secret)}-gcm`, secret, payload.subarray(0, 12), {
         authTagLength: 16,
       });
@@ -80,9 +81,7 @@ const ciphers: Readonly<Record<KeyProvider, Cipher>> = {
       return Buffer.concat([decipher.update(payload.subarray(12, -16)), decipher.final()]);
     }),
   secretbox: (payload, secret) =>
-    orUndefined(() =>
-      asBuffer(xsalsa20poly1305(secret.export(), payload.subarray(0, 24)).decrypt(payload.subarray(24))),
-    ),
+    attempt(() => asBuffer(xsalsa20poly1305(secret.export(), payload.subarray(0, 24)).decrypt(payload.subarray(24)))),
 };
 
 const isCipher = (provider: string): provider is KeyProvider => Object.hasOwn(ciphers, provider);
@@ -91,17 +90,6 @@ const bitsOf = (secret: KeyObject): '128' | '192' | '256' => {
   const { symmetricKeySize } = secret;
   return symmetricKeySize === 16 ? '128' : symmetricKeySize === 24 ? '192' : '256';
 };
-
-/**
- * Returns undefined if decryption throws, which happens if the payload is too short or was encrypted with another key.
- */
-function orUndefined(decipher: () => Buffer): Buffer | undefined {
-  try {
-    return decipher();
-  } catch {
-    return undefined;
-  }
-}
 
 /**
  * Whether a decrypted value begins like a format that the API server stores: protobuf (`k8s\0`), JSON, CBOR, or another

@@ -1,5 +1,5 @@
 import { type JsonObject, type JsonValue, parseJson } from '../../../base/parse-json.ts';
-import { formatJson, numberOf } from '../../../base/index.ts';
+import { attempt, formatJson, numberOf } from '../../../base/index.ts';
 import { groupKindOf, objectAt, objectsAt, remove, textAt, textsAt, valueAt } from '../fields.ts';
 import { releaseHas } from '../release.ts';
 import { type Draft, isSetByClient, removeAnnotations } from './draft.ts';
@@ -132,11 +132,7 @@ function resetService(draft: Draft): void {
 }
 
 function lastApplied(object: JsonObject): JsonValue {
-  try {
-    return parseJson(lastAppliedOf(object));
-  } catch {
-    return null;
-  }
+  return attempt(() => parseJson(lastAppliedOf(object))) ?? null;
 }
 
 function resetClusterRole({ object }: Draft): void {

@@ -1,5 +1,5 @@
 /** The names in a certificate, and how Go's crypto/x509 parses and compares them. */
-import { type DerElement, utf8DecodeStrict } from '../../../base/index.ts';
+import { attempt, type DerElement, utf8DecodeStrict } from '../../../base/index.ts';
 import { isIpAddress } from '../address.ts';
 import { type Certificate, children, Extension, extensionOf, hex, sequenceIn, Tag } from './certificate.ts';
 
@@ -83,11 +83,8 @@ export function isValidFor(certificate: Certificate, host: string): boolean {
 function hasAddress({ x509 }: Certificate, address: string): boolean {
   const plain = address.replace(/^::ffff:(?=\d+\.)/i, '');
   const forms = plain.includes(':') ? [plain] : [plain, `::ffff:${plain}`];
-  try {
-    return forms.some((form) => x509.checkIP(form) !== undefined);
-  } catch {
-    return false; // not an IP address
-  }
+  // `checkIP` throws for a text that is not an IP address.
+  return attempt(() => forms.some((form) => x509.checkIP(form) !== undefined)) ?? false;
 }
 
 /** Formats an IP address of 4 or 16 bytes. */

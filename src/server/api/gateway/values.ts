@@ -1,4 +1,4 @@
-import { TextError } from '../../../base/index.ts';
+import { attempt, latin1, TextError } from '../../../base/index.ts';
 import { END, END_BEFORE, JsonGrammar, type State } from './json-grammar.ts';
 
 /**
@@ -15,7 +15,7 @@ const MAX_TEXT_BYTES = 16 * 1024 * 1024;
 export async function* jsonValues(body: AsyncIterable<Uint8Array>): AsyncGenerator<string> {
   const scanner = new ValueScanner();
   for await (const chunk of body) {
-    yield* scanner.push(Buffer.from(chunk.buffer, chunk.byteOffset, chunk.byteLength).toString('latin1'));
+    yield* scanner.push(latin1(chunk));
   }
   yield* scanner.finish();
 }
@@ -51,11 +51,7 @@ class ValueScanner {
   }
 
   #isNumberOver(): boolean {
-    try {
-      return this.#state(' ') === END_BEFORE;
-    } catch {
-      return false;
-    }
+    return attempt(() => this.#state(' ')) === END_BEFORE;
   }
 
   /**

@@ -1,5 +1,6 @@
 import type { IncomingMessage } from 'node:http';
 import { posix } from 'node:path';
+import { attempt } from '../../../base/index.ts';
 import type { HttpAnswer } from './answer.ts';
 
 const ABSOLUTE_FORM = /^[a-z][a-z\d+.-]*:\/\/(?:[^/?]*@)?([^/?]*)(.*)$/i;
@@ -41,12 +42,8 @@ export function destinationOf(method: string, target: string, hasGateway: boolea
 
 /** Decodes percent-encoding. An encoded slash (%2F) separates segments only in gateway paths. */
 function decodePath(path: string): string {
-  let segments: string[];
-  try {
-    segments = path.split('/').map(decodeURIComponent);
-  } catch {
-    return path;
-  }
+  const segments = attempt(() => path.split('/').map(decodeURIComponent));
+  if (segments === undefined) return path;
   const isGateway = segments.length > 2 && segments[1] === 'v3';
   return isGateway || !segments.some((segment) => segment.includes('/')) ? segments.join('/') : path;
 }

@@ -6,6 +6,7 @@ import { lookup } from 'node:dns/promises';
 import { createServer, type Server } from 'node:net';
 import { parseGoUrl } from '../../../base/go/url.ts';
 import {
+  attempt,
   codeOf,
   isError,
   type LogSink,
@@ -150,11 +151,7 @@ function givenEndpoints(list: string): Endpoint[] {
 }
 
 function hostAndPortOf(text: string): string {
-  try {
-    return parseGoUrl(text).host || text;
-  } catch {
-    return text;
-  }
+  return attempt(() => parseGoUrl(text).host) || text;
 }
 
 /** Rejects endpoints that resolve to the gateway's own listen address, because it would connect to itself. */
