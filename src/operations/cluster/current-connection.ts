@@ -5,7 +5,7 @@
 import { type CallBounds, type Client, ClientError } from '../../client/index.ts';
 import type { ClusterAccess } from '../cluster-access.ts';
 import type { SourceMember } from './current-member.ts';
-import { isDenied, requestFailure } from './failures.ts';
+import { ignoreDenial, requestFailure } from './failures.ts';
 import { isProxy } from './members.ts';
 import { readLinearizable } from './probe.ts';
 import { withResends } from './resend.ts';
@@ -33,13 +33,10 @@ export async function proveCurrent(
 
 /** Whether a client is connected to etcd's gRPC proxy. @throws ClientError without an answer */
 export async function reachesGrpcProxy({ cluster }: Client, bounds: CallBounds): Promise<boolean> {
-  try {
-    return isProxy(await withResends(bounds, (each) => cluster.memberList({ linearizable: false }, each)));
-  } catch (error) {
-    // The proxy answers this request itself, for any user.
-    if (isDenied(requestFailure(error))) return false;
-    throw error;
-  }
+  const asking = withResends(bounds, (each) => cluster.memberList({ linearizable: false }, each));
+  // A refusal comes from a member, because the proxy answers this request itself, for any user.
+  const list = await asking.catch(ignoreDenial);
+  return list !== undefined && isProxy(list);
 }
 
 /**

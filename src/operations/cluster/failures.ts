@@ -1,6 +1,7 @@
 import { ClientError, hasReason } from '../../client/index.ts';
+import { isDenied, isTransient } from '../../client/outcome.ts';
 
-export { isDenied, isTransient } from '../../client/outcome.ts';
+export { isDenied, isTransient };
 
 /**
  * Whether a call failed because the cluster has no leader or did not reach consensus in time, rather than because the
@@ -13,6 +14,11 @@ export const lacksQuorum = ({ message }: ClientError): boolean =>
 export function requestFailure(error: unknown): ClientError {
   if (error instanceof ClientError && error.kind !== 'config') return error;
   throw error;
+}
+
+/** Returns undefined for the failure of a request that the user may not make. All other errors are thrown again. */
+export function ignoreDenial(error: unknown): undefined {
+  if (!isDenied(requestFailure(error))) throw error;
 }
 
 export const isFromLearner = ({ message }: ClientError): boolean => hasReason(message, 'learner');

@@ -11,6 +11,7 @@ export { proveCurrent, reachesGrpcProxy, reachesSeveralMembers } from './current
 export { readDebugVars } from './debug-vars.ts';
 export { CORRUPT_TEXT, corruptHint, isSoundMajority, requireSoundData } from './divergence.ts';
 export { hasNoLeader, isDenied, isFromLearner, isTransient, lacksQuorum, requestFailure } from './failures.ts';
+export { ignoreDenial } from './failures.ts';
 export { createInspector, type FileCertificate, type Inspector, metricValue } from './inspector.ts';
 export { versionWithoutLearners } from './learners.ts';
 export { isLockAlarm, LOCK_ALARM_NAME, newLockAlarmId } from './lock-alarms.ts';

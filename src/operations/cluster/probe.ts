@@ -3,7 +3,7 @@ import { type CallBounds, type Client, ClientError } from '../../client/index.ts
 import type { ResponseHeader } from '../../protocol/wire/index.ts';
 import type { ClusterAccess } from '../cluster-access.ts';
 import { connectTo } from './connections.ts';
-import { isDenied, requestFailure } from './failures.ts';
+import { ignoreDenial, isDenied, requestFailure } from './failures.ts';
 import { withResends } from './resend.ts';
 import { sleep } from './sleep.ts';
 import { type MemberStatus, readAlarms, readStatus } from './status.ts';
@@ -25,12 +25,8 @@ export async function readLinearizable(
   bounds: CallBounds,
   key: Uint8Array = HEALTH_KEY,
 ): Promise<ResponseHeader | undefined> {
-  try {
-    return (await kv.range({ key, count_only: true }, bounds)).header;
-  } catch (error) {
-    if (isDenied(requestFailure(error))) return undefined;
-    throw error;
-  }
+  const response = await kv.range({ key, count_only: true }, bounds).catch(ignoreDenial);
+  return response?.header;
 }
 
 /** An endpoint that answered. */

@@ -4,13 +4,11 @@ import { isCompacted } from '../../client/pages/pages.ts';
 import type { Sample } from '../../client/inspect/index.ts';
 import {
   type AnsweringMember,
-  isDenied,
+  ignoreDenial,
   type MetricsDependencies,
   metricValue,
   readDebugVars,
-  requestFailure,
 } from '../cluster/index.ts';
-import { uptimeHours } from './uptime.ts';
 
 export interface Compaction {
   /** The revision of the last compaction, or 0 if there has never been one. */
@@ -39,6 +37,12 @@ const PROBED_KEY = utf8Encode('/registry/namespaces/kube-system');
 const KUBERNETES_FIRST_COMPACTION_HOURS = 0.25;
 /** Fewer compactions than this may have been started by hand. */
 const MIN_REGULAR_RUNS = 3;
+
+/** The hours since the member started. Returns 0 if that is unknown, or if the member's clock is ahead of ours. */
+export function uptimeHours(samples: readonly Sample[], now: Date): number {
+  const startedSeconds = metricValue(samples, 'process_start_time_seconds');
+  return startedSeconds === undefined ? 0 : Math.max(0, now.getTime() / 1000 - startedSeconds) / 3600;
+}
 
 const runsOf = (samples: readonly Sample[]): number | undefined =>
   metricValue(samples, 'etcd_debugging_mvcc_db_compaction_total_duration_milliseconds_count');
@@ -70,14 +74,13 @@ export async function readCompaction(
 }
 
 async function holdsKubernetes({ access }: MetricsDependencies, { client }: AnsweringMember): Promise<boolean> {
-  const counts = KUBERNETES_KEYS.map((key) =>
-    client.kv.range({ key: utf8Encode(key), count_only: true, serializable: true }, access.freshBounds()).then(
-      ({ count }) => count,
-      // A user's role may be limited to the prefix of the API server.
-      (error: unknown) => (isDenied(requestFailure(error)) ? 0n : Promise.reject(error)),
-    ),
+  // A user's role may be limited to the prefix of the API server.
+  const reads = KUBERNETES_KEYS.map((key) =>
+    client.kv
+      .range({ key: utf8Encode(key), count_only: true, serializable: true }, access.freshBounds())
+      .catch(ignoreDenial),
   );
-  return (await Promise.all(counts)).some((count) => count > 0n);
+  return (await Promise.all(reads)).some((response) => response !== undefined && response.count > 0n);
 }
 
 /**

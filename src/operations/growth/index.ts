@@ -1,5 +1,4 @@
 /** growth/: finds out why a database grows, for `doctor` and `alarm resolve`. It changes nothing. */
 export { compactionFix, writerFix, writerText } from './advice.ts';
 export { explainGrowth, type Growth } from './cause.ts';
-export { isCompactedRegularly } from './compaction.ts';
-export { uptimeHours } from './uptime.ts';
+export { isCompactedRegularly, uptimeHours } from './compaction.ts';

@@ -3,7 +3,7 @@ import type { CallBounds, Client } from '../../client/index.ts';
 import { type PageSize, readPages, usualSize } from '../../client/pages/pages.ts';
 import type { KeyValue, ResponseHeader } from '../../protocol/wire/index.ts';
 import type { ClusterAccess } from '../cluster-access.ts';
-import { isDenied, type MemberStatus, readStatus, requestFailure } from '../cluster/index.ts';
+import { ignoreDenial, type MemberStatus, readStatus } from '../cluster/index.ts';
 import { KeyReader } from '../keys/index.ts';
 
 /** A cluster's keys at the revision of one linearizable read. */
@@ -52,9 +52,7 @@ export async function storeOn(
   signal?: AbortSignal,
 ): Promise<Store> {
   const reader = await KeyReader.on(client, { access, signal, onWarning: () => undefined }, range.key);
-  const status = await readStatus(client, reader.bounds()).catch((error: unknown) =>
-    isDenied(requestFailure(error)) ? undefined : Promise.reject(error),
-  );
+  const status = await readStatus(client, reader.bounds()).catch(ignoreDenial);
   return { ...storeOf(reader, access, status, []), latest: () => storeOn(client, access, range, signal) };
 }
 

@@ -1,6 +1,6 @@
 import { OperationError } from '../../base/operation-error.ts';
 import { supports } from '../../protocol/wire/releases.ts';
-import { isDenied, type MemberStatus, readStatus, requestFailure } from '../cluster/index.ts';
+import { ignoreDenial, type MemberStatus, readStatus } from '../cluster/index.ts';
 import { type Side, SideError } from './side.ts';
 
 /** Two numbers that describe a cluster's progress. They never decrease, unless the cluster is restored or wiped. */
@@ -49,12 +49,7 @@ async function raftIndexOf(side: Side, member: bigint | undefined): Promise<bigi
 
 /** Returns undefined if the user may not read the status. */
 export const statusOf = (side: Side): Promise<MemberStatus | undefined> =>
-  side.call((client, bounds) =>
-    readStatus(client, bounds).catch((error: unknown) => {
-      if (isDenied(requestFailure(error))) return undefined;
-      throw error;
-    }),
-  );
+  side.call((client, bounds) => readStatus(client, bounds).catch(ignoreDenial));
 
 /** Returns undefined after any failure, because Go's etcdctl copies from a source that gives no status. */
 export const optionalStatusOf = (side: Side): Promise<MemberStatus | undefined> =>
