@@ -1,7 +1,7 @@
-import type { JsonObject } from '../../base/parse-json.ts';
+import type { JsonObject, JsonValue } from '../../base/parse-json.ts';
 import { latin1, prefixRange } from '../../base/index.ts';
 import type { List } from '../../base/list.ts';
-import { decoderFor, type EncryptionConfig } from '../../ecosystem/kubernetes/index.ts';
+import { decoderFor, type EncryptionConfig, textAt } from '../../ecosystem/kubernetes/index.ts';
 import type { Store } from '../history/index.ts';
 import { type Change } from './change.ts';
 
@@ -85,29 +85,17 @@ export async function decodeObject(
   return decoded.type === 'encrypted' || decoded.type === 'damaged' ? 'unreadable' : undefined;
 }
 
-/** Returns the value at a path such as `metadata.uid`. */
-export function field(object: unknown, path: string): unknown {
-  let value = object;
-  for (const name of path.split('.')) value = Reflect.get(Object(value), name);
-  return value;
-}
-
-export function textField(object: unknown, path: string): string {
-  const value = field(object, path);
-  return typeof value === 'string' ? value : '';
-}
-
 /**
  * Returns the keys at which the owner of a Kubernetes object may be stored. There are several, because an owner
  * reference gives neither the plural of the kind nor whether the kind is namespaced.
  */
-export function ownerKeys(owner: unknown, namespace: string): string[] {
-  const plural = `${textField(owner, 'kind')
+export function ownerKeys(owner: JsonValue, namespace: string): string[] {
+  const plural = `${textAt(owner, 'kind')
     .toLowerCase()
     .replace(/(?<![aeiou])y$/, 'ie')
     .replace(/(s|x|ch|sh)$/, '$1e')}s`;
-  const [group] = textField(owner, 'apiVersion').split('/');
-  const name = textField(owner, 'name');
+  const [group] = textAt(owner, 'apiVersion').split('/');
+  const name = textAt(owner, 'name');
   return [plural, `${group}/${plural}`].flatMap((resource) => [
     `${resource}/${namespace}/${name}`,
     `${resource}/${name}`,

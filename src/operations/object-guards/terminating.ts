@@ -29,7 +29,7 @@ import {
   storedRelease,
 } from '../objects/index.ts';
 import type { Change, Version } from './change.ts';
-import { decodeObject, type StoredObject } from './registry.ts';
+import { decodeObject } from './registry.ts';
 
 /** The history is searched for at most this many objects, because each object takes several reads. */
 const MAX_DESCRIBED = 10;
@@ -164,8 +164,6 @@ export async function checkTerminating(
   return deletions;
 }
 
-const hasDeletionTimestamp = (object: StoredObject): boolean => object !== 'unreadable' && isTerminating(object);
-
 async function writesOf(changes: List<Change>, encryption: Sources['encryption']): Promise<Writes> {
   const writes: Writes = { terminating: [], namespaces: new Map(), created: new Map(), endsLiveNamespace: false };
   for (const change of changes) {
@@ -174,7 +172,7 @@ async function writesOf(changes: List<Change>, encryption: Sources['encryption']
     const place = parseRegistryKey(key);
     const namespace = place?.namespace === undefined ? undefined : `${rootOf(key)}namespaces/${place.namespace}`;
     const isNew = change.modRevision === 0n;
-    const isEnding = hasDeletionTimestamp(await decodeObject(change.key, change.value, encryption));
+    const isEnding = isTerminating(await decodeObject(change.key, change.value, encryption));
     const isNamespace = place?.kind === 'namespaces';
     const current =
       isEnding || isNamespace ? await decodeObject(change.key, change.currentValue, encryption) : undefined;
@@ -184,7 +182,7 @@ async function writesOf(changes: List<Change>, encryption: Sources['encryption']
       writes.terminating.push({ key, problem: 'terminating', revision: change.restoredRevision, namespace });
       writes.endsLiveNamespace ||= isNamespace && isLive;
     }
-    if (isNamespace) writes.namespaces.set(key, { isRevived: !isEnding && (isNew || hasDeletionTimestamp(current)) });
+    if (isNamespace) writes.namespaces.set(key, { isRevived: !isEnding && (isNew || isTerminating(current)) });
     // Keys with a lease, such as events, expire all the time, so they are no sign of lost data.
     const isLasting = isNew && !isEnding && change.lease === 0n;
     if (isNew || namespace !== undefined)
@@ -204,7 +202,7 @@ async function namespaceProblems(sources: Sources, writes: Writes, revision: big
     const now = await firstVersion(store, singleKey(utf8Encode(key)), store.revision);
     const version = now ?? (await firstVersion(past, singleKey(utf8Encode(key)), revision));
     if (version === undefined) continue;
-    const isEnding = hasDeletionTimestamp(await decodeObject(version.key, version.value, encryption));
+    const isEnding = isTerminating(await decodeObject(version.key, version.value, encryption));
     // Allow changes to existing objects in a terminating namespace. They may need a repair for the deletion to finish.
     if (isEnding && (now === undefined || created > 0 || writes.terminating.some(({ namespace }) => namespace === key)))
       suspects.push({ key, problem: 'terminating', revision });
@@ -219,7 +217,7 @@ async function describe(
 ): Promise<DeletedObject> {
   const range = singleKey(utf8Encode(key));
   const isEnding = async (version: Version | undefined): Promise<boolean> =>
-    hasDeletionTimestamp(await decodeObject(range.key, version?.value, encryption));
+    isTerminating(await decodeObject(range.key, version?.value, encryption));
   let at = revision;
   let version = await firstVersion(past, range, at);
   while (version !== undefined && (await isEnding(version))) {

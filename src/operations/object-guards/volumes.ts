@@ -5,12 +5,13 @@
 import { latin1, printable } from '../../base/index.ts';
 import { pushAll } from '../../base/long-lists.ts';
 import type { List } from '../../base/list.ts';
-import type { EncryptionConfig } from '../../ecosystem/kubernetes/index.ts';
+import { valueAt } from '../../ecosystem/kubernetes/fields.ts';
+import { type EncryptionConfig, isTerminating, textAt } from '../../ecosystem/kubernetes/index.ts';
 import { isDenied, requestFailure } from '../cluster/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import type { Store } from '../history/index.ts';
 import { type Change } from './change.ts';
-import { decodeObject, field, ownerKeys, Registry, type StoredObject, textField } from './registry.ts';
+import { decodeObject, ownerKeys, Registry, type StoredObject } from './registry.ts';
 
 export interface VolumeOptions {
   /** Report volumes at risk as warnings, instead of refusing the changes. */
@@ -101,17 +102,16 @@ async function risksIn(registry: Registry, root: string, changesClaims: boolean)
   return risks;
 }
 
-const claimUid = (volume: StoredObject): string => textField(volume, 'spec.claimRef.uid');
+const claimUid = (volume: StoredObject): string => textAt(volume, 'spec', 'claimRef', 'uid');
 const isErasable = (volume: StoredObject): boolean =>
-  claimUid(volume) !== '' && ['Delete', 'Recycle'].includes(textField(volume, 'spec.persistentVolumeReclaimPolicy'));
-const isTerminating = (object: StoredObject): boolean => textField(object, 'metadata.deletionTimestamp') !== '';
+  claimUid(volume) !== '' && ['Delete', 'Recycle'].includes(textAt(volume, 'spec', 'persistentVolumeReclaimPolicy'));
 
 async function riskOf(registry: Registry, key: string, volume: StoredObject): Promise<string | undefined> {
   if (!isErasable(volume)) return undefined;
-  const namespace = textField(volume, 'spec.claimRef.namespace');
-  const claim = `persistentvolumeclaims/${namespace}/${textField(volume, 'spec.claimRef.name')}`;
+  const namespace = textAt(volume, 'spec', 'claimRef', 'namespace');
+  const claim = `persistentvolumeclaims/${namespace}/${textAt(volume, 'spec', 'claimRef', 'name')}`;
   const isWritten = registry.change(key) !== undefined;
-  if (isWritten && textField(volume, 'status.phase') === 'Released') return 'it would be Released';
+  if (isWritten && textAt(volume, 'status', 'phase') === 'Released') return 'it would be Released';
   const current = await registry.before(key);
   if (isErasable(current) && claimUid(current) !== claimUid(volume)) return 'it is bound to another claim now';
   const namespaceKey = `namespaces/${namespace}`;
@@ -153,11 +153,11 @@ async function findLost(
   seen.add(uid);
   const isAffected = reference.isAffected || keys.some((key) => registry.change(key));
   const candidates = await Promise.all(keys.map((key) => registry.after(key)));
-  const object = candidates.find((each) => textField(each, 'metadata.uid') === uid);
+  const object = candidates.find((each) => textAt(each, 'metadata', 'uid') === uid);
   if (object === undefined || isTerminating(object)) return isAffected ? keys[0] : undefined;
-  const owners = field(object, 'metadata.ownerReferences');
+  const owners = valueAt(object, 'metadata', 'ownerReferences');
   for (const owner of Array.isArray(owners) ? owners : []) {
-    const next = { keys: ownerKeys(owner, namespace), uid: textField(owner, 'uid'), isAffected };
+    const next = { keys: ownerKeys(owner, namespace), uid: textAt(owner, 'uid'), isAffected };
     const lost = await findLost(registry, namespace, next, seen);
     if (lost !== undefined) return lost;
   }
