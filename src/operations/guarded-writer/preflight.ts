@@ -4,13 +4,13 @@
  */
 import type { List } from '../../base/list.ts';
 import { Compare_CompareTarget, type Init, type TxnRequest } from '../../protocol/wire/index.ts';
-import { surveyingOnce, takesReadingTxns } from '../cluster/index.ts';
+import { type MetricsDependencies, surveyingOnce, takesReadingTxns } from '../cluster/index.ts';
 import { MAX_TXN_OPS, sendInBatches } from './batches.ts';
 import { type GuardedChange, requestOf, sizeOf, txnOf, writesOf } from './change.ts';
-import { alarmError, checkDemand, Demand, isNoSpace, type Space, type SpaceDependencies } from './space.ts';
+import { alarmError, checkDemand, Demand, isNoSpace, type Space } from './space.ts';
 import type { Connection } from './store.ts';
 
-export interface PreflightDependencies extends SpaceDependencies {
+export interface PreflightDependencies extends MetricsDependencies {
   readonly onWarning: (text: string) => void;
 }
 

@@ -5,8 +5,7 @@
  */
 import { formatSize } from '../../base/index.ts';
 import { failedWith } from '../../client/index.ts';
-import { type Inspector, type MemberStatus, readStatuses, withAlarms } from '../cluster/index.ts';
-import type { ClusterAccess } from '../cluster-access.ts';
+import { type MemberStatus, type MetricsDependencies, readStatuses, withAlarms } from '../cluster/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import { MAX_TXN_BYTES, MAX_TXN_OPS } from './batches.ts';
 import { storedBytes } from './stored-bytes.ts';
@@ -92,17 +91,12 @@ export class Demand {
   }
 }
 
-export interface SpaceDependencies {
-  readonly access: ClusterAccess;
-  readonly inspector: Inspector;
-}
-
 /**
  * @param isOnlyCheck no put follows that would meet the quota or an alarm, so both are read even for small changes
  * @throws NoSpaceError
  */
 export async function checkDemand(
-  deps: SpaceDependencies,
+  deps: MetricsDependencies,
   store: Connection,
   { count, cost, stored, largest }: Omit<Demand, 'add'>,
   isOnlyCheck = false,

@@ -2,8 +2,7 @@ import type { FileSystem } from '../../base/index.ts';
 import type { SpoolOptions } from '../../base/files/spool.ts';
 import type { BacklogSpace } from '../backlog/backlog.ts';
 import type { ClusterAccess } from '../cluster-access.ts';
-import type { Inspector } from '../cluster/index.ts';
-import type { SpaceDependencies } from '../guarded-writer/space.ts';
+import type { Inspector, MetricsDependencies } from '../cluster/index.ts';
 import type { Mapping } from './rename.ts';
 import type { Side } from './side.ts';
 
@@ -50,7 +49,7 @@ export interface MirrorDependencies {
 export interface Mirror extends Mapping, Pick<MirrorDependencies, 'progress' | 'sleep' | 'onWarning'> {
   readonly source: Side;
   readonly destination: Side;
-  readonly quota: SpaceDependencies;
+  readonly quota: MetricsDependencies;
   /** Whether Go's etcdctl has this kind of mirror too: it has no checkpoint, and does not end. */
   readonly isPlain: boolean;
   /** Holds the changes of the source while the destination is slow or down. */

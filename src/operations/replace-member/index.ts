@@ -4,5 +4,4 @@
  * steps.
  */
 export { chanceOfRemoval, planReplacement } from './plan.ts';
-export type { ReplacementReport } from './report.ts';
-export { type ReplaceEvent, type ReplacementPlan, replaceMember } from './steps.ts';
+export { type ReplaceEvent, type ReplacementPlan, type ReplacementReport, replaceMember } from './steps.ts';

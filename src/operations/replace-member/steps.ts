@@ -4,7 +4,6 @@ import { type Client, ClientError, failedWith } from '../../client/index.ts';
 import { mayHaveBeenApplied } from '../../client/outcome.ts';
 import type { MemberAddResponse, MemberListResponse, MemberRemoveResponse } from '../../protocol/wire/index.ts';
 import { type MetricsDependencies, readLinearizable, requestFailure, sleep } from '../cluster/index.ts';
-import type { ReplacementReport, StepReport } from './report.ts';
 
 export type ReplaceEvent =
   | { readonly kind: 'step' | 'waiting'; readonly text: string }
@@ -23,6 +22,19 @@ export interface Step {
   /** The command that does the same by hand. */
   readonly command: () => ShellCommand;
   readonly run: (deps: ReplaceDependencies) => Promise<void>;
+}
+
+/** One step of a replacement, with the command that does the same by hand. */
+interface StepReport {
+  readonly title: string;
+  readonly command: ShellCommand;
+  readonly result: 'done' | 'failed' | 'not_started' | 'planned';
+}
+
+/** What `member replace` did, or with `--dry-run` would do. */
+export interface ReplacementReport {
+  readonly steps: readonly StepReport[];
+  readonly isDryRun: boolean;
 }
 
 export interface ReplacementPlan {
