@@ -1,5 +1,5 @@
 import { collectGarbage } from '../../base/process/garbage.ts';
-import { assert, formatSize } from '../../base/index.ts';
+import { asBuffer, assert, formatSize } from '../../base/index.ts';
 import { Spool } from '../../base/files/spool.ts';
 import { TemporarySpace } from '../../base/files/temporary-space.ts';
 
@@ -173,8 +173,7 @@ export class Backlog {
 
   #load(block: Block): Buffer {
     this.#release(block);
-    const bytes = 'spool' in block ? this.#takeFrom(block.spool) : block;
-    return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
+    return asBuffer('spool' in block ? this.#takeFrom(block.spool) : block);
   }
 
   #takeFrom(spool: Spool): Uint8Array {

@@ -1,3 +1,4 @@
+import { groupBy } from '../../base/index.ts';
 import type { BackupFile } from './files.ts';
 
 /** How many snapshots to keep. If all fields are 0, no snapshot is removed. */
@@ -28,8 +29,5 @@ export function outdated(files: readonly BackupFile[], { last, daily, weekly }: 
   return files.filter((file) => !kept.has(file));
 }
 
-function newestOfEach(files: readonly BackupFile[], periodOf: (file: BackupFile) => number): BackupFile[] {
-  const newest = new Map<number, BackupFile>();
-  for (const file of files) if (!newest.has(periodOf(file))) newest.set(periodOf(file), file);
-  return [...newest.values()];
-}
+const newestOfEach = (files: readonly BackupFile[], periodOf: (file: BackupFile) => number): BackupFile[] =>
+  [...groupBy(files, (file) => String(periodOf(file))).values()].map(([newest]) => newest);

@@ -64,15 +64,11 @@ export async function requireSameHistory(deps: Dependencies, database: Database)
   const last = sample.at(-1);
   if (last === undefined) return revision;
   const range = { key: allKeys().key, range_end: keyAfter(last.key) };
-  for await (const [live, saved] of joinKeys(listing(sample), liveKeys(database, { range, signal: deps.signal }))) {
+  for await (const [live, saved] of joinKeys(sample.values(), liveKeys(database, { range, signal: deps.signal }))) {
     if (live !== undefined && live.mod_revision <= revision && saved?.modRevision !== live.mod_revision)
       throw foreign(database, `the key ${printable(live.key)} has another history`);
   }
   return revision;
-}
-
-async function* listing<Item>(items: Iterable<Item>): AsyncGenerator<Item> {
-  yield* items;
 }
 
 /**
@@ -101,7 +97,7 @@ export async function firstUnsavedKey(
   signal: AbortSignal,
 ): Promise<Uint8Array | undefined> {
   const { liveKeys } = await import('../../offline/snapshot/index.ts');
-  for await (const [change, saved] of joinKeys(listing(changes), liveKeys(database, { range, signal }))) {
+  for await (const [change, saved] of joinKeys(changes[Symbol.iterator](), liveKeys(database, { range, signal }))) {
     if (change?.currentValue && !(saved && equalBytes(saved.peek().value, change.currentValue))) return change.key;
   }
   return undefined;

@@ -1,4 +1,5 @@
 /** Reads a member's page /debug/vars. */
+import { isObject } from '../../base/is-object.ts';
 import { type JsonValue, parseJson } from '../../base/parse-json.ts';
 import { attempt } from '../../base/index.ts';
 import { formatId } from '../../base/etcd/member-ids.ts';
@@ -12,10 +13,7 @@ export interface DebugVars {
 }
 
 const at = (json: JsonValue | undefined, ...path: readonly string[]): JsonValue | undefined =>
-  path.reduce(
-    (value, name) => (value && typeof value === 'object' && !Array.isArray(value) ? value[name] : undefined),
-    json,
-  );
+  path.reduce((value, name) => (isObject(value) ? value[name] : undefined), json);
 
 /** The result is empty if the port serves only gRPC, or if a proxy has answered. */
 export async function readDebugVars({ inspector, access }: MetricsDependencies, url: string): Promise<DebugVars> {

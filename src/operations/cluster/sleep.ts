@@ -1,5 +1,4 @@
-/** The maximum delay of a Node timer. A timer with a longer delay fires at once. */
-const MAX_TIMER_MS = 2 ** 31 - 1;
+import { MAX_TIMER_MS } from '../../base/index.ts';
 
 /** Waits for `durationMs`, of any length. Returns early, without an error, when `signal` is aborted. */
 export async function sleep(durationMs: number, signal?: AbortSignal): Promise<void> {

@@ -16,7 +16,7 @@
 import { isUtf8 } from 'node:buffer';
 import { isObject } from '../../base/is-object.ts';
 import { type JsonObject, type JsonValue, parseJson } from '../../base/parse-json.ts';
-import { latin1, TextError } from '../../base/index.ts';
+import { asBuffer, attempt, latin1, TextError } from '../../base/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import { KeyValueReader } from '../../protocol/wire/key-value-reader.ts';
 import type { PackedKeyValues } from '../../protocol/wire/packed-range.ts';
@@ -71,7 +71,7 @@ export function* entryLines(kvs: PackedKeyValues, ttlOf: TtlOf): Generator<Uint8
   let lines = '';
   for (let index = 0; index < kvs.length; index++) {
     kvs.read(index, pair);
-    page ??= Buffer.from(pair.bytes.buffer, pair.bytes.byteOffset, pair.bytes.length);
+    page ??= asBuffer(pair.bytes);
     const key = bytesField(page, pair.keyStart, pair.keyEnd);
     const value = bytesField(page, pair.valueStart, pair.valueEnd);
     const lease = pair.hasLease ? leaseFields(page.subarray(pair.keyStart, pair.keyEnd), pair.lease, ttlOf) : '';
@@ -130,12 +130,8 @@ export function checkHeader(text: string, line: number): void {
 }
 
 function objectOf(text: string): JsonObject | undefined {
-  try {
-    const value = parseJson(text);
-    return isObject(value) ? value : undefined;
-  } catch {
-    return undefined;
-  }
+  const value = attempt(() => parseJson(text));
+  return isObject(value) ? value : undefined;
 }
 
 /**

@@ -1,3 +1,4 @@
+import { groupBy, latin1 } from '../../base/index.ts';
 import { collectGarbage } from '../../base/process/garbage.ts';
 import { List } from '../../base/list.ts';
 import { memorySpool, type Spool } from '../../base/files/spool.ts';
@@ -55,7 +56,7 @@ class LatestVersions {
 
   /** Records a change, and returns the version that the change replaces. */
   replace(type: Event['type'], kv: KeyValue): KeyValue | undefined {
-    const name = nameOf(kv);
+    const name = latin1(kv.key);
     const index = this.#indexes.get(name);
     if (type === DELETE) this.#indexes.delete(name);
     else {
@@ -164,18 +165,12 @@ export class Collector {
 
 export const copyOf = (kv: KeyValue): KeyValue => ({ ...kv, key: Buffer.from(kv.key), value: Buffer.from(kv.value) });
 
-const nameOf = ({ key }: KeyValue): string => Buffer.from(key).toString('latin1');
-
 /**
  * Reverses the changes of each key within one revision, because the history lists the newest change first. A key can
  * change twice in a revision: with `del --from-key`, one transaction can both delete and put it.
  */
 function laterChangesFirst(events: readonly Event[]): readonly Event[] {
   if (events.every(({ type }) => type === events[0]?.type)) return events;
-  const byKey = new Map<string, Event[]>();
-  for (const event of events) {
-    const name = event.kv === undefined ? '' : nameOf(event.kv);
-    byKey.set(name, [event, ...(byKey.get(name) ?? [])]);
-  }
-  return [...byKey.values()].flat();
+  const byKey = groupBy(events, ({ kv }) => (kv === undefined ? '' : latin1(kv.key)));
+  return [...byKey.values()].flatMap((changes) => changes.toReversed());
 }

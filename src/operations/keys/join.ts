@@ -9,7 +9,7 @@ const itemOf = <Item>(result: IteratorResult<Item, unknown>): Item | undefined =
 
 /** Merges two listings that are in key order. Yields each key once, with its entry in each listing. */
 export async function* joinKeys<First extends Keyed, Second extends Keyed>(
-  first: AsyncIterator<First, unknown>,
+  first: AsyncIterator<First, unknown> | Iterator<First, unknown>,
   second: AsyncIterator<Second, unknown>,
 ): AsyncGenerator<readonly [First | undefined, Second | undefined]> {
   let a = itemOf(await first.next());

@@ -1,4 +1,4 @@
-import { hasPrefix, type KeyRange, prefixEnd, prefixRange } from '../../base/index.ts';
+import { asBuffer, hasPrefix, type KeyRange, prefixEnd, prefixRange } from '../../base/index.ts';
 import type { PageOfKeys, ReadRange } from '../../client/pages/pages.ts';
 import type { RoundTrip } from '../../client/pages/round-trip.ts';
 import { prefixLength } from '../../offline/snapshot/read/key-groups.ts';
@@ -51,8 +51,8 @@ export async function* listKeys(
 ): AsyncGenerator<ListPage, undefined> {
   const { prefix, delimiter, depth = 1, counts, roundTrip } = options;
   const grouping = { skip: prefix.length, delimiter, depth };
-  const levelLength = ({ buffer, byteOffset, length }: Uint8Array): number | undefined =>
-    depth === Number.POSITIVE_INFINITY ? undefined : prefixLength(Buffer.from(buffer, byteOffset, length), grouping);
+  const levelLength = (key: Uint8Array): number | undefined =>
+    depth === Number.POSITIVE_INFINITY ? undefined : prefixLength(asBuffer(key), grouping);
   const skipUntil = (key: Uint8Array): Uint8Array | undefined => {
     const length = levelLength(key) ?? key.length;
     return length < key.length ? prefixEnd(key.subarray(0, length)) : undefined;

@@ -1,5 +1,5 @@
 /** Applies a selection to keys that stream past, such as the events of a history, whose objects may be long deleted. */
-import { type KeyRange, prefixRange } from '../../base/index.ts';
+import type { KeyRange } from '../../base/index.ts';
 import { failedWith } from '../../client/index.ts';
 import {
   builtInResources,
@@ -11,7 +11,7 @@ import {
   rootOf,
 } from '../../ecosystem/kubernetes/index.ts';
 import { keyOf, type KeySource } from '../source/index.ts';
-import { declaredAs, hasPlace, type Selection } from './select.ts';
+import { declaredAs, hasPlace, type Selection, under } from './select.ts';
 
 export interface KeyFilter {
   /** Holds all selected keys. */
@@ -20,8 +20,6 @@ export interface KeyFilter {
   /** Returns the requested kinds that no key passed to `matches` has had, in any namespace. */
   readonly unknownKinds: () => string[];
 }
-
-const under = (prefix: string): KeyRange => prefixRange(Buffer.from(prefix));
 
 /**
  * Finds the prefix of the API server's keys, and the resources that the kinds of a selection stand for.

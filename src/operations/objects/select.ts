@@ -30,7 +30,7 @@ interface Options {
   readonly encryption: EncryptionConfig | undefined;
 }
 
-const under = (prefix: string): KeyRange => prefixRange(Buffer.from(prefix));
+export const under = (prefix: string): KeyRange => prefixRange(Buffer.from(prefix));
 
 /** Returns the selected key-value pairs in key order, and the requested kinds that have no object in any namespace. */
 export async function selectObjects(
