@@ -1,4 +1,4 @@
-import type { LogSink } from '../../base/index.ts';
+import { attempt, type LogSink } from '../../base/index.ts';
 import type { WriteBucket } from '../../storage/bbolt/index.ts';
 import { SnapshotError } from './errors.ts';
 import {
@@ -36,13 +36,9 @@ export function oldestRelease(meta: MetaReader | undefined): string | undefined 
   return stored && compareVersions(stored, V3_6) >= 0 ? formatMinor(stored) : undefined;
 }
 
-function parseStoredVersion(bytes: Uint8Array | undefined): Version | undefined {
-  try {
-    return bytes && parseVersion(Buffer.from(bytes).toString());
-  } catch {
-    return undefined; // etcd also ignores a version that it cannot parse
-  }
-}
+/** etcd also ignores a version that it cannot parse. */
+const parseStoredVersion = (bytes: Uint8Array | undefined): Version | undefined =>
+  bytes && attempt(() => parseVersion(Buffer.from(bytes).toString()));
 
 /** Whether we can migrate to a release's schema and back. etcd 3.6 added the stored version, and 3.7 changed nothing. */
 const HAS_MIGRATION: Readonly<Record<string, boolean>> = {

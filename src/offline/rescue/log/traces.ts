@@ -4,7 +4,7 @@
  * back. The test needs neither the revisions of entries nor an earlier state, so it also works on a partial log and on
  * transactions.
  */
-import { equalBytes, groupBy } from '../../../base/index.ts';
+import { equalBytes, groupBy, latin1 } from '../../../base/index.ts';
 import type { Compare, PutRequest, RequestOp, TxnRequest } from '../../../protocol/wire/index.ts';
 import { max } from '../ranges.ts';
 import { Flag, type Records, type Row } from '../records.ts';
@@ -293,13 +293,11 @@ function mayBeDeleted(trace: Trace): void {
   trace.puts = undefined;
 }
 
-const textOf = (key: Uint8Array): string => Buffer.from(key).toString('latin1');
-
 /** Returns a look-up of the comparisons that are about exactly one key. A search for each put would take quadratic time. */
 function comparesByKey(compares: readonly Compare[]): (key: Uint8Array) => readonly Compare[] {
   const ofOneKey = compares.filter(({ range_end }) => range_end.length === 0);
-  const groups = groupBy(ofOneKey, ({ key }) => textOf(key));
-  return (key) => (groups.size === 0 ? [] : (groups.get(textOf(key)) ?? []));
+  const groups = groupBy(ofOneKey, ({ key }) => latin1(key));
+  return (key) => (groups.size === 0 ? [] : (groups.get(latin1(key)) ?? []));
 }
 
 /** Whether a put that was guarded by this comparison of its key can have written the record. */

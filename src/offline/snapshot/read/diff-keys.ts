@@ -28,24 +28,19 @@ export async function* diffKeys(
   const ours = liveKeys(first, each);
   const theirs = liveKeys(second, each);
   try {
-    let before = await nextOf(ours);
-    let after = await nextOf(theirs);
+    let before = (await ours.next()).value;
+    let after = (await theirs.next()).value;
     while (before ?? after) {
       const order = !before ? 1 : !after ? -1 : compareBytes(before.key, after.key);
       if (order < 0) yield { before, after: undefined };
       else if (order > 0) yield { before: undefined, after };
       else if (before && after && differ(before, after)) yield { before, after };
-      if (order <= 0) before = await nextOf(ours);
-      if (order >= 0) after = await nextOf(theirs);
+      if (order <= 0) before = (await ours.next()).value;
+      if (order >= 0) after = (await theirs.next()).value;
     }
   } finally {
     await Promise.all([ours.return(undefined), theirs.return(undefined)]);
   }
-}
-
-async function nextOf(keys: AsyncGenerator<LiveKey>): Promise<LiveKey | undefined> {
-  const { done, value } = await keys.next();
-  return done === true ? undefined : value;
 }
 
 function differ(before: LiveKey, after: LiveKey): boolean {

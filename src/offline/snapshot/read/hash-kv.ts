@@ -13,7 +13,6 @@ import { KeyRecord } from './key-records.ts';
 import { findKept, type HashRange, type Kept } from './kept-records.ts';
 import { revisionBounds } from '../verify/revision-bounds.ts';
 import { KEY_BUCKET, revisionLimit } from '../../../storage/schema/index.ts';
-import type { KeyTable } from './key-table.ts';
 
 /** The hash of a key space's history. Members compare it to detect corruption. */
 export interface KvHash {
@@ -46,13 +45,13 @@ export async function hashKv(path: string, revision = 0n, options: HashKvOptions
 }
 
 /** Like `hashKv`, but for an open database. Yields after every few leaf pages. */
-export function* hashKvSteps(database: Database, revision: bigint, table?: KeyTable): Generator<void, KvHash> {
+function* hashKvSteps(database: Database, revision: bigint): Generator<void, KvHash> {
   const bucket = database.bucket(KEY_BUCKET);
   const { compacted: compactRevision, revision: hashRevision } = revisionBounds(database, revision);
   const range = { compacted: revisionLimit(compactRevision), last: revisionLimit(hashRevision) };
   const seed = crc32c(utf8Encode(KEY_BUCKET));
   if (!bucket) return { hash: seed, hashRevision, compactRevision };
-  const kept = yield* findKept(bucket, range, table);
+  const kept = yield* findKept(bucket, range);
   const hash = yield* hashRecords(bucket, range, kept, seed);
   return { hash, hashRevision, compactRevision };
 }

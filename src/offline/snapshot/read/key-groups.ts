@@ -26,7 +26,7 @@ export interface GroupOptions {
 export async function* groupKeys(keys: AsyncIterable<LiveKey>, options: GroupOptions): AsyncGenerator<KeyGroup> {
   let group: Group | undefined;
   for await (const key of keys) {
-    const length = nameLength(key.key, options);
+    const length = prefixLength(key.key, options) ?? key.key.length;
     if (group?.takes(key.key, length) !== true) {
       if (group) yield group;
       group = new Group(key.key.subarray(0, length));
@@ -77,8 +77,6 @@ class Group implements KeyGroup {
     if (modRevision > this.modRevision) this.modRevision = modRevision;
   }
 }
-
-const nameLength = (key: Buffer, options: GroupOptions): number => prefixLength(key, options) ?? key.length;
 
 /** Returns the length of the prefix that a key is grouped by; undefined if the key has too few delimiters. */
 export function prefixLength(key: Buffer, { skip, delimiter, depth }: GroupOptions): number | undefined {

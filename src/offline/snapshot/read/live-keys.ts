@@ -65,7 +65,7 @@ export interface LiveKey {
  * once before the first key. A caller that stops early must end the iteration, which may hold a temporary file.
  * @throws SnapshotError `argument` for a compacted or future revision, `invalid`; BboltError; FileError
  */
-export async function* liveKeys(database: Database, options: LiveKeysOptions = {}): AsyncGenerator<LiveKey> {
+export async function* liveKeys(database: Database, options: LiveKeysOptions = {}): AsyncGenerator<LiveKey, undefined> {
   const { range = allKeys(), revision = 0n, signal, onProgress, budget = DEFAULT_BUDGET, prefetch } = options;
   if (prefetch?.keys && prefetch.ranges.some((outer) => isWithin(range, outer))) {
     yield* prefetch.keys.filter(({ key }) => rangeContains(range, key));

@@ -1,6 +1,6 @@
 import { Crc32cStream } from '../../../base/crc32c.ts';
 import { nodeFiles } from '../../../base/files/node-files.ts';
-import type { FileSystem } from '../../../base/index.ts';
+import { attempt, type FileSystem } from '../../../base/index.ts';
 import {
   type BucketVisitor,
   Checker,
@@ -144,9 +144,5 @@ function refuseKeys(page: Page): void {
 function storedVersion(database: Database): string {
   const bytes = database.bucket(META_BUCKET)?.get(META.storageVersion);
   if (!bytes) return '';
-  try {
-    return formatVersion(parseVersion(bytes.toString()));
-  } catch {
-    return '';
-  }
+  return attempt(() => formatVersion(parseVersion(bytes.toString()))) ?? '';
 }

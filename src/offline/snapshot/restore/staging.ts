@@ -18,7 +18,8 @@ const concurrentRestore = (dataDir: string): SnapshotError =>
  */
 export class Staging {
   readonly #files: FileSystem;
-  readonly #target: DataDirPaths;
+  /** The final paths. */
+  readonly target: DataDirPaths;
   readonly #memberDir: string;
   /** The temporary directory of the write-ahead log, if it is outside the member's directory. */
   readonly #walDir: string | undefined;
@@ -40,17 +41,17 @@ export class Staging {
    */
   constructor(files: FileSystem, dataDir: string, walDir: string | undefined, asideSuffix?: string) {
     this.#files = files;
-    this.#target = dataDirPaths(dataDir, walDir);
+    this.target = dataDirPaths(dataDir, walDir);
     this.#asideSuffix = asideSuffix;
-    this.#memberDir = this.#target.memberDir + SUFFIX;
+    this.#memberDir = this.target.memberDir + SUFFIX;
     this.#hadLeftover = ifReadable(() => files.stat(this.#memberDir)) !== undefined;
     const hasOnlyLeftover = this.#hadLeftover && ifReadable(() => files.list(dataDir))?.length === 1;
     if (asideSuffix === undefined && !hasOnlyLeftover && isOccupied(files, dataDir)) throw this.#occupied();
     if (asideSuffix === undefined && walDir && files.stat(walDir))
       throw new SnapshotError('exists', `wal-dir ${quote(walDir)} exists`);
-    this.#walDir = isWithin(this.#target.memberDir, this.#target.walDir)
+    this.#walDir = isWithin(this.target.memberDir, this.target.walDir)
       ? undefined
-      : resolve(this.#target.walDir) + SUFFIX;
+      : resolve(this.target.walDir) + SUFFIX;
     // A killed restore never leaves the temporary directory of the log without that of the member.
     if (asideSuffix === undefined && !this.#hadLeftover && this.#walDir !== undefined && files.stat(this.#walDir)) {
       throw new SnapshotError('exists', `${quote(this.#walDir)} exists: remove it if a restore was killed there`);
@@ -59,21 +60,16 @@ export class Staging {
 
   #occupied(): SnapshotError {
     const hint = `another restore is running there or was killed; if it was killed, remove ${this.#memberDir}`;
-    const message = `data-dir ${quote(this.#target.dataDir)} not empty or could not be read`;
+    const message = `data-dir ${quote(this.target.dataDir)} not empty or could not be read`;
     return new SnapshotError('exists', message, this.#hadLeftover ? { hint } : {});
-  }
-
-  /** The final paths. */
-  get target(): DataDirPaths {
-    return this.#target;
   }
 
   /** The temporary paths, where the files are created. */
   get paths(): DataDirPaths {
     const memberDir = this.#memberDir;
     const snapDir = join(memberDir, 'snap');
-    const walDir = this.#walDir ?? join(memberDir, relative(this.#target.memberDir, this.#target.walDir));
-    return { dataDir: this.#target.dataDir, memberDir, snapDir, walDir, database: join(snapDir, 'db') };
+    const walDir = this.#walDir ?? join(memberDir, relative(this.target.memberDir, this.target.walDir));
+    return { dataDir: this.target.dataDir, memberDir, snapDir, walDir, database: join(snapDir, 'db') };
   }
 
   /** The directories above the data directory and the log that `begin` has created, the topmost first. */
@@ -82,7 +78,7 @@ export class Staging {
     for (const { deepest, topmost } of this.#parents) {
       for (let path = deepest; path.length >= topmost.length; path = dirname(path)) created.unshift(path);
     }
-    return created.filter((path) => path !== resolve(this.#target.dataDir));
+    return created.filter((path) => path !== resolve(this.target.dataDir));
   }
 
   /**
@@ -90,7 +86,7 @@ export class Staging {
    * @param lock keeps other restores out of the data directory until `release` is called
    */
   async begin(lock: TakeLock): Promise<void> {
-    const { dataDir } = this.#target;
+    const { dataDir } = this.target;
     this.#make(dataDir, dataDir);
     this.#lock = await lock(dataDir, 0).catch((error: unknown) => {
       if (isLockTimeout(error)) throw concurrentRestore(dataDir);
@@ -114,7 +110,7 @@ export class Staging {
   async commit(
     job: Pick<Replacement, 'database' | 'requireLogUnused' | 'hasRoomForCopy' | 'log' | 'signal'>,
   ): Promise<MovedAside> {
-    const [files, target, asideSuffix] = [this.#files, this.#target, this.#asideSuffix];
+    const [files, target, asideSuffix] = [this.#files, this.target, this.#asideSuffix];
     files.syncDirectory(this.paths.snapDir);
     files.syncDirectory(this.#memberDir);
     const replaces = asideSuffix !== undefined && files.stat(target.memberDir) !== undefined;
@@ -136,7 +132,7 @@ export class Staging {
 
   /** If all files of a new member are in one directory, a single rename installs them atomically. */
   #renameMemberDir(): void {
-    const { dataDir, memberDir } = this.#target;
+    const { dataDir, memberDir } = this.target;
     try {
       this.#files.rename(this.#memberDir, memberDir);
     } catch (error) {
@@ -152,7 +148,7 @@ export class Staging {
    */
   discard(): void {
     if (this.#isOwner) this.#removeTemporary();
-    if (this.#isPlaced) this.#files.removeTree(this.#target.memberDir);
+    if (this.#isPlaced) this.#files.removeTree(this.target.memberDir);
     for (const { deepest, topmost } of this.#parents) this.#removeEmpty(deepest, topmost);
   }
 

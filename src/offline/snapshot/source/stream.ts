@@ -1,5 +1,5 @@
 import { decodeMeta } from '../../../storage/bbolt/index.ts';
-import { advice, etcdctl, type InputLimit, limited, peek } from '../../../base/index.ts';
+import { advice, attempt, etcdctl, type InputLimit, limited, peek } from '../../../base/index.ts';
 import { SnapshotError } from '../errors.ts';
 import { formatOf } from './packed/formats.ts';
 import { refusalOfStream } from './packed/refusal.ts';
@@ -58,10 +58,6 @@ export const statedSize = (head: Uint8Array): number =>
   Math.max(...META_POSITIONS.map((at) => sizeInMeta(head.subarray(at))));
 
 function sizeInMeta(bytes: Uint8Array): number {
-  try {
-    const { pageCount, pageSize } = decodeMeta(bytes);
-    return pageCount * pageSize;
-  } catch {
-    return 0;
-  }
+  const meta = attempt(() => decodeMeta(bytes));
+  return meta === undefined ? 0 : meta.pageCount * meta.pageSize;
 }
