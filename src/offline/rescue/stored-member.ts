@@ -8,11 +8,10 @@ import { AlarmType, type Member } from '../../protocol/wire/index.ts';
 import { toInfo } from '../../server/member/offline.ts';
 import { type DataDirPaths, isSnapFileName } from '../../storage/schema/index.ts';
 import { beginsWithRestore, logExists, type MemberIds, readMemberIds } from '../../storage/wal/index.ts';
+import { readAlarmTypes, readDatabase } from '../snapshot/index.ts';
 import { max } from './ranges.ts';
 import { readBuckets } from './upgrade/stored-state.ts';
 import { readV2Content } from './upgrade/v2-content.ts';
-import { Database } from '../../storage/bbolt/index.ts';
-import { AlarmMember } from '../../protocol/wire/disk.ts';
 
 /** The first leader of a cluster has term 2, so only `snapshot restore` writes a .snap file of term 1. */
 const RESTORED_TERM = '0000000000000001-';
@@ -75,15 +74,6 @@ export function readStoredMembers(files: FileSystem, paths: DataDirPaths, member
 
 /** Returns the names of the alarms in the database. @throws Error if the database is damaged or cannot be read */
 export function readStoredAlarms(files: FileSystem, paths: DataDirPaths): string[] {
-  const file = files.open(paths.database, 'read');
-  try {
-    const cursor = new Database(file).bucket('alarm')?.cursor();
-    if (cursor === undefined) return [];
-    const raised: number[] = [];
-    for (let isValid = cursor.first(); isValid; isValid = cursor.next())
-      raised.push(AlarmMember.decode(cursor.key).alarm);
-    return (['NOSPACE', 'CORRUPT'] as const).filter((name) => raised.includes(AlarmType[name]));
-  } finally {
-    file.close();
-  }
+  const raised = readDatabase(files, paths.database, readAlarmTypes);
+  return (['NOSPACE', 'CORRUPT'] as const).filter((name) => raised.includes(AlarmType[name]));
 }

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { attempt, type FileSystem } from '../../base/index.ts';
 import { type DataDirPaths, segmentFileName } from '../../storage/schema/index.ts';
 import { decodeEntry, decodeSnapshotMark, readMemberIds, RecordScanner, RecordType } from '../../storage/wal/index.ts';
-import { hasLiveKeys, openDatabase } from '../snapshot/index.ts';
+import { hasLiveKeys, withDatabase } from '../snapshot/index.ts';
 import { decodeLogEntry } from './log/requests.ts';
 import { readV2Content } from './upgrade/v2-content.ts';
 
@@ -37,7 +37,6 @@ export function readFoundingTime(files: FileSystem, walDir: string, latestMs: nu
 
 /** The keys of the v2 API count too. Rejects if the database cannot be read. */
 export async function hasStoredKeys(files: FileSystem, paths: DataDirPaths): Promise<boolean> {
-  const database = openDatabase(paths.database, files);
-  if (await hasLiveKeys(database).finally(() => database.close())) return true;
+  if (await withDatabase(files, paths.database, hasLiveKeys)) return true;
   return Boolean(attempt(() => readV2Content(files, paths))?.v2Paths.afterLog.length);
 }

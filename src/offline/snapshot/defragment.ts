@@ -1,10 +1,11 @@
 import { nodeFiles } from '../../base/files/node-files.ts';
 import { discardTree, formatMs, formatSize, type File, type FileSystem, type LogSink } from '../../base/index.ts';
-import { lockFile, type TakeLock } from '../../base/files/file-lock.ts';
+import type { TakeLock } from '../../base/files/file-lock.ts';
 import { BboltError, copyCompacted, openDatabase, runSteps } from '../../storage/bbolt/index.ts';
 import { existingDataDir } from '../../storage/schema/index.ts';
 import { SnapshotError } from './errors.ts';
-import { LockedDatabase } from './member-files/locked-database.ts';
+import { LockedDatabase, lockForChange } from './member-files/locked-database.ts';
+import { readDatabase } from './read/position.ts';
 
 export interface DefragmentOptions {
   readonly dataDir: string;
@@ -17,8 +18,6 @@ export interface DefragmentOptions {
   readonly files?: FileSystem;
   readonly lock?: TakeLock;
 }
-
-const lockForChange: TakeLock = (path, timeoutMs, signal) => lockFile(path, 'exclusive', timeoutMs, signal);
 
 /**
  * Rewrites the database of a stopped member without its free pages. Replaces the file atomically, or leaves it
@@ -72,11 +71,7 @@ async function writeCompacted(
 }
 
 /** Returns the size of all pages, which etcd reports. The file can be larger, because it grows in steps. */
-function pagesSize(files: FileSystem, path: string): number {
-  const database = openDatabase(path, files);
-  database.close();
-  return database.size;
-}
+const pagesSize = (files: FileSystem, path: string): number => readDatabase(files, path, (database) => database.size);
 
 const sizeFields = (bytes: number): { 'current-db-size-bytes': number; 'current-db-size': string } => ({
   'current-db-size-bytes': bytes,

@@ -2,14 +2,13 @@ import { dirname } from 'node:path';
 import { NOT_LOCKED } from '../../../base/files/file-lock.ts';
 import { discardTree, FileError, formatSize } from '../../../base/index.ts';
 import { OperationError } from '../../../base/operation-error.ts';
-import { openDatabase } from '../../../storage/bbolt/index.ts';
 import { type DataDirPaths, existingDataDir } from '../../../storage/schema/index.ts';
-import { LockedDatabase, refusePackedFile } from '../../snapshot/index.ts';
+import { LockedDatabase, readDatabase, refusePackedFile } from '../../snapshot/index.ts';
 import { findDataDir, findLog } from '../paths.ts';
 import { writeDatabase } from '../salvage/output.ts';
 import { type RescueDependencies, Workspace } from '../workspace.ts';
 import { changeLog } from './log-change.ts';
-import { type Plan, planCompaction } from './plan.ts';
+import { type Plan, planCompaction, type PlanCounts } from './plan.ts';
 
 export interface CompactDependencies extends RescueDependencies {
   /** The number of bytes that can still be written in a directory. */
@@ -27,20 +26,12 @@ export interface CompactOptions {
   readonly lockTimeoutMs: number;
 }
 
-export interface Compacted {
+export interface Compacted extends PlanCounts {
   readonly dataDir: string;
   readonly dryRun: boolean;
-  readonly memberId: bigint;
-  /** The current revision, which is also the compaction revision. */
-  readonly revision: bigint;
   readonly keys: number;
   readonly leases: number;
   readonly users: number;
-  /** The number of log entries that had not yet been applied to the old database. */
-  readonly appliedEntries: number;
-  /** The superseded and deleted versions of keys. */
-  readonly removedRecords: number;
-  readonly disarmedAlarms: number;
   /** The database sizes in bytes, measured as etcd does for its quota. */
   readonly sizeBefore: number;
   readonly sizeAfter: number;
@@ -138,9 +129,8 @@ function describe(
   { dryRun = false, quotaBytes }: CompactOptions,
 ): Compacted {
   const { buckets, size, memberId, revision, appliedEntries, removedRecords, disarmedAlarms } = plan;
-  const old = openDatabase(paths.database, files);
-  old.close();
-  const warnings = quotaWarnings(plan, Math.max(old.size, plan.historyBytes), quotaBytes);
+  const sizeBefore = readDatabase(files, paths.database, (old) => old.size);
+  const warnings = quotaWarnings(plan, Math.max(sizeBefore, plan.historyBytes), quotaBytes);
   // Only a dry run checks the free space. A real run just tries to write, because root may also use reserved blocks.
   const free = dryRun ? freeBytes(dirname(paths.database)) : size;
   if (free < size) warnings.push(`${spaceNeeded(paths, plan)}, but only ${formatSize(free)} are free`);
@@ -155,7 +145,7 @@ function describe(
     appliedEntries,
     removedRecords,
     disarmedAlarms,
-    sizeBefore: old.size,
+    sizeBefore,
     sizeAfter: size,
     isAboveQuota: quotaBytes === undefined ? undefined : isAbove(size, quotaBytes),
     warnings,

@@ -16,15 +16,21 @@ import type { Steps, Workspace } from '../workspace.ts';
 import { refuseDamage, refuseOtherVoters, refuseUncertain } from './checks.ts';
 import { type LogChange, type LogEnd, planLogChange, readLogEnd } from './log-change.ts';
 
-export interface Plan extends PlannedDatabase {
-  readonly logEnd: LogEnd;
-  readonly logChange: LogChange;
+/** The numbers of a plan that the result of the compaction reports. */
+export interface PlanCounts {
   readonly memberId: bigint;
+  /** The current revision, which is also the compaction revision. */
   readonly revision: bigint;
   /** The number of log entries that had not yet been applied to the old database. */
   readonly appliedEntries: number;
+  /** The superseded and deleted versions of keys. */
   readonly removedRecords: number;
   readonly disarmedAlarms: number;
+}
+
+export interface Plan extends PlannedDatabase, PlanCounts {
+  readonly logEnd: LogEnd;
+  readonly logChange: LogChange;
   /** The bytes of all keys and values before the compaction, including those that were only in the log. */
   readonly historyBytes: number;
   /** The size of the new database in bytes. */

@@ -1,10 +1,10 @@
 /** Recognizes the files left by an unfinished restore, join or snapshot. They look damaged, but are not. */
 import { join, resolve } from 'node:path';
 import { advice, chain, etcdctlAt, etcdutl, type FileSystem, inline, systemCommand } from '../../../base/index.ts';
-import { BboltError, type Database, openDatabase } from '../../../storage/bbolt/index.ts';
+import { BboltError } from '../../../storage/bbolt/index.ts';
 import { type DataDirPaths, isSnapFileName, KEY_BUCKET } from '../../../storage/schema/index.ts';
 import { readSnapFile, WalError } from '../../../storage/wal/index.ts';
-import { isRestoreUnfinished, lastMovedMember, unusedPath } from '../../snapshot/index.ts';
+import { isRestoreUnfinished, lastMovedMember, readDatabase, unusedPath } from '../../snapshot/index.ts';
 import { type Finding, minorOf, READS_ALL_SEGMENTS, type Subject } from './subject.ts';
 
 const separateLog = ({ memberDir, walDir }: DataDirPaths): string | undefined =>
@@ -37,15 +37,11 @@ export function hasNeverJoined({ work: { files }, paths, log, database }: Subjec
 
 /** Whether the database is readable and has no keys. A damaged database can look empty too. */
 function isBlank(files: FileSystem, path: string): boolean {
-  let database: Database | undefined;
   try {
-    database = openDatabase(path, files);
-    return !database.bucket(KEY_BUCKET)?.cursor().first();
+    return readDatabase(files, path, (database) => !database.bucket(KEY_BUCKET)?.cursor().first());
   } catch (error) {
     if (error instanceof BboltError) return false;
     throw error;
-  } finally {
-    database?.close();
   }
 }
 

@@ -2,16 +2,10 @@ import { FileError, type FileSystem, isError, TextError } from '../../../base/in
 import { formatId } from '../../../base/etcd/member-ids.ts';
 import { OperationError } from '../../../base/operation-error.ts';
 import { BboltError, Database } from '../../../storage/bbolt/index.ts';
-import {
-  AUTH,
-  CLUSTER,
-  CLUSTER_BUCKET,
-  MEMBERS_REMOVED_BUCKET,
-  type MemberRecord,
-} from '../../../storage/schema/index.ts';
+import { AUTH, MEMBERS_REMOVED_BUCKET, type MemberRecord } from '../../../storage/schema/index.ts';
 import { decodeMemberIds, WalError } from '../../../storage/wal/index.ts';
 import type { StoredState, Unread } from '../../../ecosystem/upgrade/index.ts';
-import { readMembers, storedPosition } from '../../snapshot/index.ts';
+import { readClusterVersion, readMembers, storedPosition } from '../../snapshot/index.ts';
 import { findDataDir } from '../paths.ts';
 import { readV2Content } from './v2-content.ts';
 
@@ -67,7 +61,7 @@ export function readBuckets(files: FileSystem, path: string, memberId?: bigint) 
         const buckets = {
           records: readMembers(database),
           index: storedPosition(database).index,
-          clusterVersion: database.bucket(CLUSTER_BUCKET)?.get(CLUSTER.version)?.toString(),
+          clusterVersion: readClusterVersion(database),
           wasRemoved:
             memberId !== undefined &&
             database.bucket(MEMBERS_REMOVED_BUCKET)?.get(Buffer.from(formatId(memberId))) !== undefined,

@@ -7,10 +7,7 @@ import {
   isStoreRequest,
   rosterOf,
 } from '../../../server/member/offline.ts';
-import { openDatabase } from '../../../storage/bbolt/index.ts';
 import {
-  CLUSTER,
-  CLUSTER_BUCKET,
   type DataDirPaths,
   dataDirPaths,
   type MemberRecord,
@@ -18,6 +15,7 @@ import {
 } from '../../../storage/schema/index.ts';
 import { findLogStart, readEntries, readRulesOf, CURRENT_RULES } from '../../../storage/wal/index.ts';
 import type { StoredState } from '../../../ecosystem/upgrade/index.ts';
+import { readClusterVersion, readDatabase } from '../../snapshot/index.ts';
 import { decodeLogEntry } from '../log/requests.ts';
 import { max } from '../ranges.ts';
 import { rulesReleaseOf } from '../../../base/etcd/releases.ts';
@@ -40,14 +38,7 @@ interface DatabaseFacts {
 
 /** Returns undefined if the database is missing, cannot be read, or has no cluster version yet. */
 export const storedClusterVersion = (files: FileSystem, { database }: DataDirPaths): string | undefined =>
-  attempt(() => {
-    const opened = openDatabase(database, files);
-    try {
-      return opened.bucket(CLUSTER_BUCKET)?.get(CLUSTER.version)?.toString();
-    } finally {
-      opened.close();
-    }
-  });
+  attempt(() => readDatabase(files, database, readClusterVersion));
 
 /** Finds where a member's release starts reading its log. No damaged record is passed over. */
 export function findMemberLogStart(

@@ -9,7 +9,7 @@
 import { randomBytes } from 'node:crypto';
 import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type FileLock, NOT_LOCKED, type TakeLock } from '../../../base/files/file-lock.ts';
+import { type FileLock, lockFile, NOT_LOCKED, type TakeLock } from '../../../base/files/file-lock.ts';
 import { discardTree, type File, FileError, type FileSystem, quote, writeFully } from '../../../base/index.ts';
 import { BboltError, Database, META_PAGE_BYTES } from '../../../storage/bbolt/index.ts';
 import { SnapshotError } from '../errors.ts';
@@ -31,6 +31,8 @@ export const startedMeanwhile = (path: string, cause?: unknown): SnapshotError =
     reason: 'etcd-runs',
     cause,
   });
+
+export const lockForChange: TakeLock = (path, timeoutMs, signal) => lockFile(path, 'exclusive', timeoutMs, signal);
 
 export interface LockOptions {
   readonly files: FileSystem;

@@ -1,8 +1,8 @@
-import { type FileLock, lockFile } from '../../../base/files/file-lock.ts';
+import type { FileLock } from '../../../base/files/file-lock.ts';
 import { nodeFiles } from '../../../base/files/node-files.ts';
 import { type FileSystem, type LogSink, messageOf } from '../../../base/index.ts';
 import { EntryType, RequestVersion } from '../../../protocol/wire/disk.ts';
-import { BboltError, openDatabase, updateFile } from '../../../storage/bbolt/index.ts';
+import { BboltError, updateFile } from '../../../storage/bbolt/index.ts';
 import {
   compareVersions,
   type DataDirPaths,
@@ -13,7 +13,8 @@ import {
 } from '../../../storage/schema/index.ts';
 import { findLogStart, type Entry, readEntries, WalError } from '../../../storage/wal/index.ts';
 import { SnapshotError } from '../errors.ts';
-import { LockedDatabase } from '../member-files/locked-database.ts';
+import { LockedDatabase, lockForChange } from '../member-files/locked-database.ts';
+import { readDatabase } from '../read/position.ts';
 import { followPlan, forceVersion, planMigration, storageVersion } from '../storage-version.ts';
 import { formatMinor, V3_6, type Version } from '../version.ts';
 
@@ -52,8 +53,6 @@ export interface MigrateOptions {
   readonly files?: FileSystem;
   readonly lock?: (path: string, timeoutMs: number) => Promise<FileLock>;
 }
-
-const lockForChange = (path: string, timeoutMs: number): Promise<FileLock> => lockFile(path, 'exclusive', timeoutMs);
 
 /**
  * Migrates a data directory to another release. A downgrade is only possible if the older release supports all entries
@@ -97,16 +96,13 @@ function migrateLocked(files: FileSystem, paths: DataDirPaths, options: MigrateO
 }
 
 function detect(files: FileSystem, path: string, log: LogSink): Version {
-  const database = openDatabase(path, files);
   try {
-    return storageVersion(database.bucket(META_BUCKET));
+    return readDatabase(files, path, (database) => storageVersion(database.bucket(META_BUCKET)));
   } catch (error) {
     const message =
       'failed to detect storage version. Please make sure you are using data dir from etcd v3.5 and older';
     if (error instanceof SnapshotError) log({ level: 'error', message, fields: {} });
     throw error;
-  } finally {
-    database.close();
   }
 }
 

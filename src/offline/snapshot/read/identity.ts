@@ -1,11 +1,11 @@
 /** A small summary of a database, so that backups can be compared without keeping them open. */
 import { createHash } from 'node:crypto';
-import { readFully, utf8Encode } from '../../../base/index.ts';
+import { readFully } from '../../../base/index.ts';
 import type { Database } from '../../../storage/bbolt/index.ts';
-import { CLUSTER, CLUSTER_BUCKET, MEMBERS_BUCKET, MEMBERS_REMOVED_BUCKET } from '../../../storage/schema/index.ts';
+import { MEMBERS_BUCKET, MEMBERS_REMOVED_BUCKET } from '../../../storage/schema/index.ts';
 import { DIGEST_BYTES, hasDigest } from '../source/digest.ts';
-import { keysOf } from './lineage.ts';
 import { type DatabasePosition, positionOf } from './position.ts';
+import { keysOf, readClusterVersion } from './small-buckets.ts';
 
 export interface Identity extends DatabasePosition {
   /** A fingerprint that is the same for all copies of a file. */
@@ -32,8 +32,7 @@ export function identityOf(database: Database): Identity {
   readFully(file, mark, isSnapshot ? file.size() - DIGEST_BYTES : 0);
   const facts = [...Object.values(counters), ...memberIds].join();
   const fingerprint = createHash('sha256').update(mark).update(facts).digest('hex');
-  const version = database.bucket(CLUSTER_BUCKET)?.get(utf8Encode(CLUSTER.version));
-  const clusterVersion = Buffer.from(version ?? []).toString();
+  const clusterVersion = readClusterVersion(database) ?? '';
   // etcd 3.5 and later commit a transaction for each snapshot, even if nothing has changed. Older releases and our own
   // server do not.
   const isUnique = isSnapshot && counters.precision === 'exact' && meta.txid > 1n;

@@ -9,6 +9,7 @@ import { revisionBounds } from '../verify/revision-bounds.ts';
 import { readCompactions } from './compactions.ts';
 import { liveKeys } from './live-keys.ts';
 import { type DatabasePosition, positionOf } from './position.ts';
+import { keysOf } from './small-buckets.ts';
 
 const RECORDS_PER_SAMPLE = 64;
 const MAX_COMPARED_KEYS = 1000;
@@ -64,15 +65,6 @@ const namesOnlyIn = (one: Database, other: Database): number =>
 
 const authRevisionOf = (database: Database): bigint =>
   decodeUint64(database.bucket('auth')?.get(AUTH.revision) ?? new Uint8Array(0)) ?? 0n;
-
-/** Returns the keys of a small bucket, as Latin-1. */
-export function keysOf(database: Database, bucket: string): string[] {
-  const keys: string[] = [];
-  const cursor = database.bucket(bucket)?.cursor();
-  if (cursor === undefined) return keys;
-  for (let isValid = cursor.first(); isValid; isValid = cursor.next()) keys.push(cursor.key.toString('latin1'));
-  return keys;
-}
 
 /**
  * Checks on samples that `older` has every record that `newer` has up to revision `last`. That holds within one

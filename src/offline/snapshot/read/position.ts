@@ -25,3 +25,13 @@ export async function withDatabase<T>(
     database.close();
   }
 }
+
+/** Like `withDatabase`, for a synchronous read. */
+export function readDatabase<T>(files: FileSystem, path: string, read: (database: Database) => T): T {
+  const database = openDatabase(path, files);
+  try {
+    return read(database);
+  } finally {
+    database.close();
+  }
+}

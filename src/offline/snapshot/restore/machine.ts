@@ -1,8 +1,9 @@
 import { dirname, resolve } from 'node:path';
-import { lockFile, type TakeLock } from '../../../base/files/file-lock.ts';
+import type { TakeLock } from '../../../base/files/file-lock.ts';
 import { isPresent } from '../../../base/index.ts';
 import { isLogInUse } from '../../../base/files/log-lock.ts';
 import { volumeOf } from '../../../base/files/volume.ts';
+import { lockForChange } from '../member-files/locked-database.ts';
 
 /** The system functions, other than file access, that replacing a data directory needs. Tests replace them. */
 export interface Machine {
@@ -14,7 +15,7 @@ export interface Machine {
 }
 
 export const thisMachine: Machine = {
-  lock: (path, timeoutMs, signal) => lockFile(path, 'exclusive', timeoutMs, signal),
+  lock: lockForChange,
   isLogInUse,
 
   freeBytes(directory) {

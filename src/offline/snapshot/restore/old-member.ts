@@ -18,9 +18,9 @@ import { canWrite } from '../member-files/access.ts';
 import type { LockedDatabase } from '../member-files/locked-database.ts';
 import { isRestoreUnfinished } from '../member-files/placeholder.ts';
 import { isWithin } from '../member-files/transfer.ts';
+import { readMembers } from '../read/small-buckets.ts';
 import { storedPosition } from '../stored-position.ts';
 import { revisionBounds } from '../verify/revision-bounds.ts';
-import { readMembers } from './snapshot-members.ts';
 
 /**
  * The unit in which a restore raises the revision. It is more revisions than a busy cluster creates between its last

@@ -11,11 +11,12 @@ import {
   TextError,
 } from '../../../base/index.ts';
 import type { PeerUrlMap } from '../../../base/etcd/peer-urls.ts';
-import { BboltError, type Database, openDatabase } from '../../../storage/bbolt/index.ts';
+import { BboltError, type Database } from '../../../storage/bbolt/index.ts';
 import type { DataDirPaths, MemberRecord } from '../../../storage/schema/index.ts';
 import { readMemberIds, WalError } from '../../../storage/wal/index.ts';
 import { SnapshotError } from '../errors.ts';
-import { readMembers } from './snapshot-members.ts';
+import { readDatabase } from '../read/position.ts';
+import { readMembers } from '../read/small-buckets.ts';
 
 /** etcd gives this ID to the member of every host on which it first starts with the default peer URL. */
 const DEFAULT_ID = 0x8e9e05c52164694dn;
@@ -32,15 +33,8 @@ interface Occupant {
 export function occupantOf(files: FileSystem, paths: DataDirPaths): Occupant | undefined {
   const id = unlessDamaged(() => files.stat(paths.memberDir) && readMemberIds(files, paths.walDir))?.memberId;
   if (id === undefined) return undefined;
-  const record = unlessDamaged(() => {
-    const database = openDatabase(paths.database, files);
-    try {
-      return readMembers(database).find((member) => member.id === id);
-    } finally {
-      database.close();
-    }
-  });
-  return { paths, id, record };
+  const members = unlessDamaged(() => readDatabase(files, paths.database, readMembers));
+  return { paths, id, record: members?.find((member) => member.id === id) };
 }
 
 function unlessDamaged<Result>(read: () => Result): Result | undefined {

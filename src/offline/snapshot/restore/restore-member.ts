@@ -2,9 +2,8 @@ import { resolve } from 'node:path';
 import { nodeFiles } from '../../../base/files/node-files.ts';
 import { advice, type Advice, etcdctl, type FileSystem, formatSize, quote, timeInName } from '../../../base/index.ts';
 import { compareText } from '../../../base/etcd/peer-urls.ts';
-import { AlarmMember } from '../../../protocol/wire/disk.ts';
 import { AlarmType } from '../../../protocol/wire/index.ts';
-import { BboltError, type Database, openDatabase } from '../../../storage/bbolt/index.ts';
+import { BboltError, type Database } from '../../../storage/bbolt/index.ts';
 import {
   type DataDirPaths,
   dataDirPaths,
@@ -17,6 +16,8 @@ import { isLockTimeout, LockedDatabase, STOP_ETCD } from '../member-files/locked
 import { isRestoreUnfinished } from '../member-files/placeholder.ts';
 import type { MovedAside } from '../member-files/replace-member.ts';
 import { initialMembership } from '../membership.ts';
+import { readDatabase } from '../read/position.ts';
+import { readAlarmTypes } from '../read/small-buckets.ts';
 import { formatOfFile } from '../source/packed/formats.ts';
 import { refusalOfFile } from '../source/packed/refusal.ts';
 import { revisionBounds } from '../verify/revision-bounds.ts';
@@ -149,10 +150,7 @@ function killedRestoreWarnings(files: FileSystem, target: DataDirPaths): string[
 
 /** Warns about the alarms that are stored in the snapshot, because they stay active in the restored cluster. */
 function alarmWarnings(database: Database): Advice[] {
-  const cursor = database.bucket('alarm')?.cursor();
-  if (!cursor) return [];
-  const alarms = new Set<number>();
-  for (let isValid = cursor.first(); isValid; isValid = cursor.next()) alarms.add(AlarmMember.decode(cursor.key).alarm);
+  const alarms = new Set(readAlarmTypes(database));
   const effect = 'alarm, so the restored cluster is unhealthy and rejects writes; once the cluster is running';
   if (alarms.has(AlarmType.CORRUPT))
     return [advice`the snapshot has a CORRUPT ${effect}, check its data, then: ${etcdctl`alarm disarm`}`];
@@ -193,16 +191,17 @@ function checkBeforeCopy(files: FileSystem, path: string, check: (snapshot: Data
   if (format?.reader) return;
   if (format) throw refusalOfFile(files, path, format);
   try {
-    const database = openDatabase(path, files);
-    try {
-      check(database);
-    } finally {
-      database.close();
-    }
+    readDatabase(files, path, check);
   } catch (error) {
     if (!(error instanceof BboltError)) throw error;
   }
 }
+
+const etcdRunsOn = (flag: string, path: string): SnapshotError =>
+  new SnapshotError('exists', `etcd runs on ${flag} ${quote(path)}`, {
+    hint: `stop it first; ${STOP_ETCD}`,
+    reason: 'etcd-runs',
+  });
 
 /** Locks the old database, so that no server can start on it meanwhile. */
 async function lockMember(files: FileSystem, { target }: Staging, { lock }: Machine): Promise<LockedDatabase> {
@@ -210,10 +209,7 @@ async function lockMember(files: FileSystem, { target }: Staging, { lock }: Mach
     return await LockedDatabase.lock(target.database, { files, lock, lockTimeoutMs: 0 });
   } catch (error) {
     if (!isLockTimeout(error)) throw error;
-    throw new SnapshotError('exists', `etcd runs on data-dir ${quote(target.dataDir)}`, {
-      hint: `stop it first; ${STOP_ETCD}`,
-      reason: 'etcd-runs',
-    });
+    throw etcdRunsOn('data-dir', target.dataDir);
   }
 }
 
@@ -221,10 +217,7 @@ async function lockMember(files: FileSystem, { target }: Staging, { lock }: Mach
 function refuseLogInUse(files: FileSystem, walDir: string, machine: Machine): void {
   const hasSegment = logExists(files, walDir) && files.list(walDir).some(parseSegmentFileName);
   if (!hasSegment || !machine.isLogInUse(lastSegment(files, walDir).path)) return;
-  throw new SnapshotError('exists', `etcd runs on wal-dir ${quote(walDir)}`, {
-    hint: `stop it first; ${STOP_ETCD}`,
-    reason: 'etcd-runs',
-  });
+  throw etcdRunsOn('wal-dir', walDir);
 }
 
 /** The old data is kept, so the disk needs room for both the old and the new data. */

@@ -7,11 +7,11 @@ import type { MemberRecord } from '../../../storage/schema/index.ts';
 import { SnapshotError } from '../errors.ts';
 import { LockedDatabase } from '../member-files/locked-database.ts';
 import { initialMembership } from '../membership.ts';
+import { readMembers } from '../read/small-buckets.ts';
 import { type Resolver, systemResolver } from '../source/resolve.ts';
 import { checkBootstrap } from './bootstrap-check.ts';
 import { buildDataDir, type DataDirOptions } from './build-data-dir.ts';
 import { type Machine, thisMachine } from './machine.ts';
-import { readMembers } from './snapshot-members.ts';
 import { Staging } from './staging.ts';
 
 export interface RestoreOptions extends DataDirOptions {

@@ -1,16 +1,10 @@
 import { createHash } from 'node:crypto';
-import { advice, etcdctl, formatJson, quote, shellWord, utf8Encode } from '../../../base/index.ts';
+import { advice, etcdctl, formatJson, quote, shellWord } from '../../../base/index.ts';
 import { compareText, formatPeerUrlMap, parsePeerUrls, type PeerUrlMap } from '../../../base/etcd/peer-urls.ts';
 import type { Database } from '../../../storage/bbolt/index.ts';
-import {
-  CLUSTER,
-  CLUSTER_BUCKET,
-  decodeMemberRecord,
-  type MemberRecord,
-  MEMBERS_BUCKET,
-} from '../../../storage/schema/index.ts';
 import { supports } from '../../../protocol/wire/releases.ts';
 import { SnapshotError } from '../errors.ts';
+import { readClusterVersion, readMembers } from '../read/small-buckets.ts';
 
 /** The members of a restored cluster, and the old cluster's members that it leaves out. */
 export interface ChosenMembers {
@@ -74,10 +68,8 @@ export function chooseMembers(database: Database, changes: readonly string[], na
   return { voters, learners, mayHaveFormer };
 }
 
-function hasExactMembers(database: Database): boolean {
-  const version = database.bucket(CLUSTER_BUCKET)?.get(utf8Encode(CLUSTER.version));
-  return supports(Buffer.from(version ?? []).toString(), 'membersInDatabase');
-}
+const hasExactMembers = (database: Database): boolean =>
+  supports(readClusterVersion(database) ?? '', 'membersInDatabase');
 
 /** Splits `name=url`. */
 function splitChange(change: string): readonly [name: string, url: string] {
@@ -91,16 +83,6 @@ function groupByName(pairs: readonly (readonly [string, string])[]): Map<string,
   const groups = new Map<string, string[]>();
   for (const [name, url] of pairs) groups.set(name, [...(groups.get(name) ?? []), ...(url === '' ? [] : [url])]);
   return groups;
-}
-
-export function readMembers(database: Database): MemberRecord[] {
-  const records: MemberRecord[] = [];
-  const cursor = database.bucket(MEMBERS_BUCKET)?.cursor();
-  if (cursor === undefined) return records;
-  for (let isValid = cursor.first(); isValid; isValid = cursor.next()) {
-    records.push(decodeMemberRecord(cursor.value));
-  }
-  return records;
 }
 
 function unknownMember(name: string, voters: PeerUrlMap, learners: readonly string[]): SnapshotError {
