@@ -36,82 +36,46 @@ function hexMembersShape(response: MembersResponse): Shape {
   return new Struct(fields);
 }
 
-const hexHeader = (header: ResponseHeader): Shape =>
-  new Struct([
-    ['cluster_id', hex(header.cluster_id)],
-    ['member_id', hex(header.member_id)],
-    ...nonZero([
-      ['revision', header.revision],
-      ['raft_term', header.raft_term],
-    ]),
-  ]);
+const hexHeader = (header: ResponseHeader): Shape => ({
+  ...header,
+  cluster_id: hex(header.cluster_id),
+  member_id: hex(header.member_id),
+});
 
-const hexMember = (member: Member): Shape =>
-  new Struct([
-    ['ID', hex(member.ID)],
-    ...nonZero([
-      ['name', member.name],
-      ['peerURLs', member.peerURLs],
-      ['clientURLs', member.clientURLs],
-      ['isLearner', member.isLearner],
-    ]),
-  ]);
-
-const nonZero = (fields: readonly Field[]): Field[] => fields.filter(([, value]) => !isZero(value));
+const hexMember = (member: Member): Shape => ({ ...member, ID: hex(member.ID) });
 
 /** Puts the header's fields next to the response's own fields, as in all lease responses except revoke's. */
-function flattened(header: ResponseHeader | undefined, fields: readonly Field[]): Shape {
+function flattened(header: ResponseHeader | undefined, fields: Readonly<Record<string, Shape>>): Shape {
   const own: Field[] = header === undefined ? [] : Object.entries(header);
-  return new Struct([...own.filter(([, value]) => !isZero(value)), ...fields]);
+  return new Struct([...own.filter(([, value]) => !isZero(value)), ...Object.entries(fields)]);
 }
 
-const grantShape = (response: LeaseGrantResponse): Shape =>
-  flattened(response.header, [
-    ['ID', response.ID],
-    ['TTL', response.TTL],
-    ['Error', response.error],
-  ]);
+const grantShape = ({ header, ID, TTL, error }: LeaseGrantResponse): Shape =>
+  flattened(header, { ID, TTL, Error: error });
 
-const keepAliveShape = (response: LeaseKeepAliveResponse): Shape =>
-  flattened(response.header, [
-    ['ID', response.ID],
-    ['TTL', response.TTL],
-  ]);
+const keepAliveShape = ({ header, ID, TTL }: LeaseKeepAliveResponse): Shape => flattened(header, { ID, TTL });
 
-const timeToLiveShape = (response: LeaseTimeToLiveResponse): Shape =>
-  flattened(response.header, [
-    ['id', response.ID],
-    ['ttl', response.TTL],
-    ['granted-ttl', response.grantedTTL],
-    ['keys', response.keys.length === 0 ? null : response.keys],
-  ]);
+const timeToLiveShape = ({ header, ID, TTL, grantedTTL, keys }: LeaseTimeToLiveResponse): Shape =>
+  flattened(header, { id: ID, ttl: TTL, 'granted-ttl': grantedTTL, keys: keys.length === 0 ? null : keys });
 
-const leasesShape = (response: LeaseLeasesResponse): Shape =>
-  flattened(response.header, [['leases', response.leases.map((lease) => new Struct([['id', lease.ID]]))]]);
+const leasesShape = ({ header, leases }: LeaseLeasesResponse): Shape =>
+  flattened(header, { leases: leases.map(({ ID }) => structOf({ id: ID })) });
 
-function healthShape(entry: EndpointHealth): Shape {
-  const fields: Field[] = [
-    ['endpoint', entry.endpoint],
-    ['health', entry.health],
-    ['took', entry.tookNs === undefined ? '' : formatDuration(entry.tookNs)],
-  ];
-  if (entry.error !== '') fields.push(['error', entry.summary ?? entry.error]);
-  return new Struct(fields);
-}
+const healthShape = ({ endpoint, health, tookNs, error, summary = error }: EndpointHealth): Shape =>
+  structOf({
+    endpoint,
+    health,
+    took: tookNs === undefined ? '' : formatDuration(tookNs),
+    error: error === '' ? undefined : summary,
+  });
 
 const statusShape = (entry: EndpointStatus): Shape =>
-  entry.failure === undefined ? entryShape(entry.endpoint, 'Status', entry.status) : failureShape(entry);
+  entry.failure === undefined ? structOf<Shape>({ Endpoint: entry.endpoint, Status: entry.status }) : failureShape(entry);
 
 const hashKvShape = (entry: EndpointHashKv): Shape =>
-  entry.failure === undefined ? entryShape(entry.endpoint, 'HashKV', entry.hashKv) : failureShape(entry);
+  entry.failure === undefined ? structOf<Shape>({ Endpoint: entry.endpoint, HashKV: entry.hashKv }) : failureShape(entry);
 
-const failureShape = ({ endpoint, failure }: EndpointFailure): Shape => entryShape(endpoint, 'Error', failure);
-
-const entryShape = (endpoint: string, name: string, shape: Shape): Shape =>
-  new Struct([
-    ['Endpoint', endpoint],
-    [name, shape],
-  ]);
+const failureShape = ({ endpoint, failure }: EndpointFailure): Shape => structOf({ Endpoint: endpoint, Error: failure });
 
 /** The printer methods that `shapePrinter` leaves out, because json and yaml each handle them in their own way. */
 type Special = 'endpointColumns' | 'outcome' | `decoded${string}`;
