@@ -7,24 +7,33 @@ import { kvPrinter } from './kv.ts';
 import { printPage } from './page.ts';
 
 export function fieldsPrinter(options: PrinterOptions): Partial<Printer> {
+  const print = printPage(options);
+  const printRenewal: Printer['leaseKeepAlive'] = ({ header, ID, TTL }) =>
+    print((page) => {
+      page.header(header);
+      page.leaseId('ID', ID);
+      page.field('TTL', TTL);
+    });
   return {
     ...kvPrinter(options),
-    ...leasePrinter(options),
     ...clusterPrinter(options),
-    ...snapshotPrinter(options),
     ...authPrinter(options),
-  };
-}
-
-/** Also prints reports, for commands whose reports have fields. */
-export const fieldsReportPrinter = (options: PrinterOptions): Partial<Printer> => ({
-  ...fieldsPrinter(options),
-  report: (report) => printPage(options)((page) => report.fields?.(page)),
-});
-
-function snapshotPrinter(options: PrinterOptions): Pick<Printer, 'snapshotStatus' | 'offlineHashKv'> {
-  const print = printPage(options);
-  return {
+    leaseGrant: printRenewal,
+    leaseKeepAlive: printRenewal,
+    leaseRevoke: (_id, { header }) => print((page) => page.header(header)),
+    leaseTimeToLive: ({ header, ID, TTL, grantedTTL, keys }) =>
+      print((page) => {
+        page.header(header);
+        page.leaseId('ID', ID);
+        page.field('TTL', TTL);
+        page.field('GrantedTTL', grantedTTL);
+        for (const key of keys) page.quoted('Key', key);
+      }),
+    leaseList: ({ header, leases }) =>
+      print((page) => {
+        page.header(header);
+        for (const { ID } of leases) page.leaseId('ID', ID);
+      }),
     snapshotStatus: ({ hash, revision, liveKeys, totalSize, version }) =>
       print((page) => {
         page.field('Hash', hash);
@@ -42,32 +51,8 @@ function snapshotPrinter(options: PrinterOptions): Pick<Printer, 'snapshotStatus
   };
 }
 
-type Methods = 'leaseGrant' | 'leaseRevoke' | 'leaseTimeToLive' | 'leaseList' | 'leaseKeepAlive';
-
-function leasePrinter(options: PrinterOptions): Pick<Printer, Methods> {
-  const print = printPage(options);
-  const printRenewal: Printer['leaseKeepAlive'] = ({ header, ID, TTL }) =>
-    print((page) => {
-      page.header(header);
-      page.leaseId('ID', ID);
-      page.field('TTL', TTL);
-    });
-  return {
-    leaseGrant: printRenewal,
-    leaseKeepAlive: printRenewal,
-    leaseRevoke: (_id, { header }) => print((page) => page.header(header)),
-    leaseTimeToLive: ({ header, ID, TTL, grantedTTL, keys }) =>
-      print((page) => {
-        page.header(header);
-        page.leaseId('ID', ID);
-        page.field('TTL', TTL);
-        page.field('GrantedTTL', grantedTTL);
-        for (const key of keys) page.quoted('Key', key);
-      }),
-    leaseList: ({ header, leases }) =>
-      print((page) => {
-        page.header(header);
-        for (const { ID } of leases) page.leaseId('ID', ID);
-      }),
-  };
-}
+/** Also prints reports, for commands whose reports have fields. */
+export const fieldsReportPrinter = (options: PrinterOptions): Partial<Printer> => ({
+  ...fieldsPrinter(options),
+  report: (report) => printPage(options)((page) => report.fields?.(page)),
+});

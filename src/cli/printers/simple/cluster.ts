@@ -1,27 +1,26 @@
 import { type AlarmMember, AlarmType } from '../../../protocol/wire/index.ts';
 import { answered, type EndpointHealth } from '../endpoints.ts';
-import { leaderMovedText } from '../member-text.ts';
+import { addedText, leaderMovedText, promotedText, removedText, updatedText } from '../member-text.ts';
 import type { PrinterOptions } from '../options.ts';
 import type { Printer } from '../printer.ts';
-import { hashKvRows, type Rows, tookText } from '../rows.ts';
+import { hashKvRows, memberRows, type Rows, tookText } from '../rows.ts';
 import { statusRows } from '../status-columns.ts';
 import { alarmTypeName } from '../text.ts';
 
-type Methods =
-  | 'endpointHealth'
-  | 'endpointStatus'
-  | 'endpointColumns'
-  | 'endpointHashKv'
-  | 'moveLeader'
-  | 'alarm'
-  | 'downgradeValidate'
-  | 'downgradeEnable'
-  | 'downgradeCancel';
+type Methods = Extract<keyof Printer, `${'member' | 'endpoint' | 'downgrade'}${string}` | 'moveLeader' | 'alarm'>;
 
 export function clusterPrinter(options: PrinterOptions): Pick<Printer, Methods> {
   const say = (text: string): void => options.out.write(`${text}\n`);
   const sayRows = ({ rows }: Rows): void => rows.forEach((row) => say(row.join(', ')));
   return {
+    memberAdd: (response, name, peerUrls) => say(addedText(response, name, peerUrls)),
+    memberRemove: (id, response) => say(removedText(id, response)),
+    memberUpdate: (id, response) => say(updatedText(id, response)),
+    memberPromote: (id, response) => say(promotedText(id, response)),
+    memberList(response) {
+      const { rows } = memberRows(response);
+      if (rows.length > 0) say(rows.map((row) => row.join(', ')).join('\n'));
+    },
     endpointHealth: (list) => list.forEach((entry) => sayHealth(entry, options)),
     endpointStatus: (list) => sayRows(statusRows(answered(list))),
     endpointColumns: (list, columns) => sayRows(statusRows(answered(list), columns)),

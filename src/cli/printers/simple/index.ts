@@ -1,9 +1,8 @@
 /** simple/: the default format. Prints keys and values as raw bytes, and a short text for other responses. */
 import type { LeaseTimeToLiveResponse } from '../../../protocol/wire/index.ts';
-import { addedText, promotedText, removedText, updatedText } from '../member-text.ts';
 import type { PrinterOptions } from '../options.ts';
 import type { Printer } from '../printer.ts';
-import { memberRows, offlineHashRows, type Rows, snapshotRows } from '../rows.ts';
+import { offlineHashRows, type Rows, snapshotRows } from '../rows.ts';
 import { printTo, type Sink } from '../sink.ts';
 import { hex16 } from '../text.ts';
 import { clusterPrinter } from './cluster.ts';
@@ -12,32 +11,25 @@ import { reportPrinter } from './report.ts';
 import { writeRevokedPermission, writeRole } from './role.ts';
 
 export function simplePrinter(options: PrinterOptions): Omit<Printer, 'outcome' | 'line' | `decoded${string}`> {
-  const sayRows = ({ rows }: Rows): void => rows.forEach((row) => options.out.write(`${row.join(', ')}\n`));
+  const print = printTo(options.out);
+  const say = (text: string): void => options.out.write(`${text}\n`);
+  const sayRows = ({ rows }: Rows): void => rows.forEach((row) => say(row.join(', ')));
   return {
     ...kvPrinter(options),
-    ...leasePrinter(options),
-    ...memberPrinter(options),
     ...clusterPrinter(options),
     ...authPrinter(options),
     ...reportPrinter(options),
+    leaseGrant: ({ ID, TTL }) => say(`lease ${hex16(ID)} granted with TTL(${TTL}s)`),
+    leaseRevoke: (id) => say(`lease ${hex16(id)} revoked`),
+    leaseTimeToLive: (response, withKeys) => print((sink) => writeTimeToLive(sink, response, withKeys)),
+    leaseList: ({ leases }) =>
+      print((sink) => {
+        sink.text(`found ${leases.length} leases\n`);
+        for (const { ID } of leases) sink.text(`${hex16(ID)}\n`);
+      }),
+    leaseKeepAlive: ({ ID, TTL }) => say(`lease ${hex16(ID)} keepalived with TTL(${TTL})`),
     snapshotStatus: (status) => sayRows(snapshotRows(status)),
     offlineHashKv: (hash) => sayRows(offlineHashRows(hash)),
-  };
-}
-
-type MemberMethods = 'memberAdd' | 'memberRemove' | 'memberUpdate' | 'memberPromote' | 'memberList';
-
-function memberPrinter(options: PrinterOptions): Pick<Printer, MemberMethods> {
-  const say = (text: string): void => options.out.write(`${text}\n`);
-  return {
-    memberAdd: (response, name, peerUrls) => say(addedText(response, name, peerUrls)),
-    memberRemove: (id, response) => say(removedText(id, response)),
-    memberUpdate: (id, response) => say(updatedText(id, response)),
-    memberPromote: (id, response) => say(promotedText(id, response)),
-    memberList(response) {
-      const { rows } = memberRows(response);
-      if (rows.length > 0) say(rows.map((row) => row.join(', ')).join('\n'));
-    },
   };
 }
 
@@ -71,24 +63,6 @@ function authPrinter(options: PrinterOptions): Pick<Printer, AuthMethods> {
     roleDelete: (role) => say(`Role ${role} deleted`),
     roleGrantPermission: (role) => say(`Role ${role} updated`),
     roleRevokePermission: (role, key, rangeEnd) => print((sink) => writeRevokedPermission(sink, role, key, rangeEnd)),
-  };
-}
-
-type LeaseMethods = 'leaseGrant' | 'leaseRevoke' | 'leaseTimeToLive' | 'leaseList' | 'leaseKeepAlive';
-
-function leasePrinter(options: PrinterOptions): Pick<Printer, LeaseMethods> {
-  const print = printTo(options.out);
-  const say = (text: string): void => options.out.write(`${text}\n`);
-  return {
-    leaseGrant: ({ ID, TTL }) => say(`lease ${hex16(ID)} granted with TTL(${TTL}s)`),
-    leaseRevoke: (id) => say(`lease ${hex16(id)} revoked`),
-    leaseTimeToLive: (response, withKeys) => print((sink) => writeTimeToLive(sink, response, withKeys)),
-    leaseList: ({ leases }) =>
-      print((sink) => {
-        sink.text(`found ${leases.length} leases\n`);
-        for (const { ID } of leases) sink.text(`${hex16(ID)}\n`);
-      }),
-    leaseKeepAlive: ({ ID, TTL }) => say(`lease ${hex16(ID)} keepalived with TTL(${TTL})`),
   };
 }
 
