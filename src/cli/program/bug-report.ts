@@ -1,17 +1,14 @@
 /** Describes a bug of ours to the user. */
 import { withCauses } from '../../base/bugs.ts';
-import { advice, type Advice, etcdctlAt, parseBool } from '../../base/index.ts';
+import { advice, type Advice, attempt, etcdctlAt, parseBool } from '../../base/index.ts';
 import type { Io } from '../io/io.ts';
 
 /** Reads --debug from the words, because a bug may strike before the flags are parsed. */
 export function wantsStack(argv: readonly string[], env: Io['env']): boolean {
   const own = argv.includes('--') ? argv.slice(0, argv.indexOf('--')) : argv;
   const flag = own.findLast((word) => /^--?debug(=|$)/.test(word));
-  try {
-    return parseBool(flag === undefined ? (env['ETCDCTL_DEBUG'] ?? '') : (flag.split('=')[1] ?? 'true'));
-  } catch {
-    return false;
-  }
+  const text = flag === undefined ? (env['ETCDCTL_DEBUG'] ?? '') : (flag.split('=')[1] ?? 'true');
+  return attempt(() => parseBool(text)) ?? false;
 }
 
 /** Returns the lines that follow the message of a bug. */

@@ -1,6 +1,6 @@
 import { statSync } from 'node:fs';
 import { delimiter } from 'node:path';
-import { HIDDEN_CONTENT, printable } from '../../../base/index.ts';
+import { attempt, HIDDEN_CONTENT, printable } from '../../../base/index.ts';
 import { type Connection, fileFlags } from '../../connection/index.ts';
 import { CliError } from '../../errors/errors.ts';
 import { ExitCode } from '../../errors/exit-codes.ts';
@@ -12,13 +12,8 @@ import { ExitCode } from '../../errors/exit-codes.ts';
 const SHORT_LIVED =
   /^\/dev\/(fd\/|stdin$|tty$)|^\/proc\/((thread-)?self\/|\d+\/(task\/\d+\/)?fd\/)|^\/tmp\/zsh\w{6}$|\/\.psub\.\w+$/;
 
-function isPipe(path: string): boolean {
-  try {
-    return statSync(path).isFIFO();
-  } catch {
-    return false; // A context may be made before its files are there.
-  }
-}
+/** A context may be made before its files are there. */
+const isPipe = (path: string): boolean => attempt(() => statSync(path).isFIFO()) ?? false;
 
 /**
  * Refuses temporary paths, because a context stores the paths of its files for later commands to read.

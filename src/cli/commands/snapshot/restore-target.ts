@@ -1,6 +1,6 @@
 /** Compares the target of a restore with the directories from which this node's etcd reads its data. */
 import { join, resolve, sep } from 'node:path';
-import { advice, type Advice, etcdutl, printable, type ShellCommand } from '../../../base/index.ts';
+import { advice, type Advice, attempt, etcdutl, printable, type ShellCommand } from '../../../base/index.ts';
 import { recordOf } from '../../../ecosystem/distributions/index.ts';
 import {
   adviceFor,
@@ -134,13 +134,7 @@ const fileOf = (definition: InstalledMember['definition'], flag: string): string
   settingOf(definition, flag)?.file ?? definition.source;
 
 /** The directories need not exist, but their parents may be symbolic links. */
-function realPath(path: string): string {
-  try {
-    return resolveLinks('', resolve(path));
-  } catch {
-    return resolve(path);
-  }
-}
+const realPath = (path: string): string => attempt(() => resolveLinks('', resolve(path))) ?? resolve(path);
 
 const isSameDirectory = (a: string, b: string): boolean => isSameFile(realPath(a), realPath(b));
 const contains = (outer: string, inner: string): boolean => realPath(inner).startsWith(realPath(outer) + sep);

@@ -1,5 +1,5 @@
 import { nodeFiles } from '../../../base/files/node-files.ts';
-import { advice, etcdutl, type FileSystem, formatSize, isError, printable } from '../../../base/index.ts';
+import { advice, attempt, etcdutl, type FileSystem, formatSize, isError, printable } from '../../../base/index.ts';
 import type { Verification } from '../../../offline/snapshot/index.ts';
 import { quietFlag } from '../../command-parts/quiet-flag.ts';
 import { METRICS_FORMAT } from '../../printers/printer.ts';
@@ -109,13 +109,7 @@ async function verifyBackups(context: Context, options: BackupCheckOptions): Pro
 }
 
 /** Errors are ignored here, because the backup check reports unreadable paths itself. */
-function isPipe(path: string): boolean {
-  try {
-    return pipeAt(path) !== undefined;
-  } catch {
-    return false;
-  }
-}
+const isPipe = (path: string): boolean => attempt(() => pipeAt(path)) !== undefined;
 
 export function verificationReport(verification: Verification): Report {
   const { isSound: sound, digest, pages, records, leases, problemCount, problems } = verification;

@@ -169,11 +169,7 @@ export class ContextStore {
 
   /** The connection of a context; empty if there is none, or if it cannot be used. */
   connectionOf(name: string): Connection {
-    try {
-      return this.read(name).context.connection;
-    } catch {
-      return {};
-    }
+    return attempt(() => this.read(name).context.connection) ?? {};
   }
 
   /** Makes an existing context current. An empty name clears the current context. */

@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
-import { Deadline, messageOf } from '../../../base/index.ts';
+import { attempt, Deadline, messageOf } from '../../../base/index.ts';
 import { type ClientTunnel, type Explanation, within } from '../../../client/index.ts';
 import type { Address } from '../../../protocol/grpc/index.ts';
 import { routeError } from './errors.ts';
@@ -54,11 +54,7 @@ export class PodTunnel implements ClientTunnel {
 
   metricsUrls(address: Address): readonly string[] {
     if (address.kind === 'unix') return [];
-    try {
-      return [...new Set(metricsUrlsOf(podOfHost(this.#pods, address.host), address.host))];
-    } catch {
-      return [];
-    }
+    return [...new Set(attempt(() => metricsUrlsOf(podOfHost(this.#pods, address.host), address.host)))];
   }
 
   async #localPort(address: Address): Promise<number> {
@@ -66,11 +62,7 @@ export class PodTunnel implements ClientTunnel {
   }
 
   #isNamedPod(address: Address): boolean {
-    try {
-      return this.#destination(address)[0] === this.#pods.named.name;
-    } catch {
-      return false;
-    }
+    return attempt(() => this.#destination(address)[0]) === this.#pods.named.name;
   }
 
   #destination(address: Address): [pod: string, port: number] {
