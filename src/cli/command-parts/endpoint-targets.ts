@@ -23,7 +23,7 @@ export interface Targets {
   /** True if the member list came from a gRPC proxy, which lists only itself instead of the members. */
   readonly isProxy?: boolean;
   /** Describes the members that were not checked even though no request failed, such as unstarted members. */
-  missed(answers: readonly Answered[]): string[];
+  readonly missed: (answers: readonly Answered[]) => string[];
 }
 
 /**
@@ -85,18 +85,20 @@ async function requireClient(access: ClusterAccess): Promise<void> {
 }
 
 /** The answer of one endpoint to a request that was sent to several. */
-export interface Asked<Answer> {
+interface Asked<Answer> {
   readonly endpoint: string;
-  readonly answer: Promise<Answer>;
+  readonly answer: Answer | ClientError;
 }
 
 /**
  * Sends a request to all endpoints in parallel, so that the timeouts of unresponsive endpoints do not add up. The
- * results are in the order of `endpoints`.
+ * results are in the order of the endpoints. Failures, and members that were not checked, are reported on stderr.
+ * @param what names the answer in etcdctl's line for a failure
  */
-export async function askEach<Answer>(
+export async function askEach<Answer extends Pick<Answered, 'header'>>(
   context: Context,
-  endpoints: readonly string[],
+  { endpoints, missed }: Targets,
+  what: 'hash' | 'status',
   ask: (client: Client, endpoint: string) => Promise<Answer>,
 ): Promise<Asked<Answer>[]> {
   const access = clusterAccess(context);
@@ -107,18 +109,26 @@ export async function askEach<Answer>(
   for (const client of clients) {
     if (client instanceof ClientError && (isDenied(client) || isOnlyEndpoint)) throw client;
   }
-  return clients.map((client, i) => {
-    const answer =
-      client instanceof ClientError
-        ? Promise.reject(client.wrap(client.message, 'rpc'))
-        : ask(client, endpoints[i] ?? '');
-    answer.catch(() => undefined); // the caller sees the error when it awaits the answer
-    return { endpoint: endpoints[i] ?? '', answer };
+  const requests = clients.map((client, i) => {
+    const endpoint = endpoints[i] ?? '';
+    const request =
+      client instanceof ClientError ? Promise.reject(client.wrap(client.message, 'rpc')) : ask(client, endpoint);
+    request.catch(() => undefined); // the error is seen when the request is awaited
+    return { endpoint, request };
   });
-}
-
-/** Reports the failure of one endpoint on stderr: etcdctl's line, followed by indented lines with the cause. */
-export function noteFailure(context: Context, line: string, error: ClientError): void {
-  context.note(line);
-  for (const detail of error.lines()) context.note(advice`  ${detail}`);
+  const results: Asked<Answer>[] = [];
+  for (const { endpoint, request } of requests) {
+    const answer = await request.catch((error: unknown) => {
+      if (!(error instanceof ClientError)) throw error;
+      context.note(`Failed to get the ${what} of endpoint ${endpoint} (${error.message})`);
+      for (const detail of error.lines()) context.note(advice`  ${detail}`);
+      return error;
+    });
+    results.push({ endpoint, answer });
+  }
+  const answers = results.flatMap(({ endpoint, answer }) =>
+    answer instanceof ClientError ? [] : { endpoint, header: answer.header },
+  );
+  for (const text of missed(answers)) context.note(`Warning: ${text}`);
+  return results;
 }

@@ -1,12 +1,9 @@
-import { type Client, ClientError } from '../../../client/index.ts';
-import type { HashKVResponse } from '../../../protocol/wire/index.ts';
+import { ClientError } from '../../../client/index.ts';
 import { defineCommand } from '../../program/command.ts';
 import type { Context } from '../../program/context.ts';
 import { int64 } from '../../flags/index.ts';
 import { clusterFlag } from '../../connection/index.ts';
-import { answered } from '../../printers/endpoints.ts';
-import type { EndpointHashKv } from '../../printers/index.ts';
-import { askEach, findTargets, noteFailure } from '../../command-parts/endpoint-targets.ts';
+import { askEach, findTargets } from '../../command-parts/endpoint-targets.ts';
 
 const flags = {
   ...clusterFlag,
@@ -19,24 +16,16 @@ interface Options {
 }
 
 async function run(context: Context, { wholeCluster, revision }: Options): Promise<void> {
-  const list: EndpointHashKv[] = [];
-  let failure: ClientError | undefined;
   const targets = await findTargets(context, wholeCluster);
-  const ask = ({ maintenance }: Client): Promise<HashKVResponse> =>
-    maintenance.hashKV({ revision }, context.freshBounds());
-  for (const { endpoint, answer } of await askEach(context, targets.endpoints, ask)) {
-    try {
-      list.push({ endpoint, hashKv: await answer });
-    } catch (error) {
-      if (!(error instanceof ClientError)) throw error;
-      list.push({ endpoint, failure: error.summary() });
-      noteFailure(context, `Failed to get the hash of endpoint ${endpoint} (${error.message})`, error);
-      failure = error;
-    }
-  }
-  const answers = answered(list).map(({ endpoint, hashKv }) => ({ endpoint, header: hashKv.header }));
-  for (const text of targets.missed(answers)) context.note(`Warning: ${text}`);
-  context.print.endpointHashKv(list);
+  const results = await askEach(context, targets, 'hash', ({ maintenance }) =>
+    maintenance.hashKV({ revision }, context.freshBounds()),
+  );
+  context.print.endpointHashKv(
+    results.map(({ endpoint, answer }) =>
+      answer instanceof ClientError ? { endpoint, failure: answer.summary() } : { endpoint, hashKv: answer },
+    ),
+  );
+  const failure = results.map(({ answer }) => answer).findLast((answer) => answer instanceof ClientError);
   if (failure !== undefined) throw failure;
 }
 

@@ -8,10 +8,9 @@ import { defineCommand } from '../../program/command.ts';
 import type { ConfigChanges, Context } from '../../program/context.ts';
 import { CliError } from '../../errors/errors.ts';
 import { bool, duration } from '../../flags/index.ts';
-import { imitates } from '../../io/release-traits.ts';
+import { hasTrait, imitates } from '../../io/release-traits.ts';
 import { clusterFlag, includesEndpoint, shownEndpoint } from '../../connection/index.ts';
 import { checkEndpoint, type Clients, type Finding } from './check-endpoint.ts';
-import { asReplacedRelease } from './old-verdict.ts';
 import { repeatRounds } from './rounds.ts';
 import type { Round } from './answers.ts';
 import { verdictOf } from './verdict.ts';
@@ -103,6 +102,17 @@ function limitedAccess(context: Context, end: Deadline): ClusterAccess {
 
 /** Whether Go's etcdctl accepts the flags of a check without `--quorum`. Such a check keeps Go's verdict. */
 const hasOnlyGoFlags = ({ waitMs, hasExitCodes }: Options): boolean => waitMs <= 0 && !hasExitCodes;
+
+/**
+ * etcdctl 3.3 and 3.4 do not ask for alarms. When we replace them, an alarm is only a warning, unless the check has a
+ * flag that they lack. The warning avoids the word "healthy", which scripts count.
+ */
+function asReplacedRelease(context: Context, finding: Finding, options: Options): Finding {
+  const ignoresAlarms = hasTrait(context.io.replaces, 'healthIgnoresAlarms') && hasOnlyGoFlags(options);
+  if (!ignoresAlarms || finding.health || finding.hasQuorum !== true) return finding;
+  context.note(`Warning: ${finding.endpoint}: ${finding.error.trim()}`);
+  return { ...finding, health: true, error: '' };
+}
 
 async function checkAll(context: Context, access: ClusterAccess, clients: Clients, options: Options): Promise<Round> {
   const asOneCluster = async (directory: MemberDirectory, check: () => Promise<Round>): Promise<Round> => {

@@ -10,10 +10,9 @@ import { badFeature, SilentExit } from '../../errors/errors.ts';
 import { ExitCode } from '../../errors/exit-codes.ts';
 import { stringSlice } from '../../flags/index.ts';
 import { clusterFlag } from '../../connection/index.ts';
-import { answered } from '../../printers/endpoints.ts';
 import type { EndpointStatus } from '../../printers/index.ts';
 import { type StatusColumn, statusColumns } from '../../printers/status-columns.ts';
-import { askEach, findTargets, noteFailure } from '../../command-parts/endpoint-targets.ts';
+import { askEach, findTargets } from '../../command-parts/endpoint-targets.ts';
 
 const flags = {
   ...clusterFlag,
@@ -38,25 +37,16 @@ async function run(context: Context, { wholeCluster, columns }: Options): Promis
     if (wanted.length === 0 || supports(response.version, 'statusStorage')) return response;
     return (await import('./complete-status.ts')).completeStatus(context, { client, endpoint, response }, wanted);
   };
-  const list: EndpointStatus[] = [];
-  let failed = false;
-  for (const { endpoint, answer } of await askEach(context, targets.endpoints, ask)) {
-    try {
-      const status = await answer;
-      list.push({ endpoint, name: members.find(({ ID }) => ID === status.header?.member_id)?.name, status });
-    } catch (error) {
-      if (!(error instanceof ClientError)) throw error;
+  const list = (await askEach(context, targets, 'status', ask)).map(({ endpoint, answer }): EndpointStatus => {
+    if (answer instanceof ClientError) {
       const name = members.find(({ clientURLs }) => clientURLs.includes(endpoint))?.name;
-      list.push({ endpoint, name, failure: error.summary() });
-      noteFailure(context, `Failed to get the status of endpoint ${endpoint} (${error.message})`, error);
-      failed = true;
+      return { endpoint, name, failure: answer.summary() };
     }
-  }
-  const answers = answered(list).map(({ endpoint, status }) => ({ endpoint, header: status.header }));
-  for (const text of targets.missed(answers)) context.note(`Warning: ${text}`);
+    return { endpoint, name: members.find(({ ID }) => ID === answer.header?.member_id)?.name, status: answer };
+  });
   if (columns.length === 0) context.print.endpointStatus(list);
   else context.print.endpointColumns(list, columns);
-  if (failed) throw new SilentExit(ExitCode.Error);
+  if (list.some(({ failure }) => failure !== undefined)) throw new SilentExit(ExitCode.Error);
 }
 
 /**
