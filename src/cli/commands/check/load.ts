@@ -22,9 +22,8 @@ function randomKey(prefix: Uint8Array, length: number): Uint8Array {
 }
 
 /** How many puts to send: at a fixed rate for a given time, or a fixed number as fast as possible. */
-export type Supply =
-  | { readonly kind: 'rate'; readonly perSecond: number; readonly forMs: number }
-  | { readonly kind: 'count'; readonly total: number };
+export type Supply = Rate | { readonly kind: 'count'; readonly total: number };
+type Rate = { readonly kind: 'rate'; readonly perSecond: number; readonly forMs: number };
 
 /** Describes a load of puts. Plain data, so that it can be sent to worker threads. */
 export interface LoadPlan {
@@ -77,11 +76,6 @@ async function putAll({ clients }: LoadPlan, total: number, stop: AbortSignal, p
     for (; left > 0 && !stop.aborted; await putOne(index)) left -= 1;
   };
   await Promise.all(Array.from({ length: clients }, client));
-}
-
-interface Rate {
-  readonly perSecond: number;
-  readonly forMs: number;
 }
 
 const tick = (): Promise<void> => new Promise((resolve) => setTimeout(resolve, 1));

@@ -10,15 +10,17 @@ export interface Share {
   readonly config: ClientConfig;
 }
 
-/** The callbacks and signals through which the caller controls one thread's part of a load. */
-export interface ShareHooks {
-  readonly openClient: (config: ClientConfig) => Promise<Client>;
+/** The callback and signals through which the caller controls a load. */
+export interface LoadControl {
   /** When aborted, no further puts are started. */
   readonly stop: AbortSignal;
   /** When aborted, the connections are closed without waiting for responses. */
   readonly abandon: AbortSignal;
-  readonly answered: () => void;
+  /** Called with the number of puts completed since the last call. */
+  readonly answered: (puts: number) => void;
 }
+
+export type ShareHooks = LoadControl & { readonly openClient: (config: ClientConfig) => Promise<Client> };
 
 /**
  * The number of simulated clients per connection. Sharing a connection lets several puts travel in one packet, which is
@@ -44,7 +46,7 @@ export async function runShare({ plan, config }: Share, hooks: ShareHooks): Prom
         assert(connection !== undefined, 'a load without connections');
         return connection.kv.put(request);
       },
-      answered: hooks.answered,
+      answered: () => hooks.answered(1),
       stop: hooks.stop,
     });
   } finally {

@@ -1,5 +1,5 @@
 /** The program of a worker thread: runs its share of a load and sends the result. Only threads.ts starts it. */
-import { parentPort, workerData } from 'node:worker_threads';
+import { type MessagePort, parentPort, workerData } from 'node:worker_threads';
 import { assert, messageOf } from '../../../base/index.ts';
 import { ClientError, openClient } from '../../../client/index.ts';
 import { runShare, type Share } from './share.ts';
@@ -7,14 +7,11 @@ import type { FromThread, ToThread } from './threads.ts';
 
 const reportEveryMs = 250;
 
-async function run(
-  share: Share,
-  post: (message: FromThread) => void,
-  listen: (onMessage: (word: ToThread) => void) => void,
-): Promise<void> {
+async function run(share: Share, port: MessagePort): Promise<void> {
+  const post = (message: FromThread): void => port.postMessage(message);
   const stop = new AbortController();
   const abandon = new AbortController();
-  listen((word) => (word === 'stop' ? stop : abandon).abort());
+  port.on('message', (word: ToThread) => (word === 'stop' ? stop : abandon).abort());
   let puts = 0;
   const timer = setInterval(() => {
     post({ kind: 'answered', puts });
@@ -35,14 +32,9 @@ async function run(
     post({ kind: 'failed', message: messageOf(error), details });
   } finally {
     clearInterval(timer);
+    port.close();
   }
 }
 
 assert(parentPort !== null, 'this file runs in a thread of `check`, not as a program');
-const port = parentPort;
-const share: Share = workerData;
-void run(
-  share,
-  (message) => port.postMessage(message),
-  (onMessage) => port.on('message', onMessage),
-).finally(() => port.close());
+void run(workerData, parentPort);

@@ -7,7 +7,7 @@ import { CliError } from '../../errors/errors.ts';
 import { ExitCode } from '../../errors/exit-codes.ts';
 import { Latencies, type LoadResult, merge } from './latencies.ts';
 import type { LoadPlan } from './load.ts';
-import { divide, runShare, type Share } from './share.ts';
+import { divide, type LoadControl, runShare, type Share } from './share.ts';
 
 /** Messages from a worker thread: puts completed since the last message, the final result, or a failure. */
 export type FromThread =
@@ -17,13 +17,6 @@ export type FromThread =
 
 /** Messages to a worker thread. */
 export type ToThread = 'stop' | 'abandon';
-
-export interface LoadControl {
-  readonly stop: AbortSignal;
-  readonly abandon: AbortSignal;
-  /** Called with the number of puts completed since the last call. */
-  readonly answered: (puts: number) => void;
-}
 
 /**
  * Runs a load in this thread, or in several threads if the load needs more than one and the machine
@@ -42,8 +35,7 @@ export async function runSpread(
   // A connection through kubectl (a tunnel) cannot be passed to a worker thread, so such a load runs in the main
   // thread.
   if (count === 1 || config.tunnel !== undefined || program === undefined) {
-    const openClient = (): ReturnType<Context['connect']> => context.connect({});
-    return runShare({ plan, config }, { ...control, openClient, answered: () => control.answered(1) });
+    return runShare({ plan, config }, { ...control, openClient: () => context.connect({}) });
   }
   return mergeThreads(divide(plan, count).map((part) => runThread(program, { plan: part, config }, control)));
 }
