@@ -5,7 +5,7 @@ import type { Grouping } from '../../operations/usage/index.ts';
 import type { Invocation } from '../program/command.ts';
 import { clusterAccess } from './cluster-access.ts';
 import type { Context } from '../program/context.ts';
-import { badArgs, badFeature, validValues } from '../errors/errors.ts';
+import { badArgs } from '../errors/errors.ts';
 import { int64, string } from '../flags/index.ts';
 import { type ProgressBar, progressBar } from '../io/progress.ts';
 
@@ -15,13 +15,6 @@ export const consistencyFlag = {
     empty: 'invalid',
   }),
 } as const;
-
-/** @throws {CliError} exit code 4 */
-export function allowsStale(consistency: string): boolean {
-  if (consistency !== 'l' && consistency !== 's')
-    throw badFeature(`unknown consistency flag "${consistency}"`, validValues(['l', 's']));
-  return consistency === 's';
-}
 
 export const readDependencies = (context: Context): ReadDependencies => ({
   access: clusterAccess(context),

@@ -1,5 +1,5 @@
 import { allKeys, type KeyRange, prefixRange, printable, rawTextBytes } from '../../base/index.ts';
-import { badArgs } from '../errors/errors.ts';
+import { badArgs, badFeature, validValues } from '../errors/errors.ts';
 import { dashText, type MistypedFlag, mistypedFlag } from '../flags/typographic-dash.ts';
 
 /**
@@ -60,4 +60,14 @@ export function typedRange(
     args: [key, mistypedEnd?.typed ?? end],
     mistypedEnd,
   };
+}
+
+/**
+ * Converts `--consistency` to the `serializable` field of a request for a range.
+ * @throws {CliError} exit code 4
+ */
+export function allowsStale(consistency: string): boolean {
+  if (consistency !== 'l' && consistency !== 's')
+    throw badFeature(`unknown consistency flag "${consistency}"`, validValues(['l', 's']));
+  return consistency === 's';
 }

@@ -4,7 +4,6 @@ import type { Context } from '../program/context.ts';
 import { clusterSource } from '../browser/cluster-source.ts';
 import { browserFlags, requireTerminal, startBrowser } from '../browser/start.ts';
 import { defineCommand } from '../program/command.ts';
-import { badArgs } from '../errors/errors.ts';
 import { prefixArgument } from '../command-parts/arguments.ts';
 import { keyBytes } from '../command-parts/ranges.ts';
 
@@ -30,7 +29,6 @@ Press ? for the keyboard shortcuts, and q to quit.`,
   flags: browserFlags,
   mutatesCluster: false,
   options(flags, { args }) {
-    if (args.length > 1) throw badArgs('browse takes at most one argument, a prefix');
     return { ...flags, rev: flags.rev > 0n ? flags.rev : 0n, prefix: prefixArgument('browse', flags, args) };
   },
   async run(context, options) {

@@ -7,8 +7,8 @@ import { bool, flagName, type FlagValues, int64, string } from '../../flags/inde
 import { spoolOptions, withSpooledOutput } from '../../io/spooled-output.ts';
 import { hintAtExportArgument } from '../../command-parts/argument-hints.ts';
 import { prefixArgument, prefixFlag } from '../../command-parts/arguments.ts';
-import { allowsStale, consistencyFlag, readDependencies, readWithProgress } from '../../command-parts/key-reading.ts';
-import { keyBytes } from '../../command-parts/ranges.ts';
+import { consistencyFlag, readDependencies, readWithProgress } from '../../command-parts/key-reading.ts';
+import { allowsStale, keyBytes } from '../../command-parts/ranges.ts';
 import { valueFlags, type ValueOptions, valueOptions } from '../../command-parts/values/flags.ts';
 import type { OtherCluster } from './compare.ts';
 

@@ -12,7 +12,7 @@ import { bool, type FlagValues, int64, string } from '../../flags/index.ts';
 import { printOne, printRange } from './range.ts';
 import { mergeRangeStream } from './stream.ts';
 import { globFlag, patternOf } from '../../command-parts/glob.ts';
-import { typedRange } from '../../command-parts/ranges.ts';
+import { allowsStale, typedRange } from '../../command-parts/ranges.ts';
 import {
   objectFlags,
   objectOptions,
@@ -75,7 +75,7 @@ export function getOptions(flags: GetFlags, args: readonly string[]): GetOptions
     throw badArgs('`--prefix` and `--from-key` cannot be set at the same time, choose one');
   if (flags.keysOnly && flags.countOnly)
     throw badArgs('`--keys-only` and `--count-only` cannot be set at the same time, choose one');
-  const serializable = isSerializable(flags.consistency);
+  const serializable = allowsStale(flags.consistency);
   if (rangeEnd !== undefined && (flags.prefix || flags.fromKey)) {
     throw badArgs('too many arguments, only accept one argument when `--prefix` or `--from-key` is set');
   }
@@ -103,13 +103,6 @@ export function getOptions(flags: GetFlags, args: readonly string[]): GetOptions
 export const globConflicts = [...orderFlags, 'stream', 'namespace', 'kind', 'manifest', 'fieldManagers'];
 
 const positive = (value: bigint): bigint => (value > 0n ? value : 0n);
-
-/** Converts `--consistency` to the `serializable` field of a request. */
-export function isSerializable(consistency: string): boolean {
-  if (consistency !== 'l' && consistency !== 's')
-    throw badFeature(`unknown consistency flag "${consistency}"`, validValues(['l', 's']));
-  return consistency === 's';
-}
 
 type Sort = Pick<RangeRequest, 'sort_order' | 'sort_target'>;
 

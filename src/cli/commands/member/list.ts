@@ -4,7 +4,7 @@ import { ExitCode } from '../../errors/exit-codes.ts';
 import { imitates } from '../../io/release-traits.ts';
 import { defineCommand } from '../../program/command.ts';
 import { string } from '../../flags/index.ts';
-import { isSerializable } from '../get/get.ts';
+import { allowsStale } from '../../command-parts/ranges.ts';
 
 const flags = {
   consistency: string('l', 'Linearizable(l) or Serializable(s)', { values: ['l', 's'], empty: 'invalid' }),
@@ -24,7 +24,7 @@ export const command = defineCommand({
   mutatesCluster: false,
   flags,
   prints: () => ['memberList'],
-  options: ({ consistency }) => ({ linearizable: !isSerializable(consistency) }),
+  options: ({ consistency }) => ({ linearizable: !allowsStale(consistency) }),
   run: async (context, request) => {
     const { cluster } = await context.client();
     const linearizable = request.linearizable && !imitates(context.io, 'memberListNeedsNoQuorum');

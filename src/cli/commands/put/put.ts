@@ -21,14 +21,11 @@ export const putFlags = {
 
 type PutFlags = FlagValues<typeof putFlags>;
 
-export interface PutOptions {
+export interface PutOptions extends Omit<PutFlags, 'lease'> {
   readonly key: string;
   /** Undefined: read the value from stdin. */
   readonly value: string | undefined;
   readonly lease: bigint;
-  readonly prevKv: boolean;
-  readonly ignoreValue: boolean;
-  readonly ignoreLease: boolean;
 }
 
 const needsValue = 'put command needs 1 argument and input from stdin or 2 arguments';
@@ -39,14 +36,7 @@ export function putOptions(flags: PutFlags, args: readonly string[]): PutOptions
   if (key === undefined) throw badArgs(needsValue);
   if (flags.ignoreValue && args.length > 1)
     throw badArgs("put command needs only 1 argument when 'ignore-value' is set");
-  return {
-    key,
-    value: flags.ignoreValue ? '' : value,
-    lease: leaseId(flags.lease),
-    prevKv: flags.prevKv,
-    ignoreValue: flags.ignoreValue,
-    ignoreLease: flags.ignoreLease,
-  };
+  return { ...flags, key, value: flags.ignoreValue ? '' : value, lease: leaseId(flags.lease) };
 }
 
 function leaseId(text: string): bigint {
@@ -164,12 +154,11 @@ If a value begins with a dash, as a certificate does, give it on stdin, or write
   onlyReports: ({ dryRun, prevKv }) => !dryRun && !prevKv,
   prints: () => ['put'],
   options: (flags, { args, given }): Options => ({
+    ...flags,
     ...putOptions(flags, args),
-    encryptionConfig: flags.encryptionConfig,
     ttlSeconds: ttlOf(flags, given),
     condition: checkedCondition(flags, given),
     keepsLease: !given.has('lease'),
-    dryRun: flags.dryRun,
   }),
   run,
 });

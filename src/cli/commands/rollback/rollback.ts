@@ -128,19 +128,12 @@ async function prepare(
 }
 
 async function makePlan(context: Context, options: Options, { spool, signal, saved }: Run): Promise<RollbackPlan> {
-  const { range, toRev, undoRev, from, allowVolumeDeletion, allowTerminating, includeLocks, skipConflicts } = options;
+  const { toRev, undoRev, from, skipConflicts } = options;
   const encryption = await readEncryptionConfig(options.encryptionConfig);
-  const dropExpiredLeases = options.expiredLeases === 'permanent';
   const common = {
-    range,
-    dropExpiredLeases,
-    includeLocks,
-    skipConflicts,
-    allowVolumeDeletion,
-    allowTerminating,
-    allowUnreadable: options.allowUnreadable,
+    ...options,
     encryption,
-    dryRun: options.dryRun,
+    dropExpiredLeases: options.expiredLeases === 'permanent',
     keepsValues: saved !== undefined,
     // A key that was written after the saved snapshot is a conflict, because that file lacks its value.
     modifiedAfter: skipConflicts ? saved?.revision : undefined,

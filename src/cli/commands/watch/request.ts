@@ -4,6 +4,7 @@ import { badArgs, CliError } from '../../errors/errors.ts';
 import { ExitCode } from '../../errors/exit-codes.ts';
 import { bool, type FlagValues, int64 } from '../../flags/index.ts';
 import { typedRange } from '../../command-parts/ranges.ts';
+import type { Invocation } from '../../program/command.ts';
 
 /** The flags of one watch. In interactive mode, each line has its own. */
 export const watchFlags = {
@@ -20,10 +21,7 @@ export interface WatchOrder {
   readonly exec: readonly string[];
 }
 
-interface Words {
-  readonly args: readonly string[];
-  readonly argsBeforeDash: number | undefined;
-}
+type Words = Pick<Invocation, 'args' | 'argsBeforeDash'>;
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
@@ -68,7 +66,8 @@ export function watchOrder(
   }
   const { range } = typedRange(rangeEnd === undefined ? [key] : ranges, flags, 'accept');
   const end = range.range_end.length > 0 && { rangeEnd: range.range_end };
-  return { exec, spec: { key: range.key, ...end, ...conditions(flags) } };
+  const { rev: startRevision, prevKv, progressNotify } = flags;
+  return { exec, spec: { key: range.key, ...end, startRevision, prevKv, progressNotify } };
 }
 
 function keyWords(given: readonly string[], env: Environment, mayJoin: boolean): readonly string[] {
@@ -85,9 +84,3 @@ export function checkEnvironment(env: Environment): void {
     throw badArgs(`ETCDCTL_WATCH_KEY is empty but got ETCDCTL_WATCH_RANGE_END=${quote(rangeEnd)}`);
   }
 }
-
-const conditions = (flags: FlagValues<typeof watchFlags>): Omit<WatchSpec, 'key' | 'rangeEnd'> => ({
-  startRevision: flags.rev,
-  prevKv: flags.prevKv,
-  progressNotify: flags.progressNotify,
-});
