@@ -133,15 +133,17 @@ function checkBounds(name: string, min: bigint, max: bigint): void {
   if (max > 0n && min > max) throw badFeature(`getMin${name}(=${min}) > getMax${name}(=${max})`);
 }
 
-interface Options extends GetOptions {
+/** The options that `get` and `snapshot get` share. */
+export interface ReadOptions extends GetOptions {
   readonly mustExist: boolean;
   readonly values: ValueOptions;
   readonly selection: Selection | undefined;
-  readonly args: readonly string[];
   readonly typed: TypedRead;
   /** The key argument, with --glob. */
   readonly pattern: string | undefined;
 }
+
+type Options = ReadOptions & { readonly args: readonly string[] };
 
 async function run(context: Context, options: Options): Promise<void> {
   const { format } = context.settings;

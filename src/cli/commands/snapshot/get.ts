@@ -1,5 +1,4 @@
 import { chain, etcdutl, group, type KeyRange, pipeline, type PrintedFlags } from '../../../base/index.ts';
-import type { Selection } from '../../../operations/objects/index.ts';
 import type { Database, Prefetch } from '../../../offline/snapshot/index.ts';
 import type { KeyValue, ResponseHeader } from '../../../protocol/wire/index.ts';
 import { defineCommand, type Invocation } from '../../program/command.ts';
@@ -8,19 +7,11 @@ import { showsRemarks } from '../../io/audience.ts';
 import type { Context } from '../../program/context.ts';
 import { badArgs, NoSuchKeyError } from '../../errors/errors.ts';
 import type { FlagValues } from '../../flags/index.ts';
-import { getFlags, type GetOptions, getOptions, globConflicts, mustExist } from '../get/get.ts';
+import { getFlags, getOptions, globConflicts, mustExist, type ReadOptions } from '../get/get.ts';
 import { globFlag, hintAtGlobSyntax, loadGlob, matching, patternOf } from '../../command-parts/glob.ts';
 import { countFilter } from '../../command-parts/revision-filters.ts';
 import { typedRange } from '../../command-parts/ranges.ts';
-import {
-  objectFlags,
-  objectOptions,
-  objectSelectionOf,
-  readingFlags,
-  selectsObjects,
-  type TypedRead,
-  type ValueOptions,
-} from '../../command-parts/values/flags.ts';
+import { objectFlags, objectOptions, objectSelectionOf, readingFlags, selectsObjects } from '../../command-parts/values/flags.ts';
 import type { PrintRange } from '../../command-parts/values/print.ts';
 import { rangeMethod, rangePrinter } from '../../command-parts/values/printer.ts';
 import { selectKeys } from './get-order.ts';
@@ -30,17 +21,11 @@ import { keyFileFlags } from '../../command-parts/lock-flags.ts';
 const { consistency: _consistency, stream: _stream, ...rangeFlags } = getFlags;
 const flags = { ...rangeFlags, ...globFlag, mustExist, ...objectFlags, ...keyFileFlags } as const;
 
-interface Options extends KeysOptions, GetOptions {
+interface Options extends KeysOptions, ReadOptions {
   readonly range: KeyRange;
   readonly revision: bigint;
   /** 0 means no limit. */
   readonly limit: bigint;
-  readonly mustExist: boolean;
-  readonly values: ValueOptions;
-  readonly selection: Selection | undefined;
-  readonly typed: TypedRead;
-  /** The key argument, with --glob. */
-  readonly pattern: string | undefined;
 }
 
 /** Validates the arguments with the same messages as `get`. */
