@@ -1,10 +1,9 @@
 /** Errors of the commands that change many keys in several transactions. */
 import { type Advice, messageOf } from '../../base/index.ts';
-import { OperationError } from '../../base/operation-error.ts';
-import { ClientError } from '../../client/index.ts';
 import type { Outcome } from '../../operations/guarded-writer/index.ts';
 import { CliError } from '../errors/errors.ts';
 import { ExitCode, interruptExitCode } from '../errors/exit-codes.ts';
+import { detailsOf } from './error-details.ts';
 
 export const keyCount = (count: number | bigint): string => (Number(count) === 1 ? '1 key' : `${count} keys`);
 
@@ -20,11 +19,10 @@ interface Stopped {
 export function stopError({ error, uncertain }: NonNullable<Outcome['stop']>, stopped: Stopped): CliError {
   const { progress, hints = [], explanation, signal } = stopped;
   const isInterrupt = signal.aborted && error === signal.reason;
-  const causes = error instanceof ClientError ? error.lines() : error instanceof OperationError ? error.advice : [];
   const doubt = uncertain.length > 0 ? ['it is unknown whether one more transaction was applied'] : [];
   return new CliError(
     isInterrupt ? interruptExitCode(signal) : ExitCode.Error,
     `${progress}: ${isInterrupt ? 'interrupted' : messageOf(error)}`,
-    { details: [...(explanation ?? [...doubt, ...causes]), ...hints], cause: error },
+    { details: [...(explanation ?? [...doubt, ...detailsOf(error)]), ...hints], cause: error },
   );
 }

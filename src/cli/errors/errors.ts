@@ -1,4 +1,4 @@
-import type { Advice } from '../../base/index.ts';
+import { type Advice, messageOf } from '../../base/index.ts';
 import { ExitCode } from './exit-codes.ts';
 
 /** A failure with its `Error: …` message and exit code. `details` are additional lines with the cause and a fix. */
@@ -43,6 +43,14 @@ export class SilentExit extends Error {
     this.exitCode = exitCode;
   }
 }
+
+/** A failure with exit code 1. */
+export const commandError = (message: string, details: readonly Advice[] = [], cause?: unknown): CliError =>
+  new CliError(ExitCode.Error, message, { details, cause });
+
+/** Keeps the message of an error, and replaces its details. The exit code is 1, unless it is a `CliError` already. */
+export const withDetails = (error: unknown, details: readonly Advice[]): CliError =>
+  new CliError(error instanceof CliError ? error.exitCode : ExitCode.Error, messageOf(error), { details, cause: error });
 
 export const badArgs = (message: string, details: readonly Advice[] = []): CliError =>
   new CliError(ExitCode.BadArgs, message, { details });

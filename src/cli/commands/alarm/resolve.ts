@@ -20,6 +20,7 @@ import { usageName } from '../du/report.ts';
 import { clusterMembers } from '../../command-parts/endpoint-targets.ts';
 import { keyBytes } from '../../command-parts/ranges.ts';
 import type { ResolveJson } from '../../printers/documents/maintenance.ts';
+import { detailsOf } from '../../command-parts/error-details.ts';
 
 const flags = {
   dryRun: bool(false, 'print what would be done'),
@@ -164,8 +165,7 @@ async function explain(
   }
   const largest =
     reason === 'still-full' || reason === 'history-kept' ? await largestPrefixes(context).catch(() => []) : [];
-  const causes = error instanceof OperationError ? error.advice : error.details;
-  return new CliError(ExitCode.Error, error.message, { details: [...largest, ...causes, next], cause: error });
+  return new CliError(ExitCode.Error, error.message, { details: [...largest, ...detailsOf(error), next], cause: error });
 }
 
 export const command = defineCommand({

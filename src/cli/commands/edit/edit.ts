@@ -1,16 +1,4 @@
-import {
-  advice,
-  type Advice,
-  atLeast,
-  equalBytes,
-  etcdctl,
-  inputLimits,
-  messageOf,
-  printable,
-  shellWord,
-} from '../../../base/index.ts';
-import { OperationError } from '../../../base/operation-error.ts';
-import { ClientError } from '../../../client/index.ts';
+import { advice, type Advice, atLeast, equalBytes, etcdctl, inputLimits, printable, shellWord } from '../../../base/index.ts';
 import { readKey, writeKey } from '../../../operations/key-edits/index.ts';
 import type { ClusterAccess } from '../../../operations/index.ts';
 import { isApiServerObject } from '../../../operations/guarded-writer/index.ts';
@@ -20,7 +8,7 @@ import { temporarySpace } from '../../io/spooled-output.ts';
 import { keyBytes } from '../../command-parts/ranges.ts';
 import { showUndo, wordsFor } from '../../command-parts/undo-hint.ts';
 import { writingAccess } from '../../command-parts/writing-access.ts';
-import { badArgs, CliError } from '../../errors/errors.ts';
+import { badArgs, CliError, withDetails } from '../../errors/errors.ts';
 import { ExitCode, interruptExitCode } from '../../errors/exit-codes.ts';
 import { bool } from '../../flags/index.ts';
 import { canAsk, confirm } from '../../io/confirm.ts';
@@ -32,6 +20,7 @@ import { Draft } from './draft.ts';
 import { editorsOf, runEditor } from './editor.ts';
 import { editedValue, isEmptied, isJson, isText, jsonProblem } from './text.ts';
 import type { EditJson } from '../../printers/documents/keys.ts';
+import { detailsOf } from '../../command-parts/error-details.ts';
 
 interface Options {
   readonly key: Uint8Array;
@@ -65,7 +54,7 @@ async function run(context: Context, { key, dryRun }: Options): Promise<void> {
       ({ revision } = written);
     }
   } catch (error) {
-    if (draft.hasChanges) throw withDraft(error, draft);
+    if (draft.hasChanges) throw withDetails(error, [`your text is kept in ${printable(draft.path)}`, ...detailsOf(error)]);
     draft.remove();
     throw error;
   }
@@ -139,15 +128,6 @@ async function conflict(access: ClusterAccess, key: Uint8Array, draft: Draft, va
     advice`hint: to see that change: ${etcdctl`history ${key} --diff --limit=3`}`,
     advice`hint: to write your text anyway: ${overwrite} <${shellWord(draft.path)}`,
   );
-}
-
-function withDraft(error: unknown, draft: Draft): CliError {
-  const own = error instanceof CliError ? error.details : error instanceof OperationError ? error.advice : [];
-  const causes = error instanceof ClientError ? error.lines() : own;
-  return new CliError(error instanceof CliError ? error.exitCode : ExitCode.Error, messageOf(error), {
-    details: [`your text is kept in ${printable(draft.path)}`, ...causes],
-    cause: error,
-  });
 }
 
 function editReport(facts: EditJson): Report {

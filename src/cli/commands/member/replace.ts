@@ -4,7 +4,6 @@ import { advice, type Advice, etcdctl, messageOf } from '../../../base/index.ts'
 import { formatId } from '../../../base/etcd/member-ids.ts';
 import { wayBack } from '../../../ecosystem/distributions/index.ts';
 import type { Member } from '../../../protocol/wire/index.ts';
-import { ClientError } from '../../../client/index.ts';
 import {
   createInspector,
   limitToWait,
@@ -44,6 +43,7 @@ import { findMember } from '../../command-parts/find-member.ts';
 import { peerUrls, peerUrlsFlag } from './peer-urls.ts';
 import { findSetup, type SettingKind, startSettingsAs } from './start-settings.ts';
 import type { ReplaceJson } from '../../printers/documents/maintenance.ts';
+import { detailsOf } from '../../command-parts/error-details.ts';
 
 const flags = {
   peerUrls: peerUrlsFlag,
@@ -196,15 +196,9 @@ function explain(context: Context, { steps }: ReplacementReport, failure: unknow
   }
   // The remaining steps would remove a member that may be needed.
   if (failure instanceof OperationError && failure.reason === 'corrupt') return failure;
-  const details = [
-    ...(failure instanceof ClientError ? failure.lines() : []),
-    // A step's own hint to continue would leave out the later steps.
-    ...(failure instanceof OperationError
-      ? failure.advice.filter((line) => !context.io.adviser.text(line).includes('to continue: '))
-      : []),
-    'left to do:',
-    ...commands,
-  ];
+  // A step's own hint to continue would leave out the later steps.
+  const causes = detailsOf(failure).filter((line) => !context.io.adviser.text(line).includes('to continue: '));
+  const details = [...causes, 'left to do:', ...commands];
   return new CliError(ExitCode.Error, messageOf(failure), { details, cause: failure });
 }
 

@@ -2,10 +2,10 @@ import { OperationError } from '../../../base/operation-error.ts';
 import { ClientError } from '../../../client/index.ts';
 import { mayHaveBeenApplied } from '../../../client/outcome.ts';
 import type { PutResponse } from '../../../protocol/wire/index.ts';
-import { CliError } from '../../errors/errors.ts';
-import { ExitCode } from '../../errors/exit-codes.ts';
+import { CliError, withDetails } from '../../errors/errors.ts';
 import { hex16 } from '../../printers/text.ts';
 import type { Context } from '../../program/context.ts';
+import { detailsOf } from '../../command-parts/error-details.ts';
 
 type Failure = ClientError | OperationError | CliError;
 
@@ -38,12 +38,7 @@ export async function putWithTtl(
       );
     if (!isUncertain && (await revoke())) throw error;
     const rest = `the lease ${hex16(ID)} expires within ${TTL}s${isUncertain ? ', with the key if the put was applied' : ''}`;
-    const causes =
-      error instanceof CliError ? error.details : error instanceof ClientError ? error.lines() : error.advice;
-    throw new CliError(error instanceof CliError ? error.exitCode : ExitCode.Error, error.message, {
-      details: [...causes, rest],
-      cause: error,
-    });
+    throw withDetails(error, [...detailsOf(error), rest]);
   });
   context.print.put(response);
   context.inform(`the key expires in ${TTL}s, with the lease ${hex16(ID)}`);

@@ -20,6 +20,7 @@ import { ExitCode } from '../../errors/exit-codes.ts';
 import { rollbackCommand } from './commands.ts';
 import { deletionLines } from './deleted-objects.ts';
 import type { Options } from './options.ts';
+import { detailsOf } from '../../command-parts/error-details.ts';
 
 const failure = (message: string, details: readonly Advice[]): CliError =>
   new CliError(ExitCode.Error, message, { details });
@@ -135,7 +136,7 @@ function uncertainLines(batch: readonly GuardedChange[]): string[] {
 
 function stopHints(options: Options, error: unknown): Advice[] {
   if (isNoSpace(error)) return spaceHints(options, { hasAlarm: true });
-  const causes = error instanceof ClientError ? error.lines() : error instanceof OperationError ? error.advice : [];
+  const causes = detailsOf(error);
   const reason: unknown = error instanceof OperationError ? error.reason : undefined;
   // If the cluster was restored meanwhile, the same revision numbers refer to different data. So do not suggest running
   // the command again.
