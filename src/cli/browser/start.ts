@@ -3,7 +3,7 @@ import { prefixFlag } from '../command-parts/arguments.ts';
 import { keyBytes } from '../command-parts/ranges.ts';
 import { readEncryptionConfig } from '../command-parts/values/encryption-config.ts';
 import { valueFlags } from '../command-parts/values/flags.ts';
-import { CliError } from '../errors/errors.ts';
+import { badArgs } from '../errors/errors.ts';
 import { ExitCode, interruptExitCode } from '../errors/exit-codes.ts';
 import { int64, string } from '../flags/index.ts';
 import type { Io } from '../io/io.ts';
@@ -21,9 +21,9 @@ export const browserFlags = {
 /** @throws {CliError} exit code 128 unless stdin and stdout are a terminal that can move its cursor */
 export function requireTerminal({ stdin, stdout, env }: Io): void {
   if (stdin.isTty && stdout.isTty && env['TERM'] !== 'dumb') return;
-  throw new CliError(ExitCode.BadArgs, 'browse needs a terminal', {
-    details: ['hint: use ssh -t or kubectl exec -it; in scripts, use ls, get and history'],
-  });
+  throw badArgs('browse needs a terminal', [
+    'hint: use ssh -t or kubectl exec -it; in scripts, use ls, get and history',
+  ]);
 }
 
 /** Runs the browser, and returns the exit code. */

@@ -2,8 +2,7 @@
 import { nodeFiles } from '../../base/files/node-files.ts';
 import { advice, etcdutl, formatSize, printable, statIfPermitted, systemClock } from '../../base/index.ts';
 import type { BackupCheck } from '../../operations/backup/check/index.ts';
-import { CliError } from '../errors/errors.ts';
-import { ExitCode } from '../errors/exit-codes.ts';
+import { commandError } from '../errors/errors.ts';
 import { withLongWork } from '../io/long-work.ts';
 import type { Context } from '../program/context.ts';
 import { orInterrupted } from './interruptible.ts';
@@ -53,9 +52,9 @@ export async function chooseBackup(context: Pick<Context, 'io' | 'note'>, path: 
   const { doubtsAboutChoice } = await import('../../operations/backup/check/index.ts');
   const doubts = doubtsAboutChoice(check).map((doubt) => printable(doubt));
   if (check.newest === undefined || doubts.length > 0) {
-    throw new CliError(ExitCode.Error, `cannot choose a backup in ${printable(path)}: ${doubts.join('; ')}`, {
-      details: [advice`hint: give the path of one backup; to list them: ${etcdutl`snapshot verify ${path}`}`],
-    });
+    throw commandError(`cannot choose a backup in ${printable(path)}: ${doubts.join('; ')}`, [
+      advice`hint: give the path of one backup; to list them: ${etcdutl`snapshot verify ${path}`}`,
+    ]);
   }
   context.note(`Using ${printable(check.newest.path)}, the newest sound backup in ${printable(path)}`);
   return check.newest.path;

@@ -1,8 +1,7 @@
 /** The part that `etcdctl backup` and `etcdutl backup` share. */
 import { nodeFiles } from '../../base/files/node-files.ts';
 import { advice, etcdctl, FileError } from '../../base/index.ts';
-import { CliError } from '../errors/errors.ts';
-import { ExitCode } from '../errors/exit-codes.ts';
+import { commandError } from '../errors/errors.ts';
 import { bool, type FlagValues, string } from '../flags/index.ts';
 import type { Io } from '../io/io.ts';
 import { orInterrupted } from './interruptible.ts';
@@ -33,11 +32,11 @@ export async function runBackup(
     if (!(error instanceof FileError)) throw error;
     if (dataDir === '') {
       const hint = advice`hint: give --data-dir=DIR and --backup-dir=DIR. To back up the v3 keys of a cluster: ${save}`;
-      throw new CliError(ExitCode.Error, error.message, { details: [hint] });
+      throw commandError(error.message, [hint]);
     }
     if (error.code !== 'EWOULDBLOCK') throw error;
     const details = [advice`hint: --with-v3 needs a stopped member. To save the v3 keys of a running member: ${save}`];
-    throw new CliError(ExitCode.Error, `timed out waiting to acquire lock on ${source.database}`, { details });
+    throw commandError(`timed out waiting to acquire lock on ${source.database}`, details);
   }
   if (!withV3)
     io.adviser.write(

@@ -11,8 +11,7 @@ import {
 } from '../../operations/cluster/index.ts';
 import type { ClusterAccess } from '../../operations/index.ts';
 import { clusterAccess } from './cluster-access.ts';
-import { CliError } from '../errors/errors.ts';
-import { ExitCode } from '../errors/exit-codes.ts';
+import { commandError } from '../errors/errors.ts';
 import type { Context } from '../program/context.ts';
 import { type Answered, missedMembers } from './endpoint-coverage.ts';
 
@@ -56,9 +55,9 @@ export async function findTargets(
  */
 export function endpointsToVisit({ settings }: Context): readonly string[] {
   if (settings.client.endpoints.length > 0) return settings.client.endpoints;
-  throw new CliError(ExitCode.Error, 'the list of endpoints is empty: nothing was done', {
-    details: ['hint: a variable in --endpoints may be unset'],
-  });
+  throw commandError('the list of endpoints is empty: nothing was done', [
+    'hint: a variable in --endpoints may be unset',
+  ]);
 }
 
 /** Lists the members for `--cluster`. @param freshBounds limits each request; the default is `--command-timeout` */

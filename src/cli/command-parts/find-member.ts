@@ -6,8 +6,7 @@ import type { ClusterAccess } from '../../operations/index.ts';
 import type { Member } from '../../protocol/wire/index.ts';
 import { clusterAccess } from './cluster-access.ts';
 import type { Context } from '../program/context.ts';
-import { CliError } from '../errors/errors.ts';
-import { ExitCode } from '../errors/exit-codes.ts';
+import { CliError, commandError } from '../errors/errors.ts';
 
 /** The member that a command's argument names. */
 export interface FoundMember {
@@ -33,9 +32,7 @@ export async function findMember(
   const fitting = fits(members, text, id);
   const [member] = fitting;
   if (fitting.length > 1) {
-    throw new CliError(ExitCode.Error, `${fitting.length} members are called ${text}: use a member ID instead`, {
-      details: fitting.map(describe),
-    });
+    throw commandError(`${fitting.length} members are called ${text}: use a member ID instead`, fitting.map(describe));
   }
   if (member !== undefined) return { id: member.ID, member, members };
   if (typeof id === 'bigint') return { id, member, members };

@@ -1,8 +1,7 @@
 /** What `cp`, `mv` and `import` do if their prefixes may not be meant as they were typed. */
 import { advice, correction, joinAdvice, type ShellCommand } from '../../base/index.ts';
 import type { FolderDoubt } from '../../operations/keys/index.ts';
-import { CliError } from '../errors/errors.ts';
-import { ExitCode } from '../errors/exit-codes.ts';
+import { commandError } from '../errors/errors.ts';
 import { isPersonAtShell } from '../io/audience.ts';
 import { canAsk, confirm } from '../io/confirm.ts';
 import type { Context } from '../program/context.ts';
@@ -28,7 +27,7 @@ export function checkFolders(
     : [];
   if (isSerious && !isDryRun && !context.settings.yes && !asksPerson(context.io)) {
     const details = [...lines.slice(1), ...hints, 'hint: to use the prefixes as you typed them, add --yes'];
-    throw new CliError(ExitCode.Error, `${lines[0]}: nothing was changed`, { details });
+    throw commandError(`${lines[0]}: nothing was changed`, details);
   }
   context.note(advice`Warning: ${joinAdvice([...lines, ...hints], '\n  ')}`);
 }

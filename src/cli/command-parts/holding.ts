@@ -2,8 +2,7 @@ import { Deadline, messageOf } from '../../base/index.ts';
 import { type CallBounds, ClientError } from '../../client/index.ts';
 import type { Session } from '../../client/concurrency/index.ts';
 import type { Context } from '../program/context.ts';
-import { CliError } from '../errors/errors.ts';
-import { ExitCode } from '../errors/exit-codes.ts';
+import { type CliError, commandError, withDetails } from '../errors/errors.ts';
 
 /** Why a lock or a leadership is no longer held. */
 export type Ending = 'interrupted' | 'lost';
@@ -33,7 +32,7 @@ export function causeOfLoss({ lost, overdueCause, ttlSeconds }: Session): string
 /** @param message Go's message */
 export function lossError(message: string, session: Session): CliError {
   const cause = causeOfLoss(session);
-  return new CliError(ExitCode.Error, message, { details: cause === undefined ? [] : [cause] });
+  return commandError(message, cause === undefined ? [] : [cause]);
 }
 
 /**
@@ -66,6 +65,6 @@ export async function giveUp<T>(
   } catch (error) {
     if (!(error instanceof ClientError)) throw error;
     const consequence = `${what} may stay held until its lease expires, ${ttlSeconds}s after it was last renewed`;
-    throw new CliError(ExitCode.Error, error.message, { details: [consequence, ...error.lines()], cause: error });
+    throw withDetails(error, [consequence, ...error.lines()]);
   }
 }

@@ -2,8 +2,7 @@ import { ClientError } from '../../client/index.ts';
 import { isDenied, requestFailure } from '../../operations/cluster/index.ts';
 import { type Feature, firstRelease, supports } from '../../protocol/wire/releases.ts';
 import type { Context } from '../program/context.ts';
-import { CliError } from '../errors/errors.ts';
-import { ExitCode } from '../errors/exit-codes.ts';
+import { type CliError, commandError } from '../errors/errors.ts';
 
 /**
  * Returns the server's version if the server is too old for a feature. Such a server would accept the request without
@@ -21,6 +20,6 @@ export async function versionWithout(context: Context, feature: Feature): Promis
 
 /** @param effect what the server would do with the request */
 export const tooOldError = (version: string, flag: string, feature: Feature, effect: string): CliError =>
-  new CliError(ExitCode.Error, `${flag} needs etcd ${firstRelease(feature)} or later on all members, not ${version}`, {
-    details: [`nothing was changed: etcd ${version} would ${effect}`],
-  });
+  commandError(`${flag} needs etcd ${firstRelease(feature)} or later on all members, not ${version}`, [
+    `nothing was changed: etcd ${version} would ${effect}`,
+  ]);

@@ -1,9 +1,8 @@
 import { nodeFiles } from '../../base/files/node-files.ts';
-import { advice, type Advice, type FileSystem, messageOf } from '../../base/index.ts';
+import { advice, type Advice, type FileSystem } from '../../base/index.ts';
 import type { SnapshotSource } from '../../offline/snapshot/index.ts';
 import type { Context } from '../program/context.ts';
-import { badArgs, CliError } from '../errors/errors.ts';
-import { ExitCode } from '../errors/exit-codes.ts';
+import { badArgs, CliError, withDetails } from '../errors/errors.ts';
 import type { Io } from '../io/io.ts';
 import { pipeAt } from '../process/pipes.ts';
 import { chooseBackup } from './backup-folder.ts';
@@ -50,7 +49,7 @@ export async function withDamageHint<T>(path: SnapshotSource, work: () => Promis
   } catch (error) {
     const { damageOf } = await import('../program/offline-hints.ts');
     if (error instanceof CliError || damageOf(error) === undefined) throw error;
-    throw new CliError(ExitCode.Error, messageOf(error), { details: await hintsFor(error, path), cause: error });
+    throw withDetails(error, await hintsFor(error, path));
   }
 }
 

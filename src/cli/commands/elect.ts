@@ -3,8 +3,7 @@ import { ConcurrencyError, Election, observe, openSession } from '../../client/c
 import { ClientError } from '../../client/index.ts';
 import { defineCommand } from '../program/command.ts';
 import type { Context } from '../program/context.ts';
-import { badArgs, CliError } from '../errors/errors.ts';
-import { ExitCode } from '../errors/exit-codes.ts';
+import { badArgs, type CliError, commandError } from '../errors/errors.ts';
 import { bool } from '../flags/index.ts';
 import { giveUp, heldUntil, lossError, withSession } from '../command-parts/holding.ts';
 import { keyBytes } from '../command-parts/ranges.ts';
@@ -54,8 +53,7 @@ async function listen(context: Context, name: string): Promise<void> {
   if (!interrupted.aborted) throw observerLost([]);
 }
 
-const observerLost = (details: readonly Advice[]): CliError =>
-  new CliError(ExitCode.Error, 'elect: observer lost', { details });
+const observerLost = (details: readonly Advice[]): CliError => commandError('elect: observer lost', details);
 
 export const command = defineCommand({
   usage: '<election-name> [proposal]',

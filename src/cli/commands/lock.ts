@@ -12,7 +12,7 @@ import {
 import { hiddenVariables, imitates } from '../io/release-traits.ts';
 import { defineCommand } from '../program/command.ts';
 import type { Context } from '../program/context.ts';
-import { badArgs, CliError } from '../errors/errors.ts';
+import { badArgs, CliError, commandError } from '../errors/errors.ts';
 import { ExitCode } from '../errors/exit-codes.ts';
 import { bool, duration, int } from '../flags/index.ts';
 import type { ChildExit } from '../io/io.ts';
@@ -158,7 +158,7 @@ const killedExitCode = 255;
 
 /** Returns the command's failure in Go's wording, which scripts may match, or undefined if it succeeded. */
 function failureOf({ code, signal, startError }: ChildExit, hidesExitCode: boolean): CliError | undefined {
-  if (startError !== undefined) return new CliError(ExitCode.Error, startError);
+  if (startError !== undefined) return commandError(startError);
   if (signal !== undefined) return new CliError(hidesExitCode ? ExitCode.Error : killedExitCode, `signal: ${signal}`);
   return code === 0 ? undefined : new CliError(hidesExitCode ? ExitCode.Error : code, `exit status ${code}`);
 }

@@ -5,7 +5,7 @@ import { advice, type Advice, etcdctl, etcdutl, isError, isPowerShell, shellWord
 import type { RunningSandbox, SandboxOptions } from '../../embed/sandbox/index.ts';
 import { type AnyCommand, defineCommand } from '../program/command.ts';
 import type { Context } from '../program/context.ts';
-import { badArgs, CliError } from '../errors/errors.ts';
+import { badArgs, CliError, commandError } from '../errors/errors.ts';
 import { ExitCode } from '../errors/exit-codes.ts';
 import { bool, credentialFile, type FlagValues, int, string } from '../flags/index.ts';
 import type { ChildExit, ChildOptions, Io } from '../io/io.ts';
@@ -112,7 +112,7 @@ async function started(options: SandboxOptions, start: StartSandbox): Promise<Ru
     const hint = /address already in use/i.test(error.message)
       ? ['hint: choose another --port, or leave it out to use free ports']
       : [];
-    throw new CliError(ExitCode.Error, message, { details: [...details, ...hint], cause: error });
+    throw commandError(message, [...details, ...hint], error);
   }
 }
 

@@ -50,7 +50,10 @@ export const commandError = (message: string, details: readonly Advice[] = [], c
 
 /** Keeps the message of an error, and replaces its details. The exit code is 1, unless it is a `CliError` already. */
 export const withDetails = (error: unknown, details: readonly Advice[]): CliError =>
-  new CliError(error instanceof CliError ? error.exitCode : ExitCode.Error, messageOf(error), { details, cause: error });
+  new CliError(error instanceof CliError ? error.exitCode : ExitCode.Error, messageOf(error), {
+    details,
+    cause: error,
+  });
 
 export const badArgs = (message: string, details: readonly Advice[] = []): CliError =>
   new CliError(ExitCode.BadArgs, message, { details });

@@ -1,6 +1,5 @@
 import { escapeControls, inputLimits } from '../../base/index.ts';
-import { CliError } from '../errors/errors.ts';
-import { ExitCode } from '../errors/exit-codes.ts';
+import { commandError } from '../errors/errors.ts';
 import type { Io } from './io.ts';
 
 /** A confirmation prompt before an irreversible change. */
@@ -31,5 +30,5 @@ export async function confirm(
   if (!line.endsWith('\n')) io.stderr.write('\n');
   const answer = line.endsWith('\n') ? line.trim() : '';
   const isYes = expected === undefined ? /^y(es)?$/i.test(answer) : answer === expected;
-  if (!isYes) throw new CliError(ExitCode.Error, 'not confirmed: nothing was done');
+  if (!isYes) throw commandError('not confirmed: nothing was done');
 }

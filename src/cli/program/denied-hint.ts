@@ -2,8 +2,7 @@
 import { Deadline, printable } from '../../base/index.ts';
 import { ClientError, failedWith } from '../../client/index.ts';
 import { type Grant, grantsOf } from '../../operations/keys/index.ts';
-import { CliError } from '../errors/errors.ts';
-import { ExitCode } from '../errors/exit-codes.ts';
+import { withDetails } from '../errors/errors.ts';
 import type { Context } from './context.ts';
 import { userNameOf } from './user-name.ts';
 
@@ -23,5 +22,5 @@ export async function withAllowedKeys(context: Context, error: unknown, isWrite:
   if (names.length === 0) return error;
   const more = names.length > MAX_LISTED ? `, and ${names.length - MAX_LISTED} more` : '';
   const hint = `hint: give a key or a prefix that this user may ${isWrite ? 'write' : 'read'}: ${names.slice(0, MAX_LISTED).join(', ')}${more}`;
-  return new CliError(ExitCode.Error, error.message, { details: [...error.lines(), hint], cause: error });
+  return withDetails(error, [...error.lines(), hint]);
 }

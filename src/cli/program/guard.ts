@@ -13,8 +13,7 @@ import {
   type StoredContext,
   targetFlags,
 } from '../connection/index.ts';
-import { CliError } from '../errors/errors.ts';
-import { ExitCode } from '../errors/exit-codes.ts';
+import { commandError } from '../errors/errors.ts';
 import { ContextStore, declinesContexts, readingContexts } from '../connection/contexts/index.ts';
 import { showsRemarks } from '../io/audience.ts';
 import { guardSandbox } from './target/sandbox-guard.ts';
@@ -116,9 +115,7 @@ async function announceChange(
   if (needsAnswer ? io.stderr.isTty : showsRemarks(io)) context.note(where);
   if (!needsAnswer) return;
   if (!canAsk(io)) {
-    throw new CliError(ExitCode.Error, `the context ${name} is protected: nothing was done`, {
-      details: [`hint: give --yes to change ${where}`],
-    });
+    throw commandError(`the context ${name} is protected: nothing was done`, [`hint: give --yes to change ${where}`]);
   }
   await confirm(io, false, { text: 'This context is protected.', expected: name });
 }

@@ -1,7 +1,7 @@
 import { OperationError } from '../../base/operation-error.ts';
 import { isBug } from '../../base/bugs.ts';
 import { type Advice, advice, messageOf } from '../../base/index.ts';
-import { CliError, SilentExit } from '../errors/errors.ts';
+import { CliError, SilentExit, withDetails } from '../errors/errors.ts';
 import { ExitCode } from '../errors/exit-codes.ts';
 import { FlagError, UnknownCommandError } from '../flags/index.ts';
 import type { Io } from '../io/io.ts';
@@ -71,18 +71,12 @@ async function asCliError(error: unknown): Promise<CliError | undefined> {
   if (error instanceof ClientError) {
     return new CliError(exitCodeOf(error.kind), error.message, { details: error.lines(), cause: error });
   }
-  if (error instanceof OperationError) {
-    return new CliError(ExitCode.Error, error.message, { details: error.advice, cause: error });
-  }
-  return undefined;
+  return error instanceof OperationError ? withDetails(error, error.advice) : undefined;
 }
 
 async function otherFailure(error: unknown): Promise<CliError> {
   const { offlineHints } = await import('./offline-hints.ts');
-  return new CliError(ExitCode.Error, messageOf(error), {
-    details: offlineHints(error),
-    cause: error,
-  });
+  return withDetails(error, offlineHints(error));
 }
 
 function exitCodeOf(kind: string): number {

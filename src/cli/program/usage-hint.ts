@@ -1,5 +1,5 @@
 import { advice, type Advice, etcdctl, quote } from '../../base/index.ts';
-import { CliError } from '../errors/errors.ts';
+import { CliError, commandError, withDetails } from '../errors/errors.ts';
 import { ExitCode } from '../errors/exit-codes.ts';
 import { type FlagError, flagName, scanFlags, UnknownCommandError } from '../flags/index.ts';
 import { secondsHint } from '../flags/seconds.ts';
@@ -36,7 +36,7 @@ export function withUsageHint(
   const details = [timeFlagHint, conditionFlagHint].flatMap((hint) =>
     hint(typed ?? '', command.definition?.flags ?? {}),
   );
-  if (details.length > 0) return new CliError(ExitCode.Error, error.message, { details, cause: error });
+  if (details.length > 0) return withDetails(error, details);
   if (/^rev(ision)?$/.test(typed ?? '') && 'undoRev' in command.flags)
     return usageError(error, ['did you mean --to-rev, which goes back to a revision, or --undo-rev, which undoes it?']);
   const nearest = typed && suggestFlag(typed, command.definition?.flags ?? {}, command.flags);
@@ -108,12 +108,12 @@ function unknownCommand(cause: UnknownCommandError, command: TreeCommand, argv: 
   const details = withHowTo(v2HintsFor(command, [cause.typed], argv));
   const parent = path.map(({ name }) => name).join(' ');
   const message = `unknown command ${quote(cause.typed)} for ${quote(parent)}`;
-  if (details.length > 0) return new CliError(ExitCode.Error, message, { details, cause });
+  if (details.length > 0) return commandError(message, details, cause);
   const recipe = recipeAt(path, cause.typed);
   // A recipe is not wrapped, so that it can be pasted.
-  if (recipe.length > 0) return new CliError(ExitCode.Error, message, { details: recipe });
+  if (recipe.length > 0) return commandError(message, recipe);
   if (command.words.includes('--') && command.node.children?.some(({ name }) => name === cause.typed))
-    return new CliError(ExitCode.Error, message, { details: ['hint: put the command before --'], cause });
+    return commandError(message, ['hint: put the command before --'], cause);
   const suggestions = didYouMean(suggestCommands(path, cause.typed));
   return new CliError(ExitCode.Error, `${message}${suggestions}\nRun '${parent} --help' for usage.`, { cause });
 }
@@ -126,9 +126,9 @@ export function unknownTopic(topic: string, path: readonly CommandNode[], typed:
     ...(path[0]?.readsVariables === true ? withHowTo(v2Hints(name, [], () => true)) : []),
     ...recipeAt(path, typed),
   ];
-  if (details.length > 0) return new CliError(ExitCode.Error, message, { details });
+  if (details.length > 0) return commandError(message, details);
   const suggestions = didYouMean(suggestCommands(path, typed));
-  return new CliError(ExitCode.Error, `${message}${suggestions}\nRun '${path[0]?.name} --help' for usage.`);
+  return commandError(`${message}${suggestions}\nRun '${path[0]?.name} --help' for usage.`);
 }
 
 function recipeAt(path: readonly CommandNode[], typed: string): readonly Advice[] {

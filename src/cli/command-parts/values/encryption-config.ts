@@ -2,8 +2,7 @@ import { nodeFiles } from '../../../base/files/node-files.ts';
 import { inputLimits, messageOf, readLimited } from '../../../base/index.ts';
 import { readBytes } from '../../../base/files/text-files.ts';
 import { type EncryptionConfig, parseEncryptionConfig } from '../../../ecosystem/kubernetes/index.ts';
-import { CliError } from '../../errors/errors.ts';
-import { ExitCode } from '../../errors/exit-codes.ts';
+import { commandError } from '../../errors/errors.ts';
 import { pipeAt } from '../../process/pipes.ts';
 
 /** Reads the file that `--encryption-config` names; returns undefined for an empty path. */
@@ -15,6 +14,6 @@ export async function readEncryptionConfig(path: string): Promise<EncryptionConf
       pipe === undefined ? readBytes(nodeFiles, path) : await readLimited(pipe, inputLimits.configFile),
     );
   } catch (error) {
-    throw new CliError(ExitCode.Error, `--encryption-config=${path}: ${messageOf(error)}`);
+    throw commandError(`--encryption-config=${path}: ${messageOf(error)}`);
   }
 }

@@ -29,8 +29,7 @@ import {
 } from '../../../operations/objects/index.ts';
 import type { KeyValue } from '../../../protocol/wire/index.ts';
 import type { Context } from '../../program/context.ts';
-import { badArgs, CliError, NoSuchKeyError } from '../../errors/errors.ts';
-import { ExitCode } from '../../errors/exit-codes.ts';
+import { badArgs, type CliError, commandError, NoSuchKeyError } from '../../errors/errors.ts';
 import type { ObjectOptions, ObjectSource } from './object-source.ts';
 import type { PrintRange } from './print.ts';
 import { deletedBeforeWarning, namespaceInHistory, objectsInHistory } from './deleted-objects.ts';
@@ -114,9 +113,9 @@ function targetReleaseOf(flag = ''): KubernetesRelease | undefined {
 function printNotes(context: Context, notes: readonly Advice[]): void {
   const { io } = context;
   if (notes.length > 0 && io.stdout.lacksSize === true && io.stderr.isTty && !isPersonAtShell(io)) {
-    throw new CliError(ExitCode.Error, 'this terminal would mix the notes of --manifest into the manifests', {
-      details: ['hint: kubectl exec -t creates a terminal: use -i without -t'],
-    });
+    throw commandError('this terminal would mix the notes of --manifest into the manifests', [
+      'hint: kubectl exec -t creates a terminal: use -i without -t',
+    ]);
   }
   for (const line of notes) context.note(line);
 }

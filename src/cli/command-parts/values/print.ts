@@ -3,8 +3,7 @@ import { type Decoder, decoderFor, type EncryptionConfig, isKubernetes } from '.
 import type { WatchUpdate } from '../../../client/index.ts';
 import type { KeyValue, RangeResponse } from '../../../protocol/wire/index.ts';
 import type { Context } from '../../program/context.ts';
-import { badArgs, CliError, NoSuchKeyError } from '../../errors/errors.ts';
-import { ExitCode } from '../../errors/exit-codes.ts';
+import { badArgs, commandError, NoSuchKeyError } from '../../errors/errors.ts';
 import type { GetPrintOptions, RemainingTtls } from '../../printers/index.ts';
 import type { ValueForm, ValueOptions } from './flags.ts';
 import { readEncryptionConfig } from './encryption-config.ts';
@@ -64,7 +63,7 @@ export async function decoderOf(
 function rawPrinter({ io, settings }: Context): PrintRange {
   if (settings.format !== 'simple') throw badArgs('--raw is only for `--write-out=simple`');
   if (io.stdout.isTty) {
-    throw failure('--raw cannot print to a terminal, which would change the bytes of the value', [
+    throw commandError('--raw cannot print to a terminal, which would change the bytes of the value', [
       'write it to a file or a pipe',
       'kubectl exec -t creates a terminal: use -i without -t',
     ]);
@@ -72,13 +71,10 @@ function rawPrinter({ io, settings }: Context): PrintRange {
   return ({ kvs }: RangeResponse) => {
     const [kv] = kvs;
     if (kv === undefined) throw new NoSuchKeyError();
-    if (kvs.length > 1) throw failure(`--raw prints one value, and the range has ${kvs.length}`);
+    if (kvs.length > 1) throw commandError(`--raw prints one value, and the range has ${kvs.length}`);
     io.stdout.write(kv.value);
   };
 }
-
-const failure = (message: string, details: readonly string[] = []): CliError =>
-  new CliError(ExitCode.Error, message, { details });
 
 /** Returns the printer for watch updates with decoded values. `updatePrinter` loads it on demand. */
 export async function objectUpdatePrinter(

@@ -9,8 +9,8 @@ import { jsonObject } from '../../printers/shapes/struct.ts';
 import { alarmTypeName, hex } from '../../printers/text.ts';
 import { defineCommand } from '../../program/command.ts';
 import type { Context } from '../../program/context.ts';
-import { CliError, SilentExit } from '../../errors/errors.ts';
-import { ExitCode, interruptExitCode } from '../../errors/exit-codes.ts';
+import { CliError, commandError, SilentExit } from '../../errors/errors.ts';
+import { interruptExitCode } from '../../errors/exit-codes.ts';
 import { bool, uint64 } from '../../flags/index.ts';
 import { exactly } from '../../command-parts/arguments.ts';
 import { percentFlag } from '../defrag/flags.ts';
@@ -165,7 +165,7 @@ async function explain(
   }
   const largest =
     reason === 'still-full' || reason === 'history-kept' ? await largestPrefixes(context).catch(() => []) : [];
-  return new CliError(ExitCode.Error, error.message, { details: [...largest, ...detailsOf(error), next], cause: error });
+  return commandError(error.message, [...largest, ...detailsOf(error), next], error);
 }
 
 export const command = defineCommand({

@@ -3,8 +3,7 @@ import { dirname, join } from 'node:path';
 import { Worker } from 'node:worker_threads';
 import { type Advice, messageOf } from '../../../base/index.ts';
 import type { Context } from '../../program/context.ts';
-import { CliError } from '../../errors/errors.ts';
-import { ExitCode } from '../../errors/exit-codes.ts';
+import { commandError } from '../../errors/errors.ts';
 import { Latencies, type LoadResult, merge } from './latencies.ts';
 import type { LoadPlan } from './load.ts';
 import { divide, type LoadControl, runShare, type Share } from './share.ts';
@@ -80,7 +79,7 @@ function runThread(program: string, share: Share, { stop, abandon, answered }: L
     thread.on('message', (message: FromThread) => {
       if (message.kind === 'answered') answered(message.puts);
       else if (message.kind === 'result') resolve(message.result);
-      else reject(new CliError(ExitCode.Error, message.message, { details: message.details }));
+      else reject(commandError(message.message, message.details));
     });
     thread.on('error', reject);
     thread.on('exit', (code) => {

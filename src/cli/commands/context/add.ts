@@ -17,8 +17,7 @@ import {
   withoutOverridden,
 } from '../../connection/index.ts';
 import { completed, ContextStore } from '../../connection/contexts/index.ts';
-import { badArgs, CliError } from '../../errors/errors.ts';
-import { ExitCode } from '../../errors/exit-codes.ts';
+import { badArgs, commandError } from '../../errors/errors.ts';
 import { bool, type FlagSpecs, type FlagValues, string } from '../../flags/index.ts';
 import { requireLastingPaths } from './lasting-paths.ts';
 import { connectionOfNode, connectionOfText, connectionOfVariables } from './source.ts';
@@ -217,7 +216,7 @@ async function withRoute(
 async function withMembers(context: Context, connection: Connection): Promise<Connection> {
   const { discoverMembers } = await import('./discover.ts');
   const endpoints = await discoverMembers(context, connection);
-  if (endpoints.length === 0) throw new CliError(ExitCode.Error, 'no voting member has a client URL');
+  if (endpoints.length === 0) throw commandError('no voting member has a client URL');
   return { ...withoutOverridden(connection, (flag) => flag === 'endpoints'), endpoints };
 }
 

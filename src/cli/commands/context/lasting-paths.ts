@@ -2,8 +2,7 @@ import { statSync } from 'node:fs';
 import { delimiter } from 'node:path';
 import { attempt, HIDDEN_CONTENT, printable } from '../../../base/index.ts';
 import { type Connection, fileFlags } from '../../connection/index.ts';
-import { CliError } from '../../errors/errors.ts';
-import { ExitCode } from '../../errors/exit-codes.ts';
+import { badArgs } from '../../errors/errors.ts';
 
 /**
  * Matches paths that disappear after the command: file descriptors from `<(command)`, and the temporary files of zsh's
@@ -23,15 +22,13 @@ const isPipe = (path: string): boolean => attempt(() => statSync(path).isFIFO())
 export function requireLastingPaths(connection: Connection): void {
   for (const flag of [...fileFlags, 'kubeconfig'] as const) {
     if (connection[flag]?.endsWith(HIDDEN_CONTENT))
-      throw new CliError(ExitCode.BadArgs, `cannot store --${flag}: a path is expected, not the content of the file`);
+      throw badArgs(`cannot store --${flag}: a path is expected, not the content of the file`);
     const paths = flag === 'kubeconfig' ? connection[flag]?.split(delimiter) : [connection[flag] ?? ''];
     const path = paths?.find((each) => SHORT_LIVED.test(each) || isPipe(each));
     if (path === undefined) continue;
-    throw new CliError(ExitCode.BadArgs, `cannot store --${flag}=${printable(path)} in a context`, {
-      details: [
-        'the path is a pipe or a temporary file, so later commands could not read it',
-        'hint: save the content in a file, and give the path of that file',
-      ],
-    });
+    throw badArgs(`cannot store --${flag}=${printable(path)} in a context`, [
+      'the path is a pipe or a temporary file, so later commands could not read it',
+      'hint: save the content in a file, and give the path of that file',
+    ]);
   }
 }

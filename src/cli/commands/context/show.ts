@@ -1,8 +1,7 @@
 import { advice, etcdctl } from '../../../base/index.ts';
 import { ContextStore, readEntry } from '../../connection/contexts/index.ts';
 import { defineCommand } from '../../program/command.ts';
-import { badArgs, CliError } from '../../errors/errors.ts';
-import { ExitCode } from '../../errors/exit-codes.ts';
+import { badArgs, commandError } from '../../errors/errors.ts';
 import { globalFlags } from '../../connection/index.ts';
 import { contextReport } from './report.ts';
 import { informOfVariables } from './variables.ts';
@@ -23,12 +22,10 @@ export const command = defineCommand({
     const store = new ContextStore(context.io);
     const name = typed ?? (context.io.env['ETCDCTL_CONTEXT'] || store.current);
     if (name === '') {
-      throw new CliError(ExitCode.Error, 'no current context is set', {
-        details: [
-          advice`hint: to list the contexts: ${etcdctl`context ls`}`,
-          advice`hint: to select one: ${etcdctl`context use NAME`}`,
-        ],
-      });
+      throw commandError('no current context is set', [
+        advice`hint: to list the contexts: ${etcdctl`context ls`}`,
+        advice`hint: to select one: ${etcdctl`context use NAME`}`,
+      ]);
     }
     context.print.report(contextReport(readEntry(store, name)));
     if (typed === undefined) informOfVariables(context);

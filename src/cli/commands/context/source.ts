@@ -10,15 +10,14 @@ import {
 import { recordOf } from '../../../ecosystem/distributions/index.ts';
 import { type PastedText, readPastedText } from '../../connection/pasted/index.ts';
 import type { Context } from '../../program/context.ts';
-import { CliError } from '../../errors/errors.ts';
-import { ExitCode } from '../../errors/exit-codes.ts';
+import { badArgs, commandError } from '../../errors/errors.ts';
 import { hasRelativeEndpoint } from './pod-host.ts';
 
 /** Returns the connection that the ETCDCTL_* variables describe. */
 export function connectionOfVariables({ env }: Context['io']): Connection {
   const { values, warnings } = readEnvironment(env, globalFlags, new Map());
   const invalid = connectionFlags.find((flag) => warnings.some((text) => text.startsWith(`${variableName(flag)} `)));
-  if (invalid !== undefined) throw new CliError(ExitCode.Error, `${variableName(invalid)} has an invalid value`);
+  if (invalid !== undefined) throw commandError(`${variableName(invalid)} has an invalid value`);
   return Object.fromEntries([...values].filter(([name]) => connectionFlags.some((flag) => flag === name)));
 }
 
@@ -74,7 +73,7 @@ export async function connectionOfText(
   const connection = routed?.kind === 'pod' ? routed.connection : written;
   const reason = routed?.kind === 'direct' ? ` (${routed.reason})` : '';
   if (Object.keys(connection).length === 0) {
-    throw new CliError(ExitCode.Error, `the pasted text contains no etcdctl connection settings${reason}`);
+    throw commandError(`the pasted text contains no etcdctl connection settings${reason}`);
   }
   const skipped = (part: string): void => context.note(`Not stored in the context: ${part}`);
   if (wrapper !== undefined && routed?.kind !== 'pod') {
@@ -101,11 +100,9 @@ function refuseOtherProgram(text: PastedText, typed: Connection, needsPod: boole
     '--kube-pod=NAMESPACE/POD with --kube-context=NAME',
     ...(needsPod ? [] : ['--direct to connect from this machine']),
   ];
-  throw new CliError(
-    ExitCode.BadArgs,
-    `the text has "${printable(otherProgram)}" before etcdctl, which may lead to another cluster`,
-    { details: [`hint: to say which etcd you mean, give ${choices.join(', or ')}`] },
-  );
+  throw badArgs(`the text has "${printable(otherProgram)}" before etcdctl, which may lead to another cluster`, [
+    `hint: to say which etcd you mean, give ${choices.join(', or ')}`,
+  ]);
 }
 
 /** An empty line ends the input, unless more input follows within this time, as it does during a paste. */

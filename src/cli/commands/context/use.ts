@@ -1,7 +1,6 @@
 import { ContextStore, outsideOf } from '../../connection/contexts/index.ts';
 import { accessFlags, type GlobalValues, type StoredContext, targetFlags } from '../../connection/index.ts';
-import { CliError } from '../../errors/errors.ts';
-import { ExitCode } from '../../errors/exit-codes.ts';
+import { commandError } from '../../errors/errors.ts';
 import type { Io } from '../../io/io.ts';
 import { hasTrait } from '../../io/release-traits.ts';
 import { defineCommand, type Invocation } from '../../program/command.ts';
@@ -21,14 +20,9 @@ async function refuseOtherAlias(
   if (!accessFlags.some((flag) => given.has(flag)) || !targetFlags.some((flag) => connection[flag])) return;
   const outside = await outsideOf(io, connection, { flags, given, set: given, endpointLists: endpointLists?.lists });
   if (outside?.isUnrelated !== true) return;
-  throw new CliError(
-    ExitCode.Error,
+  throw commandError(
     `commands with these flags would still go to ${outside.place}, which is not in the context ${name}: nothing was done`,
-    {
-      details: [
-        'hint: leave out the connection flags. If an alias adds them, remove it first, as with "unalias etcdctl"',
-      ],
-    },
+    ['hint: leave out the connection flags. If an alias adds them, remove it first, as with "unalias etcdctl"'],
   );
 }
 

@@ -19,8 +19,7 @@ import { readWithProgress } from '../../command-parts/key-reading.ts';
 import { keyCount, stopError } from '../../command-parts/outcome.ts';
 import { showUndoOfKeys } from '../../command-parts/undo-hint.ts';
 import { writingAccess } from '../../command-parts/writing-access.ts';
-import { CliError } from '../../errors/errors.ts';
-import { ExitCode } from '../../errors/exit-codes.ts';
+import { commandError } from '../../errors/errors.ts';
 import { canAsk, confirm } from '../../io/confirm.ts';
 import { progressBar } from '../../io/progress.ts';
 import { spoolOptions } from '../../io/spooled-output.ts';
@@ -101,15 +100,11 @@ function warningsOf({ locks, objects, changesRegistry }: CopyPlan): string[] {
 
 async function confirmObjects({ io, settings }: Context): Promise<void> {
   if (!settings.yes && !canAsk(io)) {
-    fail("this would change Kubernetes' objects: nothing was changed", [
+    throw commandError("this would change Kubernetes' objects: nothing was changed", [
       'hint: create the objects under their new names with kubectl, or give --yes to go on',
     ]);
   }
   await confirm(io, settings.yes, { text: "Change the keys of Kubernetes' objects?" });
-}
-
-function fail(message: string, details: readonly Advice[] = []): never {
-  throw new CliError(ExitCode.Error, message, { details });
 }
 
 type Ending = Pick<CopyResult, 'added' | 'replaced' | 'remaining'> & Partial<Pick<CopyResult, 'contended'>>;
@@ -121,19 +116,25 @@ function requireComplete({ options, existing, locks, equal }: CopyPlan, ending: 
   if (remaining > 0) {
     const newKeys = remaining - existing.count - locks.count - (contended?.count ?? 0);
     const mayContinue = newKeys > 0 || contendedLines.length > 0;
-    fail(`${keyCount(remaining)} ${remaining === 1 ? 'stays' : 'stay'} at the source ${printable(options.source)}`, [
-      ...existing.lines('targets that exist'),
-      ...(locks.count > 0 ? [`keys of locks or elections: ${locks.count}`] : []),
-      ...contendedLines,
-      ...(newKeys > 0 ? [`keys that other clients have created meanwhile: ${newKeys}`] : []),
-      ...(mayContinue
-        ? [advice`hint: stop the clients that write these keys, and then run: ${continuation(options)}`]
-        : []),
-    ]);
+    throw commandError(
+      `${keyCount(remaining)} ${remaining === 1 ? 'stays' : 'stay'} at the source ${printable(options.source)}`,
+      [
+        ...existing.lines('targets that exist'),
+        ...(locks.count > 0 ? [`keys of locks or elections: ${locks.count}`] : []),
+        ...contendedLines,
+        ...(newKeys > 0 ? [`keys that other clients have created meanwhile: ${newKeys}`] : []),
+        ...(mayContinue
+          ? [advice`hint: stop the clients that write these keys, and then run: ${continuation(options)}`]
+          : []),
+      ],
+    );
   }
   if (!options.isMove && contendedLines.length > 0)
-    fail('some keys were not copied', [...contendedLines, advice`hint: to continue: ${continuation(options)}`]);
+    throw commandError('some keys were not copied', [
+      ...contendedLines,
+      advice`hint: to continue: ${continuation(options)}`,
+    ]);
   if (added + replaced + equal + existing.count > 0) return;
   const cause = locks.count > 0 ? 'the keys belong to locks or elections' : 'another client has deleted the source';
-  fail(`${cause}: nothing was changed`);
+  throw commandError(`${cause}: nothing was changed`);
 }

@@ -12,7 +12,7 @@ import { OperationError } from '../../../base/operation-error.ts';
 import { clusterAccess } from '../../command-parts/cluster-access.ts';
 import { imitates } from '../../io/release-traits.ts';
 import type { Context } from '../../program/context.ts';
-import { CliError, SilentExit } from '../../errors/errors.ts';
+import { SilentExit, withDetails } from '../../errors/errors.ts';
 import { ExitCode, interruptExitCode } from '../../errors/exit-codes.ts';
 import { statusLine } from '../../io/status-line.ts';
 import { showsRemarks } from '../../io/audience.ts';
@@ -86,7 +86,7 @@ export function explainFailure(
     return new SilentExit(interruptExitCode(signal));
   }
   if (!(failure instanceof OperationError) || done.length === 0) return failure;
-  return new CliError(ExitCode.Error, failure.message, { details: [...failure.advice, ...summary], cause: failure });
+  return withDetails(failure, [...failure.advice, ...summary]);
 }
 
 function reportMember(context: Context, { outcome, cause }: MemberFailure, summary: readonly string[]): void {

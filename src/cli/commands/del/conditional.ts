@@ -1,11 +1,10 @@
-import { advice, etcdctl, messageOf } from '../../../base/index.ts';
+import { advice, etcdctl } from '../../../base/index.ts';
 import { failedWith } from '../../../client/index.ts';
 import { type Condition, requireCondition, writeIf } from '../../../operations/key-edits/index.ts';
 import { clusterAccess } from '../../command-parts/cluster-access.ts';
 import { orConditionFalse } from '../../command-parts/conditions.ts';
 import { showUndo, wordsFor } from '../../command-parts/undo-hint.ts';
-import { CliError } from '../../errors/errors.ts';
-import { ExitCode } from '../../errors/exit-codes.ts';
+import { withDetails } from '../../errors/errors.ts';
 import type { Context } from '../../program/context.ts';
 
 interface Options {
@@ -24,14 +23,11 @@ export async function deleteIf(context: Context, condition: Condition, options: 
       : writeIf(access, { key, contentFor: () => undefined }, condition),
   ).catch((error: unknown) => {
     if (!failedWith(error, 'no-space')) throw error;
-    throw new CliError(ExitCode.Error, messageOf(error), {
-      details: [
-        'cause: a condition needs a transaction, and a full etcd 3.3 refuses all transactions. Nothing was deleted',
-        advice`hint: the condition was true just now. To delete the key without it: ${etcdctl`del ${key}`}`,
-        advice`hint: or first free the space of the history: ${etcdctl`alarm resolve`}`,
-      ],
-      cause: error,
-    });
+    throw withDetails(error, [
+      'cause: a condition needs a transaction, and a full etcd 3.3 refuses all transactions. Nothing was deleted',
+      advice`hint: the condition was true just now. To delete the key without it: ${etcdctl`del ${key}`}`,
+      advice`hint: or first free the space of the history: ${etcdctl`alarm resolve`}`,
+    ]);
   });
   context.print.del({ header, deleted: kv ? 1n : 0n, prev_kvs: kv && prevKv ? [kv] : [] });
   if (dryRun) context.inform('nothing was deleted (--dry-run)');

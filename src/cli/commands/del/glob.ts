@@ -11,8 +11,7 @@ import { hintAtGlobSyntax } from '../../command-parts/glob.ts';
 import { readDependencies } from '../../command-parts/key-reading.ts';
 import { keyCount, stopError } from '../../command-parts/outcome.ts';
 import { showUndo, wordsFor } from '../../command-parts/undo-hint.ts';
-import { CliError } from '../../errors/errors.ts';
-import { ExitCode } from '../../errors/exit-codes.ts';
+import { commandError } from '../../errors/errors.ts';
 import { confirm } from '../../io/confirm.ts';
 import { spoolOptions } from '../../io/spooled-output.ts';
 import type { Context } from '../../program/context.ts';
@@ -72,10 +71,8 @@ async function deleteWith(context: Context, spool: Spool, pattern: string, optio
     throw stopError(stop, { progress, hints: [advice`hint: to continue: ${again}`], signal: io.interrupts() });
   }
   if (contended.count === 0) return;
-  throw new CliError(ExitCode.Error, 'some keys were not deleted', {
-    details: [
-      ...contended.lines('keys that other clients wrote meanwhile'),
-      advice`hint: to delete them too: ${again}`,
-    ],
-  });
+  throw commandError('some keys were not deleted', [
+    ...contended.lines('keys that other clients wrote meanwhile'),
+    advice`hint: to delete them too: ${again}`,
+  ]);
 }

@@ -6,8 +6,7 @@ import { ConflictError } from '../../../operations/guarded-writer/index.ts';
 import { readDependencies } from '../../command-parts/key-reading.ts';
 import { keyCount, stopError } from '../../command-parts/outcome.ts';
 import { type RangeWords, showSavedState, showUndo } from '../../command-parts/undo-hint.ts';
-import { CliError } from '../../errors/errors.ts';
-import { ExitCode } from '../../errors/exit-codes.ts';
+import { commandError } from '../../errors/errors.ts';
 import type { Context } from '../../program/context.ts';
 import { withSavedFirst } from '../snapshot/save-first.ts';
 import type { KeyRange } from '../../../base/index.ts';
@@ -38,11 +37,7 @@ export async function deleteAfterSave(
   const progress = `del stopped after ${keyCount(deleted)}`;
   if (!(stop.error instanceof ConflictError))
     throw stopError(stop, { progress, hints: ['hint: to continue, run the same command again'], signal });
-  throw new CliError(
-    ExitCode.Error,
-    `a key was written after the snapshot: ${deleted > 0n ? progress : 'nothing was deleted'}`,
-    {
-      details: ['hint: stop the writers of these keys, keep that file, and give --save-first=NEW_FILE'],
-    },
-  );
+  throw commandError(`a key was written after the snapshot: ${deleted > 0n ? progress : 'nothing was deleted'}`, [
+    'hint: stop the writers of these keys, keep that file, and give --save-first=NEW_FILE',
+  ]);
 }

@@ -1,4 +1,13 @@
-import { advice, type Advice, atLeast, equalBytes, etcdctl, inputLimits, printable, shellWord } from '../../../base/index.ts';
+import {
+  advice,
+  type Advice,
+  atLeast,
+  equalBytes,
+  etcdctl,
+  inputLimits,
+  printable,
+  shellWord,
+} from '../../../base/index.ts';
 import { readKey, writeKey } from '../../../operations/key-edits/index.ts';
 import type { ClusterAccess } from '../../../operations/index.ts';
 import { isApiServerObject } from '../../../operations/guarded-writer/index.ts';
@@ -8,8 +17,8 @@ import { temporarySpace } from '../../io/spooled-output.ts';
 import { keyBytes } from '../../command-parts/ranges.ts';
 import { showUndo, wordsFor } from '../../command-parts/undo-hint.ts';
 import { writingAccess } from '../../command-parts/writing-access.ts';
-import { badArgs, CliError, withDetails } from '../../errors/errors.ts';
-import { ExitCode, interruptExitCode } from '../../errors/exit-codes.ts';
+import { badArgs, CliError, commandError, withDetails } from '../../errors/errors.ts';
+import { interruptExitCode } from '../../errors/exit-codes.ts';
 import { bool } from '../../flags/index.ts';
 import { canAsk, confirm } from '../../io/confirm.ts';
 import { factTable, type Report } from '../../printers/report.ts';
@@ -26,8 +35,6 @@ interface Options {
   readonly key: Uint8Array;
   readonly dryRun: boolean;
 }
-
-const failure = (message: string, ...details: Advice[]): CliError => new CliError(ExitCode.Error, message, { details });
 
 async function run(context: Context, { key, dryRun }: Options): Promise<void> {
   const { io, print, settings } = context;
@@ -54,7 +61,8 @@ async function run(context: Context, { key, dryRun }: Options): Promise<void> {
       ({ revision } = written);
     }
   } catch (error) {
-    if (draft.hasChanges) throw withDetails(error, [`your text is kept in ${printable(draft.path)}`, ...detailsOf(error)]);
+    if (draft.hasChanges)
+      throw withDetails(error, [`your text is kept in ${printable(draft.path)}`, ...detailsOf(error)]);
     draft.remove();
     throw error;
   }
@@ -66,14 +74,16 @@ async function run(context: Context, { key, dryRun }: Options): Promise<void> {
 function editable(key: Uint8Array, kv: KeyValue | undefined): KeyValue {
   const name = printable(key);
   if (kv === undefined)
-    throw failure(`there is no key ${name}`, advice`hint: to create it: ${etcdctl`put ${key} VALUE --if-absent`}`);
+    throw commandError(`there is no key ${name}`, [
+      advice`hint: to create it: ${etcdctl`put ${key} VALUE --if-absent`}`,
+    ]);
   if (isApiServerObject(key, kv.value)) {
-    throw failure(
-      `${name} is a Kubernetes object, which only the API server should write`,
+    throw commandError(`${name} is a Kubernetes object, which only the API server should write`, [
       'hint: change it with kubectl edit',
-    );
+    ]);
   }
-  if (!isText(kv.value)) throw failure(`the value of ${name} is binary, and an editor could damage it`, ...byHand(kv));
+  if (!isText(kv.value))
+    throw commandError(`the value of ${name} is binary, and an editor could damage it`, byHand(kv));
   return kv;
 }
 
@@ -83,7 +93,7 @@ const byHand = ({ key, mod_revision: revision }: KeyValue): Advice[] => [
 ];
 
 const noEditor = (kv: KeyValue, cause: string): CliError =>
-  failure(`there is no editor: ${cause}`, 'hint: set EDITOR, or change the value in two steps', ...byHand(kv));
+  commandError(`there is no editor: ${cause}`, ['hint: set EDITOR, or change the value in two steps', ...byHand(kv)]);
 
 /** Returns the value that the user wants, or undefined if it is unchanged. */
 async function askForValue(
@@ -96,11 +106,11 @@ async function askForValue(
   const signal = context.io.interrupts();
   if (signal.aborted || ending.kind === 'interrupted') throw interruption(signal);
   if (ending.kind === 'missing') throw noEditor(kv, `cannot run ${editors.map(printable).join(' or ')}`);
-  if (ending.kind === 'failed') throw failure(`${ending.cause}: nothing was written`);
+  if (ending.kind === 'failed') throw commandError(`${ending.cause}: nothing was written`);
   const saved = draft.read();
   const value = editedValue(kv.value, saved);
   if (equalBytes(value, kv.value)) return undefined;
-  if (isEmptied(saved)) throw failure('the file is empty: nothing was written');
+  if (isEmptied(saved)) throw commandError('the file is empty: nothing was written');
   const problem = isJson(kv.value) ? jsonProblem(value) : undefined;
   if (problem !== undefined) await confirmInvalid(context, problem, signal);
   return value;
@@ -111,7 +121,7 @@ const interruption = (signal: AbortSignal): CliError =>
 
 async function confirmInvalid({ io, settings }: Context, problem: string, signal: AbortSignal): Promise<void> {
   if (!settings.yes && !canAsk(io))
-    throw failure(`${problem}: nothing was written`, 'hint: --yes accepts such a value');
+    throw commandError(`${problem}: nothing was written`, ['hint: --yes accepts such a value']);
   // The signal handlers are already installed, so Ctrl-C does not end the prompt by itself.
   const interrupted = new Promise((resolve) => signal.addEventListener('abort', resolve));
   await Promise.race([confirm(io, settings.yes, { text: `Warning: ${problem}. Write it anyway?` }), interrupted]);
@@ -123,11 +133,10 @@ async function conflict(access: ClusterAccess, key: Uint8Array, draft: Draft, va
   draft.trimTo(value.length);
   const { kv } = await readKey(access, key);
   const overwrite = etcdctl`put ${key} --if-mod-rev=${kv?.mod_revision ?? 0n}`;
-  return failure(
-    `${printable(key)} was ${kv ? 'changed' : 'deleted'} while you edited it: nothing was written`,
+  return commandError(`${printable(key)} was ${kv ? 'changed' : 'deleted'} while you edited it: nothing was written`, [
     advice`hint: to see that change: ${etcdctl`history ${key} --diff --limit=3`}`,
     advice`hint: to write your text anyway: ${overwrite} <${shellWord(draft.path)}`,
-  );
+  ]);
 }
 
 function editReport(facts: EditJson): Report {

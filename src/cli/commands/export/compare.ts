@@ -8,8 +8,7 @@ import { clusterAccess } from '../../command-parts/cluster-access.ts';
 import { readDependencies } from '../../command-parts/key-reading.ts';
 import { configOf } from '../../command-parts/other-connection.ts';
 import { ContextStore } from '../../connection/contexts/index.ts';
-import { CliError } from '../../errors/errors.ts';
-import { ExitCode } from '../../errors/exit-codes.ts';
+import { commandError } from '../../errors/errors.ts';
 import type { ConfigChanges, Context } from '../../program/context.ts';
 import { diffReport } from '../snapshot/diff.ts';
 
@@ -46,7 +45,7 @@ export async function compareWith(context: Context, other: OtherCluster, prefix:
   );
   const [here, there] = comparison.revisions;
   const revisions = `revision ${here} here, and ${there} in the other cluster`;
-  if (differing > 0) throw new CliError(ExitCode.Error, `keys that differ: ${differing} (${revisions})`);
+  if (differing > 0) throw commandError(`keys that differ: ${differing} (${revisions})`);
   if (comparison.count === 0n) {
     const where = prefix.length === 0 ? '' : ` with the prefix ${quote(prefix)}`;
     context.note(`Warning: nothing was compared, because neither cluster has a key${where}`);

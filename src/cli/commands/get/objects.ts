@@ -6,8 +6,7 @@ import { clusterKeys, type KeySource } from '../../../operations/source/index.ts
 import type { Init, RangeRequest, ResponseHeader } from '../../../protocol/wire/index.ts';
 import type { PackedKeyValues } from '../../../protocol/wire/packed-range.ts';
 import type { Context } from '../../program/context.ts';
-import { CliError } from '../../errors/errors.ts';
-import { ExitCode } from '../../errors/exit-codes.ts';
+import { withDetails } from '../../errors/errors.ts';
 import { clusterAccess } from '../../command-parts/cluster-access.ts';
 import { withPast } from '../../command-parts/past-reading.ts';
 import type { TypedRead, ValueOptions } from '../../command-parts/values/flags.ts';
@@ -62,5 +61,5 @@ export function withBackupHint(error: unknown, { args, flags }: TypedRead, value
     ...error.explanations.map(({ cause }) => cause),
     advice`hint: read the objects from a backup of that time: ${command}`,
   ];
-  return new CliError(ExitCode.Error, error.message, { details, cause: error });
+  return withDetails(error, details);
 }

@@ -3,8 +3,7 @@ import { ClientError } from '../../../client/index.ts';
 import { isCompacted, isLate, type ReadRange, retriedPage } from '../../../client/pages/pages.ts';
 import type { Init, RangeRequest } from '../../../protocol/wire/index.ts';
 import type { PackedKeyValues } from '../../../protocol/wire/packed-range.ts';
-import { CliError } from '../../errors/errors.ts';
-import { ExitCode } from '../../errors/exit-codes.ts';
+import { withDetails } from '../../errors/errors.ts';
 import type { Context } from '../../program/context.ts';
 
 const MAX_ATTEMPTS = 3;
@@ -46,7 +45,7 @@ export async function restarting<T>({ revision }: Init<RangeRequest>, read: (sta
       if (revision || !(error instanceof ClientError) || !isCompacted(error)) throw error;
       if (start < MAX_STARTS) continue;
       const details = [`${COMPACTED_MEANWHILE}, in each of ${MAX_STARTS} attempts`, 'hint: read a smaller range'];
-      throw new CliError(ExitCode.Error, error.message, { details, cause: error });
+      throw withDetails(error, details);
     }
   }
 }

@@ -1,7 +1,6 @@
 import { messageOf, parseInt64 } from '../../../base/index.ts';
 import { defineCommand } from '../../program/command.ts';
-import { CliError } from '../../errors/errors.ts';
-import { ExitCode } from '../../errors/exit-codes.ts';
+import { badArgs } from '../../errors/errors.ts';
 import { secondsHint } from '../../flags/seconds.ts';
 import { only } from '../../command-parts/arguments.ts';
 import { wrapped } from './failures.ts';
@@ -10,7 +9,7 @@ function ttlSeconds(text: string): bigint {
   try {
     return parseInt64(text);
   } catch (error) {
-    throw new CliError(ExitCode.BadArgs, `bad TTL (${messageOf(error)})`, { details: secondsHint(text) });
+    throw badArgs(`bad TTL (${messageOf(error)})`, secondsHint(text));
   }
 }
 

@@ -1,10 +1,9 @@
 import { failedWith } from '../../../client/index.ts';
-import { advice, messageOf } from '../../../base/index.ts';
+import { advice } from '../../../base/index.ts';
 import { createInspector } from '../../../operations/cluster/index.ts';
 import { changeWarnings, explainRefusal, type MemberChange } from '../../../operations/membership/index.ts';
 import { clusterAccess } from '../../command-parts/cluster-access.ts';
-import { CliError } from '../../errors/errors.ts';
-import { ExitCode } from '../../errors/exit-codes.ts';
+import { withDetails } from '../../errors/errors.ts';
 import type { Context } from '../../program/context.ts';
 
 /**
@@ -25,6 +24,6 @@ export async function sendChange<Response>(
   } catch (error) {
     if (!failedWith(error, 'unhealthy', 'too-few-started')) throw error;
     const details = await explainRefusal(deps, change).catch(() => []);
-    throw details.length === 0 ? error : new CliError(ExitCode.Error, messageOf(error), { details, cause: error });
+    throw details.length === 0 ? error : withDetails(error, details);
   }
 }

@@ -1,6 +1,5 @@
 import { ClientError } from '../../../client/index.ts';
-import { CliError } from '../../errors/errors.ts';
-import { ExitCode } from '../../errors/exit-codes.ts';
+import { withDetails } from '../../errors/errors.ts';
 import { imitates } from '../../io/release-traits.ts';
 import { defineCommand } from '../../program/command.ts';
 import { string } from '../../flags/index.ts';
@@ -14,7 +13,7 @@ async function withQuorumHint(error: unknown): Promise<never> {
   const { isTransient } = await import('../../../operations/cluster/index.ts');
   if (!(error instanceof ClientError) || error.kind !== 'rpc' || error.obstacle || !isTransient(error)) throw error;
   const details = [...error.lines(), "hint: without a quorum, --consistency=s prints one member's own list"];
-  throw new CliError(ExitCode.Error, error.message, { details, cause: error });
+  throw withDetails(error, details);
 }
 
 export const command = defineCommand({

@@ -26,8 +26,8 @@ import { clusterAccess } from '../../command-parts/cluster-access.ts';
 import { defineCommand } from '../../program/command.ts';
 import { confirm } from '../../io/confirm.ts';
 import type { Context } from '../../program/context.ts';
-import { badArgs, CliError, SilentExit } from '../../errors/errors.ts';
-import { ExitCode, interruptExitCode } from '../../errors/exit-codes.ts';
+import { badArgs, CliError, commandError, SilentExit } from '../../errors/errors.ts';
+import { interruptExitCode } from '../../errors/exit-codes.ts';
 import { bool, duration, string } from '../../flags/index.ts';
 import {
   addedLine,
@@ -108,7 +108,7 @@ For such a node, ${stepByStep(steps)}`;
 
 /** @param rest the plan for the case that an earlier run has removed the member */
 function noSuchMember(text: string, found: CliError | undefined, rest: ReplacementPlan | undefined): CliError {
-  const { exitCode, message, details } = found ?? new CliError(ExitCode.Error, `there is no member ${text}`);
+  const { exitCode, message, details } = found ?? commandError(`there is no member ${text}`);
   const condition = 'hint: if an earlier run removed the member';
   const hint = rest
     ? [`${condition}, these steps are left to do:`, ...rest.steps.map(({ command }) => advice`  ${command()}`)]
@@ -139,9 +139,7 @@ async function run(context: Context, options: Options): Promise<void> {
     const { text, name, peerURLs } = options;
     const member = old ? formatId(old.member.ID) : text;
     const again = etcdctl`member replace ${member} ${{ name: name || old?.member.name }} --peer-urls=${peerURLs.join(',')}`;
-    throw new CliError(ExitCode.Error, failure.message, {
-      details: [...failure.advice, advice`hint: to continue: ${again}`],
-    });
+    throw commandError(failure.message, [...failure.advice, advice`hint: to continue: ${again}`]);
   }
   if (failure !== undefined) throw explain(context, report, failure, signal);
 }
@@ -199,7 +197,7 @@ function explain(context: Context, { steps }: ReplacementReport, failure: unknow
   // A step's own hint to continue would leave out the later steps.
   const causes = detailsOf(failure).filter((line) => !context.io.adviser.text(line).includes('to continue: '));
   const details = [...causes, 'left to do:', ...commands];
-  return new CliError(ExitCode.Error, messageOf(failure), { details, cause: failure });
+  return commandError(messageOf(failure), details, failure);
 }
 
 export const command = defineCommand({

@@ -1,7 +1,6 @@
 import { findMember } from '../../command-parts/find-member.ts';
 import { defineCommand } from '../../program/command.ts';
-import { CliError } from '../../errors/errors.ts';
-import { ExitCode } from '../../errors/exit-codes.ts';
+import { badArgs } from '../../errors/errors.ts';
 import { memberIdArgument, only } from '../../command-parts/arguments.ts';
 import { peerUrls, peerUrlsFlag } from './peer-urls.ts';
 
@@ -15,10 +14,7 @@ export const command = defineCommand({
   options: (flags, invocation) => {
     const [, url = ''] = invocation.args;
     // etcdctl v2 took the peer URLs as an argument instead of `--peer-urls`.
-    if (/^http/i.test(url))
-      throw new CliError(ExitCode.BadArgs, 'member ID is not provided', {
-        details: [`did you mean --peer-urls=${url}?`],
-      });
+    if (/^http/i.test(url)) throw badArgs('member ID is not provided', [`did you mean --peer-urls=${url}?`]);
     return { text: only(invocation, 'member ID is not provided'), peerURLs: peerUrls(flags.peerUrls) };
   },
   run: async (context, { text, peerURLs }) => {

@@ -3,8 +3,7 @@ import type { Init, KeyValue, PutRequest, PutResponse } from '../../../protocol/
 import { clusterAccess } from '../../command-parts/cluster-access.ts';
 import { orConditionFalse } from '../../command-parts/conditions.ts';
 import { showUndo, wordsFor } from '../../command-parts/undo-hint.ts';
-import { CliError } from '../../errors/errors.ts';
-import { ExitCode } from '../../errors/exit-codes.ts';
+import { commandError } from '../../errors/errors.ts';
 import type { Context } from '../../program/context.ts';
 import { putWithTtl } from './with-ttl.ts';
 
@@ -31,7 +30,7 @@ export async function putAfterReading(context: Context, request: Init<PutRequest
   const contentFor = (current: KeyValue | undefined, newLease?: bigint) => {
     // etcd gives the same answer to a put without a condition.
     if (current === undefined && (request.ignore_value || request.ignore_lease))
-      throw new CliError(ExitCode.Error, 'etcdserver: key not found');
+      throw commandError('etcdserver: key not found');
     return {
       value: current && request.ignore_value ? current.value : value,
       lease: newLease ?? (current && keepsLease ? current.lease : lease),

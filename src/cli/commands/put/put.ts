@@ -3,8 +3,7 @@ import type { Condition } from '../../../operations/key-edits/index.ts';
 import type { Init, PutRequest } from '../../../protocol/wire/index.ts';
 import { defineCommand } from '../../program/command.ts';
 import type { Context } from '../../program/context.ts';
-import { badArgs, CliError } from '../../errors/errors.ts';
-import { ExitCode } from '../../errors/exit-codes.ts';
+import { badArgs, withDetails } from '../../errors/errors.ts';
 import { bool, type FlagValues, string } from '../../flags/index.ts';
 import { ttlFlag } from '../../flags/seconds.ts';
 import { decimalIdHint } from '../../command-parts/arguments.ts';
@@ -108,7 +107,7 @@ async function explainLease(error: unknown, lease: bigint): Promise<never> {
   if (!(error instanceof ClientError) || !hasReason(error.message, 'lease-not-found') || !/^\d{1,8}$/.test(typed))
     throw error;
   const hint = `hint: --lease takes the ID of a lease. To delete the key after ${typed} seconds, use --ttl=${typed}`;
-  throw new CliError(ExitCode.Error, error.message, { details: [...error.lines(), hint], cause: error });
+  throw withDetails(error, [...error.lines(), hint]);
 }
 
 /** A cheap check for Kubernetes keys and values, so that ordinary puts do not load the Kubernetes decoders. */

@@ -1,6 +1,5 @@
 import { defineCommand } from '../../program/command.ts';
-import { CliError } from '../../errors/errors.ts';
-import { ExitCode } from '../../errors/exit-codes.ts';
+import { commandError } from '../../errors/errors.ts';
 import { only } from '../../command-parts/arguments.ts';
 
 export const command = defineCommand({
@@ -14,7 +13,7 @@ export const command = defineCommand({
     if (name === '') {
       const { versionWithout } = await import('../../command-parts/server-version.ts');
       if ((await versionWithout(context, 'roleNameCheck')) !== undefined)
-        throw new CliError(ExitCode.Error, 'etcdserver: role name is empty');
+        throw commandError('etcdserver: role name is empty');
     }
     const { auth } = await context.client();
     context.print.roleAdd(name, await auth.roleAdd({ name }, context.bounds));

@@ -15,15 +15,11 @@ import {
 import { type GuardedChange, isNoSpace, NoSpaceError } from '../../../operations/guarded-writer/index.ts';
 import { stopError } from '../../command-parts/outcome.ts';
 import type { Context } from '../../program/context.ts';
-import { CliError } from '../../errors/errors.ts';
-import { ExitCode } from '../../errors/exit-codes.ts';
+import { type CliError, commandError } from '../../errors/errors.ts';
 import { rollbackCommand } from './commands.ts';
 import { deletionLines } from './deleted-objects.ts';
 import type { Options } from './options.ts';
 import { detailsOf } from '../../command-parts/error-details.ts';
-
-const failure = (message: string, details: readonly Advice[]): CliError =>
-  new CliError(ExitCode.Error, message, { details });
 
 const isSeparator = (byte = 0): boolean => '/:'.includes(String.fromCharCode(byte));
 
@@ -37,24 +33,24 @@ export function checkPrefix(context: Context, options: Options, { keysUnderPrefi
   const problem = `there is no key ${printable(key)}, but keys with this prefix differ: ${keysUnderPrefix.length}`;
   const hint = advice`hint: to roll them back: ${correction('add --prefix', rollbackCommand(options, { prefix: true }))}`;
   if (isSeparator(key.at(-1)) || keysUnderPrefix.some((other) => isSeparator(other[key.length])))
-    throw failure(problem, [hint]);
+    throw commandError(problem, [hint]);
   context.note(advice`Warning: ${problem}\n  ${hint}`);
 }
 
 /** Adds hints to an error that occurred before the first write. */
 export function explainRefusal(context: Context, error: unknown, options: Options): unknown {
   if (error instanceof NoSpaceError)
-    return failure('the database has no space for the rollback: nothing was changed', [
+    return commandError('the database has no space for the rollback: nothing was changed', [
       error.causeLine,
       ...spaceHints(options, error),
     ]);
   if (error instanceof TerminatingError)
-    return failure(error.message, [...deletionLines(context, options, error.deletions), TerminatingError.hint]);
+    return commandError(error.message, [...deletionLines(context, options, error.deletions), TerminatingError.hint]);
   if (error instanceof OperationError && error.reason === 'compacted')
-    return failure(error.message, backupHints(options));
+    return commandError(error.message, backupHints(options));
   const isDenied = error instanceof ClientError && hasReason(error.message, 'permission-denied');
   if (!isDenied || options.args.length > 0) return error;
-  return failure(error.message, [
+  return commandError(error.message, [
     ...error.lines(),
     'hint: without a key, --undo-rev reads all keys: add a key, or a prefix with --prefix',
   ]);
@@ -68,7 +64,7 @@ export function requireHistory(options: Options, compacted: bigint): void {
   const revision = neededRevision(options);
   if (revision === 0n || revision >= compacted) return;
   const oldest = rollbackCommand(options, { toRev: compacted });
-  throw failure(`revision ${revision} has been compacted in ${printable(options.from)}: nothing was changed`, [
+  throw commandError(`revision ${revision} has been compacted in ${printable(options.from)}: nothing was changed`, [
     `cause: its history begins at revision ${compacted}`,
     ...backupHints(options),
     ...(options.toRev > 0n ? [advice`hint: or use the oldest revision in the snapshot: ${oldest}`] : []),
@@ -163,7 +159,7 @@ export function requireComplete(options: Options, { skipped, laterRevisions }: R
       : []),
     ...(modified > 0 ? modifiedLines(options, modified, laterRevisions) : []),
   ];
-  if (details.length > 0) throw failure('some keys are not rolled back', details);
+  if (details.length > 0) throw commandError('some keys are not rolled back', details);
 }
 
 /**

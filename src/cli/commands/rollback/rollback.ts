@@ -17,8 +17,7 @@ import { clusterAccess } from '../../command-parts/cluster-access.ts';
 import { defineCommand } from '../../program/command.ts';
 import { canAsk, confirm } from '../../io/confirm.ts';
 import type { Context } from '../../program/context.ts';
-import { CliError } from '../../errors/errors.ts';
-import { ExitCode } from '../../errors/exit-codes.ts';
+import { commandError } from '../../errors/errors.ts';
 import { asListed, exceptionLines, planLines, rollbackReport } from './report.ts';
 import { withLongWork } from '../../io/long-work.ts';
 import { checkPrefix, explainRefusal, explainStop, requireComplete } from './advice.ts';
@@ -112,9 +111,7 @@ async function prepare(
   const lines = [...planLines(listed, settings.hex, MAX_LISTED_CHANGES)].join('\n');
   if (settings.yes || !canAsk(io)) print.line(lines);
   if (!settings.yes && !canAsk(io)) {
-    throw new CliError(ExitCode.Error, 'not confirmed: nothing was done', {
-      details: ['hint: without a terminal, add --yes'],
-    });
+    throw commandError('not confirmed: nothing was done', ['hint: without a terminal, add --yes']);
   }
   const space = await check();
   const isFull = space instanceof NoSpaceError;

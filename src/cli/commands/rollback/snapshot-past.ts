@@ -4,8 +4,7 @@ import { OperationError } from '../../../base/operation-error.ts';
 import { snapshotVersions } from '../../../operations/history/index.ts';
 import { type Past, spanOf } from '../../../operations/rollback/index.ts';
 import type { Context } from '../../program/context.ts';
-import { CliError } from '../../errors/errors.ts';
-import { ExitCode } from '../../errors/exit-codes.ts';
+import { commandError } from '../../errors/errors.ts';
 import { withKeys } from '../../command-parts/snapshot-keys.ts';
 import { isStored } from '../../command-parts/snapshot-source.ts';
 import { requireHistory } from './advice.ts';
@@ -35,20 +34,16 @@ export async function withSnapshotPast<T>(
     // Verify the snapshot first. If a key in it were unreadable, the rollback would delete that key from the cluster.
     const { problemCount, problems, digest } = await verifySnapshot(database.file.path, { signal });
     if (problemCount > 0) {
-      throw new CliError(ExitCode.Error, `${from} is damaged: nothing was changed`, {
-        details: [
-          ...problems.slice(0, 1),
-          advice`hint: use another backup, or recover the readable data: ${salvage()}`,
-        ],
-      });
+      throw commandError(`${from} is damaged: nothing was changed`, [
+        ...problems.slice(0, 1),
+        advice`hint: use another backup, or recover the readable data: ${salvage()}`,
+      ]);
     }
     if (digest === 'absent' && !skipHashCheck) {
-      throw new CliError(ExitCode.Error, `${from} has no digest: nothing was changed`, {
-        details: [
-          "cause: its values cannot be verified, and a member's database lacks the last writes, which are in the log",
-          advice`hint: add --skip-hash-check, or make a snapshot of it: ${salvage()}`,
-        ],
-      });
+      throw commandError(`${from} has no digest: nothing was changed`, [
+        "cause: its values cannot be verified, and a member's database lacks the last writes, which are in the log",
+        advice`hint: add --skip-hash-check, or make a snapshot of it: ${salvage()}`,
+      ]);
     }
     const bounds = revisionBounds(database, 0n);
     requireHistory(options, bounds.compacted);

@@ -1,11 +1,9 @@
-import { messageOf } from '../../../base/index.ts';
 import { type Database, revisionBounds } from '../../../offline/snapshot/index.ts';
 import { snapshotKeys } from '../../../operations/source/index.ts';
 import type { Source } from '../../browser/source.ts';
 import { browserFlags, requireTerminal, startBrowser } from '../../browser/start.ts';
 import { defineCommand } from '../../program/command.ts';
-import { badArgs, CliError } from '../../errors/errors.ts';
-import { ExitCode } from '../../errors/exit-codes.ts';
+import { badArgs, withDetails } from '../../errors/errors.ts';
 import { prefixArgument } from '../../command-parts/arguments.ts';
 import { keyBytes } from '../../command-parts/ranges.ts';
 import { withKeys } from '../../command-parts/snapshot-keys.ts';
@@ -21,7 +19,7 @@ function checkRevision(database: Database, asked: bigint): void {
       `the database has the revisions ${compacted > 1n ? compacted : 1n} to ${latest}`,
       'hint: check --rev',
     ];
-    throw new CliError(ExitCode.Error, messageOf(error), { details, cause: error });
+    throw withDetails(error, details);
   }
 }
 

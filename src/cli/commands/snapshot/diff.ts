@@ -1,13 +1,4 @@
-import {
-  advice,
-  etcdctl,
-  etcdutl,
-  type KeyRange,
-  messageOf,
-  pipeline,
-  prefixRange,
-  printable,
-} from '../../../base/index.ts';
+import { advice, etcdctl, etcdutl, type KeyRange, pipeline, prefixRange, printable } from '../../../base/index.ts';
 import type { KeyChange, LiveKey } from '../../../offline/snapshot/index.ts';
 import { writeKv } from '../../printers/fields/kv.ts';
 import type { Report } from '../../printers/report.ts';
@@ -16,7 +7,7 @@ import { changedKey, changeKind, changeMarks, changeRows, keyLine } from '../../
 import { defineCommand, type Invocation } from '../../program/command.ts';
 import { scanProgress } from '../../io/long-work.ts';
 import type { Context } from '../../program/context.ts';
-import { badArgs, CliError } from '../../errors/errors.ts';
+import { badArgs, withDetails } from '../../errors/errors.ts';
 import { ExitCode } from '../../errors/exit-codes.ts';
 import { bool, type FlagValues } from '../../flags/index.ts';
 import { keyRange } from '../../command-parts/ranges.ts';
@@ -138,7 +129,7 @@ async function blameEither(error: unknown, paths: readonly string[]): Promise<ne
     (path) =>
       advice`hint: check whether this file is damaged, and how to salvage it: ${etcdutl`snapshot verify ${path}`}`,
   );
-  throw new CliError(ExitCode.Error, messageOf(error), { details, cause: error });
+  throw withDetails(error, details);
 }
 
 export const command = defineCommand({

@@ -11,7 +11,13 @@ import { getFlags, getOptions, globConflicts, mustExist, type ReadOptions } from
 import { globFlag, hintAtGlobSyntax, loadGlob, matching, patternOf } from '../../command-parts/glob.ts';
 import { countFilter } from '../../command-parts/revision-filters.ts';
 import { typedRange } from '../../command-parts/ranges.ts';
-import { objectFlags, objectOptions, objectSelectionOf, readingFlags, selectsObjects } from '../../command-parts/values/flags.ts';
+import {
+  objectFlags,
+  objectOptions,
+  objectSelectionOf,
+  readingFlags,
+  selectsObjects,
+} from '../../command-parts/values/flags.ts';
 import type { PrintRange } from '../../command-parts/values/print.ts';
 import { rangeMethod, rangePrinter } from '../../command-parts/values/printer.ts';
 import { selectKeys } from './get-order.ts';

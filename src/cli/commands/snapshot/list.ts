@@ -6,8 +6,7 @@ import { linesOf, type Report } from '../../printers/report.ts';
 import { jsonObject, type Struct } from '../../printers/shapes/struct.ts';
 import { defineCommand } from '../../program/command.ts';
 import type { Context } from '../../program/context.ts';
-import { CliError } from '../../errors/errors.ts';
-import { ExitCode } from '../../errors/exit-codes.ts';
+import { commandError } from '../../errors/errors.ts';
 import { progressBar } from '../../io/progress.ts';
 import { only } from '../../command-parts/arguments.ts';
 import { shortAge, fileText } from './backup-check.ts';
@@ -78,7 +77,7 @@ async function run(context: Context, directory: string): Promise<void> {
     );
   const damaged = list.filter(({ problem }) => problem !== '').length;
   const state = list.some(({ isUnchecked }) => isUnchecked) ? 'not known to be sound' : 'damaged';
-  if (damaged > 0) throw new CliError(ExitCode.Error, `${damaged} of ${list.length} snapshots ${state}`);
+  if (damaged > 0) throw commandError(`${damaged} of ${list.length} snapshots ${state}`);
 }
 
 const verifyCommand = (directory: string): ShellCommand => etcdutl`snapshot verify ${directory}`;
@@ -106,7 +105,7 @@ async function checkOthers(context: Context, directory: string): Promise<void> {
   ];
   if (details.length === 0) return;
   const state = stopped.length > 0 ? 'not known to be sound' : 'damaged';
-  throw new CliError(ExitCode.Error, `${details.length} of ${backups.length} snapshots ${state}`, { details });
+  throw commandError(`${details.length} of ${backups.length} snapshots ${state}`, details);
 }
 
 export const command = defineCommand({

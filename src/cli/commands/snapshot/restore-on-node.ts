@@ -11,8 +11,7 @@ import {
   supervisionOf,
 } from '../../../host/machine/index.ts';
 import { printedConnection, type SettingsSource } from '../../connection/index.ts';
-import { CliError } from '../../errors/errors.ts';
-import { ExitCode } from '../../errors/exit-codes.ts';
+import { withDetails } from '../../errors/errors.ts';
 import type { Io } from '../../io/io.ts';
 import type { Start } from './next-steps.ts';
 import { type Placement, placementOf, type RestoreCommand, type Target } from './restore-target.ts';
@@ -67,7 +66,7 @@ export class RestoreOnNode {
     const stop = this.#member && supervisionOf(this.#member, 'now')?.stop;
     if (!(error instanceof SnapshotError) || error.reason !== 'etcd-runs' || !stop?.length) return error;
     const details = ['hint: stop etcd, and then run this again:', ...stop.map((command) => advice`  ${command}`)];
-    return new CliError(ExitCode.Error, error.message, { details, cause: error });
+    return withDetails(error, details);
   }
 
   /** @param hasReplaced whether the target had a member, which shows that some etcd has used the directory */

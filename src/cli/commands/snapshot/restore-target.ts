@@ -11,8 +11,7 @@ import {
   resolveLinks,
   settingOf,
 } from '../../../host/machine/index.ts';
-import { CliError } from '../../errors/errors.ts';
-import { ExitCode } from '../../errors/exit-codes.ts';
+import { commandError } from '../../errors/errors.ts';
 import { canAsk, confirm } from '../../io/confirm.ts';
 import type { Context } from '../../program/context.ts';
 
@@ -152,7 +151,8 @@ export async function confirmMismatch({ io, settings }: Context, mismatch: Misma
   if (settings.yes) return;
   if (canAsk(io)) return confirm(io, false, { text: `${io.adviser.text(mismatchWarning(mismatch))}\nRestore anyway?` });
   const intent = mismatch.isDoubt ? 'you have checked that' : "you will change etcd's settings";
-  throw new CliError(ExitCode.Error, printable(mismatch.message), {
-    details: [advice`hint: ${mismatch.hint}`, `hint: add --yes if ${intent}, or only want a copy`],
-  });
+  throw commandError(printable(mismatch.message), [
+    advice`hint: ${mismatch.hint}`,
+    `hint: add --yes if ${intent}, or only want a copy`,
+  ]);
 }

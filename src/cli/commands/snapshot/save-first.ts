@@ -7,8 +7,7 @@ import { type Database, verifySnapshot, withDatabase } from '../../../offline/sn
 import { requireSameHistory } from '../../../operations/backup/index.ts';
 import { createInspector } from '../../../operations/cluster/index.ts';
 import { clusterAccess } from '../../command-parts/cluster-access.ts';
-import { CliError } from '../../errors/errors.ts';
-import { ExitCode } from '../../errors/exit-codes.ts';
+import { commandError } from '../../errors/errors.ts';
 import type { Context } from '../../program/context.ts';
 import { asSaveFailure, saveFile } from './save.ts';
 import { orInterrupted } from '../../command-parts/interruptible.ts';
@@ -20,9 +19,10 @@ async function requireSound(path: string, signal: AbortSignal): Promise<void> {
     (error: unknown) => (signal.aborted ? Promise.reject(error) : messageOf(error)),
   );
   if (problem === undefined) return;
-  throw new CliError(ExitCode.Error, `${printable(path)} is not a sound snapshot: nothing was changed`, {
-    details: [`cause: ${problem}`, 'hint: give --save-first=NEW_FILE'],
-  });
+  throw commandError(`${printable(path)} is not a sound snapshot: nothing was changed`, [
+    `cause: ${problem}`,
+    'hint: give --save-first=NEW_FILE',
+  ]);
 }
 
 /**

@@ -7,8 +7,7 @@ import { factTable, fieldOf, type Report } from '../../printers/report.ts';
 import { jsonObject } from '../../printers/shapes/struct.ts';
 import { defineCommand } from '../../program/command.ts';
 import type { Context } from '../../program/context.ts';
-import { badArgs, CliError } from '../../errors/errors.ts';
-import { ExitCode } from '../../errors/exit-codes.ts';
+import { badArgs, type CliError, commandError } from '../../errors/errors.ts';
 import { progressBar } from '../../io/progress.ts';
 import { bool, duration, type FlagSpec } from '../../flags/index.ts';
 import { pipeAt } from '../../process/pipes.ts';
@@ -43,8 +42,7 @@ async function run(context: Context, options: BackupCheckOptions): Promise<void>
     context.note(`Warning: ${noKeysText('the snapshot')}`);
   }
   const { laterReleaseNote, newFormatText } = await import('../../../offline/snapshot/verify/verify.ts');
-  if (result.mayBeNewFormat)
-    throw new CliError(ExitCode.Error, `${path} is not known to be sound: ${newFormatText(result)}`);
+  if (result.mayBeNewFormat) throw commandError(`${path} is not known to be sound: ${newFormatText(result)}`);
   if (result.laterRelease !== undefined) context.note(`The database was ${laterReleaseNote(result)}`);
   if (!result.isSound) throw await damaged(path, result);
 }
@@ -92,10 +90,7 @@ async function verifyBackups(context: Context, options: BackupCheckOptions): Pro
   for (const { message } of check.warnings) context.note(`Warning: ${printable(message)}`);
   if (check.ok) return;
   if (check.problems.length === 0)
-    throw new CliError(
-      ExitCode.Error,
-      `${some(check.warnings.length, 'warning')}, and --strict fails on every warning`,
-    );
+    throw commandError(`${some(check.warnings.length, 'warning')}, and --strict fails on every warning`);
   const isUnchecked = check.problems.some(({ code }) => code === 'unchecked');
   const isEncrypted =
     !options.acceptEncrypted && check.backups.some((backup) => 'isEncrypted' in backup && backup.isEncrypted);
@@ -103,9 +98,7 @@ async function verifyBackups(context: Context, options: BackupCheckOptions): Pro
     advice`hint: decrypt or unpack each backup, and pipe it into: ${etcdutl`snapshot verify -`}`,
     ...(isEncrypted ? ['hint: to check only the age of encrypted backups, add --accept-encrypted'] : []),
   ];
-  throw new CliError(ExitCode.Error, printable(check.problems.map(({ message }) => message).join('; ')), {
-    details: isUnchecked ? hints : [],
-  });
+  throw commandError(printable(check.problems.map(({ message }) => message).join('; ')), isUnchecked ? hints : []);
 }
 
 /** Errors are ignored here, because the backup check reports unreadable paths itself. */
@@ -145,9 +138,7 @@ async function damaged(path: string, { digest, problemCount }: Verification): Pr
     ...(digest === 'differs' ? ['its digest differs'] : []),
     ...(problemCount > 0 ? [`${problemCount} problem${problemCount > 1 ? 's' : ''} found`] : []),
   ];
-  return new CliError(ExitCode.Error, `${path} is damaged: ${what.join(', ')}`, {
-    details: await hintsFor(new BboltError('corrupt', path), path),
-  });
+  return commandError(`${path} is damaged: ${what.join(', ')}`, await hintsFor(new BboltError('corrupt', path), path));
 }
 
 const inHours = (text: string): string => text.replace(/\d*\.?\d+d/g, (days) => `${Number.parseFloat(days) * 24}h`);

@@ -1,7 +1,6 @@
 import { nodeFiles } from '../../../base/files/node-files.ts';
 import { advice, etcdutl } from '../../../base/index.ts';
-import { CliError } from '../../errors/errors.ts';
-import { ExitCode } from '../../errors/exit-codes.ts';
+import { commandError } from '../../errors/errors.ts';
 import { string } from '../../flags/index.ts';
 import { defineCommand } from '../../program/command.ts';
 import { walDirFlag } from './rescue.ts';
@@ -32,7 +31,7 @@ export const command = defineCommand({
     else if (found.inSnapshot || found.inLog) {
       const message = `detected custom ${found.inSnapshot ? 'content in v2store' : 'v2 content in WAL records'}`;
       const hint = advice`hint: for the fix: ${etcdutl`inspect --upgrade-to=3.6 ${dataDir || '.'} ${{ walDir }}`}`;
-      throw new CliError(ExitCode.Error, message, { details: [hint] });
+      throw commandError(message, [hint]);
     }
     context.io.stdout.write('No custom content found in v2store.\n');
   },

@@ -2,8 +2,7 @@ import { formatSize, type LogSink, messageOf } from '../../../base/index.ts';
 import { consoleLog } from '../../io/console-log.ts';
 import { withLongWork } from '../../io/long-work.ts';
 import type { Context } from '../../program/context.ts';
-import { CliError } from '../../errors/errors.ts';
-import { ExitCode } from '../../errors/exit-codes.ts';
+import { commandError } from '../../errors/errors.ts';
 import { lockTimeoutMs } from '../../command-parts/lock-flags.ts';
 import { orInterrupted } from '../../command-parts/interruptible.ts';
 import { hintsFor } from '../../command-parts/snapshot-source.ts';
@@ -32,10 +31,7 @@ export async function defragDataDir({ io }: Context, { dataDir, timeout }: Defra
     } catch (error) {
       const reason = messageOf(error);
       const details = await hintsFor(error, dataDir);
-      throw new CliError(ExitCode.Error, `Failed to defragment etcd data[${dataDir}] (${reason})`, {
-        details,
-        cause: error,
-      });
+      throw commandError(`Failed to defragment etcd data[${dataDir}] (${reason})`, details, error);
     }
   });
 }

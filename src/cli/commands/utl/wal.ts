@@ -1,8 +1,7 @@
 import { prefixRange } from '../../../base/index.ts';
 import type { ListedEntry } from '../../../offline/rescue/index.ts';
 import { defineCommand } from '../../program/command.ts';
-import { badArgs, CliError } from '../../errors/errors.ts';
-import { ExitCode } from '../../errors/exit-codes.ts';
+import { badArgs, commandError } from '../../errors/errors.ts';
 import { bool, string, uint64 } from '../../flags/index.ts';
 import { entriesReport } from './reports.ts';
 import { only } from '../../command-parts/arguments.ts';
@@ -52,8 +51,6 @@ Entries are requests, so a listed entry may have been rejected. The exit code is
     });
     if (rows) print.report(entriesReport(rows));
     if (damages.length === 0) return;
-    throw new CliError(ExitCode.Error, 'the log is damaged, so entries may be missing', {
-      details: [...damages, hint],
-    });
+    throw commandError('the log is damaged, so entries may be missing', [...damages, hint]);
   },
 });

@@ -3,8 +3,7 @@ import { type CallBounds, ClientError, type WatchSpec } from '../../../client/in
 import { putEvent } from '../../../client/watch/replica.ts';
 import { type Event, Event_EventType, type ResponseHeader } from '../../../protocol/wire/index.ts';
 import type { Context } from '../../program/context.ts';
-import { CliError } from '../../errors/errors.ts';
-import { ExitCode } from '../../errors/exit-codes.ts';
+import { commandError } from '../../errors/errors.ts';
 import { Runs } from './exec.ts';
 import {
   type Batch,
@@ -83,20 +82,17 @@ export async function watchUntil(
   const last = expiredWhile !== 'connecting' ? await lastRead(context, spec) : undefined;
   if (last && new Goal(flags).reachedBy(last)) {
     // With --initial, exit code 0 also says that the output has the state of all keys.
-    if (flags.initial) throw new CliError(ExitCode.Error, `not all keys have arrived after ${formatMs(timeout)}`);
+    if (flags.initial) throw commandError(`not all keys have arrived after ${formatMs(timeout)}`);
     // The read shows the event of one key. It cannot tell a command which keys of a range were deleted.
     const lacksEvents = until === 'delete' && Boolean(spec.rangeEnd?.length);
     if (isBehind || (lacksEvents && handling.exec.length > 0)) {
       const state = `--until=${until} is reached`;
-      throw new CliError(ExitCode.Error, `${state}, but not all events were handled after ${formatMs(timeout)}`);
+      throw commandError(`${state}, but not all events were handled after ${formatMs(timeout)}`);
     }
     if (lacksEvents) return;
     return follow(context, [batchOf(last.header, [last.standIn ?? absenceOf(spec, last.header)])], handling);
   }
-  throw new CliError(
-    ExitCode.Error,
-    `${last ? UNMET[until] : 'the cluster has not answered'} after ${formatMs(timeout)}`,
-  );
+  throw commandError(`${last ? UNMET[until] : 'the cluster has not answered'} after ${formatMs(timeout)}`);
 }
 
 /** Reads one key of the range, which tells whether the range is empty. */

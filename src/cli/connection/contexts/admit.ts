@@ -1,7 +1,6 @@
 /** Decides whether a command may go to its target while a context is selected. No request is sent to etcd for that. */
 import { attempt, printable, shellWord } from '../../../base/index.ts';
-import { CliError } from '../../errors/errors.ts';
-import { ExitCode } from '../../errors/exit-codes.ts';
+import { type CliError, commandError } from '../../errors/errors.ts';
 import { flagName } from '../../flags/index.ts';
 import type { Io } from '../../io/io.ts';
 import type { Notices } from '../../io/notices.ts';
@@ -53,9 +52,10 @@ export async function admitTarget(
   const useContext = `add --context=${shellWord(context.name)} to use that context`;
   const lacksTarget = !isUsed && hasOnlyCredentials(io.env, given);
   const refuse = (hint: string): CliError =>
-    new CliError(ExitCode.Error, `${cause}, so the command would go to ${problem}: nothing was done`, {
-      details: [`hint: ${hint}`, 'hint: to use no context, add --context=""'],
-    });
+    commandError(`${cause}, so the command would go to ${problem}: nothing was done`, [
+      `hint: ${hint}`,
+      'hint: to use no context, add --context=""',
+    ]);
   if (isNamed && hasTarget && outside.isUnrelated) {
     const isFlagToBlame = targetFlags.some((flag) => given.has(flag));
     throw refuse(isFlagToBlame ? FOR_FLAGS : useContext);

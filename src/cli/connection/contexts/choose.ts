@@ -9,8 +9,7 @@ import {
   readLimitedFile,
 } from '../../../base/index.ts';
 import { homeDirectory, variableName } from '../environment.ts';
-import { CliError } from '../../errors/errors.ts';
-import { ExitCode } from '../../errors/exit-codes.ts';
+import { withDetails } from '../../errors/errors.ts';
 import type { Io } from '../../io/io.ts';
 import type { SettingsSource } from '../settings.ts';
 import { accessFlags, targetFlags } from './connection.ts';
@@ -40,7 +39,7 @@ export function readingContexts<Result>(read: () => Result): Result {
     if (!(error instanceof FileError)) throw error;
     const hint =
       'hint: to go on without contexts and their protection, add --context="" or set ETCDCTL_CONTEXT="". Only flags and variables then select the cluster';
-    throw new CliError(ExitCode.Error, error.message, { details: [hint], cause: error });
+    throw withDetails(error, [hint]);
   }
 }
 

@@ -3,8 +3,7 @@ import { type JsonObject, type JsonValue, parseJson } from '../../../base/parse-
 import { advice, decodeSavedText, etcdctl, formatJson, messageOf } from '../../../base/index.ts';
 import { withoutPassword } from '../../../base/etcd/endpoint-passwords.ts';
 import { expandHome } from '../environment.ts';
-import { CliError } from '../../errors/errors.ts';
-import { ExitCode } from '../../errors/exit-codes.ts';
+import { type CliError, commandError } from '../../errors/errors.ts';
 import { flagName, parseCsvLine } from '../../flags/index.ts';
 import { nearestFlag } from '../../../base/suggest.ts';
 import {
@@ -111,9 +110,7 @@ export const unusable = (
   cause: string,
   fix = advice`correct it, or replace it: ${etcdctl`context add ${basename(path, '.json')} --only-endpoints=URL`}`,
 ): CliError =>
-  new CliError(ExitCode.Error, `${path}: ${cause}`, {
-    details: [advice`hint: ${fix}`, 'hint: to run without a context, add --context=""'],
-  });
+  commandError(`${path}: ${cause}`, [advice`hint: ${fix}`, 'hint: to run without a context, add --context=""']);
 
 function objectIn(path: string, bytes: Buffer): JsonObject {
   let value: JsonValue;

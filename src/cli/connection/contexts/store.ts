@@ -17,8 +17,7 @@ import {
 } from '../../../base/index.ts';
 import { exposureWarnings, readBytes, replacePrivateText, restrictMode } from '../../../base/files/text-files.ts';
 import { homeDirectory } from '../environment.ts';
-import { badArgs, CliError } from '../../errors/errors.ts';
-import { ExitCode } from '../../errors/exit-codes.ts';
+import { badArgs, type CliError, commandError } from '../../errors/errors.ts';
 import type { Io } from '../../io/io.ts';
 import { callerFiles } from '../../process/sudo.ts';
 import { configFolder, currentContext } from './choose.ts';
@@ -51,7 +50,7 @@ export class ContextStore {
   constructor(io: Owner, files: FileSystem = callerFiles(io)) {
     const folder = configFolder(io.env);
     if (folder === undefined) {
-      throw new CliError(ExitCode.Error, 'cannot locate the contexts folder: neither HOME nor XDG_CONFIG_HOME is set');
+      throw commandError('cannot locate the contexts folder: neither HOME nor XDG_CONFIG_HOME is set');
     }
     this.#io = io;
     this.#files = files;
@@ -234,7 +233,7 @@ export class ContextStore {
       name === this.current
         ? [advice`the missing context is set as the current context; to select another: ${etcdctl`context use NAME`}`]
         : [];
-    return new CliError(ExitCode.Error, `there is no context ${name}`, { details: [known, ...isCurrent] });
+    return commandError(`there is no context ${name}`, [known, ...isCurrent]);
   }
 
   #remove(path: string): void {

@@ -70,12 +70,17 @@ const healthShape = ({ endpoint, health, tookNs, error, summary = error }: Endpo
   });
 
 const statusShape = (entry: EndpointStatus): Shape =>
-  entry.failure === undefined ? structOf<Shape>({ Endpoint: entry.endpoint, Status: entry.status }) : failureShape(entry);
+  entry.failure === undefined
+    ? structOf<Shape>({ Endpoint: entry.endpoint, Status: entry.status })
+    : failureShape(entry);
 
 const hashKvShape = (entry: EndpointHashKv): Shape =>
-  entry.failure === undefined ? structOf<Shape>({ Endpoint: entry.endpoint, HashKV: entry.hashKv }) : failureShape(entry);
+  entry.failure === undefined
+    ? structOf<Shape>({ Endpoint: entry.endpoint, HashKV: entry.hashKv })
+    : failureShape(entry);
 
-const failureShape = ({ endpoint, failure }: EndpointFailure): Shape => structOf({ Endpoint: endpoint, Error: failure });
+const failureShape = ({ endpoint, failure }: EndpointFailure): Shape =>
+  structOf({ Endpoint: endpoint, Error: failure });
 
 /** The printer methods that `shapePrinter` leaves out, because json and yaml each handle them in their own way. */
 type Special = 'endpointColumns' | 'outcome' | `decoded${string}`;

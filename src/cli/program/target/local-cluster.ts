@@ -10,8 +10,7 @@ import { initialCluster, listOf } from '../../../host/machine/facts/index.ts';
 import type { LocalMember } from '../../../host/machine/index.ts';
 import { type ClusterIdentity, identifyCluster, mayBeOneCluster } from '../../../operations/cluster/index.ts';
 import { includesEndpoint, type Settings, shownEndpoint, tcpAddressOf } from '../../connection/index.ts';
-import { CliError } from '../../errors/errors.ts';
-import { ExitCode } from '../../errors/exit-codes.ts';
+import { commandError } from '../../errors/errors.ts';
 import type { OtherCluster } from '../command.ts';
 import type { Context } from '../context.ts';
 import type { CommandLine } from './command-line.ts';
@@ -130,7 +129,7 @@ export async function checkLocalCluster(
     placed.every(({ relation }) => relation === 'silent')
   ) {
     const text = `--local was given, but ${endpoints.map(shownEndpoint).join()} does not answer, and is not in this node's member list`;
-    throw new CliError(ExitCode.Error, `${text}: nothing was done`, { details: [`hint: ${FOR_THIS_MEMBER}`] });
+    throw commandError(`${text}: nothing was done`, [`hint: ${FOR_THIS_MEMBER}`]);
   }
   if (endpointUse === 'one' && !line.set.has('onlyEndpoints'))
     context.note("Warning: this node's member answers at none of the given endpoints, so another member is used");
@@ -153,9 +152,9 @@ function judge(context: Context, line: CommandLine, local: LocalMember, placed: 
   if (other === undefined && mayBeJoining) return context.inform(`Warning: ${finding.text}`);
   if (mutation === false && !command.savesOrJudges) return context.note(`Warning: ${finding.text}`);
   if (command.reportsOtherCluster === undefined)
-    throw new CliError(ExitCode.Error, `${finding.text}: nothing was done`, { details: [`hint: ${finding.fix}`] });
+    throw commandError(`${finding.text}: nothing was done`, [`hint: ${finding.fix}`]);
   command.reportsOtherCluster(context, options, finding);
-  throw new CliError(ExitCode.Error, '--local and the endpoints name different clusters');
+  throw commandError('--local and the endpoints name different clusters');
 }
 
 function describe({ endpoint, relation, clusterId = 0n }: Placed): OtherCluster {

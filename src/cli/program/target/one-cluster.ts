@@ -9,8 +9,7 @@ import {
   type Settings,
   type TargetTraits,
 } from '../../connection/index.ts';
-import { CliError } from '../../errors/errors.ts';
-import { ExitCode } from '../../errors/exit-codes.ts';
+import { type CliError, commandError } from '../../errors/errors.ts';
 import { isPersonAtShell } from '../../io/audience.ts';
 import type { Invocation } from '../command.ts';
 import type { ConfigChanges, Context } from '../context.ts';
@@ -34,9 +33,7 @@ const addUpHint = (last: EndpointList): string =>
   `hint: repeated --endpoints add up, also with an alias's. To use only the last list, write --only-endpoints=${printable(last.join(','))}`;
 
 function refusal(problem: string, causes: readonly string[], last: EndpointList): CliError {
-  return new CliError(ExitCode.Error, `${problem}: nothing was done`, {
-    details: [...causes, addUpHint(last)],
-  });
+  return commandError(`${problem}: nothing was done`, [...causes, addUpHint(last)]);
 }
 
 interface Question {

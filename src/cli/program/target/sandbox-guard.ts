@@ -1,7 +1,6 @@
 /** Asks a person who works in a sandbox before a change goes to another cluster, as through an alias of another name. */
 import { includesEndpoint, shownEndpoint } from '../../connection/index.ts';
-import { CliError } from '../../errors/errors.ts';
-import { ExitCode } from '../../errors/exit-codes.ts';
+import { commandError } from '../../errors/errors.ts';
 import { isPersonAtShell } from '../../io/audience.ts';
 import { canAsk, confirm } from '../../io/confirm.ts';
 import type { Mutation } from '../command.ts';
@@ -31,7 +30,5 @@ export async function guardSandbox(context: Context, mutation: Mutation, given: 
   const change = `changes ${pod === undefined ? outside.map(shownEndpoint).join(', ') : `the pod ${pod}`}, which is not the sandbox`;
   if (given.has('yes') && settings.yes) return context.note(`Warning: this command ${change}`);
   if (canAsk(io)) return confirm(io, false, { text: `This command ${change}. Go on?` });
-  throw new CliError(ExitCode.Error, `this command ${change}: nothing was done`, {
-    details: ['hint: give --yes if you mean that cluster'],
-  });
+  throw commandError(`this command ${change}: nothing was done`, ['hint: give --yes if you mean that cluster']);
 }

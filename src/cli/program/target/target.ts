@@ -3,8 +3,7 @@
  * command that contacts a cluster gets its connection here.
  */
 import { includesEndpoint, loadResolver, type Settings, type SettingsSource } from '../../connection/index.ts';
-import { CliError } from '../../errors/errors.ts';
-import { ExitCode } from '../../errors/exit-codes.ts';
+import { commandError } from '../../errors/errors.ts';
 import type { Io } from '../../io/io.ts';
 import type { Notices } from '../../io/notices.ts';
 import { hasTrait } from '../../io/release-traits.ts';
@@ -65,13 +64,9 @@ function refuseDroppedEndpoint(
   const isNamed = set.has('endpoints') || flags.discoverySrv !== '' || (context ?? local ?? route) !== undefined;
   if (variable === undefined || isNamed) return;
   if (client.endpoints.every((endpoint) => includesEndpoint(env[variable]?.split(',') ?? [], endpoint))) return;
-  throw new CliError(
-    ExitCode.Error,
-    `only the v3 API has this command, and v3 does not read ${variable}: nothing was done`,
-    {
-      details: ['hint: name the cluster with --endpoints=URLS or ETCDCTL_ENDPOINTS'],
-    },
-  );
+  throw commandError(`only the v3 API has this command, and v3 does not read ${variable}: nothing was done`, [
+    'hint: name the cluster with --endpoints=URLS or ETCDCTL_ENDPOINTS',
+  ]);
 }
 
 /**

@@ -10,8 +10,7 @@ import {
   shownEndpoint,
   variableName,
 } from '../../connection/index.ts';
-import { CliError } from '../../errors/errors.ts';
-import { ExitCode } from '../../errors/exit-codes.ts';
+import { commandError } from '../../errors/errors.ts';
 import type { Io } from '../../io/io.ts';
 import type { HealthCheck } from '../command.ts';
 import type { CommandLine } from './command-line.ts';
@@ -53,7 +52,7 @@ export function withAllEndpoints(io: Io, line: CommandLine, settings: Settings, 
     line.flags.discoverySrv === ''
       ? 'hint: give one list with commas, and without spaces or line breaks, as in --endpoints=URL1,URL2'
       : 'hint: the records of --discovery-srv replace the endpoints, so give only one of the two';
-  if (!isGo || check.addsEndpoints) throw new CliError(ExitCode.Error, problem, { details: [hint] });
+  if (!isGo || check.addsEndpoints) throw commandError(problem, [hint]);
   io.stderr.write(`Warning: ${problem}\n  ${hint}\n`);
   return settings;
 }
