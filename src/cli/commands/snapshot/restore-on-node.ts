@@ -1,7 +1,7 @@
 /** Fits a restore and its next steps to the member that this node runs. */
 import { dirname, resolve } from 'node:path';
 import { nodeFiles } from '../../../base/files/node-files.ts';
-import { advice, etcdctl, etcdctlAt, ifReadable, printable, type ShellCommand } from '../../../base/index.ts';
+import { advice, bare, etcdctl, etcdctlAt, ifReadable, printable, type ShellCommand } from '../../../base/index.ts';
 import { accessProblem, SnapshotError } from '../../../offline/snapshot/index.ts';
 import { dataDirPaths } from '../../../offline/rescue/index.ts';
 import {
@@ -38,7 +38,8 @@ export class RestoreOnNode {
       root === undefined ? { members: [], main: undefined } : findInstallation({ root, member: typed.member });
     // An ordinary user can neither write the member's directory nor start its service.
     if (io.userId && installation.main !== undefined) io.adviser.launcher = ['sudo'];
-    this.placement = placementOf(installation, target, commandFor);
+    // The command for this node's member keeps its `sudo`, even if the launcher is removed below.
+    this.placement = placementOf(installation, target, (other) => bare(io.adviser.text(commandFor(other))));
     // The next steps for any other directory need no more rights than this restore.
     if (io.userId && (this.placement.isUnrelated || this.placement.member === undefined)) io.adviser.launcher = [];
     this.#io = io;

@@ -146,6 +146,13 @@ describe('a restore on a node', () => {
     expect(out).not.toMatch(/systemctl|--local/);
   });
 
+  it("an ordinary user who restores another host's member needs sudo only for this node's member", async () => {
+    const { restore } = nodeWith(unit('--data-dir=/data'), { userId: 4321 });
+    const { out, err } = await restore('/for-m2', '--as=m2', '--peer=m2=http://127.0.0.2:2380');
+    expect(err).toContain("to restore this node's member: sudo etcdutl snapshot restore");
+    expect(out).not.toContain('sudo');
+  });
+
   it("restore --as accepts a symbolic link to etcd's directory, and the directory of a second member", async () => {
     const events = {
       '/etc/systemd/system/etcd-events.service': '[Service]\nExecStart=/usr/bin/etcd --data-dir=/events\n',
