@@ -7,7 +7,7 @@
  * the number of writes small.
  */
 export { createPrinter } from './create.ts';
-export type { EndpointHashKv, EndpointHealth, EndpointStatus } from './endpoints.ts';
+export type { EndpointHealth, EndpointStatus } from './endpoints.ts';
 export type { PrinterOptions, Writer } from './options.ts';
 export type {
   Format,
