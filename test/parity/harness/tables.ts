@@ -42,7 +42,9 @@ export function canonicalTable(latin1: string): string {
 }
 
 export function showTable({ header, rows }: Table): string {
-  return ['TABLE', header.join(' | '), ...rows.map((row) => row.join(' | ')), ''].join('\n');
+  return ['TABLE', header.join(' | '), ...rows.map((row) => row.map((cell) => cell.trimEnd()).join(' | ')), ''].join(
+    '\n',
+  );
 }
 
 /** Draws as etcd 3.7 does: header centred, cells to the right, one space of padding. */
@@ -66,13 +68,11 @@ export function drawTable({ header, rows }: Table, style: Style = BOX): string {
 
 function parseTable(text: string, style: Style): Table | undefined {
   const lines = text.split('\n').filter((line) => line.startsWith(style.vertical));
-  const [header, ...rows] = lines.map((line) =>
-    line
-      .split(style.vertical)
-      .slice(1, -1)
-      .map((cell) => cell.trim()),
-  );
-  return header && { header, rows };
+  const [header, ...rows] = lines.map((line) => line.split(style.vertical).slice(1, -1));
+  // The library that draws in ASCII keeps the space after the name of an alarm.
+  const content = (cell: string): string =>
+    style === ASCII && /Alarm\(s\): .*\S {2}$/.test(cell) ? `${cell.trim()} ` : cell.trim();
+  return header && { header: header.map(content), rows: rows.map((row) => row.map(content)) };
 }
 
 function centre(text: string, columns: number): string {

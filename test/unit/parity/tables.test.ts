@@ -26,6 +26,12 @@ describe('canonicalTable', () => {
     expect(canonicalTable(ASCII)).toBe('TABLE\nID | NAME\n3f7f | m1\n');
   });
 
+  it('canonicalTable drops the space that etcdctl 3.5.16 keeps after the name of an alarm', () => {
+    const rule = `+${'-'.repeat(27)}+\n`;
+    const table = `${rule}|           ERROR           |\n${rule}| Active Alarm(s): NOSPACE  |\n${rule}`;
+    expect(canonicalTable(table)).toBe('TABLE\nERROR\nActive Alarm(s): NOSPACE\n');
+  });
+
   it('canonicalTable reads a table without rows', () => {
     expect(canonicalTable(latin1('┌────┐\n│ ID │\n├────┤\n└────┘\n'))).toBe('TABLE\nID\n');
   });
