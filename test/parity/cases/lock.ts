@@ -57,7 +57,7 @@ export const lockCases: readonly Case[] = [
   },
   {
     name: 'lock whose lease is revoked while its command runs',
-    line: "etcdctl lock n -- sh -c 'etcdctl lease revoke ${ETCD_LOCK_KEY#n/} >/dev/null'",
+    line: "etcdctl lock n -- sh -c 'ETCDCTL_API=3 etcdctl lease revoke ${ETCD_LOCK_KEY#n/} >/dev/null'",
     stdin: '',
     covers: ['B-069'],
   },
