@@ -42,6 +42,7 @@ export async function nodeRecords(local: LocalMember, tools: SystemTools = syste
   return {
     name: definition && givenValueOf(definition, 'name'),
     isRunning: isRunning(local, supervised?.supervisor),
+    searchedMs: local.searchedMs,
     ...(await search.logs.read()),
     logCommand: isSupervisorUsed
       ? supervised.logCommand

@@ -14,6 +14,8 @@ export interface MemberRecords {
   readonly isGiven?: boolean;
   /** Undefined if the records do not show whether etcd has a process now. */
   readonly isRunning: boolean | undefined;
+  /** When the search for that process began, in milliseconds since 1970. Absent if there was no search. */
+  readonly searchedMs?: number;
   /** Undefined if no place has a line of etcd. */
   readonly log: EtcdLog | undefined;
   /** If no place has a line of etcd, the errors that other programs have written there. */

@@ -26,6 +26,8 @@ export interface LocalMember {
   /** The settings of its process. Undefined if it is stopped, and for k3s, which has etcd in its own process. */
   readonly running: MemberDefinition | undefined;
   readonly pid: string | undefined;
+  /** When the search for its process began, in milliseconds since 1970. */
+  readonly searchedMs: number;
   /** The directory that stands for the node's `/`; empty for this machine's. */
   readonly root: string;
   readonly supervisor: Supervisor;
@@ -89,6 +91,7 @@ export function findLocalMember(
   given: Given = {},
   withoutOverridden = (found: NodeConnection): NodeConnection => found,
 ): LocalMember {
+  const searchedMs = Date.now();
   let chosen: Candidate | undefined;
   try {
     const all = candidatesOf(search);
@@ -122,6 +125,7 @@ export function findLocalMember(
       distribution,
       running,
       pid,
+      searchedMs,
       root: search.root,
       supervisor: supervisorOf(candidate),
       container: candidate.container,

@@ -111,7 +111,7 @@ interface Present {
 function splitAtPresent(
   runs: readonly PastRun[],
   { isRunning, isServing, nowMs }: Present,
-  { supervisor }: MemberRecords,
+  { supervisor, searchedMs = 0 }: MemberRecords,
 ): Pick<History, 'ended' | 'current' | 'condition'> {
   const ended = runs.filter(hasEnded);
   const last = runs.at(-1);
@@ -126,7 +126,9 @@ function splitAtPresent(
   if (last !== undefined && last.end === undefined) {
     if (isRunning !== false || isServing) return up(last, last.startMs);
     const isJustStarted = (since(supervisor?.runs.at(-1)?.startMs) ?? Number.POSITIVE_INFINITY) < JUST_STARTED_MS;
-    const all = isJustStarted ? ended : [...ended, endedWithoutRecord(last)].filter(hasEnded);
+    // If the run's last line is older than the search, the search has not come too early for its process.
+    const hadProcess = Boolean(last.logged?.etcdLineCount) && (last.logged?.last.timeMs ?? searchedMs) < searchedMs;
+    const all = isJustStarted && !hadProcess ? ended : [...ended, endedWithoutRecord(last)].filter(hasEnded);
     return { ended: all, current: undefined, condition: 'down' };
   }
   const isReplaced = isServing && (since(last?.endMs) ?? 0) > MAX_SHUTDOWN_MS;

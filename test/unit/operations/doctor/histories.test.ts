@@ -47,14 +47,16 @@ describe('the state of a member', () => {
     readonly log?: string;
     readonly runs?: readonly SupervisedRun[];
     readonly isRunning?: boolean;
+    readonly searchedMs?: number;
     readonly answers?: boolean;
   }
 
-  async function historyIn({ log, runs, isRunning, answers }: Scene) {
+  async function historyIn({ log, runs, isRunning, searchedMs = 0, answers }: Scene) {
     const records = {
       ...NO_RECORDS,
       name: 'm1',
       isRunning,
+      searchedMs,
       log: log === undefined ? undefined : await read(log),
       supervisor: runs && unit(runs),
     };
@@ -87,6 +89,15 @@ describe('the state of a member', () => {
       condition: 'down',
       ended,
     });
+  });
+
+  it.each([
+    ['ended if it had logged before', 1, [{ end: { kind: 'silent' } }]],
+    ['not ended if it has logged only after', 6, []],
+  ])('a run that began just now has %s the search for its process', async (_, seconds, ended) => {
+    const log = `${JSON.stringify({ level: 'info', ts: new Date(ago(4)), caller: 'embed/serve.go:103', msg: 'ready to serve client requests' })}\n`;
+    const scene = { log, runs: [{ startMs: ago(5) }], isRunning: false, searchedMs: ago(seconds) };
+    expect(await historyIn(scene)).toMatchObject({ condition: 'down', ended });
   });
 
   it('a run has ended silently if its log has no shutdown and the member has no process', async () => {
