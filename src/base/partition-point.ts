@@ -1,7 +1,7 @@
 /**
  * A binary search: returns the first index below `length` for which `isBefore` is false, or `length` if there is none.
- * `isBefore` must be false for all later indexes too. The key index of the server and the pages of bbolt have their own
- * loops, because they are searched for every key.
+ * `isBefore` must be false for all later indexes too. Code that searches once for every key, such as the server's key
+ * index and bbolt's pages, has its own loop.
  */
 export function partitionPoint(length: number, isBefore: (index: number) => boolean): number {
   let low = 0;

@@ -156,7 +156,7 @@ export function hold<Value>(scope: Scope<Value>, session: Session, claims: Claim
   const end = async (): Promise<void> => void (await letGo());
   const finish: Turn['finish'] = async (onRefusal) => {
     async function tryRelease(): Promise<Released> {
-      // The lease can be revoked although its key was deleted, and the watch may not have reported the deletion yet.
+      // Revoking the lease also succeeds if the key was deleted, and the watch may not have reported that deletion yet.
       const stop = childController(signal, connection.closed);
       const reading = within(isAnyGone(session, claims, stop.signal), { deadline: Deadline.after(PROMPT_RELEASE_MS) });
       if (await reading.catch(() => false).finally(() => stop.abort())) isKeyGone = true;

@@ -126,7 +126,7 @@ function splitAtPresent(
   if (last !== undefined && last.end === undefined) {
     if (isRunning !== false || isServing) return up(last, last.startMs);
     const isJustStarted = (since(supervisor?.runs.at(-1)?.startMs) ?? Number.POSITIVE_INFINITY) < JUST_STARTED_MS;
-    // If the run's last line is older than the search, the search has not come too early for its process.
+    // A run that wrote its last line before the search had already started, so a missing process means it has ended.
     const hadProcess = Boolean(last.logged?.etcdLineCount) && (last.logged?.last.timeMs ?? searchedMs) < searchedMs;
     const all = isJustStarted && !hadProcess ? ended : [...ended, endedWithoutRecord(last)].filter(hasEnded);
     return { ended: all, current: undefined, condition: 'down' };
