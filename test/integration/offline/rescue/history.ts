@@ -1,5 +1,5 @@
 /** Pseudo-random histories that real etcd writes. The model records that etcd's responses. */
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { restore } from '../../../../src/offline/snapshot/index.ts';
@@ -85,6 +85,14 @@ export function restoreWithGo({ options: { release }, members }: EtcdCluster, pa
     ['snapshot', 'restore', path, `--data-dir=${dataDirectory}`, ...flags],
     { stdio: 'pipe', env: { ETCDCTL_API: '3' } },
   );
+}
+
+/** The hash and the counts of a database, from the release's own tool. Empty if that tool cannot read the database. */
+export function statusWithGo({ options: { release }, directory }: EtcdCluster, tree: Tree): string {
+  const path = join(directory, 'status.db');
+  writeFileSync(path, tree.get(DB)!);
+  const options = { encoding: 'utf8', env: { ETCDCTL_API: '3' }, timeout: 10_000 } as const;
+  return spawnSync(release.etcdutl ?? release.etcdctl, ['snapshot', 'status', path], options).stdout;
 }
 
 /** Go's tools have no bump before 3.5. */

@@ -20,7 +20,16 @@ import {
   LOG_DAMAGES,
   recordBefore,
 } from './damage.ts';
-import { FLAGS, FREE_LOG_BYTES, type History, restoreWithGo, type Tree, WAL, writeHistory } from './history.ts';
+import {
+  FLAGS,
+  FREE_LOG_BYTES,
+  type History,
+  restoreWithGo,
+  statusWithGo,
+  type Tree,
+  WAL,
+  writeHistory,
+} from './history.ts';
 import { judge, wrongKeys } from './judge.ts';
 import { filesOf, noLock, salvaged } from './salvaged.ts';
 import { followAdvice, serve, writeTree } from './served.ts';
@@ -251,11 +260,14 @@ describeReleases(RELEASES, 'rescue of data written by etcd', (release) => {
         history.kind !== 'plain' &&
         wrongKeys(history, model!).length === 0 &&
         !name.includes('torn');
-      // A torn copy may use a page beyond the high-water mark. etcd can read that page, but bbolt will allocate it again.
-      const isLatent = name.includes('torn copy') && findings.some(({ message }) => message.includes('out of bounds'));
+      // etcd may start with a page or an element out of bounds. The harm comes later, as when bbolt allocates that page.
+      const isLatent = /^(torn copy|bit)/.test(name) && findings.some(({ message }) => /(of|its) bounds/.test(message));
+      // The model has only the current keys, but a flipped bit may hit an old revision. Go's hash covers all records.
+      const isBeyondModel =
+        name.startsWith('bit') && statusWithGo(cluster, tree) !== statusWithGo(cluster, history.tree);
       const allowed = {
         no: ['no', 'unsafe'],
-        yes: [isLatent ? 'unsafe' : 'yes'],
+        yes: isLatent ? ['unsafe'] : isBeyondModel ? ['yes', 'unsafe'] : ['yes'],
         'wrong data': isHidden ? ['yes', 'unsafe'] : ['unsafe'],
       }[found];
       expect
