@@ -158,8 +158,15 @@ export function hold<Value>(scope: Scope<Value>, session: Session, claims: Claim
     async function tryRelease(): Promise<Released> {
       // Revoking the lease also succeeds if the key was deleted, and the watch may not have reported that deletion yet.
       const stop = childController(signal, connection.closed);
-      const reading = within(isAnyGone(session, claims, stop.signal), { deadline: Deadline.after(PROMPT_RELEASE_MS) });
-      if (await reading.catch(() => false).finally(() => stop.abort())) isKeyGone = true;
+      try {
+        const deadline = Deadline.after(PROMPT_RELEASE_MS);
+        if (!isKeyGone && (await within(isAnyGone(session, claims, stop.signal), { deadline }))) isKeyGone = true;
+      } catch (error) {
+        // A refusal is reported and an outage is not, which is also the rule for the revocation.
+        if (error instanceof ClientError && !stop.signal.aborted) onRefusal(toEtcdError(error));
+      } finally {
+        stop.abort();
+      }
       return letGo().catch((error: unknown) => (onRefusal(error), 'unknown'));
     }
     return (await wasLost(lost.signal.aborted, tryRelease)) || isKeyGone;

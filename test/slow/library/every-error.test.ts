@@ -244,3 +244,21 @@ describe.each(HELPERS)('$name', (helper) => {
     },
   );
 });
+
+it('withLock reports an error of the read after its work, and still returns the result and releases the lock', async () => {
+  const error = etcdErrors.corrupt();
+  const member = new FaultyMember(channel, { step: 'Range 2', error, requests: 1, isApplied: false });
+  const etcd = await member.connect();
+  const reported: string[] = [];
+  async function work(): Promise<string> {
+    // The first read follows the creation of the watch on the holder's key.
+    await expect.poll(() => member.passed.has('Range 1'), { timeout: RECOVERY_MS }).toBe(true);
+    return 'done';
+  }
+  const onError = ({ message }: Error): void => void reported.push(message);
+  expect(await etcd.withLock('last-read', work, { ttlSeconds, onError })).toBe('done');
+  expect(reported).toEqual([expect.stringContaining(error.message)]);
+  expect(await admin.leader('last-read')).toBeUndefined();
+  await etcd.close();
+  await member.stop();
+});
