@@ -155,6 +155,7 @@ export function hold<Value>(scope: Scope<Value>, session: Session, claims: Claim
   };
   const end = async (): Promise<void> => void (await letGo());
   const finish: Turn['finish'] = async (onRefusal) => {
+    const refusals: unknown[] = [];
     async function tryRelease(): Promise<Released> {
       // Revoking the lease also succeeds if the key was deleted, and the watch may not have reported that deletion yet.
       const stop = childController(signal, connection.closed);
@@ -163,13 +164,16 @@ export function hold<Value>(scope: Scope<Value>, session: Session, claims: Claim
         if (!isKeyGone && (await within(isAnyGone(session, claims, stop.signal), { deadline }))) isKeyGone = true;
       } catch (error) {
         // A refusal is reported and an outage is not, which is also the rule for the revocation.
-        if (error instanceof ClientError && !stop.signal.aborted) onRefusal(toEtcdError(error));
+        if (error instanceof ClientError && !stop.signal.aborted) refusals.push(toEtcdError(error));
       } finally {
         stop.abort();
       }
-      return letGo().catch((error: unknown) => (onRefusal(error), 'unknown'));
+      return letGo().catch((error: unknown) => (refusals.push(error), 'unknown'));
     }
-    return (await wasLost(lost.signal.aborted, tryRelease)) || isKeyGone;
+    const isLost = (await wasLost(lost.signal.aborted, tryRelease)) || isKeyGone;
+    // The user's callback may close the client, so it must not run before the release.
+    for (const refusal of refusals) onRefusal(refusal);
+    return isLost;
   };
   const [{ key, revision }] = claims;
   const name = scope.name(keyBytes(key));

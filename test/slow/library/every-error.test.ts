@@ -245,7 +245,7 @@ describe.each(HELPERS)('$name', (helper) => {
   );
 });
 
-it('withLock reports an error of the read after its work, and still returns the result and releases the lock', async () => {
+it('withLock reports an error of the read after its work, and releases the lock even if onError closes the client', async () => {
   const error = etcdErrors.corrupt();
   const member = new FaultyMember(channel, { step: 'Range 2', error, requests: 1, isApplied: false });
   const etcd = await member.connect();
@@ -255,7 +255,10 @@ it('withLock reports an error of the read after its work, and still returns the 
     await expect.poll(() => member.passed.has('Range 1'), { timeout: RECOVERY_MS }).toBe(true);
     return 'done';
   }
-  const onError = ({ message }: Error): void => void reported.push(message);
+  function onError({ message }: Error): void {
+    reported.push(message);
+    void etcd.close();
+  }
   expect(await etcd.withLock('last-read', work, { ttlSeconds, onError })).toBe('done');
   expect(reported).toEqual([expect.stringContaining(error.message)]);
   expect(await admin.leader('last-read')).toBeUndefined();
