@@ -246,6 +246,8 @@ describeReleases(RELEASES, 'rescue of data written by etcd', (release) => {
     const last = recordBefore(shortened, shortened.length - FREE_LOG_BYTES);
     shortened.writeUInt32LE(shortened.readUInt32LE(last) - 1, last);
     cases.push(['shortened hard state', new Map(plain.tree).set(WAL, shortened)]);
+    const intact = new Map([plain, kubernetes].map((history) => [history, statusWithGo(cluster, history.tree)]));
+    expect([...intact.values()]).not.toContain('');
     const outcomes: string[] = [];
     const counts: Record<string, number> = {};
     for (const [name, tree, history = plain] of cases) {
@@ -263,8 +265,7 @@ describeReleases(RELEASES, 'rescue of data written by etcd', (release) => {
       // etcd may start with a page or an element out of bounds. The harm comes later, as when bbolt allocates that page.
       const isLatent = /^(torn copy|bit)/.test(name) && findings.some(({ message }) => /(of|its) bounds/.test(message));
       // The model has only the current keys, but a flipped bit may hit an old revision. Go's hash covers all records.
-      const isBeyondModel =
-        name.startsWith('bit') && statusWithGo(cluster, tree) !== statusWithGo(cluster, history.tree);
+      const isBeyondModel = name.startsWith('bit') && statusWithGo(cluster, tree) !== intact.get(history);
       const allowed = {
         no: ['no', 'unsafe'],
         yes: isLatent ? ['unsafe'] : isBeyondModel ? ['yes', 'unsafe'] : ['yes'],
