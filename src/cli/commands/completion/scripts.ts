@@ -7,7 +7,8 @@ export type Shell = (typeof shells)[number];
  * means not to complete file names, and 6 also to add no space. A script that quotes what it
  * inserts sets COMP_QUOTES_WORDS, and then also gets names with spaces and other special characters.
  * COMP_COMMAND_TEXT has the aliases and functions that may apply, in bash's syntax, and then the line up to the
- * command's name. No script runs them. A text that does not call the tool, such as `:`, means an unknown cluster.
+ * command's name. No script runs them, or any other word of the line: it runs the tool by its own name, or by a typed
+ * path that ends in that name. A text that does not call the tool, such as `:`, means an unknown cluster.
  */
 
 const bashSplit = (
@@ -69,7 +70,7 @@ __${tool}_complete() {
     [[ $text ]] && text+=$'\\n'$name
     # bash-completion has removed a word such as sudo from the line.
     [[ \${FUNCNAME[*]} == *command_offset* ]] && text=:
-    type -P -- "\${words[0]}" >/dev/null || words[0]=${tool}
+    [[ \${words[0]} == */${tool} ]] || words[0]=${tool}
     COMPREPLY=()
     while IFS= read -r line; do
         if [[ $line == :* ]]; then
@@ -109,7 +110,7 @@ compdef -p __${tool}_behind_alias '^${tool}'
 __${tool}_split() {
     args=(\${(z)\${:-$PREBUFFER\${LBUFFER%"$PREFIX"}x}})
     args=(\${args[\${args[(I)(*[\\;\\|\\&]|[\\(\\{!]|if|then|else|while|until|do)]}+1,-2]})
-    local at=\${args[(i)(*/|\\\\|)${tool}]}
+    local at=\${args[(i)(*/|?|)${tool}]}
     ((at > $#args)) && at=\${args[(i)^*=*]}
     head=(\${args[1,at]}) args=(\${args[at+1,-1]})
 }
@@ -137,7 +138,7 @@ _${tool}() {
             before+=("\${word//(#b)\\$(\\{|)([A-Za-z_][A-Za-z0-9_]#)(\\}|)/\${(P)match[2]}}")
         fi
     done
-    whence -p -- $before[1] >/dev/null || before[1]=${tool}
+    [[ $before[1] == */${tool} ]] || before[1]=${tool}
     word=$quote$PREFIX$quote
     word=\${(Q)word}
     while IFS= read -r line; do
@@ -179,7 +180,7 @@ function __${tool}_candidates
         set -l body (functions -- $words[1] | string match -rv '^(#|function |end$)' | string replace -a '$argv' '"$@"')
         set COMP_COMMAND_TEXT (string join \\n -- "$words[1]() {" $body '}' $words[1] | string collect)
     end
-    command -q -- $words[1]; or set words[1] ${tool}
+    string match -q -- '*/${tool}' $words[1]; or set words[1] ${tool}
     command $words[1] __complete $words[2..-1] 2>/dev/null
 end
 
