@@ -1,8 +1,9 @@
-import { advice, askedFlags, isError } from '../../base/index.ts';
+import { advice, askedFlags, attempt, isError } from '../../base/index.ts';
 import { certificateDate, OwnFailureCode, type TransportFailure } from '../../protocol/grpc/index.ts';
 import type { TlsFiles } from '../config.ts';
 import { readCertificateFile } from '../inspect/certificates.ts';
 import { allows } from '../tls/certificate-contents.ts';
+import { readTlsFile } from '../tls/tls-file.ts';
 import type { Endpoint } from '../endpoints/endpoints.ts';
 import type { Explanation } from '../errors.ts';
 import type { Situation } from './situation.ts';
@@ -121,6 +122,15 @@ function explainAuthority({ tls }: Situation): Explanation {
     return {
       cause,
       hint: advice`give the certificate of the authority that signed it with ${askedFlags('--cacert=FILE (ETCDCTL_CACERT)')}`,
+    };
+  }
+  const text = attempt(() => readTlsFile(tls.caFile, tls.contents).toString()) ?? '';
+  const skipped =
+    text.split('-----BEGIN CERTIFICATE').length - 1 - readCertificateFile(tls.caFile, tls.contents).length;
+  if (skipped > 0) {
+    return {
+      cause: `${cause}, and ${skipped} of the certificates in ${tls.caFile} could not be used`,
+      hint: 'a certificate is skipped if it is damaged, or if its BEGIN line is indented or commented out',
     };
   }
   return { cause: `${cause}: ${tls.caFile} did not sign it`, hint: `check ${AUTHORITY}` };

@@ -1,6 +1,6 @@
 import http2 from 'node:http2';
 import net, { type Server } from 'node:net';
-import { writeFile } from 'node:fs/promises';
+import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { SecureContextOptions, TlsOptions } from 'node:tls';
 import tls from 'node:tls';
@@ -107,6 +107,18 @@ describe("the server's certificate", () => {
     expect(await trouble(endpoint, files.wrongAuthority)).toEqual([
       `${endpoint}: TLS: the server's certificate is signed by an unknown authority: ${files.wrongAuthority.caFile} did not sign it`,
       'hint: check --cacert (ETCDCTL_CACERT)',
+    ]);
+  });
+
+  it('the error names a certificate of --cacert that was skipped because it is indented', async () => {
+    const [other, signer] = await Promise.all(
+      [files.wrongAuthority, files.trusting].map(({ caFile }) => readFile(caFile, 'utf8')),
+    );
+    const caFile = join(directory, 'bundle.crt');
+    await writeFile(caFile, `${other}\n${signer!.replaceAll(/^/gm, '    ')}`);
+    expect(await trouble(await secureServer(), { ...none, caFile })).toEqual([
+      expect.stringContaining(`unknown authority, and 1 of the certificates in ${caFile} could not be used`),
+      expect.stringContaining('indented'),
     ]);
   });
 
