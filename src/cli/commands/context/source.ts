@@ -88,12 +88,14 @@ export async function connectionOfText(
 /**
  * A context stores only the connection. After another program, a loopback or missing endpoint may mean another etcd than
  * it does on this machine, and `kubectl exec` may enter another pod.
- * @param typed the flags of `context add`. A pod says which etcd is meant. Without `kubectl exec`, an endpoint does too.
+ * @param typed the flags of `context add`. A pod with its cluster says which etcd is meant. Without `kubectl exec`, an endpoint does too.
  * @param needsPod true if the context is to connect through kubectl in any case
  */
 function refuseOtherProgram(text: PastedText, typed: Connection, needsPod: boolean): void {
   const { otherProgram, connection, kubectlExec } = text;
-  if (otherProgram === undefined || typed.kubePod !== undefined) return;
+  // The other program may have selected kubectl's context or namespace, so a pod's name alone does not answer the refusal.
+  const namesPod = /\/|^auto$/.test(typed.kubePod ?? '') && Boolean(typed.kubeContext || typed.kubeconfig);
+  if (otherProgram === undefined || namesPod) return;
   if (kubectlExec === undefined && !hasRelativeEndpoint(connection, typed)) return;
   const choices = [
     ...(kubectlExec === undefined ? ['--endpoints=URL with an address that this machine can reach'] : []),

@@ -118,15 +118,18 @@ it.each([
   expect(await add(form)).toMatchObject({ outcome });
 });
 
-it.each([[[]], [['--endpoints=etcd.invalid:2']]])(
-  'a command before kubectl exec is refused even if the endpoint names a host (flags: %j)',
-  async (flags) => {
-    const form = 'kubens staging && kubectl exec etcd-0 -- CALL';
-    const { outcome, err } = await add(form, { endpoint: 'etcd.invalid:1', flags });
-    expect(outcome).toBe('refused');
-    expect(err).toContain('hint: to say which etcd you mean, give --kube-pod=');
-  },
-);
+it.each([
+  [[]],
+  [['--endpoints=etcd.invalid:2']],
+  [['--kube-pod=kube-system/etcd-0']],
+  [['--kube-pod=auto']],
+  [['--kube-pod=etcd-0', '--kube-context=staging']],
+])('a command before kubectl exec is refused even if the endpoint names a host (flags: %j)', async (flags) => {
+  const form = 'kubens staging && kubectl exec etcd-0 -- CALL';
+  const { outcome, err } = await add(form, { endpoint: 'etcd.invalid:1', flags });
+  expect(outcome).toBe('refused');
+  expect(err).toContain('hint: to say which etcd you mean, give --kube-pod=');
+});
 
 it('a command before etcdctl is accepted if the endpoint names a host, and kubectl is not used', async () => {
   expect(await add('ssh jump.invalid\nCALL', { endpoint: 'etcd.invalid:1' })).toMatchObject({ outcome: 'local' });
