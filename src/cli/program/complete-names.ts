@@ -1,3 +1,4 @@
+import { devNull } from 'node:os';
 import { printable, rawTextBytes, utf8DecodeStrict, utf8Encode } from '../../base/index.ts';
 import type { Client } from '../../client/index.ts';
 import { RoundTrip } from '../../client/pages/round-trip.ts';
@@ -22,6 +23,8 @@ const KEYS_TIMEOUT_MS = 300;
  * requires.
  */
 const NAMES_TIMEOUT_MS = 1000;
+/** The shell takes no input while it waits, so a longer `--command-timeout` does not count. */
+const MAX_TIMEOUT_MS = 1500;
 
 export interface Candidate {
   readonly word: string;
@@ -59,6 +62,8 @@ export async function completeNames(
 ): Promise<Candidate[]> {
   const silent: Io = {
     ...io,
+    // Tab starts no other program. A connection through kubectl might even begin a login.
+    env: { ...io.env, PATH: devNull },
     stderr: { write: () => undefined, isTty: false, columns: undefined },
     stdin: { ...io.stdin, isTty: false, readSecret: () => Promise.reject(new Error('no password')) },
   };
@@ -67,7 +72,9 @@ export async function completeNames(
     // ETCDCTL_COMMAND_TIMEOUT is ignored: users set it for slow commands, and it would make Tab hang while the cluster
     // is down.
     const usualMs = names === 'keys' ? KEYS_TIMEOUT_MS : NAMES_TIMEOUT_MS;
-    const timeoutMs = parsed.invocation.given.has('commandTimeout') ? Number(parsed.values['commandTimeout']) : usualMs;
+    const askedMs = parsed.invocation.given.has('commandTimeout') ? Number(parsed.values['commandTimeout']) : usualMs;
+    // The tests with real shells set this variable, because a busy machine would exceed the limit.
+    const timeoutMs = Number(io.env['TEST_COMPLETION_TIMEOUT_MS']) || Math.min(askedMs, MAX_TIMEOUT_MS);
     candidates = await withTimeLimit(timeoutMs, new Error('timeout'), async (signal) => {
       const context = await openContext({ io: silent, notices: new Notices(silent), openClient }, command, parsed);
       try {

@@ -40,14 +40,25 @@ export async function complete(
 ): Promise<void> {
   const text = io.env['COMP_COMMAND_TEXT'];
   const alias = text ? (await import('./complete-alias.ts')).readAlias(text, io.env) : { args: [], env: io.env };
-  const line = { tool, before: [...(alias?.args ?? []), ...words.slice(0, -1)], typed: words.at(-1) ?? '' };
-  const own = { ...io, env: alias?.env ?? io.env };
-  const { candidates, directive } = await completionOf(line, (source, part) =>
-    candidatesOf(source, part, own, { isKnown: alias !== undefined, openClient }),
-  );
+  const typedWords = withoutRedirections(words);
+  const line = { tool, before: [...alias.args, ...(typedWords ?? []).slice(0, -1)], typed: words.at(-1) ?? '' };
+  // A substitution that the script has not expanded may stand for any flag.
+  const isKnown = alias.env !== undefined && !words.slice(0, -1).some((word) => /^(-[^=]*=)?[$`(]/.test(word));
+  const own = { ...io, env: alias.env ?? io.env };
+  const { candidates, directive } = typedWords
+    ? await completionOf(line, (source, part) => candidatesOf(source, part, own, { isKnown, openClient }))
+    : nothing;
   const lines = candidates.map(({ word, about }) => (withAbout && about ? `${word}\t${about}\n` : `${word}\n`));
   io.stdout.write(`${lines.join('')}:${directives[directive]}\n`);
   io.stderr.write(`Completion ended with directive: ShellCompDirective${directive}\n`);
+}
+
+/** Returns undefined if the last word belongs to a redirection. */
+function withoutRedirections(words: readonly string[]): string[] | undefined {
+  const isRedirection = (word: string, at: number): boolean =>
+    /^(\d*|&)[<>]/.test(word) || (/^(\d*|&)[<>]+[&|?]?$/.test(words[at - 1] ?? '') && !word.startsWith('--'));
+  if (isRedirection(words.at(-1) ?? '', words.length - 1)) return undefined;
+  return words.filter((word, at) => !isRedirection(word, at));
 }
 
 async function completionOf(

@@ -8,12 +8,12 @@ import { completionScripts, shells } from './scripts.ts';
 export const completionCommand = (tool: string): AnyCommand =>
   defineCommand({
     usage: '[bash|zsh|fish|powershell]',
-    examples: ['eval "$(etcdctl completion bash)"'],
+    examples: ['eval "$(command etcdctl completion bash)"'],
     long: `Print a completion script for a shell. To load it:
 
-  bash:        eval "$(${tool} completion bash)"
-  zsh:         eval "$(${tool} completion zsh)"
-  fish:        ${tool} completion fish | source
+  bash:        eval "$(command ${tool} completion bash)"
+  zsh:         eval "$(command ${tool} completion zsh)"
+  fish:        command ${tool} completion fish | source
   powershell:  ${tool} completion powershell | Out-String | Invoke-Expression`,
     flags: {},
     offline: true,

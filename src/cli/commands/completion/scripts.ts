@@ -67,7 +67,7 @@ __${tool}_complete() {
     [[ $typed == -*=* ]] && flag=\${typed%%=*}=
     name=\${name%%[[:space:]]*}
     text=$(exec 2>/dev/null; alias -- "$name"; declare -f -- "$name"; [[ $name == ${tool} ]] || { alias ${tool}; declare -f ${tool}; })
-    [[ $text ]] && text+=$'\\n'$name
+    [[ $text || $name != ${tool} ]] && text+=$'\\n'$name
     # bash-completion has removed a word such as sudo from the line.
     [[ \${FUNCNAME[*]} == *command_offset* ]] && text=:
     [[ \${words[0]} == */${tool} ]] || words[0]=${tool}
@@ -88,14 +88,13 @@ __${tool}_complete() {
             COMPREPLY+=("$line")
         fi
     done < <(COMP_COMMAND_TEXT=$text COMP_QUOTES_WORDS=1 command "\${words[0]}" __completeNoDesc "\${words[@]:1}" 2>/dev/null)
-    if ((\${#COMPREPLY[@]} == 0 && directive != 4)); then
-        compopt -o default 2>/dev/null
-    elif ((directive == 6)); then
-        compopt -o nospace 2>/dev/null
-    fi
+    # bash 3.2 has no compopt, so it always falls back to file names.
+    ((directive == 4)) && compopt +o default 2>/dev/null
+    ((directive == 6)) && compopt -o nospace 2>/dev/null
+    return 0
 }
 
-complete -F __${tool}_complete ${tool}
+complete -o default -F __${tool}_complete ${tool}
 `;
 
 const zsh = (tool: string): string => `#compdef ${tool}
@@ -108,16 +107,28 @@ compdef -p __${tool}_behind_alias '^${tool}'
 # Sets "head" to the words up to the command's name, and "args" to the complete words after it, as they were typed.
 # zsh's own "words" has the aliases expanded, and lacks the variables that they set.
 __${tool}_split() {
-    args=(\${(z)\${:-$PREBUFFER\${LBUFFER%"$PREFIX"}x}})
-    args=(\${args[\${args[(I)(*[\\;\\|\\&]|[\\(\\{!]|if|then|else|while|until|do)]}+1,-2]})
-    local at=\${args[(i)(*/|?|)${tool}]}
-    ((at > $#args)) && at=\${args[(i)^*=*]}
-    head=(\${args[1,at]}) args=(\${args[at+1,-1]})
+    local line=$PREBUFFER\${LBUFFER%"$PREFIX"}x opening='([$<>=][(]|\`)' at
+    args=(\${(z)line})
+    # An open $( makes one word of the rest of the line.
+    while [[ $args[-1] == *$~opening* ]]; do
+        line=\${args[-1]#*$~opening}
+        args=($args[1,-2] '(' \${(z)line})
+    done
+    at=\${args[(I)([\\;\\|\\&]##|[\\(\\{!]|if|then|else|while|until|do)]}
+    # An earlier command of the line may choose another cluster.
+    [[ -z \${(M)args:#(\\;|\\&\\&|\\|\\|)} ]] || earlier=':;'
+    args=($args[at+1,-2])
+    for ((at = 1; at <= $#args; at++)); do
+        [[ \${(Q)args[at]} == (${tool}|\${(Q)words[1]}) ]] && break
+    done
+    ((at > $#args)) && at=\${args[(i)^*=*]} && ((!$+aliases[$args[at]])) && at=0
+    head=($args[1,at]) args=($args[at+1,-1])
+    ((at > 0)) || head=(:) args=($words[2,CURRENT-1])
 }
 
 # With an alias such as "kubectl exec POD -- ${tool}", zsh would complete the line as a line of kubectl.
 __${tool}_behind_alias() {
-    local -a head args
+    local -a head args earlier
     [[ $+aliases[${tool}] == 1 && $words[1] != ${tool} ]] && __${tool}_split && [[ $head == ${tool} ]] || return
     _${tool}
     _compskip=all
@@ -125,9 +136,9 @@ __${tool}_behind_alias() {
 
 _${tool}() {
     local word line directive=0 quote=\${compstate[quote]} text
-    local -a head args before candidates described match mbegin mend
+    local -a head args earlier before candidates described match mbegin mend
     __${tool}_split
-    text=$(for word in \${(u)\${=:-$head ${tool}}}; do alias -L -- $word; functions -- $word; done 2>/dev/null; print -r -- $head)
+    text=$(for word in \${(u)\${=:-$head ${tool}}}; do alias -L -- $word; functions -- $word; done 2>/dev/null; print -r -- $earlier $head)
     [[ $text == ${tool} ]] && text=
     # Removes quotes, and replaces ~/ and plain variables. Nothing on the line is run.
     for word in $head[-1] $args; do
@@ -170,26 +181,42 @@ fi
 
 const fish = (tool: string): string => `# fish completion for ${tool}
 
+# Succeeds if the words that fish shows are all that chooses the cluster.
+function __${tool}_is_whole_line
+    # fish removes a word such as sudo from the line, and an earlier command may choose another cluster.
+    status stack-trace | string match -q '*subcommand*'; and return 1
+    test (commandline -cb | string split -n ';' | string split -n '&&' | string split -n '||' | count) -gt 1; and return 1
+    # fish does not tell whether the line has a command that wraps ${tool}. Only an alias is sure to run what it wraps.
+    for name in (complete | string replace -rf '^complete (\\S+) --wraps .*\\b${tool}\\b.*' '$1')
+        test $name = ${tool}; or functions -Dv $name | string match -q 'alias *'; or return 1
+    end
+    return 0
+end
+
 function __${tool}_candidates
-    set -l words (commandline -opc) (commandline -ct)
+    set -l typed (commandline -ct)
+    # Unlike commandline -o, read keeps the signs of redirections. The x stands for the word that is being typed.
+    printf %sx (commandline -cp | string collect) | read -lzat words
+    set -l own (commandline -opc)[1]
+    set words[-1] "$typed"
+    set words $words[(contains -i -- $own $words; or echo 1)..-1]
     set -lx COMP_COMMAND_TEXT
-    if status stack-trace | string match -q '*subcommand*'
-        # fish has removed a word such as sudo from the line.
+    if not __${tool}_is_whole_line
         set COMP_COMMAND_TEXT :
     else if functions -q -- $words[1]
         set -l body (functions -- $words[1] | string match -rv '^(#|function |end$)' | string replace -a '$argv' '"$@"')
         set COMP_COMMAND_TEXT (string join \\n -- "$words[1]() {" $body '}' $words[1] | string collect)
     end
     string match -q -- '*/${tool}' $words[1]; or set words[1] ${tool}
-    command $words[1] __complete $words[2..-1] 2>/dev/null
+    set -l lines (command $words[1] __complete $words[2..-1] 2>/dev/null)
+    # fish compares each candidate with the whole word, also after --flag=.
+    set -l flag (string match -r -- '^-[^=]*=' $typed)
+    string join \\n -- "$flag"(string match -v -- ':*' $lines)
+    # A command without completions of its own gets file names.
+    test "$lines" = :0; and complete -C "__${tool}_files $typed"
 end
 
-function __${tool}_wants_files
-    test (__${tool}_candidates)[-1] = ':0'
-end
-
-complete -c ${tool} -f -a "(__${tool}_candidates | string match -v ':*')"
-complete -c ${tool} -n __${tool}_wants_files -F
+complete -c ${tool} -f -a '(__${tool}_candidates)'
 `;
 
 const powershell = (tool: string): string => `# powershell completion for ${tool}

@@ -22,7 +22,6 @@ function homeWith(lines: string): Home {
 
 const keys = ['/a b/c d', '/host:2379', "/it's", '/k=v', '/q"$x!', '/run$(touch hacked)', '/x:a1', '/x:a2', '/東京'];
 
-/** Completion has a short default timeout, which a busy machine would exceed. */
 const PATIENT = '--command-timeout=40s';
 
 for (const shell of ['bash', 'zsh'] as const) {
@@ -51,7 +50,11 @@ for (const shell of ['bash', 'zsh'] as const) {
       mkdirSync(join(home.path, 'bin'));
       symlinkSync(subject('etcdctl'), join(home.path, 'bin/etcdctl'));
       const env = { ...home.env, ...endpoints, LANG: 'C.UTF-8', PATH: `${home.path}/bin:${process.env.PATH}` };
-      screen = new Screen([shell, '-i'], { ...env, EP: endpoints.ETCDCTL_ENDPOINTS }, 200);
+      screen = new Screen(
+        [shell, '-i'],
+        { ...env, TEST_COMPLETION_TIMEOUT_MS: '40000', EP: endpoints.ETCDCTL_ENDPOINTS },
+        200,
+      );
       await screen.shows('ready>');
     });
 
@@ -64,7 +67,7 @@ for (const shell of ['bash', 'zsh'] as const) {
     async function lastArgument(typed: string): Promise<string | undefined> {
       const end = `end${++round}`;
       // Ctrl-A goes to the start of the line, so that `show` runs instead of etcdctl.
-      const text = await screen.type(`etcdctl ${PATIENT} ${typed} ${end}\x01show \r`, new RegExp(`<${end}>\\n+ready>`));
+      const text = await screen.type(`etcdctl ${typed} ${end}\x01show \r`, new RegExp(`<${end}>\\n+ready>`));
       return new RegExp(`<([^<]*)><${end}>`).exec(text)?.[1];
     }
 

@@ -77,8 +77,11 @@ describe('completion of keys', () => {
     expect(run).toMatchObject({ out: 'ok\n:4\n', configs: [{ endpoints: ['127.0.0.1:1'], user: { name: 'a' } }] });
   });
 
-  it('key completion gives up silently after 300 ms', async () => {
-    const run = await runCli(['__complete', 'get', ''], () => vi.advanceTimersByTimeAsync(300).then(never));
+  it.each([
+    [300, []],
+    [1500, ['--command-timeout=30s']],
+  ])('key completion gives up silently after %d ms with the flags %j', async (ms, flags) => {
+    const run = await runCli(['__complete', ...flags, 'get', ''], () => vi.advanceTimersByTimeAsync(ms).then(never));
     expect(run).toMatchObject({
       code: 0,
       out: ':0\n',

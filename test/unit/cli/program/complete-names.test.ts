@@ -10,8 +10,10 @@ const OTHER = '127.0.0.1:2';
 async function askedBy(flags: string, env: Record<string, string> = {}): Promise<string | undefined> {
   const home = new Home();
   home.write('prod', { version: 1, endpoints: [OWN] });
-  const words = ['__complete', '--command-timeout=1m', ...flags.split(' ').filter(Boolean), 'del', '/'];
-  const { out, configs } = await runCli(words, new KeyStore({ '/k': '' }).client, { env: { ...home.env, ...env } });
+  const words = ['__complete', ...flags.split(' ').filter(Boolean), 'del', '/'];
+  const { out, configs } = await runCli(words, new KeyStore({ '/k': '' }).client, {
+    env: { ...home.env, TEST_COMPLETION_TIMEOUT_MS: '60000', ...env },
+  });
   expect(out).toBe(configs.length === 0 ? ':0\n' : '/k\n:4\n');
   return configs.at(-1)?.endpoints.join();
 }
@@ -23,6 +25,8 @@ it.each([
   [`--context=prod --only-endpoints=${OTHER}`, {}, OTHER],
   ['--context=prod', { ETCDCTL_ONLY_ENDPOINTS: OTHER }, undefined],
   ['', { ETCDCTL_CONTEXT: 'prod', ETCDCTL_ENDPOINTS: OTHER }, undefined],
+  [`--endpoints=${OWN} 2> errors >out`, {}, OWN],
+  [`--endpoints=${OWN} --user $(whoami)`, {}, undefined],
   ['', { ETCDCTL_API: '2', ETCDCTL_PEERS: OTHER }, undefined],
 ])('Tab after "%s" with %j is admitted like the command, and asks %s', async (flags, env, endpoints) => {
   expect(await askedBy(flags, env)).toBe(endpoints);
