@@ -16,6 +16,8 @@ export interface KeepAliveBounds extends CallBounds {
   readonly expiry?: Deadline;
   /** Called if the renewals end because the TTL has passed without a response. */
   readonly onOverdue?: (cause: string) => void;
+  /** Called after each confirmed renewal, with the earliest time at which the lease may now expire. */
+  readonly onExtended?: (expiry: Deadline) => void;
 }
 
 type Unary<Req, Res> = (request: Init<Req>, bounds?: CallBounds) => Promise<Res>;

@@ -28,7 +28,7 @@ export {
 } from './errors.ts';
 export { type ClientDeps, openClient } from './open.ts';
 export { pause, within } from './pause.ts';
-export { failedWith, hasReason, TOO_MANY_BYTES } from './reasons.ts';
+export { failedWith, isLeaseGone, hasReason, TOO_MANY_BYTES } from './reasons.ts';
 export { isRepeatable, isTemporary } from './retry.ts';
 export { RpcStream } from './rpc-stream.ts';
 export { isListOfProxy } from './grpc-proxy.ts';

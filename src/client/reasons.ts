@@ -93,6 +93,8 @@ export const hasReason = (text: string, ...reasons: readonly ServerReason[]): bo
 export const failedWith = (error: unknown, ...reasons: readonly ServerReason[]): boolean =>
   error instanceof ClientError && hasReason(error.message, ...reasons);
 
+export const isLeaseGone = (error: unknown): boolean => failedWith(error, 'lease-not-found');
+
 const isReason = (name: string): name is ServerReason => name in TEXTS;
 
 /** Returns the most specific reason that matches an error text. */

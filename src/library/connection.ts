@@ -28,7 +28,7 @@ export class Connection {
    * The pending releases, which `close` waits for. They are tracked here because a cancelled call returns before its
    * release has finished.
    */
-  readonly #releases = new Set<Promise<void>>();
+  readonly #releases = new Set<Promise<unknown>>();
   #outageUntil = Deadline.after(0);
   readonly #closed = new AbortController();
   readonly #onState: ((state: ConnectionState) => void) | undefined;
@@ -133,16 +133,21 @@ export class Connection {
    */
   async awaitRelease(revocation: Promise<void>, bounds: CallBounds = {}): Promise<void> {
     let refusal: unknown;
-    const release: Promise<void> = revocation
-      .catch((error: unknown) => {
+    const release = this.delayClose(
+      revocation.catch((error: unknown) => {
         if (!isOutage(error)) refusal = error;
-      })
-      .finally(() => this.#releases.delete(release));
-    this.#releases.add(release);
+      }),
+    );
     await within(release, this.#outageUntil.hasPassed ? bounds : { deadline: Deadline.after(0) })
       .catch(() => within(release, { deadline: Deadline.after(RELEASE_GRACE_MS) }))
       .catch(() => undefined);
     if (refusal !== undefined) throw refusal;
+  }
+
+  /** Makes `closeAfterReleases` wait for a release. */
+  delayClose<T>(release: Promise<T>): Promise<T> {
+    this.#releases.add(release);
+    return release.finally(() => this.#releases.delete(release));
   }
 
   /** Waits for pending releases and then closes, so that other clients need not wait for those leases to expire. */

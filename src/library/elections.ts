@@ -14,7 +14,7 @@ import { rangeRequest, read } from './reads.ts';
 import type { Recovery } from './recovery.ts';
 import { LiveReplica } from './replica.ts';
 import type { Scope } from './scope.ts';
-import { type Claims, acquire, hold, recoveryOf, TURN } from './lock-queue.ts';
+import { type Claims, awaitTurn, hold, recoveryOf, TURN } from './lock-queue.ts';
 
 /** The timeout of the read that asks whether the leadership was lost, after a leader's work has thrown. */
 const LOSS_CHECK_MS = 5000;
@@ -33,8 +33,8 @@ export async function lead<T>(
   const recovery = recoveryOf(options);
   const enter = (session: Session, signal: AbortSignal) => campaign(scope, name, options, recovery, session, signal);
   for (;;) {
-    const [session, elections] = await acquire(connection, options, recovery, enter);
-    const { lock, lose } = hold(scope, session, elections, options);
+    const [session, elections] = await awaitTurn(connection, options, recovery, enter);
+    const { lock, lose, finish } = hold(scope, session, elections, options);
     const { signal, key, revision } = lock;
     let loss: EtcdError | undefined;
     const onLost = (): void => {
@@ -45,11 +45,12 @@ export async function lead<T>(
     if (signal.aborted) onLost();
     else signal.addEventListener('abort', onLost);
 
+    const onRefusal = (error: unknown): void => reportError(error, options.onError);
     const announce: Leadership['proclaim'] = (value, limits = {}) =>
       proclaim(connection, elections, value, limits, lose);
     try {
       const result = await work({ signal, key, revision, proclaim: announce });
-      if (!signal.aborted) return result;
+      if (!signal.aborted && !(await finish(onRefusal))) return result;
     } catch (error) {
       // `work` may have failed because the leadership is lost, before the watch has reported that.
       if (!signal.aborted && (await isGone(connection, elections[0], options.signal))) lose();
@@ -59,7 +60,7 @@ export async function lead<T>(
       if (loss !== undefined && isCancellation(error, signal)) reportCancellation(error, loss, options);
       else if (!isClosing) reportError(error, options.onError);
     } finally {
-      await lock.release().catch((error: unknown) => reportError(error, options.onError));
+      await lock.release().catch(onRefusal);
     }
 
     const { cause } = signal.reason;

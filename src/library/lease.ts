@@ -1,13 +1,11 @@
 import { childController } from '../base/index.ts';
 import { openSession } from '../client/concurrency/index.ts';
-import { failedWith } from '../client/index.ts';
+import { isLeaseGone } from '../client/index.ts';
 import { CALL, check, checkFields, TTL } from './check.ts';
 import type { Connection } from './connection.ts';
 import { isOutage } from './errors.ts';
 import type { GrantedLease } from './handles.ts';
 import type { CallOptions } from './options.ts';
-
-export const isLeaseGone = (error: unknown): boolean => failedWith(error, 'lease-not-found');
 
 /** Resolves when the lease no longer exists. @throws EtcdError */
 export async function revokeLease(connection: Connection, ID: bigint, options: CallOptions): Promise<void> {

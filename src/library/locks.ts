@@ -13,7 +13,7 @@ import type { Held, Lock } from './handles.ts';
 import type { TurnOptions } from './options.ts';
 import { MisuseError } from './recovery.ts';
 import type { Scope } from './scope.ts';
-import { type Claim, type Claims, acquire, hold, recoveryOf, release, TURN, type Turn } from './lock-queue.ts';
+import { type Claim, type Claims, awaitTurn, hold, leave, recoveryOf, TURN, type Turn } from './lock-queue.ts';
 
 /** See Etcd.withLock. */
 export async function withLock<Value, Result>(
@@ -44,19 +44,24 @@ export async function takeTurn<Value>(scope: Scope<Value>, name: string, options
   checkFields('options', options, TURN);
   const key = scope.key(name);
   const recovery = recoveryOf(options);
-  const [session, claims] = await acquire(scope.connection, options, recovery, async (own, signal): Promise<Claims> => {
-    // Tell `recovery` that etcd accepts our requests as soon as the mutex has created its key. With the `etcd3` option,
-    // a second key is needed too, so `accepted` is called only after `claimKey`.
-    const mutex = new Mutex(own, rawText(key), options.etcd3 ? undefined : () => recovery.accepted());
-    await mutex.lock(signal);
-    if (!options.etcd3) return [mutex];
-    for (;;) {
-      const { claim, revision } = await claimKey(mutex, own, key, signal);
-      recovery.accepted();
-      if (claim !== undefined) return [mutex, claim];
-      await untilDeleted(own.client, key, ({ mod_revision }) => mod_revision <= revision, signal);
-    }
-  });
+  const [session, claims] = await awaitTurn(
+    scope.connection,
+    options,
+    recovery,
+    async (own, signal): Promise<Claims> => {
+      // Tell `recovery` that etcd accepts our requests as soon as the mutex has created its key. With the `etcd3` option,
+      // a second key is needed too, so `accepted` is called only after `claimKey`.
+      const mutex = new Mutex(own, rawText(key), options.etcd3 ? undefined : () => recovery.accepted());
+      await mutex.lock(signal);
+      if (!options.etcd3) return [mutex];
+      for (;;) {
+        const { claim, revision } = await claimKey(mutex, own, key, signal);
+        recovery.accepted();
+        if (claim !== undefined) return [mutex, claim];
+        await untilDeleted(own.client, key, ({ mod_revision }) => mod_revision <= revision, signal);
+      }
+    },
+  );
   return hold(scope, session, claims, options);
 }
 
@@ -78,9 +83,9 @@ export async function tryLock<Value>(
     const { claim } = await claimKey(mutex, own, key, signal);
     return claim && [mutex, claim];
   }
-  const [session, claims] = await acquire(connection, limited, undefined, enter);
+  const [session, claims] = await awaitTurn(connection, limited, undefined, enter);
   if (claims !== undefined) return hold(scope, session, claims, options).lock;
-  await release(connection, session, bounds).catch((error: unknown) => reportError(error, options.onError));
+  await leave(connection, session, bounds).catch((error: unknown) => reportError(error, options.onError));
   return undefined;
 }
 

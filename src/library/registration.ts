@@ -1,12 +1,12 @@
 import { childController, Deadline } from '../base/index.ts';
 import { openSession, type Session, untilDeleted } from '../client/concurrency/index.ts';
-import type { CallBounds } from '../client/index.ts';
+import { type CallBounds, isLeaseGone } from '../client/index.ts';
 import { CALL, checkFields, FUNCTION, TTL } from './check.ts';
 import type { Connection } from './connection.ts';
 import type { Key } from './data.ts';
 import { isOutage, reportError, toEtcdError } from './errors.ts';
 import type { Registration, RegistrationOptions } from './handles.ts';
-import { isLeaseGone, revokeLease } from './lease.ts';
+import { revokeLease } from './lease.ts';
 import { lossOf, reportLoss } from './losses.ts';
 import type { CallOptions } from './options.ts';
 import { Recovery } from './recovery.ts';

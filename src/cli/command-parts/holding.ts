@@ -1,6 +1,7 @@
 import { Deadline, messageOf } from '../../base/index.ts';
 import { type CallBounds, ClientError } from '../../client/index.ts';
-import type { Session } from '../../client/concurrency/index.ts';
+import { acquire, type Owner, release, type Released, type Session } from '../../client/concurrency/index.ts';
+import { GrpcError } from '../../protocol/grpc/index.ts';
 import type { Context } from '../program/context.ts';
 import { type CliError, commandError, withDetails } from '../errors/errors.ts';
 
@@ -35,36 +36,62 @@ export function lossError(message: string, session: Session): CliError {
   return commandError(message, cause === undefined ? [] : [cause]);
 }
 
-/**
- * Runs `use`, then revokes the session's lease, even after a failure. Without the revocation, other clients would have
- * to wait for the TTL, as they do with Go's etcdctl. A failed revocation is ignored, because the lease expires anyway.
- */
-export async function withSession<T>(context: Context, session: Session, use: () => Promise<T>): Promise<T> {
-  try {
-    return await use();
-  } finally {
-    await session.close(context.freshBounds()).catch(() => undefined);
-  }
+interface Wait<Claim> {
+  /** Names the prize in messages, e.g. `the lock`. */
+  readonly what: string;
+  readonly ttlSeconds: number;
+  /** Ends the wait. */
+  readonly signal: AbortSignal;
+  /** Limits the grant of a lease, until the command has joined the queue. */
+  readonly grantBounds: () => CallBounds;
+  /** Waits for the turn of a session, and calls `onQueued` once the session is known to be in the queue. */
+  readonly enter: (session: Session, onQueued: () => void) => Promise<Claim>;
 }
 
-/**
- * Releases a lock or leadership, so that other clients can acquire it immediately.
- * Unless `--command-timeout` is given, it waits through an outage for as long as the lease would block other clients.
- * @param what names it in the error message, e.g. `the lock`
- * @throws {CliError} with the cause, and how long other clients may have to wait
- */
-export async function giveUp<T>(
-  { settings: { commandTimeoutMs, hasExplicitTimeout } }: Context,
-  what: string,
-  { ttlSeconds }: Session,
-  release: (bounds: CallBounds) => Promise<T>,
-): Promise<T> {
-  const timeoutMs = hasExplicitTimeout ? commandTimeoutMs : Math.max(commandTimeoutMs, ttlSeconds * 1000);
+export interface Held<Claim> {
+  readonly session: Session;
+  readonly claim: Claim;
+  /**
+   * Releases the lock or leadership, so that other clients can acquire it immediately. Unless `--command-timeout` is
+   * given, it waits through an outage for as long as the lease would block other clients.
+   * @throws {CliError} with the cause, and how long other clients may have to wait
+   */
+  readonly giveUp: () => Promise<Released>;
+}
+
+/** Acquires a lock or leadership, and runs `use`. If `use` has not given it up, that is tried once afterwards. */
+export async function holding<Claim extends { readonly key: string }>(
+  context: Context,
+  { what, ttlSeconds, signal, grantBounds, enter }: Wait<Claim>,
+  use: (held: Held<Claim>) => Promise<void>,
+): Promise<void> {
+  const client = await context.client();
+  const owner: Owner = { client, abandonedLeases: new Set(), closed: signal, bounds: () => context.freshBounds() };
+  const leave = (session: Session): Promise<unknown> => release(owner, session, []).catch(() => undefined);
+  let isQueued = false;
+  const [session, claim] = await acquire(owner, {
+    ttlSeconds,
+    bounds: { signal },
+    grantBounds: () => (isQueued ? {} : grantBounds()),
+    enter: (own) => enter(own, () => (isQueued = true)),
+    leave,
+  }).catch((error: unknown) => Promise.reject(error instanceof GrpcError ? commandError(error.details) : error));
+
+  let released: Promise<Released> | undefined;
+  async function releaseInTime(): Promise<Released> {
+    const { commandTimeoutMs, hasExplicitTimeout } = context.settings;
+    const timeoutMs = hasExplicitTimeout ? commandTimeoutMs : Math.max(commandTimeoutMs, session.ttlSeconds * 1000);
+    try {
+      return await release(owner, session, [claim], { deadline: Deadline.after(timeoutMs) });
+    } catch (error) {
+      if (!(error instanceof ClientError)) throw error;
+      const consequence = `${what} may stay held until its lease expires, ${session.ttlSeconds}s after it was last renewed`;
+      throw withDetails(error, [consequence, ...error.lines()]);
+    }
+  }
   try {
-    return await release({ deadline: Deadline.after(timeoutMs) });
-  } catch (error) {
-    if (!(error instanceof ClientError)) throw error;
-    const consequence = `${what} may stay held until its lease expires, ${ttlSeconds}s after it was last renewed`;
-    throw withDetails(error, [consequence, ...error.lines()]);
+    await use({ session, claim, giveUp: () => (released ??= releaseInTime()) });
+  } finally {
+    if (released === undefined) await leave(session);
   }
 }

@@ -1,11 +1,11 @@
 import { type Advice } from '../../base/index.ts';
-import { ConcurrencyError, Election, observe, openSession } from '../../client/concurrency/index.ts';
+import { ConcurrencyError, Election, observe, type Session } from '../../client/concurrency/index.ts';
 import { ClientError } from '../../client/index.ts';
 import { defineCommand } from '../program/command.ts';
 import type { Context } from '../program/context.ts';
 import { badArgs, type CliError, commandError } from '../errors/errors.ts';
 import { bool } from '../flags/index.ts';
-import { giveUp, heldUntil, lossError, withSession } from '../command-parts/holding.ts';
+import { heldUntil, holding, lossError } from '../command-parts/holding.ts';
 import { keyBytes } from '../command-parts/ranges.ts';
 
 const ttlSeconds = 60;
@@ -23,19 +23,23 @@ interface Options {
 /** Campaigns in the election and, once elected, remains leader until a signal arrives. */
 async function campaign(context: Context, name: string, proposal: string): Promise<void> {
   const interrupted = context.io.interrupts();
-  const client = await context.client();
-  const session = await openSession(client, ttlSeconds, { ...context.explicitBounds, signal: interrupted });
-  const expired = (): Error => lossError('elect: session expired', session);
-  await withSession(context, session, async () => {
-    const election = new Election(session, name);
-    try {
-      await election.campaign(proposal, interrupted);
-    } catch (error) {
-      throw session.lost.aborted ? expired() : error;
-    }
-    context.print.get(await client.kv.range({ key: keyBytes(election.key) }, context.freshBounds()));
-    if ((await heldUntil(interrupted, session)) === 'lost') throw expired();
-    await giveUp(context, 'the leadership', session, (bounds) => election.resign(bounds));
+  async function enter(session: Session, onQueued: () => void): Promise<Election> {
+    const election = new Election(session, name, onQueued);
+    await election.campaign(proposal, interrupted);
+    return election;
+  }
+  const wait = {
+    what: 'the leadership',
+    ttlSeconds,
+    signal: interrupted,
+    grantBounds: () => context.explicitBounds,
+    enter,
+  };
+  await holding(context, wait, async ({ session, claim, giveUp }) => {
+    const { kv } = await context.client();
+    context.print.get(await kv.range({ key: keyBytes(claim.key) }, context.freshBounds()));
+    if ((await heldUntil(interrupted, session)) === 'lost') throw lossError('elect: session expired', session);
+    await giveUp();
   });
 }
 

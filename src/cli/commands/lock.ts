@@ -1,14 +1,5 @@
-import { childController, formatMs, printable, systemClock } from '../../base/index.ts';
-import type { Client } from '../../client/index.ts';
-import {
-  directoryOf,
-  Mutex,
-  oldest,
-  openSession,
-  type Released,
-  type Session,
-  wasLost,
-} from '../../client/concurrency/index.ts';
+import { advice, childController, formatMs, printable, systemClock } from '../../base/index.ts';
+import { directoryOf, Mutex, oldest, type Session, wasLost } from '../../client/concurrency/index.ts';
 import { hiddenVariables, imitates } from '../io/release-traits.ts';
 import { defineCommand } from '../program/command.ts';
 import type { Context } from '../program/context.ts';
@@ -17,7 +8,7 @@ import { ExitCode } from '../errors/exit-codes.ts';
 import { bool, duration, int } from '../flags/index.ts';
 import type { ChildExit } from '../io/io.ts';
 import { hex16 } from '../printers/text.ts';
-import { causeOfLoss, giveUp, heldUntil, lossError, withSession } from '../command-parts/holding.ts';
+import { causeOfLoss, type Held, heldUntil, holding, lossError } from '../command-parts/holding.ts';
 import { keyBytes } from '../command-parts/ranges.ts';
 import { showsRemarks } from '../io/audience.ts';
 
@@ -41,48 +32,33 @@ interface Options {
   readonly exec: readonly string[];
 }
 
-interface Held {
-  readonly mutex: Mutex;
-  readonly session: Session;
-  readonly interrupted: AbortSignal;
-  readonly unlock: () => Promise<Released>;
-}
-
-async function run(context: Context, options: Options): Promise<void> {
-  const { ttlSeconds, waitMs, exec } = options;
+/** The time limit begins when another client turns out to hold the lock, and counts across all places in the queue. */
+async function run(context: Context, { name, ttlSeconds, waitMs, exec }: Options): Promise<void> {
   const interrupted = context.io.interrupts();
-  const client = await context.client();
-  // A job that limits its wait must not hang if the cluster is down, either.
-  const bounds = waitMs === undefined ? context.explicitBounds : context.freshBounds();
-  const session = await openSession(client, ttlSeconds, { ...bounds, signal: interrupted });
-  if (session.ttlSeconds !== ttlSeconds) {
-    context.inform(`Warning: --ttl must be above zero: using ${session.ttlSeconds} seconds instead`);
-  }
-  await withSession(context, session, async () => {
-    const mutex = new Mutex(session, options.name);
-    await acquire(context, mutex, options, interrupted);
-    const unlock = (): Promise<Released> => giveUp(context, 'the lock', session, (own) => mutex.unlock(own));
-    const held: Held = { mutex, session, interrupted, unlock };
-    await (exec.length > 0 ? runHolding(context, held, exec) : hold(context, client, held));
-  });
-}
-
-/** Waits for the lock. The time limit begins when another client turns out to hold the lock. */
-async function acquire(
-  context: Context,
-  mutex: Mutex,
-  { name, waitMs }: Options,
-  interrupted: AbortSignal,
-): Promise<void> {
   const waiting = childController(interrupted);
+  let hasWaited = false;
   let cancelTimer: (() => void) | undefined;
-  const onWaiting = (): void => {
-    if (waitMs === 0) return waiting.abort();
-    if (showsRemarks(context.io)) context.note(`waiting for the lock ${printable(name)}, which another client holds`);
-    if (waitMs !== undefined) cancelTimer = systemClock.after(waitMs, () => waiting.abort());
-  };
+  async function enter(session: Session, onQueued: () => void): Promise<Mutex> {
+    if (session.ttlSeconds !== ttlSeconds && !hasWaited)
+      context.inform(`Warning: --ttl must be above zero: using ${session.ttlSeconds} seconds instead`);
+    const mutex = new Mutex(session, name);
+    await mutex.lock(waiting.signal, () => {
+      if (hasWaited) return;
+      hasWaited = true;
+      onQueued();
+      if (waitMs === 0) return waiting.abort();
+      if (showsRemarks(context.io)) context.note(`waiting for the lock ${printable(name)}, which another client holds`);
+      if (waitMs !== undefined) cancelTimer = systemClock.after(waitMs, () => waiting.abort());
+    });
+    return mutex;
+  }
+  // A job that limits its wait must not hang if the cluster is down, either.
+  const grantBounds = () => (waitMs === undefined ? context.explicitBounds : context.freshBounds());
   try {
-    await mutex.lock(waiting.signal, onWaiting);
+    await holding(context, { what: 'the lock', ttlSeconds, signal: waiting.signal, grantBounds, enter }, (held) => {
+      cancelTimer?.();
+      return exec.length > 0 ? runHolding(context, held, exec) : hold(context, held, interrupted);
+    });
   } catch (cause) {
     if (interrupted.aborted || !waiting.signal.aborted) throw cause;
     const after = waitMs ? ` after ${formatMs(waitMs)}` : '';
@@ -111,12 +87,17 @@ async function obstacleLines(context: Context, name: string): Promise<string[]> 
 }
 
 /** Prints the lock's key and holds the lock until a signal arrives. */
-async function hold(context: Context, client: Client, { mutex, session, interrupted, unlock }: Held): Promise<void> {
-  const response = await client.kv.range({ key: keyBytes(mutex.key) }, context.freshBounds());
+async function hold(
+  context: Context,
+  { claim, session, giveUp }: Held<Mutex>,
+  interrupted: AbortSignal,
+): Promise<void> {
+  const { kv } = await context.client();
+  const response = await kv.range({ key: keyBytes(claim.key) }, context.freshBounds());
   if (response.kvs.length === 0) throw new Error('lock lost on init');
   context.print.get(response);
   if ((await heldUntil(interrupted, session)) === 'lost') throw lossError('session expired', session);
-  await unlock();
+  await giveUp();
 }
 
 /**
@@ -124,9 +105,13 @@ async function hold(context: Context, client: Client, { mutex, session, interrup
  * terminal, Ctrl-C reaches it directly, and other senders can signal it themselves.
  * @throws {CliError} with the exit code of the command, or with 1 if the command has succeeded without the lock
  */
-async function runHolding(context: Context, { mutex, session, unlock }: Held, exec: readonly string[]): Promise<void> {
+async function runHolding(
+  context: Context,
+  { claim: mutex, session, giveUp }: Held<Mutex>,
+  exec: readonly string[],
+): Promise<void> {
   const onLost = (): void => {
-    context.note(`Warning: the lock was lost while the command runs: ${causeOfLoss(session) ?? 'its lease is gone'}`);
+    context.note(`Warning: ${lossOf(session)} while the command runs: ${causeOfLoss(session) ?? 'its lease is gone'}`);
     // The command runs on, so keep other jobs out if etcd still has the lease.
     if (session.overdueCause !== undefined) void session.renewAfterLoss();
   };
@@ -140,19 +125,33 @@ async function runHolding(context: Context, { mutex, session, unlock }: Held, ex
   });
   session.lost.removeEventListener('abort', onLost);
   const failure = failureOf(exit, imitates(context.io, 'lockHidesExitCode'));
-  try {
-    if (await wasLost(session.lost.aborted, unlock))
-      throw lossError(
-        'the lock was lost while the command ran, so another holder may have run at the same time',
-        session,
-      );
-  } catch (error) {
-    // If the command failed too, its failure is the error and the lock's failure is a detail.
-    if (failure === undefined || !(error instanceof CliError)) throw error;
-    throw new CliError(failure.exitCode, failure.message, { details: [error.message, ...error.details], cause: error });
+  let releaseFailure: CliError | undefined;
+  const release = () =>
+    giveUp().catch((error: unknown) => {
+      if (!(error instanceof CliError)) throw error;
+      releaseFailure = error;
+      return 'unknown' as const;
+    });
+  const isLost = await wasLost(session, [mutex], { release });
+  if (releaseFailure !== undefined) {
+    context.note(`Warning: the lock could not be released: ${releaseFailure.message}`);
+    for (const line of releaseFailure.details) context.note(advice`  ${line}`);
   }
-  if (failure !== undefined) throw failure;
+  if (!isLost) {
+    if (failure !== undefined) throw failure;
+    return;
+  }
+  const loss = lossError(
+    `${releaseFailure ? lossOf(session) : 'the lock was lost'} while the command ran, so another holder may have run at the same time`,
+    session,
+  );
+  // If the command failed too, its failure is the error and the loss is a detail.
+  if (failure === undefined) throw loss;
+  throw new CliError(failure.exitCode, failure.message, { details: [loss.message, ...loss.details], cause: loss });
 }
+
+/** etcd may have kept a lease whose renewals have failed, as after its restart. */
+const lossOf = (session: Session): string => `the lock ${causeOfLoss(session) ? 'may have been' : 'was'} lost`;
 
 const killedExitCode = 255;
 

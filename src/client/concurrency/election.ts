@@ -37,18 +37,6 @@ export class Election extends Contender {
     await this.#put(rawTextBytes(proposal), bounds);
   }
 
-  /** Gives up the leadership or the candidacy; does nothing if there is none. @throws ClientError */
-  async resign(bounds: CallBounds = {}): Promise<void> {
-    if (this.place.revision === 0n) return;
-    const request = {
-      compare: [isCreatedAt(this.place.key, this.place.revision)],
-      success: [{ request_delete_range: { key: this.place.key } }],
-    };
-    const response = await untilAnswered(() => this.place.session.client.kv.txn(request, bounds), bounds);
-    this.#header = response.header;
-    this.place.revision = 0n;
-  }
-
   async #stand(proposal: Uint8Array, signal: AbortSignal): Promise<void> {
     const { client, lease } = this.place.session;
     const request = {

@@ -18,7 +18,6 @@ const expired = (what: string): ConcurrencyError =>
 export const sessionExpired = (): ConcurrencyError => expired('mutex');
 export const candidacyExpired = (): ConcurrencyError => expired('election');
 export const isExpired = (error: unknown): boolean => error instanceof ConcurrencyError && error.isExpired;
-export const lockReleased = (): ConcurrencyError => new ConcurrencyError('mutex: lock has already been released');
 export const notLeader = (): ConcurrencyError => new ConcurrencyError('election: not leader');
 export const interrupted = (): ConcurrencyError => new ConcurrencyError('context canceled');
 export const lostWatcher = (): ConcurrencyError => new ConcurrencyError('lost watcher waiting for delete');

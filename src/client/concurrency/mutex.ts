@@ -1,7 +1,5 @@
 import type { Compare, Init, ResponseHeader } from '../../protocol/wire/index.ts';
-import type { CallBounds } from '../api.ts';
-import { lockReleased, sessionExpired } from './errors.ts';
-import type { Released } from './loss.ts';
+import { sessionExpired } from './errors.ts';
 import { Contender, holdPlace, isCreatedAt, oldest, readPlace, waitForTurn } from './queue.ts';
 import { untilAnswered } from './until-answered.ts';
 
@@ -38,28 +36,11 @@ export class Mutex extends Contender {
 
   /**
    * Tries to take the lock without waiting, and returns whether that succeeded. If it did not, the session stays in the
-   * queue until `unlock`.
+   * queue until it is closed.
    */
   async tryLock(signal?: AbortSignal): Promise<boolean> {
     this.#header = await holdPlace(this.place, signal, sessionExpired, (waiting) => this.#enqueue(waiting));
     return this.#header !== undefined;
-  }
-
-  /**
-   * Releases the lock by deleting this session's key.
-   * @throws ClientError, ConcurrencyError when the lock is not held
-   */
-  async unlock(bounds: CallBounds = {}): Promise<Released> {
-    const { session, key, revision } = this.place;
-    if (revision === 0n) throw lockReleased();
-    let attempts = 0;
-    const { deleted } = await untilAnswered(() => {
-      attempts += 1;
-      return session.client.kv.deleteRange({ key }, bounds);
-    }, bounds);
-    this.place.revision = 0n;
-    if (deleted > 0n) return 'held';
-    return attempts === 1 ? 'gone' : 'unknown';
   }
 
   /**

@@ -1,5 +1,5 @@
 import { Deadline } from '../../base/index.ts';
-import type { CallBounds, Client } from '../api.ts';
+import type { CallBounds, Client, KeepAliveBounds } from '../api.ts';
 import { within } from '../pause.ts';
 
 /** The TTL used when the given one is not positive, as in etcd's concurrency.Session. */
@@ -22,12 +22,14 @@ export class Session {
   readonly #lost = new AbortController();
   readonly #renewal: Promise<void>;
   #overdueCause: string | undefined;
+  #expiry: Deadline;
 
   /** @param expiry when the lease expires without a renewal */
   constructor(client: ConcurrencyClient, lease: bigint, ttlSeconds: number, expiry: Deadline) {
     this.client = client;
     this.lease = lease;
     this.ttlSeconds = ttlSeconds;
+    this.#expiry = expiry;
     let settle: (isRenewed: boolean) => void;
     this.firstRenewal = new Promise((resolve) => (settle = resolve));
     this.#renewal = this.#renew(expiry, () => settle(true)).then(() => settle(false));
@@ -44,6 +46,14 @@ export class Session {
   /** If the lease counts as lost because no renewal was confirmed for its whole TTL, the cause of that. */
   get overdueCause(): string | undefined {
     return this.#overdueCause;
+  }
+
+  /**
+   * Whether a confirmed renewal covers this moment. Unlike `lost`, this needs no timer, so it is also right just after
+   * the process was stalled.
+   */
+  get isCovered(): boolean {
+    return !this.#expiry.hasPassed;
   }
 
   /** Stops renewing the lease. The lease and its keys remain until the TTL has passed. */
@@ -70,7 +80,7 @@ export class Session {
     try {
       for (let isOverdue = true; isOverdue && !signal.aborted; ) {
         isOverdue = false;
-        for await (const _ of this.client.lease.keepAlive(this.lease, { signal, onOverdue: () => (isOverdue = true) }));
+        await this.#keepAlive({ onOverdue: () => (isOverdue = true) });
       }
     } catch {
       // The loss has been reported already.
@@ -78,20 +88,23 @@ export class Session {
   }
 
   async #renew(expiry: Deadline, onRenewal: () => void): Promise<void> {
-    const bounds = {
-      signal: this.#stop.signal,
-      expiry,
-      onOverdue: (cause: string) => void (this.#overdueCause = cause),
-    };
     let details = {};
     try {
-      for await (const _ of this.client.lease.keepAlive(this.lease, bounds)) onRenewal();
+      await this.#keepAlive({ expiry, onOverdue: (cause) => void (this.#overdueCause = cause) }, onRenewal);
     } catch (cause) {
       // Without renewals the lease will expire, so any error counts as the loss of the lease.
       details = { cause };
     }
     if (!this.#stop.signal.aborted)
       this.#lost.abort(Object.assign(new DOMException('the lease was lost', 'AbortError'), details));
+  }
+
+  async #keepAlive(options: KeepAliveBounds, onRenewal?: () => void): Promise<void> {
+    const { signal } = this.#stop;
+    const onExtended = (expiry: Deadline): void => void (this.#expiry = expiry);
+    for await (const _ of this.client.lease.keepAlive(this.lease, { ...options, signal, onExtended })) onRenewal?.();
+    // The lease is gone or overdue.
+    if (!signal.aborted) this.#expiry = Deadline.after(0);
   }
 }
 

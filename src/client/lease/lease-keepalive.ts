@@ -16,13 +16,14 @@ const QUEUE_LIMIT = 16;
 export async function* keepAlive(
   id: bigint,
   source: KeepAliveSource,
-  { expiry = Deadline.never, onOverdue, ...bounds }: KeepAliveBounds,
+  { expiry = Deadline.never, onOverdue, onExtended, ...bounds }: KeepAliveBounds,
 ): AsyncGenerator<LeaseKeepAliveResponse, undefined, undefined> {
   const queue: LeaseKeepAliveResponse[] = [];
   const stop = childController(bounds.signal);
   let wake: (() => void) | undefined;
   let end: { readonly error: unknown } | undefined;
-  const renewal = new Renewal(id, source, { ...bounds, signal: stop.signal }, expiry, (response) => {
+  const renewal = new Renewal(id, source, { ...bounds, signal: stop.signal }, expiry, (response, extended) => {
+    onExtended?.(extended);
     if (queue.push(response) > QUEUE_LIMIT) queue.shift();
     wake?.();
   });

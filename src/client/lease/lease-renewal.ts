@@ -36,7 +36,7 @@ export class Renewal {
   readonly #id: bigint;
   readonly #source: KeepAliveSource;
   readonly #bounds: CallBounds;
-  readonly #onAnswer: (response: LeaseKeepAliveResponse) => void;
+  readonly #onAnswer: (response: LeaseKeepAliveResponse, expiry: Deadline) => void;
   /**
    * When the lease expires without another renewal. It may be unknown before the first response. The TTL is counted
    * from when the request was sent, so this time is never later than the real expiry on the server.
@@ -61,7 +61,7 @@ export class Renewal {
     source: KeepAliveSource,
     bounds: CallBounds,
     expiry: Deadline,
-    onAnswer: (response: LeaseKeepAliveResponse) => void,
+    onAnswer: (response: LeaseKeepAliveResponse, expiry: Deadline) => void,
   ) {
     this.#id = id;
     this.#source = source;
@@ -182,7 +182,7 @@ export class Renewal {
       newest ? newest.sentAtMs + this.#waitForAnswerMs() - performance.now() : this.#intervalMs - tookMs,
     );
     this.#source.recovery.progressed();
-    this.#onAnswer(response);
+    this.#onAnswer(response, this.#expiry);
   }
 
   /** Replaces a stream that has ended, even before the next renewal is due, so that time remains for further failures. */

@@ -19,13 +19,12 @@ describeTogether('lock', {}, (scene: Scene) => {
     const third = mutexes[2]!.lock().then(() => order.push('third'));
     await keysUnder(await scene.client(), 'lock/', 3);
     order.push('first');
-    await mutexes[0]!.unlock();
+    await holders[0]!.close();
     await second;
-    await mutexes[1]!.unlock();
+    await holders[1]!.close();
     await third;
     expect(order).toEqual(['first', 'second', 'third']);
-    await mutexes[2]!.unlock();
-    await Promise.all(holders.map((session) => session.close()));
+    await holders[2]!.close();
   });
 
   it("a lock passes to the next client when its holder's lease is revoked", async () => {
@@ -56,12 +55,11 @@ describeTogether('election', {}, (scene: Scene) => {
     expect(await word()).toBe('one');
     await leader.proclaim('one again');
     expect(await word()).toBe('one again');
-    await leader.resign();
+    await first.close();
     await campaigning;
     expect(await word()).toBe('two');
     await expect(leader.proclaim('late')).rejects.toThrow('election: not leader');
-    await follower.resign();
-    await Promise.all([first.close(), second.close()]);
+    await second.close();
   });
 });
 

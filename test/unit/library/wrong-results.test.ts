@@ -1,7 +1,7 @@
 /** The library rejects where a result would be wrong: after work without its lock, and for bytes that are no text. */
 import { describe, expect, it, vi } from 'vitest';
 import { bytes, type Held } from '../../../src/library/index.ts';
-import { all, eventually, open, setUp } from './support.ts';
+import { all, eventually, linkTo, open, setUp } from './support.ts';
 
 describe('withLock', () => {
   async function setUpRevoking() {
@@ -26,6 +26,33 @@ describe('withLock', () => {
       failure,
     );
   });
+});
+
+it('lead campaigns again if its key is deleted just before its work ends', async () => {
+  const { cluster, access } = await setUp();
+  const { link, endpoints } = await linkTo(cluster);
+  const [etcd, other] = [await open({ endpoints }), await open(access)];
+  const onLost = vi.fn();
+  let terms = 0;
+  async function work({ key }: Held): Promise<number> {
+    if (++terms > 1) return terms;
+    // The news of the deletion must not arrive before the work has ended.
+    link.silence(() => true);
+    await other.delete(key);
+    link.heal();
+    return terms;
+  }
+  expect(await etcd.lead('job', work, { onLost })).toBe(2);
+  expect(onLost).toHaveBeenCalledOnce();
+});
+
+it('close waits for the release of a lock whose work has just ended', async () => {
+  const { etcd: other, access } = await setUp();
+  const etcd = await open(access);
+  let closed: Promise<void> | undefined;
+  await etcd.withLock('job', async () => void setImmediate(() => (closed = etcd.close())), { ttlSeconds: 600 });
+  await closed;
+  expect(await all(other.keys({ prefix: 'job/' }))).toEqual([]);
 });
 
 describe('a value that is not UTF-8', () => {

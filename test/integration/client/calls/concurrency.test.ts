@@ -77,7 +77,7 @@ describeEtcd("a lock beside Go's", (release) => {
     const next = etcdctl(release, endpoints[0]!, 'lock', 'lk');
     await inLine(client, 'lk', 2);
     expect(next.output()).toBe('');
-    await ours.unlock();
+    await client.kv.deleteRange({ key: Buffer.from(ours.key) });
     await next.says('lk/');
     await next.interrupt();
     expect(await inLine(client, 'lk', 0)).toEqual([]);
@@ -159,7 +159,7 @@ describeEtcd("an election beside Go's", (release) => {
     await isObserved('ours, still');
     const heir = etcdctl(release, endpoints[0]!, 'elect', 'el', 'heir');
     await inLine(client, 'el', 2);
-    await ours.resign();
+    await client.kv.deleteRange({ key: Buffer.from(ours.key) });
     await heir.says('heir');
     await isObserved('heir');
     expect(leaders).toEqual(['theirs', 'ours', 'ours, still', 'heir']);

@@ -14,42 +14,32 @@ const shown = 'el/1669a2036add6cf8\nprop\n';
 type KvStubs = NonNullable<Stubs['kv']>;
 type WatchStub = NonNullable<NonNullable<Stubs['watch']>['watch']>;
 
-/**
- * The two transactions are the campaign and the resignation. The first range request looks for older candidates, and
- * the second is printed.
- */
+/** The first range request looks for older candidates, and the second is printed. */
 const unopposed: KvStubs = {
-  txn: [
-    { header, succeeded: true, responses: [{ response_put: {} }] },
-    { header: { revision: 161n }, succeeded: true },
-  ],
+  txn: { header, succeeded: true, responses: [{ response_put: {} }] },
   range: [{ header }, { header, kvs: [own], count: 1n }],
 };
 
 describe('elect NAME PROPOSAL', () => {
-  it.each(['SIGINT', 'SIGTERM'] as const)(
-    'elect stays leader until %s, then resigns and revokes its lease',
-    async (signal) => {
-      const client = fakeClient({ kv: unopposed, lease: leaseStubs() });
-      const io = fakeIo();
-      const running = runCli(['elect', 'el', 'prop'], client, { io });
-      await written(io, 'prop\n');
-      io.interrupt(signal);
-      expect(await running).toMatchObject({ code: 0, out: shown, err: '' });
-      client.verify();
-      expect(client.requests('lease.leaseGrant')).toEqual([{ TTL: 60n }]);
-      const created = (revision: bigint) => ({ key, result: 0, target: 1, create_revision: revision });
-      expect(client.requests('kv.txn')).toEqual([
-        {
-          compare: [created(0n)],
-          success: [{ request_put: { key, value: bytes('prop'), lease: LEASE } }],
-          failure: [{ request_range: { key } }],
-        },
-        { compare: [created(160n)], success: [{ request_delete_range: { key } }] },
-      ]);
-      expect(client.requests('lease.leaseRevoke')).toEqual([{ ID: LEASE }]);
-    },
-  );
+  it.each(['SIGINT', 'SIGTERM'] as const)('elect stays leader until %s, then revokes its lease', async (signal) => {
+    const client = fakeClient({ kv: unopposed, lease: leaseStubs() });
+    const io = fakeIo();
+    const running = runCli(['elect', 'el', 'prop'], client, { io });
+    await written(io, 'prop\n');
+    io.interrupt(signal);
+    expect(await running).toMatchObject({ code: 0, out: shown, err: '' });
+    client.verify();
+    expect(client.requests('lease.leaseGrant')).toEqual([{ TTL: 60n }]);
+    const created = (revision: bigint) => ({ key, result: 0, target: 1, create_revision: revision });
+    expect(client.requests('kv.txn')).toEqual([
+      {
+        compare: [created(0n)],
+        success: [{ request_put: { key, value: bytes('prop'), lease: LEASE } }],
+        failure: [{ request_range: { key } }],
+      },
+    ]);
+    expect(client.requests('lease.leaseRevoke')).toEqual([{ ID: LEASE }]);
+  });
 
   it('elect withdraws its candidacy if it is interrupted before it wins', async () => {
     const io = fakeIo();
@@ -88,7 +78,8 @@ describe('elect NAME PROPOSAL', () => {
         new ClientError('rpc', 'the member refuses'),
       ],
     };
-    const running = runCli(['elect', 'el', 'prop'], fakeClient({ kv, lease: leaseStubs() }), { io });
+    const lease = { ...leaseStubs(), leaseRevoke: new ClientError('rpc', 'the member refuses') };
+    const running = runCli(['elect', 'el', 'prop'], fakeClient({ kv, lease }), { io });
     await written(io, 'prop\n');
     io.interrupt('SIGTERM');
     expect(await running).toMatchObject({

@@ -1,10 +1,12 @@
 import { describe, expect, it } from 'vitest';
-import { ClientError } from '../../../../src/client/index.ts';
+import { type CallBounds, ClientError, openClient } from '../../../../src/client/index.ts';
+import { StatusCode } from '../../../../src/protocol/grpc/index.ts';
 import type { ChildExit } from '../../../../src/cli/io/io.ts';
-import { runCli } from '../../../support/cli.ts';
+import { runCli, runPatiently } from '../../../support/cli.ts';
 import { fakeClient, stream, type Stubs } from '../../../support/fakes/fake-client.ts';
 import { fakeIo } from '../../../support/fakes/fake-io.ts';
 import { until } from '../../../support/until.ts';
+import { all, setUp } from '../../library/support.ts';
 import { bytes, firstOf, LEASE, leaseStubs, written } from './sessions.ts';
 
 const key = bytes('jobs/1669a2036add6cf8');
@@ -15,7 +17,6 @@ type KvStubs = NonNullable<Stubs['kv']>;
 /** An uncontended lock: the first transaction acquires it. */
 const free: KvStubs = {
   txn: { header, succeeded: true, responses: [{ response_put: {} }, { response_range: { kvs: [] } }] },
-  deleteRange: { deleted: 1n },
 };
 
 const own = { key, create_revision: 130n, mod_revision: 130n, version: 1n, lease: LEASE };
@@ -29,7 +30,6 @@ const taken = (left: AbortSignal | undefined, revision = 130n): Stubs => ({
       succeeded: true,
       responses: [{ response_put: {} }, { response_range: { kvs: [{ key: bytes('jobs/1'), create_revision: 7n }] } }],
     },
-    deleteRange: { deleted: 1n },
   },
   watch: {
     watch: (_spec, bounds) =>
@@ -44,7 +44,7 @@ const taken = (left: AbortSignal | undefined, revision = 130n): Stubs => ({
 
 describe('lock without a command', () => {
   it.each(['SIGINT', 'SIGTERM'] as const)(
-    'lock prints its key, holds the lock until %s, then releases it and revokes the lease',
+    'lock prints its key, holds the lock until %s, then revokes its lease',
     async (signal) => {
       const client = fakeClient({ kv: owned, lease: leaseStubs() });
       const io = fakeIo();
@@ -58,11 +58,9 @@ describe('lock without a command', () => {
         'lease.keepAlive',
         'kv.txn',
         'kv.range',
-        'kv.deleteRange',
         'lease.leaseRevoke',
       ]);
       expect(client.requests('lease.leaseGrant')).toEqual([{ TTL: 10n }]);
-      expect(client.requests('kv.deleteRange')).toEqual([{ key }]);
       expect(client.requests('lease.leaseRevoke')).toEqual([{ ID: LEASE }]);
     },
   );
@@ -93,26 +91,18 @@ describe('lock without a command', () => {
 
   it('lock says how long the lock stays held if it cannot be released', async () => {
     const failure = new ClientError('rpc', 'context deadline exceeded', {
+      code: StatusCode.DeadlineExceeded,
       explanations: [{ endpoint: 'a:1', cause: 'connection refused' }],
     });
     const io = fakeIo();
-    const client = fakeClient({ kv: { ...owned, deleteRange: failure }, lease: leaseStubs() });
-    const running = runCli(['lock', 'jobs', '--ttl=33'], client, { io });
+    const client = fakeClient({ kv: owned, lease: { ...leaseStubs(), leaseRevoke: failure } });
+    const running = runCli(['lock', 'jobs', '--ttl=33', '--command-timeout=1ms'], client, { io });
     await written(io, '\n\n');
     io.interrupt('SIGINT');
     expect(await running).toMatchObject({
       code: 1,
       err: 'Error: context deadline exceeded\n  the lock may stay held until its lease expires, 33s after it was last renewed\n  a:1: connection refused\n',
     });
-  });
-
-  it('lock ignores a failure to revoke its lease, because the lease expires anyway', async () => {
-    const io = fakeIo();
-    const lease = { ...leaseStubs(), leaseRevoke: new ClientError('rpc', 'context deadline exceeded') };
-    const running = runCli(['lock', 'jobs'], fakeClient({ kv: owned, lease }), { io });
-    await written(io, '\n\n');
-    io.interrupt('SIGINT');
-    expect(await running).toMatchObject({ code: 0, err: '' });
   });
 
   it('lock sends the lock name byte for byte', async () => {
@@ -153,7 +143,7 @@ describe('waiting for a lock', () => {
     const io = fakeIo();
     const { kv, watch } = taken(undefined);
     const client = fakeClient({
-      kv: { ...kv, range: { header, kvs: [{ key: bytes('jobs/1'), create_revision: 7n }] } },
+      kv: { ...kv, range: { header, kvs: [{ key: bytes('jobs/1'), create_revision: 7n }] }, deleteRange: {} },
       watch: watch!,
       lease: leaseStubs(),
     });
@@ -181,20 +171,19 @@ describe('lock with a command', () => {
       'Error: fork/exec /nonexistent: no such file or directory\n',
     ],
   ])('lock releases the lock, and then reports that its command %s', async (_name, exit, code, err) => {
-    const client = fakeClient({ kv: free, lease: leaseStubs() });
+    const client = fakeClient({ kv: owned, lease: leaseStubs() });
     expect(await runCli(['lock', 'jobs', 'x'], client, { runChild: ended(exit) })).toMatchObject({
       code,
       out: '',
       err,
     });
     client.verify();
-    expect(client.requests('kv.deleteRange')).toEqual([{ key }]);
     expect(client.requests('lease.leaseRevoke')).toEqual([{ ID: LEASE }]);
   });
 
   it('lock runs its command with all arguments, and with the lock key and revision in the environment', async () => {
     const seen: unknown[] = [];
-    const client = fakeClient({ kv: free, lease: leaseStubs() });
+    const client = fakeClient({ kv: owned, lease: leaseStubs() });
     await runCli(['lock', '--ttl', '77', 'jobs', '--', 'sh', '-c', 'exit 0'], client, {
       runChild: async (command, { env }) => {
         seen.push(command, env);
@@ -213,28 +202,53 @@ describe('lock with a command', () => {
         return { code: 3 };
       },
     });
-    const client = fakeClient({ kv: free, lease: leaseStubs() });
+    const client = fakeClient({ kv: owned, lease: leaseStubs() });
     expect(await runCli(['lock', 'jobs', 'x'], client, { io })).toMatchObject({ code: 3 });
     client.verify();
   });
 
+  const GONE = new ClientError('rpc', 'etcdserver: requested lease not found');
+  const TIMEOUT = new ClientError('rpc', 'etcdserver: request timed out', { code: StatusCode.Unavailable });
+  const answers = {
+    held: { range: { kvs: [own] }, leaseRevoke: {} },
+    'a deleted key': { range: {}, leaseRevoke: {} },
+    'a revoked lease': { range: TIMEOUT, leaseRevoke: GONE },
+    nothing: { range: TIMEOUT, leaseRevoke: TIMEOUT },
+  };
+
   it.each([
-    ['fails if its lease and its key were lost while the command ran', { isLost: true, deleted: 0n, exit: 0 }, 1],
-    ['fails if only the release finds that the key is gone', { isLost: false, deleted: 0n, exit: 0 }, 1],
-    ["keeps a failed command's exit code although the lock was lost", { isLost: true, deleted: 0n, exit: 7 }, 7],
-    ['succeeds if etcd has kept a lease that seemed lost', { isLost: true, deleted: 1n, exit: 0 }, 0],
-  ])('lock %s', async (_, { isLost, deleted, exit }, expected) => {
-    const lost = new AbortController();
-    const client = fakeClient({ kv: { ...free, deleteRange: { deleted } }, lease: leaseStubs(lost.signal) });
-    const io = fakeIo({
-      runChild: async () => {
-        if (isLost) lost.abort();
-        await expect.poll((): boolean => io.err().startsWith('Warning: the lock was lost')).toBe(isLost);
-        return { code: exit };
-      },
-    });
-    const { code, err } = await runCli(['lock', 'jobs', 'x'], client, { io });
-    expect([code, err.includes('another holder may have run')]).toEqual([expected, deleted === 0n]);
+    { renewals: 'went on', answer: 'a deleted key', exit: 0, code: 1 },
+    { renewals: 'went on', answer: 'a revoked lease', exit: 0, code: 1 },
+    { renewals: 'went on', answer: 'nothing', exit: 0, code: 0 },
+    { renewals: 'ended', answer: 'held', exit: 0, code: 0 },
+    { renewals: 'ended', answer: 'nothing', exit: 0, code: 1 },
+    { renewals: 'ended', answer: 'a deleted key', exit: 7, code: 7 },
+  ] as const)(
+    'if the renewals $renewals, the command exits with $exit and the release finds $answer, lock exits with $code',
+    async ({ renewals, answer, exit, code }) => {
+      const lost = new AbortController();
+      const { range, leaseRevoke } = answers[answer];
+      // A refused read ends at once, and tells as little as an unanswered read.
+      const kv = { ...free, range: range === TIMEOUT ? new ClientError('rpc', 'refused') : range };
+      const client = fakeClient({ kv, lease: { ...leaseStubs(lost.signal), leaseRevoke } });
+      const io = fakeIo({
+        runChild: async () => {
+          if (renewals === 'ended') lost.abort();
+          await until(() => io.err().startsWith('Warning: the lock was lost') === lost.signal.aborted);
+          return { code: exit };
+        },
+      });
+      const run = await runCli(['lock', '--command-timeout=1ms', 'jobs', 'x'], client, { io });
+      expect([run.code, run.err.includes('another holder may have run')]).toEqual([code, code !== 0]);
+      expect(run.err.includes('the lock may stay held until its lease expires, 10s after')).toBe(answer === 'nothing');
+    },
+  );
+
+  it('lock repeats a release that etcd has not answered', async () => {
+    const client = fakeClient({ kv: owned, lease: { ...leaseStubs(), leaseRevoke: [TIMEOUT, GONE] } });
+    const run = await runCli(['lock', '--ttl=600', 'jobs', 'x'], client, { runChild: ended({ code: 0 }) });
+    expect(run).toMatchObject({ code: 0, err: '' });
+    client.verify();
   });
 
   it.each([
@@ -242,24 +256,29 @@ describe('lock with a command', () => {
     ['--ttl=600 --command-timeout=200s', 200],
   ])('with %s, the release of the lock may take %d seconds', async (flags, seconds) => {
     let remainingMs = 0;
-    const deleteRange: KvStubs['deleteRange'] = (_request, bounds) => {
+    const leaseRevoke = (_request: unknown, bounds?: CallBounds) => {
       remainingMs = bounds!.deadline!.remainingMs();
-      return { deleted: 1n };
+      return {};
     };
-    const client = fakeClient({ kv: { ...free, deleteRange }, lease: leaseStubs() });
+    const client = fakeClient({ kv: owned, lease: { ...leaseStubs(), leaseRevoke } });
     await runCli(['lock', ...flags.split(' '), 'jobs', 'x'], client, { runChild: ended({ code: 0 }) });
     expect(Math.ceil(remainingMs / 100_000) * 100).toBe(seconds);
   });
+});
 
-  it("if both the command and the release of the lock fail, lock exits with the command's code and reports both failures", async () => {
-    const kv = { ...free, deleteRange: new ClientError('rpc', 'etcdserver: request timed out') };
-    const { code, err } = await runCli(['lock', 'jobs', 'x'], fakeClient({ kv, lease: leaseStubs() }), {
-      runChild: ended({ code: 7 }),
-    });
-    expect(code).toBe(7);
-    expect(err).toBe(
-      'Error: exit status 7\n  etcdserver: request timed out\n  the lock may stay held until its lease expires, 10s after it was last renewed\n',
-    );
+describe('a waiter whose lease is revoked', () => {
+  it.each(['lock', 'elect'])('%s queues again with a new lease', async (name) => {
+    const { etcd, cluster } = await setUp();
+    const holder = await etcd.lock('jobs');
+    const waiter = async () => String((await all(etcd.keys({ prefix: 'jobs/' }))).find((each) => each !== holder.key) ?? '');
+    const io = fakeIo({ runChild: ended({ code: 0 }) });
+    const running = runPatiently([`--endpoints=${cluster.endpoints.join()}`, name, 'jobs', 'x'], openClient, { io });
+    await expect.poll(waiter).not.toBe('');
+    const first = await waiter();
+    await cluster.client().leaseClient.leaseRevoke({ ID: String((await etcd.get(first))!.lease) });
+    await holder.release();
+    if (name === 'elect') await written(io, 'x\n').then(() => io.interrupt('SIGINT'));
+    expect(await running).toMatchObject({ code: 0, out: expect.not.stringContaining(first) });
   });
 });
 
@@ -272,7 +291,7 @@ describe('lock refuses', () => {
   });
 
   it('lock accepts any output format when it runs a command, because it prints nothing itself', async () => {
-    const client = fakeClient({ kv: free, lease: leaseStubs() });
+    const client = fakeClient({ kv: owned, lease: leaseStubs() });
     const { code } = await runCli(['lock', 'jobs', '-w', 'table', 'x'], client, {
       runChild: async () => ({ code: 0 }),
     });
@@ -280,7 +299,7 @@ describe('lock refuses', () => {
   });
 
   it.each(['0', '-5'])("lock replaces a --ttl of %s by Go's default of 60 seconds, and warns", async (ttl) => {
-    const client = fakeClient({ kv: free, lease: leaseStubs() });
+    const client = fakeClient({ kv: owned, lease: leaseStubs() });
     const { code, err } = await runCli(['lock', `--ttl=${ttl}`, 'jobs', 'x'], client, {
       tty: true,
       runChild: async () => ({ code: 0 }),

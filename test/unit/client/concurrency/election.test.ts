@@ -37,7 +37,7 @@ describe('a campaign', () => {
     const { state, done } = campaigning(second, 'second');
     await etcd.settle();
     await etcd.client().kv.deleteRange({ key: Buffer.from(second.key) });
-    await first.resign();
+    etcd.remove(first.key);
     await done;
     expect(state.outcome).toMatchObject({ isExpired: true });
   });
@@ -52,7 +52,7 @@ describe('a campaign', () => {
     }
     const outcomes = () => runs.map(({ state }) => state.outcome);
     expect(outcomes()).toEqual(['elected', 'waiting', 'waiting']);
-    await elections[0]?.resign();
+    await sessions[0]?.close();
     await etcd.settle();
     expect(outcomes()).toEqual(['elected', 'elected', 'waiting']);
     etcd.expire(sessions[1]!.lease);
@@ -115,26 +115,6 @@ describe('a leader', () => {
     await expect(election.proclaim('ghost')).rejects.toThrow('election: not leader');
     await expect(election.proclaim('ghost')).rejects.toThrow('election: not leader');
     expect(etcd.content).toEqual([]);
-  });
-
-  it('resigning from an election is safe to repeat', async () => {
-    const election = new Election(await session(), 'el');
-    await election.resign();
-    await election.campaign('me');
-    await election.resign();
-    await election.resign();
-    expect(etcd.content).toEqual([]);
-    expect(etcd.requests.filter((request) => request === 'txn')).toHaveLength(2);
-  });
-
-  it('a resigning leader does not delete the key of a later campaign', async () => {
-    const one = await session();
-    const election = new Election(one, 'el');
-    await election.campaign('me');
-    etcd.remove('el/1001');
-    await new Election(one, 'el').campaign('again');
-    await election.resign();
-    expect(etcd.content).toEqual(['el/1001=again']);
   });
 });
 

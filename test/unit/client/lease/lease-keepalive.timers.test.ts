@@ -197,6 +197,7 @@ describe('a session', () => {
     for (answer of [9n, 'hang', 9n, 0n] as const) {
       expect(ended).not.toHaveBeenCalled();
       await vi.advanceTimersByTimeAsync(60_000);
+      expect(session.isCovered).toBe(answer === 9n);
     }
     expect(ended).toHaveBeenCalled();
   });
