@@ -153,3 +153,13 @@ describe('get: run', () => {
     expect(client.closed).toBe(true);
   });
 });
+
+it.each(['--sort-by=CREATE', '--sort-by=MODIFY', '--sort-by=VALUE', '--sort-by=VERSION', '--order=DESCEND'])(
+  'get %s reads its range with one request, because pages are in the order of the keys',
+  async (flag) => {
+    const client = fakeClient({ kv: { range: {} } });
+    expect(await runCli(['get', '/', '--prefix', flag], client)).toMatchObject({ code: 0, err: '' });
+    expect(client.calls.map(({ method }) => method)).toEqual(['kv.range']);
+    expect(client.requests('kv.range')[0]).not.toHaveProperty('limit', 1000n);
+  },
+);

@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { ClientError } from '../../../../src/client/index.ts';
 import { runCli } from '../../../support/cli.ts';
 import { fakeClient } from '../../../support/fakes/fake-client.ts';
+import { Home } from '../../../support/home.ts';
 
 const members = [
   { ID: 0xa1n, name: 'm1', peerURLs: ['http://a:1'], clientURLs: ['http://a:2'] },
@@ -67,6 +68,19 @@ describe('member remove on a terminal', () => {
   it('member remove does not prompt if the member is given by its ID', async () => {
     const client = fakeClient({ cluster: { memberList: { members: [{ ID: 0xe5n, name: 'm' }] }, memberRemove: {} } });
     expect(await runCli(['member', 'remove', 'e5'], client, { tty: true })).toMatchObject({ code: 0, err: '' });
+  });
+
+  it('in a protected context, member remove asks about a member that is given by its ID', async () => {
+    const home = new Home();
+    home.write('prod', { endpoints: ['127.0.0.1:1'], protected: true });
+    const client = fakeClient({
+      cluster: { memberList: { members: three }, memberRemove: {} },
+      maintenance: { status: notReady },
+    });
+    const io = { env: home.env, tty: true, stdin: 'prod\nn\n' };
+    const run = await runCli(['member', 'remove', 'c3', '--context=prod'], client, io);
+    expect(run).toMatchObject({ code: 1, err: expect.stringContaining('Remove it? [y/N]') });
+    expect(client.requests('cluster.memberRemove')).toEqual([]);
   });
 
   it.each([
