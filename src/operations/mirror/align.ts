@@ -1,5 +1,7 @@
 import { compareBytes, equalBytes, rawText } from '../../base/index.ts';
 import type { KeyValue } from '../../protocol/wire/index.ts';
+import { isLockKey } from '../export-import/index.ts';
+import { Tally } from '../guarded-writer/index.ts';
 import { forEachParallel } from '../keys/index.ts';
 import type { Rename } from './rename.ts';
 import type { Keys } from './side.ts';
@@ -13,7 +15,7 @@ export const MAX_CONCURRENT_WRITES = 64;
 export interface Pair<Copy = KeyValue> {
   /** The name at the destination. */
   readonly key: Uint8Array;
-  readonly original?: KeyValue;
+  readonly original?: KeyValue | undefined;
   readonly copy?: Copy;
 }
 
@@ -23,16 +25,28 @@ export const hasEqualValues = ({ original, copy }: Pair): boolean =>
 /** Whether the destination's key needs no write. A copy has no lease, because nobody would renew the lease there. */
 export const isCopied = (pair: Pair): boolean => hasEqualValues(pair) && pair.copy?.lease === 0n;
 
+export const isLock = ({ original }: Pair): boolean =>
+  original !== undefined && isLockKey(original.key, original.lease);
+
+export function warnAboutLocks({ onWarning }: Mirror, locks: Tally): void {
+  if (locks.count > 0) onWarning(locks.lines('keys of locks or elections are left out').join('\n'));
+}
+
 /** Throws if a key of the destination must not be replaced or deleted. */
 export type Guard = (pair: Pair) => void;
 
 /** Yields the changes that make the destination equal to `originals`. */
 export async function* differences(
-  { destination, rename, unsettled }: Mirror,
+  { destination, rename, unsettled, isOnce }: Mirror,
   originals: Keys,
   guard?: Guard,
+  locks?: Tally,
 ): AsyncGenerator<Change & { readonly isNew: boolean }, undefined> {
-  for await (const pair of pairs(originals, await destination.read(), rename)) {
+  for await (const found of pairs(originals, await destination.read(), rename)) {
+    const isLeftOut = isOnce && isLock(found);
+    if (isLeftOut) locks?.add(found.key);
+    if (isLeftOut && found.copy === undefined) continue;
+    const pair = isLeftOut ? { ...found, original: undefined } : found;
     // Only a new write makes the comparison of a late write fail.
     if (isCopied(pair) && !unsettled?.has(rawText(pair.key))) continue;
     if (!isCopied(pair)) guard?.(pair);
@@ -43,12 +57,14 @@ export async function* differences(
 /** Makes the destination equal to `originals`: writes the keys that differ, and deletes those that the source lacks. */
 export async function align(mirror: Mirror, originals: Keys, guard?: Guard): Promise<void> {
   const { progress } = mirror;
-  await forEachParallel(differences(mirror, originals, guard), MAX_CONCURRENT_WRITES, async (change) => {
+  const locks = new Tally();
+  await forEachParallel(differences(mirror, originals, guard, locks), MAX_CONCURRENT_WRITES, async (change) => {
     await writeChanges(mirror, [change]);
     if (change.isNew) progress.copied(Number(originals.count));
     else progress.applied(1);
   });
   progress.reached(originals.revision, originals.revision);
+  warnAboutLocks(mirror, locks);
 }
 
 /** Merges two lists in key order. Replacing the prefix does not change the order of the keys. */

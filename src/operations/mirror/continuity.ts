@@ -5,7 +5,7 @@
 import { concatBytes, equalBytes, quote } from '../../base/index.ts';
 import type { KeyValue } from '../../protocol/wire/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
-import { hasEqualValues, isCopied, type Pair, pairs } from './align.ts';
+import { hasEqualValues, isCopied, isLock, type Pair, pairs } from './align.ts';
 import { type Checkpoint, CONTINUE_HINTS } from './checkpoint.ts';
 import { type Observation, setback } from './position.ts';
 import type { Keys, Side, SideName } from './side.ts';
@@ -119,6 +119,8 @@ const pastValue = (kv: KeyValue | undefined, { revision }: Past): Uint8Array | u
 async function agree({ rename }: Mirror, source: Past, destination: Past): Promise<boolean> {
   let hasCompared = source.isExact && destination.isExact;
   for await (const { key, original, copy } of pairs(source.keys, destination.keys, rename)) {
+    // A run with `--once` has left the locks out.
+    if (isLock({ key, original })) continue;
     const [wasAtSource, wasCopied] = [existed(original, source), existed(copy, destination)];
     if (wasAtSource === undefined || wasCopied === undefined) continue;
     const [value, copied] = [pastValue(original, source), pastValue(copy, destination)];

@@ -9,7 +9,7 @@ import type { MemberStatus } from '../cluster/index.ts';
 import { isLockKey } from '../export-import/index.ts';
 import { Tally } from '../guarded-writer/index.ts';
 import { forEachParallel } from '../keys/index.ts';
-import { MAX_CONCURRENT_WRITES, pairs } from './align.ts';
+import { MAX_CONCURRENT_WRITES, pairs, warnAboutLocks } from './align.ts';
 import { compactedOrRestored, isSourceCompacted, RESYNC_HINT, retryIfCompacted } from './compaction.ts';
 import { observe, optionalStatusOf, type Position, positionOf, setback, sourceRestored } from './position.ts';
 import { checkRoom } from './room.ts';
@@ -101,8 +101,7 @@ export class FirstCopy {
   }
 
   warnAboutLocks(): void {
-    const lines = this.#locks.lines('keys of locks or elections are left out');
-    if (lines.length > 0) this.#mirror.onWarning(lines.join('\n'));
+    warnAboutLocks(this.#mirror, this.#locks);
   }
 
   /** Warns if the destination has more keys than were copied, as after an earlier copy of keys that are now deleted. */

@@ -73,13 +73,13 @@ async function runWithCheckpoint(
 ): Promise<void> {
   const { files, sleep, onWarning } = dependencies;
   const file = new CheckpointFile(files, path);
+  const pending = new PendingWrites(files, path);
   const unsettled = new Set<string>();
   let { resync } = options;
   let lock: ReturnType<MirrorDependencies['tryLock']>;
   let lastWarning: string | undefined;
   const runSession = async (): Promise<void> => {
-    const pending = new PendingWrites(files, path);
-    const mirror = { ...(await connect(dependencies, options)), unsettled, beforeWrite: pending.add.bind(pending) };
+    const mirror = { ...(await connect(dependencies, options)), unsettled };
     lock ??= lockCheckpoint(dependencies, path);
     const session = await Session.open(mirror, file, pending);
     const canFollow = await session.check(resync, onWarning);
@@ -142,7 +142,7 @@ async function connect(dependencies: MirrorDependencies, options: MirrorOptions)
   const source = await open('source', options.prefix);
   const mapping = await checkedRename(source, destination, hasCheckpoint);
   const quota = { access: dependencies.destination, inspector: dependencies.destinationInspector };
-  const { maxTxnOps } = options;
+  const kind = { isPlain, isOnce: options.once, maxTxnOps: options.maxTxnOps };
   const backlogSpace = new BacklogSpace(spool.space);
-  return { source, destination, quota, isPlain, ...mapping, maxTxnOps, backlogSpace, progress, sleep, onWarning };
+  return { source, destination, quota, ...kind, ...mapping, backlogSpace, progress, sleep, onWarning };
 }

@@ -3,19 +3,34 @@
  * checkpoint says, so it first notes each put in the file `CHECKPOINT.pending`, as a line with a hash of key and value.
  */
 import { createHash } from 'node:crypto';
-import { readText } from '../../base/files/text-files.ts';
-import { type FileSystem, quote, writeFully } from '../../base/index.ts';
+import { replacePrivateText } from '../../base/files/text-files.ts';
+import { type FileSystem, quote, readFully, writeFully } from '../../base/index.ts';
+import type { OperationError } from '../../base/operation-error.ts';
 import type { Guard } from './align.ts';
 import type { Checkpoint } from './checkpoint.ts';
 import { historyChanged } from './continuity.ts';
+import type { Side } from './side.ts';
 import type { Change } from './write.ts';
+
+/** A line break and 16 hexadecimal digits. */
+const LINE_BYTES = 17;
+/** The puts that were still under way when a run ended are among this many last lines. */
+const LAST_LINES = 1024;
 
 const hashOf = (key: Uint8Array, value: Uint8Array): string =>
   createHash('sha256').update(`${key.length}:`).update(key).update(value).digest('hex').slice(0, 16);
 
+export const foreignWrite = (key: Uint8Array): OperationError =>
+  historyChanged(
+    `another client has written ${quote(key)} at the destination`,
+    'the applications may have failed over',
+  );
+
 export class PendingWrites {
   readonly #files: FileSystem;
   readonly #path: string;
+  /** The hashes of puts that may arrive after the checkpoint has moved on. */
+  readonly #late = new Set<string>();
 
   constructor(files: FileSystem, checkpointPath: string) {
     this.#files = files;
@@ -38,18 +53,70 @@ export class PendingWrites {
     this.#files.open(this.#path, 'replace').close();
   }
 
+  /** Call this after a start or a lost connection, before the file is cleared. */
+  noteLateWrites(): void {
+    for (const hash of this.#lines(LAST_LINES)) this.#late.add(hash);
+  }
+
+  isLateWrite(key: Uint8Array, value: Uint8Array): boolean {
+    return this.#late.has(hashOf(key, value));
+  }
+
+  /** Each interrupted run adds lines. Once they far outnumber the keys, this keeps only the lines that a key still has. */
+  async shorten(destination: Side): Promise<void> {
+    const spareLines = (this.#files.stat(this.#path)?.size ?? 0) / LINE_BYTES - 2 * LAST_LINES;
+    if (spareLines <= 0 || spareLines <= 2 * Number(await destination.count())) return;
+    const isNoted = this.#read();
+    const kept: string[] = [];
+    for await (const { key, value } of (await destination.read()).keys) {
+      const hash = hashOf(key, value);
+      if (isNoted(hash)) kept.push(hash);
+    }
+    replacePrivateText(this.#files, this.#path, ['', ...kept, ...this.#lines(LAST_LINES)].join('\n'));
+  }
+
   /** Returns a function that throws if another client has written a key of the destination since the checkpoint. */
   guard({ revision, destRevision }: Pick<Checkpoint, 'revision' | 'destRevision'>): Guard {
-    const hashes = this.#files.stat(this.#path) && new Set(readText(this.#files, this.#path).split('\n'));
+    const isNoted = this.#files.stat(this.#path) && this.#read();
     return ({ key, original, copy }) => {
       if (copy === undefined || destRevision === undefined || copy.mod_revision <= destRevision) return;
       // Earlier releases had no such file. They may have written any key that the source has changed.
-      const isOwn = hashes ? hashes.has(hashOf(key, copy.value)) : (original?.mod_revision ?? 0n) > revision;
-      if (isOwn && copy.lease === 0n) return;
-      throw historyChanged(
-        `another client has written ${quote(key)} at the destination`,
-        'the applications may have failed over',
-      );
+      const isOwn = isNoted ? isNoted(hashOf(key, copy.value)) : (original?.mod_revision ?? 0n) > revision;
+      if (!(isOwn || this.isLateWrite(key, copy.value)) || copy.lease !== 0n) throw foreignWrite(key);
     };
+  }
+
+  /** Returns a test for a hash. A first copy may have more keys than a Set can hold. */
+  #read(): (hash: string) => boolean {
+    const hashes = new BigUint64Array(Math.floor((this.#files.stat(this.#path)?.size ?? 0) / LINE_BYTES));
+    let count = 0;
+    for (const hash of this.#lines()) hashes[count++] = BigInt(`0x${hash}`);
+    const sorted = hashes.subarray(0, count).sort();
+    return (hash) => {
+      const wanted = BigInt(`0x${hash}`);
+      let [low, high] = [0, count];
+      while (low < high) {
+        const middle = (low + high) >>> 1;
+        if ((sorted[middle] ?? wanted) < wanted) low = middle + 1;
+        else high = middle;
+      }
+      return sorted[low] === wanted;
+    };
+  }
+
+  /** Yields the hashes of the last lines, or of all lines. It skips a line that a full disk has cut off. */
+  *#lines(last = Number.POSITIVE_INFINITY): Generator<string, undefined> {
+    if (this.#files.stat(this.#path) === undefined) return;
+    const file = this.#files.open(this.#path, 'read');
+    const bytes = Buffer.alloc(Math.min(file.size(), last * LINE_BYTES));
+    try {
+      readFully(file, bytes, file.size() - bytes.length);
+    } finally {
+      file.close();
+    }
+    for (let at = bytes.indexOf('\n'); at >= 0; at = bytes.indexOf('\n', at + 1)) {
+      const line = bytes.toString('latin1', at + 1, at + LINE_BYTES);
+      if (/^[\da-f]{16}$/.test(line)) yield line;
+    }
   }
 }

@@ -5,6 +5,7 @@ import { PastReader, storeOn } from '../history/index.ts';
 import { align, differences } from './align.ts';
 import type { Checkpoint, CheckpointFile } from './checkpoint.ts';
 import { checkKeys, findSetback, historyChanged, isCopyOf } from './continuity.ts';
+import { Ownership } from './ownership.ts';
 import type { PendingWrites } from './pending-writes.ts';
 import { type Observation, observe, setback } from './position.ts';
 import { checkRoom } from './room.ts';
@@ -26,12 +27,13 @@ export class Session {
   readonly #mirror: Mirror;
   readonly #file: CheckpointFile;
   readonly #pending: PendingWrites;
+  readonly #ownership: Ownership;
   readonly #seen: Observations;
   #copied: Copied;
-  #isResync = false;
 
   private constructor(mirror: Mirror, file: CheckpointFile, pending: PendingWrites, seen: Observations) {
-    this.#mirror = mirror;
+    this.#ownership = new Ownership(mirror.destination, pending);
+    this.#mirror = { ...mirror, ownership: this.#ownership };
     this.#file = file;
     this.#pending = pending;
     this.#seen = seen;
@@ -39,6 +41,7 @@ export class Session {
   }
 
   static async open(mirror: Mirror, file: CheckpointFile, pending: PendingWrites): Promise<Session> {
+    pending.noteLateWrites();
     return new Session(mirror, file, pending, {
       source: await observe(mirror.source),
       destination: await observe(mirror.destination),
@@ -54,7 +57,7 @@ export class Session {
     const mirror = this.#mirror;
     // Even with `resync`, a checkpoint file that belongs to a mirror of other prefixes is not overwritten.
     const checkpoint = this.#file.read(resync ? this.#prefixes() : this.#identity());
-    this.#isResync = resync;
+    this.#ownership.overwrites = resync;
     if (resync) return false;
     const isEmpty = (await mirror.destination.count()) === 0n;
     if (checkpoint === undefined) {
@@ -97,7 +100,8 @@ export class Session {
   /** Makes the destination equal to the source. */
   async align(): Promise<void> {
     const { source, destination } = this.#mirror;
-    const guard = this.#isResync ? undefined : this.#pending.guard(this.#copied);
+    await this.#pending.shorten(destination);
+    const guard = this.#ownership.overwrites ? undefined : this.#pending.guard(this.#copied);
     // The guard also runs during the copy. This pass makes the mirror stop before its first write.
     if (guard && destination.revision > (this.#copied.destRevision ?? Infinity))
       for await (const _ of differences(this.#mirror, await source.read(), guard));
@@ -110,11 +114,13 @@ export class Session {
     await align(this.#mirror, originals, guard);
     await this.#checkPositions();
     this.#saveEqual(originals.revision);
+    this.#ownership.overwrites = false;
   }
 
   /** Applies the changes of the source. Returns when both clusters have to be checked for a restore again. */
   async follow(): Promise<void> {
     const mirror = this.#mirror;
+    if (this.#ownership.isFull) return;
     const stop = new AbortController();
     const end = (): void => stop.abort();
     // The monitor's error is dropped here. If the problem persists, the next session reports it.
@@ -130,6 +136,7 @@ export class Session {
         if (update.created || update.compactRevision > 0n) return;
         const revision = await applyUpdate(mirror, update);
         if (revision !== undefined) this.#saveEqual(revision);
+        if (this.#ownership.isFull) return;
       }
     } finally {
       end();

@@ -3,6 +3,7 @@ import type { SpoolOptions } from '../../base/files/spool.ts';
 import type { BacklogSpace } from '../backlog/backlog.ts';
 import type { ClusterAccess } from '../cluster-access.ts';
 import type { Inspector, MetricsDependencies } from '../cluster/index.ts';
+import type { Ownership } from './ownership.ts';
 import type { Mapping } from './rename.ts';
 import type { Side } from './side.ts';
 
@@ -60,8 +61,8 @@ export interface Mirror extends Mapping, Pick<MirrorDependencies, 'progress' | '
    * a checkpoint: that mirror ends after a failed write, and its user may lack the permission to compare keys.
    */
   readonly unsettled?: Set<string> | undefined;
-  /** Called before changes are sent. Undefined without a checkpoint. */
-  readonly beforeWrite?: (
-    changes: readonly { readonly key: Uint8Array; readonly value: Uint8Array | undefined }[],
-  ) => void;
+  /** Undefined without a checkpoint. */
+  readonly ownership?: Ownership;
+  /** Whether the mirror ends after its copy. Nobody would then release the copy of a lock, so locks are left out. */
+  readonly isOnce: boolean;
 }

@@ -1,16 +1,16 @@
 /**
  * Writes to the mirror's destination. A write that has timed out may still arrive, and a mirror with a checkpoint goes on
- * meanwhile. So each of its writes applies only if no key has changed since the write was sent.
+ * meanwhile. So each of its writes applies only if its keys are still as the mirror has left them.
  */
 import { rawText } from '../../base/index.ts';
 import type { ResponseHeader } from '../../protocol/wire/index.ts';
 import { sendInBatches } from '../guarded-writer/batches.ts';
-import { requestOf, unchangedSince } from '../guarded-writer/change.ts';
+import { requestOf } from '../guarded-writer/change.ts';
 import { isNoSpace } from '../guarded-writer/space.ts';
 import { SideError, withSideLabel } from './side.ts';
 import type { Mirror } from './types.ts';
 
-/** After this many failed comparisons, a write compares nothing, so that another writer cannot stall the mirror. */
+/** After this many failed comparisons, a write compares nothing, so that another writer cannot stall `--resync`. */
 const MAX_COMPARISONS = 20;
 
 export interface Change {
@@ -31,7 +31,7 @@ export async function writeChanges(mirror: Mirror, changes: readonly Change[]): 
       if (!isNoSpace(cause) || !first || first.value || batch.length > 1) throw cause;
       return writeAlone(mirror, first);
     });
-  mirror.beforeWrite?.(changes);
+  mirror.ownership?.announce(changes);
   for (const { key } of changes) unsettled?.add(rawText(key));
   const sending = sendInBatches(changes, {
     sizeOf: ({ key, value }) => key.length + (value?.length ?? 0),
@@ -44,22 +44,26 @@ export async function writeChanges(mirror: Mirror, changes: readonly Change[]): 
   for (const { key } of changes) unsettled?.delete(rawText(key));
 }
 
-async function writeBatch({ destination, unsettled, ownWrites }: Mirror, batch: readonly Change[]): Promise<void> {
-  for (let attempt = 0, isDone = false; !isDone; attempt++) {
-    const compared = unsettled && attempt < MAX_COMPARISONS ? batch : [];
-    // A failed comparison reports the destination's revision, which the next attempt compares with.
-    const compare = compared.map(({ key }) => unchangedSince({ key }, destination.revision));
+async function writeBatch({ destination, ownership, ownWrites }: Mirror, batch: readonly Change[]): Promise<void> {
+  for (let attempt = 0; ; attempt++) {
+    const compare = ownership && attempt < MAX_COMPARISONS ? ownership.comparisons(batch) : [];
     const txn = { compare, success: batch.map(requestOf) };
     const { header, succeeded } = await destination.kv((kv, bounds) => kv.txn(txn, bounds));
-    isDone = succeeded || compare.length === 0;
-    // A deletion of a missing key creates no revision.
-    if (isDone && batch.some(({ value }) => value !== undefined)) ownWrites?.wrote(header?.revision);
+    if (succeeded || compare.length === 0) {
+      // A deletion of a missing key creates no revision.
+      if (batch.some(({ value }) => value !== undefined)) ownWrites?.wrote(header?.revision);
+      return ownership?.wrote(batch, header?.revision);
+    }
+    await ownership?.check(batch);
   }
 }
 
 /** Writes a change without a transaction. @throws SideError */
-export async function writeAlone({ destination }: Mirror, { key, value }: Change, lease?: bigint): Promise<void> {
-  await destination.kv<{ header: ResponseHeader | undefined }>((kv, bounds) =>
+export async function writeAlone({ destination, ownership }: Mirror, change: Change, lease?: bigint): Promise<void> {
+  const { key, value } = change;
+  if (ownership) await ownership.check([change]);
+  const { header } = await destination.kv<{ header: ResponseHeader | undefined }>((kv, bounds) =>
     value === undefined ? kv.deleteRange({ key }, bounds) : kv.put({ key, value, ...(lease && { lease }) }, bounds),
   );
+  ownership?.wrote([change], header?.revision);
 }

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
+import { readText, writePrivateText } from '../../../../src/base/files/text-files.ts';
 import { denied, KeyStore, refusalOf } from '../../../support/fakes/key-store.ts';
-import { afterFirstRun, copied, type Scene, scene } from './scene.ts';
+import { afterFirstRun, copied, type Scene, scene, watchEnded } from './scene.ts';
 
 const foreignWrite = (key: string) => [
   'history-changed',
@@ -29,6 +30,27 @@ describe('a mirror with a checkpoint', () => {
     expect((await follow()).slice(0, 2)).toEqual(foreignWrite('q/a'));
   });
 
+  it.each<[string, string, (from: KeyStore) => void]>([
+    ['replaces', 'q/a', (from) => from.put({ 'p/a': 'new' })],
+    ['deletes', 'q/a', (from) => from.del('p/a')],
+    ['creates', 'q/new', (from) => from.put({ 'p/new': 'new' })],
+  ])(
+    'a running mirror stops before it %s a foreign key, although it has written others since',
+    async (_, key, change) => {
+      const { from, to, follow } = await afterFirstRun();
+      from.onIdle = [() => (to.put({ [key]: 'foreign' }), from.put({ 'p/b': 'new' })), () => change(from)];
+      expect((await follow()).slice(0, 2)).toEqual(foreignWrite(key));
+      expect(to.keys()).toEqual({ ...copied, 'q/b': 'new', [key]: 'foreign' });
+    },
+  );
+
+  it('a running mirror goes on beside foreign keys that it does not touch', async () => {
+    const { from, to, follow } = await afterFirstRun();
+    from.onIdle = ['x', 'y'].map((value) => () => (to.put({ 'q/c': value }), from.put({ 'p/a': value })));
+    expect((await follow()).slice(0, 2)).toEqual(watchEnded);
+    expect(to.keys()).toEqual({ ...copied, 'q/a': 'y', 'q/c': 'y' });
+  });
+
   it("a mirror goes on after writes outside the destination's prefix", async () => {
     const { from, to, run } = await afterFirstRun();
     to.put({ other: 'foreign' });
@@ -51,6 +73,20 @@ describe('a mirror with a checkpoint', () => {
     const made = await afterFirstRun();
     await endMidway(made);
     made.from.del('p/a');
+    await made.run();
+    expect(made.to.keys()).toEqual({ 'q/b': 'brief', 'q/c': '3' });
+  });
+
+  it('a mirror reads a file of pending writes of any size, and drops the lines that no key has', async () => {
+    const made = await afterFirstRun();
+    await endMidway(made);
+    const others = Array.from({ length: 70_000 }, (_, index) => `\n${String(index).padStart(16, '0')}`).join('');
+    writePrivateText(made.files, '/cp.pending', `\n0123${readText(made.files, '/cp.pending')}${others}`);
+    made.from.del('p/a');
+    made.to.before = (_, request) => ('compare' in request ? denied() : undefined);
+    await expect(made.run()).rejects.toThrow('denied');
+    expect(made.files.stat('/cp.pending')!.size).toBeLessThan(20_000);
+    made.to.before = () => undefined;
     await made.run();
     expect(made.to.keys()).toEqual({ 'q/b': 'brief', 'q/c': '3' });
   });
@@ -81,4 +117,18 @@ it('a single copy without a checkpoint leaves locks out, and gives the keys of o
   expect(to.keys()).toEqual({ 'q/a': '1', 'q/m': expect.stringMatching(/^up@\d/), 'q/n': to.keys()['q/m'] });
   expect(to.ttls.size).toBe(1);
   expect(warnings).toEqual([expect.stringContaining('keys of locks or elections are left out: 1')]);
+});
+
+it('a single copy with a checkpoint leaves locks out, also those that a running mirror has copied', async () => {
+  const from = new KeyStore({ 'p/a': '1' });
+  const lease = from.grant(60n);
+  from.put({ [`p/lock/${lease.toString(16)}`]: '' }, lease);
+  const { to, run, follow, warnings } = scene(from);
+  await run();
+  expect(warnings).toEqual([expect.stringContaining('keys of locks or elections are left out: 1')]);
+  await follow();
+  expect(Object.keys(to.keys())).toHaveLength(2);
+  await run();
+  await run();
+  expect(to.keys()).toEqual({ 'q/a': '1' });
 });

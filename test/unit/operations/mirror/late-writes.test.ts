@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { ClientError } from '../../../../src/client/index.ts';
 import { StatusCode } from '../../../../src/protocol/grpc/index.ts';
 import { KeyStore } from '../../../support/fakes/key-store.ts';
-import { afterFirstRun, copied, original, type Scene, scene } from './scene.ts';
+import { afterFirstRun, copied, original, type Scene, scene, watchEnded } from './scene.ts';
 
 /** Lets the mirror's next write of `q/a` time out. Returns a function by which that write arrives after all. */
 function holdWrite({ to }: Scene): () => Promise<unknown> {
@@ -40,13 +40,22 @@ it('a put that has timed out has no effect if the source has returned to the val
   expect(made.to.keys()).toEqual({ ...copied, 'q/b': 'new' });
 });
 
-it.each([1, Infinity])('a mirror writes its value if another client writes the same key %d times', async (times) => {
-  const { from, to, follow } = await afterFirstRun();
+it.each([1, Infinity])('--resync writes its value if another client writes the same key %d times', async (times) => {
+  const { from, to, run } = await afterFirstRun();
   let left = times;
   to.before = (_, request) => void ('success' in request && left-- > 0 && to.put({ 'q/a': 'foreign' }));
-  from.onIdle = [() => from.put({ 'p/a': 'new' })];
-  await follow();
+  from.put({ 'p/a': 'new' });
+  await run({ resync: true });
   expect(to.keys()).toEqual({ ...copied, 'q/a': 'new' });
+});
+
+it('a put that has timed out, and arrives after the mirror has connected again, does not stop the mirror', async () => {
+  const made = await afterFirstRun();
+  const arrive = holdWrite(made);
+  made.from.onIdle = [() => (made.from.put({ 'p/b': 'new' }), made.from.put({ 'p/a': 'brief' }), made.from.del('p/a'))];
+  made.from.onIdle.push(() => (void arrive(), made.from.put({ 'p/a': 'last' })));
+  expect((await made.follow()).slice(0, 2)).toEqual(watchEnded);
+  expect(made.to.keys()).toMatchObject({ 'q/a': 'last' });
 });
 
 it('a mirror deletes a key at a full etcd 3.3, which refuses every transaction', async () => {

@@ -1,0 +1,67 @@
+/** Keeps a running mirror with a checkpoint from replacing or deleting a key that another client has written. */
+import { equalBytes, rawText } from '../../base/index.ts';
+import { unchangedSince } from '../guarded-writer/change.ts';
+import { foreignWrite, type PendingWrites } from './pending-writes.ts';
+import type { Side } from './side.ts';
+import type { Change } from './write.ts';
+
+/** After this many keys, the mirror compares both clusters again instead of using more memory. */
+const MAX_KEYS = 1_000_000;
+
+export class Ownership {
+  /** Set during `--resync`, which replaces the keys of other clients. */
+  overwrites = false;
+  readonly #destination: Side;
+  readonly #pending: PendingWrites;
+  /** The session has checked the writes up to this revision before it began to write. */
+  readonly #checked: bigint;
+  /** The mod revisions of the keys that the mirror has written since. */
+  readonly #revisions = new Map<string, bigint>();
+
+  constructor(destination: Side, pending: PendingWrites) {
+    this.#destination = destination;
+    this.#pending = pending;
+    this.#checked = destination.revision;
+  }
+
+  get isFull(): boolean {
+    return this.#revisions.size >= MAX_KEYS;
+  }
+
+  /** Notes the changes as pending. Call this before they are sent. */
+  announce(changes: readonly Change[]): void {
+    this.#pending.add(changes);
+  }
+
+  /** Returns comparisons that fail if somebody else has written one of the keys. */
+  comparisons(changes: readonly Change[]) {
+    return changes.map(({ key }) => unchangedSince({ key }, this.#revisionOf(key)));
+  }
+
+  wrote(changes: readonly Change[], revision = 0n): void {
+    // Once it is full, it stays full until the session ends.
+    if (this.isFull) return;
+    for (const { key, value } of changes) {
+      if (value === undefined) this.#revisions.delete(rawText(key));
+      else this.#revisions.set(rawText(key), revision);
+    }
+  }
+
+  /**
+   * Reads the keys, and accepts each newer version that the mirror may replace, so that the next comparisons succeed.
+   * @throws OperationError `history-changed`
+   */
+  async check(changes: readonly Change[]): Promise<void> {
+    for (const { key, value } of changes) {
+      const [copy] = (await this.#destination.kv((kv, bounds) => kv.range({ key }, bounds))).kvs;
+      if (copy === undefined || copy.mod_revision <= this.#revisionOf(key)) continue;
+      const losesNothing = (value && equalBytes(value, copy.value)) || this.#pending.isLateWrite(key, copy.value);
+      if (!this.overwrites && !(losesNothing && copy.lease === 0n)) throw foreignWrite(key);
+      this.#revisions.set(rawText(key), copy.mod_revision);
+    }
+  }
+
+  #revisionOf(key: Uint8Array): bigint {
+    return this.#revisions.get(rawText(key)) ?? this.#checked;
+  }
+}
