@@ -56,6 +56,11 @@ export function namesResource(typed: string, resource: string): boolean {
 export function namesDefinition(typed: string, definition: JsonObject): boolean {
   const [name, group] = splitGroup(typed);
   const names = objectAt(definition, 'spec', 'names');
-  const declared = [textAt(names, 'kind').toLowerCase(), textAt(names, 'singular'), ...textsAt(names, 'shortNames')];
+  const declared = [
+    textAt(names, 'kind').toLowerCase(),
+    textAt(names, 'singular'),
+    textAt(names, 'plural'),
+    ...textsAt(names, 'shortNames'),
+  ];
   return (group === '' || group === textAt(definition, 'spec', 'group')) && declared.includes(name);
 }

@@ -38,6 +38,8 @@ interface Options {
   readonly isWholeNamespace: boolean;
   /** The release that the manifests are for. By default, they are for a current cluster. */
   readonly targetRelease?: KubernetesRelease | undefined;
+  /** Whether the release was read from the cluster. Its API server may be newer than its Nodes. */
+  readonly mayBeNewer?: boolean;
 }
 
 interface Omission {
@@ -54,6 +56,10 @@ export interface Manifests {
   readonly warnings: readonly string[];
   /** Whether applying the objects resets the binding of existing volumes. */
   readonly rebindsVolumes: boolean;
+  /** The release that the manifests are for. */
+  readonly release: KubernetesRelease | undefined;
+  /** Names the objects whose manifests lack fields that the decoder does not know. */
+  readonly unknownFields: readonly string[];
 }
 
 /** The keys that manifests may need besides their own objects: the release, the volumes and the definitions. */
@@ -69,10 +75,11 @@ export function manifestRanges(objects: KeyRange): KeyRange[] {
  * @throws {OperationError} if an object cannot be read or restored safely, so that kubectl gets all objects or none
  */
 export async function buildManifests(
-  { store, current, encryption }: Dependencies,
+  dependencies: Dependencies,
   kvs: readonly KeyValue[],
-  { isWholeNamespace, targetRelease }: Options,
+  { isWholeNamespace, targetRelease, mayBeNewer = false }: Options,
 ): Promise<Manifests> {
+  const { store, current, encryption } = dependencies;
   const stored = await decodeEntries(kvs, encryption);
   if (isWholeNamespace) refuseTerminating(stored);
   const { kept, omitted, warnings } = partition(stored, isWholeNamespace, targetRelease);
@@ -89,12 +96,18 @@ export async function buildManifests(
   const definitions = await readDefinitions(store, entries, encryption);
   const keys = new Set(entries.map(({ key }) => key));
   const target = await loadTarget(targetRelease);
-  const pairs = entries.map((entry) => {
+  const drafts = entries.map((entry) => {
     const definition = definitions.get(definitionKeyOf(entry));
     const options = { definition, isCustom: isCustom(entry), rebind: rebound.has(entry) };
-    const manifest = manifestOf(entry.object, { ...options, target });
+    return { entry, manifest: manifestOf(entry.object, { ...options, target }) };
+  });
+  // A stored kind or field proves that the API server has it.
+  const proven = mayBeNewer ? target.provenRelease(entries.map(({ object }) => object)) : undefined;
+  if (targetRelease !== undefined && proven !== undefined && proven > targetRelease)
+    return buildManifests(dependencies, kvs, { isWholeNamespace, targetRelease: proven, mayBeNewer });
+  const pairs = drafts.map(({ entry, manifest }) => {
     if (manifest.object === undefined) throw refusal(entry.key, manifest.problem);
-    for (const text of [entry.notice, ...manifest.warnings, dependencyWarning(entry, keys)]) {
+    for (const text of [...manifest.warnings, dependencyWarning(entry, keys)]) {
       if (text !== undefined) warnings.push({ key: entry.key, text });
     }
     return [manifest.object, entry.object] as const;
@@ -104,7 +117,15 @@ export async function buildManifests(
     manifest,
     stored: storedOf.get(manifest) ?? {},
   }));
-  return { objects, omitted, warnings: warningLines(warnings), rebindsVolumes: rebound.size > 0 };
+  const unknownFields = warningLines(entries.flatMap(({ key, notice }) => (notice ? { key, text: notice } : [])));
+  return {
+    objects,
+    omitted,
+    warnings: warningLines(warnings),
+    rebindsVolumes: rebound.size > 0,
+    release: targetRelease,
+    unknownFields,
+  };
 }
 
 interface Warning {

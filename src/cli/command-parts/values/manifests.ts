@@ -56,9 +56,7 @@ export function manifestPrinter(
     // Reading a cluster's history may take a snapshot, which a mistyped key does not justify.
     if (kvs.length === 0 && !source.isSnapshot && selection?.namespace === undefined)
       throw notFound(undefined, source, []);
-    const release =
-      givenRelease ?? (await storedRelease(firstKeysOf(source.current ?? source.store), encryption, root));
-    const targetRelease = releaseHas(release, 'serverSideApply') ? release : undefined;
+    const found = givenRelease ?? (await storedRelease(firstKeysOf(source.current ?? source.store), encryption, root));
     if (kvs.length === 0) {
       const hints = place
         ? await namespaceInHistory(source, place, encryption)
@@ -67,7 +65,8 @@ export function manifestPrinter(
     }
     const manifests = await buildManifests({ ...source, encryption }, kvs, {
       isWholeNamespace: namespace !== undefined,
-      targetRelease,
+      targetRelease: releaseHas(found, 'serverSideApply') ? found : undefined,
+      mayBeNewer: givenRelease === undefined,
     }).catch(async (error: unknown) => {
       if (!(error instanceof OperationError)) throw error;
       const details = [
@@ -77,10 +76,13 @@ export function manifestPrinter(
       ];
       throw new OperationError(error.reason, error.message, { details, cause: error });
     });
+    const release = manifests.release ?? found;
     const command = (form: PrintedFlags): ShellCommand =>
       source.command({ ...form, ...(!isSimple && { writeOut: 'simple' }) });
     if (values.isFieldManagers)
-      return context.io.stdout.write(safeFor(context.io.stdout, fieldManagerScript(manifests.objects, targetRelease)));
+      return context.io.stdout.write(
+        safeFor(context.io.stdout, fieldManagerScript(manifests.objects, manifests.release)),
+      );
     const notes = [
       ...manifests.warnings.map((warning) => `Warning: ${warning}`),
       ...omissionLines(manifests),
@@ -96,6 +98,11 @@ export function manifestPrinter(
       steps.push(...clusterCheck(context, await clusterUid(source.store, encryption)));
     printNotes(context, [...notes, ...steps]);
     context.print.decodedManifests(manifests.objects.map(({ manifest }) => manifest));
+    if (manifests.unknownFields.length > 0)
+      throw commandError('the manifests are incomplete', [
+        ...manifests.unknownFields,
+        'hint: --raw prints an object with all its fields',
+      ]);
   };
 }
 

@@ -12,6 +12,8 @@ export interface Target {
   serves(apiVersion: string, kind: string): boolean;
   /** Removes the fields that only other releases have. Returns the paths of those removed fields that were not empty. */
   removeForeignFields(object: JsonObject): string[];
+  /** Returns the oldest release that has the kinds of these stored objects, and all fields that were removed so far. */
+  provenRelease(stored: readonly JsonObject[]): KubernetesRelease;
 }
 
 const isEmpty = (value: JsonValue): boolean => value === '' || (isObject(value) && Object.keys(value).length === 0);
@@ -21,6 +23,7 @@ export async function loadTarget(release: KubernetesRelease | undefined): Promis
   const { kindType, messageType, servingReleases } = await import('../schema.ts');
   const minor = release ?? Number.POSITIVE_INFINITY;
   const includesTarget = ({ first, last }: Releases): boolean => first <= minor && minor <= last;
+  let proven = minor;
 
   function removeFrom(object: JsonObject, type: MessageType): string[] {
     const fields = [...type.values()];
@@ -34,6 +37,7 @@ export async function loadTarget(release: KubernetesRelease | undefined): Promis
       if (includesTarget(field)) return removeBelow(value, field).map((path) => `${name}.${path}`);
       if (!isForeign(name)) return [];
       remove(object, name);
+      if (!isEmpty(value)) proven = Math.max(proven, field.first);
       return isEmpty(value) ? [] : [name];
     });
   }
@@ -47,6 +51,11 @@ export async function loadTarget(release: KubernetesRelease | undefined): Promis
   return {
     release,
     serves: (apiVersion, kind) => includesTarget(servingReleases(apiVersion, kind)),
+    provenRelease: (stored) =>
+      stored.reduce(
+        (most, each) => Math.max(most, servingReleases(textAt(each, 'apiVersion'), textAt(each, 'kind')).first),
+        proven,
+      ),
     removeForeignFields(object) {
       const type = kindType(textAt(object, 'apiVersion'), textAt(object, 'kind'));
       return type === undefined ? [] : [...new Set(removeFrom(object, type))];

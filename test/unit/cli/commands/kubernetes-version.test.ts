@@ -72,6 +72,28 @@ it('--manifest refuses a mistyped kind, but accepts a known kind without objects
   expect(accepted).toMatchObject({ code: 0, out: expect.stringContaining('kind: CronJob') });
 });
 
+it('--manifest accepts a custom kind that has a definition, but no objects', async () => {
+  const key = 'apiextensions.k8s.io/customresourcedefinitions/widgets.example.test';
+  const spec = { group: 'example.test', names: { plural: 'widgets', kind: 'Widget' } };
+  const definition = put(key, 'apiextensions.k8s.io/v1', 'CustomResourceDefinition', { spec });
+  const run = await etcdctl([...SHOP, definition], `${READ} --kind=cronjobs,widgets`);
+  expect(run).toMatchObject({ code: 0, out: expect.stringContaining('kind: CronJob') });
+});
+
+it.each([
+  [
+    'field',
+    put('pods/shop/p', 'v1', 'Pod', { spec: { securityContext: { appArmorProfile: { type: 'X' } } } }),
+    'type: X',
+  ],
+  ['kind', put('cronjobs/shop/c', 'batch/v1', 'CronJob'), 'apiVersion: batch/v1\n'],
+])('a stored %s stays in its manifest although the Nodes are too old for it', async (_, object, text) => {
+  const line = `get ${object.split('=')[0]} --manifest`;
+  const writes = [node('n', 'v1.20.3'), object];
+  expect(await etcdctl(writes, line)).toMatchObject({ code: 0, out: expect.stringContaining(text), err: '' });
+  expect((await etcdctl(writes, `${line} --kubernetes-version=1.20`)).out).not.toContain(text);
+});
+
 it('the steps that rollback prints for a deleted namespace fit an old release', async () => {
   const ending = put('namespaces/shop', 'v1', 'Namespace', { metadata: { deletionTimestamp: '2025-01-01T00:00:00Z' } });
   const writes = [kubeadm('v1.16.4'), NAMESPACE, ending, '/registry/namespaces/shop'];

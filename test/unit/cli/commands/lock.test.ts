@@ -270,7 +270,8 @@ describe('a waiter whose lease is revoked', () => {
   it.each(['lock', 'elect'])('%s queues again with a new lease', async (name) => {
     const { etcd, cluster } = await setUp();
     const holder = await etcd.lock('jobs');
-    const waiter = async () => String((await all(etcd.keys({ prefix: 'jobs/' }))).find((each) => each !== holder.key) ?? '');
+    const waiter = async () =>
+      String((await all(etcd.keys({ prefix: 'jobs/' }))).find((each) => each !== holder.key) ?? '');
     const io = fakeIo({ runChild: ended({ code: 0 }) });
     const running = runPatiently([`--endpoints=${cluster.endpoints.join()}`, name, 'jobs', 'x'], openClient, { io });
     await expect.poll(waiter).not.toBe('');

@@ -263,10 +263,10 @@ describe('objects from a newer Kubernetes version', () => {
     expect(JSON.parse(json.out).kvs).toMatchObject([{ unknown_fields: ['9'] }, { undecoded: 'CgMKAXg=' }]);
   });
 
-  it('get --manifest warns about an unknown field, and refuses an unknown kind', async () => {
+  it('get --manifest prints and fails if a field is unknown, and refuses an unknown kind', async () => {
     const field = await runCli(['get', 'x', '--manifest'], answering(kv('x', newField)));
-    expect(field).toMatchObject({ code: 0, out: 'apiVersion: v1\nkind: ConfigMap\n' });
-    expect(field.err).toContain('Warning: x: the fields 9 are left out');
+    expect(field).toMatchObject({ code: 1, out: 'apiVersion: v1\nkind: ConfigMap\n' });
+    expect(field.err).toContain('incomplete\n  x: the fields 9 are left out');
     const kind = await runCli(['get', 'x', '--manifest'], answering(kv('x', newKind)));
     expect(kind).toMatchObject({ code: 1, out: '' });
   });

@@ -214,6 +214,7 @@ describe('buildManifests', () => {
         omitted: [{ kind: 'Event', name: 'e', reason: 'about the old objects' }],
         warnings: [],
         rebindsVolumes: true,
+        unknownFields: [],
       });
     },
   );
@@ -224,6 +225,7 @@ describe('buildManifests', () => {
       omitted: [],
       warnings: [],
       rebindsVolumes: false,
+      unknownFields: [],
     });
   });
 
@@ -235,6 +237,7 @@ describe('buildManifests', () => {
         omitted: [{ kind: 'PersistentVolume', name: 'v', reason: 'has been given to the claim shop/new' }],
         warnings: [expect.stringContaining('the claim stays Pending')],
         rebindsVolumes: false,
+        unknownFields: [],
       });
       await expect(build(volume('c'), {}, false, volume('new', phase))).rejects.toMatchObject({
         reason: 'not-restorable',
