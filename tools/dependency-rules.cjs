@@ -145,6 +145,8 @@ const otherEntries = [
   '^src/protocol/wire/(services/)?[^/]+\\.ts$',
   // The offline commands that scripts run most often load only their own part.
   '^src/offline/snapshot/(read/(hash-kv|position|status)|source/(database-source|digest|packed/formats)|verify/verify)\\.ts$',
+  // Telling damage from other failures needs only the classes of the errors.
+  '^src/(offline/snapshot|storage/(bbolt|wal))/errors\\.ts$',
   // `--kube-pod` reads a pod's flags without loading the readers of a node's files.
   '^src/host/machine/pods/container\\.ts$',
   // An embedded cluster opens clients with internal options.
@@ -223,7 +225,10 @@ module.exports = {
       name: 'advice-is-printed-last',
       comment: 'Return advice as a value. Only its printer knows the connection that a suggested command needs',
       severity: 'error',
-      from: { path: '^src/', pathNot: within(['base', 'cli', 'library', 'member', 'process']) },
+      from: {
+        path: '^src/',
+        pathNot: [within(['base', 'library', 'member', 'process']), '^src/cli/io/(adviser|reporter)\\.ts$'],
+      },
       to: { path: '^src/base/advice/render\\.ts$', dependencyTypesNot: ['type-only'] },
     },
     {

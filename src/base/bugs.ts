@@ -1,12 +1,12 @@
 /** Tells a bug of ours from a failure that was foreseen. */
-import { isError } from './text-error.ts';
+import { codeOf, isError } from './text-error.ts';
 
 /** Node.js gives these codes to an argument that only a programmer can have got wrong. Its other codes blame the input. */
 const MISUSE = new Set<unknown>([undefined, 'ERR_INVALID_ARG_TYPE', 'ERR_OUT_OF_RANGE', 'ERR_BUFFER_OUT_OF_BOUNDS']);
 const LACK_OF_MEMORY = /allocation failed|out of memory/i;
 
-/** Names are compared instead of classes, because the sandbox's bundle has its own copy of AssertionFailure. */
-const ALWAYS_BUGS = new Set(['TypeError', 'ReferenceError', 'AssertionFailure']);
+/** The runtime's errors are known by their names, because Jest's realm has its own copies of their classes. */
+const ALWAYS_BUGS = new Set(['TypeError', 'ReferenceError']);
 /** Parsers throw these errors for damaged input. They are bugs only if no code has expected and wrapped them. */
 const BUGS_IF_BARE = new Set(['RangeError', 'SyntaxError']);
 
@@ -21,7 +21,7 @@ const isBugAmong = (names: ReadonlySet<string>, error: Error): boolean =>
 
 /** Returns the bug among an error and its causes, for a caller that expects the errors of damaged input. */
 export const bugBehind = (error: unknown): Error | undefined =>
-  withCauses(error).find((each) => isBugAmong(ALWAYS_BUGS, each));
+  withCauses(error).find((each) => codeOf(each) === 'ERR_ASSERTION' || isBugAmong(ALWAYS_BUGS, each));
 
 /** Judges an error that no code has expected. */
 export const isBug = (error: unknown): boolean =>

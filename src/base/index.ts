@@ -82,10 +82,22 @@ export {
   askedFlags,
   byRoute,
   correction,
-  distinctAdvice,
   joinAdvice,
   mapWords,
 } from './advice/advice.ts';
+export {
+  asMessage,
+  cause,
+  type Detail,
+  distinctMessages,
+  explained,
+  hint,
+  type Message,
+  reworded,
+  warning,
+  withPrefix,
+} from './advice/message.ts';
+export { detailsOf, ExplainedError, type ExplainedOptions } from './explained-error.ts';
 export {
   bare,
   type ShellCommand,

@@ -1,9 +1,8 @@
 /** The first step of every command line: reads which release we replace, and hands the line to v2 or to v3. */
-import { messageOf, printable } from '../base/index.ts';
+import { messageOf, printable, warning } from '../base/index.ts';
 import { chooseContext } from './connection/index.ts';
-import { Adviser } from './io/adviser.ts';
-import { isPersonAtShell } from './io/audience.ts';
-import type { Io } from './io/io.ts';
+import type { Io, StartedIo } from './io/io.ts';
+import { withReporter } from './io/reporter.ts';
 import { hasTrait } from './io/release-traits.ts';
 import { readReplacedRelease } from './io/replaced-release.ts';
 import { chooseApi, guessOf, type Surroundings } from './program/choose-api.ts';
@@ -12,6 +11,9 @@ import type { OpenClient } from './program/live-context.ts';
 
 /** Like the connection variables of v3, these variables turn the current context off. */
 const V2_CONNECTION = ['ENDPOINT', 'PEERS', 'CA_FILE', 'CERT_FILE', 'KEY_FILE', 'USERNAME'];
+
+/** Most command lines have no secret, and need not load the code that masks secrets. Errors are masked in any case. */
+const MAY_BE_SECRET = /user|^-u|password|token|@|BEGIN /;
 
 const hasContext = ({ env, isKubectlPlugin }: Io): boolean =>
   isKubectlPlugin === true ||
@@ -26,9 +28,11 @@ const surroundingsOf = (io: Io): Surroundings => ({
 });
 
 export const withChoiceOfApi =
-  (runV3: Runner): Runner =>
-  async (tool, argv, sharedIo, openClient) => {
-    const lineIo = { ...sharedIo, adviser: new Adviser(() => isPersonAtShell(sharedIo)) };
+  (runV3: Runner) =>
+  async (tool: CommandNode, argv: readonly string[], sharedIo: StartedIo, openClient?: OpenClient): Promise<number> => {
+    const mayHaveSecret = argv.some((word) => MAY_BE_SECRET.test(word));
+    const mask = mayHaveSecret ? (await import('./program/mask-secrets.ts')).secretMask(argv) : undefined;
+    const lineIo = withReporter(sharedIo, mask);
     const isEtcdctl = tool.name === 'etcdctl';
     const isV2 = (io: Io): boolean => isEtcdctl && chooseApi(argv, surroundingsOf(io)) === 2;
     try {
@@ -57,7 +61,7 @@ const existsInV2 = (words: readonly string[]): boolean =>
 function withoutInvalidApi(io: Io, argv: readonly string[]): Io {
   const api = io.env['ETCDCTL_API'];
   if (!api || api === '2' || api === '3' || !existsInV2(argv)) return io;
-  io.stderr.write(`Warning: ETCDCTL_API=${printable(api)} is ignored: it must be 2 or 3\n`);
+  io.reporter.report(warning`ETCDCTL_API=${printable(api)} is ignored: it must be 2 or 3`);
   return { ...io, env: { ...io.env, ETCDCTL_API: undefined } };
 }
 
@@ -68,7 +72,7 @@ function withSetting(io: Io, isV2: (io: Io) => boolean): Io {
     return replaces === undefined ? io : { ...io, replaces };
   } catch (error) {
     if (!isV2(io)) throw error;
-    io.stderr.write(`Warning: ${messageOf(error)}\n`);
+    io.reporter.report(warning`${messageOf(error)}`);
     return io;
   }
 }

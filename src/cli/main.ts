@@ -1,3 +1,4 @@
+import { warning } from '../base/index.ts';
 import { showsRemarks } from './io/audience.ts';
 import { type AnyCommand, outputUseOf } from './program/command.ts';
 import type { CommandNode } from './program/command-node.ts';
@@ -7,7 +8,6 @@ import { ExitCode } from './errors/exit-codes.ts';
 import { FlagError, refuseEmptyFlags, UnknownCommandError } from './flags/index.ts';
 import type { Io } from './io/io.ts';
 import { LiveContext, type OpenClient } from './program/live-context.ts';
-import { Notices } from './io/notices.ts';
 import { formats, METRICS_FORMAT, type PrinterMethod } from './printers/printer.ts';
 import { inheritedFlags, type Parsed, TreeCommand, typedFlags } from './program/program.ts';
 import { isGoCommandLine } from './program/go-commands.ts';
@@ -49,8 +49,8 @@ async function runV3(
   openClient?: OpenClient,
 ): Promise<number> {
   let isGo = true;
-  const io: Io = { ...processIo, isGoCommandLine: () => isGo };
-  const notices = new Notices(io);
+  const audience = { ...processIo, isGoCommandLine: () => isGo };
+  const io: Io = { ...audience, reporter: processIo.reporter.forAudience(audience) };
   let exitCode: number = ExitCode.Success;
   const program = TreeCommand.program(tool, async (command, parsed) => {
     isGo = isGoCommandLine(tool.name, nameOf(command.path), parsed.invocation.given);
@@ -60,17 +60,17 @@ async function runV3(
         ? (await import('./program/imitation.ts')).withImitation(io, nameOf(command.path), chosen)
         : { io, parsed: chosen };
     const isQuiet = parsed.values['quiet'] === true && parsed.values['help'] !== true;
-    exitCode = await (isQuiet ? runQuiet : runSelected)({ io: line.io, notices, openClient }, command, line.parsed);
+    exitCode = await (isQuiet ? runQuiet : runSelected)({ io: line.io, openClient }, command, line.parsed);
   });
   try {
     if ((argv[0] === '__complete' || argv[0] === '__completeNoDesc') && argv.length > 1)
       return await answerCompletion(io, tool, argv, openClient);
     if (io.env['SUDO_COMMAND']) io.adviser.launcher = (await import('./process/sudo.ts')).sudoLauncher(io);
     await program.parseAsync(argv, { from: 'user' });
-    if (exitCode !== ExitCode.Success) notices.release();
+    if (exitCode !== ExitCode.Success) io.reporter.release();
     return exitCode;
   } catch (error) {
-    notices.release();
+    io.reporter.release();
     return await reportFailure(io, error, program.selected, argv);
   }
 }
@@ -119,7 +119,7 @@ async function runSelected(run: Run, command: TreeCommand, parsed: Parsed): Prom
       const { dashTexts } = await import('./flags/typographic-dash.ts');
       const { args, argsBeforeDash } = parsed.invocation;
       for (const text of dashTexts(args.slice(0, argsBeforeDash), command.flags))
-        run.io.stderr.write(`Warning: ${text}\n`);
+        run.io.reporter.report(warning`${text}`);
       return withArgumentHints(run.io, nameOf(path), definition, parsed.invocation.args.length, start);
     }
     const [unknown] = parsed.invocation.args;
@@ -153,12 +153,12 @@ async function runCommand(
   refuseEmptyFlags(command.flags, typed);
   if (parsed.hasEmptyText) {
     const { emptyFlagWarnings } = await import('./flags/empty-warnings.ts');
-    for (const warning of emptyFlagWarnings({ ...inheritedFlags(path), ...command.flags }, typed, parsed.texts))
-      io.stderr.write(`Warning: ${warning}\n`);
+    for (const text of emptyFlagWarnings({ ...inheritedFlags(path), ...command.flags }, typed, parsed.texts))
+      io.reporter.report(warning`${text}`);
   }
   if (!command.offline) return runOnline(run, path, command, parsed);
   const options = await command.options(values, invocation);
-  await io.useOutput?.(outputUseOf(command, options));
+  await io.useOutput?.({ ...outputUseOf(command, options), reporter: io.reporter });
   const responses = command.prints?.(options) ?? [];
   const own = {
     yes: values['yes'] === true,
@@ -173,13 +173,13 @@ async function runCommand(
   const settings = { ...defaultSettings, ...own };
   const { createPrinter } = await import('./printers/index.ts');
   const print = run.metricsPrinter ?? (await createPrinter(io, settings, responses, true));
-  const context = new LiveContext(io, settings, print, run.openClient, false, run.notices);
+  const context = new LiveContext(io, settings, print, run.openClient, false);
   return (await command.run(context, options)) ?? ExitCode.Success;
 }
 
 /** Reads the output format from flags and variables. Offline commands use no other global setting. */
 function outputSettings(
-  { io, notices }: Run,
+  { io }: Run,
   path: readonly CommandNode[],
   parsed: Parsed,
   responses: readonly PrinterMethod[],
@@ -188,7 +188,7 @@ function outputSettings(
   const variables = Object.entries(io.env).filter(([name]) => outputVariables.includes(name));
   const env = path[0]?.readsVariables === true ? Object.fromEntries(variables) : {};
   const reading = readEnvironment(env, inheritedFlags(path), typedFlags(parsed));
-  for (const warning of reading.warnings) notices.add(`Warning: ${warning}`);
+  for (const text of reading.warnings) io.reporter.inform(warning`${text}`);
   const { writeOut, hex } = { ...parsed.values, ...Object.fromEntries(reading.values) };
   // Commands such as `version` ignore a format that does not exist, as in Go's etcdctl.
   const isIgnored = responses.every((method) => method === 'outcome') && !formats.some((known) => known === writeOut);

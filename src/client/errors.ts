@@ -1,4 +1,4 @@
-import { type Advice, advice, distinctAdvice } from '../base/index.ts';
+import { type Advice, type Detail, distinctMessages, ExplainedError, hint } from '../base/index.ts';
 
 /**
  * The kind of a failure, which determines the exit code. `config`: the configuration has unusable files or values;
@@ -14,6 +14,8 @@ export interface Explanation {
   readonly cause: string;
   /** The flag, environment variable or command that fixes the problem. */
   readonly hint?: Advice;
+  /** The hint asks for TLS, or for one of its files. */
+  readonly needsTls?: boolean;
 }
 
 /** Why a call reached no endpoint: no connection could be made, or one side refused the other's certificate. */
@@ -33,7 +35,7 @@ interface ClientErrorDetails {
  * The error type of the client. `message` is exactly what Go's etcdctl prints after `Error: `, because scripts match on
  * it; the explanations are printed after it.
  */
-export class ClientError extends Error {
+export class ClientError extends ExplainedError {
   override readonly name = 'ClientError';
   readonly kind: ClientErrorKind;
   readonly code: number | undefined;
@@ -50,7 +52,7 @@ export class ClientError extends Error {
     message: string,
     { code, explanations = [], obstacle, isSilent = false, tlsCode, cause }: ClientErrorDetails = {},
   ) {
-    super(message, cause === undefined ? undefined : { cause });
+    super(message, { details: explanationLines(explanations), cause });
     this.kind = kind;
     this.code = code;
     this.explanations = explanations;
@@ -83,18 +85,13 @@ export class ClientError extends Error {
     const causes = new Set(this.explanations.map(({ cause }) => cause));
     return [this.message, [...causes].join('; ')].filter((text) => text !== '').join(': ');
   }
-
-  /** Formats the explanations: one line per cause, then each distinct hint. */
-  lines(): Advice[] {
-    return explanationLines(this.explanations);
-  }
 }
 
 /** Formats each cause as `endpoint: cause`, then the hints; omits repeated lines. */
-export function explanationLines(explanations: readonly Explanation[]): Advice[] {
+export function explanationLines(explanations: readonly Explanation[]): Detail[] {
   const causes = explanations.map(({ endpoint, cause }) => (endpoint === undefined ? cause : `${endpoint}: ${cause}`));
-  const hints = explanations.flatMap(({ hint }) => (hint === undefined ? [] : [advice`hint: ${hint}`]));
-  return distinctAdvice([...causes, ...hints]);
+  const hints = explanations.flatMap(({ hint: fix }) => (fix === undefined ? [] : [hint`${fix}`]));
+  return distinctMessages([...causes, ...hints]);
 }
 
 /** An HTTP request to a member, such as for its metrics, has timed out or has got an unexpected status. */

@@ -33,8 +33,10 @@ export class RecentLog {
   asCause(): Error {
     const grave = this.#events.filter(({ level }) => level === 'warn' || level === 'error');
     const shown = (grave.length > 0 ? grave : this.#events).slice(-SHOWN);
-    const lines = shown.map((event) => `\n  ${event.level}: ${event.message}${fieldsText(event)}`);
-    return new Error(`the latest log events of the members:${lines.join('')}`);
+    const lines = shown.map((event) => `${event.level}: ${event.message}${fieldsText(event)}`);
+    const error = new Error(['the latest log events of the members:', ...lines].join('\n  '));
+    // `sandbox` prints these lines as the details of its error.
+    return Object.defineProperty(error, 'logLines', { value: lines });
   }
 }
 

@@ -91,6 +91,6 @@ export async function runStep(
 /** Breaks a long line between its words. A command in the line is continued with backslashes. */
 function fitted(line: string): string {
   const [words = '', command] = line.split(/(?<=: )(etcd[cu]tl .*)/);
-  const spans = spansOf(command === undefined ? words : advice`${words}${bare(command)}`);
+  const spans = spansOf(command === undefined ? words : advice`${words}${bare(command)}`, {});
   return line.length <= COLUMNS ? line : wrapAdvice(spans, COLUMNS - INDENT.length).join(`\n${INDENT}`);
 }

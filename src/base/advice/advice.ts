@@ -75,10 +75,6 @@ export const correction = (words: string, corrected: ShellCommand): Advice => ({
   forms: [words, corrected],
 });
 
-export const distinctAdvice = (values: readonly Advice[]): Advice[] => [
-  ...new Map(values.map((value) => [JSON.stringify(value), value])).values(),
-];
-
 /** Changes the words and the flags that are asked for, where a command names its connection flags differently. */
 export const withOtherFlags = (value: Advice, rename: (words: string) => string): Advice =>
   mapAdvice(value, (part) => {

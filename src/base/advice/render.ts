@@ -1,6 +1,7 @@
-/** Turns advice into text. The CLI gives the facts of its run. The library and the server give none. */
+/** Turns advice and messages into text. The CLI gives the facts of its run. The library and the server give none. */
 import { type Advice, adviceParts } from './advice.ts';
 import { OFFLINE_COMMANDS } from './gen/command-kinds.ts';
+import { type Message, withPrefix } from './message.ts';
 import { type Call, type ShellCommand, flagTokens, type PrintedFlags, type Token } from './printed-command.ts';
 import { shellWord } from './shell-quote.ts';
 
@@ -33,7 +34,7 @@ export interface Span {
   readonly command?: { readonly line: string; readonly form: ShellCommand['form'] };
 }
 
-export function spansOf(value: Advice, printing: Printing = {}): Span[] {
+export function spansOf(value: Advice, printing: Printing): Span[] {
   const { implicitContext: context, kubectl } = printing.connection ?? {};
   return adviceParts(value).flatMap((part): Span | Span[] => {
     if (typeof part === 'string') return { text: part };
@@ -51,10 +52,30 @@ export function spansOf(value: Advice, printing: Printing = {}): Span[] {
   });
 }
 
-export const adviceText = (value: Advice, printing?: Printing): string =>
+export const adviceText = (value: Advice, printing: Printing): string =>
   spansOf(value, printing)
     .map(({ text }) => text)
     .join('');
+
+/** A printed message without its details. The spans begin with its prefix, and `text` also has the indentation. */
+export interface MessageLine {
+  readonly kind: Message['kind'];
+  readonly indent: string;
+  readonly spans: readonly Span[];
+  readonly text: string;
+}
+
+export function messageLines(message: Message, printing: Printing, indent = ''): MessageLine[] {
+  const { kind, details = [] } = message;
+  const spans = spansOf(withPrefix(message), printing);
+  const line = { kind, indent, spans, text: indent + spans.map((span) => span.text).join('') };
+  return [line, ...details.flatMap((detail) => messageLines(detail, printing, `${indent}  `))];
+}
+
+export const messageText = (message: Message, printing: Printing): string =>
+  messageLines(message, printing)
+    .map(({ text }) => text)
+    .join('\n');
 
 function commandLine({ pieces }: ShellCommand, printing: Printing): string {
   const { launcher = [] } = printing;

@@ -1,4 +1,6 @@
 import { basename, dirname, join, resolve } from 'node:path';
+import { hint, type Message } from '../advice/message.ts';
+import { detailsOf, ExplainedError } from '../explained-error.ts';
 
 /**
  * The file interface of the storage modules. It is small, so that tests can replace it and simulate short writes, a
@@ -106,8 +108,16 @@ export interface FileSystem {
   retain?(path: string): () => void;
 }
 
+function hintsFor(code: string, cause: unknown): readonly Message[] {
+  if (code === 'ENOSPC') return [hint`free disk space, or choose another directory`];
+  if (code !== 'EWOULDBLOCK') return detailsOf(cause);
+  return [
+    hint`stop that process, or wait longer with etcdutl's --timeout=DURATION; if the member is running, take a snapshot of it instead`,
+  ];
+}
+
 /** A failed file operation, with a message in Go's form: `open nofile.db: no such file or directory`. */
-export class FileError extends Error {
+export class FileError extends ExplainedError {
   override readonly name = 'FileError';
   /** The operation, such as `open`. */
   readonly operation: string;
@@ -116,7 +126,7 @@ export class FileError extends Error {
   readonly code: string;
 
   constructor(operation: string, path: string, code: string, reason: string, options?: ErrorOptions) {
-    super(`${operation} ${path}: ${reason}`, options);
+    super(`${operation} ${path}: ${reason}`, { details: hintsFor(code, options?.cause), ...options });
     this.operation = operation;
     this.path = path;
     this.code = code;

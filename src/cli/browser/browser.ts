@@ -70,7 +70,7 @@ class Browser implements Host {
   readonly sizes: Sizes;
   showsSizes = false;
   readonly #terminal: Terminal;
-  readonly #adviceText: AdviceText;
+  readonly adviceText: AdviceText;
   readonly #ended = new AbortController();
   /** The views to go back to. */
   readonly #parents: View[] = [];
@@ -90,7 +90,7 @@ class Browser implements Host {
     { encryption, encryptionConfig, files, hasColor, adviceText }: BrowserOptions,
   ) {
     this.source = source;
-    this.#adviceText = adviceText;
+    this.adviceText = adviceText;
     this.encryption = encryption;
     this.encryptionConfig = encryptionConfig;
     this.files = files;
@@ -247,7 +247,7 @@ class Browser implements Host {
     const footer = [
       ...(error === undefined ? [] : [[span(`Error: ${error}`, 'red')]]),
       ...(this.#notice ? [[this.#notice]] : []),
-      [span('$ ', 'dim'), span(this.#adviceText(view.command()), 'green')],
+      [span('$ ', 'dim'), span(this.adviceText(view.command()), 'green')],
       this.#prompt
         ? [span(this.#prompt.label, 'bold'), span(`${this.#prompt.typed.join('')}_`)]
         : [span(hints.filter(Boolean).join('  '), 'dim')],

@@ -1,6 +1,6 @@
-import { formatSize, type KeyRange } from '../../base/index.ts';
+import { formatSize, type KeyRange, withPrefix } from '../../base/index.ts';
 import { type CostlyWatch, extendHistory, type KeyHistory } from '../../operations/history/index.ts';
-import { costLines } from '../command-parts/past-reading.ts';
+import { costWarning } from '../command-parts/past-reading.ts';
 import { type Line, span, wrapLine } from './line.ts';
 import type { Size } from './terminal.ts';
 import type { Host } from './view.ts';
@@ -70,7 +70,10 @@ export class HistoryLoader {
     const isGiven = this.#consent === 'given';
     this.#consent = isGiven ? undefined : 'asked';
     if (isGiven) return;
-    const warning = costLines(watch).map((text) => [span(text, 'yellow')]);
+    const cost = costWarning(watch);
+    const warning = [cost, ...(cost.details ?? [])].map((line) => [
+      span(this.#host.adviceText(withPrefix(line)), 'yellow'),
+    ]);
     this.#show([...warning, [], [span('Press Y to read the history anyway.')]]);
     throw new Error('the history was not read');
   }

@@ -1,3 +1,4 @@
+import { hint } from '../../base/index.ts';
 import { wantsColor } from '../io/colors.ts';
 import { prefixFlag } from '../command-parts/arguments.ts';
 import { keyBytes } from '../command-parts/ranges.ts';
@@ -21,9 +22,7 @@ export const browserFlags = {
 /** @throws {CliError} exit code 128 unless stdin and stdout are a terminal that can move its cursor */
 export function requireTerminal({ stdin, stdout, env }: Io): void {
   if (stdin.isTty && stdout.isTty && env['TERM'] !== 'dumb') return;
-  throw badArgs('browse needs a terminal', [
-    'hint: use ssh -t or kubectl exec -it; in scripts, use ls, get and history',
-  ]);
+  throw badArgs('browse needs a terminal', [hint`use ssh -t or kubectl exec -it; in scripts, use ls, get and history`]);
 }
 
 /** Runs the browser, and returns the exit code. */

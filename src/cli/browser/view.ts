@@ -1,3 +1,4 @@
+import type { AdviceText } from '../io/adviser.ts';
 import { type Advice, type FileSystem, messageOf } from '../../base/index.ts';
 import { ClientError } from '../../client/index.ts';
 import type { EncryptionConfig } from '../../ecosystem/kubernetes/index.ts';
@@ -10,6 +11,7 @@ import type { Size } from './terminal.ts';
 
 /** The parts of the browser that views may use. */
 export interface Host {
+  readonly adviceText: AdviceText;
   readonly source: Source;
   /** Undefined when browsing a snapshot or an earlier revision. */
   readonly activity: Activity | undefined;

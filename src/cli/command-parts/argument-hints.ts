@@ -1,11 +1,11 @@
 /** Hints for arguments that are valid keys, but were probably meant as something else. */
 import { nodeFiles } from '../../base/files/node-files.ts';
 import {
-  advice,
-  type Advice,
   attempt,
   correction,
   etcdctl,
+  hint,
+  type Message,
   prefixRange,
   printable,
   quote,
@@ -37,10 +37,10 @@ const hasDashedFlag = (...words: string[]): boolean => words.some(mistypedFlag);
  */
 export function hintAtWildcard(context: Context, key: Uint8Array, command?: 'ls'): void {
   const hint = wildcardHint(context, key, command);
-  if (hint !== undefined) context.note(hint);
+  if (hint !== undefined) context.report(hint);
 }
 
-function wildcardHint({ io }: Context, key: Uint8Array, command?: 'get' | 'del' | 'ls'): Advice | undefined {
+function wildcardHint({ io }: Context, key: Uint8Array, command?: 'get' | 'del' | 'ls'): Message | undefined {
   if (!key.includes(ASTERISK) || !showsRemarks(io) || hasDashedFlag(rawText(key))) return undefined;
   const matches = {
     get: correction('add --glob', etcdctl`get ${key} --glob`),
@@ -48,7 +48,7 @@ function wildcardHint({ io }: Context, key: Uint8Array, command?: 'get' | 'del' 
     ls: correction('add --glob', etcdctl`ls ${key} --glob`),
     other: etcdctl`ls ${key} --glob`,
   }[command ?? 'other'];
-  return advice`hint: * is a wildcard only with --glob, where ** also crosses levels. To see the matches: ${matches}`;
+  return hint`* is a wildcard only with --glob, where ** also crosses levels. To see the matches: ${matches}`;
 }
 
 /** For a request that has matched nothing, returns a hint for a person if its key looks like a pattern, or is a folder of keys. */
@@ -56,7 +56,7 @@ export async function missingKeyHint(
   context: Context,
   command: 'get' | 'del',
   { key = new Uint8Array(0), range_end: end, revision = 0n, serializable = false }: Init<RangeRequest>,
-): Promise<Advice | undefined> {
+): Promise<Message | undefined> {
   if (key.includes(ASTERISK)) return wildcardHint(context, key, command);
   if (end?.length || !isPersonAtShell(context.io)) return undefined;
   const folder = key.at(-1) === SLASH ? key : Buffer.concat([key, Uint8Array.of(SLASH)]);
@@ -66,14 +66,17 @@ export async function missingKeyHint(
   const finding = `there is no key ${printable(key)}, but ${keys} with ${printable(folder)}`;
   const flags = command === 'del' ? '--prefix --dry-run --prev-kv' : '--prefix';
   const change = folder === key ? `add ${flags}` : `use ${shellWord(folder)} with ${flags}`;
-  return `hint: ${finding}. To see them, ${change}`;
+  return hint`${finding}. To see them, ${change}`;
 }
 
 /** Returns the hint for a person that several arguments of `get` are not several keys. */
-export function rangeHint(context: Context, [first = '', end = '', ...ignored]: readonly string[]): string | undefined {
+export function rangeHint(
+  context: Context,
+  [first = '', end = '', ...ignored]: readonly string[],
+): Message | undefined {
   if (!isPersonAtShell(context.io) || hasDashedFlag(first, end)) return undefined;
   const rest = ignored.length > 0 ? ', and ignores further arguments' : '';
-  return `hint: get reads the range from ${quote(first)} to before ${quote(end)}${rest}. To read several keys, use --prefix, --glob, or one get for each key`;
+  return hint`get reads the range from ${quote(first)} to before ${quote(end)}${rest}. To read several keys, use --prefix, --glob, or one get for each key`;
 }
 
 /** Tells a person if the argument of `export` matches no key, and looks like a pattern or the name of an output file. */
@@ -83,7 +86,7 @@ export async function hintAtExportArgument(context: Context, prefix: Uint8Array)
   if ((await countKeys(context, prefixRange(prefix))) !== 0n) return;
   if (prefix.includes(ASTERISK)) return hintAtWildcard(context, prefix);
   const finding = `no key begins with ${printable(path)}, which export takes as a prefix`;
-  context.note(`hint: ${finding}. To write all keys to that file, use >${shellWord(path)}`);
+  context.report(hint`${finding}. To write all keys to that file, use >${shellWord(path)}`);
 }
 
 /**
@@ -99,7 +102,5 @@ export function hintAtSnapshot(
   const path = rawText(argument);
   const file = path === '' ? undefined : attempt(() => nodeFiles.stat(path));
   if (file?.kind !== 'file' || !(path.endsWith('.db') || hasDigest(file.size))) return;
-  context.note(
-    advice`hint: ${printable(path)} is taken as a key of the cluster. To read that file: ${commandFor(path)}`,
-  );
+  context.report(hint`${printable(path)} is taken as a key of the cluster. To read that file: ${commandFor(path)}`);
 }

@@ -1,4 +1,4 @@
-import { type Advice, messageOf, parseInt64, parseUint64 } from '../../base/index.ts';
+import { type Detail, hint, type Message, messageOf, parseInt64, parseUint64 } from '../../base/index.ts';
 import { bool } from '../flags/index.ts';
 import type { Invocation } from '../program/command.ts';
 import { badArgs } from '../errors/errors.ts';
@@ -18,16 +18,16 @@ export function only(invocation: Invocation, message: string): string {
 }
 
 /** JSON, YAML and `fields` print IDs in decimal. Such an ID has too many digits to be read as hexadecimal. */
-export const decimalIdHint = (text: string): string[] =>
+export const decimalIdHint = (text: string): Detail[] =>
   /^\d{16,19}$/.test(text) && BigInt(text) < 2n ** 63n
-    ? [`hint: if that ID is decimal, as in the JSON output, write it as ${BigInt(text).toString(16)}`]
+    ? [hint`if that ID is decimal, as in the JSON output, write it as ${BigInt(text).toString(16)}`]
     : [];
 
 /**
  * Parses a lease ID: signed hexadecimal without 0x.
  * @param hintForKey is for a text that is no number at all, and so may be a key
  */
-export function leaseIdArgument(text: string, hintForKey?: () => Advice): bigint {
+export function leaseIdArgument(text: string, hintForKey?: () => Message): bigint {
   try {
     return parseInt64(text, 16);
   } catch (error) {

@@ -1,6 +1,6 @@
 /** Checks folders of backups, and chooses the backup that a command reads if it is given such a folder. */
 import { nodeFiles } from '../../base/files/node-files.ts';
-import { advice, etcdutl, formatSize, printable, statIfPermitted, systemClock } from '../../base/index.ts';
+import { etcdutl, formatSize, hint, printable, statIfPermitted, systemClock } from '../../base/index.ts';
 import type { BackupCheck } from '../../operations/backup/check/index.ts';
 import { commandError } from '../errors/errors.ts';
 import { withLongWork } from '../io/long-work.ts';
@@ -45,7 +45,7 @@ export async function runBackupCheck(
  * Returns any other path unchanged, and also a folder without backups.
  * @throws {CliError} exit code 1 if no backup can be chosen, or if the user may need another backup of the folder
  */
-export async function chooseBackup(context: Pick<Context, 'io' | 'note'>, path: string): Promise<string> {
+export async function chooseBackup(context: Pick<Context, 'io' | 'report'>, path: string): Promise<string> {
   if (!(await isBackupFolder(path))) return path;
   const check = await runBackupCheck(context, { paths: [path], timeout: 1 });
   if (check.backups.length === 0) return path;
@@ -53,10 +53,10 @@ export async function chooseBackup(context: Pick<Context, 'io' | 'note'>, path: 
   const doubts = doubtsAboutChoice(check).map((doubt) => printable(doubt));
   if (check.newest === undefined || doubts.length > 0) {
     throw commandError(`cannot choose a backup in ${printable(path)}: ${doubts.join('; ')}`, [
-      advice`hint: give the path of one backup; to list them: ${etcdutl`snapshot verify ${path}`}`,
+      hint`give the path of one backup; to list them: ${etcdutl`snapshot verify ${path}`}`,
     ]);
   }
-  context.note(`Using ${printable(check.newest.path)}, the newest sound backup in ${printable(path)}`);
+  context.report(`Using ${printable(check.newest.path)}, the newest sound backup in ${printable(path)}`);
   return check.newest.path;
 }
 

@@ -1,6 +1,6 @@
 /** The part that `etcdctl backup` and `etcdutl backup` share. */
 import { nodeFiles } from '../../base/files/node-files.ts';
-import { advice, etcdctl, FileError } from '../../base/index.ts';
+import { etcdctl, FileError, hint, warning } from '../../base/index.ts';
 import { commandError } from '../errors/errors.ts';
 import { bool, type FlagValues, string } from '../flags/index.ts';
 import type { Io } from '../io/io.ts';
@@ -22,7 +22,7 @@ export async function runBackup(
   const { backUpDataDir, dataDirPaths } = await import('../../offline/rescue/index.ts');
   const [source, target] = [dataDirPaths(dataDir, walDir), dataDirPaths(backupDir, backupWalDir)];
   const signal = io.interrupts();
-  const onWarning = (text: string): void => io.stderr.write(`Warning: ${text}\n`);
+  const onWarning = (text: string): void => io.reporter.report(warning`${text}`);
   const save = etcdctl`snapshot save FILE`;
   try {
     await orInterrupted(signal, () =>
@@ -31,16 +31,15 @@ export async function runBackup(
   } catch (error) {
     if (!(error instanceof FileError)) throw error;
     if (dataDir === '') {
-      const hint = advice`hint: give --data-dir=DIR and --backup-dir=DIR. To back up the v3 keys of a cluster: ${save}`;
-      throw commandError(error.message, [hint]);
+      const fix = hint`give --data-dir=DIR and --backup-dir=DIR. To back up the v3 keys of a cluster: ${save}`;
+      throw commandError(error.message, [fix]);
     }
     if (error.code !== 'EWOULDBLOCK') throw error;
-    const details = [advice`hint: --with-v3 needs a stopped member. To save the v3 keys of a running member: ${save}`];
+    const details = [hint`--with-v3 needs a stopped member. To save the v3 keys of a running member: ${save}`];
     throw commandError(`timed out waiting to acquire lock on ${source.database}`, details);
   }
   if (!withV3)
-    io.adviser.write(
-      io.stderr,
-      advice`Warning: this copy has no keys of the v3 API, and so no data of Kubernetes. To save them: ${save}`,
+    io.reporter.report(
+      warning`this copy has no keys of the v3 API, and so no data of Kubernetes. To save them: ${save}`,
     );
 }

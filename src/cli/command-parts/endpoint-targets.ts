@@ -1,4 +1,4 @@
-import { advice } from '../../base/index.ts';
+import { explained, hint, warning } from '../../base/index.ts';
 import { type CallBounds, type Client, ClientError } from '../../client/index.ts';
 import {
   connectTo,
@@ -37,7 +37,7 @@ export async function findTargets(
   if (!wholeCluster) return { endpoints: endpointsToVisit(context), missed: () => [] };
   const directory = await clusterMembers(access);
   if (!directory.isConfirmed)
-    context.note('Warning: the cluster has no leader, so the member list comes from one member and may be outdated');
+    context.report(warning`the cluster has no leader, so the member list comes from one member and may be outdated`);
   const endpoints = directory.members.flatMap((member) => member.clientURLs);
   if (endpoints.length === 0) throw new ClientError('rpc', 'no member has a client URL yet: nothing was checked');
   return {
@@ -56,7 +56,7 @@ export async function findTargets(
 export function endpointsToVisit({ settings }: Context): readonly string[] {
   if (settings.client.endpoints.length > 0) return settings.client.endpoints;
   throw commandError('the list of endpoints is empty: nothing was done', [
-    'hint: a variable in --endpoints may be unset',
+    hint`a variable in --endpoints may be unset`,
   ]);
 }
 
@@ -119,8 +119,7 @@ export async function askEach<Answer extends Pick<Answered, 'header'>>(
   for (const { endpoint, request } of requests) {
     const answer = await request.catch((error: unknown) => {
       if (!(error instanceof ClientError)) throw error;
-      context.note(`Failed to get the ${what} of endpoint ${endpoint} (${error.message})`);
-      for (const detail of error.lines()) context.note(advice`  ${detail}`);
+      context.report(explained(`Failed to get the ${what} of endpoint ${endpoint} (${error.message})`, error.details));
       return error;
     });
     results.push({ endpoint, answer });
@@ -128,6 +127,6 @@ export async function askEach<Answer extends Pick<Answered, 'header'>>(
   const answers = results.flatMap(({ endpoint, answer }) =>
     answer instanceof ClientError ? [] : { endpoint, header: answer.header },
   );
-  for (const text of missed(answers)) context.note(`Warning: ${text}`);
+  for (const text of missed(answers)) context.report(warning`${text}`);
   return results;
 }

@@ -1,5 +1,5 @@
 /** What `cp`, `mv` and `import` do if their prefixes may not be meant as they were typed. */
-import { advice, correction, joinAdvice, type ShellCommand } from '../../base/index.ts';
+import { correction, explained, hint, type ShellCommand, warning } from '../../base/index.ts';
 import type { FolderDoubt } from '../../operations/keys/index.ts';
 import { commandError } from '../errors/errors.ts';
 import { isPersonAtShell } from '../io/audience.ts';
@@ -23,13 +23,13 @@ export function checkFolders(
   if (doubt === undefined) return;
   const { lines, isSerious } = doubt;
   const hints = isSerious
-    ? [advice`hint: to treat the prefixes as folders: ${correction('end both with a slash', withSlashes)}`]
+    ? [hint`to treat the prefixes as folders: ${correction('end both with a slash', withSlashes)}`]
     : [];
   if (isSerious && !isDryRun && !context.settings.yes && !asksPerson(context.io)) {
-    const details = [...lines.slice(1), ...hints, 'hint: to use the prefixes as you typed them, add --yes'];
+    const details = [...lines.slice(1), ...hints, hint`to use the prefixes as you typed them, add --yes`];
     throw commandError(`${lines[0]}: nothing was changed`, details);
   }
-  context.note(advice`Warning: ${joinAdvice([...lines, ...hints], '\n  ')}`);
+  context.report(explained(warning`${lines[0] ?? ''}`, [...lines.slice(1), ...hints]));
 }
 
 export async function confirmFolders({ io, settings }: Context, doubt: FolderDoubt | undefined): Promise<void> {

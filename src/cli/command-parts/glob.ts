@@ -1,4 +1,5 @@
 /** `--glob`, which says that the key argument of a command is a pattern. */
+import { hint } from '../../base/index.ts';
 import type { Glob } from '../../operations/glob/index.ts';
 import { badArgs } from '../errors/errors.ts';
 import { bool, flagName } from '../flags/index.ts';
@@ -20,15 +21,15 @@ export function patternOf({ args, given }: Pick<Invocation, 'args' | 'given'>, c
   if (conflict !== undefined) throw badArgs(`--glob cannot be combined with --${flagName(conflict)}`);
   const [pattern = '', ...more] = args;
   if (pattern === '' || more.length > 0)
-    throw badArgs('--glob needs one pattern', ['hint: quote the pattern, so that the shell does not expand it']);
+    throw badArgs('--glob needs one pattern', [hint`quote the pattern, so that the shell does not expand it`]);
   return pattern;
 }
 
 /** People expect the patterns of their shell, or a star that also matches slashes. Call this if no key has matched. */
 export function hintAtGlobSyntax(context: Context): void {
   if (!isPersonAtShell(context.io)) return;
-  context.note(
-    'hint: no key matches. * and ? stop at a slash, and ** matches across levels. [ and { are ordinary characters',
+  context.report(
+    hint`no key matches. * and ? stop at a slash, and ** matches across levels. [ and { are ordinary characters`,
   );
 }
 

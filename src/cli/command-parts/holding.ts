@@ -86,7 +86,7 @@ export async function holding<Claim extends { readonly key: string }>(
     } catch (error) {
       if (!(error instanceof ClientError)) throw error;
       const consequence = `${what} may stay held until its lease expires, ${session.ttlSeconds}s after it was last renewed`;
-      throw withDetails(error, [consequence, ...error.lines()]);
+      throw withDetails(error, [consequence, ...error.details]);
     }
   }
   try {

@@ -1,5 +1,5 @@
 /** Flags and helpers for the commands that read all keys of a prefix. */
-import { advice } from '../../base/index.ts';
+import { warning } from '../../base/index.ts';
 import type { ReadDependencies } from '../../operations/keys/index.ts';
 import type { Grouping } from '../../operations/usage/index.ts';
 import type { Invocation } from '../program/command.ts';
@@ -18,7 +18,7 @@ export const consistencyFlag = {
 
 export const readDependencies = (context: Context): ReadDependencies => ({
   access: clusterAccess(context),
-  onWarning: (text) => context.note(advice`Warning: ${text}`),
+  onWarning: (text) => context.report(warning`${text}`),
 });
 
 /** Runs an operation with a progress bar. */

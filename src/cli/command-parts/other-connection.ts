@@ -6,10 +6,9 @@ import type { ConfigChanges, Context } from '../program/context.ts';
 export async function configOf(context: Context, connection: Connection): Promise<ConfigChanges> {
   const { settingsOf } = await loadResolver();
   const defaults = Object.fromEntries(Object.entries(globalFlags).map(([flag, spec]) => [flag, spec.default]));
-  const notices = { add: (line: string) => context.inform(line), release: () => undefined };
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- it has the default of each global flag
-  const flags = { ...defaults, ...connection } as unknown as Parameters<typeof settingsOf>[2]['flags'];
-  const { client } = await settingsOf(context.io, notices, { flags, set: new Set(Object.keys(connection)) });
+  const flags = { ...defaults, ...connection } as unknown as Parameters<typeof settingsOf>[1]['flags'];
+  const { client } = await settingsOf(context.io, { flags, set: new Set(Object.keys(connection)) });
   const unset = { tls: undefined, user: undefined, jwt: undefined, tunnel: undefined, redirects: undefined };
   return { ...unset, ...client, dialTimeoutMs: context.settings.client.dialTimeoutMs };
 }

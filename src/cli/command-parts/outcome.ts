@@ -1,16 +1,15 @@
 /** Errors of the commands that change many keys in several transactions. */
-import { type Advice, messageOf } from '../../base/index.ts';
+import { type Detail, detailsOf, messageOf } from '../../base/index.ts';
 import type { Outcome } from '../../operations/guarded-writer/index.ts';
 import { CliError } from '../errors/errors.ts';
 import { ExitCode, interruptExitCode } from '../errors/exit-codes.ts';
-import { detailsOf } from './error-details.ts';
 
 export const keyCount = (count: number | bigint): string => (Number(count) === 1 ? '1 key' : `${count} keys`);
 
 interface Stopped {
   /** How far the command got, such as `mv stopped after 64 of 100 keys`. */
   readonly progress: string;
-  readonly hints?: readonly Advice[];
+  readonly hints?: readonly Detail[];
   /** Replaces the lines that say whether the outcome is certain, and what has caused the error. */
   readonly explanation?: readonly string[];
   readonly signal: AbortSignal;

@@ -1,6 +1,6 @@
 /** Provides what a command needs to read a large history: temporary snapshots, and the user's consent. */
 import { once } from 'node:events';
-import { type Advice, advice, formatSize, joinAdvice, messageOf } from '../../base/index.ts';
+import { type Advice, cause, explained, formatSize, hint, type Message, messageOf, warning } from '../../base/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import { createInspector } from '../../operations/cluster/index.ts';
 import { type CostlyWatch, type PastResources, TemporarySnapshots } from '../../operations/history/index.ts';
@@ -45,8 +45,8 @@ async function withResources<T>(
   const metrics = { access: clusterAccess(context), inspector: createInspector(settings.client) };
   let answer: Promise<void> | undefined;
   const ask = async (watch: CostlyWatch): Promise<void> => {
-    const hints = [remedyText(watch), otherWay].flatMap((hint) => (hint === undefined ? [] : advice`hint: ${hint}`));
-    context.note(joinAdvice([...costLines(watch), ...hints], '\n  '));
+    const hints = [remedyText(watch), otherWay].flatMap((fix) => (fix === undefined ? [] : hint`${fix}`));
+    context.report(costWarning(watch, hints));
     const asking = confirm(io, settings.yes, { text: 'Read the history anyway?' }).catch((cause: unknown) => {
       // As an OperationError, a no ends only the search if the history is needed just for a hint.
       throw new OperationError('not-confirmed', messageOf(cause), { cause });
@@ -61,8 +61,10 @@ async function withResources<T>(
   }
 }
 
-/** Returns a warning, and lines with the cost and the cause. */
-export function costLines({ revisions, scan, maxScans, obstacle }: CostlyWatch): string[] {
+export function costWarning(
+  { revisions, scan, maxScans, obstacle }: CostlyWatch,
+  hints: readonly Message[] = [],
+): Message {
   const times = maxScans === 1 ? '' : `, up to ${maxScans.toLocaleString('en')} times`;
   const reason =
     obstacle.kind === 'denied'
@@ -70,12 +72,12 @@ export function costLines({ revisions, scan, maxScans, obstacle }: CostlyWatch):
       : obstacle.kind === 'no-room'
         ? `${formatSize(obstacle.neededBytes)} cannot be written to ${obstacle.directory}`
         : `the server refuses it: ${obstacle.message}`;
-  return [
-    'Warning: reading this history may slow the cluster down',
+  return explained(warning`reading this history may slow the cluster down`, [
     `etcd has to scan up to ${formatSize(Math.round(scan.bytes))} (${revisions.toLocaleString('en')} revisions)${times}`,
     'during each scan, writes wait and the member may need several times that much memory',
-    `cause: a snapshot would avoid the scans, but ${reason}`,
-  ];
+    cause`a snapshot would avoid the scans, but ${reason}`,
+    ...hints,
+  ]);
 }
 
 function remedyText({ obstacle }: CostlyWatch): string | undefined {

@@ -1,5 +1,5 @@
 import { nodeFiles } from '../../base/files/node-files.ts';
-import { advice, type Advice, type FileSystem } from '../../base/index.ts';
+import { detailsOf, type FileSystem, hint, type Message } from '../../base/index.ts';
 import type { SnapshotSource } from '../../offline/snapshot/index.ts';
 import type { Context } from '../program/context.ts';
 import { badArgs, CliError, withDetails } from '../errors/errors.ts';
@@ -28,12 +28,12 @@ export function snapshotSource({ stdin }: Io, path: SnapshotSource): SnapshotSou
 }
 
 /** The hints for a failure to read the file or data directory at `path`. */
-export async function hintsFor(error: unknown, path: SnapshotSource): Promise<Advice[]> {
-  const { damageOf, offlineHints } = await import('../program/offline-hints.ts');
+export async function hintsFor(error: unknown, path: SnapshotSource): Promise<readonly Message[]> {
+  const { damageOf } = await import('../../offline/snapshot/errors.ts');
   const fault = damageOf(error);
-  if (fault === undefined || !isStored(path)) return offlineHints(error);
+  if (fault === undefined || !isStored(path)) return detailsOf(error);
   const { damageHint } = await import('../../offline/snapshot/index.ts');
-  return [advice`hint: ${damageHint(nodeFiles, path, fault)}`];
+  return [hint`${damageHint(nodeFiles, path, fault)}`];
 }
 
 /** Whether the source is a file or directory, which unlike a pipe can be read a second time. */
@@ -47,7 +47,7 @@ export async function withDamageHint<T>(path: SnapshotSource, work: () => Promis
   try {
     return await work();
   } catch (error) {
-    const { damageOf } = await import('../program/offline-hints.ts');
+    const { damageOf } = await import('../../offline/snapshot/errors.ts');
     if (error instanceof CliError || damageOf(error) === undefined) throw error;
     throw withDetails(error, await hintsFor(error, path));
   }
@@ -58,7 +58,7 @@ export async function withDamageHint<T>(path: SnapshotSource, work: () => Promis
  * releases the lock and removes temporary files. It is only for commands that report damage: others use `withKeys`.
  */
 export async function withSource<T>(
-  context: Pick<Context, 'io' | 'note'>,
+  context: Pick<Context, 'io' | 'report'>,
   { path: given, timeout }: SourceOptions,
   work: (path: string, signal: AbortSignal, files: FileSystem) => Promise<T>,
 ): Promise<T> {

@@ -22,7 +22,7 @@ export const wordsFor = (key: Uint8Array, isPrefix: boolean): RangeWords => ({
 export function showUndo(context: Context, revisions: readonly bigint[], { args, prefix, fromKey }: RangeWords): void {
   if (revisions.length === 0 || !showsRemarks(context.io)) return;
   const undone = formatRevisions(revisionsOf(revisions));
-  context.note(advice`to undo: ${etcdctl`rollback --undo-rev ${undone} ${{ prefix, fromKey }} ${args}`}`);
+  context.report(advice`to undo: ${etcdctl`rollback --undo-rev ${undone} ${{ prefix, fromKey }} ${args}`}`);
 }
 
 /** Shows the way back that needs no history. Unlike the undo, it also reverts later changes of the range. */
@@ -34,7 +34,7 @@ export function showSavedState(
   // `rollback --from` refuses a mistyped range end.
   if (!showsRemarks(context.io) || mistypedEnd) return;
   const command = etcdctl`rollback ${{ from, prefix, fromKey }} ${args}`;
-  context.note(advice`after a compaction, to return the whole range to the saved state: ${command}`);
+  context.report(advice`after a compaction, to return the whole range to the saved state: ${command}`);
 }
 
 interface ChangedKeys {
@@ -53,7 +53,7 @@ export async function showUndoOfKeys(
   if (revisions.length === 0 || !showsRemarks(context.io)) return;
   const scopes = await undoScopes(store, keys, isPrefix);
   if (scopes.length > 1)
-    context.note(
+    context.report(
       `with your permissions, the undo takes ${scopes.length} commands. Run them in order, and stop if one fails`,
     );
   for (const scope of scopes) showUndo(context, revisions, wordsFor(scope.key, scope.isPrefix));

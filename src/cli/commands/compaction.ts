@@ -1,4 +1,4 @@
-import { parseInt64 } from '../../base/index.ts';
+import { hint, parseInt64 } from '../../base/index.ts';
 import { clusterAccess } from '../command-parts/cluster-access.ts';
 import { defineCommand, type Invocation } from '../program/command.ts';
 import type { Context } from '../program/context.ts';
@@ -26,9 +26,8 @@ function options({ physical, latest, keep }: FlagValues<typeof flags>, { args, g
   }
   if (given.has('keep')) throw badArgs('--keep needs --latest');
   if (revision === undefined || args.length > 1) {
-    const hint =
-      'hint: give a revision, or --latest to discard all history. --latest --keep=N keeps the last N revisions';
-    throw badArgs('compaction command needs 1 argument', revision === undefined ? [hint] : []);
+    const fix = hint`give a revision, or --latest to discard all history. --latest --keep=N keeps the last N revisions`;
+    throw badArgs('compaction command needs 1 argument', revision === undefined ? [fix] : []);
   }
   return { revision: parseInt64(revision), keep, physical };
 }

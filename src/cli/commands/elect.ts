@@ -1,4 +1,4 @@
-import { type Advice } from '../../base/index.ts';
+import type { Detail } from '../../base/index.ts';
 import { ConcurrencyError, Election, observe, type Session } from '../../client/concurrency/index.ts';
 import { ClientError } from '../../client/index.ts';
 import { defineCommand } from '../program/command.ts';
@@ -51,13 +51,13 @@ async function listen(context: Context, name: string): Promise<void> {
     for await (const response of observe(client, name, interrupted)) context.print.get(response);
   } catch (error) {
     if (!(error instanceof ClientError || error instanceof ConcurrencyError)) throw error;
-    const explanations = error instanceof ClientError ? error.lines() : [];
+    const explanations = error instanceof ClientError ? error.details : [];
     if (!interrupted.aborted) throw observerLost([error.message, ...explanations].filter(Boolean));
   }
   if (!interrupted.aborted) throw observerLost([]);
 }
 
-const observerLost = (details: readonly Advice[]): CliError => commandError('elect: observer lost', details);
+const observerLost = (details: readonly Detail[]): CliError => commandError('elect: observer lost', details);
 
 export const command = defineCommand({
   usage: '<election-name> [proposal]',

@@ -2,11 +2,13 @@ import {
   advice,
   attempt,
   etcdutl,
+  hint,
   type KeyRange,
   prefixRange,
   printable,
   utf8Decode,
   utf8Encode,
+  warning,
 } from '../../base/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import type { List } from '../../base/list.ts';
@@ -139,7 +141,7 @@ function hintAtDecoding(context: Context, events: List<Event>, showsLines: boole
   const newest = events.slice(0, HINT_EVENTS);
   hintAtDecode(context, [...pairsOf(newest)]);
   if (showsLines && Array.from(newest).some(({ kv, prev_kv: previous }) => isJsonLine(kv) && isJsonLine(previous)))
-    context.note('hint: add --decode to compare JSON field by field');
+    context.report(hint`add --decode to compare JSON field by field`);
 }
 
 function isJsonLine(kv: KeyValue | undefined): boolean {
@@ -179,15 +181,15 @@ async function findHistory(
 function printNotes(context: Context, { range, selection, fromRevision, path }: Options & Origin, found: Found): void {
   const { header, events, compactRevision, omitted, omitsMore, warnings, isOnlyPrefix, unknownKinds } = found;
   const latest = header?.revision ?? 0n;
-  for (const warning of warnings) context.note(`Warning: ${warning}`);
+  for (const text of warnings) context.report(warning`${text}`);
   if (selection !== undefined) warnOfUnknownKinds(context, selection, unknownKinds, 'changes');
-  if (isOnlyPrefix) context.note(`no key ${printable(range.key)}; add --prefix for the keys that begin with it`);
-  else if (fromRevision > latest) context.note(`no versions found: the latest revision is ${latest}`);
+  if (isOnlyPrefix) context.report(`no key ${printable(range.key)}; add --prefix for the keys that begin with it`);
+  else if (fromRevision > latest) context.report(`no versions found: the latest revision is ${latest}`);
   else if (events.length === 0) context.inform('no versions found');
   if (events.length === 0 && path === undefined) hintAtWildcard(context, range.key);
   if (omitted > 0) context.inform(`older changes not shown: ${omitsMore ? 'at least ' : ''}${omitted} (--limit)`);
   if (compactRevision > 0n)
-    context.note(
+    context.report(
       `the history is compacted at revision ${compactRevision}: earlier changes may be missing, as may the deletions of that revision`,
     );
 }

@@ -1,4 +1,4 @@
-import { etcdctl, printable, rawText, type ShellCommand } from '../../base/index.ts';
+import { type Detail, etcdctl, explained, printable, rawText, type ShellCommand, warning } from '../../base/index.ts';
 import { Spool } from '../../base/files/spool.ts';
 import { createInspector } from '../../operations/cluster/index.ts';
 import { asFolder } from '../../operations/keys/index.ts';
@@ -56,7 +56,8 @@ async function run(context: Context, options: Options): Promise<void> {
 
 async function importWith(context: Context, spool: Spool, options: Options): Promise<void> {
   const source = options.path === '-' ? context.io.stdin : chunksOf(options.path);
-  const onWarning = (text: string): void => context.note(`Warning: ${text}`);
+  const onWarning = (text: string, details: readonly Detail[] = []): void =>
+    context.report(explained(warning`${text}`, details));
   const { maxRequestBytes } = context.settings.client;
   const input = readInput(source, { maxRequestBytes, fileName: options.path, flatten: options.flatten, onWarning });
   const bars = { comparing: progressBar(context.io, 'comparing'), writing: progressBar(context.io, 'writing') };
@@ -73,7 +74,7 @@ async function importWith(context: Context, spool: Spool, options: Options): Pro
   checkFolders(context, doubt, commandWithSlashes(options), options.dryRun);
   const report = importReport(plan.report, plan.leftOut, options.dryRun);
   if (options.dryRun) {
-    for (const line of previewOf(plan, options)) context.note(line);
+    for (const line of previewOf(plan, options)) context.report(line);
     context.print.report(report);
   }
   await checkImport(dependencies, plan, options.dryRun);
@@ -91,7 +92,7 @@ async function importWith(context: Context, spool: Spool, options: Options): Pro
         isPrefix: false,
       });
     if (stop !== undefined) {
-      context.note(
+      context.report(
         `${written} of ${plan.changes.length} keys were imported; to continue, run the same command with --resume`,
       );
       throw stopError(stop, { progress: 'import stopped', signal });

@@ -1,4 +1,13 @@
-import { advice, childController, formatMs, printable, systemClock } from '../../base/index.ts';
+import {
+  childController,
+  type Detail,
+  explained,
+  formatMs,
+  hint,
+  printable,
+  systemClock,
+  warning,
+} from '../../base/index.ts';
 import { directoryOf, Mutex, oldest, type Session, wasLost } from '../../client/concurrency/index.ts';
 import { hiddenVariables, imitates } from '../io/release-traits.ts';
 import { defineCommand } from '../program/command.ts';
@@ -40,14 +49,15 @@ async function run(context: Context, { name, ttlSeconds, waitMs, exec }: Options
   let cancelTimer: (() => void) | undefined;
   async function enter(session: Session, onQueued: () => void): Promise<Mutex> {
     if (session.ttlSeconds !== ttlSeconds && !hasWaited)
-      context.inform(`Warning: --ttl must be above zero: using ${session.ttlSeconds} seconds instead`);
+      context.inform(warning`--ttl must be above zero: using ${session.ttlSeconds} seconds instead`);
     const mutex = new Mutex(session, name);
     await mutex.lock(waiting.signal, () => {
       if (hasWaited) return;
       hasWaited = true;
       onQueued();
       if (waitMs === 0) return waiting.abort();
-      if (showsRemarks(context.io)) context.note(`waiting for the lock ${printable(name)}, which another client holds`);
+      if (showsRemarks(context.io))
+        context.report(`waiting for the lock ${printable(name)}, which another client holds`);
       if (waitMs !== undefined) cancelTimer = systemClock.after(waitMs, () => waiting.abort());
     });
     return mutex;
@@ -73,7 +83,7 @@ async function run(context: Context, { name, ttlSeconds, waitMs, exec }: Options
 }
 
 /** Names the oldest key below the lock's name. etcd takes that key as the holder, even if it is an ordinary key. */
-async function obstacleLines(context: Context, name: string): Promise<string[]> {
+async function obstacleLines(context: Context, name: string): Promise<Detail[]> {
   const { kv } = await context.client();
   // The lock's own error matters more than a failure of this request.
   const response = await kv.range(oldest(directoryOf(name)), context.freshBounds()).catch(() => undefined);
@@ -82,7 +92,7 @@ async function obstacleLines(context: Context, name: string): Promise<string[]> 
   if (lease) return [`the key in the way is ${printable(key)}, with the lease ${hex16(lease)}`];
   return [
     `the key in the way is ${printable(key)}. It has no lease, so it is no client's lock, and it never expires`,
-    `hint: every key that begins with ${printable(`${name}/`)} blocks this lock, so choose a name that no data uses`,
+    hint`every key that begins with ${printable(`${name}/`)} blocks this lock, so choose a name that no data uses`,
   ];
 }
 
@@ -111,7 +121,7 @@ async function runHolding(
   exec: readonly string[],
 ): Promise<void> {
   const onLost = (): void => {
-    context.note(`Warning: ${lossOf(session)} while the command runs: ${causeOfLoss(session) ?? 'its lease is gone'}`);
+    context.report(warning`${lossOf(session)} while the command runs: ${causeOfLoss(session) ?? 'its lease is gone'}`);
     // The command runs on, so keep other jobs out if etcd still has the lease.
     if (session.overdueCause !== undefined) void session.renewAfterLoss();
   };
@@ -134,8 +144,9 @@ async function runHolding(
     });
   const isLost = await wasLost(session, [mutex], { release });
   if (releaseFailure !== undefined) {
-    context.note(`Warning: the lock could not be released: ${releaseFailure.message}`);
-    for (const line of releaseFailure.details) context.note(advice`  ${line}`);
+    context.report(
+      explained(warning`the lock could not be released: ${releaseFailure.message}`, releaseFailure.details),
+    );
   }
   if (!isLost) {
     if (failure !== undefined) throw failure;
@@ -156,8 +167,8 @@ const lossOf = (session: Session): string => `the lock ${causeOfLoss(session) ? 
 const killedExitCode = 255;
 
 /** Returns the command's failure in Go's wording, which scripts may match, or undefined if it succeeded. */
-function failureOf({ code, signal, startError }: ChildExit, hidesExitCode: boolean): CliError | undefined {
-  if (startError !== undefined) return commandError(startError);
+function failureOf({ code, signal, startError, startHints }: ChildExit, hidesExitCode: boolean): CliError | undefined {
+  if (startError !== undefined) return commandError(startError, startHints);
   if (signal !== undefined) return new CliError(hidesExitCode ? ExitCode.Error : killedExitCode, `signal: ${signal}`);
   return code === 0 ? undefined : new CliError(hidesExitCode ? ExitCode.Error : code, `exit status ${code}`);
 }

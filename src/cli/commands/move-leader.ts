@@ -1,4 +1,4 @@
-import { advice, etcdctl, messageOf, parseUint64 } from '../../base/index.ts';
+import { etcdctl, hint, messageOf, parseUint64 } from '../../base/index.ts';
 import { type Client, ClientError } from '../../client/index.ts';
 import type { Member, StatusResponse } from '../../protocol/wire/index.ts';
 import { defineCommand } from '../program/command.ts';
@@ -68,7 +68,7 @@ export const command = defineCommand({
     const [member] = args;
     if (member !== undefined && args.length === 1) return member;
     // `move` abbreviates this command.
-    const hints = args.length === 2 ? [advice`hint: to rename a key: ${etcdctl`mv SOURCE TARGET`}`] : [];
+    const hints = args.length === 2 ? [hint`to rename a key: ${etcdctl`mv SOURCE TARGET`}`] : [];
     throw badArgs('move-leader command needs 1 argument', hints);
   },
   run: async (context, text) => {

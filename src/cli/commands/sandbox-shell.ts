@@ -6,7 +6,7 @@ import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join, resolve } from 'node:path';
-import { attempt, isPowerShell, isPresent, printable, shellQuote } from '../../base/index.ts';
+import { attempt, type Detail, isPowerShell, isPresent, printable, shellQuote, warning } from '../../base/index.ts';
 import type { RunningSandbox } from '../../embed/sandbox/index.ts';
 import { chooseContext } from '../connection/index.ts';
 import type { Io } from '../io/io.ts';
@@ -17,7 +17,7 @@ export interface Shell {
   /** Variables in addition to those of the sandbox. Undefined removes a variable. */
   readonly env: Io['env'];
   /** The lines of the banner that say what `etcdctl` means in this shell. */
-  readonly banner: readonly string[];
+  readonly banner: readonly Detail[];
   /** Removes the start-up file. */
   remove(): void;
 }
@@ -136,8 +136,8 @@ function withOurFile(program: string, name: string, env: Io['env'], sandbox: Run
   const remove = (): void => rmSync(directory, { recursive: true, force: true });
   if (name === 'zsh' && !keepsZdotdir(program, { ...env, ...startUp.env })) {
     const plain = withoutFile(program, WITHOUT_START_UP.get(name));
-    const warning = "Warning: the system's zshenv seems to set ZDOTDIR, so the prompt cannot show where etcdctl leads.";
-    return { ...plain, banner: [...plain.banner, warning], remove };
+    const problem = warning`the system's zshenv seems to set ZDOTDIR, so the prompt cannot show where etcdctl leads.`;
+    return { ...plain, banner: [...plain.banner, problem], remove };
   }
   writeFileSync(file, promptScript(sandbox) + startUp.text);
   return {
@@ -153,7 +153,7 @@ function withoutFile(program: string, flags: readonly string[] | undefined): She
     ? ['This is a new shell, in which etcdctl uses the sandbox.']
     : [
         "This is a new shell, with etcdctl's variables set for the sandbox.",
-        'Warning: an alias from its start-up files may still reach another cluster.',
+        warning`an alias from its start-up files may still reach another cluster.`,
       ];
   return { command: [program, ...(flags ?? [])], env: {}, banner, remove: () => undefined };
 }

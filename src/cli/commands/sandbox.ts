@@ -1,13 +1,14 @@
 import { tmpdir } from 'node:os';
 import { resolve as resolvePath } from 'node:path';
-import { adviceText } from '../../base/advice/render.ts';
-import { advice, type Advice, etcdctl, etcdutl, isError, isPowerShell, shellWord } from '../../base/index.ts';
+import { type Detail, explained, hint, type Message, warning } from '../../base/advice/message.ts';
+import { etcdctl, etcdutl, isError, isPowerShell, shellWord } from '../../base/index.ts';
 import type { RunningSandbox, SandboxOptions } from '../../embed/sandbox/index.ts';
 import { type AnyCommand, defineCommand } from '../program/command.ts';
 import type { Context } from '../program/context.ts';
 import { badArgs, CliError, commandError } from '../errors/errors.ts';
 import { ExitCode } from '../errors/exit-codes.ts';
 import { bool, credentialFile, type FlagValues, int, string } from '../flags/index.ts';
+import { exampleText } from '../io/adviser.ts';
 import type { ChildExit, ChildOptions, Io } from '../io/io.ts';
 import { hasShell, prepareShell } from './sandbox-shell.ts';
 
@@ -44,7 +45,7 @@ export type StartSandbox = (options: SandboxOptions) => Promise<RunningSandbox>;
 const startReal: StartSandbox = async (options) => (await import('../../embed/sandbox/index.ts')).startSandbox(options);
 
 async function run(
-  context: Pick<Context, 'io' | 'note' | 'inform'>,
+  context: Pick<Context, 'io' | 'report' | 'inform'>,
   { cluster, exec }: Options,
   start: StartSandbox,
 ): Promise<number> {
@@ -52,15 +53,15 @@ async function run(
   const interrupted = io.interrupts();
   const sandbox = await started(cluster, start);
   try {
-    for (const warning of sandbox.warnings ?? []) context.note(`Warning: ${warning}`);
-    if (sandbox.unreadDataDir !== undefined) context.note(unreadDataWarning(sandbox.unreadDataDir));
+    for (const problem of sandbox.warnings ?? []) context.report(warning`${problem}`);
+    if (sandbox.unreadDataDir !== undefined) context.report(unreadDataWarning(sandbox.unreadDataDir));
     if (exec.length === 0 && io.stdin.isTty) {
       if (hasShell(io.env)) return await runShell(context, cluster, sandbox, interrupted);
-      context.note('Warning: SHELL is not set and /bin/sh does not exist, so the cluster runs without a shell');
+      context.report(warning`SHELL is not set and /bin/sh does not exist, so the cluster runs without a shell`);
     }
     const text = introduction(cluster, sandbox, exec);
     // Without a command, users need this text to find the cluster. A command gets the endpoints from its environment.
-    if (exec.length === 0) context.note(text);
+    if (exec.length === 0) context.report(text);
     else context.inform(text);
     if (interrupted.aborted) return ExitCode.Success;
     if (exec.length > 0)
@@ -73,9 +74,11 @@ async function run(
 }
 
 /** Without this warning, a user who tries a restored backup in a sandbox would take the backup for empty. */
-const unreadDataWarning = (directory: string): Advice =>
-  advice`Warning: ${directory} is the data directory of an etcd member. The sandbox keeps its own data there, and does not serve that member's keys
-  hint: list those keys with: ${etcdutl`snapshot ls ${directory} -r`}`;
+const unreadDataWarning = (directory: string): Message =>
+  explained(
+    warning`${directory} is the data directory of an etcd member. The sandbox keeps its own data there, and does not serve that member's keys`,
+    [hint`list those keys with: ${etcdutl`snapshot ls ${directory} -r`}`],
+  );
 
 async function runShell(
   context: Pick<Context, 'io' | 'inform'>,
@@ -86,12 +89,8 @@ async function runShell(
   if (interrupted.aborted) return ExitCode.Success;
   const shell = prepareShell(context.io.env, sandbox);
   const data = dataDir === undefined ? 'in memory' : `in ${dataDir}`;
-  const lines = [
-    `sandbox: a temporary cluster of ${size === 1 ? '1 member' : `${size} members`}, with its data ${data}`,
-    ...sandbox.endpoints.map((url) => `  endpoint: ${url}`),
-    ...shell.banner.map((line) => `  ${line}`),
-  ];
-  context.inform(lines.join('\n'));
+  const title = `sandbox: a temporary cluster of ${size === 1 ? '1 member' : `${size} members`}, with its data ${data}`;
+  context.inform(explained(title, [...sandbox.endpoints.map((url) => `endpoint: ${url}`), ...shell.banner]));
   const options = { env: { ...sandbox.env, ...shell.env }, prefersOwnTools: true };
   try {
     const code = exitCodeOf(await runInside(context.io, shell.command, options, interrupted));
@@ -107,12 +106,11 @@ async function started(options: SandboxOptions, start: StartSandbox): Promise<Ru
     return await start(options);
   } catch (error) {
     if (!isError(error)) throw error;
-    const { message, cause } = error;
-    const details = isError(cause) ? cause.message.split('\n  ').slice(1) : [];
-    const hint = /address already in use/i.test(error.message)
-      ? ['hint: choose another --port, or leave it out to use free ports']
+    const { logLines = [] }: { logLines?: string[] } = Object(error.cause);
+    const fix = /address already in use/i.test(error.message)
+      ? [hint`choose another --port, or leave it out to use free ports`]
       : [];
-    throw commandError(message, [...details, ...hint], error);
+    throw commandError(error.message, [...logLines, ...fix], error);
   }
 }
 
@@ -128,7 +126,8 @@ function runInside(
   interrupted.addEventListener('abort', () => {
     if (interrupted.reason === 'SIGTERM') terminate.abort();
   });
-  return io.runChild(command, { ...options, stdin: 'inherit', withTools: true, terminate: terminate.signal });
+  const withTools = { onFailure: (problem: Message) => io.reporter.report(problem) };
+  return io.runChild(command, { ...options, stdin: 'inherit', withTools, terminate: terminate.signal });
 }
 
 const SIGNAL_EXIT = 128;
@@ -136,22 +135,23 @@ const NOT_FOUND = 127;
 const NOT_EXECUTABLE = 126;
 
 /** Returns a hint if the program's name looks like a line for a shell. The hint does not repeat the line's secrets. */
-function shellHint([program = '']: readonly string[]): string[] {
+function shellHint([program = '']: readonly string[]): Detail[] {
   if (!/[\s;&|<>$]|^\w+=|^(cd|export|source)$/.test(program)) return [];
   const shell = isPowerShell() ? 'cmd /c' : 'sh -c';
-  return [`hint: the command runs without a shell. For a shell's syntax, write ${shell} 'COMMANDS' after --`];
+  return [hint`the command runs without a shell. For a shell's syntax, write ${shell} 'COMMANDS' after --`];
 }
 
 /**
  * Returns the exit code that a shell would return.
- * @param details the hints for a command that could not start
+ * @param hints the hints for a command that could not start
  */
-function exitCodeOf({ code, signalNumber, startError }: ChildExit, details: readonly string[] = []): number {
+function exitCodeOf(exit: ChildExit, hints: readonly Detail[] = []): number {
+  const { code, signalNumber, startError, startHints = [] } = exit;
   if (startError !== undefined) {
     throw new CliError(
       /permission denied|exec format error/.test(startError) ? NOT_EXECUTABLE : NOT_FOUND,
       startError,
-      { details },
+      { details: [...startHints, ...hints] },
     );
   }
   return signalNumber === undefined ? code : SIGNAL_EXIT + signalNumber;
@@ -206,12 +206,12 @@ The shell reads none of your start-up files, runs this etcdctl, and asks before 
     options: ({ size, port, dataDir, auth, ...tls }, { args, argsBeforeDash }): Options => {
       if (args.length > 0 && argsBeforeDash !== 0) {
         throw badArgs(
-          `sandbox command takes the command to run after --, as in: ${adviceText(etcdctl`sandbox -- npm test`)}`,
+          `sandbox command takes the command to run after --, as in: ${exampleText(etcdctl`sandbox -- npm test`)}`,
         );
       }
       if (argsBeforeDash === 0 && !args[0]) {
-        const hint = 'hint: if the command comes from a variable, check that the variable is set';
-        throw badArgs('the command after -- is missing', [hint]);
+        const fix = hint`if the command comes from a variable, check that the variable is set`;
+        throw badArgs('the command after -- is missing', [fix]);
       }
       if (size < 1 || size > LARGEST_SIZE) throw badArgs(`invalid --size ${size}: must be 1 to ${LARGEST_SIZE}`);
       if (port < 0 || (port > 0 && port + size - 1 > LARGEST_PORT)) {

@@ -21,6 +21,7 @@ export function printEffective(io: Io, flags: GlobalValues): void {
   for (const [name, { typeName }] of Object.entries(globalFlags).sort(([a], [b]) => (a < b ? -1 : 1))) {
     if (ownFlags.includes(name) && ['', 'false'].includes(String(settings[name]))) continue;
     const shown = isSecret(name) && settings[name] !== '' ? '***' : valueText(settings[name], typeName);
+    // oxlint-disable-next-line messages/no-stderr-write -- this is Go's text
     io.stderr.write(`${variableName(name)}=${shown}\n`);
   }
 }

@@ -1,3 +1,4 @@
+import { warning } from '../../base/index.ts';
 import { trimSpace } from '../../base/go/space.ts';
 import type { ClientConfig, TlsFiles } from '../../client/index.ts';
 import type { Destination } from './contexts/admit.ts';
@@ -8,7 +9,6 @@ import { badArgs } from '../errors/errors.ts';
 import { connectionSpecs, type GlobalValues } from './globals.ts';
 import type { Io } from '../io/io.ts';
 import { imitates } from '../io/release-traits.ts';
-import type { Notices } from '../io/notices.ts';
 import { printedConnection } from './printed-connection.ts';
 import { formatOf, type Settings, type SettingsSource } from './settings.ts';
 import { refuseEmptyFlags } from '../flags/index.ts';
@@ -20,7 +20,6 @@ import { refuseEmptyFlags } from '../flags/index.ts';
  */
 export async function resolveSettings(
   io: Io,
-  notices: Notices,
   source: SettingsSource,
   typed: ReadonlyMap<string, unknown>,
 ): Promise<Settings> {
@@ -29,36 +28,36 @@ export async function resolveSettings(
   const admit = async (selected: StoredContext | string | undefined, merged: Omit<Destination, 'given'>) => {
     if (selected === undefined) return;
     const { admitTarget } = await import('./contexts/admit.ts');
-    await admitTarget(io, notices, selected, { ...merged, given });
+    await admitTarget(io, selected, { ...merged, given });
   };
-  if (usesLocal(io, notices, source, typed)) {
+  if (usesLocal(io, source, typed)) {
     const { applyLocal, withLocal } = await import('./local/apply.ts');
-    const applied = applyLocal(io, notices, source, typed);
+    const applied = applyLocal(io, source, typed);
     const { advertisedUrls } = applied.local;
     if (localFlagsOf(typed).length === 0)
       await admit(replacedContext(io, given, source.use), { ...source, ...applied, advertisedUrls });
-    return withLocal(await settingsOf(io, notices, { ...source, ...applied }), applied);
+    return withLocal(await settingsOf(io, { ...source, ...applied }), applied);
   }
   // As a kubectl plugin, etcdctl follows kubectl's current context instead of its own current context.
   const isPlugin = io.isKubectlPlugin === true;
   const name = chooseContext(isPlugin ? { ETCDCTL_CONTEXT: '', ...io.env } : io.env, typed);
   if (name !== '') {
     const { applyContext } = await import('./contexts/apply.ts');
-    const { context, ...applied } = applyContext(io, notices, name, source, typed);
+    const { context, ...applied } = applyContext(io, name, source, typed);
     await admit(context, { ...source, ...applied });
     const printed = printedConnection(io, { ...source, flags: applied.flags, set: given }, name);
     io.adviser.findConnection = () => ({ ...printed, ...(!typed.has('context') && { implicitContext: name }) });
     const isUnchanged = !accessFlags.some((flag) => typed.has(flag));
-    return { ...(await settingsOf(io, notices, { ...source, ...applied }, isUnchanged ? name : undefined)), context };
+    return { ...(await settingsOf(io, { ...source, ...applied }, isUnchanged ? name : undefined)), context };
   }
   const searches = isPlugin && !source.set.has('kubePod');
   const flags = searches ? { ...source.flags, kubePod: 'auto' } : source.flags;
   await admit(replacedContext(io, given, source.use), { ...source, flags });
   if (io.env['ETCDCTL_CONTEXT'] && !typed.has('context')) {
-    notices.add('Warning: ETCDCTL_CONTEXT is ignored: another flag or variable sets the connection');
+    io.reporter.inform(warning`ETCDCTL_CONTEXT is ignored: another flag or variable sets the connection`);
   }
   io.adviser.findConnection = () => printedConnection(io, { ...source, flags }, '');
-  const settings = await settingsOf(io, notices, { ...source, flags });
+  const settings = await settingsOf(io, { ...source, flags });
   if (settings.route !== undefined) {
     // Suggested commands name the pod that was found. With `--kube-pod=auto` they would search again, and could reach
     // another cluster if kubectl's current context has changed.
@@ -78,7 +77,7 @@ export async function resolveSettings(
  * ETCDCTL_LOCAL is ignored if anything else names a cluster, so that the node's certificates are never sent to another
  * cluster.
  */
-function usesLocal(io: Io, notices: Notices, { flags, set }: SettingsSource, typed: ReadonlyMap<string, unknown>) {
+function usesLocal(io: Io, { flags, set }: SettingsSource, typed: ReadonlyMap<string, unknown>) {
   if (localFlagsOf(typed).length > 0) return true;
   const isInvalid = Boolean(io.env['ETCDCTL_LOCAL']) && !set.has('local');
   if (!flags.local && !isInvalid) return false;
@@ -88,7 +87,7 @@ function usesLocal(io: Io, notices: Notices, { flags, set }: SettingsSource, typ
   // instead of this node's member.
   if (isInvalid && !isNamed) throw badArgs('invalid ETCDCTL_LOCAL: set it to true or false');
   if (isNamed && !isInvalid)
-    notices.add('Warning: ETCDCTL_LOCAL is ignored: another flag or variable names the cluster');
+    io.reporter.inform(warning`ETCDCTL_LOCAL is ignored: another flag or variable names the cluster`);
   return !isNamed;
 }
 
@@ -97,18 +96,13 @@ function usesLocal(io: Io, notices: Notices, { flags, set }: SettingsSource, typ
  * with --discovery-srv it sends DNS queries, and with --kube-pod it runs kubectl.
  * @param contextName the context that has exactly this connection, if any
  */
-export async function settingsOf(
-  io: Io,
-  notices: Pick<Notices, 'add' | 'release'>,
-  source: SettingsSource,
-  contextName?: string,
-): Promise<Settings> {
+export async function settingsOf(io: Io, source: SettingsSource, contextName?: string): Promise<Settings> {
   const { flags, set } = source;
   if (flags.debug) {
-    notices.release();
+    io.reporter.release();
     (await import('./print-effective.ts')).printEffective(io, flags);
   }
-  const found = flags.discoverySrv !== '' && flags.onlyEndpoints.length === 0 ? await discovered(notices, flags) : [];
+  const found = flags.discoverySrv !== '' && flags.onlyEndpoints.length === 0 ? await discovered(io, flags) : [];
   const tls = tlsFiles(flags);
   const hasLogin = flags.user !== '' && flags.authJwtToken === '';
   const user = hasLogin ? await readCredentials(io, flags, 'Password: ', source.beforeLoginPrompt) : undefined;
@@ -177,12 +171,12 @@ function tlsFiles(flags: GlobalValues): TlsFiles | undefined {
   };
 }
 
-async function discovered(notices: Pick<Notices, 'add'>, flags: GlobalValues): Promise<readonly string[]> {
+async function discovered(io: Io, flags: GlobalValues): Promise<readonly string[]> {
   const { discoverEndpoints } = await import('../../client/endpoints/discovery.ts');
   return discoverEndpoints({
     domain: flags.discoverySrv,
     serviceName: flags.discoverySrvName,
     acceptInsecure: flags.insecureDiscovery,
-    warn: (line) => notices.add(line),
+    warn: (line) => io.reporter.inform(line),
   });
 }

@@ -1,29 +1,23 @@
-import { type Advice, messageOf } from '../../base/index.ts';
+import { type Detail, ExplainedError, type ExplainedOptions, hint, messageOf } from '../../base/index.ts';
 import { ExitCode } from './exit-codes.ts';
 
-/** A failure with its `Error: …` message and exit code. `details` are additional lines with the cause and a fix. */
-export class CliError extends Error {
+/** A failure with its `Error: …` message and exit code. */
+export class CliError extends ExplainedError {
   readonly exitCode: number;
-  readonly details: readonly Advice[];
   /** Whether to print the command's usage on stderr, as for flag errors. */
   readonly showUsage: boolean;
 
-  constructor(
-    exitCode: number,
-    message: string,
-    options: { details?: readonly Advice[]; showUsage?: boolean; cause?: unknown } = {},
-  ) {
-    super(message, options.cause === undefined ? undefined : { cause: options.cause });
+  constructor(exitCode: number, message: string, options: ExplainedOptions & { showUsage?: boolean } = {}) {
+    super(message, options);
     this.name = 'CliError';
     this.exitCode = exitCode;
-    this.details = options.details ?? [];
     this.showUsage = options.showUsage ?? false;
   }
 }
 
 /** A read that needs a key has found none. */
 export class NoSuchKeyError extends CliError {
-  constructor(details: readonly Advice[] = [], message = 'no such key') {
+  constructor(details: readonly Detail[] = [], message = 'no such key') {
     super(ExitCode.Error, message, { details });
   }
 
@@ -45,24 +39,24 @@ export class SilentExit extends Error {
 }
 
 /** A failure with exit code 1. */
-export const commandError = (message: string, details: readonly Advice[] = [], cause?: unknown): CliError =>
+export const commandError = (message: string, details: readonly Detail[] = [], cause?: unknown): CliError =>
   new CliError(ExitCode.Error, message, { details, cause });
 
 /** Keeps the message of an error, and replaces its details. The exit code is 1, unless it is a `CliError` already. */
-export const withDetails = (error: unknown, details: readonly Advice[]): CliError =>
+export const withDetails = (error: unknown, details: readonly Detail[]): CliError =>
   new CliError(error instanceof CliError ? error.exitCode : ExitCode.Error, messageOf(error), {
     details,
     cause: error,
   });
 
-export const badArgs = (message: string, details: readonly Advice[] = []): CliError =>
+export const badArgs = (message: string, details: readonly Detail[] = []): CliError =>
   new CliError(ExitCode.BadArgs, message, { details });
-export const badFeature = (message: string, details: readonly Advice[] = []): CliError =>
+export const badFeature = (message: string, details: readonly Detail[] = []): CliError =>
   new CliError(ExitCode.BadFeature, message, { details });
-export const invalidInput = (message: string, details: readonly Advice[] = []): CliError =>
+export const invalidInput = (message: string, details: readonly Detail[] = []): CliError =>
   new CliError(ExitCode.InvalidInput, message, { details });
 
 /** The details of an error whose first line is Go's, and does not list the closed set from which a value has to come. */
-export const validValues = (values: readonly string[], noun = 'valid values'): string[] => [
-  `hint: the ${noun} are ${values.join(', ')}`,
+export const validValues = (values: readonly string[], noun = 'valid values'): Detail[] => [
+  hint`the ${noun} are ${values.join(', ')}`,
 ];

@@ -1,5 +1,5 @@
 /** TTLs, which etcd counts in whole seconds. */
-import { parseDuration } from '../../base/index.ts';
+import { type Detail, hint, parseDuration } from '../../base/index.ts';
 import { type FlagSpec, int } from './spec.ts';
 
 const SECOND_NS = 1_000_000_000n;
@@ -19,11 +19,11 @@ export function ttlFlag(usage: string): FlagSpec<number> {
 }
 
 /** Go's commands take only a number. Returns a hint for a TTL that was written with a unit, such as `10m`. */
-export function secondsHint(text: string): string[] {
+export function secondsHint(text: string): Detail[] {
   if (!/^\d[\d.]* ?[a-z]/i.test(text)) return [];
   const seconds = secondsOf(text);
   const example = seconds === undefined ? 'such as 600' : `so write ${seconds} for ${text}`;
-  return [`hint: the TTL is a whole number of seconds, ${example}`];
+  return [hint`the TTL is a whole number of seconds, ${example}`];
 }
 
 function secondsOf(text: string): bigint | undefined {

@@ -1,4 +1,5 @@
 import type { Adviser } from './adviser.ts';
+import type { Reporter } from './reporter.ts';
 
 export interface ReplacedRelease {
   /** Such as `3.3`. */
@@ -12,6 +13,7 @@ export interface ReplacedRelease {
 /** How this program was started, and how its command line relates to Go's tools. */
 export interface Invocation {
   readonly adviser: Adviser;
+  readonly reporter: Reporter;
   /** True if Go's tool accepts the running command line too. For hints, ask audience.ts instead. */
   isGoCommandLine?(): boolean;
   /** Go's tool has no such output, even if it accepts the command line. */

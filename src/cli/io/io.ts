@@ -1,12 +1,13 @@
-import type { InputLimit } from '../../base/index.ts';
-import type { AdviceOutput } from './adviser.ts';
+import type { InputLimit, Message } from '../../base/index.ts';
 import type { Invocation } from './invocation.ts';
+import type { Reporter } from './reporter.ts';
 
 /**
  * An output of the process. Writes are in order. If the pipe of stdout is closed, `write` ends the process
  * and does not throw. `OutputUse` decides about other failures, and about a slow reader.
  */
-export interface Output extends AdviceOutput {
+export interface Output {
+  readonly isTty: boolean;
   write(chunk: string | Uint8Array): void;
   /** Writes without blocking the process, one call at a time. Only set for a pipe, a socket or a terminal. */
   readonly writeAsync?: ((bytes: Uint8Array) => Promise<void>) | undefined;
@@ -18,6 +19,8 @@ export interface Output extends AdviceOutput {
   pending?(): PendingOutput | undefined;
   /** Width of the terminal in columns; undefined if the output is not a terminal. */
   readonly columns: number | undefined;
+  /** The width at which hints are broken, if a person reads this output. */
+  hintWidth?(): number | undefined;
   /** The output is a terminal that reports no size, so `columns` is only the usual width. */
   readonly lacksSize?: boolean | undefined;
 }
@@ -42,6 +45,8 @@ export interface PendingOutput {
 export interface OutputUse {
   /** stdout only reports on other work, so a failed write gives a warning. Otherwise it fails the command. */
   readonly isReport: boolean;
+  /** Reports a failed write. */
+  readonly reporter?: Reporter;
   /** Output waits in a queue for a slow reader, and does not block the process. */
   readonly runsLong: boolean;
 }
@@ -70,6 +75,7 @@ export interface ChildExit {
   readonly signalNumber?: number;
   /** Set if the child could not be started. Uses Go's error text, e.g. `fork/exec /x: no such file or directory`. */
   readonly startError?: string;
+  readonly startHints?: readonly Message[];
   /** The child could not be started because its arguments or its environment exceed a limit of the system. */
   readonly isTooLarge?: boolean;
 }
@@ -85,7 +91,7 @@ export interface ChildOptions {
    */
   readonly isEditor?: boolean;
   /** The child finds etcdctl and etcdutl on PATH even if they are not installed. */
-  readonly withTools?: boolean;
+  readonly withTools?: { readonly onFailure: (problem: Message) => void };
   /**
    * With `withTools`, our tools come before the installed ones. SANDBOX_ETCD_TOOLS then names their folder, and
    * SANDBOX_ETCD_PROGRAM the file of the running etcdctl.
@@ -101,6 +107,9 @@ export interface ChildOptions {
 
 /** What a command gets: the access to its process, and what is known about its invocation. */
 export type Io = ProcessIo & Invocation;
+
+/** What a command line begins with. */
+export type StartedIo = Omit<Io, 'adviser' | 'reporter'>;
 
 /** A command's access to its process. Commands use it instead of `process`. */
 interface ProcessIo {
@@ -120,7 +129,7 @@ interface ProcessIo {
   interrupts(scope?: 'until-output'): AbortSignal;
   /** Called before a command runs. Until then, stdout counts as the result of a short command. */
   useOutput?(use: OutputUse): Promise<void>;
-  /** Only set with `--quiet`. Prints what was held back, and all later output. A warning on stderr does that by itself. */
+  /** Only set with `--quiet`. Prints what was held back, and all later output. The reporter does that for a warning. */
   endQuiet?(): void;
   /** Runs a program that inherits stdout and stderr. It inherits stdin only if `options.stdin` says so. */
   runChild(command: readonly string[], options: ChildOptions): Promise<ChildExit>;

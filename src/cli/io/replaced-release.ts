@@ -1,5 +1,5 @@
 /** The release of Go's etcdctl that this program stands in for (docs/start/switching.md). */
-import { decodeSavedText, inputLimits, messageOf, isPresent, quote, readLimitedFile } from '../../base/index.ts';
+import { decodeSavedText, hint, inputLimits, isPresent, messageOf, quote, readLimitedFile } from '../../base/index.ts';
 import { CliError } from '../errors/errors.ts';
 import { ExitCode } from '../errors/exit-codes.ts';
 import { apiVersion } from '../version.ts';
@@ -30,7 +30,7 @@ function readSetting(path: string): string {
   try {
     return decodeSavedText(readLimitedFile(path, inputLimits.configFile)).replace(/#.*/g, '').trim();
   } catch (error) {
-    const details = ['hint: it must be a text file that every user can read'];
+    const details = [hint`it must be a text file that every user can read`];
     throw new CliError(ExitCode.BadFeature, `cannot read ${path}: ${messageOf(error)}`, { details });
   }
 }

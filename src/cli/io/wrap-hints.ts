@@ -1,4 +1,4 @@
-/** Breaks hints and causes between their words. A terminal would break them anywhere, even inside an ID to copy. */
+/** Breaks hints and causes between their words. */
 import type { Span } from '../../base/advice/render.ts';
 
 /** Text in quotes or backticks is one word, and so is a path that has a space between two of its slashes. */
@@ -17,32 +17,25 @@ export function wordsOf(spans: readonly Span[]): string[] {
   return words;
 }
 
-function linesOf(spans: readonly Span[]): Span[][] {
-  const lines: Span[][] = [[]];
-  for (const span of spans) {
-    const [first = '', ...later] = span.text.split('\n');
-    lines.at(-1)?.push({ ...span, text: first });
-    lines.push(...later.map((text) => [{ ...span, text }]));
-  }
-  return lines;
-}
-
-/** Continuation lines are indented further. A word or a command that is wider than the terminal stays whole. */
-function wrapLine(spans: readonly Span[], columns: number): string[] {
-  const line = spans.map(({ text }) => text).join('');
-  const indent = /^ *(?=(?:hint|cause): )/.exec(line)?.[0];
-  if (indent === undefined || line.length <= columns) return [line];
-  const [label, first, ...words] = wordsOf(spans);
+/**
+ * Breaks only the first line, because later lines have a layout of their own. Continuation lines are indented further.
+ * A word or a command that is wider than the terminal stays whole.
+ */
+export function wrapHint(indent: string, spans: readonly Span[], columns: number): string {
+  const text = indent + spans.map((span) => span.text).join('');
+  const [firstLine = '', ...laterLines] = text.split('\n');
+  if (firstLine.length <= columns) return text;
+  const [label, first, ...words] = wordsOf(untilLineBreak(spans));
   const lines = [`${indent}${label} ${first}`];
   for (const word of words) {
     const longer = `${lines.at(-1)} ${word}`;
     if (longer.length <= columns) lines[lines.length - 1] = longer;
     else lines.push(`${indent}  ${word}`);
   }
-  return lines;
+  return [...lines, ...laterLines].join('\n');
 }
 
-export const wrapHints = (spans: readonly Span[], columns: number): string =>
-  linesOf(spans)
-    .flatMap((line) => wrapLine(line, columns))
-    .join('\n');
+function untilLineBreak(spans: readonly Span[]): readonly Span[] {
+  const last = spans.findIndex(({ text }) => text.includes('\n'));
+  return last < 0 ? spans : spans.slice(0, last + 1).map((span) => ({ ...span, text: span.text.replace(/\n.*/s, '') }));
+}

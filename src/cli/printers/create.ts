@@ -1,3 +1,4 @@
+import type { Detail } from '../../base/index.ts';
 import { badFeature, validValues } from '../errors/errors.ts';
 import type { Io } from '../io/io.ts';
 import { styles, wantsColor } from '../io/colors.ts';
@@ -136,7 +137,7 @@ const FLAG_OF: Partial<Record<PrinterMethod, string>> = {
   decodedManifests: '--manifest',
 };
 
-const unsupported = (format: string, details: readonly string[] = []): Error =>
+const unsupported = (format: string, details: readonly Detail[] = []): Error =>
   badFeature(`${format} not supported as output format`, details);
 
 const isColoured = ({ stdout, stderr, env }: Pick<Io, 'stdout' | 'stderr' | 'env'>): boolean =>

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { constants, devNull } from 'node:os';
 import { sep } from 'node:path';
 import process from 'node:process';
-import { codeOf, fileError, hasRawBytes, inheritingHangup } from '../../base/index.ts';
+import { codeOf, fileError, hasRawBytes, hint, inheritingHangup } from '../../base/index.ts';
 import type { ChildExit, ChildOptions } from '../io/io.ts';
 import { inheritedStdio } from './descriptors.ts';
 import { endTree } from './end-tree.ts';
@@ -45,13 +45,12 @@ export async function childExit(command: readonly string[], options: ChildOption
     const code = codeOf(error);
     if (code === 'E2BIG')
       return { code: -1, startError: `fork/exec ${file}: argument list too long`, isTooLarge: true };
-    if (code === 'ENOEXEC') return { code: -1, startError: `fork/exec ${file}: exec format error\n  ${SCRIPT_HINT}` };
+    const startHints = [hint`a script needs a first line such as #!/bin/sh`];
+    if (code === 'ENOEXEC') return { code: -1, startError: `fork/exec ${file}: exec format error`, startHints };
     if (code === 'ENOENT' || code === 'EACCES') return { code: -1, startError: startErrorText(file, code) };
     return { code: -1, startError: fileError('fork/exec', file, error).message };
   });
 }
-
-const SCRIPT_HINT = 'hint: a script needs a first line such as #!/bin/sh';
 
 /** Also calls the listener if the signal is already aborted. Returns a function that removes the listener. */
 function onAbort(signal: AbortSignal | undefined, listener: () => void): () => void {

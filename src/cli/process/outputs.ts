@@ -3,7 +3,7 @@
  * about other work fails, that work goes on. Everything on stderr is such a report.
  */
 import { closeSync, fstatSync, write, writeSync } from 'node:fs';
-import { attempt, builtins, codeOf, fileError, FileError, messageOf } from '../../base/index.ts';
+import { attempt, builtins, codeOf, fileError, FileError, messageOf, warning } from '../../base/index.ts';
 import { SilentExit } from '../errors/errors.ts';
 import { ExitCode, interruptExitCode } from '../errors/exit-codes.ts';
 import { wrappingWidth } from '../io/audience.ts';
@@ -17,6 +17,7 @@ const IS_WINDOWS = process.platform === 'win32';
 
 let isReport = false;
 let runsLong = false;
+let reporter: OutputUse['reporter'];
 let hasLostReport = false;
 /** Undefined once stdout has been written. */
 let beforeFirstData: (() => void)[] | undefined = [];
@@ -35,7 +36,7 @@ export function beforeBlockingWrite(listener: (() => void) | undefined): void {
 }
 
 export async function useOutput(use: OutputUse): Promise<void> {
-  ({ isReport, runsLong } = use);
+  ({ isReport, runsLong, reporter } = use);
   queued = undefined;
   if (!runsLong || !(canBlock(1) || canBlock(2))) return;
   const { QueuedOutputs } = await import('./queued-outputs.ts');
@@ -61,7 +62,7 @@ export async function finishOutput(exitCode: number, interrupted = new AbortCont
   });
   const isComplete = await queued.finish(exitCode !== ExitCode.Success, signalled);
   if (lateFailure === undefined) return isComplete || isReport ? exitCode : exitCode || interruptExitCode(interrupted);
-  writeChunk(2, `Error: ${messageOf(lateFailure)}\n`);
+  reporter?.reportFailure(`Error: ${messageOf(lateFailure)}`, []);
   await queued.catchUp();
   return exitCode || ExitCode.Error;
 }
@@ -201,7 +202,7 @@ function fatalError(descriptor: 1 | 2, error: unknown): unknown {
   // The queue reports here too if it cannot read its temporary file.
   const failure = error instanceof FileError ? error : fileError('write', '/dev/stdout', error);
   if (!isReport) return failure;
-  if (!hasLostReport) writeChunk(2, `Warning: the output is incomplete: ${failure.message}\n`);
+  if (!hasLostReport) reporter?.report(warning`the output is incomplete: ${failure.message}`);
   hasLostReport = true;
   return undefined;
 }

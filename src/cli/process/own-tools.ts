@@ -5,7 +5,7 @@ import { copyFileSync, existsSync, mkdtempSync, rmSync, symlinkSync, writeFileSy
 import { tmpdir } from 'node:os';
 import { delimiter, dirname, join, resolve } from 'node:path';
 import process from 'node:process';
-import { isExecutable, messageOf, shellQuote } from '../../base/index.ts';
+import { isExecutable, type Message, messageOf, shellQuote, warning } from '../../base/index.ts';
 import type { ChildExit, ChildOptions } from '../io/io.ts';
 import { childExit } from './child.ts';
 
@@ -26,7 +26,7 @@ const DEFAULT_PATH = IS_WINDOWS ? '' : '/usr/bin:/bin';
 export async function childExitWithTools(
   command: readonly string[],
   options: ChildOptions,
-  warn: (text: string) => void,
+  warn: (problem: Message) => void,
 ): Promise<ChildExit> {
   // Windows calls the variable `Path`, and adding `PATH` would hide it.
   const pathName = (IS_WINDOWS && Object.keys(process.env).find((name) => name.toUpperCase() === 'PATH')) || 'PATH';
@@ -55,7 +55,7 @@ export async function childExitWithTools(
       env['SANDBOX_ETCD_PROGRAM'] = launcherOf('etcdctl')?.at(-1) ?? process.execPath;
     }
   } catch (error) {
-    warn(`Warning: cannot put ${missing.join(' and ')} on PATH: ${messageOf(error)}`);
+    warn(warning`cannot put ${missing.join(' and ')} on PATH: ${messageOf(error)}`);
   }
   try {
     return await childExit(words, { ...options, env });

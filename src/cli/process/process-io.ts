@@ -1,7 +1,6 @@
-import { Adviser } from '../io/adviser.ts';
 import { childController, ignoresHangup, isFirstProcess } from '../../base/index.ts';
 import { interruptExitCodes } from '../errors/exit-codes.ts';
-import type { ChildExit, ChildOptions, Input, Interrupt, Io } from '../io/io.ts';
+import type { ChildExit, ChildOptions, Input, Interrupt, Io, StartedIo } from '../io/io.ts';
 import { REPLACES_FILE } from '../io/replaced-release.ts';
 import {
   beforeBlockingWrite,
@@ -20,14 +19,13 @@ const IS_WINDOWS = process.platform === 'win32';
  * Implements Io for this process. Each stream is only opened when it is used, because most commands
  * never read stdin.
  */
-export function processIo(env: Io['env'] = process.env): Io {
+export function processIo(env: Io['env'] = process.env): StartedIo {
   // Node's warnings concern Node's own settings, such as NODE_TLS_REJECT_UNAUTHORIZED=0, which this program ignores.
   process.removeAllListeners('warning');
   // Our tests hide the host's etcd with this variable. ETCDCTL_LOCAL_ROOT cannot do that: it conflicts with its flag, a
   // sandbox removes it, and Go's etcdctl warns about it.
   const nodeRoot = env['TEST_ETCD_HOST_ROOT'] ?? '';
   return {
-    adviser: new Adviser(),
     stdin: processInput(),
     stdout: descriptorOutput(1),
     stderr: descriptorOutput(2),
@@ -114,9 +112,9 @@ async function runChild(command: readonly string[], given: ChildOptions): Promis
   if (isEditing && !ignoresHangup()) process.on('SIGHUP', () => interruption?.abort('SIGHUP'));
   try {
     await outputCaughtUp();
-    if (options.withTools !== true) return await (await import('./child.ts')).childExit(command, options);
+    if (options.withTools === undefined) return await (await import('./child.ts')).childExit(command, options);
     const { childExitWithTools } = await import('./own-tools.ts');
-    return await childExitWithTools(command, options, (text) => descriptorOutput(2).write(`${text}\n`));
+    return await childExitWithTools(command, options, options.withTools.onFailure);
   } finally {
     ended.abort();
     runningChildren -= 1;

@@ -1,5 +1,5 @@
 /** Tells a person about surplus and missing arguments. The numbers come from the usage line, so that no command is left out. */
-import { advice } from '../../base/index.ts';
+import { advice, explained, hint, warning } from '../../base/index.ts';
 import { badArgs, CliError } from '../errors/errors.ts';
 import { ExitCode } from '../errors/exit-codes.ts';
 import { isPersonAtShell } from '../io/audience.ts';
@@ -17,7 +17,7 @@ export function argumentCount(usage: string): { readonly least: number; readonly
   };
 }
 
-const QUOTES_HINT = 'hint: a value with spaces needs quotes, as in "two words"';
+const QUOTES_HINT = hint`a value with spaces needs quotes, as in "two words"`;
 
 /**
  * The arguments are not repeated, because they may be words of a password or of a secret value.
@@ -29,8 +29,8 @@ export function warnOfSurplus(io: Io, name: string, usage: string, given: number
   if (name === 'put' && isPersonAtShell(io))
     throw badArgs('put takes one value, and would store only its first word: nothing was written', [QUOTES_HINT]);
   const ignored = given - used === 1 ? 'last argument' : `last ${given - used} arguments`;
-  io.stderr.write(`Warning: ${name} ignores its ${ignored}. Usage: ${`${name} ${usage}`.trim()}\n`);
-  if (name === 'put') io.stderr.write(`  ${QUOTES_HINT}\n`);
+  const surplus = warning`${name} ignores its ${ignored}. Usage: ${`${name} ${usage}`.trim()}`;
+  io.reporter.report(explained(surplus, name === 'put' ? [QUOTES_HINT] : []));
 }
 
 /** Runs a command. A surplus is named only after the command has accepted its arguments. */

@@ -1,6 +1,6 @@
 /** Describes a bug of ours to the user. */
 import { withCauses } from '../../base/bugs.ts';
-import { advice, type Advice, attempt, etcdctlAt, parseBool } from '../../base/index.ts';
+import { advice, attempt, type Detail, etcdctlAt, hint, parseBool } from '../../base/index.ts';
 import type { Io } from '../io/io.ts';
 
 /** Reads --debug from the words, because a bug may strike before the flags are parsed. */
@@ -12,10 +12,10 @@ export function wantsStack(argv: readonly string[], env: Io['env']): boolean {
 }
 
 /** Returns the lines that follow the message of a bug. */
-export const bugLines = (error: unknown, hasStack: boolean): Advice[] => [
+export const bugLines = (error: unknown, hasStack: boolean): Detail[] => [
   'This is a bug in this program. Check whether the command had its effect before you repeat it.',
   advice`Please open an issue in this program's repository (not in etcd's). Include this output, and the output of: ${etcdctlAt({})`version --build`}`,
-  ...(hasStack ? stackLines(error) : ['hint: --debug adds the stack trace. For etcdutl, set ETCDCTL_DEBUG=true']),
+  ...(hasStack ? stackLines(error) : [hint`--debug adds the stack trace. For etcdutl, set ETCDCTL_DEBUG=true`]),
 ];
 
 /** Returns the calls that led to an error and to its causes. Messages are left out, because a cause may quote a secret. */

@@ -64,7 +64,7 @@ interface CommandBase<Specs extends FlagSpecs, Options> extends TargetTraits {
   readonly usage: string;
   /** The command has its own hint for more arguments than `usage` shows. */
   readonly namesSurplus?: boolean;
-  /** On a terminal, the command shows warnings in its own layout. It has to call `Context.takeNotices`. */
+  /** On a terminal, the command shows warnings in its own layout. It has to call `Reporter.take`. */
   readonly showsNotices?: boolean;
   /** The paragraph above the usage in the help text. The default is the summary from the command tree. */
   readonly long?: string;

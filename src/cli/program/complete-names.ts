@@ -7,7 +7,6 @@ import type { Io } from '../io/io.ts';
 import { type ClusterNames, defineCommand } from './command.ts';
 import type { CommandNode } from './command-node.ts';
 import { LiveContext, type OpenClient } from './live-context.ts';
-import { Notices } from '../io/notices.ts';
 import { createPrinter } from '../printers/index.ts';
 import { hex, hex16 } from '../printers/text.ts';
 import { type Parsed, TreeCommand } from './program.ts';
@@ -60,13 +59,14 @@ export async function completeNames(
   { tool, before, typed }: CommandLine,
   openClient?: OpenClient,
 ): Promise<Candidate[]> {
-  const silent: Io = {
+  const unheard: Io = {
     ...io,
     // Tab starts no other program. A connection through kubectl might even begin a login.
     env: { ...io.env, PATH: devNull },
     stderr: { write: () => undefined, isTty: false, columns: undefined },
     stdin: { ...io.stdin, isTty: false, readSecret: () => Promise.reject(new Error('no password')) },
   };
+  const silent = { ...unheard, reporter: io.reporter.forAudience(unheard) };
   let candidates: Candidate[] = [];
   const program = TreeCommand.program(tool, async (command, parsed) => {
     // ETCDCTL_COMMAND_TIMEOUT is ignored: users set it for slow commands, and it would make Tab hang while the cluster
@@ -76,7 +76,7 @@ export async function completeNames(
     // The tests with real shells set this variable, because a busy machine would exceed the limit.
     const timeoutMs = Number(io.env['TEST_COMPLETION_TIMEOUT_MS']) || Math.min(askedMs, MAX_TIMEOUT_MS);
     candidates = await withTimeLimit(timeoutMs, new Error('timeout'), async (signal) => {
-      const context = await openContext({ io: silent, notices: new Notices(silent), openClient }, command, parsed);
+      const context = await openContext({ io: silent, openClient }, command, parsed);
       try {
         return await readers[names](await context.client(), typed, signal);
       } finally {
@@ -136,7 +136,7 @@ async function openContext(run: Run, { path, definition }: TreeCommand, parsed: 
     run: async () => undefined,
   });
   const chosen = withChosenEndpoints(run.io, standIn, false, parsed);
-  const line = await readCommandLine(run.io, run.notices, path, standIn, chosen);
+  const line = await readCommandLine(run.io, path, standIn, chosen);
   const target = await resolveTarget(run, line);
   const print = await createPrinter(run.io, target.settings, []);
   return new LiveContext(run.io, await checkTarget(run, line, target, print), print, target.openClient);

@@ -50,6 +50,7 @@ export async function complete(
     : nothing;
   const lines = candidates.map(({ word, about }) => (withAbout && about ? `${word}\t${about}\n` : `${word}\n`));
   io.stdout.write(`${lines.join('')}:${directives[directive]}\n`);
+  // oxlint-disable-next-line messages/no-stderr-write -- this is cobra's text
   io.stderr.write(`Completion ended with directive: ShellCompDirective${directive}\n`);
 }
 

@@ -1,4 +1,4 @@
-import type { Advice } from '../../base/index.ts';
+import type { Advice, Detail } from '../../base/index.ts';
 import type { CallBounds, Client, ClientConfig } from '../../client/index.ts';
 import type { Io } from '../io/io.ts';
 import type { Printer } from '../printers/printer.ts';
@@ -42,10 +42,8 @@ export interface Context {
   freshBounds(): CallBounds;
   /** A deadline only if the user set `--command-timeout`, for commands that may take long. */
   readonly explicitBounds: CallBounds;
-  /** Writes a line to stderr immediately: a failure or a problem. */
-  note(text: Advice): void;
-  /** Writes a line to stderr that only matters if the run fails. Without a terminal it is held back until then. */
-  inform(text: Advice): void;
-  /** Returns the lines of `inform` that were held back for a command with `showsNotices`. */
-  takeNotices(): string[];
+  /** Writes a message to stderr immediately. */
+  report(message: Detail): void;
+  /** Writes a message that only matters if the run fails. Without a terminal it is held back until then. */
+  inform(message: Detail): void;
 }

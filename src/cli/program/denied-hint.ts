@@ -1,5 +1,5 @@
 /** Tells a user whose request for keys was denied which keys that user's roles allow. */
-import { Deadline, printable } from '../../base/index.ts';
+import { Deadline, hint, printable } from '../../base/index.ts';
 import { ClientError, failedWith } from '../../client/index.ts';
 import { type Grant, grantsOf } from '../../operations/keys/index.ts';
 import { withDetails } from '../errors/errors.ts';
@@ -21,6 +21,6 @@ export async function withAllowedKeys(context: Context, error: unknown, isWrite:
   const names = [...new Set(grants.map(({ key, isPrefix }) => `the ${isPrefix ? 'prefix' : 'key'} ${printable(key)}`))];
   if (names.length === 0) return error;
   const more = names.length > MAX_LISTED ? `, and ${names.length - MAX_LISTED} more` : '';
-  const hint = `hint: give a key or a prefix that this user may ${isWrite ? 'write' : 'read'}: ${names.slice(0, MAX_LISTED).join(', ')}${more}`;
-  return withDetails(error, [...error.lines(), hint]);
+  const fix = hint`give a key or a prefix that this user may ${isWrite ? 'write' : 'read'}: ${names.slice(0, MAX_LISTED).join(', ')}${more}`;
+  return withDetails(error, [...error.details, fix]);
 }

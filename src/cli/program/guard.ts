@@ -1,6 +1,6 @@
 /** Asks for confirmation before a command changes a protected cluster, or a cluster outside the user's sandbox. */
 import { nodeFiles } from '../../base/files/node-files.ts';
-import { attempt, statIfPermitted } from '../../base/index.ts';
+import { attempt, hint, statIfPermitted, warning } from '../../base/index.ts';
 import { ClientError } from '../../client/index.ts';
 import type { Mutation } from './command.ts';
 import { canAsk, confirm } from '../io/confirm.ts';
@@ -75,7 +75,7 @@ async function guardReplaced(context: Context, name: string, given: ReadonlySet<
 /** Checks whether endpoints that were given directly belong to a protected context. */
 async function guardDestination(context: Context, endpoints: readonly string[]): Promise<void> {
   const warn = (name: string): void =>
-    context.note(`Warning: the file of the context ${name} cannot be read, so its protection is not checked`);
+    context.report(warning`the file of the context ${name} cannot be read, so its protection is not checked`);
   const found = storedContexts(context, warn).find((stored) => protects(stored, endpoints));
   if (found !== undefined) await announceChange(context, found, endpoints);
 }
@@ -112,10 +112,10 @@ async function announceChange(
   const { io, settings } = context;
   const where = `${name}: ${hostsOf(endpoints)}`;
   const needsAnswer = isProtected && !settings.yes;
-  if (needsAnswer ? io.stderr.isTty : showsRemarks(io)) context.note(where);
+  if (needsAnswer ? io.stderr.isTty : showsRemarks(io)) context.report(where);
   if (!needsAnswer) return;
   if (!canAsk(io)) {
-    throw commandError(`the context ${name} is protected: nothing was done`, [`hint: give --yes to change ${where}`]);
+    throw commandError(`the context ${name} is protected: nothing was done`, [hint`give --yes to change ${where}`]);
   }
   await confirm(io, false, { text: 'This context is protected.', expected: name });
 }

@@ -1,4 +1,5 @@
 /** Names a choice of the API that the user may not have meant. A script is told only where a wrong guess looks like success. */
+import { warning } from '../../base/index.ts';
 import { isPersonAtShell } from '../io/audience.ts';
 import type { Io, Output } from '../io/io.ts';
 import type { Guess } from './choose-api.ts';
@@ -44,7 +45,7 @@ function observed(output: Output, onWrite: () => void): Output {
 }
 
 export async function runWithGuess(io: Io, guess: Guess, run: (io: Io) => Promise<number>): Promise<number> {
-  const tell = (): void => io.stderr.write(`Warning: ${textOf(guess)}\n`);
+  const tell = (): void => io.reporter.report(warning`${textOf(guess)}`);
   const [command = '', action = ''] = guess.words;
   const changesAccess = ['user', 'role', 'auth'].includes(command) && !['get', 'list', ''].includes(action);
   const isToldFirst = changesAccess || isPersonAtShell(io);

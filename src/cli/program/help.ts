@@ -3,7 +3,7 @@
  * commander, which writes the text.
  */
 import type { Help, Option } from 'commander';
-import { adviceText, flagsForV3 } from '../../base/advice/render.ts';
+import { exampleText } from '../io/adviser.ts';
 import type { AnyCommand } from './command.ts';
 import type { CommandNode } from './command-node.ts';
 import type { FlagSpecs } from '../flags/index.ts';
@@ -46,7 +46,7 @@ export function printHelp(io: Io, command: TreeCommand): void {
  * would scroll the error off the screen.
  */
 export function printUsage(io: Io, command: TreeCommand): void {
-  if (io.stderr.isTty) return io.stderr.write(`Run '${names(command.path)} --help' for usage.\n`);
+  if (io.stderr.isTty) return io.reporter.report(`Run '${names(command.path)} --help' for usage.`);
   configure(io, command, (helper) => usageBlock(command, helper, '', undefined));
   command.outputHelp({ error: true });
 }
@@ -59,6 +59,7 @@ function configure(io: Io, command: TreeCommand, format: (helper: Help) => strin
     .usage(definition === undefined ? '[command]' : `${definition.usage} [flags]`.trim())
     .configureOutput({
       writeOut: (text) => io.stdout.write(text),
+      // oxlint-disable-next-line messages/no-stderr-write -- Go's tools print the usage there
       writeErr: (text) => io.stderr.write(text),
       // Turn off commander's wrapping and colours. Its defaults would also open the process's stdout and stderr.
       getOutHelpWidth: () => Infinity,
@@ -134,7 +135,7 @@ const aliasesBlock = (command: TreeCommand): string =>
  */
 export function examplesOf(path: readonly CommandNode[], { examples }: AnyCommand): string[] {
   const own = new RegExp(`\\betcd[cu]tl ${names(path.slice(1))}\\b`, 'g');
-  return [...new Set(examples.map((example) => adviceText(example).replace(own, names(path))))];
+  return [...new Set(examples.map((example) => exampleText(example).replace(own, names(path))))];
 }
 
 const indented = (text: string): string => text.replaceAll(/^/gm, '  ');
@@ -151,7 +152,7 @@ function firstStepsBlock(io: Io, { firstSteps }: CommandNode, width: Width): str
 
 const forV3 = ({ adviser }: Io, example: string): string =>
   example.replace(/\betcdctl(?= ([^|;&)\n]*))/g, (tool, rest: string) =>
-    [tool, ...flagsForV3(rest.split(' '), adviser)].join(' '),
+    [tool, ...adviser.flagsForV3(rest.split(' '))].join(' '),
   );
 
 function commandsBlock(heading: string, commands: readonly string[], width: Width): string {

@@ -1,8 +1,7 @@
-import { type Advice, Deadline, joinAdvice } from '../../base/index.ts';
+import { type Advice, Deadline, type Detail, explained, reworded, warning } from '../../base/index.ts';
 import type { CallBounds, Client, ClientConfig, ClientDeps, Explanation } from '../../client/index.ts';
 import type { ConfigChanges, Context } from './context.ts';
 import type { Io } from '../io/io.ts';
-import { Notices } from '../io/notices.ts';
 import type { Printer } from '../printers/printer.ts';
 import type { Settings } from '../connection/index.ts';
 
@@ -38,7 +37,6 @@ export class LiveContext implements Context {
   readonly print: Printer;
   readonly #openClient: OpenClient;
   readonly #waits: boolean;
-  readonly #notices: Notices;
   readonly #opened: Client[] = [];
   /**
    * Maps each retry warning to the connection that reported it first, so that other connections to that endpoint do not
@@ -49,20 +47,12 @@ export class LiveContext implements Context {
   #client: Promise<Client> | undefined;
 
   /** @param waits see Command.waits */
-  constructor(
-    io: Io,
-    settings: Settings,
-    print: Printer,
-    openClient: OpenClient = openRealClient,
-    waits = false,
-    notices = new Notices(io),
-  ) {
+  constructor(io: Io, settings: Settings, print: Printer, openClient: OpenClient = openRealClient, waits = false) {
     this.io = io;
     this.settings = settings;
     this.print = print;
     this.#openClient = openClient;
     this.#waits = waits;
-    this.#notices = notices;
   }
 
   /**
@@ -90,7 +80,7 @@ export class LiveContext implements Context {
     const isConfigured = changes.endpoints?.every((url) => configured.endpoints.includes(url)) ?? true;
     const notices: ClientNotices = {
       ...(suggestion && isConfigured && { suggestion }),
-      warn: (text) => this.inform(reword(`Warning: ${text}`)),
+      warn: (text) => this.inform(warning`${reword(text)}`),
       ...(this.settings.debug && (await import('./debug-log.ts')).debugLog(this)),
       ...(this.#waits && {
         onRetry: (explanations) => void this.#reportRetry(explanations, notices, isOneOfSeveral, reword),
@@ -114,28 +104,23 @@ export class LiveContext implements Context {
     const isReached = explanations.every(({ endpoint }) => endpoint === undefined);
     const unreachable = isOneOfSeveral ? 'an endpoint cannot be reached' : 'no endpoint can be reached';
     const what = isReached ? 'no leader can be reached' : unreachable;
-    const text = joinAdvice([`Warning: ${what}, still trying`, ...explanationLines(explanations)].map(reword), '\n  ');
-    const key = this.io.adviser.text(text);
+    const message = reworded(explained(warning`${what}, still trying`, explanationLines(explanations)), reword);
+    const key = JSON.stringify(message);
     if ((this.#reporters.get(key) ?? reporter) !== reporter) return;
     this.#reporters.set(key, reporter);
-    this.note(text);
+    this.report(message);
   }
 
   freshBounds(): CallBounds {
     return { deadline: Deadline.after(this.settings.commandTimeoutMs) };
   }
 
-  note(text: Advice): void {
-    this.#notices.drop(text);
-    this.io.adviser.write(this.io.stderr, text);
+  report(message: Detail): void {
+    this.io.reporter.report(message);
   }
 
-  inform(text: Advice): void {
-    this.#notices.add(text);
-  }
-
-  takeNotices(): string[] {
-    return this.#notices.take();
+  inform(message: Detail): void {
+    this.io.reporter.inform(message);
   }
 
   close(): void {

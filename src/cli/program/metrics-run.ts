@@ -1,13 +1,13 @@
 /** Runs a command with `-w prometheus`. The run prints its metrics exactly once, however it ends. */
 import { type Family, formatFamilies } from '../../base/exposition.ts';
-import { groupBy, hasRawBytes, printable, rawTextBytes, unprintable } from '../../base/index.ts';
+import { groupBy, hasRawBytes, hint, printable, rawTextBytes, unprintable } from '../../base/index.ts';
 import { defaultSettings, UNSUPPORTED_FORMAT } from '../connection/index.ts';
 import { ExitCode } from '../errors/exit-codes.ts';
 import type { Io } from '../io/io.ts';
 import { createPrinter, type Printer } from '../printers/index.ts';
 import type { Gauge, MetricFinding, ReportMetrics } from '../printers/report.ts';
 import type { MetricsSpec } from './command.ts';
-import { damageOf } from './offline-hints.ts';
+import { damageOf } from '../../offline/snapshot/errors.ts';
 import { CliError } from '../errors/errors.ts';
 import { flagsInGo } from './go-commands.ts';
 import type { CommandNode } from './command-node.ts';
@@ -48,7 +48,7 @@ export async function runWithoutMetrics(path: readonly CommandNode[], run: () =>
   } catch (error) {
     const isOwn = flagsInGo(path.map(({ name }) => name).join(' ')) === undefined;
     if (!(isOwn && error instanceof CliError && error.message === UNSUPPORTED_FORMAT)) throw error;
-    const details = ['hint: only doctor and snapshot verify have -w prometheus'];
+    const details = [hint`only doctor and snapshot verify have -w prometheus`];
     throw new CliError(error.exitCode, error.message, { details });
   }
 }

@@ -1,7 +1,6 @@
 /** `--quiet`: holds a run's output back until the run warns or fails. */
 import { ExitCode } from '../errors/exit-codes.ts';
 import type { Io, Output } from '../io/io.ts';
-import { Notices } from '../io/notices.ts';
 import type { Run } from './target/target.ts';
 
 /** @param hasData whether the user has asked for data on stdout, which is never held back */
@@ -17,27 +16,26 @@ export async function runQuietly(run: Run, hasData: boolean, start: (run: Run) =
     columns: output.columns,
     lacksSize: output.lacksSize,
     write(chunk) {
-      if (output === stderr && /^Warning: /m.test(String(chunk))) endQuiet();
       if (heldWrites === undefined) output.write(chunk);
       else heldWrites.push(() => output.write(chunk));
     },
   });
-  const io: Io = {
+  const quiet = {
     ...run.io,
     stdin: { ...stdin, readSecret: (prompt, output) => stdin.readSecret(prompt, stdin.isTty ? stderr : output) },
     stdout: hasData ? stdout : holding(stdout),
     stderr: holding(stderr),
     endQuiet,
-  };
-  const notices = new Notices(io);
+  } satisfies Io;
+  const reporter = run.io.reporter.forAudience(quiet);
   let exitCode: number = ExitCode.Error;
   try {
-    exitCode = await start({ ...run, io, notices });
+    exitCode = await start({ ...run, io: { ...quiet, reporter } });
     return exitCode;
   } finally {
     if (exitCode !== ExitCode.Success) {
       endQuiet();
-      notices.release();
+      reporter.release();
     }
   }
 }

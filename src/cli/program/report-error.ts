@@ -1,12 +1,11 @@
-import { OperationError } from '../../base/operation-error.ts';
 import { isBug } from '../../base/bugs.ts';
-import { type Advice, advice, messageOf } from '../../base/index.ts';
-import { CliError, SilentExit, withDetails } from '../errors/errors.ts';
+import { type Detail, detailsOf, ExplainedError, isError, messageOf } from '../../base/index.ts';
+import { CliError, SilentExit } from '../errors/errors.ts';
 import { ExitCode } from '../errors/exit-codes.ts';
 import { FlagError, UnknownCommandError } from '../flags/index.ts';
 import type { Io } from '../io/io.ts';
 import { styles, wantsColor } from '../io/colors.ts';
-import { safeFor } from '../io/terminal-text.ts';
+import type { FailureStyle } from '../io/reporter.ts';
 import { bugLines, stackLines, wantsStack } from './bug-report.ts';
 import { secretMask } from './mask-secrets.ts';
 
@@ -28,64 +27,48 @@ export async function reportError(
   remarks: readonly string[] = [],
 ): Promise<Reported> {
   if (error instanceof SilentExit) return { exitCode: error.exitCode, showUsage: false };
-  const known = await asCliError(error);
-  const failure = known ?? (await otherFailure(error));
-  const mask = secretMask(argv, isUsageError(failure) || failure.exitCode === ExitCode.BadArgs);
-  const shown = (text: string): string => safeFor(io.stderr, mask(text));
-  // Colour the whole line at once, so that no escape code interrupts `Error: …` when a script searches terminal output.
-  const paint = await errorPaint(io);
-  io.stderr.write(`${paint(`Error: ${shown(failure.message)}`)}\n`);
-  const details = [...remarks.filter((remark) => !failure.details.includes(remark)), ...failure.details];
-  const { adviser, stderr } = io;
-  if (stderr.columns !== undefined && isUsageError(failure)) await writeWrapped(io, details, shown, stderr.columns);
-  else for (const detail of details) adviser.write(stderr, advice`  ${detail}`, mask);
-  const hasStack = wantsStack(argv, io.env);
+  const details = detailsOf(error);
+  const exitCode = await exitCodeOf(error);
+  const showUsage = error instanceof FlagError || (error instanceof CliError && error.showUsage);
+  const isUsageError = showUsage || [error, isError(error) && error.cause].some(isUnknownCommand);
+  const newRemarks = remarks.filter((remark) => !details.some(({ text }) => text === remark));
+  io.reporter.reportFailure(`Error: ${messageOf(error)}`, [...newRemarks, ...details, ...traceOf(error, argv, io)], {
+    mask: secretMask(argv, isUsageError || exitCode === ExitCode.BadArgs),
+    // Colour the whole line at once, so that no escape code interrupts `Error: …` when a script searches terminal output.
+    paint: wantsColor(io.stderr, io.env) ? (await styles(io.stderr, io.env)).error : undefined,
+    wrap: isUsageError ? await usageWrapper(io.stderr.columns) : undefined,
+  });
+  return { exitCode, showUsage };
+}
+
+/** Reports an error that no code has caught, such as an error in a timer's callback. */
+export function reportCrash({ reporter, env }: Io, error: unknown, argv: readonly string[]): void {
+  const details = bugLines(error, wantsStack(argv, env));
+  reporter.reportFailure(`Error: ${messageOf(error)}`, details, { mask: secretMask(argv) });
+}
+
+const isUnknownCommand = (error: unknown): boolean => error instanceof UnknownCommandError;
+
+function traceOf(error: unknown, argv: readonly string[], { env }: Io): readonly Detail[] {
+  const hasStack = wantsStack(argv, env);
+  if (isBug(error)) return bugLines(error, hasStack);
   // An error of no known class may be a bug too, although it is not called one.
-  const lines = isBug(error) ? bugLines(error, hasStack) : hasStack && !known ? stackLines(error) : [];
-  for (const line of lines) stderr.write(`  ${shown(adviser.text(line))}\n`);
-  return { exitCode: failure.exitCode, showUsage: failure.showUsage };
+  const isForeseen = error instanceof ExplainedError || error instanceof FlagError;
+  return hasStack && !isForeseen ? stackLines(error) : [];
 }
 
-/** Returns the report of an error that no code has caught, such as an error in a timer's callback. */
-export function crashReport(io: Io, error: unknown, argv: readonly string[]): string {
-  const lines = [`Error: ${messageOf(error)}`, ...bugLines(error, wantsStack(argv, io.env))];
-  return safeFor(io.stderr, secretMask(argv)(`${lines.map(io.adviser.text).join('\n  ')}\n`));
-}
-
-const isUsageError = ({ showUsage, cause }: CliError): boolean => showUsage || cause instanceof UnknownCommandError;
-
-/** Wraps the hints of a usage error on a terminal. */
-async function writeWrapped(io: Io, details: readonly Advice[], shown: (text: string) => string, columns: number) {
+/** The hints of a usage error are wrapped on every terminal. */
+async function usageWrapper(columns: number | undefined): Promise<FailureStyle['wrap']> {
+  if (columns === undefined) return undefined;
   const { wrapAdvice } = await import('../printers/wrap-advice.ts');
-  for (const detail of details) {
-    const spans = io.adviser.spans(detail).map((span) => ({ ...span, text: shown(span.text) }));
-    for (const line of wrapAdvice(spans, columns - 2)) io.stderr.write(`  ${line}\n`);
-  }
+  return (spans) => wrapAdvice(spans, columns - 2);
 }
 
-/** The only place that maps errors to exit codes. */
-async function asCliError(error: unknown): Promise<CliError | undefined> {
-  if (error instanceof CliError) return error;
-  if (error instanceof FlagError) return new CliError(ExitCode.Error, error.message, { showUsage: true, cause: error });
+/** Errors of the command line carry their exit code. */
+async function exitCodeOf(error: unknown): Promise<number> {
+  if (error instanceof CliError) return error.exitCode;
   const { ClientError } = await import('../../client/index.ts');
-  if (error instanceof ClientError) {
-    return new CliError(exitCodeOf(error.kind), error.message, { details: error.lines(), cause: error });
-  }
-  return error instanceof OperationError ? withDetails(error, error.advice) : undefined;
-}
-
-async function otherFailure(error: unknown): Promise<CliError> {
-  const { offlineHints } = await import('./offline-hints.ts');
-  return withDetails(error, offlineHints(error));
-}
-
-function exitCodeOf(kind: string): number {
-  if (kind === 'config') return ExitCode.BadArgs;
-  if (kind === 'construction') return ExitCode.BadConnection;
-  return ExitCode.Error;
-}
-
-async function errorPaint(io: Io): Promise<(text: string) => string> {
-  if (!wantsColor(io.stderr, io.env)) return (text) => text; // avoids loading chalk
-  return (await styles(io.stderr, io.env)).error;
+  if (!(error instanceof ClientError)) return ExitCode.Error;
+  if (error.kind === 'config') return ExitCode.BadArgs;
+  return error.kind === 'construction' ? ExitCode.BadConnection : ExitCode.Error;
 }

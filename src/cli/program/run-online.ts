@@ -17,13 +17,13 @@ export async function runOnline(
   command: AnyCommand,
   parsed: Parsed,
 ): Promise<number> {
-  if (command.showsNotices) given.notices.collect();
-  const line = await readCommandLine(given.io, given.notices, path, command, parsed);
+  if (command.showsNotices) given.io.reporter.collect();
+  const line = await readCommandLine(given.io, path, command, parsed);
   const { options } = line;
   const hasOwnOutput = (): boolean =>
     command.writesFileToStdout?.(options) === true || !isGoFormat(line.flags.writeOut, command.prints?.(options) ?? []);
   const run = { ...given, io: { ...given.io, hasOwnOutput } };
-  await run.io.useOutput?.(outputUseOf(command, options, line.mutation));
+  await run.io.useOutput?.({ ...outputUseOf(command, options, line.mutation), reporter: run.io.reporter });
   if (command.needsNoCluster?.(options))
     return (await command.run(await contextWithoutCluster(run, line), options)) ?? ExitCode.Success;
 
@@ -34,7 +34,7 @@ export async function runOnline(
   const settings = await checkTarget(run, line, target, print);
 
   const waits = typeof command.waits === 'function' ? command.waits(options, settings) : command.waits;
-  const context = new LiveContext(run.io, settings, print, target.openClient, waits, run.notices);
+  const context = new LiveContext(run.io, settings, print, target.openClient, waits);
   try {
     return await runOnTarget(context, line);
   } finally {
@@ -55,7 +55,7 @@ async function printerFor(
 async function contextWithoutCluster(run: Run, line: CommandLine): Promise<Context> {
   const { writeOut, hex } = line.flags;
   const settings = { ...defaultSettings, format: formatOf(writeOut, line.command.metrics !== undefined), hex };
-  return new LiveContext(run.io, settings, await printerFor(run, line, settings), run.openClient, false, run.notices);
+  return new LiveContext(run.io, settings, await printerFor(run, line, settings), run.openClient, false);
 }
 
 /** Lets the command print its own report of the failure, and throws the error again. */

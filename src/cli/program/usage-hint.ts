@@ -1,4 +1,4 @@
-import { advice, type Advice, etcdctl, quote } from '../../base/index.ts';
+import { type Advice, type Detail, etcdctl, hint, quote } from '../../base/index.ts';
 import { CliError, commandError, withDetails } from '../errors/errors.ts';
 import { ExitCode } from '../errors/exit-codes.ts';
 import { type FlagError, flagName, scanFlags, UnknownCommandError } from '../flags/index.ts';
@@ -45,15 +45,15 @@ export function withUsageHint(
   return usageError(error, [...dashesHint(error, command), ...shorthandHint(error, command)].slice(0, 1));
 }
 
-const usageError = (cause: FlagError, details: readonly Advice[]): CliError =>
+const usageError = (cause: FlagError, details: readonly Detail[]): CliError =>
   new CliError(ExitCode.Error, cause.message, { details, showUsage: true, cause });
 
 /** Some flags take a duration with a unit, and others a number of seconds. */
-function valueHint({ flag, text }: FlagError, { flags }: TreeCommand): string[] {
+function valueHint({ flag, text }: FlagError, { flags }: TreeCommand): Detail[] {
   const spec = Object.entries(flags).find(([key]) => flagName(key) === flag)?.[1];
   if (spec?.typeName !== 'duration') return flag === 'ttl' && spec?.typeName === 'int' ? secondsHint(text) : [];
-  if (/^\d+(\.\d+)?$/.test(text)) return [`hint: a duration needs a unit, as in --${flag}=${text}s`];
-  return ['hint: the units of a duration are ms, s, m and h, as in 90s or 24h'];
+  if (/^\d+(\.\d+)?$/.test(text)) return [hint`a duration needs a unit, as in --${flag}=${text}s`];
+  return [hint`the units of a duration are ms, s, m and h, as in 90s or 24h`];
 }
 
 /** The shorthands of kubectl and other tools, with the flags that they may stand for here. */
@@ -64,12 +64,12 @@ const FOREIGN_SHORTHANDS = new Map([
   ['y', ['yes']],
 ]);
 
-function shorthandHint({ fault, flag }: FlagError, command: TreeCommand): string[] {
+function shorthandHint({ fault, flag }: FlagError, command: TreeCommand): Detail[] {
   const { flags } = command;
   const meant = fault === 'unknown-shorthand' ? FOREIGN_SHORTHANDS.get(flag)?.find((key) => key in flags) : undefined;
   if (meant === undefined) return [];
   if (meant !== 'writeOut') return [`did you mean --${flagName(meant)}?`];
-  return [`hint: -w (--write-out) sets the output format, as in -w ${formatAfterDashO(command) ?? 'json'}`];
+  return [hint`-w (--write-out) sets the output format, as in -w ${formatAfterDashO(command) ?? 'json'}`];
 }
 
 /** The output format that the user has given in kubectl's way, such as `-ojson`. */
@@ -92,15 +92,15 @@ function isInPlaceOfValue({ message }: FlagError, { path, flags, words }: TreeCo
   return [words.slice(0, at), words.toSpliced(at, 1)].every((others) => scanFlags(flags, others).args.length === 1);
 }
 
-const valueHints = (): Advice[] => [
-  advice`hint: write -- before a value that begins with a dash, and all flags before --. Or give the value on stdin: ${etcdctl`put KEY`} <FILE`,
+const valueHints = (): Detail[] => [
+  hint`write -- before a value that begins with a dash, and all flags before --. Or give the value on stdin: ${etcdctl`put KEY`} <FILE`,
 ];
 
 /** Returns a hint to use `--` if a word that was meant as an argument has been parsed as a flag. */
-function dashesHint({ fault, flag }: FlagError, { definition }: TreeCommand): string[] {
-  if (fault === 'unknown-shorthand' && /\d/.test(flag)) return ['hint: write -- before an argument that begins with -'];
+function dashesHint({ fault, flag }: FlagError, { definition }: TreeCommand): Detail[] {
+  if (fault === 'unknown-shorthand' && /\d/.test(flag)) return [hint`write -- before an argument that begins with -`];
   const runsCommand = /command.*arg1/.test(definition?.usage ?? '');
-  return runsCommand ? ['hint: if the flag is for the command to run, write -- before that command'] : [];
+  return runsCommand ? [hint`if the flag is for the command to run, write -- before that command`] : [];
 }
 
 function unknownCommand(cause: UnknownCommandError, command: TreeCommand, argv: readonly string[]): CliError {
@@ -113,7 +113,7 @@ function unknownCommand(cause: UnknownCommandError, command: TreeCommand, argv: 
   // A recipe is not wrapped, so that it can be pasted.
   if (recipe.length > 0) return commandError(message, recipe);
   if (command.words.includes('--') && command.node.children?.some(({ name }) => name === cause.typed))
-    return commandError(message, ['hint: put the command before --'], cause);
+    return commandError(message, [hint`put the command before --`], cause);
   const suggestions = didYouMean(suggestCommands(path, cause.typed));
   return new CliError(ExitCode.Error, `${message}${suggestions}\nRun '${parent} --help' for usage.`, { cause });
 }
@@ -131,12 +131,10 @@ export function unknownTopic(topic: string, path: readonly CommandNode[], typed:
   return commandError(`${message}${suggestions}\nRun '${path[0]?.name} --help' for usage.`);
 }
 
-function recipeAt(path: readonly CommandNode[], typed: string): readonly Advice[] {
+function recipeAt(path: readonly CommandNode[], typed: string): readonly Detail[] {
   if (path[0]?.readsVariables === true) return path.length === 1 ? recipeFor(typed) : [];
   const saves = path[1]?.name === 'snapshot' && typed === 'save';
-  return saves
-    ? [advice`hint: etcdutl works only on files. To save a running cluster: ${etcdctl`snapshot save FILE`}`]
-    : [];
+  return saves ? [hint`etcdutl works only on files. To save a running cluster: ${etcdctl`snapshot save FILE`}`] : [];
 }
 
 /** cobra's list of suggestions, to follow a message. It is empty if there are none. */

@@ -34,7 +34,7 @@ export const connector =
         const client = await openClient(context, globals);
         if (syncs && !globals.noSync && !isNarrowed && !hasOwnRoute(context.settings)) await sync(client);
         if (syncs && client.endpoints.length > 1) await preferMemberWithLeader(client);
-        if (globals.debug) context.note(`Cluster-Endpoints: ${client.endpoints.join(', ')}`);
+        if (globals.debug) context.report(`Cluster-Endpoints: ${client.endpoints.join(', ')}`);
         await use(client, context);
       },
     });
@@ -60,7 +60,7 @@ async function openClient(context: Context, { timeout, totalTimeout, debug }: Gl
   return new V2Client(client, {
     headerTimeoutMs: limitMs(timeout),
     totalTimeoutMs: limitMs(totalTimeout),
-    debug: debug ? (line) => context.note(line) : undefined,
+    debug: debug ? (line) => context.report(line) : undefined,
   });
 }
 

@@ -5,7 +5,7 @@ import type { Io } from '../io/io.ts';
 /** Runs work that ends when its signal fires. As in Go, the command then succeeds after Ctrl-C, but not after SIGTERM. */
 export async function untilInterrupted(io: Io, work: (signal: AbortSignal) => Promise<void>): Promise<void> {
   // A blocked write would keep the signal from being handled.
-  await io.useOutput?.({ isReport: false, runsLong: true });
+  await io.useOutput?.({ isReport: false, runsLong: true, reporter: io.reporter });
   const signal = io.interrupts();
   try {
     await work(signal);

@@ -7,7 +7,6 @@ import { CliError } from '../errors/errors.ts';
 import { valuesOf } from '../flags/index.ts';
 import { isPersonAtShell } from '../io/audience.ts';
 import type { Io } from '../io/io.ts';
-import { Notices } from '../io/notices.ts';
 import { hasTrait } from '../io/release-traits.ts';
 import { warnOfSurplus } from '../program/argument-count.ts';
 import type { CommandNode } from '../program/command-node.ts';
@@ -35,8 +34,8 @@ export async function runV2(
   processIo: Io,
   openClient?: OpenClient,
 ): Promise<number> {
-  const io = { ...processIo, isGoCommandLine: () => true };
-  const notices = new Notices(io);
+  const audience = { ...processIo, isGoCommandLine: () => true };
+  const io = { ...audience, reporter: processIo.reporter.forAudience(audience) };
   const [words, typed] = [[...argv], new Map<string, unknown>()];
   let name = '';
   try {
@@ -46,13 +45,13 @@ export async function runV2(
       return 0;
     }
     name = takeName(words, typed);
-    await runCommand({ io, notices, openClient }, tool, name, words, typed);
+    await runCommand({ io, openClient }, tool, name, words, typed);
     return 0;
   } catch (error) {
     if (error instanceof UsageError)
       io.stdout.write(`Incorrect Usage.\n\n${helpText(v2Commands, name, io.adviser.text)}`);
     const exitCode = reportFailure(io, withV3Hint(io, error, name, argv), argv);
-    notices.release();
+    io.reporter.release();
     return exitCode;
   }
 }

@@ -122,6 +122,7 @@ function explainAuthority({ tls }: Situation): Explanation {
     return {
       cause,
       hint: advice`give the certificate of the authority that signed it with ${askedFlags('--cacert=FILE (ETCDCTL_CACERT)')}`,
+      needsTls: true,
     };
   }
   const text = attempt(() => readTlsFile(tls.caFile, tls.contents).toString()) ?? '';
@@ -177,6 +178,7 @@ function explainRequired({ tls }: Situation): Explanation {
     return {
       cause: 'TLS: the server asks for a client certificate',
       hint: advice`give ${askedFlags('--cert=FILE and --key=FILE (ETCDCTL_CERT, ETCDCTL_KEY)')}`,
+      needsTls: true,
     };
   }
   const problem = certificateProblem(tls);

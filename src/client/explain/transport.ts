@@ -89,6 +89,7 @@ function explainHttp2(endpoint: Endpoint, failure: TransportFailure, situation: 
       return {
         cause: 'the server does not answer in plaintext HTTP/2: it wants TLS, is restarting, or is not etcd',
         hint: advice`if this lasts, use https:// in --endpoints, with ${askedFlags('--cacert=FILE')}, and --cert=FILE and --key=FILE if it asks for a client certificate`,
+        needsTls: true,
       };
     case OwnFailureCode.ClosedBeforeSettings:
       return explainTls(endpoint, failure, situation);

@@ -1,11 +1,12 @@
-import type { Explanation } from '../errors.ts';
+import { ExplainedError } from '../../base/index.ts';
+import { type Explanation, explanationLines } from '../errors.ts';
 
 /** A failure of the v2 client. `message` is Go's text where Go has one, and the explanations are printed after it. */
-export class V2Error extends Error {
+export class V2Error extends ExplainedError {
   readonly explanations: readonly Explanation[];
 
   constructor(message: string, explanations: readonly Explanation[] = []) {
-    super(message);
+    super(message, { details: explanationLines(explanations) });
     this.explanations = explanations;
   }
 }

@@ -39,5 +39,7 @@ export function failureOf(error: unknown, endpoint: Endpoint, progress: Progress
     return new EndpointFailure('connected', text, explain('tls'));
   const cause = code.startsWith('HPE_') ? 'the answer is not HTTP' : 'the answer is missing or cut off';
   const hint = 'if the server expects TLS, use https:// in --endpoints';
-  return new EndpointFailure(progress, text, [{ endpoint: endpoint.text, cause, ...(!endpoint.secure && { hint }) }]);
+  return new EndpointFailure(progress, text, [
+    { endpoint: endpoint.text, cause, ...(!endpoint.secure && { hint, needsTls: true }) },
+  ]);
 }

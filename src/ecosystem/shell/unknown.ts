@@ -1,3 +1,4 @@
+import { hint } from '../../base/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
 
 /**
@@ -20,8 +21,8 @@ export const withUnknownAs = (sign: string, text: string): string => text.replac
 
 export const startsUnknown = (text: string): boolean => text.startsWith('\ue000');
 
-export const refusal = (message: string, hint = 'give the connection as flags of context add'): OperationError =>
-  new OperationError('unreadable-text', message, { details: [`hint: ${hint}`] });
+export const refusal = (message: string, fix = 'give the connection as flags of context add'): OperationError =>
+  new OperationError('unreadable-text', message, { details: [hint`${fix}`] });
 
 /** @throws {OperationError} if the text contains an expression whose value only a running shell knows */
 export function requireKnown(text: string, subject: string, isSecret = false): void {

@@ -4,6 +4,7 @@ import type { ClusterAccess } from '../../operations/index.ts';
 import { EtcdError, toEtcdError } from '../errors.ts';
 import type { CallOptions, ConnectOptions, Login } from '../options.ts';
 import { readSettings } from '../settings.ts';
+import { toOperationError } from './errors.ts';
 
 /** Runs an operation on its own connections, and closes them afterwards. `limits` apply to the whole operation. */
 export async function withCluster<T>(
@@ -39,7 +40,7 @@ export async function withCluster<T>(
   try {
     return await operation(access, signal, config);
   } catch (error) {
-    throw toEtcdError(error, signal);
+    throw toOperationError(toEtcdError(error, signal));
   } finally {
     stop.abort();
   }

@@ -79,7 +79,10 @@ export async function doctor(
       certificateFiles: async () => ownCertificates(config),
     };
     return within(
-      runDoctor({ access, inspector, encryption, print: spansOf }, { checks, hash, objects, skip, isStrict }),
+      runDoctor(
+        { access, inspector, encryption, print: (value) => spansOf(value, {}) },
+        { checks, hash, objects, skip, isStrict },
+      ),
       { signal },
     );
   });

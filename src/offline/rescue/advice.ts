@@ -6,7 +6,9 @@ import {
   etcdctlAt,
   etcdutl,
   type FileSystem,
+  hint,
   ifReadable,
+  type Message,
   type ShellCommand,
 } from '../../base/index.ts';
 import {
@@ -52,10 +54,10 @@ export function resolveStep(voters: readonly MemberRecord[]): Advice {
  * Suggests a salvage without a backup, but only if the source has a database and `--to-rev` was not given. Otherwise
  * such a salvage cannot work.
  */
-export const otherBaseHint = (options: Salvage, hasDatabase: boolean): Advice =>
+export const otherBaseHint = (options: Salvage, hasDatabase: boolean): Message =>
   hasDatabase && options.toRevision === undefined
-    ? advice`hint: use another backup, or salvage without a backup: ${salvageCommand({ ...options, base: undefined })}`
-    : 'hint: use another backup';
+    ? hint`use another backup, or salvage without a backup: ${salvageCommand({ ...options, base: undefined })}`
+    : hint`use another backup`;
 
 const namedVoters = (members: readonly MemberRecord[]): MemberRecord[] =>
   members.filter(({ isLearner, name }) => !isLearner && name !== '');

@@ -1,5 +1,5 @@
 /** A member acknowledges a write when its log has it. If the member is killed, its database lacks the last writes. */
-import { advice, type KeyRange, printable, rangeContains } from '../../base/index.ts';
+import { hint, type KeyRange, printable, rangeContains } from '../../base/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import { type DataDirPaths, dataDirPaths } from '../../storage/schema/index.ts';
 import { type Database, type StoredPosition, storedPosition, unusedPath } from '../snapshot/index.ts';
@@ -37,8 +37,8 @@ export async function refuseNewerLog(
     `the log in ${dataDir} has a change of ${printable(key)} that its database lacks`,
     {
       details: [
-        advice`hint: make a snapshot that has all writes, and read that file: ${salvageCommand({ source: dataDir, output, allEntries: true })}`,
-        `hint: or read the older values, by giving the path ${paths.database}`,
+        hint`make a snapshot that has all writes, and read that file: ${salvageCommand({ source: dataDir, output, allEntries: true })}`,
+        hint`or read the older values, by giving the path ${paths.database}`,
       ],
     },
   );

@@ -3,7 +3,7 @@
  * or the log's path from etcd's flags.
  */
 import { basename, dirname, join, resolve } from 'node:path';
-import { advice, etcdutl, FileError, type FileSystem, ifReadable, isDeniedFile } from '../../base/index.ts';
+import { etcdutl, FileError, type FileSystem, hint, ifReadable, isDeniedFile } from '../../base/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import { type DataDirPaths, dataDirPaths, parseSegmentFileName } from '../../storage/schema/index.ts';
 import { hasDigest } from '../snapshot/source/digest.ts';
@@ -72,8 +72,8 @@ export function findDataDir(files: FileSystem, path: string, walDir: string | un
   if (paths && !isOtherFile) return paths;
   const hints =
     found.database === path
-      ? [advice`hint: check a snapshot or database file: ${etcdutl`snapshot verify ${path}`}`]
-      : [advice`hint: list the entries of its log: ${etcdutl`wal ${path} ${{ walDir }}`}`];
+      ? [hint`check a snapshot or database file: ${etcdutl`snapshot verify ${path}`}`]
+      : [hint`list the entries of its log: ${etcdutl`wal ${path} ${{ walDir }}`}`];
   throw new OperationError('no-data-dir', `${path} is not a data directory`, { details: hints });
 }
 
@@ -94,5 +94,5 @@ function requireLog(files: FileSystem, walDir: string | undefined): void {
 
 const noLog = (message: string): OperationError =>
   new OperationError('no-log', message, {
-    details: ['hint: --wal-dir=DIR names the directory with the .wal files, as it does for etcd'],
+    details: [hint`--wal-dir=DIR names the directory with the .wal files, as it does for etcd`],
   });

@@ -1,4 +1,9 @@
-import { type Advice } from '../../base/index.ts';
+import { withCauses } from '../../base/bugs.ts';
+import { type Advice, detailsOf, ExplainedError, hint, type Message } from '../../base/index.ts';
+import { DecodeError } from '../../protocol/wire/key-value-reader.ts';
+import { ANOTHER_COPY, BboltError, SAVE_AND_SALVAGE } from '../../storage/bbolt/errors.ts';
+import { WalError } from '../../storage/wal/errors.ts';
+
 /**
  * Why an operation on a snapshot or data directory failed.
  * - `argument`: the options are invalid, whatever the files contain
@@ -34,18 +39,48 @@ interface SnapshotErrorOptions extends ErrorOptions {
   readonly reason?: SnapshotReason | undefined;
 }
 
+const HINTS: Partial<Record<SnapshotFault, readonly Message[]>> = {
+  'digest-missing': [
+    hint`it was cut short, or is a database copied from a data directory, which lacks the last writes in the log; accept a copied database with --skip-hash-check, or ${SAVE_AND_SALVAGE}`,
+  ],
+  'digest-wrong': [
+    hint`it was damaged after it was written; use another copy of it, accept it anyway with --skip-hash-check, or ${SAVE_AND_SALVAGE}`,
+  ],
+  archive: [ANOTHER_COPY],
+  exists: [
+    hint`a restore creates new directories: move the existing directory away (--as=NAME with --replace does that), or choose another path with --data-dir=DIR or --wal-dir=DIR`,
+  ],
+};
+
 /** An error of this module. The message is etcd's if etcd has one for the case. */
-export class SnapshotError extends Error {
+export class SnapshotError extends ExplainedError {
   override readonly name = 'SnapshotError';
   readonly fault: SnapshotFault;
   readonly reason: SnapshotReason | undefined;
-  /** How to solve the problem, if that depends on the file. */
-  readonly hint: Advice | undefined;
+  /** Whether the hint was made for this file, so that the general advice on damage does not apply. */
+  readonly hasOwnHint: boolean;
 
   constructor(fault: SnapshotFault, message: string, options: SnapshotErrorOptions = {}) {
-    super(message, options);
+    const own = options.hint === undefined ? undefined : [hint`${options.hint}`];
+    super(message, { details: own ?? HINTS[fault] ?? detailsOf(options.cause), cause: options.cause });
     this.fault = fault;
     this.reason = options.reason;
-    this.hint = options.hint;
+    this.hasOwnHint = own !== undefined;
   }
+}
+
+const DIGEST_DAMAGES = ['digest-missing', 'digest-wrong', 'archive'];
+const DATABASE_DAMAGES = ['invalid', 'checksum', 'truncated', 'corrupt'];
+const LOG_DAMAGES = ['corrupt', 'gap', 'metadata-conflict', 'snapshot-missing', 'snapshot-mismatch'];
+
+/** Returns the fault of the error or of a cause if it shows a damaged file, for which `damageHint` has advice. */
+export function damageOf(error: unknown): string | undefined {
+  for (const each of withCauses(error)) {
+    if (each instanceof SnapshotError && each.hasOwnHint) return undefined;
+    if (each instanceof DecodeError) return 'corrupt';
+    if (each instanceof SnapshotError && DIGEST_DAMAGES.includes(each.fault)) return each.fault;
+    if (each instanceof BboltError && DATABASE_DAMAGES.includes(each.fault)) return each.fault;
+    if (each instanceof WalError && LOG_DAMAGES.includes(each.fault)) return each.fault;
+  }
+  return undefined;
 }

@@ -1,4 +1,4 @@
-import { advice, etcdctl, etcdutl, formatSize, printable } from '../../base/index.ts';
+import { cause, etcdctl, etcdutl, formatSize, hint, printable } from '../../base/index.ts';
 import { formatId } from '../../base/etcd/member-ids.ts';
 import { CORRUPT_TEXT, corruptHint, formerMemberFix, memberName } from '../cluster/index.ts';
 import type { Scope } from '../defrag/index.ts';
@@ -9,7 +9,7 @@ import { type ActiveAlarm, type Usage, usagePercent, usageText } from './report.
 export function corruptError({ id }: ActiveAlarm, isMember: boolean): OperationError {
   if (id !== 0n && !isMember) {
     return new OperationError('corrupt', `the former member ${formatId(id)} left a CORRUPT alarm behind`, {
-      details: [advice`hint: ${formerMemberFix()}`],
+      details: [hint`${formerMemberFix()}`],
     });
   }
   return new OperationError('corrupt', CORRUPT_TEXT, {
@@ -28,9 +28,9 @@ export function requireLearnerSpace(usage: readonly Usage[], maxUsage: number): 
   throw new OperationError('full-learner', text, {
     details: [
       'etcd does not defragment a running learner',
-      advice`hint: promote it: ${etcdctl`member promote ${formatId(full.id)}`}`,
-      advice`hint: or remove it: ${etcdctl`member remove ${formatId(full.id)}`}`,
-      advice`hint: or compact the history, stop the learner, and run this on its host: ${etcdutl`defrag --data-dir=DIR`}`,
+      hint`promote it: ${etcdctl`member promote ${formatId(full.id)}`}`,
+      hint`or remove it: ${etcdctl`member remove ${formatId(full.id)}`}`,
+      hint`or compact the history, stop the learner, and run this on its host: ${etcdutl`defrag --data-dir=DIR`}`,
     ],
   });
 }
@@ -44,7 +44,7 @@ export function requireKnownLearners({ remote }: Scope): void {
   if (names === '') return;
   throw new OperationError('out-of-reach', `the learner ${names} cannot be reached from here: its size is unknown`, {
     details: [
-      advice`hint: on the learner's host, check that its database is under the quota: ${etcdctl`endpoint status --only-endpoints=ITS_CLIENT_URL`}`,
+      hint`on the learner's host, check that its database is under the quota: ${etcdctl`endpoint status --only-endpoints=ITS_CLIENT_URL`}`,
     ],
   });
 }
@@ -55,8 +55,8 @@ export function requireRoom(usage: readonly Usage[], neededBytes: number): void 
   if (small === undefined) return;
   throw new OperationError('still-full', 'a compaction would not free enough space: no history was removed', {
     details: [
-      `cause: the keys would take about ${formatSize(Math.ceil(neededBytes))}, and the quota of ${printable(small.name)} is ${formatSize(small.quota)}`,
-      'hint: delete keys, or raise --quota-backend-bytes=BYTES on the servers',
+      cause`the keys would take about ${formatSize(Math.ceil(neededBytes))}, and the quota of ${printable(small.name)} is ${formatSize(small.quota)}`,
+      hint`delete keys, or raise --quota-backend-bytes=BYTES on the servers`,
     ],
   });
 }
@@ -75,11 +75,11 @@ export function requireSpace(
       'history-kept',
       `the database is still too full with the history retained by --keep=${keep}: ${amount}`,
       {
-        details: [advice`hint: give a smaller --keep, or remove all history: ${etcdctl`alarm resolve`}`],
+        details: [hint`give a smaller --keep, or remove all history: ${etcdctl`alarm resolve`}`],
       },
     );
   }
   throw new OperationError('still-full', `the current keys alone make the database too full: ${amount}`, {
-    details: ['hint: delete keys, or raise --quota-backend-bytes=BYTES on the servers'],
+    details: [hint`delete keys, or raise --quota-backend-bytes=BYTES on the servers`],
   });
 }

@@ -1,3 +1,4 @@
+import { hint } from '../../base/index.ts';
 import type { CallBounds } from '../../client/index.ts';
 import { isCompacted } from '../../client/pages/pages.ts';
 import {
@@ -93,7 +94,7 @@ async function askAll({ access, signal }: DefragDependencies, directory: Scope):
     // A member that was never started has no database.
     if (isAnswering(state) || state.problem === 'not-started') continue;
     throw new OperationError('unknown-size', `${problemText(state)}: the size of its database is unknown`, {
-      details: [...state.error.lines(), 'hint: fix or remove this member, because it may raise the alarm again'],
+      details: [...state.error.details, hint`fix or remove this member, because it may raise the alarm again`],
     });
   }
   return states.filter(isAnswering);

@@ -2,7 +2,7 @@
  * Checks the snapshot that a command has saved before it removes data. A second run of the command finds the file of the
  * first run. But a file with that name may also come from another cluster, or from before a restore.
  */
-import { allKeys, equalBytes, type KeyRange, printable } from '../../base/index.ts';
+import { allKeys, cause, equalBytes, hint, type KeyRange, printable } from '../../base/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import { eachKey, keyAfter, readPages, usualSize } from '../../client/pages/pages.ts';
 import type { Database } from '../../offline/snapshot/index.ts';
@@ -15,9 +15,9 @@ import { joinKeys, type KeyReader, openKeyReader } from '../keys/index.ts';
 const SAMPLED_KEYS = 200;
 const SAMPLE_PAGE_KEYS = 20;
 
-const unfit = (database: Database, problem: string, cause: string, otherWay = ''): OperationError =>
+const unfit = (database: Database, problem: string, reason: string, otherWay = ''): OperationError =>
   new OperationError('unfit-snapshot', `${printable(database.file.path)} ${problem}: nothing was changed`, {
-    details: [`cause: ${cause}`, `hint: keep that file, and give --save-first=NEW_FILE${otherWay}`],
+    details: [cause`${reason}`, hint`keep that file, and give --save-first=NEW_FILE${otherWay}`],
   });
 
 const foreign = (database: Database, cause: string): OperationError =>

@@ -3,7 +3,6 @@ import { join } from 'node:path';
 import { bugBehind } from '../../base/bugs.ts';
 import { reserveOf } from '../../base/files/temporary-space.ts';
 import {
-  advice,
   attempt,
   type Clock,
   Deadline,
@@ -12,6 +11,7 @@ import {
   FileError,
   type FileSystem,
   formatSize,
+  hint,
   messageOf,
 } from '../../base/index.ts';
 import type { ClusterAccess } from '../cluster-access.ts';
@@ -81,8 +81,8 @@ export class OutdatedBackupError extends BackupError {
   readonly saved: SavedSnapshot;
 
   constructor(saved: SavedSnapshot) {
-    const hint = advice`hint: check the cluster: ${etcdctl`doctor`}`;
-    super('outdated', `${saved.path} was kept, but it may lack committed writes`, { details: [hint] });
+    const fix = hint`check the cluster: ${etcdctl`doctor`}`;
+    super('outdated', `${saved.path} was kept, but it may lack committed writes`, { details: [fix] });
     this.saved = saved;
   }
 }
@@ -178,7 +178,7 @@ async function findHistory(
 function requireDirectory(files: FileSystem, directory: string): void {
   if (files.stat(directory)?.kind === 'directory') return;
   throw new BackupError('no-directory', `there is no directory ${directory}: nothing was saved`, {
-    details: ['hint: check that its disk is mounted, or create it'],
+    details: [hint`check that its disk is mounted, or create it`],
   });
 }
 
@@ -198,7 +198,7 @@ function checkSpace(files: FileSystem, disk: Disk, { directory, minFree = 0 }: B
   throw new BackupError('no-space', `${directory} has too little space: nothing was saved`, {
     details: [
       `${formatSize(Math.max(0, left))} would be left after a snapshot of ${formatSize(size)}, and ${formatSize(needed)} must stay free`,
-      'hint: free some space, because etcd stops if its disk is full. To save anyway, give --min-free=0x',
+      hint`free some space, because etcd stops if its disk is full. To save anyway, give --min-free=0x`,
     ],
   });
 }

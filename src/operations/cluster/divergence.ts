@@ -2,7 +2,7 @@
  * Decides whose data is right if the members' data differ. A CORRUPT alarm does not tell: the leader raises it for a
  * member whose hash differs from its own, so a damaged leader names a sound follower. Only a majority of hashes counts.
  */
-import { advice, type Advice, etcdctl } from '../../base/index.ts';
+import { etcdctl, hint, type Message } from '../../base/index.ts';
 import { formatId } from '../../base/etcd/member-ids.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import { ClientError } from '../../client/index.ts';
@@ -15,8 +15,8 @@ import { isAnswering, type MemberState } from './view.ts';
 
 export const CORRUPT_TEXT = 'the cluster has a CORRUPT alarm: the data of its members differ';
 
-export const corruptHint = (): Advice =>
-  advice`hint: the alarm may name a sound member; to compare the members and get the next steps: ${etcdctl`doctor --hash`}`;
+export const corruptHint = (): Message =>
+  hint`the alarm may name a sound member; to compare the members and get the next steps: ${etcdctl`doctor --hash`}`;
 
 /** Whether the members that have the same data are enough to be trusted. Voters without a hash count against them. */
 export const isSoundMajority = (all: readonly Member[], agreeing: readonly Member[]): boolean =>
@@ -58,6 +58,6 @@ export async function requireSoundData(access: ClusterAccess, states: readonly M
   if (sound.some(({ ID }) => ID === first?.status.leader)) return;
   throw refusal(
     `a new member would copy the leader, which is not known to have the data of the majority; in doubt: ${doubtful}`,
-    advice`hint: first move the leadership to a sound member: ${etcdctl`move-leader ${formatId(sound[0]?.ID ?? 0n)}`}`,
+    hint`first move the leadership to a sound member: ${etcdctl`move-leader ${formatId(sound[0]?.ID ?? 0n)}`}`,
   );
 }

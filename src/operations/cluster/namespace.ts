@@ -1,4 +1,5 @@
 /** `etcd grpc-proxy --namespace` renames the keys of reads and writes, but not the keys of a snapshot. */
+import { cause, hint } from '../../base/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import { type CallBounds, type Client, ClientError, failedWith } from '../../client/index.ts';
 import { GrpcError, StatusCode } from '../../protocol/grpc/index.ts';
@@ -69,14 +70,14 @@ export async function requireSnapshotNames(connection: Connection, options?: Pro
   const namespace = await probeNamespace(connection, options);
   if (namespace === 'absent') return;
   if (namespace !== 'present' && isTransient(namespace)) throw namespace;
-  const cause =
+  const reason =
     namespace === 'present'
       ? 'the endpoint is a gRPC proxy with a namespace, which does not apply to a snapshot'
       : `cannot tell whether the endpoint is a gRPC proxy with a namespace: ${namespace.message}`;
   throw new OperationError('unfit-snapshot', 'a snapshot cannot be used through this endpoint: nothing was changed', {
     details: [
-      `cause: ${cause}`,
-      "hint: give a member's own address with --only-endpoints=URL, and the keys with their full names",
+      cause`${reason}`,
+      hint`give a member's own address with --only-endpoints=URL, and the keys with their full names`,
     ],
   });
 }

@@ -1,4 +1,4 @@
-import { advice, Deadline, etcdctl } from '../../base/index.ts';
+import { advice, Deadline, etcdctl, hint } from '../../base/index.ts';
 import { formatId } from '../../base/etcd/member-ids.ts';
 import { ClientError, hasReason } from '../../client/index.ts';
 import type { MemberPromoteResponse } from '../../protocol/wire/index.ts';
@@ -61,8 +61,8 @@ export async function promoteMember(
     if (!isBehind(result) && !(waitMs > 0 && lacksQuorum(result))) throw result;
     const state = await learnerState(access, id).catch(() => `${formatId(id)} is still a learner`);
     if (deadline.remainingMs() <= RETRY_MS) {
-      const hint = advice`hint: ${waitMs > 0 ? 'to continue' : 'to wait until it has caught up'}: ${again}`;
-      throw new OperationError('not-ready', result.message, { details: [state, hint], cause: result });
+      const fix = hint`${waitMs > 0 ? 'to continue' : 'to wait until it has caught up'}: ${again}`;
+      throw new OperationError('not-ready', result.message, { details: [state, fix], cause: result });
     }
     onProgress(state);
     await sleep(RETRY_MS, signal);

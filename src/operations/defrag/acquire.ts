@@ -1,3 +1,4 @@
+import { hint } from '../../base/index.ts';
 import { ClientError } from '../../client/index.ts';
 import {
   type AnsweringMember,
@@ -47,7 +48,7 @@ export async function acquireLock(
       if (result !== false && !(await hasBecomeBusy(deps, directory, result))) return result;
     }
     if (deadline.hasPassed) {
-      throw refusal('another defragmentation is still running', ['hint: run the command again later']);
+      throw refusal('another defragmentation is still running', [hint`run the command again later`]);
     }
     if (!isContended) onProgress({ kind: 'notice', text: 'Waiting for another defragmentation to finish' });
     await sleep(POLL_MS * (0.5 + Math.random()), signal);
@@ -60,7 +61,7 @@ export async function requireLock(deps: DefragDependencies, directory: Scope): P
   if (lock instanceof DefragLock) return lock;
   // If an unhealthy member is the reason why the lock was not granted, this call throws an error that names the member.
   await waitForHealthyCluster(deps, directory);
-  throw refusal(`the lock could not be taken: ${lock.message}`, lock.lines());
+  throw refusal(`the lock could not be taken: ${lock.message}`, lock.details);
 }
 
 async function tryLock(

@@ -1,10 +1,10 @@
-import { type Advice, Deadline } from '../../base/index.ts';
+import { Deadline, type Detail } from '../../base/index.ts';
 import type { Inspector } from '../cluster/index.ts';
 import type { ClusterAccess } from '../cluster-access.ts';
 import type { DefragMember } from './report.ts';
 
 export type DefragEvent =
-  | { readonly kind: 'notice' | 'warning'; readonly text: Advice }
+  | { readonly kind: 'notice' | 'warning'; readonly text: Detail }
   /**
    * `defragmented` means that the member's database file has been rewritten. `serving` means that the member has also
    * caught up with the leader.

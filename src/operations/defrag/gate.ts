@@ -1,4 +1,4 @@
-import { advice, type Advice, etcdctl } from '../../base/index.ts';
+import { type Detail, etcdctl, hint } from '../../base/index.ts';
 import { ClientError } from '../../client/index.ts';
 import { AlarmType } from '../../protocol/wire/index.ts';
 import {
@@ -56,7 +56,7 @@ export async function waitForHealthyCluster(
     }
     // An election takes about a second.
     if (deadline.remainingMs() <= PAUSE_MS) {
-      throw refusal('the members do not agree on a leader', [advice`hint: to see the cause: ${etcdctl`doctor`}`]);
+      throw refusal('the members do not agree on a leader', [hint`to see the cause: ${etcdctl`doctor`}`]);
     }
     await sleep(PAUSE_MS, signal);
   }
@@ -81,17 +81,17 @@ async function requireRemoteUp(
 
 function refuseUnasked(state: UnaskedMember): OperationError {
   const name = memberName(state.member);
-  if (state.problem === 'proxy') return refusal(problemText(state), ['hint: name the members in --endpoints']);
-  if (state.problem === 'denied') return refusal(problemText(state), ['hint: use a user with the role root']);
+  if (state.problem === 'proxy') return refusal(problemText(state), [hint`name the members in --endpoints`]);
+  if (state.problem === 'denied') return refusal(problemText(state), [hint`use a user with the role root`]);
   if (state.problem === 'other-member') {
     return refusal(`${state.endpoint}, the client URL of ${name}, leads to another member`, [
       `${name} is not known to be connected to the cluster`,
-      advice`hint: if it is running, name each member in --endpoints, or run on each host: ${etcdctl`defrag`}`,
+      hint`if it is running, name each member in --endpoints, or run on each host: ${etcdctl`defrag`}`,
     ]);
   }
   return refusal(`${problemText(state)}, so defragmenting would take a second member out of service`, [
-    ...state.error.lines(),
-    `hint: fix ${name} first; defrag without --cluster also works in a degraded cluster`,
+    ...state.error.details,
+    hint`fix ${name} first; defrag without --cluster also works in a degraded cluster`,
   ]);
 }
 
@@ -111,14 +111,14 @@ async function requireSameVoters(
   const known = new Set(votersOf(directory).map(({ ID }) => ID));
   const now = votersOf(await client.cluster.memberList({ linearizable: true }, requestBounds(deps)));
   if (now.every(({ ID }) => known.has(ID))) return;
-  throw refusal('the list of members has changed', ['hint: run the command again']);
+  throw refusal('the list of members has changed', [hint`run the command again`]);
 }
 
 async function requireCurrent(deps: DefragDependencies, { member, client }: AnsweringMember): Promise<void> {
   const read = await readLinearizable(client, requestBounds(deps)).catch(requestFailure);
   if (!(read instanceof ClientError)) return;
-  throw refusal(`${memberName(member)} is behind or cut off: a read failed (${read.message})`, read.lines());
+  throw refusal(`${memberName(member)} is behind or cut off: a read failed (${read.message})`, read.details);
 }
 
-export const refusal = (why: string, details: readonly Advice[]): OperationError =>
+export const refusal = (why: string, details: readonly Detail[]): OperationError =>
   new OperationError('unsafe', `no member may be defragmented now: ${why}`, { details });

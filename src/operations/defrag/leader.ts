@@ -1,4 +1,4 @@
-import { type Advice, Deadline } from '../../base/index.ts';
+import { Deadline, type Detail, hint } from '../../base/index.ts';
 import { ClientError } from '../../client/index.ts';
 import { memberName, requestFailure, sleep } from '../cluster/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
@@ -41,19 +41,19 @@ export async function moveLeadership({ signal, onProgress }: DefragDependencies,
       onProgress({ kind: 'notice', text: `Moved leadership from ${memberLabel(leader)} to ${memberName(elected)}` });
       return { from, to };
     }
-    if (result instanceof ClientError) throw notMoved(leader, `${name}: ${result.message}`, result.lines());
+    if (result instanceof ClientError) throw notMoved(leader, `${name}: ${result.message}`, result.details);
     if (bounds.deadline.hasPassed) throw notMoved(leader, `${name}: no new leader after five seconds`);
     signal.throwIfAborted();
     await sleep(POLL_MS);
   }
 }
 
-function notMoved(leader: Target, toWhom: string, causes: readonly Advice[] = []): OperationError {
+function notMoved(leader: Target, toWhom: string, causes: readonly Detail[] = []): OperationError {
   const name = memberLabel(leader);
   return new OperationError('leader-not-moved', `leadership could not be moved from ${name} to ${toWhom}`, {
     details: [
       ...causes,
-      `hint: --move-leader=false defragments ${name} while it is still the leader, but no leases are renewed during that time`,
+      hint`--move-leader=false defragments ${name} while it is still the leader, but no leases are renewed during that time`,
     ],
   });
 }

@@ -3,7 +3,7 @@
  * needs no key and changes no revision. A full cluster grants no leases and stores no keys, but it does store alarms.
  * In a full cluster, the lock is therefore an additional NOSPACE alarm with a made-up member ID.
  */
-import { advice, Deadline, etcdctl, sharedSignal } from '../../base/index.ts';
+import { advice, Deadline, etcdctl, sharedSignal, warning } from '../../base/index.ts';
 import { type CallBounds, type Client, ClientError, failedWith } from '../../client/index.ts';
 import { AlarmRequest_AlarmAction, type AlarmMember, AlarmType } from '../../protocol/wire/index.ts';
 import { isLockAlarm, newLockAlarmId, requestFailure, sleep } from '../cluster/index.ts';
@@ -139,7 +139,7 @@ export class DefragLock {
       await this.#atAnyMember((client, bounds) => setAlarm(client, AlarmRequest_AlarmAction.DEACTIVATE, id, bounds));
     } catch {
       const text = advice`the NOSPACE alarm with member ID ${id} served as the lock for this run and may still be set; to remove it: ${etcdctl`alarm resolve`}`;
-      this.#deps.onProgress({ kind: 'warning', text: advice`Warning: ${text}` });
+      this.#deps.onProgress({ kind: 'warning', text: warning`${text}` });
     }
   }
 

@@ -1,4 +1,4 @@
-import { Deadline } from '../../base/index.ts';
+import { Deadline, warning } from '../../base/index.ts';
 import { type CallBounds, ClientError } from '../../client/index.ts';
 import { isTransient, mayHaveBeenApplied } from '../../client/outcome.ts';
 import { StatusCode } from '../../protocol/grpc/index.ts';
@@ -82,7 +82,7 @@ export async function defragmentMember(deps: DefragDependencies, target: Target)
     const unknown = { id: 0n, name: '', endpoint: target.endpoint, tookMs: member.tookMs };
     if (error !== undefined || target.selectedBy === 'member')
       throw new MemberFailure({ ...unknown, result: 'failed' }, error ?? new ClientError('rpc', text));
-    onProgress({ kind: 'warning', text: `Warning: ${text}; name each member in --endpoints, or use --cluster` });
+    onProgress({ kind: 'warning', text: warning`${text}; name each member in --endpoints, or use --cluster` });
     return { ...unknown, result: 'done' };
   }
   if (error !== undefined) {

@@ -1,4 +1,4 @@
-import { assert } from '../../base/index.ts';
+import { assert, warning } from '../../base/index.ts';
 import { type Client, ClientError } from '../../client/index.ts';
 import { isLate } from '../../client/pages/pages.ts';
 import type { Member } from '../../protocol/wire/index.ts';
@@ -99,7 +99,7 @@ const waitingMember = ({ ID, name, clientURLs }: Member): Waiting => ({ id: ID, 
  */
 export function endpointQueue(deps: DefragDependencies, endpoints: readonly string[]): Queue {
   const waiting = [...endpoints];
-  const warn = (text: string): void => deps.onProgress({ kind: 'notice', text: `Warning: ${text}` });
+  const warn = (text: string): void => deps.onProgress({ kind: 'notice', text: warning`${text}` });
   const askFirst = async () => {
     const [endpoint = ''] = waiting;
     const startMs = performance.now();

@@ -1,4 +1,4 @@
-import { advice, etcdctl, printable } from '../../base/index.ts';
+import { advice, etcdctl, hint, printable, warning } from '../../base/index.ts';
 import { advisedRelease, dataFaultsOf } from '../../ecosystem/upgrade/index.ts';
 import { quotaOf, sleep, withSizes } from '../cluster/index.ts';
 import type { DefragDependencies } from './dependencies.ts';
@@ -56,12 +56,12 @@ export async function defragment(
       checkRelease(target.status.version);
       if (target.isBalanced && (hasMinFree(thresholds) || options.movesLeader)) {
         throw refusal(`${target.endpoint} is a load balancer that may send each request to a different member`, [
-          'hint: --min-free and --move-leader need the address of one member',
+          hint`--min-free and --move-leader need the address of one member`,
         ]);
       }
       leaderMoved = (await prepareLeader(deps, target, options)) ?? leaderMoved;
       deps.signal.throwIfAborted();
-      if (lock?.isHeld === false) throw refusal('the lock has expired', ['hint: run the command again']);
+      if (lock?.isHeld === false) throw refusal('the lock has expired', [hint`run the command again`]);
     } catch (error) {
       members.push({ ...member, result: 'not_started' });
       throw error;
@@ -113,7 +113,7 @@ export function releaseChecker({ onProgress, findStaleCopy }: DefragDependencies
     const stale = fault?.reusesStaleCopy && findStaleCopy?.();
     if (stale) {
       throw refusal(`etcd ${printable(version)} would bring deleted keys back from ${printable(stale)}`, [
-        'hint: remove that file, which a killed defragmentation has left, and run the command again',
+        hint`remove that file, which a killed defragmentation has left, and run the command again`,
       ]);
     }
     if (fault === undefined || warned.has(version)) return;
@@ -122,7 +122,7 @@ export function releaseChecker({ onProgress, findStaleCopy }: DefragDependencies
     const remedy = advice`Keep a snapshot, and upgrade to ${String(advisedRelease(version))} or later${check}`;
     onProgress({
       kind: 'warning',
-      text: advice`Warning: etcd ${printable(version)} has a known bug: ${fault.effect}. ${remedy}`,
+      text: warning`etcd ${printable(version)} has a known bug: ${fault.effect}. ${remedy}`,
     });
   };
 }
@@ -133,7 +133,7 @@ async function measured(deps: DefragDependencies, target: Target, options: Defra
   if (target.status.dbSizeInUse !== undefined || !(hasLimit || options.isDryRun)) return target;
   const status = await withSizes(deps, target);
   if (status.dbSizeInUse === undefined && hasLimit) {
-    const text = `Warning: ${memberLabel(target)} reports its free space only in its metrics, which were not found, so --min-free cannot skip it`;
+    const text = warning`${memberLabel(target)} reports its free space only in its metrics, which were not found, so --min-free cannot skip it`;
     deps.onProgress({ kind: 'warning', text });
   }
   return { ...target, status };
@@ -146,7 +146,7 @@ async function prepareLeader(
 ): Promise<LeaderMove | undefined> {
   if (!isLeader(target) || !target.hasPeers || target.isBalanced) return undefined;
   if (movesLeader) return isDryRun ? undefined : moveLeadership(deps, target);
-  const text = `Warning: ${memberLabel(target)} is the leader: no lease is renewed until it is done, unless --move-leader is given`;
+  const text = warning`${memberLabel(target)} is the leader: no lease is renewed until it is done, unless --move-leader is given`;
   deps.onProgress({ kind: 'notice', text });
   return undefined;
 }

@@ -1,5 +1,5 @@
 /** Which members can be defragmented from this host, and what to run for the others. */
-import { advice, Deadline, etcdctl } from '../../base/index.ts';
+import { Deadline, etcdctl, hint } from '../../base/index.ts';
 import type { Member } from '../../protocol/wire/index.ts';
 import {
   findRemoteMembers,
@@ -60,7 +60,7 @@ export function elsewhereError(scope: Scope, members: readonly Member[]): Operat
     !sharedUrls(scope).includes(url) || (!isBalanced && /\/\/(localhost|127\.[\d.]+|\[::1\]):/.test(url));
   const commands = members.map((member) => {
     const url = member.clientURLs.find(isOwn) ?? 'ITS_CLIENT_URL';
-    return advice`hint: on the host of ${memberName(member)}: ${etcdctl`defrag --move-leader --only-endpoints=${url}`}`;
+    return hint`on the host of ${memberName(member)}: ${etcdctl`defrag --move-leader --only-endpoints=${url}`}`;
   });
   return new OperationError('out-of-reach', `not defragmented: ${names} ${why}`, {
     details: ['the cluster has a quorum', ...commands],

@@ -1,4 +1,4 @@
-import { prefixRange } from '../../base/index.ts';
+import { hint, prefixRange } from '../../base/index.ts';
 import type { SpoolOptions } from '../../base/files/spool.ts';
 import { isCompacted, readPages } from '../../client/pages/pages.ts';
 import { readAhead } from '../../client/pages/read-ahead.ts';
@@ -42,7 +42,7 @@ export async function exportKeys(dependencies: ExportDependencies, options: Expo
   } catch (cause) {
     if (!isCompacted(cause)) throw cause;
     throw new OperationError('compacted', 'the revision to export has been compacted', {
-      details: ['hint: the output is incomplete; export again, without --rev or with a later revision'],
+      details: [hint`the output is incomplete; export again, without --rev or with a later revision`],
       cause,
     });
   }

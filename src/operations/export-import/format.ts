@@ -16,7 +16,7 @@
 import { isUtf8 } from 'node:buffer';
 import { isObject } from '../../base/is-object.ts';
 import { type JsonObject, type JsonValue, parseJson } from '../../base/parse-json.ts';
-import { asBuffer, attempt, latin1, TextError } from '../../base/index.ts';
+import { asBuffer, attempt, hint, latin1, TextError } from '../../base/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import { KeyValueReader } from '../../protocol/wire/key-value-reader.ts';
 import type { PackedKeyValues } from '../../protocol/wire/packed-range.ts';
@@ -49,8 +49,8 @@ export interface Entry {
 export const READABLE_INPUTS =
   'import reads the output of export or of get --prefix -w json, and YAML or JSON that maps keys to values';
 
-export const invalidInput = (message: string, hint: string): OperationError =>
-  new OperationError('invalid-export', message, { details: [`hint: ${hint}`, 'nothing was imported'] });
+export const invalidInput = (message: string, fix: string): OperationError =>
+  new OperationError('invalid-export', message, { details: [hint`${fix}`, 'nothing was imported'] });
 
 export const headerLine = ({ clusterId, revision, keys, isDecoded = false }: ExportHeader): string =>
   `{"etcdctl":${FORMAT_VERSION},"cluster_id":"${clusterId.toString(16)}","revision":${revision},"keys":${keys}${isDecoded ? ',"decoded":true' : ''}}\n`;

@@ -1,4 +1,4 @@
-import { assert, equalBytes, hasPrefix, prefixRange, quote } from '../../base/index.ts';
+import { assert, equalBytes, hasPrefix, hint, prefixRange, quote } from '../../base/index.ts';
 import { List } from '../../base/list.ts';
 import type { Spool } from '../../base/files/spool.ts';
 import { type Packing, SpooledList } from '../../base/files/spooled-list.ts';
@@ -177,8 +177,8 @@ function changesOf(
 const expiredError = (count: number): OperationError =>
   new OperationError('lease-expired', `keys are left out because their lease is gone: ${count}`, {
     details: [
-      'hint: to write them without a lease, so that they never expire, add --expired-leases=permanent --resume',
-      'hint: to accept that they are left out, add --expired-leases=skip',
+      hint`to write them without a lease, so that they never expire, add --expired-leases=permanent --resume`,
+      hint`to accept that they are left out, add --expired-leases=skip`,
     ],
   });
 
@@ -226,7 +226,7 @@ function* renamed(
         'invalid-prefix',
         `the key ${quote(entry.key)} would be empty without its prefix: nothing was imported`,
         {
-          details: ['hint: give --to-prefix=PREFIX'],
+          details: [hint`give --to-prefix=PREFIX`],
         },
       );
     }
@@ -249,12 +249,12 @@ function refusalOf(
   const count = resume ? replaced : replaced + equal;
   if (ifExists !== 'fail' || count === 0) return undefined;
   const how = resume ? ' with other values or leases' : '';
-  const hint = resume ? '' : '; --resume continues an interrupted import';
+  const fix = resume ? '' : '; --resume continues an interrupted import';
   return new OperationError(
     'exists',
     `${count} of the ${added + replaced + equal} keys exist${how}: nothing was imported`,
     {
-      details: [`hint: --if-exists=skip leaves them as they are, --if-exists=replace replaces them${hint}`],
+      details: [hint`--if-exists=skip leaves them as they are, --if-exists=replace replaces them${fix}`],
     },
   );
 }

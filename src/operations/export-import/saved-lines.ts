@@ -1,3 +1,4 @@
+import { hint } from '../../base/advice/message.ts';
 import { type InputLimit, InputLimitError, inputLimits, LineSplitter, utf8DecodeStrict } from '../../base/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import { READABLE_INPUTS } from './format.ts';
@@ -61,5 +62,5 @@ export class SavedLines {
   }
 }
 
-export const notText = (message: string, hint = 'save the file as UTF-8, or export again'): OperationError =>
-  new OperationError('invalid-export', message, { details: [`hint: ${hint}`] });
+export const notText = (message: string, fix = 'save the file as UTF-8, or export again'): OperationError =>
+  new OperationError('invalid-export', message, { details: [hint`${fix}`] });

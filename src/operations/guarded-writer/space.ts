@@ -3,7 +3,7 @@
  * raises NOSPACE, which stops all clients. The usual cure is a compaction, but that removes the history from which a
  * rollback takes its values.
  */
-import { formatSize } from '../../base/index.ts';
+import { cause, formatSize, hint, type Message } from '../../base/index.ts';
 import { failedWith } from '../../client/index.ts';
 import { type MemberStatus, type MetricsDependencies, readStatuses, withAlarms } from '../cluster/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
@@ -36,16 +36,16 @@ export class NoSpaceError extends OperationError<'no-space'> {
   readonly fitsDefragmented: boolean;
   readonly hasAlarm: boolean;
   /** The details without the hint, for a caller that knows a better way out. */
-  readonly causeLine: string;
+  readonly causeLine: Message;
   /** Whether this connection is known to reach every member, which a defragmentation requires. */
   readonly reachesAll: boolean;
 
-  constructor(cause: string, { fits = false, fitsDefragmented = false, hasAlarm = false, reachesAll = false }) {
+  constructor(reason: string, { fits = false, fitsDefragmented = false, hasAlarm = false, reachesAll = false }) {
     const free = `compact and defragment the database${hasAlarm ? '; then disarm the alarm' : ''}`;
     super('no-space', 'the database has no space for the keys: nothing was changed', {
-      details: [`cause: ${cause}`, `hint: raise --quota-backend-bytes=BYTES on the members, or ${free}`],
+      details: [cause`${reason}`, hint`raise --quota-backend-bytes=BYTES on the members, or ${free}`],
     });
-    this.causeLine = `cause: ${cause}`;
+    this.causeLine = cause`${reason}`;
     this.fits = fits;
     this.fitsDefragmented = fits || fitsDefragmented;
     this.hasAlarm = hasAlarm;

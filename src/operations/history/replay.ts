@@ -4,7 +4,7 @@
  * progress requests, and etcd before 3.3.14 ignores them. In those cases the remaining revisions are read with a watch
  * of all keys, which has an event for every revision.
  */
-import { allKeys, childController, formatMs, type KeyRange, rangeContains } from '../../base/index.ts';
+import { allKeys, childController, formatMs, hint, type KeyRange, rangeContains } from '../../base/index.ts';
 import { hasReason, type Client, type WatchUpdate } from '../../client/index.ts';
 import { isCompacted } from '../../client/pages/pages.ts';
 import type { Event, KeyValue } from '../../protocol/wire/index.ts';
@@ -180,7 +180,7 @@ class Replay {
 
   #stalled(cause: string): OperationError {
     return new OperationError('stalled', `the history could not be read up to revision ${this.#store.revision}`, {
-      details: [cause, "hint: if the endpoint is a proxy, give a member's own address with --only-endpoints=URL"],
+      details: [cause, hint`if the endpoint is a proxy, give a member's own address with --only-endpoints=URL`],
     });
   }
 }

@@ -1,5 +1,5 @@
 /** Reads the history of a running cluster from a snapshot of that cluster. */
-import { equalBytes, type KeyRange } from '../../base/index.ts';
+import { equalBytes, hint, type KeyRange } from '../../base/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import { isCompacted } from '../../client/pages/pages.ts';
 import type { Database } from '../../offline/snapshot/index.ts';
@@ -55,7 +55,7 @@ export async function snapshotOf(dependencies: Dependencies): Promise<Database |
   throw new OperationError('stale-answer', `no snapshot had the cluster's history up to revision ${store.revision}`, {
     details: [
       'the cluster was restored, or the endpoint leads to members whose data differ',
-      "hint: if the endpoint is a proxy, give a member's own address with --only-endpoints=URL",
+      hint`if the endpoint is a proxy, give a member's own address with --only-endpoints=URL`,
     ],
   });
 }

@@ -1,6 +1,6 @@
 /** Downloads snapshots into private, unlinked files, so that the past can be read without etcd's help. */
 import { nodeFiles } from '../../base/files/node-files.ts';
-import { childController, type Clock, equalBytes, formatMs, formatSize, systemClock } from '../../base/index.ts';
+import { childController, type Clock, equalBytes, formatMs, formatSize, hint, systemClock } from '../../base/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import type { Client } from '../../client/index.ts';
 import type { Database } from '../../offline/snapshot/index.ts';
@@ -26,7 +26,7 @@ export class NoRoomError extends OperationError<'no-room'> {
 
   constructor(directory: string, neededBytes: number) {
     super('no-room', `cannot write a temporary snapshot of ${formatSize(neededBytes)} in ${directory}`, {
-      details: ['hint: set TMPDIR to a writable directory with room for the snapshot'],
+      details: [hint`set TMPDIR to a writable directory with room for the snapshot`],
     });
     this.directory = directory;
     this.neededBytes = neededBytes;

@@ -1,14 +1,17 @@
 /** What the source and the target of a copy or a move mean, and the hints if they cannot be meant as typed. */
 import {
-  advice,
-  type Advice,
   correction,
+  type Detail,
   etcdctl,
+  explained,
   hasPrefix,
+  hint,
+  type Message,
   prefixRange,
   printable,
   type PrintedFlags,
   type ShellCommand,
+  warning,
 } from '../../base/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import { asFolder, baseName, isFolder, type KeyReader } from '../keys/index.ts';
@@ -58,8 +61,8 @@ export function requireSeparate(options: CopyOptions): void {
     details: [
       `the keys that begin with "${printable(longer)}" also begin with "${printable(shorter)}"`,
       overlaps(folders)
-        ? 'hint: take two steps through a third prefix'
-        : advice`hint: to treat the prefixes as folders: ${correction('end both with a slash', copyCommand(folders))}`,
+        ? hint`take two steps through a third prefix`
+        : hint`to treat the prefixes as folders: ${correction('end both with a slash', copyCommand(folders))}`,
     ],
   });
 }
@@ -71,8 +74,8 @@ const countUnder = (reader: KeyReader, prefix: Uint8Array): Promise<bigint> =>
     () => 0n,
   );
 
-const folderHint = (options: CopyOptions): Advice =>
-  advice`hint: for the keys in that folder: ${correction('end both names with a slash, and add --prefix', copyCommand(asFolders(options)))}`;
+const folderHint = (options: CopyOptions): Message =>
+  hint`for the keys in that folder: ${correction('end both names with a slash, and add --prefix', copyCommand(asFolders(options)))}`;
 
 export async function missingSource(reader: KeyReader, options: CopyOptions): Promise<OperationError> {
   const { source, isPrefix } = options;
@@ -81,18 +84,19 @@ export async function missingSource(reader: KeyReader, options: CopyOptions): Pr
   return new OperationError('missing-source', `${what}: nothing was changed`, { details });
 }
 
-async function prefixHints(reader: KeyReader, options: CopyOptions): Promise<Advice[]> {
+async function prefixHints(reader: KeyReader, options: CopyOptions): Promise<Detail[]> {
   if ((await countUnder(reader, asFolder(options.source))) > 0n) return [folderHint(options)];
   if ((await countUnder(reader, options.source)) === 0n) return [];
   return [
-    advice`hint: for the keys that begin with it: ${correction('add --prefix', copyCommand({ ...options, isPrefix: true }))}`,
+    hint`for the keys that begin with it: ${correction('add --prefix', copyCommand({ ...options, isPrefix: true }))}`,
   ];
 }
 
 /** Warns if the source is an existing single key that looks like a folder, and other keys lie below it. */
-export async function folderKeyWarning(reader: KeyReader, options: CopyOptions): Promise<Advice | undefined> {
+export async function folderKeyWarning(reader: KeyReader, options: CopyOptions): Promise<Message | undefined> {
   const { source, isPrefix } = options;
   const below = isPrefix || !isFolder(source) ? 0n : (await countUnder(reader, source)) - 1n;
   if (below <= 0n) return undefined;
-  return advice`without --prefix, ${printable(source)} is one key. The keys below it are left alone: ${below}\n  ${folderHint(options)}`;
+  const oneKey = warning`without --prefix, ${printable(source)} is one key. The keys below it are left alone: ${below}`;
+  return explained(oneKey, [folderHint(options)]);
 }

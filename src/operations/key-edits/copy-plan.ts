@@ -1,5 +1,5 @@
 /** Decides what a copy or a move does with each key. It changes nothing. */
-import { type Advice, type KeyRange, latin1, prefixRange, singleKey } from '../../base/index.ts';
+import { type KeyRange, latin1, type Message, prefixRange, singleKey } from '../../base/index.ts';
 import type { List } from '../../base/list.ts';
 import type { Spool } from '../../base/files/spool.ts';
 import { type Packing, SpooledList } from '../../base/files/spooled-list.ts';
@@ -31,7 +31,7 @@ export interface CopyPlan {
   readonly changesRegistry: boolean;
   /** The writes and deletions that Kubernetes would see. */
   readonly objectChanges: List<Change>;
-  readonly warning: Advice | undefined;
+  readonly warning: Message | undefined;
 }
 
 const rangeOf = (key: Uint8Array, { isPrefix }: CopyOptions): KeyRange =>

@@ -1,4 +1,4 @@
-import { advice, type Advice, etcdctl, printable } from '../../base/index.ts';
+import { type Detail, etcdctl, hint, printable } from '../../base/index.ts';
 import { List } from '../../base/list.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import { ClientError } from '../../client/index.ts';
@@ -23,9 +23,9 @@ interface WrittenKey {
   readonly hasLostAnswer: boolean;
 }
 
-export const unknownOutcome = (key: Uint8Array, causes: readonly Advice[], cause?: unknown): OperationError =>
+export const unknownOutcome = (key: Uint8Array, causes: readonly Detail[], cause?: unknown): OperationError =>
   new OperationError('unknown-outcome', `it is unknown whether this command changed ${printable(key)}`, {
-    details: [...causes, advice`hint: to see the latest changes of the key: ${etcdctl`history ${key} --limit=3`}`],
+    details: [...causes, hint`to see the latest changes of the key: ${etcdctl`history ${key} --limit=3`}`],
     cause,
   });
 
@@ -50,5 +50,5 @@ export async function writeKey(
   const { error, uncertain } = stop;
   if (error instanceof ConflictError) return undefined;
   if (uncertain.length === 0 || !(error instanceof ClientError)) throw error;
-  throw unknownOutcome(change.key, [`the write got no answer: ${error.message}`, ...error.lines()], error);
+  throw unknownOutcome(change.key, [`the write got no answer: ${error.message}`, ...error.details], error);
 }

@@ -1,5 +1,5 @@
 /** Compares the keys and values of two clusters. Revisions and leases are not compared, because they differ in a copy. */
-import { equalBytes, type KeyRange } from '../../base/index.ts';
+import { cause, equalBytes, type KeyRange } from '../../base/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import { eachKey, readPages } from '../../client/pages/pages.ts';
 import type { KeyValue } from '../../protocol/wire/index.ts';
@@ -30,7 +30,7 @@ export async function compareClusters(
   // Proxies with different addresses may show different namespaces of one cluster, which are worth comparing.
   if (shareAddress(...sides) && (await mayBeOneCluster(...sides, bounds))) {
     throw new OperationError('same-cluster', 'both sides seem to be the same cluster: nothing was compared', {
-      details: [`cause: ${ours.source.endpoint} and ${theirs.source.endpoint} report the same cluster ID and members`],
+      details: [cause`${ours.source.endpoint} and ${theirs.source.endpoint} report the same cluster ID and members`],
     });
   }
   const [a, b] = await Promise.all([readPages(ours.range, range), readPages(theirs.range, range)]);

@@ -1,4 +1,4 @@
-import { advice, childController, Deadline, etcdctl } from '../../base/index.ts';
+import { childController, Deadline, etcdctl, hint } from '../../base/index.ts';
 import { formatId } from '../../base/etcd/member-ids.ts';
 import type { CallBounds, Client } from '../../client/index.ts';
 import { isFutureRevision, type ReadRange, retriedPage } from '../../client/pages/pages.ts';
@@ -36,7 +36,7 @@ const notCurrent = ({ warnings }: SourceMember): OperationError =>
   new OperationError('not-current', 'no member is known to have the latest data', {
     details: [
       ...warnings,
-      advice`hint: --consistency=s reads a member's data even if it is out of date; to see the cause: ${etcdctl`doctor`}`,
+      hint`--consistency=s reads a member's data even if it is out of date; to see the cause: ${etcdctl`doctor`}`,
     ],
   });
 
@@ -46,7 +46,7 @@ class StaleAnswer extends OperationError<'stale-answer'> {
     super('stale-answer', `${message} while the keys were read`, {
       details: [
         'the cluster was restored, or the endpoint leads to members whose data differ',
-        advice`hint: compare the members: ${etcdctl`doctor --hash`}`,
+        hint`compare the members: ${etcdctl`doctor --hash`}`,
       ],
     });
   }

@@ -1,3 +1,4 @@
+import { type Detail, explained, hint, type Message, warning } from '../../base/advice/message.ts';
 import { advice, type Advice, Deadline, etcdctl } from '../../base/index.ts';
 import { formatId } from '../../base/etcd/member-ids.ts';
 import {
@@ -29,14 +30,15 @@ export type MemberChange =
 const WARNING_TIMEOUT_MS = 1000;
 
 /** Returns the warnings about a change, each as its lines. */
-export async function changeWarnings(deps: MetricsDependencies, change: MemberChange): Promise<Advice[][]> {
+export async function changeWarnings(deps: MetricsDependencies, change: MemberChange): Promise<Message[]> {
   const states = await askVoters(deps, Math.min(WARNING_TIMEOUT_MS, deps.access.requestTimeoutMs));
   const [first] = servingVoters(states);
   const status = first && (await withAlarms(first, { deadline: Deadline.after(WARNING_TIMEOUT_MS) }));
   const risk =
     "a new member copies the leader's data, which may be wrong, and a removed member may have the right data";
-  const corrupt = corruptIds(status).length > 0 ? [CORRUPT_TEXT, risk, corruptHint()] : [];
-  return [corrupt, await quorumWarning(deps, states, change)].filter((lines) => lines.length > 0);
+  const corrupt = corruptIds(status).length > 0 ? [explained(warning`${CORRUPT_TEXT}`, [risk, corruptHint()])] : [];
+  const [problem, ...details] = await quorumWarning(deps, states, change);
+  return problem === undefined ? corrupt : [...corrupt, explained(warning`${problem}`, details)];
 }
 
 /**
@@ -77,13 +79,13 @@ async function quorumWarning(
  * Explains which voters made etcd refuse a membership change. Returns no lines if no voter is known to be out of
  * service.
  */
-export async function explainRefusal(deps: MetricsDependencies, change: MemberChange): Promise<Advice[]> {
+export async function explainRefusal(deps: MetricsDependencies, change: MemberChange): Promise<Detail[]> {
   const down = await downAmong(deps, await askVoters(deps, deps.access.requestTimeoutMs));
   const blocking = down.filter(({ member }) => change.kind === 'add' || member.ID !== change.id);
   const effect = change.kind === 'add' ? 'etcd adds no member' : 'etcd removes no running member';
   return blocking.flatMap((state) => [
     `${problemText(state)}, and ${effect} until it is in service or removed`,
-    advice`hint: start ${memberName(state.member)}; if it is gone for good, remove it first: ${etcdctl`member remove ${formatId(state.member.ID)}`}`,
+    hint`start ${memberName(state.member)}; if it is gone for good, remove it first: ${etcdctl`member remove ${formatId(state.member.ID)}`}`,
   ]);
 }
 

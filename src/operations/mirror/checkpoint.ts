@@ -1,5 +1,5 @@
 import { type JsonValue, parseJson } from '../../base/parse-json.ts';
-import { decodeSavedText, type FileSystem, formatJson, messageOf } from '../../base/index.ts';
+import { decodeSavedText, type FileSystem, formatJson, hint, messageOf } from '../../base/index.ts';
 import { readBytes, replacePrivateText } from '../../base/files/text-files.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import type { Position } from './position.ts';
@@ -22,8 +22,8 @@ export interface Checkpoint {
 
 /** Hints that tell the user how to continue the mirror after the source or the destination was restored. */
 export const CONTINUE_HINTS = [
-  'hint: to keep the data of both sides, mirror to another --dest-prefix with a new --checkpoint',
-  'hint: to make the destination equal to the source, export its keys, then add --resync for one run',
+  hint`to keep the data of both sides, mirror to another --dest-prefix with a new --checkpoint`,
+  hint`to make the destination equal to the source, export its keys, then add --resync for one run`,
 ];
 
 export class CheckpointFile {
@@ -112,7 +112,7 @@ export class CheckpointFile {
   #refusal(problem: string): OperationError {
     return new OperationError('invalid-checkpoint', `the checkpoint ${this.#path} ${problem}`, {
       details: [
-        'hint: name another file; if the destination has keys, also add --resync, which deletes the keys that the source lacks',
+        hint`name another file; if the destination has keys, also add --resync, which deletes the keys that the source lacks`,
       ],
     });
   }

@@ -2,18 +2,17 @@
  * What a mirror does if the source is compacted. It never passes on the client's advice to use a later `--rev`, because
  * that flag skips the first copy.
  */
-import { quote } from '../../base/index.ts';
+import { hint, quote } from '../../base/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import { isCompacted } from '../../client/pages/pages.ts';
 import { SideError } from './side.ts';
 
 export const MAX_ATTEMPTS = 5;
 
-export const RESYNC_HINT =
-  'hint: to also delete every key of the destination prefix that the source lacks, add --checkpoint=FILE --resync';
+export const RESYNC_HINT = hint`to also delete every key of the destination prefix that the source lacks, add --checkpoint=FILE --resync`;
 
 const COPY_AGAIN_HINTS = [
-  'hint: to copy all keys, run the mirror without --rev; keys that the source has deleted then stay at the destination',
+  hint`to copy all keys, run the mirror without --rev; keys that the source has deleted then stay at the destination`,
   RESYNC_HINT,
 ];
 
@@ -31,7 +30,7 @@ export async function retryIfCompacted<T>(work: () => Promise<T>): Promise<T> {
   }
   throw new OperationError('compacted', 'the copy is incomplete: the source is compacted faster than it can be read', {
     details: [
-      'hint: let the source keep its history for longer, or mirror smaller prefixes, and run the same command again',
+      hint`let the source keep its history for longer, or mirror smaller prefixes, and run the same command again`,
     ],
   });
 }
@@ -48,7 +47,7 @@ export const changesCompacted = (message: string): OperationError =>
 
 /** The warning of a mirror without a checkpoint that the user starts at the compacted revision of an older release. */
 export const deletionsCompacted = (revision: bigint): string =>
-  `the source is compacted at revision ${revision}, and may have dropped the deletions of that revision; keys that it has deleted then stay at the destination\n  ${RESYNC_HINT}`;
+  `the source is compacted at revision ${revision}, and may have dropped the deletions of that revision; keys that it has deleted then stay at the destination`;
 
 /** The error of a first copy that would have to delete keys, but cannot tell a compaction from a restore. */
 export const compactedOrRestored = (missingKey: Uint8Array): OperationError =>
@@ -56,7 +55,7 @@ export const compactedOrRestored = (missingKey: Uint8Array): OperationError =>
     details: [
       `the source no longer has all keys that were copied, such as ${quote(missingKey)}; the destination still has them`,
       "only a member's status tells a compaction from a restore, and the mirror could not read that status",
-      'hint: if the source was restored, first export the keys of the destination',
+      hint`if the source was restored, first export the keys of the destination`,
       ...COPY_AGAIN_HINTS,
     ],
   });

@@ -115,9 +115,7 @@ export class FirstCopy {
     if (others <= 0) return;
     const text = `keys at the destination that the source does not have: ${others}. Without a checkpoint, the mirror leaves deleted keys behind`;
     // Without a prefix, the other keys may be anybody's.
-    onWarning(
-      destination.prefix.length > 0 || this.#mirror.source.prefix.length === 0 ? `${text}\n  ${RESYNC_HINT}` : text,
-    );
+    onWarning(text, destination.prefix.length > 0 || this.#mirror.source.prefix.length === 0 ? [RESYNC_HINT] : []);
   }
 
   close(): void {

@@ -7,7 +7,7 @@ import { receiveAhead } from '../backlog/receive-ahead.ts';
 import { isFromLearner } from '../cluster/index.ts';
 import { connectToCurrent, isTransient } from '../keys/index.ts';
 import { CheckpointFile } from './checkpoint.ts';
-import { changesCompacted, deletionsCompacted, MAX_ATTEMPTS, retryIfCompacted } from './compaction.ts';
+import { changesCompacted, deletionsCompacted, RESYNC_HINT, MAX_ATTEMPTS, retryIfCompacted } from './compaction.ts';
 import { FirstCopy } from './first-copy.ts';
 import { PendingWrites } from './pending-writes.ts';
 import { sourceRestored } from './position.ts';
@@ -50,7 +50,7 @@ interface Following {
 async function follow(mirror: Mirror, startRevision: bigint, following: Following = {}): Promise<never> {
   const { copy, attempt = 1, isGiven = false } = following;
   let canCatchUp = attempt < MAX_ATTEMPTS;
-  const warn = (revision: bigint): void => mirror.onWarning(deletionsCompacted(revision));
+  const warn = (revision: bigint): void => mirror.onWarning(deletionsCompacted(revision), [RESYNC_HINT]);
   const options = { checksStart: true, onCompactedStart: isGiven ? warn : undefined, tracksProgress: true };
   const updates = watchSource(mirror, startRevision, options);
   for await (const update of receiveAhead(updates, mirror.backlogSpace, mirror.onWarning)) {

@@ -1,3 +1,4 @@
+import { hint } from '../../base/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
 
 /**
@@ -22,7 +23,7 @@ export class OwnWrites {
         {
           details: [
             'the mirror has stopped, because it was about to copy its own copies. The keys that it has written remain',
-            'hint: give a destination outside the source, or another cluster',
+            hint`give a destination outside the source, or another cluster`,
           ],
         },
       );

@@ -1,3 +1,4 @@
+import { hint } from '../../base/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import { supports } from '../../protocol/wire/releases.ts';
 import { ignoreDenial, type MemberStatus, readStatus } from '../cluster/index.ts';
@@ -70,6 +71,6 @@ export const sourceRestored = (message: string): OperationError =>
   new OperationError('history-changed', message, {
     details: [
       'the error comes from the source',
-      'hint: export the keys of the destination before you start the mirror again',
+      hint`export the keys of the destination before you start the mirror again`,
     ],
   });

@@ -1,4 +1,4 @@
-import { concatBytes, hasPrefix, prefixRange, quote } from '../../base/index.ts';
+import { concatBytes, hasPrefix, hint, prefixRange, quote } from '../../base/index.ts';
 import { ClientError, hasReason } from '../../client/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import { compareKeyNames } from '../cluster/index.ts';
@@ -42,7 +42,7 @@ export async function checkedRename(source: Side, destination: Side, ownsDestina
     throw new OperationError('overlap', 'cannot tell whether the prefixes overlap in the same cluster', {
       details: [
         'a gRPC proxy may put a namespace before them, and the mirror would then change its own source',
-        "hint: give the members' own addresses, and the prefixes with their full names",
+        hint`give the members' own addresses, and the prefixes with their full names`,
       ],
     });
   }
@@ -52,7 +52,7 @@ export async function checkedRename(source: Side, destination: Side, ownsDestina
     {
       details: [
         'the mirror would change its own source',
-        'hint: give a --dest-prefix=PREFIX outside --prefix, or another cluster',
+        hint`give a --dest-prefix=PREFIX outside --prefix, or another cluster`,
       ],
     },
   );
@@ -106,7 +106,7 @@ const replacePrefix =
     throw new OperationError('empty-key', 'etcdserver: key is not provided', {
       details: [
         `the key ${quote(key)} of the source would be empty without its prefix`,
-        'hint: give --dest-prefix=PREFIX',
+        hint`give --dest-prefix=PREFIX`,
       ],
     });
   };

@@ -1,4 +1,5 @@
 /** Checks that a copy fits under the destination's quota, because a write beyond it would stop all clients there. */
+import { hint } from '../../base/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import { MAX_TXN_BYTES, MAX_TXN_OPS } from '../guarded-writer/batches.ts';
 import { checkDemand, Demand, NoSpaceError, type Space } from '../guarded-writer/space.ts';
@@ -60,7 +61,7 @@ function noSpaceError({ causeLine, hasAlarm }: NoSpaceError): OperationError {
       details: [
         'the error comes from the destination',
         causeLine,
-        `hint: raise --quota-backend-bytes=BYTES on the members of the destination, or ${free}`,
+        hint`raise --quota-backend-bytes=BYTES on the members of the destination, or ${free}`,
       ],
     },
   );

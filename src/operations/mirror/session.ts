@@ -1,4 +1,4 @@
-import { hexOf } from '../../base/index.ts';
+import { hexOf, hint } from '../../base/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import type { ClusterAccess } from '../cluster-access.ts';
 import { PastReader, storeOn } from '../history/index.ts';
@@ -65,7 +65,7 @@ export class Session {
       throw new OperationError('not-empty', 'the destination has keys already: nothing was copied', {
         details: [
           'there is no checkpoint yet, and a mirror with a checkpoint deletes the keys that the source does not have',
-          'hint: give a --dest-prefix=PREFIX without keys, or --resync to let the mirror delete and replace them',
+          hint`give a --dest-prefix=PREFIX without keys, or --resync to let the mirror delete and replace them`,
         ],
       });
     }

@@ -1,4 +1,4 @@
-import { type KeyRange, prefixRange } from '../../base/index.ts';
+import { hint, type KeyRange, prefixRange } from '../../base/index.ts';
 import type { SpoolOptions } from '../../base/files/spool.ts';
 import { type CallBounds, type Client, ClientError } from '../../client/index.ts';
 import { eachKey, isCompacted, isLate, type PagesRequest, readPages, retriedPage } from '../../client/pages/pages.ts';
@@ -80,7 +80,7 @@ export class Side {
       throw new OperationError('history-changed', `the ${this.name} went back from revision ${before} to ${revision}`, {
         details: [
           'it was restored, wiped or replaced',
-          'hint: check which side has the data you need, then start the mirror again',
+          hint`check which side has the data you need, then start the mirror again`,
         ],
       });
     }

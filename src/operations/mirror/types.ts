@@ -1,4 +1,4 @@
-import type { FileSystem } from '../../base/index.ts';
+import type { Detail, FileSystem } from '../../base/index.ts';
 import type { SpoolOptions } from '../../base/files/spool.ts';
 import type { BacklogSpace } from '../backlog/backlog.ts';
 import type { ClusterAccess } from '../cluster-access.ts';
@@ -43,7 +43,7 @@ export interface MirrorDependencies {
   /** Returns early when the signal is aborted. */
   readonly sleep: (durationMs: number, signal?: AbortSignal) => Promise<void>;
   readonly progress: MirrorProgress;
-  readonly onWarning: (text: string) => void;
+  readonly onWarning: (text: string, details?: readonly Detail[]) => void;
 }
 
 /** A mirror that is connected to both clusters. */

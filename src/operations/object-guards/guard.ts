@@ -1,4 +1,4 @@
-import { latin1, printable, singleKey } from '../../base/index.ts';
+import { hint, latin1, printable, singleKey } from '../../base/index.ts';
 import type { List } from '../../base/list.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import type { Client } from '../../client/index.ts';
@@ -58,7 +58,7 @@ async function refuseUnreadable(changes: List<Change>, { encryption }: GuardOpti
     const problem = await whyUnreadable(key, value, { encryption, currentValue: async () => currentValue });
     if (problem === undefined) continue;
     throw new OperationError('unreadable-object', 'an object would be unreadable for Kubernetes: nothing was changed', {
-      details: [`${printable(key)}: ${problem}`, 'hint: --allow-unreadable writes it, and lists of its kind then fail'],
+      details: [`${printable(key)}: ${problem}`, hint`--allow-unreadable writes it, and lists of its kind then fail`],
     });
   }
 }

@@ -4,7 +4,7 @@
  * removed is terminating, and Kubernetes would delete it again. Such an object must be restored from its manifest,
  * taken at the revision before the first of these writes.
  */
-import { type KeyRange, prefixRange, printable, rawText, singleKey, utf8Encode } from '../../base/index.ts';
+import { type KeyRange, prefixRange, printable, rawText, singleKey, utf8Encode, hint } from '../../base/index.ts';
 import type { List } from '../../base/list.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import { ClientError } from '../../client/index.ts';
@@ -67,7 +67,7 @@ export interface Deletions {
 }
 
 export class TerminatingError extends OperationError<'terminating'> {
-  static readonly hint = 'hint: --allow-terminating writes the stored versions anyway';
+  static readonly hint = hint`--allow-terminating writes the stored versions anyway`;
   readonly deletions: Deletions;
 
   constructor(deletions: Deletions) {

@@ -2,7 +2,7 @@
  * Kubernetes erases a volume with the reclaim policy Delete or Recycle as soon as it sees that the volume's claim is
  * gone. So a write of several keys must keep every such volume together with its claim, even between two transactions.
  */
-import { latin1, printable } from '../../base/index.ts';
+import { hint, latin1, printable } from '../../base/index.ts';
 import { pushAll } from '../../base/long-lists.ts';
 import type { List } from '../../base/list.ts';
 import { valueAt } from '../../ecosystem/kubernetes/fields.ts';
@@ -62,7 +62,7 @@ export async function protectVolumes(
   }
   if (risks.length > 0 && !allowVolumeDeletion) {
     throw new OperationError('unsafe-volumes', 'Kubernetes could delete the data of volumes: nothing was changed', {
-      details: [...risks, `hint: ${fix}; --allow-volume-deletion accepts the risk`],
+      details: [...risks, hint`${fix}; --allow-volume-deletion accepts the risk`],
     });
   }
   const phaseOf = ({ key }: Change): bigint => phases.get(latin1(key)) ?? PHASE.other;

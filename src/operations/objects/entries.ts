@@ -1,5 +1,5 @@
 import type { JsonObject } from '../../base/parse-json.ts';
-import { printable } from '../../base/index.ts';
+import { type Detail, printable } from '../../base/index.ts';
 import { type DecodedValue, decoderFor, type EncryptionConfig } from '../../ecosystem/kubernetes/index.ts';
 import type { KeyValue } from '../../protocol/wire/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
@@ -13,7 +13,7 @@ export interface Entry {
   readonly notice: string | undefined;
 }
 
-export const refusal = (key: string, problem: string, ...details: readonly string[]): OperationError =>
+export const refusal = (key: string, problem: string, ...details: readonly Detail[]): OperationError =>
   new OperationError('not-restorable', `${printable(key)}: ${printable(problem)}`, { details });
 
 /** @throws {OperationError} `unreadable-object` unless every value is a readable object */

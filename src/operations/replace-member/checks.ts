@@ -1,4 +1,4 @@
-import { advice, type Advice, etcdctl, printable } from '../../base/index.ts';
+import { type Detail, etcdctl, hint, printable } from '../../base/index.ts';
 import { formatId } from '../../base/etcd/member-ids.ts';
 import type { Member } from '../../protocol/wire/index.ts';
 import { supports } from '../../protocol/wire/releases.ts';
@@ -6,7 +6,7 @@ import { followsLeader, majorityOf, type MemberState, memberName, problemText } 
 import { OperationError } from '../../base/operation-error.ts';
 import type { Service } from './service.ts';
 
-const refusal = (text: string, ...details: Advice[]): OperationError =>
+const refusal = (text: string, ...details: Detail[]): OperationError =>
   new OperationError('refused', text, { details });
 
 const voters = (states: readonly MemberState[]): MemberState[] => states.filter(({ member }) => !member.isLearner);
@@ -20,17 +20,17 @@ export const urlsKey = (urls: readonly string[]): string => urls.map(urlKey).toS
  * Refuses to continue if a member's state is unknown. It may be running, and must not be removed as if it were down.
  */
 export function requireKnownStates({ states, unknown, isUp }: Service): void {
-  const hint = 'hint: name each member in --endpoints, or use member remove and member add';
+  const fix = hint`name each member in --endpoints, or use member remove and member add`;
   if (unknown.length > 0) {
     throw refusal(
       `${unknown.map(memberName).join(', ')} cannot be reached from here, and there are no metrics that show which members are running`,
       'the cluster has a quorum',
-      hint,
+      fix,
     );
   }
   for (const state of states.filter((each) => !isUp(each))) {
-    if (state.problem === 'denied') throw refusal(problemText(state), 'hint: use a user with the role root');
-    if (state.problem === 'other-member' || state.problem === 'proxy') throw refusal(problemText(state), hint);
+    if (state.problem === 'denied') throw refusal(problemText(state), hint`use a user with the role root`);
+    if (state.problem === 'other-member' || state.problem === 'proxy') throw refusal(problemText(state), fix);
   }
 }
 
@@ -48,7 +48,7 @@ export async function requireQuorum({ states, isUp, hasQuorum }: Service): Promi
   throw refusal(
     count('in service'),
     ...down.map(problemText),
-    advice`hint: start them first; if their disks are gone: ${etcdctl`help recovery`}`,
+    hint`start them first; if their disks are gone: ${etcdctl`help recovery`}`,
   );
 }
 
@@ -58,7 +58,7 @@ export function requireOtherEndpoint({ states, isUp }: Service, old: MemberState
   if (others.length === 0 || others.some(followsLeader)) return;
   throw refusal(
     `${memberName(old.member)} is the only member that can be reached from here`,
-    `hint: run this command on the host of ${others.map(({ member }) => memberName(member)).join(' or ')}`,
+    hint`run this command on the host of ${others.map(({ member }) => memberName(member)).join(' or ')}`,
   );
 }
 
@@ -70,7 +70,7 @@ export function requireRoomForVoter(staying: readonly MemberState[], version: st
   if (staying.length >= majorityOf(staying.length + 1)) return;
   throw refusal(
     `etcd ${printable(version)} has no learners: with a second voting member, the cluster has no quorum until the new member runs`,
-    advice`hint: if that is acceptable, save a snapshot, and begin with: ${etcdctl`member add NAME --peer-urls=URL`}`,
+    hint`if that is acceptable, save a snapshot, and begin with: ${etcdctl`member add NAME --peer-urls=URL`}`,
   );
 }
 
@@ -83,13 +83,13 @@ export function requireUnused(name: string, peerURLs: readonly string[], staying
     if (url !== undefined) {
       throw refusal(
         `${url} is already a peer URL of ${memberName(member)}`,
-        advice`hint: give another URL; if an earlier member replace added that member, finish with: ${etcdctl`member remove OLD_MEMBER`}`,
+        hint`give another URL; if an earlier member replace added that member, finish with: ${etcdctl`member remove OLD_MEMBER`}`,
       );
     }
   }
   const named = staying.find((member) => member.name === name);
   if (named !== undefined) {
-    throw refusal(`member ${formatId(named.ID)} is already named ${memberName(named)}`, 'hint: give another --name');
+    throw refusal(`member ${formatId(named.ID)} is already named ${memberName(named)}`, hint`give another --name`);
   }
   if (/[,=]/.test(name)) throw refusal('the name of a member must not contain "," or "="');
 }
@@ -103,7 +103,7 @@ export function requireAddable({ states: staying, isUp }: Service): void {
   if (learner !== undefined) {
     throw refusal(
       `${memberName(learner.member)} is a learner, and by default etcd allows only one`,
-      'hint: promote or remove it first; with a higher --max-learners, use member remove and member add --learner',
+      hint`promote or remove it first; with a higher --max-learners, use member remove and member add --learner`,
     );
   }
   const down = staying.filter((state) => !isUp(state));
@@ -114,6 +114,6 @@ export function requireAddable({ states: staying, isUp }: Service): void {
   throw refusal(
     'before 3.5.30 and 3.6.11, etcd adds no member while another member is out of service',
     ...down.map(problemText),
-    'hint: start or remove these members first',
+    hint`start or remove these members first`,
   );
 }

@@ -1,5 +1,5 @@
 /** The steps by which the new member joins as a learner or, with etcd before 3.4, as a voter. */
-import { advice, assert, Deadline, etcdctl, printable } from '../../base/index.ts';
+import { assert, Deadline, etcdctl, hint, printable } from '../../base/index.ts';
 import { formatId } from '../../base/etcd/member-ids.ts';
 import type { Member } from '../../protocol/wire/index.ts';
 import {
@@ -93,7 +93,7 @@ export async function waitForVoter(deps: ReplaceDependencies, id: bigint, waitMs
     if (deadline.remainingMs() <= POLL_MS) {
       throw new OperationError('not-ready', `the new member is not in service: ${problem}`, {
         details: [
-          advice`hint: the new member already counts for the quorum, so start it or remove it: ${etcdctl`member remove ${formatId(id)}`}`,
+          hint`the new member already counts for the quorum, so start it or remove it: ${etcdctl`member remove ${formatId(id)}`}`,
         ],
       });
     }

@@ -110,7 +110,7 @@ export async function settled<Response>(
     // A list that lacks the change proves nothing, because the request may still be on its way.
     const details =
       list instanceof ClientError
-        ? ['it is unknown whether this step was applied', ...list.lines()]
+        ? ['it is unknown whether this step was applied', ...list.details]
         : ['this step is not in the member list yet, but it may still be applied'];
     throw new OperationError('unknown-outcome', messageOf(error), { details, cause: error });
   });

@@ -134,7 +134,7 @@ class Obstacles {
     await protectVolumes(now, pending, options).catch((error: unknown) => {
       if (!(error instanceof OperationError) || error.reason !== 'unsafe-volumes') throw error;
       const message = 'Kubernetes could delete the data of volumes without the skipped keys';
-      throw new OperationError('unsafe-volumes', message, { details: error.advice });
+      throw new OperationError('unsafe-volumes', message, { details: error.details });
     });
   }
 }

@@ -1,5 +1,5 @@
 /** Finds the keys that differ from the state that a rollback aims at. */
-import type { KeyRange } from '../../base/index.ts';
+import { hint, type KeyRange } from '../../base/index.ts';
 import type { Spool } from '../../base/files/spool.ts';
 import { isCompacted } from '../../client/pages/pages.ts';
 import { Event_EventType } from '../../protocol/wire/index.ts';
@@ -125,7 +125,7 @@ async function eachUndone(
     if (past.isLive && !isLatest) {
       throw new OperationError('incomplete-history', 'the server did not send the whole history: nothing was changed', {
         details: [
-          "hint: run it again; if the endpoint is a proxy, give a member's own address with --only-endpoints=URL",
+          hint`run it again; if the endpoint is a proxy, give a member's own address with --only-endpoints=URL`,
         ],
       });
     }

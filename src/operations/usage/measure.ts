@@ -1,4 +1,4 @@
-import { childController, prefixRange } from '../../base/index.ts';
+import { childController, hint, prefixRange } from '../../base/index.ts';
 import { isCompacted } from '../../client/pages/pages.ts';
 import type { Database } from '../../offline/snapshot/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
@@ -147,7 +147,7 @@ async function scanCluster(
       if (!isCompacted(cause) || revision > 0n) throw cause;
       if (attempt === 1) continue;
       throw new OperationError('compacted', 'the history was compacted twice while the keys were read', {
-        details: ['hint: ask for a smaller prefix; du --history reads a snapshot, so a compaction cannot interrupt it'],
+        details: [hint`ask for a smaller prefix; du --history reads a snapshot, so a compaction cannot interrupt it`],
         cause,
       });
     }

@@ -181,7 +181,7 @@ function startNode(options: MemberOptions, limits: Limits, log: LogSink, origin:
     throw new MemberStartError(
       `the database has applied entry ${applied.index}, but the log ends at ${storage.lastIndex()}: they do not belong ` +
         `together. Restore the matching database or log. To start from the database alone, move the log away. ` +
-        `To see what can be done: ${adviceText(etcdutl`inspect ${dataDir} ${{ walDir: walDir || undefined }}`)}`,
+        `To see what can be done: ${adviceText(etcdutl`inspect ${dataDir} ${{ walDir: walDir || undefined }}`, {})}`,
     );
   }
   // Every applied entry is committed. The stored commit index can be lower if the member crashed before it wrote the

@@ -1,11 +1,12 @@
 import { writeSync } from 'node:fs';
 import process from 'node:process';
-import { adviceText } from '../../base/advice/render.ts';
+import { adviceText, messageText } from '../../base/advice/render.ts';
 import {
   advice,
   attempt,
   etcdutl,
   type FileSystem,
+  hint,
   inputLimits,
   isError,
   type LogEvent,
@@ -90,7 +91,7 @@ function failureOf(
   return {
     level: 'fatal',
     message: 'discovery failed',
-    fields: isDamage ? { ...fields, hint: adviceText(hint) } : fields,
+    fields: isDamage ? { ...fields, hint: adviceText(hint, {}) } : fields,
   };
 }
 
@@ -113,8 +114,9 @@ function settle(args: readonly string[]): Settled | undefined {
     return { settings, log };
   } catch (error) {
     if (error instanceof FlagError) {
-      const hint = hintOf(error);
-      toStderr(`${error.message}\n${hint === undefined ? '' : `hint: ${hint}\n`}${USAGE}\n`);
+      const fix = hintOf(error);
+      const hints = fix === undefined ? [] : [messageText(hint`${fix}`, {})];
+      toStderr([error.message, ...hints, USAGE, ''].join('\n'));
       return exit(2);
     }
     if ([SettingsError, ClosedSetError, ConfigFileError, EnvironmentError].some((kind) => error instanceof kind)) {

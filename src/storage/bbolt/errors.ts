@@ -1,3 +1,5 @@
+import { advice, detailsOf, etcdutl, ExplainedError, hint, type Message } from '../../base/index.ts';
+
 /**
  * The kinds of errors.
  * - `invalid`: the file is not a bbolt database (bbolt's "invalid database")
@@ -22,13 +24,27 @@ export type BboltFault =
   | 'exists'
   | 'incompatible';
 
+/** A command that knows the path of the file replaces these hints. A pipe has to be saved before it can be salvaged. */
+export const SAVE_AND_SALVAGE = advice`save it to a file and recover its data: ${etcdutl`salvage FILE --output=salvaged.db`}`;
+export const ANOTHER_COPY = hint`it was cut short or damaged after it was written; use another copy of it, or ${SAVE_AND_SALVAGE}`;
+
+const HINTS: Partial<Record<BboltFault, readonly Message[]>> = {
+  invalid: [
+    hint`give a snapshot, or member/snap/db of a data directory; if it is encrypted or encoded, decode it first`,
+  ],
+  'version-mismatch': [hint`this is a bbolt database, but in a format version that no etcd writes`],
+  checksum: [ANOTHER_COPY],
+  truncated: [ANOTHER_COPY],
+  corrupt: [ANOTHER_COPY],
+};
+
 /** An error of this module. If bbolt has a message for the same error, this message starts with it. */
-export class BboltError extends Error {
+export class BboltError extends ExplainedError {
   override readonly name = 'BboltError';
   readonly fault: BboltFault;
 
   constructor(fault: BboltFault, message: string, options?: ErrorOptions) {
-    super(message, options);
+    super(message, { details: HINTS[fault] ?? detailsOf(options?.cause), ...options });
     this.fault = fault;
   }
 }

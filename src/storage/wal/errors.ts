@@ -1,3 +1,5 @@
+import { detailsOf, ExplainedError, hint } from '../../base/index.ts';
+
 /**
  * What is wrong with a write-ahead log.
  * - `not-found`: there is no segment, or none that starts at or before the requested snapshot
@@ -27,13 +29,16 @@ export interface WalPosition {
   readonly offset: number;
 }
 
-export class WalError extends Error {
+const TORN = hint`the member was stopped in the middle of a write: start etcd on the directory once, which repairs its log`;
+
+export class WalError extends ExplainedError {
   override readonly name = 'WalError';
   readonly fault: WalFault;
   readonly position: WalPosition | undefined;
 
   constructor(fault: WalFault, reason: string, position?: WalPosition, options?: ErrorOptions) {
-    super(position ? `${reason}: in file '${position.path}' at position: ${position.offset}` : reason, options);
+    const message = position ? `${reason}: in file '${position.path}' at position: ${position.offset}` : reason;
+    super(message, { details: fault === 'torn' ? [TORN] : detailsOf(options?.cause), ...options });
     this.fault = fault;
     this.position = position;
   }

@@ -1,7 +1,7 @@
-import { Adviser } from '../../../src/cli/io/adviser.ts';
+import { withReporter } from '../../../src/cli/io/reporter.ts';
 import { childController } from '../../../src/base/index.ts';
 import { LineReader } from '../../../src/cli/io/input.ts';
-import type { ChildExit, ChildOptions, Interrupt, Io } from '../../../src/cli/io/io.ts';
+import type { ChildExit, ChildOptions, Interrupt, Io, StartedIo } from '../../../src/cli/io/io.ts';
 
 export interface FakeIoOptions {
   readonly env?: Readonly<Record<string, string>>;
@@ -47,8 +47,7 @@ export function fakeIo(options: FakeIoOptions = {}): FakeIo {
     lacksSize: options.isBehindExec,
     write: (chunk) => void sink.push(Buffer.from(chunk)),
   });
-  return {
-    adviser: new Adviser(),
+  const io: StartedIo & Omit<FakeIo, keyof Io> = {
     env: options.env ?? {},
     userId: options.userId ?? process.geteuid?.(),
     nodeRoot: process.env['TEST_ETCD_HOST_ROOT'],
@@ -90,4 +89,5 @@ export function fakeIo(options: FakeIoOptions = {}): FakeIo {
     interrupt: (signal) => controller.abort(signal),
     takesSignals: () => taken,
   };
+  return { ...io, ...withReporter(io) };
 }

@@ -19,6 +19,7 @@ import {
 } from '../../unit/server/mvcc/harness.ts';
 import { type FakeClient, fakeClient, stream } from './fake-client.ts';
 import { MadeUpMachine } from './temporary-space.ts';
+import { linesOf } from '../advice.ts';
 
 export { bytes, text };
 
@@ -35,7 +36,7 @@ export async function refusalOf(running: Promise<unknown>): Promise<string[]> {
     (failure: unknown) => failure,
   );
   if (!(error instanceof OperationError)) throw error;
-  return [String(error.reason), error.message, ...error.details];
+  return [String(error.reason), error.message, ...linesOf(error)];
 }
 
 type Update = Partial<Omit<WatchUpdate, 'error'> & { error: Pick<ClientError, 'message'> }>;

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { ClientError, explanationLines } from '../../../src/client/index.ts';
+import { textOf } from '../../support/advice.ts';
 
 describe('ClientError', () => {
   const explanations = [
@@ -9,7 +10,7 @@ describe('ClientError', () => {
   ];
 
   it('a ClientError prints one line per cause and then its hints, without duplicates', () => {
-    expect(new ClientError('rpc', 'x', { explanations }).lines()).toEqual([
+    expect(new ClientError('rpc', 'x', { explanations }).details.map(textOf)).toEqual([
       'a:1: connection refused',
       'b:1: no route',
       'something of no endpoint',

@@ -24,7 +24,7 @@ describe('a failure', () => {
       message: 'context deadline exceeded',
       code: StatusCode.DeadlineExceeded,
     });
-    expect(error.lines()).toEqual([
+    expect(error.details.map(textOf)).toEqual([
       `${endpoints[0]}: connection refused`,
       'b:x: x is not a port (1 to 65535)',
       'hint: is etcd running there? check --endpoints (ETCDCTL_ENDPOINTS)',
@@ -42,7 +42,7 @@ describe('a failure', () => {
     // The first answer has to arrive before the deadline, also on a busy machine. The retries last longer than this.
     const error = await failureOf(client.kv.range({ key }, { deadline: Deadline.after(1500) }));
     expect(error.message).toBe('context deadline exceeded');
-    expect(error.lines()[0]).toMatch(/: this member sees no leader/);
+    expect(error.details.map(textOf)[0]).toMatch(/: this member sees no leader/);
   });
 
   it('a call without a deadline reports a connection problem while it waits, and reports again if the problem changes', async () => {
@@ -97,10 +97,10 @@ describe('a failure', () => {
     expect(tooLong.message).toMatch(
       /^rpc error: code = ResourceExhausted desc = trying to send message larger than max \(20\d\d vs\. 1000\)$/,
     );
-    expect(tooLong.lines().map(textOf).join()).toContain('--max-request-bytes=BYTES (ETCDCTL_MAX_REQUEST_BYTES)');
+    expect(tooLong.details.map(textOf).join()).toContain('--max-request-bytes=BYTES (ETCDCTL_MAX_REQUEST_BYTES)');
     const tooMuch = await failureOf(client.kv.range({ key }));
     expect(tooMuch.message).toMatch(/^rpc error: code = ResourceExhausted desc = .*received message larger than max/);
-    expect(tooMuch.lines().map(textOf).join()).toContain('--max-recv-bytes=BYTES (ETCDCTL_MAX_RECV_BYTES)');
+    expect(tooMuch.details.map(textOf).join()).toContain('--max-recv-bytes=BYTES (ETCDCTL_MAX_RECV_BYTES)');
   });
 
   describe('of a revision', () => {
@@ -129,7 +129,7 @@ describe('a failure', () => {
     ])('the error for an unavailable revision includes an explanation: %s', async (_, handlers, line) => {
       const server = await double(handlers);
       const client = await open([server.endpoint]);
-      expect((await failureOf(client.kv.range({ key }))).lines()[0]).toBe(line);
+      expect((await failureOf(client.kv.range({ key }))).details.map(textOf)[0]).toBe(line);
     });
   });
 });

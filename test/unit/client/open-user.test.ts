@@ -66,14 +66,14 @@ describe('a user', () => {
       kind: 'construction',
       message: 'etcdserver: authentication failed, invalid user ID or password',
     });
-    expect(error.lines()[0]).toContain('user "alice"');
-    expect(`${error.stack} ${error.lines().map(textOf).join()}`).not.toContain('secret');
+    expect(error.details.map(textOf)[0]).toContain('user "alice"');
+    expect(`${error.stack} ${error.details.map(textOf).join()}`).not.toContain('secret');
   });
 
   it('signing in takes no longer than the dial timeout', async () => {
     const error = await failureOf(open([await deadEndpoint()], { ...alice, dialTimeoutMs: 200 }));
     expect(error).toMatchObject({ kind: 'construction', message: 'context deadline exceeded' });
-    expect(error.lines()[0]).toMatch(/connection refused/);
+    expect(error.details.map(textOf)[0]).toMatch(/connection refused/);
   });
 
   it('if a login is not answered in time, the hint names --dial-timeout', async () => {
@@ -84,7 +84,7 @@ describe('a user', () => {
     });
     const config = { ...alice, dialTimeoutMs: 60_000 };
     const error = await failureOf(open([server.endpoint], config));
-    expect(error.lines().map(textOf).join('\n')).toContain(
+    expect(error.details.map(textOf).join('\n')).toContain(
       'hint: --dial-timeout (ETCDCTL_DIAL_TIMEOUT) allows more time',
     );
   });
@@ -111,7 +111,7 @@ describe('a user', () => {
     });
     const client = await open([server.endpoint], { user: { name: 'alice', password: '' } });
     const error = await failureOf(client.kv.range({ key }));
-    expect(error.lines().map(textOf).join()).toContain('user "alice" came without a password');
+    expect(error.details.map(textOf).join()).toContain('user "alice" came without a password');
     expect(server.calls).toMatchObject([{ method: 'Range', token: undefined }]);
   });
 
@@ -124,7 +124,7 @@ describe('a user', () => {
     const client = await open([server.endpoint], { ...alice, jwt: 'a.b.c' });
     const error = await failureOf(client.kv.range({ key }));
     expect(server.calls).toMatchObject([{ method: 'Range', token: 'a.b.c' }]);
-    expect(error.lines().map(textOf).join()).toContain('--auth-jwt-token');
-    expect(`${error.stack} ${error.lines().map(textOf).join()}`).not.toContain('a.b.c');
+    expect(error.details.map(textOf).join()).toContain('--auth-jwt-token');
+    expect(`${error.stack} ${error.details.map(textOf).join()}`).not.toContain('a.b.c');
   });
 });

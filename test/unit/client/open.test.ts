@@ -4,6 +4,7 @@ import { Deadline } from '../../../src/base/index.ts';
 import { StatusCode } from '../../../src/protocol/grpc/index.ts';
 import { StatusError } from './support/etcd-double.ts';
 import { cleanups, deadEndpoint, double, failureOf, open } from './support/opening.ts';
+import { textOf } from '../../support/advice.ts';
 
 const key = new TextEncoder().encode('k');
 
@@ -15,8 +16,8 @@ describe('a configuration that makes no client', () => {
   ])('opening a client fails without endpoints: %j', async (endpoints, line) => {
     const error = await failureOf(open(endpoints));
     expect(error).toMatchObject({ kind: 'construction', message: 'etcdclient: no available endpoints' });
-    expect(error.lines()[0]).toBe(line);
-    expect(error.lines().at(-1)).toContain('--endpoints (ETCDCTL_ENDPOINTS)');
+    expect(error.details.map(textOf)[0]).toBe(line);
+    expect(error.details.map(textOf).at(-1)).toContain('--endpoints (ETCDCTL_ENDPOINTS)');
   });
 
   it('opening a client fails if the receive limit is below the request limit', async () => {

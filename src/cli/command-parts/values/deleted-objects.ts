@@ -1,5 +1,5 @@
 /** Tells at which revision the history still has objects that a read does not find. */
-import { advice, type Advice, prefixRange, printable, utf8Encode } from '../../../base/index.ts';
+import { type Detail, hint, prefixRange, printable, utf8Encode, warning } from '../../../base/index.ts';
 import { type EncryptionConfig, parseRegistryKey } from '../../../ecosystem/kubernetes/index.ts';
 import {
   type DeletedObjects,
@@ -22,21 +22,21 @@ function listOf({ objects }: DeletedObjects): string {
 }
 
 /** Returns a warning and a hint if a revision lacks objects that were deleted shortly before their namespace. */
-export function deletedBeforeLines(deleted: DeletedObjects | 'unreadable' | undefined, revision: bigint): string[] {
+export function deletedBeforeLines(deleted: DeletedObjects | 'unreadable' | undefined, revision: bigint): Detail[] {
   if (deleted === 'unreadable')
-    return ['Warning: could not read the history, which would show objects that were deleted before their namespace'];
+    return [warning`could not read the history, which would show objects that were deleted before their namespace`];
   if (deleted === undefined || deleted.objects.length === 0) return [];
   const { objects, together } = deleted;
   const oneByOne = 'by its key and its revision, after the namespace is back';
-  const hint =
+  const fix =
     together === undefined
       ? `if you need such an object, restore it ${oneByOne}`
       : together.count === objects.length
         ? `to restore them too, use --rev=${together.revision} instead of --rev=${revision}`
         : `to restore the first ${together.count} too, use --rev=${together.revision} instead of --rev=${revision}. Restore any other object ${oneByOne}`;
   return [
-    `Warning: revision ${revision} lacks objects that were deleted shortly before their namespace: ${listOf(deleted)}`,
-    `hint: ${hint}`,
+    warning`revision ${revision} lacks objects that were deleted shortly before their namespace: ${listOf(deleted)}`,
+    hint`${fix}`,
   ];
 }
 
@@ -48,7 +48,7 @@ export async function deletedBeforeWarning(
   { versions, revision, current }: ObjectSource,
   namespace: { readonly root: string | undefined; readonly name: string },
   encryption: EncryptionConfig | undefined,
-): Promise<string[]> {
+): Promise<Detail[]> {
   if (revision === 0n) return [];
   // If the Namespace has not been written since, it was not deleted, and the history need not be read.
   const [now] = (await current?.get([utf8Encode(`${namespace.root}namespaces/${namespace.name}`)])) ?? [];
@@ -62,12 +62,12 @@ export async function namespaceInHistory(
   source: ObjectSource,
   namespace: { readonly root: string | undefined; readonly name: string },
   encryption: EncryptionConfig | undefined,
-): Promise<Advice[]> {
+): Promise<Detail[]> {
   const { versions, revision } = source;
   const found = await orUnreadable(findDeletedNamespace({ versions, encryption }, namespace, revision));
   if (found === undefined || found === 'unreadable' || (revision > 0n && found.revision >= revision)) return [];
   return [
-    advice`hint: the history has the namespace as it was before its deletion: ${source.command({ rev: found.revision, manifest: true })}`,
+    hint`the history has the namespace as it was before its deletion: ${source.command({ rev: found.revision, manifest: true })}`,
     ...deletedBeforeLines(found.before, found.revision),
   ];
 }
@@ -77,7 +77,7 @@ export async function objectsInHistory(
   source: ObjectSource,
   selection: ObjectOptions['selection'],
   encryption: EncryptionConfig | undefined,
-): Promise<Advice[]> {
+): Promise<Detail[]> {
   const { versions, revision } = source;
   const keys =
     selection === undefined
@@ -89,7 +89,7 @@ export async function objectsInHistory(
   const which = together.count === objects.length ? 'them' : `the first ${together.count}`;
   return [
     `the history has deleted objects: ${listOf(found)}`,
-    advice`hint: to read ${which}: ${source.command({ rev: together.revision, manifest: true })}`,
+    hint`to read ${which}: ${source.command({ rev: together.revision, manifest: true })}`,
   ];
 }
 

@@ -1,11 +1,15 @@
 import {
   advice,
   type Advice,
+  type Detail,
   etcdctl,
+  hint,
   kubectl,
+  type Message,
   printable,
   type PrintedFlags,
   type ShellCommand,
+  warning,
 } from '../../../base/index.ts';
 import { OperationError } from '../../../base/operation-error.ts';
 import {
@@ -70,7 +74,7 @@ export function manifestPrinter(
     }).catch(async (error: unknown) => {
       if (!(error instanceof OperationError)) throw error;
       const details = [
-        ...error.advice,
+        ...error.details,
         ...(error.reason === 'unreadable-object' && kvs.length > 1 ? [othersHint(source)] : []),
         ...(place ? await namespaceInHistory(source, place, encryption) : []),
       ];
@@ -84,7 +88,7 @@ export function manifestPrinter(
         safeFor(context.io.stdout, fieldManagerScript(manifests.objects, manifests.release)),
       );
     const notes = [
-      ...manifests.warnings.map((warning) => `Warning: ${warning}`),
+      ...manifests.warnings.map((text) => warning`${text}`),
       ...omissionLines(manifests),
       ...(place ? await deletedBeforeWarning(source, place, encryption) : []),
     ];
@@ -101,13 +105,13 @@ export function manifestPrinter(
     if (manifests.unknownFields.length > 0)
       throw commandError('the manifests are incomplete', [
         ...manifests.unknownFields,
-        'hint: --raw prints an object with all its fields',
+        hint`--raw prints an object with all its fields`,
       ]);
   };
 }
 
-const othersHint = (read: ObjectSource): Advice =>
-  advice`hint: to get the other objects, select them by their keys or with --kind=KIND. To list the keys: ${read.command({ keysOnly: true, kubernetesVersion: undefined })}`;
+const othersHint = (read: ObjectSource): Message =>
+  hint`to get the other objects, select them by their keys or with --kind=KIND. To list the keys: ${read.command({ keysOnly: true, kubernetesVersion: undefined })}`;
 
 function targetReleaseOf(flag = ''): KubernetesRelease | undefined {
   const release = parseRelease(flag);
@@ -117,14 +121,14 @@ function targetReleaseOf(flag = ''): KubernetesRelease | undefined {
 }
 
 /** Behind `kubectl exec -it`, the notes would arrive inside the manifests, and kubectl might apply only some objects. */
-function printNotes(context: Context, notes: readonly Advice[]): void {
+function printNotes(context: Context, notes: readonly Detail[]): void {
   const { io } = context;
   if (notes.length > 0 && io.stdout.lacksSize === true && io.stderr.isTty && !isPersonAtShell(io)) {
     throw commandError('this terminal would mix the notes of --manifest into the manifests', [
-      'hint: kubectl exec -t creates a terminal: use -i without -t',
+      hint`kubectl exec -t creates a terminal: use -i without -t`,
     ]);
   }
-  for (const line of notes) context.note(line);
+  for (const line of notes) context.report(line);
 }
 
 const TWO_STEPS =
@@ -188,7 +192,7 @@ function wholeNamespace(selection: Selection | undefined, kvs: readonly KeyValue
 }
 
 /** @param inHistory the hints on where the history has the objects, if it has them */
-function notFound(namespace: string | undefined, { isSnapshot }: ObjectSource, inHistory: readonly Advice[]): CliError {
+function notFound(namespace: string | undefined, { isSnapshot }: ObjectSource, inHistory: readonly Detail[]): CliError {
   if (namespace === undefined) return new NoSuchKeyError(inHistory);
   const hint = isSnapshot
     ? 'if it was deleted, use an earlier snapshot'

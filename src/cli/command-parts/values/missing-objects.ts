@@ -1,5 +1,5 @@
 /** Says where a Kubernetes object that a read does not find may still be. Unlike deleted-objects.ts, it reads no history. */
-import { advice, type Advice, etcdctl, etcdutl, type KeyOrRange, rawText } from '../../../base/index.ts';
+import { type Detail, etcdctl, etcdutl, hint, type KeyOrRange, rawText } from '../../../base/index.ts';
 import { rootOf } from '../../../ecosystem/kubernetes/index.ts';
 import { NoSuchKeyError } from '../../errors/errors.ts';
 import { isPersonAtShell } from '../../io/audience.ts';
@@ -16,19 +16,19 @@ export interface Read extends Pick<ObjectOptions, 'selection' | 'values'> {
 }
 
 /** A deletion is suggested only for Kubernetes objects, and only if the key does not point to a forgotten flag. */
-function hintsFor({ request, selection, values, pattern, path, hasNoKeysBelow = false }: Read): Advice[] {
+function hintsFor({ request, selection, values, pattern, path, hasNoKeysBelow = false }: Read): Detail[] {
   const { key = new Uint8Array(0), range_end } = request;
   const isOneKey = selection === undefined && pattern === undefined && !range_end?.length;
   const text = rawText(key);
   const prefix = isOneKey && text.endsWith('/');
-  if (isOneKey && text.includes('*')) return ['hint: * is a wildcard only with --glob'];
-  if (prefix && !hasNoKeysBelow) return ['hint: the key ends with a slash; add --prefix for the keys below it'];
+  if (isOneKey && text.includes('*')) return [hint`* is a wildcard only with --glob`];
+  if (prefix && !hasNoKeysBelow) return [hint`the key ends with a slash; add --prefix for the keys below it`];
   if (selection === undefined && values.form !== 'manifest' && rootOf(text) === undefined) return [];
   const shown = isOneKey ? key : 'KEY';
   return [
     path === undefined
-      ? advice`hint: if an object was deleted, a backup or the history may have it: ${etcdctl`history ${shown} ${{ prefix }}`}`
-      : advice`hint: if an object was deleted, an earlier backup or this file's history may have it: ${etcdutl`snapshot history ${path} ${shown}`}`,
+      ? hint`if an object was deleted, a backup or the history may have it: ${etcdctl`history ${shown} ${{ prefix }}`}`
+      : hint`if an object was deleted, an earlier backup or this file's history may have it: ${etcdutl`snapshot history ${path} ${shown}`}`,
   ];
 }
 
@@ -39,5 +39,5 @@ export const withMissingObjectHint = (error: NoSuchKeyError, read: Read): NoSuch
 /** Gives the hint to a person after a read with our own flags that has succeeded without a key. */
 export function hintAtMissingObject(context: Context, read: Read): void {
   const hasOwnFlags = context.io.isGoCommandLine?.() !== true || ['yaml', 'table'].includes(context.settings.format);
-  if (hasOwnFlags && isPersonAtShell(context.io)) for (const hint of hintsFor(read)) context.note(hint);
+  if (hasOwnFlags && isPersonAtShell(context.io)) for (const hint of hintsFor(read)) context.report(hint);
 }

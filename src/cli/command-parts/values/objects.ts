@@ -1,4 +1,4 @@
-import { printable } from '../../../base/index.ts';
+import { hint, printable } from '../../../base/index.ts';
 import { builtInResources, type EncryptionConfig, namesResource } from '../../../ecosystem/kubernetes/index.ts';
 import { selectObjects } from '../../../operations/objects/index.ts';
 import { invalidInput } from '../../errors/errors.ts';
@@ -32,7 +32,7 @@ export async function printObjects(
   const { kvs, unknownKinds } = await selectObjects(source.store, selection, { keysOnly, encryption });
   const mistyped = unknownKinds.find((kind) => !builtInResources().some((resource) => namesResource(kind, resource)));
   if (values.form === 'manifest' && mistyped !== undefined)
-    throw invalidInput(`unknown kind ${printable(mistyped)}: no manifests were printed`, ['hint: check --kind']);
+    throw invalidInput(`unknown kind ${printable(mistyped)}: no manifests were printed`, [hint`check --kind`]);
   warnOfUnknownKinds(context, selection, unknownKinds);
   const count = BigInt(kvs.length);
   const more = limit > 0n && count > limit;

@@ -1,3 +1,4 @@
+import { hint } from '../../../base/index.ts';
 import type { KeyValue } from '../../../protocol/wire/index.ts';
 import type { Context } from '../../program/context.ts';
 import type { GetPrintOptions, PrinterMethod } from '../../printers/index.ts';
@@ -26,7 +27,7 @@ export function hintAtDecode(context: Context, kvs: readonly KeyValue[]): void {
   const { io, settings } = context;
   if (!io.stdout.isTty || (settings.format !== 'simple' && settings.format !== 'table') || !showsRemarks(io)) return;
   if (kvs.some(({ value }) => /^k8s(\0|:enc:)/.test(Buffer.from(value.subarray(0, 8)).toString('latin1'))))
-    context.note('hint: add --decode to read Kubernetes objects as YAML');
+    context.report(hint`add --decode to read Kubernetes objects as YAML`);
 }
 
 /**

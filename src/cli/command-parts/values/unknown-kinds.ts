@@ -1,4 +1,4 @@
-import { printable } from '../../../base/index.ts';
+import { printable, warning } from '../../../base/index.ts';
 import type { Selection } from '../../../operations/objects/index.ts';
 import type { Context } from '../../program/context.ts';
 
@@ -10,5 +10,5 @@ export function warnOfUnknownKinds(
   what: 'objects' | 'changes' = 'objects',
 ): void {
   const where = range === undefined ? '' : ' in this range of keys';
-  for (const kind of kinds) context.note(`Warning: found no ${what} of the kind ${printable(kind)}${where}`);
+  for (const kind of kinds) context.report(warning`found no ${what} of the kind ${printable(kind)}${where}`);
 }

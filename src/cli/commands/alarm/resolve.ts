@@ -1,5 +1,5 @@
 import { type AdviceText } from '../../io/adviser.ts';
-import { advice, etcdctl, formatSize } from '../../../base/index.ts';
+import { advice, detailsOf, etcdctl, explained, formatSize, hint, warning } from '../../../base/index.ts';
 import { type ResolveEvent, resolveAlarms } from '../../../operations/alarms/index.ts';
 import { alarmNames, type AlarmResolution, usagePercent, usageText } from '../../../operations/alarms/report.ts';
 import { ELSEWHERE, memberLabel } from '../../../operations/defrag/report.ts';
@@ -20,7 +20,6 @@ import { usageName } from '../du/report.ts';
 import { clusterMembers } from '../../command-parts/endpoint-targets.ts';
 import { keyBytes } from '../../command-parts/ranges.ts';
 import type { ResolveJson } from '../../printers/documents/maintenance.ts';
-import { detailsOf } from '../../command-parts/error-details.ts';
 
 const flags = {
   dryRun: bool(false, 'print what would be done'),
@@ -86,8 +85,8 @@ async function run(context: Context, options: Options): Promise<void> {
   print.report(resolutionReport(report, context.io.adviser.text));
   if (!report.ok) throw await explain(context, report, failure, deps.signal);
   if (report.outlook === undefined) return;
-  context.note(`Warning: the database will fill again: ${report.outlook.text}`);
-  context.note(advice`  hint: ${report.outlook.fix}`);
+  const { text, fix } = report.outlook;
+  context.report(explained(warning`the database will fill again: ${text}`, [hint`${fix}`]));
 }
 
 /** In the text formats each step was already printed as it ran, so this report has no lines. */
@@ -160,7 +159,7 @@ async function explain(
   const again = reason === 'out-of-reach' ? etcdctl`alarm disarm` : etcdctl`alarm resolve`;
   const next = advice`NOSPACE stays on ${alarmNames(alarms)}${reason === 'history-kept' ? '' : advice`; afterwards run: ${again}`}`;
   if (signal.aborted || !(error instanceof OperationError || error instanceof CliError)) {
-    context.note(advice`  ${next}`);
+    context.report(advice`  ${next}`);
     return signal.aborted ? new SilentExit(interruptExitCode(signal)) : error;
   }
   const largest =

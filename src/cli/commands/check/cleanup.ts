@@ -1,4 +1,4 @@
-import { advice, Deadline, etcdctl, etcdctlAt, prefixRange, quote } from '../../../base/index.ts';
+import { Deadline, etcdctl, etcdctlAt, hint, prefixRange, quote } from '../../../base/index.ts';
 import { ClientError, type Client } from '../../../client/index.ts';
 import type { Context } from '../../program/context.ts';
 import { CliError } from '../../errors/errors.ts';
@@ -27,8 +27,7 @@ export async function requireNoKeys(context: Context, client: Client, prefix: st
       ExitCode.InvalidInput,
       `prefix ${quote(prefix)} has keys. Delete with ${mark}${bare}${mark} first`,
       {
-        details:
-          text(whole) === bare ? [] : [advice`hint: choose another --prefix, or delete them in this cluster: ${whole}`],
+        details: text(whole) === bare ? [] : [hint`choose another --prefix, or delete them in this cluster: ${whole}`],
       },
     );
   }
@@ -46,7 +45,7 @@ export async function deleteKeys(context: Context, client: Client, prefix: strin
     if (!(error instanceof ClientError)) throw error;
     const text = `FAIL: Cleanup failed during key deletion: ERROR(${error.message})\n`;
     context.print.outcome(text, { cleanup_error: error.message });
-    for (const line of error.lines()) context.note(line);
+    for (const line of error.details) context.report(line);
     return undefined;
   }
 }

@@ -67,7 +67,7 @@ async function run(context: Context, { model, flags }: Options): Promise<number>
   const after = interrupted.aborted ? undefined : await memory(context, 'after');
   const deletion = await deleteKeys(context, client, flags.prefix);
   if (interrupted.aborted) {
-    context.note(`interrupted after ${result.puts} of ${model.keys} puts: no verdict`);
+    context.report(`interrupted after ${result.puts} of ${model.keys} puts: no verdict`);
     return interruptExitCode(interrupted);
   }
   if (deletion !== undefined) await reclaim(context, client, flags, deletion);

@@ -31,7 +31,7 @@ async function run(context: Context, { model, flags }: Options): Promise<number>
   const deletion = await deleteKeys(context, client, flags.prefix);
   if (interrupted.aborted) {
     const seconds = (result.elapsedMs / 1000).toFixed(0);
-    context.note(`interrupted after ${seconds}s of ${forMs / 1000}s and ${result.puts} puts: no verdict`);
+    context.report(`interrupted after ${seconds}s of ${forMs / 1000}s and ${result.puts} puts: no verdict`);
     return interruptExitCode(interrupted);
   }
   const { lines, isGood, facts } = judge(result, model.putsPerSecond);

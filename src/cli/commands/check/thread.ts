@@ -28,7 +28,7 @@ async function run(share: Share, port: MessagePort): Promise<void> {
     });
     post({ kind: 'result', result });
   } catch (error) {
-    const details = error instanceof ClientError ? error.lines() : [];
+    const details = error instanceof ClientError ? error.details : [];
     post({ kind: 'failed', message: messageOf(error), details });
   } finally {
     clearInterval(timer);

@@ -1,7 +1,7 @@
 import { availableParallelism } from 'node:os';
 import { dirname, join } from 'node:path';
 import { Worker } from 'node:worker_threads';
-import { type Advice, messageOf } from '../../../base/index.ts';
+import { type Detail, messageOf } from '../../../base/index.ts';
 import type { Context } from '../../program/context.ts';
 import { commandError } from '../../errors/errors.ts';
 import { Latencies, type LoadResult, merge } from './latencies.ts';
@@ -12,7 +12,7 @@ import { divide, type LoadControl, runShare, type Share } from './share.ts';
 export type FromThread =
   | { readonly kind: 'answered'; readonly puts: number }
   | { readonly kind: 'result'; readonly result: LoadResult }
-  | { readonly kind: 'failed'; readonly message: string; readonly details: readonly Advice[] };
+  | { readonly kind: 'failed'; readonly message: string; readonly details: readonly Detail[] };
 
 /** Messages to a worker thread. */
 export type ToThread = 'stop' | 'abandon';

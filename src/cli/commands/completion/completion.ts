@@ -1,3 +1,4 @@
+import type { Detail } from '../../../base/index.ts';
 import type { AnyCommand } from '../../program/command.ts';
 import { defineCommand } from '../../program/command.ts';
 import { CliError, validValues } from '../../errors/errors.ts';
@@ -30,5 +31,5 @@ export const completionCommand = (tool: string): AnyCommand =>
     },
   });
 
-const usageError = (message: string, details: readonly string[] = []): CliError =>
+const usageError = (message: string, details: readonly Detail[] = []): CliError =>
   new CliError(ExitCode.Error, message, { showUsage: true, details });

@@ -1,5 +1,5 @@
 import { nodeFiles } from '../../../base/files/node-files.ts';
-import { advice, etcdctl, FileError, joinAdvice, printable, shellWord } from '../../../base/index.ts';
+import { advice, etcdctl, explained, FileError, hint, printable, shellWord, warning } from '../../../base/index.ts';
 import { defineCommand, type Invocation } from '../../program/command.ts';
 import { confirm } from '../../io/confirm.ts';
 import type { Context } from '../../program/context.ts';
@@ -144,7 +144,7 @@ async function run(context: Context, options: Options): Promise<void> {
     store.releaseCertificates(previous);
     if (fetch !== undefined) store.releaseCertificates(connection);
   }
-  for (const warning of store.warnings) context.note(`Warning: ${warning}`);
+  for (const problem of store.warnings) context.report(warning`${problem}`);
   if (isProtected && protect === undefined)
     context.inform(`${name} stays protected; to remove the protection, use --protected=false`);
   const hosts = [hostsOf(stored.endpoints ?? [stored.discoverySrv ?? '']), stored.kubePod]
@@ -184,7 +184,7 @@ function checkEndpoints(context: Context, { endpoints = [] }: Connection): void 
   if (empty === 0) return;
   if (empty === endpoints.length)
     throw badArgs('the list of endpoints has only empty entries. A variable may be unset');
-  context.note('Warning: the list of endpoints has an empty entry. A variable may be unset');
+  context.report(warning`the list of endpoints has an empty entry. A variable may be unset`);
 }
 
 const readsLocal = ({ env }: Context['io']): boolean =>
@@ -208,7 +208,7 @@ async function withRoute(
     return { ...fixed, ...store.writeCertificates(name, contents) };
   }
   const problem = await routeProblem(context.io, fixed, name);
-  if (problem !== undefined) context.note(joinAdvice([`Warning: ${problem.message}`, ...problem.details], '\n  '));
+  if (problem !== undefined) context.report(explained(warning`${problem.message}`, problem.details));
   return fixed;
 }
 
@@ -228,9 +228,8 @@ function warnOfFiles(context: Context, { cacert, cert, key, kubePod }: Connectio
       nodeFiles.open(path, 'read').close();
     } catch (error) {
       if (!(error instanceof FileError)) throw error;
-      const hint =
-        error.code === 'EACCES' ? '\n  hint: add and use the context with sudo, or name a copy that you can read' : '';
-      context.note(`Warning: ${error.message}${hint}`);
+      const useSudo = hint`add and use the context with sudo, or name a copy that you can read`;
+      context.report(explained(warning`${error.message}`, error.code === 'EACCES' ? [useSudo] : []));
     }
   }
 }

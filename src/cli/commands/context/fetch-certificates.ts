@@ -1,5 +1,5 @@
 import { createPrivateKey, X509Certificate } from 'node:crypto';
-import { printable } from '../../../base/index.ts';
+import { hint, printable, warning } from '../../../base/index.ts';
 import { confirm } from '../../io/confirm.ts';
 import type { Context } from '../../program/context.ts';
 import { type Connection, type FileContents, fileFlags, isInCluster } from '../../connection/index.ts';
@@ -72,7 +72,7 @@ function sourcesOf(pod: Pod, connection: Connection, typed: Connection): Source[
   if (suggested !== undefined) throw badArgs('--fetch-certificates has nothing to fetch: all three files are local');
   throw routeError(
     `the flags of ${pod.name} name no client CA, so etcd may not require a certificate`,
-    'hint: leave out --fetch-certificates, or name the files with --cacert=pod:PATH, --cert=pod:PATH and --key=pod:PATH',
+    hint`leave out --fetch-certificates, or name the files with --cacert=pod:PATH, --cert=pod:PATH and --key=pod:PATH`,
   );
 }
 
@@ -88,12 +88,12 @@ async function planReader(
     if (path !== undefined) return path;
     throw routeError(
       `the image of ${pod.name} has neither cat nor sh, and ${printable(source)} is not mounted from its node`,
-      'hint: if it is mounted from a Secret, name it as secret:NAME/KEY',
+      hint`if it is mounted from a Secret, name it as secret:NAME/KEY`,
     );
   };
   const paths = [...new Set(sources.map(pathOf))];
   const images = image === '' ? await imagesOnNode(kubectl, pod.node) : [image];
-  const otherImage = 'hint: name an image that has cat and sleep with --fetch-image=IMAGE';
+  const otherImage = hint`name an image that has cat and sleep with --fetch-image=IMAGE`;
   if (images.length === 0)
     throw routeError(`the image of ${pod.name} has neither cat nor sh, and ${pod.node} runs no kube-proxy`, otherImage);
   const read = async (): Promise<Map<string, Buffer | undefined>> => {
@@ -123,7 +123,7 @@ function check(context: Context, { cacert, cert, key }: FileContents): void {
   if (privateKey !== undefined && !certificate.checkPrivateKey(privateKey))
     throw unusable('the key does not match the certificate');
   if (Date.parse(certificate.validTo) < Date.now())
-    context.note(`Warning: the certificate expired on ${certificate.validTo}; renew it on the node and fetch it again`);
+    context.report(warning`the certificate expired on ${certificate.validTo}; renew it on the node and fetch it again`);
 }
 
 const unusable = (cause: string): CliError => routeError(`nothing was stored: ${cause}`);

@@ -1,6 +1,6 @@
 import { statSync } from 'node:fs';
 import { delimiter } from 'node:path';
-import { attempt, HIDDEN_CONTENT, printable } from '../../../base/index.ts';
+import { attempt, HIDDEN_CONTENT, hint, printable } from '../../../base/index.ts';
 import { type Connection, fileFlags } from '../../connection/index.ts';
 import { badArgs } from '../../errors/errors.ts';
 
@@ -28,7 +28,7 @@ export function requireLastingPaths(connection: Connection): void {
     if (path === undefined) continue;
     throw badArgs(`cannot store --${flag}=${printable(path)} in a context`, [
       'the path is a pipe or a temporary file, so later commands could not read it',
-      'hint: save the content in a file, and give the path of that file',
+      hint`save the content in a file, and give the path of that file`,
     ]);
   }
 }

@@ -1,4 +1,4 @@
-import { advice, etcdctl } from '../../../base/index.ts';
+import { etcdctl, hint } from '../../../base/index.ts';
 import { ContextStore, readEntry } from '../../connection/contexts/index.ts';
 import { defineCommand } from '../../program/command.ts';
 import { badArgs, commandError } from '../../errors/errors.ts';
@@ -23,8 +23,8 @@ export const command = defineCommand({
     const name = typed ?? (context.io.env['ETCDCTL_CONTEXT'] || store.current);
     if (name === '') {
       throw commandError('no current context is set', [
-        advice`hint: to list the contexts: ${etcdctl`context ls`}`,
-        advice`hint: to select one: ${etcdctl`context use NAME`}`,
+        hint`to list the contexts: ${etcdctl`context ls`}`,
+        hint`to select one: ${etcdctl`context use NAME`}`,
       ]);
     }
     context.print.report(contextReport(readEntry(store, name)));

@@ -1,4 +1,4 @@
-import { checkLimit, inputLimits, printable, readLimited } from '../../../base/index.ts';
+import { checkLimit, hint, inputLimits, printable, readLimited, warning } from '../../../base/index.ts';
 import {
   type Connection,
   connectionFlags,
@@ -35,10 +35,10 @@ export async function connectionOfNode(
   const search = { root: rootOf(node.root || context.io.nodeRoot), member: node.member, acceptsCertificates: true };
   const { connection, definition, distribution, summary, warnings } = localMemberOf(context.io, search, typed);
   context.inform(summary);
-  for (const warning of warnings) context.inform(`Warning: ${warning}`);
+  for (const text of warnings) context.inform(warning`${text}`);
   if (/\/proc\/\d+\/root\//.test([connection.cacert, connection.cert].join())) {
-    context.note(
-      'Warning: the certificates are inside the etcd container, so the context stops working when that etcd process exits',
+    context.report(
+      warning`the certificates are inside the etcd container, so the context stops working when that etcd process exits`,
     );
   }
   const { metricsUrls: _, ...withoutMetrics } = connection;
@@ -75,7 +75,7 @@ export async function connectionOfText(
   if (Object.keys(connection).length === 0) {
     throw commandError(`the pasted text contains no etcdctl connection settings${reason}`);
   }
-  const skipped = (part: string): void => context.note(`Not stored in the context: ${part}`);
+  const skipped = (part: string): void => context.report(`Not stored in the context: ${part}`);
   if (wrapper !== undefined && routed?.kind !== 'pod') {
     skipped(`${wrapper}: the endpoints and files must be reachable from this machine${reason}`);
   }
@@ -103,7 +103,7 @@ function refuseOtherProgram(text: PastedText, typed: Connection, needsPod: boole
     ...(needsPod ? [] : ['--direct to connect from this machine']),
   ];
   throw badArgs(`the text has "${printable(otherProgram)}" before etcdctl, which may lead to another cluster`, [
-    `hint: to say which etcd you mean, give ${choices.join(', or ')}`,
+    hint`to say which etcd you mean, give ${choices.join(', or ')}`,
   ]);
 }
 
@@ -112,6 +112,7 @@ const PASTE_PAUSE_MS = 300;
 
 async function pasted({ stdin, stderr }: Context['io']): Promise<Buffer> {
   if (!stdin.isTty) return Buffer.from(await readLimited(stdin, inputLimits.pastedText));
+  // oxlint-disable-next-line messages/no-stderr-write -- this is a prompt
   stderr.write('Paste the alias, or a command line with its flags. Finish with an empty line.\n');
   let [text, line] = ['', ''];
   do {

@@ -107,7 +107,7 @@ export async function throughPod(
   const route = unresolved.length > 0 ? directly(unstorable) : await workingRoute(context, alias, given, inPod);
   if (route.kind === 'pod' || !isRelative || (await mayMeanThisMachine(context.io, exec, given))) return route;
   if (unresolved.length > 0) throw badArgs(`the alias may lead to another cluster, and ${unstorable}${OR_DIRECT}`);
-  context.note(
+  context.report(
     "No etcd pod of the alias's cluster is known to run on this machine, so the context uses kubectl. For this machine's etcd, add --direct",
   );
   return viaPod({ ...given, ...inPod });
@@ -143,7 +143,7 @@ async function workingRoute(context: Context, alias: Connection, given: Connecti
   const denied = files.find((path) => accessTo(path) === 'denied');
   if (denied !== undefined) {
     const direct = advice`sudo ${etcdctlAt({ local: true })`endpoint health`}`;
-    context.note(
+    context.report(
       advice`You cannot read ${printable(denied)}, so the context uses kubectl. To connect without kubectl: ${direct}`,
     );
     return viaPod(remote);

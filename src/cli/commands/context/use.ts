@@ -1,3 +1,4 @@
+import { explained, hint, warning } from '../../../base/index.ts';
 import { ContextStore, outsideOf } from '../../connection/contexts/index.ts';
 import { accessFlags, type GlobalValues, type StoredContext, targetFlags } from '../../connection/index.ts';
 import { commandError } from '../../errors/errors.ts';
@@ -7,8 +8,10 @@ import { defineCommand, type Invocation } from '../../program/command.ts';
 import { only } from '../../command-parts/arguments.ts';
 import { informOfVariables } from './variables.ts';
 
-const V2_JOBS = `Warning: this host replaces etcdctl 3.3. This account's v2 jobs that name no endpoint now get the v3 API, which lacks their keys
-  hint: give those jobs ETCDCTL_CONTEXT="". Or use no current context, and set ETCDCTL_CONTEXT only in your own shell`;
+const V2_JOBS = explained(
+  warning`this host replaces etcdctl 3.3. This account's v2 jobs that name no endpoint now get the v3 API, which lacks their keys`,
+  [hint`give those jobs ETCDCTL_CONTEXT="". Or use no current context, and set ETCDCTL_CONTEXT only in your own shell`],
+);
 
 /** The connection flags of this command come from an alias, and would overrule the context in every later command. */
 async function refuseOtherAlias(
@@ -22,7 +25,7 @@ async function refuseOtherAlias(
   if (outside?.isUnrelated !== true) return;
   throw commandError(
     `commands with these flags would still go to ${outside.place}, which is not in the context ${name}: nothing was done`,
-    ['hint: leave out the connection flags. If an alias adds them, remove it first, as with "unalias etcdctl"'],
+    [hint`leave out the connection flags. If an alias adds them, remove it first, as with "unalias etcdctl"`],
   );
 }
 
@@ -47,7 +50,7 @@ export const command = defineCommand({
     store.use(name);
     const text = name === '' ? 'No context is the current one\n' : `${name} is the current context\n`;
     context.print.outcome(text, { current: name });
-    if (name !== '' && hasTrait(context.io.replaces, 'defaultsToV2')) context.note(V2_JOBS);
+    if (name !== '' && hasTrait(context.io.replaces, 'defaultsToV2')) context.report(V2_JOBS);
     informOfVariables(context);
   },
 });

@@ -1,3 +1,4 @@
+import { warning } from '../../../base/index.ts';
 import { connectionFlags, variableName } from '../../connection/index.ts';
 import type { Context } from '../../program/context.ts';
 
@@ -6,6 +7,6 @@ export function informOfVariables(context: Pick<Context, 'io' | 'inform'>): void
   const variables = [...connectionFlags, 'local'].map(variableName).filter((variable) => context.io.env[variable]);
   if (variables.length === 0) return;
   context.inform(
-    `Warning: commands without --context ignore the current context, because the environment sets ${variables.join(', ')}`,
+    warning`commands without --context ignore the current context, because the environment sets ${variables.join(', ')}`,
   );
 }

@@ -1,4 +1,5 @@
 /** `cp` and `mv` differ only in whether the source is deleted. */
+import { hint } from '../../../base/index.ts';
 import type { CopyOptions } from '../../../operations/key-edits/index.ts';
 import { type AnyCommand, defineCommand } from '../../program/command.ts';
 import { type GuardFlags, guardFlags, printedGuardFlags } from '../../command-parts/guard-flags.ts';
@@ -33,8 +34,8 @@ export function defineCopy({
     options: (flags, { args }): CopyOptions & GuardFlags => {
       const [source = '', target = ''] = args;
       if (args.length !== 2) {
-        const hint = args.length > 2 ? [`hint: to ${verb} several keys, give their common beginning and --prefix`] : [];
-        throw badArgs(`${name} needs two arguments, a source and a target`, hint);
+        const fix = args.length > 2 ? [hint`to ${verb} several keys, give their common beginning and --prefix`] : [];
+        throw badArgs(`${name} needs two arguments, a source and a target`, fix);
       }
       if (source === '' || target === '') throw badArgs('the source and the target must not be empty');
       const ifExists = policies.find((policy) => policy === flags.ifExists);

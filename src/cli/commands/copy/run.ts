@@ -1,4 +1,4 @@
-import { advice, type Advice, printable, type ShellCommand } from '../../../base/index.ts';
+import { type Advice, hint, printable, type ShellCommand, warning } from '../../../base/index.ts';
 import { Spool } from '../../../base/files/spool.ts';
 import { createInspector } from '../../../operations/cluster/index.ts';
 import {
@@ -40,8 +40,8 @@ async function copyWith(context: Context, spool: Spool, typed: CopyOptions & Gua
   const { io, print, settings } = context;
   const { isMove, isPrefix, source, target } = options;
   const plan = await readWithProgress(context, (dependencies) => planCopy(dependencies, spool, options));
-  const warn = (text: Advice): void => context.note(advice`Warning: ${text}`);
-  if (plan.warning !== undefined) warn(plan.warning);
+  const warn = (text: Advice): void => context.report(warning`${text}`);
+  if (plan.warning !== undefined) context.report(plan.warning);
   const doubt = plan.renaming.doubt(['the source', 'the target']);
   checkFolders(context, doubt, copyCommand(asFolders(options)), options.dryRun);
   const inspector = createInspector(settings.client);
@@ -68,7 +68,7 @@ async function copyWith(context: Context, spool: Spool, typed: CopyOptions & Gua
   if (stop === undefined) return requireComplete(plan, result);
   const written = result.added + result.replaced;
   const progress = `${isMove ? 'mv' : 'cp'} stopped after ${written} of ${keyCount(plan.copies.length)}`;
-  throw stopError(stop, { progress, hints: [advice`hint: to continue: ${continuation(options)}`], signal });
+  throw stopError(stop, { progress, hints: [hint`to continue: ${continuation(options)}`], signal });
 }
 
 const countsOf = (plan: CopyPlan, { added, replaced }: Pick<CopyResult, 'added' | 'replaced'>): CopyCounts => ({
@@ -101,7 +101,7 @@ function warningsOf({ locks, objects, changesRegistry }: CopyPlan): string[] {
 async function confirmObjects({ io, settings }: Context): Promise<void> {
   if (!settings.yes && !canAsk(io)) {
     throw commandError("this would change Kubernetes' objects: nothing was changed", [
-      'hint: create the objects under their new names with kubectl, or give --yes to go on',
+      hint`create the objects under their new names with kubectl, or give --yes to go on`,
     ]);
   }
   await confirm(io, settings.yes, { text: "Change the keys of Kubernetes' objects?" });
@@ -123,17 +123,12 @@ function requireComplete({ options, existing, locks, equal }: CopyPlan, ending: 
         ...(locks.count > 0 ? [`keys of locks or elections: ${locks.count}`] : []),
         ...contendedLines,
         ...(newKeys > 0 ? [`keys that other clients have created meanwhile: ${newKeys}`] : []),
-        ...(mayContinue
-          ? [advice`hint: stop the clients that write these keys, and then run: ${continuation(options)}`]
-          : []),
+        ...(mayContinue ? [hint`stop the clients that write these keys, and then run: ${continuation(options)}`] : []),
       ],
     );
   }
   if (!options.isMove && contendedLines.length > 0)
-    throw commandError('some keys were not copied', [
-      ...contendedLines,
-      advice`hint: to continue: ${continuation(options)}`,
-    ]);
+    throw commandError('some keys were not copied', [...contendedLines, hint`to continue: ${continuation(options)}`]);
   if (added + replaced + equal + existing.count > 0) return;
   const cause = locks.count > 0 ? 'the keys belong to locks or elections' : 'another client has deleted the source';
   throw commandError(`${cause}: nothing was changed`);

@@ -1,4 +1,4 @@
-import { advice, etcdctl, formatMs, formatSize, printable } from '../../../base/index.ts';
+import { etcdctl, explained, formatMs, formatSize, hint, printable } from '../../../base/index.ts';
 import { staleDefragCopy } from '../../../base/etcd/stale-defrag-copy.ts';
 import { createInspector } from '../../../operations/cluster/index.ts';
 import {
@@ -36,7 +36,7 @@ export function defragDependencies(
   };
   const onProgress = (event: DefragEvent): void => {
     clear();
-    if ('text' in event) return event.kind === 'warning' ? context.note(event.text) : context.inform(event.text);
+    if ('text' in event) return event.kind === 'warning' ? context.report(event.text) : context.inform(event.text);
     const { endpoint, tookMs = 0, sizeBefore = 0n, sizeAfter = 0n } = event.member;
     const name = memberLabel(event.member);
     if (event.kind === 'started') {
@@ -48,7 +48,7 @@ export function defragDependencies(
     } else if (event.kind === 'defragmented') {
       const took = imitates(io, 'defragOmitsDuration') ? '' : `. took ${formatMs(tookMs)}`;
       say(`Finished defragmenting etcd member[${printable(endpoint)}]${took}`);
-    } else if (showsRemarks(io)) context.note(`  ${name}: ${formatSize(sizeBefore)} -> ${formatSize(sizeAfter)}`);
+    } else if (showsRemarks(io)) context.report(`  ${name}: ${formatSize(sizeBefore)} -> ${formatSize(sizeAfter)}`);
   };
   return {
     access: clusterAccess(context),
@@ -82,11 +82,11 @@ export function explainFailure(
     return new SilentExit(signal.aborted ? interruptExitCode(signal) : ExitCode.Error);
   }
   if (signal.aborted) {
-    for (const line of summary) context.note(line);
+    for (const line of summary) context.report(line);
     return new SilentExit(interruptExitCode(signal));
   }
   if (!(failure instanceof OperationError) || done.length === 0) return failure;
-  return withDetails(failure, [...failure.advice, ...summary]);
+  return withDetails(failure, [...failure.details, ...summary]);
 }
 
 function reportMember(context: Context, { outcome, cause }: MemberFailure, summary: readonly string[]): void {
@@ -95,12 +95,11 @@ function reportMember(context: Context, { outcome, cause }: MemberFailure, summa
   const waits = context.settings.hasExplicitTimeout
     ? 'without --command-timeout, defrag waits until it finishes; '
     : '';
-  const hint = advice`hint: ${waits}to see when ${name} is back: ${etcdctl`endpoint health --only-endpoints=${endpoint}`}`;
+  const fix = hint`${waits}to see when ${name} is back: ${etcdctl`endpoint health --only-endpoints=${endpoint}`}`;
   const lines =
     result === 'busy'
-      ? [`${name} is still defragmenting and cannot serve requests`, ...summary, hint]
-      : [...cause.lines(), ...summary];
+      ? [`${name} is still defragmenting and cannot serve requests`, ...summary, fix]
+      : [...cause.details, ...summary];
   const took = imitates(context.io, 'defragOmitsDuration') ? '' : `. took ${formatMs(tookMs)}.`;
-  context.note(`Failed to defragment etcd member[${endpoint}]${took} (${cause.message})`);
-  for (const line of lines) context.note(advice`  ${line}`);
+  context.report(explained(`Failed to defragment etcd member[${endpoint}]${took} (${cause.message})`, lines));
 }

@@ -1,4 +1,4 @@
-import { advice, etcdctl } from '../../../base/index.ts';
+import { cause, etcdctl, hint } from '../../../base/index.ts';
 import { failedWith } from '../../../client/index.ts';
 import { type Condition, requireCondition, writeIf } from '../../../operations/key-edits/index.ts';
 import { clusterAccess } from '../../command-parts/cluster-access.ts';
@@ -24,9 +24,9 @@ export async function deleteIf(context: Context, condition: Condition, options: 
   ).catch((error: unknown) => {
     if (!failedWith(error, 'no-space')) throw error;
     throw withDetails(error, [
-      'cause: a condition needs a transaction, and a full etcd 3.3 refuses all transactions. Nothing was deleted',
-      advice`hint: the condition was true just now. To delete the key without it: ${etcdctl`del ${key}`}`,
-      advice`hint: or first free the space of the history: ${etcdctl`alarm resolve`}`,
+      cause`a condition needs a transaction, and a full etcd 3.3 refuses all transactions. Nothing was deleted`,
+      hint`the condition was true just now. To delete the key without it: ${etcdctl`del ${key}`}`,
+      hint`or first free the space of the history: ${etcdctl`alarm resolve`}`,
     ]);
   });
   context.print.del({ header, deleted: kv ? 1n : 0n, prev_kvs: kv && prevKv ? [kv] : [] });

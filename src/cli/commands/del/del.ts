@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { equalBytes, type KeyRange, prefixEnd } from '../../../base/index.ts';
+import { equalBytes, type KeyRange, prefixEnd, warning } from '../../../base/index.ts';
 import type { Condition } from '../../../operations/key-edits/index.ts';
 import type { DeleteRangeRequest } from '../../../protocol/wire/index.ts';
 import { defineCommand } from '../../program/command.ts';
@@ -84,11 +84,11 @@ export async function warnOfRange(context: Context, options: DelOptions): Promis
   const { stdin, stderr } = context.io;
   if (options.unannouncedRange === undefined || context.settings.yes || !stderr.isTty) return;
   const { secretMask } = await import('../../program/mask-secrets.ts');
-  const [key, rangeEnd] = options.unannouncedRange.map(secretMask(options.unannouncedRange));
+  const [key = '', rangeEnd = ''] = options.unannouncedRange.map(secretMask(options.unannouncedRange));
   const isWatched = stdin.isTty;
   const advice = isWatched ? ` Please interrupt the command within next ${graceMs / 1000} seconds to cancel.` : '';
-  context.note(
-    `Warning: Keys between "${key}" and "${rangeEnd}" will be deleted.${advice} You can provide \`--range\` flag to avoid the delay.`,
+  context.report(
+    warning`Keys between "${key}" and "${rangeEnd}" will be deleted.${advice} You can provide \`--range\` flag to avoid the delay.`,
   );
   if (isWatched) await sleep(graceMs);
 }
@@ -146,7 +146,7 @@ async function deleteRange(context: Context, request: DelOptions['request'], wor
 async function hintAtMeaning(context: Context, range: KeyRange): Promise<void> {
   if (!showsRemarks(context.io)) return;
   const hint = await (await import('../../command-parts/argument-hints.ts')).missingKeyHint(context, 'del', range);
-  if (hint !== undefined) context.note(hint);
+  if (hint !== undefined) context.report(hint);
 }
 
 export const command = defineCommand({

@@ -1,4 +1,4 @@
-import { advice, compareBytes, etcdctl, quote, rawText } from '../../../base/index.ts';
+import { compareBytes, etcdctl, hint, quote, rawText } from '../../../base/index.ts';
 import { Spool } from '../../../base/files/spool.ts';
 import { SpooledList } from '../../../base/files/spooled-list.ts';
 import { createInspector } from '../../../operations/cluster/index.ts';
@@ -68,11 +68,11 @@ async function deleteWith(context: Context, spool: Spool, pattern: string, optio
   const again = etcdctl`del ${pattern} --glob`;
   if (stop !== undefined) {
     const progress = `del stopped after ${deleted} of ${keyCount(matched.length)}`;
-    throw stopError(stop, { progress, hints: [advice`hint: to continue: ${again}`], signal: io.interrupts() });
+    throw stopError(stop, { progress, hints: [hint`to continue: ${again}`], signal: io.interrupts() });
   }
   if (contended.count === 0) return;
   throw commandError('some keys were not deleted', [
     ...contended.lines('keys that other clients wrote meanwhile'),
-    advice`hint: to delete them too: ${again}`,
+    hint`to delete them too: ${again}`,
   ]);
 }

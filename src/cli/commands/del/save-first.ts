@@ -9,7 +9,7 @@ import { type RangeWords, showSavedState, showUndo } from '../../command-parts/u
 import { commandError } from '../../errors/errors.ts';
 import type { Context } from '../../program/context.ts';
 import { withSavedFirst } from '../snapshot/save-first.ts';
-import type { KeyRange } from '../../../base/index.ts';
+import { hint, type KeyRange } from '../../../base/index.ts';
 
 /**
  * Returns the number of deleted keys.
@@ -30,14 +30,14 @@ export async function deleteAfterSave(
   const { deleted } = response;
   if (stop === undefined || deleted > 0n) context.print.del(response);
   if (revisions.length > 1)
-    context.note(`the range was deleted in steps, at the revisions ${formatRevisions(revisionsOf(revisions))}`);
+    context.report(`the range was deleted in steps, at the revisions ${formatRevisions(revisionsOf(revisions))}`);
   showUndo(context, revisions, words);
   if (deleted > 0n) showSavedState(context, path, words);
   if (stop === undefined) return deleted;
   const progress = `del stopped after ${keyCount(deleted)}`;
   if (!(stop.error instanceof ConflictError))
-    throw stopError(stop, { progress, hints: ['hint: to continue, run the same command again'], signal });
+    throw stopError(stop, { progress, hints: [hint`to continue, run the same command again`], signal });
   throw commandError(`a key was written after the snapshot: ${deleted > 0n ? progress : 'nothing was deleted'}`, [
-    'hint: stop the writers of these keys, keep that file, and give --save-first=NEW_FILE',
+    hint`stop the writers of these keys, keep that file, and give --save-first=NEW_FILE`,
   ]);
 }

@@ -1,4 +1,5 @@
 /** The error with which doctor ends if no endpoint serves clients. */
+import { hint } from '../../../base/index.ts';
 import { ClientError, explanationLines } from '../../../client/index.ts';
 import { type DoctorReport, findOutWhyDown, fixText } from '../../../operations/doctor/index.ts';
 import { CliError } from '../../errors/errors.ts';
@@ -16,8 +17,8 @@ export function connectionError({ adviser }: Io, report: DoctorReport, failure: 
     cause,
     ...(endpoint !== undefined && { endpoint }),
   }));
-  const ifStopped = mayHaveStopped ? [`hint: if etcd has stopped: ${fixText(findOutWhyDown(), adviser.spans)}`] : [];
-  const unnamed = [...failure.lines(), ...ifStopped];
+  const ifStopped = mayHaveStopped ? [hint`if etcd has stopped: ${fixText(findOutWhyDown(), adviser.spans)}`] : [];
+  const unnamed = [...failure.details, ...ifStopped];
   const details = isNamed ? explanationLines(causes) : unnamed;
   // gRPC's message alone, such as "context deadline exceeded", would read as if doctor itself had failed.
   const meaning = isNamed

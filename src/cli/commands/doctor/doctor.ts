@@ -38,7 +38,7 @@ import { withObjectCounts } from '../../command-parts/values/object-counts.ts';
 import { connectionError, namesCause } from './connection-error.ts';
 import { localDoctorCommand } from './local-hint.ts';
 import { doctorTarget } from './metrics-target.ts';
-import { advice, askedFlags, pipeline } from '../../../base/index.ts';
+import { advice, askedFlags, pipeline, warning } from '../../../base/index.ts';
 
 const flags = {
   hash: bool(false, "compare the members' data even where that is not cheap (reads each entire database)"),
@@ -98,7 +98,8 @@ function show(
   extend = (own: Report) => own,
 ): void {
   const { local, route, format } = context.settings;
-  const notices = [...context.takeNotices(), ...(screen.notices ?? [])];
+  const held = context.io.reporter.take();
+  const notices = [...held.map(context.io.adviser.messageText), ...(screen.notices ?? [])];
   // A user who has selected checks knows that the others were left out.
   const hasOnlyEndpoints = !local && !route && options.checks === undefined && !options.isLogOnly;
   const own = doctorReport(report, {
@@ -112,14 +113,14 @@ function show(
   });
   // The report's own warnings go to stdout, and so do all others on a terminal.
   const hasWarning = report.findings.some(({ level, isAdvice }) => level === 'warn' && !isAdvice);
-  if (hasWarning || (isOnScreen(context) && screen.refusal) || notices.some((line) => line.startsWith('Warning: ')))
+  if (hasWarning || (isOnScreen(context) && screen.refusal) || held.some(({ kind }) => kind === 'warning'))
     context.io.endQuiet?.();
   context.print.report(extend(own));
   if (isOnScreen(context)) return;
   const evidence = format === 'simple' && (!report.isOk || options.showsAll) ? own.evidence() : [];
-  for (const line of [...withoutPasswords(notices), ...evidence]) context.note(line);
+  for (const line of [...withoutPasswords(notices), ...evidence]) context.report(line);
   // A monitor that reads a document needs no login, and cron would mail the line after each run.
-  if (screen.refusal) context[isDocument(format) ? 'inform' : 'note'](`Warning: this client ${screen.refusal}`);
+  if (screen.refusal) context[isDocument(format) ? 'inform' : 'report'](warning`this client ${screen.refusal}`);
 }
 
 const withoutAnswer =
@@ -163,13 +164,13 @@ async function runOnLog(context: Context, options: Options): Promise<number> {
 async function run(context: Context, options: Options): Promise<number> {
   if (options.isLogOnly) return runOnLog(context, options);
   const { route } = context.settings;
-  const warn = (text: string): void => context[isOnScreen(context) ? 'inform' : 'note'](`Warning: ${text}`);
+  const warn = (text: string): void => context[isOnScreen(context) ? 'inform' : 'report'](warning`${text}`);
   if (route?.pods.isPartial) warn(`without the right to list pods, only ${route.target.pod} can be reached`);
   if (context.settings.client.endpoints.includes(''))
     warn('the list of endpoints has an empty entry. A variable may be unset');
   // Always say which member `--local` found. Other commands print that line only on a terminal or after a failure, so
   // print it here if stderr is not a terminal.
-  if (context.settings.local && !context.io.stderr.isTty) context.note(context.settings.local.summary);
+  if (context.settings.local && !context.io.stderr.isTty) context.report(context.settings.local.summary);
   const progress = statusLine(context.io);
   const startMs = performance.now();
   const { client, local } = context.settings;
@@ -230,12 +231,8 @@ function reportFailure(context: Context, report: DoctorReport, options: Options,
   if (isOnOneScreen && (hasFix || report.evidence) && error instanceof CliError) {
     // The hints are about this client's settings, which do not matter while the member does not serve.
     const mayServe = report.evidence?.some(({ state }) => state === 'serving') ?? true;
-    const explanations = mayServe && !namesCause(report) && failure instanceof ClientError ? failure.explanations : [];
-    const notices = [
-      ...new Set(
-        explanations.flatMap(({ hint }) => (hint === undefined ? [] : `hint: ${context.io.adviser.text(hint)}`)),
-      ),
-    ];
+    const details = mayServe && !namesCause(report) && failure instanceof ClientError ? failure.details : [];
+    const notices = details.filter(({ kind }) => kind === 'hint').map(context.io.adviser.messageText);
     show(context, options, report, { notices }, withoutAnswer(context.io, options));
     return ExitCode.BadConnection;
   }
@@ -243,7 +240,7 @@ function reportFailure(context: Context, report: DoctorReport, options: Options,
   const hasVerdict = isOnScreen(context) && report.findings.some(({ level }) => level === 'fail');
   if (hasFix || hasVerdict || isDocument(context.settings.format))
     show(context, options, report, { linesAfter: ERROR_LINES }, withoutAnswer(context.io, options));
-  else for (const line of doctorReport(report).evidence()) context.note(line);
+  else for (const line of doctorReport(report).evidence()) context.report(line);
   throw error;
 }
 

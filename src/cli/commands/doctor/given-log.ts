@@ -1,18 +1,18 @@
 /** Reads the log that `--log` names. */
 import { nodeFiles } from '../../../base/files/node-files.ts';
-import { checkLimit, inputLimits } from '../../../base/index.ts';
+import { checkLimit, inputLimits, warning } from '../../../base/index.ts';
 import type { MemberRecords } from '../../../host/machine/facts/index.ts';
 import { readLog } from '../../../host/etcd-log/index.ts';
 import { badArgs } from '../../errors/errors.ts';
 import type { Context } from '../../program/context.ts';
 import { chunksOf } from '../../process/pipes.ts';
 
-const UNREAD_TIMES =
-  'Warning: some times in the log cannot be read, so doctor cannot tell what is over: use journalctl -o short-iso';
+const UNREAD_TIMES = warning`some times in the log cannot be read, so doctor cannot tell what is over: use journalctl -o short-iso`;
 
 /** @param paths files, the oldest first; `-` is stdin */
 export async function givenRecords(context: Context, paths: readonly string[]): Promise<MemberRecords> {
   const { io } = context;
+  // oxlint-disable-next-line messages/no-stderr-write -- this is a prompt
   if (paths.includes('-') && io.stdin.isTty) io.stderr.write('Paste the log, and then press Ctrl-D.\n');
   for (const path of paths.filter((each) => each !== '-')) {
     const info = nodeFiles.stat(path);
@@ -25,9 +25,9 @@ export async function givenRecords(context: Context, paths: readonly string[]): 
     { names: paths.length > 1 ? paths : [] },
   );
   // A script needs these warnings even if the run passes.
-  const warn = io.stderr.isTty ? 'inform' : 'note';
+  const warn = io.stderr.isTty ? 'inform' : 'report';
   if (log.hasUnreadTimes) context[warn](UNREAD_TIMES);
-  if (log.impossibleTime) context[warn](`Warning: doctor ignores impossible times, as in ${log.impossibleTime}`);
+  if (log.impossibleTime) context[warn](warning`doctor ignores impossible times, as in ${log.impossibleTime}`);
   return {
     name: undefined,
     isGiven: true,

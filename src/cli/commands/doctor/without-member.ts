@@ -1,6 +1,6 @@
 /** What `doctor --local` can tell if the node has no member, or a member that cannot be reached from the node. */
 import { stepByStep } from '../../../base/advice/advice.ts';
-import { advice, type Advice, attempt, etcdctlAt } from '../../../base/index.ts';
+import { advice, type Advice, attempt, etcdctlAt, hint, mapWords } from '../../../base/index.ts';
 import { OperationError } from '../../../base/operation-error.ts';
 import { wayBack } from '../../../ecosystem/distributions/index.ts';
 import { findApiServer } from '../../../host/machine/examine/index.ts';
@@ -9,6 +9,7 @@ import { type DoctorOptions, type DoctorReport, diagnoseNode } from '../../../op
 import { clusterAccess } from '../../command-parts/cluster-access.ts';
 import { isDocument } from '../../connection/index.ts';
 import { localMemberOf, rootOf } from '../../connection/local/index.ts';
+import { withDetails } from '../../errors/errors.ts';
 import type { Context } from '../../program/context.ts';
 import { advisedNode } from './node-advice.ts';
 import { localHost } from './local-host.ts';
@@ -45,16 +46,17 @@ export async function examineWithoutMember(
     startMs,
   );
   if (report.findings.some(({ fix }) => fix !== undefined)) return report;
-  if (apiServer !== undefined && apiServer.servers.length > 0) context.note(advice`hint: ${apiServerHint(root)}`);
+  if (apiServer !== undefined && apiServer.servers.length > 0) context.report(hint`${apiServerHint(root)}`);
   else if (error instanceof OperationError && error.reason === 'no-member') {
     // Most hosts without a member never had one, so this hint comes last. A document still has to be printed for the error.
-    const hint = context.io.adviser.text(advice`hint: ${newHostHint()}`).split('\n');
-    if (!isDocument(context.settings.format))
-      throw new OperationError(error.reason, error.message, { details: [...error.advice, ...hint], cause: error });
-    context.note(hint.join('\n'));
+    const remedy = hint`${newHostHint()}`;
+    if (isDocument(context.settings.format)) context.report(remedy);
+    else throw withDetails(error, [...error.details, { ...remedy, text: mapWords(remedy.text, indentLines) }]);
   }
   return undefined;
 }
+
+const indentLines = (words: string): string => words.replaceAll('\n', '\n  ');
 
 function failureOf(search: () => unknown): unknown {
   try {

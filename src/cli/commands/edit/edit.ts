@@ -1,13 +1,5 @@
-import {
-  advice,
-  type Advice,
-  atLeast,
-  equalBytes,
-  etcdctl,
-  inputLimits,
-  printable,
-  shellWord,
-} from '../../../base/index.ts';
+import { type Detail, hint, warning } from '../../../base/advice/message.ts';
+import { atLeast, detailsOf, equalBytes, etcdctl, inputLimits, printable, shellWord } from '../../../base/index.ts';
 import { readKey, writeKey } from '../../../operations/key-edits/index.ts';
 import type { ClusterAccess } from '../../../operations/index.ts';
 import { isApiServerObject } from '../../../operations/guarded-writer/index.ts';
@@ -29,7 +21,6 @@ import { Draft } from './draft.ts';
 import { editorsOf, runEditor } from './editor.ts';
 import { editedValue, isEmptied, isJson, isText, jsonProblem } from './text.ts';
 import type { EditJson } from '../../printers/documents/keys.ts';
-import { detailsOf } from '../../command-parts/error-details.ts';
 
 interface Options {
   readonly key: Uint8Array;
@@ -53,7 +44,7 @@ async function run(context: Context, { key, dryRun }: Options): Promise<void> {
     const value = await askForValue(context, editors, draft, kv);
     if (value !== undefined && dryRun) {
       print.report(editReport({ changed: true, dry_run: true }));
-      return context.note(`your text is kept in ${printable(draft.path)}`);
+      return context.report(`your text is kept in ${printable(draft.path)}`);
     }
     if (value !== undefined) {
       const written = await writeKey(access, read, { key, value, lease: kv.lease });
@@ -74,12 +65,10 @@ async function run(context: Context, { key, dryRun }: Options): Promise<void> {
 function editable(key: Uint8Array, kv: KeyValue | undefined): KeyValue {
   const name = printable(key);
   if (kv === undefined)
-    throw commandError(`there is no key ${name}`, [
-      advice`hint: to create it: ${etcdctl`put ${key} VALUE --if-absent`}`,
-    ]);
+    throw commandError(`there is no key ${name}`, [hint`to create it: ${etcdctl`put ${key} VALUE --if-absent`}`]);
   if (isApiServerObject(key, kv.value)) {
     throw commandError(`${name} is a Kubernetes object, which only the API server should write`, [
-      'hint: change it with kubectl edit',
+      hint`change it with kubectl edit`,
     ]);
   }
   if (!isText(kv.value))
@@ -87,13 +76,13 @@ function editable(key: Uint8Array, kv: KeyValue | undefined): KeyValue {
   return kv;
 }
 
-const byHand = ({ key, mod_revision: revision }: KeyValue): Advice[] => [
-  advice`hint: save the value: ${etcdctl`get ${key} --raw`} >FILE`,
-  advice`hint: write the changed file, unless the key has changed: ${etcdctl`put ${key} --if-mod-rev=${revision}`} <FILE`,
+const byHand = ({ key, mod_revision: revision }: KeyValue): Detail[] => [
+  hint`save the value: ${etcdctl`get ${key} --raw`} >FILE`,
+  hint`write the changed file, unless the key has changed: ${etcdctl`put ${key} --if-mod-rev=${revision}`} <FILE`,
 ];
 
 const noEditor = (kv: KeyValue, cause: string): CliError =>
-  commandError(`there is no editor: ${cause}`, ['hint: set EDITOR, or change the value in two steps', ...byHand(kv)]);
+  commandError(`there is no editor: ${cause}`, [hint`set EDITOR, or change the value in two steps`, ...byHand(kv)]);
 
 /** Returns the value that the user wants, or undefined if it is unchanged. */
 async function askForValue(
@@ -121,10 +110,11 @@ const interruption = (signal: AbortSignal): CliError =>
 
 async function confirmInvalid({ io, settings }: Context, problem: string, signal: AbortSignal): Promise<void> {
   if (!settings.yes && !canAsk(io))
-    throw commandError(`${problem}: nothing was written`, ['hint: --yes accepts such a value']);
+    throw commandError(`${problem}: nothing was written`, [hint`--yes accepts such a value`]);
   // The signal handlers are already installed, so Ctrl-C does not end the prompt by itself.
   const interrupted = new Promise((resolve) => signal.addEventListener('abort', resolve));
-  await Promise.race([confirm(io, settings.yes, { text: `Warning: ${problem}. Write it anyway?` }), interrupted]);
+  const text = io.adviser.messageText(warning`${problem}. Write it anyway?`);
+  await Promise.race([confirm(io, settings.yes, { text }), interrupted]);
   if (signal.aborted) throw interruption(signal);
 }
 
@@ -134,8 +124,8 @@ async function conflict(access: ClusterAccess, key: Uint8Array, draft: Draft, va
   const { kv } = await readKey(access, key);
   const overwrite = etcdctl`put ${key} --if-mod-rev=${kv?.mod_revision ?? 0n}`;
   return commandError(`${printable(key)} was ${kv ? 'changed' : 'deleted'} while you edited it: nothing was written`, [
-    advice`hint: to see that change: ${etcdctl`history ${key} --diff --limit=3`}`,
-    advice`hint: to write your text anyway: ${overwrite} <${shellWord(draft.path)}`,
+    hint`to see that change: ${etcdctl`history ${key} --diff --limit=3`}`,
+    hint`to write your text anyway: ${overwrite} <${shellWord(draft.path)}`,
   ]);
 }
 

@@ -1,5 +1,5 @@
 /** The answers that `endpoint health` collects for its verdict. */
-import { type Advice } from '../../../base/index.ts';
+import type { Detail } from '../../../base/index.ts';
 import type { ClientError } from '../../../client/index.ts';
 import type { ClusterGroup, MemberDirectory } from '../../../operations/cluster/index.ts';
 import type { Finding } from './check-endpoint.ts';
@@ -21,7 +21,7 @@ export interface Round {
   /** One line for each member or comparison that the check had to leave out. */
   readonly missed: readonly string[];
   /** Human-readable lines that explain a failure. */
-  readonly details: readonly Advice[];
+  readonly details: readonly Detail[];
   /** Only our own checks of a whole cluster ask for this, so Go's command lines keep Go's verdict. */
   readonly given?: GivenEndpoints;
 }

@@ -1,4 +1,4 @@
-import { type Advice } from '../../../base/index.ts';
+import type { Detail } from '../../../base/index.ts';
 import { type CallBounds, type Client, ClientError, failedWith } from '../../../client/index.ts';
 import { withResends } from '../../../operations/cluster/index.ts';
 import { AlarmType, type ResponseHeader } from '../../../protocol/wire/index.ts';
@@ -13,7 +13,7 @@ const alarmNames: Readonly<Record<number, string>> = {
 
 /** The result for one endpoint, with additional lines that explain a failure. */
 export interface Finding extends EndpointHealth {
-  readonly details: readonly Advice[];
+  readonly details: readonly Detail[];
   /** The error of the request that failed, if any. */
   readonly failure?: ClientError;
   readonly hasAlarm?: boolean;
@@ -93,7 +93,7 @@ const failed = (endpoint: string, failure: ClientError, tookNs: bigint | undefin
   tookNs,
   error: failure.message,
   summary: failure.summary(),
-  details: failure.lines(),
+  details: failure.details,
   failure,
 });
 

@@ -1,4 +1,4 @@
-import { type Deadline, distinctAdvice } from '../../../base/index.ts';
+import { type Deadline, distinctMessages, warning } from '../../../base/index.ts';
 import { type Client, ClientError, hasReason } from '../../../client/index.ts';
 import { createInspector, type MemberDirectory, votersOf } from '../../../operations/cluster/index.ts';
 import type { ClusterAccess } from '../../../operations/index.ts';
@@ -45,13 +45,15 @@ async function run(context: Context, options: Options): Promise<void> {
       return verdictOf(await checkAll(context, access, clients, options), options);
     });
     context.print.endpointHealth(round.findings);
-    for (const text of round.missed) context.note(`Warning: ${text}`);
+    for (const text of round.missed) context.report(warning`${text}`);
     if (round.state === 'healthy') return await noteUnlistedEndpoints(context, round, clients);
-    throw new CliError(await round.exitCode(clients), 'unhealthy cluster', { details: distinctAdvice(round.details) });
+    throw new CliError(await round.exitCode(clients), 'unhealthy cluster', {
+      details: distinctMessages(round.details),
+    });
   } catch (error) {
     if (!options.hasExitCodes || !(error instanceof ClientError) || error.kind === 'config') throw error;
     const { failureCode } = await import('./health-codes.ts');
-    throw new CliError(await failureCode(error), error.message, { details: error.lines(), cause: error });
+    throw new CliError(await failureCode(error), error.message, { details: error.details, cause: error });
   }
 }
 
@@ -81,7 +83,7 @@ async function noteUnlistedEndpoints(context: Context, round: Round, clients: Cl
     const cause = failure?.tlsCode === undefined ? error : failure.summary();
     const problem = isOfOtherCluster ? 'belongs to another cluster' : cause && `is unhealthy: ${cause}`;
     if (problem)
-      context.note(`Warning: the given endpoint ${shownEndpoint(endpoint)} is not in the member list, and ${problem}`);
+      context.report(warning`the given endpoint ${shownEndpoint(endpoint)} is not in the member list, and ${problem}`);
   }
 }
 
@@ -110,7 +112,7 @@ const hasOnlyGoFlags = ({ waitMs, hasExitCodes }: Options): boolean => waitMs <=
 function asReplacedRelease(context: Context, finding: Finding, options: Options): Finding {
   const ignoresAlarms = hasTrait(context.io.replaces, 'healthIgnoresAlarms') && hasOnlyGoFlags(options);
   if (!ignoresAlarms || finding.health || finding.hasQuorum !== true) return finding;
-  context.note(`Warning: ${finding.endpoint}: ${finding.error.trim()}`);
+  context.report(warning`${finding.endpoint}: ${finding.error.trim()}`);
   return { ...finding, health: true, error: '' };
 }
 

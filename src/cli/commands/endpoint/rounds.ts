@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { advice, Deadline } from '../../../base/index.ts';
+import { asMessage, Deadline } from '../../../base/index.ts';
 import { ClientError } from '../../../client/index.ts';
 import type { Io } from '../../io/io.ts';
 import { statusLine } from '../../io/status-line.ts';
@@ -39,11 +39,8 @@ export async function repeatRounds(
         // Waiting cannot make an empty entry healthy.
         if (round.state === 'healthy' || isLast() || round.findings.some(({ endpoint }) => endpoint === ''))
           return round;
-        line.show(
-          io.adviser.text(
-            advice`waiting: ${round.missed[0] ?? round.details[0] ?? round.findings.find(({ error }) => error !== '')?.error ?? ''}`,
-          ),
-        );
+        const reason = round.missed[0] ?? round.details[0] ?? round.findings.find(({ error }) => error !== '')?.error;
+        line.show(`waiting: ${io.adviser.messageText(asMessage(reason ?? ''))}`);
       } catch (error) {
         // Fetching the member list may fail while the servers are still starting, so a failed request is retried until
         // the time is up.

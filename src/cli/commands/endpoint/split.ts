@@ -1,5 +1,5 @@
 /** Finds the signs of several clusters in the answers that a health check has received. It sends no request. */
-import { advice, type Advice, etcdctl } from '../../../base/index.ts';
+import { type Detail, etcdctl, hint } from '../../../base/index.ts';
 import { hostOf, isLoopback, isWildcard } from '../../../base/etcd/member-urls.ts';
 import { formatId } from '../../../base/etcd/member-ids.ts';
 import { describeGroup, isProxy, memberName, votersOf } from '../../../operations/cluster/index.ts';
@@ -10,9 +10,9 @@ import type { Finding } from './check-endpoint.ts';
 import type { GivenEndpoints } from './answers.ts';
 
 /** Returns the lines that describe the strongest sign, or undefined if the hosts seem to form one cluster. */
-export function describeSplit(given: GivenEndpoints, findings: readonly Finding[]): Advice[] | undefined {
+export function describeSplit(given: GivenEndpoints, findings: readonly Finding[]): Detail[] | undefined {
   const lines = separateGroups(given) ?? foreignVoters(given, findings) ?? silentMajority(given);
-  return lines && [...lines, advice`hint: if they should be one cluster, get the next steps from: ${etcdctl`doctor`}`];
+  return lines && [...lines, hint`if they should be one cluster, get the next steps from: ${etcdctl`doctor`}`];
 }
 
 function separateGroups({ groups }: GivenEndpoints): string[] | undefined {

@@ -1,5 +1,5 @@
 /** `export --compare-context` and `--compare-endpoints`: lists the keys in which another cluster differs. */
-import { prefixRange, quote } from '../../../base/index.ts';
+import { prefixRange, quote, warning } from '../../../base/index.ts';
 import type { KeyChange, LiveKey } from '../../../offline/snapshot/index.ts';
 import { type Comparison, compareClusters } from '../../../operations/keys/index.ts';
 import type { KeyValue } from '../../../protocol/wire/index.ts';
@@ -17,7 +17,7 @@ export type OtherCluster = { readonly context: string } | { readonly endpoints: 
 async function connectionTo(context: Context, other: OtherCluster): Promise<ConfigChanges> {
   if ('endpoints' in other) return other;
   const { context: stored, warnings } = new ContextStore(context.io).read(other.context);
-  for (const warning of warnings) context.inform(`Warning: ${warning}`);
+  for (const text of warnings) context.inform(warning`${text}`);
   return configOf(context, stored.connection);
 }
 
@@ -48,7 +48,7 @@ export async function compareWith(context: Context, other: OtherCluster, prefix:
   if (differing > 0) throw commandError(`keys that differ: ${differing} (${revisions})`);
   if (comparison.count === 0n) {
     const where = prefix.length === 0 ? '' : ` with the prefix ${quote(prefix)}`;
-    context.note(`Warning: nothing was compared, because neither cluster has a key${where}`);
+    context.report(warning`nothing was compared, because neither cluster has a key${where}`);
   }
   print.line(`both clusters have the same keys and values: ${comparison.count} (${revisions})`);
 }

@@ -1,3 +1,4 @@
+import { hint } from '../../../base/index.ts';
 import type { Selection } from '../../../operations/objects/index.ts';
 import {
   type Init,
@@ -68,7 +69,7 @@ export interface GetOptions {
 export function getOptions(flags: GetFlags, args: readonly string[]): GetOptions {
   const [key, rangeEnd] = args;
   if (key === undefined) {
-    const hints = flags.prefix || flags.fromKey ? ["hint: for all keys, give '' as the key"] : [];
+    const hints = flags.prefix || flags.fromKey ? [hint`for all keys, give '' as the key`] : [];
     throw badArgs('get command needs one argument as key and an optional argument as range_end', hints);
   }
   if (flags.prefix && flags.fromKey)

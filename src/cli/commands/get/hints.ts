@@ -1,5 +1,5 @@
 /** Chooses the one hint for a `get` that has found nothing, or has ignored arguments. */
-import { type Advice } from '../../../base/index.ts';
+import type { Message } from '../../../base/index.ts';
 import type { Init, RangeRequest } from '../../../protocol/wire/index.ts';
 import { missingKeyHint, rangeHint } from '../../command-parts/argument-hints.ts';
 import { hintAtMissingObject, type Read, withMissingObjectHint } from '../../command-parts/values/missing-objects.ts';
@@ -10,7 +10,10 @@ import type { Context } from '../../program/context.ts';
 type Get = Read & { readonly request: Init<RangeRequest>; readonly args: readonly string[] };
 
 /** A mistake in the arguments is likelier than a deletion. */
-async function argumentHint(context: Context, { request, args, pattern, selection }: Get): Promise<Advice | undefined> {
+async function argumentHint(
+  context: Context,
+  { request, args, pattern, selection }: Get,
+): Promise<Message | undefined> {
   if (pattern !== undefined || selection !== undefined) return undefined;
   return args.length > 1 ? rangeHint(context, args) : missingKeyHint(context, 'get', request);
 }
@@ -20,7 +23,7 @@ const afterCount = ({ io }: Context, get: Get): Read => ({ ...get, hasNoKeysBelo
 
 export async function hintAfterRead(context: Context, get: Get, hasFound: boolean): Promise<void> {
   const hint = await argumentHint(context, get);
-  if (hint !== undefined) context.note(hint);
+  if (hint !== undefined) context.report(hint);
   else if (!hasFound) hintAtMissingObject(context, afterCount(context, get));
 }
 

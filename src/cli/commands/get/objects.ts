@@ -1,4 +1,4 @@
-import { advice, etcdctl } from '../../../base/index.ts';
+import { etcdctl, hint } from '../../../base/index.ts';
 import { ClientError } from '../../../client/index.ts';
 import { isCompacted, type ReadRange } from '../../../client/pages/pages.ts';
 import { clusterVersions, connectCurrent, PastReader } from '../../../operations/history/index.ts';
@@ -59,7 +59,7 @@ export function withBackupHint(error: unknown, { args, flags }: TypedRead, value
   const command = etcdctl`snapshot get BACKUP ${args} ${{ ...flags, rev: undefined, ...form }}`;
   const details = [
     ...error.explanations.map(({ cause }) => cause),
-    advice`hint: read the objects from a backup of that time: ${command}`,
+    hint`read the objects from a backup of that time: ${command}`,
   ];
   return withDetails(error, details);
 }

@@ -1,4 +1,5 @@
 /** How the forms of `get` that need several requests deal with timeouts and compactions. */
+import { hint } from '../../../base/index.ts';
 import { ClientError } from '../../../client/index.ts';
 import { isCompacted, isLate, type ReadRange, retriedPage } from '../../../client/pages/pages.ts';
 import type { Init, RangeRequest } from '../../../protocol/wire/index.ts';
@@ -44,7 +45,7 @@ export async function restarting<T>({ revision }: Init<RangeRequest>, read: (sta
     } catch (error) {
       if (revision || !(error instanceof ClientError) || !isCompacted(error)) throw error;
       if (start < MAX_STARTS) continue;
-      const details = [`${COMPACTED_MEANWHILE}, in each of ${MAX_STARTS} attempts`, 'hint: read a smaller range'];
+      const details = [`${COMPACTED_MEANWHILE}, in each of ${MAX_STARTS} attempts`, hint`read a smaller range`];
       throw withDetails(error, details);
     }
   }

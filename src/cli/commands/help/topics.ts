@@ -3,12 +3,15 @@ import {
   advice,
   type Advice,
   chain,
+  type Detail,
   etcdctlAt,
   etcdutl,
   inline,
   joinAdvice,
   printable,
   systemCommand,
+  warning,
+  withPrefix,
 } from '../../../base/index.ts';
 import {
   BEST_MEMBER,
@@ -76,7 +79,7 @@ ${paragraph('', `while half or more of the voting members are down, the others a
 
 ${paragraph('', `follow the steps below only ${IF_LOST}. To return to a backup, follow them too, but use the backup as now.db in place of step 3.`)}
 
-${origin(tool, installation)}
+${withPrefix(origin(tool, installation))}
 
 ${paragraph('1. ', `${ENSURE_OFF}. A timeout proves nothing, so look at their hosts' consoles, or power those hosts off.`)}
 
@@ -134,16 +137,16 @@ warned about keys of the v2 API. No snapshot has these keys, so the old data is 
 }
 
 /** Says whose name and directories the commands have. */
-function origin(tool: string, installation: Installation | undefined): Advice {
+function origin(tool: string, installation: Installation | undefined): Detail {
   if (installation?.main?.runsElsewhere !== undefined)
-    return `Warning: ${differenceText(installation.main.runsElsewhere)}.\nThe commands below have the directory of the next start. Check it before you stop etcd.`;
+    return warning`${differenceText(installation.main.runsElsewhere)}.\nThe commands below have the directory of the next start. Check it before you stop etcd.`;
   const [unmounted] = installation?.main?.definition.containerOnlyDirectories ?? [];
   if (unmounted !== undefined)
-    return `Warning: no volume covers etcd's directory ${unmounted}, so a restore on this host cannot reach it.\nAfter step 1, give etcd a volume there, and run this help again.`;
+    return warning`no volume covers etcd's directory ${unmounted}, so a restore on this host cannot reach it.\nAfter step 1, give etcd a volume there, and run this help again.`;
   const doubt =
     installation?.main?.definition.dataDirDoubt ?? installation?.obscure?.find(({ isMain }) => isMain)?.reason;
   if (doubt !== undefined)
-    return `Warning: cannot tell which directory etcd will read: ${printable(doubt)}.\netcd logs its data directory at each start. Check it, and use that directory's folder on the host below.`;
+    return warning`cannot tell which directory etcd will read: ${printable(doubt)}.\netcd logs its data directory at each start. Check it, and use that directory's folder on the host below.`;
   if (installation?.main !== undefined)
     return "The commands below are for this node's member. Run this help on each host to get its commands.";
   const placeholders = "Replace NAME and DATA-DIR with the member's --name and with its data directory on the host.";

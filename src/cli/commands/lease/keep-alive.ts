@@ -1,3 +1,4 @@
+import { warning } from '../../../base/index.ts';
 import { defineCommand } from '../../program/command.ts';
 import type { Context } from '../../program/context.ts';
 import { bool } from '../../flags/index.ts';
@@ -18,7 +19,7 @@ async function run(context: Context, { id, once }: Options): Promise<void> {
   const { lease } = await context.client();
   if (once) return context.print.leaseKeepAlive(await asBadConnection(lease.keepAliveOnce(id, context.bounds)));
   const onOverdue = (cause: string): void => {
-    context.note(`Warning: no renewal was confirmed within the TTL: ${cause}`);
+    context.report(warning`no renewal was confirmed within the TTL: ${cause}`);
     awaitStderr(context);
   };
   for await (const response of lease.keepAlive(id, { onOverdue })) {

@@ -1,4 +1,4 @@
-import { etcdctl, prefixRange, shellWord } from '../../../base/index.ts';
+import { etcdctl, hint, prefixRange, shellWord } from '../../../base/index.ts';
 import { hintAtSnapshot, hintAtWildcard } from '../../command-parts/argument-hints.ts';
 import type { ListEntry } from '../../../operations/list/index.ts';
 import type { KeySource, ListRequest } from '../../../operations/source/index.ts';
@@ -40,7 +40,7 @@ async function* matchesIn(source: KeySource, pattern: string): AsyncGenerator<Li
 /** Tells a person how to look into the only folder. The prefix `/registry` selects the folder `/registry/`, not its entries. */
 function hintAtNextLevel(context: Context, { name, isPrefix }: ListEntry, { tree, by }: Options): void {
   if (isPrefix && !tree && by === 'prefix' && isPersonAtShell(context.io))
-    context.note(`hint: to list the entries of this folder, use ${shellWord(name)}`);
+    context.report(hint`to list the entries of this folder, use ${shellWord(name)}`);
 }
 
 async function run(context: Context, options: Options & Origin): Promise<void> {

@@ -1,3 +1,4 @@
+import { type Detail, explained, warning } from '../../../base/index.ts';
 import { type Advice, forOtherCluster, withOtherFlags } from '../../../base/advice/advice.ts';
 import { tryLockFile } from '../../../base/files/file-lock.ts';
 import { callerFiles } from '../../process/sudo.ts';
@@ -143,7 +144,7 @@ async function run(context: Context, options: Options): Promise<void> {
     spool: spoolOptions(context.io),
     sleep,
     progress,
-    onWarning: (text: string) => context.note(`Warning: ${text}`),
+    onWarning: (text: string, details: readonly Detail[] = []) => context.report(explained(warning`${text}`, details)),
   };
   try {
     await runMirror(dependencies, options);
@@ -151,7 +152,7 @@ async function run(context: Context, options: Options): Promise<void> {
   } catch (error) {
     progress.stop();
     const unfinished = progress.unfinishedCopy();
-    if (unfinished !== undefined) context.note(`Warning: ${unfinished}`);
+    if (unfinished !== undefined) context.report(warning`${unfinished}`);
     throw error instanceof SideError ? explainSide(error, reword) : error;
   } finally {
     progress.stop();

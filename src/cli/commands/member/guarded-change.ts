@@ -1,5 +1,4 @@
 import { failedWith } from '../../../client/index.ts';
-import { advice } from '../../../base/index.ts';
 import { createInspector } from '../../../operations/cluster/index.ts';
 import { changeWarnings, explainRefusal, type MemberChange } from '../../../operations/membership/index.ts';
 import { clusterAccess } from '../../command-parts/cluster-access.ts';
@@ -17,8 +16,7 @@ export async function sendChange<Response>(
   send: () => Promise<Response>,
 ): Promise<Response> {
   const deps = { access: clusterAccess(context), inspector: createInspector(context.settings.client) };
-  for (const warning of await changeWarnings(deps, change).catch(() => []))
-    for (const [at, line] of warning.entries()) context.note(at === 0 ? advice`Warning: ${line}` : advice`  ${line}`);
+  for (const risk of await changeWarnings(deps, change).catch(() => [])) context.report(risk);
   try {
     return await send();
   } catch (error) {

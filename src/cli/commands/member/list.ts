@@ -1,3 +1,4 @@
+import { hint } from '../../../base/index.ts';
 import { ClientError } from '../../../client/index.ts';
 import { withDetails } from '../../errors/errors.ts';
 import { imitates } from '../../io/release-traits.ts';
@@ -12,7 +13,7 @@ const flags = {
 async function withQuorumHint(error: unknown): Promise<never> {
   const { isTransient } = await import('../../../operations/cluster/index.ts');
   if (!(error instanceof ClientError) || error.kind !== 'rpc' || error.obstacle || !isTransient(error)) throw error;
-  const details = [...error.lines(), "hint: without a quorum, --consistency=s prints one member's own list"];
+  const details = [...error.details, hint`without a quorum, --consistency=s prints one member's own list`];
   throw withDetails(error, details);
 }
 

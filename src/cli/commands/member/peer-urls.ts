@@ -1,3 +1,4 @@
+import { hint } from '../../../base/index.ts';
 import { parsePeerUrls } from '../../../base/etcd/peer-urls.ts';
 import { badArgs } from '../../errors/errors.ts';
 import { string } from '../../flags/index.ts';
@@ -10,7 +11,7 @@ export const peerUrlsFlag = string('', 'comma separated peer URLs of the member'
  * @throws {Error} exit code 1 with etcd's message if a URL is not a valid peer URL
  */
 export function peerUrls(text: string): string[] {
-  if (text === '') throw badArgs('member peer urls not provided', ['hint: give them with --peer-urls=URL']);
+  if (text === '') throw badArgs('member peer urls not provided', [hint`give them with --peer-urls=URL`]);
   const urls = text.split(',');
   parsePeerUrls(urls);
   return urls;

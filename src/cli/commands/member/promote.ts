@@ -28,7 +28,7 @@ export const command = defineCommand({
       context.print.memberPromote(id, await promoteMember(deps, id, waitMs).finally(() => line.clear()));
     } catch (error) {
       if (!signal?.aborted || !(error instanceof OperationError)) throw error;
-      context.note(joinAdvice([error.message, ...error.advice], '. '));
+      context.report(joinAdvice([error.message, ...error.details.map(({ text }) => text)], '. '));
       throw new SilentExit(interruptExitCode(signal));
     }
   },

@@ -1,6 +1,6 @@
 import { type AdviceText } from '../../io/adviser.ts';
 import { stepByStep } from '../../../base/advice/advice.ts';
-import { advice, type Advice, etcdctl, messageOf } from '../../../base/index.ts';
+import { advice, type Advice, detailsOf, etcdctl, hint, messageOf, warning } from '../../../base/index.ts';
 import { formatId } from '../../../base/etcd/member-ids.ts';
 import { wayBack } from '../../../ecosystem/distributions/index.ts';
 import type { Member } from '../../../protocol/wire/index.ts';
@@ -43,7 +43,6 @@ import { findMember } from '../../command-parts/find-member.ts';
 import { peerUrls, peerUrlsFlag } from './peer-urls.ts';
 import { findSetup, type SettingKind, startSettingsAs } from './start-settings.ts';
 import type { ReplaceJson } from '../../printers/documents/maintenance.ts';
-import { detailsOf } from '../../command-parts/error-details.ts';
 
 const flags = {
   peerUrls: peerUrlsFlag,
@@ -109,19 +108,19 @@ For such a node, ${stepByStep(steps)}`;
 /** @param rest the plan for the case that an earlier run has removed the member */
 function noSuchMember(text: string, found: CliError | undefined, rest: ReplacementPlan | undefined): CliError {
   const { exitCode, message, details } = found ?? commandError(`there is no member ${text}`);
-  const condition = 'hint: if an earlier run removed the member';
-  const hint = rest
-    ? [`${condition}, these steps are left to do:`, ...rest.steps.map(({ command }) => advice`  ${command()}`)]
-    : [advice`${condition}, check whether the new member was added: ${etcdctl`member list`}`];
-  return new CliError(exitCode, message, { details: [...details, ...hint] });
+  const condition = 'if an earlier run removed the member';
+  const fix = rest
+    ? [hint`${condition}, these steps are left to do:`, ...rest.steps.map(({ command }) => advice`  ${command()}`)]
+    : [hint`${condition}, check whether the new member was added: ${etcdctl`member list`}`];
+  return new CliError(exitCode, message, { details: [...details, ...fix] });
 }
 
 async function run(context: Context, options: Options): Promise<void> {
   const { old, replacement, kind, distribution } = await plan(context, options);
   const state = old && (replacement.isRunning ? `${memberName(old.member)} is running` : problemText(old));
-  if (!state) context.note(`Warning: there is no member ${options.text}: assuming that an earlier run has removed it`);
+  if (!state) context.report(warning`there is no member ${options.text}: assuming that an earlier run has removed it`);
   if (distribution === 'kubeadm')
-    context.note(newNodeNote(replacement.isRunning ? undefined : old?.member, options.peerURLs));
+    context.report(newNodeNote(replacement.isRunning ? undefined : old?.member, options.peerURLs));
   const question = state ? `${state}. Replace it?` : 'Add the new member?';
   if (!options.isDryRun) await confirm(context.io, context.settings.yes, { text: question });
   const signal = context.io.interrupts();
@@ -139,7 +138,7 @@ async function run(context: Context, options: Options): Promise<void> {
     const { text, name, peerURLs } = options;
     const member = old ? formatId(old.member.ID) : text;
     const again = etcdctl`member replace ${member} ${{ name: name || old?.member.name }} --peer-urls=${peerURLs.join(',')}`;
-    throw commandError(failure.message, [...failure.advice, advice`hint: to continue: ${again}`]);
+    throw commandError(failure.message, [...failure.details, hint`to continue: ${again}`]);
   }
   if (failure !== undefined) throw explain(context, report, failure, signal);
 }
@@ -166,7 +165,7 @@ const replacementReport = ({ steps, isDryRun }: ReplacementReport, text: AdviceT
 function show(context: Context, line: StatusLine, event: ReplaceEvent, kind: SettingKind): void {
   if (event.kind === 'waiting') return line.show(event.text);
   line.clear();
-  if ('text' in event) return context.note(event.text);
+  if ('text' in event) return context.report(event.text);
   if (event.kind === 'moved') return context.print.line(leaderMovedText(event.from, event.to));
   if (event.kind !== 'added') {
     return context.print.line((event.kind === 'promoted' ? promotedText : removedText)(event.id, event.response));
@@ -178,24 +177,25 @@ function show(context: Context, line: StatusLine, event: ReplaceEvent, kind: Set
   // If stdout is not a terminal, always print the ETCD_* variables, because scripts parse them. A terminal gets them
   // only if the members are configured by variables.
   const hasVariables = kind === 'variable' || !context.io.stdout.isTty;
-  if (isPrintedLater && hasVariables) context.note(startSettings(response, name, urls));
+  if (isPrintedLater && hasVariables) context.report(startSettings(response, name, urls));
   context.print.line(hasVariables || isPrintedLater ? addedText(response, name, urls) : addedLine(response));
-  if (kind !== 'variable') context.note(startSettingsAs(kind, response, name, urls));
+  if (kind !== 'variable') context.report(startSettingsAs(kind, response, name, urls));
   // With the old member's data, etcd ignores these settings, and this command would wait in vain.
-  context.note('Start the new member with an empty data directory. If it has old data, move that data away first.');
+  context.report('Start the new member with an empty data directory. If it has old data, move that data away first.');
 }
 
 /** Returns the error to throw, with the commands for the remaining steps. */
 function explain(context: Context, { steps }: ReplacementReport, failure: unknown, signal: AbortSignal): Error {
   const commands = steps.filter(({ result }) => result !== 'done').map(({ command }) => advice`  ${command}`);
   if (signal.aborted) {
-    for (const text of ['Left to do:', ...commands]) context.note(text);
+    for (const text of ['Left to do:', ...commands]) context.report(text);
     return new SilentExit(interruptExitCode(signal));
   }
   // The remaining steps would remove a member that may be needed.
   if (failure instanceof OperationError && failure.reason === 'corrupt') return failure;
-  // A step's own hint to continue would leave out the later steps.
-  const causes = detailsOf(failure).filter((line) => !context.io.adviser.text(line).includes('to continue: '));
+  // The promotion's own hint to continue would leave out the later steps.
+  const isBehind = failure instanceof OperationError && failure.reason === 'not-ready';
+  const causes = detailsOf(failure).filter(({ kind }) => !isBehind || kind !== 'hint');
   const details = [...causes, 'left to do:', ...commands];
   return commandError(messageOf(failure), details, failure);
 }

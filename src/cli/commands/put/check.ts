@@ -1,3 +1,4 @@
+import { warning } from '../../../base/index.ts';
 import { encryptedBy, whyUnreadable } from '../../../ecosystem/kubernetes/index.ts';
 import type { Context } from '../../program/context.ts';
 import { invalidInput } from '../../errors/errors.ts';
@@ -29,8 +30,8 @@ export async function checkObject(
   // ciphertexts ends with this byte.
   const { provider = '' } = encryptedBy(value) ?? {};
   if (encryption === undefined && ['aesgcm', 'secretbox'].includes(provider) && value.at(-1) === LINE_FEED) {
-    context.note(
-      'Warning: the encrypted value ends with a line break; unless it came from get --raw, read it with get --raw and put it again',
+    context.report(
+      warning`the encrypted value ends with a line break; unless it came from get --raw, read it with get --raw and put it again`,
     );
   }
 }

@@ -1,4 +1,4 @@
-import { atLeast, inputLimits, messageOf, parseInt64, readLimited } from '../../../base/index.ts';
+import { atLeast, hint, inputLimits, messageOf, parseInt64, readLimited } from '../../../base/index.ts';
 import type { Condition } from '../../../operations/key-edits/index.ts';
 import type { Init, PutRequest } from '../../../protocol/wire/index.ts';
 import { defineCommand } from '../../program/command.ts';
@@ -106,8 +106,8 @@ async function explainLease(error: unknown, lease: bigint): Promise<never> {
   const typed = lease.toString(16);
   if (!(error instanceof ClientError) || !hasReason(error.message, 'lease-not-found') || !/^\d{1,8}$/.test(typed))
     throw error;
-  const hint = `hint: --lease takes the ID of a lease. To delete the key after ${typed} seconds, use --ttl=${typed}`;
-  throw withDetails(error, [...error.lines(), hint]);
+  const fix = hint`--lease takes the ID of a lease. To delete the key after ${typed} seconds, use --ttl=${typed}`;
+  throw withDetails(error, [...error.details, fix]);
 }
 
 /** A cheap check for Kubernetes keys and values, so that ordinary puts do not load the Kubernetes decoders. */
@@ -116,7 +116,7 @@ const mayBeKubernetes = (key: string, value: Uint8Array): boolean =>
 
 async function valueFromStdin(context: Context): Promise<Uint8Array> {
   if (context.io.stdin.isTty && showsRemarks(context.io))
-    context.note('reading the value from the terminal; end it with Ctrl-D');
+    context.report('reading the value from the terminal; end it with Ctrl-D');
   const limit = atLeast(inputLimits.value, context.settings.client.maxRequestBytes);
   const value = await readLimited(context.io.stdin, limit);
   if (value.length === 0) throw badArgs(needsValue);

@@ -1,3 +1,4 @@
+import { detailsOf } from '../../../base/index.ts';
 import { OperationError } from '../../../base/operation-error.ts';
 import { ClientError } from '../../../client/index.ts';
 import { mayHaveBeenApplied } from '../../../client/outcome.ts';
@@ -5,7 +6,6 @@ import type { PutResponse } from '../../../protocol/wire/index.ts';
 import { CliError, withDetails } from '../../errors/errors.ts';
 import { hex16 } from '../../printers/text.ts';
 import type { Context } from '../../program/context.ts';
-import { detailsOf } from '../../command-parts/error-details.ts';
 
 type Failure = ClientError | OperationError | CliError;
 

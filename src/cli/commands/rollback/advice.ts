@@ -1,7 +1,8 @@
 /**
  * Builds the messages for a rollback that is refused, stops early or is incomplete, including the command to run next.
  */
-import { type Advice, advice, correction, etcdctl, etcdutl, printable, timeInName } from '../../../base/index.ts';
+import { cause, type Detail, explained, hint, warning } from '../../../base/advice/message.ts';
+import { advice, correction, detailsOf, etcdctl, etcdutl, printable, timeInName } from '../../../base/index.ts';
 import { ClientError, hasReason } from '../../../client/index.ts';
 import { OperationError } from '../../../base/operation-error.ts';
 import {
@@ -19,7 +20,6 @@ import { type CliError, commandError } from '../../errors/errors.ts';
 import { rollbackCommand } from './commands.ts';
 import { deletionLines } from './deleted-objects.ts';
 import type { Options } from './options.ts';
-import { detailsOf } from '../../command-parts/error-details.ts';
 
 const isSeparator = (byte = 0): boolean => '/:'.includes(String.fromCharCode(byte));
 
@@ -31,10 +31,10 @@ export function checkPrefix(context: Context, options: Options, { keysUnderPrefi
   if (keysUnderPrefix.length === 0) return;
   const { key } = options.range;
   const problem = `there is no key ${printable(key)}, but keys with this prefix differ: ${keysUnderPrefix.length}`;
-  const hint = advice`hint: to roll them back: ${correction('add --prefix', rollbackCommand(options, { prefix: true }))}`;
+  const fix = hint`to roll them back: ${correction('add --prefix', rollbackCommand(options, { prefix: true }))}`;
   if (isSeparator(key.at(-1)) || keysUnderPrefix.some((other) => isSeparator(other[key.length])))
-    throw commandError(problem, [hint]);
-  context.note(advice`Warning: ${problem}\n  ${hint}`);
+    throw commandError(problem, [fix]);
+  context.report(explained(warning`${problem}`, [fix]));
 }
 
 /** Adds hints to an error that occurred before the first write. */
@@ -51,8 +51,8 @@ export function explainRefusal(context: Context, error: unknown, options: Option
   const isDenied = error instanceof ClientError && hasReason(error.message, 'permission-denied');
   if (!isDenied || options.args.length > 0) return error;
   return commandError(error.message, [
-    ...error.lines(),
-    'hint: without a key, --undo-rev reads all keys: add a key, or a prefix with --prefix',
+    ...error.details,
+    hint`without a key, --undo-rev reads all keys: add a key, or a prefix with --prefix`,
   ]);
 }
 
@@ -65,42 +65,42 @@ export function requireHistory(options: Options, compacted: bigint): void {
   if (revision === 0n || revision >= compacted) return;
   const oldest = rollbackCommand(options, { toRev: compacted });
   throw commandError(`revision ${revision} has been compacted in ${printable(options.from)}: nothing was changed`, [
-    `cause: its history begins at revision ${compacted}`,
+    cause`its history begins at revision ${compacted}`,
     ...backupHints(options),
-    ...(options.toRev > 0n ? [advice`hint: or use the oldest revision in the snapshot: ${oldest}`] : []),
+    ...(options.toRev > 0n ? [hint`or use the oldest revision in the snapshot: ${oldest}`] : []),
   ]);
 }
 
-function backupHints(options: Options): Advice[] {
+function backupHints(options: Options): Detail[] {
   const range =
     options.args.length > 0 && !options.mistypedEnd ? {} : { args: ['PREFIX'], prefix: true, fromKey: false };
   const revision = neededRevision(options);
   const fromBackup = rollbackCommand(options, { ...range, undoRev: [], toRev: 0n, from: 'BACKUP' });
   return [
-    advice`hint: a snapshot from before the compaction has this history: ${rollbackCommand(options, { from: 'SNAPSHOT' })}`,
-    advice`hint: or make the keys equal to an older backup: ${fromBackup}`,
-    advice`hint: such a backup may be recoverable from a member's write-ahead log: ${etcdutl`salvage DATA-DIR --to-rev=${revision} --output=BACKUP`}`,
+    hint`a snapshot from before the compaction has this history: ${rollbackCommand(options, { from: 'SNAPSHOT' })}`,
+    hint`or make the keys equal to an older backup: ${fromBackup}`,
+    hint`such a backup may be recoverable from a member's write-ahead log: ${etcdutl`salvage DATA-DIR --to-rev=${revision} --output=BACKUP`}`,
   ];
 }
 
 /** Returns hints for freeing space. Each is one command, so that no shell can skip the save before a compaction. */
-function spaceHints(options: Options, space: Partial<NoSpaceError>): Advice[] {
+function spaceHints(options: Options, space: Partial<NoSpaceError>): Detail[] {
   const { fits, fitsDefragmented, hasAlarm, reachesAll } = space;
-  if (fits) return [advice`hint: the keys fit under the quota, so disarm the alarm: ${etcdctl`alarm disarm`}`];
+  if (fits) return [hint`the keys fit under the quota, so disarm the alarm: ${etcdctl`alarm disarm`}`];
   const directly = reachesAll
     ? []
-    : ["hint: that command needs the root role, and each member's own address as an endpoint"];
+    : [hint`that command needs the root role, and each member's own address as an endpoint`];
   if (fitsDefragmented && !options.freeSpace) {
     const command = rollbackCommand(options, { freeSpace: true, dryRun: false });
-    return [advice`hint: a defragmentation frees enough space, and keeps the history: ${command}`, ...directly];
+    return [hint`a defragmentation frees enough space, and keeps the history: ${command}`, ...directly];
   }
   // The file of an earlier --save-first lacks the latest history, which is the history that can still be removed.
   const saveFirst = `history-${timeInName(new Date())}.db`;
   const command = rollbackCommand(options, { saveFirst, freeSpace: true, dryRun: false });
   const disarm = hasAlarm ? advice`, and disarm the alarm: ${etcdctl`alarm disarm`}` : '';
   return [
-    advice`hint: raise --quota-backend-bytes=BYTES on the members${disarm}`,
-    advice`hint: or save the history to a file, free its space, and roll back from that file: ${command}`,
+    hint`raise --quota-backend-bytes=BYTES on the members${disarm}`,
+    hint`or save the history to a file, free its space, and roll back from that file: ${command}`,
     ...directly,
   ];
 }
@@ -130,7 +130,7 @@ function uncertainLines(batch: readonly GuardedChange[]): string[] {
   ];
 }
 
-function stopHints(options: Options, error: unknown): Advice[] {
+function stopHints(options: Options, error: unknown): Detail[] {
   if (isNoSpace(error)) return spaceHints(options, { hasAlarm: true });
   const causes = detailsOf(error);
   const reason: unknown = error instanceof OperationError ? error.reason : undefined;
@@ -140,9 +140,9 @@ function stopHints(options: Options, error: unknown): Advice[] {
   if (reason === 'conflict' && !options.skipConflicts)
     return [
       ...causes,
-      advice`hint: to continue, and skip keys that other clients change: ${rollbackCommand(options, { skipConflicts: true })}`,
+      hint`to continue, and skip keys that other clients change: ${rollbackCommand(options, { skipConflicts: true })}`,
     ];
-  return [...causes, advice`hint: to continue: ${rollbackCommand(options)}`];
+  return [...causes, hint`to continue: ${rollbackCommand(options)}`];
 }
 
 /**
@@ -168,9 +168,9 @@ export function requireComplete(options: Options, { skipped, laterRevisions }: R
  */
 const MAX_NAMED_INTERVALS = 20;
 
-function modifiedLines(options: Options, count: number, later: RollbackPlan['laterRevisions']): Advice[] {
+function modifiedLines(options: Options, count: number, later: RollbackPlan['laterRevisions']): Detail[] {
   const problem = `keys that were modified later: ${count}`;
-  const accept = 'hint: to leave these keys as they are, add --skip-conflicts';
+  const accept = hint`to leave these keys as they are, add --skip-conflicts`;
   if (later.length === 0) return [`${problem}; they were deleted after the snapshot`, accept];
   const [first, last] = spanOf(later);
   const isShort = later.length <= MAX_NAMED_INTERVALS;
@@ -179,5 +179,5 @@ function modifiedLines(options: Options, count: number, later: RollbackPlan['lat
   // Undoing the later revisions is not suggested with `--from`, because the snapshot does not contain them.
   if (!isShort || options.from !== '') return [named, accept];
   const withLater = rollbackCommand(options, { undoRev: joinRevisions(options.undoRev, later) });
-  return [named, advice`hint: to undo those revisions too: ${withLater}`, accept];
+  return [named, hint`to undo those revisions too: ${withLater}`, accept];
 }

@@ -2,9 +2,10 @@
 import { type Context } from '../../program/context.ts';
 import {
   advice,
-  type Advice,
+  type Detail,
   etcdctl,
   etcdutl,
+  hint,
   kubectl,
   printable,
   type PrintedFlags,
@@ -30,7 +31,7 @@ export function deletionLines(
   context: Context,
   options: Options,
   { objects, more, clusterUid, release }: Deletions,
-): Advice[] {
+): Detail[] {
   const lines = objects.flatMap((object) => [
     `${printable(object.key)} ${problems[object.problem]}`,
     ...steps(options, object, release),
@@ -39,13 +40,13 @@ export function deletionLines(
   if (options.from === '' && objects.some(({ intactRevision }) => intactRevision !== undefined)) {
     const file = `history-${new Date().toISOString().replaceAll(/[-:]|\.\d+/g, '')}.db`;
     lines.push(
-      advice`hint: the API server compacts this history within five to ten minutes. To keep the history for --from, save a snapshot: ${etcdctl`snapshot save ${file}`}`,
+      hint`the API server compacts this history within five to ten minutes. To keep the history for --from, save a snapshot: ${etcdctl`snapshot save ${file}`}`,
     );
   }
-  return [...lines, ...clusterCheck(context, clusterUid).map((line) => advice`hint: ${line}`)];
+  return [...lines, ...clusterCheck(context, clusterUid).map((line) => hint`${line}`)];
 }
 
-function steps({ from, encryptionConfig }: Options, object: DeletedObject, release: Deletions['release']): Advice[] {
+function steps({ from, encryptionConfig }: Options, object: DeletedObject, release: Deletions['release']): Detail[] {
   const { key, place, problem, intactRevision, isStillTerminating, hasEncryptedSecrets, volume } = object;
   const namespace = place?.kind === 'namespaces' ? place.name : undefined;
   const file = intactRevision === undefined ? 'BACKUP' : from;
@@ -80,17 +81,15 @@ function steps({ from, encryptionConfig }: Options, object: DeletedObject, relea
   const keyFile = common.encryptionConfig === 'FILE' ? " (FILE is the API server's --encryption-provider-config)" : '';
   const rebinds = volume === undefined ? '' : '. The first command frees its volume, if that was retained';
   return [
-    `hint: ${wait}restore it from ${source}${keyFile}${rebinds}:`,
+    hint`${wait}restore it from ${source}${keyFile}${rebinds}:`,
     ...commands.map((command) => advice`  ${command}`),
     ...(isPartlyBack
       ? [
-          advice`hint: the first command stops if the namespace has claims. In that case, pipe the manifests into this instead: ${createCommand(release)}`,
+          hint`the first command stops if the namespace has claims. In that case, pipe the manifests into this instead: ${createCommand(release)}`,
         ]
       : []),
     ...(namespace !== undefined && file !== ''
-      ? [
-          advice`hint: that rebinds retained volumes, so check first that no other claim has them now: ${kubectl`get pv`}`,
-        ]
+      ? [hint`that rebinds retained volumes, so check first that no other claim has them now: ${kubectl`get pv`}`]
       : []),
     ...deletedBeforeLines(object.deletedBefore, intactRevision ?? 0n),
   ];

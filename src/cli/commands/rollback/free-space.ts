@@ -1,4 +1,5 @@
 /** `--free-space`: makes room for a rollback, and removes only the history that `--save-first` has saved. */
+import { warning } from '../../../base/index.ts';
 import { type Database, liveKeys } from '../../../offline/snapshot/index.ts';
 import { type ResolveEvent, resolveAlarms } from '../../../operations/alarms/index.ts';
 import type { RollbackPlan } from '../../../operations/rollback/index.ts';
@@ -43,14 +44,14 @@ export async function freeSpace(context: Context, plan: RollbackPlan, saved: Sav
   const options = { keep: 0n, maxUsage: 100, isDryRun: false, room };
   const { report, failure } = await resolveAlarms({ ...deps, onProgress }, await clusterMembers(deps.access), options);
   deps.clear();
-  const checking = { ...deps, onWarning: (text: string) => context.note(`Warning: ${text}`) };
+  const checking = { ...deps, onWarning: (text: string) => context.report(warning`${text}`) };
   const space = report.ok
     ? await preflight(checking, plan.store, plan.changes).catch((error: unknown) => ({ error }))
     : undefined;
   if (space !== undefined && !('error' in space)) return space;
   if (saved !== undefined && report.compactedRevision !== undefined)
-    context.note(
-      'Warning: the history is now only in the saved snapshot. Keep that file: a later run finishes from it',
+    context.report(
+      warning`the history is now only in the saved snapshot. Keep that file: a later run finishes from it`,
     );
   if (space !== undefined) throw space.error;
   throw report.defrag?.ok === false

@@ -1,3 +1,4 @@
+import { hint } from '../../../base/index.ts';
 import { joinRevisions, parseRevisions, type Revisions, spanOf } from '../../../operations/rollback/index.ts';
 import type { Invocation } from '../../program/command.ts';
 import { badArgs } from '../../errors/errors.ts';
@@ -53,7 +54,7 @@ export interface Options extends FlagValues<typeof flags>, TypedRange {
 }
 
 /** The connection is not known yet, so a whole command could list the revisions of another cluster. */
-const HISTORY_HINT = 'hint: to find the revision, use the command `history KEY` or `history PREFIX --prefix`';
+const HISTORY_HINT = hint`to find the revision, use the command \`history KEY\` or \`history PREFIX --prefix\``;
 
 export function options(values: FlagValues<typeof flags>, { args, given }: Invocation): Options {
   const isUndo = given.has('undoRev');

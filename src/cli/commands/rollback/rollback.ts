@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { advice, type Advice, isPresent, joinAdvice, printable } from '../../../base/index.ts';
+import { type Advice, asMessage, explained, hint, isPresent, printable, warning } from '../../../base/index.ts';
 import { Spool } from '../../../base/files/spool.ts';
 import { failedWith } from '../../../client/index.ts';
 import { createInspector } from '../../../operations/cluster/index.ts';
@@ -81,13 +81,13 @@ async function prepare(
 ): Promise<{ readonly plan: RollbackPlan; readonly roomBytes: number } | undefined> {
   const { signal, saved } = state;
   const { io, print, settings } = context;
-  const warn = (warnings: readonly Advice[]): void =>
-    warnings.forEach((text) => context.note(advice`Warning: ${text}`));
+  const warn = (warnings: readonly Advice[]): void => warnings.forEach((text) => context.report(warning`${text}`));
   const plan = await makePlan(context, options, state);
   const listed = asListed(plan);
   if (saved) warn(await checkSavedValues(options, plan, saved, signal));
   warn(plan.warnings);
-  if (plan.deletions !== undefined) warn([joinAdvice(deletionLines(context, options, plan.deletions), '\n  ')]);
+  const [deleted, ...details] = plan.deletions === undefined ? [] : deletionLines(context, options, plan.deletions);
+  if (deleted !== undefined) context.report(explained(warning`${asMessage(deleted).text}`, details));
   checkPrefix(context, options, plan);
   const deps = { access: clusterAccess(context), inspector: createInspector(settings.client) };
   const check = (): Promise<Space | NoSpaceError> =>
@@ -104,14 +104,14 @@ async function prepare(
       warn(['this user may not write all these keys, so the rollback itself needs another user']);
     };
     const space = plan.changes.length > 0 ? await check().catch(warnIfDenied) : undefined;
-    if (space instanceof NoSpaceError) context.note(remedyText(space));
+    if (space instanceof NoSpaceError) context.report(remedyText(space));
     requireComplete(options, plan);
     return undefined;
   }
   const lines = [...planLines(listed, settings.hex, MAX_LISTED_CHANGES)].join('\n');
   if (settings.yes || !canAsk(io)) print.line(lines);
   if (!settings.yes && !canAsk(io)) {
-    throw commandError('not confirmed: nothing was done', ['hint: without a terminal, add --yes']);
+    throw commandError('not confirmed: nothing was done', [hint`without a terminal, add --yes`]);
   }
   const space = await check();
   const isFull = space instanceof NoSpaceError;
@@ -161,7 +161,7 @@ function apply(context: Context, plan: RollbackPlan, roomBytes: number, signal: 
       // Print the starting revision after the first transaction, because the process may be killed before it prints the
       // undo command at the end.
       if (isFirst && written < total)
-        context.note(
+        context.report(
           `this takes several transactions after revision ${plan.store.revision}; if the command is killed, run it again`,
         );
       isFirst = false;
@@ -181,11 +181,11 @@ function conclude(context: Context, options: Options, plan: RollbackPlan, result
   const undo = transactions > 0 ? context.io.adviser.text(undoCommand(options, result)) : '';
   for (const line of exceptionLines(result, settings.hex)) print.line(line);
   for (const key of result.concurrent)
-    context.note(`Warning: another client modified ${printable(key)} during the rollback; the key keeps that change`);
+    context.report(warning`another client modified ${printable(key)} during the rollback; the key keeps that change`);
   if (stop === undefined) {
     const count = transactions === 1 ? 'one transaction' : `${transactions} transactions`;
     print.line(undo ? `rolled back in ${count}, now at revision ${revision}\nto undo: ${undo}` : 'nothing was changed');
-  } else if (undo) context.note(`to undo: ${undo}`);
+  } else if (undo) context.report(`to undo: ${undo}`);
   if (undo && options.saveFirst !== '') {
     const range = writtenRange(options, result);
     showSavedState(

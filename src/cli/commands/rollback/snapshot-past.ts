@@ -1,5 +1,5 @@
 import { nodeFiles } from '../../../base/files/node-files.ts';
-import { advice, etcdutl, type ShellCommand } from '../../../base/index.ts';
+import { cause, etcdutl, hint, type ShellCommand } from '../../../base/index.ts';
 import { OperationError } from '../../../base/operation-error.ts';
 import { snapshotVersions } from '../../../operations/history/index.ts';
 import { type Past, spanOf } from '../../../operations/rollback/index.ts';
@@ -36,13 +36,13 @@ export async function withSnapshotPast<T>(
     if (problemCount > 0) {
       throw commandError(`${from} is damaged: nothing was changed`, [
         ...problems.slice(0, 1),
-        advice`hint: use another backup, or recover the readable data: ${salvage()}`,
+        hint`use another backup, or recover the readable data: ${salvage()}`,
       ]);
     }
     if (digest === 'absent' && !skipHashCheck) {
       throw commandError(`${from} has no digest: nothing was changed`, [
-        "cause: its values cannot be verified, and a member's database lacks the last writes, which are in the log",
-        advice`hint: add --skip-hash-check, or make a snapshot of it: ${salvage()}`,
+        cause`its values cannot be verified, and a member's database lacks the last writes, which are in the log`,
+        hint`add --skip-hash-check, or make a snapshot of it: ${salvage()}`,
       ]);
     }
     const bounds = revisionBounds(database, 0n);

@@ -1,3 +1,4 @@
+import { hint } from '../../../base/index.ts';
 import { type Database, revisionBounds } from '../../../offline/snapshot/index.ts';
 import { snapshotKeys } from '../../../operations/source/index.ts';
 import type { Source } from '../../browser/source.ts';
@@ -17,7 +18,7 @@ function checkRevision(database: Database, asked: bigint): void {
   } catch (error) {
     const details = [
       `the database has the revisions ${compacted > 1n ? compacted : 1n} to ${latest}`,
-      'hint: check --rev',
+      hint`check --rev`,
     ];
     throw withDetails(error, details);
   }

@@ -1,4 +1,5 @@
-import { advice, etcdctl, etcdutl, type KeyRange, pipeline, prefixRange, printable } from '../../../base/index.ts';
+import { hint, warning } from '../../../base/advice/message.ts';
+import { etcdctl, etcdutl, type KeyRange, pipeline, prefixRange, printable } from '../../../base/index.ts';
 import type { KeyChange, LiveKey } from '../../../offline/snapshot/index.ts';
 import { writeKv } from '../../printers/fields/kv.ts';
 import type { Report } from '../../printers/report.ts';
@@ -42,7 +43,7 @@ function options(values: FlagValues<typeof flags>, { args, given }: Invocation):
       first === undefined || second !== undefined
         ? []
         : [
-            advice`hint: to compare it with the cluster: ${pipeline(etcdctl`snapshot save -`, etcdctl`snapshot diff ${first} -`)}`,
+            hint`to compare it with the cluster: ${pipeline(etcdctl`snapshot save -`, etcdctl`snapshot diff ${first} -`)}`,
           ];
     throw badArgs('snapshot diff needs two filenames as arguments and an optional key', hints);
   }
@@ -104,10 +105,10 @@ async function run(context: Context, options: Options): Promise<number> {
         const count = await printInBatches(diff(range), context.settings.format, print);
         if (count > 0 || range === undefined || (await hasKeysIn(before, { range, signal }))) return count;
         const hasDifferencesBelow = range.range_end.length === 0 && !(await diff(prefixRange(range.key)).next()).done;
-        context.note(
+        context.report(
           hasDifferencesBelow
             ? `neither snapshot has ${printable(range.key)}, but keys that begin with it differ: add --prefix`
-            : `Warning: nothing was compared, because neither snapshot has a key that matches ${printable(range.key)}`,
+            : warning`nothing was compared, because neither snapshot has a key that matches ${printable(range.key)}`,
         );
         return count;
       } catch (error) {
@@ -123,11 +124,10 @@ async function run(context: Context, options: Options): Promise<number> {
  * verify both.
  */
 async function blameEither(error: unknown, paths: readonly string[]): Promise<never> {
-  const { damageOf } = await import('../../program/offline-hints.ts');
+  const { damageOf } = await import('../../../offline/snapshot/errors.ts');
   if (damageOf(error) === undefined) throw error;
   const details = paths.map(
-    (path) =>
-      advice`hint: check whether this file is damaged, and how to salvage it: ${etcdutl`snapshot verify ${path}`}`,
+    (path) => hint`check whether this file is damaged, and how to salvage it: ${etcdutl`snapshot verify ${path}`}`,
   );
   throw withDetails(error, details);
 }

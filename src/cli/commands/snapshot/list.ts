@@ -1,6 +1,6 @@
 import { basename } from 'node:path';
 import { nodeFiles } from '../../../base/files/node-files.ts';
-import { advice, etcdutl, formatSize, printable, type ShellCommand, systemClock } from '../../../base/index.ts';
+import { etcdutl, formatSize, printable, type ShellCommand, systemClock, warning } from '../../../base/index.ts';
 import { BackupError, type KeptSnapshot, listBackups } from '../../../operations/backup/index.ts';
 import { linesOf, type Report } from '../../printers/report.ts';
 import { jsonObject, type Struct } from '../../printers/shapes/struct.ts';
@@ -72,9 +72,7 @@ async function run(context: Context, directory: string): Promise<void> {
   const { namesSnapshot } = await import('../../../operations/backup/check/index.ts');
   const listed = new Set(list.map(({ path }) => basename(path)));
   if (nodeFiles.list(directory).some((name) => !listed.has(name) && namesSnapshot(name)))
-    context.inform(
-      advice`Warning: snapshots with other names were not verified; to check all: ${verifyCommand(directory)}`,
-    );
+    context.inform(warning`snapshots with other names were not verified; to check all: ${verifyCommand(directory)}`);
   const damaged = list.filter(({ problem }) => problem !== '').length;
   const state = list.some(({ isUnchecked }) => isUnchecked) ? 'not known to be sound' : 'damaged';
   if (damaged > 0) throw commandError(`${damaged} of ${list.length} snapshots ${state}`);
@@ -95,8 +93,8 @@ async function checkOthers(context: Context, directory: string): Promise<void> {
     },
   );
   const noFiles = `${directory} has no files written by snapshot save --dir`;
-  if (backups.length === 0) return context.note(`Warning: nothing was verified: ${noFiles}`);
-  context.note(advice`Warning: ${noFiles}; to list its other backups and check their age: ${verifyCommand(directory)}`);
+  if (backups.length === 0) return context.report(warning`nothing was verified: ${noFiles}`);
+  context.report(warning`${noFiles}; to list its other backups and check their age: ${verifyCommand(directory)}`);
   const damaged = backups.filter(({ state }) => state === 'damaged');
   const stopped = backups.filter((backup) => backup.state === 'unreadable' && backup.isBug);
   const details = [

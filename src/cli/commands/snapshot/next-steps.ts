@@ -1,3 +1,4 @@
+import { explained, hint, type Message, warning } from '../../../base/advice/message.ts';
 import { advice, type Advice, printable, quote, type ShellCommand, systemCommand } from '../../../base/index.ts';
 import { BRING_BACK, bringBackCommand } from '../../../base/advice/recovery-plan.ts';
 import {
@@ -122,7 +123,7 @@ export function droppedMembersWarning(
   path: string,
   cluster: Omit<RestoreOptions, 'source'>,
   { dataDir, droppedMembers }: Restored,
-): Advice {
+): Message {
   const dropped = droppedMembers.map(({ name, peerUrls }) => `${name || 'unstarted'} (${peerUrls.join(', ')})`);
   const listed = [...new Set(dropped)].toSorted().join(', ');
   const names = new Set(droppedMembers.flatMap(({ name, isLearner }) => (name === '' || isLearner ? [] : name)));
@@ -131,7 +132,7 @@ export function droppedMembersWarning(
   const command = replacingCommand(tool, path, cluster, { name, dataDir, walDir });
   const where = names.size === 1 ? '' : ' on each host, with the name of its member';
   const problem = `the restored cluster has only the member ${initialCluster}, and drops the members of the snapshot: ${printable(listed)}`;
-  return advice`${problem}\n  hint: to keep them, restore with --as=NAME${where}: ${command}`;
+  return explained(warning`${problem}`, [hint`to keep them, restore with --as=NAME${where}: ${command}`]);
 }
 
 /** Returns the command that repeats a restore with `--as` and `--replace`, for another target. */

@@ -1,11 +1,10 @@
 /** Gives the failures of `snapshot restore` the exit codes and the words of the release that we imitate. */
-import { FileError, isError, messageOf } from '../../../base/index.ts';
+import { detailsOf, FileError, isError, messageOf } from '../../../base/index.ts';
 import { SnapshotError } from '../../../offline/snapshot/index.ts';
 import { CliError } from '../../errors/errors.ts';
 import { ExitCode } from '../../errors/exit-codes.ts';
 import type { Io } from '../../io/io.ts';
 import { imitates } from '../../io/release-traits.ts';
-import { offlineHints } from '../../program/offline-hints.ts';
 
 const EXIT_CODES: Partial<Record<SnapshotError['fault'], number>> = {
   argument: ExitCode.BadArgs,
@@ -28,6 +27,5 @@ export function asOldRestoreFailure(io: Io, error: unknown, snapshotPath: string
     ? messageOf(error).replace(/^(data-dir ".*") not empty or could not be read$/, '$1 exists')
     : messageOf(error);
   if (exitCode === undefined && message === messageOf(error)) return error;
-  const details = error instanceof CliError ? error.details : offlineHints(error);
-  return new CliError(exitCode ?? ExitCode.Error, message, { details, cause: error });
+  return new CliError(exitCode ?? ExitCode.Error, message, { details: detailsOf(error), cause: error });
 }

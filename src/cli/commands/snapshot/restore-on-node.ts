@@ -1,6 +1,7 @@
 /** Fits a restore and its next steps to the member that this node runs. */
 import { dirname, resolve } from 'node:path';
 import { nodeFiles } from '../../../base/files/node-files.ts';
+import { hint } from '../../../base/advice/message.ts';
 import { advice, bare, etcdctl, etcdctlAt, ifReadable, printable, type ShellCommand } from '../../../base/index.ts';
 import { accessProblem, SnapshotError } from '../../../offline/snapshot/index.ts';
 import { dataDirPaths } from '../../../offline/rescue/index.ts';
@@ -66,7 +67,7 @@ export class RestoreOnNode {
   withStopCommands(error: unknown): unknown {
     const stop = this.#member && supervisionOf(this.#member, 'now')?.stop;
     if (!(error instanceof SnapshotError) || error.reason !== 'etcd-runs' || !stop?.length) return error;
-    const details = ['hint: stop etcd, and then run this again:', ...stop.map((command) => advice`  ${command}`)];
+    const details = [hint`stop etcd, and then run this again:`, ...stop.map((command) => advice`  ${command}`)];
     return withDetails(error, details);
   }
 

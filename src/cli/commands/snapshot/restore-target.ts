@@ -1,5 +1,6 @@
 /** Compares the target of a restore with the directories from which this node's etcd reads its data. */
 import { join, resolve, sep } from 'node:path';
+import { explained, hint, type Message, warning } from '../../../base/advice/message.ts';
 import { advice, type Advice, attempt, etcdutl, printable, type ShellCommand } from '../../../base/index.ts';
 import { recordOf } from '../../../ecosystem/distributions/index.ts';
 import {
@@ -138,9 +139,9 @@ const realPath = (path: string): string => attempt(() => resolveLinks('', resolv
 const isSameDirectory = (a: string, b: string): boolean => isSameFile(realPath(a), realPath(b));
 const contains = (outer: string, inner: string): boolean => realPath(inner).startsWith(realPath(outer) + sep);
 
-export function mismatchWarning({ message, hint, change }: Mismatch): Advice {
-  const other = change === hint ? '' : `\n  hint: or, before you start etcd: ${printable(change)}`;
-  return advice`${printable(message)}\n  hint: ${hint}${other}`;
+export function mismatchWarning({ message, hint: fix, change }: Mismatch): Message {
+  const other = change === fix ? [] : [hint`or, before you start etcd: ${printable(change)}`];
+  return explained(warning`${printable(message)}`, [hint`${fix}`, ...other]);
 }
 
 /**
@@ -149,10 +150,11 @@ export function mismatchWarning({ message, hint, change }: Mismatch): Advice {
  */
 export async function confirmMismatch({ io, settings }: Context, mismatch: Mismatch): Promise<void> {
   if (settings.yes) return;
-  if (canAsk(io)) return confirm(io, false, { text: `${io.adviser.text(mismatchWarning(mismatch))}\nRestore anyway?` });
+  const problem = io.adviser.messageText({ ...mismatchWarning(mismatch), kind: 'note' });
+  if (canAsk(io)) return confirm(io, false, { text: `${problem}\nRestore anyway?` });
   const intent = mismatch.isDoubt ? 'you have checked that' : "you will change etcd's settings";
   throw commandError(printable(mismatch.message), [
-    advice`hint: ${mismatch.hint}`,
-    `hint: add --yes if ${intent}, or only want a copy`,
+    hint`${mismatch.hint}`,
+    hint`add --yes if ${intent}, or only want a copy`,
   ]);
 }

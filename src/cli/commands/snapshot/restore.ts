@@ -1,5 +1,5 @@
 import { nodeFiles } from '../../../base/files/node-files.ts';
-import { advice, type Advice, formatSize, type LogSink } from '../../../base/index.ts';
+import { formatSize, type LogSink, type Message, warning } from '../../../base/index.ts';
 import { ownRestoreSteps } from '../../../ecosystem/distributions/index.ts';
 import type { MemberRestoreOptions, RestoreOptions } from '../../../offline/snapshot/index.ts';
 import { type AnyCommand, defineCommand, type Invocation } from '../../program/command.ts';
@@ -140,7 +140,7 @@ async function checkTarget(
   const node = new RestoreOnNode(context.io, typed, target, (other) => replacingCommand(tool, path, given, other));
   const { mismatch, isUnrelated } = node.placement;
   if (mismatch === undefined) return node;
-  if (member === undefined || isUnrelated) context.note(advice`Warning: ${mismatchWarning(mismatch)}`);
+  if (member === undefined || isUnrelated) context.report(mismatchWarning(mismatch));
   else await confirmMismatch(context, mismatch);
   return node;
 }
@@ -152,7 +152,7 @@ async function run(tool: string, context: Context, chosen: Options): Promise<voi
   const { isPlainSnapshot, restore, restoreMember } = await import('../../../offline/snapshot/index.ts');
   const { dataDir = '' } = member?.how ?? cluster ?? {};
   const own = dataDir && ownRestoreSteps(nodeFiles, dataDir, isPlainSnapshot(nodeFiles, path) ? path : undefined);
-  if (own) context.note(`Warning: a distribution manages this directory: ${own.join('\n  ')}`);
+  if (own) context.report(warning`a distribution manages this directory: ${own.join('\n  ')}`);
   const node = await checkTarget(tool, context, chosen);
   const oldMember = node.oldMember(member?.how.replace === true);
   const hasV2Keys =
@@ -175,7 +175,7 @@ async function run(tool: string, context: Context, chosen: Options): Promise<voi
       })
       .finally(() => bar.clear());
   await orInterrupted(signal, async () => {
-    const warnings: Advice[] = [];
+    const warnings: Message[] = [];
     if (cluster) {
       const restored = await withHints(() => restore({ ...cluster, ...common, log }));
       if (hasDefaultMembers && restored.droppedMembers.length > 0) {
@@ -186,7 +186,7 @@ async function run(tool: string, context: Context, chosen: Options): Promise<voi
         const { releaseNote } = await import('./next-steps.ts');
         log({ level: 'info', message: releaseNote(restored.oldestRelease), fields: {} });
       }
-      warnings.push(...restored.warnings);
+      warnings.push(...restored.warnings.map((text) => warning`${text}`));
     }
     if (member) {
       const restored = await withHints(() => restoreMember({ ...member.how, ...common, log: withoutInfoLines(log) }));
@@ -197,10 +197,10 @@ async function run(tool: string, context: Context, chosen: Options): Promise<voi
       const steps = nextSteps(tool, { ...restored, hasV2Keys }, { ...member.repeated, path }, start);
       print.report(restoreReport(restored, [...oldData, ...steps].map(io.adviser.text)));
       // The other formats name the directory too, but have no place for sentences.
-      if (context.settings.format !== 'simple') for (const line of oldData) context.note(line);
-      warnings.push(...restored.warnings);
+      if (context.settings.format !== 'simple') for (const line of oldData) context.report(line);
+      warnings.push(...restored.warnings.map((text) => warning`${text}`));
     }
-    for (const warning of warnings) context.note(advice`Warning: ${warning}`);
+    for (const each of warnings) context.report(each);
   });
 }
 

@@ -2,7 +2,7 @@
 import { resolve } from 'node:path';
 import { volumeOf } from '../../../base/files/volume.ts';
 import { nodeFiles } from '../../../base/files/node-files.ts';
-import { attempt, isPresent, messageOf, printable } from '../../../base/index.ts';
+import { attempt, cause, hint, isPresent, messageOf, printable, warning } from '../../../base/index.ts';
 import { type Database, verifySnapshot, withDatabase } from '../../../offline/snapshot/index.ts';
 import { requireSameHistory } from '../../../operations/backup/index.ts';
 import { createInspector } from '../../../operations/cluster/index.ts';
@@ -20,8 +20,8 @@ async function requireSound(path: string, signal: AbortSignal): Promise<void> {
   );
   if (problem === undefined) return;
   throw commandError(`${printable(path)} is not a sound snapshot: nothing was changed`, [
-    `cause: ${problem}`,
-    'hint: give --save-first=NEW_FILE',
+    cause`${problem}`,
+    hint`give --save-first=NEW_FILE`,
   ]);
 }
 
@@ -46,11 +46,11 @@ export async function withSavedFirst<T>(
     const inspector = createInspector(context.settings.client);
     const revision = await requireSameHistory({ access: clusterAccess(context), inspector, signal }, database);
     const file = printable(resolve(path));
-    context.note(
+    context.report(
       `${exists ? 'verified the existing' : 'saved and verified the'} snapshot ${file} (revision ${revision})`,
     );
     if (attempt(() => volumeOf(path).isOverlay))
-      context.note(`Warning: ${file} seems to be inside a container, and is lost when the container is removed`);
+      context.report(warning`${file} seems to be inside a container, and is lost when the container is removed`);
     return work(database, revision, !exists);
   });
 }

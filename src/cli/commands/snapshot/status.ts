@@ -1,13 +1,13 @@
 import type { StatusOptions } from '../../../offline/snapshot/index.ts';
 import { defineCommand } from '../../program/command.ts';
 import type { Context } from '../../program/context.ts';
-import { damageOf } from '../../program/offline-hints.ts';
+import { damageOf } from '../../../offline/snapshot/errors.ts';
 import { withDetails } from '../../errors/errors.ts';
 import { progressBar } from '../../io/progress.ts';
 import { only } from '../../command-parts/arguments.ts';
 import { lockFlags } from '../../command-parts/lock-flags.ts';
 import { type SourceOptions, withSource } from '../../command-parts/snapshot-source.ts';
-import { formatSize } from '../../../base/index.ts';
+import { formatSize, hint } from '../../../base/index.ts';
 
 async function run(context: Context, options: SourceOptions): Promise<void> {
   const { snapshotStatus } = await import('../../../offline/snapshot/read/status.ts');
@@ -24,7 +24,7 @@ async function run(context: Context, options: SourceOptions): Promise<void> {
     context.print.snapshotStatus(status.value);
     if (digest.status === 'fulfilled') return;
     if (damageOf(digest.reason) === undefined) throw digest.reason;
-    const details = ['hint: it was damaged after it was written, and a restore refuses it; use another copy'];
+    const details = [hint`it was damaged after it was written, and a restore refuses it; use another copy`];
     throw withDetails(digest.reason, details);
   });
 }

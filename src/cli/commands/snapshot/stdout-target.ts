@@ -1,5 +1,5 @@
 import { nodeFiles } from '../../../base/files/node-files.ts';
-import { equalBytes, type FileSystem } from '../../../base/index.ts';
+import { equalBytes, type FileSystem, hint } from '../../../base/index.ts';
 import { within } from '../../../client/index.ts';
 import { type CurrentSnapshot, PartFile, type SnapshotTarget } from '../../../operations/backup/index.ts';
 import { TrailingDigest } from '../../../offline/snapshot/source/digest.ts';
@@ -18,7 +18,7 @@ const MAX_PENDING_BYTES = 2 * 1024 * 1024;
 export function stdoutTarget({ stdout }: Pick<Io, 'stdout'>, signal: AbortSignal): SnapshotTarget {
   if (stdout.isTty)
     throw badArgs('"-" writes a snapshot to stdout, which is a terminal: redirect stdout to a file or a pipe', [
-      'hint: kubectl exec -t creates a terminal: use -i without -t',
+      hint`kubectl exec -t creates a terminal: use -i without -t`,
     ]);
   const digest = new TrailingDigest();
   return {

@@ -1,6 +1,6 @@
 /** Tells the user about the keys of the v2 API that a restore leaves behind. */
 import { nodeFiles } from '../../../base/files/node-files.ts';
-import { messageOf, quote } from '../../../base/index.ts';
+import { messageOf, quote, warning } from '../../../base/index.ts';
 import { readV2Keys } from '../../../offline/rescue/index.ts';
 import { thisMachine } from '../../../offline/snapshot/index.ts';
 import type { Context } from '../../program/context.ts';
@@ -13,13 +13,13 @@ export async function warnAboutV2Keys(context: Context, { dataDir, walDir }: Omi
   try {
     const keys = await readV2Keys({ files: nodeFiles, lock: thisMachine.lock }, dataDir, walDir || undefined);
     if (keys[0] === undefined) return false;
-    context.note(
-      `Warning: ${member} has keys of the v2 API: ${keys.length}, such as ${quote(keys[0])}. ${consequence}`,
+    context.report(
+      warning`${member} has keys of the v2 API: ${keys.length}, such as ${quote(keys[0])}. ${consequence}`,
     );
     return true;
   } catch (error) {
     // Damaged files are a common reason for a restore, and must not stop it.
-    context.note(`Warning: could not check ${member} for keys of the v2 API: ${messageOf(error)}. ${consequence}`);
+    context.report(warning`could not check ${member} for keys of the v2 API: ${messageOf(error)}. ${consequence}`);
     return false;
   }
 }

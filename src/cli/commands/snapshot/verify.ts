@@ -1,4 +1,5 @@
 import { nodeFiles } from '../../../base/files/node-files.ts';
+import { hint, warning } from '../../../base/advice/message.ts';
 import { advice, attempt, etcdutl, type FileSystem, formatSize, isError, printable } from '../../../base/index.ts';
 import type { Verification } from '../../../offline/snapshot/index.ts';
 import { quietFlag } from '../../command-parts/quiet-flag.ts';
@@ -33,17 +34,17 @@ async function run(context: Context, options: BackupCheckOptions): Promise<void>
   const metrics = () => verificationMetrics(result, check?.newest ?? result.figures);
   context.print.report({ ...verificationReport(result), metrics });
   if (nodeFiles.stat(path)?.kind === 'directory') {
-    context.note(
+    context.report(
       advice`Only the database was checked, not the write-ahead log or the .snap files. To check all: ${etcdutl`inspect ${path}`}`,
     );
   }
   if (result.isEmpty) {
     const { noKeysText } = await import('../../../operations/backup/check/index.ts');
-    context.note(`Warning: ${noKeysText('the snapshot')}`);
+    context.report(warning`${noKeysText('the snapshot')}`);
   }
   const { laterReleaseNote, newFormatText } = await import('../../../offline/snapshot/verify/verify.ts');
   if (result.mayBeNewFormat) throw commandError(`${path} is not known to be sound: ${newFormatText(result)}`);
-  if (result.laterRelease !== undefined) context.note(`The database was ${laterReleaseNote(result)}`);
+  if (result.laterRelease !== undefined) context.report(`The database was ${laterReleaseNote(result)}`);
   if (!result.isSound) throw await damaged(path, result);
 }
 
@@ -87,7 +88,7 @@ async function verifyBackups(context: Context, options: BackupCheckOptions): Pro
   if (stream !== undefined) throw badArgs(`${stream} is a stream: verify it alone, and without --max-age`);
   const check = await runBackupCheck(context, options);
   context.print.report(backupCheckReport(check));
-  for (const { message } of check.warnings) context.note(`Warning: ${printable(message)}`);
+  for (const { message } of check.warnings) context.report(warning`${printable(message)}`);
   if (check.ok) return;
   if (check.problems.length === 0)
     throw commandError(`${some(check.warnings.length, 'warning')}, and --strict fails on every warning`);
@@ -95,8 +96,8 @@ async function verifyBackups(context: Context, options: BackupCheckOptions): Pro
   const isEncrypted =
     !options.acceptEncrypted && check.backups.some((backup) => 'isEncrypted' in backup && backup.isEncrypted);
   const hints = [
-    advice`hint: decrypt or unpack each backup, and pipe it into: ${etcdutl`snapshot verify -`}`,
-    ...(isEncrypted ? ['hint: to check only the age of encrypted backups, add --accept-encrypted'] : []),
+    hint`decrypt or unpack each backup, and pipe it into: ${etcdutl`snapshot verify -`}`,
+    ...(isEncrypted ? [hint`to check only the age of encrypted backups, add --accept-encrypted`] : []),
   ];
   throw commandError(printable(check.problems.map(({ message }) => message).join('; ')), isUnchecked ? hints : []);
 }

@@ -1,4 +1,4 @@
-import { prefixRange } from '../../../base/index.ts';
+import { prefixRange, warning } from '../../../base/index.ts';
 import { openKeyReader, type ReadDependencies } from '../../../operations/keys/index.ts';
 import { clusterKeys, type KeySource, snapshotKeys } from '../../../operations/source/index.ts';
 import {
@@ -30,17 +30,17 @@ export async function printWrites(context: Context, options: WriteOptions): Prom
   const ranking = counted.counter.ranking(by === 'writes' ? 'writes' : 'bytes', limit);
   context.print.report(writesReport(ranking, counted, options));
 
-  for (const warning of warnings) context.note(`Warning: ${warning}`);
-  for (const gap of missed) context.note(`Warning: not counted because of a compaction: ${revisionsText(gap)}`);
-  for (const gap of skipped) context.note(`Warning: not counted because of an outage: ${revisionsText(gap)}`);
+  for (const text of warnings) context.report(warning`${text}`);
+  for (const gap of missed) context.report(warning`not counted because of a compaction: ${revisionsText(gap)}`);
+  for (const gap of skipped) context.report(warning`not counted because of an outage: ${revisionsText(gap)}`);
   if (firstRevision > revisions.last + 1n)
-    context.note(`Warning: --rev=${firstRevision} is after the latest revision, ${revisions.last}`);
+    context.report(warning`--rev=${firstRevision} is after the latest revision, ${revisions.last}`);
   if (ranking.contents.encrypted > 0 && options.groupBy.includes('manager')) {
     const hint = options.encryptionConfig === '' ? '; --encryption-config=FILE decrypts them' : '';
-    context.note(`the manager is unknown for puts with encrypted values: ${ranking.contents.encrypted}${hint}`);
+    context.report(`the manager is unknown for puts with encrypted values: ${ranking.contents.encrypted}${hint}`);
   }
   if (failure !== undefined) {
-    context.note(`Warning: not counted because of the following error: all writes after revision ${revisions.last}`);
+    context.report(warning`not counted because of the following error: all writes after revision ${revisions.last}`);
     throw failure;
   }
   return stop?.aborted ? interruptExitCode(stop) : ExitCode.Success;

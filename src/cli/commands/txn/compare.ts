@@ -1,6 +1,6 @@
 import { scanWord, skipSpaces } from '../../../base/go/space.ts';
 import { scanQuoted } from '../../../base/go/unquote.ts';
-import { parseInt64, quote } from '../../../base/index.ts';
+import { hint, parseInt64, quote } from '../../../base/index.ts';
 import { type Compare, Compare_CompareResult, Compare_CompareTarget, type Init } from '../../../protocol/wire/index.ts';
 import { invalidInput, validValues } from '../../errors/errors.ts';
 
@@ -33,9 +33,8 @@ const targetNumbers: Readonly<Record<Target, Compare_CompareTarget>> = {
   lease: Compare_CompareTarget.LEASE,
 };
 
-const ORDER_HINT =
-  'hint: comparisons come first, and end with an empty line. Without a comparison, begin with an empty line';
-const QUOTES_HINT = 'hint: the key and the value need double quotes, even for a number, as in version("key") = "0"';
+const ORDER_HINT = hint`comparisons come first, and end with an empty line. Without a comparison, begin with an empty line`;
+const QUOTES_HINT = hint`the key and the value need double quotes, even for a number, as in version("key") = "0"`;
 
 /**
  * Parses a compare line: `TARGET("key") OP "value"`, e.g. `mod("k1") > "0"`. Lease IDs are hexadecimal, as in Go's

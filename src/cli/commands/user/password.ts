@@ -1,5 +1,5 @@
 import { scanWord, trimSpace } from '../../../base/go/space.ts';
-import { advice, etcdctl, inputLimits, messageOf } from '../../../base/index.ts';
+import { etcdctl, explained, hint, inputLimits, messageOf, warning } from '../../../base/index.ts';
 import { badArgs } from '../../errors/errors.ts';
 import type { Io } from '../../io/io.ts';
 import { askPassword } from '../../io/password.ts';
@@ -41,18 +41,18 @@ async function readPasswordWord(io: Io, name: string): Promise<string> {
   const input = await io.stdin.readLine(inputLimits.password);
   if (input === '') {
     throw badArgs('stdin is empty, so the user would get an empty password, with which anybody may log in', [
-      'hint: docker exec and kubectl exec pass stdin only with -i',
-      'hint: for a user with only a certificate, give --no-password to user add, or on etcd 3.3 send an empty line',
+      hint`docker exec and kubectl exec pass stdin only with -i`,
+      hint`for a user with only a certificate, give --no-password to user add, or on etcd 3.3 send an empty line`,
     ]);
   }
   const line = input.replace(/^\ufeff|\r?\n?$/g, '');
   const word = scanWord(line);
-  if (word === '') io.stderr.write('Warning: the password read from stdin is empty\n');
+  if (word === '') io.reporter.report(warning`the password read from stdin is empty`);
   else if (word !== line) {
-    io.adviser.write(
-      io.stderr,
-      advice`Warning: the password read from stdin has a space, and only its first word is stored
-  hint: to set the whole password, type it at the prompts, or send its line twice, to: ${etcdctl`user passwd ${name}`}`,
+    io.reporter.report(
+      explained(warning`the password read from stdin has a space, and only its first word is stored`, [
+        hint`to set the whole password, type it at the prompts, or send its line twice, to: ${etcdctl`user passwd ${name}`}`,
+      ]),
     );
   }
   return word;

@@ -1,5 +1,5 @@
 import { nodeFiles } from '../../../base/files/node-files.ts';
-import { advice, etcdutl } from '../../../base/index.ts';
+import { etcdutl, hint, warning } from '../../../base/index.ts';
 import { commandError } from '../../errors/errors.ts';
 import { string } from '../../flags/index.ts';
 import { defineCommand } from '../../program/command.ts';
@@ -27,11 +27,11 @@ export const command = defineCommand({
   async run(context, { dataDir, walDir }) {
     const { findCustomV2Content } = await import('../../../offline/rescue/index.ts');
     const found = findCustomV2Content(nodeFiles, dataDir, walDir);
-    if (found === undefined) context.note('Warning: there is no write-ahead log, so nothing was checked');
+    if (found === undefined) context.report(warning`there is no write-ahead log, so nothing was checked`);
     else if (found.inSnapshot || found.inLog) {
       const message = `detected custom ${found.inSnapshot ? 'content in v2store' : 'v2 content in WAL records'}`;
-      const hint = advice`hint: for the fix: ${etcdutl`inspect --upgrade-to=3.6 ${dataDir || '.'} ${{ walDir }}`}`;
-      throw commandError(message, [hint]);
+      const fix = hint`for the fix: ${etcdutl`inspect --upgrade-to=3.6 ${dataDir || '.'} ${{ walDir }}`}`;
+      throw commandError(message, [fix]);
     }
     context.io.stdout.write('No custom content found in v2store.\n');
   },

@@ -1,5 +1,5 @@
 import { lockFile } from '../../../base/files/file-lock.ts';
-import { formatSize, parseSize, printable } from '../../../base/index.ts';
+import { formatSize, parseSize, printable, warning } from '../../../base/index.ts';
 import type { Compacted } from '../../../offline/rescue/index.ts';
 import { defineCommand } from '../../program/command.ts';
 import { badArgs } from '../../errors/errors.ts';
@@ -105,7 +105,7 @@ Use it for a cluster with a single voting member, such as the etcd inside k3s. O
         options,
       ),
     );
-    for (const warning of result.warnings) context.note(`Warning: ${printable(warning)}`);
+    for (const text of result.warnings) context.report(warning`${printable(text)}`);
     context.print.report(report(result));
     return result.isAboveQuota ? ExitCode.Error : ExitCode.Success;
   },

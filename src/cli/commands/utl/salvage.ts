@@ -1,4 +1,4 @@
-import { advice } from '../../../base/index.ts';
+import { advice, warning } from '../../../base/index.ts';
 import { defineCommand } from '../../program/command.ts';
 import { badArgs } from '../../errors/errors.ts';
 import { ExitCode } from '../../errors/exit-codes.ts';
@@ -64,9 +64,9 @@ Exit codes: 0, the result is exact; 6, nothing is known to be missing, but no ch
       ),
     );
     // The warnings come first, so that the output ends with the next step.
-    for (const warning of result.warnings) context.note(advice`Warning: ${warning}`);
+    for (const text of result.warnings) context.report(warning`${text}`);
     context.print.report(salvageReport(result, context.io.adviser.text));
-    if (context.settings.format === 'table') for (const step of result.nextSteps) context.note(advice`next: ${step}`);
+    if (context.settings.format === 'table') for (const step of result.nextSteps) context.report(advice`next: ${step}`);
     return EXIT_CODES[result.verdict];
   },
 });

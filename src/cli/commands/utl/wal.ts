@@ -45,12 +45,12 @@ Entries are requests, so a listed entry may have been rejected. The exit code is
     const { listEntries } = await import('../../../offline/rescue/index.ts');
     // A table needs all rows for the widths of its columns.
     const rows: ListedEntry[] | undefined = settings.format === 'table' ? [] : undefined;
-    const { damages, hint } = await listEntries(realFiles, options, (entry) => {
+    const { damages, fix } = await listEntries(realFiles, options, (entry) => {
       if (rows) rows.push(entry);
       else print.report(entriesReport([entry]));
     });
     if (rows) print.report(entriesReport(rows));
     if (damages.length === 0) return;
-    throw commandError('the log is damaged, so entries may be missing', [...damages, hint]);
+    throw commandError('the log is damaged, so entries may be missing', [...damages, fix]);
   },
 });

@@ -1,5 +1,5 @@
 /** Runs the command after `--`: for each event, or with --debounce for each burst of events. */
-import { quote, systemClock } from '../../../base/index.ts';
+import { explained, quote, systemClock, warning } from '../../../base/index.ts';
 import type { Event } from '../../../protocol/wire/index.ts';
 import { SilentExit } from '../../errors/errors.ts';
 import { ExitCode } from '../../errors/exit-codes.ts';
@@ -60,23 +60,21 @@ export async function runCommand(
   let exit = await context.io.runChild(exec, { env, signal: stop });
   // The command for a burst has to read the keys anyway. Failing would stop every restart of --initial at the same key.
   if (exit.isTooLarge && isBurst) {
-    context.note(
-      `Warning: the value of ${env.ETCD_WATCH_KEY} is too large for the environment, so the command runs without ETCD_WATCH_VALUE`,
+    context.report(
+      warning`the value of ${env.ETCD_WATCH_KEY} is too large for the environment, so the command runs without ETCD_WATCH_VALUE`,
     );
     exit = await context.io.runChild(exec, { env: { ...env, ETCD_WATCH_VALUE: undefined }, signal: stop });
   }
-  const { code, signal, startError, isTooLarge } = exit;
+  const { code, signal, startError, startHints = [], isTooLarge } = exit;
   stop.throwIfAborted();
   if (code === 0) return;
   const reason = startError ?? (signal === undefined ? `exit status ${code}` : `signal: ${signal}`);
-  context.note(`command [${exec.map((word) => quote(word)).join(' ')}] error (${reason})`);
-  if (isTooLarge) {
-    const bytes = Buffer.byteLength(env.ETCD_WATCH_VALUE);
-    context.note(
-      `  the value of ${env.ETCD_WATCH_KEY} is too large for the environment: ETCD_WATCH_VALUE would have ${bytes} bytes`,
-    );
-    context.note('  leave out the command, and read the events from a pipe with --write-out=json');
-  }
+  const tooLarge = [
+    `the value of ${env.ETCD_WATCH_KEY} is too large for the environment: ETCD_WATCH_VALUE would have ${Buffer.byteLength(env.ETCD_WATCH_VALUE)} bytes`,
+    'leave out the command, and read the events from a pipe with --write-out=json',
+  ];
+  const failure = `command [${exec.map((word) => quote(word)).join(' ')}] error (${reason})`;
+  context.report(explained(failure, isTooLarge ? tooLarge : startHints));
   throw new SilentExit(ExitCode.Error);
 }
 

@@ -1,4 +1,4 @@
-import { advice } from '../../../base/index.ts';
+import { explained, warning } from '../../../base/index.ts';
 import type { WatchApi, WatchSpec, WatchUpdate } from '../../../client/index.ts';
 import { type Event, Event_EventType } from '../../../protocol/wire/index.ts';
 import type { Context } from '../../program/context.ts';
@@ -47,8 +47,8 @@ export function watchedBatches(
   tracksProgress = true,
 ): AsyncIterable<Batch> {
   const warn = (revision: bigint): void =>
-    context.note(
-      `Warning: the history is compacted at revision ${revision}; this watch may miss the deletions of that revision`,
+    context.report(
+      warning`the history is compacted at revision ${revision}; this watch may miss the deletions of that revision`,
     );
   // A script that starts at the compacted revision gets no line that Go's etcdctl does not print.
   return watch.watch(spec, { onCompactedStart: showsRemarks(context.io) ? warn : undefined, tracksProgress });
@@ -62,7 +62,7 @@ export function withBacklog(context: Context, batches: Batches, exec: readonly s
   if (exec.length === 0) return batches;
   const space = spaces.get(context) ?? new BacklogSpace(temporarySpace(context.io));
   spaces.set(context, space);
-  return receiveAhead(batches, space, (text) => context.note(`Warning: ${text}`));
+  return receiveAhead(batches, space, (text) => context.report(warning`${text}`));
 }
 
 /** Applies --only. The server could filter too, but --initial and --until need all events to know the keys. */
@@ -109,7 +109,7 @@ async function handle(
     if (events.length > 0 || canceled || isProgressNotify)
       await printer.print({ ...batch, events }, batch.read !== undefined);
     if (pending?.isFull) {
-      if (!hasWarned) context.note(`Warning: ${pending.warning}`);
+      if (!hasWarned) context.report(warning`${pending.warning}`);
       hasWarned = true;
       while (pending.isFull) await pending.progress();
     }
@@ -123,6 +123,5 @@ async function handle(
 }
 
 function noteCancellation(context: Context, { cancelReason, error }: WatchUpdate): void {
-  context.note(`watch was canceled (${cancelReason})`);
-  for (const line of error?.lines() ?? []) context.note(advice`  ${line}`);
+  context.report(explained(`watch was canceled (${cancelReason})`, error?.details ?? []));
 }

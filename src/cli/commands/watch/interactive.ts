@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { asUtf8, inputLimits, systemClock } from '../../../base/index.ts';
+import { asUtf8, inputLimits, systemClock, warning } from '../../../base/index.ts';
 import type { WatchApi } from '../../../client/index.ts';
 import { firstRelease } from '../../../protocol/wire/releases.ts';
 import type { Context } from '../../program/context.ts';
@@ -74,14 +74,14 @@ function readLine(context: Context, line: string): WatchOrder | 'progress' | und
   const words = splitShellArgs(line);
   switch (words[0]) {
     case undefined:
-      context.note(`Invalid command: ${line} (watch and progress supported)`);
+      context.report(`Invalid command: ${line} (watch and progress supported)`);
       return undefined;
     case 'progress':
       return 'progress';
     case 'watch':
       return readWatch(context, line, words.slice(1));
     default:
-      context.note(`Invalid command ${line} (only support watch)`);
+      context.report(`Invalid command ${line} (only support watch)`);
       return undefined;
   }
 }
@@ -90,12 +90,12 @@ function readLine(context: Context, line: string): WatchOrder | 'progress' | und
 async function warnWithoutProgress(context: Context): Promise<void> {
   const version = await versionWithout(context, 'progressRequest').catch(() => undefined);
   if (version !== undefined)
-    context.note(`Warning: progress needs etcd ${firstRelease('progressRequest')} or later, not ${version}`);
+    context.report(warning`progress needs etcd ${firstRelease('progressRequest')} or later, not ${version}`);
 }
 
 function readWatch(context: Context, line: string, words: readonly string[]): WatchOrder | undefined {
   if (words.length === 0 && (context.io.env['ETCDCTL_WATCH_KEY'] ?? '') === '') {
-    context.note(`Invalid command ${line} (command type or key is not provided)`);
+    context.report(`Invalid command ${line} (command type or key is not provided)`);
     return undefined;
   }
   try {
@@ -105,7 +105,7 @@ function readWatch(context: Context, line: string, words: readonly string[]): Wa
   } catch (error) {
     if (error instanceof FlagError) throw badArgs(error.message);
     if (!(error instanceof InvalidRange)) throw error;
-    context.note(`Invalid command ${line} (${error.message})`);
+    context.report(`Invalid command ${line} (${error.message})`);
     return undefined;
   }
 }

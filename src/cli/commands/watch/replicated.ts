@@ -1,6 +1,6 @@
 /** The batches of --initial and --until, which come from a replica, so that they go on when the history is gone. */
 import { crc32 } from 'node:zlib';
-import { Deadline, type KeyRange } from '../../../base/index.ts';
+import { Deadline, type KeyRange, warning } from '../../../base/index.ts';
 import { untilAnswered } from '../../../client/concurrency/index.ts';
 import { type Client, ClientError, pause, type WatchSpec, type WatchUpdate } from '../../../client/index.ts';
 import { isCompacted, isFutureRevision, readPages } from '../../../client/pages/pages.ts';
@@ -67,8 +67,8 @@ export async function* replicatedBatches(
   const replica = flags.initial && spec.prevKv ? new Replica(wholePairs) : new Replica(fingerprints);
   const source = sourceOf(await context.client(), spec, needsOnlyKeys(flags));
   const tell = (cause: string): void => {
-    const text = `Warning: ${cause}; reading the keys again, and printing only the differences`;
-    return flags.initial ? context.note(text) : context.inform(text);
+    const text = warning`${cause}; reading the keys again, and printing only the differences`;
+    return flags.initial ? context.report(text) : context.inform(text);
   };
   let revision = startAt;
   let isFirst = true;

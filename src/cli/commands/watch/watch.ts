@@ -1,4 +1,4 @@
-import { advice, bare } from '../../../base/index.ts';
+import { bare, explained, hint, warning } from '../../../base/index.ts';
 import { showsRemarks } from '../../io/audience.ts';
 import { defineCommand, type Invocation } from '../../program/command.ts';
 import type { Context } from '../../program/context.ts';
@@ -31,10 +31,14 @@ async function run(context: Context, { flags, invocation, values }: Options): Pr
   }
   const order = watchOrder(flags, invocation, context.io.env);
   if ((invocation.argsBeforeDash ?? invocation.args.length) > 2 && showsRemarks(context.io))
-    context.note('Warning: watch ignores all keys except the first. For several keys, use --prefix or --interactive');
+    context.report(warning`watch ignores all keys except the first. For several keys, use --prefix or --interactive`);
   if (awaitsState(flags) && order.exec.length > 0) {
-    context.note(advice`Warning: the command after -- runs for each event, and not only once --until=${flags.until} is reached
-  hint: to run it once after the wait, write: ${bare(`watch … --until=${flags.until} && COMMAND`)}`);
+    context.report(
+      explained(
+        warning`the command after -- runs for each event, and not only once --until=${flags.until} is reached`,
+        [hint`to run it once after the wait, write: ${bare(`watch … --until=${flags.until} && COMMAND`)}`],
+      ),
+    );
   }
   const spec = specFor(order.spec, printer);
   const handling = { printer, exec: order.exec, only: flags.only, debounce: flags.debounce };

@@ -1,9 +1,8 @@
 /** Decides whether a command may go to its target while a context is selected. No request is sent to etcd for that. */
-import { attempt, printable, shellWord } from '../../../base/index.ts';
+import { attempt, explained, hint, printable, shellWord, warning } from '../../../base/index.ts';
 import { type CliError, commandError } from '../../errors/errors.ts';
 import { flagName } from '../../flags/index.ts';
 import type { Io } from '../../io/io.ts';
-import type { Notices } from '../../io/notices.ts';
 import { variableName } from '../environment.ts';
 import { globalFlags } from '../globals.ts';
 import { includesEndpoint, shownEndpoint } from '../hosts.ts';
@@ -26,12 +25,7 @@ export interface Destination extends SettingsSource {
  * @param selected the context that the command uses, or the name of a context that other settings replace
  * @throws {CliError} exit code 1 for a refusal
  */
-export async function admitTarget(
-  io: Io,
-  notices: Notices,
-  selected: StoredContext | string,
-  destination: Destination,
-): Promise<void> {
+export async function admitTarget(io: Io, selected: StoredContext | string, destination: Destination): Promise<void> {
   const { given, use = 'read' } = destination;
   const isUsed = typeof selected !== 'string';
   const isNamed = given.has('context') || Boolean(io.env['ETCDCTL_CONTEXT']);
@@ -42,8 +36,8 @@ export async function admitTarget(
   const outside = await outsideOf(io, connection, destination);
   if (outside === undefined) {
     if (isUsed && !hasTarget && use === 'write')
-      io.stderr.write(
-        `Warning: writing to the default endpoint, because the context ${context.name} has no endpoints\n`,
+      io.reporter.report(
+        warning`writing to the default endpoint, because the context ${context.name} has no endpoints`,
       );
     return;
   }
@@ -51,10 +45,10 @@ export async function admitTarget(
   const problem = `${outside.place}, which is not in the context ${context.name}`;
   const useContext = `add --context=${shellWord(context.name)} to use that context`;
   const lacksTarget = !isUsed && hasOnlyCredentials(io.env, given);
-  const refuse = (hint: string): CliError =>
+  const refuse = (fix: string): CliError =>
     commandError(`${cause}, so the command would go to ${problem}: nothing was done`, [
-      `hint: ${hint}`,
-      'hint: to use no context, add --context=""',
+      hint`${fix}`,
+      hint`to use no context, add --context=""`,
     ]);
   if (isNamed && hasTarget && outside.isUnrelated) {
     const isFlagToBlame = targetFlags.some((flag) => given.has(flag));
@@ -62,11 +56,11 @@ export async function admitTarget(
   }
   if (use === 'write' && !isUsed && hasOnlyLogin(io, given)) throw refuse(useContext);
 
-  const hint = lacksTarget ? `\n  hint: ${useContext}, or --context="" to silence this warning` : '';
-  const warning = `Warning: ${use === 'write' ? 'writing to' : 'reading from'} ${problem}: ${cause}${hint}`;
+  const hints = lacksTarget ? [hint`${useContext}, or --context="" to silence this warning`] : [];
+  const message = explained(warning`${use === 'write' ? 'writing to' : 'reading from'} ${problem}: ${cause}`, hints);
   // The current context may be the same cluster under another address, so a script's successful read stays silent.
-  if (isNamed || use !== 'read') io.stderr.write(`${warning}\n`);
-  else notices.add(warning);
+  if (isNamed || use !== 'read') io.reporter.report(message);
+  else io.reporter.inform(message);
 }
 
 const FOR_FLAGS =

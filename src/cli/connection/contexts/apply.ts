@@ -1,7 +1,7 @@
+import { warning } from '../../../base/index.ts';
 import { variableName } from '../environment.ts';
 import { globalFlags } from '../globals.ts';
 import type { Io } from '../../io/io.ts';
-import type { Notices } from '../../io/notices.ts';
 import type { SettingsSource } from '../settings.ts';
 import { readingContexts } from './choose.ts';
 import { withoutOverridden, connectionFlags, fileFlags, type StoredContext } from './connection.ts';
@@ -14,25 +14,24 @@ import { ContextStore } from './store.ts';
  */
 export function applyContext(
   io: Io,
-  notices: Notices,
   name: string,
   { flags, set }: SettingsSource,
   typed: ReadonlyMap<string, unknown>,
 ): SettingsSource & { readonly context: StoredContext } {
   const { context, warnings } = readingContexts(() => new ContextStore(io).read(name));
-  for (const warning of warnings) notices.add(`Warning: ${warning}`);
+  for (const text of warnings) io.reporter.inform(warning`${text}`);
   // Collect the flags whose environment variables the context overrides. ETCDCTL_METRICS_URLS is the exception: it
   // still applies when a context is used.
   const open = connectionFlags.filter((flag) => !(flag === 'metricsUrls' ? set : typed).has(flag));
   const unused = open.map(variableName).filter((variable) => io.env[variable]);
-  if (unused.length > 0) notices.add(`Warning: --context was given, which overrides ${unused.join(', ')}`);
+  if (unused.length > 0) io.reporter.inform(warning`--context was given, which overrides ${unused.join(', ')}`);
   // admit.ts judges the flags that select another cluster.
   const overruled = [...fileFlags, 'user' as const].filter(
     (flag) => typed.has(flag) && ![undefined, typed.get(flag)].includes(context.connection[flag]),
   );
   if (overruled.length > 0)
-    notices.add(
-      `Warning: the command line overrules ${overruled.map((flag) => `--${flag}`).join(', ')} of the context ${name}`,
+    io.reporter.inform(
+      warning`the command line overrules ${overruled.map((flag) => `--${flag}`).join(', ')} of the context ${name}`,
     );
   const connection = withoutOverridden(context.connection, (flag) => typed.has(flag));
   const values = open.map((flag) => [flag, connection[flag] ?? globalFlags[flag].default]);

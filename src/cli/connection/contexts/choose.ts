@@ -2,8 +2,9 @@ import { isAbsolute, join } from 'node:path';
 import {
   attempt,
   decodeSavedText,
-  FileError,
   fileError,
+  FileError,
+  hint,
   inputLimits,
   isPresent,
   readLimitedFile,
@@ -37,9 +38,8 @@ export function readingContexts<Result>(read: () => Result): Result {
     return read();
   } catch (error) {
     if (!(error instanceof FileError)) throw error;
-    const hint =
-      'hint: to go on without contexts and their protection, add --context="" or set ETCDCTL_CONTEXT="". Only flags and variables then select the cluster';
-    throw withDetails(error, [hint]);
+    const fix = hint`to go on without contexts and their protection, add --context="" or set ETCDCTL_CONTEXT="". Only flags and variables then select the cluster`;
+    throw withDetails(error, [fix]);
   }
 }
 

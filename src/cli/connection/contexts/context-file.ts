@@ -1,6 +1,6 @@
 import { basename, dirname, resolve } from 'node:path';
 import { type JsonObject, type JsonValue, parseJson } from '../../../base/parse-json.ts';
-import { advice, decodeSavedText, etcdctl, formatJson, messageOf } from '../../../base/index.ts';
+import { advice, decodeSavedText, etcdctl, formatJson, hint, messageOf } from '../../../base/index.ts';
 import { withoutPassword } from '../../../base/etcd/endpoint-passwords.ts';
 import { expandHome } from '../environment.ts';
 import { type CliError, commandError } from '../../errors/errors.ts';
@@ -109,8 +109,7 @@ export const unusable = (
   path: string,
   cause: string,
   fix = advice`correct it, or replace it: ${etcdctl`context add ${basename(path, '.json')} --only-endpoints=URL`}`,
-): CliError =>
-  commandError(`${path}: ${cause}`, [advice`hint: ${fix}`, 'hint: to run without a context, add --context=""']);
+): CliError => commandError(`${path}: ${cause}`, [hint`${fix}`, hint`to run without a context, add --context=""`]);
 
 function objectIn(path: string, bytes: Buffer): JsonObject {
   let value: JsonValue;

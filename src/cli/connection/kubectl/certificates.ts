@@ -1,4 +1,4 @@
-import { advice } from '../../../base/index.ts';
+import { hint } from '../../../base/index.ts';
 import { type Connection, fileFlags, isInCluster } from '../contexts/connection.ts';
 import { badArgs } from '../../errors/errors.ts';
 import { KubectlError, routeError } from './errors.ts';
@@ -33,8 +33,8 @@ export function readCertificates(
     if (content !== undefined) return content;
     throw routeError(
       `the image of ${named.name} has neither cat nor sh, so its certificates cannot be read`,
-      'hint: if they are mounted from a Secret, name them as secret:NAME/KEY',
-      advice`hint: to fetch them once with a short-lived pod: ${contextCommand(named, connection, contextName, { fetchCertificates: true })}`,
+      hint`if they are mounted from a Secret, name them as secret:NAME/KEY`,
+      hint`to fetch them once with a short-lived pod: ${contextCommand(named, connection, contextName, { fetchCertificates: true })}`,
       ...sshCommands(named, connection, contextName),
     );
   };

@@ -1,4 +1,4 @@
-import { advice, type Advice, askedFlags } from '../../../base/index.ts';
+import { advice, askedFlags, type Detail, hint } from '../../../base/index.ts';
 import { CliError } from '../../errors/errors.ts';
 import { ExitCode } from '../../errors/exit-codes.ts';
 
@@ -100,16 +100,14 @@ const reasons = [
 /** A failure of kubectl, explained from its stderr. */
 export class KubectlError extends CliError {
   readonly reason: (typeof reasons)[number][0] | undefined;
-  readonly hint: Advice | undefined;
 
   constructor(stderr: string) {
     const message = essenceOf(stderr);
-    const [reason, , hint] = reasons.find(([, pattern]) => pattern.test(message)) ?? [];
+    const [reason, , fix] = reasons.find(([, pattern]) => pattern.test(message)) ?? [];
     super(ExitCode.BadConnection, `kubectl: ${message}`, {
-      details: hint === undefined ? [] : [advice`hint: ${hint}`],
+      details: fix === undefined ? [] : [hint`${fix}`],
     });
     this.reason = reason;
-    this.hint = hint;
   }
 }
 
@@ -134,5 +132,5 @@ function essenceOf(stderr: string): string {
 export const runtimeErrorIn = (stdout: Buffer): string | undefined =>
   /^(OCI runtime \w+|rpc error: code|Error response from daemon)[^\r\n]*/i.exec(stdout.toString('utf8', 0, 1024))?.[0];
 
-export const routeError = (message: string, ...details: readonly Advice[]): CliError =>
+export const routeError = (message: string, ...details: readonly Detail[]): CliError =>
   new CliError(ExitCode.BadConnection, message, { details });

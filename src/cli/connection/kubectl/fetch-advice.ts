@@ -1,12 +1,5 @@
-import {
-  advice,
-  type Advice,
-  etcdctl,
-  type PrintedFlags,
-  type ShellCommand,
-  shellQuote,
-  shellWord,
-} from '../../../base/index.ts';
+import { type Detail, hint } from '../../../base/advice/message.ts';
+import { advice, etcdctl, type PrintedFlags, type ShellCommand, shellQuote, shellWord } from '../../../base/index.ts';
 import { type Connection, fileFlags } from '../contexts/connection.ts';
 import { formatCsvLine } from '../../flags/csv.ts';
 import type { Pod } from './pod.ts';
@@ -39,7 +32,7 @@ export function contextCommand(
 }
 
 /** The commands with which a user copies the `pod:` files of a connection from the node. */
-export function sshCommands(pod: Pod, connection: Connection, contextName: string | undefined): Advice[] {
+export function sshCommands(pod: Pod, connection: Connection, contextName: string | undefined): Detail[] {
   const files = fileFlags.flatMap((flag) => {
     const [, path] = /^pod:(.*)/s.exec(connection[flag] ?? '') ?? [];
     const local = `${contextName ?? pod.name}-${flag}.pem`;
@@ -53,7 +46,7 @@ export function sshCommands(pod: Pod, connection: Connection, contextName: strin
     ...Object.fromEntries(files.map(({ flag, local }) => [flag, local])),
   };
   return [
-    'hint: or copy them by SSH:',
+    hint`or copy them by SSH:`,
     ...files.map(
       ({ onNode, local }) =>
         `  (umask 077; ssh ${shellWord(pod.node)} sudo cat ${shellWord(shellQuote(onNode))} > ${shellWord(local)})`,

@@ -1,4 +1,4 @@
-import { advice, askedFlags } from '../../../base/index.ts';
+import { askedFlags, hint } from '../../../base/index.ts';
 import type { JsonObject } from '../../../base/parse-json.ts';
 import { objectsAt } from '../../../ecosystem/kubernetes/fields.ts';
 import type { Io } from '../../io/io.ts';
@@ -52,9 +52,7 @@ export async function readPods(kubectl: Kubectl, namespace: string, name: string
   const others = pods.filter(({ container }) => container === 'etcd').map((pod) => pod.name);
   throw routeError(
     `pod ${name} not found in ${namespace === '' ? "kubectl's default namespace" : `the namespace ${namespace}`}`,
-    others.length > 0
-      ? `hint: the etcd pods there are ${others.join(', ')}`
-      : 'hint: check --kube-pod and --kube-context',
+    others.length > 0 ? hint`the etcd pods there are ${others.join(', ')}` : hint`check --kube-pod and --kube-context`,
   );
 }
 
@@ -70,11 +68,11 @@ export async function searchPods(io: Io, target: KubeTarget): Promise<Pods> {
     const names = pods.map(({ name }) => `${namespace}/${name}`).join(', ');
     throw routeError(
       `the namespace ${namespace} has several etcd clusters`,
-      advice`hint: add ${askedFlags('--kube-pod=POD')} with one of ${names}`,
+      hint`add ${askedFlags('--kube-pod=POD')} with one of ${names}`,
     );
   }
   throw routeError(
     `found no etcd pod in ${namespaces.join(' or ')}`,
-    advice`hint: name one with ${askedFlags('--kube-pod=NAMESPACE/POD')}; k3s and managed control planes have none`,
+    hint`name one with ${askedFlags('--kube-pod=NAMESPACE/POD')}; k3s and managed control planes have none`,
   );
 }

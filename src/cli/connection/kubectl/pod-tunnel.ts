@@ -41,8 +41,8 @@ export class PodTunnel implements ClientTunnel {
     try {
       const [pod, port] = this.#destination(address);
       const failure = this.#forwards.recentFailure(pod, port);
-      if (failure !== undefined)
-        return { cause: `${pod}: ${failure.message}`, ...(failure.hint && { hint: failure.hint }) };
+      const [fix] = failure?.details ?? [];
+      if (failure !== undefined) return { cause: `${pod}: ${failure.message}`, ...(fix && { hint: fix.text }) };
       return {
         cause: `no response from port ${port} of the pod ${pod} through kubectl`,
         hint: 'check that the pod and its node are running, and whether the endpoint needs http:// or https://',

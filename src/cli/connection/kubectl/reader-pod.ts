@@ -2,7 +2,7 @@
 import { randomBytes } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { JsonObject } from '../../../base/parse-json.ts';
-import { messageOf, printable } from '../../../base/index.ts';
+import { hint, messageOf, printable } from '../../../base/index.ts';
 import { objectsAt, textAt } from '../../../ecosystem/kubernetes/fields.ts';
 import { readFromPod } from './certificates.ts';
 import { atExit, deferSignals } from './children.ts';
@@ -151,7 +151,7 @@ async function remove(kubectl: Kubectl, name: string, deletion: readonly string[
       if (attempt === DELETE_ATTEMPTS) {
         throw routeError(
           `the pod ${name} could not be deleted: ${messageOf(error)}`,
-          `hint: remove it: ${kubectl.commandLine(...deletion)}`,
+          hint`remove it: ${kubectl.commandLine(...deletion)}`,
         );
       }
       await sleep(POLL_MS);

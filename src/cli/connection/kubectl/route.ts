@@ -1,5 +1,5 @@
 /** kubectl/: connects to etcd pods through `kubectl port-forward`. Loaded only for `--kube-pod`. */
-import { advice, Deadline, shellWord } from '../../../base/index.ts';
+import { Deadline, hint, shellWord, warning } from '../../../base/index.ts';
 import type { Client, ClientConfig } from '../../../client/index.ts';
 import type { Member } from '../../../protocol/wire/index.ts';
 import type { Connection } from '../contexts/connection.ts';
@@ -130,8 +130,8 @@ export async function openRoute(
     if (isGeneral || (connection.endpoints === undefined && !examinesStoppedPod)) throw error;
   });
   if (!hasCredentials(client)) {
-    io.stderr.write(
-      'Warning: connecting without authentication; other users of this machine can use the forwarded port too\n',
+    io.reporter.report(
+      warning`connecting without authentication; other users of this machine can use the forwarded port too`,
     );
   }
   const target = { ...targetOf(connection), namespace: pods.named.namespace, pod };
@@ -174,7 +174,7 @@ async function requireCertificate(
     (await readSource(kubectl, pod, files.cacert).catch(() => undefined)) !== undefined;
   throw routeError(
     `etcd in ${pod.name} requires a client certificate`,
-    advice`hint: to fetch it once and keep it in a context: ${contextCommand(pod, connection, contextName, { fetchCertificates: true })}`,
-    ...(isReadable ? [`hint: or read it for each command: add ${flags.join(' ')}`] : []),
+    hint`to fetch it once and keep it in a context: ${contextCommand(pod, connection, contextName, { fetchCertificates: true })}`,
+    ...(isReadable ? [hint`or read it for each command: add ${flags.join(' ')}`] : []),
   );
 }

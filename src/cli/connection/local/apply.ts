@@ -1,11 +1,10 @@
-import { advice, etcdutl } from '../../../base/index.ts';
+import { advice, etcdutl, warning } from '../../../base/index.ts';
 import { type LocalMember, valueOf } from '../../../host/machine/index.ts';
 import { localFlagsOf } from '../contexts/choose.ts';
 import { type Connection, connectionFlags, kubeFlags, secretFlags, targetFlags } from '../contexts/connection.ts';
 import { badArgs } from '../../errors/errors.ts';
 import { flagName } from '../../flags/index.ts';
 import type { Io } from '../../io/io.ts';
-import type { Notices } from '../../io/notices.ts';
 import { variableName } from '../environment.ts';
 import { globalFlags } from '../globals.ts';
 import { printedConnection } from '../printed-connection.ts';
@@ -24,7 +23,6 @@ interface Applied extends SettingsSource {
  */
 export function applyLocal(
   io: Io,
-  notices: Notices,
   { flags: merged, set, endpointLists }: SettingsSource,
   typed: ReadonlyMap<string, unknown>,
 ): Applied {
@@ -45,13 +43,13 @@ export function applyLocal(
   const own = connectionFlags.filter((flag) => typed.has(flag) || (set.has(flag) && !isForeign && kept.includes(flag)));
   const unused = connectionFlags.filter((flag) => set.has(flag) && !own.includes(flag)).map(variableName);
   if (io.env['ETCDCTL_CONTEXT']) unused.push('ETCDCTL_CONTEXT');
-  if (unused.length > 0) notices.add(`Warning: --local was given, which overrides ${unused.join(', ')}`);
+  if (unused.length > 0) io.reporter.inform(warning`--local was given, which overrides ${unused.join(', ')}`);
 
   setPrinted(io, { flags, set: new Set(own), endpointLists });
   const given: Connection = Object.fromEntries(own.map((flag) => [flag, flags[flag]]));
   const local = localMemberOf(io, { root: rootOf(flags.localRoot || io.nodeRoot), member: flags.localMember }, given);
-  notices.add(local.summary);
-  for (const warning of local.warnings) notices.add(`Warning: ${warning}`);
+  io.reporter.inform(local.summary);
+  for (const text of local.warnings) io.reporter.inform(warning`${text}`);
   // Leave out the local member's metrics URLs, because --metrics-urls is taken as the list for all members of the
   // cluster.
   const { metricsUrls: _, ...connection } = local.connection;

@@ -1,6 +1,6 @@
+import { warning } from '../../../base/index.ts';
 import { globalFlags, type GlobalValues, readEnvironment, variableName } from '../../connection/index.ts';
 import type { Io } from '../../io/io.ts';
-import type { Notices } from '../../io/notices.ts';
 import { imitates } from '../../io/release-traits.ts';
 import type { AnyCommand, Invocation, Mutation } from '../command.ts';
 import type { CommandNode } from '../command-node.ts';
@@ -24,7 +24,6 @@ export interface CommandLine {
 /** Merges the flags with their variables, and lets the command validate them. */
 export async function readCommandLine(
   io: Io,
-  notices: Notices,
   path: readonly CommandNode[],
   command: AnyCommand,
   parsed: Parsed,
@@ -41,7 +40,7 @@ export async function readCommandLine(
     set.delete('commandTimeout');
   }
   const options = await command.options(merged, invocation);
-  for (const warning of reading.warnings) notices.add(`Warning: ${warning}`);
+  for (const text of reading.warnings) io.reporter.inform(warning`${text}`);
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the global flags are among what every command inherits
   const flags = merged as unknown as GlobalValues;
   const mutation =

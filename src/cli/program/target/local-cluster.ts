@@ -2,7 +2,7 @@
  * Checks a command line that has both `--local` and endpoints. The endpoints are useful while this node's member is
  * down. But they may also come from an alias, and lead to a cluster that has nothing to do with this node.
  */
-import { Deadline } from '../../../base/index.ts';
+import { Deadline, hint, warning } from '../../../base/index.ts';
 import { formatId } from '../../../base/etcd/member-ids.ts';
 import { hostOf, isLoopback } from '../../../base/etcd/member-urls.ts';
 import { ClientError } from '../../../client/index.ts';
@@ -129,10 +129,10 @@ export async function checkLocalCluster(
     placed.every(({ relation }) => relation === 'silent')
   ) {
     const text = `--local was given, but ${endpoints.map(shownEndpoint).join()} does not answer, and is not in this node's member list`;
-    throw commandError(`${text}: nothing was done`, [`hint: ${FOR_THIS_MEMBER}`]);
+    throw commandError(`${text}: nothing was done`, [hint`${FOR_THIS_MEMBER}`]);
   }
   if (endpointUse === 'one' && !line.set.has('onlyEndpoints'))
-    context.note("Warning: this node's member answers at none of the given endpoints, so another member is used");
+    context.report(warning`this node's member answers at none of the given endpoints, so another member is used`);
   return settings;
 }
 
@@ -149,10 +149,10 @@ function judge(context: Context, line: CommandLine, local: LocalMember, placed: 
     set.has('onlyEndpoints') || local.connection.cacert !== undefined || command.endpointUse === 'compared';
   // doctor's steps add a member while its manifest is away. Nothing then tells which entry would be this node's.
   if (other === undefined && local.definition === undefined && set.has('onlyEndpoints')) return;
-  if (other === undefined && mayBeJoining) return context.inform(`Warning: ${finding.text}`);
-  if (mutation === false && !command.savesOrJudges) return context.note(`Warning: ${finding.text}`);
+  if (other === undefined && mayBeJoining) return context.inform(warning`${finding.text}`);
+  if (mutation === false && !command.savesOrJudges) return context.report(warning`${finding.text}`);
   if (command.reportsOtherCluster === undefined)
-    throw commandError(`${finding.text}: nothing was done`, [`hint: ${finding.fix}`]);
+    throw commandError(`${finding.text}: nothing was done`, [hint`${finding.fix}`]);
   command.reportsOtherCluster(context, options, finding);
   throw commandError('--local and the endpoints name different clusters');
 }

@@ -1,5 +1,5 @@
 /** Asks whether repeated `--endpoints` name one cluster, before one of our own commands acts on any of them. */
-import { printable } from '../../../base/index.ts';
+import { cause, type Detail, hint, type Message, printable } from '../../../base/index.ts';
 import { formatId } from '../../../base/etcd/member-ids.ts';
 import { ClientError } from '../../../client/index.ts';
 import {
@@ -29,10 +29,10 @@ async function ask(context: Context, config: ConfigChanges, list: EndpointList):
   }
 }
 
-const addUpHint = (last: EndpointList): string =>
-  `hint: repeated --endpoints add up, also with an alias's. To use only the last list, write --only-endpoints=${printable(last.join(','))}`;
+const addUpHint = (last: EndpointList): Message =>
+  hint`repeated --endpoints add up, also with an alias's. To use only the last list, write --only-endpoints=${printable(last.join(','))}`;
 
-function refusal(problem: string, causes: readonly string[], last: EndpointList): CliError {
+function refusal(problem: string, causes: readonly Detail[], last: EndpointList): CliError {
   return commandError(`${problem}: nothing was done`, [...causes, addUpHint(last)]);
 }
 
@@ -65,8 +65,8 @@ export async function endpointsOfOneCluster(context: Context, question: Question
     (list) => !answers.some((one) => one.list === list) && !list.some((url) => includesEndpoint(first.allUrls, url)),
   );
   if (unknown !== undefined) {
-    const cause = `cause: ${unknown.join(',')} does not answer, and no member at ${first.list.join(',')} advertises it`;
-    throw refusal('cannot tell whether the lists of --endpoints name one cluster', [cause], last);
+    const reason = cause`${unknown.join(',')} does not answer, and no member at ${first.list.join(',')} advertises it`;
+    throw refusal('cannot tell whether the lists of --endpoints name one cluster', [reason], last);
   }
   const lastAnswer = answers.find(({ list }) => list === last);
   const earlier = lists.slice(0, -1).flat();
@@ -85,7 +85,7 @@ export async function checkEndpointLists(
   { lists, mustBeOneCluster }: NonNullable<Invocation['endpointLists']>,
 ): Promise<Settings> {
   const { io, settings } = context;
-  if (!mustBeOneCluster && isPersonAtShell(io)) context.note(addUpHint(lists.at(-1) ?? []));
+  if (!mustBeOneCluster && isPersonAtShell(io)) context.report(addUpHint(lists.at(-1) ?? []));
   if (!mustBeOneCluster || endpointUse === 'compared') return settings;
   const endpoints = await endpointsOfOneCluster(context, { lists, prefersSecond: endpointUse === 'one' });
   return { ...settings, client: { ...settings.client, endpoints } };

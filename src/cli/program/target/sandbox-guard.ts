@@ -1,4 +1,5 @@
 /** Asks a person who works in a sandbox before a change goes to another cluster, as through an alias of another name. */
+import { hint, warning } from '../../../base/index.ts';
 import { includesEndpoint, shownEndpoint } from '../../connection/index.ts';
 import { commandError } from '../../errors/errors.ts';
 import { isPersonAtShell } from '../../io/audience.ts';
@@ -28,7 +29,7 @@ export async function guardSandbox(context: Context, mutation: Mutation, given: 
   if ((pod === undefined && outside.length === 0) || !isAttended(context)) return;
 
   const change = `changes ${pod === undefined ? outside.map(shownEndpoint).join(', ') : `the pod ${pod}`}, which is not the sandbox`;
-  if (given.has('yes') && settings.yes) return context.note(`Warning: this command ${change}`);
+  if (given.has('yes') && settings.yes) return context.report(warning`this command ${change}`);
   if (canAsk(io)) return confirm(io, false, { text: `This command ${change}. Go on?` });
-  throw commandError(`this command ${change}: nothing was done`, ['hint: give --yes if you mean that cluster']);
+  throw commandError(`this command ${change}: nothing was done`, [hint`give --yes if you mean that cluster`]);
 }

@@ -2,10 +2,10 @@
  * target/: finds out which cluster and which endpoints a command line means, and checks that its sources agree. Every
  * command that contacts a cluster gets its connection here.
  */
+import { hint } from '../../../base/index.ts';
 import { includesEndpoint, loadResolver, type Settings, type SettingsSource } from '../../connection/index.ts';
 import { commandError } from '../../errors/errors.ts';
 import type { Io } from '../../io/io.ts';
-import type { Notices } from '../../io/notices.ts';
 import { hasTrait } from '../../io/release-traits.ts';
 import type { Printer } from '../../printers/printer.ts';
 import { LiveContext, type OpenClient, openRealClient } from '../live-context.ts';
@@ -14,7 +14,6 @@ import type { CommandLine } from './command-line.ts';
 /** The dependencies that all steps of running a command share. */
 export interface Run {
   readonly io: Io;
-  readonly notices: Notices;
   readonly openClient: OpenClient | undefined;
   /** With `-w prometheus`, takes the place of the printer that the settings would select. */
   readonly metricsPrinter?: Printer;
@@ -26,10 +25,7 @@ export interface Target {
 }
 
 /** Chooses among flags, variables, a context, `--local`, `--kube-pod` and DNS. Sends no request to etcd. */
-export async function resolveTarget(
-  { io, notices, openClient = openRealClient }: Run,
-  line: CommandLine,
-): Promise<Target> {
+export async function resolveTarget({ io, openClient = openRealClient }: Run, line: CommandLine): Promise<Target> {
   const { command, flags, set, typed, invocation } = line;
   const source = {
     flags,
@@ -40,7 +36,7 @@ export async function resolveTarget(
     hasMetrics: command.metrics !== undefined,
     beforeLoginPrompt: async () => command.readsBeforeLogin?.(io, line.options),
   };
-  let settings = await (await loadResolver()).resolveSettings(io, notices, source, typed);
+  let settings = await (await loadResolver()).resolveSettings(io, source, typed);
   const api = io.env['ETCDCTL_API'];
   if (api === '2' || (api !== '3' && hasTrait(io.replaces, 'defaultsToV2'))) refuseDroppedEndpoint(io, line, settings);
   const check = command.checksHealth?.(line.options);
@@ -65,7 +61,7 @@ function refuseDroppedEndpoint(
   if (variable === undefined || isNamed) return;
   if (client.endpoints.every((endpoint) => includesEndpoint(env[variable]?.split(',') ?? [], endpoint))) return;
   throw commandError(`only the v3 API has this command, and v3 does not read ${variable}: nothing was done`, [
-    'hint: name the cluster with --endpoints=URLS or ETCDCTL_ENDPOINTS',
+    hint`name the cluster with --endpoints=URLS or ETCDCTL_ENDPOINTS`,
   ]);
 }
 
@@ -77,7 +73,7 @@ function refuseDroppedEndpoint(
 export async function checkTarget(run: Run, line: CommandLine, target: Target, print: Printer): Promise<Settings> {
   const { endpointLists } = line.invocation;
   let { settings } = target;
-  const probe = new LiveContext(run.io, settings, print, target.openClient, false, run.notices);
+  const probe = new LiveContext(run.io, settings, print, target.openClient, false);
   try {
     if (endpointLists !== undefined && line.flags.discoverySrv === '')
       settings = await (await import('./one-cluster.ts')).checkEndpointLists(probe, line.command, endpointLists);

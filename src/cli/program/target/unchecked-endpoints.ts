@@ -2,6 +2,7 @@
  * Finds the endpoints that a health check was given, but would leave out. Go's etcdctl ignores further arguments and
  * the later lines of a list, so a gate with `--endpoints LIVE DEAD` passes.
  */
+import { explained, hint, warning } from '../../../base/index.ts';
 import { withoutPassword } from '../../../base/etcd/endpoint-passwords.ts';
 import {
   distinctEndpoints,
@@ -40,7 +41,7 @@ function uncheckedEndpoints({ env }: Io, line: CommandLine, settings: Settings, 
 export function withAllEndpoints(io: Io, line: CommandLine, settings: Settings, check: HealthCheck): Settings {
   const { client, context, local, route } = settings;
   if (line.invocation.endpointTexts?.includes('') && client.endpoints.length > 0)
-    io.stderr.write('Warning: one --endpoints is empty, so only the others are checked. A variable may be unset\n');
+    io.reporter.report(warning`one --endpoints is empty, so only the others are checked. A variable may be unset`);
   const unchecked = uncheckedEndpoints(io, line, settings, check.usesArguments ? [] : line.invocation.args);
   if (unchecked.length === 0) return settings;
   const isGo = io.isGoCommandLine?.() === true;
@@ -48,11 +49,11 @@ export function withAllEndpoints(io: Io, line: CommandLine, settings: Settings, 
   if (isGo && check.addsEndpoints && (context ?? local ?? route) === undefined)
     return { ...settings, client: { ...client, endpoints: [...client.endpoints, ...unchecked.map(withoutPassword)] } };
   const problem = `endpoints that were given, but not checked: ${unchecked.map(shownEndpoint).join(', ')}`;
-  const hint =
+  const fix =
     line.flags.discoverySrv === ''
-      ? 'hint: give one list with commas, and without spaces or line breaks, as in --endpoints=URL1,URL2'
-      : 'hint: the records of --discovery-srv replace the endpoints, so give only one of the two';
-  if (!isGo || check.addsEndpoints) throw commandError(problem, [hint]);
-  io.stderr.write(`Warning: ${problem}\n  ${hint}\n`);
+      ? hint`give one list with commas, and without spaces or line breaks, as in --endpoints=URL1,URL2`
+      : hint`the records of --discovery-srv replace the endpoints, so give only one of the two`;
+  if (!isGo || check.addsEndpoints) throw commandError(problem, [fix]);
+  io.reporter.report(explained(warning`${problem}`, [fix]));
   return settings;
 }

@@ -1,5 +1,5 @@
 /** What the commands for keys and the watches share: their first argument, their errors and their output. */
-import { formatJson } from '../../../base/index.ts';
+import { formatJson, hint } from '../../../base/index.ts';
 import { type KeyEvent, type V2Client, V2Error } from '../../../client/v2/index.ts';
 import { type Call, missingArgument } from '../command.ts';
 import { serverError } from '../failures.ts';
@@ -32,8 +32,7 @@ export function printEvent({ io, globals, print }: Call, { action, node, prevNod
     case 'json':
       return print(formatJson({ action, node, prevNode }));
     default:
-      return io.stderr.write(
-        `Unsupported output format: ${globals.output}\nhint: the formats are simple, extended, json\n`,
-      );
+      io.reporter.report(`Unsupported output format: ${globals.output}`);
+      return io.reporter.report(hint`the formats are simple, extended, json`);
   }
 }

@@ -1,11 +1,10 @@
-import { childController, messageOf } from '../../../base/index.ts';
+import { childController, explained, messageOf } from '../../../base/index.ts';
 import { within } from '../../../client/index.ts';
 import { type KeyEvent, watchKey } from '../../../client/v2/index.ts';
 import { CliError } from '../../errors/errors.ts';
 import { bool, int64 } from '../../flags/index.ts';
 import type { Io } from '../../io/io.ts';
 import { hiddenVariables } from '../../io/release-traits.ts';
-import { safeFor } from '../../io/terminal-text.ts';
 import { missingArgument, v2Command, type V2Commands, V2Exit } from '../command.ts';
 import { untilInterrupted } from '../interrupts.ts';
 import { keyOf, printEvent, withKeys } from './key-parts.ts';
@@ -55,7 +54,10 @@ async function runFor(
   if ((node.key + node.value).includes('\0')) return watching.abort(`fork/exec ${command[0]}: invalid argument`);
   const problem = await io
     .runChild(command, { env, ignoresExit: true })
-    .then(({ startError }) => startError, messageOf);
+    .then(
+      ({ startError, startHints = [] }) => startError && io.adviser.messageText(explained(startError, startHints)),
+      messageOf,
+    );
   if (problem !== undefined) watching.abort(problem);
 }
 
@@ -72,7 +74,7 @@ const execWatch = v2Command({
       untilInterrupted(io, async (signal) => {
         const watching = childController(signal);
         for await (const event of watchKey(client, key, flags, watching.signal)) {
-          if (event.node.dir) io.stderr.write(safeFor(io.stderr, `Ignored dir ${event.node.key} change\n`));
+          if (event.node.dir) io.reporter.report(`Ignored dir ${event.node.key} change`);
           // As in Go, the next change does not wait for the program.
           else void runFor(io, command, event, watching);
         }

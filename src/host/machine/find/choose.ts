@@ -1,4 +1,4 @@
-import { messageOf, printable, shellWord } from '../../../base/index.ts';
+import { hint, messageOf, printable, shellWord } from '../../../base/index.ts';
 import { OperationError } from '../../../base/operation-error.ts';
 import { givenValueOf } from '../facts/index.ts';
 import { distributions, recordOf } from '../../../ecosystem/distributions/index.ts';
@@ -125,7 +125,7 @@ export function choose(all: readonly Candidate[], { member, root }: Search): Can
   });
 }
 
-const CHOOSE = 'hint: choose a member by adding one of the flags above';
+const CHOOSE = hint`choose a member by adding one of the flags above`;
 
 function whyNot(member: string, root: string): string {
   const distribution = distributions.find((name) => name === member);

@@ -1,4 +1,4 @@
-import { advice, attempt, messageOf, printable } from '../../../base/index.ts';
+import { attempt, hint, messageOf, printable } from '../../../base/index.ts';
 import { addressOf, isLoopback } from '../../../base/etcd/member-urls.ts';
 import { OperationError } from '../../../base/operation-error.ts';
 import type { DefinitionAdvice } from '../../../ecosystem/upgrade/index.ts';
@@ -168,11 +168,11 @@ function warningsOf(candidate: Candidate, differences: readonly Difference[]): s
 }
 
 function withHints(error: unknown, chosen: Candidate | undefined): OperationError {
-  const hint = isDenied(error)
+  const fix = isDenied(error)
     ? 'run as root'
     : 'give the connection with --endpoints=URLS, --cacert=FILE, --cert=FILE and --key=FILE';
   const log = chosen?.container?.logCommand;
-  const details = [`hint: ${hint}`, ...(log ? [advice`hint: to see the log of etcd's container: ${log}`] : [])];
+  const details = [hint`${fix}`, ...(log ? [hint`to see the log of etcd's container: ${log}`] : [])];
   return new OperationError('unreadable-member', messageOf(error), { details, cause: error });
 }
 
@@ -230,9 +230,9 @@ const nothingFound = ({ userId }: Caller, { root }: Search): OperationError =>
       'there is no static pod, service, Docker container or process of etcd, and no server of k3s or RKE2',
       ...(userId === undefined || userId === 0
         ? []
-        : ["hint: run as root, if processes of other users or Docker's files are hidden"]),
-      "hint: in a container, name the folder with the node's files: --local-root=/host",
-      'hint: elsewhere, name the cluster with --endpoints=URLS, --cacert=FILE, --cert=FILE and --key=FILE',
+        : [hint`run as root, if processes of other users or Docker's files are hidden`]),
+      hint`in a container, name the folder with the node's files: --local-root=/host`,
+      hint`elsewhere, name the cluster with --endpoints=URLS, --cacert=FILE, --cert=FILE and --key=FILE`,
     ],
   });
 

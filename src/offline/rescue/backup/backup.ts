@@ -11,6 +11,7 @@ import {
   encodeUint64,
   FileError,
   type FileSystem,
+  hint,
   makeDirectoriesDurably,
   quote,
 } from '../../../base/index.ts';
@@ -87,7 +88,7 @@ export async function backUpDataDir(options: BackupOptions): Promise<void> {
   const occupied = [snapDir, walDir].find((directory) => isOccupied(files, directory));
   if (occupied !== undefined)
     throw new OperationError('exists', `expected ${quote(occupied)} to be empty`, {
-      details: ['hint: give a new folder for each backup'],
+      details: [hint`give a new folder for each backup`],
     });
   const lock = withV3 ? await lockFile(source.database, 'shared', options.lockTimeoutMs, signal) : undefined;
   // On Windows, a reader detects a running member without holding a lock.
@@ -165,7 +166,7 @@ async function writeDatabase(options: BackupOptions, history: History, path: str
     } else new BulkWriter(file).finish();
     if (applied < snapshot.index)
       throw new OperationError('behind', `${source.database} is older than the member's last raft snapshot`, {
-        details: ['hint: back up another member'],
+        details: [hint`back up another member`],
       });
     // After a crash, the database can be ahead of the log. etcd would then skip the first writes of the new cluster.
     const last = entries.findLast(({ index }) => index <= applied) ?? snapshot;

@@ -1,5 +1,5 @@
 /** Checks that refuse an offline compaction when it is unsafe. Each check throws an `OperationError`. */
-import { advice, type Advice, etcdutl, printable } from '../../../base/index.ts';
+import { etcdutl, hint, type Message, printable } from '../../../base/index.ts';
 import { formatId } from '../../../base/etcd/member-ids.ts';
 import { OperationError } from '../../../base/operation-error.ts';
 import { AlarmType } from '../../../protocol/wire/index.ts';
@@ -15,13 +15,13 @@ import type { Steps } from '../workspace.ts';
 /** The files of a member that has a database. */
 export type Member = Subject & { readonly database: Remains };
 
-function inspectHint({ paths: { dataDir, walDir } }: Subject): Advice {
+function inspectHint({ paths: { dataDir, walDir } }: Subject): Message {
   const flags = { walDir: walDir === dataDirPaths(dataDir).walDir ? undefined : walDir };
-  return advice`hint: see how to recover the data: ${etcdutl`inspect ${dataDir} ${flags}`}`;
+  return hint`see how to recover the data: ${etcdutl`inspect ${dataDir} ${flags}`}`;
 }
 
-const defragHint = ({ paths }: Subject): Advice =>
-  advice`hint: a defragmentation frees unused pages and changes no data: ${etcdutl`defrag --data-dir=${paths.dataDir}`}`;
+const defragHint = ({ paths }: Subject): Message =>
+  hint`a defragmentation frees unused pages and changes no data: ${etcdutl`defrag --data-dir=${paths.dataDir}`}`;
 
 /**
  * Refuses a damaged database, because rewriting it would hide the damage. The rewrite would also remove the history and
@@ -70,7 +70,7 @@ export function refuseOtherVoters(member: Member, committed: bigint): void {
   const role = voters.has(own) ? `one of ${voters.size} voters` : 'not a voter';
   const message = `member ${formatId(own)} in ${paths.dataDir} is ${role}: after an offline compaction, its data would differ from the other members' data`;
   throw new OperationError('several-voters', message, {
-    details: [advice`hint: ${resolveStep(members.filter(({ id }) => voters.has(id)))}`, defragHint(member)],
+    details: [hint`${resolveStep(members.filter(({ id }) => voters.has(id)))}`, defragHint(member)],
   });
 }
 
@@ -79,12 +79,12 @@ export function refuseUncertain(member: Member, { doubts, buckets }: Replayed): 
   const { paths } = member;
   if (doubts[0]) {
     const message = `cannot predict how etcd would apply the log in ${paths.walDir}: ${doubts[0].message}`;
-    const details = [defragHint(member), 'hint: start etcd once, which applies the entries, then run this again'];
+    const details = [defragHint(member), hint`start etcd once, which applies the entries, then run this again`];
     throw new OperationError('uncertain', message, { details });
   }
   if (buckets.alarms.some(({ alarm }) => alarm === AlarmType.CORRUPT)) {
     const message = `${paths.dataDir} has a CORRUPT alarm: its data may be wrong, and a compaction would remove its history`;
-    const details = ['hint: restore a backup; or start etcd, check the data and disarm the alarm', defragHint(member)];
+    const details = [hint`restore a backup; or start etcd, check the data and disarm the alarm`, defragHint(member)];
     throw new OperationError('corrupt', message, { details });
   }
 }

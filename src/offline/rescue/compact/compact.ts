@@ -1,6 +1,6 @@
 import { dirname } from 'node:path';
 import { NOT_LOCKED } from '../../../base/files/file-lock.ts';
-import { discardTree, FileError, formatSize } from '../../../base/index.ts';
+import { discardTree, FileError, formatSize, hint } from '../../../base/index.ts';
 import { OperationError } from '../../../base/operation-error.ts';
 import { type DataDirPaths, existingDataDir } from '../../../storage/schema/index.ts';
 import { LockedDatabase, readDatabase, refusePackedFile } from '../../snapshot/index.ts';
@@ -71,7 +71,7 @@ export async function compact(dependencies: CompactDependencies, options: Compac
   try {
     if (isUnprotected && !options.force) {
       const details = [
-        'hint: install flock (util-linux); or make sure that etcd is stopped and will not restart, and add --force',
+        hint`install flock (util-linux); or make sure that etcd is stopped and will not restart, and add --force`,
       ];
       throw new OperationError('not-locked', NOT_LOCKED, { details });
     }
@@ -112,7 +112,7 @@ async function apply(
     discardTree(files, temporary);
     if (!(error instanceof FileError && NO_SPACE.has(error.code) && error.path === temporary)) throw error;
     throw new OperationError('no-space', `${spaceNeeded(paths, plan)}: ${error.message}`, {
-      details: ['hint: nothing was changed; free that much space, or move the data directory to a larger disk'],
+      details: [hint`nothing was changed; free that much space, or move the data directory to a larger disk`],
       cause: error,
     });
   }

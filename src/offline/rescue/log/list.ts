@@ -1,4 +1,4 @@
-import { advice, type Advice, etcdutl, type KeyOrRange, rangeContains, utf8Decode } from '../../../base/index.ts';
+import { etcdutl, hint, type KeyOrRange, type Message, rangeContains, utf8Decode } from '../../../base/index.ts';
 import { formatId } from '../../../base/etcd/member-ids.ts';
 import { refusePackedFile, unusedPath } from '../../snapshot/index.ts';
 import { salvageCommand } from '../advice.ts';
@@ -36,7 +36,7 @@ export async function listEntries(
   dependencies: RescueDependencies,
   options: ListOptions,
   onEntry: (entry: ListedEntry) => void,
-): Promise<{ damages: readonly string[]; hint: Advice }> {
+): Promise<{ damages: readonly string[]; fix: Message }> {
   refusePackedFile(dependencies.files, options.dataDir);
   const { dataDir, walDir } = findLog(dependencies.files, options.dataDir, options.walDir);
   const work = new Workspace(dependencies);
@@ -50,11 +50,11 @@ export async function listEntries(
     }
     const missing = log.commit > log.lastIndex ? [`committed entries after index ${log.lastIndex} are missing`] : [];
     const output = unusedPath(work.files, 'salvaged', '.db', [dataDir ?? walDir]);
-    const hint =
+    const fix =
       dataDir === undefined
-        ? advice`hint: apply the surviving entries to a backup: ${salvageCommand({ source: walDir, base: 'BACKUP', output })}`
-        : advice`hint: for advice on how to recover, run: ${etcdutl`inspect ${dataDir} ${{ walDir: options.walDir }}`}`;
-    return { damages: [...log.damages, ...missing], hint };
+        ? hint`apply the surviving entries to a backup: ${salvageCommand({ source: walDir, base: 'BACKUP', output })}`
+        : hint`for advice on how to recover, run: ${etcdutl`inspect ${dataDir} ${{ walDir: options.walDir }}`}`;
+    return { damages: [...log.damages, ...missing], fix };
   } finally {
     work.close();
   }

@@ -1,4 +1,4 @@
-import { advice } from '../../../base/index.ts';
+import { hint } from '../../../base/index.ts';
 import { OperationError } from '../../../base/operation-error.ts';
 import { salvageCommand } from '../advice.ts';
 import type { Remains } from '../database/remains.ts';
@@ -60,8 +60,8 @@ export function* settleAuth(
     if (wasEnabled && !buckets.hasRootUser) {
       throw new OperationError('auth', 'authentication was on, but the user root is lost', {
         details: [
-          advice`hint: take the users from a backup: ${salvageCommand({ ...options, base: 'BACKUP' })}`,
-          advice`hint: or turn authentication off, and set it up again before clients connect: ${salvageCommand({ ...options, disableAuth: true })}`,
+          hint`take the users from a backup: ${salvageCommand({ ...options, base: 'BACKUP' })}`,
+          hint`or turn authentication off, and set it up again before clients connect: ${salvageCommand({ ...options, disableAuth: true })}`,
         ],
       });
     }

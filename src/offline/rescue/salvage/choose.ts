@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { advice, maxUint64 } from '../../../base/index.ts';
+import { hint, maxUint64 } from '../../../base/index.ts';
 import { OperationError } from '../../../base/operation-error.ts';
 import { UserRecord } from '../../../protocol/wire/disk.ts';
 import type { Buckets } from '../database/buckets.ts';
@@ -134,8 +134,8 @@ function* fromPartialLog(job: Job): Steps<Candidate> {
     return withDoubts(yield* fromLog(job), [{ kind: 'root', message: `${message}: all earlier data is missing` }]);
   throw new OperationError('no-base', message, {
     details: [
-      advice`hint: apply the log to a backup: ${salvageCommand({ ...options, base: 'BACKUP' })}`,
-      advice`hint: without a backup, recover only the keys that these entries write: ${salvageCommand({ ...options, allEntries: true })}`,
+      hint`apply the log to a backup: ${salvageCommand({ ...options, base: 'BACKUP' })}`,
+      hint`without a backup, recover only the keys that these entries write: ${salvageCommand({ ...options, allEntries: true })}`,
     ],
   });
 }

@@ -1,4 +1,4 @@
-import { advice, rawText } from '../../../base/index.ts';
+import { cause, hint, rawText } from '../../../base/index.ts';
 import { OperationError } from '../../../base/operation-error.ts';
 import type { Compare } from '../../../protocol/wire/index.ts';
 import { META } from '../../../storage/schema/index.ts';
@@ -81,8 +81,8 @@ function refuseLaterBase({ options: { toRevision, output } }: Job, base: Remains
   throw new OperationError('revision', `${base.path} has revision ${base.revision}, which is after --to-rev`, {
     details: [
       toRevision < base.buckets.compactRevision
-        ? 'hint: use an older backup'
-        : advice`hint: use the backup as the source: ${salvageCommand({ source: base.path, output, toRevision })}`,
+        ? hint`use an older backup`
+        : hint`use the backup as the source: ${salvageCommand({ source: base.path, output, toRevision })}`,
     ],
   });
 }
@@ -133,7 +133,7 @@ function restoredBuckets(base: Remains): Buckets {
 function otherHistory({ options }: Job, base: Remains, witness: string, source: Remains | undefined): OperationError {
   return new OperationError('other-history', `${base.path} does not have the same history as ${witness}`, {
     details: [
-      'cause: it is from another cluster, or the cluster has since been restored from another backup',
+      cause`it is from another cluster, or the cluster has since been restored from another backup`,
       otherBaseHint(options, source !== undefined),
     ],
   });

@@ -1,4 +1,4 @@
-import { advice, encodeUint64, maxInt64 } from '../../../base/index.ts';
+import { encodeUint64, hint, maxInt64 } from '../../../base/index.ts';
 import { OperationError } from '../../../base/operation-error.ts';
 import { LeaseRecord } from '../../../protocol/wire/disk.ts';
 import { salvageCommand } from '../advice.ts';
@@ -143,8 +143,8 @@ function rewind({ work, options }: Job, database: Remains, revision: bigint): Ca
       `revision ${revision} is compacted in ${path}, and the log alone cannot rebuild it`,
       {
         details: [
-          advice`hint: give a backup from before that revision: ${salvageCommand({ ...options, base: 'BACKUP' })}`,
-          advice`hint: or take the oldest revision that is left: ${salvageCommand({ ...options, toRevision: buckets.compactRevision })}`,
+          hint`give a backup from before that revision: ${salvageCommand({ ...options, base: 'BACKUP' })}`,
+          hint`or take the oldest revision that is left: ${salvageCommand({ ...options, toRevision: buckets.compactRevision })}`,
         ],
       },
     );

@@ -1,11 +1,12 @@
 import { createHash, type Hash, randomBytes } from 'node:crypto';
 import { BackgroundWriter } from '../../../base/files/background-writer.ts';
 import {
-  partFilesOf,
   discardTree,
   type File,
   type FileSystem,
+  hint,
   moveIntoPlace,
+  partFilesOf,
   writeFully,
 } from '../../../base/index.ts';
 import { BulkPlan, BulkStream, PageSource } from '../../../storage/bbolt/index.ts';
@@ -19,7 +20,7 @@ const CHUNK_BYTES = 1024 * 1024;
 
 export function refuseExisting(files: FileSystem, output: string): void {
   if (!files.stat(output)) return;
-  throw new OperationError('exists', `${output} already exists`, { details: ['hint: choose another --output'] });
+  throw new OperationError('exists', `${output} already exists`, { details: [hint`choose another --output`] });
 }
 
 /** Creates a temporary file beside the output. The temporary file is removed at the end, unless it was renamed. */

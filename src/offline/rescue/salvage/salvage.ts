@@ -1,6 +1,6 @@
 import { dirname, join } from 'node:path';
 import { isInside } from '../../../base/files/files.ts';
-import { advice, type Advice, etcdutl, FileError } from '../../../base/index.ts';
+import { advice, type Advice, etcdutl, FileError, hint, type Message } from '../../../base/index.ts';
 import { OperationError } from '../../../base/operation-error.ts';
 import { snapDatabaseName } from '../../../storage/schema/index.ts';
 import { refusePackedFile, unusedPath } from '../../snapshot/index.ts';
@@ -90,7 +90,7 @@ async function checkPaths(
   for (const directory of paths.database === source ? [walDir] : [paths.dataDir, paths.walDir]) {
     if (directory === undefined || !isInside(files, dirname(output), directory)) continue;
     throw new OperationError('in-source', `${output} is inside ${directory}, which salvage does not change`, {
-      details: ['hint: choose another --output, on another disk if this one is failing'],
+      details: [hint`choose another --output, on another disk if this one is failing`],
     });
   }
   return paths;
@@ -112,11 +112,11 @@ function* readSource(
   return remains && (remains.keyTree || remains.history.length > 0) ? remains : undefined;
 }
 
-function* readBase(work: Workspace, path: string, context: DatabaseContext, hint: Advice): Steps<Remains> {
+function* readBase(work: Workspace, path: string, context: DatabaseContext, fix: Message): Steps<Remains> {
   const base = yield* readRemains(work, path, context);
   if (isIntact(base)) return base;
   throw new OperationError('damaged-base', `${path} is damaged or is not a snapshot`, {
-    details: [hint],
+    details: [fix],
   });
 }
 

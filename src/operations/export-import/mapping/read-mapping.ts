@@ -1,5 +1,5 @@
 /** Reads a YAML or JSON file that maps keys to values. */
-import { inputLimits, readLimited, utf8DecodeStrict } from '../../../base/index.ts';
+import { type Detail, hint, inputLimits, readLimited, utf8DecodeStrict } from '../../../base/index.ts';
 import { type Entry, invalidInput, READABLE_INPUTS } from '../format.ts';
 import { jsonParts } from './json.ts';
 import { type KeyMaker, LeafKeys, MemberKeys } from './keys.ts';
@@ -14,7 +14,7 @@ export interface MappingOptions {
   /** Its extension tells JSON from YAML where the content could be either. */
   readonly fileName?: string;
   /** Told about a value that is stored as the file says, but probably not as its author meant it. */
-  readonly onWarning?: (text: string) => void;
+  readonly onWarning?: (text: string, details?: readonly Detail[]) => void;
 }
 
 const BATCH_KEYS = 1000;
@@ -52,21 +52,17 @@ export async function* readMapping(
       yield batch;
       batch = [];
     }
-    if (keys instanceof LeafKeys && keys.empty.count > 0) onWarning(emptyLeavesWarning(keys));
+    if (keys instanceof LeafKeys && keys.empty.count > 0)
+      onWarning(`empty maps and lists are stored as text: ${keys.empty.count}`, [...keys.empty.examples, EMPTY_IS_OFF]);
     yield batch;
   } catch (error) {
     if (!(error instanceof MappingError)) throw error;
-    const hint = error.hint ?? (syntax === 'JSON' ? AS_YAML : READABLE_INPUTS);
-    throw invalidInput(`cannot read the input as ${syntax}: ${error.message}`, hint);
+    const fix = error.hint ?? (syntax === 'JSON' ? AS_YAML : READABLE_INPUTS);
+    throw invalidInput(`cannot read the input as ${syntax}: ${error.message}`, fix);
   }
 }
 
-const emptyLeavesWarning = ({ empty: { count, examples } }: LeafKeys): string =>
-  [
-    `empty maps and lists are stored as text: ${count}`,
-    ...examples,
-    'hint: a program may read that text as "off". For Traefik, write tls: true in place of tls: {}',
-  ].join('\n  ');
+const EMPTY_IS_OFF = hint`a program may read that text as "off". For Traefik, write tls: true in place of tls: {}`;
 
 const AS_YAML = 'correct that line. If the file is meant as YAML, name it *.yaml, or pipe it with a first line ---';
 

@@ -32,7 +32,7 @@ export function startOfLog(place: LogPlace, marks: readonly SnapshotMark[], read
         `${newest.index}, and the log in '${walDir}' cannot bring it up to date: ${problem}. ` +
         `Put the right database back, or start with an empty ` +
         `data directory: in a cluster, remove this member and add it again; otherwise, restore a snapshot. ` +
-        `To see what can be recovered: ${adviceText(etcdutl`inspect ${dataDir} --wal-dir=${walDir}`)}`,
+        `To see what can be recovered: ${adviceText(etcdutl`inspect ${dataDir} --wal-dir=${walDir}`, {})}`,
     );
   }
   const fields = { path: database, 'consistent-index': position.index, 'snapshot-index': newest.index };

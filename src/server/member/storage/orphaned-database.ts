@@ -30,6 +30,7 @@ export function refuseSeveralInitialMembers({ initialMembers }: Bootstrap, { dat
       `the log is lost, restore each member of the new cluster from the same copy of the database: ` +
       adviceText(
         etcdutl`snapshot restore COPY --skip-hash-check --name=NAME --initial-cluster=MEMBERS --initial-advertise-peer-urls=URL --data-dir=NEW-DIR`,
+        {},
       ),
   );
 }

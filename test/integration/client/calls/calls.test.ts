@@ -25,11 +25,11 @@ describeEtcd('calls', (release) => {
     );
     const future = await failureOf(client.kv.range({ key, revision: 99n }, soon()));
     expect(future.message).toBe('etcdserver: mvcc: required revision is a future revision');
-    expect(future.lines()[0]).toBe('the cluster is at revision 3');
+    expect(future.details.map(textOf)[0]).toBe('the cluster is at revision 3');
     await client.kv.compact({ revision: 3n }, soon());
     const compacted = await failureOf(client.kv.range({ key, revision: 2n }, soon()));
     expect(compacted.message).toBe('etcdserver: mvcc: required revision has been compacted');
-    expect(compacted.lines()[0]).toBe('the history before revision 3 has been thrown away by compaction');
+    expect(compacted.details.map(textOf)[0]).toBe('the history before revision 3 has been thrown away by compaction');
     expect((await failureOf(client.lease.leaseRevoke({ ID: 0x1234n }, soon()))).message).toBe(
       'etcdserver: requested lease not found',
     );
@@ -65,7 +65,7 @@ describeEtcd('calls', (release) => {
     };
     const error = await failureOf(fill());
     expect(error.message).toBe('etcdserver: mvcc: database space exceeded');
-    expect(error.lines().map(textOf).join()).toMatch(/NOSPACE.*etcdctl alarm resolve/);
+    expect(error.details.map(textOf).join()).toMatch(/NOSPACE.*etcdctl alarm resolve/);
   });
 });
 
@@ -104,7 +104,7 @@ describeEtcd('three members', (release) => {
     const client = await clientOf([three.endpoints[0]!]);
     const error = await failureOf(client.kv.put({ key }, soon(1500)));
     expect(error.message).toMatch(/^context deadline exceeded$|^etcdserver: request timed out/);
-    expect(error.lines()[0]).toMatch(
+    expect(error.details.map(textOf)[0]).toMatch(
       /connected, but the request was not answered in time|too few members|did not commit|lost the connection/,
     );
     // A watch does not fail, but waits until there is a leader again.
@@ -132,7 +132,7 @@ describeEtcd('authentication', (release) => {
     await alice.kv.put({ key: bytes('app/x') }, soon());
     const denied = await failureOf(alice.kv.put({ key }, soon()));
     expect(denied.message).toBe('etcdserver: permission denied');
-    expect(denied.lines()[0]).toBe('user "alice" may not do this');
+    expect(denied.details.map(textOf)[0]).toBe('user "alice" may not do this');
     const wrong = await failureOf(clientOf(endpoints, { user: { ...ALICE, password: 'wrong' } }));
     expect(wrong).toMatchObject({
       kind: 'construction',
@@ -178,7 +178,7 @@ describeEtcd('authentication', (release) => {
     const rejected = await clientOf(endpoints, { jwt: 'not.a.token' });
     const error = await failureOf(rejected.kv.put({ key }, soon()));
     expect(error.message).toBe('etcdserver: invalid auth token');
-    expect(error.lines().map(textOf).join()).toContain('--auth-jwt-token');
+    expect(error.details.map(textOf).join()).toContain('--auth-jwt-token');
   });
 
   it('giving a user while authentication is off only causes a warning', async () => {
@@ -212,7 +212,7 @@ describeEtcd('TLS', (release) => {
     const told = async (at: string, tls?: typeof none): Promise<string> => {
       const error = await failureToConnect(at, tls && { tls });
       expect(error.message).toBe('context deadline exceeded');
-      return textOf(error.lines()[0]!);
+      return textOf(error.details.map(textOf)[0]!);
     };
     expect(await told(endpoint, none)).toBe(`${endpoint}: TLS: the server asks for a client certificate`);
     expect(await told(`https://${endpoint}`)).toMatch(/signed by an unknown authority$/);
@@ -230,6 +230,6 @@ describeEtcd('TLS', (release) => {
   it('connecting with TLS to a plaintext server fails with an explanation', async () => {
     const { endpoints } = await cluster({ release });
     const error = await failureToConnect(`https://${endpoints[0]}`);
-    expect(error.lines()[0]).toMatch(/it probably speaks plaintext|answered in plaintext/);
+    expect(error.details.map(textOf)[0]).toMatch(/it probably speaks plaintext|answered in plaintext/);
   });
 });

@@ -191,7 +191,7 @@ describe('a cluster that does not start', () => {
       Promise.reject(
         new Error(
           'the cluster did not start: cannot listen on 127.0.0.1:2379: listen EADDRINUSE: address already in use',
-          { cause: new Error('the latest log events of the members:\n  warn: more') },
+          { cause: Object.assign(new Error('the latest log events of the members'), { logLines: ['warn: more'] }) },
         ),
       );
     const { code, io, events } = await runSandbox(['--', 'command'], { start: failing });

@@ -28,7 +28,7 @@ it.each([
 it('errors, notes, questions and progress are escaped on a terminal', async () => {
   const io = fakeIo({ tty: true, stdin: 'y\n' });
   const context = new LiveContext(io, defaultSettings, await createPrinter(io, defaultSettings, []));
-  context.note(name);
+  context.report(name);
   context.inform(name);
   await reportError(io, new CliError(1, name, { details: [name] }));
   await confirm(io, false, { text: name });

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import { spansOf } from '../../../../src/base/advice/render.ts';
 import { advice, bare, etcdctl, inline } from '../../../../src/base/index.ts';
 import { wrapAdvice, wrapWords } from '../../../../src/cli/printers/wrap-advice.ts';
 import { printedArguments } from '../../../support/printed-commands.ts';
+import { spansOf } from '../../../support/advice.ts';
 
 it('wrapWords keeps a URL whole even if it is longer than the line', () => {
   expect(wrapWords('see https://10.0.0.1:2379/metrics for more', 12)).toEqual([

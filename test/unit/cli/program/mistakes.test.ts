@@ -11,6 +11,7 @@ import { runCli } from '../../../support/cli.ts';
 import { fakeClient } from '../../../support/fakes/fake-client.ts';
 import { ClientError } from '../../../../src/client/index.ts';
 import { Home } from '../../../support/home.ts';
+import { linesOf } from '../../../support/advice.ts';
 
 function newHome(): Home {
   const home = new Home();
@@ -50,7 +51,7 @@ describe('the hint below the first line of an error', () => {
     ['Error from server: error dialing backend: x509: certificate signed by unknown authority', /kubelet/],
     [`${connecting} net/http: TLS handshake timeout`, /unreachable/],
   ])("the hint names the cause of kubectl's error %s", (stderr, hint) => {
-    expect(new KubectlError(stderr).hint).toMatch(hint);
+    expect(linesOf(new KubectlError(stderr)).join()).toMatch(hint);
   });
 });
 

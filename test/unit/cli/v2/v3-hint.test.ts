@@ -1,19 +1,20 @@
 import { expect, it } from 'vitest';
-import { detailsOf, serverError } from '../../../../src/cli/v2/failures.ts';
+import { serverError } from '../../../../src/cli/v2/failures.ts';
 import { withV3Hint } from '../../../../src/cli/v2/v3-hint.ts';
 import { V2Error } from '../../../../src/client/v2/index.ts';
 import { runCli } from '../../../support/cli.ts';
 import { fakeIo, type FakeIoOptions } from '../../../support/fakes/fake-io.ts';
 import { serveHttp } from '../../../support/servers/http-server.ts';
+import { linesOf } from '../../../support/advice.ts';
 
 const V3 = { ETCDCTL_REPLACES: '3.3.15', ETCDCTL_CACERT: 'ca.crt' };
-const failure = (hint: string) => serverError(new V2Error('failed', [{ cause: 'a cause', hint }]));
+const failure = (hint: string) => serverError(new V2Error('failed', [{ cause: 'a cause', hint, needsTls: true }]));
 
 it.each(['give --cert=FILE', 'give --cacert=FILE', 'use https://'])(
   "with v3's certificate variables, ETCDCTL_API=3 replaces the hint to %s",
   (hint) => {
     const error = withV3Hint(fakeIo({ env: V3 }), failure(hint), 'member list', ['member', 'list']);
-    expect(detailsOf(error)).toEqual(['a cause', expect.stringMatching(/ETCDCTL_API=3.* ignores ETCDCTL_CACERT$/)]);
+    expect(linesOf(error)).toEqual(['a cause', expect.stringMatching(/ETCDCTL_API=3.* ignores ETCDCTL_CACERT$/)]);
     expect(error).toMatchObject({ exitCode: 4, message: failure(hint).message });
   },
 );

@@ -232,7 +232,7 @@ describe('a failed call', () => {
       code: StatusCode.DeadlineExceeded,
       cause: error,
     });
-    expect(failure.lines()[0]).toBe('a:1: connection refused');
+    expect(failure.details.map(textOf)[0]).toBe('a:1: connection refused');
   });
 
   it('no explanation is added to the error of a cancelled call', () => {
@@ -244,11 +244,11 @@ describe('a failed call', () => {
     const cause = transport('http2', 'CLOSED', 'gone');
     const at = [{ endpoint: readEndpoints(['a:1'], false)[0]!, failure: cause, isConnected: false }];
     const lost = new GrpcError(StatusCode.Unavailable, 'lost', { cause });
-    expect(explainCall(lost, {}, { endpoints: at }).lines()).toEqual([
+    expect(explainCall(lost, {}, { endpoints: at }).details.map(textOf)).toEqual([
       'a:1: the connection was lost: gone',
       'the connection was lost during the request: it may or may not have been carried out',
     ]);
     const unsent = new GrpcError(StatusCode.Unavailable, 'lost', { cause, unprocessed: true });
-    expect(explainCall(unsent, {}, { endpoints: at }).lines()).toHaveLength(1);
+    expect(explainCall(unsent, {}, { endpoints: at }).details.map(textOf)).toHaveLength(1);
   });
 });

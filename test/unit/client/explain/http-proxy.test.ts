@@ -19,7 +19,7 @@ function answered(status: number) {
   const endpoint = readEndpoints(['proxy:2379'], false)[0]!;
   const error = explainCall(failure, {}, { endpoints: [{ endpoint, failure, isConnected: true }] });
   return {
-    lines: error.lines().map(textOf).join('\n'),
+    lines: error.details.map(textOf).join('\n'),
     isUncertain: mayHaveBeenApplied(error),
     isSplit: hasTooManyBytes(error),
   };

@@ -72,7 +72,7 @@ describe('a deadline that etcd notices before the client does', () => {
     const endpoints = [{ endpoint: new FakeServer('m1').node.endpoint, failure: undefined, isConnected: true }];
     const error = explainCall(reported, { deadline: Deadline.after(0) }, { endpoints });
     expect(error.message).toBe('rpc error: code = Unknown desc = context deadline exceeded');
-    expect(error.lines()[0]).toBe('m1:1: connected, but the request was not answered in time');
+    expect(error.details.map(textOf)[0]).toBe('m1:1: connected, but the request was not answered in time');
     expect(isLate(error)).toBe(true);
   });
 });

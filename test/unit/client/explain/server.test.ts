@@ -14,8 +14,7 @@ const files: TlsFiles = {
 
 const explain = (error: GrpcError, situation: Partial<Situation> = {}): string =>
   explainCall(error, {}, { endpoints: [], ...situation })
-    .lines()
-    .map(textOf)
+    .details.map(textOf)
     .join('\n');
 
 const status = (code: number, details: string): GrpcError => new GrpcError(code, details);

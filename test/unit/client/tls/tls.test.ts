@@ -114,11 +114,11 @@ describe("unusable TLS files fail with Go's messages", () => {
     const error = await thrown(() => read(cert, key, ca));
     expect(error).toBeInstanceOf(ClientError);
     expect(error).toMatchObject({ kind: 'config', message: message.replaceAll('DIR', directory) });
-    expect(error.lines().map(textOf).join()).toMatch(/--(cert|key|cacert)/);
+    expect(error.details.map(textOf).join()).toMatch(/--(cert|key|cacert)/);
   });
 
   it('the error for an encrypted private key says how to decrypt it', async () => {
-    expect((await thrown(() => read('client.crt', 'encrypted.key'))).lines().map(textOf)).toEqual([
+    expect((await thrown(() => read('client.crt', 'encrypted.key'))).details.map(textOf)).toEqual([
       `the private key in ${path('encrypted.key')} is encrypted with a passphrase`,
       'hint: give a decrypted copy as --key=PLAIN.key (`openssl pkey -in KEY -out PLAIN.key`, mode 0600)',
     ]);

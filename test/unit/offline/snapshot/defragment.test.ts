@@ -4,6 +4,7 @@ import { updateFile } from '../../../../src/storage/bbolt/index.ts';
 import { defragment, type DefragmentOptions } from '../../../../src/offline/snapshot/index.ts';
 import { MemoryFiles } from '../../../support/fakes/memory-files.ts';
 import { contentOf, databaseBytes, sampleContent } from './sample-snapshot.ts';
+import { printedAs } from '../../../support/advice.ts';
 
 const DATABASE = '/data/member/snap/db';
 
@@ -31,7 +32,7 @@ describe('defragmenting a data directory', () => {
     const files = directory();
     const before = files.bytes(DATABASE);
     const { done } = run(files, { lock: async () => ({ held: false, release: () => undefined }) });
-    await expect(done).rejects.toMatchObject({ hint: expect.stringMatching(/flock .* standalone/) });
+    await expect(done).rejects.toMatchObject({ details: printedAs([expect.stringMatching(/flock .* standalone/)]) });
     expect(files.bytes(DATABASE)).toEqual(before);
   });
 

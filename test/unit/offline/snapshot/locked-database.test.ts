@@ -19,6 +19,7 @@ import { FileError, type FileSystem } from '../../../../src/base/index.ts';
 import { LockedDatabase, tryLink } from '../../../../src/offline/snapshot/member-files/locked-database.ts';
 import { META_PAGE_BYTES } from '../../../../src/storage/bbolt/index.ts';
 import { databaseOf, someHistory, useScratch } from '../../cli/commands/offline/scratch.ts';
+import { printedAs } from '../../../support/advice.ts';
 
 const scratch = useScratch();
 const OLD = Buffer.from(databaseOf(someHistory()));
@@ -153,7 +154,7 @@ describe("a database that is also somebody's backup through a hard link", () => 
     await expect(database.replace(next)).rejects.toMatchObject({
       fault: 'exists',
       message: `etcd was started on "${path}" meanwhile, so its files were not replaced`,
-      hint: expect.stringMatching(/^stop etcd and run this again; a kubelet /),
+      details: printedAs([expect.stringMatching(/^hint: stop etcd and run this again; a kubelet /)]),
     });
     expect([readFileSync(path), readFileSync(descriptor, 'utf8'), database.isReplaced]).toEqual([OLD, 'n', false]);
     expect([readdirSync(directory).toSorted(), synced]).toEqual([

@@ -8,7 +8,7 @@ import {
   type RestoredMember,
   restoreMember,
 } from '../../../../src/offline/snapshot/index.ts';
-import { textOf } from '../../../support/advice.ts';
+import { printedAs } from '../../../support/advice.ts';
 import { MemoryFiles } from '../../../support/fakes/memory-files.ts';
 import { MEMBERS, snapshotOf } from './sample-members.ts';
 import { contentOf } from './sample-snapshot.ts';
@@ -108,7 +108,7 @@ describe('a member that is in the way', () => {
       await expect(restore('m1', { replace: true, ...options })).rejects.toMatchObject({
         fault: 'argument',
         message,
-        hint,
+        details: printedAs(hint === undefined ? [] : [`hint: ${hint}`]),
       });
       expect(files.calls.filter((call) => /^(write|mkdir|rename|remove)/.test(call))).toEqual([]);
     },
@@ -166,11 +166,13 @@ describe('a member that is in the way', () => {
     await expect(restore('m1', { dataDir: '/out/new', replace: true, machine: busy })).rejects.toMatchObject({
       fault: 'exists',
       message: 'another restore is running in "/out/new"',
-      hint: 'wait until it has ended',
+      details: printedAs(['hint: wait until it has ended']),
     });
     const withoutLocks = { ...machine, lock: async () => ({ held: false, release: () => undefined }) };
     await expect(restore('m1', { dataDir: '/out/new', machine: withoutLocks })).rejects.toMatchObject({
-      hint: 'another restore is running there or was killed; if it was killed, remove /out/new/member.restoring',
+      details: printedAs([
+        'hint: another restore is running there or was killed; if it was killed, remove /out/new/member.restoring',
+      ]),
     });
     expect(files.bytes('/out/new/member.restoring/snap/db')).toEqual(old);
   });
@@ -301,7 +303,7 @@ describe('a restore over the directory of another member', () => {
     files.calls.length = 0;
     await expect(restore('m1', { replace: true })).rejects.toMatchObject({
       message: 'data-dir "/out/data" belongs to member m2, not to m1',
-      hint: expect.toSatisfy((hint) => textOf(hint).includes('on the host of m2, use --as=m2;')),
+      details: printedAs([expect.stringContaining('on the host of m2, use --as=m2;')]),
     });
     expect(files.calls.filter((call) => /^(write|mkdir|rename|remove)/.test(call))).toEqual([]);
   });

@@ -6,6 +6,7 @@ import { localDisk } from '../../../../src/operations/backup/disk.ts';
 import { listBackups } from '../../../../src/operations/backup/index.ts';
 import { databaseBytes, withDigest } from '../../offline/snapshot/sample-snapshot.ts';
 import { BackupBench, diskWith, flipped, snapshotAfter } from './bench.ts';
+import { printedAs } from '../../../support/advice.ts';
 
 let bench: BackupBench;
 beforeEach(() => {
@@ -56,7 +57,7 @@ it.each([
   await expect(bench.save(damaged, 1)).rejects.toMatchObject({
     reason: 'corrupt',
     message: 'the snapshot is damaged, and was not kept',
-    details: [problem, 'no older snapshot was removed'],
+    details: printedAs([problem, 'no older snapshot was removed']),
   });
   expect(bench.names()).toEqual(['r2']);
 });
@@ -99,7 +100,7 @@ it('snapshot save --dir reports an old backup that cannot be removed, unless it 
   await expect(bench.save(bytes, 1)).rejects.toMatchObject({
     reason: 'not-rotated',
     message: `/b/etcd-abc-20270101T000200Z-r3.db was saved, but ${path} cannot be removed`,
-    details: [`remove ${path}: permission denied`],
+    details: printedAs([`remove ${path}: permission denied`]),
   });
   bench.files.fault = (operation) => (operation === 'remove' ? 'ENOENT' : undefined);
   expect((await bench.save(bytes, 1)).removed).toHaveLength(2);
@@ -110,7 +111,7 @@ it.each(['/missing', '/file'])('snapshot save --dir refuses the directory %s', a
   await expect(bench.save(bytes, 0, { directory })).rejects.toMatchObject({
     reason: 'no-directory',
     message: `there is no directory ${directory}: nothing was saved`,
-    details: ['hint: check that its disk is mounted, or create it'],
+    details: printedAs(['hint: check that its disk is mounted, or create it']),
   });
   expect(bench.client.calls).toEqual([]);
 });
@@ -125,7 +126,7 @@ it.each([
   await expect(save(needed - 1)).rejects.toMatchObject({
     reason: 'no-space',
     message: '/b has too little space: nothing was saved',
-    details: [expect.stringContaining('268 MB must stay free'), expect.stringContaining('--min-free=0x')],
+    details: printedAs([expect.stringContaining('268 MB must stay free'), expect.stringContaining('--min-free=0x')]),
   });
   await save(needed);
   expect(bench.names()).toEqual(['r3']);

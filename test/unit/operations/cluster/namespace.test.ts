@@ -4,6 +4,7 @@ import { probeNamespace, requireSnapshotNames } from '../../../../src/operations
 import { GrpcError } from '../../../../src/protocol/grpc/index.ts';
 import { fakeClient } from '../../../support/fakes/fake-client.ts';
 import { rpcError } from '../../../support/fakes/key-store.ts';
+import { printedAs } from '../../../support/advice.ts';
 
 const EMPTY_KEY = 'etcdserver: key is not provided';
 const on = (client: Client) => ({ client, bounds: () => ({}) });
@@ -23,7 +24,7 @@ it.each([
     maintenance: { status: { version: '3.5.7' } },
   });
   await expect(requireSnapshotNames(on(client))).rejects.toMatchObject({
-    details: [expect.stringContaining(cause), expect.anything()],
+    details: printedAs([expect.stringContaining(cause), expect.anything()]),
   });
 });
 

@@ -1,7 +1,6 @@
 /** A cluster on fake timers that answers as etcd does when members are down, cut off, busy or full. */
 import { Readable } from 'node:stream';
 import { onTestFinished, vi } from 'vitest';
-import { spansOf } from '../../../../src/base/advice/render.ts';
 import { Deadline } from '../../../../src/base/index.ts';
 import { type CallBounds, type Client, type ClientConfig, ClientError } from '../../../../src/client/index.ts';
 import { parseMetrics, type PeerAnswer } from '../../../../src/client/inspect/index.ts';
@@ -10,7 +9,7 @@ import { type Inspector, isLockAlarm, type MemberDirectory, sleep } from '../../
 import { OperationError } from '../../../../src/base/operation-error.ts';
 import type { ClusterAccess } from '../../../../src/operations/index.ts';
 import type { AlarmMember, Member, StatusResponse } from '../../../../src/protocol/wire/index.ts';
-import { textOf } from '../../../support/advice.ts';
+import { linesOf, spansOf, textOf } from '../../../support/advice.ts';
 
 export { finish } from './finish.ts';
 
@@ -334,7 +333,7 @@ export const inTurn =
     results.shift();
 
 export function errorLines(error: unknown): string[] {
-  if (error instanceof OperationError) return [`${error.reason}: ${error.message}`, ...error.details];
-  if (error instanceof ClientError) return [error.message, ...error.lines().map(textOf)];
+  if (error instanceof OperationError) return [`${error.reason}: ${error.message}`, ...linesOf(error)];
+  if (error instanceof ClientError) return [error.message, ...error.details.map(textOf)];
   return error instanceof Error ? [error.message, ...errorLines(error.cause).slice(1)] : [];
 }

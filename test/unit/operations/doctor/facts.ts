@@ -1,5 +1,4 @@
 /** Builds the facts for the checks of `doctor`. By default they describe a healthy cluster of three members. */
-import { spansOf } from '../../../../src/base/advice/render.ts';
 import type { Sample } from '../../../../src/client/inspect/index.ts';
 import { ClientError } from '../../../../src/client/index.ts';
 import {
@@ -14,6 +13,7 @@ import type { Facts } from '../../../../src/operations/doctor/evidence/facts.ts'
 import type { CheckName, CheckResult } from '../../../../src/operations/doctor/report.ts';
 import type { Member } from '../../../../src/protocol/wire/index.ts';
 import { StatusResponse as StatusCodec } from '../../../../src/protocol/wire/gen/rpc/maintenance.ts';
+import { spansOf } from '../../../support/advice.ts';
 
 export const now = new Date('2026-12-01T00:00:00Z');
 

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { spansOf } from '../../../../src/base/advice/render.ts';
 import { type DoctorOptions, runDoctor } from '../../../../src/operations/doctor/index.ts';
 import { badVerdict } from '../../../../src/cli/command-parts/doctor/screen/verdict.ts';
 import { activePeers, finish, SimulatedCluster, timeout } from '../cluster/simulated-cluster.ts';
 import { doctor } from './run-doctor.ts';
 import { downFix } from './wording.ts';
+import { spansOf } from '../../../support/advice.ts';
 
 const peers = (...active: number[]): string =>
   active.map((value, at) => `etcd_network_active_peers{Remote="${at + 2}"} ${value}`).join('\n');

@@ -27,6 +27,6 @@ it("under sudo, each command in doctor's fixes for a node begins with sudo", asy
 });
 
 it('under sudo, a pattern is expanded by a shell that has the rights to list its folder', () => {
-  expect(adviceText(systemScript('tail /a/*.log'))).toBe('tail /a/*.log');
+  expect(adviceText(systemScript('tail /a/*.log'), {})).toBe('tail /a/*.log');
   expect(adviceText(systemScript('tail /a/*.log'), SUDO)).toBe("sudo sh -c 'tail /a/*.log'");
 });

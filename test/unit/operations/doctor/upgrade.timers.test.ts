@@ -1,5 +1,4 @@
 import { describe, expect, it } from 'vitest';
-import { spansOf } from '../../../../src/base/advice/render.ts';
 import {
   checkUpgrade,
   diagnose,
@@ -11,6 +10,7 @@ import {
 import type { StoredState } from '../../../../src/ecosystem/upgrade/index.ts';
 import { finish, SimulatedCluster } from '../cluster/simulated-cluster.ts';
 import { doctor } from './run-doctor.ts';
+import { spansOf } from '../../../support/advice.ts';
 
 const VERSION = { '/version': '{"etcdserver":"3.5.30","etcdcluster":"3.5.0"}' };
 

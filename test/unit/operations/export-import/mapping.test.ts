@@ -232,7 +232,12 @@ describe('flattening', () => {
     const onWarning = vi.fn<(text: string) => void>();
     await pairsOf('a: "{}"', { flatten: true, onWarning });
     await pairsOf('shop:\n  tls: {}\n  hosts: []\n', { flatten: true, onWarning });
-    expect(onWarning.mock.calls).toEqual([[expect.stringContaining(': 2\n  /shop/tls = {}\n  /shop/hosts = []\n')]]);
+    expect(onWarning.mock.calls).toEqual([
+      [
+        expect.stringMatching(/: 2$/),
+        ['/shop/tls = {}', '/shop/hosts = []', expect.objectContaining({ kind: 'hint' })],
+      ],
+    ]);
   });
 
   it('an export cannot be flattened', async () => {

@@ -3,6 +3,7 @@ import { ConflictError } from '../../../../src/operations/guarded-writer/index.t
 import type { ImportOptions } from '../../../../src/operations/export-import/index.ts';
 import { bytes, KeyStore, refusalOf } from '../../../support/fakes/key-store.ts';
 import { importInto } from './importing.ts';
+import { textOf } from '../../../support/advice.ts';
 
 const fileOf = (entries: readonly object[]): string =>
   [{ etcdctl: 1 }, ...entries, { end: entries.length }].map((line) => JSON.stringify(line)).join('\n');
@@ -47,7 +48,7 @@ it.each([
     new ConflictError(
       numbered(count).map((key) => bytes(key)),
       revisions,
-    ).details,
+    ).details.map(textOf),
   ).toEqual([
     ...numbered(10).map((key) => `modified: ${key}`),
     ...more,

@@ -98,7 +98,7 @@ describe('a cluster of several members', () => {
   it('the fullest member decides', async () => {
     expect(await check(LARGE, [withRoom(9e6), withRoom(2e6), withRoom(3e6)])).toMatchObject({ roomBytes: 2e6 });
     await expect(check(LARGE, [withRoom(9e6), withRoom(0)])).rejects.toMatchObject({
-      causeLine: 'cause: it needs about 100 kB, and the database has 10 MB of its quota of 10 MB',
+      causeLine: { kind: 'cause', text: 'it needs about 100 kB, and the database has 10 MB of its quota of 10 MB' },
       reachesAll: true,
     });
   });

@@ -13,6 +13,7 @@ import { openDatabase } from '../../../../src/offline/snapshot/index.ts';
 import { stream } from '../../../support/fakes/fake-client.ts';
 import { History } from '../../offline/snapshot/history.ts';
 import { ALL, FakeStore, text } from './fake-store.ts';
+import { printedAs } from '../../../support/advice.ts';
 
 beforeEach(() => void vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] }));
 afterEach(() => void vi.useRealTimers());
@@ -150,10 +151,10 @@ describe('without answers to progress requests', () => {
     const onWatch = forAllKeys({ canceled: true, cancelReason: 'etcdserver: permission denied' });
     await expect(read(store(), { range, dropsProgress: true, onWatch })).rejects.toMatchObject({
       reason: 'stalled',
-      details: [
+      details: printedAs([
         expect.stringContaining('lacks permission for the fallback, which watches all keys'),
         expect.any(String),
-      ],
+      ]),
     });
   });
 
@@ -162,7 +163,7 @@ describe('without answers to progress requests', () => {
     silent.records.pop();
     await expect(read(silent, { range, dropsProgress: true })).rejects.toMatchObject({
       message: 'the history could not be read up to revision 4',
-      details: ['the watch got no answer for 1s', expect.any(String)],
+      details: printedAs(['the watch got no answer for 1s', expect.any(String)]),
     });
   });
 });
@@ -187,7 +188,7 @@ it.each([
 it('history does not read from a member that is behind', async () => {
   const onWatch = () => ({ created: true, header: { cluster_id: 1n, member_id: 2n, revision: 1n, raft_term: 1n } });
   await expect(read(new FakeStore().write('a=1'), { onWatch })).rejects.toMatchObject({
-    details: ['every watch went to a member that has not reached this revision', expect.any(String)],
+    details: printedAs(['every watch went to a member that has not reached this revision', expect.any(String)]),
   });
 });
 

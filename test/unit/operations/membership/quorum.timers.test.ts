@@ -12,7 +12,7 @@ it.each<[string, () => SimulatedCluster, MemberChange]>([
   ['a fourth voter while the third is down', () => withDown(3), voter],
   ['the removal of a running member while another is down', () => withDown(3), remove(2n)],
 ])('%s gives a warning about the quorum', async (_title, cluster, change) => {
-  expect((await finish(changeWarnings(cluster().dependencies(), change)))[0]?.[0]).toContain('a quorum then needs');
+  expect((await finish(changeWarnings(cluster().dependencies(), change)))[0]?.text).toContain('a quorum then needs');
 });
 
 it.each<[string, () => SimulatedCluster, MemberChange]>([

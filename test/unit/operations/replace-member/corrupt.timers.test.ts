@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { changeWarnings } from '../../../../src/operations/membership/index.ts';
-import { withText } from '../../../support/advice.ts';
+import { textOf } from '../../../support/advice.ts';
 import { finish, SimulatedCluster, STATUS_OF_33, timeout } from '../cluster/simulated-cluster.ts';
 import { replace } from './run-replace.ts';
 
@@ -75,11 +75,11 @@ describe.each([
   it('member add and member remove warn during a CORRUPT alarm', async () => {
     const deps = alarmed().dependencies();
     const added = await finish(changeWarnings(deps, { kind: 'add', name: 'm4', peerURLs: ['p4'], isLearner: true }));
-    expect(withText(added)).toEqual([
+    expect(added.map((message) => textOf(message).split('\n  '))).toEqual([
       [expect.stringContaining('CORRUPT'), expect.stringContaining("copies the leader's data"), COMPARE],
     ]);
     const removed = await finish(changeWarnings(deps, { kind: 'remove', id: 2n }));
-    expect(withText(removed)).toEqual([
+    expect(removed.map((message) => textOf(message).split('\n  '))).toEqual([
       [expect.stringContaining('CORRUPT'), expect.stringContaining('the right data'), COMPARE],
     ]);
   });

@@ -47,7 +47,7 @@ it('rollback finds a NOSPACE alarm before the first write', async () => {
     reason: 'no-space',
     fits: false,
     hasAlarm: true,
-    causeLine: 'cause: the cluster has a NOSPACE alarm',
+    causeLine: { kind: 'cause', text: 'the cluster has a NOSPACE alarm' },
   });
 });
 

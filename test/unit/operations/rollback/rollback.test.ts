@@ -14,6 +14,7 @@ import { fakeClient } from '../../../support/fakes/fake-client.ts';
 import { text } from '../history/fake-store.ts';
 import { defaults, key, plan, to, undo, checkRollback } from './plans.ts';
 import { WatchedStore } from './store.ts';
+import { printedAs } from '../../../support/advice.ts';
 
 const keyList = (name: string) =>
   expect.toSatisfy(
@@ -81,7 +82,10 @@ it.each(['a=9', 'b=9', 'b', 'c=9'])('rollback does not overwrite the concurrent 
     stop: {
       error: {
         reason: 'conflict',
-        details: [`modified: ${change[0]}`, ...(change.includes('=') ? ['revisions of these changes: 4'] : [])],
+        details: printedAs([
+          `modified: ${change[0]}`,
+          ...(change.includes('=') ? ['revisions of these changes: 4'] : []),
+        ]),
       },
       uncertain: [],
     },

@@ -5,6 +5,7 @@ import type { Init, RangeRequest } from '../../../../src/protocol/wire/index.ts'
 import { denied } from '../../../support/fakes/key-store.ts';
 import { ALL, text } from '../history/fake-store.ts';
 import { WatchedStore } from './store.ts';
+import { printedAs } from '../../../support/advice.ts';
 
 const PV = '/registry/persistentvolumes/v';
 const PVC = '/registry/persistentvolumeclaims/n/c';
@@ -85,7 +86,7 @@ it.each([
   await expect(plan(before, since)).rejects.toMatchObject({
     reason: 'unsafe-volumes',
     message: 'Kubernetes could delete the data of volumes: nothing was changed',
-    details: [`${PV}: ${risk}`, expect.stringContaining('--allow-volume-deletion')],
+    details: printedAs([`${PV}: ${risk}`, expect.stringContaining('--allow-volume-deletion')]),
   });
   expect((await plan(before, since, true)).warnings).toContain(`${PV}: ${risk}`);
 });
@@ -158,7 +159,7 @@ it('rollback refuses to change an object without permission to read volumes, unl
   const store = new WatchedStore().write('a=1', set);
   const unchecked = 'volumes were not checked: this user may not read all objects under /registry/';
   await expect(toRevision2(store, {}, await restricted(store))).rejects.toMatchObject({
-    details: [unchecked, expect.stringContaining('--allow-volume-deletion')],
+    details: printedAs([unchecked, expect.stringContaining('--allow-volume-deletion')]),
   });
   expect((await toRevision2(store, { allowVolumeDeletion: true }, await restricted(store))).warnings).toEqual([
     unchecked,

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { readPastedText } from '../../../../../src/cli/connection/pasted/pasted-text.ts';
 import { pastedConnection, pastedForms } from '../../../../support/pasted-forms.ts';
+import { printedAs } from '../../../../support/advice.ts';
 
 const read = (text: string | Buffer, env = {}) => readPastedText(Buffer.from(text), env);
 const connection = (text: string | Buffer, env = {}) => read(text, env).connection;
@@ -97,7 +98,7 @@ describe('a pasted text', () => {
   });
 
   it("a pasted line that starts with root's # prompt gets a hint that it is a comment", () => {
-    const details = ['hint: a line that starts with # is a comment; if the # is a shell prompt, remove it'];
+    const details = printedAs(['hint: a line that starts with # is a comment; if the # is a shell prompt, remove it']);
     expect(() => read(`\n # etcdctl ${flags}`)).toThrow(expect.objectContaining({ details }));
   });
 

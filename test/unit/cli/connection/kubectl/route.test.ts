@@ -11,6 +11,7 @@ import { runCli } from '../../../../support/cli.ts';
 import { fakeIo } from '../../../../support/fakes/fake-io.ts';
 import { shellQuote } from '../../../../support/processes/run.ts';
 import { temporaryFolder } from '../../../../support/temporary-folder.ts';
+import { linesOf } from '../../../../support/advice.ts';
 
 const pod = (name: string, podIP: string, spec: JsonObject = {}): Pod => {
   const env = [
@@ -109,7 +110,9 @@ it.each(['--kube-pod=', '--kube-pod=-x', '--kube-pod=a/b/c', '--kube-pod=a;b', '
 );
 
 it("the hint mentions etcd's quorum if the API server reports that its storage is initializing", () => {
-  expect(new KubectlError('Error from server (TooManyRequests): storage is (re)initializing').hint).toContain('quorum');
+  expect(
+    linesOf(new KubectlError('Error from server (TooManyRequests): storage is (re)initializing')).join(),
+  ).toContain('quorum');
 });
 
 describe('kubectl', () => {
@@ -155,7 +158,7 @@ describe('kubectl', () => {
       'a',
       2379,
     );
-    expect((await forward.ended).hint).toContain('install socat');
+    expect(linesOf(await forward.ended).join()).toContain('install socat');
   });
 
   it.each([
@@ -176,7 +179,7 @@ describe('kubectl', () => {
     ['192.0.2.10:6443', 'the API server is unreachable'],
   ])('a refused connection of kubectl to %s gets the hint "%s"', (server, hint) => {
     const message = `The connection to the server ${server} was refused - did you specify the right host or port?`;
-    expect(new KubectlError(message).hint).toContain(hint);
+    expect(linesOf(new KubectlError(message)).join()).toContain(hint);
   });
 
   it.each([
@@ -184,6 +187,8 @@ describe('kubectl', () => {
     ['exec plugin cannot support interactive mode: standard input is not a terminal', 'needs a terminal'],
     ['exec: executable kubelogin failed with exit code 1', 'log in again'],
   ])('a failing kubectl login plugin gets a hint: %j', (cause, hint) => {
-    expect(new KubectlError(`Unable to connect to the server: getting credentials: ${cause}`).hint).toContain(hint);
+    expect(
+      linesOf(new KubectlError(`Unable to connect to the server: getting credentials: ${cause}`)).join(),
+    ).toContain(hint);
   });
 });

@@ -1,10 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { FileError } from '../../../../src/base/index.ts';
-import { BboltError, type BboltFault } from '../../../../src/storage/bbolt/index.ts';
-import { offlineHints } from '../../../../src/cli/program/offline-hints.ts';
-import { SnapshotError, type SnapshotFault } from '../../../../src/offline/snapshot/index.ts';
-import { WalError } from '../../../../src/storage/wal/index.ts';
-import { withText } from '../../../support/advice.ts';
+import { FileError } from '../../../src/base/index.ts';
+import { BboltError, type BboltFault } from '../../../src/storage/bbolt/index.ts';
+import { SnapshotError, type SnapshotFault } from '../../../src/offline/snapshot/index.ts';
+import { WalError } from '../../../src/storage/wal/index.ts';
+import { linesOf } from '../../support/advice.ts';
 
 const snapshot = (fault: SnapshotFault) => new SnapshotError(fault, 'x');
 const bbolt = (fault: BboltFault) => new BboltError(fault, 'x');
@@ -25,7 +24,7 @@ describe('a failure of the offline commands', () => {
     [file('ENOSPC'), /^hint: free disk space, or choose another directory$/],
     [new SnapshotError('invalid', 'x', { cause: bbolt('truncated') }), /another copy/],
   ])('the offline error %s has a hint on how to fix it', (error, hint) => {
-    expect(withText(offlineHints(error))).toEqual([expect.stringMatching(hint)]);
+    expect(linesOf(error)).toEqual([expect.stringMatching(hint)]);
   });
 
   it.each([
@@ -38,6 +37,6 @@ describe('a failure of the offline commands', () => {
     'no error at all',
     undefined,
   ])('the offline error %s has no hint', (error) => {
-    expect(offlineHints(error)).toEqual([]);
+    expect(linesOf(error)).toEqual([]);
   });
 });
