@@ -18,7 +18,7 @@ export const FLAGS_WITHOUT_ROW: Readonly<Record<string, readonly string[]>> = {
     ...of('cp, doctor, import, mv, put, rollback, top', 'encryption-config'),
     ...of('watch', 'only debounce'),
     ...of('doctor', 'verbose'),
-    ...of('doctor, endpoint health, snapshot save, snapshot verify', 'quiet'),
+    ...of('defrag, doctor, endpoint health, snapshot save, snapshot verify', 'quiet'),
     ...of('endpoint status', 'columns'),
     ...of('version', 'build'),
   ],

@@ -6,6 +6,7 @@ import { bool, duration, string } from '../../flags/index.ts';
 import { minFreeFlag, percentFlag } from './flags.ts';
 import { clusterMembers, endpointsToVisit } from '../../command-parts/endpoint-targets.ts';
 import { lockFlags } from '../../command-parts/lock-flags.ts';
+import { quietFlag } from '../../command-parts/quiet-flag.ts';
 import { defragReport } from './report.ts';
 
 const flags = {
@@ -24,6 +25,7 @@ const flags = {
     'move leadership away before the leader is defragmented (with --cluster the default is true)',
   ),
   waitBetween: duration('0s', 'wait this long before defragmenting the next member'),
+  ...quietFlag,
 } as const;
 
 interface Options extends DefragOptions {

@@ -23,7 +23,8 @@ it.each([
   const etcdctl = await start();
   const folder = temporaryFolder('quiet-');
   const file = join(temporaryFolder('quiet-'), 'backup.db');
-  for (const line of ['endpoint health', 'doctor', `snapshot save ${file}`, `snapshot save --dir=${folder}`])
+  const checks = ['endpoint health', 'doctor', 'defrag', 'defrag --cluster --min-free=20MB,45%'];
+  for (const line of [...checks, `snapshot save ${file}`, `snapshot save --dir=${folder}`])
     expect(await etcdctl(`${line} --quiet`, options), line).toMatchObject(SILENCE);
   for (const path of [file, folder])
     expect(await runOffline('etcdutl', ['snapshot', 'verify', path, '--quiet'], options)).toMatchObject(SILENCE);
