@@ -44,6 +44,8 @@ async function run(context: Context, options: Options): Promise<void> {
       const access = { ...limited, client: async () => (listing ??= await limited.connect({})) };
       return verdictOf(await checkAll(context, access, clients, options), options);
     });
+    // `--quorum` passes beside a dead member, and cron has to report that member.
+    if (round.findings.some(({ health }) => !health)) context.io.endQuiet?.();
     context.print.endpointHealth(round.findings);
     for (const text of round.missed) context.report(warning`${text}`);
     if (round.state === 'healthy') return await noteUnlistedEndpoints(context, round, clients);

@@ -53,6 +53,14 @@ async function check(servers: Record<string, Stubs>, flags: string, given = Obje
   return { code: run.code, err: withNames(run.err), callsAt, opened: opened.map(({ endpoint }) => endpoint) };
 }
 
+it('endpoint health --quorum --quiet is silent only if every member is healthy', async () => {
+  expect(await check(HEALTHY, '--quorum --quiet')).toMatchObject({ code: 0, err: '' });
+  const servers = { ...HEALTHY, m3: failingWith(REFUSED) };
+  const { code, err } = await check(servers, '--quorum --quiet');
+  expect({ code, err }).toEqual({ code: 0, err: expect.stringContaining('m3 is unhealthy') });
+  expect(err).not.toContain('Warning');
+});
+
 const STRICT = ['--quorum', '--quorum --exit-codes', '--cluster --exit-codes', '--cluster --wait=1s'];
 const WIPED = { m1: member(1, [1], { cluster: 8n }), m2: HEALTHY.m2, m3: HEALTHY.m3 };
 
