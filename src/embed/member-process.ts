@@ -75,6 +75,7 @@ export class MemberProcess {
       clock,
       logger: setup.log,
       electionTimeoutMs: settings.electionTimeoutMs,
+      access: { cors: [], hostWhitelist: [], needsLocalOrigin: true },
       without: methodsAfter(settings.series),
       ...(tls && { tls, commonNames: false }),
       ...(maxRequestBytes !== undefined && { maxRequestBytes }),

@@ -1,10 +1,13 @@
 import { quote } from '../../../base/index.ts';
+import { hostOf, isLoopback } from '../../../base/etcd/member-urls.ts';
 import { failure, type HttpAnswer } from './answer.ts';
 
 /** Origins and hosts that may send HTTP requests (etcd's --cors and --host-whitelist). Empty or `*` allows all. */
 export interface AccessRules {
   readonly cors: readonly string[];
   readonly hostWhitelist: readonly string[];
+  /** Refuses the requests of web pages from other hosts. `cors` alone only keeps them from reading the answers. */
+  readonly needsLocalOrigin?: boolean;
   /**
    * Whether the common name of a client certificate identifies the user. If so, the JSON gateway rejects clients that
    * present a common name, because it cannot forward the name to the services.
@@ -41,8 +44,10 @@ const isOpen = (names: readonly string[]): boolean => names.length === 0 || name
  */
 export function admit(
   { method, host, origin, isSecure, gatewayName = '' }: RequestInfo,
-  { cors, hostWhitelist, areNamesUsers }: AccessRules,
+  { cors, hostWhitelist, needsLocalOrigin, areNamesUsers }: AccessRules,
 ): Admission {
+  if (needsLocalOrigin && origin !== '' && !isLocal(origin))
+    return { headers: {}, answer: failure(403, FOREIGN_ORIGIN) };
   const name = host.replace(/:\d*$/, '');
   const isListed = hostWhitelist.includes(name) || hostWhitelist.includes(name.replace(/^\[(.*)\]$/, '$1'));
   if (!isSecure && !isOpen(hostWhitelist) && !isListed) {
@@ -53,6 +58,11 @@ export function admit(
   const headers = allowed === undefined ? {} : corsHeaders(allowed);
   return method === 'OPTIONS' ? { headers, answer: { status: 200, headers: {}, body: '' } } : { headers };
 }
+
+/** Browsers resolve every name below localhost to loopback. */
+const isLocal = (origin: string): boolean => isLoopback(hostOf(origin).replace(/^.+\.localhost$/, 'localhost'));
+
+const FOREIGN_ORIGIN = 'this test cluster answers only web pages on loopback';
 
 const NAME_IGNORED = 'CommonName of client sending a request against gateway will be ignored and not used as expected';
 
