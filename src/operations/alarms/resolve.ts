@@ -13,6 +13,7 @@ import {
   clusterQueue,
   type DefragDependencies,
   type DefragEvent,
+  type CheckRelease,
   defragment,
   findScope,
   noThresholds,
@@ -102,7 +103,7 @@ class Resolution {
     this.#deps.onProgress({ kind: 'disarmed', ...result });
   }
 
-  async #defragment(before: Space, checkRelease: (version: string) => void): Promise<void> {
+  async #defragment(before: Space, checkRelease: CheckRelease): Promise<void> {
     const { isDryRun } = this.#options;
     const options = { thresholds: noThresholds, movesLeader: true, waitBetweenMs: 0, isDryRun };
     const { report, failure } = await defragment(
@@ -132,7 +133,7 @@ class Resolution {
     }
   }
 
-  async #checkAndCompact(checkRelease: (version: string) => void): Promise<Space> {
+  async #checkAndCompact(checkRelease: CheckRelease): Promise<Space> {
     const { access, signal, timeoutMs = Infinity, onProgress } = this.#deps;
     const { keep, maxUsage, isDryRun, room } = this.#options;
     await waitForHealthyCluster(this.#deps, this.#directory);
@@ -145,7 +146,7 @@ class Resolution {
     this.report = { ...this.report, firstStep };
     if (firstStep !== 'compact') onProgress({ kind: 'history-kept', firstStep });
     if (firstStep === 'disarm') return space;
-    for (const { status } of space.states) checkRelease(status.version);
+    for (const { status } of space.states) await checkRelease({ status });
     const outlook = room === undefined ? await findOutlook(this.#deps, space.states) : undefined;
     if (outlook !== undefined) this.report = { ...this.report, outlook };
     if (firstStep === 'defragment') return space;

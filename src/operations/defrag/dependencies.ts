@@ -20,8 +20,11 @@ export interface DefragDependencies {
    */
   readonly timeoutMs: number | undefined;
   readonly onProgress: (event: DefragEvent) => void;
-  /** Returns the path of the file that a killed defragmentation has left at this node's member, if there is one. */
-  readonly findStaleCopy?: () => string | undefined;
+  /**
+   * Returns the path of the file that a killed defragmentation has left at a member, if that member runs on this host.
+   * `memberId` is undefined if any member of the cluster may get the request.
+   */
+  readonly findStaleCopy?: (ids: { clusterId: bigint; memberId: bigint | undefined }) => Promise<string | undefined>;
 }
 
 /**

@@ -6,7 +6,7 @@ export { requireLock } from './acquire.ts';
 export { type DefragDependencies, type DefragEvent, requestBounds } from './dependencies.ts';
 export { waitForHealthyCluster } from './gate.ts';
 export { clusterQueue, endpointQueue } from './queue.ts';
-export { type DefragOptions, type DefragRun, defragment, releaseChecker } from './run.ts';
+export { type CheckRelease, type DefragOptions, type DefragRun, defragment, releaseChecker } from './run.ts';
 export { findScope, localMembers, type Scope } from './scope.ts';
 export { MemberFailure } from './target.ts';
 export { type MinFree, noThresholds } from './thresholds.ts';

@@ -53,7 +53,7 @@ export async function defragment(
     if (!target.isBalanced && isSkipped(target.status, quota, thresholds))
       return skip(member, freeText(member), 'notice');
     try {
-      checkRelease(target.status.version);
+      await checkRelease(target);
       if (target.isBalanced && (hasMinFree(thresholds) || options.movesLeader)) {
         throw refusal(`${target.endpoint} is a load balancer that may send each request to a different member`, [
           hint`--min-free and --move-leader need the address of one member`,
@@ -102,15 +102,18 @@ export async function defragment(
   };
 }
 
+export type CheckRelease = (member: Pick<Target, 'status' | 'isBalanced'>) => Promise<void>;
+
 /**
  * Returns a function that warns once for each release whose defragmentation is known to be able to damage data. It
  * throws if the cause of that damage is present on this node.
  */
-export function releaseChecker({ onProgress, findStaleCopy }: DefragDependencies): (version: string) => void {
+export function releaseChecker({ onProgress, findStaleCopy }: DefragDependencies): CheckRelease {
   const warned = new Set<string>();
-  return (version) => {
+  return async ({ status: { version, header }, isBalanced }) => {
     const fault = dataFaultsOf(version).find(({ isInDefrag }) => isInDefrag);
-    const stale = fault?.reusesStaleCopy && findStaleCopy?.();
+    const ids = { clusterId: header?.cluster_id ?? 0n, memberId: isBalanced ? undefined : header?.member_id };
+    const stale = fault?.reusesStaleCopy && (await findStaleCopy?.(ids));
     if (stale) {
       throw refusal(`etcd ${printable(version)} would bring deleted keys back from ${printable(stale)}`, [
         hint`remove that file, which a killed defragmentation has left, and run the command again`,

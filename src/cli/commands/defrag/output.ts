@@ -56,7 +56,8 @@ export function defragDependencies(
     signal: io.interrupts(),
     timeoutMs: settings.hasExplicitTimeout ? settings.commandTimeoutMs : undefined,
     onProgress,
-    findStaleCopy: () => dataDir && staleDefragCopy(dataDir),
+    findStaleCopy: async (ids) =>
+      (dataDir && staleDefragCopy(dataDir)) || (await import('./stale-copy.ts')).findStaleCopyOnHost(io, ids),
     clear,
   };
 }

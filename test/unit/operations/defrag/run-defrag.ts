@@ -17,7 +17,7 @@ type Options = Partial<DefragOptions> &
 /** Without `endpoints`, defragments the whole cluster. */
 export async function start(
   cluster: SimulatedCluster,
-  { endpoints, timeoutMs, findStaleCopy = () => undefined, ...options }: Options = {},
+  { endpoints, timeoutMs, findStaleCopy = async () => undefined, ...options }: Options = {},
   events: DefragEvent[] = [],
 ) {
   const deps = {

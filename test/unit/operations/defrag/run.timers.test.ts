@@ -35,7 +35,9 @@ describe('defragment', () => {
     ['3.3.15', 'no change', /would bring deleted keys back from db\.tmp/],
     ['3.3.19', 'defragment m1', /^ok/m],
   ])('with the db.tmp of a killed defragmentation, defrag on etcd %s makes: %s', async (version, changes, line) => {
-    const said = await defrag(new SimulatedCluster(1).set({ status: { version } }), { findStaleCopy: () => 'db.tmp' });
+    const said = await defrag(new SimulatedCluster(1).set({ status: { version } }), {
+      findStaleCopy: async () => 'db.tmp',
+    });
     expect([said[0], said.join('\n')]).toEqual([changes, expect.stringMatching(line)]);
   });
 
