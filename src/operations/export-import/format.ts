@@ -95,6 +95,10 @@ function leaseFields(key: Uint8Array, lease: bigint, ttlOf: TtlOf): string {
 export const isLockKey = (key: Uint8Array, lease: bigint): boolean =>
   lease !== 0n && [16, 10].some((radix) => latin1(key).endsWith(`/${lease.toString(radix)}`));
 
+/** Whether a lease ID is a floating-point number, written in full or with its shortest digits. */
+export const mayBeRounded = (lease: bigint): boolean =>
+  lease === BigInt(Number(lease)) || String(lease) === String(Number(lease));
+
 export const endLine = (keys: bigint): string => `{"end":${keys}}\n`;
 
 const needsEscape = /[^ !#-[\]-~]/;

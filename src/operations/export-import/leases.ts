@@ -1,7 +1,8 @@
 /** The guards for keys that are written back with the ID of the lease that they once had. */
+import { quote } from '../../base/index.ts';
 import type { List } from '../../base/list.ts';
 import { forEachParallel } from '../keys/index.ts';
-import { type Entry, isLockKey } from './format.ts';
+import { type Entry, invalidInput, isLockKey, mayBeRounded } from './format.ts';
 import { type Connection, Tally } from '../guarded-writer/index.ts';
 
 const LEASE_REQUESTS_IN_FLIGHT = 64;
@@ -50,6 +51,7 @@ export async function guardLeases(store: Connection, all: List<Entry>, options: 
   const gone = await expiredLeases(store, others);
   const isExpired = ({ lease = 0n }: Entry): boolean => gone.has(lease);
   const expired = others.filter(isExpired);
+  if (options.expiredLeases === 'fail') refuseRoundedIds(others, expired);
   const isPermanent = options.expiredLeases === 'permanent';
   return {
     entries: isPermanent
@@ -61,6 +63,22 @@ export async function guardLeases(store: Connection, all: List<Entry>, options: 
       ...listed(`keys whose lease is gone ${isPermanent ? 'become permanent' : 'are left out'}`, expired),
     ],
   };
+}
+
+const isLarge = ({ lease = 0n }: Entry): boolean => !Number.isSafeInteger(Number(lease));
+
+/**
+ * jq before 1.7 and JavaScript round a lease ID to floating point. About one in 500 real IDs looks rounded, so a single
+ * exact ID shows that the input was not rounded.
+ */
+function refuseRoundedIds(entries: List<Entry>, expired: List<Entry>): void {
+  const [first] = expired.filter(isLarge);
+  if (first === undefined) return;
+  for (const entry of entries) if (isLarge(entry) && !mayBeRounded(entry.lease ?? 0n)) return;
+  throw invalidInput(
+    `the lease ID of ${quote(first.key)} seems to be rounded, as by jq before 1.7, so its lease cannot be found`,
+    'use export, or a dump with exact IDs. If the lease is really gone, give --expired-leases=skip or permanent',
+  );
 }
 
 function listed(heading: string, entries: List<Entry>): string[] {

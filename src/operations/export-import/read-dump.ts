@@ -16,7 +16,7 @@ import {
   quote,
   TextError,
 } from '../../base/index.ts';
-import { type Entry, fromBase64, invalidInput } from './format.ts';
+import { type Entry, fromBase64, invalidInput, mayBeRounded } from './format.ts';
 
 const [QUOTE, BACKSLASH, OPEN_BRACE, CLOSE_BRACE, OPEN_BRACKET, CLOSE_BRACKET] = Buffer.from('"\\{}[]');
 /** The number of brackets around a key-value pair: the response, and its list `kvs`. */
@@ -141,11 +141,10 @@ function integerOf(value: JsonValue, name: string): bigint {
  * needed to recognise the lock.
  */
 function unrounded(lease: bigint, key: Uint8Array): bigint {
-  const rounded = Number(lease);
-  if (lease !== BigInt(rounded) && String(lease) !== String(rounded)) return lease;
+  if (!mayBeRounded(lease)) return lease;
   const { hex, decimal = '0' } = /\/(?:(?<hex>[\da-f]{14,16})|(?<decimal>\d{17,19}))$/.exec(latin1(key))?.groups ?? {};
   const named = BigInt(hex === undefined ? decimal : `0x${hex}`);
-  return Number(named) === rounded ? named : lease;
+  return Number(named) === Number(lease) ? named : lease;
 }
 
 /**

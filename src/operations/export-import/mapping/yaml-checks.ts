@@ -33,6 +33,7 @@ const lowerOf = (a: Continuation | undefined, b: Continuation | undefined): Cont
 /** Stands for the key `<<` without quotes among the children of a map. */
 const MERGE = Symbol('merge');
 const QUOTE_IT = 'if that is meant as text, put it in quotes';
+const WRITE_BLOCK = 'for a value of several lines, write | and indent the lines below it';
 const KEY_WITH_EQUALS = 'the key ends at the colon, not at "="; write KEY=VALUE as KEY: VALUE, or quote the key';
 
 const JSON_WORD = `(?:${JSON_NUMBER}|true|false|null)`;
@@ -44,6 +45,9 @@ const JSON_MEMBER_END = new RegExp(String.raw`^${JSON_WORD}\s*[,}]$`);
 
 /** A line that could be a key with its value, an item of a list or a comment. */
 const ENTRY = /^(?:#|-\s|.*:\s)/;
+
+const PEM_LINE = /-----BEGIN [^\r\n-]+-----[ \t]*[\r\n]/;
+const FOLDED_PEM = /-----BEGIN [^\r\n-]+----- +\S/;
 
 /** A comment, an anchor, a tag or the dash of an item. */
 const BETWEEN_ITEMS = /#.*|\S+/g;
@@ -109,6 +113,7 @@ export class YamlChecks {
       throw this.#error(state.position, 'text that begins with "#" follows a value without a space', QUOTE_IT);
     }
     if (state.kind === null) return this.#checkAlias(frame, node);
+    if (!isCollection(node)) this.#checkAnchor(frame, state);
     if (typeof node === 'string') return this.#checkString(frame, node, state);
     if (!isCollection(node)) return;
     if (typeof state.anchor === 'string') this.#anchored.add(node);
@@ -126,11 +131,31 @@ export class YamlChecks {
     if (isCollection(node) && !this.#anchored.has(node)) throw this.#error(start, 'a value contains itself');
   }
 
+  /** An anchor before quotes or a block is meant as an anchor. */
+  #checkAnchor({ start }: Frame, { anchor }: ParserState): void {
+    if (
+      typeof anchor !== 'string' ||
+      this.#lastAliasOf(anchor) > start ||
+      !this.#matches(/\s*&\S+\s+[^\s"'|>]/y, start)
+    )
+      return;
+    throw this.#error(
+      start,
+      'YAML reads a word that begins with "&" as an anchor, and drops it from the value',
+      QUOTE_IT,
+    );
+  }
+
   #checkEmpty({ start }: Frame, { tag, anchor }: ParserState): void {
     if (tag === '!') throw this.#error(start, 'YAML reads "!" as a tag, and the value as empty', QUOTE_IT);
     if (typeof anchor === 'string' && this.#lastAliasOf(anchor) < start) {
       throw this.#error(start, 'YAML reads a word that begins with "&" as an anchor, and the value as empty', QUOTE_IT);
     }
+    this.#checkComment(start);
+  }
+
+  /** @param start the place of an empty value */
+  #checkComment(start: number): void {
     if (!this.#matches(/[ \t]+#[^\s#]/y, start)) return;
     const hint = `${QUOTE_IT}; if it is a comment, put a space after "#"`;
     throw this.#error(start, 'YAML reads a word that begins with "#" as a comment, and the value as empty', hint);
@@ -144,6 +169,8 @@ export class YamlChecks {
   #checkString(frame: Frame, text: string, { tag, position }: ParserState): void {
     const { start } = frame;
     if (hasRawBytes(text)) throw loneSurrogate(this.#lineOf(position - 1));
+    if (FOLDED_PEM.test(text) && PEM_LINE.test(this.#text.slice(start, position)))
+      throw this.#error(start, 'YAML joins the lines of this certificate or key with spaces', WRITE_BLOCK);
     if (tag === '?') return this.#checkPlain(frame, text);
     if (!this.#matches(/[ \t]*["']/y, start)) return;
     const lines = [...this.#text.slice(start, position).matchAll(/[\r\n]( *)(\S.*)/g)];
@@ -174,7 +201,7 @@ export class YamlChecks {
     const column = (isList ? this.#dashColumn(first) : this.#capture(LINE_BEFORE, first)?.length) ?? 0;
     frame.continuation = undefined;
     if (indent > column) return;
-    const hint = 'close the quote. For a value of several lines, write | and indent the lines below it';
+    const hint = `close the quote; ${WRITE_BLOCK}`;
     throw this.#error(start, 'a quote is not closed before the next line of the same or a lower indentation', hint);
   }
 
@@ -213,15 +240,19 @@ export class YamlChecks {
    * the dashes are looked for in the text between the nodes.
    */
   #checkDashes({ start, childStarts, childEnds }: Frame, end: number): void {
-    const dashes = [start, ...childEnds].flatMap((from, gap) =>
+    const gaps = [start, ...childEnds].map((from, gap) =>
       [...this.#text.slice(from, childStarts[gap] ?? end).matchAll(BETWEEN_ITEMS)]
         .filter(([token]) => token === '-')
         .map(({ index }) => from + index),
     );
+    const dashes = gaps.flat();
     const columnOf = (at: number): number | undefined => this.#capture(LINE_BEFORE, at)?.length;
     const column = columnOf(dashes[0] ?? start);
     const stray = dashes.find((dash) => columnOf(dash) !== column);
     if (stray !== undefined) throw this.#error(stray, 'bad indentation of a sequence entry');
+    // The last dash before a node belongs to that node.
+    for (const dash of gaps.flatMap((each, gap) => (gap < childStarts.length ? each.slice(0, -1) : each)))
+      this.#checkComment(dash + 1);
   }
 
   /** The column of the dash before an item of a list. */

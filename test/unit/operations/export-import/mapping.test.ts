@@ -66,6 +66,12 @@ describe('the values of a mapping', () => {
   it.each([
     ['{"k": "\\ufffd"}', '\ufffd'],
     ['k: # none', ''],
+    ['k:\n- #first\n  a: 1\n- # none\n', '[{"a":1},null]'],
+    ['k: &unused "a"', 'a'],
+    ['k: &unused\n  a: 1', '{"a":1}'],
+    ['k: [&a b, *a]', '["b","b"]'],
+    ['k: |\n  -----BEGIN KEY----- \n  a\n', '-----BEGIN KEY----- \na\n'],
+    ["k: '-----BEGIN KEY-----\n\n  a'", '-----BEGIN KEY-----\na'],
     ['k: red #ff0000', 'red'],
     ['k: #first\n  a: 1', '{"a":1}'],
   ])('import accepts %j without a warning', async (file, value) => {
@@ -154,6 +160,16 @@ describe('a mapping that would not be stored as it is written', () => {
     ['a:\n  b:\u00a01', 'YAML: line 2: a no-break space follows a colon'],
     ['---a: 1', 'YAML: line 1: text follows --- without a space'],
     ['a: 1\n?', 'YAML: line 2: a key is missing'],
+    ['a: 1\nb: "-----BEGIN KEY-----\nsecret\n-----END KEY-----"', 'YAML: line 2: YAML joins the lines'],
+    ["a: '-----BEGIN KEY-----\r\n  secret\r\n  -----END KEY-----'", 'YAML: line 1: YAML joins the lines'],
+    ['a: -----BEGIN KEY-----\n  secret\n  -----END KEY-----', 'YAML: line 1: YAML joins the lines'],
+    ['a: >\n  -----BEGIN KEY-----\n  secret\n  -----END KEY-----', 'YAML: line 1: YAML joins the lines'],
+    ['a: 1\npw: &secret def', 'YAML: line 2: YAML reads a word that begins with "&"'],
+    ['a:\n  - &secret 12', 'YAML: line 2: YAML reads a word that begins with "&"'],
+    ['a: [&secret b]', 'YAML: line 1: YAML reads a word that begins with "&"'],
+    ['a:\n- #secret\n- b', 'YAML: line 2: YAML reads a word that begins with "#"'],
+    ['a:\n  - b\n  - #secret\nc: 1', 'YAML: line 3: YAML reads a word that begins with "#"'],
+    ['a:\n  - b\n  - #secret', 'YAML: line 3: YAML reads a word that begins with "#"'],
     ['# nothing', 'YAML: it has only comments'],
   ])('import refuses a mapping with its line and cause, and quotes no value (%#)', async (file, cause) => {
     await expect(pairsOf(file)).rejects.toThrow(cause);

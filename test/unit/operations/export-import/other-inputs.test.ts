@@ -119,6 +119,23 @@ describe('the leases of a dump', () => {
     expect(store.keys()).toEqual({ '/a': '1@30' });
   });
 
+  it.each([String(Number(LOCK)), String(BigInt(Number(LOCK)))])(
+    'import refuses a lease ID that was rounded to %s, unless --expired-leases decides',
+    async (rounded) => {
+      const store = new KeyStore();
+      const file = dumpOf(pair('/a', '1', `,"lease":${rounded}`), pair('/b', '2'));
+      expect((await refusalOf(importInto(store, file))).join()).toContain('"/a" seems to be rounded');
+      expect(store.keys()).toEqual({});
+      await importInto(store, file, { expiredLeases: 'permanent' });
+      expect(store.keys()).toEqual({ '/a': '1', '/b': '2' });
+    },
+  );
+
+  it('import calls a lease gone whose ID looks rounded, if another ID of the dump is exact', async () => {
+    const file = dumpOf(pair('/a', '1', `,"lease":${Number(LOCK)}`), pair('/b', '2', `,"lease":${LOCK}`));
+    expect((await refusalOf(importInto(new KeyStore(), file))).join()).toContain('their lease is gone: 2');
+  });
+
   it.each([String(Number(LOCK)), Number(LOCK).toExponential()])(
     'import recognises a lock whose lease ID was rounded to %s',
     async (rounded) => {
