@@ -46,9 +46,7 @@ export async function compareWith(context: Context, other: OtherCluster, prefix:
   const [here, there] = comparison.revisions;
   const revisions = `revision ${here} here, and ${there} in the other cluster`;
   if (differing > 0) throw commandError(`keys that differ: ${differing} (${revisions})`);
-  if (comparison.count === 0n) {
-    const where = prefix.length === 0 ? '' : ` with the prefix ${quote(prefix)}`;
-    context.report(warning`nothing was compared, because neither cluster has a key${where}`);
-  }
+  if (comparison.count === 0n && prefix.length > 0)
+    throw commandError(`nothing was compared, because neither cluster has a key with the prefix ${quote(prefix)}`);
   print.line(`both clusters have the same keys and values: ${comparison.count} (${revisions})`);
 }

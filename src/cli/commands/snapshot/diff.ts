@@ -8,7 +8,7 @@ import { changedKey, changeKind, changeMarks, changeRows, keyLine } from '../../
 import { defineCommand, type Invocation } from '../../program/command.ts';
 import { scanProgress } from '../../io/long-work.ts';
 import type { Context } from '../../program/context.ts';
-import { badArgs, withDetails } from '../../errors/errors.ts';
+import { badArgs, commandError, withDetails } from '../../errors/errors.ts';
 import { ExitCode } from '../../errors/exit-codes.ts';
 import { bool, type FlagValues } from '../../flags/index.ts';
 import { keyRange } from '../../command-parts/ranges.ts';
@@ -105,11 +105,11 @@ async function run(context: Context, options: Options): Promise<number> {
         const count = await printInBatches(diff(range), context.settings.format, print);
         if (count > 0 || range === undefined || (await hasKeysIn(before, { range, signal }))) return count;
         const hasDifferencesBelow = range.range_end.length === 0 && !(await diff(prefixRange(range.key)).next()).done;
-        context.report(
-          hasDifferencesBelow
-            ? `neither snapshot has ${printable(range.key)}, but keys that begin with it differ: add --prefix`
-            : warning`nothing was compared, because neither snapshot has a key that matches ${printable(range.key)}`,
-        );
+        const problem = hasDifferencesBelow
+          ? `neither snapshot has ${printable(range.key)}, but keys that begin with it differ: add --prefix`
+          : `nothing was compared, because neither snapshot has a key that matches ${printable(range.key)}`;
+        if (exitCode) throw commandError(problem);
+        context.report(hasDifferencesBelow ? problem : warning`${problem}`);
         return count;
       } catch (error) {
         return blameEither(error, [first, second]);

@@ -86,10 +86,13 @@ describe('a selection of no keys', () => {
     for (const line of ['put /a/b/c 1', `snapshot save ${file}`]) await onOther(line);
   });
 
-  it('a comparison warns if it has read no key', async () => {
-    for (const line of [`export --compare-endpoints=${cluster[0]!.url}`, `snapshot diff ${file} ${file} --prefix`]) {
+  it('a comparison fails if it has read no key', async () => {
+    for (const line of [
+      `export --compare-endpoints=${cluster[0]!.url}`,
+      `snapshot diff ${file} ${file} --exit-code --prefix`,
+    ]) {
       expect(await onOther(`${line} a/`)).toMatchObject({
-        code: 0,
+        code: 1,
         err: expect.stringContaining('nothing was compared'),
       });
       expect(await onOther(`${line} /a/`)).toMatchObject({ code: 0, err: '' });

@@ -169,7 +169,7 @@ describe('verdicts', () => {
     const compare = (prefix: string) =>
       etcdctl(`export ${prefix} --compare-endpoints=${other.cluster.endpoints.join()}`);
     expect(await compare('app/')).toMatchObject({ code: 0, err: '' });
-    expect(await compare('typo/')).toMatchObject(failure('nothing was compared', 0));
+    expect(await compare('typo/')).toMatchObject(failure('nothing was compared', 1));
     await other.etcd.put('app/b', 'changed');
     expect(await compare('app/')).toMatchObject(failure('keys that differ: 1'));
   });
