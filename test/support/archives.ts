@@ -11,7 +11,8 @@ export function tarOf(members: Members, ...flags: string[]): Buffer {
   const directory = temporaryFolder('tar-');
   for (const [name, content] of Object.entries(members)) {
     mkdirSync(dirname(join(directory, name)), { recursive: true });
-    writeFileSync(join(directory, name), content);
+    if (name.endsWith('/')) mkdirSync(join(directory, name));
+    else writeFileSync(join(directory, name), content);
   }
   // BSD's tar pads its compressed output, and on macOS it adds files with metadata unless this variable is set.
   const others = flags.filter((flag) => flag !== '-z');

@@ -32,7 +32,8 @@ import {
 } from '../../../offline/snapshot/index.ts';
 import type { OnProgress } from '../download.ts';
 import { bugText } from '../errors.ts';
-import { mentionsBackup, namesEncryptedFile, namesPackedFile, namesSnapshot } from './names.ts';
+import { mayHoldSnapshot } from './encrypted.ts';
+import { isDownload, mentionsBackup, namesEncryptedFile, namesPackedFile, namesSnapshot } from './names.ts';
 
 export interface ExamineOptions extends UnpackOptions, Pick<SourceOptions, 'lockTimeoutMs' | 'lock'> {
   /** Called with the progress of each snapshot. */
@@ -102,12 +103,6 @@ export const LOST_DIGEST = { state: 'damaged', detail: 'its digest is missing' }
 /** The magic bytes of SQLite, which k3s and k0s can use instead of etcd, and of Windows' Thumbs.db. */
 const OTHER_DATABASES = /^(53514c69746520666f726d6174|d0cf11e0)/;
 
-/**
- * The smallest size of an encrypted file that can hold a snapshot. Encrypting empty input gives fewer bytes than this
- * in every format, except with a long RSA key.
- */
-const MIN_ENCRYPTED_BYTES = 256;
-
 /** Returns one result for a plain file, and one result for each snapshot in an archive. @throws the signal's reason */
 export async function examine(path: string, options: ExamineOptions): Promise<Examined[]> {
   try {
@@ -122,7 +117,7 @@ export async function examine(path: string, options: ExamineOptions): Promise<Ex
       else if (!/(^|\/)(\.[^/.]|member\/snap\/.*\.snap$)/.test(entry))
         others.push({ ...describeOther(basename(entry), content.head, true), ...where, entry });
     }
-    const found = databases.filter(({ state }) => state !== 'ignored');
+    const found = databases.filter((each) => each.state !== 'ignored' && !isUnfinished(each));
     const series = new Set(found.map(({ entry = '' }) => seriesOf(entry)));
     // Whether a file in an archive is expected to be a snapshot. It is expected only if its name resembles the name of
     // a snapshot found in the same archive. The extension is not enough, because the archive of a whole node contains
@@ -130,15 +125,21 @@ export async function examine(path: string, options: ExamineOptions): Promise<Ex
     const isExpected = (entry: string): boolean =>
       found.length > 0 ? series.has(seriesOf(entry)) : namesSnapshot(basename(entry));
     const failed = others
-      .filter(({ entry, state }) => state !== 'ignored' && isExpected(entry))
+      .filter((each) => each.state !== 'ignored' && !isUnfinished(each) && isExpected(each.entry))
       .map((each): Examined => (each.state === 'other' && found.length > 0 ? { ...each, state: 'damaged' } : each));
-    const none: Examined = databases[0] ?? { state: 'other', detail: 'an archive without a snapshot' };
+    const none: Examined = databases.find(({ state }) => state === 'ignored') ?? {
+      state: 'other',
+      detail: 'an archive without a snapshot',
+    };
     return found.length + failed.length > 0 ? [...found, ...failed] : [none];
   } catch (error) {
     options.signal?.throwIfAborted();
     return [failure(error)];
   }
 }
+
+/** An archive of a folder may have caught a download in progress. */
+const isUnfinished = ({ state, entry = '' }: Examined): boolean => state !== 'sound' && isDownload(entry);
 
 function failure(error: unknown): Examined {
   const bug = bugBehind(error);
@@ -165,8 +166,7 @@ function describeOther(name: string, head: Buffer, isUnpacked: boolean): Examine
 }
 
 function describeEncrypted(name: string, head: Buffer, detail: string): Examined {
-  // If `etcdctl snapshot save - | age` fails to save, it leaves an encrypted file that is too small to hold a snapshot.
-  if (head.length < MIN_ENCRYPTED_BYTES)
+  if (!mayHoldSnapshot(head, formatOf(head) !== undefined))
     return { state: namesSnapshot(name) ? 'damaged' : 'other', detail: `${detail}, and too small for a snapshot` };
   // A file without a header gets no fingerprint: its cipher may have no salt, so different snapshots could begin with
   // the same bytes.
@@ -210,12 +210,8 @@ async function verifyFile(
       if (digest === 'matches') return { ...sound(laterReleaseNote(verification) ?? ''), end: 'digest' };
       if (isMemberDatabase(name)) return sound('a data directory: it has no digest, and its log was not read');
       const copy = sound("a copy of a member's database: it has no digest");
-      if (database.file.size() !== database.size) return copy;
-      // After the last page, a snapshot has its digest, and the file of a member of etcd 3.6 or later has unused space.
-      // Older releases, up to the first versions of 3.5, do not reserve such space.
-      return /^3\.[0-5]\.|^$/.test(identity.clusterVersion)
-        ? { ...copy, end: 'last page' }
-        : { ...LOST_DIGEST, revision };
+      // After the last page, a snapshot has its digest. A member's file may have unused space there, or nothing.
+      return database.file.size() === database.size ? { ...copy, end: 'last page' } : copy;
     });
   } catch (error) {
     options.signal?.throwIfAborted();

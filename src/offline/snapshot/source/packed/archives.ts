@@ -63,6 +63,9 @@ export function unpackingError(cause: unknown): SnapshotError {
   return new SnapshotError('archive', `the packed file is cut short or damaged: ${messageOf(cause)}`, { cause });
 }
 
+/** These entries are skipped, because they would look like empty backups. */
+const WITHOUT_CONTENT = new Set<unknown>(['link', 'symlink', 'directory', 'fifo', 'character-device', 'block-device']);
+
 export async function* filesInTar(input: AsyncIterable<Uint8Array>): AsyncGenerator<ArchivedFile, undefined> {
   const { createTarDecoder } = await import('modern-tar');
   // Without `strict`, a truncated archive would end without an error.
@@ -76,8 +79,7 @@ export async function* filesInTar(input: AsyncIterable<Uint8Array>): AsyncGenera
   write().catch((error: unknown) => writer.abort(error).catch(() => undefined));
   for await (const { header, body } of readable) {
     const { name, size, mtime, type, pax = {} } = header;
-    // Skip links, because a link would look like an empty backup.
-    if (type === 'link' || type === 'symlink') await body.cancel();
+    if (WITHOUT_CONTENT.has(type)) await body.cancel();
     else yield { name, size, modifiedMs: mtime?.getTime(), chunks: body, ...paxSparseFile(pax, name, body) };
   }
 }
@@ -99,6 +101,7 @@ export async function* filesInZip(file: File): AsyncGenerator<ArchivedFile, unde
   for await (const entry of zip.eachEntry()) {
     const { generalPurposeBitFlag, fileNameRaw, extraFields, compressionMethod: method } = entry;
     const name = yauzl.getFileNameLowLevel(generalPurposeBitFlag, fileNameRaw, extraFields, false);
+    if (name.endsWith('/')) continue; // a directory
     if (entry.isEncrypted() || (method !== ZipMethod.STORED && method !== ZipMethod.DEFLATED)) {
       const what = entry.isEncrypted() ? 'is encrypted' : `has the unsupported compression method ${method}`;
       throw new SnapshotError('packed', `${printable(name)} in the zip archive ${what}`, {

@@ -118,9 +118,11 @@ class Unpacker {
     try {
       const { head, chunks } = await peek(rest, META_BYTES);
       const name = packed.names.at(-1);
-      const reader = name === undefined || MAY_HAVE_SNAPSHOT.test(name) ? formatOf(head)?.reader : undefined;
+      const format = formatOf(head);
+      const reader = name === undefined || MAY_HAVE_SNAPSHOT.test(name) ? format?.reader : undefined;
       if (reader === undefined || depth === MAX_DEPTH) {
-        yield { ...packed, head, chunks, isDatabase: startsLikeDatabase(head) || statedSize(head) > 0 };
+        const isDatabase = format === undefined && (startsLikeDatabase(head) || statedSize(head) > 0);
+        yield { ...packed, head, chunks, isDatabase };
         if (name !== undefined) while ((await iterator.next()).done !== true);
         return;
       }

@@ -66,9 +66,11 @@ const FORMATS: readonly (readonly [pattern: string, Format])[] = [
 
 const TAR: Format = { name: 'a tar archive', kind: 'archive', command: 'tar -tvf', reader: 'tar' };
 
-/** Returns undefined for a database or an unknown format. */
+/**
+ * Returns undefined for a database or an unknown format. A compressor may copy bbolt's magic number unchanged, so that
+ * number counts only in a file that has none of these signatures.
+ */
 export function formatOf(head: Buffer): Format | undefined {
-  if (startsLikeDatabase(head)) return undefined;
   if (TAR_MARK.test(head.toString('latin1', 0, HEAD_BYTES))) return TAR;
   const start = head.toString('hex', 0, 32);
   const format = FORMATS.find(([pattern]) => new RegExp(`^(${pattern})`).test(start))?.[1];

@@ -58,7 +58,8 @@ export async function* snapshotChunks(
   const series = new Set(snapshots.map((names) => seriesOf(entryName(names))));
   for (const { names, isCut } of snapshots.length > 0 ? rest : []) {
     const name = entryName(names);
-    if (!isMemberDatabase(name) && (isCut || series.has(seriesOf(name)))) snapshots.push(names);
+    if (!isMemberDatabase(name) && !name.endsWith('.part') && (isCut || series.has(seriesOf(name))))
+      snapshots.push(names);
   }
   if (snapshots.length === 1) return;
   const found = snapshots.length > 0 ? snapshots : others;

@@ -3,7 +3,7 @@ import { mkdtempSync, symlinkSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
-import { tarOf } from '../../../../support/archives.ts';
+import { tarOf, zipOf } from '../../../../support/archives.ts';
 import { runOffline } from '../../../../support/cli.ts';
 import { databaseOf, someHistory, useScratch, withDigest } from './scratch.ts';
 
@@ -32,7 +32,38 @@ it("salvage only warns about a damaged archive if the snapshot's own digest is r
   });
 });
 
+it('a zstd file is no database, although it has the magic number of a database at the same place', async () => {
+  // A skippable frame puts the number there. The real frame has a block of 7 zeros, and a block that is stored as it is.
+  const stored = snapshot.subarray(7);
+  const blockHeader = Buffer.alloc(3);
+  blockHeader.writeUIntLE((stored.length << 3) | 1, 0, 3);
+  const packed = Buffer.concat([Buffer.from('28b52ffd00583a000000', 'hex'), blockHeader, stored]);
+  const shifted = Buffer.concat([Buffer.from('502a4d180c000000', 'hex'), snapshot.subarray(8, 20), packed]);
+  expect(shifted.toString('hex', 16, 20)).toBe('edda0ced');
+  expect(await run('verify', scratch.put('shop.snap.zst', shifted))).toMatchObject({ code: 0 });
+});
+
 describe('an archive of backups', () => {
+  it.each([
+    ['tar', tarOf],
+    ['zip', zipOf],
+  ])('a dated folder in a %s archive is no empty backup', async (kind, pack) => {
+    scratch.put(`folder-${kind}/etcd.db`, snapshot);
+    const archive = pack({ 'kubeadm-backup-manifests-2024-03-01-10-00-00/': '' });
+    utimesSync(scratch.put(`folder-${kind}/kubernetes.${kind}`, archive), 0, 0);
+    expect(await run('verify', scratch.path(`folder-${kind}`))).toMatchObject({ code: 0, err: '' });
+  });
+
+  it('a download that an archive has caught in progress is no damaged backup', async () => {
+    const archive = scratch.put(
+      'busy.tar',
+      tarOf({ 'etcd-1.db': snapshot, 'etcd-2.db.part': snapshot.subarray(0, 3000) }),
+    );
+    utimesSync(archive, 0, 0);
+    expect((await run('verify', archive, '--max-age=99999d')).out).toContain('ok: 1 of 1 backups sound');
+    expect(await run('get', archive, 'a')).toMatchObject({ code: 0 });
+  });
+
   it.each([
     ['empty', 'etcd-2.db', Buffer.alloc(0)],
     ['without its meta pages', 'etcd-2.db', Buffer.from(snapshot).fill(0, 0, 2048)],

@@ -292,11 +292,11 @@ describe('encrypted backups', () => {
   });
 
   it('with --accept-encrypted, old, copied or empty backups still fail, and shrinking backups give a warning', async () => {
-    const old = { [named(50, '.db.age')]: encrypted() };
+    const old = { [named(50, '.db.age')]: encrypted(9000) };
     const newest = named(1, '.db.age');
     expect(await accepted({ ...old, [`pki-${stamp(1)}.tgz.age`]: encrypted() })).toEqual(['stale']);
     expect(await accepted({ ...old, [newest]: Object.values(old)[0] ?? '' })).toEqual(['stale', 'copy?']);
     expect(await accepted({ ...old, [newest]: encrypted(180) })).toEqual(['damaged', 'stale']);
-    expect(await accepted({ ...old, [newest]: encrypted(400) })).toEqual(['size?']);
+    expect(await accepted({ ...old, [newest]: encrypted(490) })).toEqual(['size?']);
   });
 });
