@@ -2,8 +2,9 @@ import { mkdtemp } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { nodeFiles } from '../base/files/node-files.ts';
-import { type FileSystem, makeDirectoriesDurably } from '../base/index.ts';
+import { type FileSystem, makeDirectoriesDurably, statIfPermitted } from '../base/index.ts';
 import { MemoryFiles } from './files/memory-files.ts';
+import { StartError } from './options.ts';
 import type { Settings } from './settings.ts';
 
 /** The storage of a cluster's members. */
@@ -14,11 +15,31 @@ export interface ClusterStorage {
   remove(): void;
 }
 
-/** @throws FileError if the directory cannot be created */
-export async function openClusterStorage({ storage, dataDir }: Settings): Promise<ClusterStorage> {
+/**
+ * Creates the directory in which each member of a cluster gets a folder. Among the files of one member, the cluster would
+ * serve an empty store, and the user would take that member's data for lost.
+ * @throws StartError, FileError
+ */
+export async function makeClusterDirectory(directory: string): Promise<void> {
+  const { findMember } = await import('../offline/rescue/open-keys.ts');
+  const hasLog = statIfPermitted(nodeFiles, join(directory, 'member', 'wal')) !== undefined;
+  if (hasLog || (await findMember(nodeFiles, directory))) {
+    throw new StartError(
+      `${directory} has the files of one etcd member, and cannot hold a cluster: choose another directory. To start with that member's keys, give the path to sandbox --data, or as the option data`,
+    );
+  }
+  makeDirectoriesDurably(nodeFiles, directory);
+}
+
+/** @throws StartError; FileError if the directory cannot be created */
+export async function openClusterStorage(
+  { storage, dataDir }: Settings,
+  isSingleMember: boolean,
+): Promise<ClusterStorage> {
   if (storage === 'memory') return { files: new MemoryFiles(), directory: '/etcd', remove: () => undefined };
   if (dataDir !== undefined) {
-    makeDirectoriesDurably(nodeFiles, dataDir);
+    if (isSingleMember) makeDirectoriesDurably(nodeFiles, dataDir);
+    else await makeClusterDirectory(dataDir);
     return { files: nodeFiles, directory: dataDir, remove: () => undefined };
   }
   const directory = await mkdtemp(join(tmpdir(), 'etcd-embedded-'));

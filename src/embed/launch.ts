@@ -76,9 +76,10 @@ export async function launch(options: ClusterOptions, deps: LaunchDeps): Promise
   const settings = settingsOf(options, randomInt(SEEDS));
   const entries = options.data === undefined ? [] : await firstKeys(options.data, options);
   const tls = await clusterTls(options.tls, async () => deps.pki ?? newPki(settings));
-  const environment = new ClusterEnvironment(settings, await openClusterStorage(settings), {
+  const { isSingleMember = false } = deps;
+  const environment = new ClusterEnvironment(settings, await openClusterStorage(settings, isSingleMember), {
     tls: tls?.server,
-    isSingleMember: deps.isSingleMember ?? false,
+    isSingleMember,
   });
   const initialMembers = (): Beginning => ({
     initialCluster: new Map(nodes.map(({ name, peerUrl }) => [name, [peerUrl]])),

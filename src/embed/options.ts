@@ -38,9 +38,9 @@ export interface CommonOptions {
    */
   readonly tls?: boolean | TlsOptions | undefined;
   /**
-   * The initial keys: an object, the path of a file that `etcdctl import` reads, or a snapshot (a path or bytes). Values
-   * that are not strings or bytes are stored as JSON. Only the latest value of each key is loaded, without its lease. A
-   * lock or election in a snapshot or an export therefore stays held until its keys are deleted.
+   * The initial keys: an object, the path of a file that `etcdctl import` reads, a snapshot (a path or bytes), or the
+   * data directory of a stopped member. Values that are not strings or bytes are stored as JSON. Only the latest value
+   * of each key is loaded, without its lease. The keys of locks and elections are left out.
    */
   readonly data?: string | Uint8Array | Readonly<Record<string, unknown>> | undefined;
   /** Makes a key of each leaf of `data`, such as `/db/host`, as `etcdctl import --flatten` does. Default: false. */

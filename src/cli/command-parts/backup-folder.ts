@@ -1,4 +1,5 @@
 /** Checks folders of backups, and chooses the backup that a command reads if it is given such a folder. */
+import { dirname } from 'node:path';
 import { nodeFiles } from '../../base/files/node-files.ts';
 import { etcdutl, formatSize, hint, printable, statIfPermitted, systemClock } from '../../base/index.ts';
 import type { BackupCheck } from '../../operations/backup/check/index.ts';
@@ -57,12 +58,14 @@ export async function chooseBackup(context: Pick<Context, 'io' | 'report'>, path
     ]);
   }
   context.report(`Using ${printable(check.newest.path)}, the newest sound backup in ${printable(path)}`);
-  return check.newest.path;
+  // The database of a copied data directory has to be read with its log.
+  const { isMemberDatabase } = await import('../../offline/snapshot/index.ts');
+  return isMemberDatabase(check.newest.path) ? dirname(dirname(check.newest.path)) : check.newest.path;
 }
 
-/** Whether a path is a directory, but not the data directory of a member. */
+/** Whether a path is a directory, but holds no member's files. */
 export async function isBackupFolder(path: string): Promise<boolean> {
   if (path === '-' || statIfPermitted(nodeFiles, path)?.kind !== 'directory') return false;
-  const { isDataDirectory } = await import('../../offline/snapshot/index.ts');
-  return !isDataDirectory(nodeFiles, path);
+  const { findMember } = await import('../../offline/rescue/open-keys.ts');
+  return (await findMember(nodeFiles, path)) === undefined;
 }

@@ -1,4 +1,4 @@
-import { allKeys, type FileSystem, type KeyRange } from '../../base/index.ts';
+import type { FileSystem, KeyRange } from '../../base/index.ts';
 import type { Database } from '../../offline/snapshot/index.ts';
 import type { Context } from '../program/context.ts';
 import { type SourceOptions, withSource } from './snapshot-source.ts';
@@ -20,20 +20,9 @@ export async function withKeys<T>(
   options: KeysOptions,
   work: (database: Database, signal: AbortSignal, files: FileSystem) => Promise<T>,
 ): Promise<T> {
-  const { path: given, skipHashCheck, range = allKeys(), revision = 0n } = options;
-  const { dataDirPaths, lockForReading, openDatabase } = await import('../../offline/snapshot/index.ts');
-  const { requireOwnDigest } = await import('../../offline/snapshot/verify/verify.ts');
-  return withSource(context, options, async (path, signal, files) => {
-    const database = openDatabase(path, files);
-    try {
-      if (!skipHashCheck) await requireOwnDigest(files, path, signal);
-      if (revision <= 0n && path === dataDirPaths(given).database) {
-        const { refuseNewerLog } = await import('../../offline/rescue/index.ts');
-        await refuseNewerLog({ files, lock: lockForReading, signal }, given, database, range);
-      }
-      return await work(database, signal, files);
-    } finally {
-      database.close();
-    }
-  });
+  const { withDatabase } = await import('../../offline/snapshot/index.ts');
+  const exemption = options.skipHashCheck ? 'skip-hash-check' : undefined;
+  return withSource(context, { ...options, exemption }, (path, signal, files) =>
+    withDatabase(files, path, (database) => work(database, signal, files)),
+  );
 }

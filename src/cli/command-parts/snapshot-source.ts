@@ -1,5 +1,6 @@
 import { nodeFiles } from '../../base/files/node-files.ts';
 import { detailsOf, type FileSystem, hint, type Message } from '../../base/index.ts';
+import type { OpenOptions } from '../../offline/rescue/open-keys.ts';
 import type { SnapshotSource } from '../../offline/snapshot/index.ts';
 import type { Context } from '../program/context.ts';
 import { badArgs, CliError, withDetails } from '../errors/errors.ts';
@@ -55,29 +56,34 @@ export async function withDamageHint<T>(path: SnapshotSource, work: () => Promis
 
 /**
  * Opens a database and passes the path of its file to `work`, with the file system in which to open that path. Always
- * releases the lock and removes temporary files. It is only for commands that report damage: others use `withKeys`.
+ * releases the lock and removes temporary files.
  */
 export async function withSource<T>(
   context: Pick<Context, 'io' | 'report'>,
-  { path: given, timeout }: SourceOptions,
+  {
+    path: given,
+    timeout,
+    range,
+    revision,
+    exemption,
+  }: SourceOptions & Pick<OpenOptions, 'range' | 'revision' | 'exemption'>,
   work: (path: string, signal: AbortSignal, files: FileSystem) => Promise<T>,
 ): Promise<T> {
-  const { openSource } = await import('../../offline/snapshot/source/database-source.ts');
+  const { withKeysOf } = await import('../../offline/rescue/open-keys.ts');
   const { io } = context;
   const path = await chooseBackup(context, given);
   const signal = io.interrupts('until-output');
-  return orInterrupted(signal, async () => {
-    const source = await withDamageHint(path, () =>
-      openSource(snapshotSource(io, path), {
-        lockTimeoutMs: lockTimeoutMs(timeout),
-        temporarySpace: temporarySpace(io),
-        signal,
-      }),
-    );
-    try {
-      return await withDamageHint(path, () => work(source.path, signal, source.files));
-    } finally {
-      source.release();
-    }
-  });
+  const options = {
+    range,
+    revision,
+    exemption,
+    lockTimeoutMs: lockTimeoutMs(timeout),
+    temporarySpace: temporarySpace(io),
+    signal,
+  };
+  return orInterrupted(signal, () =>
+    withDamageHint(path, () =>
+      withKeysOf(snapshotSource(io, path), options, (opened) => work(opened.path, signal, opened.files)),
+    ),
+  );
 }

@@ -1,7 +1,17 @@
 import { tmpdir } from 'node:os';
 import { resolve as resolvePath } from 'node:path';
-import { type Detail, explained, hint, type Message, warning } from '../../base/advice/message.ts';
-import { etcdctl, etcdutl, isError, isPowerShell, shellWord } from '../../base/index.ts';
+import {
+  type Detail,
+  detailsOf,
+  etcdctl,
+  explained,
+  hint,
+  isError,
+  isPowerShell,
+  type Message,
+  shellWord,
+  warning,
+} from '../../base/index.ts';
 import type { RunningSandbox, SandboxOptions } from '../../embed/sandbox/index.ts';
 import { type AnyCommand, defineCommand } from '../program/command.ts';
 import type { Context } from '../program/context.ts';
@@ -16,6 +26,9 @@ const flags = {
   size: int(1, 'number of members'),
   port: int(0, 'port of the first member; the others use the next ones (0: any free ports)'),
   dataDir: string('', 'directory to keep the data in (default: in memory)', { empty: 'ignored' }),
+  data: string('', 'start with the keys of this snapshot, data directory, or file that import reads', {
+    empty: 'refused',
+  }),
   tls: bool(false, 'use TLS, with certificates like those of kubeadm'),
   clientCertAuth: bool(true, 'with --tls: require a certificate of every client'),
   tlsCa: credentialFile('use TLS with your own certificates; this is their CA file', { empty: 'ignored' }),
@@ -54,7 +67,6 @@ async function run(
   const sandbox = await started(cluster, start);
   try {
     for (const problem of sandbox.warnings ?? []) context.report(warning`${problem}`);
-    if (sandbox.unreadDataDir !== undefined) context.report(unreadDataWarning(sandbox.unreadDataDir));
     if (exec.length === 0 && io.stdin.isTty) {
       if (hasShell(io.env)) return await runShell(context, cluster, sandbox, interrupted);
       context.report(warning`SHELL is not set and /bin/sh does not exist, so the cluster runs without a shell`);
@@ -72,13 +84,6 @@ async function run(
     await sandbox.stop();
   }
 }
-
-/** Without this warning, a user who tries a restored backup in a sandbox would take the backup for empty. */
-const unreadDataWarning = (directory: string): Message =>
-  explained(
-    warning`${directory} is the data directory of an etcd member. The sandbox keeps its own data there, and does not serve that member's keys`,
-    [hint`list those keys with: ${etcdutl`snapshot ls ${directory} -r`}`],
-  );
 
 async function runShell(
   context: Pick<Context, 'io' | 'inform'>,
@@ -110,7 +115,7 @@ async function started(options: SandboxOptions, start: StartSandbox): Promise<Ru
     const fix = /address already in use/i.test(error.message)
       ? [hint`choose another --port, or leave it out to use free ports`]
       : [];
-    throw commandError(error.message, [...logLines, ...fix], error);
+    throw commandError(error.message, [...logLines, ...detailsOf(error), ...fix], error);
   }
 }
 
@@ -174,7 +179,7 @@ function introduction(
 }
 
 function tlsOf(
-  given: Omit<FlagValues<typeof flags>, 'size' | 'port' | 'dataDir' | 'auth'>,
+  given: Omit<FlagValues<typeof flags>, 'size' | 'port' | 'dataDir' | 'data' | 'auth'>,
 ): Pick<SandboxOptions, 'tls' | 'certificates' | 'clientCertAuth'> {
   const { tls, clientCertAuth, tlsCa, tlsCert, tlsKey, tlsClientCert, tlsClientKey } = given;
   if (![tlsCa, tlsCert, tlsKey, tlsClientCert, tlsClientKey].some(Boolean)) {
@@ -194,7 +199,12 @@ function tlsOf(
 export const sandboxCommand = (start: StartSandbox): AnyCommand =>
   defineCommand({
     usage: '[options] [-- command [arg1 arg2 ...]]',
-    examples: ['etcdctl sandbox', 'etcdctl sandbox -- npm test', 'etcdctl sandbox --size 3 --tls'],
+    examples: [
+      'etcdctl sandbox',
+      'etcdctl sandbox -- npm test',
+      'etcdctl sandbox --size 3 --tls',
+      'etcdctl sandbox --data backup.db',
+    ],
     long: `Start a temporary etcd cluster and run a command or a shell with etcdctl's variables set for it.
 
 All members run in one process, so the cluster is only for tests and experiments on one machine.
@@ -203,7 +213,7 @@ The command finds etcdctl and etcdutl even if they are not installed; installed 
 The shell reads none of your start-up files, runs this etcdctl, and asks before a change goes to another cluster.`,
     flags,
     offline: true,
-    options: ({ size, port, dataDir, auth, ...tls }, { args, argsBeforeDash }): Options => {
+    options: ({ size, port, dataDir, data, auth, ...tls }, { args, argsBeforeDash }): Options => {
       if (args.length > 0 && argsBeforeDash !== 0) {
         throw badArgs(
           `sandbox command takes the command to run after --, as in: ${exampleText(etcdctl`sandbox -- npm test`)}`,
@@ -218,7 +228,15 @@ The shell reads none of your start-up files, runs this etcdctl, and asks before 
         throw badArgs(`invalid --port ${port}: must be 0 to ${LARGEST_PORT - size + 1}`);
       }
       return {
-        cluster: { size, port, dataDir: dataDir || undefined, ...tlsOf(tls), auth, tmpDir: tmpdir() },
+        cluster: {
+          size,
+          port,
+          dataDir: dataDir || undefined,
+          ...(data !== '' && { data }),
+          ...tlsOf(tls),
+          auth,
+          tmpDir: tmpdir(),
+        },
         exec: args,
       };
     },

@@ -1,20 +1,23 @@
 import { createReadStream } from 'node:fs';
 import { Readable } from 'node:stream';
 import { nodeFiles } from '../../base/files/node-files.ts';
-import { inputLimits, limited, messageOf, peek, quote, utf8Encode, writeFully } from '../../base/index.ts';
-import { MemoryFiles } from '../files/memory-files.ts';
+import { checkLimit, inputLimits, limited, messageOf, peek, quote, utf8Encode } from '../../base/index.ts';
+import type { SnapshotSource } from '../../offline/snapshot/index.ts';
 import { type ClusterOptions, StartError } from '../options.ts';
 import type { KeyAndValue } from './key-space.ts';
 
+/** A database shows in these bytes, even if its first page is damaged. */
+const HEAD_BYTES = 65 * 1024;
+/** A member that is stopping releases its database within this time. */
+const LOCK_TIMEOUT_MS = 1000;
 /** A database file begins with 8 zero bytes (the number of its first page). A text file never does. */
 const PAGE_NUMBER_BYTES = 8;
-/** The number of bytes needed to recognize an archive format. */
-const HEAD_BYTES = 512;
 
 type Reading = Pick<ClusterOptions, 'flatten' | 'maxRequestBytes'>;
 
 /**
- * Returns the keys of the option `data`.
+ * Returns the keys of the option `data`. The keys of locks and elections are left out: without their leases, they would
+ * stay held forever.
  * @throws StartError that names the file and what is wrong with it
  */
 export async function firstKeys(
@@ -22,7 +25,11 @@ export async function firstKeys(
   options: Reading = {},
 ): Promise<readonly KeyAndValue[]> {
   if (data instanceof Uint8Array) return read(Readable.from([data]), undefined, options);
-  if (typeof data === 'string') return read(createReadStream(data), data, options);
+  if (typeof data === 'string') {
+    const { findMember } = await import('../../offline/rescue/open-keys.ts');
+    const member = await findMember(nodeFiles, data).catch(() => undefined);
+    return read(createReadStream(member?.database ?? data), data, options);
+  }
   return options.flatten ? flattened(data) : Object.entries(data).map(entryOf);
 }
 
@@ -50,21 +57,20 @@ const isDatabase = (bytes: Uint8Array): boolean =>
   bytes.length >= PAGE_NUMBER_BYTES && bytes.subarray(0, PAGE_NUMBER_BYTES).every((byte) => !byte);
 
 /** Reads the keys from a snapshot, or from any input of `import`. The first bytes show which format the input has. */
-async function read(
-  input: AsyncIterable<Uint8Array>,
-  path: string | undefined,
-  options: Reading,
-): Promise<readonly KeyAndValue[]> {
+async function read(input: Readable, path: string | undefined, options: Reading): Promise<readonly KeyAndValue[]> {
   const { head, chunks } = await peek(input, HEAD_BYTES).catch((cause: unknown) => {
     throw new StartError(`data: ${messageOf(cause)}`, { cause });
   });
   try {
     if (head.length === 0) throw new Error('it is empty');
-    const { formatOf } = await import('../../offline/snapshot/index.ts');
+    const { formatOf, statedSize } = await import('../../offline/snapshot/index.ts');
     const format = formatOf(head);
-    if (isDatabase(head) || format?.reader) {
+    if (isDatabase(head) || statedSize(head) > 0 || format?.reader) {
       if (options.flatten) throw new Error('the keys of a snapshot are not nested, so flatten does not apply');
-      return await keysOfSnapshot(chunks);
+      // A pipe cannot be opened a second time.
+      const isStored = path !== undefined && nodeFiles.stat(path)?.kind !== 'other';
+      if (isStored) input.destroy();
+      return await keysOfSnapshot(isStored ? path : limited(chunks, inputLimits.testSnapshot));
     }
     return await keysOfText(chunks, path, options).catch((cause: unknown) => {
       // Report the input as an unsupported archive only after parsing it as text has failed. A valid YAML key may begin
@@ -79,21 +85,21 @@ async function read(
   }
 }
 
-async function keysOfSnapshot(input: AsyncIterable<Uint8Array>): Promise<readonly KeyAndValue[]> {
-  const { liveKeys, openDatabase, snapshotChunks } = await import('../../offline/snapshot/index.ts');
-  const files = new MemoryFiles();
-  const file = files.open('/db', 'create');
-  const chunks = snapshotChunks(input, { files: nodeFiles });
-  for await (const chunk of limited(chunks, inputLimits.testSnapshot)) writeFully(file, chunk, file.size());
-  file.close();
-  const database = openDatabase('/db', files);
-  try {
-    const entries: KeyAndValue[] = [];
-    for await (const found of liveKeys(database)) entries.push({ key: found.key, value: found.read().value });
-    return entries;
-  } finally {
-    database.close();
-  }
+async function keysOfSnapshot(source: SnapshotSource): Promise<readonly KeyAndValue[]> {
+  const { withKeysOf } = await import('../../offline/rescue/open-keys.ts');
+  const { liveKeys, withDatabase } = await import('../../offline/snapshot/index.ts');
+  const { isLockKey } = await import('../../operations/export-import/index.ts');
+  return withKeysOf(source, { lockTimeoutMs: LOCK_TIMEOUT_MS }, ({ files, path }) =>
+    withDatabase(files, path, async (database) => {
+      checkLimit(database.file.size(), inputLimits.testSnapshot);
+      const entries: KeyAndValue[] = [];
+      for await (const found of liveKeys(database)) {
+        const { value, lease } = found.read();
+        if (!isLockKey(found.key, lease)) entries.push({ key: found.key, value });
+      }
+      return entries;
+    }),
+  );
 }
 
 async function keysOfText(
@@ -101,10 +107,11 @@ async function keysOfText(
   fileName = '',
   { flatten, maxRequestBytes = 0 }: Reading,
 ): Promise<readonly KeyAndValue[]> {
-  const { readInput, requireUniqueKeys } = await import('../../operations/export-import/index.ts');
+  const { isLockKey, readInput, requireUniqueKeys } = await import('../../operations/export-import/index.ts');
   const entries: KeyAndValue[] = [];
   for await (const batch of readInput(limited(input, inputLimits.testData), { maxRequestBytes, fileName, flatten })) {
-    for (const { key, value } of batch) entries.push({ key, value });
+    for (const { key, value, lease = 0n, isLock } of batch)
+      if (!isLock && !isLockKey(key, lease)) entries.push({ key, value });
   }
   requireUniqueKeys(entries);
   return entries;

@@ -3,12 +3,13 @@ import { mkdtemp } from 'node:fs/promises';
 import { join } from 'node:path';
 import { notLocked, tryLockFile } from '../../base/files/file-lock.ts';
 import { nodeFiles } from '../../base/files/node-files.ts';
-import { discardTree, type FileSystem, isPowerShell, makeDirectoriesDurably } from '../../base/index.ts';
+import { discardTree, type FileSystem, isPowerShell } from '../../base/index.ts';
 import { exposureWarnings, readText, writePrivateText } from '../../base/files/text-files.ts';
 import type { EtcdPki, PkiPaths } from '../../server/pki/index.ts';
+import { makeClusterDirectory } from '../cluster-storage.ts';
 import { launch } from '../launch.ts';
 import { StartError } from '../options.ts';
-import { checkClusterSize, holdsMember } from './kept-members.ts';
+import { checkKeptMembers } from './kept-members.ts';
 import { type ClientVariables, powerShellLines, shellLines, type TlsPaths, variablesOf } from './variables.ts';
 
 export interface SandboxOptions {
@@ -19,6 +20,8 @@ export interface SandboxOptions {
    * The directory for data and certificates. If undefined, data is kept in memory and certificates go into `tmpDir`.
    */
   readonly dataDir: string | undefined;
+  /** The path of the first keys, as the option `data` of `startCluster` takes it. */
+  readonly data?: string | undefined;
   readonly tls: boolean;
   /** With `tls`: absolute paths of certificates to use instead of generating them. */
   readonly certificates?: TlsPaths & { readonly cert: string; readonly key: string };
@@ -34,8 +37,6 @@ export interface RunningSandbox {
   readonly env: ClientVariables;
   /** A file with the variables, for other shells. Only its owner can read it. */
   readonly envFile: string;
-  /** Set if `dataDir` is itself the data directory of a member, as after a restore. The sandbox does not serve that data. */
-  readonly unreadDataDir?: string;
   /** Says if other users can read the keys or the password, and if the data cannot be locked. */
   readonly warnings?: readonly string[];
   stop(): Promise<void>;
@@ -52,7 +53,8 @@ export async function startSandbox(options: SandboxOptions): Promise<RunningSand
     if (options.dataDir === undefined) discardTree(files, directory);
   };
   try {
-    makeDirectoriesDurably(files, directory);
+    await makeClusterDirectory(directory);
+    checkKeptMembers(files, directory, options);
     const { certificates, clientCertAuth = true } = options;
     const pki = options.tls && !certificates ? await pkiIn(files, join(directory, 'pki')) : undefined;
     const password = options.auth ? passwordIn(files, join(directory, 'root-password')) : undefined;
@@ -60,7 +62,8 @@ export async function startSandbox(options: SandboxOptions): Promise<RunningSand
       {
         size: options.size,
         storage: options.dataDir === undefined ? 'memory' : 'disk',
-        ...(options.dataDir !== undefined && { dataDir: checkClusterSize(files, options.dataDir, options.size) }),
+        ...(options.dataDir !== undefined && { dataDir: options.dataDir }),
+        data: options.data,
         tls: options.tls && (certificates ?? (clientCertAuth || { client: false })),
         auth: password === undefined ? false : { rootPassword: password },
         listen: { port: options.port },
@@ -84,7 +87,6 @@ export async function startSandbox(options: SandboxOptions): Promise<RunningSand
         ...[pki?.paths.ca.key, password && envFile].flatMap((path) => (path ? exposureWarnings(files, path) : [])),
         ...(options.dataDir === undefined ? [] : lockWarnings(envFile)),
       ],
-      ...(holdsMember(files, directory) && { unreadDataDir: directory }),
       stop: async () => {
         await cluster.stop();
         if (options.dataDir !== undefined) files.remove(envFile);

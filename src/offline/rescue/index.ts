@@ -13,7 +13,6 @@ export { findDatabaseGap } from './database-gap.ts';
 export { type Inspection, inspectDataDirs, type Inspections } from './inspect/inspect.ts';
 export { type ListedEntry, listEntries } from './log/list.ts';
 export { readV2Keys } from './log/v2-store.ts';
-export { refuseNewerLog } from './newer-log.ts';
 export type { Doubt, Salvaged, SalvageOptions } from './salvage/result.ts';
 export { salvage } from './salvage/salvage.ts';
 export { readStoredAlarms, readStoredIdentity, readStoredMembers } from './stored-member.ts';

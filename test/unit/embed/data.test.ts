@@ -93,7 +93,7 @@ describe('a cluster begins with the keys', () => {
     expect(await begun(fileOf(JSON.stringify(data, undefined, '\t')), { size: 3 })).toEqual(data);
   });
 
-  it("startCluster's data option accepts a snapshot, even if it contains the key of an election leader", async () => {
+  it("startCluster's data option accepts a snapshot, and leaves out the key of an election leader", async () => {
     await using source = await startCluster({ listen: false });
     const etcd = await source.connect();
     const [data, keys] = await etcd.lead(
@@ -101,7 +101,7 @@ describe('a cluster begins with the keys', () => {
       async () => [await source.snapshot(), await source.dump()] as const,
     );
     expect(Object.keys(keys)).toEqual([expect.stringMatching(/^scheduler\/[\da-f]+$/)]);
-    expect(await begun(data)).toStrictEqual(keys);
+    expect(await begun(data)).toStrictEqual({});
   });
 
   it("startCluster's data option accepts a text file whose first bytes look like those of a compressed file", async () => {

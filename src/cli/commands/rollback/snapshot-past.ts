@@ -30,9 +30,9 @@ export async function withSnapshotPast<T>(
     range: options.range,
     revision: toRev,
   };
-  return withKeys(context, file, async (database) => {
+  return withKeys(context, file, async (database, _signal, files) => {
     // Verify the snapshot first. If a key in it were unreadable, the rollback would delete that key from the cluster.
-    const { problemCount, problems, digest } = await verifySnapshot(database.file.path, { signal });
+    const { problemCount, problems, digest } = await verifySnapshot(database.file.path, { files, signal });
     if (problemCount > 0) {
       throw commandError(`${from} is damaged: nothing was changed`, [
         ...problems.slice(0, 1),

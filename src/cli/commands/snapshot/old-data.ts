@@ -2,7 +2,7 @@
 import { basename } from 'node:path';
 import { nodeFiles } from '../../../base/files/node-files.ts';
 import { advice, type Advice, attempt, etcdutl } from '../../../base/index.ts';
-import { type RestoredMember, unusedPath } from '../../../offline/snapshot/index.ts';
+import { dataDirPaths, type RestoredMember, unusedPath } from '../../../offline/snapshot/index.ts';
 import { isStored } from '../../command-parts/snapshot-source.ts';
 
 /**
@@ -18,7 +18,9 @@ export function oldDataLines({ movedAside }: RestoredMember, path: string, dataD
   const walDir = source !== movedAside.walDir && hasLog(movedAside.walDir) ? movedAside.walDir : undefined;
   const output = unusedPath(nodeFiles, `salvaged-${basename(source)}`, '.db', [dataDir, ...kept]);
   // A pipe cannot be read again. The restored database has the same keys, until etcd starts and locks it.
-  const [restored, when] = isStored(path) ? [path, 'then'] : [dataDir, 'then, before etcd starts,'];
+  const [restored, when] = isStored(path)
+    ? [path, 'then']
+    : [dataDirPaths(dataDir).database, 'then, before etcd starts,'];
   return [
     ...kept.map((directory) => `the old data is in ${directory}`),
     'the restored member has only what the snapshot holds; to see the difference,',

@@ -1,11 +1,11 @@
 import { nodeFiles } from '../../../base/files/node-files.ts';
-import { formatSize, type LogSink, type Message, warning } from '../../../base/index.ts';
+import { etcdutl, formatSize, hint, type LogSink, type Message, printable, warning } from '../../../base/index.ts';
 import { ownRestoreSteps } from '../../../ecosystem/distributions/index.ts';
 import type { MemberRestoreOptions, RestoreOptions } from '../../../offline/snapshot/index.ts';
 import { type AnyCommand, defineCommand, type Invocation } from '../../program/command.ts';
 import { consoleLog } from '../../io/console-log.ts';
 import type { Context } from '../../program/context.ts';
-import { badArgs } from '../../errors/errors.ts';
+import { badArgs, commandError } from '../../errors/errors.ts';
 import { bool, flagName, type FlagValues, string, stringSlice, uint64 } from '../../flags/index.ts';
 import { progressBar } from '../../io/progress.ts';
 import { chooseBackup } from '../../command-parts/backup-folder.ts';
@@ -204,6 +204,18 @@ async function run(tool: string, context: Context, chosen: Options): Promise<voi
   });
 }
 
+/** A restore copies one file, so it would lose the last writes of a member, which are only in its log. */
+async function snapshotAt(context: Context, given: string): Promise<string> {
+  const path = await chooseBackup(context, given);
+  const { findMember } = await import('../../../offline/rescue/open-keys.ts');
+  const member = await findMember(nodeFiles, path);
+  if (member === undefined) return path;
+  throw commandError(`${printable(path)} has the files of a member, and is no snapshot`, [
+    hint`make a snapshot that has all writes: ${etcdutl`salvage ${path} --all-entries --output=FILE`}`,
+    hint`or restore the older values, by giving the path ${printable(member.database)} and --skip-hash-check`,
+  ]);
+}
+
 const withoutInfoLines =
   (log: LogSink): LogSink =>
   (event) =>
@@ -232,5 +244,5 @@ result, --as asks first, or fails without a terminal. For this node's commands, 
     runsLong: true,
     prints: ({ member }) => (member ? ['report', 'fields'] : []),
     options,
-    run: async (context, given) => run(tool, context, { ...given, path: await chooseBackup(context, given.path) }),
+    run: async (context, given) => run(tool, context, { ...given, path: await snapshotAt(context, given.path) }),
   });

@@ -1,6 +1,6 @@
 import { nodeFiles } from '../../../base/files/node-files.ts';
 import { hint, warning } from '../../../base/advice/message.ts';
-import { advice, attempt, etcdutl, type FileSystem, formatSize, isError, printable } from '../../../base/index.ts';
+import { attempt, etcdutl, type FileSystem, formatSize, isError, printable } from '../../../base/index.ts';
 import type { Verification } from '../../../offline/snapshot/index.ts';
 import { quietFlag } from '../../command-parts/quiet-flag.ts';
 import { METRICS_FORMAT } from '../../printers/printer.ts';
@@ -33,11 +33,6 @@ async function run(context: Context, options: BackupCheckOptions): Promise<void>
   const check = result.figures && isStored(path) ? await runBackupCheck(context, options) : undefined;
   const metrics = () => verificationMetrics(result, check?.newest ?? result.figures);
   context.print.report({ ...verificationReport(result), metrics });
-  if (nodeFiles.stat(path)?.kind === 'directory') {
-    context.report(
-      advice`Only the database was checked, not the write-ahead log or the .snap files. To check all: ${etcdutl`inspect ${path}`}`,
-    );
-  }
   if (result.isEmpty) {
     const { noKeysText } = await import('../../../operations/backup/check/index.ts');
     context.report(warning`${noKeysText('the snapshot')}`);
@@ -57,7 +52,7 @@ async function verifyAlone(context: Context, options: SourceOptions): Promise<Ve
   const { verifySnapshot } = await import('../../../offline/snapshot/verify/verify.ts');
   const bar = progressBar(context.io, 'verifying', formatSize);
   try {
-    return await withSource(context, options, async (path, signal, files) => {
+    return await withSource(context, { ...options, exemption: 'verify' }, async (path, signal, files) => {
       const verification = await verifySnapshot(path, {
         files,
         signal,
@@ -86,6 +81,12 @@ async function databaseFigures(files: FileSystem, path: string): Promise<BackupF
 async function verifyBackups(context: Context, options: BackupCheckOptions): Promise<void> {
   const stream = options.paths.find((path) => path === '-' || isPipe(path));
   if (stream !== undefined) throw badArgs(`${stream} is a stream: verify it alone, and without --max-age`);
+  const [path = '', ...others] = options.paths;
+  const { findMember } = await import('../../../offline/rescue/open-keys.ts');
+  // The check of backups takes a member's database for a copy, which needs no log. But a log that is there must be sound.
+  const walDir = others.length === 0 ? (await findMember(nodeFiles, path))?.walDir : undefined;
+  if (walDir !== undefined && nodeFiles.stat(walDir))
+    await withSource(context, { path, timeout: options.timeout, exemption: 'verify' }, async () => undefined);
   const check = await runBackupCheck(context, options);
   context.print.report(backupCheckReport(check));
   for (const { message } of check.warnings) context.report(warning`${printable(message)}`);

@@ -3,6 +3,7 @@ import { accessProblem, likelyEtcdUser, refusePackedFile } from '../../snapshot/
 import { readRemains, type Remains } from '../database/remains.ts';
 import { SurvivingLog } from '../log/surviving-log.ts';
 import { max, min } from '../ranges.ts';
+import type { DataDirPaths } from '../../../storage/schema/index.ts';
 import { readRulesOf } from '../../../storage/wal/index.ts';
 import { readV2Store } from '../log/v2-store.ts';
 import { findDataDir } from '../paths.ts';
@@ -96,17 +97,22 @@ type Inspected = Omit<Inspection, 'findings' | 'nextSteps'> & {
   readonly situation: Situation;
 };
 
-async function inspect(work: Workspace, target: Target, lockTimeoutMs: number): Promise<Inspected> {
-  refusePackedFile(work.files, target.dataDir);
-  const paths = findDataDir(work.files, target.dataDir, target.walDir);
-  await work.lock(paths.database, lockTimeoutMs);
+export async function readSubject(work: Workspace, paths: DataDirPaths): Promise<Subject> {
   const log = await work.run(SurvivingLog.read(work, paths.walDir));
   const database = work.files.stat(paths.database)?.size
     ? await work.run(readRemains(work, paths.database, { log, snapDir: paths.snapDir }))
     : undefined;
   const committed = max(log.commit, min(database?.buckets.index ?? 0n, log.lastIndex));
   const v2 = await work.run(readV2Store(work, log, paths.snapDir, committed));
-  const subject = { work, paths, log, database, v2, rules: readRulesOf(releaseOf(database)) };
+  return { work, paths, log, database, v2, rules: readRulesOf(releaseOf(database)) };
+}
+
+async function inspect(work: Workspace, target: Target, lockTimeoutMs: number): Promise<Inspected> {
+  refusePackedFile(work.files, target.dataDir);
+  const paths = findDataDir(work.files, target.dataDir, target.walDir);
+  await work.lock(paths.database, lockTimeoutMs);
+  const subject = await readSubject(work, paths);
+  const { log, database } = subject;
   const problems = await work.run(findProblems(subject));
   const ownership = checkOwners(subject);
   const findings = [...problems, ...cautionAbout(database, problems), ...ownership];

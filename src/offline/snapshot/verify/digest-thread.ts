@@ -15,7 +15,7 @@ parentPort.postMessage(matches);`;
  * Whether the first `length` bytes of a file are followed by their SHA-256. This thread can read the pages meanwhile.
  * Also returns false if the other thread fails or is cancelled.
  */
-export async function matchesInThread(path: string, length: number, signal: AbortSignal): Promise<boolean> {
+export async function matchesInThread(path: string, length: number, signal?: AbortSignal): Promise<boolean> {
   const workerData = { path: systemPath(path), length };
   const thread = attempt(() => new Worker(IN_THREAD, { eval: true, execArgv: [], workerData }));
   const [matches] = (thread && (await once(thread, 'message', { signal }).catch(() => undefined))) ?? [];

@@ -103,7 +103,7 @@ const digestOf = (file: File, signal?: AbortSignal): Promise<Verification['diges
  * Refuses a file that a restore refuses, except for a database that was copied without a digest.
  * @throws SnapshotError `digest-wrong`; FileError, the signal's reason
  */
-export const requireOwnDigest = (files: FileSystem, path: string, signal: AbortSignal): Promise<void> =>
+export const requireOwnDigest = (files: FileSystem, path: string, signal?: AbortSignal): Promise<void> =>
   withFile(files, path, async (file) => {
     const size = file.size();
     if (size % SECTOR_BYTES === 0) return;

@@ -102,18 +102,25 @@ describe('the command of a sandbox', () => {
     });
   });
 
-  it("`sandbox` warns that it does not serve a restored snapshot, and its hint lists that snapshot's keys", async () => {
+  it("`sandbox` refuses a member's data directory as --data-dir, and serves its keys with --data", async () => {
     const [own, restored] = [join(installed, 'own'), join(installed, 'restored')];
     const on = (directory: string, script: string) =>
       inSandbox([`--data-dir=${directory}`, '--', '/bin/sh', '-c', script]);
     await on(own, `etcdctl put /saved 1 && etcdctl snapshot save ${shellQuote(own)}.db`);
     const restore = await on(own, `etcdutl snapshot restore ${shellQuote(own)}.db --data-dir=${shellQuote(restored)}`);
-    expect(restore).toMatchObject({ exitCode: 0, err: expect.not.stringContaining('does not serve') });
+    expect(restore).toMatchObject({ exitCode: 0 });
 
     const read = await on(restored, 'etcdctl get /saved');
-    expect(read).toMatchObject({ exitCode: 0, out: '', err: expect.stringContaining('does not serve') });
-    const [hint = 'false'] = /etcdutl .*/.exec(read.err) ?? [];
-    expect(await on(own, hint)).toMatchObject({ exitCode: 0, out: '/saved\n' });
+    expect(read).toMatchObject({ exitCode: 1, out: '', err: expect.stringContaining('sandbox --data') });
+    expect(readdirSync(restored)).toEqual(['member']);
+    for (const data of [restored, `${own}.db`]) {
+      const words = [`--data=${data}`, '--', '/bin/sh', '-c', 'etcdctl get /saved'];
+      expect(await inSandbox(words)).toMatchObject({ exitCode: 0, out: '/saved\n1\n' });
+    }
+    expect(await inSandbox([`--data=${own}.db`, `--data-dir=${own}`, '--', '/bin/true'])).toMatchObject({
+      exitCode: 1,
+      err: expect.stringContaining('--data would overwrite'),
+    });
   });
 
   it('in a sandbox, an installed etcdctl takes precedence, and the sandbox provides etcdutl if it is not installed', async () => {

@@ -1,8 +1,10 @@
 /** Runs every command that reads a snapshot against each check that a restore makes. */
-import { utimesSync, writeFileSync } from 'node:fs';
+import { cpSync, readFileSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
+import { gzipSync } from 'node:zlib';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { etcdctlTree } from '../../../../../src/cli/etcdctl-tree.ts';
 import { etcdutlTree } from '../../../../../src/cli/etcdutl-tree.ts';
+import { startCluster } from '../../../../../src/embed/index.ts';
 import { runOffline } from '../../../../support/cli.ts';
 import { allCommands } from '../../../../support/command-tree.ts';
 import { ENABLE_AUTH, Log, put, type Request, WAL } from '../../../offline/rescue/fixture.ts';
@@ -106,6 +108,10 @@ it.each(PLAIN_READERS)('%s reads a damaged snapshot with --skip-hash-check', asy
   expect(await run(line, scratch.put('altered.db', altered), '--skip-hash-check')).toMatchObject({ code: 0 });
 });
 
+it.each(PLAIN_READERS)('%s reads a compressed snapshot', async (_, line) => {
+  expect(await run(line, scratch.put('sound.db.gz', gzipSync(sound)))).toMatchObject({ code: 0 });
+});
+
 // A rollback writes to a cluster, so it accepts such a database only with --skip-hash-check, like a restore.
 it.each(PLAIN_READERS.filter(([name]) => name !== 'rollback'))(
   '%s reads a database without a digest',
@@ -159,10 +165,104 @@ describe('a data directory whose log is longer than its database', () => {
     expect(await get(`${dataDir}/member/snap/db`)).toMatchObject(oldValue);
     expect(await get(dataDir, '--rev=2')).toMatchObject(oldValue);
   });
+});
 
-  it('snapshot get reads the database if the log cannot be read', async () => {
-    const dataDir = await dataDirWith([put('a', 'old')], [put('a', 'new')]);
-    writeFileSync(WAL.replace('/data', dataDir), Buffer.alloc(4096, 0xff));
-    expect(await get(dataDir)).toMatchObject(oldValue);
+/** Each form of a path that `salvage` takes for a member. */
+const FORMS: Readonly<Record<string, (dataDir: string) => string>> = {
+  'the data directory': (dataDir) => `${dataDir}/`,
+  'the folder member': (dataDir) => `${dataDir}/member`,
+  'the folder snap': (dataDir) => `${dataDir}/member/snap`,
+  'the folder wal': (dataDir) => `${dataDir}/member/wal`,
+  'a file of the log': (dataDir) => WAL.replace('/data', dataDir),
+  'a copy of the folder member': (dataDir) => {
+    cpSync(`${dataDir}/member`, `${dataDir}.copy`, { recursive: true });
+    return `${dataDir}.copy`;
+  },
+};
+
+async function keysOfCluster(data: string): Promise<Record<string, string>> {
+  await using cluster = await startCluster({ listen: false, data });
+  return await cluster.dump();
+}
+
+describe.each(Object.entries(FORMS))('%s', (name, formOf) => {
+  it(`${name} is read and verified if the member was stopped cleanly`, async () => {
+    const path = formOf(await dataDirWith([put('a', 'old')], []));
+    expect(await run('etcdutl snapshot get FILE a', path)).toMatchObject({ code: 0, out: 'a\nold\n', err: '' });
+    expect(await run('etcdutl snapshot verify FILE', path)).toMatchObject({ code: 0, err: '' });
+    expect(await keysOfCluster(path)).toEqual({ a: 'old' });
+  });
+
+  it(`${name} is verified, but neither read nor restored, if the log has a newer value`, async () => {
+    const path = formOf(await dataDirWith([put('a', 'old')], [put('a', 'new')]));
+    expect(await run('etcdutl snapshot verify FILE', path)).toMatchObject({ code: 0 });
+    expect(await run('etcdutl snapshot get FILE a --skip-hash-check', path)).toMatchObject(failure('database lacks'));
+    await expect(keysOfCluster(path)).rejects.toThrow('database lacks');
+    const restore = run('etcdutl snapshot restore FILE --skip-hash-check', path, `--data-dir=${scratch.path('new')}`);
+    expect(await restore).toMatchObject(failure('salvage'));
   });
 });
+
+it("a folder of backups whose newest backup is a copied data directory is read with that directory's log", async () => {
+  const dataDir = await dataDirWith([put('a', 'old')], [put('a', 'new')]);
+  cpSync(dataDir, scratch.path('copies/etcd-2020-01-01'), { recursive: true });
+  expect(await run('etcdutl snapshot get FILE a', scratch.path('copies'))).toMatchObject(failure('database lacks'));
+});
+
+/** Changes a byte of a text in the log. */
+const damaging = (text: string) => (log: string) => {
+  const bytes = readFileSync(log);
+  writeFileSync(log, bytes.fill('x', bytes.indexOf(text), bytes.indexOf(text) + 1));
+};
+
+it.each([
+  ['is elsewhere', (log: string) => rmSync(log)],
+  ['is overwritten', (log: string) => writeFileSync(log, Buffer.alloc(4096, 0xff))],
+  ['is damaged in its last write', damaging('newest')],
+])('a data directory whose log %s is neither read nor verified, but its database is', async (_, harm) => {
+  const dataDir = await dataDirWith([put('a', 'old')], [put('a', 'newest')]);
+  harm(WAL.replace('/data', dataDir));
+  for (const line of ['get FILE a', 'verify FILE', 'verify FILE --strict']) {
+    expect(await run(`etcdutl snapshot ${line}`, dataDir), line).toMatchObject(failure('member.snap.db'));
+  }
+  for (const line of ['get FILE a', 'verify FILE'])
+    expect(await run(`etcdutl snapshot ${line}`, `${dataDir}/member/snap/db`), line).toMatchObject({ code: 0 });
+  await expect(keysOfCluster(dataDir)).rejects.toThrow('cannot read the log');
+  expect(await keysOfCluster(`${dataDir}/member/snap/db`)).toEqual({ a: 'old' });
+});
+
+it('damage among the applied entries of a log fails the verification, but the keys can be read', async () => {
+  const dataDir = await dataDirWith([put('b', 'oldest'), put('a', 'old'), put('c')], []);
+  damaging('oldest')(WAL.replace('/data', dataDir));
+  expect(await run('etcdutl snapshot verify FILE', dataDir)).toMatchObject(failure('is damaged.*\n.*inspect'));
+  expect(await run('etcdutl snapshot get FILE a', dataDir)).toMatchObject({ code: 0, out: 'a\nold\n' });
+});
+
+it('a test cluster refuses a snapshot whose digest differs, also if it is compressed', async () => {
+  for (const bytes of [altered, gzipSync(altered)])
+    await expect(keysOfCluster(scratch.put('altered.db', bytes))).rejects.toThrow('sha256 digest');
+});
+
+it('a test cluster leaves out the locks of a snapshot, and keeps other keys that had a lease', async () => {
+  const leased = ['lock/7', 'node'].map((key) => ({ put: { key: Buffer.from(key), lease: 7n } }));
+  const database = await new Log()
+    .add({ lease_grant: { ID: 7n, TTL: 60n } }, ...leased)
+    .commit()
+    .database();
+  expect(await keysOfCluster(scratch.put('locks.db', withDigest(database)))).toEqual({ node: '' });
+  const lines = [
+    '{"etcdctl":1}',
+    '{"key":"lock/7","value":"","ttl":9,"lock":true}',
+    '{"key":"node","value":"","ttl":9}',
+    '{"end":2}',
+  ];
+  expect(await keysOfCluster(scratch.put('locks.jsonl', Buffer.from(`${lines.join('\n')}\n`)))).toEqual({ node: '' });
+});
+
+it.each(['', '/member', '/member/snap', '/member/wal'])(
+  'a test cluster does not keep its data in DATA-DIR%s of another member',
+  async (part) => {
+    const dataDir = (await dataDirWith([], [])) + part;
+    await expect(startCluster({ listen: false, storage: 'disk', dataDir })).rejects.toThrow('files of one etcd member');
+  },
+);

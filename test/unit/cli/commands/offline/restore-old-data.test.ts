@@ -57,7 +57,9 @@ it.each([false, true])(
     const restore = printedArguments(printedCommands(out).at(-1) ?? '');
     expect(restore.slice(3)).toEqual(['--as=m', `--data-dir=${dataDir}`, ...flags, '--replace']);
     expect(await runOffline('etcdutl', restore)).toMatchObject({ code: 0 });
-    expect((await runOffline('etcdutl', ['snapshot', 'get', dataDir, 'later'])).out).toBe('later\nv\n');
+    expect((await runOffline('etcdutl', ['snapshot', 'get', `${dataDir}/member/snap/db`, 'later'])).out).toBe(
+      'later\nv\n',
+    );
   },
 );
 

@@ -33,7 +33,7 @@ describe.each(['etcdctl', 'etcdutl'] as const)('%s snapshot verify', (tool) => {
     expect(await verify(dataDir)).toMatchObject({
       code: 0,
       out: expect.stringMatching(/^sound: no digest, /),
-      err: expect.stringContaining('not the write-ahead log'),
+      err: '',
     });
     expect((await verify(file, '-w', 'json')).out).toMatch(/^\{"sound":true,"digest":"matches",/);
   });
