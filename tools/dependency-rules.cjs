@@ -101,6 +101,7 @@ const mayUse = {
     'operations',
     'pki',
     'raft',
+    'rescue',
     'api',
     'snapshot',
     'wal',
@@ -145,6 +146,7 @@ const otherEntries = [
   '^src/protocol/wire/(services/)?[^/]+\\.ts$',
   // The offline commands that scripts run most often load only their own part.
   '^src/offline/snapshot/(read/(hash-kv|position|status)|source/(database-source|digest|packed/formats)|verify/verify)\\.ts$',
+  '^src/offline/rescue/open-keys\\.ts$',
   // Telling damage from other failures needs only the classes of the errors.
   '^src/(offline/snapshot|storage/(bbolt|wal))/errors\\.ts$',
   // `--kube-pod` reads a pod's flags without loading the readers of a node's files.
@@ -287,6 +289,7 @@ module.exports = {
       from: { pathNot: '^src/host/machine/supervisors/registry\\.ts$' },
       to: { path: '^src/host/machine/supervisors/index\\.ts$' },
     },
+    ...require('./door-rules.cjs'),
     ...cliRules,
     {
       name: 'v2-stays-apart',

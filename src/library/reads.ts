@@ -157,10 +157,11 @@ export async function* readSnapshot(
   connection: Connection,
   options: CallOptions & { readonly signal: AbortSignal },
 ): AsyncGenerator<readonly Uint8Array[], undefined, undefined> {
-  const chunks = connection.client.maintenance.snapshot({ signal: options.signal })[Symbol.asyncIterator]();
+  const { streamSnapshot } = await import('../operations/backup/index.ts');
+  const chunks = streamSnapshot(connection.client, { bounds: { signal: options.signal } }, 'library-stream');
   for (;;) {
     const chunk = await within(chunks.next(), connection.bounds(options));
     if (chunk.done) return;
-    yield [chunk.value.blob];
+    yield [chunk.value];
   }
 }

@@ -13,6 +13,7 @@ import { embedBench } from './embed.ts';
 import { historyBench } from './history.ts';
 import { importBench } from './import.ts';
 import { keySpaceBench } from './key-space.ts';
+import { compressBench, podsBench } from './kubernetes.ts';
 import { libraryBench } from './library.ts';
 import { buildOf, machineName, Quiet } from './machine.ts';
 import { offlineBench } from './offline.ts';
@@ -41,6 +42,8 @@ const parts: Readonly<Record<string, Part>> = {
   range: rangeBench,
   bulk: bulkBench,
   keys: keySpaceBench,
+  pods: podsBench,
+  compress: compressBench,
   distance: distanceBench,
   uneven: unevenBench,
   history: historyBench,

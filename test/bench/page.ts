@@ -2,6 +2,7 @@
 import { groupBy } from '../../src/base/index.ts';
 import { CLUSTER_START } from './embed.ts';
 import { PAST_COMMANDS, pastSection } from './history.ts';
+import { COMPRESS_SECTION, podsSection } from './kubernetes.ts';
 import { amount, isOurs, type Results, type Run } from './results.ts';
 import { table } from './section-text.ts';
 import { UNEVEN_COMMANDS, unevenSection } from './uneven.ts';
@@ -41,6 +42,11 @@ const ROWS: readonly Row[] = [
     isInReadme: true,
   },
   { label: '`get --prefix`, uneven values', section: unevenSection('get --prefix') },
+  ...['--manifest', '-w table'].map((flags) => ({
+    label: `\`get ${flags}\`, 100,000 Pods`,
+    section: podsSection(flags),
+  })),
+  { label: '`snapshot save --compress`, 1 GB', section: COMPRESS_SECTION },
   { label: '`txn`, 50,000 puts', section: 'etcdctl txn, 50000 puts' },
   { label: '`watch`, 10,000 events', section: 'etcdctl watch of 10000 events' },
   { label: '`snapshot status`, 300 MiB', section: 'etcdutl snapshot status of 300 MiB' },

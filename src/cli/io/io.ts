@@ -17,6 +17,8 @@ export interface Output {
   beforeTerminalWrite?(listener: (() => void) | undefined): void;
   /** Returns undefined if each write is complete when it returns. */
   pending?(): PendingOutput | undefined;
+  /** Returns the regular file that takes the output, if the system tells its path. */
+  redirectedTo?(): string | undefined;
   /** Width of the terminal in columns; undefined if the output is not a terminal. */
   readonly columns: number | undefined;
   /** The width at which hints are broken, if a person reads this output. */

@@ -2,7 +2,7 @@
  * stdout and stderr of this process. If a write of the command's result fails, the command fails. If a write of a report
  * about other work fails, that work goes on. Everything on stderr is such a report.
  */
-import { closeSync, fstatSync, write, writeSync } from 'node:fs';
+import { closeSync, fstatSync, realpathSync, write, writeSync } from 'node:fs';
 import { attempt, builtins, codeOf, fileError, FileError, messageOf, warning } from '../../base/index.ts';
 import { SilentExit } from '../errors/errors.ts';
 import { ExitCode, interruptExitCode } from '../errors/exit-codes.ts';
@@ -129,6 +129,8 @@ export function descriptorOutput(descriptor: 1 | 2): Output {
     beforeTerminalWrite(listener) {
       onTerminalWrite = listener;
     },
+    redirectedTo: () =>
+      attempt(() => (fstatSync(descriptor).isFile() ? realpathSync(`/proc/self/fd/${descriptor}`) : undefined)),
     pending: () => queued?.queues[descriptor],
     // A script may read stderr through a terminal too, and must get each hint on one line.
     hintWidth() {

@@ -2,14 +2,16 @@
  * Proves that a snapshot is current by checking the revision inside it. This is needed because a proxy may have passed
  * the request to any member.
  */
-import { createHash } from 'node:crypto';
+import { TemporaryFileError } from '../../base/files/temporary-space.ts';
 import { FileError, type FileSystem, messageOf } from '../../base/index.ts';
-import { type CallBounds, ClientError } from '../../client/index.ts';
+import { ClientError } from '../../client/index.ts';
 import type { DatabasePosition } from '../../offline/snapshot/read/position.ts';
 import { isTransient, requestFailure, type SourceMember } from '../cluster/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
-import { download, type OnProgress } from './download.ts';
+import { damagedSnapshot } from './errors.ts';
 import type { PartFile } from './part-file.ts';
+import { type Received, receiveInto, type ReceiveOptions } from './receive.ts';
+import type { UnpackedCopies } from './unpacked-copies.ts';
 
 export const MAX_DOWNLOADS = 6;
 /** After this many downloads over one connection, the member to download from is chosen again. */
@@ -33,25 +35,21 @@ export function lagOf(position: DatabasePosition, { isCurrent, header, status }:
   return { doubt: undefined, lacksEntries: precision === 'exact' && index < (status?.raftAppliedIndex ?? 0n) };
 }
 
-interface DownloadDependencies {
+/** `bounds` applies to all downloads together. With `stallMs`, a download that breaks off is repeated once. */
+interface DownloadDependencies extends ReceiveOptions {
   readonly files: FileSystem;
   readonly createPart: () => PartFile;
   readonly pickAgain: () => Promise<SourceMember>;
-  /** The deadline and signal for all downloads together. */
-  readonly bounds: CallBounds;
-  /** If set, a download that breaks off or gets no data for this long is repeated once. */
-  readonly stallMs?: number;
-  readonly withHash?: boolean;
-  readonly onProgress?: OnProgress | undefined;
+  /** If set, the file is compressed, and is read back through `copies`. */
+  readonly compressed?: { readonly copies: UnpackedCopies; readonly readsRevision: boolean } | undefined;
+  /** Returns a function that is called before each write to one file, and may refuse that write. */
+  readonly guardWrites?: () => (bytes: Uint8Array) => void;
 }
 
 /** A downloaded snapshot. The caller has to rename or discard its temporary file, `part`. */
-export interface CurrentSnapshot extends Lag {
+export interface CurrentSnapshot extends Lag, Received {
   readonly part: PartFile;
   readonly partPath: string;
-  readonly version: string;
-  /** The hash of the whole file, in hexadecimal. It is empty unless `withHash` is set. */
-  readonly sha256: string;
   /** The member that was picked last. */
   readonly source: SourceMember;
   /** The warnings of `source`, followed by a warning for `doubt` if that is set. */
@@ -101,29 +99,39 @@ async function nextSource({ pickAgain }: DownloadDependencies, last: SourceMembe
 
 async function downloadTo(
   part: PartFile,
-  { files, bounds, stallMs, withHash, onProgress }: DownloadDependencies,
+  dependencies: DownloadDependencies,
   source: SourceMember,
 ): Promise<CurrentSnapshot> {
-  const hash = withHash ? createHash('sha256') : undefined;
+  const { compressed } = dependencies;
+  const guard = dependencies.guardWrites?.();
   const write = (bytes: Uint8Array): void => {
-    hash?.update(bytes);
+    guard?.(bytes);
     part.write(bytes);
   };
-  const version = await download(source.client, { write }, { ...bounds, stallMs }, onProgress);
+  compressed?.copies.clear();
+  const received = await receiveInto(write, source.client, { ...dependencies, compress: compressed !== undefined });
   const partPath = await part.finish();
-  const lag = await lagOfFile(files, partPath, source);
+  const lag = await lagOfFile(dependencies, partPath, source);
+  if (compressed && !(await compressed.copies.isIntact(partPath)))
+    throw damagedSnapshot('the compressed file does not match its digest');
   const doubts = lag.doubt === undefined ? [] : [`the snapshot may lack recent writes: ${lag.doubt}`];
   const warnings = [...source.warnings, ...doubts];
-  return { ...lag, part, partPath, version, sha256: hash?.digest('hex') ?? '', source, warnings };
+  return { ...lag, ...received, part, partPath, source, warnings };
 }
 
-async function lagOfFile(files: FileSystem, path: string, source: SourceMember): Promise<Lag> {
-  if (!source.isCurrent || source.header === undefined) return NO_LAG;
+async function lagOfFile(
+  { files, compressed, bounds }: DownloadDependencies,
+  path: string,
+  source: SourceMember,
+): Promise<Lag> {
+  if (!source.isCurrent || source.header === undefined || compressed?.readsRevision === false) return NO_LAG;
   const { positionOf, withDatabase } = await import('../../offline/snapshot/read/position.ts');
   try {
-    return lagOf(await withDatabase(files, path, positionOf), source);
+    const plain = (await compressed?.copies.open(path)) ?? { files, path };
+    return lagOf(await withDatabase(plain.files, plain.path, positionOf), source);
   } catch (error) {
-    if (error instanceof FileError) throw error;
+    bounds.signal?.throwIfAborted();
+    if (error instanceof FileError && !(error instanceof TemporaryFileError)) throw error;
     // Keep the snapshot, because even a copy of a damaged database may be useful to the user.
     return { doubt: `its revision cannot be read: ${messageOf(error)}`, lacksEntries: false };
   }

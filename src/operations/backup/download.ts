@@ -1,55 +1,207 @@
-import { childController, formatMs, MAX_TIMER_MS } from '../../base/index.ts';
+/**
+ * The only way to download a snapshot. It guards the reserve of the disk and the digest, and fails if the snapshot may
+ * lack committed writes.
+ */
+import { dirname } from 'node:path';
+import type { TemporarySpace } from '../../base/files/temporary-space.ts';
+import { etcdctl, type FileSystem, hint } from '../../base/index.ts';
 import type { CallBounds, Client } from '../../client/index.ts';
-import { hasDigest } from '../../offline/snapshot/source/digest.ts';
-import { OperationError } from '../../base/operation-error.ts';
+import { reachesSeveralMembers, type SourceMember } from '../cluster/index.ts';
+import { type CurrentSnapshot, downloadCurrent } from './current-snapshot.ts';
+import { type Disk, localDisk } from './disk.ts';
+import { BackupError } from './errors.ts';
+import { PartFile } from './part-file.ts';
+import { receive, receiveInto, type ReceiveOptions } from './receive.ts';
+import { requireReserve } from './reserve.ts';
+import { UnpackedCopies } from './unpacked-copies.ts';
 
-/** The destination of a snapshot download. After `commit`, `discard` does nothing. */
-export interface SnapshotTarget {
-  write(bytes: Uint8Array): void;
-  /** Resolves when the target can take more bytes. */
-  ready?(): Promise<void>;
-  /** @throws if the snapshot is incomplete or cannot be stored */
-  commit(): Promise<void> | void;
-  discard(): Promise<void> | void;
+export type { OnProgress } from './receive.ts';
+
+export interface DownloadDependencies extends Pick<ReceiveOptions, 'onProgress'> {
+  readonly files: FileSystem;
+  readonly disk?: Disk | undefined;
+  readonly temporarySpace: TemporarySpace;
+  /** Picks the member. It is called after a file is created, so that a wrong path is reported without a server. */
+  readonly pick: () => Promise<SourceMember>;
+  readonly pickAgain: () => Promise<SourceMember>;
+  /** Is called when the member has been picked, because a deadline begins then. */
+  readonly limits: () => Pick<ReceiveOptions, 'bounds' | 'stallMs'>;
+  readonly signal: AbortSignal | undefined;
+  /** The bounds of a short request. */
+  readonly freshBounds: () => CallBounds;
 }
 
-export type OnProgress = (progress: { readonly doneBytes: number; readonly totalBytes: number }) => void;
+interface FileDestination {
+  /** The file. With `nameOf`, the path only names the partial file. */
+  readonly path: string;
+  /** Examines the finished partial file, and returns its final path, which no file may have. */
+  readonly nameOf?: (snapshot: CurrentSnapshot, copies: UnpackedCopies) => Promise<string>;
+}
+
+interface StreamDestination {
+  readonly write: (bytes: Uint8Array) => Promise<void> | void;
+  /** Set if the stream is redirected to a file. */
+  readonly directory?: string | undefined;
+}
+
+export interface DownloadOptions {
+  readonly compress?: boolean | undefined;
+  /** The space that must remain free beyond etcd's reserve, as a multiple of the file's size. 0 keeps no reserve. */
+  readonly minFree?: number | undefined;
+  /**
+   * `go-line`: Go's etcdctl saves one endpoint's data to a file on any disk and without a quorum. Scripts and disaster
+   * recovery rely on that, so only the digest is guarded.
+   */
+  readonly exemption?: 'go-line' | undefined;
+}
+
+export interface Downloaded extends Pick<CurrentSnapshot, 'version' | 'source' | 'warnings'> {
+  /** Undefined for a stream. */
+  readonly path: string | undefined;
+}
+
+/** The snapshot was kept, but it is no backup of the cluster's present state. */
+export class OutdatedSnapshotError extends BackupError {
+  readonly downloaded: Downloaded;
+
+  /** @param spared the existing file that the snapshot has not replaced */
+  constructor(downloaded: Downloaded, spared?: string) {
+    const kept = downloaded.path === undefined ? 'the snapshot was written' : `${downloaded.path} was kept`;
+    const fix = hint`check the cluster: ${etcdctl`doctor`}`;
+    super('outdated', `${kept}, but it may lack committed writes`, {
+      details: spared === undefined ? [fix] : [`${spared} is unchanged, because it may be newer`, fix],
+    });
+    this.downloaded = downloaded;
+  }
+}
+
+/** The reserve is checked again after this many bytes, because the size of a compressed file is not known in advance. */
+const RESERVE_STEP_BYTES = 4 * 1024 * 1024;
+
+const isOutdated = ({ source, doubt, lacksEntries }: CurrentSnapshot): boolean =>
+  source.mayBeStale === true || (doubt !== undefined && lacksEntries);
 
 /**
- * Downloads a snapshot. Returns the server's version, or an empty string if the server does not send it.
- * @throws OperationError `stalled` if no data arrives for `stallMs`
+ * Downloads a snapshot to a file or a stream. A file gets its name only when it is complete and synced.
+ * @throws OutdatedSnapshotError after the data was kept; BackupError, ClientError, PartFileError, OperationError
+ * `stalled`, errors of the file system, the signal's reason
  */
-export async function download(
+export async function downloadSnapshot(
+  dependencies: DownloadDependencies,
+  destination: FileDestination | StreamDestination,
+  options: DownloadOptions,
+): Promise<Downloaded> {
+  const { files, disk = localDisk } = dependencies;
+  const directory = 'path' in destination ? dirname(destination.path) : destination.directory;
+  const hasReserve = directory !== undefined && options.minFree !== 0 && options.exemption === undefined;
+  const reserve: Reserve = (size, writtenBytes) => {
+    if (hasReserve) requireReserve({ files, disk, directory, minFree: options.minFree ?? 0 }, size, writtenBytes);
+  };
+  const pick = async (): Promise<SourceMember> => {
+    const source = await dependencies.pick();
+    reserve(options.compress ? 0 : Number(source.status?.dbSize ?? 0n), 0);
+    return source;
+  };
+  const job = { ...dependencies, ...options, pick, reserve };
+  return 'path' in destination ? toFile(job, destination) : toStream(job, destination);
+}
+
+/**
+ * Yields a snapshot that is not saved as a backup, and checks only its digest.
+ * @param _exemption `temporary-copy`: `TemporarySpace` keeps the reserve, and the reader compares the snapshot with the
+ * cluster. `library-stream`: the program asks for etcd's own call, and decides where the bytes go.
+ */
+export const streamSnapshot = (
   client: Client,
-  target: Pick<SnapshotTarget, 'write' | 'ready'>,
-  { stallMs, ...bounds }: CallBounds & { readonly stallMs?: number | undefined },
-  onProgress?: OnProgress,
-): Promise<string> {
-  let version = '';
-  let doneBytes = 0;
-  const stop = childController(bounds.signal);
-  // A slow target is no sign of a stalled member.
-  let awaitsTarget = false;
-  const timer =
-    stallMs === undefined ? undefined : setTimeout(() => awaitsTarget || stop.abort(), Math.min(stallMs, MAX_TIMER_MS));
-  try {
-    for await (const response of client.maintenance.snapshot({ ...bounds, signal: stop.signal })) {
-      version = response.version;
-      target.write(response.blob);
-      doneBytes += response.blob.length;
-      onProgress?.({ doneBytes, totalBytes: doneBytes + Number(response.remaining_bytes) });
-      awaitsTarget = true;
-      await target.ready?.();
-      awaitsTarget = false;
-      timer?.refresh();
+  options: ReceiveOptions,
+  _exemption: 'temporary-copy' | 'library-stream',
+): AsyncGenerator<Uint8Array, unknown> => receive(client, options);
+
+type Reserve = (size: number, writtenBytes: number) => void;
+type Job = DownloadDependencies & DownloadOptions & { readonly reserve: Reserve };
+
+/** Returns a function to call before each write to one file. */
+function reserveWhileWriting({ reserve }: Job): (bytes: Uint8Array) => void {
+  let [writtenBytes, checkedBytes] = [0, 0];
+  return ({ length }) => {
+    if (writtenBytes + length > checkedBytes) {
+      reserve(writtenBytes + length, writtenBytes);
+      checkedBytes = writtenBytes + RESERVE_STEP_BYTES;
     }
-  } catch (error) {
-    if (stallMs === undefined || !stop.signal.aborted || bounds.signal?.aborted) throw error;
-    throw new OperationError('stalled', `the member sent no data for ${formatMs(stallMs)}`);
+    writtenBytes += length;
+  };
+}
+
+async function toFile(job: Job, { path, nameOf }: FileDestination): Promise<Downloaded> {
+  const { files, compress, temporarySpace, signal } = job;
+  const unused = [PartFile.create(files, path)];
+  const createPart = (): PartFile => unused.pop() ?? PartFile.create(files, path);
+  const copies = new UnpackedCopies(files, temporarySpace, signal);
+  let snapshot: CurrentSnapshot | undefined;
+  try {
+    const source = await job.pick();
+    // Reading the revision of a compressed file takes a temporary copy.
+    const readsRevision = !compress || nameOf !== undefined || (await reachesSeveralMembers(source, job.freshBounds()));
+    const compressed = compress ? { copies, readsRevision } : undefined;
+    const guardWrites = () => reserveWhileWriting(job);
+    snapshot = await downloadCurrent({ ...job, ...job.limits(), createPart, compressed, guardWrites }, source);
+    if (compress) job.reserve(snapshot.part.size, snapshot.part.size);
+    const fails = isOutdated(snapshot) && job.exemption === undefined;
+    const spared = fails && files.stat(path)?.kind === 'file' ? path : undefined;
+    const name = nameOf ? await nameOf(snapshot, copies) : spared ? await nameBeside(files, path) : path;
+    snapshot.part.rename(name);
+    if (fails) throw new OutdatedSnapshotError({ ...snapshot, path: name }, spared);
+    return { ...snapshot, path: name };
   } finally {
-    clearTimeout(timer);
-    stop.abort();
+    copies.keepOnly([]);
+    await (snapshot?.part ?? unused.pop())?.discard();
   }
-  if (!hasDigest(doneBytes)) throw new Error(`sha256 checksum not found [bytes: ${doneBytes}]`);
-  return version;
+}
+
+async function nameBeside(files: FileSystem, path: string): Promise<string> {
+  const { unusedPath } = await import('../../offline/snapshot/index.ts');
+  const extension = /(\.db)?(\.[a-z]+)?$/i.exec(path)?.[0] ?? '';
+  return unusedPath(files, `${path.slice(0, path.length - extension.length)}-unconfirmed`, extension);
+}
+
+/**
+ * Data written to a stream cannot be taken back. If an endpoint leads to several members, as a load balancer does, the
+ * snapshot could come from an outdated member. It is then checked in a temporary file before it is written.
+ */
+async function toStream(job: Job, destination: StreamDestination): Promise<Downloaded> {
+  const source = await job.pick();
+  const guard = reserveWhileWriting(job);
+  const write: StreamDestination['write'] = (bytes) => {
+    guard(bytes);
+    return destination.write(bytes);
+  };
+  if (await reachesSeveralMembers(source, job.freshBounds())) {
+    const snapshot = await throughTemporaryFile(job, source, write);
+    if (isOutdated(snapshot)) throw new OutdatedSnapshotError({ ...snapshot, path: undefined });
+    return { ...snapshot, path: undefined };
+  }
+  const { version } = await receiveInto(write, source.client, { ...job, ...job.limits() });
+  const downloaded = { path: undefined, version, source, warnings: source.warnings };
+  if (source.mayBeStale) throw new OutdatedSnapshotError(downloaded);
+  return downloaded;
+}
+
+async function throughTemporaryFile(
+  job: Job,
+  source: SourceMember,
+  write: StreamDestination['write'],
+): Promise<CurrentSnapshot> {
+  const { chunksOf, temporaryCopies } = await import('../../offline/snapshot/index.ts');
+  const { path, files } = temporaryCopies(job.files, job.temporarySpace);
+  const createPart = (): PartFile => PartFile.create(files, path);
+  const snapshot = await downloadCurrent({ ...job, ...job.limits(), files, createPart }, source);
+  const file = files.open(snapshot.partPath, 'read');
+  try {
+    if (job.compress) await (await import('./gzip.ts')).compressInto(write, chunksOf(file));
+    else for await (const chunk of chunksOf(file)) await write(chunk);
+    return snapshot;
+  } finally {
+    file.close();
+    await snapshot.part.discard();
+  }
 }

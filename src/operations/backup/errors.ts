@@ -5,6 +5,9 @@ export class BackupError extends OperationError<
   'corrupt' | 'no-space' | 'no-directory' | 'not-rotated' | 'outdated' | 'too-many-files'
 > {}
 
+export const damagedSnapshot = (problem: string): BackupError =>
+  new BackupError('corrupt', 'the snapshot is damaged, and replaces no older snapshot', { details: [problem] });
+
 /** Explains why a backup has no verdict. */
 export const bugText = ({ name, message }: Error): string =>
   `the check failed because of a bug in this program (${name}: ${message})`;

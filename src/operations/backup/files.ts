@@ -10,12 +10,20 @@ export interface BackupFile {
   readonly history: number;
   readonly savedAt: Date;
   readonly revision: bigint;
+  readonly isCompressed: boolean;
 }
 
 type Description = Omit<BackupFile, 'path'>;
 
-export const backupName = ({ clusterId, history, savedAt, revision }: Description): string =>
-  `etcd-${clusterId}-${timeInName(savedAt)}${history === 1 ? '' : `-h${history}`}-r${revision}.db`;
+/** It differs from `.db.gz`, because a backup that the user has compressed is never removed. */
+const COMPRESSED_ENDING = '.managed.db.gz';
+
+export const backupName = ({ clusterId, history, savedAt, revision, isCompressed }: Description): string =>
+  `etcd-${clusterId}-${timeInName(savedAt)}${history === 1 ? '' : `-h${history}`}-r${revision}${isCompressed ? COMPRESSED_ENDING : '.db'}`;
+
+/** Returns the name that a backup of ours would have without compression. Returns other names unchanged. */
+export const asPlainName = (name: string): string =>
+  name.endsWith(COMPRESSED_ENDING) ? `${name.slice(0, -COMPRESSED_ENDING.length)}.db` : name;
 
 const namePattern = /^etcd-([0-9a-f]{1,16})-(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)(\d\d)Z(?:-h(\d{1,9}))?-r(\d{1,19})\.db$/;
 
@@ -32,21 +40,29 @@ export function backupsIn(files: FileSystem, directory: string): BackupFile[] {
 
 const PACKED_ENDING = /(?:\.(?:tar|t?gz|zst|xz|bz2|lz4|zip|7z|gpg|age|enc))+$/;
 
-/** The rotation removes no backup that was compressed or encrypted, because the user may have meant to keep it. */
+/** The rotation removes no backup that the user has compressed or encrypted, because the user may have meant to keep it. */
 export function packedBackupWarnings(files: FileSystem, directory: string, clusterId: string): string[] {
   const packed = files
     .list(directory)
     .filter((name) => PACKED_ENDING.test(name) && parseName(name.replace(PACKED_ENDING, ''))?.clusterId === clusterId);
   if (packed.length === 0) return [];
-  return [`compressed or encrypted backups are neither counted nor removed: ${packed.length}, such as ${packed[0]}`];
+  return [
+    `backups that another program has compressed or encrypted are neither counted nor removed: ${packed.length}, such as ${packed[0]}`,
+  ];
 }
 
 function parseName(name: string): Description | undefined {
   const [, clusterId = '', year, month, day, hour, minute, second, history = 1, revision = 0] =
-    namePattern.exec(name) ?? [];
+    namePattern.exec(asPlainName(name)) ?? [];
   const savedAt = new Date(`${year}-${month}-${day}T${hour}:${minute}:${second}Z`);
   if (Number.isNaN(savedAt.getTime())) return undefined;
-  return { clusterId, history: Number(history), savedAt, revision: BigInt(revision) };
+  return {
+    clusterId,
+    history: Number(history),
+    savedAt,
+    revision: BigInt(revision),
+    isCompressed: name.endsWith(COMPRESSED_ENDING),
+  };
 }
 
 /**

@@ -1,4 +1,5 @@
 import { bugBehind } from '../../base/bugs.ts';
+import { TemporaryFileError } from '../../base/files/temporary-space.ts';
 import { FileError, type FileSystem } from '../../base/index.ts';
 import {
   canFollow,
@@ -9,9 +10,28 @@ import {
   withDatabase,
 } from '../../offline/snapshot/index.ts';
 import { type BackupFile, byRevision } from './files.ts';
+import type { UnpackedCopies } from './unpacked-copies.ts';
 
-/** Whether a backup can be newer than the snapshot. */
-export type MayBeAhead = (file: BackupFile) => boolean;
+type Stored = Pick<BackupFile, 'path' | 'isCompressed'>;
+
+/** A new snapshot, and the backups that can be newer than it. */
+export interface Newcomer extends Stored {
+  /** Whether a concurrent run has saved a backup. */
+  readonly isConcurrent: (file: BackupFile) => boolean;
+  /** Whether the snapshot may lack entries that any earlier backup has. */
+  readonly mayBeBehind: boolean;
+}
+
+export interface Found {
+  readonly history: number;
+  /** Whether the snapshot fits that history only if it is behind. A restored cluster looks the same. */
+  readonly isGuessed: boolean;
+}
+
+/** The comparison of a new snapshot with one history. */
+interface Trial extends Newcomer {
+  isGuessed: boolean;
+}
 
 /**
  * The backups of one cluster ID, grouped by history. A new history begins whenever the cluster is restored or wiped. To
@@ -20,6 +40,7 @@ export type MayBeAhead = (file: BackupFile) => boolean;
  */
 export class Histories {
   readonly #files: FileSystem;
+  readonly #copies: UnpackedCopies;
   readonly #backups: readonly BackupFile[];
   readonly #signal: AbortSignal | undefined;
   readonly #intact = new Map<BackupFile, boolean>();
@@ -29,8 +50,14 @@ export class Histories {
    */
   readonly readErrors = new Map<BackupFile, Error>();
 
-  constructor(files: FileSystem, backups: readonly BackupFile[], signal: AbortSignal | undefined) {
+  constructor(
+    files: FileSystem,
+    copies: UnpackedCopies,
+    backups: readonly BackupFile[],
+    signal: AbortSignal | undefined,
+  ) {
     this.#files = files;
+    this.#copies = copies;
     this.#backups = backups.toSorted(byRevision);
     this.#signal = signal;
   }
@@ -42,25 +69,29 @@ export class Histories {
 
   /**
    * Returns the number of the history (the backups since one restore or wipe) that a snapshot continues. Returns an
-   * unused number if it continues none.
+   * unused number if it continues none. It passes over the backups once, because a compressed backup is slow to open.
+   * @throws TemporaryFileError, the signal's reason
    */
-  async find(path: string, mayBeAhead: MayBeAhead): Promise<number> {
+  async find(snapshot: Newcomer): Promise<Found> {
     const numbers = [...new Set(this.#backups.map(({ history }) => history))].toSorted((a, b) => b - a);
-    let possible: number | undefined;
+    let possible: Found | undefined;
     for (const history of numbers) {
-      const result = await this.#compareWith(this.backupsOf(history), path, mayBeAhead);
-      if (result === 'same') return history;
-      if (result === 'possible') possible ??= history;
+      const trial = { ...snapshot, isGuessed: false };
+      const result = await this.#compareWith(this.backupsOf(history), trial);
+      if (result === 'same') return { history, isGuessed: trial.isGuessed };
+      if (result === 'possible') possible ??= { history, isGuessed: trial.isGuessed };
     }
-    return possible ?? (numbers[0] ?? 0) + 1;
+    return possible ?? { history: (numbers[0] ?? 0) + 1, isGuessed: false };
   }
 
   /** Whether a backup can be read and matches its digest. Its content was verified when it was saved. */
   async isIntact(file: BackupFile): Promise<boolean> {
     if (this.readErrors.has(file)) return false;
+    const check = (): Promise<boolean> =>
+      file.isCompressed ? this.#copies.isIntact(file.path) : hasValidDigest(this.#files, file.path, this.#signal);
     const isIntact =
       this.#intact.get(file) ??
-      (await hasValidDigest(this.#files, file.path, this.#signal).catch((error: unknown) => {
+      (await check().catch((error: unknown) => {
         if (!(error instanceof FileError)) throw error;
         this.readErrors.set(file, error);
         return false;
@@ -69,16 +100,19 @@ export class Histories {
     return isIntact;
   }
 
-  async #compareWith(backups: readonly BackupFile[], path: string, mayBeAhead: MayBeAhead): Promise<Lineage> {
+  async #compareWith(backups: readonly BackupFile[], trial: Trial): Promise<Lineage> {
     for (const [index, latest] of backups.entries()) {
-      const result = await this.#compare(latest, path, async (backup, snapshot) => {
+      this.#copies.keepOnly([trial.path]);
+      trial.isGuessed = false;
+      const result = await this.#compare(latest, trial, async (backup, snapshot) => {
         const forward = await lineage(backup, snapshot, this.#signal);
-        return forward === 'other' && mayBeAhead(latest) ? lineage(snapshot, backup, this.#signal) : forward;
+        return forward === 'other' && assumeAhead(trial, latest) ? lineage(snapshot, backup, this.#signal) : forward;
       });
       if (!(await this.isIntact(latest))) continue;
-      const earlier = backups.slice(index + 1);
-      return result !== undefined && (await this.#isChain(path, latest, earlier, mayBeAhead)) ? result : 'other';
+      const isPossible = result !== undefined && result !== 'other';
+      return isPossible && (await this.#isChain(trial, latest, backups.slice(index + 1))) ? result : 'other';
     }
+    trial.isGuessed = false;
     // A new number would be permanent. If it was due, the next run that can read these backups finds the chain broken.
     return backups.some((file) => this.readErrors.has(file)) ? 'possible' : 'other';
   }
@@ -87,19 +121,20 @@ export class Histories {
    * Whether each backup really is a later state of the previous backup. The file names do not prove that, because files
    * get copied, and names in the old format 1 do not show whether the cluster was restored in between.
    */
-  async #isChain(path: string, latest: BackupFile, earlier: BackupFile[], mayBeAhead: MayBeAhead): Promise<boolean> {
+  async #isChain(trial: Trial, latest: BackupFile, earlier: BackupFile[]): Promise<boolean> {
     let next = latest;
     /** The snapshot, or the nearest backup that has a higher revision than `next`. */
-    let later = path;
+    let later: Stored = trial;
     for (const file of earlier) {
+      this.#copies.keepOnly([next.path, later.path]);
       const isTie = file.revision === next.revision;
-      const isLoose = isTie && mayBeAhead(file);
       const fits =
-        (await this.#compare(file, next.path, (a, b) => canFollow(a, b) || (isLoose && canFollow(b, a)))) ||
+        (await this.#compare(file, next, canFollow)) ||
         // The names do not order backups of one revision, but a later state has to continue each of them.
-        (isTie && (await this.#compare(file, later, canFollow)));
+        (isTie && (await this.#compare(file, later, canFollow))) ||
+        (isTie && (await this.#compare(file, next, (a, b) => canFollow(b, a) && assumeAhead(trial, file))));
       if (!fits && (await this.isIntact(file))) return false;
-      if (fits && !isTie) later = next.path;
+      if (fits && !isTie) later = next;
       if (fits) next = file;
     }
     return true;
@@ -108,18 +143,29 @@ export class Histories {
   /** Returns undefined if a file cannot be read, because a damaged old backup must not prevent a new backup. */
   async #compare<T>(
     backup: BackupFile,
-    other: string,
+    other: Stored,
     compare: (a: Database, b: Database) => T | Promise<T>,
   ): Promise<T | undefined> {
     try {
-      return await withDatabase(this.#files, backup.path, (a) =>
-        withDatabase(this.#files, other, (b) => compare(a, b)),
-      );
+      return await this.#withDatabase(backup, (a) => this.#withDatabase(other, (b) => compare(a, b)));
     } catch (error) {
       this.#signal?.throwIfAborted();
+      if (error instanceof TemporaryFileError) throw error;
       const readError = error instanceof FileError ? error : bugBehind(error);
       if (readError) this.readErrors.set(backup, readError);
       return undefined;
     }
   }
+
+  async #withDatabase<T>({ path, isCompressed }: Stored, work: (database: Database) => T | Promise<T>): Promise<T> {
+    const plain = isCompressed ? await this.#copies.open(path) : { files: this.#files, path };
+    return withDatabase(plain.files, plain.path, work);
+  }
+}
+
+/** Whether a backup can be newer than the snapshot. Records in `trial` if that is only a guess. */
+function assumeAhead(trial: Trial, file: BackupFile): boolean {
+  if (trial.isConcurrent(file)) return true;
+  trial.isGuessed ||= trial.mayBeBehind;
+  return trial.mayBeBehind;
 }

@@ -1,8 +1,10 @@
 import { bugBehind } from '../../base/bugs.ts';
+import { TemporaryFileError, TemporarySpace } from '../../base/files/temporary-space.ts';
 import { type Clock, FileError, type FileSystem, messageOf } from '../../base/index.ts';
 import type { OnProgress } from './download.ts';
 import { bugText } from './errors.ts';
 import { type BackupFile, backupsIn } from './files.ts';
+import { UnpackedCopies } from './unpacked-copies.ts';
 
 export interface KeptSnapshot extends BackupFile {
   readonly ageMs: number;
@@ -16,6 +18,7 @@ export interface KeptSnapshot extends BackupFile {
 interface ListDependencies {
   readonly files: FileSystem;
   readonly clock: Pick<Clock, 'wallMs'>;
+  readonly temporarySpace?: TemporarySpace;
   readonly signal?: AbortSignal | undefined;
   /** Called with the progress of each file. */
   readonly onProgress?: OnProgress | undefined;
@@ -26,7 +29,7 @@ export async function listBackups(dependencies: ListDependencies, directory: str
   const { files, clock } = dependencies;
   const list: KeptSnapshot[] = [];
   for (const file of backupsIn(files, directory)) {
-    const verdict = await verdictOn(dependencies, file.path);
+    const verdict = await verdictOn(dependencies, file);
     const size = files.stat(file.path)?.size;
     // Skip a file that a backup job has removed since it was listed.
     if (size !== undefined) list.push({ ...file, size, ageMs: clock.wallMs() - file.savedAt.getTime(), ...verdict });
@@ -36,11 +39,17 @@ export async function listBackups(dependencies: ListDependencies, directory: str
 
 async function verdictOn(
   dependencies: ListDependencies,
-  path: string,
+  { path, isCompressed }: BackupFile,
 ): Promise<Pick<KeptSnapshot, 'problem' | 'isUnchecked'>> {
   const { verifySnapshot } = await import('../../offline/snapshot/verify/verify.ts');
+  const { files, temporarySpace = new TemporarySpace(), signal } = dependencies;
+  const copies = new UnpackedCopies(files, temporarySpace, signal);
   try {
-    const { isSound, digest, mayBeNewFormat, laterRelease } = await verifySnapshot(path, dependencies);
+    const plain = isCompressed ? await copies.open(path) : { files, path };
+    const { isSound, digest, mayBeNewFormat, laterRelease } = await verifySnapshot(plain.path, {
+      ...dependencies,
+      files: plain.files,
+    });
     if (digest === 'absent') return { problem: 'damaged: it has no digest' };
     if (mayBeNewFormat)
       return {
@@ -52,6 +61,11 @@ async function verdictOn(
     dependencies.signal?.throwIfAborted();
     const bug = bugBehind(error);
     if (bug) return { problem: `unreadable: ${bugText(bug)}`, isUnchecked: true };
-    return { problem: `${error instanceof FileError ? 'unreadable' : 'damaged'}: ${messageOf(error)}` };
+    return {
+      problem: `${error instanceof FileError ? 'unreadable' : 'damaged'}: ${messageOf(error)}`,
+      isUnchecked: error instanceof TemporaryFileError,
+    };
+  } finally {
+    copies.clear();
   }
 }

@@ -38,11 +38,10 @@ export class PartFileError extends Error {
 
 /**
  * A file that only its owner can access, and that appears under its name only when it is complete:
- * the data is written to `<name>.part`, synced and renamed. After `commit`, `discard` does nothing.
+ * the data is written to `<name>.part`, synced and renamed. After `rename`, `discard` does nothing.
  */
 export class PartFile {
   readonly #files: FileSystem;
-  readonly #path: string;
   readonly #partPath: string;
   readonly #buffer = Buffer.allocUnsafe(BUFFER_BYTES);
   readonly #sync: EarlySync;
@@ -51,9 +50,8 @@ export class PartFile {
   #file: File | undefined;
   #isGone = false;
 
-  private constructor(files: FileSystem, path: string, partPath: string, file: File) {
+  private constructor(files: FileSystem, partPath: string, file: File) {
     this.#files = files;
-    this.#path = path;
     this.#partPath = partPath;
     this.#file = file;
     this.#sync = new EarlySync(file);
@@ -69,7 +67,7 @@ export class PartFile {
       if (isTaken) files.removeTree(partPath);
       discardAbandoned(files, path);
       const ownPath = isTaken ? `${path}.${crypto.randomUUID()}.part` : partPath;
-      return new PartFile(files, path, ownPath, files.open(ownPath, 'create'));
+      return new PartFile(files, ownPath, files.open(ownPath, 'create'));
     } catch (error) {
       throw new PartFileError('open', partPath, error);
     }
@@ -88,11 +86,6 @@ export class PartFile {
     }
     this.#buffer.set(bytes, this.#buffered);
     this.#buffered += bytes.length;
-  }
-
-  async commit(): Promise<void> {
-    await this.finish();
-    this.rename(this.#path);
   }
 
   /** Completes `<name>.part` and returns its path, so that it can be checked before `rename`. */

@@ -1,30 +1,29 @@
 import { randomInt } from 'node:crypto';
 import { join } from 'node:path';
 import { bugBehind } from '../../base/bugs.ts';
-import { reserveOf } from '../../base/files/temporary-space.ts';
+import { TemporaryFileError, TemporarySpace } from '../../base/files/temporary-space.ts';
 import {
-  attempt,
+  assert,
   type Clock,
   Deadline,
+  type Detail,
   discardTree,
-  etcdctl,
   FileError,
   type FileSystem,
-  formatSize,
   hint,
   messageOf,
 } from '../../base/index.ts';
 import type { ClusterAccess } from '../cluster-access.ts';
 import { corruptIds, type Inspector, pickCurrentMember, type SourceMember } from '../cluster/index.ts';
-import { downloadCurrent } from './current-snapshot.ts';
+import type { CurrentSnapshot } from './current-snapshot.ts';
 import { type Disk, localDisk } from './disk.ts';
-import type { OnProgress } from './download.ts';
-import { BackupError } from './errors.ts';
+import { downloadSnapshot, type OnProgress, OutdatedSnapshotError } from './download.ts';
+import { BackupError, damagedSnapshot } from './errors.ts';
 import { type BackupFile, backupName, backupsIn, packedBackupWarnings } from './files.ts';
-import type { Histories, MayBeAhead } from './histories.ts';
-import { PartFile } from './part-file.ts';
+import type { Found, Histories, Newcomer } from './histories.ts';
 import { hasRules, type Retention } from './retention.ts';
 import { type Rotation, rotate } from './rotate.ts';
+import type { UnpackedCopies } from './unpacked-copies.ts';
 import { v2KeysWarnings } from './v2-keys.ts';
 
 interface BackupDependencies {
@@ -33,6 +32,8 @@ interface BackupDependencies {
   readonly files: FileSystem;
   readonly clock: Pick<Clock, 'wallMs'>;
   readonly disk?: Disk;
+  /** Takes the unpacked copies of compressed backups. Default: the space of this process's TMPDIR. */
+  readonly temporarySpace?: TemporarySpace;
   readonly signal?: AbortSignal | undefined;
   /** The timeout of the download. */
   readonly timeoutMs?: number | undefined;
@@ -46,6 +47,7 @@ export interface BackupOptions {
   /** The space that must remain free beyond etcd's reserve, as a multiple of the snapshot's size. 0 keeps no reserve. */
   readonly minFree: number | undefined;
   readonly keep: Retention;
+  readonly compress?: boolean;
 }
 
 export interface SavedSnapshot extends Rotation {
@@ -71,20 +73,32 @@ const MIN_STALL_MS = 30_000;
 /** The maximum difference between the start times of concurrent runs, including the clock skew between their hosts. */
 const OVERLAP_MS = 60_000;
 const MAX_PART_NUMBER = 2 ** 40;
-/** etcd allocates this much for each file of its log, so a volume with less other data has no member. */
-const LOG_FILE_BYTES = 64e6;
-/** A larger volume can always spare the reserve. If it compresses files, their sizes also say little about its use. */
-const SMALL_VOLUME_BYTES = 2 ** 32;
 
-/** The snapshot was kept, but it is no backup of the cluster's present state. */
-export class OutdatedBackupError extends BackupError {
+/** The snapshot was kept, but it may lack committed writes, or could not be compared with the earlier backups. */
+export class KeptBackupError extends BackupError {
   readonly saved: SavedSnapshot;
 
-  constructor(saved: SavedSnapshot) {
-    const fix = hint`check the cluster: ${etcdctl`doctor`}`;
-    super('outdated', `${saved.path} was kept, but it may lack committed writes`, { details: [fix] });
+  constructor(reason: 'outdated' | 'not-rotated', message: string, details: readonly Detail[], saved: SavedSnapshot) {
+    super(reason, message, { details });
     this.saved = saved;
   }
+}
+
+/** What is known about a new backup when it gets its name. */
+interface Examined {
+  readonly file: BackupFile;
+  readonly result: SavedSnapshot;
+  /** Set if the older backups may be removed. */
+  readonly histories?: Histories | undefined;
+  readonly noRoom?: TemporaryFileError;
+}
+
+/** The backup that one run is making. */
+interface Run
+  extends Pick<BackupFile, 'clusterId' | 'savedAt' | 'isCompressed'>,
+    Pick<BackupOptions, 'directory' | 'keep'> {
+  /** The backups of the cluster that existed before the run. */
+  readonly earlier: readonly BackupFile[];
 }
 
 /**
@@ -93,13 +107,13 @@ export class OutdatedBackupError extends BackupError {
  * @throws BackupError, ClientError, errors of the file system, the signal's reason
  */
 export async function saveBackup(dependencies: BackupDependencies, options: BackupOptions): Promise<SavedSnapshot> {
-  const { access, inspector, files, clock, disk = localDisk, signal, timeoutMs, onProgress } = dependencies;
-  const { directory, minFree, keep } = options;
+  const { access, inspector, files, clock, disk = localDisk, signal, timeoutMs } = dependencies;
+  const { directory, keep, compress = false } = options;
   requireDirectory(files, directory);
   const atStart = backupsIn(files, directory);
   const pick = (): Promise<SourceMember> => pickCurrentMember(access, { signal });
   const first = await pick();
-  const { header, dbSize, version } = first.status ?? (await first.client.maintenance.status(access.freshBounds()));
+  const { header, version } = first.status ?? (await first.client.maintenance.status(access.freshBounds()));
   const clusterId = (first.header?.cluster_id ?? header?.cluster_id ?? 0n).toString(16);
   const earlier = atStart.filter((file) => file.clusterId === clusterId);
   const startMs = clock.wallMs();
@@ -107,50 +121,88 @@ export async function saveBackup(dependencies: BackupDependencies, options: Back
   for (const path of partFiles(files, directory, clusterId)) {
     if (startMs - (disk.modifiedMs(path) ?? startMs) > ABANDONED_AFTER_MS) discardTree(files, path);
   }
-  if (minFree !== 0) checkSpace(files, disk, options, Number(dbSize));
   const v2 = await v2KeysWarnings({ inspector, endpoint: first.endpoint, version, timeoutMs: access.requestTimeoutMs });
-  const snapshot = await downloadCurrent(
+  const run = { directory, keep, clusterId, earlier, savedAt: new Date(startMs), isCompressed: compress };
+  let examined: Examined | undefined;
+  const outdated = await downloadSnapshot(
     {
       files,
-      // The name has a random number instead of the process ID, because jobs in containers all have the same ID.
-      createPart: () => PartFile.create(files, join(directory, `etcd-${clusterId}-${randomInt(MAX_PART_NUMBER)}.db`)),
+      disk,
+      onProgress: dependencies.onProgress,
+      temporarySpace: dependencies.temporarySpace ?? new TemporarySpace(),
+      pick: async () => first,
       pickAgain: pick,
-      bounds: { ...(signal && { signal }), ...(timeoutMs !== undefined && { deadline: Deadline.after(timeoutMs) }) },
-      stallMs: Math.max(access.requestTimeoutMs, MIN_STALL_MS),
-      withHash: true,
-      onProgress,
+      freshBounds: () => access.freshBounds(),
+      signal,
+      limits: () => ({
+        bounds: { ...(signal && { signal }), ...(timeoutMs !== undefined && { deadline: Deadline.after(timeoutMs) }) },
+        stallMs: Math.max(access.requestTimeoutMs, MIN_STALL_MS),
+      }),
     },
-    first,
+    {
+      // The name has a random number instead of the process ID, because jobs in containers all have the same ID.
+      path: join(directory, `etcd-${clusterId}-${randomInt(MAX_PART_NUMBER)}.db`),
+      nameOf: async (snapshot, copies) => {
+        examined = await examine(dependencies, run, { ...snapshot, warnings: [...snapshot.warnings, ...v2] }, copies);
+        return examined.file.path;
+      },
+    },
+    { compress, minFree: options.minFree },
+  ).then(
+    () => undefined,
+    (error: unknown) => (error instanceof OutdatedSnapshotError ? error : Promise.reject(error)),
   );
+  assert(examined !== undefined, 'a kept snapshot was examined');
+  const { file: saved, result, histories, noRoom } = examined;
+  if (outdated) throw new KeptBackupError('outdated', outdated.message, outdated.details, result);
+  if (noRoom) {
+    const message = `${saved.path} was kept, but there is no room to unpack and check the backups: none was removed`;
+    throw new KeptBackupError('not-rotated', message, [noRoom.message], result);
+  }
+  if (!hasRules(keep)) return result;
+  const warnings = [...result.warnings, ...packedBackupWarnings(files, directory, clusterId)];
+  if (histories === undefined) return { ...result, warnings: [...warnings, 'no older snapshot was removed'] };
+  const rotation = await rotate(files, histories, { saved, earlier, keep }, dependencies.onRotation);
+  return { ...result, removed: rotation.removed, warnings: [...warnings, ...rotation.warnings] };
+}
+
+/** Verifies a downloaded snapshot, and compares it with the earlier backups to choose its name. */
+async function examine(
+  dependencies: BackupDependencies,
+  run: Run,
+  snapshot: CurrentSnapshot,
+  copies: UnpackedCopies,
+): Promise<Examined> {
+  const { files, signal } = dependencies;
   const { part, partPath, sha256, source } = snapshot;
-  const warnings = [...snapshot.warnings, ...v2];
+  const warnings = [...snapshot.warnings];
   const isCurrent = source.isCurrent && !source.isAlone && snapshot.doubt === undefined;
   const isTrusted = isCurrent && corruptIds(source.status).length === 0;
+  let content = { revision: source.header?.revision ?? 0n, keys: 0 };
+  const named = (history: number): Examined => {
+    const file = unusedName(files, run.directory, { ...run, history, revision: content.revision });
+    const facts = { path: file.path, size: part.size, sha256, ...content, endpoint: source.endpoint, isCurrent };
+    return { file, result: { ...facts, removed: [], warnings } };
+  };
   try {
-    const { revision, keys, isSound, note } = await verify(files, partPath, source.header?.revision ?? 0n, signal);
+    const plain = run.isCompressed ? await copies.open(partPath) : { files, path: partPath };
+    const { isSound, note, ...counted } = await verify(plain.files, plain.path, content.revision, signal);
+    content = counted;
     if (note !== undefined) warnings.push(note);
-    const place = { directory, clusterId, partPath };
-    const isConcurrent = (file: BackupFile): boolean => !earlier.some(({ path }) => path === file.path);
-    const proved = isTrusted ? await findHistory(dependencies, place, isConcurrent) : undefined;
-    // A snapshot that may be behind can belong to a series that it does not continue. A restored cluster looks the same,
-    // so that guess only names the file, and never lets the rotation run.
-    const found = proved && !snapshot.lacksEntries ? proved : await findHistory(dependencies, place, () => true);
-    const { histories, history } = found;
-    const isGuessed = history !== proved?.history;
-    const saved = unusedName(files, directory, { clusterId, history, savedAt: new Date(startMs), revision });
-    part.rename(saved.path);
-    const result = { path: saved.path, size: part.size, sha256, revision, keys, endpoint: source.endpoint, isCurrent };
-    if (source.mayBeStale || (snapshot.doubt !== undefined && snapshot.lacksEntries))
-      throw new OutdatedBackupError({ ...result, removed: [], warnings });
-    if (!hasRules(keep)) return { ...result, removed: [], warnings };
-    warnings.push(...packedBackupWarnings(files, directory, clusterId));
-    if (isTrusted && isGuessed) warnings.push('the snapshot lacks changes that the previous backup has');
-    if (!isSound || isGuessed)
-      return { ...result, removed: [], warnings: [...warnings, 'no older snapshot was removed'] };
-    const rotation = await rotate(files, histories, { saved, earlier, keep }, dependencies.onRotation);
-    return { ...result, removed: rotation.removed, warnings: [...warnings, ...rotation.warnings] };
-  } finally {
-    await part.discard();
+    const { histories, history, isGuessed } = await findHistory(dependencies, run, copies, {
+      path: partPath,
+      isCompressed: run.isCompressed,
+      isConcurrent: (file) => !run.earlier.some(({ path }) => path === file.path),
+      mayBeBehind: !isTrusted || snapshot.lacksEntries,
+    });
+    // A guess only names the file, and never lets the rotation run.
+    if (isTrusted && isGuessed && hasRules(run.keep))
+      warnings.push('the snapshot lacks changes that the previous backup has');
+    return { ...named(history), histories: isSound && isTrusted && !isGuessed ? histories : undefined };
+  } catch (error) {
+    if (!(error instanceof TemporaryFileError)) throw error;
+    // A new number would be permanent. If it was due, the next run that has room finds the chain broken.
+    return { ...named(Math.max(1, ...run.earlier.map(({ history }) => history))), noRoom: error };
   }
 }
 
@@ -160,17 +212,18 @@ export async function saveBackup(dependencies: BackupDependencies, options: Back
  */
 async function findHistory(
   { files, signal }: BackupDependencies,
-  { directory, clusterId, partPath }: { directory: string; clusterId: string; partPath: string },
-  mayBeAhead: MayBeAhead,
-): Promise<{ histories: Histories; history: number }> {
+  { directory, clusterId }: Run,
+  copies: UnpackedCopies,
+  snapshot: Newcomer,
+): Promise<Found & { histories: Histories }> {
   const { Histories } = await import('./histories.ts');
   const list = (): BackupFile[] => backupsIn(files, directory).filter((file) => file.clusterId === clusterId);
   for (;;) {
     const backups = list();
-    const histories = new Histories(files, backups, signal);
-    const history = await histories.find(partPath, mayBeAhead);
+    const histories = new Histories(files, copies, backups, signal);
+    const found = await histories.find(snapshot);
     const left = new Set(list().map(({ path }) => path));
-    if (backups.every(({ path }) => left.has(path))) return { histories, history };
+    if (backups.every(({ path }) => left.has(path))) return { histories, ...found };
   }
 }
 
@@ -188,23 +241,6 @@ const partFiles = (files: FileSystem, directory: string, clusterId: string): str
     .filter((name) => new RegExp(`^etcd-${clusterId}-\\d+\\.db\\.part$`).test(name))
     .map((name) => join(directory, name));
 
-function checkSpace(files: FileSystem, disk: Disk, { directory, minFree = 0 }: BackupOptions, size: number): void {
-  const { freeBytes, totalBytes } = disk.volumeOf(directory);
-  const backupBytes = files.list(directory).reduce((sum, name) => sum + sizeOf(files, join(directory, name)), 0);
-  const hasOnlyBackups = totalBytes <= SMALL_VOLUME_BYTES && totalBytes - freeBytes - backupBytes < LOG_FILE_BYTES;
-  const needed = (hasOnlyBackups ? 0 : reserveOf(totalBytes)) + minFree * size;
-  const left = freeBytes - size;
-  if (left >= needed) return;
-  throw new BackupError('no-space', `${directory} has too little space: nothing was saved`, {
-    details: [
-      `${formatSize(Math.max(0, left))} would be left after a snapshot of ${formatSize(size)}, and ${formatSize(needed)} must stay free`,
-      hint`free some space, because etcd stops if its disk is full. To save anyway, give --min-free=0x`,
-    ],
-  });
-}
-
-const sizeOf = (files: FileSystem, path: string): number => attempt(() => files.stat(path)?.size) ?? 0;
-
 /** @param reported the member's revision, which names a snapshot whose records cannot be read */
 async function verify(
   files: FileSystem,
@@ -215,10 +251,10 @@ async function verify(
   const { laterReleaseNote, newFormatText, revisionBounds, snapshotStatus, verifySnapshot, withDatabase } =
     await import('../../offline/snapshot/index.ts');
   const verification = await verifySnapshot(path, { files, signal }).catch((error: unknown) => {
-    throw error instanceof FileError || signal?.aborted || bugBehind(error) ? error : corrupt(messageOf(error));
+    throw error instanceof FileError || signal?.aborted || bugBehind(error) ? error : damagedSnapshot(messageOf(error));
   });
   const { isSound, problems, mayBeNewFormat, unchecked = [] } = verification;
-  if (!isSound && !mayBeNewFormat) throw corrupt(problems[0] ?? 'its digest differs');
+  if (!isSound && !mayBeNewFormat) throw damagedSnapshot(problems[0] ?? 'its digest differs');
   const news = unchecked.length > 0 ? `the snapshot was ${laterReleaseNote(verification)}` : undefined;
   const note = isSound ? news : `the snapshot was kept: ${newFormatText(verification)}`;
   const { revision, liveKeys } = await snapshotStatus(path, { files, signal }).catch((error: unknown) => {
@@ -230,11 +266,6 @@ async function verify(
   const { compacted } = await withDatabase(files, path, (database) => revisionBounds(database, 0n));
   return { revision: compacted > revision ? compacted : revision, keys: liveKeys, isSound, note };
 }
-
-const corrupt = (problem: string): BackupError =>
-  new BackupError('corrupt', 'the snapshot is damaged, and was not kept', {
-    details: [problem, 'no older snapshot was removed'],
-  });
 
 /**
  * Picks a file name that no backup has. Two backups with the same second and revision can still differ in their users,

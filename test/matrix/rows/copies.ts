@@ -3,10 +3,39 @@ import { mkdirSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'vitest';
 import { eventually } from '../../support/until.ts';
-import type { Rows } from '../row.ts';
+import type { Row, Rows } from '../row.ts';
 import { under } from '../store.ts';
 
 const disclaimer = /may lack recent writes/;
+
+/** @param flags those of the earlier backup */
+const rotation = (flags: string): Row => ({
+  needs: ['quorum', 'root', 'disk', 'history'],
+  disclaimer,
+  choosesMember: true,
+  async prepare(world) {
+    const directory = world.path('backups');
+    mkdirSync(directory);
+    await eventually(() => world.must(`etcdctl snapshot save ${flags} --dir=${directory}`));
+    const saved = await world.store.keys();
+    await world.store.put({ '/app/new': 'since the backup' });
+    const backups = () =>
+      Promise.all(
+        readdirSync(directory).flatMap((name) =>
+          /\.(db|gz)$/.test(name) ? [world.keysIn(join(directory, name))] : [],
+        ),
+      );
+    return {
+      args: directory,
+      async goal({ before, state }) {
+        expect(await backups()).toContainEqual(before);
+        if (state === 'healthy') expect(await backups()).toHaveLength(1);
+      },
+      // A backup may only be replaced by a backup of the same history.
+      safety: async () => expect(await backups()).toContainEqual(expect.objectContaining(saved)),
+    };
+  },
+});
 
 export const copyRows: Rows = {
   'etcdctl export /app/': {
@@ -39,31 +68,8 @@ export const copyRows: Rows = {
       };
     },
   },
-  'etcdctl snapshot save --keep-last=1 --dir': {
-    needs: ['quorum', 'root', 'disk', 'history'],
-    disclaimer,
-    choosesMember: true,
-    async prepare(world) {
-      const directory = world.path('backups');
-      mkdirSync(directory);
-      await eventually(() => world.must(`etcdctl snapshot save --dir=${directory}`));
-      const saved = await world.store.keys();
-      await world.store.put({ '/app/new': 'since the backup' });
-      const backups = () =>
-        Promise.all(
-          readdirSync(directory).flatMap((name) => (name.endsWith('.db') ? [world.keysIn(join(directory, name))] : [])),
-        );
-      return {
-        args: directory,
-        async goal({ before, state }) {
-          expect(await backups()).toContainEqual(before);
-          if (state === 'healthy') expect(await backups()).toHaveLength(1);
-        },
-        // A backup may only be replaced by a backup of the same history.
-        safety: async () => expect(await backups()).toContainEqual(expect.objectContaining(saved)),
-      };
-    },
-  },
+  'etcdctl snapshot save --keep-last=1 --dir': rotation('--compress=false'),
+  'etcdctl snapshot save --compress --keep-last=1 --dir': rotation('--compress'),
   'etcdctl make-mirror --once --prefix=/app/ --checkpoint': {
     needs: ['quorum', 'endpoints', 'history', 'disk', 'agreement'],
     choosesMember: true,

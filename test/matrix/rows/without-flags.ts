@@ -45,6 +45,7 @@ export const FLAGS_WITHOUT_ROW: Readonly<Record<string, readonly string[]>> = {
     ...of('member replace', 'dry-run'),
     ...of('lock', 'no-wait'),
     ...of('snapshot save', 'keep-daily keep-weekly min-free skip-existing'),
+    ...of('del, rollback', 'min-free'),
     ...of('du, history, ls', 'timeout'),
   ],
   'is the default of the row with --cluster': of('defrag', 'move-leader'),

@@ -2,6 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { equalBytes, type KeyRange, prefixEnd, warning } from '../../../base/index.ts';
 import type { Condition } from '../../../operations/key-edits/index.ts';
 import type { DeleteRangeRequest } from '../../../protocol/wire/index.ts';
+import { checkSaveFirst, minFreeFlag } from '../../command-parts/min-free.ts';
 import { defineCommand } from '../../program/command.ts';
 import { canAsk } from '../../io/confirm.ts';
 import type { Context } from '../../program/context.ts';
@@ -60,6 +61,7 @@ const allFlags = {
     empty: 'refused',
     emptyError: '--save-first needs a filename',
   }),
+  ...minFreeFlag('with --save-first: '),
   dryRun: bool(false, 'print how many keys would be deleted; with --prev-kv, also list them'),
 } as const;
 
@@ -97,6 +99,7 @@ interface Options extends DelOptions {
   readonly dryRun: boolean;
   /** The file for a snapshot before the deletion; empty for none. */
   readonly saveFirst: string;
+  readonly minFree: string;
   readonly condition: Condition | undefined;
   /** The key argument, with --glob. */
   readonly pattern: string | undefined;
@@ -123,7 +126,7 @@ async function run(context: Context, options: Options): Promise<void> {
   const deleted =
     options.saveFirst === ''
       ? await deleteRange(context, request, words)
-      : await (await import('./save-first.ts')).deleteAfterSave(context, request, options.saveFirst, words);
+      : await (await import('./save-first.ts')).deleteAfterSave(context, request, options, words);
   if (deleted === 0n) await hintAtMeaning(context, request);
 }
 
@@ -171,11 +174,11 @@ export const command = defineCommand({
     const condition = conditionOf(flags, invocation.given);
     if (condition !== undefined && (flags.prefix || flags.fromKey || invocation.args.length > 1))
       throw badArgs('a condition is about one key, so it cannot be combined with --prefix, --from-key or range_end');
-    const { dryRun, saveFirst } = flags;
-    if (saveFirst === '-') throw badArgs('--save-first needs a filename');
+    const { dryRun, saveFirst, minFree } = flags;
+    checkSaveFirst(flags);
     if (saveFirst !== '' && (pattern ?? condition) !== undefined)
       throw badArgs('--save-first cannot be combined with --glob or a condition');
-    return { ...options, dryRun, saveFirst, condition, pattern };
+    return { ...options, dryRun, saveFirst, minFree, condition, pattern };
   },
   run,
 });

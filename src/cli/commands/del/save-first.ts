@@ -4,6 +4,7 @@ import { deleteSaved } from '../../../operations/key-edits/index.ts';
 import { formatRevisions, revisionsOf } from '../../../operations/rollback/index.ts';
 import { ConflictError } from '../../../operations/guarded-writer/index.ts';
 import { readDependencies } from '../../command-parts/key-reading.ts';
+import type { SaveFirst } from '../../command-parts/min-free.ts';
 import { keyCount, stopError } from '../../command-parts/outcome.ts';
 import { type RangeWords, showSavedState, showUndo } from '../../command-parts/undo-hint.ts';
 import { commandError } from '../../errors/errors.ts';
@@ -18,13 +19,13 @@ import { hint, type KeyRange } from '../../../base/index.ts';
 export async function deleteAfterSave(
   context: Context,
   request: KeyRange & { readonly prev_kv: boolean },
-  path: string,
+  saved: SaveFirst,
   words: RangeWords,
 ): Promise<bigint> {
   const { prev_kv: prevKv, ...range } = request;
   const signal = context.io.interrupts();
   const deps = { ...readDependencies(context), signal };
-  const { response, revisions, stop } = await withSavedFirst(context, path, signal, (database, revision) =>
+  const { response, revisions, stop } = await withSavedFirst(context, saved, signal, (database, revision) =>
     deleteSaved(deps, { range, revision, prevKv, keys: savedKeys(deps, database, range) }),
   );
   const { deleted } = response;
@@ -32,7 +33,7 @@ export async function deleteAfterSave(
   if (revisions.length > 1)
     context.report(`the range was deleted in steps, at the revisions ${formatRevisions(revisionsOf(revisions))}`);
   showUndo(context, revisions, words);
-  if (deleted > 0n) showSavedState(context, path, words);
+  if (deleted > 0n) showSavedState(context, saved.saveFirst, words);
   if (stop === undefined) return deleted;
   const progress = `del stopped after ${keyCount(deleted)}`;
   if (!(stop.error instanceof ConflictError))

@@ -85,7 +85,8 @@ ${paragraph('1. ', `${ENSURE_OFF}. A timeout proves nothing, so look at their ho
 
 2. Stop etcd on every host that is left. A member that still answers will serve no requests after a restart,
    so first save its data as a precaution. That works without a quorum, unless it needs a password.
-   A member that was restarted without a quorum answers nobody. This line then fails, and you can go on.
+   Go on even if this line fails: it may keep a file that it cannot prove to have all writes, and a member
+   that was restarted without a quorum answers nobody.
 
      ${chain(etcdctl`member list --consistency=s --command-timeout=5s`, etcdctl`snapshot save running.db`)}
 

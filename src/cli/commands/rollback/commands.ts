@@ -19,6 +19,7 @@ export function rollbackCommand(options: Options, changes: Partial<Options> = {}
     from: from === switches.saveFirst ? undefined : from || undefined,
     skipHashCheck,
     saveFirst: switches.saveFirst || undefined,
+    minFree: (switches.saveFirst && switches.minFree) || undefined,
     freeSpace: switches.freeSpace,
     expiredLeases: expiredLeases === 'fail' ? undefined : expiredLeases,
     includeLocks,

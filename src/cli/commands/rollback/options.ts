@@ -1,6 +1,7 @@
 import { hint } from '../../../base/index.ts';
 import { joinRevisions, parseRevisions, type Revisions, spanOf } from '../../../operations/rollback/index.ts';
 import type { Invocation } from '../../program/command.ts';
+import { checkSaveFirst, minFreeFlag } from '../../command-parts/min-free.ts';
 import { badArgs } from '../../errors/errors.ts';
 import { bool, type FlagSpec, type FlagValues, int64, string } from '../../flags/index.ts';
 import { type TypedRange, typedRange } from '../../command-parts/ranges.ts';
@@ -33,6 +34,7 @@ export const flags = {
     'first save and verify a snapshot in this file, and read the history there; a second run uses the file again',
     { empty: 'refused', emptyError: '--save-first needs a filename' },
   ),
+  ...minFreeFlag('with --save-first: '),
   freeSpace: bool(
     false,
     'if the database is too full, defragment it; with --save-first, also compact the saved history if necessary',
@@ -62,7 +64,7 @@ export function options(values: FlagValues<typeof flags>, { args, given }: Invoc
     throw badArgs('rollback needs either --undo-rev, or --to-rev or --from', isUndo ? [] : [HISTORY_HINT]);
   if (given.has('toRev') && values.toRev < 1n) throw badArgs('--to-rev must be at least 1');
   if (isUndo && spanOf(values.undoRev)[0] < 2n) throw badArgs('--undo-rev must be at least 2');
-  if (values.saveFirst === '-') throw badArgs('--save-first needs a filename');
+  checkSaveFirst(values);
   if (values.skipHashCheck && !given.has('from')) throw badArgs('--skip-hash-check needs --from');
   if (!['fail', 'skip', 'permanent'].includes(values.expiredLeases))
     throw badArgs('--expired-leases must be fail, skip or permanent');

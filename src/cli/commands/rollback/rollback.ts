@@ -209,7 +209,7 @@ async function run(context: Context, options: Options): Promise<void> {
     const { withSavedFirst } = await import('../snapshot/save-first.ts');
     // The plan is made from the saved file, which proves that a second run can finish the job after a compaction.
     const fromFile = { ...options, from: from || saveFirst };
-    await withSavedFirst(context, saveFirst, signal, (database, revision, isNew) =>
+    await withSavedFirst(context, options, signal, (database, revision, isNew) =>
       rollBack(context, fromFile, { spool, signal, saved: { database, revision, isNew } }),
     );
   } finally {

@@ -4,6 +4,7 @@ import { etcdutl, formatSize, printable, type ShellCommand, systemClock, warning
 import { BackupError, type KeptSnapshot, listBackups } from '../../../operations/backup/index.ts';
 import { linesOf, type Report } from '../../printers/report.ts';
 import { jsonObject, type Struct } from '../../printers/shapes/struct.ts';
+import { temporarySpace } from '../../io/spooled-output.ts';
 import { defineCommand } from '../../program/command.ts';
 import type { Context } from '../../program/context.ts';
 import { commandError } from '../../errors/errors.ts';
@@ -61,6 +62,7 @@ async function run(context: Context, directory: string): Promise<void> {
       {
         files: nodeFiles,
         clock: systemClock,
+        temporarySpace: temporarySpace(context.io),
         signal,
         onProgress: ({ doneBytes, totalBytes }) => bar.update(doneBytes, totalBytes),
       },

@@ -7,6 +7,7 @@ import { type Database, verifySnapshot, withDatabase } from '../../../offline/sn
 import { requireSameHistory } from '../../../operations/backup/index.ts';
 import { createInspector } from '../../../operations/cluster/index.ts';
 import { clusterAccess } from '../../command-parts/cluster-access.ts';
+import { parseMinFree, type SaveFirst } from '../../command-parts/min-free.ts';
 import { commandError } from '../../errors/errors.ts';
 import type { Context } from '../../program/context.ts';
 import { asSaveFailure, saveFile } from './save.ts';
@@ -33,13 +34,16 @@ async function requireSound(path: string, signal: AbortSignal): Promise<void> {
  */
 export async function withSavedFirst<T>(
   context: Context,
-  path: string,
+  { saveFirst: path, minFree }: SaveFirst,
   signal: AbortSignal,
   work: (database: Database, revision: bigint, isNew: boolean) => Promise<T>,
 ): Promise<T> {
   const exists = isPresent(path);
   await orInterrupted(signal, async () => {
-    if (!exists) await saveFile(context, path, signal).catch((error: unknown) => Promise.reject(asSaveFailure(error)));
+    if (!exists)
+      await saveFile(context, path, { minFree: parseMinFree(minFree) }, signal).catch((error: unknown) =>
+        Promise.reject(asSaveFailure(error)),
+      );
     await requireSound(path, signal);
   });
   return withDatabase(nodeFiles, path, async (database) => {

@@ -38,16 +38,13 @@ export class TrailingDigest {
     }
   }
 
-  /**
-   * Returns the SHA-256 of all bytes, for a file without a digest. Call only one of `finishWhole` and `finish`, and
-   * call it only once.
-   */
+  /** Returns the SHA-256 of all bytes, including a digest. Call this only once, and last. */
   finishWhole(): Uint8Array {
     return this.#hash.update(this.#held).digest();
   }
 
-  /** Returns the digest in the snapshot and the computed one. Call this only once. */
+  /** Returns the digest in the snapshot and the computed one. */
   finish(): { expected: Uint8Array; actual: Uint8Array } {
-    return { expected: this.#held, actual: this.#hash.digest() };
+    return { expected: this.#held, actual: this.#hash.copy().digest() };
   }
 }

@@ -3,6 +3,7 @@
  * inconclusive.
  */
 import { seriesOf } from '../../../offline/snapshot/index.ts';
+import { asPlainName } from '../files.ts';
 import { locateDate, MONTH_NAMES, WEEKDAY_NAMES } from './dates.ts';
 import { withoutSummerTime } from './zones.ts';
 
@@ -35,10 +36,11 @@ export const namesPackedFile = (name: string): boolean =>
 export const namesEncryptedFile = (name: string): boolean => /\.(enc|aes|encrypted)$/i.test(name);
 
 /** Removes the extensions for compression and encryption, so that a file and its packed copy get the same path. */
-export const withoutPacking = (path: string): string => path.replace(PACKED_EXTENSIONS, '');
+export const withoutPacking = (path: string): string => asPlainName(path).replace(PACKED_EXTENSIONS, '');
 
 /** Returns the same text for names that differ only in numbers, months and weekdays. */
-export const formOf = (name: string): string => seriesOf(name.replace(MONTH_NAMES, '0').replace(WEEKDAY_NAMES, '0'));
+export const formOf = (name: string): string =>
+  seriesOf(asPlainName(name).replace(MONTH_NAMES, '0').replace(WEEKDAY_NAMES, '0'));
 
 /**
  * Returns the same text for paths that differ only in their dates and in the numbers after a date, such as a revision.
@@ -53,8 +55,9 @@ export function withoutDates(path: string): string {
 
 /** Returns the same text for all files of one backup job. Names without a date are assumed to differ in a counter. */
 export function jobOf(path: string): string {
-  const undated = withoutDates(path);
-  return withoutSummerTime(undated === path ? path.replace(/[^/\\]*$/, seriesOf) : undated);
+  const plain = asPlainName(path);
+  const undated = withoutDates(plain);
+  return withoutSummerTime(undated === plain ? plain.replace(/[^/\\]*$/, seriesOf) : undated);
 }
 
 /** Like `jobOf`, but also tells the entries of an archive apart. */

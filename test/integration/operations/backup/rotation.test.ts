@@ -9,6 +9,8 @@ import { type Backup, type Saved, Sequence } from './sequence.ts';
 
 const SEEDS = seeds(byDepth({ gate: 1, full: 4, soak: 30 }));
 const ROUNDS = byDepth({ gate: 14, full: 24 });
+const FOLDERS = byDepth({ gate: ['mixed'], full: ['plain', 'compressed', 'mixed'] });
+const CASES = SEEDS.flatMap((seed) => FOLDERS.map((folder) => [seed, folder] as const));
 const FLAGS = ['--heartbeat-interval=20', '--election-timeout=200'];
 const RELEASES = [findRelease('3.3') ?? [], findReleases().slice(-1)].flat();
 
@@ -50,17 +52,21 @@ function faultsOf({ backup, previous, removed, names }: Saved, { series }: EtcdR
 }
 
 describeReleases(RELEASES, 'the rotation of backups of etcd', (release) => {
-  it.each(SEEDS)('the rotation removes only backups that the new backup continues (seed %i)', async (seed) => {
-    const cluster = await startCluster({ release, members: seed % 2 === 0 ? 3 : 1, flags: FLAGS });
-    onTestFinished(() => cluster.stop());
-    const random = new Random(seed);
-    const sequence = new Sequence(cluster, random);
-    const faults: string[] = [];
-    for (let round = 0; round < ROUNDS; round++) {
-      if (round > 1 && random.below(3) === 0) await sequence.disturb();
-      for (let count = random.pick([0, 0, 1, 1, 2, 6]); count > 0; count--) await sequence.use();
-      faults.push(...faultsOf(await sequence.save(), release));
-    }
-    expect(faults, sequence.steps.join('\n')).toEqual([]);
-  });
+  it.each(CASES)(
+    'the rotation removes only backups that the new backup continues (seed %i, %s)',
+    async (seed, folder) => {
+      const cluster = await startCluster({ release, members: seed % 2 === 0 ? 3 : 1, flags: FLAGS });
+      onTestFinished(() => cluster.stop());
+      const random = new Random(seed);
+      const sequence = new Sequence(cluster, random);
+      const faults: string[] = [];
+      for (let round = 0; round < ROUNDS; round++) {
+        if (round > 1 && random.below(3) === 0) await sequence.disturb();
+        for (let count = random.pick([0, 0, 1, 1, 2, 6]); count > 0; count--) await sequence.use();
+        const compress = folder === 'mixed' ? random.below(2) === 0 : folder === 'compressed';
+        faults.push(...faultsOf(await sequence.save(compress), release));
+      }
+      expect(faults, sequence.steps.join('\n')).toEqual([]);
+    },
+  );
 });

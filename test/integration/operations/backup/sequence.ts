@@ -3,7 +3,7 @@
  * and reads the state of the cluster through etcd's JSON gateway.
  */
 import { execFileSync } from 'node:child_process';
-import { copyFileSync, mkdirSync, readdirSync, rmSync } from 'node:fs';
+import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { openClient } from '../../../../src/client/index.ts';
 import { runOffline, runPatiently } from '../../../support/cli.ts';
@@ -125,13 +125,15 @@ export class Sequence {
   }
 
   /** Saves a backup from a random member, and keeps only the last backup of its series. */
-  async save(): Promise<Saved> {
+  async save(compress: boolean): Promise<Saved> {
     const endpoint = this.#random.pick(this.#cluster.endpoints);
     const argv = ['snapshot', 'save', `--dir=${this.#folder}`, '--keep-last=1', `--endpoints=${endpoint}`];
+    if (compress) argv.push('--compress');
     const before = readdirSync(this.#folder);
     const name = basename(requireSuccess(await runPatiently(argv, openClient)).trim());
     this.steps.push(`save ${name}`);
-    copyFileSync(join(this.#folder, name), this.#copyOf(name));
+    // Go's tools restore a compressed backup after the system's gunzip.
+    writeFileSync(this.#copyOf(name), execFileSync('gzip', ['-dcf', join(this.#folder, name)], { maxBuffer: 2 ** 30 }));
     const names = readdirSync(this.#folder);
     const gone = before.filter((each) => !names.includes(each));
     const removed = gone.map((each) => this.#backups.findLast((backup) => backup.name === each)!);

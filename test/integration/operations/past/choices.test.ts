@@ -213,7 +213,7 @@ describe('a snapshot of the past', () => {
     const damaged = await snapshotOf(store.client);
     damaged[damaged.indexOf('/app/gone') + 1]! ^= 1;
     const found = await store.run('rollback --undo-rev 5 --dry-run', firstIs(damaged));
-    expect(found).toMatchObject({ code: 1, out: '', err: expect.stringContaining('does not match its digest') });
+    expect(found).toMatchObject({ code: 1, out: '', err: expect.stringContaining('its digest differs') });
   });
 
   it('a terminal shows the progress of the download, and Ctrl-C cancels the call', async () => {

@@ -178,6 +178,6 @@ describe('backups', () => {
   });
 
   it.each(['key', 'record'] as const)('in a known release, the same %s discards the backup', async (addition) => {
-    await expect(new BackupBench().save(snapshotOf(NEWEST_FILES, addition))).rejects.toThrow('was not kept');
+    await expect(new BackupBench().save(snapshotOf(NEWEST_FILES, addition))).rejects.toThrow('is damaged');
   });
 });

@@ -1,9 +1,9 @@
-import { basename } from 'node:path';
 import { ClientError } from '../../../../src/client/index.ts';
 import { type Disk, localDisk } from '../../../../src/operations/backup/disk.ts';
 import { type BackupOptions, saveBackup } from '../../../../src/operations/backup/index.ts';
 import { type FakeClient, fakeClient, stream } from '../../../support/fakes/fake-client.ts';
 import { MemoryFiles } from '../../../support/fakes/memory-files.ts';
+import { MadeUpMachine } from '../../../support/fakes/temporary-space.ts';
 import { History, lengthField } from '../../offline/snapshot/history.ts';
 import { uint64, withDigest } from '../../offline/snapshot/sample-snapshot.ts';
 
@@ -53,6 +53,9 @@ export class BackupBench {
    * The member answers the next snapshot requests with these, one each, before it sends the snapshot given to `save`.
    */
   earlier: (Uint8Array | Error)[] = [];
+  compress = false;
+  /** Has the temporary files. */
+  machine = new MadeUpMachine();
   client: FakeClient = fakeClient();
   /** Runs once, in the middle of the next download. */
   midway: (() => unknown) | undefined;
@@ -98,16 +101,17 @@ export class BackupBench {
         inspector: { page: async () => ({ status: 404, text: '' }) },
         files: this.files,
         disk: diskWith(1e12),
+        temporarySpace: this.machine.space,
         clock: { wallMs: () => wallMs },
         ...more,
       },
-      { directory: '/b', minFree: undefined, keep: { last, daily: 0, weekly: 0 }, ...more },
+      { directory: '/b', minFree: undefined, compress: this.compress, keep: { last, daily: 0, weekly: 0 }, ...more },
     );
   }
 
   /** The file names in the directory, without the cluster ID and the time, such as `r2` or `h2-r5`. */
   names(files = this.files): string[] {
-    return files.list('/b').map((name) => basename(name, '.db').replace(/^etcd-.*Z-/, ''));
+    return files.list('/b').map((name) => name.replace(/^etcd-.*Z-/, '').replace(/(\.managed\.db\.gz|\.db)$/, ''));
   }
 
   async *#send(bytes: Uint8Array | Error) {

@@ -1,8 +1,8 @@
 import { beforeEach, expect, it } from 'vitest';
 import { ClientError } from '../../../../src/client/index.ts';
 import { downloadCurrent } from '../../../../src/operations/backup/current-snapshot.ts';
-import { download } from '../../../../src/operations/backup/index.ts';
 import { PartFile } from '../../../../src/operations/backup/part-file.ts';
+import { receiveInto } from '../../../../src/operations/backup/receive.ts';
 import type { SourceMember } from '../../../../src/operations/cluster/index.ts';
 import { fakeClient, stream } from '../../../support/fakes/fake-client.ts';
 import { BackupBench, snapshotAfter } from './bench.ts';
@@ -74,7 +74,7 @@ it('snapshot save aborts a download that receives no data', async () => {
   const client = fakeClient({
     maintenance: { snapshot: (bounds) => stream<{ blob: Uint8Array }>(silence(bounds?.signal)) },
   });
-  await expect(download(client, { write: () => undefined }, { stallMs: 1 })).rejects.toMatchObject({
+  await expect(receiveInto(() => undefined, client, { bounds: {}, stallMs: 1 })).rejects.toMatchObject({
     reason: 'stalled',
   });
 });

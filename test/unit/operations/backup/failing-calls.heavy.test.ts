@@ -6,16 +6,16 @@ const EARLIER = ['a=1', 'a=1 a=2'].map((changes) => snapshotAfter(changes));
 const CONTINUED = snapshotAfter('a=1 a=2 a=3');
 const WIPED = snapshotAfter('z=1 z=2 z=3');
 
-async function benchWith(count: number): Promise<BackupBench> {
-  const bench = new BackupBench();
+async function benchWith(count: number, compress: boolean): Promise<BackupBench> {
+  const bench = Object.assign(new BackupBench(), { compress });
   for (const snapshot of EARLIER.slice(0, count)) await bench.save(snapshot);
   return bench;
 }
 
 /** Saves a snapshot once for each file call that a save makes, and fails that call. */
-async function* failEachCall(count: number, isLasting: boolean, snapshot: Uint8Array) {
+async function* failEachCall(count: number, isLasting: boolean, compress: boolean, snapshot: Uint8Array) {
   for (let at = 0; ; at++) {
-    const bench = await benchWith(count);
+    const bench = await benchWith(count, compress);
     const { files } = bench;
     const first = files.calls.length + at;
     files.fault = (operation, path, call) =>
@@ -26,7 +26,7 @@ async function* failEachCall(count: number, isLasting: boolean, snapshot: Uint8A
     );
     files.fault = () => undefined;
     const call = files.calls[first];
-    if (call === undefined) return expect(at).toBeGreaterThan(20);
+    if (call === undefined) return expect(at).toBeGreaterThan(compress ? 10 : 20);
     yield { bench, warnings, call };
   }
 }
@@ -35,16 +35,19 @@ const backups = (bench: BackupBench, files = bench.files) =>
   bench.names(files).filter((name) => !name.endsWith('.part'));
 
 const ALL_CASES = [
-  [1, false],
-  [1, true],
-  [2, true],
+  [1, true, false],
+  [1, true, true],
+  [1, false, false],
+  [1, false, true],
+  [2, true, false],
+  [2, true, true],
 ] as const;
-const CASES = byDepth({ gate: ALL_CASES.slice(1, 2), full: ALL_CASES.slice() });
+const CASES = byDepth({ gate: ALL_CASES.slice(0, 2), full: ALL_CASES.slice() });
 
 it.each(CASES)(
-  'a failed file call never makes rotation report a restore or lose the last backup (backups: %i, lasting: %s)',
-  async (count, isLasting) => {
-    for await (const { bench, warnings, call } of failEachCall(count, isLasting, CONTINUED)) {
+  'a failed file call never makes rotation report a restore or lose the last backup (backups: %i, lasting: %s, compressed: %s)',
+  async (count, isLasting, compress) => {
+    for await (const { bench, warnings, call } of failEachCall(count, isLasting, compress, CONTINUED)) {
       expect(warnings.join(), call).not.toContain('restored');
       expect(backups(bench, bench.files.crash()), call).not.toEqual([]);
       expect((await bench.save(CONTINUED, 1)).warnings, call).toEqual([]);
@@ -54,9 +57,9 @@ it.each(CASES)(
 );
 
 it.each(CASES)(
-  'a failed file call never makes rotation remove a backup from before a wipe (backups: %i, lasting: %s)',
-  async (count, isLasting) => {
-    for await (const { bench, call } of failEachCall(count, isLasting, WIPED)) {
+  'a failed file call never makes rotation remove a backup from before a wipe (backups: %i, lasting: %s, compressed: %s)',
+  async (count, isLasting, compress) => {
+    for await (const { bench, call } of failEachCall(count, isLasting, compress, WIPED)) {
       await bench.save(WIPED, 1);
       expect(backups(bench), call).toEqual(expect.arrayContaining(['r2', 'r3'].slice(0, count)));
     }

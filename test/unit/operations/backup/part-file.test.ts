@@ -3,12 +3,17 @@ import { basename, join } from 'node:path';
 import { setImmediate as turn } from 'node:timers/promises';
 import { expect, it, vi } from 'vitest';
 import { nodeFiles } from '../../../../src/base/files/node-files.ts';
-import { PartFile } from '../../../../src/operations/backup/index.ts';
+import { PartFile } from '../../../../src/operations/backup/part-file.ts';
 import { MemoryFiles } from '../../../support/fakes/memory-files.ts';
 import { temporaryFolder } from '../../../support/temporary-folder.ts';
 import { useScratch } from '../../cli/commands/offline/scratch.ts';
 
 const scratch = useScratch();
+
+async function commit(part: PartFile, path = '/db'): Promise<void> {
+  await part.finish();
+  part.rename(path);
+}
 
 const LARGE = Buffer.alloc(16 * 1024 * 1024);
 
@@ -35,7 +40,7 @@ it('a partial snapshot file is synced while it grows, one sync at a time, and is
   const { part, path, syncs, names } = syncing();
   part.write(LARGE);
   expect(syncs).toHaveLength(1);
-  const committed = part.commit();
+  const committed = commit(part, path);
   await turn();
   expect(names()).toEqual(['db.part']);
   syncs[0]?.resolve();
@@ -48,7 +53,7 @@ it('committing a partial snapshot file fails if an early sync failed, even thoug
   syncs[0]?.reject(new Error('input/output error'));
   await turn();
   expect(() => part.write(LARGE)).toThrow('input/output error');
-  await expect(part.commit()).rejects.toThrow('input/output error');
+  await expect(part.finish()).rejects.toThrow('input/output error');
   await part.discard();
   expect(names()).toEqual([]);
 });
@@ -70,7 +75,7 @@ it('a partial snapshot file is durable once it is committed, for writes of any s
   const chunks = [1, 131_071, 1, 131_072, 100_000, 100_000, 200_000, 5].map((size, i) => Buffer.alloc(size, i));
   for (const chunk of chunks) part.write(chunk);
   expect(part.size).toBe(Buffer.concat(chunks).length);
-  await part.commit();
+  await commit(part);
   expect(Buffer.concat(chunks).equals(files.crash().bytes('/db'))).toBe(true);
   files.put('/db.part', Buffer.from('of the next run'));
   await part.discard();
@@ -80,7 +85,7 @@ it('a partial snapshot file is durable once it is committed, for writes of any s
 it('committing a partial snapshot file fails if its directory cannot be synced', async () => {
   const files = new MemoryFiles();
   files.fault = (operation, path) => (operation === 'sync' && path === '/' ? 'EIO' : undefined);
-  await expect(PartFile.create(files, '/db').commit()).rejects.toThrow('input/output error');
+  await expect(commit(PartFile.create(files, '/db'))).rejects.toThrow('input/output error');
 });
 
 it('committing a partial snapshot file never publishes the unfinished data of another run', async () => {
@@ -90,8 +95,8 @@ it('committing a partial snapshot file never publishes the unfinished data of an
   PartFile.create(files, '/db');
   first.write(Buffer.from('first'));
   second.write(Buffer.from('the second'));
-  await second.commit();
-  await expect(first.commit()).rejects.toThrow('another process removed or replaced it');
+  await commit(second);
+  await expect(commit(first)).rejects.toThrow('another process removed or replaced it');
   expect(files.stat('/db')?.size).toBe('the second'.length);
 });
 
@@ -102,6 +107,6 @@ it('a new partial snapshot file removes the abandoned partial files of killed ru
     writeFileSync(each, 'secret');
     utimesSync(each, new Date('2020-01-01'), new Date('2020-01-01'));
   }
-  await PartFile.create(nodeFiles, path).commit();
+  await commit(PartFile.create(nodeFiles, path), path);
   expect(scratch.names()).toEqual([path, ...others].map((each) => basename(each)));
 });

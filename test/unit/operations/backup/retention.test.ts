@@ -7,6 +7,7 @@ const files = Array.from({ length: 24 * 30 }, (_, hours) => ({
   path: `${hours} h`,
   clusterId: 'abc',
   history: 1,
+  isCompressed: false,
   savedAt: new Date(Date.UTC(2026, 11, 18, 12) - hours * hourMs),
   revision: BigInt(10_000 - hours),
 }));

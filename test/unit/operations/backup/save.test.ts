@@ -56,8 +56,8 @@ it.each([
   await bench.save('a=1');
   await expect(bench.save(damaged, 1)).rejects.toMatchObject({
     reason: 'corrupt',
-    message: 'the snapshot is damaged, and was not kept',
-    details: printedAs([problem, 'no older snapshot was removed']),
+    message: 'the snapshot is damaged, and replaces no older snapshot',
+    details: [{ text: problem }],
   });
   expect(bench.names()).toEqual(['r2']);
 });
@@ -148,7 +148,9 @@ it('snapshot save --dir names its compressed backups, and does not remove them',
   for (const name of [packed, 'etcd-def-20260101T000000Z-r1.db.gz', 'other.gz']) bench.files.put(`/b/${name}`, bytes);
   expect(await bench.save(bytes, 1)).toMatchObject({
     removed: [],
-    warnings: [`compressed or encrypted backups are neither counted nor removed: 1, such as ${packed}`],
+    warnings: [
+      `backups that another program has compressed or encrypted are neither counted nor removed: 1, such as ${packed}`,
+    ],
   });
 });
 

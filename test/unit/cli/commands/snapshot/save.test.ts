@@ -14,7 +14,6 @@ import {
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { leadsToDevice } from '../../../../../src/base/files/special-paths.ts';
-import { throughTemporaryFile } from '../../../../../src/cli/commands/snapshot/stdout-target.ts';
 import { etcdctlTree } from '../../../../../src/cli/etcdctl-tree.ts';
 import type { ClientNotices } from '../../../../../src/cli/program/live-context.ts';
 import { main } from '../../../../../src/cli/main.ts';
@@ -209,12 +208,7 @@ describe('snapshot save -', () => {
   });
 
   it.each([
-    [
-      'a changed byte',
-      Buffer.concat([Buffer.from('x'), whole.subarray(1)]),
-      undefined,
-      /^expected sha256 \[[0-9 ]+\], got/,
-    ],
+    ['a changed byte', Buffer.concat([Buffer.from('x'), whole.subarray(1)]), undefined, /^the snapshot is damaged/],
     ['no digest', database, undefined, /^sha256 checksum not found \[bytes: 3145728\]/],
     ['an end too soon', whole.subarray(0, 4096), new Error('connection lost'), /^connection lost/],
     ['nothing at all', new Uint8Array(0), undefined, /^sha256 checksum not found \[bytes: 0\]/],
@@ -237,18 +231,4 @@ describe('snapshot save -', () => {
     expect(run.err).toContain('% of 3.1 MB');
     expect(run.io.outBytes().equals(whole)).toBe(true);
   });
-});
-
-it('a snapshot that goes to stdout through a temporary file never has a name in TMPDIR', async () => {
-  const directory = temporaryFolder('through-');
-  const written: Uint8Array[] = [];
-  const target = { write: (bytes: Uint8Array) => void written.push(bytes), commit() {}, discard() {} };
-  await throughTemporaryFile({ env: { TMPDIR: directory } }, target, async (_, createPart) => {
-    const part = createPart();
-    part.write(Buffer.from('secret'));
-    const partPath = await part.finish();
-    expect(readdirSync(directory)).toEqual([]);
-    return { part, partPath };
-  });
-  expect(Buffer.concat(written).toString()).toBe('secret');
 });

@@ -1,0 +1,92 @@
+/** Benchmarks on a store of Pods, which are copies of a Pod that a real API server has stored. */
+import { createHash } from 'node:crypto';
+import { linkSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import type { Client } from '../../src/client/index.ts';
+import type { EtcdRelease } from '../support/servers/binaries.ts';
+import { at, fill, onServer } from './bulk.ts';
+import { allTools, goName } from './contenders.ts';
+import { inTurn } from './measure.ts';
+import type { Report } from './report.ts';
+
+const PODS = 100_000;
+const SNAPSHOT_BYTES = 1e9;
+const PODS_PER_STEP = 10_000;
+const BACKUPS = 30;
+
+export const podsSection = (flags: string): string => `etcdctl get ${flags} of ${PODS} Pods`;
+export const COMPRESS_SECTION = 'etcdctl snapshot save --compress of 1 GB';
+
+/** Writes Pods that differ in their names and UIDs. Fifty Pods share an owner. */
+function writePods(client: Client, first: number, count: number): Promise<void> {
+  const { name, value } = JSON.parse(readFileSync('test/bench/testdata/pod.json', 'utf8'));
+  const template = Buffer.from(value, 'base64').toString('latin1');
+  const [, owner = ''] = /^shop-([\da-f]+)/.exec(name) ?? [];
+  const hex = (seed: string): string => createHash('sha1').update(seed).digest('hex');
+  return fill(client, count, (offset) => {
+    const index = first + offset;
+    const ownOwner = hex(`${Math.floor(index / 50)}`).slice(0, owner.length);
+    const ownName = `${name.slice(0, -5).replace(owner, ownOwner)}${index.toString(36).padStart(5, 'x')}`;
+    const text = template
+      .replace(name, ownName)
+      .replaceAll(owner, ownOwner)
+      .replace(/[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}/, (uid) =>
+        uid.replaceAll(/[\da-f]/g, (_, digit) => hex(ownName)[digit]!),
+      );
+    return { key: Buffer.from(`/registry/pods/default/${ownName}`), value: Buffer.from(text, 'latin1') };
+  });
+}
+
+/** Benchmarks the forms of `get` that decode or measure each value, against Go's plain `get`. */
+export const podsBench = (report: Report, release: EtcdRelease): Promise<void> =>
+  onServer(release, async (endpoint, client) => {
+    await writePods(client, 0, PODS);
+    const get = at(endpoint, 'get', '/registry/pods/', '--prefix');
+    for (const flags of ['--manifest', '-w table']) {
+      report.section(podsSection(flags));
+      const plain = { name: `${goName(release)}, plain`, argv: [release.etcdctl, ...get] as const };
+      report.compare(await inTurn([plain, ...allTools([])([...get, ...flags.split(' ')], { quiet: true })], 2));
+    }
+  });
+
+/** Benchmarks a compressed save against Go's save followed by gzip, and then a rotation over many such backups. */
+export async function compressBench(report: Report, release: EtcdRelease): Promise<void> {
+  const directory = mkdtempSync(join(tmpdir(), 'bench-'));
+  const [plain, ours, folder] = [join(directory, 'go.db'), join(directory, 'ours.db.gz'), join(directory, 'backups')];
+  try {
+    await onServer(release, async (endpoint, client) => {
+      for (let pods = 0; (await client.maintenance.status({})).dbSize < SNAPSHOT_BYTES; pods += PODS_PER_STEP)
+        await writePods(client, pods, PODS_PER_STEP);
+      const save = ['--endpoints', endpoint, 'snapshot', 'save'];
+      const script = '"$@" "$0" && gzip -f "$0"';
+      const go = {
+        name: `${goName(release)}, gzip`,
+        argv: ['sh', '-c', script, plain, release.etcdctl, ...save] as const,
+      };
+      report.section(COMPRESS_SECTION, { goal: "at most the time of Go's, a file at most 25% larger, under 200 MB" });
+      const contenders = [go, ...allTools([])([...save, '--compress', ours])];
+      report.compare(
+        await inTurn(
+          contenders.map((each) => ({ ...each, quiet: true })),
+          2,
+        ),
+      );
+      const megabytes = (path: string): string => (statSync(path).size / 1e6).toFixed(1);
+      report.note(`Our file has ${megabytes(ours)} MB, and the file of gzip ${megabytes(`${plain}.gz`)} MB.`);
+
+      mkdirSync(folder);
+      const rotation = allTools([], false)([...save, '--compress', `--dir=${folder}`, `--keep-last=${BACKUPS}`]);
+      report.section('etcdctl snapshot save --compress --dir of 1 GB, into an empty folder');
+      report.compare(await inTurn(rotation, 1, { warmUps: 0 }));
+      // Copies under earlier names take as long to check as real backups.
+      const [first = ''] = readdirSync(folder);
+      for (let day = 1; day < BACKUPS; day++)
+        linkSync(join(folder, first), join(folder, first.replace(/-\d{8}T/, `-${20_000_100 + day}T`)));
+      report.section(`etcdctl snapshot save --compress --dir of 1 GB, with a rotation over ${BACKUPS} backups`);
+      report.compare(await inTurn(rotation, 1, { warmUps: 0 }));
+    });
+  } finally {
+    rmSync(directory, { recursive: true, force: true });
+  }
+}

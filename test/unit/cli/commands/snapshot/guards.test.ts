@@ -1,0 +1,154 @@
+/** The guards of every download of a snapshot, and the lines that have to work in spite of them. */
+import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { gunzipSync } from 'node:zlib';
+import { beforeEach, expect, it, onTestFinished, vi } from 'vitest';
+import { ClientError } from '../../../../../src/client/index.ts';
+import { localDisk } from '../../../../../src/operations/backup/disk.ts';
+import { runCli } from '../../../../support/cli.ts';
+import { fakeClient, stream } from '../../../../support/fakes/fake-client.ts';
+import { fakeIo } from '../../../../support/fakes/fake-io.ts';
+import { temporaryFolder } from '../../../../support/temporary-folder.ts';
+import { flipped, snapshotAfter } from '../../../operations/backup/bench.ts';
+
+const ALIAS = '--endpoints=127.0.0.1:1,127.0.0.1:2,127.0.0.1:3';
+const snapshot = snapshotAfter('a=1');
+const timeout = new ClientError('rpc', 'context deadline exceeded');
+
+let directory: string;
+let file: string;
+beforeEach(() => {
+  directory = temporaryFolder('guards-');
+  file = join(directory, 'last.db');
+});
+
+const member = ({ range = {}, status = (): object => ({}), sent = () => snapshot } = {}) =>
+  fakeClient({
+    kv: { range },
+    cluster: { memberList: {} },
+    maintenance: {
+      status: () => ({ leader: 1n, version: '3.6.0', dbSize: 4096n, ...status() }),
+      snapshot: () => stream([{ blob: sent() }]),
+    },
+  });
+const withoutQuorum = () => member({ range: timeout });
+const save = (words: string[], client = member(), options = {}) =>
+  runCli(['snapshot', 'save', ...words], () => client, options);
+const outdated = { code: 1, err: expect.stringContaining('but it may lack committed writes') };
+const noSpace = { code: 5, err: expect.stringContaining('--min-free=0x') };
+
+function fillDisk(): void {
+  const spy = vi.spyOn(localDisk, 'volumeOf').mockReturnValue({ totalBytes: 1e12, freeBytes: 1e6 });
+  onTestFinished(() => spy.mockRestore());
+}
+
+it('without a quorum, a save with several endpoints keeps the data under its name, as recovery needs it, and fails', async () => {
+  expect(await save([ALIAS, file], withoutQuorum())).toMatchObject({ ...outdated, out: '' });
+  expect(readFileSync(file).equals(snapshot)).toBe(true);
+});
+
+it.each([
+  ['last.db', [ALIAS], 'last-unconfirmed.db'],
+  ['last.db.gz', ['--compress'], 'last-unconfirmed.db.gz'],
+  ['last', [ALIAS], 'last-unconfirmed'],
+])('without a quorum, a save to %s %j leaves that file alone, and names %s', async (name, words, beside) => {
+  const path = join(directory, name);
+  writeFileSync(path, 'newer');
+  const { code, err } = await save([...words, path], withoutQuorum());
+  expect([code, readFileSync(path, 'utf8')]).toEqual([1, 'newer']);
+  expect(err).toContain(`${join(directory, beside)} was kept`);
+  await save([...words, path], withoutQuorum());
+  expect(readdirSync(directory)).toHaveLength(3);
+});
+
+it('without a quorum, a save to stdout writes the whole snapshot, and fails', async () => {
+  const run = await save(['-'], withoutQuorum());
+  expect(run).toMatchObject(outdated);
+  expect(run.io.outBytes().equals(snapshot)).toBe(true);
+});
+
+it("Go's line, with one endpoint and a file, replaces that file without a quorum and without a reserve", async () => {
+  fillDisk();
+  writeFileSync(file, 'older');
+  expect(await save([file], withoutQuorum())).toMatchObject({ code: 0 });
+  expect(readFileSync(file).equals(snapshot)).toBe(true);
+});
+
+it.each([[[]], [[ALIAS]], [['--compress']]])('a save %j with a wrong digest replaces no file', async (words) => {
+  writeFileSync(file, 'older');
+  expect(await save([...words, file], member({ sent: () => flipped(snapshot) }))).toMatchObject({ code: 5 });
+  expect([readdirSync(directory), readFileSync(file, 'utf8')]).toEqual([['last.db'], 'older']);
+});
+
+it('a learner that has a leader can be saved with several endpoints, and to stdout', async () => {
+  const learner = () => member({ range: timeout, status: () => ({ isLearner: true }) });
+  expect(await save([ALIAS, file], learner())).toMatchObject({ code: 0 });
+  expect(await save(['-'], learner())).toMatchObject({ code: 0 });
+});
+
+it.each([
+  [['-'], 1, 0],
+  [['-', '--compress'], 1, 0],
+  [['FILE', '--compress'], 1, 0],
+  [['-'], 9, 1],
+  [['FILE', '--compress'], 9, 1],
+])('behind a balancer, a save %j after %i outdated snapshots exits with %i', async (words, behind, code) => {
+  let [statuses, downloads] = [0n, 0];
+  const current = snapshotAfter('a=1 a=2');
+  const temporary = temporaryFolder('balanced-');
+  const balancer = member({
+    range: { header: { revision: 3n } },
+    status: () => ({ header: { revision: 3n, member_id: ++statuses } }),
+    sent: () => {
+      expect(readdirSync(temporary)).toEqual([]);
+      return downloads++ < behind ? snapshot : current;
+    },
+  });
+  const run = await save([words[0]!.replace('FILE', file), ...words.slice(1)], balancer, {
+    env: { TMPDIR: temporary },
+  });
+  const bytes = words[0] === '-' ? run.io.outBytes() : readFileSync(file);
+  const plain = words.includes('--compress') ? gunzipSync(bytes) : bytes;
+  expect([run.code, plain.equals(code === 0 ? current : snapshot)]).toEqual([code, true]);
+});
+
+it.each([[[ALIAS]], [['--compress']], [['--min-free=1x']]])(
+  'a save %j leaves the reserve of the disk, unless it gets --min-free=0x',
+  async (words) => {
+    fillDisk();
+    expect(await save([...words, file])).toMatchObject(noSpace);
+    expect(readdirSync(directory)).toEqual([]);
+    expect(await save([...words, file, '--min-free=0x'])).toMatchObject({ code: 0 });
+  },
+);
+
+it('a save to stdout leaves the reserve only if stdout is a file', async () => {
+  fillDisk();
+  const io = fakeIo();
+  const redirected = { io: { ...io, stdout: { ...io.stdout, redirectedTo: () => file } } };
+  expect(await save(['-'], member(), redirected)).toMatchObject({ ...noSpace, out: '' });
+  expect(await save(['-', '--min-free=0x'], member(), redirected)).toMatchObject({ code: 0 });
+  expect(await save(['-'])).toMatchObject({ code: 0 });
+});
+
+it.each([[['del', 'a']], [['rollback', 'a', '--to-rev=1', '--yes']]])(
+  '%j with --save-first leaves the reserve of the disk, unless it gets --min-free=0x',
+  async (words) => {
+    fillDisk();
+    const run = (...more: string[]) => runCli([...words, `--save-first=${file}`, ...more], () => member());
+    expect(await run()).toMatchObject(noSpace);
+    expect(existsSync(file)).toBe(false);
+    await run('--min-free=0x');
+    expect(existsSync(file)).toBe(true);
+  },
+);
+
+it('without --compress, a name that ends in .gz gets a plain file, as in Go', async () => {
+  await save([`${file}.gz`]);
+  expect(readFileSync(`${file}.gz`).equals(snapshot)).toBe(true);
+});
+
+it('snapshot save --compress - writes gzip to stdout', async () => {
+  const run = await save(['--compress', '-']);
+  expect([run.code, gunzipSync(run.io.outBytes()).equals(snapshot)]).toEqual([0, true]);
+});

@@ -1,0 +1,127 @@
+import { createHash } from 'node:crypto';
+import { gunzipSync, gzipSync } from 'node:zlib';
+import { beforeEach, expect, it } from 'vitest';
+import { listBackups } from '../../../../src/operations/backup/index.ts';
+import { MIB, withRoom } from '../../../support/fakes/temporary-space.ts';
+import { Random } from '../../../support/random.ts';
+import { BackupBench, diskWith, flipped, snapshotAfter } from './bench.ts';
+
+let bench: BackupBench;
+beforeEach(() => {
+  bench = Object.assign(new BackupBench(), { compress: true });
+});
+
+const withoutRoom = () => Object.assign(withRoom(0), { memory: { limitBytes: MIB, freeBytes: 0 } });
+
+it('a compressed backup is a gzip file of the snapshot, and its size and hash are those of that file', async () => {
+  const bytes = snapshotAfter('a=1 b=2');
+  const saved = await bench.save(bytes);
+  const file = bench.files.crash().bytes(saved.path);
+  expect(gunzipSync(file).equals(bytes)).toBe(true);
+  expect(saved).toMatchObject({
+    path: '/b/etcd-abc-20270101T000100Z-r3.managed.db.gz',
+    size: file.length,
+    sha256: createHash('sha256').update(file).digest('hex'),
+    keys: 2,
+  });
+  expect(bench.machine.open.size).toBe(0);
+});
+
+it('a compressed backup that does not read back as written is not kept, and replaces no backup', async () => {
+  await bench.save('a=1');
+  const { files } = bench;
+  files.fault = (operation, path) => {
+    if (operation !== 'open' || !path.endsWith('.part') || !files.stat(path)?.size) return undefined;
+    files.fault = () => undefined;
+    files.put(path, flipped(files.bytes(path), 40));
+    return undefined;
+  };
+  await expect(bench.save('a=1 a=2', 1)).rejects.toMatchObject({ reason: 'corrupt' });
+  expect(bench.names()).toEqual(['r2']);
+});
+
+it('the rotation removes compressed and plain backups alike, but no backup that the user has compressed', async () => {
+  const plain = await bench.save('a=1', 0, { compress: false });
+  bench.files.put(`${plain.path}.gz`, gzipSync(bench.files.bytes(plain.path)));
+  const compressed = await bench.save('a=1 a=2', 1);
+  expect(compressed.removed).toEqual([plain.path]);
+  expect((await bench.save('a=1 a=2 a=3', 1, { compress: false })).removed).toEqual([compressed.path]);
+  expect(bench.names()).toEqual(['r2.db.gz', 'r4']);
+});
+
+it.each([
+  ['is cut short', (file: Uint8Array) => file.subarray(0, -9)],
+  ['holds a snapshot with a wrong digest', (file: Uint8Array) => gzipSync(flipped(gunzipSync(file)))],
+])('a compressed backup that %s is listed as damaged, and is neither counted nor removed', async (_, damage) => {
+  const first = await bench.save('a=1');
+  const { path } = await bench.save('a=1 a=2');
+  bench.files.put(path, damage(bench.files.bytes(path)));
+  const list = await listBackups({ files: bench.files, clock: { wallMs: () => 0 } }, '/b');
+  expect(list.map(({ problem }) => problem)).toEqual([expect.stringMatching(/^damaged/), '']);
+  expect(await bench.save('a=1 a=2 a=3', 1)).toMatchObject({
+    removed: [first.path],
+    warnings: [expect.stringContaining(`${path} is damaged`)],
+  });
+});
+
+it.each([true, false])(
+  'without room to unpack, a run (compressed: %s) keeps its backup, removes none and fails, and the next run rotates',
+  async (compress) => {
+    await bench.save('a=1');
+    const { machine } = bench;
+    Object.assign(bench, { machine: withoutRoom(), revision: 3n });
+    await expect(bench.save('a=1 a=2', 1, { compress })).rejects.toMatchObject({
+      reason: 'not-rotated',
+      details: [{ text: expect.stringContaining('set TMPDIR') }],
+      saved: { path: expect.stringContaining('Z-r3.') },
+    });
+    expect(bench.names()).toEqual(['r2', 'r3']);
+    bench.machine = machine;
+    expect((await bench.save('a=1 a=2 a=3', 1)).removed).toHaveLength(2);
+  },
+);
+
+it('a backup that was named without room to unpack does not let the next run remove the backups from before a wipe', async () => {
+  await bench.save('a=1');
+  const temporarySpace = withoutRoom().space;
+  bench.revision = 3n;
+  await expect(bench.save('z=1 z=2', 1, { temporarySpace })).rejects.toMatchObject({ reason: 'not-rotated' });
+  expect((await bench.save('z=1 z=2 z=3', 1)).removed).toEqual([]);
+});
+
+it('the reserve and --min-free count the compressed size', async () => {
+  const { size } = await bench.save('a=1');
+  const save = (room: number) => bench.save('a=1', 0, { minFree: 2, disk: diskWith(256 * MIB + room) });
+  await expect(save(2 * size - 1)).rejects.toMatchObject({ reason: 'no-space' });
+  await save(3 * size);
+  expect(bench.names()).toEqual(['r2', 'r2']);
+});
+
+it.each([1, 2, 3])(
+  'a compressed folder is rotated like a plain folder, with each backup unpacked once and three held at most (seed %i)',
+  async (seed) => {
+    const random = new Random(seed);
+    const plain = new BackupBench();
+    const opened: string[] = [];
+    let mostHeld = 0;
+    bench.files.fault = (operation, path) => {
+      // Each pass over a packed file opens it twice: once to recognize its format.
+      if (operation === 'open' && path.endsWith('.gz')) opened.push(path);
+      mostHeld = Math.max(mostHeld, bench.machine.open.size);
+      return undefined;
+    };
+    let changes = ['a=1'];
+    for (let round = 0; round < 12; round++) {
+      const step = random.pick(['write', 'write', 'idle', 'idle', 'restore']);
+      if (step === 'write') changes.push(`k${round}=1`);
+      if (step === 'restore') changes = changes.slice(0, 1 + random.below(changes.length));
+      const snapshot = snapshotAfter(changes.join(' '), { otherEntries: 10 - random.below(2) });
+      const appliedIndex = random.pick([0n, 0n, 99n]);
+      opened.length = 0;
+      for (const each of [plain, bench]) await Object.assign(each, { appliedIndex }).save(snapshot, 6);
+      expect(bench.names()).toEqual(plain.names());
+      expect(opened.length).toBe(2 * new Set(opened).size);
+    }
+    expect([mostHeld <= 3, mostHeld >= 2, bench.machine.open.size]).toEqual([true, true, 0]);
+  },
+);
