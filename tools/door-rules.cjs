@@ -54,7 +54,7 @@ module.exports = [
       'embed/data/first-keys.ts',
       // They verify each file, and return no keys.
       'operations/backup/(check/checksums|check/examine|current-snapshot|histories|save|unpacked-copies).ts',
-      // `doctor` reads logs from archives, and the counters of a member's database.
+      // `doctor` reads logs from archives. The second file has a function of the same name.
       'host/(etcd-log/read-log|machine/examine/data-directory).ts',
       // It has verified the whole file, including its digest.
       'cli/commands/snapshot/save-first.ts',
