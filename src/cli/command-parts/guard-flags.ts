@@ -1,9 +1,10 @@
-/** The flags of the commands whose writes pass the guards for Kubernetes. */
+/** The flags of the commands that write many keys, and therefore pass the guards. */
 import type { PrintedFlags } from '../../base/index.ts';
 import { bool, type FlagValues } from '../flags/index.ts';
 import { valueFlags } from './values/flags.ts';
 
 export const guardFlags = {
+  allowPartialNames: bool(false, 'accept a prefix that ends inside a name, so that /app also matches /app2'),
   allowVolumeDeletion: bool(false, 'continue even if Kubernetes could delete the data of a volume'),
   allowTerminating: bool(
     false,
@@ -17,6 +18,12 @@ export type GuardFlags = FlagValues<typeof guardFlags>;
 
 /** Repeats these flags in a suggested command. */
 export function printedGuardFlags(flags: GuardFlags): PrintedFlags {
-  const { allowVolumeDeletion, allowTerminating, allowUnreadable, encryptionConfig } = flags;
-  return { allowVolumeDeletion, allowTerminating, allowUnreadable, encryptionConfig: encryptionConfig || undefined };
+  const { allowPartialNames, allowVolumeDeletion, allowTerminating, allowUnreadable, encryptionConfig } = flags;
+  return {
+    allowPartialNames,
+    allowVolumeDeletion,
+    allowTerminating,
+    allowUnreadable,
+    encryptionConfig: encryptionConfig || undefined,
+  };
 }

@@ -33,7 +33,8 @@ export function showSavedState(
 ): void {
   // `rollback --from` refuses a mistyped range end.
   if (!showsRemarks(context.io) || mistypedEnd) return;
-  const command = etcdctl`rollback ${{ from, prefix, fromKey }} ${args}`;
+  const allowPartialNames = prefix && /[^/]$/.test(args[0] ?? '');
+  const command = etcdctl`rollback ${{ from, prefix, fromKey, allowPartialNames }} ${args}`;
   context.report(advice`after a compaction, to return the whole range to the saved state: ${command}`);
 }
 

@@ -1,4 +1,13 @@
-import { type Detail, etcdctl, explained, printable, rawText, type ShellCommand, warning } from '../../base/index.ts';
+import {
+  correction,
+  type Detail,
+  etcdctl,
+  explained,
+  printable,
+  rawText,
+  type ShellCommand,
+  warning,
+} from '../../base/index.ts';
 import { Spool } from '../../base/files/spool.ts';
 import { createInspector } from '../../operations/cluster/index.ts';
 import { asFolder } from '../../operations/keys/index.ts';
@@ -22,7 +31,7 @@ import { isPersonAtShell } from '../io/audience.ts';
 import { progressBar } from '../io/progress.ts';
 import { spoolOptions } from '../io/spooled-output.ts';
 import { writingAccess } from '../command-parts/writing-access.ts';
-import { checkFolders, confirmFolders } from '../command-parts/folder-doubt.ts';
+import { userOf } from '../command-parts/user.ts';
 import { type GuardFlags, guardFlags, printedGuardFlags } from '../command-parts/guard-flags.ts';
 import { readEncryptionConfig } from '../command-parts/values/encryption-config.ts';
 import { stopError } from '../command-parts/outcome.ts';
@@ -66,12 +75,14 @@ async function importWith(context: Context, spool: Spool, options: Options): Pro
     inspector: createInspector(context.settings.client),
     spool,
     onWarning,
+    user: userOf(context),
     onProgress: (step: keyof typeof bars, done: number, total: number) => bars[step].update(done, total),
   };
   const encryption = await readEncryptionConfig(options.encryptionConfig);
-  const plan = await planImport(dependencies, input, { ...options, encryption }).finally(() => bars.comparing.clear());
-  const doubt = plan.renaming.doubt(['--from-prefix', '--to-prefix']);
-  checkFolders(context, doubt, commandWithSlashes(options), options.dryRun);
+  const withSlashes = correction('end both with a slash', commandWithSlashes(options));
+  const plan = await planImport(dependencies, input, { ...options, encryption, withSlashes }).finally(() =>
+    bars.comparing.clear(),
+  );
   const report = importReport(plan.report, plan.leftOut, options.dryRun);
   if (options.dryRun) {
     for (const line of previewOf(plan, options)) context.report(line);
@@ -79,7 +90,7 @@ async function importWith(context: Context, spool: Spool, options: Options): Pro
   }
   await checkImport(dependencies, plan, options.dryRun);
   if (!options.dryRun) {
-    await confirmFolders(context, doubt);
+    await plan.admission.confirm();
     // Until here, a signal may end the process at once, because nothing has been written.
     const signal = context.io.interrupts();
     const { revisions, written, stop } = await applyImport(dependencies, plan, signal);

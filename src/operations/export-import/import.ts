@@ -1,4 +1,4 @@
-import { assert, equalBytes, hasPrefix, hint, prefixRange, quote } from '../../base/index.ts';
+import { type Advice, assert, equalBytes, hasPrefix, hint, prefixRange, quote, singleKey } from '../../base/index.ts';
 import { List } from '../../base/list.ts';
 import type { Spool } from '../../base/files/spool.ts';
 import { type Packing, SpooledList } from '../../base/files/spooled-list.ts';
@@ -12,11 +12,19 @@ import {
   type Outcome,
   preflight,
   type PreflightDependencies,
-  writeChanges,
   type WriteStore,
 } from '../guarded-writer/index.ts';
 import { surveyingOnce, takesReadingTxns } from '../cluster/index.ts';
-import type { GuardOptions } from '../object-guards/index.ts';
+import { storeOn } from '../history/index.ts';
+import {
+  type AdmitDependencies,
+  type AdmitOptions,
+  type Admission,
+  admitWrites,
+  exempt,
+  writingOrder,
+} from '../many-keys/index.ts';
+import { changeOf } from '../object-guards/change.ts';
 import type { Entry } from './format.ts';
 import { guardLeases, type LeaseOptions } from './leases.ts';
 import { type Finding, preview } from './preview.ts';
@@ -24,13 +32,15 @@ import { requireUniqueKeys } from './unique-keys.ts';
 
 const MAX_EXAMPLES = 3;
 
-interface ImportDependencies extends PreflightDependencies {
+interface ImportDependencies extends Omit<PreflightDependencies, 'onWarning'>, AdmitDependencies {
   /** Holds the keys of the input until they are written. */
   readonly spool: Spool;
   readonly onProgress: (step: 'comparing' | 'writing', done: number, total: number) => void;
 }
 
-export interface ImportOptions extends LeaseOptions, GuardOptions {
+export interface ImportOptions extends LeaseOptions, AdmitOptions {
+  /** How to run the command with prefixes that end with a slash. */
+  readonly withSlashes?: Advice;
   readonly fromPrefix: Uint8Array;
   readonly toPrefix: Uint8Array;
   readonly ifExists: 'fail' | 'skip' | 'replace';
@@ -68,6 +78,7 @@ export interface ImportPlan {
   /** Set if the import has to fail after it has written the other keys. */
   readonly incompleteness: OperationError | undefined;
   readonly store: WriteStore;
+  readonly admission: Admission;
   readonly changes: List<GuardedChange>;
 }
 
@@ -88,7 +99,7 @@ const entryPacking: Packing<Entry> = {
 
 /**
  * Checks the whole input and compares it with the store. Changes nothing.
- * @throws OperationError `invalid-export`, `invalid-prefix`
+ * @throws OperationError `invalid-export`, `invalid-prefix`, and those of `admitWrites`
  */
 export async function planImport(
   dependencies: ImportDependencies,
@@ -109,26 +120,29 @@ export async function planImport(
   const planned = changesOf(entries, findings, options);
   const refusal = refusalOf(report, options);
   for (const warning of warnings) onWarning(warning);
-  const changes = hasObjects && !refusal ? await guarded(dependencies, store, planned, options) : planned;
+  const { withSlashes = 'end both with a slash' } = options;
+  const writes = {
+    names: { renaming, labels: ['--from-prefix', '--to-prefix'] as const, withSlashes },
+    objects: {
+      store: () => storeOn(store.client, access, singleKey(first.key)),
+      changes: planned.slice(0, hasObjects && !refusal ? planned.length : 0).map(objectChangeOf),
+    },
+    locks: options.includeLocks ? exempt('--include-locks') : needsLeaseGuards ? planned : [],
+  };
+  const admission = await admitWrites(dependencies, writes, options);
+  const rankOf = admission.objects && writingOrder(dependencies, admission.objects);
+  const changes = rankOf ? planned.sortedByInt64(({ key }) => rankOf(key) ?? 0n) : planned;
   const incompleteness = expired > 0 && options.expiredLeases === 'fail' ? expiredError(expired) : undefined;
   const firstKeys = Array.from(entries.slice(0, MAX_EXAMPLES), ({ key }) => Buffer.from(key));
   const leftOut = all.length - entries.length;
-  return { report, leftOut, renaming, firstKeys, nested, refusal, incompleteness, store, changes };
+  return { report, leftOut, renaming, firstKeys, nested, refusal, incompleteness, store, admission, changes };
 }
 
-async function guarded(
-  dependencies: ImportDependencies,
-  store: WriteStore,
-  planned: List<PlannedChange>,
-  options: GuardOptions,
-): Promise<List<PlannedChange>> {
-  const { changeOf, guardWrites } = await import('../object-guards/index.ts');
-  const changes = planned.map(({ key, value, modRevision, currentValue }) => {
-    return { ...changeOf(key, undefined, { value }), modRevision, currentValue };
-  });
-  const rankOf = await guardWrites(dependencies, store.client, changes, options);
-  return planned.sortedByInt64(({ key }) => rankOf(key) ?? 0n);
-}
+const objectChangeOf = ({ key, value, modRevision, currentValue }: PlannedChange) => ({
+  ...changeOf(key, undefined, { value }),
+  modRevision,
+  currentValue,
+});
 
 /** Stores the keys under their new names, and notes which checks they need. */
 async function collect(input: AsyncIterable<readonly Entry[]>, spool: Spool, options: ImportOptions) {
@@ -202,9 +216,10 @@ export async function checkImport(
  */
 export async function applyImport(
   { onProgress }: ImportDependencies,
-  { store, changes }: ImportPlan,
+  { store, admission, changes }: ImportPlan,
   signal?: AbortSignal,
 ): Promise<Outcome & { readonly written: number }> {
+  const writeChanges = await admission.confirm();
   let written = 0;
   const onWritten = (batch: readonly GuardedChange[]): void =>
     onProgress('writing', (written += batch.length), changes.length);

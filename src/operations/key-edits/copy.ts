@@ -1,5 +1,5 @@
 /** Checks and writes the plan of a copy or a move. */
-import { hint, printable } from '../../base/index.ts';
+import { correction, hint, printable } from '../../base/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import {
   type Connection,
@@ -12,10 +12,17 @@ import {
   type PreflightDependencies,
   readKeys,
   Tally,
-  writeChanges,
   type WriteStore,
 } from '../guarded-writer/index.ts';
-import type { GuardOptions } from '../object-guards/index.ts';
+import { storeOn } from '../history/index.ts';
+import {
+  type AdmitDependencies,
+  type AdmitOptions,
+  type Admission,
+  admitWrites,
+  writingOrder,
+} from '../many-keys/index.ts';
+import { asFolders, copyCommand } from './copy-names.ts';
 import { belongsToLock, type CopyPlan, copyOf, sourceRange } from './copy-plan.ts';
 import { retrying } from './retry.ts';
 
@@ -23,6 +30,7 @@ import { retrying } from './retry.ts';
 interface CheckedCopy {
   readonly plan: CopyPlan;
   readonly store: WriteStore;
+  readonly admission: Admission;
   /** The bytes that are left under the quota. */
   readonly roomBytes: number;
 }
@@ -46,20 +54,27 @@ const keysPerTxn = ({ options, copies }: CopyPlan): number =>
 /**
  * Checks that no target is in the way, that Kubernetes loses no data, that the keys fit under the quota and in a
  * request, and that the user may write them. Changes no key.
- * @throws ClientError; OperationError `exists`, `no-space`, and those of `guardObjects`
+ * @throws ClientError; OperationError `exists`, `no-space`, and those of `admitWrites`
  */
 export async function checkCopy(
-  dependencies: PreflightDependencies,
+  dependencies: PreflightDependencies & AdmitDependencies,
   plan: CopyPlan,
-  guards: GuardOptions,
+  guards: AdmitOptions,
 ): Promise<CheckedCopy> {
   const { options, objectChanges, existing } = plan;
-  if (options.ifExists === 'fail' && existing.count > 0) throw existsError(plan);
   const store = await openStore(dependencies, sourceRange(options).key, plan.revision);
   let { copies } = plan;
-  if (objectChanges.length > 0) {
-    const { guardWrites } = await import('../object-guards/index.ts');
-    const rankOf = await guardWrites(dependencies, store.client, objectChanges, guards);
+  const withSlashes = correction('end both with a slash', copyCommand(asFolders(options)));
+  const objects = {
+    store: () => storeOn(store.client, dependencies.access, sourceRange(options)),
+    changes: objectChanges,
+    changesKeys: plan.changesRegistry,
+  };
+  const names = { renaming: plan.renaming, labels: ['the source', 'the target'] as const, withSlashes };
+  const admission = await admitWrites(dependencies, { names, objects, locks: copies }, guards);
+  if (options.ifExists === 'fail' && existing.count > 0) throw existsError(plan);
+  if (admission.objects !== undefined) {
+    const rankOf = writingOrder(dependencies, admission.objects);
     // In another order than that of their keys, the copies cannot share a comparison.
     const unshared = copies.map((copy) => ({ ...copy, isInEmptyRange: false }));
     copies = unshared.sortedByInt64(({ key, source }) => rankOf(key) ?? rankOf(source.key) ?? 0n);
@@ -68,7 +83,7 @@ export async function checkCopy(
     isDryRun: options.dryRun,
     isAlwaysCompared: true,
   });
-  return { plan: { ...plan, copies }, store, roomBytes };
+  return { plan: { ...plan, copies }, store, admission, roomBytes };
 }
 
 function existsError({ existing: { count, first } }: CopyPlan): OperationError {
@@ -89,7 +104,7 @@ interface ApplyOptions {
  * another client has written meanwhile is never replaced.
  */
 export async function applyCopy(
-  { plan, store, roomBytes }: CheckedCopy,
+  { plan, store, admission, roomBytes }: CheckedCopy,
   { signal, onProgress }: ApplyOptions = {},
 ): Promise<CopyResult> {
   const { options } = plan;
@@ -116,6 +131,7 @@ export async function applyCopy(
     });
   };
   const run = { signal, roomBytes, maxItems: keysPerTxn(plan), isAlwaysCompared: true, onWritten };
+  const writeChanges = await admission.confirm();
   const outcome = await writeChanges(store, plan.copies, { ...run, recover: retrying(renew, contended) });
   const result = { ...outcome, ...counts, contended, remaining: 0 };
   if (!options.isMove || outcome.stop !== undefined) return result;

@@ -3,7 +3,10 @@ import type { KeyRange } from '../../base/index.ts';
 import { List } from '../../base/list.ts';
 import type { DeleteRangeResponse, KeyValue } from '../../protocol/wire/index.ts';
 import type { ReadDependencies } from '../keys/index.ts';
-import { type GuardedChange, openStore, type Outcome, spanOf, writeChanges } from '../guarded-writer/index.ts';
+import { type GuardedChange, openStore, type Outcome, spanOf } from '../guarded-writer/index.ts';
+import { exempt, exemptWriter } from '../many-keys/index.ts';
+
+const writeChanges = exemptWriter(exempt('del deletes what its user has selected, as in Go'));
 
 /** To compare a range, every member loads all its values at once. So a large range is compared in spans of this size. */
 const SPAN_BYTES = 2 * 1024 * 1024;

@@ -10,9 +10,11 @@ import {
   type PreflightDependencies,
   readKeys,
   Tally,
-  writeChanges,
 } from '../guarded-writer/index.ts';
+import { exempt, exemptWriter } from '../many-keys/index.ts';
 import { retrying } from './retry.ts';
+
+const writeChanges = exemptWriter(exempt('del deletes what its user has selected, as in Go'));
 
 export type Deletion = Pick<GuardedChange, 'key' | 'modRevision'> & { readonly value: undefined };
 

@@ -4,7 +4,7 @@
  */
 export { type Condition, requireCondition, writeIf } from './condition.ts';
 export { applyCopy, checkCopy, type CopyResult } from './copy.ts';
-export { asFolders, copyCommand, type CopyOptions, targetInFolder } from './copy-names.ts';
+export { copyCommand, type CopyOptions, targetInFolder } from './copy-names.ts';
 export { type CopyPlan, planCopy } from './copy-plan.ts';
 export { deleteUnchanged, deletionPacking, type Deletion } from './delete.ts';
 export { deleteSaved } from './delete-saved.ts';

@@ -4,7 +4,8 @@ import { OperationError } from '../../base/operation-error.ts';
 import { ClientError } from '../../client/index.ts';
 import type { KeyValue, ResponseHeader } from '../../protocol/wire/index.ts';
 import type { ClusterAccess } from '../cluster-access.ts';
-import { ConflictError, type GuardedChange, writeChanges } from '../guarded-writer/index.ts';
+import { ConflictError, type GuardedChange } from '../guarded-writer/index.ts';
+import { exempt, exemptWriter } from '../many-keys/index.ts';
 
 export interface ReadKey {
   readonly header: ResponseHeader | undefined;
@@ -45,6 +46,7 @@ export async function writeKey(
     reconnect: () => access.connect({}),
   };
   const changes = List.of([{ ...change, modRevision: kv?.mod_revision ?? 0n, currentLease: kv?.lease }]);
+  const writeChanges = exemptWriter(exempt('this is one key'));
   const { revisions, hasLostAnswer, stop } = await writeChanges(store, changes, { isAlwaysCompared: true });
   if (stop === undefined) return { revision: revisions[0] ?? 0n, hasLostAnswer };
   const { error, uncertain } = stop;

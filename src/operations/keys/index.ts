@@ -5,4 +5,4 @@ export { joinKeys } from './join.ts';
 export { forEachParallel } from './parallel.ts';
 export { type Grant, grantsOf } from './permissions.ts';
 export { connectToCurrent, KeyReader, openKeyReader, type ReadDependencies } from './reader.ts';
-export { asFolder, baseName, type FolderDoubt, isFolder, Renaming } from './renaming.ts';
+export { asFolder, baseName, isFolder, Renaming } from './renaming.ts';

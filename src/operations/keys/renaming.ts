@@ -1,5 +1,5 @@
 /**
- * The rule for folders in `cp`, `mv` and `import`. A prefix is a prefix of bytes, but people think of folders. So the
+ * The rule for folders in commands that write many keys. A prefix is a prefix of bytes, but people think of folders. So the
  * renamed keys are sorted into groups, which show whether the prefixes do more than the user is likely to expect.
  */
 import { equalBytes, printable, quote } from '../../base/index.ts';
@@ -23,7 +23,7 @@ interface Group {
   readonly example: Uint8Array;
 }
 
-export interface FolderDoubt {
+interface FolderDoubt {
   readonly lines: readonly string[];
   /** Whether the user has to confirm the renaming. Otherwise a warning is enough. */
   readonly isSerious: boolean;
@@ -40,14 +40,21 @@ export class Renaming {
     this.#to = to;
   }
 
-  /** @param key the old name, which begins with the prefix */
-  add(key: Uint8Array): void {
+  /**
+   * @param key the old name, which begins with the prefix
+   * @param count the number of keys that it stands for
+   */
+  add(key: Uint8Array, count = 1): void {
     const next = key[this.#from.length];
     const continuation = next === undefined ? 'nothing' : next === SLASH ? 'slash' : 'name';
     const group = this.#groups.get(continuation);
     if (group === undefined || this.#examples.length < MAX_EXAMPLES) this.#examples.push(Buffer.from(key));
-    if (group === undefined) this.#groups.set(continuation, { count: 1, example: Buffer.from(key) });
-    else group.count++;
+    if (group === undefined) this.#groups.set(continuation, { count, example: Buffer.from(key) });
+    else group.count += count;
+  }
+
+  oldName(key: Uint8Array): Uint8Array {
+    return Buffer.concat([this.#from, key.subarray(this.#to.length)]);
   }
 
   /** Describes the first few keys, and the first key of each group. Returns nothing if the names stay the same. */

@@ -5,8 +5,8 @@ import { Tally } from '../guarded-writer/index.ts';
 import { forEachParallel } from '../keys/index.ts';
 import type { Rename } from './rename.ts';
 import type { Keys } from './side.ts';
-import type { Mirror } from './types.ts';
-import { type Change, writeChanges } from './write.ts';
+import type { Change, Mirror } from './types.ts';
+import { writeChanges } from './write.ts';
 
 /** This many parallel writes are enough to hide the network and disk latency of the destination. */
 export const MAX_CONCURRENT_WRITES = 64;

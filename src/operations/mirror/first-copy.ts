@@ -14,8 +14,8 @@ import { compactedOrRestored, isSourceCompacted, RESYNC_HINT, retryIfCompacted }
 import { observe, optionalStatusOf, type Position, positionOf, setback, sourceRestored } from './position.ts';
 import { checkRoom } from './room.ts';
 import { SideError } from './side.ts';
-import type { Mirror } from './types.ts';
-import { type Change, writeAlone } from './write.ts';
+import type { Change, Mirror } from './types.ts';
+import { writeAlone } from './write.ts';
 
 /** A key of the source, and the version of it that the destination has. */
 type Version = Pick<KeyValue, 'key' | 'mod_revision'>;

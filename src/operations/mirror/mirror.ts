@@ -6,6 +6,7 @@ import { BacklogSpace } from '../backlog/backlog.ts';
 import { receiveAhead } from '../backlog/receive-ahead.ts';
 import { isFromLearner } from '../cluster/index.ts';
 import { connectToCurrent, isTransient } from '../keys/index.ts';
+import { admitMirror } from './admit.ts';
 import { CheckpointFile } from './checkpoint.ts';
 import { changesCompacted, deletionsCompacted, RESYNC_HINT, MAX_ATTEMPTS, retryIfCompacted } from './compaction.ts';
 import { FirstCopy } from './first-copy.ts';
@@ -27,6 +28,8 @@ export async function runMirror(dependencies: MirrorDependencies, options: Mirro
   if (options.checkpoint !== undefined) return runWithCheckpoint(dependencies, options, options.checkpoint);
   const mirror = await connect(dependencies, options);
   if (options.revision > 1n) return follow(mirror, options.revision, { isGiven: true });
+  // Go's own mirror passes no guard.
+  if (options.once) await admitMirror(dependencies, mirror, options);
   const copy = new FirstCopy(mirror, dependencies.spool);
   try {
     const revision = await copy.run();
@@ -81,6 +84,7 @@ async function runWithCheckpoint(
   const runSession = async (): Promise<void> => {
     const mirror = { ...(await connect(dependencies, options)), unsettled };
     lock ??= lockCheckpoint(dependencies, path);
+    if (files.stat(path) === undefined) await admitMirror(dependencies, mirror, options);
     const session = await Session.open(mirror, file, pending);
     const canFollow = await session.check(resync, onWarning);
     // --resync applies only once: the user agreed to overwrite the clusters as they are now, not after a later restore.
@@ -100,6 +104,7 @@ async function runWithCheckpoint(
       await sleep(RETRY_MS);
     }
   } finally {
+    pending.close();
     lock?.release();
   }
 }

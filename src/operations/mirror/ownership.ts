@@ -3,12 +3,12 @@ import { equalBytes, rawText } from '../../base/index.ts';
 import { unchangedSince } from '../guarded-writer/change.ts';
 import { foreignWrite, type PendingWrites } from './pending-writes.ts';
 import type { Side } from './side.ts';
-import type { Change } from './write.ts';
+import type { Change, WriteChecks } from './types.ts';
 
 /** After this many keys, the mirror compares both clusters again instead of using more memory. */
 const MAX_KEYS = 1_000_000;
 
-export class Ownership {
+export class Ownership implements WriteChecks {
   /** Set during `--resync`, which replaces the keys of other clients. */
   overwrites = false;
   readonly #destination: Side;

@@ -10,7 +10,7 @@ import type { Guard } from './align.ts';
 import type { Checkpoint } from './checkpoint.ts';
 import { historyChanged } from './continuity.ts';
 import type { Side } from './side.ts';
-import type { Change } from './write.ts';
+import type { Change } from './types.ts';
 
 /** A line break and 16 hexadecimal digits. */
 const LINE_BYTES = 17;
@@ -31,6 +31,7 @@ export class PendingWrites {
   readonly #path: string;
   /** The hashes of puts that may arrive after the checkpoint has moved on. */
   readonly #late = new Set<string>();
+  #open: { readonly file: ReturnType<FileSystem['open']>; size: number } | undefined;
 
   constructor(files: FileSystem, checkpointPath: string) {
     this.#files = files;
@@ -40,17 +41,21 @@ export class PendingWrites {
   /** The file is not synced. If a power failure loses lines, the next run only refuses to go on. */
   add(changes: readonly Change[]): void {
     const lines = changes.map(({ key, value }) => (value ? `\n${hashOf(key, value)}` : '')).join('');
-    const file = this.#files.open(this.#path, this.#files.stat(this.#path) ? 'update' : 'create');
-    try {
-      writeFully(file, Buffer.from(lines), file.size());
-    } finally {
-      file.close();
-    }
+    const file = this.#open?.file ?? this.#files.open(this.#path, this.#files.stat(this.#path) ? 'update' : 'create');
+    this.#open ??= { file, size: file.size() };
+    writeFully(file, Buffer.from(lines), this.#open.size);
+    this.#open.size += lines.length;
   }
 
   /** Call this when the checkpoint covers all writes. */
   clear(): void {
+    this.close();
     this.#files.open(this.#path, 'replace').close();
+  }
+
+  close(): void {
+    this.#open?.file.close();
+    this.#open = undefined;
   }
 
   /** Call this after a start or a lost connection, before the file is cleared. */
@@ -72,6 +77,7 @@ export class PendingWrites {
       const hash = hashOf(key, value);
       if (isNoted(hash)) kept.push(hash);
     }
+    this.close();
     replacePrivateText(this.#files, this.#path, ['', ...kept, ...this.#lines(LAST_LINES)].join('\n'));
   }
 

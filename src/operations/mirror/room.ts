@@ -3,10 +3,9 @@ import { hint } from '../../base/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import { MAX_TXN_BYTES, MAX_TXN_OPS } from '../guarded-writer/batches.ts';
 import { checkDemand, Demand, NoSpaceError, type Space } from '../guarded-writer/space.ts';
-import type { Change } from './write.ts';
 import { isSourceCompacted } from './compaction.ts';
 import { optionalStatusOf } from './position.ts';
-import type { Mirror } from './types.ts';
+import type { Change, Mirror } from './types.ts';
 
 /** The keys take at most this many times their space at the source. Their names may be longer, and their pages emptier. */
 const MAX_GROWTH = 2;

@@ -1,4 +1,4 @@
-import { hexOf, hint } from '../../base/index.ts';
+import { Deadline, hexOf, hint } from '../../base/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import type { ClusterAccess } from '../cluster-access.ts';
 import { PastReader, storeOn } from '../history/index.ts';
@@ -15,6 +15,8 @@ import { applyUpdate, watchSource } from './updates.ts';
 
 /** How often an idle mirror checks both clusters. */
 const CHECK_INTERVAL_MS = 2000;
+/** Saving the checkpoint costs more than writing a change, and the pending writes cover the time in between. */
+const SAVE_INTERVAL_MS = 1000;
 
 type Observations = Record<SideName, Observation>;
 type Copied = Pick<Checkpoint, 'revision' | 'destRevision'>;
@@ -30,6 +32,9 @@ export class Session {
   readonly #ownership: Ownership;
   readonly #seen: Observations;
   #copied: Copied;
+  /** A state in which both clusters were equal, and that the checkpoint lacks. Undefined while changes are applied. */
+  #unsaved: Copied | undefined;
+  #nextSave = Deadline.after(0);
 
   private constructor(mirror: Mirror, file: CheckpointFile, pending: PendingWrites, seen: Observations) {
     this.#ownership = new Ownership(mirror.destination, pending);
@@ -134,12 +139,15 @@ export class Session {
         signal: stop.signal,
       })) {
         if (update.created || update.compactRevision > 0n) return;
+        if (update.events.length > 0) this.#unsaved = undefined;
         const revision = await applyUpdate(mirror, update);
-        if (revision !== undefined) this.#saveEqual(revision);
+        if (revision !== undefined) this.#unsaved = { revision, destRevision: mirror.destination.revision };
+        if (this.#nextSave.hasPassed) this.#saveProgress();
         if (this.#ownership.isFull) return;
       }
     } finally {
       end();
+      this.#saveProgress();
     }
   }
 
@@ -150,6 +158,7 @@ export class Session {
     for (;;) {
       await this.#mirror.sleep(CHECK_INTERVAL_MS, signal);
       if (signal.aborted) return;
+      this.#saveProgress();
       await this.#checkPositions();
     }
   }
@@ -165,9 +174,16 @@ export class Session {
   }
 
   /** Records that the destination is now equal to a revision of the source. */
-  #saveEqual(revision: bigint): void {
-    this.#save({ revision, destRevision: this.#mirror.destination.revision });
+  #saveEqual(revision: bigint, destRevision = this.#mirror.destination.revision): void {
+    this.#save({ revision, destRevision });
     this.#pending.clear();
+  }
+
+  #saveProgress(): void {
+    if (this.#unsaved === undefined) return;
+    this.#saveEqual(this.#unsaved.revision, this.#unsaved.destRevision);
+    this.#unsaved = undefined;
+    this.#nextSave = Deadline.after(SAVE_INTERVAL_MS);
   }
 
   #save(copied: Copied): void {

@@ -1,13 +1,14 @@
-import type { Detail, FileSystem } from '../../base/index.ts';
+import type { FileSystem } from '../../base/index.ts';
 import type { SpoolOptions } from '../../base/files/spool.ts';
+import type { Compare, Init } from '../../protocol/wire/index.ts';
 import type { BacklogSpace } from '../backlog/backlog.ts';
 import type { ClusterAccess } from '../cluster-access.ts';
 import type { Inspector, MetricsDependencies } from '../cluster/index.ts';
-import type { Ownership } from './ownership.ts';
+import type { AdmitDependencies, AdmitOptions } from '../many-keys/index.ts';
 import type { Mapping } from './rename.ts';
 import type { Side } from './side.ts';
 
-export interface MirrorOptions {
+export interface MirrorOptions extends AdmitOptions {
   readonly prefix: Uint8Array;
   readonly destPrefix: Uint8Array;
   /** If above 1, starts at this revision and skips the initial copy. */
@@ -30,7 +31,7 @@ export interface MirrorProgress {
   reached(revision: bigint, latest: bigint): void;
 }
 
-export interface MirrorDependencies {
+export interface MirrorDependencies extends AdmitDependencies {
   readonly source: ClusterAccess;
   readonly destination: ClusterAccess;
   /** Reads the metrics of the destination, in which older releases report their quota. */
@@ -43,7 +44,20 @@ export interface MirrorDependencies {
   /** Returns early when the signal is aborted. */
   readonly sleep: (durationMs: number, signal?: AbortSignal) => Promise<void>;
   readonly progress: MirrorProgress;
-  readonly onWarning: (text: string, details?: readonly Detail[]) => void;
+}
+
+export interface Change {
+  readonly key: Uint8Array;
+  /** Undefined for a key to delete. */
+  readonly value: Uint8Array | undefined;
+}
+
+/** The steps around each write of a mirror with a checkpoint. `Ownership` describes them. */
+export interface WriteChecks {
+  announce(changes: readonly Change[]): void;
+  comparisons(changes: readonly Change[]): Init<Compare>[];
+  check(changes: readonly Change[]): Promise<void>;
+  wrote(changes: readonly Change[], revision?: bigint): void;
 }
 
 /** A mirror that is connected to both clusters. */
@@ -62,7 +76,7 @@ export interface Mirror extends Mapping, Pick<MirrorDependencies, 'progress' | '
    */
   readonly unsettled?: Set<string> | undefined;
   /** Undefined without a checkpoint. */
-  readonly ownership?: Ownership;
+  readonly ownership?: WriteChecks;
   /** Whether the mirror ends after its copy. Nobody would then release the copy of a lock, so locks are left out. */
   readonly isOnce: boolean;
 }

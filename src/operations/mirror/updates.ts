@@ -5,8 +5,8 @@ import { OperationError } from '../../base/operation-error.ts';
 import { isBehind, isUnfinished } from '../../client/watch/gaps.ts';
 import type { Rename } from './rename.ts';
 import { SideError } from './side.ts';
-import type { Mirror } from './types.ts';
-import { type Change, writeChanges } from './write.ts';
+import type { Change, Mirror } from './types.ts';
+import { writeChanges } from './write.ts';
 
 /**
  * The maximum number of times that a watch is reopened because its member is behind. After that, the mirror waits for

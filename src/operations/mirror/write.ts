@@ -8,16 +8,10 @@ import { sendInBatches } from '../guarded-writer/batches.ts';
 import { requestOf } from '../guarded-writer/change.ts';
 import { isNoSpace } from '../guarded-writer/space.ts';
 import { SideError, withSideLabel } from './side.ts';
-import type { Mirror } from './types.ts';
+import type { Change, Mirror } from './types.ts';
 
 /** After this many failed comparisons, a write compares nothing, so that another writer cannot stall `--resync`. */
 const MAX_COMPARISONS = 20;
-
-export interface Change {
-  readonly key: Uint8Array;
-  /** Undefined for a key to delete. */
-  readonly value: Uint8Array | undefined;
-}
 
 /** Writes changes in one transaction, unless they exceed `maxTxnOps` or a limit of the destination. @throws SideError */
 export async function writeChanges(mirror: Mirror, changes: readonly Change[]): Promise<void> {

@@ -1,12 +1,12 @@
-import { hint, latin1, printable, singleKey } from '../../base/index.ts';
+import { hint, printable } from '../../base/index.ts';
 import type { List } from '../../base/list.ts';
 import { OperationError } from '../../base/operation-error.ts';
-import type { Client } from '../../client/index.ts';
-import { whyUnreadable } from '../../ecosystem/kubernetes/index.ts';
-import { isApiServerObject, isInRegistry } from '../guarded-writer/index.ts';
-import { type Store, storeOn } from '../history/index.ts';
-import type { ReadDependencies } from '../keys/index.ts';
+import { parseRegistryKey, textAt, whyUnreadable } from '../../ecosystem/kubernetes/index.ts';
+import { isApiServerObject, isInRegistry, Tally } from '../guarded-writer/index.ts';
+import type { Store } from '../history/index.ts';
+import type { Renaming } from '../keys/index.ts';
 import { type Change } from './change.ts';
+import { decodeObject } from './registry.ts';
 import { checkTerminating, type Deletions, type Origin, type TerminatingOptions } from './terminating.ts';
 import { protectVolumes, type VolumeOptions } from './volumes.ts';
 
@@ -15,8 +15,16 @@ export interface GuardOptions extends VolumeOptions, TerminatingOptions {
   readonly allowUnreadable?: boolean;
 }
 
+export interface GuardedObjects {
+  /** The changes, in the order in which they have to be written. */
+  readonly ordered: List<Change>;
+  readonly hasObjects: boolean;
+  readonly warnings: readonly string[];
+  readonly deletions: Deletions | undefined;
+}
+
 /**
- * Runs all guards, and returns the changes in the order in which they have to be written.
+ * Runs the guards that refuse a write.
  * @param origin the history from which the values come.
  * @throws TerminatingError; OperationError `unreadable-object`, `unsafe-volumes`
  */
@@ -25,31 +33,34 @@ export async function guardObjects(
   changes: List<Change>,
   options: GuardOptions,
   origin?: Origin,
-): Promise<{ ordered: List<Change>; hasObjects: boolean; warnings: string[]; deletions: Deletions | undefined }> {
+): Promise<GuardedObjects> {
   if (!options.allowUnreadable) await refuseUnreadable(changes, options);
   const deletions = await checkTerminating(store, changes, options, origin);
   return { ...(await protectVolumes(store, changes, options)), deletions };
 }
 
-/**
- * Like `guardObjects`, for values that come from no history.
- * @returns a function that gives the place of a key's change in the order of writing
- */
-export async function guardWrites(
-  { access, onWarning }: Pick<ReadDependencies, 'access' | 'onWarning'>,
-  client: Client,
+/** Returns a warning if objects would be stored under the key of another object. */
+export async function misplacedObjects(
   changes: List<Change>,
-  options: GuardOptions,
-): Promise<(key: Uint8Array) => bigint | undefined> {
-  const first = changes.at(0);
-  if (first === undefined) return () => undefined;
-  const store = await storeOn(client, access, singleKey(first.key));
-  const { ordered, warnings, deletions } = await guardObjects(store, changes, options);
-  for (const { key, problem } of deletions?.objects ?? [])
-    if (problem === 'terminating') onWarning(`Kubernetes will delete ${printable(key)}, which is terminating`);
-  for (const warning of warnings) onWarning(warning);
-  const ranks = new Map(Array.from(ordered, ({ key }, rank) => [latin1(key), BigInt(rank)]));
-  return (key) => ranks.get(latin1(key));
+  renaming: Renaming | undefined,
+  { encryption }: GuardOptions,
+): Promise<string | undefined> {
+  const misplaced = new Tally();
+  for (const { key, value } of changes) {
+    const place = parseRegistryKey(Buffer.from(key).toString());
+    if (place === undefined || value === undefined || !isApiServerObject(key, value)) continue;
+    const old = renaming && parseRegistryKey(Buffer.from(renaming.oldName(key)).toString());
+    const object = await decodeObject(key, value, encryption);
+    // The old key is the only evidence about an encrypted object. Some records of the API server have no name.
+    const agrees = (field: 'name' | 'namespace'): boolean => {
+      const own = typeof object === 'object' ? textAt(object, 'metadata', field) : old?.[field];
+      return !own || own === (place[field] ?? own);
+    };
+    if (!agrees('name') || !agrees('namespace') || (old ?? place).kind !== place.kind) misplaced.add(key);
+  }
+  if (misplaced.count === 0) return undefined;
+  const heading = 'objects that Kubernetes would find under the key of another object, and may lose or fail to read';
+  return misplaced.lines(heading).join('\n');
 }
 
 async function refuseUnreadable(changes: List<Change>, { encryption }: GuardOptions): Promise<void> {

@@ -10,7 +10,6 @@ import {
   type Outcome,
   readKeys,
   type Recover,
-  writeChanges,
   type WriteStore,
 } from '../guarded-writer/index.ts';
 import { protectVolumes } from '../object-guards/index.ts';
@@ -65,6 +64,7 @@ export async function applyRollback(
   };
   const obstacles = new Obstacles(plan);
   const run = { signal, roomBytes, onWritten, recover: obstacles.pass };
+  const writeChanges = await plan.admission.confirm();
   const outcome = await writeChanges({ ...plan.store, bounds }, plan.changes, run);
   const { skipped, permanent } = obstacles;
   const result = { ...outcome, written: written.items(), skipped, permanent, concurrent: [] };

@@ -1,4 +1,13 @@
-import { compareBytes, equalBytes, type KeyRange, latin1, maxInt64, prefixRange } from '../../base/index.ts';
+import {
+  type Advice,
+  compareBytes,
+  equalBytes,
+  hasPrefix,
+  type KeyRange,
+  latin1,
+  maxInt64,
+  prefixRange,
+} from '../../base/index.ts';
 import type { List } from '../../base/list.ts';
 import { memorySpool, type Spool } from '../../base/files/spool.ts';
 import { SpooledList } from '../../base/files/spooled-list.ts';
@@ -9,20 +18,17 @@ import type { ClusterAccess } from '../cluster-access.ts';
 import { requireSnapshotNames } from '../cluster/index.ts';
 import { connectCurrent, type PastDependencies, PastReader, type Store } from '../history/index.ts';
 import { expiredLeases, isLockKey } from '../export-import/index.ts';
-import {
-  changeOf,
-  type Deletions,
-  guardObjects,
-  type GuardOptions,
-  type Origin,
-  rootOf,
-} from '../object-guards/index.ts';
+import { changeOf, type Deletions, type Origin, rootOf } from '../object-guards/index.ts';
+import { asFolder, Renaming } from '../keys/index.ts';
+import { type AdmitDependencies, type AdmitOptions, type Admission, admitWrites, exempt } from '../many-keys/index.ts';
 import { type Change, changePacking, type Skipped } from './changes.ts';
 import { withoutExpired } from './leases.ts';
 import { type Revisions, revisionsOf, spanOf } from './revisions.ts';
 import { clusterPast, type Difference, eachDifference, type Past, type RollbackTarget } from './targets.ts';
 
-export interface RollbackOptions extends GuardOptions {
+export interface RollbackOptions extends AdmitOptions {
+  /** How to run the command with a prefix that ends with a slash. */
+  readonly withSlashes?: Advice;
   readonly range: KeyRange;
   readonly target: RollbackTarget;
   /** If a key's lease has expired, write the key without a lease. By default such keys are skipped. */
@@ -43,6 +49,7 @@ export interface RollbackPlan {
   /** The store's revision is the revision that the plan starts from. */
   readonly store: Store;
   readonly options: RollbackOptions;
+  readonly admission: Admission;
   /** In the order in which they have to be written. */
   readonly changes: List<Change>;
   /** Whether Kubernetes objects decide the order of `changes`. Other plans are listed in the order of their keys. */
@@ -64,7 +71,7 @@ export interface RollbackPlan {
   readonly warnings: readonly string[];
 }
 
-interface PlanDependencies extends PastDependencies {
+interface PlanDependencies extends PastDependencies, Partial<AdmitDependencies> {
   readonly access: ClusterAccess;
   /** Must stay open until the plan is applied and reported. By default the plan is kept in memory. */
   readonly spool?: Spool;
@@ -78,7 +85,7 @@ interface PlanDependencies extends PastDependencies {
  *   `unsafe-volumes`
  */
 export async function planRollback(
-  { access, signal, past, onLeases, spool = memorySpool() }: PlanDependencies,
+  { access, signal, past, onLeases, spool = memorySpool(), user, onWarning = () => undefined }: PlanDependencies,
   options: RollbackOptions,
 ): Promise<RollbackPlan> {
   const { range, target, dropExpiredLeases, includeLocks, keepsValues = false, modifiedAfter = maxInt64 } = options;
@@ -116,10 +123,17 @@ export async function planRollback(
   // The store's own revision may be compacted by now, so that only the reader's snapshot has it.
   const planned: Store = { ...store, pagesAt: (keys, revision) => reader.pagesAt(keys, revision) };
   const origin = originOf(target, target.snapshot ?? clusterPast(reading));
-  const { ordered, hasObjects, warnings, deletions } = await guardObjects(planned, changes, options, origin);
+  const writes = {
+    names: await namesOf(store, changes, options),
+    objects: { store: async () => planned, changes, origin },
+    locks: includeLocks ? exempt('--include-locks') : changes,
+  };
+  const admission = await admitWrites({ user, onWarning }, writes, options);
+  const { ordered = changes, hasObjects = false, warnings = [], deletions } = admission.objects ?? {};
   return {
     store,
     options,
+    admission,
     changes: ordered,
     hasObjects,
     spool,
@@ -130,6 +144,25 @@ export async function planRollback(
     keysUnderPrefix: hasKeys || range.range_end.length > 0 ? [] : await differingUnder({ reader, spool }, options),
     warnings: [...store.warnings, ...doubts, ...warnings],
   };
+}
+
+/** Sorts the changed keys into those in the folder that the prefix may stand for, and those beside it. */
+async function namesOf(store: Store, changes: List<Change>, { range, target, withSlashes = '' }: RollbackOptions) {
+  if (target.kind === 'undo') return exempt('an undo has to reach as far as the change that it reverts');
+  const folder = prefixRange(asFolder(range.key));
+  if (asFolder(range.key) === range.key || !equalBytes(range.range_end, prefixRange(range.key).range_end))
+    return exempt('the range is a folder, or no prefix');
+  const renaming = new Renaming(range.key, range.key);
+  let isFolderChanged = false;
+  for (const { key } of changes) {
+    renaming.add(key);
+    isFolderChanged ||= hasPrefix(key, folder.key);
+  }
+  if (!isFolderChanged) {
+    const { kvs, count } = await store.range({ ...folder, limit: 1n, keys_only: true });
+    for (const { key } of kvs) renaming.add(key, Number(count));
+  }
+  return { renaming, labels: ['the prefix', 'the prefix'] as const, withSlashes };
 }
 
 function plannedChange({ key, current, wanted }: Difference, keepsValue: boolean): Change {

@@ -128,10 +128,6 @@ const object =
   async (kit, prefix) =>
     void (await kit.put(`${prefix}object`, JSON.stringify({ apiVersion: 'v1', kind: 'Any', metadata: {}, ...fields })));
 
-const kubernetesExceptions = {
-  'make-mirror': { reason: 'a mirror copies the current state, in which Kubernetes does the same at the source' },
-};
-
 const hazards: Hazard[] = [
   {
     name: 'a key whose lease is gone',
@@ -189,7 +185,7 @@ const hazards: Hazard[] = [
     arrange: object({ metadata: { deletionTimestamp: '2024-01-15T00:00:00Z' } }),
     isHarmed: isBack,
     says: /Kubernetes would delete the restored objects again/,
-    exceptions: kubernetesExceptions,
+    exceptions: {},
   },
   {
     name: 'a volume whose claim is gone',
@@ -199,7 +195,7 @@ const hazards: Hazard[] = [
     }),
     isHarmed: isBack,
     says: /Kubernetes could delete the data of volumes/,
-    exceptions: kubernetesExceptions,
+    exceptions: {},
   },
 ];
 

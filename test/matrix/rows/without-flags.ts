@@ -15,7 +15,7 @@ export const FLAGS_WITHOUT_ROW: Readonly<Record<string, readonly string[]>> = {
     ...of('get, snapshot get', 'manifest field-managers kubernetes-version raw'),
     ...of('history, snapshot history', 'diff keys-only managers'),
     ...of('export, get, history, watch, snapshot diff, snapshot get, snapshot history', 'decode encryption-config'),
-    ...of('cp, doctor, import, mv, put, rollback, top', 'encryption-config'),
+    ...of('cp, doctor, import, make-mirror, mv, put, rollback, top', 'encryption-config'),
     ...of('watch', 'only debounce'),
     ...of('doctor', 'verbose'),
     ...of('defrag, doctor, endpoint health, snapshot save, snapshot verify', 'quiet'),
@@ -38,7 +38,10 @@ export const FLAGS_WITHOUT_ROW: Readonly<Record<string, readonly string[]>> = {
   'decides by the content of the keys, in any state; test/integration/scenarios/write-back-guards.heavy.test.ts has the guards':
     [...of('import, rollback', 'expired-leases include-locks')],
   'decides by the content of the keys, in any state; test/unit/cli/commands/edits/object-guards.test.ts has the guards':
-    of('cp, import, mv, rollback', 'allow-volume-deletion allow-terminating allow-unreadable'),
+    of(
+      'cp, import, make-mirror, mv, rollback',
+      'allow-partial-names allow-volume-deletion allow-terminating allow-unreadable',
+    ),
   'leaves out steps of a row, or moves a threshold': [
     ...of('alarm resolve, defrag', 'max-usage'),
     ...of('doctor', 'strict skip'),

@@ -1,9 +1,8 @@
-import { type Advice, hint, printable, type ShellCommand, warning } from '../../../base/index.ts';
+import { type Detail, explained, hint, printable, type ShellCommand, warning } from '../../../base/index.ts';
 import { Spool } from '../../../base/files/spool.ts';
 import { createInspector } from '../../../operations/cluster/index.ts';
 import {
   applyCopy,
-  asFolders,
   checkCopy,
   copyCommand,
   type CopyOptions,
@@ -12,15 +11,14 @@ import {
   planCopy,
   targetInFolder,
 } from '../../../operations/key-edits/index.ts';
-import { checkFolders, confirmFolders } from '../../command-parts/folder-doubt.ts';
 import type { GuardFlags } from '../../command-parts/guard-flags.ts';
 import { readEncryptionConfig } from '../../command-parts/values/encryption-config.ts';
 import { readWithProgress } from '../../command-parts/key-reading.ts';
 import { keyCount, stopError } from '../../command-parts/outcome.ts';
 import { showUndoOfKeys } from '../../command-parts/undo-hint.ts';
+import { userOf } from '../../command-parts/user.ts';
 import { writingAccess } from '../../command-parts/writing-access.ts';
 import { commandError } from '../../errors/errors.ts';
-import { canAsk, confirm } from '../../io/confirm.ts';
 import { progressBar } from '../../io/progress.ts';
 import { spoolOptions } from '../../io/spooled-output.ts';
 import type { Context } from '../../program/context.ts';
@@ -40,22 +38,24 @@ async function copyWith(context: Context, spool: Spool, typed: CopyOptions & Gua
   const { io, print, settings } = context;
   const { isMove, isPrefix, source, target } = options;
   const plan = await readWithProgress(context, (dependencies) => planCopy(dependencies, spool, options));
-  const warn = (text: Advice): void => context.report(warning`${text}`);
+  const warn = (text: string, details: readonly Detail[] = []): void =>
+    context.report(explained(warning`${text}`, details));
   if (plan.warning !== undefined) context.report(plan.warning);
-  const doubt = plan.renaming.doubt(['the source', 'the target']);
-  checkFolders(context, doubt, copyCommand(asFolders(options)), options.dryRun);
   const inspector = createInspector(settings.client);
   const guards = { ...typed, encryption: await readEncryptionConfig(typed.encryptionConfig) };
-  const checked = await checkCopy({ access: writingAccess(context), inspector, onWarning: warn }, plan, guards);
-  warningsOf(plan).forEach(warn);
+  const checked = await checkCopy(
+    { access: writingAccess(context), inspector, onWarning: warn, user: userOf(context) },
+    plan,
+    guards,
+  );
+  for (const text of warningsOf(plan)) warn(text);
   if (options.dryRun) {
     for (const line of plan.renaming.examples()) context.inform(line);
     const expected = { added: plan.copies.length - plan.replaced, replaced: plan.replaced };
     print.report(copyReport(countsOf(plan, expected), { isMove, newKey, revisions: undefined }));
     return requireComplete(plan, { ...expected, remaining: isMove ? plan.existing.count + plan.locks.count : 0 });
   }
-  await confirmFolders(context, doubt);
-  if (plan.changesRegistry) await confirmObjects(context);
+  await checked.admission.confirm();
   // Until here, a signal may end the process at once, because nothing has been written.
   const signal = io.interrupts();
   const bar = progressBar(io, isMove ? 'moving' : 'copying');
@@ -96,15 +96,6 @@ function warningsOf({ locks, objects, changesRegistry }: CopyPlan): string[] {
     );
   }
   return warnings;
-}
-
-async function confirmObjects({ io, settings }: Context): Promise<void> {
-  if (!settings.yes && !canAsk(io)) {
-    throw commandError("this would change Kubernetes' objects: nothing was changed", [
-      hint`create the objects under their new names with kubectl, or give --yes to go on`,
-    ]);
-  }
-  await confirm(io, settings.yes, { text: "Change the keys of Kubernetes' objects?" });
 }
 
 type Ending = Pick<CopyResult, 'added' | 'replaced' | 'remaining'> & Partial<Pick<CopyResult, 'contended'>>;

@@ -15,6 +15,9 @@ import type { ConfigChanges, Context } from '../../program/context.ts';
 import { defaultSettings, readCredentials } from '../../connection/index.ts';
 import { only } from '../../command-parts/arguments.ts';
 import { keyBytes } from '../../command-parts/ranges.ts';
+import { type GuardFlags, guardFlags, printedGuardFlags } from '../../command-parts/guard-flags.ts';
+import { userOf } from '../../command-parts/user.ts';
+import { readEncryptionConfig } from '../../command-parts/values/encryption-config.ts';
 import { writingAccess } from '../../command-parts/writing-access.ts';
 import { Tally } from './tally.ts';
 
@@ -122,10 +125,12 @@ const flags = {
     false,
     'with --checkpoint: make the destination equal to the source, even after a restore or a failover',
   ),
+  ...guardFlags,
   ...destinationFlags,
 } as const;
 
 interface Options extends MirrorOptions {
+  readonly guards: GuardFlags;
   readonly destination: string;
   /** Only the first call prompts for the password. */
   readonly config: (io: Io) => Promise<ConfigChanges>;
@@ -144,10 +149,13 @@ async function run(context: Context, options: Options): Promise<void> {
     spool: spoolOptions(context.io),
     sleep,
     progress,
-    onWarning: (text: string, details: readonly Detail[] = []) => context.report(explained(warning`${text}`, details)),
+    onWarning: (text: string, details: readonly Detail[] = []): void =>
+      context.report(explained(warning`${text}`, details)),
+    user: userOf(context),
   };
   try {
-    await runMirror(dependencies, options);
+    const encryption = await readEncryptionConfig(options.guards.encryptionConfig);
+    await runMirror(dependencies, { ...options.guards, ...options, encryption });
     progress.finish();
   } catch (error) {
     progress.stop();
@@ -184,10 +192,13 @@ export const command = defineCommand({
       );
     }
     if (flags.resync && flags.checkpoint === '') throw badArgs('`--resync` needs `--checkpoint`');
+    if (!flags.once && flags.checkpoint === '' && Object.values(printedGuardFlags(flags)).some(Boolean))
+      throw badArgs('`--allow-…` and `--encryption-config` need `--once` or `--checkpoint`');
     const destPrefix = flags.noDestPrefix ? '' : flags.destPrefix || flags.prefix;
     let config: Promise<ConfigChanges> | undefined;
     return {
       destination,
+      guards: flags,
       config: (io) => (config ??= destinationConfig(io, destination, flags)),
       prefix: keyBytes(flags.prefix),
       destPrefix: keyBytes(destPrefix),

@@ -47,6 +47,7 @@ export function undoCommand(options: Options, result: RollbackResult): ShellComm
     allowVolumeDeletion: false,
     allowTerminating: false,
     allowUnreadable: false,
+    allowPartialNames: false,
   });
 }
 

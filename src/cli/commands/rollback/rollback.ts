@@ -1,5 +1,15 @@
 import { once } from 'node:events';
-import { type Advice, asMessage, explained, hint, isPresent, printable, warning } from '../../../base/index.ts';
+import {
+  type Advice,
+  asMessage,
+  correction,
+  type Detail,
+  explained,
+  hint,
+  isPresent,
+  printable,
+  warning,
+} from '../../../base/index.ts';
 import { Spool } from '../../../base/files/spool.ts';
 import { failedWith } from '../../../client/index.ts';
 import { createInspector } from '../../../operations/cluster/index.ts';
@@ -13,6 +23,7 @@ import {
 } from '../../../operations/rollback/index.ts';
 import { NoSpaceError, preflight, type Space } from '../../../operations/guarded-writer/index.ts';
 import { showSavedState } from '../../command-parts/undo-hint.ts';
+import { userOf } from '../../command-parts/user.ts';
 import { clusterAccess } from '../../command-parts/cluster-access.ts';
 import { defineCommand } from '../../program/command.ts';
 import { canAsk, confirm } from '../../io/confirm.ts';
@@ -21,7 +32,7 @@ import { commandError } from '../../errors/errors.ts';
 import { asListed, exceptionLines, planLines, rollbackReport } from './report.ts';
 import { withLongWork } from '../../io/long-work.ts';
 import { checkPrefix, explainRefusal, explainStop, requireComplete } from './advice.ts';
-import { undoCommand, writtenRange } from './commands.ts';
+import { rollbackCommand, undoCommand, writtenRange } from './commands.ts';
 import type { Saved } from './free-space.ts';
 import { deletionLines } from './deleted-objects.ts';
 import { printLines } from '../../command-parts/print-lines.ts';
@@ -117,7 +128,8 @@ async function prepare(
   const isFull = space instanceof NoSpaceError;
   signal.throwIfAborted();
   const text = [lines, ...(isFull ? [remedyText(space)] : []), 'Apply these changes?'].join('\n');
-  await Promise.race([confirm(io, settings.yes, { text }), once(signal, 'abort')]);
+  const confirmed = confirm(io, settings.yes, { text }).then(() => plan.admission.confirm());
+  await Promise.race([confirmed, once(signal, 'abort')]);
   signal.throwIfAborted();
   if (!isFull) return { plan, roomBytes: space.roomBytes };
   const { freeSpace } = await import('./free-space.ts');
@@ -130,6 +142,7 @@ async function makePlan(context: Context, options: Options, { spool, signal, sav
   const common = {
     ...options,
     encryption,
+    withSlashes: correction('end the prefix with a slash', rollbackCommand(options, { args: [`${options.args[0]}/`] })),
     dropExpiredLeases: options.expiredLeases === 'permanent',
     keepsValues: saved !== undefined,
     // A key that was written after the saved snapshot is a conflict, because that file lacks its value.
@@ -143,8 +156,20 @@ async function makePlan(context: Context, options: Options, { spool, signal, sav
   const plan = (snapshot?: Past): Promise<RollbackPlan> =>
     withPast(context, { otherWay, interrupts: signal, activity: 'planning the rollback' }, (past, progress) => {
       const bar = progress.bar('checking leases');
+      const admitting = {
+        user: userOf(context),
+        onWarning: (text: string, details: readonly Detail[] = []): void =>
+          context.report(explained(warning`${text}`, details)),
+      };
       return planRollback(
-        { access: clusterAccess(context), spool, signal, past, onLeases: (done, total) => bar.update(done, total) },
+        {
+          ...admitting,
+          access: clusterAccess(context),
+          spool,
+          signal,
+          past,
+          onLeases: (done, total) => bar.update(done, total),
+        },
         { ...common, target: { ...target, snapshot } },
       );
     });

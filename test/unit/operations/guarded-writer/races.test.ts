@@ -3,7 +3,8 @@ import { expect, it } from 'vitest';
 import { prefixRange } from '../../../../src/base/index.ts';
 import { List } from '../../../../src/base/list.ts';
 import { deleteSaved } from '../../../../src/operations/key-edits/delete-saved.ts';
-import { type GuardedChange, openStore, writeChanges } from '../../../../src/operations/guarded-writer/index.ts';
+import { type GuardedChange, openStore } from '../../../../src/operations/guarded-writer/index.ts';
+import { writeChanges } from '../../../../src/operations/guarded-writer/run.ts';
 import { bytes, KeyStore, unavailable } from '../../../support/fakes/key-store.ts';
 
 const KEYS = ['a', 'b', 'c'];

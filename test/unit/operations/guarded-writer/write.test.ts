@@ -4,7 +4,8 @@ import { sendInBatches } from '../../../../src/operations/guarded-writer/batches
 import { List } from '../../../../src/base/list.ts';
 import { defaultSettings } from '../../../../src/cli/connection/settings.ts';
 import { createInspector } from '../../../../src/operations/cluster/index.ts';
-import { type GuardedChange, preflight, writeChanges } from '../../../../src/operations/guarded-writer/index.ts';
+import { type GuardedChange, preflight } from '../../../../src/operations/guarded-writer/index.ts';
+import { writeChanges } from '../../../../src/operations/guarded-writer/run.ts';
 import { bytes, denied, KeyStore, refusalOf, rpcError } from '../../../support/fakes/key-store.ts';
 
 const storeOf = ({ client, revision }: KeyStore) => ({

@@ -28,15 +28,15 @@ describe.each(['cp', 'mv', 'import'])('%s', (command) => {
 
     it('a person who declines changes nothing, and the hint names the words to change', async () => {
       const cluster = new Cluster(keys);
-      const { code, err } = await cluster.run(line, { tty: true, stdin: 'n\n' });
+      const { code, err } = await cluster.run(`${line} --yes`, { tty: true, stdin: 'n\n' });
       expect([code, err, cluster.keys()]).toEqual([1, expect.stringMatching(examples), keys]);
       expect(err).toContain('hint: to treat the prefixes as folders: end both with a slash\n');
     });
 
     it.each([
       ['a person who agrees', '', { tty: true, stdin: 'y\n' }],
-      ['a person with --yes', ' --yes', { tty: true }],
-      ['a script with --yes', ' --yes', {}],
+      ['a person with --allow-partial-names', ' --allow-partial-names', { tty: true }],
+      ['a script with --allow-partial-names', ' --allow-partial-names', {}],
     ])('%s is warned, and the prefix stays a prefix of bytes', async (_, flag, io) => {
       const cluster = new Cluster(keys);
       expect(await cluster.run(line + flag, io)).toMatchObject({ code: 0, err: expect.stringMatching(examples) });
@@ -46,10 +46,10 @@ describe.each(['cp', 'mv', 'import'])('%s', (command) => {
     it.each([
       ['a script', {}],
       ['a script on a terminal', { tty: true, isBehindExec: true }],
-    ])('%s is refused without --yes, and the hint renames only the folder', async (_, io) => {
+    ])('%s is refused despite --yes, and the hint renames only the folder', async (_, io) => {
       const cluster = new Cluster(keys);
-      const { code, err } = await cluster.run(line, io);
-      expect([code, err, cluster.keys()]).toEqual([1, expect.stringContaining('add --yes'), keys]);
+      const { code, err } = await cluster.run(`${line} --yes`, io);
+      expect([code, err, cluster.keys()]).toEqual([1, expect.stringContaining('add --allow-partial-names'), keys]);
       expect(await followHint(cluster, err)).toMatchObject({ code: 0, err: '' });
       expect(newKeys(cluster)).toEqual(Object.keys(numbered('/main/', 4)));
     });
@@ -107,4 +107,43 @@ it.each([
   const cluster = new Cluster({ '/pg/': 'marker', ...others });
   expect(await cluster.run('mv /pg/ /old/')).toMatchObject({ code: 0, out: '1 key moved\n', err });
   expect(cluster.keys()).toEqual({ '/old/': 'marker', ...others });
+});
+
+describe('a single prefix', () => {
+  const partial = { code: 1, err: expect.stringContaining('add --allow-partial-names') };
+
+  it('import --from-prefix is refused if it also matches keys beside the folder', async () => {
+    expect(await new Cluster().run(`import ${file} --from-prefix=/pg --yes`)).toMatchObject(partial);
+  });
+
+  it.each([[{ '/pg/000': 'new', '/pg2/leader': 'new' }], [{ '/pg2/leader': 'new' }]])(
+    'rollback --to-rev leaves a sibling alone without --allow-partial-names, after the writes %j',
+    async (writes) => {
+      const cluster = new Cluster(keys);
+      const line = `rollback /pg --prefix --to-rev=${cluster.revision} --yes`;
+      cluster.put(writes);
+      expect(await cluster.run(line)).toMatchObject(partial);
+      expect(cluster.keys()).toEqual({ ...keys, ...writes });
+      expect(await cluster.run(`${line} --allow-partial-names`)).toMatchObject({ code: 0 });
+      expect(cluster.keys()).toEqual(keys);
+    },
+  );
+
+  it('rollback --to-rev needs no flag if it changes no key beside the folder', async () => {
+    const cluster = new Cluster(keys);
+    const line = `rollback /pg --prefix --to-rev=${cluster.revision} --yes`;
+    cluster.put({ '/pg/000': 'new' });
+    expect(await cluster.run(line)).toMatchObject({ code: 0, err: '' });
+  });
+});
+
+it("cp refuses a target that would join a lock's queue", async () => {
+  const cluster = new Cluster();
+  const lease = cluster.grant(60n);
+  cluster.put({ '/a': '' }, lease);
+  expect(await cluster.run(`cp /a /lock/${lease.toString(16)}`)).toMatchObject({
+    code: 1,
+    err: expect.stringContaining('queue of a lock'),
+  });
+  expect(Object.keys(cluster.keys())).toEqual(['/a']);
 });

@@ -1,8 +1,10 @@
 /** Runs every command that writes a set of keys against each guard for Kubernetes. */
 import { describe, expect, it } from 'vitest';
 import { etcdctlTree } from '../../../../../src/cli/etcdctl-tree.ts';
-import type { CliRun } from '../../../../support/cli.ts';
+import type { ClientConfig } from '../../../../../src/client/index.ts';
+import { type CliRun, runCli } from '../../../../support/cli.ts';
 import { allCommands } from '../../../../support/command-tree.ts';
+import { temporaryFolder } from '../../../../support/temporary-folder.ts';
 import { Cluster } from './cluster.ts';
 
 /** Values by their keys below /registry/. */
@@ -14,6 +16,14 @@ const copying = (verb: string) => (cluster: Cluster, objects: Objects, flags: st
   cluster.put(under('/copy/', objects));
   return cluster.run([verb, '/copy/', '/registry/', '--prefix', '--yes', ...flags]);
 };
+
+/** Runs a mirror from another cluster, which has these keys. */
+function mirror(cluster: Cluster, keys: Objects, flags: readonly string[]): Promise<CliRun> {
+  const source = new Cluster(keys);
+  source.clusterId = 99n;
+  const connect = ({ endpoints }: ClientConfig) => (endpoints[0] === 'dest:1' ? cluster : source).connect();
+  return runCli(['make-mirror', ...flags, 'dest:1'], connect);
+}
 
 /** Each function makes its command write the objects. */
 const WRITERS: Readonly<Record<string, (cluster: Cluster, objects: Objects, flags: string[]) => Promise<CliRun>>> = {
@@ -30,7 +40,8 @@ const WRITERS: Readonly<Record<string, (cluster: Cluster, objects: Objects, flag
 };
 
 const EXEMPT = {
-  'scripts for Go rely on it, or it writes the keys that the user names': ['put', 'txn', 'del', 'edit', 'make-mirror'],
+  'scripts for Go rely on it, or it writes the keys that the user names': ['put', 'txn', 'del', 'edit'],
+  'it has its own tests below, because it cannot order its writes': ['make-mirror'],
   'it writes only keys of its own': ['lock', 'elect', 'check'],
   'it writes no keys': [
     'alarm',
@@ -112,4 +123,92 @@ it('put and del change a volume and its claim without these guards', async () =>
   expect(await cluster.run('del /registry/persistentvolumeclaims/n/c')).toMatchObject({ code: 0 });
   expect(await cluster.run(['put', ...Object.entries(volume).flat()])).toMatchObject({ code: 0 });
   expect(cluster.keys()).toEqual(volume);
+});
+
+describe('an object under the key of another object', () => {
+  const CONFIG = object('ConfigMap', { name: 'c', namespace: 'shop' });
+  const ENCRYPTED = 'k8s:enc:secretbox:v1:key:data';
+  const importing = (cluster: Cluster, key: string, value: string, line: string) =>
+    cluster.run(`import - ${line}`.trim(), { stdin: JSON.stringify({ [key]: value }) });
+
+  it.each([
+    ['a new namespace', '/registry/configmaps/shop/', CONFIG, '/registry/configmaps/scratch/'],
+    ['a new kind', '/registry/configmaps/shop/', CONFIG, '/registry/secrets/shop/'],
+    ['an edited key', '/registry/configmaps/scratch/', CONFIG, '/registry/configmaps/scratch/'],
+    ['a new namespace for an encrypted value', '/registry/secrets/shop/', ENCRYPTED, '/registry/secrets/scratch/'],
+  ])('import and a single mirror write %s only with --yes', async (_, from, value, to) => {
+    const cluster = new Cluster();
+    const [line, flags] = [
+      `--from-prefix=${from} --to-prefix=${to}`,
+      ['--once', `--prefix=${from}`, `--dest-prefix=${to}`],
+    ];
+    const refusal = { code: 1, err: expect.stringContaining("this would change Kubernetes' objects") };
+    expect(await importing(cluster, `${from}c`, value, line)).toMatchObject(refusal);
+    expect(await mirror(cluster, { [`${from}c`]: value }, flags)).toMatchObject(refusal);
+    expect(cluster.keys()).toEqual({});
+    expect(await importing(cluster, `${from}c`, value, `${line} --yes`)).toMatchObject({ code: 0 });
+    expect(await mirror(new Cluster(), { [`${from}c`]: value }, [...flags, '--yes'])).toMatchObject({ code: 0 });
+  });
+
+  it.each([
+    ['/kept/configmaps/shop/c', CONFIG, '--from-prefix=/kept/ --to-prefix=/registry/'],
+    [
+      '/registry/configmaps/scratch/c',
+      CONFIG,
+      '--from-prefix=/registry/configmaps/scratch/ --to-prefix=/registry/configmaps/shop/',
+    ],
+    ['/registry/secrets/shop/c', ENCRYPTED, ''],
+    ['/registry/masterleases/192.0.2.10', object('Endpoints', {}), ''],
+  ])('import writes %s to the key that fits its object', async (key, value, line) => {
+    expect(await importing(new Cluster(), key, value, line)).toMatchObject({ code: 0, err: '' });
+  });
+});
+
+describe('make-mirror', () => {
+  it.each(GUARDS)('a single mirror of one kind writes %s only with its flag', async (_, objects, flag) => {
+    const keys = under('/registry/', objects);
+    const flags = ['--once', `--prefix=/registry/${Object.keys(objects)[0]!.split('/')[0]}/`];
+    const cluster = new Cluster();
+    expect(await mirror(cluster, keys, flags)).toMatchObject({ code: 1, err: expect.stringContaining(flag) });
+    expect(cluster.keys()).toEqual({});
+    expect(await mirror(cluster, keys, [...flags, flag])).toMatchObject({ code: 0 });
+    expect(cluster.keys()).toEqual(keys);
+  });
+
+  it.each(['/registry/', '/registry', '/'])(
+    'a mirror of %s copies a volume that was unbound at the source',
+    async (prefix) => {
+      const [cluster, keys] = [new Cluster(), under('/registry/', VOLUME)];
+      expect(await mirror(cluster, keys, ['--once', `--prefix=${prefix}`])).toMatchObject({ code: 0 });
+      expect(cluster.keys()).toEqual(keys);
+    },
+  );
+
+  const KEYS = { '/app/a': '1', '/app2/b': '2' };
+  const partial = { code: 1, err: expect.stringContaining('add --allow-partial-names') };
+
+  it.each([[['--prefix=/app']], [['--prefix=/app/', '--dest-prefix=/copy']]])(
+    'a single mirror with %j needs --allow-partial-names, and --yes is not enough',
+    async (prefixes) => {
+      const cluster = new Cluster();
+      expect(await mirror(cluster, KEYS, ['--once', '--yes', ...prefixes])).toMatchObject(partial);
+      expect(cluster.keys()).toEqual({});
+      expect(await mirror(cluster, KEYS, ['--once', '--allow-partial-names', ...prefixes])).toMatchObject({ code: 0 });
+    },
+  );
+
+  it('a mirror needs --allow-partial-names only until it has its checkpoint', async () => {
+    const cluster = new Cluster();
+    const flags = ['--once', '--prefix=/app', `--checkpoint=${temporaryFolder('mirror-')}/app.json`];
+    expect(await mirror(cluster, KEYS, flags)).toMatchObject(partial);
+    expect(await mirror(cluster, KEYS, [...flags, '--allow-partial-names'])).toMatchObject({ code: 0 });
+    expect(await mirror(cluster, KEYS, flags)).toMatchObject({ code: 0, err: '' });
+  });
+
+  it("--resync does not delete the keys beside the destination's folder", async () => {
+    const cluster = new Cluster(KEYS);
+    const flags = ['--once', '--resync', '--prefix=/app', `--checkpoint=${temporaryFolder('mirror-')}/app.json`];
+    expect(await mirror(cluster, { '/app/a': 'new' }, flags)).toMatchObject(partial);
+    expect(cluster.keys()).toEqual(KEYS);
+  });
 });

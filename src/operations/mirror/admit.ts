@@ -1,0 +1,58 @@
+/** Applies the guards for many keys before the first copy of a mirror. */
+import { concatBytes, prefixRange, singleKey } from '../../base/index.ts';
+import { Spool } from '../../base/files/spool.ts';
+import { SpooledList } from '../../base/files/spooled-list.ts';
+import { isInRegistry } from '../guarded-writer/index.ts';
+import { storeOn } from '../history/index.ts';
+import { asFolder, Renaming } from '../keys/index.ts';
+import { admitWrites, exempt } from '../many-keys/index.ts';
+import { changeOf, changePacking } from '../object-guards/change.ts';
+import { pairs } from './align.ts';
+import type { Side } from './side.ts';
+import type { Mirror, MirrorDependencies, MirrorOptions } from './types.ts';
+
+const locks = exempt('a single copy leaves locks out as it reads them, and a running mirror releases their copies');
+
+/** @throws the errors of `admitWrites` */
+export async function admitMirror(deps: MirrorDependencies, mirror: Mirror, options: MirrorOptions): Promise<void> {
+  const { source, destination, rename } = mirror;
+  const spool = new Spool(deps.spool);
+  async function admit(writes: Omit<Parameters<typeof admitWrites>[1], 'locks'>): Promise<void> {
+    const admission = await admitWrites(deps, { ...writes, locks }, options);
+    for (const warning of admission.objects?.warnings ?? []) deps.onWarning(warning);
+    await admission.confirm();
+  }
+  try {
+    const changes = new SpooledList(changePacking, spool);
+    // A whole registry is a state that Kubernetes has been in, so only a part of a registry is checked.
+    if (isInRegistry(destination.prefix.subarray(0, -1))) {
+      for await (const { key, original, copy } of pairs(await source.read(), await destination.read(), rename))
+        if (original !== undefined || options.resync) changes.push(changeOf(key, copy, original));
+    }
+    const store = () => storeOn(destination.client, deps.destination, destination.range);
+    await admit({ names: await namesOf(source, destination.prefix), objects: { store, changes: changes.items() } });
+    if (options.resync)
+      await admit({ names: await namesOf(destination, destination.prefix), objects: exempt('they were just checked') });
+  } finally {
+    spool.close();
+  }
+}
+
+/** Counts the keys in and beside the folder that the prefix may stand for. */
+async function namesOf(side: Side, to: Uint8Array) {
+  const { prefix, range } = side;
+  const renaming = new Renaming(prefix, to);
+  const folder = prefixRange(concatBytes([prefix, Buffer.from('/')]));
+  const before = { key: concatBytes([prefix, Uint8Array.of(0)]), range_end: folder.key };
+  const groups = [
+    folder,
+    before,
+    { ...range, key: folder.range_end },
+    ...(prefix.length > 0 ? [singleKey(prefix)] : []),
+  ];
+  for (const group of asFolder(prefix) === prefix && asFolder(to) === to ? [] : groups) {
+    const { kvs, count } = await side.kv((kv, bounds) => kv.range({ ...group, limit: 1n, keys_only: true }, bounds));
+    for (const { key } of kvs) renaming.add(key, Number(count));
+  }
+  return { renaming, labels: ['--prefix', '--dest-prefix'] as const, withSlashes: 'end both with a slash' };
+}
