@@ -1,6 +1,7 @@
 import { advice, type Advice, compareReleases, etcdctl, etcdctlAt, seriesOf } from '../../base/index.ts';
 import { certificateObstacles } from './certificate-obstacles.ts';
 import { isUnread, type MemberFacts, type Obstacle, type UpgradeFacts, type UpgradeReport } from './facts.ts';
+import { untriedSettings } from './invalid-settings.ts';
 import { authObstacles, memberObstacles, needsDataDir } from './obstacles.ts';
 import { advisedRelease, dataFaultsOf, newest } from './releases.ts';
 import { type Step, STEPS } from './rules.ts';
@@ -175,6 +176,7 @@ function unchecked(step: Step, facts: UpgradeFacts, target: string): Obstacle[] 
       add(ofSettings, 'not checked without its definition: removed settings', definitionFix);
     for (const gap of definition?.gaps ?? [])
       add(ofSettings, `not all settings are checked: ${gap}`, stored === undefined ? onItsHost : undefined);
-    return found;
+    const untried = definition === undefined ? [] : untriedSettings(step, definition, version);
+    return [...found, ...untried.map((each) => ({ ...each, member: name }))];
   });
 }

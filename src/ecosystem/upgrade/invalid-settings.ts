@@ -1,5 +1,6 @@
 /** Finds settings that a release still supports, but whose values or combination would stop it from starting. */
-import type { Definition, SettingProblem } from './facts.ts';
+import { compareReleases } from '../../base/index.ts';
+import type { Definition, Obstacle, SettingProblem } from './facts.ts';
 import type { SettingCheck, Step } from './rules.ts';
 import { settingIn, variableOf } from './settings.ts';
 
@@ -60,3 +61,35 @@ export const invalidSettings = ({ checks }: Step, definition: Definition): Setti
       source,
     }));
   });
+
+const SWITCH = ['true', 'false'];
+
+/** The values with which a new setting is known to work. */
+export const KNOWN_VALUES: Readonly<Record<string, readonly string[]>> = {
+  'enable-grpc-gateway': SWITCH,
+  'pre-vote': SWITCH,
+  'log-format': ['json', 'console'],
+  'log-level': ['debug', 'info', 'warn', 'error', 'panic', 'fatal'],
+  logger: ['zap', 'capnslog'],
+  'tls-min-version': ['TLS1.2', 'TLS1.3'],
+};
+
+/**
+ * Names the variables and keys that have had no effect so far, and that the new release reads. An unknown flag would have
+ * kept the running release from starting.
+ * @param version the running release, if it is known
+ */
+export function untriedSettings({ to, added, backported }: Step, definition: Definition, version?: string): Obstacle[] {
+  const isBackported = backported && version !== undefined && compareReleases(version, backported.until) >= 0;
+  const names = [...added, ...(isBackported ? [] : (backported?.flags ?? []))];
+  return definition.settings.flatMap((setting): Obstacle | [] => {
+    const { kind, flag, name, value = '', file } = setting;
+    const isNew = names.some((each) => (each.endsWith('*') ? flag.startsWith(each.slice(0, -1)) : flag === each));
+    const known = KNOWN_VALUES[flag];
+    if (!isNew || kind === 'flag' || settingIn(definition, flag) !== setting || known?.includes(value)) return [];
+    const text = `not checked: ${name}${file === undefined ? '' : ` in ${file}`}, which etcd ${to} reads and the present release may ignore`;
+    const fix = `${known ? `set it to ${known.join(' or ')}` : `check that etcd ${to} accepts its value`}, or remove it`;
+    // Another value is most likely invalid, and a configuration file takes the place of all settings that were checked.
+    return { level: known || flag === 'config-file' ? 'unknown' : 'skipped', code: 'not-checked', text, fix };
+  });
+}

@@ -110,6 +110,10 @@ export interface Step {
   readonly rules: { readonly [Name in RuleName]?: string };
   readonly removed: readonly RemovedFlag[];
   readonly removedSource: string;
+  /** The settings that the old release ignores as a variable or a configuration key, and that the new release reads. A name may end with `*`. */
+  readonly added: readonly string[];
+  /** Further such settings, which the old series has learned one by one, up to the patch release `until`. */
+  readonly backported?: { readonly until: string; readonly flags: readonly string[] };
   /** For each check of settings that the new release adds, a link to where etcd documents or implements it. */
   readonly checks?: { readonly [Name in SettingCheck]?: string };
 }
@@ -117,6 +121,8 @@ export interface Step {
 const gone = (...flags: string[]): RemovedFlag[] => flags.map((flag) => ({ flag }));
 const stable = (...flags: string[]): RemovedFlag[] =>
   flags.map((flag) => ({ flag: `experimental-${flag}`, use: [flag] }));
+
+const named = (...lines: string[]): string[] => lines.join(' ').split(' ');
 
 export const STEPS: readonly Step[] = [
   {
@@ -133,6 +139,16 @@ export const STEPS: readonly Step[] = [
       'empty-host': file('v3.4.45', 'embed/config.go'),
       'log-output-text': file('v3.4.45', 'embed/config.go'),
     },
+    added: named(
+      'auth-token-ttl backend-batch-interval backend-batch-limit bcrypt-cost client-cert-allowed-hostname',
+      'config-file discovery-srv-name enable-grpc-gateway host-whitelist listen-client-http-urls log-level',
+      'log-outputs logger max-concurrent-streams next-cluster-version-compatible peer-cert-allowed-hostname',
+      'pre-vote tls-max-version tls-min-version unsafe-no-fsync experimental-backend-bbolt-freelist-type',
+      'experimental-compaction-batch-limit experimental-enable-lease-checkpoint*',
+      'experimental-peer-skip-client-san-verification experimental-warning-apply-duration',
+      'experimental-watch-progress-notify-interval',
+    ),
+    backported: { until: '3.3.15', flags: ['cipher-suites', 'initial-election-tick-advance'] },
     removedSource: file('v3.4.45', 'etcdmain/config.go'),
     removed: [
       { flag: 'ca-file', use: ['trusted-ca-file'], also: 'client-cert-auth', isEssential: true },
@@ -144,6 +160,21 @@ export const STEPS: readonly Step[] = [
     to: '3.5',
     guide: guide('3.5'),
     rules: { 'auth-enabled': pull(11943) },
+    added: named(
+      'backend-bbolt-freelist-type client-cert-file client-key-file enable-log-rotation log-rotation-config-json',
+      'peer-client-* raft-* self-signed-cert-validity socket-reuse-* v2-deprecation experimental-bootstrap-*',
+      'experimental-compact-hash-* experimental-compaction-sleep-interval experimental-distributed-tracing-*',
+      'experimental-downgrade-check-time experimental-enable-distributed-tracing experimental-memory-mlock',
+      'experimental-snapshot-* experimental-stop-grpc-service-on-defrag experimental-txn-*',
+    ),
+    backported: {
+      until: '3.4.25',
+      flags: named(
+        'auth-token-ttl listen-client-http-urls max-concurrent-streams tls-max-version tls-min-version',
+        'unsafe-no-fsync experimental-enable-lease-checkpoint-persist experimental-warning-apply-duration',
+        'experimental-watch-progress-notify-interval',
+      ),
+    },
     removedSource: file('v3.5.33', 'server/etcdmain/config.go'),
     removed: [
       { flag: 'debug', use: ['log-level', 'debug'] },
@@ -168,6 +199,23 @@ export const STEPS: readonly Step[] = [
       'stale-learners': pull(20797),
     },
     checks: { 'empty-compaction-mode': file('v3.6.14', 'server/embed/config.go') },
+    added: named(
+      'bootstrap-* compact-hash-* compaction-* corrupt-check-time discovery-cacert discovery-cert',
+      'discovery-config-* discovery-dial-timeout discovery-endpoints discovery-insecure-* discovery-keepalive-*',
+      'discovery-key discovery-password discovery-request-timeout discovery-token discovery-user',
+      'distributed-tracing-* downgrade-check-time enable-distributed-tracing feature-gates log-format max-learners',
+      'memory-mlock peer-skip-client-san-verification snapshot-catchup-entries warning-*',
+      'watch-progress-notify-interval experimental-warning-unary-request-duration',
+    ),
+    backported: {
+      until: '3.5.16',
+      flags: named(
+        'listen-client-http-urls max-concurrent-streams tls-max-version tls-min-version experimental-compact-hash-*',
+        'experimental-compaction-sleep-interval experimental-distributed-tracing-sampling-rate',
+        'experimental-enable-lease-checkpoint-persist experimental-snapshot-*',
+        'experimental-stop-grpc-service-on-defrag',
+      ),
+    },
     removedSource: file('v3.6.14', 'server/etcdmain/config.go'),
     removed: [
       ...gone('enable-v2', 'experimental-enable-v2v3', 'proxy', 'proxy-failure-wait', 'proxy-refresh-interval'),
@@ -184,6 +232,7 @@ export const STEPS: readonly Step[] = [
     // may be incompatible with 3.7, and no other rule covers that.
     leastPatch: { release: '3.6.11', level: 'fail' },
     rules: { 'v2-member-requests': file('v3.7.1', 'server/etcdserver/apply/apply.go') },
+    added: [],
     removedSource: file('v3.7.1', 'server/embed/config.go'),
     removed: [
       ...gone('discovery', 'discovery-proxy'),

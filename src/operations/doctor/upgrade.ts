@@ -85,11 +85,13 @@ export const upgradeWithoutAnswer = (error: string, target: string): UpgradeRepo
 
 const notChecked = (why: string): Obstacle => ({ level: 'unknown', code: 'not-checked', text: `not checked: ${why}` });
 
-/** The health checks affect the upgrade verdict even if `--only` or `--skip` has left them out of the report. */
+/**
+ * Every finding of the report affects the upgrade verdict. So do the health checks, and the check of the node on which etcd
+ * will be restarted, even if `--only` or `--skip` has left them out of the report.
+ */
 async function healthObstacles(facts: Facts, report: DoctorReport): Promise<Obstacle[]> {
-  const health = await examine(facts, HEALTH_CHECKS);
-  const ofReport = report.findings.filter(({ check, code }) => check === 'hash' || code === 'data-disk-missing');
-  const findings = [...health.findings, ...ofReport];
+  const health = await examine(facts, facts.node ? [...HEALTH_CHECKS, 'node'] : HEALTH_CHECKS);
+  const findings = [...health.findings, ...report.findings];
   const failure = findings.find(({ level, code }) => level === 'fail' || code === 'downgrade-in-progress');
   const unasked = (await facts.states()).filter((state) => !isAnswering(state)).map(({ member }) => memberName(member));
   const withoutVersion = notChecked('its etcd version is unknown, because it could not be queried');

@@ -6,16 +6,18 @@ import { textOf } from '../../../support/advice.ts';
 import { NodeRoot } from '../../../support/host/node-root.ts';
 
 /** Returns the level and the fix of each obstacle that a member's definition has for an upgrade to a release. */
-function obstaclesOf(target: string, text: string): string[] {
+function obstaclesOf(target: string, text: string, version?: string): string[] {
   const root = new NodeRoot({ '/config': 'name: m1' });
-  const members = [{ name: 'm1', definition: readDefinition(root.put('/etcd.service', text), root.path) }];
+  const members = [
+    { name: 'm1', ...(version && { version }), definition: readDefinition(root.put('/etcd.service', text), root.path) },
+  ];
   const clusterVersion = STEPS.find(({ to }) => to === target)?.from ?? '';
   const { obstacles } = assessUpgrade(
     { clusterVersion, isAuthEnabled: false, size: 1, members, obstacles: [] },
     target,
   );
   return obstacles
-    .filter(({ code }) => code.endsWith('-setting'))
+    .filter(({ code, text }) => code.endsWith('-setting') || (version && text.includes('may ignore')))
     .map(({ level, fix }) => `${level} ${textOf(fix ?? '')}`);
 }
 
@@ -57,6 +59,21 @@ describe('a definition', () => {
   ])('the upgrade check to %s passes for the member definition %j', (target, text) => {
     expect(obstaclesOf(target, text)).toEqual([]);
   });
+
+  it.each([
+    ['3.4', '3.3.15', unit('ETCD_LOG_LEVEL=warning', ''), 'unknown'],
+    ['3.4', '3.3.15', unit('ETCD_LOG_LEVEL=warn', ''), undefined],
+    ['3.4', '3.3.15', 'log-outputs: stderr', 'skipped'],
+    ['3.6', '3.5.30', unit('ETCD_FEATURE_GATES=A=true', ''), 'skipped'],
+    ['3.6', '3.5.30', unit('ETCD_FEATURE_GATES=A=true', '--config-file=/config'), undefined],
+    ['3.6', '3.5.4', unit('ETCD_TLS_MAX_VERSION=1.2', ''), 'skipped'],
+    ['3.6', '3.5.30', unit('ETCD_TLS_MAX_VERSION=TLS1.2', ''), undefined],
+  ])(
+    'a setting that %s reads and %s may ignore is named unless it is known to work: %j',
+    (target, version, text, level) => {
+      expect(obstaclesOf(target, text, version)[0]?.split(' ')[0]).toBe(level);
+    },
+  );
 
   it('the upgrade advice writes log-outputs as a list, because etcd refuses a plain string there', () => {
     expect(obstaclesOf('3.5', 'log-output: [stderr]')).toEqual([

@@ -9,6 +9,7 @@ import {
 } from '../../../../src/operations/doctor/index.ts';
 import type { StoredState } from '../../../../src/ecosystem/upgrade/index.ts';
 import { finish, SimulatedCluster } from '../cluster/simulated-cluster.ts';
+import { nodeOf, settingsOf } from './node-facts.ts';
 import { doctor } from './run-doctor.ts';
 import { spansOf } from '../../../support/advice.ts';
 
@@ -44,6 +45,17 @@ describe('checkUpgrade', () => {
     const result = await check(new SimulatedCluster().set({ state: 'down' }, 3), VERSION, { target: '3.5' });
     expect(result).toMatchObject({ isOk: false, verdict: 'unsafe' });
     expect(result.texts).toMatch(/must be healthy first: m3: does not answer.*\n.*its etcd version is unknown/);
+  });
+
+  it('a failure of the node makes the step unsafe, even if the check node was not selected', async () => {
+    const node = nodeOf({ network: undefined, settings: settingsOf({ 'force-new-cluster': 'true' }), clientUrl: 'c1' });
+    const request = { target: '3.6', local: undefined, readCommandLine: () => undefined };
+    const cluster = new SimulatedCluster().dependencies();
+    const page = async () => ({ status: 200, text: VERSION['/version'] });
+    const deps = { ...cluster, inspector: { ...cluster.inspector, page }, node };
+    const { upgrade } = await finish(assess(deps, { checks: ['quota'] }, request));
+    expect(upgrade.verdict).toBe('unsafe');
+    expect(upgrade.obstacles[0]?.text).toContain('--force-new-cluster');
   });
 
   it("the upgrade check reports the v2 API as not checked if the member's port does not even serve /version", async () => {
