@@ -69,6 +69,7 @@ export class RunRecord {
   #lastWords: LogEvent | undefined;
   /** Whether the stack of a crash has shown where in etcd it happened. */
   #hasFrame = false;
+  #isEndedByOther = false;
   #lastLevel: Entry['level'];
 
   constructor(position: Position) {
@@ -120,7 +121,7 @@ export class RunRecord {
 
   add(entry: Entry, match: Match | undefined, position: Position): void {
     if (entry.writer !== 'other') this.etcdLineCount++;
-    if (entry.writer === 'etcd' && entry.level !== undefined && entry.level !== 'fatal') this.#logOn();
+    if (entry.writer === 'etcd' && entry.level !== undefined && entry.level !== 'fatal') this.#logOn(position);
     this.#lastLevel = entry.level;
     this.#remember(entry, match, position);
     // etcd logs its variables before it applies its log level.
@@ -149,10 +150,14 @@ export class RunRecord {
     else if (match === undefined) this.addUnknown(entry, position);
   }
 
-  /** A crash of etcd has both a message and a stack in etcd's code. If etcd logs on, one of them alone was no crash. */
-  #logOn(): void {
+  /**
+   * A crash of etcd has both a message and a stack in etcd's code. If etcd logs on, one of them alone was no crash, and
+   * another program's fatal line came from another process.
+   */
+  #logOn(position: Position): void {
     const { ending } = this;
-    if (ending.kind !== 'panic' || ending.lines.length > 1 || ending.event || this.exit) return;
+    const isHalfCrash = ending.kind === 'panic' && ending.lines.length < 2 && !ending.event;
+    if (this.exit || !(isHalfCrash || (this.#isEndedByOther && this.hasFailedBefore(position, '')))) return;
     this.ending = { kind: 'open' };
     this.#hasFrame = false;
   }
@@ -192,6 +197,7 @@ export class RunRecord {
     // Errors during a shutdown are not its reason.
     if (ending.kind === 'signal' || this.exit?.end?.kind === 'planned') return;
     const line = lineOf(entry.text, position);
+    this.#isEndedByOther = entry.writer === 'other' && (this.#isEndedByOther || !this.hasFailed);
     if (ending.kind !== 'error' && ending.kind !== 'panic') {
       this.ending = { kind, lines: [line], event };
       return;

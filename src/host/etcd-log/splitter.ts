@@ -97,9 +97,10 @@ export class RunSplitter {
     if (entry.writer === 'etcd' || match?.rule?.isFromWrapper) return true;
     const stream = this.#streams.get(wrapper.origin) ?? (wrapper.origin === '' ? this.#lastStream : undefined);
     const isSameProgram = stream !== undefined && stream.program === wrapper.program;
-    // When k3s gives up, its embedded etcd ends too.
+    // When k3s gives up, its embedded etcd ends too. But Docker may log all of its containers under its own name.
+    const isOneProcess = isSameProgram && !wrapper.program?.startsWith('dockerd');
     if (entry.writer === 'other')
-      return entry.level === 'fatal' && isSameProgram && stream.current?.isTemporary !== true;
+      return entry.level === 'fatal' && isOneProcess && stream.current?.isTemporary !== true;
     if (crash.start.test(entry.text)) return isSameProgram || wrapper.program === undefined;
     if (match === undefined || match.marker?.marks === 'noise') return false;
     if (!isSameProgram && wrapper.program !== undefined && !isEtcdProgram(wrapper.program)) return false;

@@ -18,6 +18,19 @@ describe('the runs of a log', () => {
     expect(assessment).toMatchObject({ failed: undefined, hasServed: true });
   });
 
+  it.each([
+    ['k3s[9]', '', ['unexplained']],
+    ['k3s[9]', zap(60, 'info', 'finished scheduled compaction'), []],
+    ['dockerd-current[9]', '', []],
+  ])(
+    "another program's fatal line in the journal of %s ends etcd's run only if nothing refutes that: case %#",
+    async (program, later, rules) => {
+      const fatal = 'F1227 10:00:00.000001       1 controllermanager.go:279] leaderelection lost';
+      const rest = later && journal(program, later).replace('10:00:00', '10:01:00');
+      expect(rulesOf(await onlyMember(journal(program, goodStart() + fatal) + rest))).toEqual(rules);
+    },
+  );
+
   it('a later start that has not become ready cures nothing', async () => {
     expect(rulesOf(await onlyMember(start(0) + failure(1) + start(60)))).toEqual(['already-bootstrapped']);
   });
