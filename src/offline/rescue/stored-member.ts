@@ -40,6 +40,7 @@ export function readStoredIdentity(
 interface StoredMembers {
   readonly members: readonly Member[];
   readonly isRemoved: boolean;
+  readonly holdsRemoval: boolean;
   /** Whether the member's log and database have only the cluster's bootstrap entries. */
   readonly isBlank: boolean;
   readonly lastIndex: bigint;
@@ -63,9 +64,11 @@ export function readStoredMembers(files: FileSystem, paths: DataDirPaths, member
     return { ...member, name, clientUrls };
   });
   const own = members.find(({ id }) => id === memberId);
+  const holdsRemoval = wasRemoved || logged.pendingRemovals.includes(memberId);
   return {
     members: members.map(toInfo),
-    isRemoved: own === undefined && (wasRemoved || logged.pendingRemovals.includes(memberId)),
+    isRemoved: own === undefined && holdsRemoval,
+    holdsRemoval,
     lastIndex: logged.lastIndex,
     // The database alone does not show this, because etcd commits it later than the log.
     isBlank: hasDatabase && max(index, logged.lastIndex) <= BigInt(members.length) && !own?.clientUrls.length,

@@ -29,6 +29,8 @@ export interface Detection {
   readonly faults?: readonly Fault[] | undefined;
   /** Whether this occurrence is only advice, although its cause is a warning. */
   readonly isAdvice?: boolean | undefined;
+  /** Whether the fix says to leave etcd stopped. The other findings about this host would start it, and are left out. */
+  readonly retiresHost?: true | undefined;
   /** The detection is left out if another check reports a failure with one of these codes in the same subject. */
   readonly coveredBy?: readonly FindingCode[] | undefined;
 }

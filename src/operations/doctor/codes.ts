@@ -74,6 +74,7 @@ export type FindingCode =
   | 'member-down'
   | 'member-killed'
   | 'member-lagging'
+  | 'member-moved'
   | 'member-not-added'
   | 'member-not-serving'
   | 'member-not-started'

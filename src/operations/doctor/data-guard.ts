@@ -13,6 +13,7 @@ const EXEMPT_CODES: readonly Found['code'][] = ['data-outside-volumes', 'data-lo
 export async function withOtherData(facts: Facts, found: Found): Promise<Found> {
   const { fix, code, level, isLocal, subject } = found;
   if (fix === undefined || code === 'data-disk-missing' || (subject !== undefined && !isLocal)) return found;
+  if (found.retiresHost) return found;
   const has = (...kinds: string[]): boolean => stepsOf(fix).some(({ kind }) => kinds.includes(kind));
   // The kubelet restarts etcd after each edit, and a supervisor starts etcd by itself once a failure is cured.
   const [starts, restores] = [has('start', 'restart', 'edit'), has('restore')];

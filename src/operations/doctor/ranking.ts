@@ -57,9 +57,13 @@ function isOverruled({ predicts, subject }: Found, endings: readonly Found[]): b
 /**
  * Keeps the findings of the most exact check for each cause and subject. A kept finding gets the worst level among the
  * findings that it replaces, so that merging never turns a failed run into a passed run.
- * @param detected the findings of each cause in the order of its detectors
+ * @param all the findings of each cause in the order of its detectors
  */
-export function merge(detected: readonly Found[]): Found[] {
+export function merge(all: readonly Found[]): Found[] {
+  const isRetired = all.some(({ retiresHost }) => retiresHost);
+  const detected = all.filter(
+    ({ check, retiresHost }) => !isRetired || retiresHost || !['node', 'log'].includes(check),
+  );
   const endings = detected.filter(({ explainsEnd }) => explainsEnd);
   const overruled = detected.filter((found) => isOverruled(found, endings));
   const standing = detected.filter((found) => !overruled.includes(found));

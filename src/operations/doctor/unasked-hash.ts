@@ -9,13 +9,12 @@ import type { Found } from './ranking.ts';
  */
 const MAX_BYTES = 12_000_000;
 
-const showsStrain = ({ level, check, cause }: Found): boolean =>
-  level === 'fail' || check === 'lag' || (cause?.detect.disk ?? cause?.detect.load) !== undefined;
+const showsStrain = ({ level, check }: Found): boolean => level === 'fail' || check === 'lag';
 
 /** @param found the findings of the other checks */
 export async function reasonNotToHash(facts: Facts, found: readonly Found[]): Promise<string | undefined> {
   const sizes = answeringVoters(await facts.states()).map(({ status }) => Number(status.dbSize));
-  if (found.some(showsStrain)) return 'the cluster has a failure, or is slow';
+  if (found.some(showsStrain)) return 'the cluster has a failure, or a member lags';
   if (sizes.length < 2) return 'fewer than two voting members answer';
   return Math.max(...sizes) > MAX_BYTES ? `a database is larger than ${formatSize(MAX_BYTES)}` : undefined;
 }

@@ -16,6 +16,7 @@ import { run } from '../../support/processes/run.ts';
 import { skipped } from '../../support/skipped.ts';
 import { subject } from '../../support/processes/subject.ts';
 import { written } from './diary.ts';
+import { judgeSplit, SPLITS } from './newest-data.ts';
 import { canStall, GOALS, takeStep } from './steps.ts';
 import { WAYS_BACK } from './ways-back.ts';
 import { World } from './world.ts';
@@ -133,5 +134,19 @@ else
       world.ledger.cure('peer');
       test.expect(await judgeStep(world, [title, 'follow the screens'], 20, false)).toEqual([]);
       test.expect(await third.go('get', 'kept', '--consistency=s')).toContain('value');
+    });
+  }
+
+if (oldest === undefined) skipped('no fix gives up the newest data', 'needs a real etcd 3.3');
+else
+  for (const split of SPLITS) {
+    const state = `the third member ${split.isThirdNewest ? 'has' : 'lacks'} the last write, and ${split.event}`;
+    it.concurrent(`no fix gives up a write or hits a serving member if ${state}`, {
+      timeout: 600_000,
+    }, async (test) => {
+      const results = await judgeSplit(oldest, split);
+      test.expect(results.filter(({ harm }) => harm.length > 0)).toEqual([]);
+      // Each of these states has a fault, so a judge that has read no fix has judged nothing.
+      test.expect(results.flatMap(({ fixes }) => fixes)).not.toEqual([]);
     });
   }

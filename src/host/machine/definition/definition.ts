@@ -25,6 +25,8 @@ export interface MemberDefinition extends MemberSettings {
    * `pathOf`.
    */
   readonly requiredFolder?: string | undefined;
+  /** The file that adds a second `ExecStart=` to a unit, which systemd then refuses. */
+  readonly secondCommandFile?: string | undefined;
   /** The image of a container, or the program of a unit. */
   readonly program?: string | undefined;
   /** Whether the program is known to be etcd 3.3 or older. This may read the whole program. */
@@ -52,7 +54,16 @@ export type Variables = Map<string, { readonly value: string; readonly file: str
 export interface Launch
   extends Pick<
     MemberDefinition,
-    'kind' | 'source' | 'warnings' | 'requiredFolder' | 'files' | 'starter' | 'program' | 'placeOf' | 'pathOf'
+    | 'kind'
+    | 'source'
+    | 'warnings'
+    | 'requiredFolder'
+    | 'secondCommandFile'
+    | 'files'
+    | 'starter'
+    | 'program'
+    | 'placeOf'
+    | 'pathOf'
   > {
   /** The path of etcd, if the command names it. A start script may give a variable a meaning of its own. */
   readonly executable?: string | undefined;
@@ -161,6 +172,7 @@ function assembled(launch: Launch, settings: MemberSetting[], configFile: string
     placeOf: launch.placeOf,
     warnings: launch.warnings,
     requiredFolder: launch.requiredFolder,
+    secondCommandFile: launch.secondCommandFile,
     env: new Map([...env].flatMap(([variable, { value }]) => (known(value) ? [[variable, value] as const] : []))),
     emptyVariables: [...env].flatMap(([variable, { value }]) => (value === '' ? variable : [])),
     pathOf,

@@ -1,5 +1,4 @@
 /** Finds out from /proc which processes listen at the member's ports. It opens no connection. */
-import { SocketAddress } from 'node:net';
 import { basename, join } from 'node:path';
 import { attempt } from '../../../base/index.ts';
 import type { PortHolder } from '../facts/index.ts';
@@ -11,12 +10,15 @@ import type { LocalMember } from '../member/local-member.ts';
 /** The address, the port and the inode of a socket in the state LISTEN. */
 const LISTENING = /^ *\d+: (\w{8}|\w{32}):(\w{4}) \w+:\w+ 0A (?:\S+ +){5}(\d+)/gm;
 
+const MAPPED_IPV4 = '00000000000000000000ffff';
+
 /** The table has an address as words of 32 bits in the machine's byte order. */
 function hostOf(hex: string): string {
   const bytes = Buffer.from(Uint32Array.from(hex.match(/.{8}/g) ?? [], (word) => Number.parseInt(word, 16)).buffer);
   if (bytes.length === 4) return bytes.join('.');
-  const address = bytes.toString('hex').replace(/.{4}(?!$)/g, '$&:');
-  return new SocketAddress({ address, family: 'ipv6' }).address.replace(/^::ffff:(?=\d+\.)/, '');
+  if (bytes.toString('hex').startsWith(MAPPED_IPV4)) return bytes.subarray(-4).join('.');
+  // A URL has the shortest form of an address on every runtime, unlike SocketAddress.
+  return new URL(`http://[${bytes.toString('hex').replace(/.{4}(?!$)/g, '$&:')}]`).hostname.slice(1, -1);
 }
 
 /** Returns the folder of a process for each of the sockets, as far as this user may see it. */

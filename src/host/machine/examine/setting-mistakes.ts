@@ -14,12 +14,13 @@ export const isFlagOfEtcd = (flag: string): boolean => findFlag(flag) !== undefi
 
 /** @throws FileError if the working directory cannot be examined */
 export function settingMistakes(definition: MemberDefinition): SettingMistake[] {
-  const { settings, configFile, requiredFolder, user } = definition;
+  const { settings, configFile, requiredFolder, secondCommandFile, user } = definition;
   // With a configuration file, etcd ignores the variables, but still parses the flags.
   const read = settings.filter(({ kind }) => kind !== 'variable' || configFile === undefined);
   const mistakes = read.flatMap((setting): SettingMistake | [] =>
     isMisplaced(setting) ? { kind: 'misplaced', setting } : (unknown(setting) ?? invalid(setting) ?? []),
   );
+  if (secondCommandFile !== undefined) mistakes.unshift({ kind: 'second-command', file: secondCommandFile });
   if (requiredFolder === undefined || exists(definition.pathOf(requiredFolder))) return mistakes;
   const owner = user && (user.name ?? String(user.uid));
   return [

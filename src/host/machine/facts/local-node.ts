@@ -54,6 +54,8 @@ export interface StoredList {
   readonly members: readonly Member[];
   /** Whether the member has learned of its own removal. */
   readonly isRemoved: boolean;
+  /** Whether its log has its removal. A member often stops before it learns that this entry is committed. */
+  readonly holdsRemoval?: boolean;
   /** Whether the member's log and database have only the bootstrap entries of a new cluster. */
   readonly isBlank: boolean;
   /** The index of the last entry in the write-ahead log. */
@@ -239,6 +241,7 @@ export type SettingMistake =
   | { readonly kind: 'invalid'; readonly setting: Setting; readonly type: 'integer' | 'duration' | 'switch' | 'urls' }
   /** A TLS key outside its section of the configuration file. It is not among the member's `flags`. */
   | { readonly kind: 'misplaced'; readonly setting: Setting }
+  | { readonly kind: 'second-command'; readonly file: string }
   /** The unit's working directory `folder` is missing at `path`. */
   | {
       readonly kind: 'missing-folder';

@@ -35,6 +35,9 @@ export function userNamed(root: string, text: string): NodeUser | undefined {
   return uid === undefined ? undefined : userWithId(root, Number(uid));
 }
 
+export const homeOf = (root: string, { name }: NodeUser): string | undefined =>
+  rowsOf(root, '/etc/passwd').find((row) => row[0] === name)?.[5];
+
 /** Returns the users other than root who can change a file. */
 export function writersOf(root: string, { uid, gid, mode }: Stats): NodeUser[] {
   const writers = [userWithId(root, uid)];

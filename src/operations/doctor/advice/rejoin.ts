@@ -25,6 +25,7 @@ import { answeringStates, type Facts } from '../evidence/facts.ts';
 import { hasFormed, type ListAccess } from '../evidence/list-change.ts';
 import type { MemberCondition } from '../evidence/member-conditions.ts';
 import { hasStarted, localSubject } from '../evidence/node/identity.ts';
+import { type Absence, holdsNoData, type LocalProof } from '../evidence/risk.ts';
 import { isSameSubject } from '../evidence/subject.ts';
 import { initialCluster, listOf, valueOf } from '../../../host/machine/facts/index.ts';
 import { endpointsOf, hasQuorum, type OtherCluster, type Situation } from '../evidence/node/situation.ts';
@@ -43,14 +44,17 @@ import {
   stop,
   variant,
 } from '../fix.ts';
-import type { Absence, LocalProof, Proof, RemoteProof } from './proof.ts';
+import { type Clearance, giveUp } from './give-up.ts';
 
 /**
  * The entries of `--initial-cluster` for some members. etcd compares only the other members' URLs, not their names. So a
- * member that has not started, and has no name yet, can be listed under its ID.
+ * member that has no name yet, or the name of an earlier member, can be listed under its ID.
  */
 const entriesOf = (members: readonly Member[]): string[] =>
-  members.flatMap(({ ID, name, peerURLs }) => peerURLs.map((url) => `${name || formatId(ID)}=${url}`));
+  members.flatMap(({ ID, name, peerURLs }, at) => {
+    const isOwn = name !== '' && members.findIndex((each) => each.name === name) === at;
+    return peerURLs.map((url) => `${isOwn ? name : formatId(ID)}=${url}`);
+  });
 
 /** The flags that a newly added member needs to join. etcd refuses any other list with "member count is unequal". */
 function joinFlags(members: readonly Member[], { ID }: Member): string {
@@ -61,14 +65,14 @@ function joinFlags(members: readonly Member[], { ID }: Member): string {
 const removeCommand = ({ ID }: Member, endpoints?: string): ShellCommand =>
   etcdctl`member remove ${formatId(ID)} ${{ endpoints }}`;
 
-export const updateCommand = ({ ID }: Member, urls: string, endpoints?: string): ShellCommand =>
+export const updateCommand = (_: Clearance, { ID }: Member, urls: string, endpoints?: string): ShellCommand =>
   etcdctl`member update ${formatId(ID)} --peer-urls=${urls} ${{ endpoints }}`;
 
-export const moveData = (_proof: Proof, text = 'move its data directory away'): Fix => ({
-  kind: 'change',
-  text,
-  changes: 'data',
-});
+/** @param stopping the step that stops etcd */
+export function stopAndMove({ compare }: Clearance, stopping: Fix, text = 'move its data directory away'): Fix {
+  const move: Fix = { kind: 'change', text, changes: 'data' };
+  return compare === undefined ? phrase`${stopping} and ${move}` : inTurn(stopping, compare, move);
+}
 
 export const removeIfGone = ({ member, endpoints }: Absence): Fix =>
   phrase`, or remove it if it is gone for good: ${bare(removeCommand(member, endpoints))}`;
@@ -97,8 +101,10 @@ export async function waysBack(facts: Facts, proof: Absence) {
   const way = wayBack(known, 'defined');
   if (way.kind === 'managed')
     return { ifDataLost: '', ifHostNew: phrase`. If its data or its host is lost, ${way.steps}` };
+  const steps = (clearance: Clearance): Fix =>
+    phrase`. If only its data is lost, ${stopAndMove(clearance, stop('stop etcd there'))}. Then ${joinStep(way)}`;
   return {
-    ifDataLost: phrase`. If only its data is lost, ${stop('stop etcd there')}, ${moveData(proof)}, ${joinStep(way)}`,
+    ifDataLost: (await giveUp(facts, proof, { text: '', steps })).fix,
     ifHostNew: phrase`. If its host was installed again, or is gone, ${wayBack(known, 'new').steps}`,
   };
 }
@@ -107,7 +113,7 @@ export async function waysBack(facts: Facts, proof: Absence) {
 const ANY_PLACE = 'or force-new-cluster: true in its configuration file, if it has such a file';
 
 /** The way back to a quorum, if a member that counts for it cannot run. */
-function withoutNewMember(members: readonly Member[], facts?: Facts): Fix {
+export function withoutNewMember(members: readonly Member[], facts?: Facts): Fix {
   const [only, ...more] = members.filter((each) => hasStarted(each) && !each.isLearner);
   if (only === undefined || more.length > 0) return phrase`see: ${bare(etcdctl`help recovery`)}`;
   const here = facts?.node && isSameSubject(localSubject(facts, facts.node), only) ? facts.node : undefined;
@@ -134,7 +140,11 @@ const hiddenFrom = (urls: readonly string[], members: readonly Member[]): Member
 export function startOrRemove(facts: Facts, proof: MemberCondition & { readonly kind: 'not-started' }): Fix {
   const [{ members }, { member }] = [facts, proof];
   const start = `start etcd there with an empty data directory and ${joinFlags(members, member)}`;
-  if (proof.hasQuorum) return phrase`${start}; or remove it: ${bare(removeCommand(member, proof.endpoints))}`;
+  // A restore leaves the same entry for a member that it has not reached, and whose data may be the newest.
+  const ifData = phrase`if its host has data, keep it, and run ${inline(etcdctlAt({})`doctor --local`)} there. Otherwise `;
+  const unlessData = member.isLearner ? '' : variant(ifData, 'local', '');
+  if (proof.hasQuorum)
+    return phrase`${unlessData}${start}; or remove it: ${bare(removeCommand(member, proof.endpoints))}`;
   const hidden = hiddenFrom(member.peerURLs, members);
   if (hidden !== undefined)
     return phrase`it cannot join from another host, because the member list has ${printableName(hidden)} at localhost, and cannot be changed without a quorum. To regain the quorum, ${withoutNewMember(members, facts)}`;
@@ -147,7 +157,7 @@ export function startOrRemove(facts: Facts, proof: MemberCondition & { readonly 
  */
 export function rejoinThere(
   { node, members }: Pick<Facts, 'node' | 'members'>,
-  proof: RemoteProof,
+  clearance: Clearance,
   member: Member,
   access: ListAccess,
   via = access.endpoints,
@@ -156,11 +166,15 @@ export function rejoinThere(
     return orRecover('start it with its own data directory, or start the other members');
   const distribution = node?.advice.installation?.distribution;
   const way = wayBack({ ...returning(member, via), distribution }, 'defined');
-  if (way.kind === 'managed') return access.hasQuorum ? onHost(way.steps, 'on its host: ') : regainQuorum(members);
+  const { compare } = clearance;
+  if (way.kind === 'managed')
+    return access.hasQuorum
+      ? onHost(inTurn(compare && stop(), compare, way.steps), 'on its host: ')
+      : regainQuorum(members);
   // Of separate clusters, the operator may keep the cluster in which this member runs.
   const condition =
     access.endpoints === undefined ? '' : `only if you keep the cluster at ${printable(access.endpoints)}: `;
-  const clear = phrase`${condition}${onHost(stop(), 'on its host, ')} and ${moveData(proof)}`;
+  const clear = phrase`${condition}${stopAndMove(clearance, onHost(stop(), 'on its host, '))}`;
   if (way.kind === 'start-empty') return phrase`${clear}. Then start etcd with ${joinFlags(members, member)}`;
   return phrase`${clear}. Then ${joinStep(way)}`;
 }
@@ -177,13 +191,18 @@ export const awaitQuorum = (other: OtherCluster, entry?: Member): Fix =>
  * @param ownUrls the peer URLs of the new member
  * @param entry the entry that the new member replaces
  */
-export function stepsBeforeAdding(other: OtherCluster, ownUrls: readonly string[], entry?: Member): Fix[] {
+export function stepsBeforeAdding(
+  clearance: Clearance,
+  other: OtherCluster,
+  ownUrls: readonly string[],
+  entry?: Member,
+): Fix[] {
   const endpoints = endpointsOf(other);
   const isOneHost = ownUrls.length > 0 && ownUrls.every(isLocalhost);
   const corrections = other.answering.flatMap((member) => {
     const isWrong = member.peerURLs.every((url) => !other.urls.includes(url) || (isLocalhost(url) && !isOneHost));
     const url = other.members.length === 1 ? other.urls.find((each) => isOneHost || !isLocalhost(each)) : undefined;
-    const update = updateCommand(member, url ?? 'ITS-PEER-URL', endpoints);
+    const update = updateCommand(clearance, member, url ?? 'ITS-PEER-URL', endpoints);
     return isWrong
       ? phrase`correct the peer URL of ${printableName(member)}, which a new member could not reach, with ${inline(update)}`
       : [];
@@ -211,9 +230,14 @@ export function startJoining(
   const hidden = hiddenFrom(ownUrls, others);
   if (hidden !== undefined)
     return phrase`it cannot join while the member list has ${printableName(hidden)} at localhost. On that member's host, run: ${bare(etcdctlAt({})`doctor --local`)}`;
-  const wanted = [...entriesOf(others), ...ownUrls.map((url) => `${valueOf(settings, 'name') ?? 'NAME'}=${url}`)];
+  const present = valueOf(settings, 'name') ?? 'NAME';
+  const isTaken = (name: string): boolean => others.some((member) => member.name === name);
+  let name = present;
+  for (let number = 2; isTaken(name); number++) name = `${present}-${number}`;
+  const wanted = [...entriesOf(others), ...ownUrls.map((url) => `${name}=${url}`)];
   const given = initialCluster(settings).map((each) => `${each.name}=${each.url}`);
   const changes = {
+    ...(name !== present && { name }),
     ...(!haveSameItems(given, wanted) && { 'initial-cluster': wanted.join(',') }),
     ...(valueOf(settings, 'initial-cluster-state') !== 'existing' && { 'initial-cluster-state': 'existing' }),
   };
@@ -243,21 +267,14 @@ const startAfterStop = ({ node: { settings, advice } }: Situation): Fix =>
     ? variant(advice.start, 'screen', { kind: 'start', text: 'move the manifest back' })
     : advice.start;
 
-/**
- * Returns the steps that make the node's member join again without its current data.
- * @param compare the steps that save and compare the data of the stopped member, if it belongs to another cluster
- */
-export function rejoinHere(situation: LocalProof, other: OtherCluster, compare?: Fix): Fix {
-  const [{ entry }, { advice, settings, isStopped }] = [situation, situation.node];
+/** Returns the steps that make the node's member join again without its current data. */
+export function rejoinHere(clearance: Clearance, situation: LocalProof, other: OtherCluster): Fix {
+  const [{ entry }, { advice, settings }, { compare }] = [situation, situation.node, clearance];
   // Only a member that has served can give the data back.
   if (!hasFormed(other) && !holdsNoData(situation))
     return phrase`keep its data: the other members have never had a quorum, so this may be the only copy. Find out why they differ: on their hosts, run: ${bare(etcdctlAt({})`doctor --local`)}`;
   const ownUrls = listOf(settings, 'initial-advertise-peer-urls');
   const own = { name: valueOf(settings, 'name'), peerUrls: ownUrls, endpoints: endpointsOf(other) };
-  // A name proves nothing about a host, and neither does a peer URL that leads to another host's etcd.
-  const listed = entry ?? other.members.find(({ name }) => name === own.name);
-  if (listed !== undefined && (entry === undefined || (isStopped && situation.isRunning)))
-    return phrase`the member list has ${printableName(listed)} at ${printable(listed.peerURLs.join(','))}. If that is the successor of this host, leave etcd stopped here. Otherwise this shows whether that member works, and how to remove it: ${bare(etcdctl`doctor ${{ endpoints: own.endpoints }}`)}`;
   const distribution = advice.installation?.distribution;
   const way = wayBack({ entry: entry && returning(entry).entry, ...own, distribution }, 'defined');
   // A distribution's procedure removes the member even if it has never started, so the procedure always needs a quorum.
@@ -269,7 +286,7 @@ export function rejoinHere(situation: LocalProof, other: OtherCluster, compare?:
   const start = startAfterStop(situation);
   if (!('command' in way)) return inTurn(aside, startJoining(situation, other, entry, aside && start));
   if (!hasQuorum(other)) return awaitQuorum(other, entry);
-  const before = stepsBeforeAdding(other, ownUrls, entry);
+  const before = stepsBeforeAdding(clearance, other, ownUrls, entry);
   // These steps change the member list, and with it the value that --initial-cluster needs.
   if (before.length > 0) return inTurn(...before, RUN_AGAIN);
   // A supervisor that starts etcd between these steps would write new data under the wrong member ID.
@@ -288,6 +305,9 @@ export function rejoinHere(situation: LocalProof, other: OtherCluster, compare?:
   );
 }
 
-const holdsNoData = ({ stored, storedList }: Situation): boolean =>
-  stored?.kind === 'empty' ||
-  (stored?.kind === 'member' && stored.restoredAt === undefined && storedList?.isBlank === true);
+/**
+ * The finding for a node whose member has to join again.
+ * @param lead the words before the steps
+ */
+export const rejoining = (facts: Facts, proof: LocalProof & { other: OtherCluster }, text: string, lead: Fix = '') =>
+  giveUp(facts, proof, { text, steps: (clearance) => phrase`${lead}${rejoinHere(clearance, proof, proof.other)}` });

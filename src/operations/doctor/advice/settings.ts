@@ -51,6 +51,11 @@ export const createFolderCommand = (path: string, owner: string | undefined): Sh
 
 /** Returns undefined for a mistake with which etcd starts. */
 export function refusalOf(mistake: SettingMistake, { advice }: LocalNode): Refusal | undefined {
+  if (mistake.kind === 'second-command')
+    return {
+      text: `${mistake.file} adds a second ExecStart=, so systemd refuses the whole unit`,
+      fix: `to replace the first command, put a line with only ExecStart= before the new command in ${mistake.file}`,
+    };
   if (mistake.kind === 'missing-folder') {
     const install = createFolderCommand(mistake.path, mistake.owner);
     return {

@@ -4,6 +4,7 @@ import { hostOf, isLoopback, isPlaceholder, isWildcard } from '../../../base/etc
 import { ClientError } from '../../../client/index.ts';
 import type { Member } from '../../../protocol/wire/index.ts';
 import { isDenied } from '../../cluster/index.ts';
+import { type Clearance, giveUp } from '../advice/give-up.ts';
 import { SAME_LIST } from '../advice/own-entry.ts';
 import { type Detection, failure, warning, when } from '../cause.ts';
 import { type Facts } from '../evidence/facts.ts';
@@ -143,9 +144,9 @@ const isExposed = (url: string): boolean => url.startsWith('http:') && !isLoopba
  * A member without a peer certificate cannot reach an https:// peer, and the peers call the URL of the member list. The
  * plain client URLs go last, so that the printed command and the clients work until then.
  */
-async function tlsFix(facts: Facts, member: Member): Promise<Fix> {
+function tlsFix(clearance: Clearance, member: Member, endpoints: string | undefined): Fix {
   const peerUrls = member.peerURLs.map((url) => (isExposed(url) ? withOtherScheme(url) : url)).join(',');
-  const update = inline(updateCommand(member, peerUrls, (await listAccess(facts)).endpoints));
+  const update = inline(updateCommand(clearance, member, peerUrls, endpoints));
   const peers = phrase`restart every member with --peer-cert-file=FILE, --peer-key-file=FILE and --peer-trusted-ca-file=FILE, and its present URLs. Only then run ${update}, and restart this member with https:// in --listen-peer-urls and --initial-advertise-peer-urls`;
   const clients =
     'restart this member with --cert-file=FILE and --key-file=FILE, and with a further https:// URL at another port in --listen-client-urls and --advertise-client-urls. Remove its http:// client URLs when all members have such a URL, and the clients use it';
@@ -160,8 +161,9 @@ export const plaintext = warning('plaintext', {
     flatMapAsync(facts.members, async (member) => {
       const plain = [...member.clientURLs, ...member.peerURLs].filter(isExposed);
       if (plain.length === 0) return [];
-      return [
-        { subject: member, text: `is reached in plaintext: ${plain.join(', ')}`, fix: await tlsFix(facts, member) },
-      ];
+      const { endpoints } = await listAccess(facts);
+      const text = `is reached in plaintext: ${plain.join(', ')}`;
+      const steps = (clearance: Clearance): Fix => tlsFix(clearance, member, endpoints);
+      return [{ subject: member, ...(await giveUp(facts, { kind: 'answers' }, { text, steps })) }];
     }),
 });

@@ -2,7 +2,7 @@
 import { chain, etcdctl, etcdutl, formatSize, printable, systemCommand, timeInName } from '../../../base/index.ts';
 import { dataFaultsOf } from '../../../ecosystem/upgrade/index.ts';
 import { RESTART_KUBERNETES } from '../advice/other-data.ts';
-import { rejoinHere } from '../advice/rejoin.ts';
+import { rejoining } from '../advice/rejoin.ts';
 import { andStart } from '../advice/restart.ts';
 import { createFolderCommand } from '../advice/settings.ts';
 import { type Detection, failure, forEach, warning, when } from '../cause.ts';
@@ -38,7 +38,7 @@ export const dataNotWritable = failure('data-not-writable', {
 export const dataUnreadable = failure('data-unreadable', {
   summary: "The member's write-ahead log or database is damaged.",
   explains: ['member-stopped'],
-  node: forEach(situations, (situation) => {
+  node: forEach(situations, (situation, facts) => {
     const { node, stored, storedList, unread, other, isRunning } = situation;
     const { data } = node;
     if (data === undefined) return false;
@@ -49,13 +49,10 @@ export const dataUnreadable = failure('data-unreadable', {
     if (gap === undefined) return false;
     const state = gap.index === undefined ? 'missing or empty' : `at index ${gap.index}`;
     const entry = other?.members.find(({ ID }) => stored?.kind === 'member' && ID === stored.memberId);
-    return {
-      text: `its data is damaged: the database is ${state}, but the log continues from a snapshot at index ${gap.start}, so etcd does not start with "snapshot file doesn't exist"`,
-      fix:
-        other && entry && hasQuorum(other)
-          ? rejoinHere({ ...situation, kind: 'database-gap', entry }, other)
-          : phrase`keep its files, and follow the steps that this prints: ${bare(inspect)}`,
-    };
+    const text = `its data is damaged: the database is ${state}, but the log continues from a snapshot at index ${gap.start}, so etcd does not start with "snapshot file doesn't exist"`;
+    if (!other || !entry || !hasQuorum(other))
+      return { text, fix: phrase`keep its files, and follow the steps that this prints: ${bare(inspect)}` };
+    return rejoining(facts, { ...situation, kind: 'database-gap', entry, other }, text);
   }),
 });
 

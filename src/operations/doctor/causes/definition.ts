@@ -23,6 +23,7 @@ function refusals({ node, isRunning }: Situation, refused: readonly Refusal[], s
 /** The running process shows that etcd accepts the settings that it has, so only other settings can be refused. */
 const isUntried = ({ node, isRunning }: Situation, mistake: SettingMistake): boolean =>
   !isRunning ||
+  mistake.kind === 'second-command' ||
   ('setting' in mistake &&
     node.process !== undefined &&
     settingOf(node.process, mistake.setting.flag)?.value !== mistake.setting.value);
@@ -51,7 +52,7 @@ async function refusedByLoggedRelease(facts: Facts): Promise<Detections> {
 
 export const settingRefused = failure('setting-refused', {
   summary:
-    "The definition has a misspelt flag, an invalid value, or another setting that is refused by every etcd release that can read the member's data. That includes an election timeout below five heartbeat intervals or above 50 s, an `https://` listener without a certificate, a listener at a host name or at a port that another listener covers, and a missing `WorkingDirectory`.",
+    "The definition has a misspelt flag, an invalid value, or another setting that is refused by every etcd release that can read the member's data. That includes an election timeout below five heartbeat intervals or above 50 s, an `https://` listener without a certificate, a listener at a host name or at a port that another listener covers, a missing `WorkingDirectory`, and a second `ExecStart`.",
   explains: ['member-stopped'],
   node: forEach(situations, (situation) => {
     const { node, isRunning } = situation;
@@ -115,9 +116,10 @@ export const forceNewCluster = failure('force-new-cluster', {
 
 export const definitionDiffers = warning('definition-differs', {
   summary: 'The process runs with settings that differ from its definition, or the definition cannot be read.',
-  node: forEach(situations, ({ node: { differences, definitionError, advice, unmountedData } }) => {
-    // The restart that applies the definition would leave the member without its data.
-    if (unmountedData !== undefined) return false;
+  node: forEach(situations, ({ node }) => {
+    const { differences, definitionError, advice, unmountedData } = node;
+    // The restart that applies the definition would leave the member without its data, or fail.
+    if (unmountedData !== undefined || node.mistakes().some(({ kind }) => kind === 'second-command')) return false;
     if (definitionError !== undefined)
       return {
         text: `it runs, but its definition cannot be read: ${definitionError}`,

@@ -1,9 +1,10 @@
 /** Members whose data is behind the other members' data, or differs from it. */
 import { etcdctl } from '../../../base/index.ts';
 import { isSoundMajority } from '../../cluster/index.ts';
+import { type Clearance, giveUp } from '../advice/give-up.ts';
 import { onItsHost } from '../advice/reach.ts';
 import { rejoinThere } from '../advice/rejoin.ts';
-import { type Detections, failure, forEach, warning, when } from '../cause.ts';
+import { type Detection, type Detections, failure, forEach, warning, when } from '../cause.ts';
 import { activeAlarms } from '../evidence/databases.ts';
 import { answeringStates, type Facts } from '../evidence/facts.ts';
 import { type HashDifference, memberHashes } from '../evidence/hashes.ts';
@@ -19,19 +20,42 @@ const saveEach = (): Fix =>
   phrase`save a snapshot of each member with ${inline(etcdctl`snapshot save FILE --only-endpoints=URL`)}`;
 
 /** A member that differs is replaced only if a majority of all voters is known to agree. */
-async function differentDataFix(facts: Facts, proof: HashDifference): Promise<Fix> {
-  const [agreeing = [], ...rest] = proof.groups.map((group) => group.map(({ member }) => member));
-  const [odd, ...more] = rest.flat();
+async function differentData(facts: Facts, { groups }: HashDifference, text: string): Promise<Detection> {
+  const states = await answeringStates(facts);
+  const [agreeing = [], ...rest] = groups.map((group) =>
+    states.filter((state) => group.some(({ member }) => member.ID === state.member.ID)),
+  );
+  // If several members differ, the member with the most writes decides whether the majority can be trusted.
+  const [odd, ...more] = rest.flat().toSorted((a, b) => Number(revisionOf(b.status) - revisionOf(a.status)));
+  const [sound] = agreeing;
   const access = await listAccess(facts);
-  if (odd === undefined || !access.hasQuorum || !isSoundMajority(facts.members, agreeing))
-    return phrase`${saveEach()}, and remove no member, because no majority is known to have the right data. Choose the right snapshot, and restore it on all members: ${bare(etcdctl`help recovery`)}`;
+  const isMajority = isSoundMajority(
+    facts.members,
+    agreeing.map(({ member }) => member),
+  );
+  const restore = phrase`restore it on all members: ${bare(etcdctl`help recovery`)}`;
+  if (odd === undefined || sound === undefined || !access.hasQuorum || !isMajority) {
+    const fix = phrase`${saveEach()}, and remove no member, because no majority is known to have the right data. Choose the right snapshot, and ${restore}`;
+    return { text, fix };
+  }
   const hasAlarm = (await activeAlarms(facts)).some(({ alarm }) => alarm === 'CORRUPT');
   const again = more.length > 0 || hasAlarm ? ', and run doctor again afterwards' : '';
   // The present connection may lead to the member that is stopped first, and so does localhost on that member's host.
-  const sound = (await answeringStates(facts)).filter(({ member }) => agreeing.some(({ ID }) => ID === member.ID));
-  const urls = sound.map(({ endpoint }) => endpoint);
+  const urls = agreeing.map(({ endpoint }) => endpoint);
   const via = [...new Set(urls.every(isLocalhost) ? urls : urls.filter((url) => !isLocalhost(url)))].join(',');
-  return phrase`${saveEach()}. Then replace ${memberName(odd)}, which differs from the majority${again}: ${rejoinThere(facts, proof, odd, access, via)}`;
+  const name = memberName(odd.member);
+  const replace = (clearance: Clearance): Fix =>
+    phrase`replace ${name}, which differs from the majority${again}: ${rejoinThere(facts, clearance, odd.member, access, via)}`;
+  return giveUp(
+    facts,
+    { kind: 'hashes-differ', odd, sound },
+    {
+      text,
+      steps: (clearance) => phrase`${saveEach()}. Then ${replace(clearance)}`,
+      choice: (clearance) =>
+        phrase`to keep the data of ${name}, stop the clients, save ${name} again, and ${restore}. To give up that data instead, ${replace(clearance)}`,
+    },
+  );
 }
 
 const whereIs = ({ revision, newest }: Gap): string =>
@@ -54,7 +78,7 @@ async function fromHashes(facts: Facts): Promise<Detections> {
   const list = groups.map((group) => `${group.map(({ member }) => memberName(member)).join(', ')}: ${group[0].hash}`);
   const revisions = [...new Set(groups.map(([{ revision }]) => String(revision)))];
   const text = `the data of the members differ at revision ${revisions.join(' and ')} (${list.join('; ')})`;
-  return { text, fix: await differentDataFix(facts, difference), values: { revision: revisions[0] ?? '' } };
+  return { ...(await differentData(facts, difference, text)), values: { revision: revisions[0] ?? '' } };
 }
 
 export const dataDiffer = failure('data-differ', {

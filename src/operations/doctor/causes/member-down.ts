@@ -18,7 +18,6 @@ import {
   REACH_FIX,
   startThere,
 } from '../advice/reach.ts';
-import type { Absence } from '../advice/proof.ts';
 import { startOrRemove, waysBack } from '../advice/rejoin.ts';
 import { startFix } from '../advice/restart.ts';
 import { type Detection, type Detections, failure, forEach, when } from '../cause.ts';
@@ -33,6 +32,7 @@ import {
 import { unjoinedPeers } from '../evidence/logged.ts';
 import { otherData } from '../evidence/node/other-data.ts';
 import { hearsNoPeer, type Situation, situations } from '../evidence/node/situation.ts';
+import type { Absence } from '../evidence/risk.ts';
 import { silentConditions } from '../evidence/silent-cluster.ts';
 import { idOf } from '../evidence/subject.ts';
 import { atTime } from '../times.ts';

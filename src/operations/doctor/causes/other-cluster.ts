@@ -5,21 +5,20 @@ import { wayBack } from '../../../ecosystem/distributions/index.ts';
 import { type ClusterList, initialCluster } from '../../../host/machine/facts/index.ts';
 import type { Member } from '../../../protocol/wire/index.ts';
 import { type ClusterGroup, clusterIdOf, describeGroup, followsLeader, memberName } from '../../cluster/index.ts';
+import { type Clearance, giveUp } from '../advice/give-up.ts';
 import { quoted } from '../advice/logged.ts';
-import type { Proof, RemoteProof } from '../advice/proof.ts';
 import {
   awaitQuorum,
   joinStep,
-  moveData,
   rejoinHere,
   rejoinThere,
   returning,
   stepsBeforeAdding,
+  stopAndMove,
 } from '../advice/rejoin.ts';
 import { PARTIAL_RESTORE, restoreAsOneCluster, unlessRestoring } from '../advice/restore.ts';
-import { chooseSide, isBlank, saveAndCompare, type Side, sideAt, sidesHere } from '../advice/two-clusters.ts';
 import { type Detection, type Detections, failure, forEach, when } from '../cause.ts';
-import { answeringStates, type Facts } from '../evidence/facts.ts';
+import type { Facts } from '../evidence/facts.ts';
 import { endpointsIn, hasFormed, listedByOthers, wronglyListed } from '../evidence/list-change.ts';
 import { type LoggedProblem, loggedProblems } from '../evidence/logged.ts';
 import { learnerConditions, type MemberCondition, voterConditions } from '../evidence/member-conditions.ts';
@@ -29,12 +28,12 @@ import { endpointsOf, hasQuorum, type OtherCluster } from '../evidence/node/situ
 import { type SilentCondition, silentConditions } from '../evidence/silent-cluster.ts';
 import { haveSameItems } from '../evidence/urls.ts';
 import { listSome } from '../lists.ts';
-import { bare, type Fix, inline, inTurn, joined, onHost, orRecover, phrase, stop } from '../fix.ts';
+import { bare, type Fix, inline, inTurn, joined, orRecover, phrase, stop } from '../fix.ts';
 
 const peerUrls = (members: readonly Member[] = []): string[] => members.flatMap(({ peerURLs }) => peerURLs);
 
 /** The operator chooses the cluster to keep, so the commands have placeholders. */
-async function joinSteps(facts: Facts, groups: readonly ClusterGroup[]): Promise<Fix> {
+async function joinSteps(facts: Facts, groups: readonly ClusterGroup[]): Promise<(clearance: Clearance) => Fix> {
   const leaderless = groups.filter((group) => group.every(({ status }) => status.leader === 0n));
   const needsQuorum = phrase`${leaderless.map(endpointsIn).join(' and ')} can add no member without a quorum, so to keep that data, follow ${inline(etcdctl`help recovery`)} instead`;
   const wrong = await wronglyListed(facts, groups);
@@ -44,7 +43,6 @@ async function joinSteps(facts: Facts, groups: readonly ClusterGroup[]): Promise
   const when = groups.every((group) => wrong.some((each) => each.group === group))
     ? 'First'
     : `If you keep ${places.join(' or ')}, first`;
-  const sides = groups.map(([{ endpoint, status }]) => ({ endpoint, revision: status.header?.revision }));
   const choice = joined('. ', [
     'keep the cluster that has the right data',
     ...(leaderless.length === 0 ? [] : [needsQuorum]),
@@ -59,13 +57,12 @@ async function joinSteps(facts: Facts, groups: readonly ClusterGroup[]): Promise
   const add = joinStep(wayBack({ entry: undefined, endpoints: 'KEPT-ENDPOINT' }, 'defined'));
   const others = phrase` bring back one host at a time. ${joined('', listed)}For a host that the kept cluster does not list,`;
   const lead = listed.length > 0 ? others : ' for one host at a time,';
-  const steps = phrase`${choice}. On each other host, ${stop()} and ${moveData(groups)}. Then${lead} ${add}`;
-  return chooseSide(sides, steps, sides.filter((side) => !isBlank(side)).length < 2 && steps);
+  return (clearance) => phrase`${choice}. On each other host, ${stopAndMove(clearance, stop())}. Then${lead} ${add}`;
 }
 
 /** For a cluster that does not list the hosts of the other side. */
-const addOthers = (proof: Proof, endpoints: string): Fix =>
-  phrase`${stop('stop etcd on all other hosts')}, and ${moveData(proof, 'move their data directories away')}. Then for one host at a time, ${joinStep(wayBack({ entry: undefined, endpoints }, 'defined'))}`;
+const addOthers = (clearance: Clearance, endpoints: string): Fix =>
+  phrase`${stopAndMove(clearance, stop('stop etcd on all other hosts'), 'move their data directories away')}. Then for one host at a time, ${joinStep(wayBack({ entry: undefined, endpoints }, 'defined'))}`;
 
 async function fromEndpoints(facts: Facts): Promise<Detections> {
   const groups = await facts.clusters();
@@ -76,15 +73,20 @@ async function fromEndpoints(facts: Facts): Promise<Detections> {
   const cause = haveOneId
     ? 'Their cluster IDs are equal, which happens after --force-new-cluster, or after a restore or a first start without the cluster membership flags'
     : `${mayBeRestore ? `Either ${PARTIAL_RESTORE}, or they` : 'They'} were started or restored with different flags, or not from the same data`;
-  const join = await joinSteps(facts, groups);
+  const steps = await joinSteps(facts, groups);
+  const { text, fix: join } = await giveUp(
+    facts,
+    { kind: 'separate', groups },
+    {
+      text: `the endpoints belong to ${groups.length} separate clusters, which share no writes: ${groups.map((group) => describeGroup(group)).join('; ')}. ${cause}`,
+      steps,
+      choice: steps,
+    },
+  );
   const otherwise = mayBeRestore
     ? unlessRestoring(join)
     : phrase`correct --endpoints if these clusters are meant to be separate. Otherwise ${join}`;
-  return {
-    text: `the endpoints belong to ${groups.length} separate clusters, which share no writes: ${groups.map((group) => describeGroup(group)).join('; ')}. ${cause}`,
-    fix: haveOneId ? join : otherwise,
-    values: { clusters: groups.length },
-  };
+  return { text, fix: haveOneId ? join : otherwise, values: { clusters: groups.length } };
 }
 
 /**
@@ -108,20 +110,19 @@ export const separateClusters = failure('separate-clusters', {
   leader: fromEndpoints,
   node: when(membershipFaults, 'own-cluster', async (fault, facts) => {
     const { strangers, own, other, entry } = fault;
-    const sides = await sidesHere(facts, fault, other);
     const text = `it is a cluster of its own, with its own data: ${strangers.join(' and ')} of its --initial-cluster ${strangers.length > 1 ? 'are' : 'is'} not in its member list`;
     if (entry !== undefined) {
-      const rejoin = phrase`if the other members have the data that you want, ${rejoinHere(fault, other)}`;
-      const steps = phrase`${rejoin}. To keep this member's data instead, ${addOthers(fault, own?.endpoint ?? 'URL')}`;
-      const fix = chooseSide(sides, steps, isBlank(sides[0]) && rejoin);
-      return { text: `${text}, although their member list includes it`, fix };
+      const steps = (clearance: Clearance): Fix =>
+        phrase`if the other members have the data that you want, ${rejoinHere(clearance, fault, other)}`;
+      const choice = (clearance: Clearance): Fix =>
+        phrase`${steps(clearance)}. To keep this member's data instead, ${addOthers(clearance, own?.endpoint ?? 'URL')}`;
+      return giveUp(facts, fault, { text: `${text}, although their member list includes it`, steps, choice });
     }
-    // --local refuses to save another host that runs alone, because nothing relates that host's cluster to this node.
-    const fix = inTurn(saveAndCompare(other.members.length > 1 ? sides : 'each-host'), restoreAsOneCluster(fault));
+    const found = await giveUp(facts, fault, { text, steps: (clearance) => restoreAsOneCluster(clearance, fault) });
     // Otherwise an unrelated cluster may have taken over the other members' addresses.
     const named = initialCluster(fault.settings).filter(({ url }) => strangers.includes(url));
     const runsAlone = other.members.length === 1 && named.some(({ name }) => name === other.members[0]?.name);
-    return { level: runsAlone || other.clusterId === own?.cluster.clusterId ? 'fail' : 'warn', text, fix };
+    return { level: runsAlone || other.clusterId === own?.cluster.clusterId ? 'fail' : 'warn', ...found };
   }),
   log: forEach(loggedProblems, calledByOtherCluster),
 });
@@ -146,20 +147,12 @@ function otherClusterText(other: ClusterList, listed: readonly Member[], member:
   return `runs as a member of another cluster (${formatId(other.clusterId)}, with ${names}), and etcd logs "cluster ID mismatch". ${cause}`;
 }
 
-/** A member that serves no clients gives no snapshot. */
-const STOPPED: Side = { dataDir: 'DATA-DIR' };
-
-const afterStop = (compare: Fix | undefined, rejoin: Fix): Fix =>
-  inTurn(compare && onHost(stop(), 'on its host, '), compare, rejoin);
-
-/** Lets the operator choose between the examined cluster and the cluster that answers at a member's client URL. */
-async function beforeRejoining(found: MemberCondition, facts: Facts, rejoin: Fix, keepOther: Fix): Promise<Fix> {
-  const [here] = await answeringStates(facts);
-  const own = { endpoint: here?.endpoint ?? 'URL', revision: here?.status.header?.revision };
-  if (found.problem !== 'other-cluster') return afterStop(saveAndCompare([own, STOPPED]), rejoin);
-  const other = await sideAt(facts, found.endpoint ?? 'URL');
-  const steps = phrase`to give up the side of ${memberName(found.subject)}: ${rejoin}${keepOther}`;
-  return chooseSide([own, other], steps, isBlank(other) && rejoin);
+/** Lets the operator choose between the examined cluster and the cluster that runs in a member's place. */
+function rejoinPlan(found: MemberCondition, facts: Facts, keepOther?: (clearance: Clearance) => Fix) {
+  const steps = (clearance: Clearance): Fix => rejoinThere(facts, clearance, found.subject, found);
+  const choice = (clearance: Clearance): Fix =>
+    phrase`to give up the side of ${memberName(found.subject)}: ${steps(clearance)}${keepOther?.(clearance)}`;
+  return { steps, choice };
 }
 
 async function inOtherCluster(
@@ -167,42 +160,46 @@ async function inOtherCluster(
   facts: Facts,
 ): Promise<Detection> {
   const { subject, cluster, endpoint = 'URL' } = found;
-  const rejoin = rejoinThere(facts, found, subject, found);
   const listsUs = cluster.members.some(({ peerURLs }) =>
     facts.members.some((each) => each !== subject && each.peerURLs.some((url) => peerURLs.includes(url))),
   );
   const askThere = phrase`ask it for the steps: ${bare(etcdctl`doctor --only-endpoints=${endpoint}`)}`;
-  const keepOther = phrase`. To keep that side instead, ${listsUs ? askThere : addOthers(found, endpoint)}`;
-  // A cluster that has never had a quorum has taken no write.
-  const fix = hasFormed(cluster) ? await beforeRejoining(found, facts, rejoin, keepOther) : rejoin;
+  const keepOther = (clearance: Clearance): Fix =>
+    phrase`. To keep that side instead, ${listsUs ? askThere : addOthers(clearance, endpoint)}`;
+  const { text, fix } = await giveUp(facts, found, {
+    text: otherClusterText(cluster, facts.members, subject),
+    ...rejoinPlan(found, facts, keepOther),
+  });
   return {
     level: subject.isLearner ? 'warn' : 'fail',
-    text: otherClusterText(cluster, facts.members, subject),
+    text,
     fix: mayBeRestoring(subject, cluster, facts.members) ? unlessRestoring(fix) : fix,
   };
 }
 
 /** The etcd that answers may be this member with other data, or a member that another cluster needs. */
-async function otherClusterAnswers(found: MemberCondition & RemoteProof, facts: Facts): Promise<Detection> {
-  const { subject, endpoint, error } = found;
+async function otherClusterAnswers(
+  found: MemberCondition & { readonly kind: 'other-cluster-answers' },
+  facts: Facts,
+): Promise<Detection> {
+  const text = `does not answer at ${found.endpoint}: ${found.error.summary()}`;
   const check =
     'check its data directory and --advertise-client-urls, and that no member was left out of a restore. If the other cluster needs that URL, leave its etcd running, and give this member another client URL';
-  const rejoin = rejoinThere(facts, found, subject, found);
-  return {
-    text: `does not answer at ${endpoint}: ${error.summary()}`,
-    fix: found.hasQuorum ? phrase`${check}. Otherwise ${await beforeRejoining(found, facts, rejoin, '')}` : check,
-  };
+  if (!found.hasQuorum) return { text, fix: check };
+  const rejoin = await giveUp(facts, found, { text, ...rejoinPlan(found, facts) });
+  return { ...rejoin, fix: phrase`${check}. Otherwise ${rejoin.fix}` };
 }
 
-const addThere = (proof: Proof, other: OtherCluster, url: string, compare: Fix | undefined): Fix =>
+const addThere = (clearance: Clearance, other: OtherCluster, url: string): Fix =>
   inTurn(
-    ...stepsBeforeAdding(other, [url]),
-    stop('stop etcd there'),
-    compare,
-    phrase`${moveData(proof)}. Then ${joinStep(wayBack({ entry: undefined, peerUrls: [url], endpoints: endpointsOf(other) }, 'defined'))}`,
+    ...stepsBeforeAdding(clearance, other, [url]),
+    phrase`${stopAndMove(clearance, stop('stop etcd there'))}. Then ${joinStep(wayBack({ entry: undefined, peerUrls: [url], endpoints: endpointsOf(other) }, 'defined'))}`,
   );
 
-function withoutClients(found: SilentCondition & { readonly kind: 'ids-differ' }, facts: Facts): Detection {
+async function withoutClients(
+  found: SilentCondition & { readonly kind: 'ids-differ' },
+  facts: Facts,
+): Promise<Detection> {
   const { url, cluster, peer, theirs } = found;
   const listed = theirs.members.find(({ peerURLs }) => peerURLs.includes(url));
   // A member announces its client URLs once it has been part of a quorum.
@@ -213,28 +210,21 @@ function withoutClients(found: SilentCondition & { readonly kind: 'ids-differ' }
         orRecover(`start ${memberName(peer)} with its own data directory, or start the other members`),
       ),
     };
-  const compare = hasFormed(cluster)
-    ? saveAndCompare([STOPPED, { endpoint: endpointsOf(theirs).replace(/,.*/, '') }])
-    : undefined;
   if (listed === undefined)
-    return {
+    return giveUp(facts, found, {
       text: `is not in the member list of the cluster that it tries to join: it has the cluster ID ${formatId(cluster.clusterId)}, and ${memberName(peer)} has ${formatId(theirs.clusterId)}, and etcd logs "cluster ID mismatch"`,
-      fix: hasQuorum(theirs) ? addThere(found, theirs, url, compare) : awaitQuorum(theirs),
-    };
+      steps: (clearance) => (hasQuorum(theirs) ? addThere(clearance, theirs, url) : awaitQuorum(theirs)),
+    });
   const askThem = phrase`ask the other members: ${bare(etcdctl`doctor --only-endpoints=${endpointsOf({ ...theirs, answering: theirs.members })}`)}`;
   // Only the other members can tell whether they have the quorum that a change of the member list needs.
   const distribution = facts.node?.advice.installation?.distribution;
   const changesList = wayBack({ ...returning(listed), distribution }, 'defined').kind !== 'start-empty';
-  const fix = changesList
-    ? askThem
-    : afterStop(
-        compare,
-        rejoinThere({ ...facts, ...theirs }, found, listed, { hasQuorum: false, endpoints: undefined }),
-      );
-  return {
+  const access = { hasQuorum: false, endpoints: undefined };
+  const { text, fix } = await giveUp(facts, found, {
     text: otherClusterText(cluster, theirs.members, listed),
-    fix: mayBeRestoring(listed, cluster, theirs.members) ? unlessRestoring(fix) : fix,
-  };
+    steps: (clearance) => (changesList ? askThem : rejoinThere({ ...facts, ...theirs }, clearance, listed, access)),
+  });
+  return { text, fix: mayBeRestoring(listed, cluster, theirs.members) ? unlessRestoring(fix) : fix };
 }
 
 export const wrongCluster = failure('wrong-cluster', {

@@ -3,13 +3,17 @@ import { etcdctl } from '../../../base/index.ts';
 import { formatId } from '../../../base/etcd/member-ids.ts';
 import type { Member } from '../../../protocol/wire/index.ts';
 import { followsLeader } from '../../cluster/index.ts';
+import { type Clearance, giveUp } from '../advice/give-up.ts';
 import { listenFlag, onItsHost, startOthersFix, withFailure } from '../advice/reach.ts';
-import { updateCommand } from '../advice/rejoin.ts';
+import { updateCommand, withoutNewMember } from '../advice/rejoin.ts';
 import { andStart } from '../advice/restart.ts';
 import { failure, forEach, warning, when } from '../cause.ts';
+import type { Facts } from '../evidence/facts.ts';
 import { missingLinks } from '../evidence/links.ts';
 import { listAccess } from '../evidence/list-change.ts';
 import { addressFaults } from '../evidence/node/addresses.ts';
+import { hasStarted } from '../evidence/node/identity.ts';
+import type { Proof } from '../evidence/risk.ts';
 import { listOf } from '../../../host/machine/facts/index.ts';
 import { endpointsOf, hasQuorum, hearsNoPeer, type Situation, situations } from '../evidence/node/situation.ts';
 import { memberClocks, peerUrlFaults } from '../evidence/peers.ts';
@@ -24,9 +28,18 @@ import { lifetimes } from '../evidence/certificates/lifetimes.ts';
 /** The largest accepted difference between the members' clocks. etcd itself warns above this value. */
 const MAX_CLOCK_DIFFERENCE_MS = 1000;
 
+/** A member's entry, the peer URLs that it needs, and the member list that has it. */
+interface Readdressing {
+  readonly entry: Member;
+  readonly urls: string;
+  readonly members: readonly Member[];
+}
+
 /** The fix for a wrong entry in a member list that cannot be changed now. */
-function fixWithoutQuorum(entry: Member, urls: string): Fix {
-  const update = updateCommand(entry, urls);
+function fixWithoutQuorum(clearance: Clearance, { entry, urls, members }: Readdressing, facts: Facts): Fix {
+  const update = updateCommand(clearance, entry, urls);
+  if (members.length > 1 && members.every((each) => hasStarted(each) === (each.ID === entry.ID)))
+    return phrase`no member that was added can join, and the member list cannot be changed without them. To regain the quorum, ${withoutNewMember(members, facts)}; then run ${inline(update)}`;
   // The members may all have switched between http and https without `member update`.
   const converted = entry.peerURLs.find((url) => urls.split(',').includes(withOtherScheme(url)));
   return converted === undefined
@@ -35,26 +48,28 @@ function fixWithoutQuorum(entry: Member, urls: string): Fix {
 }
 
 /** @param endpoints the endpoints of the member's own cluster, if the current connection may lead elsewhere */
-function fixOnNode(situation: Situation, entry: Member, size: number, urls: string, endpoints?: string): Fix {
-  const { own, other, node, isRunning } = situation;
-  if (own !== undefined && followsLeader(own)) return bare(updateCommand(entry, urls, endpoints));
+function fixOnNode(clearance: Clearance, situation: Situation & Readdressing, facts: Facts, endpoints?: string): Fix {
+  const { own, other, node, isRunning, entry, urls, members } = situation;
+  if (own !== undefined && followsLeader(own)) return bare(updateCommand(clearance, entry, urls, endpoints));
   if (other !== undefined && hasQuorum(other)) {
-    const update = updateCommand(entry, urls, endpointsOf(other));
+    const update = updateCommand(clearance, entry, urls, endpointsOf(other));
     return isRunning ? bare(update) : andStart(situation, phrase`run ${command(update)}`);
   }
-  return size === 1
-    ? phrase`${node.advice.start}; then: ${bare(updateCommand(entry, urls))}`
-    : fixWithoutQuorum(entry, urls);
+  return members.length === 1
+    ? phrase`${node.advice.start}; then: ${bare(updateCommand(clearance, entry, urls))}`
+    : fixWithoutQuorum(clearance, situation, facts);
 }
 
-/** @param size the number of members in the list */
-function listedElsewhere(entry: Member, size: number, urls: string, fix: Fix) {
+async function listedElsewhere(facts: Facts, proof: Proof, wanted: Readdressing, steps: (clearance: Clearance) => Fix) {
+  const { entry, urls, members } = wanted;
+  const size = members.length;
   const effect = size > 1 ? 'the other members cannot connect to it' : 'no other member can join';
   const origin = entry.peerURLs.every(isLocalhost)
     ? 'This happens after a restore or a first start without --initial-advertise-peer-urls'
     : 'etcd reads --initial-advertise-peer-urls only at its first start';
   const text = `its peer URL is ${urls}, but the member list has ${entry.peerURLs.join(',')}, so ${effect}. ${origin}`;
-  return { level: size > 1 ? 'fail' : 'warn', text, fix, values: { ...idOf(entry), peer_url: urls } } as const;
+  const found = await giveUp(facts, proof, { text, steps });
+  return { level: size > 1 ? 'fail' : 'warn', ...found, values: { ...idOf(entry), peer_url: urls } } as const;
 }
 
 export const peerUrlDiffers = failure('peer-url-differs', {
@@ -63,7 +78,8 @@ export const peerUrlDiffers = failure('peer-url-differs', {
   node: when(addressFaults, 'listed-elsewhere', async (fault, facts) => {
     const { endpoints } = await listAccess(facts);
     const urls = listOf(fault.settings, 'initial-advertise-peer-urls').join(',');
-    return listedElsewhere(fault.entry, fault.size, urls, fixOnNode(fault, fault.entry, fault.size, urls, endpoints));
+    const wanted = { ...fault, urls };
+    return listedElsewhere(facts, fault, wanted, (clearance) => fixOnNode(clearance, wanted, facts, endpoints));
   }),
   members: [
     when(peerUrlFaults, 'listens-elsewhere', async ({ subject, actualUrl, isProven }, facts) => {
@@ -72,15 +88,18 @@ export const peerUrlDiffers = failure('peer-url-differs', {
         return { level: 'warn', text, fix: onItsHost(), values: { ...idOf(subject), peer_url: actualUrl } };
       }
       const access = await listAccess(facts);
-      const fix = access.hasQuorum
-        ? bare(updateCommand(subject, actualUrl, access.endpoints))
-        : fixWithoutQuorum(subject, actualUrl);
-      return listedElsewhere(subject, facts.members.length, actualUrl, fix);
+      const wanted = { entry: subject, urls: actualUrl, members: facts.members };
+      return listedElsewhere(facts, { kind: 'answers' }, wanted, (clearance) =>
+        access.hasQuorum
+          ? bare(updateCommand(clearance, subject, actualUrl, access.endpoints))
+          : fixWithoutQuorum(clearance, wanted, facts),
+      );
     }),
-    when(silentConditions, 'other-scheme', ({ subject, url, cluster }) => ({
-      ...listedElsewhere(subject, cluster.members.length, url, fixWithoutQuorum(subject, url)),
-      level: 'fail',
-    })),
+    when(silentConditions, 'other-scheme', async ({ subject, url, cluster }, facts) => {
+      const wanted = { entry: subject, urls: url, members: cluster.members };
+      const steps = (clearance: Clearance): Fix => fixWithoutQuorum(clearance, wanted, facts);
+      return { ...(await listedElsewhere(facts, { kind: 'answers' }, wanted, steps)), level: 'fail' };
+    }),
   ],
 });
 

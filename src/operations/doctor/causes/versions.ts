@@ -1,5 +1,5 @@
 /** etcd supports members that are one minor version apart, but only during an upgrade or a downgrade. */
-import { etcdctl } from '../../../base/index.ts';
+import { etcdctl, seriesOf } from '../../../base/index.ts';
 import { advisedRelease, dataFaultsOf } from '../../../ecosystem/upgrade/index.ts';
 import { advisory, forEach, warning } from '../cause.ts';
 import { answeringStates, type Facts } from '../evidence/facts.ts';
@@ -32,8 +32,11 @@ export const downgradeInProgress = warning('downgrade-in-progress', {
   versions: async (facts) => {
     const { list, target } = await versionsOf(facts);
     if (target === undefined) return false;
-    const fix = phrase`start all members with ${target}, or run: ${bare(etcdctl`downgrade cancel`)}`;
-    return { text: `a downgrade to ${target} is under way: ${list}`, fix, values: { target_version: target } };
+    // etcd names a target as 3.5.0, which is only the first release of that series.
+    const series = seriesOf(target);
+    const advised = `the latest release of etcd ${series}`;
+    const fix = phrase`start all members with ${advised}, or run: ${bare(etcdctl`downgrade cancel`)}`;
+    return { text: `a downgrade to ${series} is under way: ${list}`, fix, values: { target_version: target } };
   },
 });
 
@@ -47,7 +50,7 @@ export const releaseDataFault = advisory('release-data-fault', {
     const count = others.length === 0 ? 'a known data fault:' : `${others.length + 1} known data faults, such as:`;
     return {
       text: `etcd ${version} has ${count} ${worst.effect}`,
-      fix: `upgrade to ${advised} or later; --hash compares the members' data`,
+      fix: `upgrade to ${advised} or later`,
       values: { version, fixed_in: advised, source: worst.source },
     };
   }),

@@ -97,7 +97,7 @@ export const hash: Observer = async (facts) => {
     }),
     ...equal.flat().map((each) => measured({ hash: each.hash, revision: String(each.revision) }, each.member)),
     // The user has asked to compare the members' hashes, so the check must not pass if a member was skipped.
-    ...[...(await facts.states()).flatMap(notChecked), ...hidden].map((each) =>
+    ...[...(await voterStates(facts)).flatMap(notChecked), ...hidden].map((each) =>
       each.level === 'skipped' ? unknown('hash-unavailable', `no hash: ${each.text}`, each.subject, each.fix) : each,
     ),
   ];

@@ -132,7 +132,7 @@ export interface Facts extends Pick<DoctorDependencies, 'print' | 'node' | 'host
   files(): Promise<readonly FileCertificate[]>;
   /** Requests the status of one member again. */
   statusOf(state: AnsweringMember): Promise<MemberStatus>;
-  /** Asks one member at a time, because a member of etcd 3.3 applies no write while it hashes. */
+  /** Asks one voter at a time, because a member of etcd 3.3 applies no write while it hashes. A learner refuses to hash. */
   hashes(revision: bigint): Promise<readonly Answer<HashKVResponse>[]>;
   /** Reads all of Kubernetes' objects. Returns undefined if there are none, and the error if the user may not read them. */
   objects(): Promise<Survey | ClientError | undefined>;
@@ -271,7 +271,7 @@ function collectFacts(deps: DoctorDependencies, directory: MemberDirectory, prox
     statusOf: ({ client }) => readStatus(client, access.freshBounds()),
     async hashes(revision) {
       const answers: Answer<HashKVResponse>[] = [];
-      for (const { member, client } of await answering())
+      for (const { member, client } of answeringVoters(await survey()))
         answers.push(await answerOf(member, client.maintenance.hashKV({ revision }, access.freshBounds())));
       return answers;
     },

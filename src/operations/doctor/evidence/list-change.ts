@@ -63,8 +63,16 @@ export async function wronglyListed(facts: Facts, groups: readonly ClusterGroup[
 export const listedByOthers = (groups: readonly ClusterGroup[]) =>
   groups.flatMap((group) => {
     const own = group.map(({ status }) => status.header?.member_id);
-    const elsewhere = groups.flatMap((each) => (each === group ? [] : each.flatMap((view) => ownEntry(view) ?? [])));
-    const theirUrls = elsewhere.flatMap(({ clientURLs }) => clientURLs).filter((url) => !isLocalhost(url));
+    const views = groups.flatMap((each) => (each === group ? [] : each));
+    const elsewhere = views.flatMap((view) => ownEntry(view) ?? []);
+    // A URL at localhost identifies a member only if the members of this cluster run on this machine.
+    const isHere = group.some(
+      (view) => isLocalhost(view.endpoint) && ownEntry(view)?.clientURLs.includes(view.endpoint),
+    );
+    const theirUrls = [
+      ...elsewhere.flatMap(({ clientURLs }) => clientURLs).filter((url) => !isLocalhost(url)),
+      ...views.map(({ endpoint }) => endpoint).filter((url) => isHere || !isLocalhost(url)),
+    ];
     const isElsewhere = ({ clientURLs, peerURLs }: Member): boolean =>
       clientURLs.some((url) => theirUrls.includes(url)) ||
       elsewhere.some((each) => haveSameItems(each.peerURLs, peerURLs));

@@ -8,6 +8,7 @@ import { isExcused } from './reach.ts';
 export const LAG_LIMITS = { warn: 1000, fail: 5000 };
 const CATCH_UP_MS = 3000;
 const POLL_MS = 100;
+const LEAD_ATTEMPTS = 10;
 
 /** Returns undefined if no leader answers. */
 export async function leaderApplied(facts: Facts): Promise<bigint | undefined> {
@@ -45,6 +46,22 @@ async function hasCaughtUp(facts: Facts, { member, status }: AnsweringMember): P
 }
 
 export const revisionOf = ({ header }: MemberStatus): bigint => header?.revision ?? 0n;
+
+/**
+ * Whether a member is proven to have no higher revision than another member had after the same log. Writes between the
+ * readings only make it seem further ahead, so the readings are repeated for a while.
+ * @param margin the number of revisions by which it has to be behind
+ */
+export async function isNeverAhead(facts: Facts, state: AnsweringMember, other: AnsweringMember, margin = 0n) {
+  for (let attempt = 0; attempt < LEAD_ATTEMPTS; attempt++) {
+    // `revisionGaps` explains why each revision needs a status of its own.
+    const theirs = revisionOf(await facts.statusOf(other));
+    const { raftIndex } = await facts.statusOf(other);
+    if ((await facts.statusOf(state)).raftAppliedIndex < raftIndex) await sleep(POLL_MS);
+    else if (revisionOf(await facts.statusOf(state)) + margin <= theirs) return true;
+  }
+  return false;
+}
 
 export type Gap = { readonly kind: 'same-log' | 'behind'; readonly revision: bigint; readonly newest: AnsweringMember };
 

@@ -2,7 +2,7 @@
 import { spawn, spawnSync } from 'node:child_process';
 import { mkdtempSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, it } from 'vitest';
+import { assert, expect, it } from 'vitest';
 import { assessUpgrade, type Setting } from '../../../../src/ecosystem/upgrade/index.ts';
 import { KNOWN_VALUES } from '../../../../src/ecosystem/upgrade/invalid-settings.ts';
 import { STEPS } from '../../../../src/ecosystem/upgrade/rules.ts';
@@ -61,7 +61,8 @@ it.for(STEPS.map((step, at) => ({ ...step, old: findRelease(SERIES[at]!), next: 
   'the check names each new setting of etcd $to, unless that release starts with it',
   { timeout: 300_000 },
   async ({ from, to, old, next }, { skip }) => {
-    if (old === undefined || next === undefined) return skip(`needs etcd ${from} and ${to}`);
+    skip(old === undefined || next === undefined, `needs etcd ${from} and ${to}`);
+    assert(old && next);
     const passes = (setting: Setting): boolean => {
       const definition = { settings: [setting], configFile: setting.kind === 'key' ? 'config' : undefined, gaps: [] };
       const members = [{ name: 'm1', version: old.version, definition }];

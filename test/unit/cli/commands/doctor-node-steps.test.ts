@@ -38,7 +38,7 @@ const FIRST_NODE = {
   'initial-cluster': `control-plane-1=${url(1, 2380)},control-plane-2=${url(2, 2380)}`,
 };
 const stored = (clusterId: bigint, isBlank: boolean) =>
-  dataOf(clusterId, { readList: () => ({ kind: 'list', members, isRemoved: false, isBlank }) });
+  dataOf(clusterId, { readList: () => ({ kind: 'list', members, isRemoved: false, holdsRemoval: true, isBlank }) });
 const [OLD_ID, NEW_ID] = [0x1111_2222_3333_4444n, 0x5555_6666_7777_8888n];
 
 it.each([

@@ -43,6 +43,13 @@ describe('the files of a static pod', () => {
     });
   });
 
+  it('doctor reads the log of a pod whose manifest has a UID with dashes', async () => {
+    const [root, uid] = [await nodeOf('kubeadm'), '0c1f4f7e-5d0a-4c55-9c57-3a4d1c6f0001'];
+    edit(root, MANIFEST, 'metadata:', `metadata:\n  uid: ${uid}`);
+    root.put(podLog(uid, 0), etcdLine('3.3.5'));
+    expect(await recordsOf(root)).toMatchObject({ versions: ['3.3.5'] });
+  });
+
   it("doctor takes each start from the kubelet's files, and the last end from containerd's status", async () => {
     const root = await nodeOf('kubeadm');
     for (const seconds of [0, 10, 30])

@@ -3,10 +3,20 @@ import { expect, it } from 'vitest';
 import { findLocalMember } from '../../../../src/host/machine/index.ts';
 import { NodeRoot } from '../../../support/host/node-root.ts';
 
-function read(lines: readonly string[], name = 'etcd') {
-  const root = new NodeRoot({ [`/etc/systemd/system/${name}.service`]: ['[Service]', ...lines].join('\n') });
+function read(lines: readonly string[], name = 'etcd', files: Record<string, string> = {}) {
+  const root = new NodeRoot({
+    [`/etc/systemd/system/${name}.service`]: ['[Service]', ...lines].join('\n'),
+    '/etc/passwd': 'etcd:x:7:7::/home/etcd:/bin/false\n',
+    '/etc/vars': 'ETCD_DATA_DIR=/from-file',
+    ...files,
+  });
   const { definition, warnings } = findLocalMember({ env: {}, userId: undefined }, { root: root.path, member: '' });
-  return { dataDir: definition?.dataDir?.slice(root.path.length), isComplete: definition?.gaps.length === 0, warnings };
+  return {
+    second: definition?.secondCommandFile,
+    dataDir: definition?.dataDir?.slice(root.path.length),
+    isComplete: definition?.gaps.length === 0,
+    warnings,
+  };
 }
 
 const ETCD = 'ExecStart=/usr/bin/etcd';
@@ -24,6 +34,14 @@ it.each<[string[], string | undefined]>([
   [['PassEnvironment=DATA', `${ETCD} --data-dir=\${DATA}`], undefined],
   [['EnvironmentFile=/etc/%m', `${ETCD} --listen-client-urls=http://127.0.0.1:1 --data-dir=\${DATA}`], undefined],
   [['Environment=BASE=', `${ETCD} --data-dir=\${BASE}/etcd`], '/etcd'],
+  [['EnvironmentFile=/etc/vars', ETCD], '/from-file'],
+  [['EnvironmentFile=etc/vars', ETCD], '/default.etcd'],
+  [['User=etcd', 'WorkingDirectory=~', ETCD], '/home/etcd/default.etcd'],
+  [['User=unlisted', 'WorkingDirectory=-~', ETCD], undefined],
+  [['WorkingDirectory=%h', ETCD], undefined],
+  [['BindPaths=/a:/var -/b:/var/lib:rbind /c:/var/lib/e', `${ETCD} --data-dir=/var/lib/etcd`], '/b/etcd'],
+  [['BindPaths=/a:/data', 'BindPaths=', `${ETCD} --data-dir=/data`], '/data'],
+  [['RootDirectory=/jail', `${ETCD} --data-dir=/data`], undefined],
 ])('the unit %j has the data directory %s', (lines, dataDir) => {
   expect(read(lines).dataDir).toBe(dataDir);
 });
@@ -51,4 +69,24 @@ it('a space after a backslash ends a line of Environment=, with a warning', () =
     dataDir: '/m.etcd',
     warnings: [expect.stringContaining('Environment= has a space after its backslash')],
   });
+});
+
+it.each([
+  [['etcd-.service.d'], '/etcd-.service.d'],
+  [['service.d'], '/service.d'],
+  [['service.d', 'etcd-main.service.d', 'etcd-.service.d'], '/etcd-main.service.d'],
+])('of the drop-in files with one name in %j, etcd-main.service reads the file in %s', (folders, dataDir) => {
+  const files = folders.map((folder) => [
+    `/etc/systemd/system/${folder}/a.conf`,
+    `[Service]\nEnvironment=ETCD_DATA_DIR=/${folder}`,
+  ]);
+  expect(read([ETCD], 'etcd-main', Object.fromEntries(files)).dataDir).toBe(dataDir);
+});
+
+it.each([
+  [[ETCD, ETCD], true],
+  [[ETCD, 'ExecStart=', ETCD], false],
+  [['Type=oneshot', ETCD, ETCD], false],
+])('systemd refuses the commands of %j: %s', (lines, isRefused) => {
+  expect(read(lines).second !== undefined).toBe(isRefused);
 });

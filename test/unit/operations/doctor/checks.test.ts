@@ -161,7 +161,7 @@ describe.each<[CheckName, readonly (readonly [what: string, facts: Facts, found:
       [
         'a downgrade',
         factsOf([up(1, { downgradeInfo: { enabled: true, targetVersion: '3.6.0' } }), up(2, { version: '3.6.9' })]),
-        ['warn a downgrade to 3.6.0 is under way: m1 3.7.1, m2 3.6.9'],
+        ['warn a downgrade to 3.6 is under way: m1 3.7.1, m2 3.6.9'],
       ],
     ],
   ],

@@ -81,8 +81,8 @@ describe('the fix and the figures', () => {
     });
     expect(await doctor(cluster, { checks: ['versions'] })).toEqual([
       'ok',
-      'warn downgrade-in-progress cluster: a downgrade to 3.4.0 is under way: m1 3.5.30',
-      'start all members with 3.4.0, or run: etcdctl downgrade cancel',
+      'warn downgrade-in-progress cluster: a downgrade to 3.4 is under way: m1 3.5.30',
+      'start all members with the latest release of etcd 3.4, or run: etcdctl downgrade cancel',
       'target_version 3.4.0',
     ]);
   });

@@ -31,6 +31,7 @@ const WITHOUT_ROW: Partial<Record<FindingCode, Reason>> = {
   'alarm-other': { noStep: 'it lists the alarms' },
   'leaders-differ': { noStep: 'it runs doctor again' },
   'log-not-understood': { noStep: 'it reads the log, and inspects the files' },
+  'member-moved': { noStep: 'it leaves etcd stopped' },
   'member-stopping': { noStep: 'it waits for the end of the shutdown' },
   'object-not-decoded': { noStep: 'it lists the objects with kubectl' },
   'terms-differ': { noStep: 'it runs doctor again, and looks at the network' },

@@ -90,7 +90,7 @@ describe('runDoctor', () => {
     expect(await doctor(cluster)).toEqual([
       'not ok',
       'fail member-not-started p3: was added, but never started, and counts for the quorum',
-      'start etcd there with an empty data directory and --initial-cluster-state=existing --initial-cluster=NAME=p3,m1=p1,m2=p2; or remove it: etcdctl member remove 3',
+      'if its host has data, keep it, and run `etcdctl doctor --local` there. Otherwise start etcd there with an empty data directory and --initial-cluster-state=existing --initial-cluster=NAME=p3,m1=p1,m2=p2; or remove it: etcdctl member remove 3',
       'id 3',
     ]);
   });
@@ -99,7 +99,7 @@ describe('runDoctor', () => {
     const cluster = new SimulatedCluster(5).set({ clientURLs: ['c1'] }, 3).set({ clusterId: 8n }, 2);
     expect(await doctor(cluster, { checks: ['members'] })).toEqual([
       'not ok',
-      'fail wrong-cluster m2: does not answer at c2: a member of another cluster (8) answers there',
+      'fail wrong-cluster m2: does not answer at c2: a member of another cluster (8) answers there. It is unknown which data is newer',
       'check its data directory and --advertise-client-urls, and that no member was left out of a restore. If the other cluster needs that URL, leave its etcd running, and give this member another client URL. Otherwise save and compare both sides, because each may have writes of its own: `etcdctl snapshot save side1-rev50.db --only-endpoints=c1`, `etcdctl snapshot save side2-rev50.db --only-endpoints=c2`, `etcdutl snapshot diff side1-rev50.db side2-rev50.db`; then to give up the side of m2: on its host, stop etcd and move its data directory away. Then run this command, and start etcd with the settings that it prints: etcdctl member replace 2 --peer-urls=p2',
       'id 2',
       'fail wrong-member m3: does not answer at c1: another member (m1) answers there',
@@ -285,7 +285,6 @@ describe('the comparison of the data', () => {
       'not ok',
       'unknown hash-unavailable m2: no hash: context deadline exceeded',
       'give it more time with --command-timeout=5m',
-      'unknown hash-unavailable m4: no hash: etcdserver: rpc not supported for learner',
     ]);
   });
 });

@@ -105,3 +105,12 @@ it('a host whose name --initial-cluster lacks gets no restore, which would keep 
   const fix = await fixOf(servingNode({ ...alone, settings: settingsOf({ name: 'debian' }) }, [up(1)])());
   expect(fix).toMatch(/FILE2`; then make each host's --name match/);
 });
+
+it('a member that was restored alone is replaced also if all members have their URLs at localhost', async () => {
+  const url = (id: number): string => `http://127.0.0.1:${id}2379`;
+  const members = [1, 2, 3].map((id) => memberOf(id, { clientURLs: [url(id)] }));
+  const restored = { ...viewOf(9), endpoint: url(1), members: [memberOf(9, { clientURLs: [url(1)] })] };
+  expect(await fixOf(grouped([restored], [{ ...viewOf(2), endpoint: url(2), members }])())).toContain(
+    'member replace 1 ',
+  );
+});

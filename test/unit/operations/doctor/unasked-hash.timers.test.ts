@@ -1,6 +1,8 @@
 /** When `doctor` compares the members' hashes although nobody has asked for it, and what may name a member. */
 import { expect, it } from 'vitest';
 import { type DoctorOptions, optionalChecks, runDoctor } from '../../../../src/operations/doctor/index.ts';
+import { warning } from '../../../../src/operations/doctor/cause.ts';
+import { dataDiffer } from '../../../../src/operations/doctor/causes/divergence.ts';
 import { sleep } from '../../../../src/operations/cluster/index.ts';
 import { denied, finish, SimulatedCluster } from '../cluster/simulated-cluster.ts';
 
@@ -75,10 +77,18 @@ it('--skip=hash asks for no hash', async () => {
   expect(result).toMatchObject({ isOk: true, requests: 0, codes: ['skip-requested'] });
 });
 
-it.each<[string, () => SimulatedCluster]>([
-  ['a learner', () => roomy(4).set({ isLearner: true }, 4)],
-  ['a user without the permission', () => roomy().set({ before: { hashKV: denied } })],
-])('the comparison that %s prevents fails --strict only if it was demanded', async (_, cluster) => {
+it.each([false, true])('the voters are compared without the learner, and --hash is %s', async (hash) => {
+  const result = await hashCheck(roomy(4).set({ isLearner: true }, 4), { hash });
+  expect(result).toMatchObject({ isOk: true, requests: 3, codes: [] });
+});
+
+it('a mere warning about the disk does not turn the comparison off', async () => {
+  const causes = [dataDiffer, warning('slow-wal-fsync', { summary: '', disk: () => ({ text: 'slow' }) })];
+  expect(await hashCheck(roomy().set({ hash: 2 }, 1), { causes })).toMatchObject({ codes: ['data-differ'] });
+});
+
+it('the comparison that a missing permission prevents fails --strict only if it was demanded', async () => {
+  const cluster = () => roomy().set({ before: { hashKV: denied } });
   const strict = { isStrict: true, skip: optionalChecks.filter((check) => check !== 'hash') };
   expect(await hashCheck(cluster(), strict)).toMatchObject({ isOk: true, codes: ['not-compared'] });
   expect(await hashCheck(cluster(), { ...strict, hash: true })).toMatchObject({ isOk: false });

@@ -6,15 +6,15 @@ import { staticPods, stoppedPods } from './find.ts';
 const supervisor: Supervisor = {
   control: ({ nextStart }) => (nextStart?.kind === 'pod' ? { kind: 'manifest', file: nextStart.source } : undefined),
   async read(member, reading) {
-    const { readStaticPod, staticPodOf } = await import('./records.ts');
+    const { isCgroupOf, readStaticPod, staticPodOf } = await import('./records.ts');
     const { distribution } = member;
     const unit = recordOf(distribution).serviceLog?.find((place) => place.kind === 'journal')?.unit ?? 'kubelet';
     const usual = { namespace: 'kube-system', container: 'etcd', ...logPlaceOf(distribution, 'pod'), unit };
     const pod = staticPodOf(member, usual);
     return {
       ...(await readStaticPod(member, pod, reading)),
-      // The UID of a static pod is a hash. The UIDs of other pods have dashes.
-      ownsCgroup: (cgroup) => /pod[\da-f]{32}/.test(cgroup),
+      // The UID of a static pod is a hash, unless its manifest has a UID. The UIDs of other pods have dashes.
+      ownsCgroup: (cgroup) => /pod[\da-f]{32}/.test(cgroup) || (pod.uid ? isCgroupOf(cgroup, pod.uid) : false),
     };
   },
 };

@@ -27,6 +27,8 @@ export interface StaticPod {
   readonly namespace: string;
   /** The name in the manifest. The kubelet appends the node's name. */
   readonly name: string;
+  /** The UID in the manifest. Without it, the UID of a static pod is a hash. */
+  readonly uid?: string;
   readonly container: string;
   /** Undefined if the distribution generates the manifest, or if the manifest cannot be read. */
   readonly manifest: { readonly file: string; readonly pod: Mapping } | undefined;
@@ -53,6 +55,7 @@ export function staticPodOf(
   return {
     namespace: label(metadata['namespace'], 'default'),
     name: label(metadata['name'], 'etcd'),
+    uid: label(metadata['uid'], ''),
     container: label(etcdContainerOf(pod, '').name, usual.container),
     manifest: { file: nextStart.source, pod },
     unit: usual.unit,
@@ -66,6 +69,9 @@ const logPattern = (root: string, { namespace, name, container }: StaticPod): st
 
 const podLogCommand = (root: string, pod: StaticPod): ShellCommand =>
   systemScript(`tail -n 100 ${logPattern(root, pod)}`);
+
+/** The cgroup driver systemd writes the dashes of a UID as underscores. */
+export const isCgroupOf = (cgroup: string, uid: string): boolean => cgroup.replaceAll('_', '-').includes(`pod${uid}`);
 
 /** Each version of the manifest has its own UID, and so its own folder. */
 interface PodFolder {
@@ -83,8 +89,9 @@ interface PodFolder {
 /** Returns the folders that have the logs of etcd's container, each with the UID of its pod. */
 const logFolders = (root: string, pod: StaticPod): { uid: string; path: string }[] =>
   namesIn(below(root, PODS)).flatMap((folder) => {
-    // The UID of a static pod is a hash. Other pods, such as those of a backup job, have a UID with dashes.
-    const [, namespace, name = '', uid = ''] = /^([^_]+)_([^_]+)_([\da-f]{32,64})$/.exec(folder) ?? [];
+    const [, namespace, name = '', uid = ''] = /^([^_]+)_([^_]+)_([^_]+)$/.exec(folder) ?? [];
+    // Other pods, such as those of a backup job, have a UID with dashes.
+    if (!/^[\da-f]{32,64}$/.test(uid) && uid !== pod.uid) return [];
     if (namespace !== pod.namespace || !name.startsWith(`${pod.name}-`) || purposeIn(name) !== purposeIn(pod.name))
       return [];
     const path = `${PODS}/${folder}/${pod.container}`;
@@ -110,7 +117,7 @@ async function podFolders(root: string, pod: StaticPod, cgroups: string, reading
     const activeMs = Math.max(createdMs, ...writtenMs, ...containers.map(({ run }) => run.startMs));
     return { uid, createdMs, activeMs, logs, containers, restartCount: numbers.at(-1) ?? 0 };
   });
-  const isRunning = ({ uid }: PodFolder): number => Number(cgroups.includes(`pod${uid}`));
+  const isRunning = ({ uid }: PodFolder): number => Number(isCgroupOf(cgroups, uid));
   return folders.toSorted((a, b) => isRunning(a) - isRunning(b) || a.activeMs - b.activeMs);
 }
 

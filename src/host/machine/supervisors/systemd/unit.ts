@@ -5,7 +5,7 @@ import { pushAll } from '../../../../base/long-lists.ts';
 import { splitAssignment, unknown, unknownIn } from '../../../../ecosystem/shell/index.ts';
 import { NamedFiles } from '../../files/named-files.ts';
 import { below, exists, namesIn, readLines } from '../../files/node-root.ts';
-import { userNamed } from '../../files/users.ts';
+import { homeOf, userNamed } from '../../files/users.ts';
 import { expansionCounter, findEtcd } from '../../definition/command-line.ts';
 import type { Launch, Variables } from '../../definition/definition.ts';
 import { RELOAD_REMARK } from '../../facts/index.ts';
@@ -62,11 +62,11 @@ export function unitLaunch(
     const pattern = value.replace(/^-/, '');
     const isKnown = unknownIn(pattern) === undefined;
     if (!isKnown) gaps.push(`${unit} has an environment file whose name is known only when etcd starts`);
-    const isTooLong = TOO_LONG.test(pattern);
-    if (isTooLong) warnings.push(`systemd ignores an EnvironmentFile= in ${unit}, because its path is too long`);
+    const flaw = TOO_LONG.test(pattern) ? 'too long' : isKnown && !pattern.startsWith('/') && 'not absolute';
+    if (flaw) warnings.push(`systemd ignores an EnvironmentFile= in ${unit}, because its path is ${flaw}`);
     else if ([...pattern.matchAll(SET_OR_SIGN)].some(([, , set = '']) => withoutReversedRanges(set) !== set))
       warnings.push(`${pattern} in ${unit} has a reversed range, which matches nothing`);
-    for (const path of isKnown && !isTooLong ? pathsMatching(pattern, root).map((each) => below(root, each)) : []) {
+    for (const path of isKnown && !flaw ? pathsMatching(pattern, root).map((each) => below(root, each)) : []) {
       if (value.startsWith('-') && !exists(path)) continue;
       if (environmentFiles.push(path) > MAX_ENVIRONMENT_FILES)
         throw new TextError(`read ${unit}: the unit has more than ${MAX_ENVIRONMENT_FILES} environment files`);
@@ -91,10 +91,10 @@ export function unitLaunch(
     if (cut && call && name === 'ExecStart') throw new CutCommandError(`read ${cut.file}: ${text}`);
     if (cut) warnings.push(`in ${cut.file}, ${text}`);
   }
+  const isOneCommand = directives.get('ExecStart')?.length === 1 || directives.get('Type')?.at(-1)?.value === 'oneshot';
   return {
     kind: 'unit',
     source: file,
-    user: userNamed(root, directives.get('User')?.at(-1)?.value ?? 'root'),
     files: ofUnit.withDefinitionFiles(...environmentFiles),
     ...(call ?? { args: [], env }),
     gaps: call ? gaps : [...gaps, `${start.file} starts etcd through another program`],
@@ -102,11 +102,36 @@ export function unitLaunch(
     program: words[0],
     warnings,
     argFiles,
-    cwd: directives.get('WorkingDirectory')?.at(-1)?.value.replace(/^-/, '') ?? '/',
-    requiredFolder: requiredFolder(directives),
-    pathOf: (path) => below(root, path),
+    ...surroundingsOf(directives, root),
+    secondCommandFile: isOneCommand ? undefined : directives.get('ExecStart')?.[1]?.file,
     placeOf,
   };
+}
+
+/** Returns etcd's user, and its view of the node's files. The files in a root directory of its own are unknown. */
+function surroundingsOf(directives: ReadonlyMap<string, readonly Directive[]>, root: string) {
+  const user = userNamed(root, directives.get('User')?.at(-1)?.value ?? 'root');
+  const folder = directives.get('WorkingDirectory')?.at(-1)?.value.replace(/^-/, '') ?? '/';
+  const cwd = folder === '~' ? user && homeOf(root, user) : folder;
+  const hasOwnRoot = ['RootDirectory', 'RootImage'].some((name) => directives.get(name)?.length);
+  return {
+    user,
+    ...(cwd?.startsWith('/') && unknownIn(cwd) === undefined && { cwd }),
+    ...(hasOwnRoot && { isVisible: () => false, canRead: () => false }),
+    requiredFolder: requiredFolder(directives),
+    pathOf: (path: string) => below(root, pathOnNode(path, directives)),
+  };
+}
+
+/** Follows the bind mounts of a unit, which have the form `SOURCE:TARGET:OPTIONS`. The innermost mount counts. */
+function pathOnNode(path: string, directives: ReadonlyMap<string, readonly Directive[]>): string {
+  const [mount] = ['BindPaths', 'BindReadOnlyPaths']
+    .flatMap((name) => directives.get(name) ?? [])
+    .flatMap(({ value }) => wordsOf(value).map((word) => word.replace(/^-/, '').split(':')))
+    .map(([source = '', target = source]) => ({ source, rest: posix.relative(target, path) }))
+    .filter(({ rest }) => rest.split('/')[0] !== '..')
+    .toSorted((a, b) => a.rest.length - b.rest.length);
+  return mount === undefined ? path : posix.join(mount.source, mount.rest);
 }
 
 /** The variables that systemd sets by itself. */
@@ -178,9 +203,15 @@ const expressionOf = (withoutStars: string): string =>
 const withoutReversedRanges = (set: string): string =>
   set.replaceAll(/(\w)-(\w)/g, (range, first: string, last: string) => (first > last ? '' : range));
 
+/** The drop-in files of `etcd-.service` apply to `etcd-main.service` too. The longest name comes first. */
+const withPrefixes = (name: string): string[] => [
+  name,
+  ...[...name.matchAll(/-/g)].map(({ index }) => `${name.slice(0, index)}-.service`).toReversed(),
+];
+
 function dropIns(names: readonly string[], folders: readonly string[]): string[] {
-  const paths = names
-    .flatMap((name) => folders.map((folder) => `${folder}/${name}.d`))
+  const paths = [...names, 'service']
+    .flatMap((name) => folders.flatMap((folder) => withPrefixes(name).map((each) => `${folder}/${each}.d`)))
     .flatMap((folder) => namesIn(folder).map((each) => `${folder}/${each}`));
   const byName = new Map(paths.toReversed().map((path) => [basename(path), path]));
   return [...byName]

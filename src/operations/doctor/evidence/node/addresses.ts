@@ -37,8 +37,7 @@ type Fault =
   | ({ readonly kind: 'cannot-listen' } & Move)
   | { readonly kind: 'port-taken'; readonly url: string; readonly holder: PortHolder['process'] }
   | ({ readonly kind: 'advertised-dead'; readonly url: string; readonly move: Move | undefined } & UrlFlags)
-  /** `size` is the number of members in the list. */
-  | { readonly kind: 'listed-elsewhere'; readonly entry: Member; readonly size: number };
+  | { readonly kind: 'listed-elsewhere'; readonly entry: Member; readonly members: readonly Member[] };
 
 export const addressFaults = classified(situations, classify);
 
@@ -132,12 +131,12 @@ async function deadUrls(situation: Situation, network: NodeNetwork): Promise<Fau
 }
 
 /** The member's entry in the list of its own cluster. */
-function ownEntry({ own, other, stored, storedList }: Situation): { entry: Member; size: number } | undefined {
-  if (own !== undefined) return { entry: own.member, size: own.cluster.members.length };
+function ownEntry({ own, other, stored, storedList }: Situation) {
+  if (own !== undefined) return { entry: own.member, members: own.cluster.members };
   if (stored?.kind !== 'member' || (other !== undefined && other.clusterId !== stored.clusterId)) return undefined;
   const members = other?.members ?? storedList?.members ?? [];
   const entry = members.find(({ ID }) => ID === stored.memberId);
-  return entry && { entry, size: members.length };
+  return entry && { entry, members };
 }
 
 const isOnLoopback = (url: string): boolean => isLoopback(hostOf(url));
@@ -147,7 +146,7 @@ const isOnLoopback = (url: string): boolean => isLoopback(hostOf(url));
  */
 async function listedElsewhere(situation: Situation): Promise<Fault[]> {
   const { node, settings } = situation;
-  const { entry, size = 0 } = ownEntry(situation) ?? {};
+  const { entry, members = [] } = ownEntry(situation) ?? {};
   const advertised = listOf(settings, 'initial-advertise-peer-urls');
   if (entry === undefined || !isSet(settings, 'initial-advertise-peer-urls')) return [];
   if (advertised.length === 0 || haveSameItems(entry.peerURLs, advertised)) return [];
@@ -162,5 +161,5 @@ async function listedElsewhere(situation: Situation): Promise<Fault[]> {
   };
   const isLocalOnly = entry.peerURLs.every(isOnLoopback) && !advertised.some(isOnLoopback);
   if (!isLocalOnly && (await filterAsync(entry.peerURLs, isWrongUrl)).length < entry.peerURLs.length) return [];
-  return [{ kind: 'listed-elsewhere', entry, size }];
+  return [{ kind: 'listed-elsewhere', entry, members }];
 }

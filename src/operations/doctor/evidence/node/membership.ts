@@ -34,11 +34,15 @@ export type MembershipFault =
   | { readonly kind: 'removed'; readonly stored: StoredMember; readonly entry: Member | undefined }
   /** The data directory belongs to another cluster than the other members. */
   | ({ readonly kind: 'foreign' | 'founded-differently' | 'founded-anew'; readonly stored: StoredMember } & Compared)
+  /** The other members were restored under their old IDs, so the member's log belongs to another history. */
+  | ({ readonly kind: 'not-restored' } & Listed)
   | ({ readonly kind: 'data-lost' } & Listed)
   /** The member's log ends before an entry that the member has acknowledged to the leader. */
   | ({ readonly kind: 'reverted'; readonly lastIndex: bigint; readonly acknowledged: bigint } & Listed)
   | ({ readonly kind: 'not-added' | 'would-found-anew' } & Compared)
   | ({ readonly kind: 'list-differs' } & ListDifferences & Compared)
+  /** etcd takes all entries of `--initial-cluster` with one name for one member. */
+  | ({ readonly kind: 'name-twice'; readonly name: string } & Compared)
   | ({ readonly kind: 'own-entry-differs' } & OwnEntry);
 
 export interface OwnEntry {
@@ -93,6 +97,10 @@ async function withData(situation: Situation, stored: StoredMember, facts: Facts
   // If its data directory was wiped, etcd derives its old ID again and writes a new log. It then panics when the leader
   // refers to lost entries.
   if (list?.isBlank && hasStarted(listed) && !isRunning) return [{ kind: 'data-lost', other, entry: listed }];
+  // Only a restore makes a cluster forget that a member has started.
+  const hasServed =
+    stored.restoredAt === undefined && list?.members.some((each) => each.ID === listed.ID && hasStarted(each));
+  if (hasServed && listed.name === '' && !isRunning) return [{ kind: 'not-restored', other, entry: listed }];
   // A running member may have acknowledged more entries since its log was read.
   const lastIndex = isRunning ? undefined : list?.lastIndex;
   if (lastIndex === undefined) return [];
@@ -116,6 +124,11 @@ async function withoutData(situation: Situation): Promise<MembershipFault[]> {
   // beginning, and may correctly start late with `--initial-cluster-state=new`.
   if (entry.name === '' && valueOf(node.settings, 'initial-cluster-state') === 'new')
     return [{ kind: 'would-found-anew', other, entry }];
+  const given = initialCluster(node.settings);
+  const isNamed = (name: string) => (member: Member) =>
+    given.some((each) => each.name === name && member.peerURLs.includes(each.url));
+  const twice = given.find(({ name }) => other.members.filter(isNamed(name)).length > 1);
+  if (twice !== undefined && entry.name === '') return [{ kind: 'name-twice', name: twice.name, other, entry }];
   const differences = await listDifferences(situation, other);
   return differences ? [{ kind: 'list-differs', ...differences, other, entry }] : ownEntry(situation);
 }

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { type Found, order } from '../../../../../src/operations/doctor/ranking.ts';
-import { up } from '../facts.ts';
+import { examine, up } from '../facts.ts';
 import { type Flags, settingsOf } from '../node-facts.ts';
 import { describeCause } from './describe-cause.ts';
 import { fails, servingNode, warns } from './scenes.ts';
@@ -65,4 +65,15 @@ it('the removal of --force-new-cluster comes before the fix of the error that ha
   });
   const ordered = order([found('data-not-writable', true), found('force-new-cluster', false)]);
   expect(ordered.map(({ code }) => code)).toEqual(['force-new-cluster', 'data-not-writable']);
+});
+
+it('a running member whose unit has a second ExecStart= fails, and is not told to restart', async () => {
+  const node = {
+    process: settingsOf(),
+    mistakes: () => [{ kind: 'second-command', file: 'override.conf' }] as const,
+    differences: [{ kind: 'edited-file', flag: 'config-file', file: 'etcd.yaml' }] as const,
+  };
+  expect((await examine(servingNode(node)(), 'node')).findings).toMatchObject([
+    { level: 'fail', text: expect.stringContaining('second ExecStart='), fix: expect.not.stringContaining('restart') },
+  ]);
 });

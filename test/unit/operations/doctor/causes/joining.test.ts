@@ -1,8 +1,10 @@
 import { expect, it } from 'vitest';
-import { examine, memberOf } from '../facts.ts';
+import type { LocalNode } from '../../../../../src/host/machine/facts/index.ts';
+import { examine, memberOf, statusOf } from '../facts.ts';
 import { dataOf, type Flags, settingsOf, three } from '../node-facts.ts';
 import { describeCause } from './describe-cause.ts';
 import {
+  clientUrl,
   emptyData,
   etcdOf,
   fails,
@@ -24,7 +26,7 @@ const founding = peersList([memberOf(1, { clientURLs: [] }), ...others]);
 const succeeded = peersList([memberOf(9, { name: 'm1' }), ...others]);
 const existing = (flags: Flags = {}) => settingsOf({ 'initial-cluster-state': 'existing', ...flags });
 
-const logOf = (clusterId: bigint, changes: { isRemoved?: boolean; isBlank?: boolean }) =>
+const logOf = (clusterId: bigint, changes: { isRemoved?: boolean; isBlank?: boolean; lastIndex?: bigint }) =>
   dataOf(clusterId, {
     readList: () => ({ kind: 'list', members: three, isRemoved: false, isBlank: false, ...changes }),
   });
@@ -52,10 +54,18 @@ describeCause('foreign-data', {
       { fix: expect.stringContaining('the other members have no quorum') },
     ],
     'a stopped member with the data of another cluster': [stoppedNode({ data: dataOf(8n) }), fails('m1')],
+    'a member that a restore under the old IDs has not reached': [
+      stoppedNode(added),
+      { fix: expect.stringMatching(/^if a restore is under way.*snapshot diff.*aside/) },
+    ],
     'a data directory that was replaced while etcd ran': [servingNode({ data: dataOf(8n) }), fails('m1')],
   },
   ignores: {
     'a stopped member with the cluster ID of its peers': stoppedNode({ data: dataOf(8n), ...peersList(three, 8n) }),
+    'a restored member that has not been started yet': stoppedNode({
+      ...added,
+      data: dataOf(0n, { read: () => ({ kind: 'member', memberId: 1n, clusterId: 0n, restoredAt: new Date(0) }) }),
+    }),
     'another cluster ID in a log that has no writes': stoppedNode({ data: logOf(8n, { isBlank: true }) }),
   },
 });
@@ -96,6 +106,47 @@ describeCause('member-removed', {
   },
 });
 
+const NEW_HOST = { peerURLs: [peerUrl(9)], clientURLs: [clientUrl(9)] };
+/** The list has m1 with these URLs, and the member `id` answers at its client URL. */
+const listedAt =
+  (urls: Partial<typeof NEW_HOST>, id: number | undefined, changes: Partial<LocalNode> = {}) =>
+  () => ({
+    ...stoppedNode({ ...peersList([memberOf(1, urls), ...others]), ...changes })(),
+    ...(id !== undefined && { statusAt: async () => statusOf(id) }),
+    acknowledged: async () => 9n,
+  });
+const everyPeerAnswers: Partial<LocalNode> = {
+  askPeer: async (url) =>
+    url === peerUrl(1) ? undefined : { clusterId: 0n, members: [memberOf(1, NEW_HOST), ...others] },
+};
+
+describeCause('member-moved', {
+  reports: {
+    'a member that answers at the new URLs of its entry': [listedAt(NEW_HOST, 1), fails('m1')],
+    'a member that was moved without member update': listedAt({ clientURLs: NEW_HOST.clientURLs }, 1),
+    'such a member, whose data has left this host': listedAt({ clientURLs: NEW_HOST.clientURLs }, 1, {
+      data: emptyData,
+    }),
+    'a member that answers only at its new peer URL': listedAt(NEW_HOST, undefined, everyPeerAnswers),
+    'an old copy that runs': listedAt(NEW_HOST, 1, { isStopped: false, process: settingsOf() }),
+  },
+  ignores: {
+    'a member that is listed at an address where nothing answers': listedAt(NEW_HOST, undefined),
+    'a member whose old address another member has taken': listedAt(NEW_HOST, 2, everyPeerAnswers),
+    'a member that has just started on this host': listedAt({}, 1),
+    'a running member that advertises the address of a router': listedAt(NEW_HOST, 1, {
+      isStopped: false,
+      process: settingsOf({ 'advertise-client-urls': clientUrl(9) }),
+    }),
+  },
+});
+
+it('on the old host of a moved member, doctor says only that', async () => {
+  const data = logOf(0n, { lastIndex: 5n });
+  const { findings } = await examine(listedAt(NEW_HOST, 1, { data, duplicates: ['etcd.yaml.bak'] })(), 'node');
+  expect(findings).toMatchObject([{ code: 'member-moved', fix: expect.stringMatching(/^keep etcd stopped/) }]);
+});
+
 describeCause('member-not-added', {
   reports: {
     'a new member that its peers do not list': [
@@ -129,6 +180,14 @@ const firstStart = (idOfSecond: bigint) =>
 describeCause('initial-cluster-differs', {
   reports: {
     'a flag that lacks a member': [joinsWith(`m1=${peerUrl(1)},m2=${peerUrl(2)}`), fails('m1')],
+    "a new member that has another member's name": [
+      stoppedNode({
+        data: emptyData,
+        settings: existing({ name: 'm2', 'initial-cluster': `m2=${peerUrl(1)},m2=${peerUrl(2)},m3=${peerUrl(3)}` }),
+        ...added,
+      }),
+      { text: expect.stringContaining('the name m2 twice'), fix: expect.stringMatching(/--name=m2-2.*m2-2=https/) },
+    ],
     'a flag that lacks the name of the member itself': [
       stoppedNode({ data: emptyData, settings: settingsOf({ name: 'node1' }), ...noPeerAnswers }),
       fails('node1'),
@@ -154,7 +213,8 @@ it.each([
   ['its old data', dataOf(0n)],
   ['no data', emptyData],
 ])('on a retired host with %s, no fix hits the successor that has the same name', async (_, data) => {
-  const [first] = (await examine(stoppedNode({ data, ...succeeded })(), 'node')).findings;
+  const [first, ...more] = (await examine(stoppedNode({ data, ...succeeded, duplicates: ['a'] })(), 'node')).findings;
+  expect(more).toEqual([]);
   expect(first?.fix).toMatch(/If that is the successor of this host, leave etcd stopped/);
   expect(first?.fix).not.toMatch(/member (replace|remove|add)|aside/);
 });

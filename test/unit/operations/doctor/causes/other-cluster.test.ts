@@ -58,7 +58,7 @@ describeCause('wrong-cluster', {
   reports: {
     "a distribution's other node, which may be removed because there is a quorum": [
       withThird(failing(3), fromManagedNode),
-      { fix: expect.stringMatching(/on its host: k3s manages the members itself/) },
+      { fix: expect.stringMatching(/^on its host: stop etcd.*snapshot diff.*k3s manages the members itself/) },
     ],
     "a distribution's other node, which must stay because there is no quorum": [
       cluster([up(1, { leader: 0n }), failing(2), failing(3)], { ...fromManagedNode, reads: async () => [] }),

@@ -55,6 +55,10 @@ describeCause('peer-url-differs', {
         fix: `etcdctl member update 1 --peer-urls=${peerUrl(1)}`,
       },
     ],
+    'a member at localhost whose new peer has cost it the quorum': [
+      servingNode({}, [up(1, { leader: 0n }, { peerURLs: ['http://localhost:2380'] }), neverStarted(2)]),
+      { fix: expect.stringMatching(/--force-new-cluster.*then run `etcdctl member update/) },
+    ],
     'a single member that is listed with localhost': [listedAs('http://localhost:2380', []), warns('m1')],
     'a member that listens elsewhere, and that its peers cannot reach': [
       listedElsewhere(0),
