@@ -5,7 +5,7 @@ import {
   keepIgnoringHangup,
 } from '../base/index.ts';
 import { ExitCode } from './errors/exit-codes.ts';
-import { withReporter } from './io/reporter.ts';
+import { runOn } from './io/reporter.ts';
 import { originalArguments, originalEnvironment } from './process/arguments.ts';
 import type { CommandNode } from './program/command-node.ts';
 import { main } from './main.ts';
@@ -36,7 +36,7 @@ async function runAndExit(tool: CommandNode): Promise<never> {
     exitCode = await Promise.race([command, outputFailed]);
   } catch (error) {
     const { reportError } = await import('./program/report-error.ts');
-    ({ exitCode } = await reportError(withReporter(processIo()), error, process.argv.slice(2)));
+    ({ exitCode } = await reportError(runOn(processIo()), error, process.argv.slice(2)));
   }
   const exit = await prepareExit(exitCode);
   return crash ?? exit();
@@ -56,7 +56,7 @@ async function exitAfterCrash(error: unknown): Promise<never> {
     // A queue would not be written after the exit.
     await io.useOutput?.({ isReport: false, runsLong: false });
     // The report comes after the other listeners, one of which may have to leave the browser's screen.
-    process.once('exit', () => reportCrash(withReporter(io), error, process.argv.slice(2)));
+    process.once('exit', () => reportCrash(runOn(io), error, process.argv.slice(2)));
   } finally {
     process.exit(ExitCode.Error);
   }

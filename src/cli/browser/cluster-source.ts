@@ -102,7 +102,7 @@ function liveSource(context: Context, client: Client): LiveSource {
       }),
     async doctor() {
       const { runDoctor } = await import('../../operations/doctor/index.ts');
-      return withAccess(context, (access) => runDoctor({ access, inspector, print: context.io.adviser.spans }));
+      return withAccess(context, (access) => runDoctor({ access, inspector, print: context.adviser.spans }));
     },
   };
 }

@@ -8,6 +8,7 @@ import { badArgs } from '../errors/errors.ts';
 import { ExitCode, interruptExitCode } from '../errors/exit-codes.ts';
 import { int64, string } from '../flags/index.ts';
 import type { Io } from '../io/io.ts';
+import type { Run } from '../io/run.ts';
 import { callerFiles } from '../process/sudo.ts';
 import type { Source } from './source.ts';
 
@@ -27,7 +28,7 @@ export function requireTerminal({ stdin, stdout, env }: Io): void {
 
 /** Runs the browser, and returns the exit code. */
 export async function startBrowser(
-  io: Io,
+  { io, adviser }: Run,
   source: Source,
   options: { readonly prefix: string; readonly encryptionConfig: string },
 ): Promise<number> {
@@ -35,7 +36,7 @@ export async function startBrowser(
   const { browse } = await import('./browser.ts');
   const signal = io.interrupts();
   await browse(source, {
-    adviceText: io.adviser.text,
+    adviceText: adviser.text,
     prefix: keyBytes(options.prefix),
     encryption,
     encryptionConfig: encryption && options.encryptionConfig,

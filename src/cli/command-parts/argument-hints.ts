@@ -40,8 +40,8 @@ export function hintAtWildcard(context: Context, key: Uint8Array, command?: 'ls'
   if (hint !== undefined) context.report(hint);
 }
 
-function wildcardHint({ io }: Context, key: Uint8Array, command?: 'get' | 'del' | 'ls'): Message | undefined {
-  if (!key.includes(ASTERISK) || !showsRemarks(io) || hasDashedFlag(rawText(key))) return undefined;
+function wildcardHint(context: Context, key: Uint8Array, command?: 'get' | 'del' | 'ls'): Message | undefined {
+  if (!key.includes(ASTERISK) || !showsRemarks(context) || hasDashedFlag(rawText(key))) return undefined;
   const matches = {
     get: correction('add --glob', etcdctl`get ${key} --glob`),
     del: correction('add --glob --dry-run --prev-kv', etcdctl`del ${key} --glob --dry-run --prev-kv`),

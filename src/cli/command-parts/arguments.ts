@@ -1,19 +1,19 @@
 import { type Detail, hint, type Message, messageOf, parseInt64, parseUint64 } from '../../base/index.ts';
 import { bool } from '../flags/index.ts';
-import type { Invocation } from '../program/command.ts';
+import type { Arguments } from '../program/command.ts';
 import { badArgs } from '../errors/errors.ts';
 
 /**
  * Returns the positional arguments of a command that takes exactly `count`.
  * @throws {CliError} exit code 128 with `message` if there are more or fewer
  */
-export function exactly(count: number, { args }: Invocation, message: string): readonly string[] {
+export function exactly(count: number, { args }: Arguments, message: string): readonly string[] {
   if (args.length !== count) throw badArgs(message);
   return args;
 }
 
 /** Returns the positional argument of a command that takes exactly one. */
-export function only(invocation: Invocation, message: string): string {
+export function only(invocation: Arguments, message: string): string {
   return exactly(1, invocation, message)[0] ?? '';
 }
 

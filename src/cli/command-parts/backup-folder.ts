@@ -20,12 +20,13 @@ export interface BackupCheckOptions {
 }
 
 export async function runBackupCheck(
-  { io }: Pick<Context, 'io'>,
+  context: Context,
   { paths, timeout, ...options }: BackupCheckOptions,
 ): Promise<BackupCheck> {
+  const { io } = context;
   const { checkBackups } = await import('../../operations/backup/check/index.ts');
   const signal = io.interrupts('until-output');
-  return withLongWork(io, 'checking the backups', (progress) => {
+  return withLongWork(context, 'checking the backups', (progress) => {
     const bar = progress.bar('verifying', formatSize);
     return orInterrupted(signal, () =>
       checkBackups(paths, {
@@ -46,7 +47,7 @@ export async function runBackupCheck(
  * Returns any other path unchanged, and also a folder without backups.
  * @throws {CliError} exit code 1 if no backup can be chosen, or if the user may need another backup of the folder
  */
-export async function chooseBackup(context: Pick<Context, 'io' | 'report'>, path: string): Promise<string> {
+export async function chooseBackup(context: Context, path: string): Promise<string> {
   if (!(await isBackupFolder(path))) return path;
   const check = await runBackupCheck(context, { paths: [path], timeout: 1 });
   if (check.backups.length === 0) return path;

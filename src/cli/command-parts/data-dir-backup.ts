@@ -3,7 +3,7 @@ import { nodeFiles } from '../../base/files/node-files.ts';
 import { etcdctl, FileError, hint, warning } from '../../base/index.ts';
 import { commandError } from '../errors/errors.ts';
 import { bool, type FlagValues, string } from '../flags/index.ts';
-import type { Io } from '../io/io.ts';
+import type { Run } from '../io/run.ts';
 import { orInterrupted } from './interruptible.ts';
 
 export const backupFlags = (copiesV3: boolean) => ({
@@ -15,14 +15,14 @@ export const backupFlags = (copiesV3: boolean) => ({
 });
 
 export async function runBackup(
-  io: Io,
+  { io, reporter }: Run,
   { dataDir, walDir, backupDir, backupWalDir, withV3 }: FlagValues<ReturnType<typeof backupFlags>>,
   lockTimeoutMs: number,
 ): Promise<void> {
   const { backUpDataDir, dataDirPaths } = await import('../../offline/rescue/index.ts');
   const [source, target] = [dataDirPaths(dataDir, walDir), dataDirPaths(backupDir, backupWalDir)];
   const signal = io.interrupts();
-  const onWarning = (text: string): void => io.reporter.report(warning`${text}`);
+  const onWarning = (text: string): void => reporter.report(warning`${text}`);
   const save = etcdctl`snapshot save FILE`;
   try {
     await orInterrupted(signal, () =>
@@ -39,7 +39,5 @@ export async function runBackup(
     throw commandError(`timed out waiting to acquire lock on ${source.database}`, details);
   }
   if (!withV3)
-    io.reporter.report(
-      warning`this copy has no keys of the v3 API, and so no data of Kubernetes. To save them: ${save}`,
-    );
+    reporter.report(warning`this copy has no keys of the v3 API, and so no data of Kubernetes. To save them: ${save}`);
 }

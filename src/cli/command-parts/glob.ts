@@ -4,7 +4,7 @@ import type { Glob } from '../../operations/glob/index.ts';
 import { badArgs } from '../errors/errors.ts';
 import { bool, flagName } from '../flags/index.ts';
 import { isPersonAtShell } from '../io/audience.ts';
-import type { Invocation } from '../program/command.ts';
+import type { Arguments } from '../program/command.ts';
 import type { Context } from '../program/context.ts';
 
 export const globFlag = {
@@ -16,7 +16,7 @@ export const globFlag = {
  * @param conflicts the command's flags that have no meaning for a pattern
  * @throws {CliError} exit code 128
  */
-export function patternOf({ args, given }: Pick<Invocation, 'args' | 'given'>, conflicts: readonly string[]): string {
+export function patternOf({ args, given }: Pick<Arguments, 'args' | 'given'>, conflicts: readonly string[]): string {
   const conflict = ['prefix', 'fromKey', ...conflicts].find((name) => given.has(name));
   if (conflict !== undefined) throw badArgs(`--glob cannot be combined with --${flagName(conflict)}`);
   const [pattern = '', ...more] = args;

@@ -2,7 +2,7 @@
 import { warning } from '../../base/index.ts';
 import type { ReadDependencies } from '../../operations/keys/index.ts';
 import type { Grouping } from '../../operations/usage/index.ts';
-import type { Invocation } from '../program/command.ts';
+import type { Arguments } from '../program/command.ts';
 import { clusterAccess } from './cluster-access.ts';
 import type { Context } from '../program/context.ts';
 import { badArgs } from '../errors/errors.ts';
@@ -25,7 +25,7 @@ export const readDependencies = (context: Context): ReadDependencies => ({
 export async function readWithProgress<T>(
   context: Context,
   work: (dependencies: ReadDependencies) => Promise<T>,
-  bar: ProgressBar = progressBar(context.io, 'keys'),
+  bar: ProgressBar = progressBar(context, 'keys'),
 ): Promise<T> {
   try {
     return await work({ ...readDependencies(context), onProgress: (done, total) => bar.update(done, total) });
@@ -51,7 +51,7 @@ export const groupFlags = {
  * @param prefixFlags the command's flags that are only for `--by=prefix`
  * @throws {CliError} exit code 128
  */
-export function groupingOf(by: string, { given }: Invocation, prefixFlags: readonly string[]): Grouping {
+export function groupingOf(by: string, { given }: Arguments, prefixFlags: readonly string[]): Grouping {
   const grouping = groupings.find((name) => name === by);
   if (grouping === undefined) throw badArgs(`unknown --by "${by}": must be prefix, namespace or kind`);
   const surplus = prefixFlags.find((name) => given.has(name));

@@ -8,7 +8,7 @@ export async function configOf(context: Context, connection: Connection): Promis
   const defaults = Object.fromEntries(Object.entries(globalFlags).map(([flag, spec]) => [flag, spec.default]));
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- it has the default of each global flag
   const flags = { ...defaults, ...connection } as unknown as Parameters<typeof settingsOf>[1]['flags'];
-  const { client } = await settingsOf(context.io, { flags, set: new Set(Object.keys(connection)) });
+  const { client } = await settingsOf(context, { flags, set: new Set(Object.keys(connection)) });
   const unset = { tls: undefined, user: undefined, jwt: undefined, tunnel: undefined, redirects: undefined };
   return { ...unset, ...client, dialTimeoutMs: context.settings.client.dialTimeoutMs };
 }

@@ -29,7 +29,7 @@ export const withPast = <T>(
   options: Options,
   work: (past: PastResources, progress: LongWork) => Promise<T>,
 ): Promise<T> =>
-  withLongWork(context.io, options.activity, (progress) =>
+  withLongWork(context, options.activity, (progress) =>
     withResources(context, progress, options, (past) => work(past, progress)),
   );
 

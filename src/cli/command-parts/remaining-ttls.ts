@@ -20,7 +20,7 @@ export async function readTtls({ lease }: Client, ids: readonly bigint[], bounds
 /** Returns the times for a table that a person reads, and otherwise undefined. */
 export async function ttlsForTable(context: Context, leases: readonly bigint[]): Promise<RemainingTtls | undefined> {
   const { io, settings } = context;
-  if (settings.format !== 'table' || !isScreen(io.stdout) || !showsRemarks(io)) return undefined;
+  if (settings.format !== 'table' || !isScreen(io.stdout) || !showsRemarks(context)) return undefined;
   const ids = [...new Set(leases)].filter((id) => id !== 0n);
   if (ids.length === 0) return undefined;
   if (ids.length > MAX_LEASES)

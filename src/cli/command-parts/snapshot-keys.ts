@@ -16,7 +16,7 @@ export interface KeysOptions extends SourceOptions {
  * directory whose log has newer values.
  */
 export async function withKeys<T>(
-  context: Pick<Context, 'io' | 'report'>,
+  context: Context,
   options: KeysOptions,
   work: (database: Database, signal: AbortSignal, files: FileSystem) => Promise<T>,
 ): Promise<T> {

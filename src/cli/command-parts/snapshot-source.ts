@@ -59,7 +59,7 @@ export async function withDamageHint<T>(path: SnapshotSource, work: () => Promis
  * releases the lock and removes temporary files.
  */
 export async function withSource<T>(
-  context: Pick<Context, 'io' | 'report'>,
+  context: Context,
   {
     path: given,
     timeout,

@@ -7,7 +7,7 @@ import { keyFileFlags } from './lock-flags.ts';
 import { badArgs } from '../errors/errors.ts';
 import { duration, type FlagSpecs, type FlagValues } from '../flags/index.ts';
 import type { ProgressBar } from '../io/progress.ts';
-import { type AnyCommand, type Command, defineCommand, type Invocation } from '../program/command.ts';
+import { type AnyCommand, type Command, defineCommand, type Arguments } from '../program/command.ts';
 import { scanProgress } from '../io/long-work.ts';
 import type { Context } from '../program/context.ts';
 import { only, prefixArgument, prefixFlag } from './arguments.ts';
@@ -39,7 +39,7 @@ interface Twins<Specs extends FlagSpecs, Options> extends Pick<Command<Specs, Op
   readonly argument: 'key' | 'prefix';
   readonly cluster: Help;
   readonly snapshot: Help;
-  options(argument: string, flags: FlagValues<Specs>, invocation: Invocation): Options;
+  options(argument: string, flags: FlagValues<Specs>, invocation: Arguments): Options;
   run(context: Context, options: Options & Origin): Promise<void>;
 }
 
@@ -47,7 +47,7 @@ const timeLimitFlags = {
   timeout: duration('0s', 'fail if the result is not complete after this time (0: no limit)'),
 } as const;
 
-const keyArgument = (name: string, invocation: Invocation): string =>
+const keyArgument = (name: string, invocation: Arguments): string =>
   invocation.args.length === 0 && selectsObjects(invocation.given) ? '' : only(invocation, `${name} needs one key`);
 
 export function defineTwins<const Specs extends FlagSpecs, Options>(
@@ -60,7 +60,7 @@ export function defineTwins<const Specs extends FlagSpecs, Options>(
   const options = (
     path: string | undefined,
     values: FlagValues<FlagSpecs>,
-    invocation: Invocation,
+    invocation: Arguments,
   ): Options & Origin => {
     const [timeout, skipHashCheck] = [Number(values['timeout']), values['skipHashCheck'] === true];
     if (path === undefined && timeout < 0) throw badArgs('--timeout must not be negative');
@@ -133,6 +133,6 @@ export async function withKeySource<T>(
   }
   const { withKeys } = await import('./snapshot-keys.ts');
   return withKeys(context, { ...origin, path }, (database, signal) =>
-    work(snapshotKeys(database, signal, revision, scanProgress(context.io))),
+    work(snapshotKeys(database, signal, revision, scanProgress(context))),
   );
 }

@@ -20,7 +20,7 @@ export const wordsFor = (key: Uint8Array, isPrefix: boolean): RangeWords => ({
 });
 
 export function showUndo(context: Context, revisions: readonly bigint[], { args, prefix, fromKey }: RangeWords): void {
-  if (revisions.length === 0 || !showsRemarks(context.io)) return;
+  if (revisions.length === 0 || !showsRemarks(context)) return;
   const undone = formatRevisions(revisionsOf(revisions));
   context.report(advice`to undo: ${etcdctl`rollback --undo-rev ${undone} ${{ prefix, fromKey }} ${args}`}`);
 }
@@ -32,7 +32,7 @@ export function showSavedState(
   { args, prefix, fromKey, mistypedEnd }: RangeWords,
 ): void {
   // `rollback --from` refuses a mistyped range end.
-  if (!showsRemarks(context.io) || mistypedEnd) return;
+  if (!showsRemarks(context) || mistypedEnd) return;
   const allowPartialNames = prefix && /[^/]$/.test(args[0] ?? '');
   const command = etcdctl`rollback ${{ from, prefix, fromKey, allowPartialNames }} ${args}`;
   context.report(advice`after a compaction, to return the whole range to the saved state: ${command}`);
@@ -51,7 +51,7 @@ export async function showUndoOfKeys(
   revisions: readonly bigint[],
   { keys, isPrefix }: ChangedKeys,
 ): Promise<void> {
-  if (revisions.length === 0 || !showsRemarks(context.io)) return;
+  if (revisions.length === 0 || !showsRemarks(context)) return;
   const scopes = await undoScopes(store, keys, isPrefix);
   if (scopes.length > 1)
     context.report(

@@ -39,6 +39,6 @@ Press ? for the keyboard shortcuts, and q to quit.`,
     // a login.
     await source.cluster?.ping(keyBytes(options.prefix));
     if (options.rev > 0n) await checkRevision(context, client, options);
-    return startBrowser(context.io, source, options);
+    return startBrowser(context, source, options);
   },
 });

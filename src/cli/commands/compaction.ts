@@ -1,6 +1,6 @@
 import { hint, parseInt64 } from '../../base/index.ts';
 import { clusterAccess } from '../command-parts/cluster-access.ts';
-import { defineCommand, type Invocation } from '../program/command.ts';
+import { defineCommand, type Arguments } from '../program/command.ts';
 import type { Context } from '../program/context.ts';
 import { badArgs } from '../errors/errors.ts';
 import { bool, type FlagValues, uint64 } from '../flags/index.ts';
@@ -18,7 +18,7 @@ interface Options {
   readonly physical: boolean;
 }
 
-function options({ physical, latest, keep }: FlagValues<typeof flags>, { args, given }: Invocation): Options {
+function options({ physical, latest, keep }: FlagValues<typeof flags>, { args, given }: Arguments): Options {
   const [revision] = args;
   if (latest) {
     if (revision !== undefined) throw badArgs('compaction takes either a revision or --latest');

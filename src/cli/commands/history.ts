@@ -103,7 +103,7 @@ async function printHistory(context: Context, options: Options & Origin): Promis
       context,
       { ...options, past, range: options.selection ? options.selection.range : options.range },
       (source) => findHistory(source, reading, encryption),
-      progressBar(context.io, 'revisions'),
+      progressBar(context, 'revisions'),
     ),
   );
   const { header, compactRevision } = found;

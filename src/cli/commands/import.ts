@@ -69,7 +69,7 @@ async function importWith(context: Context, spool: Spool, options: Options): Pro
     context.report(explained(warning`${text}`, details));
   const { maxRequestBytes } = context.settings.client;
   const input = readInput(source, { maxRequestBytes, fileName: options.path, flatten: options.flatten, onWarning });
-  const bars = { comparing: progressBar(context.io, 'comparing'), writing: progressBar(context.io, 'writing') };
+  const bars = { comparing: progressBar(context, 'comparing'), writing: progressBar(context, 'writing') };
   const dependencies = {
     access: writingAccess(context),
     inspector: createInspector(context.settings.client),

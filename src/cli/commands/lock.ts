@@ -56,8 +56,7 @@ async function run(context: Context, { name, ttlSeconds, waitMs, exec }: Options
       hasWaited = true;
       onQueued();
       if (waitMs === 0) return waiting.abort();
-      if (showsRemarks(context.io))
-        context.report(`waiting for the lock ${printable(name)}, which another client holds`);
+      if (showsRemarks(context)) context.report(`waiting for the lock ${printable(name)}, which another client holds`);
       if (waitMs !== undefined) cancelTimer = systemClock.after(waitMs, () => waiting.abort());
     });
     return mutex;
@@ -128,13 +127,13 @@ async function runHolding(
   session.lost.addEventListener('abort', onLost);
   const exit = await context.io.runChild(exec, {
     env: {
-      ...hiddenVariables(context.io.matchedRelease),
+      ...hiddenVariables(context.matchedRelease),
       ETCD_LOCK_KEY: mutex.key,
       ETCD_LOCK_REV: String(mutex.header?.revision ?? 0n),
     },
   });
   session.lost.removeEventListener('abort', onLost);
-  const failure = failureOf(exit, imitates(context.io, 'lockHidesExitCode'));
+  const failure = failureOf(exit, imitates(context, 'lockHidesExitCode'));
   let releaseFailure: CliError | undefined;
   const release = () =>
     giveUp().catch((error: unknown) => {

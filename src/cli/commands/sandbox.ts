@@ -19,7 +19,7 @@ import { badArgs, CliError, commandError } from '../errors/errors.ts';
 import { ExitCode } from '../errors/exit-codes.ts';
 import { bool, credentialFile, type FlagValues, int, string } from '../flags/index.ts';
 import { exampleText } from '../io/adviser.ts';
-import type { ChildExit, ChildOptions, Io } from '../io/io.ts';
+import type { ChildExit, ChildOptions } from '../io/io.ts';
 import { hasShell, prepareShell } from './sandbox-shell.ts';
 
 const flags = {
@@ -77,7 +77,7 @@ async function run(
     else context.inform(text);
     if (interrupted.aborted) return ExitCode.Success;
     if (exec.length > 0)
-      return exitCodeOf(await runInside(io, exec, { env: sandbox.env }, interrupted), shellHint(exec));
+      return exitCodeOf(await runInside(context, exec, { env: sandbox.env }, interrupted), shellHint(exec));
     await new Promise((resolve) => interrupted.addEventListener('abort', resolve));
     return ExitCode.Success;
   } finally {
@@ -86,7 +86,7 @@ async function run(
 }
 
 async function runShell(
-  context: Pick<Context, 'io' | 'inform'>,
+  context: Pick<Context, 'io' | 'report' | 'inform'>,
   { size, dataDir }: SandboxOptions,
   sandbox: RunningSandbox,
   interrupted: AbortSignal,
@@ -98,7 +98,7 @@ async function runShell(
   context.inform(explained(title, [...sandbox.endpoints.map((url) => `endpoint: ${url}`), ...shell.banner]));
   const options = { env: { ...sandbox.env, ...shell.env }, prefersOwnTools: true };
   try {
-    const code = exitCodeOf(await runInside(context.io, shell.command, options, interrupted));
+    const code = exitCodeOf(await runInside(context, shell.command, options, interrupted));
     context.inform(`You have left the sandbox. Its data ${dataDir === undefined ? 'is gone' : `stays in ${dataDir}`}.`);
     return code;
   } finally {
@@ -121,7 +121,7 @@ async function started(options: SandboxOptions, start: StartSandbox): Promise<Ru
 
 /** Runs a command with etcdctl's variables set to this cluster. Forwards SIGTERM to the command. */
 function runInside(
-  io: Io,
+  context: Pick<Context, 'io' | 'report'>,
   command: readonly string[],
   options: Pick<ChildOptions, 'env' | 'prefersOwnTools'>,
   interrupted: AbortSignal,
@@ -131,8 +131,8 @@ function runInside(
   interrupted.addEventListener('abort', () => {
     if (interrupted.reason === 'SIGTERM') terminate.abort();
   });
-  const withTools = { onFailure: (problem: Message) => io.reporter.report(problem) };
-  return io.runChild(command, { ...options, stdin: 'inherit', withTools, terminate: terminate.signal });
+  const withTools = { onFailure: (problem: Message) => context.report(problem) };
+  return context.io.runChild(command, { ...options, stdin: 'inherit', withTools, terminate: terminate.signal });
 }
 
 const SIGNAL_EXIT = 128;

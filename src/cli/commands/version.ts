@@ -1,11 +1,11 @@
 import { bool } from '../flags/index.ts';
-import type { Io } from '../io/io.ts';
+import type { Run } from '../io/run.ts';
 import type { AnyCommand } from '../program/command.ts';
 import { defineCommand } from '../program/command.ts';
 import { apiVersion, commit, release, version } from '../version.ts';
 
 /** The version follows etcd's, so many builds share it. These details identify the exact build. */
-function describeBuild({ replaces }: Io) {
+function describeBuild({ replaces }: Run) {
   const { bun, node } = process.versions;
   const runtime = `${bun === undefined ? `Node.js ${node}` : `Bun ${bun}`} (${process.platform}-${process.arch})`;
   const changes = commit?.isModified ? ' (with uncommitted changes)' : '';
@@ -30,8 +30,8 @@ export const versionCommand = (tool: string): AnyCommand =>
     prints: () => ['outcome'],
     options: ({ build }) => ({ build }),
     run: async (context, { build }) => {
-      const details = build ? describeBuild(context.io) : undefined;
-      const shown = context.io.replaces ?? { version, series: apiVersion };
+      const details = build ? describeBuild(context) : undefined;
+      const shown = context.replaces ?? { version, series: apiVersion };
       const text = `${tool} version: ${shown.version}\nAPI version: ${shown.series}\n${details?.text ?? ''}`;
       context.print.outcome(text, { version: shown.version, api_version: shown.series, ...details?.fields });
     },

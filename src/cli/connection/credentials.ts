@@ -7,7 +7,7 @@ import type { Prompter } from '../io/password.ts';
  * `name[:password]`, or only the name if the password flag is set. Prompts for a missing password.
  */
 export async function readCredentials(
-  io: Prompter,
+  prompter: Prompter,
   { user, password }: { readonly user: string; readonly password: string },
   prompt: string,
   beforePrompt?: () => Promise<unknown>,
@@ -17,6 +17,6 @@ export async function readCredentials(
   const colon = user.indexOf(':');
   if (colon >= 0) return { name: user.slice(0, colon), password: user.slice(colon + 1) };
   await beforePrompt?.();
-  const line = await (await import('../io/password.ts')).askPassword(io, prompt);
+  const line = await (await import('../io/password.ts')).askPassword(prompter, prompt);
   return { name: user, password: trimSpace(line) || line };
 }

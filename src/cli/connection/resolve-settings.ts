@@ -1,83 +1,117 @@
 import { warning } from '../../base/index.ts';
+import type { PrintedConnection } from '../../base/advice/render.ts';
 import { trimSpace } from '../../base/go/space.ts';
 import type { ClientConfig, TlsFiles } from '../../client/index.ts';
 import type { Destination } from './contexts/admit.ts';
 import { chooseContext, localFlagsOf, replacedContext } from './contexts/choose.ts';
-import { accessFlags, kubeFlags, type StoredContext, targetFlags } from './contexts/connection.ts';
+import { accessFlags, kubeFlags, targetFlags } from './contexts/connection.ts';
 import { readCredentials } from './credentials.ts';
 import { badArgs } from '../errors/errors.ts';
 import { connectionSpecs, type GlobalValues } from './globals.ts';
-import type { Io } from '../io/io.ts';
+import type { Run } from '../io/run.ts';
+import type { Route } from './kubectl/route.ts';
 import { imitates } from '../io/release-traits.ts';
 import { printedConnection } from './printed-connection.ts';
 import { formatOf, type Settings, type SettingsSource } from './settings.ts';
 import { refuseEmptyFlags } from '../flags/index.ts';
 
+type Typed = ReadonlyMap<string, unknown>;
+
+/** The source of a command's connection: this node's member, a context, or flags and variables. */
+export interface Choice {
+  /** Reads files, asks for a password, and runs kubectl, as far as this source needs that. */
+  settings(): Promise<Settings>;
+  /** Returns the connection of suggested commands. The settings can make it more exact. */
+  readonly printed: (settings?: Settings) => PrintedConnection;
+}
+
 /**
- * Converts the merged global flags to settings, with the connection of a context if one is in force.
+ * @param source the global flags, merged with their variables
  * @param typed the flags on the command line, with their values
  * @throws {CliError} exit code 1 if `admitTarget` refuses the connection
  */
-export async function resolveSettings(
-  io: Io,
-  source: SettingsSource,
-  typed: ReadonlyMap<string, unknown>,
-): Promise<Settings> {
+export async function chooseConnection(run: Run, source: SettingsSource, typed: Typed): Promise<Choice> {
+  const { io } = run;
   refuseEmptyFlags(connectionSpecs, typed);
-  const given = new Set(typed.keys());
-  const admit = async (selected: StoredContext | string | undefined, merged: Omit<Destination, 'given'>) => {
-    if (selected === undefined) return;
-    const { admitTarget } = await import('./contexts/admit.ts');
-    await admitTarget(io, selected, { ...merged, given });
-  };
-  if (usesLocal(io, source, typed)) {
-    const { applyLocal, withLocal } = await import('./local/apply.ts');
-    const applied = applyLocal(io, source, typed);
-    const { advertisedUrls } = applied.local;
-    if (localFlagsOf(typed).length === 0)
-      await admit(replacedContext(io, given, source.use), { ...source, ...applied, advertisedUrls });
-    return withLocal(await settingsOf(io, { ...source, ...applied }), applied);
-  }
+  if (usesLocal(run, source, typed)) return localChoice(run, source, typed);
   // As a kubectl plugin, etcdctl follows kubectl's current context instead of its own current context.
-  const isPlugin = io.isKubectlPlugin === true;
-  const name = chooseContext(isPlugin ? { ETCDCTL_CONTEXT: '', ...io.env } : io.env, typed);
-  if (name !== '') {
-    const { applyContext } = await import('./contexts/apply.ts');
-    const { context, ...applied } = applyContext(io, name, source, typed);
-    await admit(context, { ...source, ...applied });
-    const printed = printedConnection(io, { ...source, flags: applied.flags, set: given }, name);
-    io.adviser.findConnection = () => ({ ...printed, ...(!typed.has('context') && { implicitContext: name }) });
-    const isUnchanged = !accessFlags.some((flag) => typed.has(flag));
-    return { ...(await settingsOf(io, { ...source, ...applied }, isUnchanged ? name : undefined)), context };
-  }
-  const searches = isPlugin && !source.set.has('kubePod');
-  const flags = searches ? { ...source.flags, kubePod: 'auto' } : source.flags;
-  await admit(replacedContext(io, given, source.use), { ...source, flags });
-  if (io.env['ETCDCTL_CONTEXT'] && !typed.has('context')) {
-    io.reporter.inform(warning`ETCDCTL_CONTEXT is ignored: another flag or variable sets the connection`);
-  }
-  io.adviser.findConnection = () => printedConnection(io, { ...source, flags }, '');
-  const settings = await settingsOf(io, { ...source, flags });
-  if (settings.route !== undefined) {
-    // Suggested commands name the pod that was found. With `--kube-pod=auto` they would search again, and could reach
-    // another cluster if kubectl's current context has changed.
-    const { namespace, pod } = settings.route.target;
-    const found = { flags: { ...flags, kubePod: `${namespace}/${pod}` }, set: new Set([...source.set, 'kubePod']) };
-    io.adviser.findConnection = () => printedConnection(io, { ...source, ...found }, '');
-    return settings;
-  }
+  const name = chooseContext(io.isKubectlPlugin === true ? { ETCDCTL_CONTEXT: '', ...io.env } : io.env, typed);
+  return name === '' ? directChoice(run, source, typed) : contextChoice(run, name, source, typed);
+}
+
+async function localChoice(run: Run, source: SettingsSource, typed: Typed): Promise<Choice> {
+  const { applyLocal, ownSettings, printedLocal, withLocal } = await import('./local/apply.ts');
+  const own = ownSettings(run, source, typed);
   return {
-    ...settings,
-    suggestion: async (_, hasNoListener) =>
-      (await import('./unreached-hint.ts')).unreachedHint(io, source, hasNoListener),
+    printed: () => printedLocal(run.io, own),
+    async settings() {
+      const applied = { ...source, ...applyLocal(run, own, source.set) };
+      const { advertisedUrls } = applied.local;
+      if (localFlagsOf(typed).length === 0) await admitReplacing(run, { ...applied, advertisedUrls }, typed);
+      return withLocal(await settingsOf(run, applied), applied);
+    },
   };
+}
+
+async function contextChoice(run: Run, name: string, source: SettingsSource, typed: Typed): Promise<Choice> {
+  const { applyContext } = await import('./contexts/apply.ts');
+  const { admitTarget } = await import('./contexts/admit.ts');
+  const given = new Set(typed.keys());
+  const { context, ...applied } = { ...source, ...applyContext(run, name, source, typed) };
+  await admitTarget(run, context, { ...applied, given });
+  const isUnchanged = !accessFlags.some((flag) => typed.has(flag));
+  return {
+    printed: () => ({
+      ...printedConnection(run.io, { ...applied, set: given }, name),
+      ...(!typed.has('context') && { implicitContext: name }),
+    }),
+    settings: async () => ({ ...(await settingsOf(run, applied, isUnchanged ? name : undefined)), context }),
+  };
+}
+
+async function directChoice(run: Run, given: SettingsSource, typed: Typed): Promise<Choice> {
+  const { io } = run;
+  const searches = io.isKubectlPlugin === true && !given.set.has('kubePod');
+  const source = searches ? { ...given, flags: { ...given.flags, kubePod: 'auto' } } : given;
+  await admitReplacing(run, source, typed);
+  if (io.env['ETCDCTL_CONTEXT'] && !typed.has('context'))
+    run.reporter.inform(warning`ETCDCTL_CONTEXT is ignored: another flag or variable sets the connection`);
+  return {
+    printed: (settings) => printedConnection(io, settings?.route ? withPod(source, settings.route) : source, ''),
+    async settings() {
+      const settings = await settingsOf(run, source);
+      if (settings.route !== undefined) return settings;
+      const suggestion: Settings['suggestion'] = async (_, hasNoListener) =>
+        (await import('./unreached-hint.ts')).unreachedHint(io, given, hasNoListener);
+      return { ...settings, suggestion };
+    },
+  };
+}
+
+/**
+ * Suggested commands name the pod that was found. With `--kube-pod=auto` they would search again, and could reach another
+ * cluster if kubectl's current context has changed.
+ */
+const withPod = (source: SettingsSource, { target }: Route): SettingsSource => ({
+  ...source,
+  flags: { ...source.flags, kubePod: `${target.namespace}/${target.pod}` },
+  set: new Set([...source.set, 'kubePod']),
+});
+
+/** Checks a connection that takes the place of a selected context. */
+async function admitReplacing(run: Run, destination: Omit<Destination, 'given'>, typed: Typed): Promise<void> {
+  const given = new Set(typed.keys());
+  const replaced = replacedContext(run.io, given, destination.use);
+  if (replaced === undefined) return;
+  const { admitTarget } = await import('./contexts/admit.ts');
+  await admitTarget(run, replaced, { ...destination, given });
 }
 
 /**
  * ETCDCTL_LOCAL is ignored if anything else names a cluster, so that the node's certificates are never sent to another
  * cluster.
  */
-function usesLocal(io: Io, { flags, set }: SettingsSource, typed: ReadonlyMap<string, unknown>) {
+function usesLocal({ io, reporter }: Run, { flags, set }: SettingsSource, typed: Typed): boolean {
   if (localFlagsOf(typed).length > 0) return true;
   const isInvalid = Boolean(io.env['ETCDCTL_LOCAL']) && !set.has('local');
   if (!flags.local && !isInvalid) return false;
@@ -87,7 +121,7 @@ function usesLocal(io: Io, { flags, set }: SettingsSource, typed: ReadonlyMap<st
   // instead of this node's member.
   if (isInvalid && !isNamed) throw badArgs('invalid ETCDCTL_LOCAL: set it to true or false');
   if (isNamed && !isInvalid)
-    io.reporter.inform(warning`ETCDCTL_LOCAL is ignored: another flag or variable names the cluster`);
+    reporter.inform(warning`ETCDCTL_LOCAL is ignored: another flag or variable names the cluster`);
   return !isNamed;
 }
 
@@ -96,16 +130,16 @@ function usesLocal(io: Io, { flags, set }: SettingsSource, typed: ReadonlyMap<st
  * with --discovery-srv it sends DNS queries, and with --kube-pod it runs kubectl.
  * @param contextName the context that has exactly this connection, if any
  */
-export async function settingsOf(io: Io, source: SettingsSource, contextName?: string): Promise<Settings> {
+export async function settingsOf(run: Run, source: SettingsSource, contextName?: string): Promise<Settings> {
   const { flags, set } = source;
   if (flags.debug) {
-    io.reporter.release();
-    (await import('./print-effective.ts')).printEffective(io, flags);
+    run.reporter.release();
+    (await import('./print-effective.ts')).printEffective(run.io, flags);
   }
-  const found = flags.discoverySrv !== '' && flags.onlyEndpoints.length === 0 ? await discovered(io, flags) : [];
+  const found = flags.discoverySrv !== '' && flags.onlyEndpoints.length === 0 ? await discovered(run, flags) : [];
   const tls = tlsFiles(flags);
   const hasLogin = flags.user !== '' && flags.authJwtToken === '';
-  const user = hasLogin ? await readCredentials(io, flags, 'Password: ', source.beforeLoginPrompt) : undefined;
+  const user = hasLogin ? await readCredentials(run, flags, 'Password: ', source.beforeLoginPrompt) : undefined;
   const metricsUrls = flags.metricsUrls.map((url) => url.trim()).filter((url) => url !== '');
   const client: ClientConfig = {
     endpoints: found.length > 0 ? found : flags.endpoints.map(trimSpace),
@@ -114,7 +148,7 @@ export async function settingsOf(io: Io, source: SettingsSource, contextName?: s
     keepAliveTimeoutMs: flags.keepaliveTimeout,
     maxRequestBytes: flags.maxRequestBytes,
     maxReceiveBytes: flags.maxRecvBytes,
-    ...networkVariables(io),
+    ...networkVariables(run),
     ...(metricsUrls.length > 0 && { metricsUrls }),
     ...(tls && { tls }),
     ...(user && { user }),
@@ -128,12 +162,12 @@ export async function settingsOf(io: Io, source: SettingsSource, contextName?: s
     commandTimeoutMs: flags.commandTimeout,
     hasExplicitTimeout: set.has('commandTimeout'),
     yes: flags.yes,
-    ...(usesKubectl ? await routed(io, source, client, contextName) : { client }),
+    ...(usesKubectl ? await routed(run, source, client, contextName) : { client }),
   };
 }
 
 async function routed(
-  io: Io,
+  run: Run,
   { flags, set, examinesStoppedPod }: SettingsSource,
   client: ClientConfig,
   contextName: string | undefined,
@@ -141,7 +175,7 @@ async function routed(
   const { openRoute } = await import('./kubectl/route.ts');
   const { endpoints: _, ...withoutEndpoints } = flags;
   return openRoute(
-    io,
+    run,
     set.has('endpoints') || flags.discoverySrv !== '' ? flags : withoutEndpoints,
     client,
     contextName,
@@ -150,8 +184,9 @@ async function routed(
 }
 
 /** The proxy and certificate variables that all Go programs use. An empty variable counts as unset. */
-function networkVariables(io: Io): Pick<ClientConfig, 'variables'> {
-  const proxyNames = imitates(io, 'ignoresProxy') ? [] : ['HTTPS_PROXY', 'https_proxy', 'NO_PROXY', 'no_proxy'];
+function networkVariables(run: Run): Pick<ClientConfig, 'variables'> {
+  const { io } = run;
+  const proxyNames = imitates(run, 'ignoresProxy') ? [] : ['HTTPS_PROXY', 'https_proxy', 'NO_PROXY', 'no_proxy'];
   const variables: Record<string, string> = {};
   for (const name of [...proxyNames, 'SSL_CERT_FILE', 'SSL_CERT_DIR']) if (io.env[name]) variables[name] = io.env[name];
   return Object.keys(variables).length === 0 ? {} : { variables };
@@ -171,12 +206,12 @@ function tlsFiles(flags: GlobalValues): TlsFiles | undefined {
   };
 }
 
-async function discovered(io: Io, flags: GlobalValues): Promise<readonly string[]> {
+async function discovered({ reporter }: Run, flags: GlobalValues): Promise<readonly string[]> {
   const { discoverEndpoints } = await import('../../client/endpoints/discovery.ts');
   return discoverEndpoints({
     domain: flags.discoverySrv,
     serviceName: flags.discoverySrvName,
     acceptInsecure: flags.insecureDiscovery,
-    warn: (line) => io.reporter.inform(line),
+    warn: (line) => reporter.inform(line),
   });
 }

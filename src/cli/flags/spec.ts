@@ -40,6 +40,8 @@ export interface FlagSpec<T> {
   readonly empty?: EmptyValue;
   /** Replaces the usual message of `empty: 'refused'`. */
   readonly emptyError?: string;
+  /** With this flag, the command takes its arguments as further values, as after a pattern of the shell. */
+  readonly takesFurtherWords?: boolean;
   /** Converts text to a value. Throws an Error with Go's message if the text is invalid. */
   parse(text: string): T;
   /** Combines the values of a repeated flag. If undefined, the last value is used. */
@@ -54,7 +56,7 @@ export type FlagValues<Specs extends FlagSpecs> = {
   readonly [Name in keyof Specs]: Specs[Name] extends FlagSpec<infer T> ? T : never;
 };
 
-type Extra = Pick<FlagSpec<unknown>, 'short' | 'values' | 'completes' | 'empty' | 'emptyError'>;
+type Extra = Pick<FlagSpec<unknown>, 'short' | 'values' | 'completes' | 'empty' | 'emptyError' | 'takesFurtherWords'>;
 
 const spec = <T>(
   typeName: string,

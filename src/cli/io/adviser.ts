@@ -1,5 +1,5 @@
-/** Turns advice into text. Each command line has its own adviser, which learns how its commands connect. */
-import type { Advice, Message } from '../../base/index.ts';
+/** Turns advice into text, with the facts that its suggested commands need. An adviser never changes. */
+import { type Advice, bare, joinAdvice, type Message } from '../../base/index.ts';
 import {
   adviceText,
   flagsForV3,
@@ -15,27 +15,38 @@ export type AdviceText = (value: Advice) => string;
 /** An example shows the form of a command, and has no connection. */
 export const exampleText: AdviceText = (example) => adviceText(example, {});
 
-export class Adviser implements Printing {
-  /** Set as soon as the target of the command is known. A command that prints no advice never calls it. */
-  findConnection: (() => PrintedConnection) | undefined;
-  launcher: readonly string[] = [];
-  getsV2: Printing['getsV2'];
-  readonly isAtShell: () => boolean;
+interface Facts extends Omit<Printing, 'connection'> {
+  /** A command that prints no advice never calls this function. */
+  readonly findConnection?: (() => PrintedConnection) | undefined;
+}
 
-  constructor(isAtShell = () => false) {
-    this.isAtShell = isAtShell;
+export class Adviser {
+  readonly #facts: Facts;
+
+  constructor(facts: Facts = {}) {
+    this.#facts = facts;
   }
 
-  get connection(): PrintedConnection | undefined {
-    return this.findConnection?.();
+  with(facts: Facts): Adviser {
+    return new Adviser({ ...this.#facts, ...facts });
   }
 
-  readonly text: AdviceText = (value) => adviceText(value, this);
+  get printing(): Printing {
+    return { ...this.#facts, connection: this.#facts.findConnection?.() };
+  }
 
-  readonly spans = (value: Advice): Span[] => spansOf(value, this);
+  readonly text: AdviceText = (value) => adviceText(value, this.printing);
+
+  readonly spans = (value: Advice): Span[] => spansOf(value, this.printing);
+
+  readonly messageText = (message: Message): string => messageText(message, this.printing);
 
   /** Returns the flags that the words after `etcdctl` need to get v3 on this host. */
-  readonly flagsForV3 = (words: readonly string[]): string[] => flagsForV3(words, this);
+  readonly flagsForV3 = (words: readonly string[]): string[] => flagsForV3(words, this.#facts);
 
-  readonly messageText = (message: Message): string => messageText(message, this);
+  /** Returns advice whose commands keep the facts of this adviser, whichever adviser prints them later. */
+  readonly fixed = (value: Advice): Advice =>
+    joinAdvice(
+      this.spans(value).map(({ text, command }) => (command ? { ...bare(command.line), form: command.form } : text)),
+    );
 }

@@ -3,20 +3,19 @@
  * `kubectl exec -it`, `docker exec -it`, `ssh -t` or expect, a script has a terminal too, and reads stderr as data.
  */
 import type { Io, Output } from './io.ts';
+import type { Run } from './run.ts';
 
-export type Audience = Pick<Io, 'stderr' | 'isShellJob' | 'isGoCommandLine' | 'endQuiet'> & {
-  readonly stdout?: Output | undefined;
-};
+export type Audience = Pick<Run, 'io' | 'isGoLine'>;
 
 /** Whether an interactive shell has started the command, and shows its stderr. Any hint may then be added. */
-export const isPersonAtShell = (io: Audience): boolean => io.stderr.isTty && io.isShellJob?.() === true;
+export const isPersonAtShell = (io: Io): boolean => io.stderr.isTty && io.isShellJob?.() === true;
 
 /**
  * Whether a run that may still succeed shows hints, minor warnings and progress. No script for Go's tools can depend on
  * the output of a command line that they refuse, so for such a command line a terminal is enough.
  */
-export const showsRemarks = (io: Audience): boolean =>
-  io.stderr.isTty && (io.isGoCommandLine?.() !== true || isPersonAtShell(io));
+export const showsRemarks = ({ io, isGoLine }: Audience): boolean =>
+  io.stderr.isTty && (!isGoLine || isPersonAtShell(io));
 
 /** Whether an output is a terminal with a size. `kubectl exec -it` gives it no size if a script reads the output. */
 export const isScreen = (output: Output): boolean => output.isTty && output.lacksSize !== true;

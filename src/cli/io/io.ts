@@ -1,5 +1,4 @@
 import type { InputLimit, Message } from '../../base/index.ts';
-import type { Invocation } from './invocation.ts';
 import type { Reporter } from './reporter.ts';
 
 /**
@@ -107,14 +106,8 @@ export interface ChildOptions {
   readonly ignoresExit?: boolean;
 }
 
-/** What a command gets: the access to its process, and what is known about its invocation. */
-export type Io = ProcessIo & Invocation;
-
-/** What a command line begins with. */
-export type StartedIo = Omit<Io, 'adviser' | 'reporter'>;
-
 /** A command's access to its process. Commands use it instead of `process`. */
-interface ProcessIo {
+export interface Io {
   readonly stdin: Input;
   readonly stdout: Output;
   readonly stderr: Output;
@@ -131,12 +124,16 @@ interface ProcessIo {
   interrupts(scope?: 'until-output'): AbortSignal;
   /** Called before a command runs. Until then, stdout counts as the result of a short command. */
   useOutput?(use: OutputUse): Promise<void>;
-  /** Only set with `--quiet`. Prints what was held back, and all later output. The reporter does that for a warning. */
-  endQuiet?(): void;
   /** Runs a program that inherits stdout and stderr. It inherits stdin only if `options.stdin` says so. */
   runChild(command: readonly string[], options: ChildOptions): Promise<ChildExit>;
   /** True if an interactive shell started the process. False for a script, `ssh -t` or `kubectl exec`. */
   isShellJob?(): boolean;
   /** The process exits as soon as the command ends, so connections need not be closed first. */
   readonly endsWithCommand?: boolean;
+  /** The folder in which a command looks for this node's member, unless `--local-root` is given; empty for `/`. */
+  readonly nodeRoot?: string | undefined;
+  /** The file in which the host names the release that we replace. Only the real process has it. */
+  readonly replacesFile?: string;
+  /** The program was started under the name `kubectl-etcdctl`. */
+  readonly isKubectlPlugin?: boolean;
 }

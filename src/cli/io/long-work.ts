@@ -1,8 +1,7 @@
 /** Progress for work that is usually short, or that has steps which cannot be measured. A script sees none of it. */
 import { formatSize } from '../../base/index.ts';
-import type { Audience } from './audience.ts';
 import { type AmountFormat, type ProgressBar, progressBar } from './progress.ts';
-import { statusLine } from './status-line.ts';
+import { statusLine, type Watched } from './status-line.ts';
 
 const TICK_MS = 500;
 
@@ -20,12 +19,12 @@ export interface LongWork {
  * @param activity undefined if the caller shows its own progress between the bars
  */
 export async function withLongWork<T>(
-  io: Audience,
+  run: Watched,
   activity: string | undefined,
   work: (progress: LongWork) => Promise<T>,
 ): Promise<T> {
   const startMs = performance.now();
-  const line = statusLine(io);
+  const line = statusLine(run);
   let shown: Pick<ProgressBar, 'clear'> = line;
   let hasMoved = false;
   let isHidden = false;
@@ -42,7 +41,7 @@ export async function withLongWork<T>(
   }, TICK_MS).unref();
   const progress: LongWork = {
     bar(label, format) {
-      const bar = progressBar(io, label, format);
+      const bar = progressBar(run, label, format);
       const update = (done: number, total: number): void => {
         hasMoved = true;
         switchTo(bar);
@@ -66,7 +65,7 @@ export async function withLongWork<T>(
 }
 
 /** Returns a function that shows a bar for each long scan of a database, and erases it when the scan is complete. */
-export function scanProgress(io: Audience): (doneBytes: number, totalBytes: number) => void {
+export function scanProgress(run: Watched): (doneBytes: number, totalBytes: number) => void {
   const startMs = performance.now();
   let bar: ProgressBar | undefined;
   return (doneBytes, totalBytes) => {
@@ -74,6 +73,6 @@ export function scanProgress(io: Audience): (doneBytes: number, totalBytes: numb
       bar?.clear();
       bar = undefined;
     } else if (performance.now() - startMs >= TICK_MS)
-      (bar ??= progressBar(io, 'reading', formatSize)).update(doneBytes, totalBytes);
+      (bar ??= progressBar(run, 'reading', formatSize)).update(doneBytes, totalBytes);
   };
 }

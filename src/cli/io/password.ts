@@ -1,7 +1,6 @@
-import type { Io } from './io.ts';
+import type { Run } from './run.ts';
 
-export type Prompter = Pick<Io, 'stdin' | 'stdout' | 'stderr' | 'isGoCommandLine' | 'hasOwnOutput'>;
+export type Prompter = Pick<Run, 'io' | 'promptsOnStdout'>;
 
-/** Go's etcdctl prompts on stdout, and its scripts expect that. Any other output must not begin with a prompt. */
-export const askPassword = (io: Prompter, prompt: string): Promise<string> =>
-  io.stdin.readSecret(prompt, io.isGoCommandLine?.() === true && io.hasOwnOutput?.() !== true ? io.stdout : io.stderr);
+export const askPassword = ({ io, promptsOnStdout }: Prompter, prompt: string): Promise<string> =>
+  io.stdin.readSecret(prompt, promptsOnStdout ? io.stdout : io.stderr);

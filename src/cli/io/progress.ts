@@ -1,5 +1,4 @@
-import type { Audience } from './audience.ts';
-import { statusLine } from './status-line.ts';
+import { statusLine, type Watched } from './status-line.ts';
 
 /** A progress bar on stderr. Like a status line, it writes nothing if a script may be reading. */
 export interface ProgressBar {
@@ -13,8 +12,9 @@ export type AmountFormat = (amount: number) => string;
 const inWholeNumbers: AmountFormat = (amount) => Math.round(amount).toLocaleString('en');
 
 /** @param format formats the total and the rate; the default is whole numbers */
-export function progressBar(io: Audience, label: string, format: AmountFormat = inWholeNumbers): ProgressBar {
-  const line = statusLine(io);
+export function progressBar(run: Watched, label: string, format: AmountFormat = inWholeNumbers): ProgressBar {
+  const line = statusLine(run);
+  const { io } = run;
   let first: { readonly done: number; readonly atMs: number } | undefined;
   return {
     update(done, total) {

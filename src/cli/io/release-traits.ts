@@ -2,8 +2,7 @@
  * What differs between the releases of Go's etcdctl that we can replace, as far as a working script may rely on it. The
  * columns of their tables are in printers/old-layout.ts.
  */
-import type { ReplacedRelease } from './invocation.ts';
-import type { Io } from './io.ts';
+import type { ReplacedRelease, Run } from './run.ts';
 import { compareReleases } from '../../base/index.ts';
 
 /** The first tag of etcd that has the trait, if 3.3.0 lacks it, and the first tag that no longer has it. */
@@ -60,7 +59,8 @@ export function hasTrait(release: ReplacedRelease | undefined, trait: Trait): bo
 }
 
 /** Whether the running command line imitates a release with this trait. */
-export const imitates = (io: Pick<Io, 'matchedRelease'>, trait: Trait): boolean => hasTrait(io.matchedRelease, trait);
+export const imitates = (run: Pick<Run, 'matchedRelease'>, trait: Trait): boolean =>
+  hasTrait(run.matchedRelease, trait);
 
 /** The variables that a release removes before it starts the command of `lock`, `watch` or `exec-watch`. */
 export const hiddenVariables = (release: ReplacedRelease | undefined): Record<string, undefined> =>

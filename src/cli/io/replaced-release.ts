@@ -3,7 +3,7 @@ import { decodeSavedText, hint, inputLimits, isPresent, messageOf, quote, readLi
 import { CliError } from '../errors/errors.ts';
 import { ExitCode } from '../errors/exit-codes.ts';
 import { apiVersion } from '../version.ts';
-import type { ReplacedRelease } from './invocation.ts';
+import type { ReplacedRelease } from './run.ts';
 import type { Io } from './io.ts';
 import { REPLACEABLE } from '../../base/etcd/releases.ts';
 

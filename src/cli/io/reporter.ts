@@ -3,7 +3,8 @@ import { asMessage, type Detail, explained, type Message } from '../../base/inde
 import { type MessageLine, messageLines, type Span } from '../../base/advice/render.ts';
 import { Adviser } from './adviser.ts';
 import { type Audience, isPersonAtShell, showsRemarks } from './audience.ts';
-import type { Io, StartedIo } from './io.ts';
+import type { Io } from './io.ts';
+import type { Run } from './run.ts';
 import { safeFor } from './terminal-text.ts';
 import { wrapHint } from './wrap-hints.ts';
 
@@ -21,29 +22,50 @@ export interface FailureStyle {
 
 const hasWarning = ({ kind, details = [] }: Message): boolean => kind === 'warning' || details.some(hasWarning);
 
-export class Reporter {
-  readonly #audience: Audience;
-  readonly #adviser: Adviser;
-  readonly #mask: Mask;
-  readonly #held = new Map<string, Message>();
-  readonly #known = new Set<string>();
-  #isHolding = true;
-  #isCollecting = false;
+/** The reporters of one command line share the messages that are held back, and the state of `--quiet`. */
+interface Shared {
+  readonly audience: Audience;
+  readonly mask: Mask | undefined;
+  readonly endQuiet?: (() => void) | undefined;
+  readonly held: Map<string, Message>;
+  readonly known: Set<string>;
+  mode: 'holding' | 'collecting' | 'released';
+}
 
-  constructor(audience: Audience, adviser: Adviser, mask: Mask) {
-    this.#audience = audience;
+export class Reporter {
+  readonly #adviser: Adviser;
+  readonly #shared: Shared;
+
+  private constructor(adviser: Adviser, shared: Shared) {
     this.#adviser = adviser;
-    this.#mask = mask;
+    this.#shared = shared;
   }
 
-  /** Returns the reporter of the same command line for another audience. */
-  forAudience(audience: Audience): Reporter {
-    return new Reporter(audience, this.#adviser, this.#mask);
+  static create(audience: Audience, adviser: Adviser, mask?: Mask, endQuiet?: () => void): Reporter {
+    return new Reporter(adviser, { audience, mask, endQuiet, held: new Map(), known: new Set(), mode: 'holding' });
+  }
+
+  /** @param endQuiet only given with `--quiet`: prints the output that was held back, and all later output */
+  forAudience(audience: Audience, endQuiet?: () => void): Reporter {
+    return Reporter.create(audience, this.#adviser, this.#shared.mask, endQuiet);
+  }
+
+  withAdviser(adviser: Adviser): Reporter {
+    return new Reporter(adviser, this.#shared);
+  }
+
+  get isQuiet(): boolean {
+    return this.#shared.endQuiet !== undefined;
+  }
+
+  /** With `--quiet`, prints the usual output after all. A warning does that by itself. */
+  endQuiet(): void {
+    this.#shared.endQuiet?.();
   }
 
   /** Writes a message immediately. */
   report(detail: Detail): void {
-    this.#held.delete(JSON.stringify(detail));
+    this.#shared.held.delete(JSON.stringify(detail));
     this.#write(asMessage(detail));
   }
 
@@ -52,31 +74,38 @@ export class Reporter {
    * until `release`, so that a successful cron job prints nothing. The same message is written only once.
    */
   inform(detail: Detail): void {
+    const { audience, held, known, mode } = this.#shared;
     const key = JSON.stringify(detail);
-    if (this.#known.has(key)) return;
-    this.#known.add(key);
-    if (this.#isHolding && (this.#isCollecting || !showsRemarks(this.#audience)))
-      this.#held.set(key, asMessage(detail));
+    if (known.has(key)) return;
+    known.add(key);
+    if (mode === 'collecting' || (mode === 'holding' && !showsRemarks(audience))) held.set(key, asMessage(detail));
     else this.#write(asMessage(detail));
   }
 
   /** Writes the messages that were held back. Later messages are written immediately. */
   release(): void {
-    this.#isHolding = false;
-    for (const message of this.#held.values()) this.#write(message);
-    this.#held.clear();
+    this.#shared.mode = 'released';
+    for (const message of this.#shared.held.values()) this.#write(message);
+    this.#shared.held.clear();
+  }
+
+  /** After a failure, nothing is held back. */
+  showAll(): void {
+    this.endQuiet();
+    this.release();
   }
 
   /** Holds the messages of `inform` back from a person too, for a command that shows them in its own layout. */
   collect(): void {
-    this.#isCollecting = showsRemarks(this.#audience);
+    if (showsRemarks(this.#shared.audience)) this.#shared.mode = 'collecting';
   }
 
   /** Returns the messages that `collect` has held back. The caller has to show them. */
   take(): Message[] {
-    const messages = this.#isCollecting ? [...this.#held.values()] : [];
-    if (this.#isCollecting) this.#held.clear();
-    this.#isCollecting = false;
+    if (this.#shared.mode !== 'collecting') return [];
+    const messages = [...this.#shared.held.values()];
+    this.#shared.held.clear();
+    this.#shared.mode = 'holding';
     return messages;
   }
 
@@ -85,11 +114,11 @@ export class Reporter {
     this.#write(explained(headline, details), style);
   }
 
-  #write(message: Message, { mask = this.#mask, paint, wrap }: FailureStyle = {}): void {
-    const { stderr } = this.#audience;
-    if (hasWarning(message)) this.#audience.endQuiet?.();
-    const shown = (text: string): string => safeFor(stderr, mask(text));
-    const lines = messageLines(message, this.#adviser).flatMap((line, at) => {
+  #write(message: Message, { mask = this.#shared.mask, paint, wrap }: FailureStyle = {}): void {
+    const { stderr } = this.#shared.audience.io;
+    if (hasWarning(message)) this.endQuiet();
+    const shown = (text: string): string => safeFor(stderr, mask?.(text) ?? text);
+    const lines = messageLines(message, this.#adviser.printing).flatMap((line, at) => {
       const spans = line.spans.map((span) => ({ ...span, text: shown(span.text) }));
       if (at > 0 && wrap) return wrap(spans).map((part) => line.indent + part);
       const text = this.#wrapped({ ...line, spans }) ?? shown(line.text);
@@ -100,12 +129,14 @@ export class Reporter {
 
   /** A terminal would break a hint or a cause anywhere, even inside an ID to copy. */
   #wrapped({ kind, indent, spans }: MessageLine): string | undefined {
-    const columns = kind === 'hint' || kind === 'cause' ? this.#audience.stderr.hintWidth?.() : undefined;
+    const columns = kind === 'hint' || kind === 'cause' ? this.#shared.audience.io.stderr.hintWidth?.() : undefined;
     return columns === undefined ? undefined : wrapHint(indent, spans, columns);
   }
 }
 
-export function withReporter(io: StartedIo, mask: Mask = (text) => text): Io {
-  const adviser = new Adviser(() => isPersonAtShell(io));
-  return { ...io, adviser, reporter: new Reporter(io, adviser, mask) };
+/** Begins a run. Until its command is known, its line may be a line for Go's tools. */
+export function runOn(io: Io, mask?: Mask): Run {
+  const adviser = new Adviser({ isAtShell: () => isPersonAtShell(io) });
+  const audience = { io, isGoLine: true };
+  return { ...audience, promptsOnStdout: true, adviser, reporter: Reporter.create(audience, adviser, mask) };
 }

@@ -1,5 +1,8 @@
 import { escapeControls } from '../../base/index.ts';
-import { type Audience, isScreen, showsRemarks } from './audience.ts';
+import { isScreen, showsRemarks } from './audience.ts';
+import type { Run } from './run.ts';
+
+export type Watched = Pick<Run, 'io' | 'isGoLine' | 'reporter'>;
 
 /**
  * A line on a terminal's stderr that is redrawn when its text changes. Writes nothing if a script may be reading.
@@ -19,9 +22,9 @@ const redrawEveryMs = 100;
 const eraseLine = '\r\u001b[K';
 const silent: StatusLine = { show: () => {}, clear: () => {} };
 
-export function statusLine(io: Audience): StatusLine {
-  const { stderr } = io;
-  if (!isScreen(stderr) || !showsRemarks(io) || io.endQuiet !== undefined) return silent;
+export function statusLine(run: Watched): StatusLine {
+  const { stderr, stdout } = run.io;
+  if (!isScreen(stderr) || !showsRemarks(run) || run.reporter.isQuiet) return silent;
   let latest = '';
   let isShown = false;
   let pause: NodeJS.Timeout | undefined;
@@ -51,7 +54,7 @@ export function statusLine(io: Audience): StatusLine {
 
   // The reader of a pipe, such as tee or grep, may print our data on the same screen at any later moment.
   let sharesScreen = false;
-  io.stdout?.onPipedData?.(() => {
+  stdout.onPipedData?.(() => {
     sharesScreen = true;
     clear();
   });

@@ -3,6 +3,7 @@ import { badFeature, validValues } from '../errors/errors.ts';
 import type { Io } from '../io/io.ts';
 import { styles, wantsColor } from '../io/colors.ts';
 import { imitates } from '../io/release-traits.ts';
+import type { Run } from '../io/run.ts';
 import { isOldLayout, layoutOf, type Paint, type PrinterOptions } from './options.ts';
 import { type Format, formats, type Printer, type PrinterFactory, type PrinterMethod } from './printer.ts';
 import { IMITATED } from '../../base/etcd/releases.ts';
@@ -22,22 +23,23 @@ export interface FormatPrinter {
  * @throws {CliError} exit code 4 if the format does not support one of `wanted`
  */
 export async function createPrinter(
-  io: Pick<Io, 'stdout' | 'stderr' | 'env' | 'replaces' | 'matchedRelease'>,
+  run: Pick<Run, 'replaces' | 'matchedRelease'> & { readonly io: Pick<Io, 'stdout' | 'stderr' | 'env'> },
   settings: { readonly format: Format; readonly hex: boolean },
   wanted: readonly PrinterMethod[],
   isOwn = false,
 ): Promise<Printer> {
+  const { io } = run;
   const { format } = settings;
   const hasOwnText = isOwn || wanted.some((method) => method.startsWith('decoded') || method === 'endpointColumns');
   const isColouredText = wanted.some((method) => coloured.includes(method));
   const isOwnText = !isColouredText && (format === 'yaml' || (format === 'simple' && hasOwnText));
   const escapes = (format === 'json' || isOwnText) && io.stdout.isTty;
-  const layout = layoutOf(io);
+  const layout = layoutOf(run);
   const options: PrinterOptions = {
     isOldLayout: isOldLayout(layout),
     isLayout33: layout === '3.3',
-    isHealthyOnStderr: imitates(io, 'healthyOnStderr'),
-    matchedRelease: io.matchedRelease,
+    isHealthyOnStderr: imitates(run, 'healthyOnStderr'),
+    matchedRelease: run.matchedRelease,
     out: escapes ? (await import('./escaping-writer.ts')).escapingWriter(io.stdout, format) : io.stdout,
     err: io.stderr,
     hex: settings.hex,

@@ -1,4 +1,4 @@
-import type { Io } from '../io/io.ts';
+import type { Run } from '../io/run.ts';
 import { compareReleases, IMITATED, REPLACEABLE } from '../../base/etcd/releases.ts';
 
 /** The options of a format's printer. */
@@ -15,7 +15,7 @@ export interface PrinterOptions {
   /** Whether `simple` prints healthy endpoints on stderr too. */
   readonly isHealthyOnStderr?: boolean;
   /** The replaced release whose JSON is printed. */
-  readonly matchedRelease?: Io['matchedRelease'];
+  readonly matchedRelease?: Run['matchedRelease'];
   /** The width of the output, if it is a terminal. */
   readonly columns: number | undefined;
   /** The terminal reports no size, so tables are neither wrapped nor split. */
@@ -37,7 +37,7 @@ export interface Writer {
 }
 
 /** Returns the layout of the release that we replace, or else of the release that we imitate. */
-export function layoutOf({ replaces }: Pick<Io, 'replaces'>): string {
+export function layoutOf({ replaces }: Pick<Run, 'replaces'>): string {
   const replaced = replaces && REPLACEABLE.find(({ series }) => series === replaces.series);
   return (replaced ?? IMITATED).layout;
 }

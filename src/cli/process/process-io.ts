@@ -1,6 +1,6 @@
 import { childController, ignoresHangup, isFirstProcess } from '../../base/index.ts';
 import { interruptExitCodes } from '../errors/exit-codes.ts';
-import type { ChildExit, ChildOptions, Input, Interrupt, Io, StartedIo } from '../io/io.ts';
+import type { ChildExit, ChildOptions, Input, Interrupt, Io } from '../io/io.ts';
 import { REPLACES_FILE } from '../io/replaced-release.ts';
 import {
   beforeBlockingWrite,
@@ -19,7 +19,7 @@ const IS_WINDOWS = process.platform === 'win32';
  * Implements Io for this process. Each stream is only opened when it is used, because most commands
  * never read stdin.
  */
-export function processIo(env: Io['env'] = process.env): StartedIo {
+export function processIo(env: Io['env'] = process.env): Io {
   // Node's warnings concern Node's own settings, such as NODE_TLS_REJECT_UNAUTHORIZED=0, which this program ignores.
   process.removeAllListeners('warning');
   // Our tests hide the host's etcd with this variable. ETCDCTL_LOCAL_ROOT cannot do that: it conflicts with its flag, a

@@ -2,11 +2,12 @@ import { type Advice } from '../../base/index.ts';
 import type { Context } from './context.ts';
 import type { FlagSpecs, FlagValues } from '../flags/index.ts';
 import type { OutputUse } from '../io/io.ts';
+import type { Run } from '../io/run.ts';
 import type { PrinterMethod } from '../printers/printer.ts';
-import type { Settings, TargetTraits } from '../connection/index.ts';
+import type { GlobalValues, Settings, TargetTraits } from '../connection/index.ts';
 
 /** The parsed command line without flag values, as a command receives it. */
-export interface Invocation {
+export interface Arguments {
   /** Positional arguments, without the names of the command and its parents. */
   readonly args: readonly string[];
   /** The number of `args` before `--`; undefined if the command line has no `--`. */
@@ -42,11 +43,10 @@ export interface OtherCluster {
   readonly fix: string;
 }
 
-export interface HealthCheck {
-  readonly usesArguments: boolean;
-  /** The command also checks an endpoint that stands after a space or a line break. */
-  readonly addsEndpoints?: boolean;
-}
+/** Why a command cannot run: its target could not be resolved, or `--local` and the endpoints name different clusters. */
+export type TargetFailure =
+  | { readonly error: unknown; readonly startMs: number; readonly flags: GlobalValues }
+  | { readonly otherCluster: OtherCluster };
 
 /** The names that shell completion reads from the cluster. */
 export type ClusterNames = 'keys' | 'leases' | 'members' | 'roles' | 'users';
@@ -62,10 +62,6 @@ export type CompletionSource = ClusterNames | 'contexts' | 'kinds' | { readonly 
 interface CommandBase<Specs extends FlagSpecs, Options> extends TargetTraits {
   /** The usage line after the command's path, e.g. `[options] <key> [range_end]`. */
   readonly usage: string;
-  /** The command has its own hint for more arguments than `usage` shows. */
-  readonly namesSurplus?: boolean;
-  /** On a terminal, the command shows warnings in its own layout. It has to call `Reporter.take`. */
-  readonly showsNotices?: boolean;
   /** The paragraph above the usage in the help text. The default is the summary from the command tree. */
   readonly long?: string;
   /**
@@ -79,24 +75,11 @@ interface CommandBase<Specs extends FlagSpecs, Options> extends TargetTraits {
   /** Gives the command `-w prometheus`. Its reports must define `metrics`, and it must print nothing else to stdout. */
   readonly metrics?: (request: MetricsRequest) => MetricsSpec;
   /**
-   * With `-w json`, `yaml` and `prometheus`, prints a document if the connection cannot be set up, as when kubectl fails.
-   * @param startMs when the set-up began, by `performance.now`
+   * Reports on a target that cannot be used, before the error is printed. Such a command also runs beside a stopped pod,
+   * and on a terminal it shows all warnings in its own layout, for which it has to call `Reporter.take`.
+   * @param context must not be used to connect
    */
-  readonly printsFailure?: (context: Context, options: Options, error: unknown, startMs: number) => Promise<void>;
-  /**
-   * If `--local` has found no member that can be reached, may print a report on the reason before the error.
-   * @param context has the default settings, and must not be used to connect
-   * @returns whether a report was printed, which then takes the place of `printsFailure`
-   */
-  readonly examinesNode?: (
-    context: Context,
-    options: Options,
-    search: { readonly localRoot: string; readonly localMember: string },
-  ) => Promise<boolean>;
-  /** If `--local` is given with the endpoints of another cluster, prints a report on that before the error. */
-  readonly reportsOtherCluster?: (context: Context, options: Options, finding: OtherCluster) => void;
-  /** The command is a health check, so it must not pass in silence if it leaves out an endpoint that the user has named. */
-  readonly checksHealth?: (options: Options) => HealthCheck;
+  readonly diagnoses?: (context: Context, options: Options, failure: TargetFailure) => Promise<void>;
   /** The first argument is a key or a prefix. If etcd denies the request, the error lists the keys that the user may use. */
   readonly takesKey?: boolean;
   /** With these options, the command contacts no cluster, so contexts, kubectl and TLS files are not consulted. */
@@ -110,15 +93,13 @@ interface CommandBase<Specs extends FlagSpecs, Options> extends TargetTraits {
   readonly onlyReports?: boolean | ((options: Options) => boolean);
   /** The command writes while it works, and a slow reader of stdout or stderr must not stop that work. */
   readonly runsLong?: boolean | ((options: Options) => boolean);
-  /** With these options, stdout carries a file's content, which Go's etcdctl does not write there. */
-  readonly writesFileToStdout?: (options: Options) => boolean;
   /** Reads the answers that Go's etcdctl takes from stdin before the password of `--user`, if that is asked for. */
-  readonly readsBeforeLogin?: (io: Context['io'], options: Options) => Promise<unknown>;
+  readonly readsBeforeLogin?: (run: Run, options: Options) => Promise<unknown>;
   /** `ETCDCTL_*` variables that the command itself reads. */
   readonly variables?: readonly string[];
   /** What shell completion offers for the first argument, or a list with an entry for each argument. */
   readonly completions?: CompletionSource | readonly CompletionSource[];
-  options(flags: FlagValues<Specs>, invocation: Invocation): Options | Promise<Options>;
+  options(flags: FlagValues<Specs>, invocation: Arguments): Options | Promise<Options>;
   /** Returns the exit code; undefined means 0. */
   run(context: Context, options: Options): Promise<number | void>;
 }

@@ -4,15 +4,16 @@ import type { Client } from '../../client/index.ts';
 import { RoundTrip } from '../../client/pages/round-trip.ts';
 import { listKeys } from '../../operations/list/index.ts';
 import type { Io } from '../io/io.ts';
+import { runOn } from '../io/reporter.ts';
 import { type ClusterNames, defineCommand } from './command.ts';
 import type { CommandNode } from './command-node.ts';
-import { LiveContext, type OpenClient } from './live-context.ts';
-import { createPrinter } from '../printers/index.ts';
+import { type Start, validate } from './invocation.ts';
+import type { LiveContext } from './live-context.ts';
+import { open } from './open.ts';
 import { hex, hex16 } from '../printers/text.ts';
 import { type Parsed, TreeCommand } from './program.ts';
 import { withChosenEndpoints } from './target/chosen-endpoints.ts';
-import { readCommandLine } from './target/command-line.ts';
-import { checkTarget, resolveTarget, type Run } from './target/target.ts';
+import { resolve } from './target/target.ts';
 import { withTimeLimit } from './time-limit.ts';
 
 /** The timeout for keys is short, because they are completed level by level, with many presses of Tab. */
@@ -53,40 +54,37 @@ export interface CommandLine {
  * never prompts or prints. After a failure or timeout it returns nothing, because the shell would take an incomplete
  * list for all matches and might insert a wrong name.
  */
-export async function completeNames(
-  io: Io,
-  names: ClusterNames,
-  { tool, before, typed }: CommandLine,
-  openClient?: OpenClient,
-): Promise<Candidate[]> {
-  const unheard: Io = {
-    ...io,
+export async function completeNames(start: Start, names: ClusterNames, line: CommandLine): Promise<Candidate[]> {
+  const { typed } = line;
+  const io: Io = {
+    ...start.io,
     // Tab starts no other program. A connection through kubectl might even begin a login.
-    env: { ...io.env, PATH: devNull },
+    env: { ...start.io.env, PATH: devNull },
     stderr: { write: () => undefined, isTty: false, columns: undefined },
-    stdin: { ...io.stdin, isTty: false, readSecret: () => Promise.reject(new Error('no password')) },
+    stdin: { ...start.io.stdin, isTty: false, readSecret: () => Promise.reject(new Error('no password')) },
   };
-  const silent = { ...unheard, reporter: io.reporter.forAudience(unheard) };
-  let candidates: Candidate[] = [];
-  const program = TreeCommand.program(tool, async (command, parsed) => {
-    // ETCDCTL_COMMAND_TIMEOUT is ignored: users set it for slow commands, and it would make Tab hang while the cluster
-    // is down.
-    const usualMs = names === 'keys' ? KEYS_TIMEOUT_MS : NAMES_TIMEOUT_MS;
-    const askedMs = parsed.invocation.given.has('commandTimeout') ? Number(parsed.values['commandTimeout']) : usualMs;
-    // The tests with real shells set this variable, because a busy machine would exceed the limit.
-    const timeoutMs = Number(io.env['TEST_COMPLETION_TIMEOUT_MS']) || Math.min(askedMs, MAX_TIMEOUT_MS);
-    candidates = await withTimeLimit(timeoutMs, new Error('timeout'), async (signal) => {
-      const context = await openContext({ io: silent, openClient }, command, parsed);
-      try {
-        return await readers[names](await context.client(), typed, signal);
-      } finally {
-        context.close();
-      }
-    });
-  });
-  await program.parseAsync(before, { from: 'user' }).catch(() => undefined);
+  const candidates = await readNames({ ...start, ...runOn(io) }, names, line).catch(() => []);
   const safe = io.env['COMP_QUOTES_WORDS'] ? PRINTABLE_WORD : PLAIN_WORD;
   return candidates.filter(({ word }) => word.startsWith(typed) && safe.test(word));
+}
+
+async function readNames(start: Start, names: ClusterNames, { before, typed }: CommandLine): Promise<Candidate[]> {
+  const program = TreeCommand.program(start.tool);
+  const parsed = await program.select(before);
+  // ETCDCTL_COMMAND_TIMEOUT is ignored: users set it for slow commands, and it would make Tab hang while the cluster
+  // is down.
+  const usualMs = names === 'keys' ? KEYS_TIMEOUT_MS : NAMES_TIMEOUT_MS;
+  const askedMs = parsed.invocation.given.has('commandTimeout') ? Number(parsed.values['commandTimeout']) : usualMs;
+  // The tests with real shells set this variable, because a busy machine would exceed the limit.
+  const timeoutMs = Number(start.io.env['TEST_COMPLETION_TIMEOUT_MS']) || Math.min(askedMs, MAX_TIMEOUT_MS);
+  return withTimeLimit(timeoutMs, new Error('timeout'), async (signal) => {
+    const context = await openContext(start, program.selected, parsed);
+    try {
+      return await readers[names](await context.client(), typed, signal);
+    } finally {
+      context.close();
+    }
+  });
 }
 
 type Reader = (client: Client, typed: string, signal: AbortSignal) => Promise<Candidate[]>;
@@ -125,19 +123,17 @@ const readers: Readonly<Record<ClusterNames, Reader>> = {
  * Finds the cluster by the same steps as the command that is being completed. Lists of `--endpoints` must name one
  * cluster even for Go's commands, which could otherwise go to another cluster than Tab did.
  */
-async function openContext(run: Run, { path, definition }: TreeCommand, parsed: Parsed): Promise<LiveContext> {
+async function openContext(start: Start, selected: TreeCommand, parsed: Parsed): Promise<LiveContext> {
   // The command itself would refuse its incomplete arguments.
   const standIn = defineCommand({
     usage: '',
     examples: [],
     flags: {},
-    mutatesCluster: Boolean(definition?.mutatesCluster),
+    mutatesCluster: Boolean(selected.definition?.mutatesCluster),
     options: () => undefined,
     run: async () => undefined,
   });
-  const chosen = withChosenEndpoints(run.io, standIn, false, parsed);
-  const line = await readCommandLine(run.io, path, standIn, chosen);
-  const target = await resolveTarget(run, line);
-  const print = await createPrinter(run.io, target.settings, []);
-  return new LiveContext(run.io, await checkTarget(run, line, target, print), print, target.openClient);
+  const chosen = withChosenEndpoints(start.io, standIn, false, parsed);
+  const invocation = await validate({ ...start, selected, command: standIn, parsed: chosen });
+  return open(invocation, await resolve(invocation));
 }

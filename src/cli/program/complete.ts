@@ -4,8 +4,9 @@ import type { Candidate, CommandLine } from './complete-names.ts';
 import { type FlagSpec, type FlagSpecs, flagName, scanFlags } from '../flags/index.ts';
 import { globalFlags } from '../connection/index.ts';
 import { METRICS_FORMAT } from '../printers/printer.ts';
+import { ExitCode } from '../errors/exit-codes.ts';
 import type { Io } from '../io/io.ts';
-import type { OpenClient } from './live-context.ts';
+import type { Start } from './invocation.ts';
 import { findCommand, helpFlag, shownInheritedFlags } from './program.ts';
 
 /**
@@ -29,29 +30,27 @@ const nothing: Completion = { candidates: [], directive: 'Default' };
 /**
  * Answers a completion script in cobra's protocol: one candidate per line, followed by a tab and
  * its description, and the directive on the last line.
- * @param words the command line so far; the last word is the one to complete and may be empty
+ * The words after `__complete` are the command line so far. The last word is the one to complete, and may be empty.
  */
-export async function complete(
-  tool: CommandNode,
-  words: readonly string[],
-  io: Io,
-  withAbout: boolean,
-  openClient?: OpenClient,
-): Promise<void> {
+export async function complete(start: Start): Promise<number> {
+  const { io, tool } = start;
+  const [request, ...words] = start.argv;
+  const withAbout = request !== '__completeNoDesc';
   const text = io.env['COMP_COMMAND_TEXT'];
   const alias = text ? (await import('./complete-alias.ts')).readAlias(text, io.env) : { args: [], env: io.env };
   const typedWords = withoutRedirections(words);
   const line = { tool, before: [...alias.args, ...(typedWords ?? []).slice(0, -1)], typed: words.at(-1) ?? '' };
   // A substitution that the script has not expanded may stand for any flag.
   const isKnown = alias.env !== undefined && !words.slice(0, -1).some((word) => /^(-[^=]*=)?[$`(]/.test(word));
-  const own = { ...io, env: alias.env ?? io.env };
+  const own = { ...start, io: { ...io, env: alias.env ?? io.env } };
   const { candidates, directive } = typedWords
-    ? await completionOf(line, (source, part) => candidatesOf(source, part, own, { isKnown, openClient }))
+    ? await completionOf(line, (source, part) => candidatesOf(source, part, own, isKnown))
     : nothing;
   const lines = candidates.map(({ word, about }) => (withAbout && about ? `${word}\t${about}\n` : `${word}\n`));
   io.stdout.write(`${lines.join('')}:${directives[directive]}\n`);
   // oxlint-disable-next-line messages/no-stderr-write -- this is cobra's text
   io.stderr.write(`Completion ended with directive: ShellCompDirective${directive}\n`);
+  return ExitCode.Success;
 }
 
 /** Returns undefined if the last word belongs to a redirection. */
@@ -108,16 +107,16 @@ async function completionOf(
 async function candidatesOf(
   source: CompletionSource,
   line: CommandLine,
-  io: Io,
-  cluster: { readonly isKnown: boolean; readonly openClient: OpenClient | undefined },
+  start: Start,
+  isClusterKnown: boolean,
 ): Promise<Candidate[]> {
   const fitting = (words: readonly string[]): Candidate[] =>
     words.filter((word) => word.startsWith(line.typed)).map((word) => ({ word }));
   if (typeof source === 'object') return fitting(source.words);
-  if (source === 'contexts') return fitting(await contextNames(io));
+  if (source === 'contexts') return fitting(await contextNames(start.io));
   if (source === 'kinds') return fitting((await import('../../ecosystem/kubernetes/index.ts')).builtInResources());
-  if (!cluster.isKnown) return [];
-  return (await import('./complete-names.ts')).completeNames(io, source, line, cluster.openClient);
+  if (!isClusterKnown) return [];
+  return (await import('./complete-names.ts')).completeNames(start, source, line);
 }
 
 async function contextNames(io: Io): Promise<readonly string[]> {

@@ -1,6 +1,7 @@
 import type { Advice, Detail } from '../../base/index.ts';
 import type { CallBounds, Client, ClientConfig } from '../../client/index.ts';
-import type { Io } from '../io/io.ts';
+import type { Adviser } from '../io/adviser.ts';
+import type { Run } from '../io/run.ts';
 import type { Printer } from '../printers/printer.ts';
 import type { Settings } from '../connection/index.ts';
 
@@ -13,8 +14,7 @@ export type ConfigChanges = Partial<Omit<ClientConfig, 'tls' | 'user' | 'jwt'>> 
 };
 
 /** Everything that a running command can use: I/O, settings, the printer and clients. */
-export interface Context {
-  readonly io: Io;
+export interface Context extends Run {
   readonly settings: Settings;
   /** Prints responses to stdout in the selected output format. */
   readonly print: Printer;
@@ -46,4 +46,6 @@ export interface Context {
   report(message: Detail): void;
   /** Writes a message that only matters if the run fails. Without a terminal it is held back until then. */
   inform(message: Detail): void;
+  /** Returns a context whose suggested commands have other facts, such as `sudo`. It shares no client with this context. */
+  withAdviser(adviser: Adviser): Context;
 }

@@ -112,7 +112,7 @@ async function announceChange(
   const { io, settings } = context;
   const where = `${name}: ${hostsOf(endpoints)}`;
   const needsAnswer = isProtected && !settings.yes;
-  if (needsAnswer ? io.stderr.isTty : showsRemarks(io)) context.report(where);
+  if (needsAnswer ? io.stderr.isTty : showsRemarks(context)) context.report(where);
   if (!needsAnswer) return;
   if (!canAsk(io)) {
     throw commandError(`the context ${name} is protected: nothing was done`, [hint`give --yes to change ${where}`]);

@@ -1,8 +1,9 @@
 /** Names a choice of the API that the user may not have meant. A script is told only where a wrong guess looks like success. */
 import { warning } from '../../base/index.ts';
 import { isPersonAtShell } from '../io/audience.ts';
-import type { Io, Output } from '../io/io.ts';
+import type { Output } from '../io/io.ts';
 import type { Guess } from './choose-api.ts';
+import type { Start } from './invocation.ts';
 
 /** The v3 spelling of each global flag that only v2 has. v3 has no counterpart of --no-sync. */
 const IN_V3: Readonly<Record<string, string>> = {
@@ -44,16 +45,21 @@ function observed(output: Output, onWrite: () => void): Output {
   };
 }
 
-export async function runWithGuess(io: Io, guess: Guess, run: (io: Io) => Promise<number>): Promise<number> {
-  const tell = (): void => io.reporter.report(warning`${textOf(guess)}`);
+export async function runWithGuess(
+  start: Start,
+  guess: Guess,
+  run: (start: Start) => Promise<number>,
+): Promise<number> {
+  const { io, reporter } = start;
+  const tell = (): void => reporter.report(warning`${textOf(guess)}`);
   const [command = '', action = ''] = guess.words;
   const changesAccess = ['user', 'role', 'auth'].includes(command) && !['get', 'list', ''].includes(action);
   const isToldFirst = changesAccess || isPersonAtShell(io);
   if (isToldFirst) tell();
   // A read through v2 fails if it finds nothing, and both APIs have the same members.
-  if (isToldFirst || guess.v2Flags.length > 0 || command === 'member') return run(io);
+  if (isToldFirst || guess.v2Flags.length > 0 || command === 'member') return run(start);
   let hasFound = false;
-  const exitCode = await run({ ...io, stdout: observed(io.stdout, () => (hasFound = true)) });
+  const exitCode = await run({ ...start, io: { ...io, stdout: observed(io.stdout, () => (hasFound = true)) } });
   if (!hasFound) tell();
   return exitCode;
 }

@@ -3,7 +3,8 @@
  * commander, which writes the text.
  */
 import type { Help, Option } from 'commander';
-import { exampleText } from '../io/adviser.ts';
+import type { Run } from '../io/run.ts';
+import { type Adviser, exampleText } from '../io/adviser.ts';
 import type { AnyCommand } from './command.ts';
 import type { CommandNode } from './command-node.ts';
 import type { FlagSpecs } from '../flags/index.ts';
@@ -29,14 +30,14 @@ const flagList = (specs: FlagSpecs, width: Width): string =>
   width === undefined ? flagUsages(specs) : twoColumns(flagLines(specs), width);
 
 /** Prints the description, the usage with examples, and a reference to the global flags on stdout. */
-export function printHelp(io: Io, command: TreeCommand): void {
+export function printHelp({ io, adviser }: Run, command: TreeCommand): void {
   const { path, definition } = command;
   const width = wrappingWidth(io.stdout);
   configure(io, command, (helper) => {
-    const examples = definition === undefined ? '' : examplesBlock(io, examplesOf(path, definition), width);
+    const examples = definition === undefined ? '' : examplesBlock(adviser, examplesOf(path, definition), width);
     const description = helpProse(helper.commandDescription(command), width);
-    const usage = usageBlock(command, helper, examples + recipeBlock(io, path, width), width).trimEnd();
-    return `${description}\n\n${usage}\n${helpProse(optionsLine(path), width)}${firstStepsBlock(io, command.node, width)}`;
+    const usage = usageBlock(command, helper, examples + recipeBlock(adviser, path, width), width).trimEnd();
+    return `${description}\n\n${usage}\n${helpProse(optionsLine(path), width)}${firstStepsBlock(adviser, command.node, width)}`;
   });
   command.outputHelp();
 }
@@ -45,8 +46,8 @@ export function printHelp(io: Io, command: TreeCommand): void {
  * Prints the usage block on stderr, after a flag error. A terminal gets only a pointer to the help, because the block
  * would scroll the error off the screen.
  */
-export function printUsage(io: Io, command: TreeCommand): void {
-  if (io.stderr.isTty) return io.reporter.report(`Run '${names(command.path)} --help' for usage.`);
+export function printUsage({ io, reporter }: Run, command: TreeCommand): void {
+  if (io.stderr.isTty) return reporter.report(`Run '${names(command.path)} --help' for usage.`);
   configure(io, command, (helper) => usageBlock(command, helper, '', undefined));
   command.outputHelp({ error: true });
 }
@@ -143,14 +144,14 @@ const indented = (text: string): string => text.replaceAll(/^/gm, '  ');
 const MANUAL = `The guides begin at docs/README.md, in the source and in the npm package.
 The archive of a release has a man page for each command.`;
 
-function firstStepsBlock(io: Io, { firstSteps }: CommandNode, width: Width): string {
+function firstStepsBlock(adviser: Adviser, { firstSteps }: CommandNode, width: Width): string {
   if (firstSteps === undefined) return '';
   const { connecting, examples } = firstSteps;
   const howToConnect = connecting === undefined ? '' : `\nTo connect:\n${helpProse(indented(connecting), width)}\n`;
-  return `${howToConnect}${examplesBlock(io, examples, width)}\nManual:\n${helpProse(indented(MANUAL), width)}\n`;
+  return `${howToConnect}${examplesBlock(adviser, examples, width)}\nManual:\n${helpProse(indented(MANUAL), width)}\n`;
 }
 
-const forV3 = ({ adviser }: Io, example: string): string =>
+const forV3 = (adviser: Adviser, example: string): string =>
   example.replace(/\betcdctl(?= ([^|;&)\n]*))/g, (tool, rest: string) =>
     [tool, ...adviser.flagsForV3(rest.split(' '))].join(' '),
   );
@@ -160,14 +161,14 @@ function commandsBlock(heading: string, commands: readonly string[], width: Widt
   return `\n${heading}:\n${lines.flatMap((line) => fitCommand(line, width ?? Infinity)).join('\n')}\n`;
 }
 
-const examplesBlock = (io: Io, examples: readonly string[], width: Width): string =>
+const examplesBlock = (adviser: Adviser, examples: readonly string[], width: Width): string =>
   commandsBlock(
     'Examples',
-    examples.map((example) => forV3(io, example)),
+    examples.map((example) => forV3(adviser, example)),
     width,
   );
 
-function recipeBlock({ adviser }: Io, path: readonly CommandNode[], width: Width): string {
+function recipeBlock(adviser: Adviser, path: readonly CommandNode[], width: Width): string {
   const recipe = recipeInHelp(names(path.slice(1)));
   return recipe === undefined
     ? ''

@@ -4,9 +4,10 @@
  */
 import { variableName } from '../connection/index.ts';
 import { flagName } from '../flags/index.ts';
-import type { ReplacedRelease } from '../io/invocation.ts';
+import type { ReplacedRelease } from '../io/run.ts';
 import type { Io } from '../io/io.ts';
 import { hasTrait, isBefore } from '../io/release-traits.ts';
+import type { CommandLine } from './invocation.ts';
 import type { Parsed } from './program.ts';
 
 /**
@@ -52,20 +53,19 @@ function accepts(release: ReplacedRelease, { env }: Io, command: string, { value
   return !lacksFlag && GO_FORMATS.some((known) => known === format);
 }
 
-/**
- * Sets `io.matchedRelease`, and removes a format that the release would ignore.
- * @param command such as `member list`. Go's newest etcdctl must accept its command line.
- */
-export function withImitation(io: Io, command: string, parsed: Parsed): { io: Io; parsed: Parsed } {
-  const matchedRelease = io.replaces;
+/** Sets `matchedRelease`, and removes a format that the release would ignore. Go's newest etcdctl must accept the line. */
+export function withImitation(line: CommandLine): CommandLine {
+  const { io, parsed, replaces: matchedRelease } = line;
+  const command = line.selected.fullName;
   const isOwnSetting = io.isKubectlPlugin === true || Boolean(io.env['SANDBOX_ETCD_ENDPOINTS']);
-  if (matchedRelease === undefined || isOwnSetting || !accepts(matchedRelease, io, command, parsed))
-    return { io, parsed };
+  if (matchedRelease === undefined || isOwnSetting || !accepts(matchedRelease, io, command, parsed)) return line;
   const ignoresFlag = COMMANDS_WITHOUT_FORMAT.includes(command);
   if (!hasTrait(matchedRelease, 'ignoresFormat') || !(ignoresFlag || command === 'snapshot status'))
-    return { io: { ...io, matchedRelease }, parsed };
+    return { ...line, matchedRelease };
   return {
-    io: { ...io, matchedRelease, env: { ...io.env, [FORMAT_VARIABLE]: undefined } },
+    ...line,
+    matchedRelease,
+    io: { ...io, env: { ...io.env, [FORMAT_VARIABLE]: undefined } },
     parsed: ignoresFlag ? { ...parsed, values: { ...parsed.values, writeOut: 'simple' } } : parsed,
   };
 }

@@ -1,7 +1,10 @@
 import { type Advice, Deadline, type Detail, explained, reworded, warning } from '../../base/index.ts';
 import type { CallBounds, Client, ClientConfig, ClientDeps, Explanation } from '../../client/index.ts';
 import type { ConfigChanges, Context } from './context.ts';
+import type { Adviser } from '../io/adviser.ts';
 import type { Io } from '../io/io.ts';
+import type { Reporter } from '../io/reporter.ts';
+import { type Run, withAdviser } from '../io/run.ts';
 import type { Printer } from '../printers/printer.ts';
 import type { Settings } from '../connection/index.ts';
 
@@ -33,6 +36,12 @@ async function emptyEntryError(): Promise<Error> {
 /** The context for a real cluster. `close` closes all clients that the command opened. */
 export class LiveContext implements Context {
   readonly io: Io;
+  readonly adviser: Adviser;
+  readonly reporter: Reporter;
+  readonly isGoLine: boolean;
+  readonly promptsOnStdout: boolean;
+  readonly replaces: Run['replaces'];
+  readonly matchedRelease: Run['matchedRelease'];
   readonly settings: Settings;
   readonly print: Printer;
   readonly #openClient: OpenClient;
@@ -47,8 +56,14 @@ export class LiveContext implements Context {
   #client: Promise<Client> | undefined;
 
   /** @param waits see Command.waits */
-  constructor(io: Io, settings: Settings, print: Printer, openClient: OpenClient = openRealClient, waits = false) {
-    this.io = io;
+  constructor(run: Run, settings: Settings, print: Printer, openClient: OpenClient = openRealClient, waits = false) {
+    this.io = run.io;
+    this.adviser = run.adviser;
+    this.reporter = run.reporter;
+    this.isGoLine = run.isGoLine;
+    this.promptsOnStdout = run.promptsOnStdout;
+    this.replaces = run.replaces;
+    this.matchedRelease = run.matchedRelease;
     this.settings = settings;
     this.print = print;
     this.#openClient = openClient;
@@ -116,11 +131,15 @@ export class LiveContext implements Context {
   }
 
   report(message: Detail): void {
-    this.io.reporter.report(message);
+    this.reporter.report(message);
   }
 
   inform(message: Detail): void {
-    this.io.reporter.inform(message);
+    this.reporter.inform(message);
+  }
+
+  withAdviser(adviser: Adviser): Context {
+    return new LiveContext(withAdviser<Run>(this, adviser), this.settings, this.print, this.#openClient, this.#waits);
   }
 
   close(): void {

@@ -1,56 +1,39 @@
 /** Runs a command with `-w prometheus`. The run prints its metrics exactly once, however it ends. */
 import { type Family, formatFamilies } from '../../base/exposition.ts';
-import { groupBy, hasRawBytes, hint, printable, rawTextBytes, unprintable } from '../../base/index.ts';
-import { defaultSettings, UNSUPPORTED_FORMAT } from '../connection/index.ts';
+import { groupBy, hasRawBytes, printable, rawTextBytes, unprintable } from '../../base/index.ts';
+import { defaultSettings } from '../connection/index.ts';
 import { ExitCode } from '../errors/exit-codes.ts';
-import type { Io } from '../io/io.ts';
 import { createPrinter, type Printer } from '../printers/index.ts';
 import type { Gauge, MetricFinding, ReportMetrics } from '../printers/report.ts';
-import type { MetricsSpec } from './command.ts';
 import { damageOf } from '../../offline/snapshot/errors.ts';
-import { CliError } from '../errors/errors.ts';
-import { flagsInGo } from './go-commands.ts';
-import type { CommandNode } from './command-node.ts';
+import type { CommandLine } from './invocation.ts';
+import { typedFlags } from './program.ts';
 
-/**
- * The verdict is the exit code, so a failure before or after the report can never be printed as a success.
- * @param run runs the command with a printer that keeps the metrics of its report
- */
-export async function runForMetrics(
-  io: Io,
-  { prefix, target }: MetricsSpec,
-  run: (print: Printer) => Promise<number>,
-): Promise<number> {
+export interface MetricsRun {
+  /** Takes the place of the printer that the settings would select, and keeps the metrics of the command's report. */
+  readonly print: Printer;
+  /** Prints the metrics. The verdict is the exit code, so a failure before or after the report is never a success. */
+  end(exitCode: number, error?: unknown): void;
+}
+
+/** A command without the format refuses it later, like any other unknown format. */
+export async function withMetrics(line: CommandLine): Promise<CommandLine> {
+  const { io, command, parsed } = line;
+  if (command.metrics === undefined) return line;
+  const { prefix, target } = command.metrics({ env: io.env, typed: typedFlags(parsed), args: parsed.invocation.args });
   let reported: ReportMetrics | undefined;
   const print: Printer = {
-    ...(await createPrinter(io, defaultSettings, [])),
+    ...(await createPrinter(line, defaultSettings, [])),
     report(report) {
       reported = report.metrics?.();
     },
   };
-  let exitCode: number = ExitCode.Error;
-  try {
-    exitCode = await run(print);
-    return exitCode;
-  } catch (error) {
-    reported ??= { findings: [findingOf(error)], gauges: [] };
-    throw error;
-  } finally {
-    const gauges = [...verdictGauges(prefix, exitCode, reported?.findings ?? []), ...(reported?.gauges ?? [])];
+  const end: MetricsRun['end'] = (exitCode, error) => {
+    const findings = reported?.findings ?? (error === undefined ? [] : [findingOf(error)]);
+    const gauges = [...verdictGauges(prefix, exitCode, findings), ...(reported?.gauges ?? [])];
     io.stdout.write(formatFamilies(gauges.map((gauge) => familyOf(gauge, target))));
-  }
-}
-
-/** Runs a command that lacks the format. Go's commands treat it like any other unknown format, and ours give a hint. */
-export async function runWithoutMetrics(path: readonly CommandNode[], run: () => Promise<number>): Promise<number> {
-  try {
-    return await run();
-  } catch (error) {
-    const isOwn = flagsInGo(path.map(({ name }) => name).join(' ')) === undefined;
-    if (!(isOwn && error instanceof CliError && error.message === UNSUPPORTED_FORMAT)) throw error;
-    const details = [hint`only doctor and snapshot verify have -w prometheus`];
-    throw new CliError(error.exitCode, error.message, { details });
-  }
+  };
+  return { ...line, metrics: { print, end } };
 }
 
 /** The finding of a run that has ended without a report. */

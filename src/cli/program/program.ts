@@ -1,9 +1,9 @@
 /**
- * Builds the command tree in commander, which selects a command, converts its flag values and runs it. A command is
+ * Builds the command tree in commander, which selects a command and converts its flag values. A command is
  * registered only when its parent is selected. Its module is loaded only when the command itself is selected.
  */
 import { Command as Commander, Option, type ParseOptionsResult } from 'commander';
-import type { AnyCommand, Invocation } from './command.ts';
+import type { AnyCommand, Arguments } from './command.ts';
 import { aliasOf, type CommandNode, groups } from './command-node.ts';
 import {
   bool,
@@ -21,7 +21,7 @@ import {
 /** A parsed command line. */
 export interface Parsed {
   readonly values: FlagValues<FlagSpecs>;
-  readonly invocation: Invocation;
+  readonly invocation: Arguments;
   /** Returns the text of each occurrence of a flag. */
   readonly texts: (key: string) => string[];
   /** Whether any flag was given with an empty text. */
@@ -31,9 +31,6 @@ export interface Parsed {
 /** The flags on the command line, with their values. */
 export const typedFlags = ({ values, invocation }: Parsed): ReadonlyMap<string, unknown> =>
   new Map([...invocation.given].map((name) => [name, values[name]]));
-
-/** Runs the selected command. That is a parent command if the command line names none of its subcommands. */
-type Action = (command: TreeCommand, parsed: Parsed) => void | Promise<void>;
 
 /** The flags that the command at the end of `path` inherits from its parents and the root. */
 export const inheritedFlags = (path: readonly CommandNode[]): FlagSpecs =>
@@ -87,7 +84,7 @@ export class TreeCommand extends Commander {
   words: readonly string[] = [];
   #subcommand: TreeCommand | undefined;
   #assignments: readonly { readonly key: string; readonly text: string }[] = [];
-  #positional: Omit<Invocation, 'given'> = { args: [], argsBeforeDash: undefined };
+  #positional: Omit<Arguments, 'given'> = { args: [], argsBeforeDash: undefined };
 
   private constructor(node: CommandNode, above: readonly CommandNode[]) {
     super(node.name);
@@ -95,16 +92,30 @@ export class TreeCommand extends Commander {
     this.path = [...above, node];
   }
 
-  /**
-   * Creates a tool's root command, which is good for one call of `parseAsync`. That call may throw a FlagError or an
-   * UnknownCommandError.
-   */
-  static program(tool: CommandNode, action: Action): TreeCommand {
+  /** Creates a tool's root command, which is good for one call of `select`. */
+  static program(tool: CommandNode): TreeCommand {
     // `help` and `--help` are defined like any other command and flag, so that `--help=false` and the order of errors
     // match cobra.
     const program = new TreeCommand(tool, []).helpOption(false).helpCommand(false).exitOverride();
-    program.#register(action);
+    program.#register();
     return program;
+  }
+
+  /**
+   * Lets commander select a command, which is a parent command if the words name none of its subcommands.
+   * @throws FlagError, UnknownCommandError
+   */
+  async select(words: readonly string[]): Promise<Parsed> {
+    await this.parseAsync(words, { from: 'user' });
+    return this.selected.#parsed();
+  }
+
+  /** The command's name without the tool's name, such as `member list`. */
+  get fullName(): string {
+    return this.path
+      .slice(1)
+      .map(({ name }) => name)
+      .join(' ');
   }
 
   /** The deepest command that commander has selected: this command or one of its descendants. */
@@ -136,8 +147,8 @@ export class TreeCommand extends Commander {
     return (this.commands.length > 0 ? this.#nameFirst(words) : undefined) ?? this.#parseFlags(words);
   }
 
-  /** Registers the subcommands and the action. */
-  #register(action: Action): void {
+  /** Registers the subcommands. */
+  #register(): void {
     for (const node of this.node.children ?? []) {
       const child = new TreeCommand(node, this.path).copyInheritedSettings(this).summary(node.summary);
       const alias = aliasOf(node, this.node);
@@ -149,9 +160,10 @@ export class TreeCommand extends Commander {
       if (!(child instanceof TreeCommand)) return;
       this.#subcommand = child;
       child.definition = await child.node.load?.();
-      child.#register(action);
+      child.#register();
     });
-    this.action(() => action(this, this.#parsed()));
+    // Without an action, commander would print its own help for a parent command.
+    this.action(() => undefined);
   }
 
   /**
@@ -215,9 +227,9 @@ export class TreeCommand extends Commander {
  * @returns undefined if the tool has no command of that name
  */
 export async function findCommand(tool: CommandNode, words: readonly string[]): Promise<TreeCommand | undefined> {
-  const program = TreeCommand.program(tool, () => undefined);
+  const program = TreeCommand.program(tool);
   try {
-    await program.parseAsync(words, { from: 'user' });
+    await program.select(words);
   } catch (error) {
     if (error instanceof UnknownCommandError) return undefined;
     if (!(error instanceof FlagError)) throw error;

@@ -6,6 +6,7 @@ import { FlagError, UnknownCommandError } from '../flags/index.ts';
 import type { Io } from '../io/io.ts';
 import { styles, wantsColor } from '../io/colors.ts';
 import type { FailureStyle } from '../io/reporter.ts';
+import type { Run } from '../io/run.ts';
 import { bugLines, stackLines, wantsStack } from './bug-report.ts';
 import { secretMask } from './mask-secrets.ts';
 
@@ -21,7 +22,7 @@ export interface Reported {
  * @param remarks lines about the command line, which come first unless the error has them already
  */
 export async function reportError(
-  io: Io,
+  { io, reporter }: Run,
   error: unknown,
   argv: readonly string[] = [],
   remarks: readonly string[] = [],
@@ -32,7 +33,7 @@ export async function reportError(
   const showUsage = error instanceof FlagError || (error instanceof CliError && error.showUsage);
   const isUsageError = showUsage || [error, isError(error) && error.cause].some(isUnknownCommand);
   const newRemarks = remarks.filter((remark) => !details.some(({ text }) => text === remark));
-  io.reporter.reportFailure(`Error: ${messageOf(error)}`, [...newRemarks, ...details, ...traceOf(error, argv, io)], {
+  reporter.reportFailure(`Error: ${messageOf(error)}`, [...newRemarks, ...details, ...traceOf(error, argv, io)], {
     mask: secretMask(argv, isUsageError || exitCode === ExitCode.BadArgs),
     // Colour the whole line at once, so that no escape code interrupts `Error: …` when a script searches terminal output.
     paint: wantsColor(io.stderr, io.env) ? (await styles(io.stderr, io.env)).error : undefined,
@@ -42,8 +43,8 @@ export async function reportError(
 }
 
 /** Reports an error that no code has caught, such as an error in a timer's callback. */
-export function reportCrash({ reporter, env }: Io, error: unknown, argv: readonly string[]): void {
-  const details = bugLines(error, wantsStack(argv, env));
+export function reportCrash({ io, reporter }: Run, error: unknown, argv: readonly string[]): void {
+  const details = bugLines(error, wantsStack(argv, io.env));
   reporter.reportFailure(`Error: ${messageOf(error)}`, details, { mask: secretMask(argv) });
 }
 

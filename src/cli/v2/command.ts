@@ -1,7 +1,7 @@
 import type { V2Client } from '../../client/v2/index.ts';
 import { CliError } from '../errors/errors.ts';
 import type { FlagSpecs, FlagValues } from '../flags/index.ts';
-import type { Io } from '../io/io.ts';
+import type { Run } from '../io/run.ts';
 import { hasTrait } from '../io/release-traits.ts';
 import type { Context } from '../program/context.ts';
 import type { Globals } from './globals.ts';
@@ -17,8 +17,7 @@ export interface Access {
 }
 
 /** Everything that a running v2 command can use. */
-export interface Call<Flags = unknown> {
-  readonly io: Io;
+export interface Call<Flags = unknown> extends Run {
   readonly globals: Globals;
   readonly flags: Flags;
   readonly args: readonly string[];
@@ -48,7 +47,7 @@ export const v2Command = <const Specs extends FlagSpecs>(command: V2Command<Spec
 export const ERROR_PREFIX = 'Error:  ';
 
 /** The error of a command for keys that lacks an argument. etcdctl 3.5 has changed its exit code. */
-export const missingArgument = ({ replaces }: Io, what: string): CliError =>
+export const missingArgument = ({ replaces }: Run, what: string): CliError =>
   new CliError(hasTrait(replaces, 'v2ExitsWithBadArgs') ? 128 : V2Exit.Failure, `${ERROR_PREFIX}${what} required`);
 
 export function checkCount({ args }: Call, count: number, message = 'No arguments accepted'): void {

@@ -5,11 +5,12 @@ import { globalFlags, type Settings, variableName } from '../connection/index.ts
 import { CliError } from '../errors/errors.ts';
 import { formatCsvLine, valuesOf } from '../flags/index.ts';
 import { defineCommand } from '../program/command.ts';
-import type { CommandNode } from '../program/command-node.ts';
 import type { Context } from '../program/context.ts';
-import { runOnline } from '../program/run-online.ts';
+import { type Start, validate } from '../program/invocation.ts';
+import { guarded, open } from '../program/open.ts';
+import { TreeCommand } from '../program/program.ts';
 import { withChosenEndpoints } from '../program/target/chosen-endpoints.ts';
-import type { Run } from '../program/target/target.ts';
+import { resolve, type Target } from '../program/target/target.ts';
 import { type Call, ERROR_PREFIX, V2Exit } from './command.ts';
 import { serverError } from './failures.ts';
 import { type Globals, limitMs, v2Globals } from './globals.ts';
@@ -19,11 +20,11 @@ import { asV3Settings } from './v3-settings.ts';
 const DEFAULT_ENDPOINTS = ['http://127.0.0.1:2379', 'http://127.0.0.1:4001'];
 
 export const connector =
-  (run: Run, tool: CommandNode, typed: Typed, takesV3Flags: boolean): Call['connect'] =>
+  (start: Start, typed: Typed, takesV3Flags: boolean, onTarget: (target: Target) => void): Call['connect'] =>
   async ({ changes, syncs = true }, use) => {
     const globals = valuesOf(v2Globals, typed);
-    const { flags, env } = asV3Settings(typed, run.io.env, takesV3Flags);
-    const io = { ...run.io, env };
+    const { flags, env } = asV3Settings(typed, start.io.env, takesV3Flags);
+    const io = { ...start.io, env };
     const command = defineCommand({
       usage: '',
       examples: [],
@@ -39,7 +40,7 @@ export const connector =
       },
     });
     // An alias that has only the certificates of v3 means the default endpoint of v3, with TLS.
-    const hasV3Tls = takesV3Flags && (typed.has('cacert') || typed.has('cert') || run.io.env['ETCDCTL_CACERT']);
+    const hasV3Tls = takesV3Flags && (typed.has('cacert') || typed.has('cert') || start.io.env['ETCDCTL_CACERT']);
     const values = valuesOf(globalFlags, hasV3Tls ? flags : new Map([['endpoints', DEFAULT_ENDPOINTS], ...flags]));
     const parsed = {
       values,
@@ -47,7 +48,12 @@ export const connector =
       texts: (key: string) =>
         flags.has(key) ? [formatCsvLine(key === 'endpoints' ? values.endpoints : values.onlyEndpoints)] : [],
     };
-    await runOnline({ ...run, io }, [tool], command, withChosenEndpoints(io, command, true, parsed));
+    const line = { ...start, io, selected: TreeCommand.program(start.tool), command };
+    const invocation = await validate({ ...line, parsed: withChosenEndpoints(io, command, true, parsed) });
+    const target = await resolve(invocation);
+    onTarget(target);
+    const context = await open(invocation, target);
+    await guarded(invocation, context, () => command.run(context, invocation.options));
   };
 
 /** A context may lead through a tunnel. The advertised URLs could then belong to another cluster, which no guard has seen. */

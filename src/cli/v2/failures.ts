@@ -5,7 +5,7 @@ import { detailsOf, type Message, messageOf, reworded } from '../../base/index.t
 import { ClientError } from '../../client/index.ts';
 import { Unavailable, V2Error } from '../../client/v2/index.ts';
 import { CliError, SilentExit } from '../errors/errors.ts';
-import type { Io } from '../io/io.ts';
+import type { Run } from '../io/run.ts';
 import { bugLines, wantsStack } from '../program/bug-report.ts';
 import { secretMask } from '../program/mask-secrets.ts';
 import { ERROR_PREFIX, V2Exit } from './command.ts';
@@ -38,9 +38,9 @@ export const failWith =
   };
 
 /** Prints an error, and returns the exit code. */
-export function reportFailure({ env, reporter }: Io, error: unknown, argv: readonly string[]): number {
+export function reportFailure({ io, reporter }: Run, error: unknown, argv: readonly string[]): number {
   if (error instanceof SilentExit) return error.exitCode;
-  const details = [...detailsInV2(error), ...(isBug(error) ? bugLines(error, wantsStack(argv, env)) : [])];
+  const details = [...detailsInV2(error), ...(isBug(error) ? bugLines(error, wantsStack(argv, io.env)) : [])];
   reporter.reportFailure(messageOf(error), details, { mask: secretMask(argv) });
   return error instanceof CliError ? error.exitCode : V2Exit.Failure;
 }

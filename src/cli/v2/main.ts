@@ -6,12 +6,11 @@ import { globalFlags } from '../connection/index.ts';
 import { CliError } from '../errors/errors.ts';
 import { valuesOf } from '../flags/index.ts';
 import { isPersonAtShell } from '../io/audience.ts';
-import type { Io } from '../io/io.ts';
 import { hasTrait } from '../io/release-traits.ts';
+import { withAdviser } from '../io/run.ts';
 import { warnOfSurplus } from '../program/argument-count.ts';
-import type { CommandNode } from '../program/command-node.ts';
-import type { OpenClient } from '../program/live-context.ts';
-import type { Run } from '../program/target/target.ts';
+import type { Start } from '../program/invocation.ts';
+import type { Target } from '../program/target/target.ts';
 import { version } from '../version.ts';
 import { V2Exit } from './command.ts';
 import { v2Commands } from './commands/index.ts';
@@ -28,30 +27,27 @@ const allGlobals = { ...globalFlags, ...v2Globals };
 /** The global flags that may also follow the command. */
 const trailingGlobals = { help: v2Globals.help, yes: v2Globals.yes };
 
-export async function runV2(
-  tool: CommandNode,
-  argv: readonly string[],
-  processIo: Io,
-  openClient?: OpenClient,
-): Promise<number> {
-  const audience = { ...processIo, isGoCommandLine: () => true };
-  const io = { ...audience, reporter: processIo.reporter.forAudience(audience) };
+export async function runV2(start: Start): Promise<number> {
+  const { io, tool, argv } = start;
+  // A command resolves its target only when it connects. From then on, the commands in an error lead to that target.
+  let { adviser } = start;
+  const onTarget = (target: Target): void => void ({ adviser } = target);
   const [words, typed] = [[...argv], new Map<string, unknown>()];
   let name = '';
   try {
     takeLeadingFlags(allGlobals, words, typed);
     if (typed.get('version') === true) {
-      io.stdout.write(`${tool.name} version: ${io.replaces?.version ?? version}\nAPI version: 2\n`);
+      io.stdout.write(`${tool.name} version: ${start.replaces?.version ?? version}\nAPI version: 2\n`);
       return 0;
     }
     name = takeName(words, typed);
-    await runCommand({ io, openClient }, tool, name, words, typed);
+    await runCommand(start, name, words, typed, onTarget);
     return 0;
   } catch (error) {
-    if (error instanceof UsageError)
-      io.stdout.write(`Incorrect Usage.\n\n${helpText(v2Commands, name, io.adviser.text)}`);
-    const exitCode = reportFailure(io, withV3Hint(io, error, name, argv), argv);
-    io.reporter.release();
+    if (error instanceof UsageError) io.stdout.write(`Incorrect Usage.\n\n${helpText(v2Commands, name, adviser.text)}`);
+    const failed = withAdviser(start, adviser);
+    const exitCode = reportFailure(failed, withV3Hint(io, error, name, argv), argv);
+    failed.reporter.release();
     return exitCode;
   }
 }
@@ -71,26 +67,32 @@ function takeName(words: string[], typed: Typed): string {
   return name;
 }
 
-async function runCommand(run: Run, tool: CommandNode, name: string, words: string[], typed: Typed): Promise<void> {
-  const { io } = run;
+async function runCommand(
+  start: Start,
+  name: string,
+  words: string[],
+  typed: Typed,
+  onTarget: (target: Target) => void,
+): Promise<void> {
+  const { io, adviser, replaces } = start;
   const command = v2Commands[name];
   const takesV3Flags = command?.takesV3Flags === true;
   const specs = { ...(takesV3Flags ? allGlobals : trailingGlobals), ...command?.flags };
   const positional = takeArguments(specs, words, typed, {
-    stopsAtFirstArgument: hasTrait(io.replaces, 'v2StopsAtFirstArgument'),
+    stopsAtFirstArgument: hasTrait(replaces, 'v2StopsAtFirstArgument'),
     takesValue: command?.usage.endsWith('<value>') === true,
-    imitates: io.replaces !== undefined,
+    imitates: replaces !== undefined,
   });
   if (command === undefined || typed.get('help') === true)
-    return io.stdout.write(helpText(v2Commands, name, io.adviser.text));
+    return io.stdout.write(helpText(v2Commands, name, adviser.text));
   // The commands for members, users and roles refuse surplus arguments.
-  if (!name.includes(' ') && isPersonAtShell(io)) warnOfSurplus(io, name, command.usage, positional.args.length);
+  if (!name.includes(' ') && isPersonAtShell(io)) warnOfSurplus(start, name, command.usage, positional.args.length);
   return command.run({
-    io,
+    ...start,
     globals: valuesOf(v2Globals, typed),
     flags: valuesOf(command.flags, typed),
     ...positional,
     print: (...lines) => io.stdout.write(lines.map((line) => `${line}\n`).join('')),
-    connect: connector(run, tool, typed, takesV3Flags),
+    connect: connector(start, typed, takesV3Flags, onTarget),
   });
 }

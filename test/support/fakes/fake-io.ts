@@ -1,7 +1,8 @@
-import { withReporter } from '../../../src/cli/io/reporter.ts';
 import { childController } from '../../../src/base/index.ts';
 import { LineReader } from '../../../src/cli/io/input.ts';
-import type { ChildExit, ChildOptions, Interrupt, Io, StartedIo } from '../../../src/cli/io/io.ts';
+import type { ChildExit, ChildOptions, Interrupt, Io } from '../../../src/cli/io/io.ts';
+import { runOn } from '../../../src/cli/io/reporter.ts';
+import type { Run } from '../../../src/cli/io/run.ts';
 
 export interface FakeIoOptions {
   readonly env?: Readonly<Record<string, string>>;
@@ -47,7 +48,7 @@ export function fakeIo(options: FakeIoOptions = {}): FakeIo {
     lacksSize: options.isBehindExec,
     write: (chunk) => void sink.push(Buffer.from(chunk)),
   });
-  const io: StartedIo & Omit<FakeIo, keyof Io> = {
+  return {
     env: options.env ?? {},
     userId: options.userId ?? process.geteuid?.(),
     nodeRoot: process.env['TEST_ETCD_HOST_ROOT'],
@@ -89,5 +90,10 @@ export function fakeIo(options: FakeIoOptions = {}): FakeIo {
     interrupt: (signal) => controller.abort(signal),
     takesSignals: () => taken,
   };
-  return { ...io, ...withReporter(io) };
+}
+
+/** A run of a command line that Go's tools refuse, on fake streams. */
+export function fakeRun(io: Io = fakeIo()): Run {
+  const run = runOn(io);
+  return { ...run, isGoLine: false, reporter: run.reporter.forAudience({ io, isGoLine: false }) };
 }

@@ -7,7 +7,7 @@ import { TreeCommand } from '../../../src/cli/program/program.ts';
 import { formatOf } from '../../../src/cli/connection/settings.ts';
 import { runOffline } from '../../support/cli.ts';
 import { allCommands } from '../../support/command-tree.ts';
-import { fakeIo } from '../../support/fakes/fake-io.ts';
+import { fakeRun } from '../../support/fakes/fake-io.ts';
 
 const tools = [etcdctlTree, etcdutlTree];
 
@@ -20,17 +20,20 @@ function commandLines(node: SyntaxNode, lines: string[][] = []): string[][] {
 }
 
 /** Checks flags, arguments and output format without running the command, and returns its name. */
-async function validate([program, ...argv]: readonly string[]): Promise<string> {
+async function validate(words: readonly string[]): Promise<string> {
+  const [program, ...argv] = words[0] === 'command' ? words.slice(1) : words;
   const tool = tools.find(({ name }) => name === program);
   if (tool === undefined) return '';
-  const root = TreeCommand.program(tool, async ({ definition: command }, { values, invocation }) => {
-    if (values['version'] === true && command === undefined) return;
-    if (command === undefined) throw new Error(`no such command: ${argv.join(' ')}`);
+  const root = TreeCommand.program(tool);
+  const { values, invocation } = await root.select(argv);
+  const command = root.selected.definition;
+  if (command === undefined && values['version'] !== true) throw new Error(`no such command: ${argv.join(' ')}`);
+  if (command !== undefined) {
     const options = await command.options(values, invocation);
     const format = formatOf(String(values['writeOut']), command.metrics !== undefined);
-    if (format !== 'prometheus') await createPrinter(fakeIo(), { format, hex: false }, command.prints?.(options) ?? []);
-  });
-  await root.parseAsync(argv, { from: 'user' });
+    if (format !== 'prometheus')
+      await createPrinter(fakeRun(), { format, hex: false }, command.prints?.(options) ?? []);
+  }
   return root.selected.path.map(({ name }) => name).join(' ');
 }
 

@@ -53,7 +53,7 @@ describe('the release that we replace', () => {
     const env = { ETCDCTL_REPLACES: release, ETCDCTL_API: '3' };
     const printed: string[] = [];
     const commands = [etcdctl`member list`, etcdctl`get ${'-k'}`, etcdctl`get k --raw`];
-    await withChoiceOfApi(async (_tool, _argv, io) => printed.push(...commands.map(io.adviser.text)))(
+    await withChoiceOfApi(async ({ adviser }) => printed.push(...commands.map(adviser.text)))(
       etcdctlTree,
       ['doctor'],
       fakeIo({ env }),
@@ -70,8 +70,14 @@ it.each([
 ])('a restore with %s imitates only the releases that have this flag', (flag, expected) => {
   const invocation = { args: [], argsBeforeDash: undefined, given: new Set([flag]) };
   const matched = ['3.3.27', '3.4.26', '3.4.27', '3.5.9', '3.5.10', '3.5.13', '3.5.14'].filter((release) => {
-    const io = { ...fakeIo(), replaces: readReplacedRelease({ env: { ETCDCTL_REPLACES: release } })! };
-    return withImitation(io, 'snapshot restore', { values: {}, invocation, texts: () => [] }).io.matchedRelease;
+    const replaces = readReplacedRelease({ env: { ETCDCTL_REPLACES: release } });
+    const line = {
+      io: fakeIo(),
+      replaces,
+      selected: { fullName: 'snapshot restore' },
+      parsed: { values: {}, invocation },
+    };
+    return withImitation(line as never).matchedRelease;
   });
   expect(matched).toEqual(expected);
 });

@@ -38,6 +38,6 @@ export const withMissingObjectHint = (error: NoSuchKeyError, read: Read): NoSuch
 
 /** Gives the hint to a person after a read with our own flags that has succeeded without a key. */
 export function hintAtMissingObject(context: Context, read: Read): void {
-  const hasOwnFlags = context.io.isGoCommandLine?.() !== true || ['yaml', 'table'].includes(context.settings.format);
+  const hasOwnFlags = !context.isGoLine || ['yaml', 'table'].includes(context.settings.format);
   if (hasOwnFlags && isPersonAtShell(context.io)) for (const hint of hintsFor(read)) context.report(hint);
 }

@@ -25,7 +25,8 @@ export const plainPrinter =
 /** Names `--decode` if a person has got a Kubernetes object in protobuf, or an encrypted object. */
 export function hintAtDecode(context: Context, kvs: readonly KeyValue[]): void {
   const { io, settings } = context;
-  if (!io.stdout.isTty || (settings.format !== 'simple' && settings.format !== 'table') || !showsRemarks(io)) return;
+  if (!io.stdout.isTty || (settings.format !== 'simple' && settings.format !== 'table') || !showsRemarks(context))
+    return;
   if (kvs.some(({ value }) => /^k8s(\0|:enc:)/.test(Buffer.from(value.subarray(0, 8)).toString('latin1'))))
     context.report(hint`add --decode to read Kubernetes objects as YAML`);
 }

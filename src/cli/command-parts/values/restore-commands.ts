@@ -89,8 +89,8 @@ export function rebindCommand({ name, claimUid }: ClaimedVolume): ShellCommand {
  * direct connection to etcd does not reveal the matching kubectl context.
  * @param uid the UID of the namespace kube-system as stored in etcd; empty if it is not known
  */
-export function clusterCheck({ io }: Context, uid: string): Advice[] {
-  if (io.adviser.connection?.kubectl !== undefined) return [];
+export function clusterCheck(context: Context, uid: string): Advice[] {
+  if (context.adviser.printing.connection?.kubectl !== undefined) return [];
   const problem = 'kubectl acts on its current context';
   if (uid === '') return [`${problem}, so check first that the context points to this cluster`];
   const check = kubectl`get namespace kube-system --output=jsonpath={.metadata.uid}`;

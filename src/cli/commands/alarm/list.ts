@@ -4,8 +4,7 @@ import { exactly } from '../../command-parts/arguments.ts';
 export const command = defineCommand({
   usage: '',
   examples: ['etcdctl alarm list'],
-  savesOrJudges: true,
-  checksHealth: () => ({ usesArguments: false }),
+  purpose: 'health',
   mutatesCluster: false,
   flags: {},
   prints: () => ['alarm'],

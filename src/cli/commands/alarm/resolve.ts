@@ -82,7 +82,7 @@ async function run(context: Context, options: Options): Promise<void> {
   else if (report.ok && report.firstStep === undefined)
     print.line(`${options.isDryRun ? 'would remove' : 'removed'} the lock of an earlier defragmentation`);
   else if (report.ok && options.isDryRun) printPlan(context, report, options);
-  print.report(resolutionReport(report, context.io.adviser.text));
+  print.report(resolutionReport(report, context.adviser.text));
   if (!report.ok) throw await explain(context, report, failure, deps.signal);
   if (report.outlook === undefined) return;
   const { text, fix } = report.outlook;

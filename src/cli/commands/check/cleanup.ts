@@ -21,7 +21,7 @@ export async function requireNoKeys(context: Context, client: Client, prefix: st
   );
   if (kvs.length > 0) {
     // The error message shows the `del` command without connection flags (`bare`), to match Go's etcdctl.
-    const { text } = context.io.adviser;
+    const { text } = context.adviser;
     const [bare, whole] = [text(etcdctlAt({})`del --prefix ${prefix}`), etcdctl`del --prefix ${prefix}`];
     throw new CliError(
       ExitCode.InvalidInput,

@@ -20,7 +20,7 @@ export async function runWatched(
 ): Promise<LoadResult> {
   const { supply } = plan;
   const total = supply.kind === 'count' ? supply.total : (supply.perSecond * supply.forMs) / 1000;
-  const bar = progressBar(context.io, label);
+  const bar = progressBar(context, label);
   let puts = 0;
   const abandon = new AbortController();
   let timer: NodeJS.Timeout | undefined;

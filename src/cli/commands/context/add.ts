@@ -1,6 +1,6 @@
 import { nodeFiles } from '../../../base/files/node-files.ts';
 import { advice, etcdctl, explained, FileError, hint, printable, shellWord, warning } from '../../../base/index.ts';
-import { defineCommand, type Invocation } from '../../program/command.ts';
+import { defineCommand, type Arguments } from '../../program/command.ts';
 import { confirm } from '../../io/confirm.ts';
 import type { Context } from '../../program/context.ts';
 import {
@@ -65,7 +65,7 @@ interface Options {
   readonly node: { readonly member: string; readonly root: string };
   /** The connection flags on the command line. */
   readonly typed: Connection;
-  readonly endpointLists: Invocation['endpointLists'];
+  readonly endpointLists: Arguments['endpointLists'];
   readonly isDirect: boolean;
   readonly discover: boolean;
   /** Undefined if certificates are not fetched. An empty `image` selects an image that is already on the node. */
@@ -77,7 +77,7 @@ interface Options {
   readonly protect: boolean | undefined;
 }
 
-function options(values: FlagValues<typeof flags>, { args, given, endpointLists }: Invocation): Options {
+function options(values: FlagValues<typeof flags>, { args, given, endpointLists }: Arguments): Options {
   const [name, text] = args;
   if (name === undefined || args.length > 2) throw badArgs('context add takes a name and an optional alias');
   const isLocal = values.local || (!given.has('local') && Boolean(values.localMember || values.localRoot));

@@ -4,7 +4,7 @@ import { accessFlags, type GlobalValues, type StoredContext, targetFlags } from 
 import { commandError } from '../../errors/errors.ts';
 import type { Io } from '../../io/io.ts';
 import { hasTrait } from '../../io/release-traits.ts';
-import { defineCommand, type Invocation } from '../../program/command.ts';
+import { defineCommand, type Arguments } from '../../program/command.ts';
 import { only } from '../../command-parts/arguments.ts';
 import { informOfVariables } from './variables.ts';
 
@@ -18,7 +18,7 @@ async function refuseOtherAlias(
   io: Io,
   { name, connection }: StoredContext,
   flags: GlobalValues,
-  { given, endpointLists }: Invocation,
+  { given, endpointLists }: Arguments,
 ): Promise<void> {
   if (!accessFlags.some((flag) => given.has(flag)) || !targetFlags.some((flag) => connection[flag])) return;
   const outside = await outsideOf(io, connection, { flags, given, set: given, endpointLists: endpointLists?.lists });
@@ -50,7 +50,7 @@ export const command = defineCommand({
     store.use(name);
     const text = name === '' ? 'No context is the current one\n' : `${name} is the current context\n`;
     context.print.outcome(text, { current: name });
-    if (name !== '' && hasTrait(context.io.replaces, 'defaultsToV2')) context.report(V2_JOBS);
+    if (name !== '' && hasTrait(context.replaces, 'defaultsToV2')) context.report(V2_JOBS);
     informOfVariables(context);
   },
 });

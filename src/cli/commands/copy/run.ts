@@ -58,7 +58,7 @@ async function copyWith(context: Context, spool: Spool, typed: CopyOptions & Gua
   await checked.admission.confirm();
   // Until here, a signal may end the process at once, because nothing has been written.
   const signal = io.interrupts();
-  const bar = progressBar(io, isMove ? 'moving' : 'copying');
+  const bar = progressBar(context, isMove ? 'moving' : 'copying');
   const result = await applyCopy(checked, { signal, onProgress: (done) => bar.update(done, plan.copies.length) });
   bar.clear();
   const { revisions, stop } = result;

@@ -28,7 +28,7 @@ export function defragDependencies(
 ): DefragDependencies & { clear(): void } {
   const { io, settings } = context;
   const dataDir = settings.local?.definition?.dataDir;
-  const line = statusLine(io);
+  const line = statusLine(context);
   let timer: NodeJS.Timeout | undefined;
   const clear = (): void => {
     clearInterval(timer);
@@ -46,9 +46,10 @@ export function defragDependencies(
       show();
       timer = setInterval(show, 1000).unref();
     } else if (event.kind === 'defragmented') {
-      const took = imitates(io, 'defragOmitsDuration') ? '' : `. took ${formatMs(tookMs)}`;
+      const took = imitates(context, 'defragOmitsDuration') ? '' : `. took ${formatMs(tookMs)}`;
       say(`Finished defragmenting etcd member[${printable(endpoint)}]${took}`);
-    } else if (showsRemarks(io)) context.report(`  ${name}: ${formatSize(sizeBefore)} -> ${formatSize(sizeAfter)}`);
+    } else if (showsRemarks(context))
+      context.report(`  ${name}: ${formatSize(sizeBefore)} -> ${formatSize(sizeAfter)}`);
   };
   return {
     access: clusterAccess(context),
@@ -101,6 +102,6 @@ function reportMember(context: Context, { outcome, cause }: MemberFailure, summa
     result === 'busy'
       ? [`${name} is still defragmenting and cannot serve requests`, ...summary, fix]
       : [...cause.details, ...summary];
-  const took = imitates(context.io, 'defragOmitsDuration') ? '' : `. took ${formatMs(tookMs)}.`;
+  const took = imitates(context, 'defragOmitsDuration') ? '' : `. took ${formatMs(tookMs)}.`;
   context.report(explained(`Failed to defragment etcd member[${endpoint}]${took} (${cause.message})`, lines));
 }

@@ -141,13 +141,13 @@ async function deleteRange(context: Context, request: DelOptions['request'], wor
   const response = await (await context.client()).kv.deleteRange(request, context.freshBounds());
   const { deleted, header } = response;
   context.print.del(response);
-  if (request.range_end.length > 0 && deleted > 0n && header && showsRemarks(context.io))
+  if (request.range_end.length > 0 && deleted > 0n && header && showsRemarks(context))
     (await import('../../command-parts/undo-hint.ts')).showUndo(context, [header.revision], words);
   return deleted;
 }
 
 async function hintAtMeaning(context: Context, range: KeyRange): Promise<void> {
-  if (!showsRemarks(context.io)) return;
+  if (!showsRemarks(context)) return;
   const hint = await (await import('../../command-parts/argument-hints.ts')).missingKeyHint(context, 'del', range);
   if (hint !== undefined) context.report(hint);
 }

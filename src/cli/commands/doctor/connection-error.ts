@@ -4,12 +4,17 @@ import { ClientError, explanationLines } from '../../../client/index.ts';
 import { type DoctorReport, findOutWhyDown, fixText } from '../../../operations/doctor/index.ts';
 import { CliError } from '../../errors/errors.ts';
 import { ExitCode } from '../../errors/exit-codes.ts';
-import type { Io } from '../../io/io.ts';
+import type { Context } from '../../program/context.ts';
 
 export const namesCause = ({ findings }: DoctorReport): boolean =>
   findings.some(({ level, fix }) => level === 'fail' && fix !== undefined);
 
-export function connectionError({ adviser }: Io, report: DoctorReport, failure: Error, mayHaveStopped: boolean): Error {
+export function connectionError(
+  { adviser }: Context,
+  report: DoctorReport,
+  failure: Error,
+  mayHaveStopped: boolean,
+): Error {
   if (!(failure instanceof ClientError) || failure.kind === 'config') return failure;
   // The general hints about --endpoints would distract from the cause that the report names.
   const isNamed = namesCause(report);

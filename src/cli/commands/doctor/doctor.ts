@@ -1,4 +1,3 @@
-import { type Io } from '../../io/io.ts';
 import { ClientError } from '../../../client/index.ts';
 import { createInspector } from '../../../operations/cluster/index.ts';
 import {
@@ -21,7 +20,7 @@ import {
 } from '../../../operations/doctor/index.ts';
 import { clusterAccess } from '../../command-parts/cluster-access.ts';
 import { quietFlag } from '../../command-parts/quiet-flag.ts';
-import { defineCommand, type Invocation } from '../../program/command.ts';
+import { defineCommand, type Arguments, type TargetFailure } from '../../program/command.ts';
 import type { Context } from '../../program/context.ts';
 import { badArgs, badFeature, CliError } from '../../errors/errors.ts';
 import { ExitCode } from '../../errors/exit-codes.ts';
@@ -57,6 +56,7 @@ const flags = {
   log: stringSlice([], 'explain this log of etcd, or stdin for -; without --local, no cluster is contacted', {
     empty: 'refused',
     emptyError: '--log needs a file, or - for stdin',
+    takesFurtherWords: true,
   }),
   verbose: bool(false, 'on a terminal, print all evidence, and each finding in full with its own fix'),
   upgradeTo: upgradeToFlag,
@@ -98,8 +98,8 @@ function show(
   extend = (own: Report) => own,
 ): void {
   const { local, route, format } = context.settings;
-  const held = context.io.reporter.take();
-  const notices = [...held.map(context.io.adviser.messageText), ...(screen.notices ?? [])];
+  const held = context.reporter.take();
+  const notices = [...held.map(context.adviser.messageText), ...(screen.notices ?? [])];
   // A user who has selected checks knows that the others were left out.
   const hasOnlyEndpoints = !local && !route && options.checks === undefined && !options.isLogOnly;
   const own = doctorReport(report, {
@@ -107,14 +107,14 @@ function show(
     notices,
     localSummary: local?.summary,
     hasOnlyEndpoints,
-    localCommand: hasOnlyEndpoints && isOnScreen(context) ? localDoctorCommand(context.io) : undefined,
+    localCommand: hasOnlyEndpoints && isOnScreen(context) ? localDoctorCommand(context) : undefined,
     showsAll: options.showsAll,
     listsCertificates: options.showsAll || options.checks?.join() === 'certificates',
   });
   // The report's own warnings go to stdout, and so do all others on a terminal.
   const hasWarning = report.findings.some(({ level, isAdvice }) => level === 'warn' && !isAdvice);
   if (hasWarning || (isOnScreen(context) && screen.refusal) || held.some(({ kind }) => kind === 'warning'))
-    context.io.endQuiet?.();
+    context.reporter.endQuiet();
   context.print.report(extend(own));
   if (isOnScreen(context)) return;
   const evidence = format === 'simple' && (!report.isOk || options.showsAll) ? own.evidence() : [];
@@ -124,7 +124,7 @@ function show(
 }
 
 const withoutAnswer =
-  ({ adviser }: Io, { target }: Options) =>
+  ({ adviser }: Context, { target }: Options) =>
   (own: Report): Report =>
     target === undefined ? own : withUpgrade(own, upgradeWithoutAnswer('no member was asked', target), adviser.text);
 
@@ -151,7 +151,7 @@ async function runOnLog(context: Context, options: Options): Promise<number> {
   const startMs = performance.now();
   const given = await (await import('./given-log.ts')).givenRecords(context, options.logs);
   const deps = {
-    print: context.io.adviser.spans,
+    print: context.adviser.spans,
     access: clusterAccess(context),
     inspector: createInspector(context.settings.client),
     records: async () => [given],
@@ -171,12 +171,12 @@ async function run(context: Context, options: Options): Promise<number> {
   // Always say which member `--local` found. Other commands print that line only on a terminal or after a failure, so
   // print it here if stderr is not a terminal.
   if (context.settings.local && !context.io.stderr.isTty) context.report(context.settings.local.summary);
-  const progress = statusLine(context.io);
+  const progress = statusLine(context);
   const startMs = performance.now();
   const { client, local } = context.settings;
   const access = clusterAccess(context);
   const deps = {
-    print: context.io.adviser.spans,
+    print: context.adviser.spans,
     access,
     inspector: createInspector(client),
     node: local && (await import('./node-advice.ts')).advisedNode(local, client, access.requestTimeoutMs),
@@ -195,20 +195,18 @@ async function run(context: Context, options: Options): Promise<number> {
   if (failure) return reportFailure(context, diagnosed, options, failure);
   const request = await upgradeRequestOf(context, options);
   const { report, upgrade } = request ? await checkUpgrade(deps, facts, diagnosed, request) : { report: diagnosed };
-  if (upgrade?.obstacles.some(({ level }) => level === 'warn')) context.io.endQuiet?.();
+  if (upgrade?.obstacles.some(({ level }) => level === 'warn')) context.reporter.endQuiet();
   const clientNeeds = showsClientNeeds(context, options, report)
     ? await readClientNeeds(deps, facts, client.user !== undefined || client.jwt !== undefined).catch(() => undefined)
     : undefined;
   const refusal = (options.checks?.includes('leader') ?? true) ? await readRefusal(deps, facts) : undefined;
   const screen = {
     clientNeeds,
-    refusal: refusal && context.io.adviser.text(REFUSALS[refusal]),
+    refusal: refusal && context.adviser.text(REFUSALS[refusal]),
     linesAfter: options.objects ? 2 : 0,
   };
   show(context, options, report, screen, (own) =>
-    upgrade
-      ? withUpgrade(withObjectCounts(own, report), upgrade, context.io.adviser.text)
-      : withObjectCounts(own, report),
+    upgrade ? withUpgrade(withObjectCounts(own, report), upgrade, context.adviser.text) : withObjectCounts(own, report),
   );
   return report.isOk ? ExitCode.Success : ExitCode.Error;
 }
@@ -225,27 +223,47 @@ function reportFailure(context: Context, report: DoctorReport, options: Options,
   const hasFix = report.findings.some(({ fix }) => fix !== undefined);
   // With --local, doctor has already looked for the reason on this host.
   const mayHaveStopped = !context.settings.local && failure instanceof ClientError && failure.obstacle === 'connection';
-  const error = connectionError(context.io, report, failure, mayHaveStopped);
+  const error = connectionError(context, report, failure, mayHaveStopped);
   const isOnOneScreen = isOnScreen(context) && context.io.stderr.isTty && !options.showsAll;
   // Below the cause, gRPC's "context deadline exceeded" would read as a second fault.
   if (isOnOneScreen && (hasFix || report.evidence) && error instanceof CliError) {
     // The hints are about this client's settings, which do not matter while the member does not serve.
     const mayServe = report.evidence?.some(({ state }) => state === 'serving') ?? true;
     const details = mayServe && !namesCause(report) && failure instanceof ClientError ? failure.details : [];
-    const notices = details.filter(({ kind }) => kind === 'hint').map(context.io.adviser.messageText);
-    show(context, options, report, { notices }, withoutAnswer(context.io, options));
+    const notices = details.filter(({ kind }) => kind === 'hint').map(context.adviser.messageText);
+    show(context, options, report, { notices }, withoutAnswer(context, options));
     return ExitCode.BadConnection;
   }
   // Without a fix, the findings would add nothing to the error message. A screen still begins with the verdict.
   const hasVerdict = isOnScreen(context) && report.findings.some(({ level }) => level === 'fail');
   if (hasFix || hasVerdict || isDocument(context.settings.format))
-    show(context, options, report, { linesAfter: ERROR_LINES }, withoutAnswer(context.io, options));
+    show(context, options, report, { linesAfter: ERROR_LINES }, withoutAnswer(context, options));
   else for (const line of doctorReport(report).evidence()) context.report(line);
   throw error;
 }
 
+/** Reports what can be known without a cluster: why this node has no usable member, or at least a document for a monitor. */
+async function diagnoses(context: Context, options: Options, failure: TargetFailure): Promise<void> {
+  const extend = withoutAnswer(context, options);
+  const showBeforeError = (report: DoctorReport): void =>
+    show(context, options, report, { linesAfter: ERROR_LINES }, extend);
+  if ('otherCluster' in failure) {
+    const found = { check: 'members', code: 'endpoint-not-a-member', level: 'fail', ...failure.otherCluster } as const;
+    const reason = new Error("the endpoints are not those of this node's cluster");
+    return showBeforeError(reportWithoutEvidence(context.adviser.spans, reason, options, performance.now(), [found]));
+  }
+  const { error, startMs, flags: globals } = failure;
+  if (globals.local || globals.localRoot !== '' || globals.localMember !== '') {
+    const { examineWithoutMember } = await import('./without-member.ts');
+    const report = await examineWithoutMember(context, options, globals);
+    if (report !== undefined) return showBeforeError(report);
+  }
+  if (isDocument(context.settings.format))
+    context.print.report(extend(doctorReport(reportWithoutEvidence(context.adviser.spans, error, options, startMs))));
+}
+
 /** A shell pattern after `--log` gives several words. All but the first arrive as arguments. */
-function logOptions(paths: readonly string[], { given, args }: Invocation): Pick<Options, 'logs' | 'isLogOnly'> {
+function logOptions(paths: readonly string[], { given, args }: Arguments): Pick<Options, 'logs' | 'isLogOnly'> {
   if (!given.has('log')) return { logs: [], isLogOnly: false };
   const isLogOnly = !['local', 'localMember', 'localRoot'].some((name) => given.has(name));
   const other = ['hash', 'objects', 'encryptionConfig', 'upgradeTo', 'only', 'skip'].find((name) => given.has(name));
@@ -281,12 +299,9 @@ export const command = defineCommand<typeof flags, Options>({
   ],
   endpointUse: 'compared',
   surveysMembers: true,
-  savesOrJudges: true,
-  checksHealth: ({ logs }) => ({ usesArguments: logs.length > 0 }),
+  purpose: 'health',
   mutatesCluster: false,
   needsNoCluster: ({ isLogOnly }) => isLogOnly,
-  examinesStoppedPod: true,
-  showsNotices: true,
   long: `Check all members of the cluster, and suggest a fix for each finding. Nothing is changed.
 A check that the cluster's setup does not allow is skipped, with the reason and how to enable it.
 With --local, the check "node" compares this node's process, definition and data directory with the member list.
@@ -310,21 +325,6 @@ Exit codes: 0 no failure, 1 a failure or something that could not be checked, 2 
     showsAll: verbose,
     target: upgradeTarget(upgradeTo, invocation.given.has('upgradeTo')),
   }),
-  async examinesNode(context, options, search) {
-    const report = await (await import('./without-member.ts')).examineWithoutMember(context, options, search);
-    if (report !== undefined)
-      show(context, options, report, { linesAfter: ERROR_LINES }, withoutAnswer(context.io, options));
-    return report !== undefined;
-  },
-  reportsOtherCluster(context, options, finding) {
-    const found = { check: 'members', code: 'endpoint-not-a-member', level: 'fail', ...finding } as const;
-    const reason = new Error("the endpoints are not those of this node's cluster");
-    const report = reportWithoutEvidence(context.io.adviser.spans, reason, options, performance.now(), [found]);
-    show(context, options, report, { linesAfter: ERROR_LINES }, withoutAnswer(context.io, options));
-  },
-  printsFailure: async ({ io, print }, options, error, startMs) =>
-    print.report(
-      withoutAnswer(io, options)(doctorReport(reportWithoutEvidence(io.adviser.spans, error, options, startMs))),
-    ),
+  diagnoses,
   run,
 });

@@ -40,7 +40,7 @@ export async function examineWithoutMember(
     error instanceof OperationError && error.reason === 'no-member' ? apiServerTargets(root) : undefined;
   const deps = { access: clusterAccess(context), inspector: createInspector(client), apiServer, host: localHost(root) };
   const report = await diagnoseNode(
-    { ...deps, print: context.io.adviser.spans, node: node && { ...node, askPeer: async () => undefined } },
+    { ...deps, print: context.adviser.spans, node: node && { ...node, askPeer: async () => undefined } },
     error,
     options,
     startMs,

@@ -5,7 +5,7 @@ import { targetVersion } from './target-version.ts';
 export const command = defineCommand({
   usage: '<TARGET_VERSION>',
   examples: ['etcdctl downgrade validate 3.6'],
-  savesOrJudges: true,
+  purpose: 'verdict',
   mutatesCluster: false,
   flags: {},
   prints: () => ['downgradeValidate'],

@@ -79,7 +79,7 @@ async function measureCluster(context: Context, options: Options): Promise<Usage
       context,
       options,
       (dependencies) => measureUsage(dependencies, options),
-      progressBar(context.io, 'keys'),
+      progressBar(context, 'keys'),
     );
   return withPast(context, {}, ({ snapshots, metrics }) =>
     readCluster(context, options, (dependencies) => measureHistory({ ...dependencies, snapshots, metrics }, options)),

@@ -108,12 +108,13 @@ async function askForValue(
 const interruption = (signal: AbortSignal): CliError =>
   new CliError(interruptExitCode(signal), 'interrupted: nothing was written');
 
-async function confirmInvalid({ io, settings }: Context, problem: string, signal: AbortSignal): Promise<void> {
+async function confirmInvalid(context: Context, problem: string, signal: AbortSignal): Promise<void> {
+  const { io, settings } = context;
   if (!settings.yes && !canAsk(io))
     throw commandError(`${problem}: nothing was written`, [hint`--yes accepts such a value`]);
   // The signal handlers are already installed, so Ctrl-C does not end the prompt by itself.
   const interrupted = new Promise((resolve) => signal.addEventListener('abort', resolve));
-  const text = io.adviser.messageText(warning`${problem}. Write it anyway?`);
+  const text = context.adviser.messageText(warning`${problem}. Write it anyway?`);
   await Promise.race([confirm(io, settings.yes, { text }), interrupted]);
   if (signal.aborted) throw interruption(signal);
 }

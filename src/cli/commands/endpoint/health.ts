@@ -38,14 +38,14 @@ async function run(context: Context, options: Options): Promise<void> {
   const clients: Clients = new Map();
   let listing: Client | undefined;
   try {
-    const round = await repeatRounds(context.io, options.waitMs, async (end) => {
+    const round = await repeatRounds(context, options.waitMs, async (end) => {
       const limited = limitedAccess(context, end);
       // The client is cached only after it has connected, so `--wait` repeats a failed login with the next check.
       const access = { ...limited, client: async () => (listing ??= await limited.connect({})) };
       return verdictOf(await checkAll(context, access, clients, options), options);
     });
     // `--quorum` passes beside a dead member, and cron has to report that member.
-    if (round.findings.some(({ health }) => !health)) context.io.endQuiet?.();
+    if (round.findings.some(({ health }) => !health)) context.reporter.endQuiet();
     context.print.endpointHealth(round.findings);
     for (const text of round.missed) context.report(warning`${text}`);
     if (round.state === 'healthy') return await noteUnlistedEndpoints(context, round, clients);
@@ -92,7 +92,7 @@ async function noteUnlistedEndpoints(context: Context, round: Round, clients: Cl
 /** Returns a cluster access in which every request and login times out when `--wait` ends, at the latest. */
 function limitedAccess(context: Context, end: Deadline): ClusterAccess {
   const dialLimit = (): ConfigChanges => {
-    if (imitates(context.io, 'connectsAtOnce')) return { connectsAtOnce: true };
+    if (imitates(context, 'connectsAtOnce')) return { connectsAtOnce: true };
     const dialTimeoutMs = end.remainingMs() + 1;
     const endsSooner = dialTimeoutMs < (context.settings.client.dialTimeoutMs || Infinity);
     return endsSooner ? { dialTimeoutMs, dialTimeoutSource: 'wait' } : {};
@@ -112,7 +112,7 @@ const hasOnlyGoFlags = ({ waitMs, hasExitCodes }: Options): boolean => waitMs <=
  * flag that they lack. The warning avoids the word "healthy", which scripts count.
  */
 function asReplacedRelease(context: Context, finding: Finding, options: Options): Finding {
-  const ignoresAlarms = hasTrait(context.io.replaces, 'healthIgnoresAlarms') && hasOnlyGoFlags(options);
+  const ignoresAlarms = hasTrait(context.replaces, 'healthIgnoresAlarms') && hasOnlyGoFlags(options);
   if (!ignoresAlarms || finding.health || finding.hasQuorum !== true) return finding;
   context.report(warning`${finding.endpoint}: ${finding.error.trim()}`);
   return { ...finding, health: true, error: '' };
@@ -179,10 +179,9 @@ export const command = defineCommand<typeof flags, Options>({
     'etcdctl endpoint health --cluster --wait=2m',
     'etcdctl endpoint health --quorum --exit-codes',
   ],
-  endpointUse: 'each',
+  endpointUse: 'all',
   surveysMembers: true,
-  savesOrJudges: true,
-  checksHealth: () => ({ usesArguments: false, addsEndpoints: true }),
+  purpose: 'health',
   mutatesCluster: false,
   flags,
   prints: () => ['endpointHealth'],

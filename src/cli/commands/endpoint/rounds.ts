@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { asMessage, Deadline } from '../../../base/index.ts';
 import { ClientError } from '../../../client/index.ts';
-import type { Io } from '../../io/io.ts';
+import type { Run } from '../../io/run.ts';
 import { statusLine } from '../../io/status-line.ts';
 import type { Verdict } from './verdict.ts';
 
@@ -18,13 +18,13 @@ const shortestRoundMs = 100;
  * @param waitMs 0 for one round without a time limit
  */
 export async function repeatRounds(
-  io: Io,
+  run: Run,
   waitMs: number,
   check: (end: Deadline) => Promise<Verdict>,
 ): Promise<Verdict> {
   if (waitMs <= 0) return check(Deadline.never);
   const end = Deadline.after(waitMs, 'wait');
-  const line = statusLine(io);
+  const line = statusLine(run);
   let previous: Verdict | undefined;
   // The end of the time may cut off the answers that show the other cluster.
   const isCutOff = (): boolean => end.remainingMs() < shortestRoundMs;
@@ -40,7 +40,7 @@ export async function repeatRounds(
         if (round.state === 'healthy' || isLast() || round.findings.some(({ endpoint }) => endpoint === ''))
           return round;
         const reason = round.missed[0] ?? round.details[0] ?? round.findings.find(({ error }) => error !== '')?.error;
-        line.show(`waiting: ${io.adviser.messageText(asMessage(reason ?? ''))}`);
+        line.show(`waiting: ${run.adviser.messageText(asMessage(reason ?? ''))}`);
       } catch (error) {
         // Fetching the member list may fail while the servers are still starting, so a failed request is retried until
         // the time is up.

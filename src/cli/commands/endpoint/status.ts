@@ -54,8 +54,9 @@ async function run(context: Context, { wholeCluster, columns }: Options): Promis
  * for structured formats, which print the response unchanged. The quota alone does not justify a request for the
  * metrics.
  */
-function usualExtras({ io, settings }: Context): readonly StatusColumn[] {
-  const layout = layoutOf(io);
+function usualExtras(context: Context): readonly StatusColumn[] {
+  const { settings } = context;
+  const layout = layoutOf(context);
   if (!['simple', 'table', 'fields'].includes(settings.format) || layout === '3.3') return [];
   return isOldLayout(layout) ? ['errors'] : ['in-use', 'errors'];
 }
@@ -82,8 +83,7 @@ export const command = defineCommand<typeof flags, Options>({
   examples: ['etcdctl endpoint status --cluster -w table'],
   endpointUse: 'each',
   surveysMembers: true,
-  savesOrJudges: true,
-  checksHealth: () => ({ usesArguments: false }),
+  purpose: 'health',
   mutatesCluster: false,
   flags,
   prints: ({ columns }) => [columns.length === 0 ? 'endpointStatus' : 'endpointColumns'],

@@ -59,8 +59,7 @@ export const command = defineCommand({
   usage: '[options] [prefix]',
   completions: 'keys',
   takesKey: true,
-  savesOrJudges: true,
-  savesData: true,
+  purpose: 'save',
   mutatesCluster: false,
   long: `Write all keys, or the keys below a prefix, to stdout as JSON Lines, at a single revision. etcdctl import reads this format.
 Keys with a lease include the lease's time to live. A file written with --decode cannot be imported.

@@ -159,7 +159,7 @@ async function run(context: Context, options: Options): Promise<void> {
             addingLeases(context, options, await rangePrinter(context, options.values, options)),
           );
     if (options.mustExist && !found) throw new NoSuchKeyError();
-    if ((!found || options.args.length > 2) && showsRemarks(context.io))
+    if ((!found || options.args.length > 2) && showsRemarks(context))
       await (await import('./hints.ts')).hintAfterRead(context, options, found);
   } catch (error) {
     throw error instanceof NoSuchKeyError
@@ -217,7 +217,6 @@ async function getObjects(context: Context, options: Options): Promise<boolean> 
 
 export const command = defineCommand({
   usage: '[options] <key> [range_end]',
-  namesSurplus: true,
   completions: 'keys',
   examples: [
     'etcdctl get /app/config',

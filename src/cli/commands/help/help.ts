@@ -17,11 +17,8 @@ export const helpCommand = (tool: CommandNode): AnyCommand =>
     options: (_flags, { args }) => args,
     run: async (context, words) => {
       const topic = words.length === 1 ? await findTopic(words[0]) : undefined;
-      if (topic !== undefined)
-        context.io.stdout.write(
-          helpProse(context.io.adviser.text(topic(tool.name, context.io)), context.io.stdout.columns),
-        );
-      else printHelp(context.io, await commandNamed(tool, words));
+      if (topic !== undefined) context.io.stdout.write(helpProse(topic(tool.name, context), context.io.stdout.columns));
+      else printHelp(context, await commandNamed(tool, words));
     },
   });
 

@@ -26,10 +26,10 @@ import {
 import { ownRestoreHelp, wayBack } from '../../../ecosystem/distributions/index.ts';
 import { differenceText, findInstallation, type Installation, supervisionOf } from '../../../host/machine/index.ts';
 import { localDistribution } from '../../connection/local/index.ts';
-import type { Io } from '../../io/io.ts';
+import type { Run } from '../../io/run.ts';
 import { wrapAdvice, wrapWords } from '../../printers/wrap-advice.ts';
 
-export type Topic = (tool: string, io: Pick<Io, 'env' | 'nodeRoot' | 'userId' | 'adviser'>) => Advice;
+export type Topic = (tool: string, run: Run) => string;
 
 /** Help topics that describe a task instead of a command. Each takes the name of the running tool. */
 export const helpTopics: Readonly<Record<string, Topic>> = { recovery };
@@ -51,11 +51,13 @@ function paragraph(lead: string, text: string): string {
 }
 
 /** On a node, the commands have the name, directories and supervisor of its member. Elsewhere they have placeholders. */
-function recovery(tool: string, { env, nodeRoot, userId, adviser }: Parameters<Topic>[1]): Advice {
+function recovery(tool: string, run: Run): string {
+  const { env, nodeRoot, userId } = run.io;
   const root = env['ETCDCTL_LOCAL_ROOT'] || nodeRoot;
   const installation = root === undefined ? undefined : findInstallation({ root, member: '' });
   const member = installation?.main;
-  if (userId && (member ?? installation?.unknown)) adviser.launcher = ['sudo'];
+  const needsSudo = userId && (member ?? installation?.unknown);
+  const adviser = needsSudo ? run.adviser.with({ launcher: ['sudo'] }) : run.adviser;
   const { name = 'NAME', dataDir = 'DATA-DIR', definition, connection = { local: true } } = member ?? {};
   const walDir = definition?.walDir;
   const etcdctl = etcdctlAt(connection);
@@ -71,7 +73,7 @@ function recovery(tool: string, { env, nodeRoot, userId, adviser }: Parameters<T
     typeof part === 'object' && part.kind === 'command' ? inline(part) : part,
   );
   const newHost = advice`If a host was installed again, and lacks etcd's settings: ${inSentences}.`;
-  return advice`Recover a cluster that has lost its quorum
+  const page = advice`Recover a cluster that has lost its quorum
 
 ${paragraph('', `while half or more of the voting members are down, the others accept no writes and no linearizable reads. First ${START_FIRST}. On each host, this says why its member is down:`)}
 
@@ -135,6 +137,7 @@ history before it is compacted, so that watching clients, such as Kubernetes con
 The restore prints where it keeps the old data: delete that data when the cluster works, unless the restore has
 warned about keys of the v2 API. No snapshot has these keys, so the old data is their only copy.
 `;
+  return adviser.text(page);
 }
 
 /** Says whose name and directories the commands have. */

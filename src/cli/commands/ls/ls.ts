@@ -66,7 +66,10 @@ async function run(context: Context, options: Options & Origin): Promise<void> {
     // file needs no spooling.
     if (options.path !== undefined) return list(context.print);
     return withSpooledOutput(io, async (stdout) =>
-      list(await createPrinter({ ...io, stdout }, settings, ['report', 'fields']), stdout),
+      list(
+        await createPrinter({ io: { ...io, stdout }, replaces: context.replaces }, settings, ['report', 'fields']),
+        stdout,
+      ),
     );
   });
   if (count === 0 && pattern !== undefined) hintAtGlobSyntax(context);

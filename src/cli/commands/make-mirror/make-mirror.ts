@@ -8,7 +8,7 @@ import { createInspector, type Inspector, sleep } from '../../../operations/clus
 import { type MirrorOptions, runMirror, SideError } from '../../../operations/mirror/index.ts';
 import { badArgs } from '../../errors/errors.ts';
 import { bool, credentialFile, type FlagValues, int64, string, uint } from '../../flags/index.ts';
-import type { Io } from '../../io/io.ts';
+import type { Run } from '../../io/run.ts';
 import { spoolOptions } from '../../io/spooled-output.ts';
 import { defineCommand } from '../../program/command.ts';
 import type { ConfigChanges, Context } from '../../program/context.ts';
@@ -82,12 +82,12 @@ const destinationFlags = {
 type DestinationFlags = FlagValues<typeof destinationFlags>;
 
 /** Builds the settings of the destination's client. Prompts for a password if only a user name was given. */
-async function destinationConfig(io: Io, endpoint: string, flags: DestinationFlags): Promise<ConfigChanges> {
+async function destinationConfig(run: Run, endpoint: string, flags: DestinationFlags): Promise<ConfigChanges> {
   const login = { user: flags.destUser, password: flags.destPassword };
   return {
     endpoints: [withoutPassword(endpoint)],
     tls: tlsFiles(flags),
-    user: await readCredentials(io, login, 'Destination Password: '),
+    user: await readCredentials(run, login, 'Destination Password: '),
     jwt: undefined,
     tunnel: undefined,
     redirects: undefined,
@@ -133,11 +133,11 @@ interface Options extends MirrorOptions {
   readonly guards: GuardFlags;
   readonly destination: string;
   /** Only the first call prompts for the password. */
-  readonly config: (io: Io) => Promise<ConfigChanges>;
+  readonly config: (run: Run) => Promise<ConfigChanges>;
 }
 
 async function run(context: Context, options: Options): Promise<void> {
-  const config = await options.config(context.io);
+  const config = await options.config(context);
   const reword = destinationWording(config);
   const progress = new Tally(context);
   const dependencies = {
@@ -199,7 +199,7 @@ export const command = defineCommand({
     return {
       destination,
       guards: flags,
-      config: (io) => (config ??= destinationConfig(io, destination, flags)),
+      config: (run) => (config ??= destinationConfig(run, destination, flags)),
       prefix: keyBytes(flags.prefix),
       destPrefix: keyBytes(destPrefix),
       revision: flags.rev,
@@ -209,7 +209,7 @@ export const command = defineCommand({
       resync: flags.resync,
     };
   },
-  readsBeforeLogin: (io, { config }) => config(io),
+  readsBeforeLogin: (run, { config }) => config(run),
   mutatesCluster: ({ destination }) => ({ endpoints: [destination] }),
   runsLong: true,
   run,

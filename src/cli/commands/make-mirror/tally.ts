@@ -20,10 +20,11 @@ export class Tally implements MirrorProgress {
   /** The progress of a copy of all keys that has begun and not ended. */
   #copying: { readonly done: number; readonly total: number } | undefined;
 
-  constructor({ io, print }: Pick<Context, 'io' | 'print'>) {
+  constructor(context: Context) {
+    const { print } = context;
     this.#print = print;
-    this.#bar = progressBar(io, 'copying keys');
-    this.#line = statusLine(io);
+    this.#bar = progressBar(context, 'copying keys');
+    this.#line = statusLine(context);
     this.#timer = setInterval(() => this.#report(), REPORT_INTERVAL_MS);
   }
 

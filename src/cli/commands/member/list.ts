@@ -27,7 +27,7 @@ export const command = defineCommand({
   options: ({ consistency }) => ({ linearizable: !allowsStale(consistency) }),
   run: async (context, request) => {
     const { cluster } = await context.client();
-    const linearizable = request.linearizable && !imitates(context.io, 'memberListNeedsNoQuorum');
+    const linearizable = request.linearizable && !imitates(context, 'memberListNeedsNoQuorum');
     const listing = cluster.memberList({ linearizable }, context.bounds);
     context.print.memberList(await (linearizable ? listing.catch(withQuorumHint) : listing));
   },

@@ -22,7 +22,7 @@ export const command = defineCommand({
   run: async (context, { text, waitMs }) => {
     const { id } = await findMember(context, text, memberIdArgument, limitToWait(clusterAccess(context), waitMs));
     const signal = waitMs > 0 ? context.io.interrupts() : undefined;
-    const line = statusLine(context.io);
+    const line = statusLine(context);
     const deps = { access: clusterAccess(context), signal, onProgress: (state: string) => line.show(state) };
     try {
       context.print.memberPromote(id, await promoteMember(deps, id, waitMs).finally(() => line.clear()));

@@ -124,7 +124,7 @@ async function run(context: Context, options: Options): Promise<void> {
   const question = state ? `${state}. Replace it?` : 'Add the new member?';
   if (!options.isDryRun) await confirm(context.io, context.settings.yes, { text: question });
   const signal = context.io.interrupts();
-  const line = statusLine(context.io);
+  const line = statusLine(context);
   const onProgress = (event: ReplaceEvent): void => show(context, line, event, kind);
   const { report, failure } = await replaceMember(
     { ...dependencies(context), signal, onProgress },
@@ -132,7 +132,7 @@ async function run(context: Context, options: Options): Promise<void> {
     options,
   );
   line.clear();
-  context.print.report(replacementReport(report, context.io.adviser.text));
+  context.print.report(replacementReport(report, context.adviser.text));
   if (failure instanceof OperationError && failure.reason === 'unknown-outcome' && !signal.aborted) {
     // The command of a single step would fail if the step was applied.
     const { text, name, peerURLs } = options;

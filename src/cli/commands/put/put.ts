@@ -115,7 +115,7 @@ const mayBeKubernetes = (key: string, value: Uint8Array): boolean =>
   /^\/(registry|kubernetes\.io|openshift\.io)\//.test(key) || Buffer.from(value.subarray(0, 3)).toString() === 'k8s';
 
 async function valueFromStdin(context: Context): Promise<Uint8Array> {
-  if (context.io.stdin.isTty && showsRemarks(context.io))
+  if (context.io.stdin.isTty && showsRemarks(context))
     context.report('reading the value from the terminal; end it with Ctrl-D');
   const limit = atLeast(inputLimits.value, context.settings.client.maxRequestBytes);
   const value = await readLimited(context.io.stdin, limit);

@@ -1,6 +1,6 @@
 import { hint } from '../../../base/index.ts';
 import { joinRevisions, parseRevisions, type Revisions, spanOf } from '../../../operations/rollback/index.ts';
-import type { Invocation } from '../../program/command.ts';
+import type { Arguments } from '../../program/command.ts';
 import { checkSaveFirst, minFreeFlag } from '../../command-parts/min-free.ts';
 import { badArgs } from '../../errors/errors.ts';
 import { bool, type FlagSpec, type FlagValues, int64, string } from '../../flags/index.ts';
@@ -58,7 +58,7 @@ export interface Options extends FlagValues<typeof flags>, TypedRange {
 /** The connection is not known yet, so a whole command could list the revisions of another cluster. */
 const HISTORY_HINT = hint`to find the revision, use the command \`history KEY\` or \`history PREFIX --prefix\``;
 
-export function options(values: FlagValues<typeof flags>, { args, given }: Invocation): Options {
+export function options(values: FlagValues<typeof flags>, { args, given }: Arguments): Options {
   const isUndo = given.has('undoRev');
   if (isUndo ? given.has('toRev') : !given.has('toRev') && !given.has('from'))
     throw badArgs('rollback needs either --undo-rev, or --to-rev or --from', isUndo ? [] : [HISTORY_HINT]);

@@ -177,7 +177,7 @@ async function makePlan(context: Context, options: Options, { spool, signal, sav
 }
 
 function apply(context: Context, plan: RollbackPlan, roomBytes: number, signal: AbortSignal): Promise<RollbackResult> {
-  return withLongWork(context.io, 'rolling back', (progress) => {
+  return withLongWork(context, 'rolling back', (progress) => {
     const bar = progress.bar('rollback');
     const total = plan.changes.length;
     let isFirst = true;
@@ -203,7 +203,7 @@ function conclude(context: Context, options: Options, plan: RollbackPlan, result
   const permanent = [...plan.permanent, ...result.permanent];
   const revision = revisions.at(-1) ?? plan.store.revision;
   const transactions = revisions.length;
-  const undo = transactions > 0 ? context.io.adviser.text(undoCommand(options, result)) : '';
+  const undo = transactions > 0 ? context.adviser.text(undoCommand(options, result)) : '';
   for (const line of exceptionLines(result, settings.hex)) print.line(line);
   for (const key of result.concurrent)
     context.report(warning`another client modified ${printable(key)} during the rollback; the key keeps that change`);

@@ -58,7 +58,7 @@ Press ? for the keyboard shortcuts, and q to quit.`,
     return withKeys(context, { ...options, revision: options.rev }, (database) => {
       if (options.rev > 0n) checkRevision(database, options.rev);
       const source = snapshotSource(database, options.path, keyBytes(options.delimiter), options.rev);
-      return startBrowser(context.io, source, options);
+      return startBrowser(context, source, options);
     });
   },
 });

@@ -5,7 +5,7 @@ import { writeKv } from '../../printers/fields/kv.ts';
 import type { Report } from '../../printers/report.ts';
 import { jsonObject } from '../../printers/shapes/struct.ts';
 import { changedKey, changeKind, changeMarks, changeRows, keyLine } from '../../printers/stored.ts';
-import { defineCommand, type Invocation } from '../../program/command.ts';
+import { defineCommand, type Arguments } from '../../program/command.ts';
 import { scanProgress } from '../../io/long-work.ts';
 import type { Context } from '../../program/context.ts';
 import { badArgs, commandError, withDetails } from '../../errors/errors.ts';
@@ -35,7 +35,7 @@ interface Options {
   readonly values: ValueOptions;
 }
 
-function options(values: FlagValues<typeof flags>, { args, given }: Invocation): Options {
+function options(values: FlagValues<typeof flags>, { args, given }: Arguments): Options {
   const { prefix, exitCode, timeout, skipHashCheck } = values;
   const [first, second, key, ...more] = args;
   if (first === undefined || second === undefined || more.length > 0) {
@@ -100,7 +100,7 @@ async function run(context: Context, options: Options): Promise<number> {
   const differences = await withKeys(context, { ...options, path: first }, (before, signal) =>
     withKeys(context, { ...options, path: second }, async (after) => {
       const diff = (keys: KeyRange | undefined) =>
-        diffKeys(before, after, { ...(keys && { range: keys }), signal, onProgress: scanProgress(context.io) });
+        diffKeys(before, after, { ...(keys && { range: keys }), signal, onProgress: scanProgress(context) });
       try {
         const count = await printInBatches(diff(range), context.settings.format, print);
         if (count > 0 || range === undefined || (await hasKeysIn(before, { range, signal }))) return count;

@@ -1,7 +1,7 @@
 import { chain, etcdutl, group, type KeyRange, pipeline, type PrintedFlags } from '../../../base/index.ts';
 import type { Database, Prefetch } from '../../../offline/snapshot/index.ts';
 import type { KeyValue, ResponseHeader } from '../../../protocol/wire/index.ts';
-import { defineCommand, type Invocation } from '../../program/command.ts';
+import { defineCommand, type Arguments } from '../../program/command.ts';
 import { scanProgress } from '../../io/long-work.ts';
 import { showsRemarks } from '../../io/audience.ts';
 import type { Context } from '../../program/context.ts';
@@ -35,7 +35,7 @@ interface Options extends KeysOptions, ReadOptions {
 }
 
 /** Validates the arguments with the same messages as `get`. */
-function options(values: FlagValues<typeof flags>, { args, given }: Invocation): Options {
+function options(values: FlagValues<typeof flags>, { args, given }: Arguments): Options {
   const [path, key] = args;
   if (path === undefined || (key === undefined && !selectsObjects(given)) || args.length > 3) {
     throw badArgs('snapshot get needs a filename and a key as arguments, and an optional argument as range_end');
@@ -64,7 +64,7 @@ async function run(context: Context, options: Options): Promise<void> {
   try {
     if (await read(context, options)) return;
     if (options.mustExist) throw new NoSuchKeyError();
-    if (showsRemarks(context.io)) (await loadMissingObjects()).hintAtMissingObject(context, options);
+    if (showsRemarks(context)) (await loadMissingObjects()).hintAtMissingObject(context, options);
   } catch (error) {
     if (!(error instanceof NoSuchKeyError)) throw error;
     throw (await loadMissingObjects()).withMissingObjectHint(error, options).withExitCodeFor(options);
@@ -100,7 +100,7 @@ async function getObjects(
   const prefetch = options.values.form === 'manifest' ? { ranges: manifestRanges(options.range) } : undefined;
   const header = await headerOf(database);
   const source = {
-    store: snapshotKeys(database, signal, options.revision, scanProgress(context.io), prefetch),
+    store: snapshotKeys(database, signal, options.revision, scanProgress(context), prefetch),
     current: undefined,
     isSnapshot: true,
     revision: options.revision,
@@ -144,7 +144,7 @@ async function print(
     range: glob?.range ?? options.range,
     revision,
     signal,
-    onProgress: scanProgress(context.io),
+    onProgress: scanProgress(context),
     prefetch,
   });
   let kvs: KeyValue[] = [];

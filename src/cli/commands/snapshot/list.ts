@@ -56,7 +56,7 @@ const backupShape = ({
 
 async function run(context: Context, directory: string): Promise<void> {
   const signal = context.io.interrupts('until-output');
-  const bar = progressBar(context.io, 'verifying', formatSize);
+  const bar = progressBar(context, 'verifying', formatSize);
   const list = await orInterrupted(signal, () =>
     listBackups(
       {

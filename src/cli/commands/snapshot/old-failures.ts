@@ -3,7 +3,7 @@ import { detailsOf, FileError, isError, messageOf } from '../../../base/index.ts
 import { SnapshotError } from '../../../offline/snapshot/index.ts';
 import { CliError } from '../../errors/errors.ts';
 import { ExitCode } from '../../errors/exit-codes.ts';
-import type { Io } from '../../io/io.ts';
+import type { Run } from '../../io/run.ts';
 import { imitates } from '../../io/release-traits.ts';
 
 const EXIT_CODES: Partial<Record<SnapshotError['fault'], number>> = {
@@ -21,9 +21,9 @@ function exitCodeOfStep(error: unknown, snapshotPath: string): number | undefine
   return undefined;
 }
 
-export function asOldRestoreFailure(io: Io, error: unknown, snapshotPath: string): unknown {
-  const exitCode = imitates(io, 'snapshotExitsByStep') ? exitCodeOfStep(error, snapshotPath) : undefined;
-  const message = imitates(io, 'restoreSaysExists')
+export function asOldRestoreFailure(run: Run, error: unknown, snapshotPath: string): unknown {
+  const exitCode = imitates(run, 'snapshotExitsByStep') ? exitCodeOfStep(error, snapshotPath) : undefined;
+  const message = imitates(run, 'restoreSaysExists')
     ? messageOf(error).replace(/^(data-dir ".*") not empty or could not be read$/, '$1 exists')
     : messageOf(error);
   if (exitCode === undefined && message === messageOf(error)) return error;

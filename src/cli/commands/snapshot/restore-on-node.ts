@@ -2,7 +2,17 @@
 import { dirname, resolve } from 'node:path';
 import { nodeFiles } from '../../../base/files/node-files.ts';
 import { hint } from '../../../base/advice/message.ts';
-import { advice, bare, etcdctl, etcdctlAt, ifReadable, printable, type ShellCommand } from '../../../base/index.ts';
+import {
+  advice,
+  bare,
+  detailsOf,
+  etcdctl,
+  etcdctlAt,
+  ifReadable,
+  printable,
+  reworded,
+  type ShellCommand,
+} from '../../../base/index.ts';
 import { accessProblem, SnapshotError } from '../../../offline/snapshot/index.ts';
 import { dataDirPaths } from '../../../offline/rescue/index.ts';
 import {
@@ -13,7 +23,9 @@ import {
 } from '../../../host/machine/index.ts';
 import { printedConnection, type SettingsSource } from '../../connection/index.ts';
 import { withDetails } from '../../errors/errors.ts';
+import type { Adviser } from '../../io/adviser.ts';
 import type { Io } from '../../io/io.ts';
+import type { Run } from '../../io/run.ts';
 import type { Start } from './next-steps.ts';
 import { type Placement, placementOf, type RestoreCommand, type Target } from './restore-target.ts';
 
@@ -28,21 +40,23 @@ export interface TypedFlags {
 
 export class RestoreOnNode {
   readonly placement: Placement;
+  /** Gives suggested commands the rights that the restored directory needs. */
+  readonly adviser: Adviser;
   readonly #io: Io;
   readonly #typed: TypedFlags;
   readonly #target: Target;
   readonly #unknown: Installation['unknown'];
 
-  constructor(io: Io, typed: TypedFlags, target: Target, commandFor: RestoreCommand) {
+  constructor({ io, adviser }: Run, typed: TypedFlags, target: Target, commandFor: RestoreCommand) {
     const root = typed.root || io.env['ETCDCTL_LOCAL_ROOT'] || io.nodeRoot;
     const installation: Installation =
       root === undefined ? { members: [], main: undefined } : findInstallation({ root, member: typed.member });
     // An ordinary user can neither write the member's directory nor start its service.
-    if (io.userId && installation.main !== undefined) io.adviser.launcher = ['sudo'];
-    // The command for this node's member keeps its `sudo`, even if the launcher is removed below.
-    this.placement = placementOf(installation, target, (other) => bare(io.adviser.text(commandFor(other))));
+    const forMember = io.userId && installation.main !== undefined ? adviser.with({ launcher: ['sudo'] }) : adviser;
+    this.placement = placementOf(installation, target, (other) => bare(forMember.text(commandFor(other))));
     // The next steps for any other directory need no more rights than this restore.
-    if (io.userId && (this.placement.isUnrelated || this.placement.member === undefined)) io.adviser.launcher = [];
+    const isElsewhere = this.placement.isUnrelated || this.placement.member === undefined;
+    this.adviser = io.userId && isElsewhere ? adviser.with({ launcher: [] }) : forMember;
     this.#io = io;
     this.#typed = typed;
     this.#target = target;
@@ -61,6 +75,12 @@ export class RestoreOnNode {
     // A user who may not read the member's files can only make a trial restore.
     if (member === undefined || !ifReadable(() => nodeFiles.list(member.dataDir))) return undefined;
     return { dataDir: member.dataDir, walDir: member.definition.walDir ?? '' };
+  }
+
+  /** Gives the commands in an error's hints the rights that they need. */
+  withRights(error: unknown): unknown {
+    const details = detailsOf(error).map((detail) => reworded(detail, this.adviser.fixed));
+    return details.length === 0 ? error : withDetails(error, details);
   }
 
   /** Replaces the general advice on stopping etcd with the commands of this node's supervisor. */

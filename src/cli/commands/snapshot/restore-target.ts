@@ -148,9 +148,10 @@ export function mismatchWarning({ message, hint: fix, change }: Mismatch): Messa
  * Asks whether to restore to a place that etcd would not read.
  * @throws {CliError} exit code 1 unless the user agrees, also if there is no terminal
  */
-export async function confirmMismatch({ io, settings }: Context, mismatch: Mismatch): Promise<void> {
+export async function confirmMismatch(context: Context, mismatch: Mismatch): Promise<void> {
+  const { io, settings } = context;
   if (settings.yes) return;
-  const problem = io.adviser.messageText({ ...mismatchWarning(mismatch), kind: 'note' });
+  const problem = context.adviser.messageText({ ...mismatchWarning(mismatch), kind: 'note' });
   if (canAsk(io)) return confirm(io, false, { text: `${problem}\nRestore anyway?` });
   const intent = mismatch.isDoubt ? 'you have checked that' : "you will change etcd's settings";
   throw commandError(printable(mismatch.message), [

@@ -2,7 +2,7 @@ import { nodeFiles } from '../../../base/files/node-files.ts';
 import { etcdutl, formatSize, hint, type LogSink, type Message, printable, warning } from '../../../base/index.ts';
 import { ownRestoreSteps } from '../../../ecosystem/distributions/index.ts';
 import type { MemberRestoreOptions, RestoreOptions } from '../../../offline/snapshot/index.ts';
-import { type AnyCommand, defineCommand, type Invocation } from '../../program/command.ts';
+import { type AnyCommand, defineCommand, type Arguments } from '../../program/command.ts';
 import { consoleLog } from '../../io/console-log.ts';
 import type { Context } from '../../program/context.ts';
 import { badArgs, commandError } from '../../errors/errors.ts';
@@ -62,7 +62,7 @@ interface Options {
   readonly hasDefaultMembers?: boolean;
 }
 
-function options(values: Values, invocation: Invocation): Options {
+function options(values: Values, invocation: Arguments): Options {
   const path = only(invocation, 'snapshot restore requires exactly one argument');
   const common = {
     dataDir: values.dataDir,
@@ -104,7 +104,7 @@ function options(values: Values, invocation: Invocation): Options {
   };
 }
 
-function typedFlags(values: Values, given: Invocation['given']): TypedFlags {
+function typedFlags(values: Values, given: Arguments['given']): TypedFlags {
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- only flags that were given are read, and etcdutl accepts none
   const globals = values as unknown as GlobalValues;
   const isNamed = ['context', ...accessFlags].some((flag) => given.has(flag)) && !given.has('local');
@@ -117,7 +117,7 @@ function typedFlags(values: Values, given: Invocation['given']): TypedFlags {
 
 const badBump = (): Error => badArgs('--mark-compacted required if --revision-bump > 0');
 
-function checkMember({ peer, bumpRevision, markCompacted }: Values, given: Invocation['given']): void {
+function checkMember({ peer, bumpRevision, markCompacted }: Values, given: Arguments['given']): void {
   const other = flagsFromSnapshot.find((flag) => given.has(flag));
   if (other !== undefined) throw badArgs(`--as takes --${flagName(other)} from the snapshot: give only one of them`);
   const wrong = peer.find((change) => change.indexOf('=') < 1);
@@ -126,39 +126,51 @@ function checkMember({ peer, bumpRevision, markCompacted }: Values, given: Invoc
   if (given.has('markCompacted') && markCompacted !== isBumped) throw badBump();
 }
 
-/** Compares the target with this node's member. With `--as`, a target that etcd would not read needs a confirmation. */
-async function checkTarget(
+async function nodeOf(
   tool: string,
   context: Context,
   { path, typed, member, cluster }: Options,
 ): Promise<RestoreOnNode> {
   const { RestoreOnNode } = await import('./restore-on-node.ts');
-  const { confirmMismatch, mismatchWarning } = await import('./restore-target.ts');
   const { replacingCommand } = await import('./next-steps.ts');
   const given: Partial<Omit<MemberRestoreOptions, 'machine'>> = member?.how ?? cluster ?? {};
   const target = { name: member?.how.name, dataDir: given.dataDir || `${given.name}.etcd`, walDir: given.walDir ?? '' };
-  const node = new RestoreOnNode(context.io, typed, target, (other) => replacingCommand(tool, path, given, other));
-  const { mismatch, isUnrelated } = node.placement;
-  if (mismatch === undefined) return node;
-  if (member === undefined || isUnrelated) context.report(mismatchWarning(mismatch));
-  else await confirmMismatch(context, mismatch);
-  return node;
+  return new RestoreOnNode(context, typed, target, (other) => replacingCommand(tool, path, given, other));
 }
 
-/** Restores from a file, or from stdin if the path is `-`. An interrupted restore removes its files. */
+/** Compares the target with this node's member. With `--as`, a target that etcd would not read needs a confirmation. */
+async function checkTarget(context: Context, { placement }: RestoreOnNode, { member }: Options): Promise<void> {
+  const { mismatch, isUnrelated } = placement;
+  if (mismatch === undefined) return;
+  const { confirmMismatch, mismatchWarning } = await import('./restore-target.ts');
+  if (member === undefined || isUnrelated) context.report(mismatchWarning(mismatch));
+  else await confirmMismatch(context, mismatch);
+}
+
 async function run(tool: string, context: Context, chosen: Options): Promise<void> {
-  const { path, member, cluster, hasDefaultMembers } = chosen;
-  const { io, print } = context;
-  const { isPlainSnapshot, restore, restoreMember } = await import('../../../offline/snapshot/index.ts');
+  const { path, member, cluster } = chosen;
+  const { isPlainSnapshot } = await import('../../../offline/snapshot/index.ts');
   const { dataDir = '' } = member?.how ?? cluster ?? {};
   const own = dataDir && ownRestoreSteps(nodeFiles, dataDir, isPlainSnapshot(nodeFiles, path) ? path : undefined);
   if (own) context.report(warning`a distribution manages this directory: ${own.join('\n  ')}`);
-  const node = await checkTarget(tool, context, chosen);
+  const node = await nodeOf(tool, context, chosen);
+  await restoreOn(node, tool, context.withAdviser(node.adviser), chosen).catch((error: unknown) => {
+    throw node.withRights(error);
+  });
+}
+
+/** Restores from a file, or from stdin if the path is `-`. An interrupted restore removes its files. */
+async function restoreOn(node: RestoreOnNode, tool: string, context: Context, chosen: Options): Promise<void> {
+  const { path, member, cluster, hasDefaultMembers } = chosen;
+  const { io, print } = context;
+  const { restore, restoreMember } = await import('../../../offline/snapshot/index.ts');
+  const { dataDir = '' } = member?.how ?? cluster ?? {};
+  await checkTarget(context, node, chosen);
   const oldMember = node.oldMember(member?.how.replace === true);
   const hasV2Keys =
     oldMember !== undefined && (await (await import('./v2-keys.ts')).warnAboutV2Keys(context, oldMember));
   const signal = io.interrupts();
-  const bar = progressBar(io, 'restoring', formatSize);
+  const bar = progressBar(context, 'restoring', formatSize);
   const log = consoleLog(io.stderr);
   const common = {
     source: snapshotSource(io, path),
@@ -171,7 +183,7 @@ async function run(tool: string, context: Context, chosen: Options): Promise<voi
     withDamageHint(path, work)
       .catch(async (error: unknown) => {
         const { asOldRestoreFailure } = await import('./old-failures.ts');
-        throw asOldRestoreFailure(io, node.withStopCommands(error), path);
+        throw asOldRestoreFailure(context, node.withStopCommands(error), path);
       })
       .finally(() => bar.clear());
   await orInterrupted(signal, async () => {
@@ -195,7 +207,7 @@ async function run(tool: string, context: Context, chosen: Options): Promise<voi
       const { oldDataLines } = await import('./old-data.ts');
       const oldData = oldDataLines(restored, path, dataDir || `${restored.name}.etcd`);
       const steps = nextSteps(tool, { ...restored, hasV2Keys }, { ...member.repeated, path }, start);
-      print.report(restoreReport(restored, [...oldData, ...steps].map(io.adviser.text)));
+      print.report(restoreReport(restored, [...oldData, ...steps].map(context.adviser.text)));
       // The other formats name the directory too, but have no place for sentences.
       if (context.settings.format !== 'simple') for (const line of oldData) context.report(line);
       warnings.push(...restored.warnings.map((text) => warning`${text}`));

@@ -12,7 +12,7 @@ import { formatSize, hint } from '../../../base/index.ts';
 async function run(context: Context, options: SourceOptions): Promise<void> {
   const { snapshotStatus } = await import('../../../offline/snapshot/read/status.ts');
   const { requireOwnDigest } = await import('../../../offline/snapshot/verify/verify.ts');
-  const bar = progressBar(context.io, 'reading', formatSize);
+  const bar = progressBar(context, 'reading', formatSize);
   await withSource(context, { ...options, exemption: 'status' }, async (path, signal, files) => {
     const onProgress: StatusOptions['onProgress'] = ({ doneBytes, totalBytes }) => bar.update(doneBytes, totalBytes);
     const [digest, status] = await Promise.allSettled([

@@ -50,7 +50,7 @@ async function run(context: Context, options: BackupCheckOptions): Promise<void>
 async function verifyAlone(context: Context, options: SourceOptions): Promise<Verified | undefined> {
   if (await isBackupFolder(options.path)) return undefined;
   const { verifySnapshot } = await import('../../../offline/snapshot/verify/verify.ts');
-  const bar = progressBar(context.io, 'verifying', formatSize);
+  const bar = progressBar(context, 'verifying', formatSize);
   try {
     return await withSource(context, { ...options, exemption: 'verify' }, async (path, signal, files) => {
       const verification = await verifySnapshot(path, {

@@ -9,7 +9,7 @@ import { allowsStale, keyBytes } from '../../command-parts/ranges.ts';
 import { selectionFlags, selectionOf, valueFlags } from '../../command-parts/values/flags.ts';
 import { badArgs } from '../../errors/errors.ts';
 import { duration, flagName, type FlagValues, int64, string, stringSlice, uint } from '../../flags/index.ts';
-import type { Invocation } from '../../program/command.ts';
+import type { Arguments } from '../../program/command.ts';
 
 const ranks = ['size', 'versions', 'writes', 'written-bytes'] as const;
 const groupings: readonly WriteGrouping[] = ['key', 'prefix', 'kind', 'namespace', 'manager'];
@@ -72,7 +72,7 @@ export interface WriteOptions extends CommonOptions {
   readonly encryptionConfig: string;
 }
 
-export function options(values: FlagValues<typeof flags>, { args, given }: Invocation): KeyOptions | WriteOptions {
+export function options(values: FlagValues<typeof flags>, { args, given }: Arguments): KeyOptions | WriteOptions {
   const { limit, snapshot, skipHashCheck } = values;
   const prefix = keyBytes(prefixArgument('top', values, args));
   const writeFlag = Object.keys(writeFlags).find((name) => given.has(name));

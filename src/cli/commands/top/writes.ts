@@ -64,7 +64,7 @@ async function count(
       countSnapshotWrites({ database, signal }, await optionsFor(snapshotKeys(database, signal))),
     );
   }
-  const line = statusLine(context.io);
+  const line = statusLine(context);
   const countdown = {
     update: (doneMs: number) => line.show(`counting writes: ${Math.ceil((durationMs - doneMs) / 1000)}s left`),
     clear: () => line.clear(),
@@ -75,5 +75,5 @@ async function count(
     const otherWay = 'or count only new writes with --for=30s, or read a backup with --snapshot=FILE';
     return withPast(context, { otherWay }, (past) => countPastWrites({ ...dependencies, past }, request));
   };
-  return readWithProgress(context, read, stop === undefined ? progressBar(context.io, 'revisions') : countdown);
+  return readWithProgress(context, read, stop === undefined ? progressBar(context, 'revisions') : countdown);
 }

@@ -39,9 +39,9 @@ export const command = defineCommand({
   prints: () => ['userAdd'],
   options: (values, invocation) =>
     options(values, only(invocation, 'user add command requires user name as its argument')),
-  readsBeforeLogin: async (io, { newPassword }) => newPassword?.(io),
+  readsBeforeLogin: async (run, { newPassword }) => newPassword?.(run),
   run: async (context, { name, newPassword }) => {
-    const password = await newPassword?.(context.io);
+    const password = await newPassword?.(context);
     if (password === undefined) {
       const { tooOldError, versionWithout } = await import('../../command-parts/server-version.ts');
       const version = await versionWithout(context, 'usersWithoutPassword');

@@ -18,9 +18,9 @@ export const command = defineCommand({
     const name = only(invocation, 'user passwd command requires user name as its argument');
     return { name, newPassword: passwordFromStdin(name, interactive) };
   },
-  readsBeforeLogin: (io, { newPassword }) => newPassword(io),
+  readsBeforeLogin: (run, { newPassword }) => newPassword(run),
   run: async (context, { name, newPassword }) => {
-    const password = await newPassword(context.io);
+    const password = await newPassword(context);
     const { auth } = await context.client();
     context.print.userChangePassword(await auth.userChangePassword({ name, password }, context.bounds));
   },

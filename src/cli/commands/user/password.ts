@@ -1,32 +1,32 @@
 import { scanWord, trimSpace } from '../../../base/go/space.ts';
 import { etcdctl, explained, hint, inputLimits, messageOf, warning } from '../../../base/index.ts';
 import { badArgs } from '../../errors/errors.ts';
-import type { Io } from '../../io/io.ts';
+import type { Run } from '../../io/run.ts';
 import { askPassword } from '../../io/password.ts';
 
 /** Returns a new password. Only the first call reads stdin. */
-export type NewPassword = (io: Io) => Promise<string>;
+export type NewPassword = (run: Run) => Promise<string>;
 
 export function passwordFromStdin(name: string, isInteractive: boolean): NewPassword {
   let password: Promise<string> | undefined;
-  return (io) => (password ??= isInteractive ? askNewPassword(io, name) : readPasswordWord(io, name));
+  return (run) => (password ??= isInteractive ? askNewPassword(run, name) : readPasswordWord(run, name));
 }
 
 /**
  * Prompts for a new password twice, without echo.
  * @throws {CliError} exit code 128 if it is empty or the two entries differ
  */
-async function askNewPassword(io: Io, name: string): Promise<string> {
-  const first = await ask(io, `Password of ${name}: `);
+async function askNewPassword(run: Run, name: string): Promise<string> {
+  const first = await ask(run, `Password of ${name}: `);
   if (first === '') throw badArgs('empty password');
-  const second = await ask(io, `Type password of ${name} again for confirmation: `);
+  const second = await ask(run, `Type password of ${name} again for confirmation: `);
   if (first !== second) throw badArgs('given passwords are different');
   return first;
 }
 
-async function ask(io: Io, prompt: string): Promise<string> {
+async function ask(run: Run, prompt: string): Promise<string> {
   try {
-    return trimSpace(await askPassword(io, prompt));
+    return trimSpace(await askPassword(run, prompt));
   } catch (error) {
     throw badArgs(`failed to ask password: ${messageOf(error)}.`);
   }
@@ -37,8 +37,8 @@ async function ask(io: Io, prompt: string): Promise<string> {
  * user without a password on etcd 3.3.
  * @throws {CliError} exit code 128 if stdin has no line, as behind `docker exec` without `-i`
  */
-async function readPasswordWord(io: Io, name: string): Promise<string> {
-  const input = await io.stdin.readLine(inputLimits.password);
+async function readPasswordWord(run: Run, name: string): Promise<string> {
+  const input = await run.io.stdin.readLine(inputLimits.password);
   if (input === '') {
     throw badArgs('stdin is empty, so the user would get an empty password, with which anybody may log in', [
       hint`docker exec and kubectl exec pass stdin only with -i`,
@@ -47,9 +47,9 @@ async function readPasswordWord(io: Io, name: string): Promise<string> {
   }
   const line = input.replace(/^\ufeff|\r?\n?$/g, '');
   const word = scanWord(line);
-  if (word === '') io.reporter.report(warning`the password read from stdin is empty`);
+  if (word === '') run.reporter.report(warning`the password read from stdin is empty`);
   else if (word !== line) {
-    io.reporter.report(
+    run.reporter.report(
       explained(warning`the password read from stdin has a space, and only its first word is stored`, [
         hint`to set the whole password, type it at the prompts, or send its line twice, to: ${etcdctl`user passwd ${name}`}`,
       ]),

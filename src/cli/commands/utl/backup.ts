@@ -15,5 +15,5 @@ export const command = defineCommand({
     requireFlags(invocation, ['backupDir', 'dataDir']);
     return flags;
   },
-  run: ({ io }, flags) => runBackup(io, flags, lockTimeoutMs(flags.timeout)),
+  run: (context, flags) => runBackup(context, flags, lockTimeoutMs(flags.timeout)),
 });

@@ -95,7 +95,7 @@ Use it for a cluster with a single voting member, such as the etcd inside k3s. O
     const { compact } = await import('../../../offline/rescue/index.ts');
     const { thisMachine } = await import('../../../offline/snapshot/index.ts');
     const kind = options.dryRun ? 'shared' : 'exclusive';
-    const result = await withProgress(context.io, (dependencies) =>
+    const result = await withProgress(context, (dependencies) =>
       compact(
         {
           ...dependencies,

@@ -14,12 +14,13 @@ export interface DefragOptions {
 }
 
 /** Defragments the database of a stopped member. If interrupted, it leaves the database unchanged. */
-export async function defragDataDir({ io }: Context, { dataDir, timeout }: DefragOptions): Promise<void> {
+export async function defragDataDir(context: Context, { dataDir, timeout }: DefragOptions): Promise<void> {
+  const { io } = context;
   const { defragment } = await import('../../../offline/snapshot/index.ts');
   const signal = io.interrupts();
   await orInterrupted(signal, async () => {
     try {
-      await withLongWork(io, 'defragmenting', (progress) => {
+      await withLongWork(context, 'defragmenting', (progress) => {
         const bar = progress.bar('defragmenting', formatSize);
         const log: LogSink = (event) => {
           progress.clear();

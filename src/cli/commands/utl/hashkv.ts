@@ -21,7 +21,7 @@ export const command = defineCommand({
     const { hashKv } = await import('../../../offline/snapshot/read/hash-kv.ts');
     await withKeys(context, options, async ({ file }, signal, files) => {
       context.print.offlineHashKv(
-        await withLongWork(context.io, 'hashing', () => hashKv(file.path, options.revision, { files, signal })),
+        await withLongWork(context, 'hashing', () => hashKv(file.path, options.revision, { files, signal })),
       );
     });
   },

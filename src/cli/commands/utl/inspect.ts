@@ -44,13 +44,14 @@ With --upgrade-to, it is 0 only if the next step of the upgrade has no obstacle 
     const targets = args.map((dataDir, i) => ({ dataDir, walDir: walDir[i] || undefined }));
     return { targets, target, definitionFiles: definition, timeout };
   },
-  async run({ io, print }, { targets, target, definitionFiles, timeout }) {
+  async run(context, { targets, target, definitionFiles, timeout }) {
+    const { adviser, print } = context;
     const { inspectDataDirs } = await import('../../../offline/rescue/index.ts');
-    const result = await withProgress(io, (dependencies) =>
+    const result = await withProgress(context, (dependencies) =>
       inspectDataDirs(dependencies, targets, lockTimeoutMs(timeout)),
     );
     if (target === undefined) {
-      print.report(inspectionReport(result, false, io.adviser.text));
+      print.report(inspectionReport(result, false, adviser.text));
       return result.members.every(({ starts }) => starts === 'yes') ? ExitCode.Success : ExitCode.Error;
     }
     const { assessInspected } = await import('../../command-parts/upgrade/facts.ts');
@@ -59,9 +60,9 @@ With --upgrade-to, it is 0 only if the next step of the upgrade has no obstacle 
     const members = result.members.map((member) => ({ ...member, nextRelease: undefined }));
     print.report(
       withUpgrade(
-        inspectionReport({ ...result, members }, definitionFiles.length > 0, io.adviser.text),
+        inspectionReport({ ...result, members }, definitionFiles.length > 0, adviser.text),
         upgrade,
-        io.adviser.text,
+        adviser.text,
       ),
     );
     return hasPassed(upgrade) ? ExitCode.Success : ExitCode.Error;

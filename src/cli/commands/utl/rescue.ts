@@ -2,7 +2,7 @@ import { lockFile } from '../../../base/files/file-lock.ts';
 import { nodeFiles } from '../../../base/files/node-files.ts';
 import type { RescueDependencies } from '../../../offline/rescue/index.ts';
 import { string } from '../../flags/index.ts';
-import type { Io } from '../../io/io.ts';
+import type { Run } from '../../io/run.ts';
 import { statusLine } from '../../io/status-line.ts';
 import { orInterrupted } from '../../command-parts/interruptible.ts';
 
@@ -16,9 +16,9 @@ export const realFiles: RescueDependencies = {
 };
 
 /** Runs `work` on the real files, with progress on a terminal, until it ends or is interrupted. */
-export async function withProgress<T>(io: Io, work: (dependencies: RescueDependencies) => Promise<T>): Promise<T> {
-  const signal = io.interrupts('until-output');
-  const line = statusLine(io);
+export async function withProgress<T>(run: Run, work: (dependencies: RescueDependencies) => Promise<T>): Promise<T> {
+  const signal = run.io.interrupts('until-output');
+  const line = statusLine(run);
   const onProgress = (phase: string, done: number, total: number): void =>
     line.show(`${phase} ${Math.floor((100 * done) / Math.max(done, total, 1))}%`);
   try {

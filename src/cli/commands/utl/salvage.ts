@@ -56,7 +56,7 @@ Exit codes: 0, the result is exact; 6, nothing is known to be missing, but no ch
   async run(context, options) {
     const { salvage } = await import('../../../offline/rescue/index.ts');
     const { withUnpacked } = await import('../../../offline/snapshot/index.ts');
-    const result = await withProgress(context.io, (dependencies) =>
+    const result = await withProgress(context, (dependencies) =>
       withUnpacked(
         [options.source, options.base ?? options.source],
         { ...dependencies, files: callerFiles(context.io), temporarySpace: temporarySpace(context.io) },
@@ -65,7 +65,7 @@ Exit codes: 0, the result is exact; 6, nothing is known to be missing, but no ch
     );
     // The warnings come first, so that the output ends with the next step.
     for (const text of result.warnings) context.report(warning`${text}`);
-    context.print.report(salvageReport(result, context.io.adviser.text));
+    context.print.report(salvageReport(result, context.adviser.text));
     if (context.settings.format === 'table') for (const step of result.nextSteps) context.report(advice`next: ${step}`);
     return EXIT_CODES[result.verdict];
   },

@@ -1,4 +1,4 @@
-import type { Invocation } from '../../program/command.ts';
+import type { Arguments } from '../../program/command.ts';
 import { CliError } from '../../errors/errors.ts';
 import { ExitCode } from '../../errors/exit-codes.ts';
 import { flagName } from '../../flags/index.ts';
@@ -7,7 +7,7 @@ import { flagName } from '../../flags/index.ts';
  * Checks required flags like cobra.
  * @throws {CliError} exit code 1 with the usage: `required flag(s) "data-dir" not set`
  */
-export function requireFlags({ given }: Invocation, names: readonly string[]): void {
+export function requireFlags({ given }: Arguments, names: readonly string[]): void {
   const missing = names.filter((name) => !given.has(name)).map((name) => `"${flagName(name)}"`);
   if (missing.length > 0) throw usageError(`required flag(s) ${missing.join(', ')} not set`);
 }
@@ -16,7 +16,7 @@ export function requireFlags({ given }: Invocation, names: readonly string[]): v
  * Requires exactly one argument. It fails with cobra's exit code, which differs from the code of etcd's own argument
  * checks.
  */
-export function oneArgument({ args }: Invocation): string {
+export function oneArgument({ args }: Arguments): string {
   const [only] = args;
   if (only === undefined || args.length > 1) throw usageError(`accepts 1 arg(s), received ${args.length}`);
   return only;

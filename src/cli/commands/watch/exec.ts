@@ -51,7 +51,7 @@ export async function runCommand(
 ): Promise<void> {
   // Quoted like Go's %q, because keys and values can contain any bytes.
   const env = {
-    ...hiddenVariables(context.io.matchedRelease),
+    ...hiddenVariables(context.matchedRelease),
     ETCD_WATCH_REVISION: String(revision),
     ETCD_WATCH_EVENT_TYPE: quote(typeNames[type]),
     ETCD_WATCH_KEY: quote(kv?.key ?? nothing),

@@ -51,7 +51,7 @@ export function watchedBatches(
       warning`the history is compacted at revision ${revision}; this watch may miss the deletions of that revision`,
     );
   // A script that starts at the compacted revision gets no line that Go's etcdctl does not print.
-  return watch.watch(spec, { onCompactedStart: showsRemarks(context.io) ? warn : undefined, tracksProgress });
+  return watch.watch(spec, { onCompactedStart: showsRemarks(context) ? warn : undefined, tracksProgress });
 }
 
 /** The watches of an interactive session share their limits. */

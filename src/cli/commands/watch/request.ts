@@ -4,7 +4,7 @@ import { badArgs, CliError } from '../../errors/errors.ts';
 import { ExitCode } from '../../errors/exit-codes.ts';
 import { bool, type FlagValues, int64 } from '../../flags/index.ts';
 import { typedRange } from '../../command-parts/ranges.ts';
-import type { Invocation } from '../../program/command.ts';
+import type { Arguments } from '../../program/command.ts';
 
 /** The flags of one watch. In interactive mode, each line has its own. */
 export const watchFlags = {
@@ -21,7 +21,7 @@ export interface WatchOrder {
   readonly exec: readonly string[];
 }
 
-type Words = Pick<Invocation, 'args' | 'argsBeforeDash'>;
+type Words = Pick<Arguments, 'args' | 'argsBeforeDash'>;
 
 type Environment = Readonly<Record<string, string | undefined>>;
 

@@ -1,6 +1,6 @@
 import { bare, explained, hint, warning } from '../../../base/index.ts';
 import { showsRemarks } from '../../io/audience.ts';
-import { defineCommand, type Invocation } from '../../program/command.ts';
+import { defineCommand, type Arguments } from '../../program/command.ts';
 import type { Context } from '../../program/context.ts';
 import { bool, type FlagValues } from '../../flags/index.ts';
 import { valueFlags, valueOptions, type ValueOptions } from '../../command-parts/values/flags.ts';
@@ -18,7 +18,7 @@ const flags = {
 
 interface Options {
   readonly flags: FlagValues<typeof flags>;
-  readonly invocation: Invocation;
+  readonly invocation: Arguments;
   readonly values: ValueOptions;
 }
 
@@ -30,7 +30,7 @@ async function run(context: Context, { flags, invocation, values }: Options): Pr
     return watchInteractively(context, (await context.client()).watch, printer);
   }
   const order = watchOrder(flags, invocation, context.io.env);
-  if ((invocation.argsBeforeDash ?? invocation.args.length) > 2 && showsRemarks(context.io))
+  if ((invocation.argsBeforeDash ?? invocation.args.length) > 2 && showsRemarks(context))
     context.report(warning`watch ignores all keys except the first. For several keys, use --prefix or --interactive`);
   if (awaitsState(flags) && order.exec.length > 0) {
     context.report(

@@ -3,6 +3,7 @@ import { attempt, explained, hint, printable, shellWord, warning } from '../../.
 import { type CliError, commandError } from '../../errors/errors.ts';
 import { flagName } from '../../flags/index.ts';
 import type { Io } from '../../io/io.ts';
+import type { Run } from '../../io/run.ts';
 import { variableName } from '../environment.ts';
 import { globalFlags } from '../globals.ts';
 import { includesEndpoint, shownEndpoint } from '../hosts.ts';
@@ -25,7 +26,8 @@ export interface Destination extends SettingsSource {
  * @param selected the context that the command uses, or the name of a context that other settings replace
  * @throws {CliError} exit code 1 for a refusal
  */
-export async function admitTarget(io: Io, selected: StoredContext | string, destination: Destination): Promise<void> {
+export async function admitTarget(run: Run, selected: StoredContext | string, destination: Destination): Promise<void> {
+  const { io, reporter } = run;
   const { given, use = 'read' } = destination;
   const isUsed = typeof selected !== 'string';
   const isNamed = given.has('context') || Boolean(io.env['ETCDCTL_CONTEXT']);
@@ -36,9 +38,7 @@ export async function admitTarget(io: Io, selected: StoredContext | string, dest
   const outside = await outsideOf(io, connection, destination);
   if (outside === undefined) {
     if (isUsed && !hasTarget && use === 'write')
-      io.reporter.report(
-        warning`writing to the default endpoint, because the context ${context.name} has no endpoints`,
-      );
+      reporter.report(warning`writing to the default endpoint, because the context ${context.name} has no endpoints`);
     return;
   }
 
@@ -59,8 +59,8 @@ export async function admitTarget(io: Io, selected: StoredContext | string, dest
   const hints = lacksTarget ? [hint`${useContext}, or --context="" to silence this warning`] : [];
   const message = explained(warning`${use === 'write' ? 'writing to' : 'reading from'} ${problem}: ${cause}`, hints);
   // The current context may be the same cluster under another address, so a script's successful read stays silent.
-  if (isNamed || use !== 'read') io.reporter.report(message);
-  else io.reporter.inform(message);
+  if (isNamed || use !== 'read') reporter.report(message);
+  else reporter.inform(message);
 }
 
 const FOR_FLAGS =

@@ -1,7 +1,7 @@
 import { warning } from '../../../base/index.ts';
 import { variableName } from '../environment.ts';
 import { globalFlags } from '../globals.ts';
-import type { Io } from '../../io/io.ts';
+import type { Run } from '../../io/run.ts';
 import type { SettingsSource } from '../settings.ts';
 import { readingContexts } from './choose.ts';
 import { withoutOverridden, connectionFlags, fileFlags, type StoredContext } from './connection.ts';
@@ -13,24 +13,24 @@ import { ContextStore } from './store.ts';
  * @param typed the flags on the command line
  */
 export function applyContext(
-  io: Io,
+  { io, reporter }: Run,
   name: string,
   { flags, set }: SettingsSource,
   typed: ReadonlyMap<string, unknown>,
 ): SettingsSource & { readonly context: StoredContext } {
   const { context, warnings } = readingContexts(() => new ContextStore(io).read(name));
-  for (const text of warnings) io.reporter.inform(warning`${text}`);
+  for (const text of warnings) reporter.inform(warning`${text}`);
   // Collect the flags whose environment variables the context overrides. ETCDCTL_METRICS_URLS is the exception: it
   // still applies when a context is used.
   const open = connectionFlags.filter((flag) => !(flag === 'metricsUrls' ? set : typed).has(flag));
   const unused = open.map(variableName).filter((variable) => io.env[variable]);
-  if (unused.length > 0) io.reporter.inform(warning`--context was given, which overrides ${unused.join(', ')}`);
+  if (unused.length > 0) reporter.inform(warning`--context was given, which overrides ${unused.join(', ')}`);
   // admit.ts judges the flags that select another cluster.
   const overruled = [...fileFlags, 'user' as const].filter(
     (flag) => typed.has(flag) && ![undefined, typed.get(flag)].includes(context.connection[flag]),
   );
   if (overruled.length > 0)
-    io.reporter.inform(
+    reporter.inform(
       warning`the command line overrules ${overruled.map((flag) => `--${flag}`).join(', ')} of the context ${name}`,
     );
   const connection = withoutOverridden(context.connection, (flag) => typed.has(flag));

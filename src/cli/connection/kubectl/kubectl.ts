@@ -164,7 +164,8 @@ export class Kubectl {
   /** A login plugin prints its URL or code on stderr. */
   #showPrompts(running: Running): void {
     for (const line of withoutLogLines(running.stderr()).filter((each) => !/^error/i.test(each))) {
-      if (!this.#shown.has(line)) this.#io.reporter.report(`kubectl: ${printable(line)}`);
+      // oxlint-disable-next-line messages/no-stderr-write -- this is kubectl's text, such as its prompt for a login
+      if (!this.#shown.has(line)) this.#io.stderr.write(`kubectl: ${printable(line)}\n`);
       this.#shown.add(line);
     }
   }

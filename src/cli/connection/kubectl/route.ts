@@ -6,6 +6,7 @@ import type { Connection } from '../contexts/connection.ts';
 import { tcpAddressOf } from '../hosts.ts';
 import type { TargetTraits } from '../target-traits.ts';
 import type { Io } from '../../io/io.ts';
+import type { Run } from '../../io/run.ts';
 import { readCertificates, readSource, suggestedFiles } from './certificates.ts';
 import { KubectlError, routeError } from './errors.ts';
 import { contextCommand } from './fetch-advice.ts';
@@ -93,7 +94,7 @@ export async function locate(
  * @throws {CliError} exit code 2 if kubectl fails
  */
 export async function openRoute(
-  io: Io,
+  { io, reporter }: Run,
   connection: Connection,
   config: ClientConfig,
   contextName: string | undefined,
@@ -130,7 +131,7 @@ export async function openRoute(
     if (isGeneral || (connection.endpoints === undefined && !examinesStoppedPod)) throw error;
   });
   if (!hasCredentials(client)) {
-    io.reporter.report(
+    reporter.report(
       warning`connecting without authentication; other users of this machine can use the forwarded port too`,
     );
   }

@@ -1,3 +1,4 @@
+import type { PrintedConnection } from '../../../base/advice/render.ts';
 import { advice, etcdutl, warning } from '../../../base/index.ts';
 import { type LocalMember, valueOf } from '../../../host/machine/index.ts';
 import { localFlagsOf } from '../contexts/choose.ts';
@@ -5,6 +6,7 @@ import { type Connection, connectionFlags, kubeFlags, secretFlags, targetFlags }
 import { badArgs } from '../../errors/errors.ts';
 import { flagName } from '../../flags/index.ts';
 import type { Io } from '../../io/io.ts';
+import type { Run } from '../../io/run.ts';
 import { variableName } from '../environment.ts';
 import { globalFlags } from '../globals.ts';
 import { printedConnection } from '../printed-connection.ts';
@@ -18,14 +20,14 @@ interface Applied extends SettingsSource {
 }
 
 /**
- * Finds this node's member, and uses its connection settings for all flags that the user has not set.
+ * Returns the connection settings of the user that apply beside `--local`.
  * @param typed the flags on the command line
  */
-export function applyLocal(
-  io: Io,
+export function ownSettings(
+  { io, reporter }: Run,
   { flags: merged, set, endpointLists }: SettingsSource,
   typed: ReadonlyMap<string, unknown>,
-): Applied {
+): SettingsSource {
   const other = (['context', 'discoverySrv', ...kubeFlags] as const).find((flag) => typed.get(flag));
   if (other !== undefined) throw badArgs(`--local cannot be combined with --${flagName(other)}`);
 
@@ -43,13 +45,24 @@ export function applyLocal(
   const own = connectionFlags.filter((flag) => typed.has(flag) || (set.has(flag) && !isForeign && kept.includes(flag)));
   const unused = connectionFlags.filter((flag) => set.has(flag) && !own.includes(flag)).map(variableName);
   if (io.env['ETCDCTL_CONTEXT']) unused.push('ETCDCTL_CONTEXT');
-  if (unused.length > 0) io.reporter.inform(warning`--local was given, which overrides ${unused.join(', ')}`);
+  if (unused.length > 0) reporter.inform(warning`--local was given, which overrides ${unused.join(', ')}`);
+  return { flags, set: new Set(own), endpointLists };
+}
 
-  setPrinted(io, { flags, set: new Set(own), endpointLists });
+/**
+ * Finds this node's member, and uses its connection settings for all flags that the user has not set.
+ * @param set the names of all flags that the command line or a variable has set
+ */
+export function applyLocal(
+  { io, reporter }: Run,
+  { flags, set: ownFlags }: SettingsSource,
+  set: ReadonlySet<string>,
+): Applied {
+  const own = connectionFlags.filter((flag) => ownFlags.has(flag));
   const given: Connection = Object.fromEntries(own.map((flag) => [flag, flags[flag]]));
   const local = localMemberOf(io, { root: rootOf(flags.localRoot || io.nodeRoot), member: flags.localMember }, given);
-  io.reporter.inform(local.summary);
-  for (const text of local.warnings) io.reporter.inform(warning`${text}`);
+  reporter.inform(local.summary);
+  for (const text of local.warnings) reporter.inform(warning`${text}`);
   // Leave out the local member's metrics URLs, because --metrics-urls is taken as the list for all members of the
   // cluster.
   const { metricsUrls: _, ...connection } = local.connection;
@@ -65,12 +78,12 @@ export function applyLocal(
 }
 
 /** Suggested commands repeat `--local` and its options instead of the endpoints and certificates that were found. */
-function setPrinted(io: Io, source: SettingsSource): void {
+export function printedLocal(io: Io, source: SettingsSource): PrintedConnection {
   const { localMember, localRoot } = source.flags;
   const printed = printedConnection(io, source, '');
   const { context: _, ...own } = printed.flags;
   const search = { localMember: localMember || undefined, localRoot: localRoot || undefined };
-  io.adviser.findConnection = () => ({ ...printed, flags: { local: true, ...search, ...own } });
+  return { ...printed, flags: { local: true, ...search, ...own } };
 }
 
 /**

@@ -15,7 +15,7 @@ import type {
   TxnResponse,
 } from '../../../protocol/wire/index.ts';
 import { hasTrait } from '../../io/release-traits.ts';
-import type { ReplacedRelease } from '../../io/invocation.ts';
+import type { ReplacedRelease } from '../../io/run.ts';
 import type { EndpointFailure, EndpointHashKv, EndpointHealth, EndpointStatus } from '../endpoints.ts';
 import type { PrintedUpdate, Printer } from '../printer.ts';
 import { hex } from '../text.ts';

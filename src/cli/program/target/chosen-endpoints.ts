@@ -13,7 +13,7 @@ import type { Parsed } from '../program.ts';
 
 /** A command of Go's that reads one member refuses several endpoints, so no script depends on their adding up. */
 const addsUp = ({ endpointUse }: TargetTraits, isGo: boolean): boolean =>
-  endpointUse === 'each' || (isGo && endpointUse !== 'one');
+  endpointUse === 'each' || endpointUse === 'all' || (isGo && endpointUse !== 'one');
 
 /**
  * Returns the command line with a single `--endpoints`, which stands for all its lists, or for `--only-endpoints`.

@@ -13,7 +13,7 @@ import { includesEndpoint, type Settings, shownEndpoint, tcpAddressOf } from '..
 import { commandError } from '../../errors/errors.ts';
 import type { OtherCluster } from '../command.ts';
 import type { Context } from '../context.ts';
-import type { CommandLine } from './command-line.ts';
+import type { Invocation } from '../invocation.ts';
 
 interface Answer extends ClusterIdentity {
   readonly peerUrls: readonly string[];
@@ -93,7 +93,7 @@ async function relationToFiles(local: LocalMember, endpoint: string, answer: Ans
  */
 export async function checkLocalCluster(
   context: Context,
-  line: CommandLine,
+  line: Invocation,
   settings: Settings,
   local: LocalMember,
 ): Promise<Settings> {
@@ -118,7 +118,7 @@ export async function checkLocalCluster(
     return { endpoint, relation, clusterId: answer.clusterId };
   };
   const placed = await Promise.all(endpoints.map(place));
-  judge(context, line, local, placed);
+  await judge(context, line, local, placed);
 
   const preferredEndpoint = placed.find(({ relation }) => relation === 'this-member')?.endpoint;
   if (preferredEndpoint !== undefined) return { ...settings, client: { ...client, preferredEndpoint } };
@@ -136,7 +136,7 @@ export async function checkLocalCluster(
   return settings;
 }
 
-function judge(context: Context, line: CommandLine, local: LocalMember, placed: readonly Placed[]): void {
+async function judge(context: Context, line: Invocation, local: LocalMember, placed: readonly Placed[]): Promise<void> {
   const { command, options, mutation, set } = line;
   const find = (wanted: Relation): Placed | undefined => placed.find(({ relation }) => relation === wanted);
   // The steps that let this node rejoin act on the other side of a split. With both sides, chance would pick the side.
@@ -150,10 +150,9 @@ function judge(context: Context, line: CommandLine, local: LocalMember, placed: 
   // doctor's steps add a member while its manifest is away. Nothing then tells which entry would be this node's.
   if (other === undefined && local.definition === undefined && set.has('onlyEndpoints')) return;
   if (other === undefined && mayBeJoining) return context.inform(warning`${finding.text}`);
-  if (mutation === false && !command.savesOrJudges) return context.report(warning`${finding.text}`);
-  if (command.reportsOtherCluster === undefined)
-    throw commandError(`${finding.text}: nothing was done`, [hint`${finding.fix}`]);
-  command.reportsOtherCluster(context, options, finding);
+  if (mutation === false && command.purpose === undefined) return context.report(warning`${finding.text}`);
+  if (command.diagnoses === undefined) throw commandError(`${finding.text}: nothing was done`, [hint`${finding.fix}`]);
+  await command.diagnoses(context, options, { otherCluster: finding });
   throw commandError('--local and the endpoints name different clusters');
 }
 

@@ -11,7 +11,7 @@ import {
 } from '../../connection/index.ts';
 import { type CliError, commandError } from '../../errors/errors.ts';
 import { isPersonAtShell } from '../../io/audience.ts';
-import type { Invocation } from '../command.ts';
+import type { Arguments } from '../command.ts';
 import type { ConfigChanges, Context } from '../context.ts';
 import { type ClusterIdentity, identifyCluster, mayBeOneCluster } from '../../../operations/cluster/index.ts';
 
@@ -82,7 +82,7 @@ export async function endpointsOfOneCluster(context: Context, question: Question
 export async function checkEndpointLists(
   context: Context,
   { endpointUse }: TargetTraits,
-  { lists, mustBeOneCluster }: NonNullable<Invocation['endpointLists']>,
+  { lists, mustBeOneCluster }: NonNullable<Arguments['endpointLists']>,
 ): Promise<Settings> {
   const { io, settings } = context;
   if (!mustBeOneCluster && isPersonAtShell(io)) context.report(addUpHint(lists.at(-1) ?? []));

@@ -1,61 +1,68 @@
 /**
  * target/: finds out which cluster and which endpoints a command line means, and checks that its sources agree. Every
- * command that contacts a cluster gets its connection here.
+ * command gets its settings here, and so do completion and the v2 command line.
  */
 import { hint } from '../../../base/index.ts';
 import { includesEndpoint, loadResolver, type Settings, type SettingsSource } from '../../connection/index.ts';
 import { commandError } from '../../errors/errors.ts';
-import type { Io } from '../../io/io.ts';
+import type { Adviser } from '../../io/adviser.ts';
 import { hasTrait } from '../../io/release-traits.ts';
-import type { Printer } from '../../printers/printer.ts';
-import { LiveContext, type OpenClient, openRealClient } from '../live-context.ts';
-import type { CommandLine } from './command-line.ts';
-
-/** The dependencies that all steps of running a command share. */
-export interface Run {
-  readonly io: Io;
-  readonly openClient: OpenClient | undefined;
-  /** With `-w prometheus`, takes the place of the printer that the settings would select. */
-  readonly metricsPrinter?: Printer;
-}
+import type { Invocation } from '../invocation.ts';
+import type { OpenClient } from '../live-context.ts';
 
 export interface Target {
-  readonly settings: Settings;
+  /** Gives suggested commands the flags with which they reach this target, as far as the target is known. */
+  readonly adviser: Adviser;
+  /** The endpoints, the route and the credentials. Undefined if the command needs no cluster, or after a failure. */
+  readonly settings?: Settings;
   readonly openClient: OpenClient;
+  /** Set if no settings could be made. `startMs` is the start of the attempt, by `performance.now`. */
+  readonly failure?: { readonly error: unknown; readonly startMs: number };
 }
 
-/** Chooses among flags, variables, a context, `--local`, `--kube-pod` and DNS. Sends no request to etcd. */
-export async function resolveTarget({ io, openClient = openRealClient }: Run, line: CommandLine): Promise<Target> {
-  const { command, flags, set, typed, invocation } = line;
-  const source = {
+/** Chooses among flags, variables, a context, `--local`, `--kube-pod` and DNS. Sends no request to etcd, and never throws. */
+export async function resolve(invocation: Invocation): Promise<Target> {
+  const { command, options, openClient } = invocation;
+  let { adviser } = invocation;
+  if (command.offline || command.needsNoCluster?.(options)) return { adviser, openClient };
+  const startMs = performance.now();
+  try {
+    const choice = await (await loadResolver()).chooseConnection(invocation, sourceOf(invocation), invocation.typed);
+    // The failures of the next step suggest commands too.
+    adviser = adviser.with({ findConnection: choice.printed });
+    const chosen = await choice.settings();
+    adviser = adviser.with({ findConnection: () => choice.printed(chosen) });
+    refuseDroppedEndpoint(invocation, chosen);
+    const isHealthCheck = command.purpose === 'health';
+    const settings = isHealthCheck
+      ? (await import('./unchecked-endpoints.ts')).withAllEndpoints(invocation, chosen)
+      : chosen;
+    return { adviser, settings, openClient: (await settings.route?.clientsFor(command, openClient)) ?? openClient };
+  } catch (error) {
+    return { adviser, openClient, failure: { error, startMs } };
+  }
+}
+
+function sourceOf(invocation: Invocation): SettingsSource {
+  const { command, options, mutation, flags, set, endpointLists } = invocation;
+  return {
     flags,
     set,
-    endpointLists: invocation.endpointLists?.lists,
-    use: useOf(line),
-    examinesStoppedPod: command.examinesStoppedPod,
+    endpointLists: endpointLists?.lists,
+    use: mutation === true ? 'write' : command.purpose === 'save' ? 'save' : 'read',
+    examinesStoppedPod: command.diagnoses !== undefined,
     hasMetrics: command.metrics !== undefined,
-    beforeLoginPrompt: async () => command.readsBeforeLogin?.(io, line.options),
+    beforeLoginPrompt: async () => command.readsBeforeLogin?.(invocation, options),
   };
-  let settings = await (await loadResolver()).resolveSettings(io, source, typed);
-  const api = io.env['ETCDCTL_API'];
-  if (api === '2' || (api !== '3' && hasTrait(io.replaces, 'defaultsToV2'))) refuseDroppedEndpoint(io, line, settings);
-  const check = command.checksHealth?.(line.options);
-  if (check !== undefined)
-    settings = (await import('./unchecked-endpoints.ts')).withAllEndpoints(io, line, settings, check);
-  return { settings, openClient: (await settings.route?.clientsFor(command, openClient)) ?? openClient };
-}
-
-function useOf({ command, mutation }: CommandLine): SettingsSource['use'] {
-  if (mutation === true) return 'write';
-  return command.savesData === true ? 'save' : 'read';
 }
 
 /** A script for v2 has named its cluster in a variable that v3 does not read. Another cluster may be at the default. */
 function refuseDroppedEndpoint(
-  { env }: Io,
-  { set, flags }: CommandLine,
+  { io: { env }, replaces, set, flags }: Invocation,
   { context, local, route, client }: Settings,
 ): void {
+  const api = env['ETCDCTL_API'];
+  if (api !== '2' && (api === '3' || !hasTrait(replaces, 'defaultsToV2'))) return;
   const variable = ['ETCDCTL_ENDPOINT', 'ETCDCTL_PEERS'].find((name) => env[name]);
   const isNamed = set.has('endpoints') || flags.discoverySrv !== '' || (context ?? local ?? route) !== undefined;
   if (variable === undefined || isNamed) return;
@@ -63,24 +70,4 @@ function refuseDroppedEndpoint(
   throw commandError(`only the v3 API has this command, and v3 does not read ${variable}: nothing was done`, [
     hint`name the cluster with --endpoints=URLS or ETCDCTL_ENDPOINTS`,
   ]);
-}
-
-/**
- * Asks the servers if the command line may name more than one cluster.
- * @returns the settings with the endpoints that the command may use
- * @throws {CliError} if the command must not run
- */
-export async function checkTarget(run: Run, line: CommandLine, target: Target, print: Printer): Promise<Settings> {
-  const { endpointLists } = line.invocation;
-  let { settings } = target;
-  const probe = new LiveContext(run.io, settings, print, target.openClient, false);
-  try {
-    if (endpointLists !== undefined && line.flags.discoverySrv === '')
-      settings = await (await import('./one-cluster.ts')).checkEndpointLists(probe, line.command, endpointLists);
-    if (settings.local !== undefined && line.typed.has('endpoints'))
-      settings = await (await import('./local-cluster.ts')).checkLocalCluster(probe, line, settings, settings.local);
-    return settings;
-  } finally {
-    probe.close();
-  }
 }

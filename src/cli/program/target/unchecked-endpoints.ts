@@ -12,23 +12,23 @@ import {
   variableName,
 } from '../../connection/index.ts';
 import { commandError } from '../../errors/errors.ts';
-import type { Io } from '../../io/io.ts';
-import type { HealthCheck } from '../command.ts';
-import type { CommandLine } from './command-line.ts';
+import type { Invocation } from '../invocation.ts';
 
 const wordsOf = (texts: readonly string[]): string[] => texts.flatMap((text) => text.match(/[^\s,"]+/g) ?? []);
 
-function uncheckedEndpoints({ env }: Io, line: CommandLine, settings: Settings, args: readonly string[]): string[] {
-  const { flags, invocation } = line;
+function uncheckedEndpoints(line: Invocation, settings: Settings): string[] {
+  const { flags, io } = line;
   const readsVariable = settings.context === undefined && settings.local === undefined;
-  const texts = invocation.endpointTexts ?? (readsVariable ? [env[variableName('endpoints')] ?? ''] : []);
+  const texts = line.endpointTexts ?? (readsVariable ? [io.env[variableName('endpoints')] ?? ''] : []);
   // The path of a socket may have spaces.
   const sockets = flags.endpoints.filter((endpoint) => /^unixs?:/.test(endpoint));
   // Of a text that the flag's parser has read whole, only DNS can replace the endpoints without the user's intent.
   const isReplaced = flags.discoverySrv !== '' || !line.set.has('endpoints');
   const listed = wordsOf(texts.filter((text) => isReplaced || /[^\s,]\s+[^\s,]|[\r\n]/.test(text.trim())));
   const hasBareHosts = wordsOf(texts).some((word) => /^[\w-]+$/.test(word));
-  const stray = wordsOf(args).filter((word) => /[.:]/.test(word) || (hasBareHosts && !/^(true|false)$/.test(word)));
+  const stray = wordsOf(line.takesFurtherWords ? [] : line.args).filter(
+    (word) => /[.:]/.test(word) || (hasBareHosts && !/^(true|false)$/.test(word)),
+  );
   const used = [...settings.client.endpoints, ...wordsOf(sockets)];
   return distinctEndpoints([...listed, ...stray]).filter((word) => !includesEndpoint(used, word));
 }
@@ -38,22 +38,23 @@ function uncheckedEndpoints({ env }: Io, line: CommandLine, settings: Settings, 
  * out. Go's other commands keep their result, and name these endpoints.
  * @throws {CliError} exit code 1 if an endpoint would be left out of a command line that Go does not accept
  */
-export function withAllEndpoints(io: Io, line: CommandLine, settings: Settings, check: HealthCheck): Settings {
+export function withAllEndpoints(line: Invocation, settings: Settings): Settings {
+  const { reporter, isGoLine: isGo } = line;
+  const addsEndpoints = line.command.endpointUse === 'all';
   const { client, context, local, route } = settings;
-  if (line.invocation.endpointTexts?.includes('') && client.endpoints.length > 0)
-    io.reporter.report(warning`one --endpoints is empty, so only the others are checked. A variable may be unset`);
-  const unchecked = uncheckedEndpoints(io, line, settings, check.usesArguments ? [] : line.invocation.args);
+  if (line.endpointTexts?.includes('') && client.endpoints.length > 0)
+    reporter.report(warning`one --endpoints is empty, so only the others are checked. A variable may be unset`);
+  const unchecked = uncheckedEndpoints(line, settings);
   if (unchecked.length === 0) return settings;
-  const isGo = io.isGoCommandLine?.() === true;
   // The credentials of a context or of this node must not go to an endpoint of another cluster.
-  if (isGo && check.addsEndpoints && (context ?? local ?? route) === undefined)
+  if (isGo && addsEndpoints && (context ?? local ?? route) === undefined)
     return { ...settings, client: { ...client, endpoints: [...client.endpoints, ...unchecked.map(withoutPassword)] } };
   const problem = `endpoints that were given, but not checked: ${unchecked.map(shownEndpoint).join(', ')}`;
   const fix =
     line.flags.discoverySrv === ''
       ? hint`give one list with commas, and without spaces or line breaks, as in --endpoints=URL1,URL2`
       : hint`the records of --discovery-srv replace the endpoints, so give only one of the two`;
-  if (!isGo || check.addsEndpoints) throw commandError(problem, [fix]);
-  io.reporter.report(explained(warning`${problem}`, [fix]));
+  if (!isGo || addsEndpoints) throw commandError(problem, [fix]);
+  reporter.report(explained(warning`${problem}`, [fix]));
   return settings;
 }

@@ -95,9 +95,9 @@ export const authCommands: V2Commands = {
   'user add': define(
     'Add a user, given as NAME or NAME:PASSWORD',
     { ...writes, takes: 'user' },
-    async (client, login, { io }) => {
+    async (client, login, context) => {
       const [name = '', ...rest] = login.split(':');
-      const password = rest.length > 0 ? rest.join(':') : trimSpace(await askPassword(io, PASSWORD_PROMPT));
+      const password = rest.length > 0 ? rest.join(':') : trimSpace(await askPassword(context, PASSWORD_PROMPT));
       await usersApi(client).add(name, { password });
       return [`User ${name} created`];
     },
@@ -114,12 +114,16 @@ export const authCommands: V2Commands = {
   }),
   'user grant': changeRoles('Give roles to a user', 'grant'),
   'user revoke': changeRoles('Take roles from a user', 'revoke'),
-  'user passwd': define('Change the password of a user', { ...writes, takes: 'user' }, async (client, name, { io }) => {
-    const users = usersApi(client);
-    const password = trimSpace(await askPassword(io, PASSWORD_PROMPT));
-    await users.update(name, { password });
-    return ['Password updated'];
-  }),
+  'user passwd': define(
+    'Change the password of a user',
+    { ...writes, takes: 'user' },
+    async (client, name, context) => {
+      const users = usersApi(client);
+      const password = trimSpace(await askPassword(context, PASSWORD_PROMPT));
+      await users.update(name, { password });
+      return ['Password updated'];
+    },
+  ),
   'role add': define('Add a role', { ...writes, takes: 'role' }, async (client, name) => {
     const roles = rolesApi(client);
     if (await roles.get(name).catch(() => undefined)) throw refusal(`Role ${name} already exists`);

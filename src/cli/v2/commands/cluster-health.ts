@@ -60,7 +60,7 @@ async function checkCluster({ globals, print }: Call, client: V2Client, members:
 }
 
 const checkForever = (call: Call, client: V2Client, members: readonly Member[]): Promise<void> =>
-  untilInterrupted(call.io, async (signal) => {
+  untilInterrupted(call, async (signal) => {
     for (;;) {
       await within(checkCluster(call, client, members), { signal });
       call.print('', `next check after ${PAUSE_SECONDS} second...`, '');

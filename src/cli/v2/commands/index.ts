@@ -13,7 +13,7 @@ export const v2Commands: V2Commands = {
     usage: '',
     flags: backupFlags(false),
     takesV3Flags: true,
-    run: ({ io, flags }) => runBackup(io, flags, lockFlags.timeout.default),
+    run: (call) => runBackup(call, call.flags, lockFlags.timeout.default),
   }),
   'cluster-health': clusterHealth,
   ...keyCommands,

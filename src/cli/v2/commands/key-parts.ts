@@ -4,8 +4,9 @@ import { type KeyEvent, type V2Client, V2Error } from '../../../client/v2/index.
 import { type Call, missingArgument } from '../command.ts';
 import { serverError } from '../failures.ts';
 
-export function keyOf({ io, args: [key] }: Call): string {
-  if (key === undefined) throw missingArgument(io, 'key');
+export function keyOf(call: Call): string {
+  const [key] = call.args;
+  if (key === undefined) throw missingArgument(call, 'key');
   return key;
 }
 
@@ -14,7 +15,8 @@ export const withKeys = (call: Call, changes: boolean, use: (client: V2Client) =
     throw error instanceof V2Error ? serverError(error) : error;
   });
 
-export function printEvent({ io, globals, print }: Call, { action, node, prevNode, index }: KeyEvent): void {
+export function printEvent(call: Call, { action, node, prevNode, index }: KeyEvent): void {
+  const { globals, print } = call;
   const previous = `PrevNode.Value: ${prevNode?.value ?? ''}`;
   switch (globals.output) {
     case 'simple':
@@ -32,7 +34,7 @@ export function printEvent({ io, globals, print }: Call, { action, node, prevNod
     case 'json':
       return print(formatJson({ action, node, prevNode }));
     default:
-      io.reporter.report(`Unsupported output format: ${globals.output}`);
-      return io.reporter.report(hint`the formats are simple, extended, json`);
+      call.reporter.report(`Unsupported output format: ${globals.output}`);
+      return call.reporter.report(hint`the formats are simple, extended, json`);
   }
 }

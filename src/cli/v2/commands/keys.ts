@@ -39,7 +39,7 @@ const writeValue = (call: CallWithTtl, method: 'PUT' | 'POST', query: Fields): P
   change(call, method, query, async () => {
     const { io, args } = call;
     const value = args[1] ?? rawText(await readLimited(io.stdin, inputLimits.value));
-    if (args.length === 1 && value === '') throw missingArgument(io, 'value');
+    if (args.length === 1 && value === '') throw missingArgument(call, 'value');
     return { value, ...ttlOf(call) };
   });
 

@@ -3,7 +3,7 @@ import { within } from '../../../client/index.ts';
 import { type KeyEvent, watchKey } from '../../../client/v2/index.ts';
 import { CliError } from '../../errors/errors.ts';
 import { bool, int64 } from '../../flags/index.ts';
-import type { Io } from '../../io/io.ts';
+import type { Run } from '../../io/run.ts';
 import { hiddenVariables } from '../../io/release-traits.ts';
 import { missingArgument, v2Command, type V2Commands, V2Exit } from '../command.ts';
 import { untilInterrupted } from '../interrupts.ts';
@@ -22,7 +22,7 @@ const watch = v2Command({
     const { io, flags, print } = call;
     const key = keyOf(call);
     return withKeys(call, false, (client) =>
-      untilInterrupted(io, async (signal) => {
+      untilInterrupted(call, async (signal) => {
         for await (const event of watchKey(client, key, flags, signal)) {
           if (event.node.dir) continue;
           if (flags.recursive) print(`[${event.action}] ${event.node.key}`);
@@ -38,13 +38,13 @@ const watch = v2Command({
 
 /** Aborts `watching` with the reason if the program cannot be started. */
 async function runFor(
-  io: Io,
+  { io, adviser, replaces }: Run,
   command: readonly string[],
   { action, node }: KeyEvent,
   watching: AbortController,
 ): Promise<void> {
   const env = {
-    ...hiddenVariables(io.replaces),
+    ...hiddenVariables(replaces),
     ETCD_WATCH_ACTION: action,
     ETCD_WATCH_MODIFIED_INDEX: String(node.modifiedIndex),
     ETCD_WATCH_KEY: node.key,
@@ -55,7 +55,7 @@ async function runFor(
   const problem = await io
     .runChild(command, { env, ignoresExit: true })
     .then(
-      ({ startError, startHints = [] }) => startError && io.adviser.messageText(explained(startError, startHints)),
+      ({ startError, startHints = [] }) => startError && adviser.messageText(explained(startError, startHints)),
       messageOf,
     );
   if (problem !== undefined) watching.abort(problem);
@@ -66,17 +66,17 @@ const execWatch = v2Command({
   usage: '<key> -- <program> [arguments]',
   flags: watchFlags,
   run(call) {
-    const { io, flags, args, argsBeforeDash } = call;
-    if (args.length < 2) throw missingArgument(io, 'key and command to exec');
+    const { flags, args, argsBeforeDash } = call;
+    if (args.length < 2) throw missingArgument(call, 'key and command to exec');
     // Unless `--` follows the key, Go takes the last argument for the key.
     const [key = '', command] = argsBeforeDash ? [args[0], args.slice(1)] : [args.at(-1), args.slice(0, -1)];
     return withKeys(call, false, (client) =>
-      untilInterrupted(io, async (signal) => {
+      untilInterrupted(call, async (signal) => {
         const watching = childController(signal);
         for await (const event of watchKey(client, key, flags, watching.signal)) {
-          if (event.node.dir) io.reporter.report(`Ignored dir ${event.node.key} change`);
+          if (event.node.dir) call.reporter.report(`Ignored dir ${event.node.key} change`);
           // As in Go, the next change does not wait for the program.
-          else void runFor(io, command, event, watching);
+          else void runFor(call, command, event, watching);
         }
         if (!signal.aborted) throw new CliError(V2Exit.Failure, String(watching.signal.reason));
       }),

@@ -9,7 +9,7 @@ import { runSpread } from '../../../../src/cli/commands/check/threads.ts';
 import { LiveContext } from '../../../../src/cli/program/live-context.ts';
 import { openFormat } from '../../../../src/cli/printers/create.ts';
 import { defaultSettings } from '../../../../src/cli/connection/settings.ts';
-import { fakeIo } from '../../../support/fakes/fake-io.ts';
+import { fakeIo, fakeRun } from '../../../support/fakes/fake-io.ts';
 
 const [endpoint = '', threads = '', kind = '', amount = '', forMs = '', ending] = process.argv.slice(2);
 
@@ -28,7 +28,7 @@ async function drive(): Promise<void> {
   const areAllSending = (): boolean =>
     answered > Number(threads) + (Number(amount) * (1 - 1 / Number(threads)) * (performance.now() - startMs)) / 1000;
   const plan = { prefix: new Uint8Array(Buffer.from('/load/')), keyBytes: 16, valueBytes: 16, clients: 100, supply };
-  const result = await runSpread(new LiveContext(io, settings, printer), plan, Number(threads), {
+  const result = await runSpread(new LiveContext(fakeRun(io), settings, printer), plan, Number(threads), {
     stop: stop.signal,
     abandon: new AbortController().signal,
     answered: (puts) => {

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { scanProgress, withLongWork } from '../../../../src/cli/io/long-work.ts';
-import { fakeIo } from '../../../support/fakes/fake-io.ts';
+import { fakeIo, fakeRun } from '../../../support/fakes/fake-io.ts';
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
@@ -13,7 +13,7 @@ function lineAfter(io: ReturnType<typeof fakeIo>, ms: number): string {
 
 it('long work shows its activity whenever no bar moves, but not during a prompt or after its end', async () => {
   const io = fakeIo({ tty: true });
-  await withLongWork(io, 'planning', async (progress) => {
+  await withLongWork(fakeRun(io), 'planning', async (progress) => {
     expect(lineAfter(io, 400)).toBe('');
     expect(lineAfter(io, 600)).toBe('planning (1 s)');
     progress.bar('leases').update(1, 4);
@@ -30,16 +30,20 @@ it.each([
   ["a terminal without a shell, for one of Go's command lines", { tty: true }],
 ])('long work writes nothing to %s', async (_what, options) => {
   const io = fakeIo(options);
-  await withLongWork({ ...io, isGoCommandLine: () => true, isShellJob: () => false }, 'planning', async (progress) => {
-    progress.bar('leases').update(1, 4);
-    vi.advanceTimersByTime(5000);
-  });
+  await withLongWork(
+    { ...fakeRun({ ...io, isShellJob: () => false }), isGoLine: true },
+    'planning',
+    async (progress) => {
+      progress.bar('leases').update(1, 4);
+      vi.advanceTimersByTime(5000);
+    },
+  );
   expect(io.err()).toBe('');
 });
 
 it('only a long scan shows a bar, which is erased before the keys are printed', () => {
   const io = fakeIo({ tty: true });
-  const onProgress = scanProgress(io);
+  const onProgress = scanProgress(fakeRun(io));
   onProgress(1, 4);
   expect(lineAfter(io, 1000)).toBe('');
   onProgress(2, 4);

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { formatSize } from '../../../../src/base/index.ts';
 import { progressBar } from '../../../../src/cli/io/progress.ts';
-import { fakeIo } from '../../../support/fakes/fake-io.ts';
+import { fakeIo, fakeRun } from '../../../support/fakes/fake-io.ts';
 
 /** What is left on the line after everything written so far. */
 const visible = (written: string): string => written.split('\r').at(-1)!.replace('\u001b[K', '');
@@ -12,7 +12,7 @@ describe('progressBar', () => {
 
   it('the progress bar shows the percentage, total and rate in the given formats', () => {
     const io = fakeIo({ tty: true, columns: 80 });
-    const bar = progressBar(io, 'snapshot', formatSize);
+    const bar = progressBar(fakeRun(io), 'snapshot', formatSize);
     bar.update(0, 2_000_000_000);
     expect(visible(io.err())).toBe('snapshot [                              ]   0% of 2.0 GB');
     vi.advanceTimersByTime(2000);
@@ -25,7 +25,7 @@ describe('progressBar', () => {
 
   it('the progress bar shows whole numbers by default', () => {
     const io = fakeIo({ tty: true });
-    const bar = progressBar(io, 'mirror');
+    const bar = progressBar(fakeRun(io), 'mirror');
     bar.update(0, 12_000);
     vi.advanceTimersByTime(1000);
     bar.update(3000, 12_000);
@@ -41,7 +41,7 @@ describe('progressBar', () => {
     [1, ''],
   ])('the progress bar fits a terminal of %i columns', (columns, expected) => {
     const io = fakeIo({ tty: true, columns });
-    progressBar(io, 'x').update(5, 10);
+    progressBar(fakeRun(io), 'x').update(5, 10);
     expect(visible(io.err())).toBe(expected);
   });
 
@@ -51,13 +51,13 @@ describe('progressBar', () => {
     [30, 20, '100% of 20'], // the total was an estimate
   ])('the progress bar stays within its frame at %i of %i', (done, total, expected) => {
     const io = fakeIo({ tty: true });
-    progressBar(io, 'x').update(done, total);
+    progressBar(fakeRun(io), 'x').update(done, total);
     expect(visible(io.err())).toContain(expected);
   });
 
   it('clearing the progress bar erases it completely', () => {
     const io = fakeIo({ tty: true });
-    const bar = progressBar(io, 'x');
+    const bar = progressBar(fakeRun(io), 'x');
     bar.clear();
     expect(io.err()).toBe('');
     bar.update(1, 2);
@@ -69,7 +69,7 @@ describe('progressBar', () => {
 
   it('the progress bar prints nothing without a terminal', () => {
     const io = fakeIo();
-    const bar = progressBar(io, 'x');
+    const bar = progressBar(fakeRun(io), 'x');
     bar.update(1, 2);
     bar.clear();
     expect(io.err() + io.out()).toBe('');

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { statusLine } from '../../../../src/cli/io/status-line.ts';
-import { fakeIo } from '../../../support/fakes/fake-io.ts';
+import { fakeIo, fakeRun } from '../../../support/fakes/fake-io.ts';
 
 const draws = (written: string): string[] =>
   written
@@ -15,7 +15,7 @@ describe('statusLine', () => {
   it('the status line is erased before data goes into a pipe, and is not drawn again', () => {
     const io = fakeIo({ tty: true });
     const onPipedData = vi.fn();
-    const line = statusLine({ ...io, stdout: { ...io.stdout, onPipedData } });
+    const line = statusLine(fakeRun({ ...io, stdout: { ...io.stdout, onPipedData } }));
     line.show('before');
     onPipedData.mock.lastCall![0]();
     line.show('after');
@@ -25,7 +25,7 @@ describe('statusLine', () => {
 
   it('the status line draws its first text at once, and then at most ten times a second', () => {
     const io = fakeIo({ tty: true });
-    const line = statusLine(io);
+    const line = statusLine(fakeRun(io));
     for (let n = 1; n <= 1000; n += 1) {
       line.show(`at ${n}`);
       vi.advanceTimersByTime(1);
@@ -36,7 +36,7 @@ describe('statusLine', () => {
 
   it('the status line always ends up showing the most recent text', () => {
     const io = fakeIo({ tty: true });
-    const line = statusLine(io);
+    const line = statusLine(fakeRun(io));
     line.show('first');
     line.show('second');
     line.show('last');
@@ -49,7 +49,7 @@ describe('statusLine', () => {
 
   it('the status line is cleared for other output, and then restored', () => {
     const io = fakeIo({ tty: true });
-    const line = statusLine(io);
+    const line = statusLine(fakeRun(io));
     line.show('working');
     line.clear();
     expect(draws(io.err())).toEqual(['working', '']);
@@ -59,7 +59,7 @@ describe('statusLine', () => {
 
   it('clearing the status line drops a pending redraw', () => {
     const io = fakeIo({ tty: true });
-    const line = statusLine(io);
+    const line = statusLine(fakeRun(io));
     line.show('first');
     line.show('second');
     line.clear();
@@ -69,13 +69,13 @@ describe('statusLine', () => {
 
   it("the status line never writes into the terminal's last column", () => {
     const io = fakeIo({ tty: true, columns: 10 });
-    statusLine(io).show('0123456789abc');
+    statusLine(fakeRun(io)).show('0123456789abc');
     expect(draws(io.err())).toEqual(['012345678']);
   });
 
   it('the status line prints nothing without a terminal', () => {
     const io = fakeIo();
-    const line = statusLine(io);
+    const line = statusLine(fakeRun(io));
     line.show('x');
     line.clear();
     expect(io.err()).toBe('');

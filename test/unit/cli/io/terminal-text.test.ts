@@ -11,7 +11,7 @@ import { statusLine } from '../../../../src/cli/io/status-line.ts';
 import type { KeyGroup } from '../../../../src/offline/snapshot/index.ts';
 import { runCli } from '../../../support/cli.ts';
 import { fakeClient } from '../../../support/fakes/fake-client.ts';
-import { fakeIo } from '../../../support/fakes/fake-io.ts';
+import { fakeIo, fakeRun } from '../../../support/fakes/fake-io.ts';
 
 const name = 'é\u001b[9m\r\u009b\u202e';
 const escaped = String.raw`é\x1b[9m\r\u009b\u202e`;
@@ -27,12 +27,12 @@ it.each([
 
 it('errors, notes, questions and progress are escaped on a terminal', async () => {
   const io = fakeIo({ tty: true, stdin: 'y\n' });
-  const context = new LiveContext(io, defaultSettings, await createPrinter(io, defaultSettings, []));
+  const context = new LiveContext(fakeRun(io), defaultSettings, await createPrinter(fakeRun(io), defaultSettings, []));
   context.report(name);
   context.inform(name);
-  await reportError(io, new CliError(1, name, { details: [name] }));
+  await reportError(fakeRun(io), new CliError(1, name, { details: [name] }));
   await confirm(io, false, { text: name });
-  const line = statusLine(io);
+  const line = statusLine(fakeRun(io));
   line.show(name);
   line.clear();
   expect(io.err().split(escaped).length - 1).toBe(6);
@@ -43,7 +43,7 @@ it.each([
   [{}, `${name}\n`],
 ])('snapshot ls escapes keys only on a terminal: %j', async (options, out) => {
   const io = fakeIo(options);
-  const print = await createPrinter(io, defaultSettings, ['report']);
+  const print = await createPrinter(fakeRun(io), defaultSettings, ['report']);
   print.report(entriesReport([{ name: Buffer.from(name) } as KeyGroup]));
   expect(io.out()).toBe(out);
 });

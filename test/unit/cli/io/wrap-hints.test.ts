@@ -1,12 +1,11 @@
 import { expect, it } from 'vitest';
 import { cause, type Detail, etcdctl, explained, hint, inline, pipeline } from '../../../../src/base/index.ts';
-import { withReporter } from '../../../../src/cli/io/reporter.ts';
 import { textOf } from '../../../support/advice.ts';
-import { fakeIo } from '../../../support/fakes/fake-io.ts';
+import { fakeIo, fakeRun } from '../../../support/fakes/fake-io.ts';
 
 function wrapped(message: Detail): string {
   const io = fakeIo({ tty: true });
-  withReporter({ ...io, stderr: { ...io.stderr, hintWidth: () => 30 } }).reporter.report(message);
+  fakeRun({ ...io, stderr: { ...io.stderr, hintWidth: () => 30 } }).reporter.report(message);
   return io.err().slice(0, -1);
 }
 

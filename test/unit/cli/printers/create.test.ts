@@ -82,7 +82,7 @@ interface Captured {
   text: string;
 }
 
-function fakeOutput(isTty: boolean, columns?: number): Captured & Parameters<typeof createPrinter>[0]['stdout'] {
+function fakeOutput(isTty: boolean, columns?: number): Captured & Parameters<typeof createPrinter>[0]['io']['stdout'] {
   return {
     isTty,
     columns,
@@ -109,25 +109,25 @@ describe('createPrinter', () => {
     [['line', 'report'], 'json', '{"tookMs":3}\n'],
   ])('for a command that prints the response types %j, -w %s gives %j', async (wanted, format, expected) => {
     const io = { stdout: fakeOutput(false), stderr: fakeOutput(false), env: {} };
-    const printer = await createPrinter(io, { format, hex: false }, wanted).catch(() => undefined);
+    const printer = await createPrinter({ io }, { format, hex: false }, wanted).catch(() => undefined);
     printer?.report({ ...streamReport([{ name: 'tookMs', value: (took) => took }], [3], []), lines: () => ['done'] });
     expect(printer === undefined ? 'refused' : io.stdout.text).toBe(expected);
   });
 
   it('a printer writes to stdout', async () => {
     const io = { stdout: fakeOutput(false), stderr: fakeOutput(false), env: {} };
-    const printer = await createPrinter(io, { format: 'simple', hex: false }, ['put']);
+    const printer = await createPrinter({ io }, { format: 'simple', hex: false }, ['put']);
     printer.put(PutResponse.fromPartial({}));
     expect(io.stdout.text).toBe('OK\n');
   });
 
   it("createPrinter refuses an output format that cannot print all of the command's response types", async () => {
     const io = { stdout: fakeOutput(false), stderr: fakeOutput(false), env: {} };
-    await expect(createPrinter(io, { format: 'fields', hex: false }, ['get', 'memberAdd'])).rejects.toMatchObject({
+    await expect(createPrinter({ io }, { format: 'fields', hex: false }, ['get', 'memberAdd'])).rejects.toMatchObject({
       message: 'fields not supported as output format',
       exitCode: 4,
     });
-    await expect(createPrinter(io, { format: 'protobuf', hex: false }, ['leaseRevoke'])).rejects.toMatchObject({
+    await expect(createPrinter({ io }, { format: 'protobuf', hex: false }, ['leaseRevoke'])).rejects.toMatchObject({
       message: 'protobuf not supported as output format',
       exitCode: 4,
     });
@@ -136,33 +136,33 @@ describe('createPrinter', () => {
 
   it('a command that prints nothing accepts any format', async () => {
     const io = { stdout: fakeOutput(false), stderr: fakeOutput(false), env: {} };
-    await expect(createPrinter(io, { format: 'table', hex: false }, [])).resolves.toBeDefined();
+    await expect(createPrinter({ io }, { format: 'table', hex: false }, [])).resolves.toBeDefined();
   });
 
   it('stdout and stderr are each coloured only if they are a terminal', async () => {
     const io = { stdout: fakeOutput(true), stderr: fakeOutput(false), env: {} };
-    health(await createPrinter(io, { format: 'simple', hex: false }, ['endpointHealth']));
+    health(await createPrinter({ io }, { format: 'simple', hex: false }, ['endpointHealth']));
     expect(io.stdout.text).toBe('\u001b[32ma is healthy: successfully committed proposal: took = 1ns\u001b[39m\n');
     expect(io.stderr.text).toBe('b is unhealthy: failed to commit proposal: down\n');
   });
 
   it('NO_COLOR turns off all colours', async () => {
     const io = { stdout: fakeOutput(true), stderr: fakeOutput(true), env: { NO_COLOR: '1' } };
-    health(await createPrinter(io, { format: 'simple', hex: false }, ['endpointHealth']));
+    health(await createPrinter({ io }, { format: 'simple', hex: false }, ['endpointHealth']));
     expect(io.stdout.text + io.stderr.text).not.toContain('\u001b');
   });
 
   it('no variable turns on colours for a stream that is not a terminal', async () => {
     const env = { FORCE_COLOR: '1', CLICOLOR_FORCE: '1', COLORTERM: 'truecolor', TERM: 'xterm-256color' };
     const io = { stdout: fakeOutput(false), stderr: fakeOutput(true), env };
-    health(await createPrinter(io, { format: 'simple', hex: false }, ['endpointHealth']));
+    health(await createPrinter({ io }, { format: 'simple', hex: false }, ['endpointHealth']));
     expect(io.stdout.text).toBe('a is healthy: successfully committed proposal: took = 1ns\n');
     expect(io.stderr.text).toBe('\u001b[31mb is unhealthy: failed to commit proposal: down\u001b[39m\n');
   });
 
   it('tables are fitted to the width of the terminal', async () => {
     const io = { stdout: fakeOutput(true, 30), stderr: fakeOutput(true), env: {} };
-    health(await createPrinter(io, { format: 'table', hex: false }, ['endpointHealth']));
+    health(await createPrinter({ io }, { format: 'table', hex: false }, ['endpointHealth']));
     for (const line of io.stdout.text.split('\n')) expect(line.length).toBeLessThanOrEqual(30);
   });
 });

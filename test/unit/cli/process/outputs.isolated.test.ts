@@ -2,6 +2,7 @@ import { expect, it, vi } from 'vitest';
 import { builtins } from '../../../../src/base/index.ts';
 import { statusLine } from '../../../../src/cli/io/status-line.ts';
 import { descriptorOutput } from '../../../../src/cli/process/outputs.ts';
+import { fakeIo, fakeRun } from '../../../support/fakes/fake-io.ts';
 
 const written = vi.hoisted((): string[] => []);
 vi.mock('node:fs', async (original) => ({
@@ -22,7 +23,7 @@ it.skipIf(process.platform === 'win32').each<[string, 1 | 2, boolean, string[]]>
   ['a redirected stdout keeps', 1, false, [DRAWN, 'text\n', ERASED]],
 ])('a write to %s the status line', (_, descriptor, isStdoutTty, expected) => {
   vi.spyOn(builtins.tty, 'isatty').mockImplementation((asked) => asked === 2 || isStdoutTty);
-  const line = statusLine({ stderr: { ...descriptorOutput(2), lacksSize: false } });
+  const line = statusLine(fakeRun({ ...fakeIo(), stderr: { ...descriptorOutput(2), lacksSize: false } }));
   line.show('working');
   descriptorOutput(descriptor).write('text\n');
   line.show('working');

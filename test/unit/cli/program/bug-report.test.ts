@@ -3,7 +3,7 @@ import { AssertionFailure } from '../../../../src/base/assert.ts';
 import { CliError } from '../../../../src/cli/errors/errors.ts';
 import { reportError } from '../../../../src/cli/program/report-error.ts';
 import { reportFailure, serverError } from '../../../../src/cli/v2/failures.ts';
-import { fakeIo } from '../../../support/fakes/fake-io.ts';
+import { fakeIo, fakeRun } from '../../../support/fakes/fake-io.ts';
 
 const BUG = 'This is a bug in this program.';
 
@@ -11,7 +11,7 @@ const faultyStep = (message = 'broken'): Error => new TypeError(message);
 
 async function report(error: unknown, line = '', env = {}) {
   const io = fakeIo({ env });
-  const { exitCode } = await reportError(io, error, line.split(' '));
+  const { exitCode } = await reportError(fakeRun(io), error, line.split(' '));
   return { exitCode, err: io.err() };
 }
 
@@ -60,7 +60,7 @@ it('a stack has neither the password nor the message of a cause', async () => {
 
 it('a bug in a v2 command is called a bug, and keeps the exit code of v2', () => {
   const io = fakeIo();
-  expect(reportFailure(io, serverError(faultyStep()), ['--debug'])).toBe(4);
+  expect(reportFailure(fakeRun(io), serverError(faultyStep()), ['--debug'])).toBe(4);
   expect(io.err()).toContain(BUG);
   expect(io.err()).toContain('at faultyStep');
 });

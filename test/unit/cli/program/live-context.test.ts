@@ -6,7 +6,7 @@ import { openFormat } from '../../../../src/cli/printers/create.ts';
 import { defaultSettings, type Settings } from '../../../../src/cli/connection/settings.ts';
 import { textOf } from '../../../support/advice.ts';
 import { fakeClient } from '../../../support/fakes/fake-client.ts';
-import { fakeIo } from '../../../support/fakes/fake-io.ts';
+import { fakeIo, fakeRun } from '../../../support/fakes/fake-io.ts';
 import { until } from '../../../support/until.ts';
 
 async function makeContext(settings: Partial<Settings> = {}, waits = false, tty = false) {
@@ -14,7 +14,7 @@ async function makeContext(settings: Partial<Settings> = {}, waits = false, tty 
   const opened: { config: ClientConfig; notices: ClientNotices; client: ReturnType<typeof fakeClient> }[] = [];
   const { printer } = await openFormat('simple', { out: io.stdout, err: io.stderr, hex: false, columns: undefined });
   const context = new LiveContext(
-    io,
+    fakeRun(io),
     { ...defaultSettings, ...settings },
     printer,
     async (config, notices) => {

@@ -1,0 +1,34 @@
+import type { Adviser } from './adviser.ts';
+import type { Io } from './io.ts';
+import type { Reporter } from './reporter.ts';
+
+export interface ReplacedRelease {
+  /** Such as `3.3`. */
+  readonly series: string;
+  /** Such as `3.3.15`. */
+  readonly version: string;
+  /** The variable or the file. */
+  readonly origin: string;
+}
+
+/** What every step of a command line knows. An `Invocation` and a `Context` both have these fields. */
+export interface Run {
+  readonly io: Io;
+  readonly adviser: Adviser;
+  readonly reporter: Reporter;
+  /** Whether Go's tool accepts the command line too. For hints, ask audience.ts instead. */
+  readonly isGoLine: boolean;
+  /** Go's etcdctl prompts on stdout, and its scripts expect that. Any other output must not begin with a prompt. */
+  readonly promptsOnStdout: boolean;
+  /** The release of Go's etcdctl that we stand in for, from ETCDCTL_REPLACES or `Io.replacesFile`. */
+  readonly replaces?: ReplacedRelease | undefined;
+  /** `replaces`, if that release accepts the command line. Commands ask release-traits.ts about it. */
+  readonly matchedRelease?: ReplacedRelease | undefined;
+}
+
+/** Returns the same run with other facts for its suggested commands, such as their connection. */
+export const withAdviser = <Step extends Run>(run: Step, adviser: Adviser): Step => ({
+  ...run,
+  adviser,
+  reporter: run.reporter.withAdviser(adviser),
+});

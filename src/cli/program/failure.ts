@@ -1,0 +1,51 @@
+/** Ends a v3 command line that has failed. Its error gets the hints that depend on the command and on the typed words. */
+import { hint } from '../../base/index.ts';
+import { UNSUPPORTED_FORMAT } from '../connection/index.ts';
+import { CliError, withDetails } from '../errors/errors.ts';
+import { ExitCode } from '../errors/exit-codes.ts';
+import { FlagError, UnknownCommandError } from '../flags/index.ts';
+import { dashTexts } from '../flags/typographic-dash.ts';
+import { showsRemarks } from '../io/audience.ts';
+import { METRICS_FORMAT } from '../printers/printer.ts';
+import { withExample } from './argument-count.ts';
+import { flagsInGo } from './go-commands.ts';
+import { askedFormat, type CommandLine, type Start } from './invocation.ts';
+import type { TreeCommand } from './program.ts';
+import { reportError } from './report-error.ts';
+
+/**
+ * @param hasOptions whether the command has accepted its arguments
+ * @returns the exit code
+ */
+export async function failCommand(line: CommandLine, error: unknown, hasOptions: boolean): Promise<number> {
+  line.metrics?.end(ExitCode.Error, error);
+  const explained = showsRemarks(line) ? withExample(line, error, hasOptions) : error;
+  return failLine(line, line.selected, withMetricsHint(line, explained));
+}
+
+/** Go's commands treat `-w prometheus` like any other unknown format, and ours give a hint. */
+function withMetricsHint(line: CommandLine, error: unknown): unknown {
+  const isOwn = flagsInGo(`${line.tool.name} ${line.selected.fullName}`) === undefined;
+  const isRefused = error instanceof CliError && error.message === UNSUPPORTED_FORMAT;
+  if (!isOwn || !isRefused || askedFormat(line) !== METRICS_FORMAT) return error;
+  return withDetails(error, [hint`only doctor and snapshot verify have -w prometheus`]);
+}
+
+/** @param selected the last command that was selected */
+export async function failLine(start: Start, selected: TreeCommand, error: unknown): Promise<number> {
+  const { argv } = start;
+  start.reporter.showAll();
+  const isUnparsed = error instanceof FlagError || error instanceof UnknownCommandError;
+  const explained = isUnparsed ? (await import('./usage-hint.ts')).withUsageHint(error, selected, argv) : error;
+  // A person has been warned of a typographic dash before the command began.
+  const isWarned = !isUnparsed && showsRemarks(start);
+  const words = argv.includes('--') ? argv.slice(0, argv.indexOf('--')) : argv;
+  const { exitCode, showUsage } = await reportError(
+    start,
+    explained,
+    argv,
+    isWarned ? [] : dashTexts(words, selected.flags),
+  );
+  if (showUsage) (await import('./help.ts')).printUsage(start, selected);
+  return exitCode;
+}

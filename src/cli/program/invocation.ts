@@ -1,0 +1,106 @@
+import { warning } from '../../base/index.ts';
+import { globalFlags, type GlobalValues, readEnvironment, variableName } from '../connection/index.ts';
+import { imitates } from '../io/release-traits.ts';
+import type { Run } from '../io/run.ts';
+import type { PrinterMethod } from '../printers/printer.ts';
+import { type AnyCommand, type Arguments, type Mutation, outputUseOf } from './command.ts';
+import type { CommandNode } from './command-node.ts';
+import { hasNoDeadlineInGo, isGoFormat } from './go-commands.ts';
+import type { OpenClient } from './live-context.ts';
+import type { MetricsRun } from './metrics-run.ts';
+import { inheritedFlags, type Parsed, type TreeCommand, typedFlags } from './program.ts';
+
+/** A command line before it is parsed. */
+export interface Start extends Run {
+  readonly tool: CommandNode;
+  /** The arguments after the tool's name. */
+  readonly argv: readonly string[];
+  readonly openClient: OpenClient;
+}
+
+/** A command line whose command is selected, but has not yet validated its flags and arguments. */
+export interface CommandLine extends Start {
+  readonly selected: TreeCommand;
+  readonly command: AnyCommand;
+  readonly parsed: Parsed;
+  /** Only set with `-w prometheus`. */
+  readonly metrics?: MetricsRun;
+}
+
+/** A valid command line. */
+export interface Invocation extends CommandLine, Arguments {
+  readonly options: unknown;
+  readonly mutation: Mutation;
+  /** The responses that the command prints. */
+  readonly responses: readonly PrinterMethod[];
+  /** The global flags. Unless the command is offline, they are merged with their variables. */
+  readonly flags: GlobalValues;
+  /** The names of the flags that the command line or a variable has set. */
+  readonly set: ReadonlySet<string>;
+  /** The flags on the command line, with their values. */
+  readonly typed: ReadonlyMap<string, unknown>;
+  /** Whether the arguments are further values of a flag. */
+  readonly takesFurtherWords: boolean;
+}
+
+/** Merges the flags with their variables, and lets the command validate them. */
+export async function validate(line: CommandLine): Promise<Invocation> {
+  const { io, selected, command, parsed } = line;
+  const { values, invocation } = parsed;
+  const typed = typedFlags(parsed);
+  const only = values['onlyEndpoints'];
+  const replaced = Array.isArray(only) && only.join() !== '' ? [variableName('endpoints')] : [];
+  const silent = [...(command.variables ?? []), ...replaced];
+  const reading = readEnvironment(command.offline ? {} : io.env, inheritedFlags(selected.path), typed, silent);
+  const merged = { ...values, ...Object.fromEntries(reading.values) };
+  const set = new Set([...invocation.given, ...reading.values.keys()]);
+  if (!command.offline && Number(merged['commandTimeout']) <= 0 && ignoresZeroTimeout(line)) {
+    merged['commandTimeout'] = globalFlags.commandTimeout.default;
+    set.delete('commandTimeout');
+  }
+  const options = await command.options(merged, invocation);
+  for (const text of reading.warnings) line.reporter.inform(warning`${text}`);
+  // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the global flags are among what every command inherits
+  const flags = merged as unknown as GlobalValues;
+  const mutation =
+    typeof command.mutatesCluster === 'function' ? command.mutatesCluster(options) : command.mutatesCluster === true;
+  const responses = command.prints?.(options) ?? [];
+  const hasGoOutput =
+    command.offline === true || (!writesFile(command, options) && isGoFormat(flags.writeOut, responses));
+  const promptsOnStdout = line.promptsOnStdout && hasGoOutput;
+  let takesFurtherWords = false;
+  for (const key of invocation.given) takesFurtherWords ||= command.flags[key]?.takesFurtherWords === true;
+  return {
+    ...line,
+    ...invocation,
+    takesFurtherWords,
+    options,
+    mutation,
+    responses,
+    flags,
+    typed,
+    set,
+    promptsOnStdout,
+  };
+}
+
+export function askedFormat({ io, tool, parsed: { values, invocation } }: CommandLine): unknown {
+  const isVariable = !invocation.given.has('writeOut') && tool.readsVariables === true;
+  return isVariable ? io.env[variableName('writeOut')] : values['writeOut'];
+}
+
+/** Whether stdout carries the saved data, which Go's etcdctl never writes there. */
+export const writesFile = (command: AnyCommand, options: unknown): boolean =>
+  command.purpose === 'save' && !outputUseOf(command, options).isReport;
+
+/**
+ * A timeout of 0 lets every request fail. A working script can have such a timeout only where Go's etcdctl ignores it.
+ * Many of Go's commands also ignore the variable, because they read it too late.
+ */
+function ignoresZeroTimeout(line: CommandLine): boolean {
+  if (!line.parsed.invocation.given.has('commandTimeout')) return true;
+  const name = line.selected.fullName;
+  return (
+    hasNoDeadlineInGo(`${line.tool.name} ${name}`) || (name === 'snapshot save' && imitates(line, 'saveHasNoDeadline'))
+  );
+}

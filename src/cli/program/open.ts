@@ -1,0 +1,70 @@
+/** Opens the context in which a command runs, and guards the cluster while the command runs. */
+import { replacedContext, type Settings } from '../connection/index.ts';
+import { withAdviser } from '../io/run.ts';
+import { outputUseOf } from './command.ts';
+import type { Invocation } from './invocation.ts';
+import { LiveContext } from './live-context.ts';
+import type { Target } from './target/target.ts';
+
+/**
+ * Asks the servers only if the command line may name more than one cluster.
+ * @throws the target's failure, after a command that diagnoses has reported on it
+ */
+export async function open(given: Invocation, target: Target): Promise<LiveContext> {
+  const invocation = withAdviser(given, target.adviser);
+  const { io, reporter, command, options, mutation } = invocation;
+  await io.useOutput?.({ ...outputUseOf(command, options, mutation), reporter });
+  if (target.settings === undefined)
+    return (await import('./without-cluster.ts')).openWithoutCluster(invocation, target);
+  const { createPrinter } = await import('../printers/index.ts');
+  const isDryRun = invocation.parsed.values['dryRun'] === true;
+  const print =
+    invocation.metrics?.print ?? (await createPrinter(invocation, target.settings, invocation.responses, isDryRun));
+  const settings = await checkEndpoints(
+    invocation,
+    new LiveContext(invocation, target.settings, print, target.openClient),
+  );
+  const waits = typeof command.waits === 'function' ? command.waits(options, settings) : command.waits;
+  return new LiveContext(invocation, settings, print, target.openClient, waits);
+}
+
+/** Returns the settings with the endpoints that the command may use. */
+async function checkEndpoints(invocation: Invocation, probe: LiveContext): Promise<Settings> {
+  const { command, endpointLists, flags, typed } = invocation;
+  let { settings } = probe;
+  try {
+    if (endpointLists !== undefined && flags.discoverySrv === '')
+      settings = await (await import('./target/one-cluster.ts')).checkEndpointLists(probe, command, endpointLists);
+    if (settings.local !== undefined && typed.has('endpoints'))
+      settings = await (await import('./target/local-cluster.ts')).checkLocalCluster(
+        probe,
+        invocation,
+        settings,
+        settings.local,
+      );
+    return settings;
+  } finally {
+    probe.close();
+  }
+}
+
+/** Asks before `run` changes a protected cluster or leaves a sandbox. Closes the context afterwards. */
+export async function guarded<Result>(
+  invocation: Invocation,
+  context: LiveContext,
+  run: () => Promise<Result>,
+): Promise<Result> {
+  const { io, command, mutation, given } = invocation;
+  const { settings } = context;
+  const replaced = mutation === true && !settings.context ? replacedContext(io, given, 'write') : undefined;
+  try {
+    const mayLeaveSandbox = mutation !== false && Boolean(io.env['SANDBOX_ETCD_ENDPOINTS']);
+    if (!settings.context && !replaced && !mayLeaveSandbox && typeof mutation === 'boolean') return await run();
+    return await (await import('./guard.ts')).runGuarded(context, { mutation, given, replaced }, run);
+  } catch (error) {
+    if (!command.takesKey || (settings.client.user ?? settings.client.tls) === undefined) throw error;
+    throw await (await import('./denied-hint.ts')).withAllowedKeys(context, error, mutation === true);
+  } finally {
+    if (io.endsWithCommand !== true) context.close();
+  }
+}

@@ -1,0 +1,89 @@
+/** The first step of a v3 command line: commander selects the command, which then validates its flags and arguments. */
+import { warning } from '../../base/index.ts';
+import { ExitCode } from '../errors/exit-codes.ts';
+import { refuseEmptyFlags, UnknownCommandError } from '../flags/index.ts';
+import { showsRemarks } from '../io/audience.ts';
+import { withAdviser } from '../io/run.ts';
+import { METRICS_FORMAT } from '../printers/printer.ts';
+import type { AnyCommand } from './command.ts';
+import { isGoCommandLine } from './go-commands.ts';
+import { askedFormat, type CommandLine, type Invocation, type Start, validate, writesFile } from './invocation.ts';
+import { inheritedFlags, type Parsed, TreeCommand, typedFlags } from './program.ts';
+import { withChosenEndpoints } from './target/chosen-endpoints.ts';
+
+/** @returns an exit code if the line has already ended: it is invalid, or it asks for help or for completion */
+export async function parse(given: Start): Promise<Invocation | number> {
+  const { tool, argv, io, adviser } = given;
+  const sudo = io.env['SUDO_COMMAND'] ? await import('../process/sudo.ts') : undefined;
+  const start = sudo ? withAdviser(given, adviser.with({ launcher: sudo.sudoLauncher(io) })) : given;
+  const program = TreeCommand.program(tool);
+  let line: CommandLine | undefined;
+  try {
+    if ((argv[0] === '__complete' || argv[0] === '__completeNoDesc') && argv.length > 1)
+      return await (await import('./complete.ts')).complete(start);
+    const parsed = await program.select(argv);
+    const command = await commandOf(program.selected, parsed);
+    if (command === undefined) {
+      (await import('./help.ts')).printHelp(start, program.selected);
+      return ExitCode.Success;
+    }
+    line = await lineOf(start, program.selected, command, parsed);
+    return await checked(line);
+  } catch (error) {
+    const { failCommand, failLine } = await import('./failure.ts');
+    return line ? failCommand(line, error, false) : failLine(start, program.selected, error);
+  }
+}
+
+/** Returns undefined for help. A parent command prints its help too, unless it was given an unknown subcommand. */
+async function commandOf(
+  { definition, node }: TreeCommand,
+  { values, invocation }: Parsed,
+): Promise<AnyCommand | undefined> {
+  if (values['help'] === true) return undefined;
+  if (definition !== undefined) return definition;
+  const [unknown] = invocation.args;
+  if (unknown !== undefined) throw new UnknownCommandError(unknown);
+  return values['version'] === true ? node.children?.find(({ name }) => name === 'version')?.load?.() : undefined;
+}
+
+/** Decides who reads the output, and how the line relates to Go's tools. */
+async function lineOf(start: Start, selected: TreeCommand, command: AnyCommand, typed: Parsed): Promise<CommandLine> {
+  const { tool, io } = start;
+  const isGoLine = isGoCommandLine(tool.name, selected.fullName, typed.invocation.given);
+  const parsed = withChosenEndpoints(io, command, isGoLine, typed);
+  const reporter = start.reporter.forAudience({ io, isGoLine });
+  let line: CommandLine = { ...start, isGoLine, promptsOnStdout: isGoLine, reporter, selected, command, parsed };
+  if (isGoLine && start.replaces !== undefined && tool.name === 'etcdctl')
+    line = (await import('./imitation.ts')).withImitation(line);
+  if (parsed.values['quiet'] === true) line = await withQuiet(line);
+  return askedFormat(line) === METRICS_FORMAT ? (await import('./metrics-run.ts')).withMetrics(line) : line;
+}
+
+async function withQuiet(line: CommandLine): Promise<CommandLine> {
+  const { command, parsed, isGoLine } = line;
+  const hasData =
+    (askedFormat(line) || 'simple') !== 'simple' ||
+    (command.purpose === 'save' && writesFile(command, await command.options(parsed.values, parsed.invocation)));
+  const { io, endQuiet } = (await import('../io/quiet.ts')).holdOutput(line.io, hasData);
+  return { ...line, io, reporter: line.reporter.forAudience({ io, isGoLine }, endQuiet) };
+}
+
+/** Validates the line, and names the mistakes that Go's tools overlook. */
+async function checked(line: CommandLine): Promise<Invocation> {
+  const { selected, command, parsed, reporter } = line;
+  const typed = typedFlags(parsed);
+  const words = showsRemarks(line) ? await import('./argument-count.ts') : undefined;
+  words?.warnOfDashes(line);
+  // As in Go's etcdctl, an empty global flag is refused only when a connection is made.
+  refuseEmptyFlags(command.flags, typed);
+  if (parsed.hasEmptyText) {
+    const { emptyFlagWarnings } = await import('../flags/empty-warnings.ts');
+    const specs = { ...inheritedFlags(selected.path), ...command.flags };
+    for (const text of emptyFlagWarnings(specs, typed, parsed.texts)) reporter.report(warning`${text}`);
+  }
+  if (command.diagnoses) reporter.collect();
+  const invocation = await validate(line);
+  words?.checkSurplus(invocation);
+  return invocation;
+}
