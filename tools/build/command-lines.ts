@@ -30,6 +30,7 @@ const EVERYDAY_COMMANDS = [
   'src/cli/printers/json/index.ts',
   'src/cli/printers/simple/index.ts',
   'src/cli/printers/table/index.ts',
+  'src/cli/program/mistakes.ts',
   'src/cli/program/target/unchecked-endpoints.ts',
   'src/client/pages/packed-call.ts',
   'src/client/tls/tls.ts',

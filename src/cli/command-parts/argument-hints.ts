@@ -72,11 +72,10 @@ export async function missingKeyHint(
 /** Returns the hint for a person that several arguments of `get` are not several keys. */
 export function rangeHint(
   context: Context,
-  [first = '', end = '', ...ignored]: readonly string[],
+  [first = '', end = '']: readonly string[],
 ): Message | undefined {
   if (!isPersonAtShell(context.io) || hasDashedFlag(first, end)) return undefined;
-  const rest = ignored.length > 0 ? ', and ignores further arguments' : '';
-  return hint`get reads the range from ${quote(first)} to before ${quote(end)}${rest}. To read several keys, use --prefix, --glob, or one get for each key`;
+  return hint`get reads the range from ${quote(first)} to before ${quote(end)}. To read several keys, use --prefix, --glob, or one get for each key`;
 }
 
 /** Tells a person if the argument of `export` matches no key, and looks like a pattern or the name of an output file. */

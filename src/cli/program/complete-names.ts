@@ -134,6 +134,6 @@ async function openContext(start: Start, selected: TreeCommand, parsed: Parsed):
     run: async () => undefined,
   });
   const chosen = withChosenEndpoints(start.io, standIn, false, parsed);
-  const invocation = await validate({ ...start, selected, command: standIn, parsed: chosen });
+  const invocation = await validate({ ...start, selected, command: standIn, parsed: chosen, isLenient: false });
   return open(invocation, await resolve(invocation));
 }

@@ -7,9 +7,9 @@ import { FlagError, UnknownCommandError } from '../flags/index.ts';
 import { dashTexts } from '../flags/typographic-dash.ts';
 import { showsRemarks } from '../io/audience.ts';
 import { METRICS_FORMAT } from '../printers/printer.ts';
-import { withExample } from './argument-count.ts';
 import { flagsInGo } from './go-commands.ts';
 import { askedFormat, type CommandLine, type Start } from './invocation.ts';
+import { argumentCount } from './mistakes.ts';
 import type { TreeCommand } from './program.ts';
 import { reportError } from './report-error.ts';
 
@@ -21,6 +21,18 @@ export async function failCommand(line: CommandLine, error: unknown, hasOptions:
   line.metrics?.end(ExitCode.Error, error);
   const explained = showsRemarks(line) ? withExample(line, error, hasOptions) : error;
   return failLine(line, line.selected, withMetricsHint(line, explained));
+}
+
+/** Adds the command's first example to the error for a missing argument. */
+function withExample({ command, parsed }: CommandLine, error: unknown, hasOptions: boolean): unknown {
+  if (!(error instanceof CliError) || (hasOptions && error.details.length > 0)) return error;
+  if (error.exitCode !== ExitCode.BadArgs && !error.showUsage) return error;
+  const given = parsed.invocation.args.length;
+  const isMissing = given < argumentCount(command.usage).least || (given === 0 && error.message.includes('argument'));
+  const [example] = command.examples;
+  if (!isMissing || example === undefined) return error;
+  const details = [...error.details, advice`for example: ${example}`];
+  return new CliError(error.exitCode, error.message, { details, showUsage: error.showUsage, cause: error });
 }
 
 /** Go's commands treat `-w prometheus` like any other unknown format, and ours give a hint. */
@@ -37,14 +49,12 @@ export async function failLine(start: Start, selected: TreeCommand, error: unkno
   start.reporter.showAll();
   const isUnparsed = error instanceof FlagError || error instanceof UnknownCommandError;
   const explained = isUnparsed ? (await import('./usage-hint.ts')).withUsageHint(error, selected, argv) : error;
-  // A person has been warned of a typographic dash before the command began.
-  const isWarned = !isUnparsed && showsRemarks(start);
   const words = argv.includes('--') ? argv.slice(0, argv.indexOf('--')) : argv;
   const { exitCode, showUsage } = await reportError(
     start,
     explained,
     argv,
-    isWarned ? [] : dashTexts(words, selected.flags),
+    dashTexts(words, selected.flags),
   );
   if (showUsage) (await import('./help.ts')).printUsage(start, selected);
   return exitCode;

@@ -23,6 +23,8 @@ export interface CommandLine extends Start {
   readonly selected: TreeCommand;
   readonly command: AnyCommand;
   readonly parsed: Parsed;
+  /** Whether this is a script's line for Go's tool. Only such a line may have the mistakes that Go overlooks. */
+  readonly isLenient: boolean;
   /** Only set with `-w prometheus`. */
   readonly metrics?: MetricsRun;
 }

@@ -2,7 +2,7 @@
 import { warning } from '../../base/index.ts';
 import { ExitCode } from '../errors/exit-codes.ts';
 import { refuseEmptyFlags, UnknownCommandError } from '../flags/index.ts';
-import { showsRemarks } from '../io/audience.ts';
+import { isPersonAtShell } from '../io/audience.ts';
 import { withAdviser } from '../io/run.ts';
 import { METRICS_FORMAT } from '../printers/printer.ts';
 import type { AnyCommand } from './command.ts';
@@ -52,8 +52,9 @@ async function lineOf(start: Start, selected: TreeCommand, command: AnyCommand, 
   const { tool, io } = start;
   const isGoLine = isGoCommandLine(tool.name, selected.fullName, typed.invocation.given);
   const parsed = withChosenEndpoints(io, command, isGoLine, typed);
+  const isLenient = isGoLine && !isPersonAtShell(io);
   const reporter = start.reporter.forAudience({ io, isGoLine });
-  let line: CommandLine = { ...start, isGoLine, promptsOnStdout: isGoLine, reporter, selected, command, parsed };
+  let line: CommandLine = { ...start, isGoLine, isLenient, promptsOnStdout: isGoLine, reporter, selected, command, parsed };
   if (isGoLine && start.replaces !== undefined && tool.name === 'etcdctl')
     line = (await import('./imitation.ts')).withImitation(line);
   if (parsed.values['quiet'] === true) line = await withQuiet(line);
@@ -69,12 +70,18 @@ async function withQuiet(line: CommandLine): Promise<CommandLine> {
   return { ...line, io, reporter: line.reporter.forAudience({ io, isGoLine }, endQuiet) };
 }
 
-/** Validates the line, and names the mistakes that Go's tools overlook. */
+/** An argument that begins with neither a letter, a digit nor a visible sign of ASCII may be a mistyped flag. */
+const MAY_BE_MISTYPED = /\0-?[^\0!-~]/;
+
+/** Validates the line, and refuses the mistakes that Go's tools overlook. */
 async function checked(line: CommandLine): Promise<Invocation> {
-  const { selected, command, parsed, reporter } = line;
+  const { tool, argv, selected, command, parsed, reporter, isLenient } = line;
   const typed = typedFlags(parsed);
-  const words = showsRemarks(line) ? await import('./argument-count.ts') : undefined;
-  words?.warnOfDashes(line);
+  if (MAY_BE_MISTYPED.test(`\0${parsed.invocation.args.join('\0')}`)) {
+    const { refuseDashes } = await import('./mistakes.ts');
+    const staysLenient = (key: string): boolean => isLenient && isGoCommandLine(tool.name, selected.fullName, [key]);
+    refuseDashes(parsed.invocation, selected.flags, staysLenient);
+  }
   // As in Go's etcdctl, an empty global flag is refused only when a connection is made.
   refuseEmptyFlags(command.flags, typed);
   if (parsed.hasEmptyText) {
@@ -83,7 +90,15 @@ async function checked(line: CommandLine): Promise<Invocation> {
     for (const text of emptyFlagWarnings(specs, typed, parsed.texts)) reporter.report(warning`${text}`);
   }
   if (command.diagnoses) reporter.collect();
+  // The command's own error for its arguments comes first, because it is Go's.
   const invocation = await validate(line);
-  words?.checkSurplus(invocation);
+  if (!isLenient && invocation.args.length > 0 && !invocation.takesFurtherWords) {
+    const { refuseSurplus, surplusOf } = await import('./mistakes.ts');
+    const surplus = surplusOf(command.usage, invocation);
+    // A health check deals with an endpoint after a space when its target is resolved.
+    const stray = command.purpose === 'health' ? (await import('./target/unchecked-endpoints.ts')).strayEndpoints(invocation) : [];
+    const isEndpoint = (word: string): boolean => stray.some((endpoint) => word.includes(endpoint));
+    refuseSurplus(selected.fullName, command.usage, surplus.filter((word) => !isEndpoint(word)), argv);
+  }
   return invocation;
 }

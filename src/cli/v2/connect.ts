@@ -6,7 +6,7 @@ import { CliError } from '../errors/errors.ts';
 import { formatCsvLine, valuesOf } from '../flags/index.ts';
 import { defineCommand } from '../program/command.ts';
 import type { Context } from '../program/context.ts';
-import { type Start, validate } from '../program/invocation.ts';
+import { type CommandLine, type Start, validate } from '../program/invocation.ts';
 import { guarded, open } from '../program/open.ts';
 import { TreeCommand } from '../program/program.ts';
 import { withChosenEndpoints } from '../program/target/chosen-endpoints.ts';
@@ -20,7 +20,7 @@ import { asV3Settings } from './v3-settings.ts';
 const DEFAULT_ENDPOINTS = ['http://127.0.0.1:2379', 'http://127.0.0.1:4001'];
 
 export const connector =
-  (start: Start, typed: Typed, takesV3Flags: boolean, onTarget: (target: Target) => void): Call['connect'] =>
+  (start: Start & Pick<CommandLine, 'isLenient'>, typed: Typed, takesV3Flags: boolean, onTarget: (target: Target) => void): Call['connect'] =>
   async ({ changes, syncs = true }, use) => {
     const globals = valuesOf(v2Globals, typed);
     const { flags, env } = asV3Settings(typed, start.io.env, takesV3Flags);

@@ -8,7 +8,7 @@ import { valuesOf } from '../flags/index.ts';
 import { isPersonAtShell } from '../io/audience.ts';
 import { hasTrait } from '../io/release-traits.ts';
 import { withAdviser } from '../io/run.ts';
-import { warnOfSurplus } from '../program/argument-count.ts';
+import { refuseDashes, refuseSurplus, surplusOf } from '../program/mistakes.ts';
 import type { Start } from '../program/invocation.ts';
 import type { Target } from '../program/target/target.ts';
 import { version } from '../version.ts';
@@ -85,14 +85,17 @@ async function runCommand(
   });
   if (command === undefined || typed.get('help') === true)
     return io.stdout.write(helpText(v2Commands, name, adviser.text));
-  // The commands for members, users and roles refuse surplus arguments.
-  if (!name.includes(' ') && isPersonAtShell(io)) warnOfSurplus(start, name, command.usage, positional.args.length);
+  const isGoFlag = (key: string): boolean => key !== 'yes' && (key in v2Globals || key in command.flags);
+  const isLenient = !isPersonAtShell(io) && [...typed.keys()].every(isGoFlag);
+  refuseDashes(positional, { ...v2Globals, ...specs }, (key) => isLenient && isGoFlag(key));
+  // The commands for members, users and roles have Go's own error for a surplus.
+  if (!isLenient && !name.includes(' ')) refuseSurplus(name, command.usage, surplusOf(command.usage, positional), start.argv);
   return command.run({
     ...start,
     globals: valuesOf(v2Globals, typed),
     flags: valuesOf(command.flags, typed),
     ...positional,
     print: (...lines) => io.stdout.write(lines.map((line) => `${line}\n`).join('')),
-    connect: connector(start, typed, takesV3Flags, onTarget),
+    connect: connector({ ...start, isLenient }, typed, takesV3Flags, onTarget),
   });
 }

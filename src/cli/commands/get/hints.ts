@@ -21,10 +21,10 @@ async function argumentHint(
 /** For a person, `missingKeyHint` has counted the keys below the key, and would have reported any. */
 const afterCount = ({ io }: Context, get: Get): Read => ({ ...get, hasNoKeysBelow: isPersonAtShell(io) });
 
-export async function hintAfterRead(context: Context, get: Get, hasFound: boolean): Promise<void> {
+export async function hintAfterRead(context: Context, get: Get): Promise<void> {
   const hint = await argumentHint(context, get);
   if (hint !== undefined) context.report(hint);
-  else if (!hasFound) hintAtMissingObject(context, afterCount(context, get));
+  else hintAtMissingObject(context, afterCount(context, get));
 }
 
 export async function withHint(context: Context, get: Get, error: NoSuchKeyError): Promise<NoSuchKeyError> {

@@ -30,8 +30,6 @@ async function run(context: Context, { flags, invocation, values }: Options): Pr
     return watchInteractively(context, (await context.client()).watch, printer);
   }
   const order = watchOrder(flags, invocation, context.io.env);
-  if ((invocation.argsBeforeDash ?? invocation.args.length) > 2 && showsRemarks(context))
-    context.report(warning`watch ignores all keys except the first. For several keys, use --prefix or --interactive`);
   if (awaitsState(flags) && order.exec.length > 0) {
     context.report(
       explained(

@@ -16,6 +16,14 @@ import type { Invocation } from '../invocation.ts';
 
 const wordsOf = (texts: readonly string[]): string[] => texts.flatMap((text) => text.match(/[^\s,"]+/g) ?? []);
 
+/** Returns the arguments of a health check that look like endpoints. */
+export function strayEndpoints({ args, endpointTexts, io, takesFurtherWords }: Invocation): string[] {
+  const texts = endpointTexts ?? [io.env[variableName('endpoints')] ?? ''];
+  const hasBareHosts = wordsOf(texts).some((word) => /^[\w-]+$/.test(word));
+  const isEndpoint = (word: string): boolean => /[.:]/.test(word) || (hasBareHosts && !/^(true|false)$/.test(word));
+  return takesFurtherWords ? [] : wordsOf(args).filter(isEndpoint);
+}
+
 function uncheckedEndpoints(line: Invocation, settings: Settings): string[] {
   const { flags, io } = line;
   const readsVariable = settings.context === undefined && settings.local === undefined;
@@ -25,18 +33,14 @@ function uncheckedEndpoints(line: Invocation, settings: Settings): string[] {
   // Of a text that the flag's parser has read whole, only DNS can replace the endpoints without the user's intent.
   const isReplaced = flags.discoverySrv !== '' || !line.set.has('endpoints');
   const listed = wordsOf(texts.filter((text) => isReplaced || /[^\s,]\s+[^\s,]|[\r\n]/.test(text.trim())));
-  const hasBareHosts = wordsOf(texts).some((word) => /^[\w-]+$/.test(word));
-  const stray = wordsOf(line.takesFurtherWords ? [] : line.args).filter(
-    (word) => /[.:]/.test(word) || (hasBareHosts && !/^(true|false)$/.test(word)),
-  );
   const used = [...settings.client.endpoints, ...wordsOf(sockets)];
-  return distinctEndpoints([...listed, ...stray]).filter((word) => !includesEndpoint(used, word));
+  return distinctEndpoints([...listed, ...strayEndpoints(line)]).filter((word) => !includesEndpoint(used, word));
 }
 
 /**
  * Returns the settings of a health check. A script for Go's `endpoint health` also checks the endpoints that Go leaves
  * out. Go's other commands keep their result, and name these endpoints.
- * @throws {CliError} exit code 1 if an endpoint would be left out of a command line that Go does not accept
+ * @throws {CliError} exit code 1 if an endpoint would be left out of a line that is not a script's line for Go
  */
 export function withAllEndpoints(line: Invocation, settings: Settings): Settings {
   const { reporter, isGoLine: isGo } = line;
@@ -54,7 +58,7 @@ export function withAllEndpoints(line: Invocation, settings: Settings): Settings
     line.flags.discoverySrv === ''
       ? hint`give one list with commas, and without spaces or line breaks, as in --endpoints=URL1,URL2`
       : hint`the records of --discovery-srv replace the endpoints, so give only one of the two`;
-  if (!isGo || addsEndpoints) throw commandError(problem, [fix]);
+  if (!line.isLenient || addsEndpoints) throw commandError(problem, [fix]);
   reporter.report(explained(warning`${problem}`, [fix]));
   return settings;
 }

@@ -1,0 +1,63 @@
+/**
+ * Refuses the words that Go's tools drop in silence: a surplus argument, and a flag with a typographic dash. A script may
+ * rely on that leniency, but only in a line that Go accepts. The numbers come from the usage line, so that no command is left out.
+ */
+import { hint, type Message } from '../../base/index.ts';
+import { badArgs } from '../errors/errors.ts';
+import type { FlagSpecs } from '../flags/index.ts';
+import { dashText, flagKeyOf, mistypedFlag } from '../flags/typographic-dash.ts';
+import type { Arguments } from './command.ts';
+
+type Words = Pick<Arguments, 'args' | 'argsBeforeDash'>;
+
+/** The parts of a usage line that are no arguments: placeholders for flags, a flag with its value, and a remark. */
+const NO_ARGUMENT = /\[(options|connection flags|--)\]|--[\w-]+[ =][<{].*?[>}]|\(.*\)/g;
+
+export function argumentCount(usage: string): { readonly least: number; readonly most: number } {
+  const names = usage.replace(NO_ARGUMENT, '').match(/\[.*?\]|<.*?>/g) ?? [];
+  return {
+    least: names.filter((name) => name.startsWith('<')).length,
+    most: /\.\.\.|\[(command|arguments)\]/.test(usage) ? Infinity : names.length,
+  };
+}
+
+/**
+ * @param staysLenient whether the line would still be a script's line for Go if the flag with this key were typed correctly
+ * @throws {CliError} exit code 128
+ */
+export function refuseDashes({ args, argsBeforeDash }: Words, specs: FlagSpecs, staysLenient: (key: string) => boolean): void {
+  for (const word of args.slice(0, argsBeforeDash)) {
+    const flag = mistypedFlag(word);
+    // A sentence may begin with a dash and the name of a flag.
+    const key = flag && /^($|=)/.test(word.slice(flag.typed.length)) ? flagKeyOf(flag, specs) : undefined;
+    if (flag && key !== undefined && !staysLenient(key))
+      throw badArgs('a flag is mistyped: nothing was done', [dashText(flag), hint`write -- before an argument that is meant as it is`]);
+  }
+}
+
+/** Returns the arguments that the command would drop. In a usage line with `[--]`, the words after `--` are a program. */
+export function surplusOf(usage: string, { args, argsBeforeDash }: Words): readonly string[] {
+  const [own = '', program] = usage.split(/(?<=\] )\[--\] \[exec/);
+  return args.slice(argumentCount(own).most, program === undefined ? undefined : argsBeforeDash);
+}
+
+const SEVERAL_KEYS = hint`a second argument is the end of a range. For several keys, use --prefix, or one command for each key`;
+const QUOTES = hint`a value with spaces needs quotes, as in "two words"`;
+const HINTS: Readonly<Record<string, Message>> = { get: SEVERAL_KEYS, watch: SEVERAL_KEYS, put: QUOTES, set: QUOTES };
+
+/**
+ * The error does not repeat the words, because they may be parts of a password or of a secret value.
+ * @param argv the whole command line
+ * @throws {CliError} exit code 128
+ */
+export function refuseSurplus(name: string, usage: string, surplus: readonly string[], argv: readonly string[]): void {
+  // An unset variable leaves an empty word, and `--cluster true` means what it says.
+  const isHarmless = (word: string): boolean =>
+    word === '' || (word === 'true' && argv.every((each, at) => each !== word || /^--[\w-]+$/.test(argv[at - 1] ?? '')));
+  const count = surplus.filter((word) => !isHarmless(word)).length;
+  if (count === 0) return;
+  throw badArgs(`${name} has ${count === 1 ? '1 argument' : `${count} arguments`} too many: nothing was done`, [
+    `usage: ${name} ${usage}`.trim(),
+    ...(HINTS[name] ? [HINTS[name]] : []),
+  ]);
+}
