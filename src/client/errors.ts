@@ -16,6 +16,8 @@ export interface Explanation {
   readonly hint?: Advice;
   /** The hint asks for TLS, or for one of its files. */
   readonly needsTls?: boolean;
+  /** The cause says where the connection settings came from. */
+  readonly isOrigin?: boolean;
 }
 
 /** Why a call reached no endpoint: no connection could be made, or one side refused the other's certificate. */

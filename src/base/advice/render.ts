@@ -26,6 +26,8 @@ export interface Printing {
   /** Whether this host would send the words after `etcdctl` to the v2 API. */
   readonly getsV2?: ((words: readonly string[]) => boolean) | undefined;
   readonly isAtShell?: () => boolean;
+  /** The command line names a cluster, but has failed before that cluster was known. A whole command would miss it. */
+  readonly lacksTarget?: boolean;
 }
 
 /** A part of printed advice. It has `command` if it is a command, and its `text` may then have backticks. */
@@ -103,16 +105,18 @@ function callLine(call: Call, printing: Printing): string {
 
 function etcdctlLine({ tokens: own, target, isDirect }: Call, printing: Printing): string {
   const { launcher = [], connection } = printing;
-  const added = isOffline(own) ? [] : flagTokens(target ?? connection?.flags ?? {});
+  const isOffline = isAmong(OFFLINE_COMMANDS, own);
+  if (printing.lacksTarget && !isOffline && target === undefined) return format([], own);
+  const added = isOffline ? [] : flagTokens(target ?? connection?.flags ?? {});
   const tokens = [...own, ...added.filter((flag) => !isReplaced(flag, own))];
   const words = tokens.map(({ text, isOperand }) => (isOperand ? 'operand' : text));
   const program = (isDirect ? undefined : connection?.program) ?? ['etcdctl'];
   return format([...launcher, ...program, ...flagsForV3(words, printing)], tokens);
 }
 
-function isOffline(tokens: readonly Token[]): boolean {
+function isAmong(names: readonly string[], tokens: readonly Token[]): boolean {
   const line = tokens.map(({ text }) => `${text} `).join('');
-  return OFFLINE_COMMANDS.some((name) => line.startsWith(`${name} `));
+  return names.some((name) => line.startsWith(`${name} `));
 }
 
 /**

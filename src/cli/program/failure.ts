@@ -1,11 +1,13 @@
 /** Ends a v3 command line that has failed. Its error gets the hints that depend on the command and on the typed words. */
 import { hint } from '../../base/index.ts';
-import { UNSUPPORTED_FORMAT } from '../connection/index.ts';
+import { accessFlags, UNSUPPORTED_FORMAT, variableName } from '../connection/index.ts';
 import { CliError, withDetails } from '../errors/errors.ts';
 import { ExitCode } from '../errors/exit-codes.ts';
-import { FlagError, UnknownCommandError } from '../flags/index.ts';
+import { FlagError, flagName, UnknownCommandError } from '../flags/index.ts';
 import { dashTexts } from '../flags/typographic-dash.ts';
 import { showsRemarks } from '../io/audience.ts';
+import { exampleText } from '../io/adviser.ts';
+import { withAdviser } from '../io/run.ts';
 import { METRICS_FORMAT } from '../printers/printer.ts';
 import { flagsInGo } from './go-commands.ts';
 import { askedFormat, type CommandLine, type Start } from './invocation.ts';
@@ -17,21 +19,23 @@ import { reportError } from './report-error.ts';
  * @param hasOptions whether the command has accepted its arguments
  * @returns the exit code
  */
-export async function failCommand(line: CommandLine, error: unknown, hasOptions: boolean): Promise<number> {
+export async function failCommand(given: CommandLine, error: unknown, hasOptions: boolean): Promise<number> {
+  const line = hasOptions ? given : withoutTarget(given);
   line.metrics?.end(ExitCode.Error, error);
   const explained = showsRemarks(line) ? withExample(line, error, hasOptions) : error;
-  return failLine(line, line.selected, withMetricsHint(line, explained));
+  return report(line, line.selected, withMetricsHint(line, explained));
 }
 
 /** Adds the command's first example to the error for a missing argument. */
-function withExample({ command, parsed }: CommandLine, error: unknown, hasOptions: boolean): unknown {
+function withExample({ adviser, command, parsed }: CommandLine, error: unknown, hasOptions: boolean): unknown {
   if (!(error instanceof CliError) || (hasOptions && error.details.length > 0)) return error;
   if (error.exitCode !== ExitCode.BadArgs && !error.showUsage) return error;
   const given = parsed.invocation.args.length;
   const isMissing = given < argumentCount(command.usage).least || (given === 0 && error.message.includes('argument'));
   const [example] = command.examples;
   if (!isMissing || example === undefined) return error;
-  const details = [...error.details, advice`for example: ${example}`];
+  const shown = adviser.printing.lacksTarget && !command.offline ? exampleText(example).replace(/^etcdctl /, '') : example;
+  const details = [...error.details, advice`for example: ${shown}`];
   return new CliError(error.exitCode, error.message, { details, showUsage: error.showUsage, cause: error });
 }
 
@@ -44,7 +48,22 @@ function withMetricsHint(line: CommandLine, error: unknown): unknown {
 }
 
 /** @param selected the last command that was selected */
-export async function failLine(start: Start, selected: TreeCommand, error: unknown): Promise<number> {
+export const failLine = (start: Start, selected: TreeCommand, error: unknown): Promise<number> =>
+  report(withoutTarget(start), selected, error);
+
+/** The flags of v2 count too, because the line may have been meant for v2. */
+const CONNECTION_FLAGS = [...accessFlags, 'context', 'onlyEndpoints', 'local', 'localMember', 'peers', 'endpoint'];
+
+/** If a line names no cluster, a plain command reaches the same cluster. Otherwise a hint names only the words to type. */
+function withoutTarget<Step extends Start>(step: Step): Step {
+  const { argv, io, tool } = step;
+  const names = argv.map((word) => word.replace(/=.*/s, ''));
+  const isSet = (flag: string): boolean => names.includes(`--${flagName(flag)}`) || Boolean(io.env[variableName(flag)]);
+  const lacksTarget = tool.readsVariables === true && (CONNECTION_FLAGS.some(isSet) || names.includes('-C'));
+  return withAdviser(step, step.adviser.with({ lacksTarget }));
+}
+
+async function report(start: Start, selected: TreeCommand, error: unknown): Promise<number> {
   const { argv } = start;
   start.reporter.showAll();
   const isUnparsed = error instanceof FlagError || error instanceof UnknownCommandError;

@@ -121,12 +121,13 @@ async function announceChange(
 }
 
 /** Adds the context's name to a request error, because the command line may not show that a context was used. */
-function withContextNote(error: unknown, name: string): unknown {
-  if (!(error instanceof ClientError)) return error;
+export function withContextNote(error: unknown, name: string): unknown {
+  // The error of a second cluster already names its own context.
+  if (!(error instanceof ClientError) || error.explanations.some(({ isOrigin }) => isOrigin)) return error;
   const { kind, message, code, explanations } = error;
   return new ClientError(kind, message, {
     ...(code !== undefined && { code }),
-    explanations: [...explanations, { cause: `the connection settings came from the context ${name}` }],
+    explanations: [...explanations, { cause: `the connection settings came from the context ${name}`, isOrigin: true }],
     cause: error,
   });
 }

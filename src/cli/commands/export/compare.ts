@@ -1,6 +1,7 @@
 /** `export --compare-context` and `--compare-endpoints`: lists the keys in which another cluster differs. */
 import { prefixRange, quote, warning } from '../../../base/index.ts';
 import type { KeyChange, LiveKey } from '../../../offline/snapshot/index.ts';
+import type { ClusterAccess } from '../../../operations/index.ts';
 import { type Comparison, compareClusters } from '../../../operations/keys/index.ts';
 import type { KeyValue } from '../../../protocol/wire/index.ts';
 import { printInBatches } from '../../command-parts/batches.ts';
@@ -10,15 +11,18 @@ import { configOf } from '../../command-parts/other-connection.ts';
 import { ContextStore } from '../../connection/contexts/index.ts';
 import { commandError } from '../../errors/errors.ts';
 import type { ConfigChanges, Context } from '../../program/context.ts';
+import { withContextNote } from '../../program/guard.ts';
 import { diffReport } from '../snapshot/diff.ts';
 
 export type OtherCluster = { readonly context: string } | { readonly endpoints: readonly string[] };
 
-async function connectionTo(context: Context, other: OtherCluster): Promise<ConfigChanges> {
-  if ('endpoints' in other) return other;
+async function accessTo(context: Context, other: OtherCluster): Promise<ClusterAccess> {
+  if ('endpoints' in other) return clusterAccess(context, other);
   const { context: stored, warnings } = new ContextStore(context.io).read(other.context);
   for (const text of warnings) context.inform(warning`${text}`);
-  return configOf(context, stored.connection);
+  const access = clusterAccess(context, await configOf(context, stored.connection));
+  const blame = (error: unknown): Promise<never> => Promise.reject(withContextNote(error, stored.name));
+  return { ...access, client: () => access.client().catch(blame), connect: (changes) => access.connect(changes).catch(blame) };
 }
 
 const asLiveKey = (kv: KeyValue): LiveKey => ({
@@ -38,7 +42,7 @@ async function* changesOf({ differences }: Comparison): AsyncGenerator<KeyChange
 export async function compareWith(context: Context, other: OtherCluster, prefix: Uint8Array): Promise<void> {
   const { print, settings } = context;
   const ours = readDependencies(context);
-  const theirs = { ...ours, access: clusterAccess(context, await connectionTo(context, other)) };
+  const theirs = { ...ours, access: await accessTo(context, other) };
   const comparison = await compareClusters(ours, theirs, prefixRange(prefix));
   const differing = await printInBatches(changesOf(comparison), settings.format, (batch) =>
     print.report(diffReport(batch)),
