@@ -30,4 +30,7 @@ export const commandKindsText =
 
 /** The commands that contact no cluster. */
 export const OFFLINE_COMMANDS = ${await list(({ offline }) => offline === true)};
+
+/** The commands that may change a cluster. */
+export const WRITING_COMMANDS = ${await list(({ mutatesCluster }) => Boolean(mutatesCluster))};
 `;

@@ -1,9 +1,9 @@
 /** Turns advice and messages into text. The CLI gives the facts of its run. The library and the server give none. */
 import { type Advice, adviceParts } from './advice.ts';
-import { OFFLINE_COMMANDS } from './gen/command-kinds.ts';
+import { OFFLINE_COMMANDS, WRITING_COMMANDS } from './gen/command-kinds.ts';
 import { type Message, withPrefix } from './message.ts';
 import { type Call, type ShellCommand, flagTokens, type PrintedFlags, type Token } from './printed-command.ts';
-import { shellWord } from './shell-quote.ts';
+import { isPowerShell, shellWord } from './shell-quote.ts';
 
 /** The settings with which a suggested command connects to a cluster. They contain no secrets. */
 export interface PrintedConnection {
@@ -12,6 +12,8 @@ export interface PrintedConnection {
   readonly flags: PrintedFlags;
   /** The context in use, if the command line lacks `--context`. A connection flag would then replace that context. */
   readonly implicitContext?: string;
+  /** The connection flags of an alias would overrule this connection, so a command that writes has to go round the alias. */
+  readonly avoidsAlias?: boolean;
   /**
    * Set only for a connection through kubectl. `launcher` is the part of the command line before `kubectl`, and `flags`
    * select the Kubernetes cluster.
@@ -111,7 +113,11 @@ function etcdctlLine({ tokens: own, target, isDirect }: Call, printing: Printing
   const tokens = [...own, ...added.filter((flag) => !isReplaced(flag, own))];
   const words = tokens.map(({ text, isOperand }) => (isOperand ? 'operand' : text));
   const program = (isDirect ? undefined : connection?.program) ?? ['etcdctl'];
-  return format([...launcher, ...program, ...flagsForV3(words, printing)], tokens);
+  const start = [...launcher, ...program];
+  // A shell expands an alias only in the first word.
+  const needsBypass = connection?.avoidsAlias && target === undefined && start[0] === 'etcdctl';
+  const bypass = needsBypass && !isPowerShell() && isAmong(WRITING_COMMANDS, own) ? ['command'] : [];
+  return format([...bypass, ...start, ...flagsForV3(words, printing)], tokens);
 }
 
 function isAmong(names: readonly string[], tokens: readonly Token[]): boolean {

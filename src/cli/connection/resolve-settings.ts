@@ -64,6 +64,7 @@ async function contextChoice(run: Run, name: string, source: SettingsSource, typ
     printed: () => ({
       ...printedConnection(run.io, { ...applied, set: given }, name),
       ...(!typed.has('context') && { implicitContext: name }),
+      avoidsAlias: isUnchanged,
     }),
     settings: async () => ({ ...(await settingsOf(run, applied, isUnchanged ? name : undefined)), context }),
   };
