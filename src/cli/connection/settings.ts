@@ -15,6 +15,8 @@ export interface SettingsSource {
   readonly endpointLists?: readonly (readonly string[])[] | undefined;
   /** What the command does with its cluster. The default is `read`. */
   readonly use?: 'read' | 'save' | 'write' | undefined;
+  /** Whether a write with only a certificate may go to the default endpoint, although another context is current. */
+  readonly mayUseDefault?: boolean | undefined;
   /** Whether the command goes on if the pod of `--kube-pod` is not running. */
   readonly examinesStoppedPod?: boolean | undefined;
   /** Whether the command has `-w prometheus`. */

@@ -54,7 +54,9 @@ export async function admitTarget(run: Run, selected: StoredContext | string, de
     const isFlagToBlame = targetFlags.some((flag) => given.has(flag));
     throw refuse(isFlagToBlame ? FOR_FLAGS : useContext);
   }
-  if (use === 'write' && !isUsed && hasOnlyLogin(io, given)) throw refuse(useContext);
+  const goesToDefault = lacksTarget && destination.flags.kubePod === '' && destination.advertisedUrls === undefined;
+  const isUnmeant = hasOnlyLogin(io, given) || (goesToDefault && destination.mayUseDefault !== true);
+  if (use === 'write' && !isUsed && isUnmeant) throw refuse(useContext);
 
   const hints = lacksTarget ? [hint`${useContext}, or --context="" to silence this warning`] : [];
   const message = explained(warning`${use === 'write' ? 'writing to' : 'reading from'} ${problem}: ${cause}`, hints);

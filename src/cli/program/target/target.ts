@@ -6,6 +6,7 @@ import { hint } from '../../../base/index.ts';
 import { includesEndpoint, loadResolver, type Settings, type SettingsSource } from '../../connection/index.ts';
 import { commandError } from '../../errors/errors.ts';
 import type { Adviser } from '../../io/adviser.ts';
+import { isPersonAtShell } from '../../io/audience.ts';
 import { hasTrait } from '../../io/release-traits.ts';
 import type { Invocation } from '../invocation.ts';
 import type { OpenClient } from '../live-context.ts';
@@ -43,13 +44,17 @@ export async function resolve(invocation: Invocation): Promise<Target> {
   }
 }
 
+/** One `context use` must not end these jobs of cron, whichever flags they have. */
+const NIGHTLY_JOBS = ['lock', 'defrag', 'compaction'];
+
 function sourceOf(invocation: Invocation): SettingsSource {
-  const { command, options, mutation, flags, set, endpointLists } = invocation;
+  const { io, selected, command, options, mutation, flags, set, endpointLists } = invocation;
   return {
     flags,
     set,
     endpointLists: endpointLists?.lists,
     use: mutation === true ? 'write' : command.purpose === 'save' ? 'save' : 'read',
+    mayUseDefault: invocation.isLenient || (NIGHTLY_JOBS.includes(selected.fullName) && !isPersonAtShell(io)),
     examinesStoppedPod: command.diagnoses !== undefined,
     hasMetrics: command.metrics !== undefined,
     beforeLoginPrompt: async () => command.readsBeforeLogin?.(invocation, options),
