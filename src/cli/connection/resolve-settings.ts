@@ -3,7 +3,7 @@ import type { PrintedConnection } from '../../base/advice/render.ts';
 import { trimSpace } from '../../base/go/space.ts';
 import type { ClientConfig, TlsFiles } from '../../client/index.ts';
 import type { Destination } from './contexts/admit.ts';
-import { chooseContext, localFlagsOf, replacedContext } from './contexts/choose.ts';
+import { chooseContext, mayHaveContexts, localFlagsOf, replacedContext } from './contexts/choose.ts';
 import { accessFlags, kubeFlags, targetFlags } from './contexts/connection.ts';
 import { readCredentials } from './credentials.ts';
 import { badArgs } from '../errors/errors.ts';
@@ -35,7 +35,10 @@ export async function chooseConnection(run: Run, source: SettingsSource, typed: 
   refuseEmptyFlags(connectionSpecs, typed);
   if (usesLocal(run, source, typed)) return localChoice(run, source, typed);
   // As a kubectl plugin, etcdctl follows kubectl's current context instead of its own current context.
-  const name = chooseContext(io.isKubectlPlugin === true ? { ETCDCTL_CONTEXT: '', ...io.env } : io.env, typed);
+  const env = io.isKubectlPlugin === true ? { ETCDCTL_CONTEXT: '', ...io.env } : io.env;
+  let name = chooseContext(env, typed);
+  if (name === '' && (env['ETCDCTL_PASSWORD'] || env['ETCDCTL_USER']) && mayHaveContexts(env))
+    name = (await import('./contexts/login.ts')).contextOfLogin(io, env, typed);
   return name === '' ? directChoice(run, source, typed) : contextChoice(run, name, source, typed);
 }
 
@@ -47,7 +50,9 @@ async function localChoice(run: Run, source: SettingsSource, typed: Typed): Prom
     async settings() {
       const applied = { ...source, ...applyLocal(run, own, source.set) };
       const { advertisedUrls } = applied.local;
-      if (localFlagsOf(typed).length === 0) await admitReplacing(run, { ...applied, advertisedUrls }, typed);
+      // Like an alias's endpoints, its `--local` must not beat a context that the user has named.
+      if (localFlagsOf(typed).length === 0 || run.io.env['ETCDCTL_CONTEXT'])
+        await admitReplacing(run, { ...applied, advertisedUrls }, typed);
       return withLocal(await settingsOf(run, applied), applied);
     },
   };

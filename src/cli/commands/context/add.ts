@@ -14,6 +14,7 @@ import {
   localSpecs,
   readEnvironment,
   targetFlags,
+  variableName,
   withoutOverridden,
 } from '../../connection/index.ts';
 import { completed, ContextStore } from '../../connection/contexts/index.ts';
@@ -139,7 +140,7 @@ async function run(context: Context, options: Options): Promise<void> {
       : connection;
     stored = discover ? await withMembers(context, checked) : checked;
     warnOfFiles(context, connection);
-    isProtected = await store.write(name, stored, protect);
+    isProtected = await store.write(name, withoutExportedPassword(context, stored, options), protect);
   } finally {
     store.releaseCertificates(previous);
     if (fetch !== undefined) store.releaseCertificates(connection);
@@ -176,6 +177,19 @@ async function connectionFrom(
   const own = from === '' ? variables : {};
   const root = node.root || (env['ETCDCTL_LOCAL_ROOT'] ?? '');
   return { ...(await connectionOfNode(context, { member, root }, { ...own, ...typed })), ...own };
+}
+
+/** A password in a variable was kept out of files on purpose. The context finds it there again. */
+function withoutExportedPassword(context: Context, connection: Connection, { from, typed }: Options): Connection {
+  const { env } = context.io;
+  const { password, user = '', ...rest } = connection;
+  const isExported = (flag: 'user' | 'password'): boolean =>
+    from !== 'context' && typed[flag] === undefined && Boolean(connection[flag]) && connection[flag] === env[variableName(flag)];
+  const [name = ''] = password === undefined && isExported('user') ? user.split(':') : [user];
+  if (name === user && !isExported('password')) return connection;
+  const variable = variableName(name === user ? 'password' : 'user');
+  context.report(`Not stored in the context: the password in ${variable}. The context takes it from there while it is set`);
+  return { ...rest, ...(name !== '' && { user: name }) };
 }
 
 /** An empty entry usually comes from a variable that is not set, as in `--endpoints=$FIRST,$SECOND`. */

@@ -1,6 +1,6 @@
 import { explained, hint, warning } from '../../../base/index.ts';
-import { ContextStore, outsideOf } from '../../connection/contexts/index.ts';
-import { accessFlags, type GlobalValues, type StoredContext, targetFlags } from '../../connection/index.ts';
+import { ContextStore, type Destination, LOGIN_VARIABLES, loginOfVariables, outsideOf } from '../../connection/contexts/index.ts';
+import { accessFlags, globalFlags, type GlobalValues, readEnvironment, type StoredContext, targetFlags, variableName } from '../../connection/index.ts';
 import { commandError } from '../../errors/errors.ts';
 import type { Io } from '../../io/io.ts';
 import { hasTrait } from '../../io/release-traits.ts';
@@ -13,20 +13,40 @@ const V2_JOBS = explained(
   [hint`give those jobs ETCDCTL_CONTEXT="". Or use no current context, and set ETCDCTL_CONTEXT only in your own shell`],
 );
 
-/** The connection flags of this command come from an alias, and would overrule the context in every later command. */
-async function refuseOtherAlias(
-  io: Io,
-  { name, connection }: StoredContext,
-  flags: GlobalValues,
-  { given, endpointLists }: Arguments,
-): Promise<void> {
-  if (!accessFlags.some((flag) => given.has(flag)) || !targetFlags.some((flag) => connection[flag])) return;
-  const outside = await outsideOf(io, connection, { flags, given, set: given, endpointLists: endpointLists?.lists });
+/** Flags come from an alias. Like variables, they would overrule the context in every later command. */
+async function refuseOtherCluster(io: Io, stored: StoredContext, typedFlags: GlobalValues, line: Arguments): Promise<void> {
+  const { name, connection } = stored;
+  const named = io.env['ETCDCTL_CONTEXT'];
+  if (named && named !== name)
+    throw commandError(`commands would still use the context ${printable(named)}: nothing was done`, [hint`unset ETCDCTL_CONTEXT`]);
+  // A sandbox's variables end with its shell. The context's own login is no other cluster.
+  const isOwn = (variable: string): boolean =>
+    Boolean(io.env['SANDBOX_ETCD_ENDPOINTS']) || (LOGIN_VARIABLES.includes(variable) && !!loginOfVariables(io.env, connection));
+  const env = Object.fromEntries(Object.entries(io.env).filter(([variable]) => !isOwn(variable)));
+  const { values } = readEnvironment(env, globalFlags, new Map([...line.given].map((flag) => [flag, undefined])));
+  const flags: GlobalValues = { ...typedFlags, ...Object.fromEntries(values) };
+  const set = new Set([...line.given, ...values.keys()]);
+  const isLocal = flags.local && !targetFlags.some((flag) => set.has(flag));
+  const settings = [...accessFlags.filter((flag) => set.has(flag)), ...(isLocal ? ['local'] : [])];
+  if (settings.length === 0 || !targetFlags.some((flag) => connection[flag])) return;
+  const destination = { flags, given: line.given, set, endpointLists: line.endpointLists?.lists };
+  const outside = await outsideOf(io, connection, { ...destination, ...(isLocal && (await localPart(io, flags))) });
   if (outside?.isUnrelated !== true) return;
+  const variables = settings.filter((flag) => !line.given.has(flag)).map(variableName);
+  const source = variables.length === settings.length ? 'variables' : 'flags';
+  const leaveOut = hint`leave out the connection flags. If an alias adds them, remove it first, as with "unalias etcdctl"`;
   throw commandError(
-    `commands with these flags would still go to ${outside.place}, which is not in the context ${name}: nothing was done`,
-    [hint`leave out the connection flags. If an alias adds them, remove it first, as with "unalias etcdctl"`],
+    `commands with these ${source} would still go to ${outside.place}, which is not in the context ${name}: nothing was done`,
+    [...(source === 'flags' ? [leaveOut] : []), ...(variables.length > 0 ? [hint`unset ${variables.join(' ')}`] : [])],
   );
+}
+
+/** `--local` counts like the endpoints of this node's member. */
+async function localPart(io: Io, flags: GlobalValues): Promise<Pick<Destination, 'flags' | 'advertisedUrls'>> {
+  const { localMemberOf, rootOf } = await import('../../connection/local/index.ts');
+  const search = { root: rootOf(flags.localRoot || io.nodeRoot), member: flags.localMember };
+  const { connection, advertisedUrls } = localMemberOf(io, search, {});
+  return { flags: { ...flags, ...connection }, advertisedUrls };
 }
 
 export const command = defineCommand({
@@ -46,7 +66,7 @@ export const command = defineCommand({
   run: async (context, { name, flags, invocation }) => {
     const store = new ContextStore(context.io);
     // A context that cannot be used would make every command fail.
-    if (name !== '') await refuseOtherAlias(context.io, store.read(name).context, flags, invocation);
+    if (name !== '') await refuseOtherCluster(context.io, store.read(name).context, flags, invocation);
     store.use(name);
     const text = name === '' ? 'No context is the current one\n' : `${name} is the current context\n`;
     context.print.outcome(text, { current: name });

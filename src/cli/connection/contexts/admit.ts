@@ -51,7 +51,7 @@ export async function admitTarget(run: Run, selected: StoredContext | string, de
       hint`to use no context, add --context=""`,
     ]);
   if (isNamed && hasTarget && outside.isUnrelated) {
-    const isFlagToBlame = targetFlags.some((flag) => given.has(flag));
+    const isFlagToBlame = [...targetFlags, 'local'].some((flag) => given.has(flag));
     throw refuse(isFlagToBlame ? FOR_FLAGS : useContext);
   }
   const goesToDefault = lacksTarget && destination.flags.kubePod === '' && destination.advertisedUrls === undefined;

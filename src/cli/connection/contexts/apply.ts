@@ -3,8 +3,9 @@ import { variableName } from '../environment.ts';
 import { globalFlags } from '../globals.ts';
 import type { Run } from '../../io/run.ts';
 import type { SettingsSource } from '../settings.ts';
-import { readingContexts } from './choose.ts';
+import { LOGIN_VARIABLES, readingContexts } from './choose.ts';
 import { withoutOverridden, connectionFlags, fileFlags, type StoredContext } from './connection.ts';
+import { loginOfVariables } from './login.ts';
 import { ContextStore } from './store.ts';
 
 /**
@@ -23,7 +24,11 @@ export function applyContext(
   // Collect the flags whose environment variables the context overrides. ETCDCTL_METRICS_URLS is the exception: it
   // still applies when a context is used.
   const open = connectionFlags.filter((flag) => !(flag === 'metricsUrls' ? set : typed).has(flag));
-  const unused = open.map(variableName).filter((variable) => io.env[variable]);
+  const own = withoutOverridden(context.connection, (flag) => typed.has(flag));
+  const login = typed.has('password') ? undefined : loginOfVariables(io.env, own);
+  const connection = { ...own, ...login };
+  const isUsed = (variable: string): boolean => login !== undefined && LOGIN_VARIABLES.includes(variable);
+  const unused = open.map(variableName).filter((variable) => io.env[variable] && !isUsed(variable));
   if (unused.length > 0) reporter.inform(warning`--context was given, which overrides ${unused.join(', ')}`);
   // admit.ts judges the flags that select another cluster.
   const overruled = [...fileFlags, 'user' as const].filter(
@@ -33,7 +38,6 @@ export function applyContext(
     reporter.inform(
       warning`the command line overrules ${overruled.map((flag) => `--${flag}`).join(', ')} of the context ${name}`,
     );
-  const connection = withoutOverridden(context.connection, (flag) => typed.has(flag));
   const values = open.map((flag) => [flag, connection[flag] ?? globalFlags[flag].default]);
   return {
     context,

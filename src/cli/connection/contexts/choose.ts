@@ -17,6 +17,8 @@ import { accessFlags, targetFlags } from './connection.ts';
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
+export const LOGIN_VARIABLES = ['ETCDCTL_USER', 'ETCDCTL_PASSWORD'];
+
 /**
  * Returns the name of the context that a command line uses, or an empty string for none. If a connection flag or
  * variable is set without `--context`, no context is used. Mixing such a setting with the current context could send
@@ -74,6 +76,9 @@ export function replacedContext(
   // A command that uses no context does not depend on this file.
   return attempt(() => currentContext(env)) || undefined;
 }
+
+/** Spares the scripts of Go's etcdctl, which have a login in their variables, the code that reads a context. */
+export const mayHaveContexts = (env: Environment): boolean => Boolean(env['ETCDCTL_CONTEXT'] ?? attempt(() => currentContext(env)));
 
 export const hasTargetVariable = (env: Environment): boolean => targetFlags.some((flag) => env[variableName(flag)]);
 

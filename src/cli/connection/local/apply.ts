@@ -83,7 +83,9 @@ export function printedLocal(io: Io, source: SettingsSource): PrintedConnection 
   const printed = printedConnection(io, source, '');
   const { context: _, ...own } = printed.flags;
   const search = { localMember: localMember || undefined, localRoot: localRoot || undefined };
-  return { ...printed, flags: { local: true, ...search, ...own } };
+  // Otherwise the context of the variable could refuse the command.
+  const context = io.env['ETCDCTL_CONTEXT'] ? '' : undefined;
+  return { ...printed, flags: { local: true, ...search, ...own, context } };
 }
 
 /**
