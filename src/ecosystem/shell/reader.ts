@@ -20,6 +20,8 @@ const MAX_COMMANDS = 5000;
 const MAX_DEPTH = 200;
 const POD_LOOKUP = /^(sudo )?(hostname|(kubectl|k|oc)( \S+)*? get)( |$)/;
 
+const NO_FILE = /^>&(\d+-?|-)$|\/dev\/(null|stdout|stderr|tty)$/;
+
 const programOf = ([program = '']: readonly string[]): string => basename(program);
 
 /** An alias, whose body is text, or a function. */
@@ -98,6 +100,7 @@ class Reader {
     else if (isSubshell(node)) forEachChild(node, (child) => this.#visit(child, scope.copy()));
     else if (sequences.has(node.type)) forEachChild(node, (child) => this.#visit(child, scope));
     else forEachChild(node, (child) => scope.conditionally((branch) => this.#visit(child, branch)));
+    if (node.type === 'Redirected') this.#noteWrites(node);
     this.#depth--;
   }
 
@@ -132,7 +135,8 @@ class Reader {
     for (const prefix of node.prefix) {
       if (prefix.type === 'Assignment') inner.set(prefix.name, this.#assigned(prefix, inner), name !== undefined);
     }
-    if (name === undefined || this.#redirected(node, words, scope)) return;
+    if (name === undefined) return this.#noteWrites(node);
+    if (this.#redirected(node, words, scope)) return;
 
     const start = inner.copy();
     // As in bash, a quoted name is not expanded as an alias, and an alias is not expanded inside itself.
@@ -148,6 +152,15 @@ class Reader {
     else if (name === 'printf' && args[0] === '-v') throw refusal('printf -v is not supported');
     else if (name !== 'echo') this.#program(words, inner.copy());
     for (const change of start.changesIn(inner)) scope.variables.set(...change);
+    this.#noteWrites(node);
+  }
+
+  /** A redirection can replace a file that selects the cluster, such as a kubeconfig, so it counts as an earlier program. */
+  #noteWrites({ redirects }: Pick<Command, 'redirects'>): void {
+    const writes = redirects.some(
+      (each) => each.type === 'Redirect' && each.operator.includes('>') && !NO_FILE.test(each.operator + (each.target?.value ?? '')),
+    );
+    if (writes) this.#earlier = [...this.#earlier, ['>']];
   }
 
   #assigned({ name, value, append, index }: Assignment, scope: Scope): readonly string[] {

@@ -1,3 +1,4 @@
+import { isIP } from 'node:net';
 import { nodeFiles } from '../../../base/files/node-files.ts';
 import { advice, etcdctl, explained, FileError, hint, printable, shellWord, warning } from '../../../base/index.ts';
 import { defineCommand, type Arguments } from '../../program/command.ts';
@@ -194,6 +195,10 @@ function withoutExportedPassword(context: Context, connection: Connection, { fro
 
 /** An empty entry usually comes from a variable that is not set, as in `--endpoints=$FIRST,$SECOND`. */
 function checkEndpoints(context: Context, { endpoints = [] }: Connection): void {
+  // Guides write a placeholder in brackets, as in --endpoints=[ENDPOINT].
+  const placeholder = endpoints.find((endpoint) => /[[\]]/.test(endpoint) && !/^unixs?:/.test(endpoint) && !isIP(/\[(.*?)(%.*)?\]/.exec(endpoint)?.[1] ?? ''));
+  if (placeholder !== undefined)
+    throw badArgs(`the endpoint ${printable(placeholder)} has brackets, but no address in them`, [hint`replace the placeholder with its value`]);
   const empty = endpoints.filter((endpoint) => endpoint.trim() === '').length;
   if (empty === 0) return;
   if (empty === endpoints.length)
@@ -230,7 +235,6 @@ async function withRoute(
 async function withMembers(context: Context, connection: Connection): Promise<Connection> {
   const { discoverMembers } = await import('./discover.ts');
   const endpoints = await discoverMembers(context, connection);
-  if (endpoints.length === 0) throw commandError('no voting member has a client URL');
   return { ...withoutOverridden(connection, (flag) => flag === 'endpoints'), endpoints };
 }
 

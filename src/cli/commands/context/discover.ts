@@ -1,7 +1,8 @@
-import type { Context } from '../../program/context.ts';
+import type { ConfigChanges, Context } from '../../program/context.ts';
 import { endpointsOfOneCluster } from '../../program/target/one-cluster.ts';
 import { configOf } from '../../command-parts/other-connection.ts';
-import type { Connection, EndpointList } from '../../connection/index.ts';
+import { type Connection, type EndpointList, includesEndpoint } from '../../connection/index.ts';
+import { commandError } from '../../errors/errors.ts';
 
 const loopback = /^\w+:\/\/(localhost|127\.|\[::1\])/;
 
@@ -20,10 +21,19 @@ export async function withOneCluster(
   return { ...connection, endpoints: await endpointsOfOneCluster(context, { lists, config }) };
 }
 
-/** Asks the cluster for one client URL of each voting member. A URL that is not loopback is preferred. */
+/**
+ * Asks the cluster for one client URL of each voting member. A URL that is not loopback is preferred. The given endpoints
+ * that answer for this cluster are kept too, because an alias or a script goes on naming them.
+ */
 export async function discoverMembers(context: Context, connection: Connection): Promise<readonly string[]> {
-  const { cluster } = await context.connect(await configOf(context, connection));
-  const { members } = await cluster.memberList({ linearizable: true }, context.freshBounds());
+  const config = await configOf(context, connection);
+  const ask = async (changes: ConfigChanges) =>
+    (await context.connect(changes)).cluster.memberList({ linearizable: true }, context.freshBounds());
+  const { header, members } = await ask(config);
   const voters = members.filter(({ isLearner }) => !isLearner);
-  return voters.flatMap(({ clientURLs }) => clientURLs.find((url) => !loopback.test(url)) ?? clientURLs[0] ?? []);
+  const urls = voters.flatMap(({ clientURLs }) => clientURLs.find((url) => !loopback.test(url)) ?? clientURLs[0] ?? []);
+  if (urls.length === 0) throw commandError('no voting member has a client URL');
+  const others = (connection.endpoints ?? []).filter((endpoint) => !includesEndpoint(urls, endpoint));
+  const answers = await Promise.all(others.map((endpoint) => ask({ ...config, endpoints: [endpoint] }).catch(() => undefined)));
+  return [...urls, ...others.filter((_, at) => answers[at] && answers[at].header?.cluster_id === header?.cluster_id)];
 }
