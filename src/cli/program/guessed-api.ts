@@ -1,5 +1,6 @@
 /** Names a choice of the API that the user may not have meant. A script is told only where a wrong guess looks like success. */
 import { warning } from '../../base/index.ts';
+import { commandError } from '../errors/errors.ts';
 import { isPersonAtShell } from '../io/audience.ts';
 import type { Output } from '../io/io.ts';
 import type { Guess } from './choose-api.ts';
@@ -54,7 +55,12 @@ export async function runWithGuess(
   const tell = (): void => reporter.report(warning`${textOf(guess)}`);
   const [command = '', action = ''] = guess.words;
   const changesAccess = ['user', 'role', 'auth'].includes(command) && !['get', 'list', ''].includes(action);
-  const isToldFirst = changesAccess || isPersonAtShell(io);
+  // Each API has its own users, so `auth enable` in the wrong API leaves the meant API open.
+  if (changesAccess && !start.argv.some((word) => word === '--help' || word === '-h')) {
+    const choose = hint`set ETCDCTL_API to 2 or 3`;
+    throw commandError('this change of access could be meant for either API: nothing was done', [cause`${textOf(guess)}`, ...(guess.v2Flags.length > 0 ? [choose] : [])]);
+  }
+  const isToldFirst = isPersonAtShell(io);
   if (isToldFirst) tell();
   // A read through v2 fails if it finds nothing, and both APIs have the same members.
   if (isToldFirst || guess.v2Flags.length > 0 || command === 'member') return run(start);
