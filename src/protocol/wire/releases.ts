@@ -24,7 +24,6 @@ export const SINCE = {
    */
   onlyPeersWithLearners: ['3.5.0'],
   /** Older servers ignore the `no_password` option, and add a user with an empty password. */
-  usersWithoutPassword: ['3.4.0'],
   /**
    * Setting a trusted CA is enough to make a member require client certificates. Older servers require them only with
    * `--client-cert-auth`.

@@ -2,6 +2,7 @@ import { defineCommand } from '../../program/command.ts';
 import { badArgs } from '../../errors/errors.ts';
 import { bool, type FlagValues, string } from '../../flags/index.ts';
 import { only } from '../../command-parts/arguments.ts';
+import { checkedPassword } from '../../command-parts/root-password.ts';
 import { type NewPassword, passwordFromStdin } from './password.ts';
 
 const flags = {
@@ -41,15 +42,10 @@ export const command = defineCommand({
     options(values, only(invocation, 'user add command requires user name as its argument')),
   readsBeforeLogin: async (run, { newPassword }) => newPassword?.(run),
   run: async (context, { name, newPassword }) => {
-    const password = await newPassword?.(context);
-    if (password === undefined) {
-      const { tooOldError, versionWithout } = await import('../../command-parts/server-version.ts');
-      const version = await versionWithout(context, 'usersWithoutPassword');
-      if (version !== undefined)
-        throw tooOldError(version, '--no-password', 'usersWithoutPassword', 'let anyone log in with an empty password');
-    }
+    // etcd 3.3 ignores `no_password`, and would store an empty password. Nobody learns this one.
+    const password = newPassword ? checkedPassword(name, await newPassword(context)) : crypto.randomUUID();
     const { auth } = await context.client();
-    const request = { name, password: password ?? '', options: { no_password: password === undefined } };
+    const request = { name, password, options: { no_password: newPassword === undefined } };
     context.print.userAdd(name, await auth.userAdd(request, context.bounds));
   },
 });

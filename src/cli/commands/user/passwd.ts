@@ -1,6 +1,7 @@
 import { defineCommand } from '../../program/command.ts';
 import { bool } from '../../flags/index.ts';
 import { only } from '../../command-parts/arguments.ts';
+import { checkedPassword } from '../../command-parts/root-password.ts';
 import { passwordFromStdin } from './password.ts';
 
 const flags = {
@@ -20,7 +21,7 @@ export const command = defineCommand({
   },
   readsBeforeLogin: (run, { newPassword }) => newPassword(run),
   run: async (context, { name, newPassword }) => {
-    const password = await newPassword(context);
+    const password = checkedPassword(name, await newPassword(context));
     const { auth } = await context.client();
     context.print.userChangePassword(await auth.userChangePassword({ name, password }, context.bounds));
   },

@@ -33,8 +33,7 @@ async function ask(run: Run, prompt: string): Promise<string> {
 }
 
 /**
- * Reads the first word of the first line on stdin, for `--interactive=false`. An empty line is the only way to create a
- * user without a password on etcd 3.3.
+ * Reads the first word of the first line on stdin, for `--interactive=false`.
  * @throws {CliError} exit code 128 if stdin has no line, as behind `docker exec` without `-i`
  */
 async function readPasswordWord(run: Run, name: string): Promise<string> {
@@ -42,7 +41,7 @@ async function readPasswordWord(run: Run, name: string): Promise<string> {
   if (input === '') {
     throw badArgs('stdin is empty, so the user would get an empty password, with which anybody may log in', [
       hint`docker exec and kubectl exec pass stdin only with -i`,
-      hint`for a user with only a certificate, give --no-password to user add, or on etcd 3.3 send an empty line`,
+      hint`for a user with only a certificate, give --no-password to user add`,
     ]);
   }
   const line = input.replace(/^\ufeff|\r?\n?$/g, '');

@@ -4,6 +4,7 @@ import { trimSpace } from '../../../base/go/space.ts';
 import { canonicalPath, rolesApi, setAuth, usersApi, type V2Client } from '../../../client/v2/index.ts';
 import { CliError } from '../../errors/errors.ts';
 import { bool, type FlagSpecs, type FlagValues, string, stringSlice } from '../../flags/index.ts';
+import { checkedPassword } from '../../command-parts/root-password.ts';
 import { askPassword } from '../../io/password.ts';
 import { type Call, checkCount, v2Command, type V2Commands, V2Exit } from '../command.ts';
 
@@ -98,7 +99,7 @@ export const authCommands: V2Commands = {
     async (client, login, context) => {
       const [name = '', ...rest] = login.split(':');
       const password = rest.length > 0 ? rest.join(':') : trimSpace(await askPassword(context, PASSWORD_PROMPT));
-      await usersApi(client).add(name, { password });
+      await usersApi(client).add(name, { password: checkedPassword(name, password) });
       return [`User ${name} created`];
     },
   ),
@@ -119,7 +120,7 @@ export const authCommands: V2Commands = {
     { ...writes, takes: 'user' },
     async (client, name, context) => {
       const users = usersApi(client);
-      const password = trimSpace(await askPassword(context, PASSWORD_PROMPT));
+      const password = checkedPassword(name, trimSpace(await askPassword(context, PASSWORD_PROMPT)));
       await users.update(name, { password });
       return ['Password updated'];
     },

@@ -23,7 +23,6 @@ const HANDLING: Readonly<Record<Feature, Handling>> = {
 
   progressRequest: ADDED,
   learners: ADDED,
-  usersWithoutPassword: ADDED,
   statusSizeInUse: ADDED,
   statusErrors: ADDED,
   peerClientCertificate: ADDED,
