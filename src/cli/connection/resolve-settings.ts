@@ -143,12 +143,13 @@ export async function settingsOf(run: Run, source: SettingsSource, contextName?:
     (await import('./print-effective.ts')).printEffective(run.io, flags);
   }
   const found = flags.discoverySrv !== '' && flags.onlyEndpoints.length === 0 ? await discovered(run, flags) : [];
-  const tls = tlsFiles(flags);
+  const endpoints = found.length > 0 ? found : flags.endpoints.map(trimSpace);
+  const tls = tlsFiles(run, flags, endpoints);
   const hasLogin = flags.user !== '' && flags.authJwtToken === '';
   const user = hasLogin ? await readCredentials(run, flags, 'Password: ', source.beforeLoginPrompt) : undefined;
   const metricsUrls = flags.metricsUrls.map((url) => url.trim()).filter((url) => url !== '');
   const client: ClientConfig = {
-    endpoints: found.length > 0 ? found : flags.endpoints.map(trimSpace),
+    endpoints,
     dialTimeoutMs: flags.dialTimeout,
     keepAliveTimeMs: flags.keepaliveTime,
     keepAliveTimeoutMs: flags.keepaliveTimeout,
@@ -198,10 +199,13 @@ function networkVariables(run: Run): Pick<ClientConfig, 'variables'> {
   return Object.keys(variables).length === 0 ? {} : { variables };
 }
 
-function tlsFiles(flags: GlobalValues): TlsFiles | undefined {
+function tlsFiles(run: Run, flags: GlobalValues, endpoints: readonly string[]): TlsFiles | undefined {
+  const skipSelectsTls =
+    flags.insecureSkipTlsVerify &&
+    (!imitates(run, 'skipVerifySelectsNoTls') || endpoints.some((url) => /^(https|unixs):/.test(url)));
   const serverName = flags.insecureDiscovery ? '' : flags.discoverySrv;
   const isWanted =
-    flags.cert || flags.key || flags.cacert || serverName || flags.insecureSkipTlsVerify || !flags.insecureTransport;
+    flags.cert || flags.key || flags.cacert || serverName || skipSelectsTls || !flags.insecureTransport;
   if (!isWanted) return undefined;
   return {
     certFile: flags.cert,

@@ -19,6 +19,8 @@ const TRAITS = {
   ignoresFormat: { until: '3.6.0' },
   /** v3 ignores HTTPS_PROXY. */
   ignoresProxy: { until: '3.4.28' },
+  /** `--insecure-skip-tls-verify` has no effect unless something else selects TLS. */
+  skipVerifySelectsNoTls: { until: '3.6.0' },
   /** The client waits for its first connection for `--dial-timeout`, before any other timeout begins. */
   connectsAtOnce: { until: '3.3.14' },
 
