@@ -14,7 +14,7 @@ const FOREIGN: Readonly<Record<string, string>> = {
   'cli/commands/sandbox.ts': "the operating system's text for EADDRINUSE",
   'cli/commands/snapshot/old-failures.ts': "etcdutl's error for a used data directory",
   'cli/connection/kubectl/reader-pod.ts': "kubectl's error for an unknown flag",
-  'cli/program/argument-count.ts': "Go's errors for a missing argument",
+  'cli/program/failure.ts': "Go's errors for a missing argument",
   'cli/v2/v3-hint.ts': "etcd's error for a missing v2 key",
   'client/tls/tls-diagnostics.ts': "the prefix of Go's x509 errors",
   'ecosystem/shell/reader.ts': 'the errors of the package unbash',

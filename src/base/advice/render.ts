@@ -140,9 +140,12 @@ const nameOf = ({ text }: Token): string =>
 const isReplaced = (flag: Token, own: readonly Token[]): boolean =>
   own.some((token) => isFlag(token) && nameOf(token) === nameOf(flag));
 
+/** A word with a typographic dash or an invisible space before a name is taken for a mistyped flag. */
+const LIKE_FLAG = /^(-.|[\u00a0\u00ad\u2000-\u2fff\ufe00-\uffff]+-*[a-z])/s;
+
 /** If an operand looks like a flag, it is placed after `--`, and all later flags are moved before the `--`. */
 function format(program: readonly string[], tokens: readonly Token[]): string {
-  const at = tokens.findIndex(({ text, isOperand }) => isOperand && /^-./s.test(text));
+  const at = tokens.findIndex(({ text, isOperand }) => isOperand && LIKE_FLAG.test(text));
   const rest = at < 0 ? [] : tokens.slice(at);
   const flags = rest.filter((token, index) => isFlag(token) || isFlagValue(token, rest[index - 1]));
   const operands = rest.filter((token) => !flags.includes(token));

@@ -70,10 +70,7 @@ export async function missingKeyHint(
 }
 
 /** Returns the hint for a person that several arguments of `get` are not several keys. */
-export function rangeHint(
-  context: Context,
-  [first = '', end = '']: readonly string[],
-): Message | undefined {
+export function rangeHint(context: Context, [first = '', end = '']: readonly string[]): Message | undefined {
   if (!isPersonAtShell(context.io) || hasDashedFlag(first, end)) return undefined;
   return hint`get reads the range from ${quote(first)} to before ${quote(end)}. To read several keys, use --prefix, --glob, or one get for each key`;
 }

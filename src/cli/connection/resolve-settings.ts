@@ -204,8 +204,7 @@ function tlsFiles(run: Run, flags: GlobalValues, endpoints: readonly string[]): 
     flags.insecureSkipTlsVerify &&
     (!imitates(run, 'skipVerifySelectsNoTls') || endpoints.some((url) => /^(https|unixs):/.test(url)));
   const serverName = flags.insecureDiscovery ? '' : flags.discoverySrv;
-  const isWanted =
-    flags.cert || flags.key || flags.cacert || serverName || skipSelectsTls || !flags.insecureTransport;
+  const isWanted = flags.cert || flags.key || flags.cacert || serverName || skipSelectsTls || !flags.insecureTransport;
   if (!isWanted) return undefined;
   return {
     certFile: flags.cert,

@@ -1,5 +1,5 @@
 /** Ends a v3 command line that has failed. Its error gets the hints that depend on the command and on the typed words. */
-import { hint } from '../../base/index.ts';
+import { advice, hint } from '../../base/index.ts';
 import { accessFlags, UNSUPPORTED_FORMAT, variableName } from '../connection/index.ts';
 import { CliError, withDetails } from '../errors/errors.ts';
 import { ExitCode } from '../errors/exit-codes.ts';
@@ -34,7 +34,8 @@ function withExample({ adviser, command, parsed }: CommandLine, error: unknown, 
   const isMissing = given < argumentCount(command.usage).least || (given === 0 && error.message.includes('argument'));
   const [example] = command.examples;
   if (!isMissing || example === undefined) return error;
-  const shown = adviser.printing.lacksTarget && !command.offline ? exampleText(example).replace(/^etcdctl /, '') : example;
+  const shown =
+    adviser.printing.lacksTarget && !command.offline ? exampleText(example).replace(/^etcdctl /, '') : example;
   const details = [...error.details, advice`for example: ${shown}`];
   return new CliError(error.exitCode, error.message, { details, showUsage: error.showUsage, cause: error });
 }
@@ -69,12 +70,7 @@ async function report(start: Start, selected: TreeCommand, error: unknown): Prom
   const isUnparsed = error instanceof FlagError || error instanceof UnknownCommandError;
   const explained = isUnparsed ? (await import('./usage-hint.ts')).withUsageHint(error, selected, argv) : error;
   const words = argv.includes('--') ? argv.slice(0, argv.indexOf('--')) : argv;
-  const { exitCode, showUsage } = await reportError(
-    start,
-    explained,
-    argv,
-    dashTexts(words, selected.flags),
-  );
+  const { exitCode, showUsage } = await reportError(start, explained, argv, dashTexts(words, selected.flags));
   if (showUsage) (await import('./help.ts')).printUsage(start, selected);
   return exitCode;
 }

@@ -1,5 +1,5 @@
 /** Names a choice of the API that the user may not have meant. A script is told only where a wrong guess looks like success. */
-import { warning } from '../../base/index.ts';
+import { cause, hint, warning } from '../../base/index.ts';
 import { commandError } from '../errors/errors.ts';
 import { isPersonAtShell } from '../io/audience.ts';
 import type { Output } from '../io/io.ts';
@@ -58,7 +58,10 @@ export async function runWithGuess(
   // Each API has its own users, so `auth enable` in the wrong API leaves the meant API open.
   if (changesAccess && !start.argv.some((word) => word === '--help' || word === '-h')) {
     const choose = hint`set ETCDCTL_API to 2 or 3`;
-    throw commandError('this change of access could be meant for either API: nothing was done', [cause`${textOf(guess)}`, ...(guess.v2Flags.length > 0 ? [choose] : [])]);
+    throw commandError('this change of access could be meant for either API: nothing was done', [
+      cause`${textOf(guess)}`,
+      ...(guess.v2Flags.length > 0 ? [choose] : []),
+    ]);
   }
   const isToldFirst = isPersonAtShell(io);
   if (isToldFirst) tell();

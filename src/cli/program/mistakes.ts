@@ -25,13 +25,20 @@ export function argumentCount(usage: string): { readonly least: number; readonly
  * @param staysLenient whether the line would still be a script's line for Go if the flag with this key were typed correctly
  * @throws {CliError} exit code 128
  */
-export function refuseDashes({ args, argsBeforeDash }: Words, specs: FlagSpecs, staysLenient: (key: string) => boolean): void {
+export function refuseDashes(
+  { args, argsBeforeDash }: Words,
+  specs: FlagSpecs,
+  staysLenient: (key: string) => boolean,
+): void {
   for (const word of args.slice(0, argsBeforeDash)) {
     const flag = mistypedFlag(word);
     // A sentence may begin with a dash and the name of a flag.
-    const key = flag && /^($|=)/.test(word.slice(flag.typed.length)) ? flagKeyOf(flag, specs) : undefined;
+    const key = flag && /^(\s*$|=)/.test(word.slice(flag.typed.length)) ? flagKeyOf(flag, specs) : undefined;
     if (flag && key !== undefined && !staysLenient(key))
-      throw badArgs('a flag is mistyped: nothing was done', [dashText(flag), hint`write -- before an argument that is meant as it is`]);
+      throw badArgs('a flag is mistyped: nothing was done', [
+        dashText(flag),
+        hint`write -- before an argument that is meant as it is`,
+      ]);
   }
 }
 
@@ -53,7 +60,8 @@ const HINTS: Readonly<Record<string, Message>> = { get: SEVERAL_KEYS, watch: SEV
 export function refuseSurplus(name: string, usage: string, surplus: readonly string[], argv: readonly string[]): void {
   // An unset variable leaves an empty word, and `--cluster true` means what it says.
   const isHarmless = (word: string): boolean =>
-    word === '' || (word === 'true' && argv.every((each, at) => each !== word || /^--[\w-]+$/.test(argv[at - 1] ?? '')));
+    word === '' ||
+    (word === 'true' && argv.every((each, at) => each !== word || /^--[\w-]+$/.test(argv[at - 1] ?? '')));
   const count = surplus.filter((word) => !isHarmless(word)).length;
   if (count === 0) return;
   throw badArgs(`${name} has ${count === 1 ? '1 argument' : `${count} arguments`} too many: nothing was done`, [

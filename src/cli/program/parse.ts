@@ -54,7 +54,16 @@ async function lineOf(start: Start, selected: TreeCommand, command: AnyCommand, 
   const parsed = withChosenEndpoints(io, command, isGoLine, typed);
   const isLenient = isGoLine && !isPersonAtShell(io);
   const reporter = start.reporter.forAudience({ io, isGoLine });
-  let line: CommandLine = { ...start, isGoLine, isLenient, promptsOnStdout: isGoLine, reporter, selected, command, parsed };
+  let line: CommandLine = {
+    ...start,
+    isGoLine,
+    isLenient,
+    promptsOnStdout: isGoLine,
+    reporter,
+    selected,
+    command,
+    parsed,
+  };
   if (isGoLine && start.replaces !== undefined && tool.name === 'etcdctl')
     line = (await import('./imitation.ts')).withImitation(line);
   if (parsed.values['quiet'] === true) line = await withQuiet(line);
@@ -96,9 +105,15 @@ async function checked(line: CommandLine): Promise<Invocation> {
     const { refuseSurplus, surplusOf } = await import('./mistakes.ts');
     const surplus = surplusOf(command.usage, invocation);
     // A health check deals with an endpoint after a space when its target is resolved.
-    const stray = command.purpose === 'health' ? (await import('./target/unchecked-endpoints.ts')).strayEndpoints(invocation) : [];
+    const stray =
+      command.purpose === 'health' ? (await import('./target/unchecked-endpoints.ts')).strayEndpoints(invocation) : [];
     const isEndpoint = (word: string): boolean => stray.some((endpoint) => word.includes(endpoint));
-    refuseSurplus(selected.fullName, command.usage, surplus.filter((word) => !isEndpoint(word)), argv);
+    refuseSurplus(
+      selected.fullName,
+      command.usage,
+      surplus.filter((word) => !isEndpoint(word)),
+      argv,
+    );
   }
   return invocation;
 }

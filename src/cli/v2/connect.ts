@@ -20,7 +20,12 @@ import { asV3Settings } from './v3-settings.ts';
 const DEFAULT_ENDPOINTS = ['http://127.0.0.1:2379', 'http://127.0.0.1:4001'];
 
 export const connector =
-  (start: Start & Pick<CommandLine, 'isLenient'>, typed: Typed, takesV3Flags: boolean, onTarget: (target: Target) => void): Call['connect'] =>
+  (
+    start: Start & Pick<CommandLine, 'isLenient'>,
+    typed: Typed,
+    takesV3Flags: boolean,
+    onTarget: (target: Target) => void,
+  ): Call['connect'] =>
   async ({ changes, syncs = true }, use) => {
     const globals = valuesOf(v2Globals, typed);
     const { flags, env } = asV3Settings(typed, start.io.env, takesV3Flags);

@@ -89,7 +89,8 @@ async function runCommand(
   const isLenient = !isPersonAtShell(io) && [...typed.keys()].every(isGoFlag);
   refuseDashes(positional, { ...v2Globals, ...specs }, (key) => isLenient && isGoFlag(key));
   // The commands for members, users and roles have Go's own error for a surplus.
-  if (!isLenient && !name.includes(' ')) refuseSurplus(name, command.usage, surplusOf(command.usage, positional), start.argv);
+  if (!isLenient && !name.includes(' '))
+    refuseSurplus(name, command.usage, surplusOf(command.usage, positional), start.argv);
   return command.run({
     ...start,
     globals: valuesOf(v2Globals, typed),

@@ -158,7 +158,10 @@ class Reader {
   /** A redirection can replace a file that selects the cluster, such as a kubeconfig, so it counts as an earlier program. */
   #noteWrites({ redirects }: Pick<Command, 'redirects'>): void {
     const writes = redirects.some(
-      (each) => each.type === 'Redirect' && each.operator.includes('>') && !NO_FILE.test(each.operator + (each.target?.value ?? '')),
+      (each) =>
+        each.type === 'Redirect' &&
+        each.operator.includes('>') &&
+        !NO_FILE.test(each.operator + (each.target?.value ?? '')),
     );
     if (writes) this.#earlier = [...this.#earlier, ['>']];
   }

@@ -154,6 +154,13 @@ export const tlsCases: readonly Case[] = [
     covers: ['A-013'],
   },
   {
+    name: 'before 3.6, --insecure-skip-tls-verify alone selects no TLS',
+    bare: true,
+    line: 'etcdctl --endpoints=$EP --insecure-skip-tls-verify --command-timeout=2s get foo',
+    setup: FOO,
+    covers: ['A-013'],
+  },
+  {
     on: 'tls',
     bare: true,
     line: 'etcdctl --endpoints=$EP --insecure-transport=false --insecure-skip-tls-verify get foo',

@@ -23,6 +23,7 @@ export const putCases: readonly Case[] = [
     covers: ['B-017'],
     after: ALL,
   },
+  { line: 'etcdctl put foo bar –dry-run', covers: ['B-017'], name: 'put with –dry-run', after: ALL },
   { line: 'etcdctl put foo', covers: ['B-017'], name: 'put without a value, stdin empty' },
   { line: 'etcdctl put foo', closedStdin: true, covers: ['B-017'], name: 'put without a value, stdin closed' },
   { line: 'etcdctl put foo', stdin: 'from stdin\n', covers: ['B-017'], name: 'put of text from stdin', after: ALL },

@@ -80,6 +80,7 @@ export const userCases: readonly Case[] = [
     spoils: true,
   },
   { line: 'etcdctl user add u1 --interactive=false', covers: ['B-087'], after: USERS, name: 'user add of empty stdin' },
+  { line: 'etcdctl user add root:', covers: ['B-087'], after: USERS, name: 'user add of root with an empty password' },
   {
     name: 'user add asks twice on a terminal',
     line: 'exec etcdctl user add u1',

@@ -123,6 +123,22 @@ export const mended: readonly DeliberateDifference[] = [
     ours: { exitCode: 128, stdout: '', messages: /^Error: stdin is empty/ },
   },
   {
+    id: 'empty-root-password',
+    row: 'an empty password for `root`',
+    reason: 'a variable is unset, and anybody could log in as root',
+    cases: ['user add of root with an empty password'],
+    aspects: ['exitCode', 'stdout', 'messages', 'after'],
+    ours: { exitCode: 128, stdout: '', messages: /^Error: root would get an empty password/ },
+  },
+  {
+    id: 'dash-in-own-flag',
+    row: 'one of our flags with a typographic dash, such as `–dry-run`',
+    reason: 'the line was written for this program, and would write although it asks not to',
+    cases: ['put with –dry-run'],
+    aspects: ['exitCode', 'stdout', 'messages', 'after'],
+    ours: { exitCode: 128, stdout: '', messages: /^Error: a flag is mistyped/, after: /^(?!.*kvs)/ },
+  },
+  {
     id: 'dash-in-permission',
     row: '`role grant-permission … /app/ –prefix` with a typographic dash',
     reason: 'the role would get nearly all keys after /app/',
@@ -132,7 +148,7 @@ export const mended: readonly DeliberateDifference[] = [
   },
   {
     id: 'unquoted-value',
-    row: '`put k two words` at an interactive shell',
+    row: 'a surplus word at an interactive shell, as in `put k two words`',
     reason: 'a person who forgets the quotes means the whole value',
     cases: ['put of several words at an interactive shell'],
     aspects: ['exitCode', 'stdout', 'after'],

@@ -15,11 +15,10 @@ import {
   localSpecs,
   readEnvironment,
   targetFlags,
-  variableName,
   withoutOverridden,
 } from '../../connection/index.ts';
 import { completed, ContextStore } from '../../connection/contexts/index.ts';
-import { badArgs, commandError } from '../../errors/errors.ts';
+import { badArgs } from '../../errors/errors.ts';
 import { bool, type FlagSpecs, type FlagValues, string } from '../../flags/index.ts';
 import { requireLastingPaths } from './lasting-paths.ts';
 import { connectionOfNode, connectionOfText, connectionOfVariables } from './source.ts';
@@ -183,22 +182,28 @@ async function connectionFrom(
 /** A password in a variable was kept out of files on purpose. The context finds it there again. */
 function withoutExportedPassword(context: Context, connection: Connection, { from, typed }: Options): Connection {
   const { env } = context.io;
-  const { password, user = '', ...rest } = connection;
-  const isExported = (flag: 'user' | 'password'): boolean =>
-    from !== 'context' && typed[flag] === undefined && Boolean(connection[flag]) && connection[flag] === env[variableName(flag)];
-  const [name = ''] = password === undefined && isExported('user') ? user.split(':') : [user];
-  if (name === user && !isExported('password')) return connection;
-  const variable = variableName(name === user ? 'password' : 'user');
-  context.report(`Not stored in the context: the password in ${variable}. The context takes it from there while it is set`);
-  return { ...rest, ...(name !== '' && { user: name }) };
+  const { password, ...rest } = connection;
+  const isTyped = typed.password !== undefined || typed.user?.includes(':') === true;
+  const exported = { ETCDCTL_PASSWORD: password, ETCDCTL_USER: `${connection.user}:${password}` };
+  const [variable] = Object.entries(exported).find(([name, text]) => env[name] === text) ?? [];
+  if (!password || isTyped || from === 'context' || variable === undefined) return connection;
+  context.report(
+    `Not stored in the context: the password in ${variable}. The context takes it from there while it is set`,
+  );
+  return rest;
 }
 
 /** An empty entry usually comes from a variable that is not set, as in `--endpoints=$FIRST,$SECOND`. */
 function checkEndpoints(context: Context, { endpoints = [] }: Connection): void {
   // Guides write a placeholder in brackets, as in --endpoints=[ENDPOINT].
-  const placeholder = endpoints.find((endpoint) => /[[\]]/.test(endpoint) && !/^unixs?:/.test(endpoint) && !isIP(/\[(.*?)(%.*)?\]/.exec(endpoint)?.[1] ?? ''));
+  const placeholder = endpoints.find(
+    (endpoint) =>
+      /[[\]]/.test(endpoint) && !/^unixs?:/.test(endpoint) && !isIP(/\[(.*?)(%.*)?\]/.exec(endpoint)?.[1] ?? ''),
+  );
   if (placeholder !== undefined)
-    throw badArgs(`the endpoint ${printable(placeholder)} has brackets, but no address in them`, [hint`replace the placeholder with its value`]);
+    throw badArgs(`the endpoint ${printable(placeholder)} has brackets, but no address in them`, [
+      hint`replace the placeholder with its value`,
+    ]);
   const empty = endpoints.filter((endpoint) => endpoint.trim() === '').length;
   if (empty === 0) return;
   if (empty === endpoints.length)

@@ -33,7 +33,12 @@ export async function discoverMembers(context: Context, connection: Connection):
   const voters = members.filter(({ isLearner }) => !isLearner);
   const urls = voters.flatMap(({ clientURLs }) => clientURLs.find((url) => !loopback.test(url)) ?? clientURLs[0] ?? []);
   if (urls.length === 0) throw commandError('no voting member has a client URL');
-  const others = (connection.endpoints ?? []).filter((endpoint) => !includesEndpoint(urls, endpoint));
-  const answers = await Promise.all(others.map((endpoint) => ask({ ...config, endpoints: [endpoint] }).catch(() => undefined)));
-  return [...urls, ...others.filter((_, at) => answers[at] && answers[at].header?.cluster_id === header?.cluster_id)];
+  const { endpoints: given = [] } = connection;
+  const answersToo = async (endpoint: string): Promise<boolean> => {
+    const answer = await ask({ ...config, endpoints: [endpoint] }).catch(() => undefined);
+    return answer !== undefined && answer.header?.cluster_id === header?.cluster_id;
+  };
+  const others = given.filter((endpoint) => !includesEndpoint(urls, endpoint));
+  const isKept = await Promise.all(others.map(async (endpoint) => given.length === 1 || answersToo(endpoint)));
+  return [...urls, ...others.filter((_, at) => isKept[at])];
 }

@@ -1,6 +1,20 @@
-import { explained, hint, warning } from '../../../base/index.ts';
-import { ContextStore, type Destination, LOGIN_VARIABLES, loginOfVariables, outsideOf } from '../../connection/contexts/index.ts';
-import { accessFlags, globalFlags, type GlobalValues, readEnvironment, type StoredContext, targetFlags, variableName } from '../../connection/index.ts';
+import { explained, hint, printable, warning } from '../../../base/index.ts';
+import {
+  ContextStore,
+  type Destination,
+  LOGIN_VARIABLES,
+  loginOfVariables,
+  outsideOf,
+} from '../../connection/contexts/index.ts';
+import {
+  accessFlags,
+  globalFlags,
+  type GlobalValues,
+  readEnvironment,
+  type StoredContext,
+  targetFlags,
+  variableName,
+} from '../../connection/index.ts';
 import { commandError } from '../../errors/errors.ts';
 import type { Io } from '../../io/io.ts';
 import { hasTrait } from '../../io/release-traits.ts';
@@ -14,14 +28,22 @@ const V2_JOBS = explained(
 );
 
 /** Flags come from an alias. Like variables, they would overrule the context in every later command. */
-async function refuseOtherCluster(io: Io, stored: StoredContext, typedFlags: GlobalValues, line: Arguments): Promise<void> {
+async function refuseOtherCluster(
+  io: Io,
+  stored: StoredContext,
+  typedFlags: GlobalValues,
+  line: Arguments,
+): Promise<void> {
   const { name, connection } = stored;
   const named = io.env['ETCDCTL_CONTEXT'];
   if (named && named !== name)
-    throw commandError(`commands would still use the context ${printable(named)}: nothing was done`, [hint`unset ETCDCTL_CONTEXT`]);
+    throw commandError(`commands would still use the context ${printable(named)}: nothing was done`, [
+      hint`unset ETCDCTL_CONTEXT`,
+    ]);
   // A sandbox's variables end with its shell. The context's own login is no other cluster.
   const isOwn = (variable: string): boolean =>
-    Boolean(io.env['SANDBOX_ETCD_ENDPOINTS']) || (LOGIN_VARIABLES.includes(variable) && !!loginOfVariables(io.env, connection));
+    Boolean(io.env['SANDBOX_ETCD_ENDPOINTS']) ||
+    (LOGIN_VARIABLES.includes(variable) && !!loginOfVariables(io.env, connection));
   const env = Object.fromEntries(Object.entries(io.env).filter(([variable]) => !isOwn(variable)));
   const { values } = readEnvironment(env, globalFlags, new Map([...line.given].map((flag) => [flag, undefined])));
   const flags: GlobalValues = { ...typedFlags, ...Object.fromEntries(values) };

@@ -10,7 +10,7 @@ import { readDependencies } from '../../command-parts/key-reading.ts';
 import { configOf } from '../../command-parts/other-connection.ts';
 import { ContextStore } from '../../connection/contexts/index.ts';
 import { commandError } from '../../errors/errors.ts';
-import type { ConfigChanges, Context } from '../../program/context.ts';
+import type { Context } from '../../program/context.ts';
 import { withContextNote } from '../../program/guard.ts';
 import { diffReport } from '../snapshot/diff.ts';
 
@@ -22,7 +22,11 @@ async function accessTo(context: Context, other: OtherCluster): Promise<ClusterA
   for (const text of warnings) context.inform(warning`${text}`);
   const access = clusterAccess(context, await configOf(context, stored.connection));
   const blame = (error: unknown): Promise<never> => Promise.reject(withContextNote(error, stored.name));
-  return { ...access, client: () => access.client().catch(blame), connect: (changes) => access.connect(changes).catch(blame) };
+  return {
+    ...access,
+    client: () => access.client().catch(blame),
+    connect: (changes) => access.connect(changes).catch(blame),
+  };
 }
 
 const asLiveKey = (kv: KeyValue): LiveKey => ({

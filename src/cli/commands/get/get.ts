@@ -159,8 +159,7 @@ async function run(context: Context, options: Options): Promise<void> {
             addingLeases(context, options, await rangePrinter(context, options.values, options)),
           );
     if (options.mustExist && !found) throw new NoSuchKeyError();
-    if (!found && showsRemarks(context))
-      await (await import('./hints.ts')).hintAfterRead(context, options);
+    if (!found && showsRemarks(context)) await (await import('./hints.ts')).hintAfterRead(context, options);
   } catch (error) {
     throw error instanceof NoSuchKeyError
       ? (await (await import('./hints.ts')).withHint(context, options, error)).withExitCodeFor(options)

@@ -1,5 +1,4 @@
 import { bare, explained, hint, warning } from '../../../base/index.ts';
-import { showsRemarks } from '../../io/audience.ts';
 import { defineCommand, type Arguments } from '../../program/command.ts';
 import type { Context } from '../../program/context.ts';
 import { bool, type FlagValues } from '../../flags/index.ts';

@@ -78,7 +78,8 @@ export function replacedContext(
 }
 
 /** Spares the scripts of Go's etcdctl, which have a login in their variables, the code that reads a context. */
-export const mayHaveContexts = (env: Environment): boolean => Boolean(env['ETCDCTL_CONTEXT'] ?? attempt(() => currentContext(env)));
+export const mayHaveContexts = (env: Environment): boolean =>
+  Boolean(env['ETCDCTL_CONTEXT'] ?? attempt(() => currentContext(env)));
 
 export const hasTargetVariable = (env: Environment): boolean => targetFlags.some((flag) => env[variableName(flag)]);
 

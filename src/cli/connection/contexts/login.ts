@@ -14,7 +14,9 @@ export function loginOfVariables(env: Io['env'], connection: Connection): { read
   const isOfOtherCluster = targetFlags.some((flag) => {
     const text = env[variableName(flag)];
     if (!text) return false;
-    return flag === 'endpoints' ? !text.split(',').some((url) => includesEndpoint(endpoints, url)) : text !== connection[flag];
+    return flag === 'endpoints'
+      ? !text.split(',').some((url) => includesEndpoint(endpoints, url))
+      : text !== connection[flag];
   });
   const [name, ...rest] = (env['ETCDCTL_USER'] || user).split(':');
   const found = env['ETCDCTL_PASSWORD'] || rest.join(':');

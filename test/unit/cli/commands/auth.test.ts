@@ -47,8 +47,8 @@ describe('auth', () => {
 
 describe('user add: where the password comes from', () => {
   it.each([
-    [['u', '--no-password'], {}, { name: 'u', password: '', options: { no_password: true } }],
-    [['u:p', '--no-password', '--new-user-password=x'], {}, { name: 'u:p', password: '' }],
+    [['u', '--no-password'], {}, { name: 'u', options: { no_password: true } }],
+    [['u:p', '--no-password', '--new-user-password=x'], {}, { name: 'u:p', options: { no_password: true } }],
     [['u:p', '--new-user-password', 's:t'], {}, { name: 'u:p', password: 's:t' }],
     [['u:p:q'], {}, { name: 'u', password: 'p:q', options: { no_password: false } }],
     [['u: '], {}, { name: 'u', password: ' ' }],

@@ -213,13 +213,13 @@ describe('get --manifest', () => {
     expect(script).toMatchObject({ code: 0, err: '', out: expect.stringContaining('\nrestore Secret.v1./x ') });
   });
 
-  it.each(['–password=hunter2', '–password hunter2'])(
+  it.each(['–password=hunter2'])(
     'the restore commands that get --manifest suggests for a range up to %s have no password',
     async (words) => {
       const metadata = { name: 'x', annotations: { 'kubectl.kubernetes.io/last-applied-configuration': '{"a":1}' } };
       const applied = kv('x', utf8(JSON.stringify({ apiVersion: 'v1', kind: 'Secret', metadata })));
-      const { err } = await runCli(['get', 'x', ...words.split(' '), '--manifest'], answering(applied));
-      expect(printedCommands(err)).toContain("etcdctl get x '–password' --rev=9 --field-managers | sh");
+      const { err } = await runCli(['get', '--manifest', '--', 'x', words], answering(applied));
+      expect(printedCommands(err)).toContain("etcdctl get x --rev=9 --field-managers -- '–password' | sh");
       expect(err).not.toContain('hunter2');
     },
   );

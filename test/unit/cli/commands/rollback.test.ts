@@ -46,7 +46,7 @@ it.each([
   ['z=1', 'z=1'],
 ])('the undo of a rollback up to %s ends at %s, and reverts the rollback', async (typed, printed) => {
   const store = new WatchedStore().write('a=1 z=1', 'a z');
-  const [undo = ''] = printedCommands((await rollback(store, `a ${typed} --undo-rev=3`)).out);
+  const [undo = ''] = printedCommands((await rollback(store, `--undo-rev=3 -- a ${typed}`)).out);
   expect([store.state, printedArguments(undo).at(-1)]).toEqual(['a=1 z=1', printed]);
   await paste(store, undo);
   expect(store.state).toBe('');
@@ -56,7 +56,7 @@ it.each(['–prefix', '–recursive', '\u200b--prefix', '–user=root:hunter2'])
   'rollback --to-rev refuses the range end %j',
   async (word) => {
     const store = new WatchedStore().write('a=1 z=1', 'a z');
-    const { code, err } = await rollback(store, `a ${word} --to-rev=2`);
+    const { code, err } = await rollback(store, `--to-rev=2 -- a ${word}`);
     expect([code, store.state, err]).toEqual([128, '', expect.stringContaining('is refused as the end of a range')]);
     expect(err).not.toContain('hunter2');
   },

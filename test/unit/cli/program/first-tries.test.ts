@@ -36,7 +36,7 @@ it.each([
 ])('put of the value %j fails, and both ways in the hint write it', async (value, error) => {
   const { code, err } = await etcdctl(['put', 'dashed', value]);
   expect([code, err.slice(0, error.length), err.includes('c2VjcmV0')]).toEqual([1, error, false]);
-  expect(hintsIn(err)).toEqual([expect.stringMatching(/write -- before a value.* stdin: etcdctl put KEY <FILE$/)]);
+  expect(hintsIn(err)).toEqual([expect.stringMatching(/write -- before a value.* stdin: put KEY <FILE$/)]);
   await etcdctl(['put', 'by-stdin'], { stdin: value });
   await etcdctl(['put', 'by-dashes', '--', value]);
   expect((await etcdctl(['get', 'by-', '--prefix', '--print-value-only'])).out).toBe(`${value}\n${value}\n`);
@@ -99,9 +99,10 @@ it.each(['ttl', 'lease timetolive'])(
     await etcdctl(['put', '/token', 'x', '--ttl=1h']);
     const { code, err } = await etcdctl([...guess.split(' '), '/token']);
     expect(code).not.toBe(0);
-    expect((await etcdctl(suggestedIn(err, '/token'), { tty: true, columns: 200 })).out).toMatch(
-      /\/token.*(59m|1h|3[56]\d\ds)/,
-    );
+    // The line names its cluster by a variable, so the hint has only the words to type.
+    expect(
+      (await etcdctl(suggestedIn(err.replace(': get ', ': etcdctl get '), '/token'), { tty: true, columns: 200 })).out,
+    ).toMatch(/\/token.*(59m|1h|3[56]\d\ds)/);
   },
 );
 

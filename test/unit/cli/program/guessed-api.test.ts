@@ -20,9 +20,6 @@ it.each([
   ['get k', { tty: true, isBehindExec: true }, false],
   ['get k', { tty: true, env: OLD }, false],
   ['user list', {}, false],
-  ['user add u:p', {}, true],
-  ['role remove r', {}, true],
-  ['auth enable', {}, true],
   ['auth enable', { env: { ETCDCTL_API: '2' } }, false],
   ['cluster-health', { tty: true }, false],
 ])('"--endpoint=URL %s" with %j names its choice of v2: %s', async (line, options, isNamed) => {
@@ -31,8 +28,21 @@ it.each([
   );
 });
 
+it.each(['user add u:p', 'role remove r', 'auth enable'])(
+  '"--endpoint=URL %s" is refused unless its API is certain',
+  async (line) => {
+    const sent = async (env: Record<string, string>) => {
+      const { url, seen } = await serveHttp(() => ({ status: 200, body: '{}' }));
+      const { err } = await runCli([`--endpoint=${url}`, ...line.split(' ')], undefined, { env });
+      return { isRefused: err.includes('either API: nothing was done'), isSent: seen.length > 0 };
+    };
+    expect(await sent({})).toEqual({ isRefused: true, isSent: false });
+    for (const env of [OLD, { ETCDCTL_API: '2' }]) expect(await sent(env)).toEqual({ isRefused: false, isSent: true });
+  },
+);
+
 it.each(Object.keys(v2Globals).map(flagName))('if --%s selects v2, the warning has its v3 spelling', async (flag) => {
-  const { err } = await runCli([`--${flag}=0`, 'auth', 'enable', '--help'], undefined);
+  const { err } = await runCli([`--${flag}=0`, 'auth', 'enable', '--help'], undefined, { tty: true });
   expect(err.includes('leave it out')).toBe(flag === 'no-sync');
 });
 

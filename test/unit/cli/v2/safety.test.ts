@@ -25,7 +25,10 @@ const WRITES = [
 const READS = ['get k', 'ls', 'watch k', 'member list', 'user list', 'role get r', 'cluster-health'];
 
 const v2 = (line: string, env = {}) =>
-  runCli(`--timeout=0 --total-timeout=0 ${line}`.split(' '), undefined, { env, secrets: ['p'] });
+  runCli(`--timeout=0 --total-timeout=0 ${line}`.split(' '), undefined, {
+    env: { ETCDCTL_API: '2', ...env },
+    secrets: ['p'],
+  });
 const at = (urls: string, line: string) => v2(`--no-sync -C ${urls} ${line}`);
 
 function cutOff(_: unknown, response: ServerResponse): undefined {
@@ -223,7 +226,7 @@ it("v2's set asks for the password before it looks for the value on stdin", asyn
 it("v2's prompts trim a password", async () => {
   const { url, seen } = await serveHttp(() => ({ status: 401, body: '{"message":"Insufficient credentials"}' }));
   const line = `--timeout=0 --total-timeout=0 --no-sync -C ${url} -u root user passwd u`;
-  await runCli(line.split(' '), undefined, { secrets: [' old ', ' new '] });
+  await runCli(line.split(' '), undefined, { env: { ETCDCTL_API: '2' }, secrets: [' old ', ' new '] });
   expect(seen.map(({ headers }) => headers.authorization)).toEqual([`Basic ${btoa('root:old')}`]);
   expect(seen[0]?.body).toContain('"password":"new"');
 });

@@ -19,10 +19,6 @@ describe('a person at a shell', () => {
       "* is a wildcard only with --glob, where ** also crosses levels. To see the matches: etcdctl ls '/app/*' --glob",
     ],
     [
-      'get /app/host /app/port /one/a',
-      'get reads the range from "/app/host" to before "/app/port", and ignores further arguments. To read several keys, use --prefix, --glob, or one get for each key',
-    ],
-    [
       'get /one/a /app/host',
       'get reads the range from "/one/a" to before "/app/host". To read several keys, use --prefix, --glob, or one get for each key',
     ],

@@ -12,11 +12,11 @@ const dashLine = (typed: string, meant: string): string =>
 
 describe('del with a typographic dash', () => {
   it.each(['–prefix', '—prefix', '‐‐prefix', '−prefix', '–-prefix', '–prefix=true', '–prefix\u00a0'])(
-    'del /app/ %s deletes nothing, even with --yes, because the range holds other keys',
+    'del /app/ %s deletes nothing in a script, because the range holds other keys',
     async (word) => {
       const cluster = new Cluster(keys);
       const typed = word.replace(/(?<=prefix).*/, '');
-      expect(await cluster.run(['del', '/app/', word, '--yes'])).toMatchObject({
+      expect(await cluster.run(['del', '/app/', word])).toMatchObject({
         code: 128,
         out: '',
         err: `Error: del takes ${typed} as the end of a range, and that range holds /registry/pods/x and 1 more
@@ -74,11 +74,11 @@ describe('del with a typographic dash', () => {
     const cluster = new Cluster(keys);
     const real = await cluster.run(['del', '/app/', word]);
     expect([real.code, await remaining(cluster)]).toEqual([128, Object.keys(keys)]);
-    expect(await cluster.run(['del', '/app/', word, '--dry-run'])).toMatchObject({ code: 128, err: real.err });
+    expect(await cluster.run(['del', '/app/', word, '--dry-run'])).toMatchObject({ code: 128, out: '' });
   });
 
   it('the undo of a range that was cut back to the prefix names that prefix', async () => {
-    const { err } = await new Cluster(keys).run('del /registry/ –prefix --yes', { tty: true });
+    const { err } = await new Cluster(keys).run('del --yes -- /registry/ –prefix', { tty: true });
     expect(err).toContain('to undo: etcdctl rollback --undo-rev 6 --prefix /registry/\n');
   });
 
@@ -129,12 +129,13 @@ describe('del with a typographic dash', () => {
 });
 
 describe('other commands with a typographic dash', () => {
-  it('get keeps its result, and only a person is told of the dash', async () => {
+  it('get keeps its result in a script, and is refused at a shell', async () => {
     const cluster = new Cluster(keys);
     const line = 'get /app/ –prefix --keys-only';
     const script = await cluster.run(line, { tty: true, isBehindExec: true });
     expect([script.code, script.out.match(/\S+/g), script.err]).toEqual([0, Object.keys(keys), '']);
-    expect((await cluster.run(line, { tty: true })).err).toContain(`Warning: ${dashLine('–prefix', '--prefix')}\n`);
+    const { code, out, err } = await cluster.run(line, { tty: true });
+    expect([code, out, err]).toEqual([128, '', expect.stringContaining(dashLine('–prefix', '--prefix'))]);
   });
 
   it.each([
@@ -160,20 +161,20 @@ describe('other commands with a typographic dash', () => {
     'del –user root:hunter2',
     'del –password hunter2',
     'del —auth-jwt-token hunter2',
-  ])('on a terminal, no hint or warning of %s repeats the password', async (line) => {
+  ])('on a terminal, no line of the refusal of %s repeats the password', async (line) => {
     const { code, err } = await new Cluster(keys).run(line, { tty: true });
-    expect([code, err]).toEqual([0, expect.stringContaining('begins with a typographic dash')]);
+    expect([code, err]).toEqual([128, expect.stringContaining('begins with a typographic dash')]);
     expect(err).not.toContain('hunter2');
   });
 
   it('the undo of a range that ends at a dashed flag leaves out the value of the flag', async () => {
-    const { err } = await new Cluster(keys).run('del /app/ –password=hunter2 --range', { tty: true });
-    expect(err).toContain("to undo: etcdctl rollback --undo-rev 6 /app/ '–password'\n");
+    const { err } = await new Cluster(keys).run('del --range -- /app/ –password=hunter2', { tty: true });
+    expect(err).toContain("to undo: etcdctl rollback --undo-rev 6 /app/ -- '–password'\n");
     expect(err).not.toContain('hunter2');
   });
 
   it('a password that equals the name of its flag is masked, and the flag is not', async () => {
-    const { err } = await new Cluster(keys).run('del –password password', { tty: true });
+    const { err } = await new Cluster(keys).run('del -- –password password', { tty: true });
     expect(err).toContain('Keys between "–password" and "***"');
   });
 

@@ -39,6 +39,8 @@ const SELECTIONS = ['--context=dev', 'ETCDCTL_CONTEXT=dev', 'the current context
 const BOTH = `${OWN},${OTHER}`;
 /** A write is refused, and a read or a save goes to the default endpoint. */
 const NO_WRITE = 'no write';
+/** The same at a shell. A script's write goes to the default endpoint. */
+const NO_TYPED_WRITE = 'no typed write';
 
 /** The settings, and the target for each of the selections. */
 const TABLE: [string, string[]][] = [
@@ -50,8 +52,8 @@ const TABLE: [string, string[]][] = [
   [`--endpoints=${OTHER} --only-endpoints=${OWN}`, [OWN, OWN, OWN, OWN]],
   [`ETCDCTL_ENDPOINTS=${OTHER}`, [OWN, REFUSED, OTHER, OTHER]],
   [`ETCDCTL_ONLY_ENDPOINTS=${OTHER}`, [REFUSED, REFUSED, OTHER, OTHER]],
-  ['--cacert=ca', [OWN, REFUSED, DEFAULT, DEFAULT]],
-  ['--cacert=ca --user=a:b', [OWN, REFUSED, DEFAULT, DEFAULT]],
+  ['--cacert=ca', [OWN, REFUSED, NO_TYPED_WRITE, DEFAULT]],
+  ['--cacert=ca --user=a:b', [OWN, REFUSED, NO_TYPED_WRITE, DEFAULT]],
   ['--user=a:b', [OWN, REFUSED, NO_WRITE, DEFAULT]],
   ['ETCDCTL_USER=a ETCDCTL_PASSWORD=b', [OWN, REFUSED, NO_WRITE, DEFAULT]],
 ];
@@ -63,9 +65,9 @@ describe.each(SELECTIONS.map((selection, column) => ({ selection, column })))('$
     if (!selection.includes('=') || selection === '--context=') home.use('dev');
     const target = targets[column]!;
     for (const [use, command] of Object.entries(COMMANDS)) {
-      const expected = target === NO_WRITE ? (use === 'write' ? REFUSED : DEFAULT) : target;
+      const expected = [NO_WRITE, NO_TYPED_WRITE].includes(target) ? (use === 'write' ? REFUSED : DEFAULT) : target;
       const line = `${selection.includes('=') ? selection : ''} ${settings} ${command}`;
-      expect(await targetOf(line), `${use} in a script`).toBe(expected);
+      expect(await targetOf(line), `${use} in a script`).toBe(target === NO_TYPED_WRITE ? DEFAULT : expected);
       expect(await targetOf(line, { tty: true }), `${use} on a terminal`).toBe(expected);
     }
   });

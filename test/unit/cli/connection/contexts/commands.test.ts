@@ -92,7 +92,12 @@ describe('context add', () => {
     const { code, configs } = await runCli(argv, client, { env: home.env });
     expect(code).toBe(0);
     expect(configs).toMatchObject([{ endpoints: ['https://127.0.0.1:2379'], tls: { caFile: '/dev/null' } }]);
-    const endpoints = ['https://10.0.0.1:2379', 'https://10.0.0.2:2379', 'http://localhost:2479'];
+    const endpoints = [
+      'https://10.0.0.1:2379',
+      'https://10.0.0.2:2379',
+      'http://localhost:2479',
+      'https://127.0.0.1:2379',
+    ];
     expect(home.read('prod')).toMatchObject({ endpoints });
   });
 

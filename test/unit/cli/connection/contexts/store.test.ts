@@ -138,7 +138,7 @@ it('context add --discover applies the timeouts, and prefers URLs that other mac
   const argv = ['context', 'add', 'prod', '--endpoints=127.0.0.1:1', '--discover', '--dial-timeout=9s'];
   expect((await runCli(argv, client, home)).configs).toMatchObject([{ ...connection, dialTimeoutMs: 9000 }]);
   expect(client.requests('cluster.memberList')).toEqual([{ linearizable: true }]);
-  expect(home.read('prod')).toEqual({ version: 1, endpoints: ['http://a:1', 'http://[::1]:2'] });
+  expect(home.read('prod')).toEqual({ version: 1, endpoints: ['http://a:1', 'http://[::1]:2', '127.0.0.1:1'] });
 });
 
 it('context show masks tokens and passwords, and accepts --context', async () => {
