@@ -9,6 +9,8 @@ export interface Usage {
   readonly rows: readonly UsageRow[];
   /** All keys of the range, also those that are in no row. */
   readonly total?: UsageRow;
+  /** The keys that are in no row, under the name of the total. */
+  readonly rest?: UsageRow | undefined;
 }
 
 /** A field that is undefined was not measured. */
@@ -108,8 +110,11 @@ export class UsageCounter {
     }
     const totalRow = total.row(prefix, this.#hasHistory);
     if (depth === 0) return { of, rows: [totalRow] };
-    return { of, rows: rows.toSorted((a, b) => sizeOf(b) - sizeOf(a)), total: totalRow };
+    const rest = of === 'prefix' ? this.#groups.get(undefined)?.row(prefix, this.#hasHistory) : undefined;
+    return { of, rows: largestFirst(rows), total: totalRow, ...(rest && { rest }) };
   }
 }
 
 const sizeOf = ({ bytes = 0, historyBytes = 0 }: UsageRow): number => bytes + historyBytes;
+
+export const largestFirst = (rows: readonly UsageRow[]): UsageRow[] => rows.toSorted((a, b) => sizeOf(b) - sizeOf(a));

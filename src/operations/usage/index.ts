@@ -14,3 +14,4 @@ export {
   usageInKeyOrder,
   type UsageOptions,
 } from './measure.ts';
+export { largestFirst } from './counter.ts';

@@ -1,6 +1,6 @@
 /** The reports of `du`, `top` and `snapshot du`. */
 import { formatSize, utf8DecodeStrict } from '../../../base/index.ts';
-import type { GroupRow, Usage, UsageRow } from '../../../operations/usage/index.ts';
+import { type GroupRow, largestFirst, type Usage, type UsageRow } from '../../../operations/usage/index.ts';
 import {
   cellOf,
   type Column,
@@ -49,8 +49,10 @@ const measures: readonly Measure[] = [keyCount, size, history, versions];
 const lineMeasures: readonly Column<UsageRow>[] = [size, keyCount, history, versions];
 
 export function usageReport(usage: Usage): Report {
-  const { of, rows, total } = usage;
+  const { of, rows, total, rest } = usage;
   const all = total === undefined ? rows : [...rows, total];
+  // Scripts get no total, so their rows have to add up to it.
+  const summands = rest === undefined ? rows : largestFirst([...rows, rest]);
   const named: Column<UsageRow> = {
     name: of,
     value: ({ name }) => name ?? '',
@@ -59,11 +61,10 @@ export function usageReport(usage: Usage): Report {
   const columns = [named, ...(all.length === 0 ? [] : measures)];
   return {
     lines: (view) => usageLines(usage, view),
-    // The total is left out, so that a script can sum the rows.
-    shape: () => rows.map((row) => new Struct([nameField(of, row), ...rowShape(measures, row).fields])),
+    shape: () => summands.map((row) => new Struct([nameField(of, row), ...rowShape(measures, row).fields])),
     table: (view) => tableOf(columns, all, view, [titleOf(named)]),
     fields(page) {
-      for (const row of rows) {
+      for (const row of summands) {
         writeFields(page, columns, row);
         page.end();
       }

@@ -65,6 +65,11 @@ describe('du', () => {
       ['/registry/pods/', '-w', 'json'],
       '[{"prefix":"/registry/pods/kube-system/","keys":1,"bytes":330},{"prefix":"/registry/pods/shop/","keys":2,"bytes":130}]\n',
     ],
+    [['/registry/pods/shop/', '-w', 'json'], '[{"prefix":"/registry/pods/shop/","keys":2,"bytes":130}]\n'],
+    [
+      ['--delimiter=_', '-w', 'json'],
+      '[{"prefix":"","keys":5,"bytes":633},{"prefix":"compact_rev_","keys":1,"bytes":16}]\n',
+    ],
     [['--by=namespace', '/registry/minions/', '-w', 'json'], '[{"namespace":null,"keys":1,"bytes":124}]\n'],
     [['--by=kind', '/registry/m', '-w', 'yaml'], '- kind: nodes\n  keys: 1\n  bytes: 124\n'],
     [['--by=kind', '/registry/m', '-w', 'fields'], '"Kind" : "nodes"\n"Keys" : 1\n"Size" : 124\n\n'],
