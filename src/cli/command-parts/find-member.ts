@@ -7,6 +7,8 @@ import type { Member } from '../../protocol/wire/index.ts';
 import { clusterAccess } from './cluster-access.ts';
 import type { Context } from '../program/context.ts';
 import { CliError, commandError } from '../errors/errors.ts';
+import { ExitCode } from '../errors/exit-codes.ts';
+import { isScreen } from '../io/audience.ts';
 
 /** The member that a command's argument names. */
 export interface FoundMember {
@@ -29,16 +31,33 @@ export async function findMember(
 ): Promise<FoundMember> {
   const id = attempt(() => parseId(text));
   const members = await knownMembers(access, isError(id));
-  const fitting = fits(members, text, id);
-  const [member] = fitting;
-  if (fitting.length > 1) {
-    throw commandError(`${fitting.length} members are called ${text}: use a member ID instead`, fitting.map(describe));
-  }
+  const member = onlyFit(members, text, id);
   if (member !== undefined) return { id: member.ID, member, members };
   if (typeof id === 'bigint') return { id, member, members };
+  // Go's error about a hexadecimal number is for scripts.
+  if (isScreen(context.io.stderr)) throw noSuchMember(members, text, id.exitCode);
   throw new CliError(id.exitCode, id.message, {
     details: ['no member has this name or peer URL; the members are:', ...members.map(describe)],
   });
+}
+
+/** Like `findMember`, but an ID has to be in the list too. @throws {CliError} exit code 1 */
+export function listedMember(members: readonly Member[], text: string): Member {
+  const member = onlyFit(members, text, /^[\da-f]+$/i.test(text) ? BigInt(`0x${text}`) : undefined);
+  // A gRPC proxy lists itself without an ID.
+  if (!member?.ID) throw noSuchMember(members, text, ExitCode.Error);
+  return member;
+}
+
+const noSuchMember = (members: readonly Member[], text: string, exitCode: number): CliError =>
+  new CliError(exitCode, `no member has the name, ID or peer URL ${JSON.stringify(text)}`, {
+    details: ['the members are:', ...members.map(describe)],
+  });
+
+function onlyFit(members: readonly Member[], text: string, id: unknown): Member | undefined {
+  const fitting = fits(members, text, id);
+  if (fitting.length < 2) return fitting[0];
+  throw commandError(`${fitting.length} members are called ${text}: use a member ID instead`, fitting.map(describe));
 }
 
 const describe = ({ ID, name, peerURLs }: Member): string =>

@@ -1,10 +1,23 @@
 import { etcdctl, hint, messageOf, parseUint64 } from '../../base/index.ts';
 import { type Client, ClientError } from '../../client/index.ts';
+import {
+  connectToAny,
+  followsLeader,
+  isAnswering,
+  listMembers,
+  memberName,
+  problemText,
+  provesQuorum,
+  successorsOf,
+  surveyMembers,
+} from '../../operations/cluster/index.ts';
 import type { Member, StatusResponse } from '../../protocol/wire/index.ts';
 import { defineCommand } from '../program/command.ts';
 import type { Context } from '../program/context.ts';
-import { badArgs } from '../errors/errors.ts';
-import { findMember } from '../command-parts/find-member.ts';
+import { badArgs, commandError } from '../errors/errors.ts';
+import { string } from '../flags/index.ts';
+import { clusterAccess } from '../command-parts/cluster-access.ts';
+import { findMember, listedMember } from '../command-parts/find-member.ts';
 
 function transferee(text: string): bigint {
   try {
@@ -56,22 +69,55 @@ async function statusOf(
   }
 }
 
+/** Makes sure that a member does not lead, so that it can be stopped without an election. */
+async function moveAwayFrom(context: Context, text: string): Promise<void> {
+  const access = clusterAccess(context);
+  const directory = await listMembers(access);
+  const member = listedMember(directory.members, text);
+  const name = memberName(member);
+  const { leader: id } = await (await connectToAny(access)).maintenance.status(context.freshBounds());
+  if (id === 0n || !directory.isConfirmed)
+    throw commandError('the cluster has no leader', [hint`to see the cause: ${etcdctl`doctor`}`]);
+  if (id !== member.ID) return context.print.line(`${name} is not the leader`);
+  const states = await surveyMembers(access, directory);
+  const leader = states.find((state) => state.member === member);
+  if (leader === undefined || !isAnswering(leader))
+    throw commandError(`the leader ${name} does not answer`, leader?.error.details);
+  for (const successor of successorsOf(id, states)) {
+    // A follower that is stuck still reports its leader, but serves no linearizable read.
+    if (!(await provesQuorum(access, [successor]))) continue;
+    const targetID = successor.member.ID;
+    const response = await leader.client.maintenance.moveLeader({ targetID }, context.freshBounds());
+    return context.print.moveLeader(id, targetID, response);
+  }
+  const problems = states.filter((state) => !followsLeader(state)).map(problemText);
+  throw commandError(`no healthy voting member can take the leadership from ${name}`, problems);
+}
+
 export const command = defineCommand({
   usage: '<transferee: ID, name or peer URL>',
-  examples: ['etcdctl move-leader m2'],
-  flags: {},
+  examples: ['etcdctl move-leader m2', 'etcdctl move-leader --from=m1'],
+  flags: {
+    from: string(
+      '',
+      'in place of a transferee: if this member (name or ID) leads, hand over to the healthy voter that is least behind',
+      { empty: 'refused' },
+    ),
+  },
   completions: 'members',
   surveysMembers: true,
   mutatesCluster: true,
   prints: () => ['moveLeader'],
-  options(_flags, { args }) {
+  options({ from }, { args }) {
     const [member] = args;
-    if (member !== undefined && args.length === 1) return member;
+    if (from !== '' && member !== undefined) throw badArgs('give either a transferee or --from');
+    if (from !== '' || args.length === 1) return { from, text: member ?? '' };
     // `move` abbreviates this command.
     const hints = args.length === 2 ? [hint`to rename a key: ${etcdctl`mv SOURCE TARGET`}`] : [];
     throw badArgs('move-leader command needs 1 argument', hints);
   },
-  run: async (context, text) => {
+  run: async (context, { from, text }) => {
+    if (from !== '') return moveAwayFrom(context, from);
     const { id: targetID, members } = await findMember(context, text, transferee);
     const leader = await findLeader(context, members);
     const response = await leader.client.maintenance.moveLeader({ targetID }, context.freshBounds());

@@ -22,7 +22,7 @@ export { observePeers, peersIn, type Witness } from './peers.ts';
 export { readStatuses, surveyingOnce, takesReadingTxns } from './quotas.ts';
 export { readLinearizable } from './probe.ts';
 export { limitToWait, promoteMember } from './promote.ts';
-export { findRemoteMembers, majorityOf, provesQuorum, servingVoters } from './quorum.ts';
+export { findRemoteMembers, majorityOf, provesQuorum, servingVoters, successorsOf } from './quorum.ts';
 export { withResends } from './resend.ts';
 export {
   type ClusterIdentity,

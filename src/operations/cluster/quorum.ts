@@ -76,3 +76,9 @@ async function askAboutPeers(
   const ids = peers.map(({ ID }) => ID);
   return observePeers(deps, { id: witness.member.ID, leader: witness.status.leader, metrics }, ids);
 }
+
+/** The voters that could take over from a leader, the least behind first. */
+export const successorsOf = (leader: bigint, states: readonly MemberState[]): AnsweringMember[] =>
+  servingVoters(states)
+    .filter(({ member, status }) => status.leader === leader && member.ID !== leader)
+    .toSorted((a, b) => Number(b.status.raftAppliedIndex - a.status.raftAppliedIndex));

@@ -1,6 +1,6 @@
 import { Deadline, type Detail, hint } from '../../base/index.ts';
 import { ClientError } from '../../client/index.ts';
-import { memberName, requestFailure, sleep } from '../cluster/index.ts';
+import { memberName, requestFailure, sleep, successorsOf } from '../cluster/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import type { DefragDependencies } from './dependencies.ts';
 import { memberLabel } from './report.ts';
@@ -23,9 +23,7 @@ export const isLeader = ({ status }: Pick<Target, 'status'>): boolean => status.
  */
 export async function moveLeadership({ signal, onProgress }: DefragDependencies, leader: Target): Promise<LeaderMove> {
   const from = leader.status.leader;
-  const [follower] = leader.others
-    .filter(({ status }) => status.leader === from)
-    .toSorted((a, b) => Number(b.status.raftAppliedIndex - a.status.raftAppliedIndex));
+  const [follower] = successorsOf(from, leader.others);
   const transferee = follower?.member ?? (await leader.findRemote())[0];
   if (transferee === undefined) throw notMoved(leader, 'another member: no follower answers');
   const bounds = { deadline: Deadline.after(MOVE_MS, 'fixed'), signal };

@@ -122,6 +122,10 @@ export const clusterRows: Rows = {
   // With --upgrade-to, the health checks affect the verdict even though --only leaves them out.
   'etcdctl doctor --only=transport --upgrade-to': upgradeCheck(),
   'etcdctl endpoint health --quorum --exit-codes': verdict(['quorum', 'space'], ['root', 'members']),
+  'etcdctl endpoint health --quorum --without=m1': {
+    ...verdict(['quorum', 'space'], ['root', 'members', 'voters', 'addresses']),
+    isVariant: true,
+  },
   'etcdctl endpoint health --cluster --wait=TIMEOUT': {
     ...verdict(['quorum', 'members', 'space'], ['root', 'voters', 'addresses']),
     disclaimer: /a gRPC proxy lists only itself/,
@@ -163,6 +167,18 @@ export const clusterRows: Rows = {
         if (state === 'leader change midway') return;
         await world.store.sync();
         expect((await world.store.status()).leader).toBe((await memberNamed(world, 'm2'))?.ID);
+      },
+    }),
+  },
+  'etcdctl move-leader --from=m1': {
+    changes: 'members',
+    needs: [...ADMIN, 'members', 'voters', 'addresses'],
+    isVariant: true,
+    prepare: (world) => ({
+      async goal({ state }) {
+        if (state === 'leader change midway') return;
+        await world.store.sync();
+        expect((await world.store.status()).leader).not.toBe((await memberNamed(world, 'm1'))?.ID);
       },
     }),
   },

@@ -6,8 +6,8 @@ import { clusterAccess } from '../../command-parts/cluster-access.ts';
 import { quietFlag } from '../../command-parts/quiet-flag.ts';
 import { defineCommand } from '../../program/command.ts';
 import type { ConfigChanges, Context } from '../../program/context.ts';
-import { CliError } from '../../errors/errors.ts';
-import { bool, duration } from '../../flags/index.ts';
+import { badArgs, CliError } from '../../errors/errors.ts';
+import { bool, duration, string } from '../../flags/index.ts';
 import { hasTrait, imitates } from '../../io/release-traits.ts';
 import { clusterFlag, includesEndpoint, shownEndpoint } from '../../connection/index.ts';
 import { checkEndpoint, type Clients, type Finding } from './check-endpoint.ts';
@@ -20,6 +20,11 @@ const flags = {
   ...clusterFlag,
   wait: duration('0s', 'retry every second until all endpoints are healthy, for at most this long'),
   quorum: bool(false, 'check all voting members; succeed if a majority of them is healthy'),
+  without: string(
+    '',
+    'with --quorum: succeed only if the voters other than this member (name or ID) are a healthy majority',
+    { empty: 'refused' },
+  ),
   exitCodes: bool(
     false,
     'show the cause in the exit code: 10 unreachable, 11 certificate, 12 authentication, 13 no leader, 14 alarm, 1 several or other',
@@ -31,6 +36,8 @@ interface Options {
   readonly wholeCluster: boolean;
   readonly waitMs: number;
   readonly needsQuorum: boolean;
+  /** The member that is about to be stopped. Empty if there is none. */
+  readonly without: string;
   readonly hasExitCodes: boolean;
 }
 
@@ -127,7 +134,7 @@ async function checkAll(context: Context, access: ClusterAccess, clients: Client
   if (options.needsQuorum) {
     const { checkQuorum } = await import('./quorum.ts');
     const directory = await clusterMembers(access);
-    return asOneCluster(directory, () => checkQuorum(access, directory, clients));
+    return asOneCluster(directory, () => checkQuorum(access, directory, clients, options.without));
   }
   const targets = await findTargets(context, options.wholeCluster, access);
   const check = (): Promise<Round> => checkTargets(context, access, clients, targets, options);
@@ -178,6 +185,7 @@ export const command = defineCommand<typeof flags, Options>({
     'etcdctl endpoint health',
     'etcdctl endpoint health --cluster --wait=2m',
     'etcdctl endpoint health --quorum --exit-codes',
+    'etcdctl endpoint health --quorum --without=m1',
   ],
   endpointUse: 'all',
   surveysMembers: true,
@@ -185,11 +193,9 @@ export const command = defineCommand<typeof flags, Options>({
   mutatesCluster: false,
   flags,
   prints: () => ['endpointHealth'],
-  options: ({ cluster, wait, quorum, exitCodes }) => ({
-    wholeCluster: cluster,
-    waitMs: wait,
-    needsQuorum: quorum,
-    hasExitCodes: exitCodes,
-  }),
+  options({ cluster, wait, quorum, without, exitCodes }) {
+    if (without !== '' && !quorum) throw badArgs('--without needs --quorum');
+    return { wholeCluster: cluster, waitMs: wait, needsQuorum: quorum, without, hasExitCodes: exitCodes };
+  },
   run,
 });

@@ -11,6 +11,8 @@ import type { ClusterAccess } from '../../../operations/index.ts';
 import type { Member } from '../../../protocol/wire/index.ts';
 import { checkEndpoint, type Clients, type Finding, hasExpired } from './check-endpoint.ts';
 import { isFrom, missedMembers } from '../../command-parts/endpoint-coverage.ts';
+import { listedMember } from '../../command-parts/find-member.ts';
+import { commandError } from '../../errors/errors.ts';
 import { distinctEndpoints } from '../../connection/index.ts';
 import type { Round } from './answers.ts';
 
@@ -18,15 +20,23 @@ import type { Round } from './answers.ts';
  * Checks whether a majority of the voting members is healthy. Members that are merely unreachable from this machine do
  * not fail the check if one member is healthy, because that member's linearizable read proves that there is a quorum.
  * A member with an expired certificate is not merely unreachable from here, because every client refuses it.
+ * @param without the name or ID of a member that must not be needed. Each of the other voters then counts only with proof.
  */
 export async function checkQuorum(
   access: ClusterAccess,
   { members, ...cluster }: MemberDirectory,
   clients: Clients,
+  without: string = '',
 ): Promise<Round> {
   const voters = votersOf({ members });
   const directory = { ...cluster, members: voters };
   const needed = majorityOf(voters.length);
+  const leaving = without === '' ? undefined : listedMember(members, without);
+  const counted = voters.filter((voter) => voter !== leaving);
+  if (leaving !== undefined && counted.length < needed)
+    throw commandError(
+      `the cluster has no quorum without ${memberName(leaving)}, because a cluster of ${voters.length} needs every voting member`,
+    );
   const findings: Finding[] = []; // in order of completion, as etcdctl prints them
   const urls = new Set(voters.flatMap(({ clientURLs }) => clientURLs));
   const check = (endpoint: string): Promise<Finding> =>
@@ -41,13 +51,16 @@ export async function checkQuorum(
   const isHealthy = (voter: Member, among: readonly Finding[]): boolean =>
     among.some((each) => each.health && isFrom(each, voter, directory));
   const round = (among: readonly Finding[]): Round => {
-    const healthy = voters.filter((voter) => isHealthy(voter, among)).length;
-    const count = `${healthy} of ${voters.length} voting members healthy, ${needed} needed`;
+    const healthy = counted.filter((voter) => isHealthy(voter, among)).length;
+    const count = `${healthy} of ${counted.length} voting members ${leaving ? `other than ${memberName(leaving)} ` : ''}healthy, ${needed} needed`;
+    // A list that no quorum has confirmed may lack a voter.
+    const hasEnoughHealthy = healthy >= needed && (leaving === undefined || cluster.isConfirmed);
     const details = [count, ...among.flatMap((each) => each.details)];
-    return { findings: among, missed: missedMembers(directory, among), hasEnoughHealthy: healthy >= needed, details };
+    return { findings: among, missed: missedMembers(directory, among), hasEnoughHealthy, details };
   };
   if (round(findings).hasEnoughHealthy) return round(findings);
   const all = [...findings, ...(await configured)];
+  if (leaving !== undefined) return round(all);
   const reached = all.filter((each) => each.failure?.obstacle === undefined || hasExpired(each));
   const isSick = ({ clientURLs }: Member): boolean =>
     clientURLs.length === 0 || reached.some(({ endpoint, health }) => !health && clientURLs.includes(endpoint));

@@ -7,7 +7,7 @@ import { builtFile, subject } from '../../../support/processes/subject.ts';
 import { Random } from '../../../support/random.ts';
 import { findRelease } from '../../../support/servers/binaries.ts';
 import { endpointOf, Network } from './network.ts';
-import { type Cell, cellsOf, COMBINATIONS, expectedCode, type State } from './table.ts';
+import { type Cell, cellsOf, COMBINATIONS, expectedCode, HOSTS, type State, withoutCell } from './table.ts';
 
 const release = findRelease('3.3');
 const obstacle = release === undefined ? 'needs etcd 3.3' : whyNoNamespaces();
@@ -45,7 +45,11 @@ describe.concurrent('endpoint health on etcd 3.3', () => {
         await network.enter(states);
         // The checks start in turn, because a burst of handshakes on a busy machine makes a sound host look silent.
         const check = (cell: Cell, at: number) => sleep(200 * at).then(() => mistakesIn(network, states, cell));
-        return Promise.all(cellsOf(states).map(check));
+        const found = await Promise.all(cellsOf(states).map(check));
+        // Real etcd confirms the table: after a check that had to pass, the cluster takes writes without that member.
+        const spare = HOSTS.find((host) => expectedCode(states, withoutCell(host)) === 0);
+        if (spare !== undefined && states[spare] !== 'down') await network.enter(states.with(spare, 'down'));
+        return found;
       });
       expect(mistakes.flat()).toEqual([]);
     });

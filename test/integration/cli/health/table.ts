@@ -17,7 +17,7 @@ const ORDERS = HOSTS.flatMap((a) => HOSTS.flatMap((b) => (a === b ? [] : [[a, b,
 
 export interface Cell {
   /** The flags of the check. Without flags, it is Go's own check of each endpoint. */
-  readonly form: '--quorum --exit-codes' | '--cluster --wait' | '';
+  readonly form: '--quorum --exit-codes' | '--cluster --wait' | `--quorum --without=m${number}` | '';
   /** The value of ETCDCTL_REPLACES. */
   readonly replaces?: '3.3';
   /** The hosts whose endpoints the check gets. */
@@ -31,6 +31,12 @@ export const count = (states: readonly State[], ...wanted: State[]): number =>
 const answeringClusters = (states: readonly State[]): number =>
   count(states, 'empty') + Math.min(1, count(states, 'sound', 'cut off'));
 
+export const withoutCell = (host: number): Cell => ({
+  form: `--quorum --without=m${host}`,
+  given: HOSTS,
+  names: 'advertised',
+});
+
 export function cellsOf(states: readonly State[]): Cell[] {
   // With several clusters, the member list depends on the endpoint that answers first.
   const orders = answeringClusters(states) > 1 ? ORDERS : [HOSTS];
@@ -41,6 +47,7 @@ export function cellsOf(states: readonly State[]): Cell[] {
   const replacing = { names: 'advertised', replaces: '3.3' } as const;
   return [
     ...own,
+    ...HOSTS.map(withoutCell),
     ...(['--quorum --exit-codes', '--cluster --wait'] as const).map((form) => ({ form, given: HOSTS, ...replacing })),
     ...HOSTS.map((host): Cell => ({ form: '', given: [host], ...replacing })),
   ];
@@ -50,6 +57,10 @@ export function expectedCode(states: readonly State[], { form, given }: Cell): n
   const asked = given.map((host) => states[host]!);
   const isServing = (state: State): boolean => state === 'empty' || (state === 'sound' && count(states, 'sound') >= 2);
   if (form === '') return asked.every(isServing) ? 0 : 1;
+  const leaving = /--without=m(\d)/.exec(form)?.[1];
+  // Both other members have to be sound. A third host that serves another cluster fails every check.
+  if (leaving !== undefined)
+    return count(states.toSpliced(Number(leaving), 1), 'sound') === 2 && !states.includes('empty') ? 0 : 1;
   const failure = (code: number): number => (form === '--quorum --exit-codes' ? code : 1);
   if (answeringClusters(asked) === 0) return failure(10);
   if (answeringClusters(asked) > 1) return 1;

@@ -36,6 +36,17 @@ describe('a member is named', () => {
     }
   });
 
+  it("a terminal gets the members' names in place of Go's error about a number", async () => {
+    const client = () => fakeClient({ cluster: { memberList: { members } } });
+    const { code, err } = await runCli(['move-leader', 'm9'], client(), {
+      tty: true,
+      columns: 80,
+      env: { NO_COLOR: '1' },
+    });
+    expect({ code, err }).toEqual({ code: 128, err: expect.stringMatching(/^Error: no member has [^]*a1 m1/) });
+    expect((await runCli(['move-leader', 'm9'], client())).err).toMatch(/^Error: strconv.ParseUint/);
+  });
+
   it('a name that two members share is refused, and both members are listed', async () => {
     const run = await runCli(['member', 'remove', 'twin'], fakeClient({ cluster: { memberList: { members } } }));
     expect(run).toMatchObject({
