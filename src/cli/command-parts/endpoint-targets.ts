@@ -1,4 +1,4 @@
-import { explained, hint, warning } from '../../base/index.ts';
+import { type Detail, explained, hint, warning } from '../../base/index.ts';
 import { type CallBounds, type Client, ClientError } from '../../client/index.ts';
 import {
   connectTo,
@@ -99,6 +99,7 @@ export async function askEach<Answer extends Pick<Answered, 'header'>>(
   { endpoints, missed }: Targets,
   what: 'hash' | 'status',
   ask: (client: Client, endpoint: string) => Promise<Answer>,
+  report = (message: Detail): void => context.report(message),
 ): Promise<Asked<Answer>[]> {
   const access = clusterAccess(context);
   const clients = await Promise.all(endpoints.map((endpoint) => connectTo(access, endpoint).catch(requestFailure)));
@@ -119,7 +120,7 @@ export async function askEach<Answer extends Pick<Answered, 'header'>>(
   for (const { endpoint, request } of requests) {
     const answer = await request.catch((error: unknown) => {
       if (!(error instanceof ClientError)) throw error;
-      context.report(explained(`Failed to get the ${what} of endpoint ${endpoint} (${error.message})`, error.details));
+      report(explained(`Failed to get the ${what} of endpoint ${endpoint} (${error.message})`, error.details));
       return error;
     });
     results.push({ endpoint, answer });
@@ -127,6 +128,6 @@ export async function askEach<Answer extends Pick<Answered, 'header'>>(
   const answers = results.flatMap(({ endpoint, answer }) =>
     answer instanceof ClientError ? [] : { endpoint, header: answer.header },
   );
-  for (const text of missed(answers)) context.report(warning`${text}`);
+  for (const text of missed(answers)) report(warning`${text}`);
   return results;
 }

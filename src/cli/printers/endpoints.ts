@@ -17,6 +17,8 @@ export interface EndpointFailure {
   readonly endpoint: string;
   readonly name?: string | undefined;
   readonly failure: string;
+  /** False if the endpoint has answered with a refusal. */
+  readonly isDown?: boolean;
 }
 
 export type EndpointStatus =

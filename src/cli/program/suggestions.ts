@@ -21,6 +21,7 @@ const TASKS: Readonly<Record<string, readonly string[]>> = {
   dump: ['export', 'snapshot save'],
   'restore recover': ['snapshot restore', 'rollback', 'salvage'],
   'size usage': ['du', 'top', 'snapshot du'],
+  'certs cert certificates certificate': ['doctor --only=certificates'],
   'members nodes': ['member list'],
   leader: ['endpoint status', 'move-leader'],
 };
@@ -37,6 +38,7 @@ const SYNONYMS: readonly (readonly string[])[] = [
   ['timetolive', 'ttl'],
   ['passwd', 'password'],
   ['use', 'switch'],
+  ['current', 'current-context', 'show'],
 ];
 
 /**
@@ -66,7 +68,7 @@ function commandsByMeaning(parent: CommandNode, isRoot: boolean, word: string): 
   const nested = children.flatMap((child) => (child.children ?? []).map((node) => ({ child, node })));
   const all = [...children.map(({ name }) => name), ...nested.map(({ child, node }) => `${child.name} ${node.name}`)];
   const task = Object.entries(TASKS).find(([words]) => words.split(' ').includes(word))?.[1];
-  if (task !== undefined) return task.filter((command) => all.includes(command));
+  if (task !== undefined) return task.filter((command) => all.includes(command.replace(/ --.*/, '')));
   // Suggest the full command if the user typed a subcommand without its parent, such as `hashkv` for `endpoint hashkv`.
   return nested
     .filter(({ child, node }) => node.name === word || aliasOf(node, child) === word)

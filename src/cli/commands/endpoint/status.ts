@@ -8,11 +8,13 @@ import type { Context } from '../../program/context.ts';
 import { isOldLayout, layoutOf } from '../../printers/options.ts';
 import { badFeature, SilentExit } from '../../errors/errors.ts';
 import { ExitCode } from '../../errors/exit-codes.ts';
+import { wrappingWidth } from '../../io/audience.ts';
+import { IMITATED } from '../../../base/etcd/releases.ts';
 import { stringSlice } from '../../flags/index.ts';
 import { clusterFlag } from '../../connection/index.ts';
 import type { EndpointStatus } from '../../printers/index.ts';
 import { type StatusColumn, statusColumns } from '../../printers/status-columns.ts';
-import { askEach, findTargets } from '../../command-parts/endpoint-targets.ts';
+import { askEach, findTargets, type Targets } from '../../command-parts/endpoint-targets.ts';
 
 const flags = {
   ...clusterFlag,
@@ -30,6 +32,20 @@ interface Options {
 
 async function run(context: Context, { wholeCluster, columns }: Options): Promise<void> {
   const targets = await findTargets(context, wholeCluster);
+  const isScreen = columns.length === 0 && showsShortTable(context);
+  const list = isScreen
+    ? await (await import('./status-screen.ts')).showStatusScreen(context, targets)
+    : await showColumns(context, targets, columns);
+  if (list.some(({ failure }) => failure !== undefined)) throw new SilentExit(ExitCode.Error);
+}
+
+/** The layouts of older releases have their own table on a terminal too. */
+const showsShortTable = (context: Context): boolean =>
+  context.settings.format === 'table' &&
+  wrappingWidth(context.io.stdout) !== undefined &&
+  layoutOf(context) === IMITATED.layout;
+
+async function showColumns(context: Context, targets: Targets, columns: readonly StatusColumn[]) {
   const members = columns.includes('name') ? await membersOf(context) : [];
   const wanted = columns.length > 0 ? columns : usualExtras(context);
   const ask = async (client: Client, endpoint: string): Promise<StatusResponse> => {
@@ -46,7 +62,7 @@ async function run(context: Context, { wholeCluster, columns }: Options): Promis
   });
   if (columns.length === 0) context.print.endpointStatus(list);
   else context.print.endpointColumns(list, columns);
-  if (list.some(({ failure }) => failure !== undefined)) throw new SilentExit(ExitCode.Error);
+  return list;
 }
 
 /**

@@ -141,6 +141,7 @@ async function run(context: Context, options: Options): Promise<void> {
     throw commandError(failure.message, [...failure.details, hint`to continue: ${again}`]);
   }
   if (failure !== undefined) throw explain(context, report, failure, signal);
+  if (!options.isDryRun) context.report('The replacement has finished: the new member is in service.');
 }
 
 /** In the text formats each step was already printed as it ran, so this report only adds the plan of `--dry-run`. */

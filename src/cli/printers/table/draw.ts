@@ -40,10 +40,6 @@ export function* draw(listing: Listing, columns = Infinity): Generator<string> {
   for (const block of fit(widths, columns)) yield* drawBlock(tighten(block, widths, head, clean), head, clean, isText);
 }
 
-/** Whether `draw` splits the columns into several tables on a terminal of this width. */
-export const needsSeveralTables = ({ head, rows }: Listing, columns: number): boolean =>
-  fit(measure(head, rows), columns).length > 1;
-
 function measure(head: readonly string[], rows: Iterable<readonly string[]>): ColumnWidths[] {
   const cells = head.map(() => 0);
   for (const row of rows) {

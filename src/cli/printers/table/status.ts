@@ -1,78 +1,93 @@
-/**
- * Prints `endpoint status` as a table. A narrow terminal gets a shorter form, because all sixteen columns do not fit.
- */
-import { escapeControls } from '../../../base/index.ts';
+/** Prints `endpoint status` as a table. A terminal gets one short table, because all sixteen columns do not fit. */
+import { formatSize, groupBy, printable } from '../../../base/index.ts';
+import type { StatusResponse } from '../../../protocol/wire/index.ts';
 import { answered, type EndpointStatus } from '../endpoints.ts';
 import type { PrinterOptions } from '../options.ts';
-import { type StatusColumn, statusRows } from '../status-columns.ts';
+import { hasSizeInUse, statusRows } from '../status-columns.ts';
+import { hex } from '../text.ts';
 import { wrapWords } from '../wrap-advice.ts';
-import { needsSeveralTables } from './draw.ts';
+import type { Listing } from './draw.ts';
 import { showTo } from './show.ts';
+import { displayWidth } from './width.ts';
 import { wrappingWidth } from '../../io/audience.ts';
 
-/**
- * In this order, an 80-column terminal shows the members' identities in one table, and their figures in a second table.
- */
-const SHORT_TITLES: readonly (readonly [StatusColumn, string])[] = [
-  ['endpoint', 'ENDPOINT'],
-  ['id', 'ID'],
-  ['version', 'VERSION'],
-  ['size', 'DB SIZE'],
-  ['leader', 'LEADER'],
-  ['in-use', 'IN USE'],
-  ['not-in-use', 'FREE'],
-  ['term', 'TERM'],
-  ['index', 'INDEX'],
-  ['applied', 'APPLIED'],
-];
-
-/**
- * These columns are usually empty, false, or the same for all members, so they are printed as notes below the tables.
- */
-const REMARKS: readonly (readonly [StatusColumn, string])[] = [
-  ['storage-version', 'storage version'],
-  ['quota', 'quota'],
-  ['learner', 'learner'],
-  ['downgrade', 'downgrade enabled'],
-  ['downgrade-target', 'downgrade target'],
-];
+const HEAD = ['MEMBER', 'ROLE', 'VERSION', 'SIZE', 'IN USE', 'OF QUOTA', 'BEHIND'];
+/** A terminal that leaves less room for the names gets several tables. */
+const MIN_NAME_WIDTH = 8;
 
 export function showStatus(options: PrinterOptions, list: readonly EndpointStatus[]): void {
-  const { out } = options;
   const columns = wrappingWidth(options);
-  const show = showTo(options);
-  const whole = statusRows(list);
-  if (columns === undefined || !needsSeveralTables(whole, columns)) return show(whole);
-  const shown = SHORT_TITLES.filter(([column]) => list.some((entry) => cellOf(entry, column) !== ''));
-  const { rows } = statusRows(
-    list,
-    shown.map(([column]) => column),
-  );
-  show(shown.length === 0 ? { head: ['ENDPOINT'], rows } : { head: shown.map(([, title]) => title), rows });
-  for (const remark of remarks(list)) {
-    out.write(`${wrapWords(escapeControls(remark), columns - 2).join('\n  ')}\n`);
-  }
+  showTo(options)(columns === undefined ? statusRows(list) : shortTable(list, columns));
+  if (columns === undefined) return;
+  for (const remark of remarks(list)) options.out.write(`${wrapWords(remark, columns - 2).join('\n  ')}\n`);
 }
 
-const cellOf = (entry: EndpointStatus, column: StatusColumn): string =>
-  statusRows([entry], [column]).rows[0]?.[0] ?? '';
+const nameOf = ({ name, endpoint }: EndpointStatus): string => printable(name || endpoint);
 
-const factsOf = (entry: EndpointStatus): string[] =>
-  REMARKS.flatMap(([column, label]) => {
-    const cell = cellOf(entry, column);
-    if (cell === '' || cell === 'false') return [];
-    return cell === 'true' ? label : `${label} ${cell}`;
+const leads = ({ leader, header }: StatusResponse): boolean => leader !== 0n && leader === header?.member_id;
+
+function cellsOf(entry: EndpointStatus, list: readonly EndpointStatus[]): string[] {
+  if (entry.failure !== undefined) return [nameOf(entry), entry.isDown ? 'down' : 'unknown', '', '', '', '', ''];
+  const { status } = entry;
+  const { version, dbSize, dbSizeInUse, dbSizeQuota, raftAppliedIndex, raftIndex, header } = status;
+  const role = leads(status) ? 'leader' : status.isLearner ? 'learner' : 'follower';
+  const leader = answered(list).find(
+    ({ status: each }) =>
+      leads(each) && each.header?.cluster_id === header?.cluster_id && each.raftTerm >= status.raftTerm,
+  );
+  // A member that answered after the leader can be ahead of the leader's figure.
+  const behind = leader && !leads(status) && leader.status.raftIndex - (raftAppliedIndex || raftIndex);
+  return [
+    nameOf(entry),
+    status.leader === 0n ? 'no leader' : role,
+    printable(version),
+    formatSize(dbSize),
+    hasSizeInUse(status) ? formatSize(dbSizeInUse) : '',
+    dbSizeQuota > 0n ? `${(dbSize * 100n) / dbSizeQuota}%` : '',
+    typeof behind === 'bigint' ? String(behind > 0n ? behind : 0n) : '',
+  ];
+}
+
+/** Each column has a border and two spaces. */
+const widthOf = (head: readonly string[], rows: readonly (readonly string[])[]): number =>
+  head.reduce((sum, _, at) => sum + 3 + Math.max(...[head, ...rows].map((row) => displayWidth(row[at] ?? ''))), 1);
+
+function shortTable(list: readonly EndpointStatus[], columns: number): Listing {
+  const texts = ['MEMBER', 'ROLE', 'VERSION', 'ENDPOINT', 'ID'];
+  const rows = list.map((entry) => cellsOf(entry, list));
+  const wideHead = [...HEAD, 'ENDPOINT', 'ID'];
+  const wide = list.map((entry, at) => {
+    const id = entry.failure === undefined ? hex(entry.status.header?.member_id ?? 0n) : '';
+    return [...(rows[at] ?? []), printable(entry.endpoint), id];
   });
+  if (widthOf(wideHead, wide) <= columns) return { head: wideHead, rows: wide, texts };
+  const figures = rows.map((row) => row.slice(1));
+  const room = columns - widthOf(HEAD.slice(1), figures) - 3;
+  if (room < MIN_NAME_WIDTH) return { head: HEAD, rows, texts };
+  const lines = new RegExp(`.{1,${room}}`, 'gu');
+  return {
+    head: HEAD,
+    rows: rows.map(([name = '', ...rest]) => [name.match(lines)?.join('\n') ?? '', ...rest]),
+    texts,
+  };
+}
 
+/** Each member lists the alarms of the whole cluster, so each line is printed once. */
 function remarks(list: readonly EndpointStatus[]): string[] {
-  const answers = answered(list).map(factsOf);
-  const common =
-    answers.length < 2 ? [] : (answers[0] ?? []).filter((fact) => answers.every((own) => own.includes(fact)));
-  const own = list.flatMap((entry) => {
-    const errors = cellOf(entry, 'errors').trim();
-    const facts = [...factsOf(entry).filter((fact) => !common.includes(fact)), ...(errors ? [`error: ${errors}`] : [])];
-    return facts.length === 0 ? [] : `${entry.endpoint}: ${facts.join(', ')}`;
+  const facts = answered(list).flatMap((entry) => {
+    const { errors, leader, downgradeInfo } = entry.status;
+    const downgrade = downgradeInfo?.enabled ? [`a downgrade to ${downgradeInfo.targetVersion} is under way`] : [];
+    // The role shows that a member has no leader.
+    const shown = errors.filter((error) => leader !== 0n || !error.endsWith('no leader'));
+    return [...shown, ...downgrade].map((text) => ({
+      text,
+      name: nameOf(entry),
+      alarm: /alarm:(\w+)/.exec(text)?.[1],
+    }));
   });
-  const who = answers.length === list.length ? 'All endpoints' : 'All endpoints that answered';
-  return common.length === 0 ? own : [`${who}: ${common.join(', ')}`, ...own];
+  return [...groupBy(facts, ({ alarm, text }) => alarm ?? text).values()].map((group) => {
+    const [{ alarm, text }] = group;
+    if (alarm !== undefined) return `alarm ${alarm}: writes are refused`;
+    return `${[...new Set(group.map(({ name }) => name))].join(', ')}: ${printable(text.trim())}`;
+  });
 }

@@ -103,9 +103,12 @@ export async function waysBack(facts: Facts, proof: Absence) {
     return { ifDataLost: '', ifHostNew: phrase`. If its data or its host is lost, ${way.steps}` };
   const steps = (clearance: Clearance): Fix =>
     phrase`. If only its data is lost, ${stopAndMove(clearance, stop('stop etcd there'))}. Then ${joinStep(way)}`;
+  const { steps: onNewHost } = wayBack(known, 'new');
+  // The steps for both kinds of cluster would push the members off the screen.
+  const inShort = phrase`remove the member: ${command(removeCommand(proof.member, proof.endpoints))}; then run ${inline('kubeadm join --control-plane')}, or without kubeadm ${inline('member add')}`;
   return {
     ifDataLost: (await giveUp(facts, proof, { text: '', steps })).fix,
-    ifHostNew: phrase`. If its host was installed again, or is gone, ${wayBack(known, 'new').steps}`,
+    ifHostNew: phrase`. If its host was installed again, or is gone, ${distribution ? onNewHost : variant(onNewHost, 'screen', inShort)}`,
   };
 }
 

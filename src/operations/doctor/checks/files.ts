@@ -19,7 +19,7 @@ const MAY_FINISH = 'the deletion may still finish by itself. If it does not';
 
 export const certificates: Observer = async (facts) => [
   ...(await lifetimes(facts)).flatMap(({ kind, subject, values, daysLeft }) =>
-    kind === 'valid' ? measured({ ...values, days_left: daysLeft }, subject, -daysLeft) : [],
+    kind === 'valid' ? measured(values, subject, -daysLeft) : [],
   ),
   ...(await certificateFiles(facts)).flatMap((file) =>
     file.kind === 'denied'

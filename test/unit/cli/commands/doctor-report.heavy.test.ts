@@ -143,6 +143,7 @@ describe('the list of certificates', () => {
     values: {
       ...(at === 0 ? { url: 'https://m1:2379' } : { path: `/pki/${at}.crt` }),
       not_after: '2031-02-03T04:05:06Z',
+      days_left: 300,
     },
   }));
   const listed = (findings: Finding[], columns?: number, listsCertificates = true): string[] => {
@@ -152,11 +153,21 @@ describe('the list of certificates', () => {
     return [...doctorReport(report, { listsCertificates }).lines({ hex: false, columns })].map(String);
   };
 
-  it.each([undefined, 80])('with %s columns, each healthy certificate has a line with its last day', (columns) => {
-    const lines = listed([], columns).filter((line) => line.endsWith(' is valid until 2031-02-03'));
+  it('a terminal gets a table with the last day and the days left, also of a certificate that has a finding', () => {
+    const values = { path: '/pki/old.crt', not_after: '2030-01-01T00:00:00Z', days_left: -3 };
+    const lines = listed([{ level: 'fail', code: 'certificate-expired', text: 'has expired', values }], 80);
+    expect(lines.join('\n')).toContain(
+      '  LAST DAY  DAYS LEFT  CERTIFICATE\n2030-01-01         -3  /pki/old.crt\n2031-02-03        300  m1 at https://m1:2379\n',
+    );
+    expect(lines.filter((line) => line.startsWith('2031'))).toHaveLength(30);
+    expect(listed([], 80, false).join()).not.toContain('2031');
+  });
+
+  it('in a pipe, each healthy certificate has a line with its last day', () => {
+    const lines = listed([]).filter((line) => line.endsWith(' is valid until 2031-02-03'));
     expect(lines).toHaveLength(30);
     expect(lines.slice(0, 2).join('\n')).toMatch(/m1: https:\/\/m1:2379 .*\n.*m1: \/pki\/1\.crt /);
-    expect(listed([], columns, false).join()).not.toContain('2031');
+    expect(listed([], undefined, false).join()).not.toContain('2031');
   });
 
   it('beside a failure of the check, a valid certificate is not marked ok', () => {

@@ -64,37 +64,55 @@ describe('endpoint status -w table on a terminal of 80 columns', () => {
     raftIndex: 123_456_789n,
     raftAppliedIndex: 123_456_788n,
   });
-  const status = async (answer: (index: number) => ReturnType<typeof healthy> | ClientError): Promise<string> => {
+  const status = async (
+    answer: (index: number) => ReturnType<typeof healthy> | ClientError,
+    domain: string | ClientError = 'tj-test',
+  ) => {
     const argv = ['endpoint', 'status', '-w', 'table', `--endpoints=${endpoints.join()}`];
+    const members = endpoints.map((url, at) => ({
+      ID: healthy(at).header.member_id,
+      name: `master-${at + 1}.${String(domain)}`,
+      clientURLs: [url],
+    }));
+    const cluster = { memberList: domain instanceof ClientError ? domain : { members } };
     const run = await runCli(
       argv,
-      (config) => fakeClient({ maintenance: { status: answer(endpoints.indexOf(config.endpoints[0]!)) } }),
+      (config) => fakeClient({ cluster, maintenance: { status: answer(endpoints.indexOf(config.endpoints[0]!)) } }),
       terminal,
     );
     expect(tooWide(run.out)).toEqual([]);
-    return run.out;
+    expect(run.out.match(/┌/g)).toHaveLength(1);
+    return run;
   };
 
-  it('at 80 columns, endpoint status shows three members in two tables and one line', async () => {
-    const out = await status(healthy);
-    expect(out.trimEnd().split('\n')).toHaveLength(15);
-    expect(out).toMatch(/101:2379 │ 8e9e05c52164694d │ +3.6.12 │ +120 MB │ +true │/);
-    expect(out).toMatch(/103:2379 │ +90 MB │ +25% │ +112 │ 123456789 │ 123456788 │/);
-    expect(out).toContain('All endpoints: storage version 3.6.0, quota 2.1 GB\n');
+  it('endpoint status shows one table with names, roles and the share of the quota', async () => {
+    const { out } = await status(healthy);
+    expect(out.trimEnd().split('\n')).toHaveLength(7);
+    expect(out).toMatch(/master-1.tj-test │ leader +│ 3.6.12 +│ 120 MB │ +90 MB │ +5% │ +│/);
+    expect(out).toMatch(/master-3.tj-test │ follower │.* 5% │ +1 │/);
   });
 
-  it('at 80 columns, endpoint status lists learners, alarms and failures below the tables', async () => {
+  it('long names are wrapped, and endpoints stand for names that cannot be read', async () => {
+    expect((await status(healthy, 'eu-west-1.compute.internal')).out).toContain('master-2.eu-west');
+    const { out, code } = await status(healthy, new ClientError('rpc', 'etcdserver: permission denied'));
+    expect({ out, code }).toEqual({ out: expect.stringContaining('https://192.168'), code: 0 });
+  });
+
+  it('an alarm and a failure stand once, below the table', async () => {
+    const errors = ['memberID:1 alarm:NOSPACE ', 'memberID:2 alarm:NOSPACE '];
     const answers = [
-      { ...healthy(0), errors: ['alarm:NOSPACE'] },
-      { ...healthy(1), isLearner: true },
-      new ClientError('rpc', 'context deadline exceeded'),
+      { ...healthy(0), errors },
+      { ...healthy(1), errors, isLearner: true },
+      new ClientError('rpc', 'context deadline exceeded', { obstacle: 'connection' }),
     ];
-    expect((await status((index) => answers[index]!)).split('┘\n').at(-1)).toBe(
-      `All endpoints that answered: storage version 3.6.0, quota 2.1 GB
-${endpoints[0]}: error: alarm:NOSPACE
-${endpoints[1]}: learner
-${endpoints[2]}: error: context deadline exceeded
-`,
-    );
+    const { out, err, code } = await status((index) => answers[index]!);
+    expect(out).toMatch(/master-2.tj-test │ learner [^]*master-3.tj-test │ down /);
+    expect(out.split('┘\n').at(-1)).toBe('alarm NOSPACE: writes are refused\n');
+    expect({ code, errors: err.match(/deadline/g) }).toEqual({ code: 1, errors: ['deadline'] });
+  });
+
+  it('a member that refuses this client is not called down', async () => {
+    const refusal = new ClientError('rpc', 'context deadline exceeded', { obstacle: 'certificate' });
+    expect((await status((index) => (index === 2 ? refusal : healthy(index)))).out).toMatch(/3.tj-test │ unknown /);
   });
 });

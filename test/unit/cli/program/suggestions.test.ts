@@ -9,6 +9,8 @@ async function run(line: string): ReturnType<typeof runOffline> {
 describe('an unknown command', () => {
   it.each([
     ['etcdctl status', 'endpoint status', 'doctor', 'snapshot status'],
+    ['etcdctl certs', 'doctor --only=certificates'],
+    ['etcdctl context current', 'show'],
     ['etcdctl health', 'endpoint health', 'doctor'],
     ['etcdctl delete k', 'del'],
     ['etcdctl undo', 'rollback', 'history', 'snapshot history'],

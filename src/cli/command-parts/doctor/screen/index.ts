@@ -10,20 +10,11 @@ import type {
 } from '../../../../operations/doctor/report.ts';
 import { alignColumns, type View } from '../../../printers/report.ts';
 import { displayWidth } from '../../../printers/table/width.ts';
-import {
-  certificateNotes,
-  findingGroups,
-  joinUnknown,
-  notesOf,
-  noteText,
-  sentenceOf,
-  silentlyPassed,
-  summary,
-} from '../groups.ts';
+import { findingGroups, joinUnknown, notesOf, noteText, sentenceOf, silentlyPassed, summary } from '../groups.ts';
 import { evidenceRows } from './evidence.ts';
 import { adviceRows, conclusionOf, isGap, labelOf, opinionRows } from './opinion.ts';
 import { linesOfFix } from './fix-lines.ts';
-import { fixRows, layOut, MARKS, NEED, type Row } from './rows.ts';
+import { fixRows, LABEL_WIDTH, layOut, MARKS, NEED, type Row } from './rows.ts';
 import { badVerdict, goodVerdict, nameOf } from './verdict.ts';
 import { addressOf } from '../../../../base/etcd/member-urls.ts';
 
@@ -56,21 +47,42 @@ const rowIf = (label: string, text: string | false | undefined, need: number): R
   text ? [{ label, text, need }] : [];
 
 /** Says which cluster was examined and when, so that the screen can go into a ticket. */
-function overviewRows({ time, clusterId, members }: Overview): Row[] {
+function overviewRows({ time, clusterId, members }: Overview, columns: number): Row[] {
   if (clusterId === undefined) return [];
   const cells = members.map(({ name, id, role, version, dbSize, uptimeMs }) => [
     // A member that has never started goes by its peer URL, which would break each line of the table.
-    addressOf(name)?.scheme === undefined ? printable(name) : '-',
-    id,
+    addressOf(name)?.scheme === undefined ? printable(name) : id,
     role !== 'voter' ? role : version === undefined ? 'no status' : 'no leader',
     printable(version ?? '-'),
     dbSize === undefined ? '-' : formatSize(dbSize),
     uptimeMs === undefined ? '-' : `up ${roughDuration(uptimeMs)}`,
   ]);
+  // Long names cost the last columns, and not a second line for each member.
+  const tables = [5, 4, 3, 2].map((count) =>
+    alignColumns(
+      cells.map((row) => row.slice(0, count)),
+      { widthOf: displayWidth },
+    ),
+  );
+  const table = tables.find((lines) => lines.every((line) => LABEL_WIDTH + displayWidth(line) <= columns)) ?? tables[0];
+  const need = members.some(({ version }) => version === undefined) ? NEED.high : NEED.medium;
   return [
     { label: 'cluster', text: `${clusterId}, at ${time.replace('T', ' ').replace(/\.\d+Z$/, ' UTC')}`, need: NEED.low },
-    { label: 'members', text: alignColumns(cells, { widthOf: displayWidth }), need: NEED.medium },
+    { label: 'members', text: table ?? [], need },
   ];
+}
+
+/** Lists the certificates whose dates have a finding too. The name comes last, because a path can be long. */
+function certificateRows({ results }: DoctorReport): Row[] {
+  const { findings = [], measured = [] } = results.find(({ check }) => check === 'certificates') ?? {};
+  const cells = [...findings, ...measured].flatMap(
+    ({ member, values: { path, url, not_after: end, days_left: days } = {} }) => {
+      const name = path ?? (member === undefined ? url : `${member} at ${url}`);
+      return end === undefined ? [] : [[String(end).slice(0, 10), String(days ?? ''), printable(String(name))]];
+    },
+  );
+  const text = alignColumns([['LAST DAY', 'DAYS LEFT', 'CERTIFICATE'], ...cells], { rightAligned: 2 });
+  return cells.length === 0 ? [] : [{ label: '', text, need: NEED.always, isTable: true }, GAP];
 }
 
 function mainEvidence(report: DoctorReport): MemberEvidence | undefined {
@@ -171,14 +183,12 @@ export function screenLines(report: DoctorReport, { columns = 0, paint }: View, 
   const rows = [
     ...rowIf('', verdict, NEED.always),
     GAP,
-    ...(report.overview ? overviewRows(report.overview) : []),
+    ...(report.overview ? overviewRows(report.overview, columns) : []),
     ...diagnosisRows(report, verdict, showsAll),
     ...(showsAll ? [] : wayOutRows(report)),
     ...rowIf('this client', refusal, NEED.always),
     ...notices.flatMap((line) => rowIf('note', line, line === options.localSummary ? NEED.low : NEED.high)),
-    ...(listsCertificates ? certificateNotes(report) : []).flatMap((note) =>
-      rowIf('certificate', noteText(note), NEED.always),
-    ),
+    ...(listsCertificates ? certificateRows(report) : []),
     ...coverageRows(report, options),
     ...rowIf('clients', clientNeeds && clientNeedsText(clientNeeds), NEED.high),
     ...adviceRows(report, showsAll),

@@ -28,6 +28,8 @@ export interface Row {
   readonly need: number;
   /** Whether the row continues the list of the row before it, and needs no label of its own. */
   readonly isListItem?: boolean;
+  /** Whether the lines of the text are aligned, and must not be wrapped. */
+  readonly isTable?: boolean;
   /** The steps that the row has in place of a text. */
   readonly steps?: readonly FixLine[];
   /** Whether a row that is always needed still gives way, if the verdict would otherwise scroll off the screen. */
@@ -39,7 +41,7 @@ export interface Row {
 export const fixRows = (belongsTo: Row, steps: readonly FixLine[], need = belongsTo.need): Row[] =>
   steps.length === 0 ? [] : [{ label: 'fix', text: [], steps, need, belongsTo }];
 
-const LABEL_WIDTH = 12;
+export const LABEL_WIDTH = 12;
 /** On a narrower terminal, long lines are easier to read than a column of single words. */
 const MIN_COLUMNS = 40;
 
@@ -64,7 +66,9 @@ interface Block {
 function blockOf(row: Row, columns: number, wrapSteps = wrapFix): Block {
   const { label, text, steps } = row;
   const width = columns - (label === '' ? 0 : LABEL_WIDTH);
-  const lines = steps ? wrapSteps(steps, width) : [text].flat().flatMap((line) => wrapWords(printable(line), width));
+  const lines = steps
+    ? wrapSteps(steps, width)
+    : [text].flat().flatMap((line) => (row.isTable ? line : wrapWords(printable(line), width)));
   return { row, lines: label === '' ? lines : labelled(label, lines, columns) };
 }
 

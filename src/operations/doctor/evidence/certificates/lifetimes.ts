@@ -47,7 +47,6 @@ export const lifetimes = derived(async (facts) => {
   return origins.map((origin) => {
     const [notBefore, notAfter] = [new Date(origin.certificate.validFrom), new Date(origin.certificate.validTo)];
     const source = origin.from === 'member' ? { url: origin.url } : { path: origin.path };
-    const values = { ...source, not_before: timeText(notBefore), not_after: timeText(notAfter) };
     const leftMs = notAfter.getTime() - facts.now.getTime();
     const lifetimeMs = notAfter.getTime() - notBefore.getTime();
     const isUnscheduled = isRenewedOnlyAtRestart(origin.certificate);
@@ -56,6 +55,7 @@ export const lifetimes = derived(async (facts) => {
     const isRotated = origin.from === 'kubelet' && origin.isRotated;
     const kind = classify(notBefore > facts.now, leftMs, isBelow(LIMITS.warn) && !isRotated);
     const daysLeft = Math.floor(leftMs / DAY_MS);
+    const values = { ...source, not_before: timeText(notBefore), not_after: timeText(notAfter), days_left: daysLeft };
     return { ...origin, kind, isUrgent: isBelow(LIMITS.fail), daysLeft, values };
   });
 });
