@@ -19,8 +19,11 @@ export const wordsFor = (key: Uint8Array, isPrefix: boolean): RangeWords => ({
   mistypedEnd: undefined,
 });
 
-export function showUndo(context: Context, revisions: readonly bigint[], { args, prefix, fromKey }: RangeWords): void {
-  if (revisions.length === 0 || !showsRemarks(context)) return;
+export function showUndo(context: Context, revisions: readonly bigint[], range: RangeWords): void {
+  if (revisions.length > 0 && showsRemarks(context.io)) reportUndo(context, revisions, range);
+}
+
+function reportUndo(context: Context, revisions: readonly bigint[], { args, prefix, fromKey }: RangeWords): void {
   const undone = formatRevisions(revisionsOf(revisions));
   context.report(advice`to undo: ${etcdctl`rollback --undo-rev ${undone} ${{ prefix, fromKey }} ${args}`}`);
 }
@@ -42,6 +45,8 @@ interface ChangedKeys {
   /** Keys or prefixes that cover every change, in the order in which they have to be reverted. */
   readonly keys: Iterable<Uint8Array>;
   readonly isPrefix: boolean;
+  /** Whether scripts get the undo too. */
+  readonly isForScripts?: boolean;
 }
 
 /** Like `showUndo`, for keys that may lie in separate ranges of the user's permissions. */
@@ -49,13 +54,13 @@ export async function showUndoOfKeys(
   context: Context,
   store: Connection,
   revisions: readonly bigint[],
-  { keys, isPrefix }: ChangedKeys,
+  { keys, isPrefix, isForScripts = false }: ChangedKeys,
 ): Promise<void> {
-  if (revisions.length === 0 || !showsRemarks(context)) return;
+  if (revisions.length === 0 || !(isForScripts || showsRemarks(context.io))) return;
   const scopes = await undoScopes(store, keys, isPrefix);
   if (scopes.length > 1)
     context.report(
       `with your permissions, the undo takes ${scopes.length} commands. Run them in order, and stop if one fails`,
     );
-  for (const scope of scopes) showUndo(context, revisions, wordsFor(scope.key, scope.isPrefix));
+  for (const scope of scopes) reportUndo(context, revisions, wordsFor(scope.key, scope.isPrefix));
 }

@@ -28,6 +28,7 @@ import { changeOf } from '../object-guards/change.ts';
 import type { Entry } from './format.ts';
 import { guardLeases, type LeaseOptions } from './leases.ts';
 import { type Finding, preview } from './preview.ts';
+import { planPruning } from './prune.ts';
 import { requireUniqueKeys } from './unique-keys.ts';
 
 const MAX_EXAMPLES = 3;
@@ -46,12 +47,14 @@ export interface ImportOptions extends LeaseOptions, AdmitOptions {
   readonly ifExists: 'fail' | 'skip' | 'replace';
   /** If `ifExists` is `fail`, still accepts keys that exist with the same content. */
   readonly resume: boolean;
+  /** The keys below this prefix that the input lacks are deleted. */
+  readonly prune?: Uint8Array | undefined;
   /** The plan will not be applied, so making it must not raise an alarm. */
   readonly dryRun?: boolean;
 }
 
 /** The number of keys for each outcome of an import. */
-export interface ImportReport {
+interface ImportReport {
   readonly added: number;
   readonly replaced: number;
   readonly equal: number;
@@ -70,8 +73,6 @@ export interface ImportPlan {
   /** The number of keys that are not imported because they belong to a lock, or because their lease is gone. */
   readonly leftOut: number;
   readonly renaming: Renaming;
-  /** The first few keys, as they are written. */
-  readonly firstKeys: readonly Uint8Array[];
   readonly nested: NestedValues;
   /** Why the plan cannot be applied. */
   readonly refusal: OperationError | undefined;
@@ -79,7 +80,10 @@ export interface ImportPlan {
   readonly incompleteness: OperationError | undefined;
   readonly store: WriteStore;
   readonly admission: Admission;
+  /** The deletions come last, so that a failed write prevents them. */
   readonly changes: List<GuardedChange>;
+  /** The number of deletions. Undefined without `prune`. */
+  readonly deleted: number | undefined;
 }
 
 /** A TTL or a lease ID of 0 encodes "none", because no real lease has either. */
@@ -131,12 +135,33 @@ export async function planImport(
   };
   const admission = await admitWrites(dependencies, writes, options);
   const rankOf = admission.objects && writingOrder(dependencies, admission.objects);
-  const changes = rankOf ? planned.sortedByInt64(({ key }) => rankOf(key) ?? 0n) : planned;
+  const puts = rankOf ? planned.sortedByInt64(({ key }) => rankOf(key) ?? 0n) : planned;
   const incompleteness = expired > 0 && options.expiredLeases === 'fail' ? expiredError(expired) : undefined;
-  const firstKeys = Array.from(entries.slice(0, MAX_EXAMPLES), ({ key }) => Buffer.from(key));
+  const pruned = options.prune && (await planPruning(store, all, options.prune));
+  // An import that cannot write all keys deletes nothing.
+  const deletions = incompleteness ? pruned && [] : pruned;
+  const changes = deletions ? followedBy(puts, deletions) : puts;
   const leftOut = all.length - entries.length;
-  return { report, leftOut, renaming, firstKeys, nested, refusal, incompleteness, store, admission, changes };
+  return {
+    report,
+    leftOut,
+    renaming,
+    nested,
+    refusal,
+    incompleteness,
+    store,
+    admission,
+    changes,
+    deleted: deletions?.length,
+  };
 }
+
+const followedBy = (first: List<GuardedChange>, last: readonly GuardedChange[]): List<GuardedChange> =>
+  new List((at) => {
+    const change = at < first.length ? first.at(at) : last[at - first.length];
+    assert(change !== undefined, 'the change is in one of the lists');
+    return change;
+  }, first.length + last.length);
 
 const objectChangeOf = ({ key, value, modRevision, currentValue }: PlannedChange) => ({
   ...changeOf(key, undefined, { value }),

@@ -6,7 +6,6 @@ export {
   checkImport,
   type ImportOptions,
   type ImportPlan,
-  type ImportReport,
   planImport,
 } from './import.ts';
 export { expiredLeases } from './leases.ts';

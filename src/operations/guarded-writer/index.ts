@@ -6,7 +6,7 @@
  */
 export { MAX_TXN_OPS, sendInBatches } from './batches.ts';
 export { type Copy, type GuardedChange, isApplied, isUnmodified, spanOf } from './change.ts';
-export { isApiServerObject, isInRegistry } from './objects.ts';
+export { isApiServerObject, isInRegistry, overlapsRegistry } from './objects.ts';
 export { preflight, type PreflightDependencies } from './preflight.ts';
 export { type Outcome, type Recover } from './run.ts';
 export { isNoSpace, NoSpaceError, type Space } from './space.ts';

@@ -16,12 +16,16 @@ export interface Skipped {
   readonly reason: 'lease-expired' | 'modified' | 'lock' | 'conflict';
 }
 
-export function changeKind({ value, modRevision }: Change): 'added' | 'changed' | 'removed' {
+export function changeKind({
+  value,
+  modRevision,
+}: Pick<Change, 'value' | 'modRevision'>): 'added' | 'changed' | 'removed' {
   if (value === undefined) return 'removed';
   return modRevision === 0n ? 'added' : 'changed';
 }
 
-export const inKeyOrder = (changes: List<Change>): List<Change> => changes.sortedByText(({ key }) => latin1(key));
+export const inKeyOrder = <Item extends Pick<Change, 'key'>>(changes: List<Item>): List<Item> =>
+  changes.sortedByText(({ key }) => latin1(key));
 
 /** Revisions are not compared, because a rollback cannot restore them. */
 export const isSame = (a: Content | undefined, b: Content | undefined): boolean =>

@@ -2,6 +2,7 @@
 import { expect, it } from 'vitest';
 import { openClient } from '../../../src/client/index.ts';
 import { type CliRun, runPatiently } from '../../support/cli.ts';
+import { printedArguments, printedCommands } from '../../support/printed-commands.ts';
 import type { Kit } from './harness/kit.ts';
 import { describeTogether } from './harness/scenario.ts';
 
@@ -33,6 +34,17 @@ describeTogether('export and import', {}, (scene) => {
     expect(await client.raw.lease.leaseTimeToLive({ ID: kvs[0]?.lease ?? 0n })).toMatchObject({ grantedTTL: 300n });
   });
 
+  it('the undo that import --prune prints to a script restores the replaced and the deleted keys', async () => {
+    const client = await scene.client();
+    await Promise.all(Array.from({ length: 140 }, (_, n) => client.put(`pruned/${name(n)}`, 'old')));
+    const before = await pairs(client, 'pruned/');
+    const flags = ['--prune=pruned/', '--if-exists=replace', '--yes'];
+    const { err } = await etcdctl(['import', ...flags], 'pruned/0001: new\npruned/z: new\n');
+    expect(await pairs(client, 'pruned/')).toEqual(['0001=new', 'z=new']);
+    expect(await etcdctl([...printedArguments(printedCommands(err)[0]!), '--yes'])).toMatchObject({ code: 0 });
+    expect(await pairs(client, 'pruned/')).toEqual(before);
+  });
+
   it('import does not overwrite existing keys unless asked to', async () => {
     const client = await scene.client();
     for (const key of ['a', 'b', 'c']) await client.put(`kept/${key}`, 'old');
@@ -42,7 +54,7 @@ describeTogether('export and import', {}, (scene) => {
     const revision = await client.revision();
     expect(await etcdctl(['import', '--dry-run', '--if-exists=replace'], out)).toMatchObject({
       code: 0,
-      out: '+ 1 ~ 1 = 1\n',
+      out: '~ kept/b\n+ kept/c\n+ 1 ~ 1 = 1\n',
     });
     expect(await etcdctl(['import'], out)).toMatchObject({
       code: 1,

@@ -193,5 +193,22 @@ export const editRows: Rows = {
     },
     [...PUTS, 'second prefix'],
   ),
-  'etcdctl import --dry-run': dryRun(/^\+ 1 /, (world) => exportFile(world, { '/app/imported': 'v' })),
+  'etcdctl import --prune=/app/b/ --if-exists=replace --yes': variant(
+    '/app/b/',
+    (world) => {
+      const keys = { '/app/b/kept': 'imported' };
+      return {
+        args: exportFile(world, keys),
+        goal: ({ after }) => expect(under('/app/b/', after)).toEqual(keys),
+        safety({ before, after }) {
+          const isAnyDeleted = Object.keys(before).some((key) => !(key in after));
+          expect(isAnyDeleted && !('/app/b/kept' in after)).toBe(false);
+        },
+      };
+    },
+    PUTS,
+  ),
+  'etcdctl import --dry-run': dryRun(/^\+ \/app\/imported\n\+ 1 /, (world) =>
+    exportFile(world, { '/app/imported': 'v' }),
+  ),
 };

@@ -47,6 +47,7 @@ export const FLAGS_WITHOUT_ROW: Readonly<Record<string, readonly string[]>> = {
     ...of('doctor', 'strict skip'),
     ...of('member replace', 'dry-run'),
     ...of('lock', 'no-wait'),
+    ...of('import', 'exit-code'),
     ...of('snapshot save', 'keep-daily keep-weekly min-free skip-existing'),
     ...of('del, rollback', 'min-free'),
     ...of('du, history, ls', 'timeout'),

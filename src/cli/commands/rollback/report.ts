@@ -1,8 +1,9 @@
 import { printable } from '../../../base/index.ts';
-import { type Change, changeKind, inKeyOrder, type RollbackPlan } from '../../../operations/rollback/index.ts';
+import { changeKind, inKeyOrder, type RollbackPlan } from '../../../operations/rollback/index.ts';
+import { changeLines, changesJson, isLeased } from '../../command-parts/planned-changes.ts';
 import { factTable, type Report } from '../../printers/report.ts';
 import { type Shape, structOf } from '../../printers/shapes/struct.ts';
-import { type ChangeKind, changeMarks, keyText } from '../../printers/stored.ts';
+import { type ChangeKind, keyText } from '../../printers/stored.ts';
 import type { RollbackJson } from '../../printers/documents/keys.ts';
 
 type Outcome = Pick<RollbackPlan, 'changes' | 'skipped' | 'permanent'>;
@@ -14,8 +15,6 @@ interface RollbackSummary extends Outcome {
   /** The command that reverts the rollback; empty if nothing was written. */
   readonly undo: string;
 }
-
-const isLeased = ({ lease, currentLease }: Change): boolean => lease !== 0n || currentLease !== 0n;
 
 const reasons = {
   'lease-expired': 'its lease is gone',
@@ -39,14 +38,12 @@ export const exceptionLines = ({ skipped, permanent }: Omit<Outcome, 'changes'>,
 /** Lists at most `limit` changes, followed by all keys that are skipped or lose their lease. */
 export function* planLines(plan: Outcome, isHex: boolean, limit: number): Generator<string, undefined> {
   const counts: Record<ChangeKind, number> = { added: 0, changed: 0, removed: 0 };
-  let [total, leased] = [0, 0];
+  let leased = 0;
   for (const change of plan.changes) {
     counts[changeKind(change)]++;
     if (isLeased(change)) leased++;
-    if (total++ < limit)
-      yield `${changeMarks[changeKind(change)]} ${keyText(change.key, isHex)}${isLeased(change) ? ' (live lease)' : ''}`;
   }
-  if (total > limit) yield `and ${total - limit} more (--dry-run lists all)`;
+  yield* changeLines(plan.changes, isHex, limit);
   yield* exceptionLines(plan, isHex);
   const leases = leased > 0 ? `; ${leased} of them on a live lease` : '';
   yield `${counts.added} to create, ${counts.changed} to change, ${counts.removed} to delete${leases}`;
@@ -62,11 +59,10 @@ export const rollbackReport = ({
   undo,
 }: RollbackSummary): Report => ({
   lines: () => [],
-  // The keys are copied, because a view into the shared buffer would keep the values in memory too.
   // The entries stay plain objects, because a `Struct` for each of a million keys would take much more memory.
   shape: () =>
     structOf<Shape>({
-      changes: Array.from(changes, (change) => ({ change: changeKind(change), key: Buffer.from(change.key) })),
+      changes: changesJson(changes),
       skipped,
       permanent,
       leased: Array.from(changes.filter(isLeased), ({ key }) => Buffer.from(key)),

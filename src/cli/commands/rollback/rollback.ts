@@ -5,7 +5,6 @@ import {
   correction,
   type Detail,
   explained,
-  hint,
   isPresent,
   printable,
   warning,
@@ -26,15 +25,15 @@ import { showSavedState } from '../../command-parts/undo-hint.ts';
 import { userOf } from '../../command-parts/user.ts';
 import { clusterAccess } from '../../command-parts/cluster-access.ts';
 import { defineCommand } from '../../program/command.ts';
-import { canAsk, confirm } from '../../io/confirm.ts';
+import { confirm } from '../../io/confirm.ts';
 import type { Context } from '../../program/context.ts';
-import { commandError } from '../../errors/errors.ts';
 import { asListed, exceptionLines, planLines, rollbackReport } from './report.ts';
 import { withLongWork } from '../../io/long-work.ts';
 import { checkPrefix, explainRefusal, explainStop, requireComplete } from './advice.ts';
 import { rollbackCommand, undoCommand, writtenRange } from './commands.ts';
 import type { Saved } from './free-space.ts';
 import { deletionLines } from './deleted-objects.ts';
+import { MAX_LISTED_CHANGES, requireConfirmable } from '../../command-parts/planned-changes.ts';
 import { printLines } from '../../command-parts/print-lines.ts';
 import { spoolOptions } from '../../io/spooled-output.ts';
 import { withPast } from '../../command-parts/past-reading.ts';
@@ -42,8 +41,6 @@ import { flags, type Options, options } from './options.ts';
 import { withSnapshotPast } from './snapshot-past.ts';
 import { orInterrupted } from '../../command-parts/interruptible.ts';
 import { readEncryptionConfig } from '../../command-parts/values/encryption-config.ts';
-
-const MAX_LISTED_CHANGES = 50;
 
 interface Run {
   readonly spool: Spool;
@@ -120,10 +117,7 @@ async function prepare(
     return undefined;
   }
   const lines = [...planLines(listed, settings.hex, MAX_LISTED_CHANGES)].join('\n');
-  if (settings.yes || !canAsk(io)) print.line(lines);
-  if (!settings.yes && !canAsk(io)) {
-    throw commandError('not confirmed: nothing was done', [hint`without a terminal, add --yes`]);
-  }
+  requireConfirmable(context, lines);
   const space = await check();
   const isFull = space instanceof NoSpaceError;
   signal.throwIfAborted();

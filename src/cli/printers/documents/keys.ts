@@ -88,8 +88,12 @@ export interface WrittenCounts {
 export interface ImportJson extends WrittenCounts {
   /** The number of [keys with a lease](../guides/import.md#keys-with-a-lease) that were not imported. Absent instead of 0. */
   readonly left_out?: number;
+  /** The number of deleted keys. Present with `--prune`. */
+  readonly deleted?: number;
   /** Present for a dry run. */
   readonly dry_run?: true;
+  /** The keys that would change. Present for a dry run. */
+  readonly changes?: readonly RollbackChange[];
 }
 
 export interface CopyJson extends WrittenCounts {
@@ -130,7 +134,7 @@ export interface RollbackJson {
 }
 
 export interface RollbackChange {
-  /** What the rollback does to the key. */
+  /** What happens to the key. */
   readonly change: 'added' | 'removed' | 'changed';
   /** The key. */
   readonly key: Uint8Array;

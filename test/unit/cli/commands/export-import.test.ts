@@ -99,7 +99,7 @@ describe('import', () => {
   it('import --dry-run writes nothing, and fails where the real import would fail', async () => {
     const store = new KeyStore();
     const run = (...flags: string[]) => runCli(['import', ...flags], store.client, { stdin: whole });
-    expect(await run('--dry-run')).toMatchObject({ code: 0, out: '+ 3 ~ 0 = 0\n' });
+    expect(await run('--dry-run')).toMatchObject({ code: 0, out: '+ /a\n+ /b\n+ "\\xff"\n+ 3 ~ 0 = 0\n' });
     expect([store.revision, store.ttls.size]).toEqual([1n, 0]);
     expect(await run()).toMatchObject({ code: 0, out: '+ 3 ~ 0 = 0\n', err: '' });
     expect(await run('--dry-run')).toMatchObject({ code: 1, out: '+ 0 ~ 0 = 3\n' });
@@ -119,7 +119,7 @@ describe('import', () => {
     store.before = (_, request) => ('failure' in request ? denied() : undefined);
     expect(await runCli(['import', '--dry-run'], store.client, { stdin: whole })).toMatchObject({
       code: 1,
-      out: '+ 3 ~ 0 = 0\n',
+      out: expect.stringMatching(/^\+ 3 ~ 0 = 0$/m),
       err: 'Error: etcdserver: permission denied\n',
     });
   });
@@ -150,7 +150,7 @@ describe('import', () => {
     const warning = flag && `Warning: only ${flag} ends with "/", so "/app/a" becomes "${key}"\n`;
     expect(await runCli(argv, new KeyStore().client, { stdin: '/app/a: 1' })).toMatchObject({
       code: 0,
-      out: '+ 1 ~ 0 = 0\n',
+      out: `+ ${key}\n+ 1 ~ 0 = 0\n`,
       err: `${warning}/app/a becomes ${key}\n`,
     });
   });
@@ -159,13 +159,13 @@ describe('import', () => {
     const stdin = '/db:\n  password: secret\n/name: a\n/ids: [1]\n';
     expect(await runCli(['import', '--dry-run'], new KeyStore().client, { stdin })).toMatchObject({
       code: 0,
-      out: '+ 3 ~ 0 = 0\n',
+      out: '+ /db\n+ /ids\n+ /name\n+ 3 ~ 0 = 0\n',
       err:
         '/db is a map, and becomes one value in JSON\n/ids is a list, and becomes one value in JSON\n' +
         'maps and lists that become one value each: 2; --flatten makes a key of each leaf instead\n',
     });
     const flat = await runCli(['import', '--dry-run', '--flatten'], new KeyStore().client, { stdin });
-    expect(flat.err).toBe('/db/password becomes a key\n/name becomes a key\n/ids/0 becomes a key\n');
+    expect(flat.out).toBe('+ /db/password\n+ /ids/0\n+ /name\n+ 3 ~ 0 = 0\n');
   });
 
   it.each([
@@ -190,7 +190,10 @@ describe('import', () => {
     const store = new KeyStore();
     const stdin = whole.replace('"ttl":30', '"lease":"5"');
     const run = (...flags: string[]) => runCli(['import', ...flags], store.client, { stdin });
-    expect(await run('--dry-run')).toMatchObject({ code: 1, out: '+ 2 ~ 0 = 0, 1 left out\n' });
+    expect(await run('--dry-run')).toMatchObject({
+      code: 1,
+      out: expect.stringMatching(/^\+ 2 ~ 0 = 0, 1 left out$/m),
+    });
     expect(await run('--expired-leases=skip', '-w=json')).toMatchObject({
       code: 0,
       out: '{"added":2,"replaced":0,"equal":0,"skipped":0,"left_out":1}\n',
