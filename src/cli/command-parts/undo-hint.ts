@@ -20,7 +20,7 @@ export const wordsFor = (key: Uint8Array, isPrefix: boolean): RangeWords => ({
 });
 
 export function showUndo(context: Context, revisions: readonly bigint[], range: RangeWords): void {
-  if (revisions.length > 0 && showsRemarks(context.io)) reportUndo(context, revisions, range);
+  if (revisions.length > 0 && showsRemarks(context)) reportUndo(context, revisions, range);
 }
 
 function reportUndo(context: Context, revisions: readonly bigint[], { args, prefix, fromKey }: RangeWords): void {
@@ -56,7 +56,7 @@ export async function showUndoOfKeys(
   revisions: readonly bigint[],
   { keys, isPrefix, isForScripts = false }: ChangedKeys,
 ): Promise<void> {
-  if (revisions.length === 0 || !(isForScripts || showsRemarks(context.io))) return;
+  if (revisions.length === 0 || !(isForScripts || showsRemarks(context))) return;
   const scopes = await undoScopes(store, keys, isPrefix);
   if (scopes.length > 1)
     context.report(

@@ -5,6 +5,7 @@ import { PastReader, storeOn } from '../history/index.ts';
 import { align, differences } from './align.ts';
 import type { Checkpoint, CheckpointFile } from './checkpoint.ts';
 import { checkKeys, findSetback, historyChanged, isCopyOf } from './continuity.ts';
+import { gathered } from './gather.ts';
 import { Ownership } from './ownership.ts';
 import type { PendingWrites } from './pending-writes.ts';
 import { type Observation, observe, setback } from './position.ts';
@@ -130,14 +131,15 @@ export class Session {
     const end = (): void => stop.abort();
     // The monitor's error is dropped here. If the problem persists, the next session reports it.
     this.#monitor(stop.signal).then(end, end);
+    const updates = watchSource(mirror, this.#copied.revision + 1n, {
+      yieldResumed: true,
+      checksStart: true,
+      // The client would resume the watch at its last event, however many revisions ago that was.
+      onConnection: (isConnected) => (isConnected ? undefined : end()),
+      signal: stop.signal,
+    });
     try {
-      for await (const update of watchSource(mirror, this.#copied.revision + 1n, {
-        yieldResumed: true,
-        checksStart: true,
-        // The client would resume the watch at its last event, however many revisions ago that was.
-        onConnection: (isConnected) => (isConnected ? undefined : end()),
-        signal: stop.signal,
-      })) {
+      for await (const update of mirror.gatherMs ? gathered(updates, () => mirror.sleep(mirror.gatherMs)) : updates) {
         if (update.created || update.compactRevision > 0n) return;
         if (update.events.length > 0) this.#unsaved = undefined;
         const revision = await applyUpdate(mirror, update);

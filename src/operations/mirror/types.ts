@@ -43,6 +43,8 @@ export interface MirrorDependencies extends AdmitDependencies {
   readonly spool: SpoolOptions;
   /** Returns early when the signal is aborted. */
   readonly sleep: (durationMs: number, signal?: AbortSignal) => Promise<void>;
+  /** How long a mirror with a checkpoint waits for further changes before it writes a change. */
+  readonly gatherMs: number;
   readonly progress: MirrorProgress;
 }
 
@@ -61,7 +63,7 @@ export interface WriteChecks {
 }
 
 /** A mirror that is connected to both clusters. */
-export interface Mirror extends Mapping, Pick<MirrorDependencies, 'progress' | 'sleep' | 'onWarning'> {
+export interface Mirror extends Mapping, Pick<MirrorDependencies, 'progress' | 'sleep' | 'gatherMs' | 'onWarning'> {
   readonly source: Side;
   readonly destination: Side;
   readonly quota: MetricsDependencies;

@@ -3,6 +3,7 @@ import type { WatchApi, WatchUpdate } from '../../client/index.ts';
 import { type Event, Event_EventType } from '../../protocol/wire/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import { isBehind, isUnfinished } from '../../client/watch/gaps.ts';
+import { joined } from './gather.ts';
 import type { Rename } from './rename.ts';
 import { SideError } from './side.ts';
 import type { Change, Mirror } from './types.ts';
@@ -63,7 +64,9 @@ export async function applyUpdate(mirror: Mirror, update: WatchUpdate): Promise<
   if (update.error !== undefined) throw new SideError('source', update.error);
   if (update.canceled) throw new OperationError('watch-ended', update.cancelReason);
   let reached: bigint | undefined;
-  for (const [revision, changes] of byRevision(update.events, rename)) {
+  const revisions = byRevision(update.events, rename);
+  // Go's mirror makes one revision at the destination for each revision of the source.
+  for (const [revision, changes] of mirror.isPlain ? revisions : joined(revisions, mirror.maxTxnOps)) {
     ownWrites?.refuse(revision);
     await writeChanges(mirror, changes);
     progress.applied(changes.length);

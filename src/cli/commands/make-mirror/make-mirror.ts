@@ -148,6 +148,7 @@ async function run(context: Context, options: Options): Promise<void> {
     tryLock: (path: string) => tryLockFile(path, 'exclusive'),
     spool: spoolOptions(context.io),
     sleep,
+    gatherMs: 100,
     progress,
     onWarning: (text: string, details: readonly Detail[] = []): void =>
       context.report(explained(warning`${text}`, details)),

@@ -11,7 +11,7 @@ export const copied = { 'q/a': '1', 'q/b': '2', 'q/c': '3' };
 export const watchEnded = ['watch-ended', 'enough'];
 
 /** A mirror from p/ to q/. By default it runs once and has a checkpoint. */
-export function scene(from = new KeyStore(original), to = new KeyStore()) {
+export function scene(from = new KeyStore(original), to = new KeyStore(), gatherMs = 0) {
   const files = new MemoryFiles();
   const locks = new Set<string>();
   const warnings: string[] = [];
@@ -28,6 +28,7 @@ export function scene(from = new KeyStore(original), to = new KeyStore()) {
         : locks.add(path) && { held: true, release: () => locks.delete(path) },
     spool: memorySpool(),
     sleep: (_, signal) => new Promise((resolve) => (signal ? sleepers.push(resolve) : setImmediate(resolve))),
+    gatherMs,
     progress,
     onWarning: (text) => warnings.push(text),
   };
