@@ -16,7 +16,12 @@ const SHORT_COMMANDS = {
     'src/client/index.ts',
     'src/protocol/wire/services/kv.ts',
   ],
-  etcdutl: ['src/cli/commands/version.ts', 'src/cli/printers/index.ts', 'src/cli/printers/simple/index.ts'],
+  etcdutl: [
+    'src/cli/commands/version.ts',
+    'src/cli/printers/index.ts',
+    'src/cli/printers/simple/index.ts',
+    'src/cli/program/without-cluster.ts',
+  ],
 };
 
 /** The further files that TLS and the other everyday commands import lazily. The same test checks them. */
@@ -32,6 +37,7 @@ const EVERYDAY_COMMANDS = [
   'src/cli/printers/table/index.ts',
   'src/cli/program/mistakes.ts',
   'src/cli/program/target/unchecked-endpoints.ts',
+  'src/cli/program/without-cluster.ts',
   'src/client/pages/packed-call.ts',
   'src/client/tls/tls.ts',
   'src/protocol/wire/services/auth.ts',

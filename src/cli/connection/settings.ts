@@ -1,3 +1,4 @@
+import type { PrintedConnection } from '../../base/advice/render.ts';
 import type { ClientConfig, ClientDeps } from '../../client/index.ts';
 import type { StoredContext } from './contexts/connection.ts';
 import { CliError, validValues } from '../errors/errors.ts';
@@ -23,6 +24,8 @@ export interface SettingsSource {
   readonly hasMetrics?: boolean | undefined;
   /** Runs before the password of the login is read from stdin. */
   readonly beforeLoginPrompt?: () => Promise<unknown>;
+  /** Becomes a part of the settings, unless the connection goes through kubectl. */
+  readonly suggestion?: Settings['suggestion'];
 }
 
 /** The validated settings from flags, environment and defaults. */
@@ -44,6 +47,17 @@ export interface Settings {
   readonly local?: LocalMember;
   /** Returns an additional hint after a failed connection. */
   readonly suggestion?: NonNullable<ClientDeps['suggestion']>;
+}
+
+/** The flags on the command line, with their values. */
+export type Typed = ReadonlyMap<string, unknown>;
+
+/** The source of a command's connection: this node's member, a context, or flags and variables. */
+export interface Choice {
+  /** Reads files, asks for a password, and runs kubectl, as far as this source needs that. */
+  settings(): Promise<Settings>;
+  /** Returns the connection of suggested commands. The settings can make it more exact. */
+  readonly printed: (settings?: Settings) => PrintedConnection;
 }
 
 /** The settings of a command that does not contact a cluster. */

@@ -22,11 +22,14 @@ export interface FailureStyle {
 
 const hasWarning = ({ kind, details = [] }: Message): boolean => kind === 'warning' || details.some(hasWarning);
 
-/** The reporters of one command line share the messages that are held back, and the state of `--quiet`. */
-interface Shared {
+interface Outlet {
   readonly audience: Audience;
   readonly mask: Mask | undefined;
   readonly endQuiet?: (() => void) | undefined;
+}
+
+/** The messages of `inform`. The reporters of one command line share them. */
+interface Backlog {
   readonly held: Map<string, Message>;
   readonly known: Set<string>;
   mode: 'holding' | 'collecting' | 'released';
@@ -34,38 +37,40 @@ interface Shared {
 
 export class Reporter {
   readonly #adviser: Adviser;
-  readonly #shared: Shared;
+  readonly #outlet: Outlet;
+  readonly #backlog: Backlog;
 
-  private constructor(adviser: Adviser, shared: Shared) {
+  constructor(
+    adviser: Adviser,
+    outlet: Outlet,
+    backlog: Backlog = { held: new Map(), known: new Set(), mode: 'holding' },
+  ) {
     this.#adviser = adviser;
-    this.#shared = shared;
-  }
-
-  static create(audience: Audience, adviser: Adviser, mask?: Mask, endQuiet?: () => void): Reporter {
-    return new Reporter(adviser, { audience, mask, endQuiet, held: new Map(), known: new Set(), mode: 'holding' });
+    this.#outlet = outlet;
+    this.#backlog = backlog;
   }
 
   /** @param endQuiet only given with `--quiet`: prints the output that was held back, and all later output */
   forAudience(audience: Audience, endQuiet?: () => void): Reporter {
-    return Reporter.create(audience, this.#adviser, this.#shared.mask, endQuiet);
+    return new Reporter(this.#adviser, { ...this.#outlet, audience, endQuiet });
   }
 
   withAdviser(adviser: Adviser): Reporter {
-    return new Reporter(adviser, this.#shared);
+    return new Reporter(adviser, this.#outlet, this.#backlog);
   }
 
   get isQuiet(): boolean {
-    return this.#shared.endQuiet !== undefined;
+    return this.#outlet.endQuiet !== undefined;
   }
 
   /** With `--quiet`, prints the usual output after all. A warning does that by itself. */
   endQuiet(): void {
-    this.#shared.endQuiet?.();
+    this.#outlet.endQuiet?.();
   }
 
   /** Writes a message immediately. */
   report(detail: Detail): void {
-    this.#shared.held.delete(JSON.stringify(detail));
+    this.#backlog.held.delete(JSON.stringify(detail));
     this.#write(asMessage(detail));
   }
 
@@ -74,19 +79,20 @@ export class Reporter {
    * until `release`, so that a successful cron job prints nothing. The same message is written only once.
    */
   inform(detail: Detail): void {
-    const { audience, held, known, mode } = this.#shared;
+    const { held, known, mode } = this.#backlog;
     const key = JSON.stringify(detail);
     if (known.has(key)) return;
     known.add(key);
-    if (mode === 'collecting' || (mode === 'holding' && !showsRemarks(audience))) held.set(key, asMessage(detail));
+    if (mode === 'collecting' || (mode === 'holding' && !showsRemarks(this.#outlet.audience)))
+      held.set(key, asMessage(detail));
     else this.#write(asMessage(detail));
   }
 
   /** Writes the messages that were held back. Later messages are written immediately. */
   release(): void {
-    this.#shared.mode = 'released';
-    for (const message of this.#shared.held.values()) this.#write(message);
-    this.#shared.held.clear();
+    this.#backlog.mode = 'released';
+    for (const message of this.#backlog.held.values()) this.#write(message);
+    this.#backlog.held.clear();
   }
 
   /** After a failure, nothing is held back. */
@@ -97,15 +103,15 @@ export class Reporter {
 
   /** Holds the messages of `inform` back from a person too, for a command that shows them in its own layout. */
   collect(): void {
-    if (showsRemarks(this.#shared.audience)) this.#shared.mode = 'collecting';
+    if (showsRemarks(this.#outlet.audience)) this.#backlog.mode = 'collecting';
   }
 
   /** Returns the messages that `collect` has held back. The caller has to show them. */
   take(): Message[] {
-    if (this.#shared.mode !== 'collecting') return [];
-    const messages = [...this.#shared.held.values()];
-    this.#shared.held.clear();
-    this.#shared.mode = 'holding';
+    if (this.#backlog.mode !== 'collecting') return [];
+    const messages = [...this.#backlog.held.values()];
+    this.#backlog.held.clear();
+    this.#backlog.mode = 'holding';
     return messages;
   }
 
@@ -114,8 +120,8 @@ export class Reporter {
     this.#write(explained(headline, details), style);
   }
 
-  #write(message: Message, { mask = this.#shared.mask, paint, wrap }: FailureStyle = {}): void {
-    const { stderr } = this.#shared.audience.io;
+  #write(message: Message, { mask = this.#outlet.mask, paint, wrap }: FailureStyle = {}): void {
+    const { stderr } = this.#outlet.audience.io;
     if (hasWarning(message)) this.endQuiet();
     const shown = (text: string): string => safeFor(stderr, mask?.(text) ?? text);
     const lines = messageLines(message, this.#adviser.printing).flatMap((line, at) => {
@@ -129,7 +135,7 @@ export class Reporter {
 
   /** A terminal would break a hint or a cause anywhere, even inside an ID to copy. */
   #wrapped({ kind, indent, spans }: MessageLine): string | undefined {
-    const columns = kind === 'hint' || kind === 'cause' ? this.#shared.audience.io.stderr.hintWidth?.() : undefined;
+    const columns = kind === 'hint' || kind === 'cause' ? this.#outlet.audience.io.stderr.hintWidth?.() : undefined;
     return columns === undefined ? undefined : wrapHint(indent, spans, columns);
   }
 }
@@ -138,5 +144,5 @@ export class Reporter {
 export function runOn(io: Io, mask?: Mask): Run {
   const adviser = new Adviser({ isAtShell: () => isPersonAtShell(io) });
   const audience = { io, isGoLine: true };
-  return { ...audience, promptsOnStdout: true, adviser, reporter: Reporter.create(audience, adviser, mask) };
+  return { ...audience, promptsOnStdout: true, adviser, reporter: new Reporter(adviser, { audience, mask }) };
 }

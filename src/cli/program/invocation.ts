@@ -67,8 +67,9 @@ export async function validate(line: CommandLine): Promise<Invocation> {
   const mutation =
     typeof command.mutatesCluster === 'function' ? command.mutatesCluster(options) : command.mutatesCluster === true;
   const responses = command.prints?.(options) ?? [];
+  const isSaved = command.purpose === 'save' && writesFile(command, options);
   const hasGoOutput =
-    command.offline === true || (!writesFile(command, options) && isGoFormat(flags.writeOut, responses));
+    command.offline === true || (!isSaved && (flags.writeOut === 'simple' || isGoFormat(flags.writeOut, responses)));
   const promptsOnStdout = line.promptsOnStdout && hasGoOutput;
   let takesFurtherWords = false;
   for (const key of invocation.given) takesFurtherWords ||= command.flags[key]?.takesFurtherWords === true;
@@ -91,9 +92,8 @@ export function askedFormat({ io, tool, parsed: { values, invocation } }: Comman
   return isVariable ? io.env[variableName('writeOut')] : values['writeOut'];
 }
 
-/** Whether stdout carries the saved data, which Go's etcdctl never writes there. */
-export const writesFile = (command: AnyCommand, options: unknown): boolean =>
-  command.purpose === 'save' && !outputUseOf(command, options).isReport;
+/** Whether a command that saves data writes that data to stdout, as Go's etcdctl never does. */
+export const writesFile = (command: AnyCommand, options: unknown): boolean => !outputUseOf(command, options).isReport;
 
 /**
  * A timeout of 0 lets every request fail. A working script can have such a timeout only where Go's etcdctl ignores it.

@@ -7,6 +7,9 @@ import { badArgs } from '../errors/errors.ts';
 import type { FlagSpecs } from '../flags/index.ts';
 import { dashText, flagKeyOf, mistypedFlag } from '../flags/typographic-dash.ts';
 import type { Arguments } from './command.ts';
+import { isGoCommandLine } from './go-commands.ts';
+import type { CommandLine, Invocation } from './invocation.ts';
+import { strayEndpoints } from './target/unchecked-endpoints.ts';
 
 type Words = Pick<Arguments, 'args' | 'argsBeforeDash'>;
 
@@ -68,4 +71,18 @@ export function refuseSurplus(name: string, usage: string, surplus: readonly str
     `usage: ${name} ${usage}`.trim(),
     ...(HINTS[name] ? [HINTS[name]] : []),
   ]);
+}
+
+export function checkDashes({ tool, selected, parsed, isLenient }: CommandLine): void {
+  const staysLenient = (key: string): boolean => isLenient && isGoCommandLine(tool.name, selected.fullName, [key]);
+  refuseDashes(parsed.invocation, selected.flags, staysLenient);
+}
+
+export function checkSurplus(invocation: Invocation): void {
+  const { argv, selected, command, takesFurtherWords } = invocation;
+  if (takesFurtherWords) return;
+  // A health check deals with an endpoint after a space when its target is resolved.
+  const stray = command.purpose === 'health' ? strayEndpoints(invocation) : [];
+  const surplus = surplusOf(command.usage, invocation).filter((word) => !stray.some((url) => word.includes(url)));
+  refuseSurplus(selected.fullName, command.usage, surplus, argv);
 }

@@ -1,5 +1,5 @@
 /** Opens the context in which a command runs, and guards the cluster while the command runs. */
-import { replacedContext, type Settings } from '../connection/index.ts';
+import { replacedContext } from '../connection/index.ts';
 import { withAdviser } from '../io/run.ts';
 import { outputUseOf } from './command.ts';
 import type { Invocation } from './invocation.ts';
@@ -20,32 +20,14 @@ export async function open(given: Invocation, target: Target): Promise<LiveConte
   const isDryRun = invocation.parsed.values['dryRun'] === true;
   const print =
     invocation.metrics?.print ?? (await createPrinter(invocation, target.settings, invocation.responses, isDryRun));
-  const settings = await checkEndpoints(
-    invocation,
-    new LiveContext(invocation, target.settings, print, target.openClient),
-  );
+  const { endpointLists, typed } = invocation;
+  const mayNameSeveral = endpointLists !== undefined || (target.settings.local !== undefined && typed.has('endpoints'));
+  const probe = mayNameSeveral && new LiveContext(invocation, target.settings, print, target.openClient);
+  const settings = probe
+    ? await (await import('./target/check-endpoints.ts')).checkEndpoints(invocation, probe)
+    : target.settings;
   const waits = typeof command.waits === 'function' ? command.waits(options, settings) : command.waits;
   return new LiveContext(invocation, settings, print, target.openClient, waits);
-}
-
-/** Returns the settings with the endpoints that the command may use. */
-async function checkEndpoints(invocation: Invocation, probe: LiveContext): Promise<Settings> {
-  const { command, endpointLists, flags, typed } = invocation;
-  let { settings } = probe;
-  try {
-    if (endpointLists !== undefined && flags.discoverySrv === '')
-      settings = await (await import('./target/one-cluster.ts')).checkEndpointLists(probe, command, endpointLists);
-    if (settings.local !== undefined && typed.has('endpoints'))
-      settings = await (await import('./target/local-cluster.ts')).checkLocalCluster(
-        probe,
-        invocation,
-        settings,
-        settings.local,
-      );
-    return settings;
-  } finally {
-    probe.close();
-  }
 }
 
 /** Asks before `run` changes a protected cluster or leaves a sandbox. Closes the context afterwards. */

@@ -36,10 +36,10 @@ export async function parse(given: Start): Promise<Invocation | number> {
 }
 
 /** Returns undefined for help. A parent command prints its help too, unless it was given an unknown subcommand. */
-async function commandOf(
+function commandOf(
   { definition, node }: TreeCommand,
   { values, invocation }: Parsed,
-): Promise<AnyCommand | undefined> {
+): AnyCommand | Promise<AnyCommand> | undefined {
   if (values['help'] === true) return undefined;
   if (definition !== undefined) return definition;
   const [unknown] = invocation.args;
@@ -84,13 +84,9 @@ const MAY_BE_MISTYPED = /\0-?[^\0!-~]/;
 
 /** Validates the line, and refuses the mistakes that Go's tools overlook. */
 async function checked(line: CommandLine): Promise<Invocation> {
-  const { tool, argv, selected, command, parsed, reporter, isLenient } = line;
+  const { selected, command, parsed, reporter, isLenient } = line;
   const typed = typedFlags(parsed);
-  if (MAY_BE_MISTYPED.test(`\0${parsed.invocation.args.join('\0')}`)) {
-    const { refuseDashes } = await import('./mistakes.ts');
-    const staysLenient = (key: string): boolean => isLenient && isGoCommandLine(tool.name, selected.fullName, [key]);
-    refuseDashes(parsed.invocation, selected.flags, staysLenient);
-  }
+  if (MAY_BE_MISTYPED.test(`\0${parsed.invocation.args.join('\0')}`)) (await import('./mistakes.ts')).checkDashes(line);
   // As in Go's etcdctl, an empty global flag is refused only when a connection is made.
   refuseEmptyFlags(command.flags, typed);
   if (parsed.hasEmptyText) {
@@ -101,19 +97,6 @@ async function checked(line: CommandLine): Promise<Invocation> {
   if (command.diagnoses) reporter.collect();
   // The command's own error for its arguments comes first, because it is Go's.
   const invocation = await validate(line);
-  if (!isLenient && invocation.args.length > 0 && !invocation.takesFurtherWords) {
-    const { refuseSurplus, surplusOf } = await import('./mistakes.ts');
-    const surplus = surplusOf(command.usage, invocation);
-    // A health check deals with an endpoint after a space when its target is resolved.
-    const stray =
-      command.purpose === 'health' ? (await import('./target/unchecked-endpoints.ts')).strayEndpoints(invocation) : [];
-    const isEndpoint = (word: string): boolean => stray.some((endpoint) => word.includes(endpoint));
-    refuseSurplus(
-      selected.fullName,
-      command.usage,
-      surplus.filter((word) => !isEndpoint(word)),
-      argv,
-    );
-  }
+  if (!isLenient && invocation.args.length > 0) (await import('./mistakes.ts')).checkSurplus(invocation);
   return invocation;
 }

@@ -78,6 +78,8 @@ export class TreeCommand extends Commander {
   readonly node: CommandNode;
   /** From the root to this command. */
   readonly path: readonly CommandNode[];
+  /** The command's name without the tool's name, such as `member list`. */
+  readonly fullName: string;
   /** The definition from a leaf command's module. Set when the command is selected. */
   definition: AnyCommand | undefined;
   /** The command line without the names in `path`, once the command is selected. */
@@ -86,17 +88,18 @@ export class TreeCommand extends Commander {
   #assignments: readonly { readonly key: string; readonly text: string }[] = [];
   #positional: Omit<Arguments, 'given'> = { args: [], argsBeforeDash: undefined };
 
-  private constructor(node: CommandNode, above: readonly CommandNode[]) {
+  private constructor(node: CommandNode, above?: TreeCommand) {
     super(node.name);
     this.node = node;
-    this.path = [...above, node];
+    this.path = [...(above?.path ?? []), node];
+    this.fullName = above === undefined ? '' : `${above.fullName} ${node.name}`.trim();
   }
 
   /** Creates a tool's root command, which is good for one call of `select`. */
   static program(tool: CommandNode): TreeCommand {
     // `help` and `--help` are defined like any other command and flag, so that `--help=false` and the order of errors
     // match cobra.
-    const program = new TreeCommand(tool, []).helpOption(false).helpCommand(false).exitOverride();
+    const program = new TreeCommand(tool).helpOption(false).helpCommand(false).exitOverride();
     program.#register();
     return program;
   }
@@ -108,14 +111,6 @@ export class TreeCommand extends Commander {
   async select(words: readonly string[]): Promise<Parsed> {
     await this.parseAsync(words, { from: 'user' });
     return this.selected.#parsed();
-  }
-
-  /** The command's name without the tool's name, such as `member list`. */
-  get fullName(): string {
-    return this.path
-      .slice(1)
-      .map(({ name }) => name)
-      .join(' ');
   }
 
   /** The deepest command that commander has selected: this command or one of its descendants. */
@@ -150,7 +145,7 @@ export class TreeCommand extends Commander {
   /** Registers the subcommands. */
   #register(): void {
     for (const node of this.node.children ?? []) {
-      const child = new TreeCommand(node, this.path).copyInheritedSettings(this).summary(node.summary);
+      const child = new TreeCommand(node, this).copyInheritedSettings(this).summary(node.summary);
       const alias = aliasOf(node, this.node);
       if (alias !== undefined) child.alias(alias);
       if (node.group !== undefined) child.helpGroup(groups[node.group]);

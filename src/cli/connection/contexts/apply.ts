@@ -2,22 +2,39 @@ import { warning } from '../../../base/index.ts';
 import { variableName } from '../environment.ts';
 import { globalFlags } from '../globals.ts';
 import type { Run } from '../../io/run.ts';
-import type { SettingsSource } from '../settings.ts';
+import { settingsOf } from '../make-settings.ts';
+import { printedConnection } from '../printed-connection.ts';
+import type { Choice, SettingsSource, Typed } from '../settings.ts';
+import { admitTarget } from './admit.ts';
 import { LOGIN_VARIABLES, readingContexts } from './choose.ts';
-import { withoutOverridden, connectionFlags, fileFlags, type StoredContext } from './connection.ts';
+import { accessFlags, withoutOverridden, connectionFlags, fileFlags, type StoredContext } from './connection.ts';
 import { loginOfVariables } from './login.ts';
 import { ContextStore } from './store.ts';
+
+export async function contextChoice(run: Run, name: string, source: SettingsSource, typed: Typed): Promise<Choice> {
+  const given = new Set(typed.keys());
+  const { context, ...applied } = { ...source, ...applyContext(run, name, source, typed) };
+  await admitTarget(run, context, { ...applied, given });
+  const isUnchanged = !accessFlags.some((flag) => typed.has(flag));
+  return {
+    printed: () => ({
+      ...printedConnection(run.io, { ...applied, set: given }, name),
+      ...(!typed.has('context') && { implicitContext: name }),
+      avoidsAlias: isUnchanged,
+    }),
+    settings: async () => ({ ...(await settingsOf(run, applied, isUnchanged ? name : undefined)), context }),
+  };
+}
 
 /**
  * Reads the chosen context. Its connection settings override environment variables, and command-line flags override the
  * context.
- * @param typed the flags on the command line
  */
-export function applyContext(
+function applyContext(
   { io, reporter }: Run,
   name: string,
   { flags, set }: SettingsSource,
-  typed: ReadonlyMap<string, unknown>,
+  typed: Typed,
 ): SettingsSource & { readonly context: StoredContext } {
   const { context, warnings } = readingContexts(() => new ContextStore(io).read(name));
   for (const text of warnings) reporter.inform(warning`${text}`);

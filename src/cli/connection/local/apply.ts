@@ -1,7 +1,8 @@
 import type { PrintedConnection } from '../../../base/advice/render.ts';
 import { advice, etcdutl, warning } from '../../../base/index.ts';
 import { type LocalMember, valueOf } from '../../../host/machine/index.ts';
-import { localFlagsOf } from '../contexts/choose.ts';
+import { admitTarget } from '../contexts/admit.ts';
+import { localFlagsOf, replacedContext } from '../contexts/choose.ts';
 import { type Connection, connectionFlags, kubeFlags, secretFlags, targetFlags } from '../contexts/connection.ts';
 import { badArgs } from '../../errors/errors.ts';
 import { flagName } from '../../flags/index.ts';
@@ -9,8 +10,9 @@ import type { Io } from '../../io/io.ts';
 import type { Run } from '../../io/run.ts';
 import { variableName } from '../environment.ts';
 import { globalFlags } from '../globals.ts';
+import { settingsOf } from '../make-settings.ts';
 import { printedConnection } from '../printed-connection.ts';
-import type { Settings, SettingsSource } from '../settings.ts';
+import type { Choice, Settings, SettingsSource, Typed } from '../settings.ts';
 import { localMemberOf, rootOf } from './member.ts';
 
 interface Applied extends SettingsSource {
@@ -19,14 +21,30 @@ interface Applied extends SettingsSource {
   readonly hasOwnEndpoints: boolean;
 }
 
+export function localChoice(run: Run, source: SettingsSource, typed: Typed): Choice {
+  const own = ownSettings(run, source, typed);
+  return {
+    printed: () => printedLocal(run.io, own),
+    async settings() {
+      const applied = { ...source, ...applyLocal(run, own, source.set) };
+      const { advertisedUrls } = applied.local;
+      // Like an alias's endpoints, its `--local` must not beat a context that the user has named.
+      const isChecked = localFlagsOf(typed).length === 0 || Boolean(run.io.env['ETCDCTL_CONTEXT']);
+      const given = new Set(typed.keys());
+      const replaced = isChecked ? replacedContext(run.io, given, source.use) : undefined;
+      if (replaced !== undefined) await admitTarget(run, replaced, { ...applied, given, advertisedUrls });
+      return withLocal(await settingsOf(run, applied), applied);
+    },
+  };
+}
+
 /**
  * Returns the connection settings of the user that apply beside `--local`.
- * @param typed the flags on the command line
  */
-export function ownSettings(
+function ownSettings(
   { io, reporter }: Run,
   { flags: merged, set, endpointLists }: SettingsSource,
-  typed: ReadonlyMap<string, unknown>,
+  typed: Typed,
 ): SettingsSource {
   const other = (['context', 'discoverySrv', ...kubeFlags] as const).find((flag) => typed.get(flag));
   if (other !== undefined) throw badArgs(`--local cannot be combined with --${flagName(other)}`);
@@ -53,7 +71,7 @@ export function ownSettings(
  * Finds this node's member, and uses its connection settings for all flags that the user has not set.
  * @param set the names of all flags that the command line or a variable has set
  */
-export function applyLocal(
+function applyLocal(
   { io, reporter }: Run,
   { flags, set: ownFlags }: SettingsSource,
   set: ReadonlySet<string>,
@@ -78,7 +96,7 @@ export function applyLocal(
 }
 
 /** Suggested commands repeat `--local` and its options instead of the endpoints and certificates that were found. */
-export function printedLocal(io: Io, source: SettingsSource): PrintedConnection {
+function printedLocal(io: Io, source: SettingsSource): PrintedConnection {
   const { localMember, localRoot } = source.flags;
   const printed = printedConnection(io, source, '');
   const { context: _, ...own } = printed.flags;
@@ -92,7 +110,7 @@ export function printedLocal(io: Io, source: SettingsSource): PrintedConnection 
  * Adds what else is known about this node's member to the settings: its metrics URLs, the peer CA and a hint for failed
  * connections.
  */
-export function withLocal(settings: Settings, { local, hasOwnEndpoints }: Applied): Settings {
+function withLocal(settings: Settings, { local, hasOwnEndpoints }: Applied): Settings {
   const { connection, peerCaFile, definition } = local;
   const compactionRetention = definition && valueOf(definition, 'auto-compaction-retention');
   const localMember = { metricsUrls: connection.metricsUrls ?? [], peerCaFile, compactionRetention };

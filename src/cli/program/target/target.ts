@@ -23,7 +23,7 @@ export interface Target {
 
 /** Chooses among flags, variables, a context, `--local`, `--kube-pod` and DNS. Sends no request to etcd, and never throws. */
 export async function resolve(invocation: Invocation): Promise<Target> {
-  const { command, options, openClient } = invocation;
+  const { io, command, options, openClient } = invocation;
   let { adviser } = invocation;
   if (command.offline || command.needsNoCluster?.(options)) return { adviser, openClient };
   const startMs = performance.now();
@@ -33,7 +33,7 @@ export async function resolve(invocation: Invocation): Promise<Target> {
     adviser = adviser.with({ findConnection: choice.printed });
     const chosen = await choice.settings();
     adviser = adviser.with({ findConnection: () => choice.printed(chosen) });
-    refuseDroppedEndpoint(invocation, chosen);
+    if (io.env['ETCDCTL_ENDPOINT'] || io.env['ETCDCTL_PEERS']) refuseDroppedEndpoint(invocation, chosen);
     const isHealthCheck = command.purpose === 'health';
     const settings = isHealthCheck
       ? (await import('./unchecked-endpoints.ts')).withAllEndpoints(invocation, chosen)
