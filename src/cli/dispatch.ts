@@ -2,10 +2,9 @@
 import { messageOf, printable, warning } from '../base/index.ts';
 import { chooseContext } from './connection/index.ts';
 import type { Io } from './io/io.ts';
-import { runOn } from './io/reporter.ts';
 import { hasTrait } from './io/release-traits.ts';
 import { readReplacedRelease } from './io/replaced-release.ts';
-import { type Run, withAdviser } from './io/run.ts';
+import { type Run, runOn, withAdviser } from './io/run.ts';
 import { chooseApi, guessOf, type Surroundings } from './program/choose-api.ts';
 import type { CommandNode } from './program/command-node.ts';
 import type { Start } from './program/invocation.ts';

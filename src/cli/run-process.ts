@@ -5,7 +5,7 @@ import {
   keepIgnoringHangup,
 } from '../base/index.ts';
 import { ExitCode } from './errors/exit-codes.ts';
-import { runOn } from './io/reporter.ts';
+import { runOn } from './io/run.ts';
 import { originalArguments, originalEnvironment } from './process/arguments.ts';
 import type { CommandNode } from './program/command-node.ts';
 import { main } from './main.ts';

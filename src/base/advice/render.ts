@@ -141,7 +141,7 @@ const isReplaced = (flag: Token, own: readonly Token[]): boolean =>
   own.some((token) => isFlag(token) && nameOf(token) === nameOf(flag));
 
 /** A word with a typographic dash or an invisible space before a name is taken for a mistyped flag. */
-const LIKE_FLAG = /^(-.|[\u00a0\u00ad\u2000-\u2fff\ufe00-\uffff]+-*[a-z])/s;
+const LIKE_FLAG = /^(-.|[\u00a0\u00ad\u2000-\u2e3b\ufe58-\uff70]+-*[a-z])/s;
 
 /** If an operand looks like a flag, it is placed after `--`, and all later flags are moved before the `--`. */
 function format(program: readonly string[], tokens: readonly Token[]): string {

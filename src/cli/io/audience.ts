@@ -3,9 +3,12 @@
  * `kubectl exec -it`, `docker exec -it`, `ssh -t` or expect, a script has a terminal too, and reads stderr as data.
  */
 import type { Io, Output } from './io.ts';
-import type { Run } from './run.ts';
 
-export type Audience = Pick<Run, 'io' | 'isGoLine'>;
+export interface Audience {
+  readonly io: Io;
+  /** Whether Go's tool accepts the command line too. For hints, ask `showsRemarks` instead. */
+  readonly isGoLine: boolean;
+}
 
 /** Whether an interactive shell has started the command, and shows its stderr. Any hint may then be added. */
 export const isPersonAtShell = (io: Io): boolean => io.stderr.isTty && io.isShellJob?.() === true;

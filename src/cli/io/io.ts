@@ -1,5 +1,4 @@
 import type { InputLimit, Message } from '../../base/index.ts';
-import type { Reporter } from './reporter.ts';
 
 /**
  * An output of the process. Writes are in order. If the pipe of stdout is closed, `write` ends the process
@@ -47,7 +46,7 @@ export interface OutputUse {
   /** stdout only reports on other work, so a failed write gives a warning. Otherwise it fails the command. */
   readonly isReport: boolean;
   /** Reports a failed write. */
-  readonly reporter?: Reporter;
+  readonly reporter?: { report(problem: Message): void; reportFailure(headline: string, details: []): void };
   /** Output waits in a queue for a slow reader, and does not block the process. */
   readonly runsLong: boolean;
 }

@@ -1,10 +1,8 @@
 /** The only writer of messages to stderr. */
 import { asMessage, type Detail, explained, type Message } from '../../base/index.ts';
 import { type MessageLine, messageLines, type Span } from '../../base/advice/render.ts';
-import { Adviser } from './adviser.ts';
-import { type Audience, isPersonAtShell, showsRemarks } from './audience.ts';
-import type { Io } from './io.ts';
-import type { Run } from './run.ts';
+import type { Adviser } from './adviser.ts';
+import { type Audience, showsRemarks } from './audience.ts';
 import { safeFor } from './terminal-text.ts';
 import { wrapHint } from './wrap-hints.ts';
 
@@ -138,11 +136,4 @@ export class Reporter {
     const columns = kind === 'hint' || kind === 'cause' ? this.#outlet.audience.io.stderr.hintWidth?.() : undefined;
     return columns === undefined ? undefined : wrapHint(indent, spans, columns);
   }
-}
-
-/** Begins a run. Until its command is known, its line may be a line for Go's tools. */
-export function runOn(io: Io, mask?: Mask): Run {
-  const adviser = new Adviser({ isAtShell: () => isPersonAtShell(io) });
-  const audience = { io, isGoLine: true };
-  return { ...audience, promptsOnStdout: true, adviser, reporter: new Reporter(adviser, { audience, mask }) };
 }

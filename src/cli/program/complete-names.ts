@@ -4,7 +4,7 @@ import type { Client } from '../../client/index.ts';
 import { RoundTrip } from '../../client/pages/round-trip.ts';
 import { listKeys } from '../../operations/list/index.ts';
 import type { Io } from '../io/io.ts';
-import { runOn } from '../io/reporter.ts';
+import { runOn } from '../io/run.ts';
 import { type ClusterNames, defineCommand } from './command.ts';
 import type { CommandNode } from './command-node.ts';
 import { type Start, validate } from './invocation.ts';

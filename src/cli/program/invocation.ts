@@ -2,12 +2,11 @@ import { warning } from '../../base/index.ts';
 import { globalFlags, type GlobalValues, readEnvironment, variableName } from '../connection/index.ts';
 import { imitates } from '../io/release-traits.ts';
 import type { Run } from '../io/run.ts';
-import type { PrinterMethod } from '../printers/printer.ts';
+import type { Printer, PrinterMethod } from '../printers/printer.ts';
 import { type AnyCommand, type Arguments, type Mutation, outputUseOf } from './command.ts';
 import type { CommandNode } from './command-node.ts';
 import { hasNoDeadlineInGo, isGoFormat } from './go-commands.ts';
 import type { OpenClient } from './live-context.ts';
-import type { MetricsRun } from './metrics-run.ts';
 import { inheritedFlags, type Parsed, type TreeCommand, typedFlags } from './program.ts';
 
 /** A command line before it is parsed. */
@@ -16,6 +15,13 @@ export interface Start extends Run {
   /** The arguments after the tool's name. */
   readonly argv: readonly string[];
   readonly openClient: OpenClient;
+}
+
+export interface MetricsRun {
+  /** Takes the place of the printer that the settings would select, and keeps the metrics of the command's report. */
+  readonly print: Printer;
+  /** Prints the metrics. The verdict is the exit code, so a failure before or after the report is never a success. */
+  end(exitCode: number, error?: unknown): void;
 }
 
 /** A command line whose command is selected, but has not yet validated its flags and arguments. */

@@ -6,15 +6,8 @@ import { ExitCode } from '../errors/exit-codes.ts';
 import { createPrinter, type Printer } from '../printers/index.ts';
 import type { Gauge, MetricFinding, ReportMetrics } from '../printers/report.ts';
 import { damageOf } from '../../offline/snapshot/errors.ts';
-import type { CommandLine } from './invocation.ts';
+import type { CommandLine, MetricsRun } from './invocation.ts';
 import { typedFlags } from './program.ts';
-
-export interface MetricsRun {
-  /** Takes the place of the printer that the settings would select, and keeps the metrics of the command's report. */
-  readonly print: Printer;
-  /** Prints the metrics. The verdict is the exit code, so a failure before or after the report is never a success. */
-  end(exitCode: number, error?: unknown): void;
-}
 
 /** A command without the format refuses it later, like any other unknown format. */
 export async function withMetrics(line: CommandLine): Promise<CommandLine> {

@@ -27,14 +27,15 @@ async function contextOf(invocation: Invocation): Promise<LiveContext> {
 
 const outputSettings = ({ command }: Invocation, { writeOut, hex }: Invocation['flags']): Partial<Settings> => ({
   format: formatOf(writeOut, command.metrics !== undefined),
-  hex: Boolean(hex),
+  hex,
 });
 
 /** An offline command gets the timeouts too, because `context add --discover` does contact a cluster. */
 function offlineSettings(invocation: Invocation): Partial<Settings> {
-  const { flags, given, responses } = invocation;
+  const { flags, given, parsed, responses } = invocation;
   return {
-    yes: Boolean(flags.yes),
+    // Most commands of etcdutl lack this flag.
+    yes: parsed.values['yes'] === true,
     ...(given.has('commandTimeout') && { commandTimeoutMs: flags.commandTimeout }),
     ...(given.has('dialTimeout') && { client: { ...defaultSettings.client, dialTimeoutMs: flags.dialTimeout } }),
     ...(responses.length > 0 && offlineOutput(invocation)),
@@ -48,7 +49,11 @@ function offlineOutput(invocation: Invocation): Partial<Settings> {
   const env = Object.fromEntries(Object.entries(io.env).filter(([name]) => names.includes(name)));
   const reading = readEnvironment(env, inheritedFlags(selected.path), typed);
   for (const text of reading.warnings) invocation.reporter.inform(warning`${text}`);
-  const flags = { ...invocation.flags, ...Object.fromEntries(reading.values) };
+  const flags = {
+    ...invocation.flags,
+    hex: invocation.parsed.values['hex'] === true,
+    ...Object.fromEntries(reading.values),
+  };
   // Commands such as `version` ignore a format that does not exist, as in Go's etcdctl.
   const isIgnored =
     responses.every((method) => method === 'outcome') && !formats.some((known) => known === flags.writeOut);

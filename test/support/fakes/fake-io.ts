@@ -1,8 +1,7 @@
 import { childController } from '../../../src/base/index.ts';
 import { LineReader } from '../../../src/cli/io/input.ts';
 import type { ChildExit, ChildOptions, Interrupt, Io } from '../../../src/cli/io/io.ts';
-import { runOn } from '../../../src/cli/io/reporter.ts';
-import type { Run } from '../../../src/cli/io/run.ts';
+import { type Run, runOn } from '../../../src/cli/io/run.ts';
 
 export interface FakeIoOptions {
   readonly env?: Readonly<Record<string, string>>;

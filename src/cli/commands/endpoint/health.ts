@@ -111,15 +111,15 @@ function limitedAccess(context: Context, end: Deadline): ClusterAccess {
   };
 }
 
-/** Whether Go's etcdctl accepts the flags of a check without `--quorum`. Such a check keeps Go's verdict. */
-const hasOnlyGoFlags = ({ waitMs, hasExitCodes }: Options): boolean => waitMs <= 0 && !hasExitCodes;
+/** These flags ask for the stricter verdict. A flag for the connection or the output, such as `--context`, changes no verdict. */
+const isStrict = ({ waitMs, hasExitCodes }: Options): boolean => waitMs > 0 || hasExitCodes;
 
 /**
- * etcdctl 3.3 and 3.4 do not ask for alarms. When we replace them, an alarm is only a warning, unless the check has a
- * flag that they lack. The warning avoids the word "healthy", which scripts count.
+ * etcdctl 3.3 and 3.4 do not ask for alarms. When we replace them, an alarm is only a warning, unless the check is
+ * strict. The warning avoids the word "healthy", which scripts count.
  */
 function asReplacedRelease(context: Context, finding: Finding, options: Options): Finding {
-  const ignoresAlarms = hasTrait(context.replaces, 'healthIgnoresAlarms') && hasOnlyGoFlags(options);
+  const ignoresAlarms = hasTrait(context.replaces, 'healthIgnoresAlarms') && !isStrict(options);
   if (!ignoresAlarms || finding.health || finding.hasQuorum !== true) return finding;
   context.report(warning`${finding.endpoint}: ${finding.error.trim()}`);
   return { ...finding, health: true, error: '' };
@@ -138,7 +138,7 @@ async function checkAll(context: Context, access: ClusterAccess, clients: Client
   }
   const targets = await findTargets(context, options.wholeCluster, access);
   const check = (): Promise<Round> => checkTargets(context, access, clients, targets, options);
-  return targets.directory === undefined || hasOnlyGoFlags(options) ? check() : asOneCluster(targets.directory, check);
+  return targets.directory === undefined || !isStrict(options) ? check() : asOneCluster(targets.directory, check);
 }
 
 async function checkTargets(
@@ -148,12 +148,12 @@ async function checkTargets(
   targets: Targets,
   options: Options,
 ): Promise<Round> {
-  const isGoCommandLine = hasOnlyGoFlags(options);
+  const isPlain = !isStrict(options);
   const check = async (endpoints: readonly string[]): Promise<Finding[]> => {
     const done: Finding[] = []; // in order of completion, as etcdctl prints them
     await Promise.all(
       endpoints.map(async (endpoint) => {
-        const finding = await checkEndpoint(access, clients, endpoint, isGoCommandLine ? 'none' : 'alarms');
+        const finding = await checkEndpoint(access, clients, endpoint, isPlain ? 'none' : 'alarms');
         done.push(asReplacedRelease(context, finding, options));
       }),
     );
@@ -161,16 +161,16 @@ async function checkTargets(
   };
   const { directory } = targets;
   const { findings, warnings } =
-    directory === undefined || isGoCommandLine
+    directory === undefined || isPlain
       ? { findings: await check(targets.endpoints), warnings: [] }
       : await (await import('./shared-urls.ts')).checkMembers(access, directory, check);
   const missed = targets.missed(findings);
   // Go's etcdctl exits with 0 even if some members were not checked. We do the same for compatibility, unless `--wait`
   // or `--exit-codes` is given.
-  const isComplete = missed.length === 0 || isGoCommandLine;
+  const isComplete = missed.length === 0 || isPlain;
   // A gRPC proxy hides the members behind it. That causes a warning but no failure, because `--wait` could otherwise
   // never succeed.
-  if (targets.isProxy && !isGoCommandLine) missed.push('the members were not checked: a gRPC proxy lists only itself');
+  if (targets.isProxy && !isPlain) missed.push('the members were not checked: a gRPC proxy lists only itself');
   return {
     findings,
     missed: [...missed, ...warnings],

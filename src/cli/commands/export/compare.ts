@@ -21,7 +21,9 @@ async function accessTo(context: Context, other: OtherCluster): Promise<ClusterA
   const { context: stored, warnings } = new ContextStore(context.io).read(other.context);
   for (const text of warnings) context.inform(warning`${text}`);
   const access = clusterAccess(context, await configOf(context, stored.connection));
-  const blame = (error: unknown): Promise<never> => Promise.reject(withContextNote(error, stored.name));
+  const blame = (error: unknown): never => {
+    throw withContextNote(error, stored.name);
+  };
   return {
     ...access,
     client: () => access.client().catch(blame),
