@@ -4,7 +4,7 @@
  * continues an interrupted rollback.
  */
 export { applyRollback, type RollbackResult } from './apply.ts';
-export { type Change, changeKind, inKeyOrder } from './changes.ts';
+export { changeKind, inKeyOrder } from './changes.ts';
 export { planRollback, type RollbackOptions, type RollbackPlan } from './plan.ts';
 export { formatRevisions, joinRevisions, parseRevisions, type Revisions, revisionsOf, spanOf } from './revisions.ts';
 export { commonScope, undoScopes } from './undo-scopes.ts';
