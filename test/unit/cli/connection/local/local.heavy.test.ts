@@ -129,6 +129,22 @@ describe('flags, variables and contexts beside --local', () => {
     expect((await connect(root, '--local', user.env)).err).toContain('the context prod is protected');
   });
 
+  it("--local, which an alias may add, counts like the member's endpoint beside ETCDCTL_CONTEXT and context use", async () => {
+    const [root, user] = [await node('kubeadm'), home()];
+    user.write('staging', { endpoints: ['127.0.0.9:1'] });
+    user.write('prod', { endpoints: [own] });
+    const within = (name: string) => connect(root, '--local', { ...user.env, ETCDCTL_CONTEXT: name });
+    expect(await within('staging')).toMatchObject({
+      config: undefined,
+      err: expect.stringContaining('not in the context staging'),
+    });
+    expect((await within('prod')).endpoint).toBe(own);
+    const use = (name: string) =>
+      runCli(['--local', `--local-root=${root.path}`, 'context', 'use', name], undefined, { env: user.env });
+    expect(await use('staging')).toMatchObject({ code: 1, err: expect.stringContaining('not in the context staging') });
+    expect((await use('prod')).code).toBe(0);
+  });
+
   it('under --local, a suggested command contains --local instead of the detected endpoint and certificates', async () => {
     const root = await node('kubespray');
     const { printed } = await connect(root, '--user=me:pw', {
