@@ -9,8 +9,8 @@
  *     {"key":"/app/node","value":"up","lease":"694d77aa9e38260f"}
  *     {"end":4}
  *
- * `key64` and `value64` are base64, for bytes that are not UTF-8. All other text is ASCII with JSON's escapes, because
- * shells and editors of Windows change other characters. `ttl` is that of the key's lease, in seconds. If that lease
+ * `key64` and `value64` are base64, for bytes that are not UTF-8. On Windows, all other text is ASCII with JSON's
+ * escapes, because its shells and editors change other characters. `ttl` is that of the key's lease, in seconds. If that lease
  * was already gone, the line has its ID in `lease` instead. `lock` marks the key of a lock or an election.
  */
 import { isUtf8 } from 'node:buffer';
@@ -77,7 +77,7 @@ export function* entryLines(kvs: PackedKeyValues, ttlOf: TtlOf): Generator<Uint8
     const lease = pair.hasLease ? leaseFields(page.subarray(pair.keyStart, pair.keyEnd), pair.lease, ttlOf) : '';
     lines += `{"key${key},"value${value}${lease}}\n`;
     if (lines.length < CHUNK_CHARACTERS && index < kvs.length - 1) continue;
-    yield Buffer.from(lines, 'latin1');
+    yield Buffer.from(lines);
     lines = '';
   }
 }
@@ -108,12 +108,18 @@ function bytesField(page: Buffer, start: number, end: number): string {
   const text = page.toString('latin1', start, end);
   if (!needsEscape.test(text)) return `":"${text}"`;
   const bytes = page.subarray(start, end);
-  return isUtf8(bytes) ? `":${escapeNonAscii(JSON.stringify(bytes.toString()))}` : `64":"${bytes.toString('base64')}"`;
+  return isUtf8(bytes) ? `":${escapeUnsafe(JSON.stringify(bytes.toString()))}` : `64":"${bytes.toString('base64')}"`;
 }
 
-/** Writes all characters of a JSON text that are not ASCII as JSON's escapes. */
-export const escapeNonAscii = (json: string): string =>
-  json.replaceAll(/[\u007f-\uffff]/g, (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`);
+/** A terminal or an editor would act on these characters, or hide them. `import` takes a plain U+FFFD for damage. */
+const UNSAFE = /[\u007f-\u009f\u200b\u200e\u200f\u2028-\u202e\u2066-\u2069\ufeff\ufffd-\uffff]/g;
+
+/** Writes the characters of a JSON text that might not survive in a file as JSON's escapes. */
+export const escapeUnsafe = (json: string, isWindows = process.platform === 'win32'): string =>
+  json.replaceAll(
+    isWindows ? /[\u007f-\uffff]/g : UNSAFE,
+    (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`,
+  );
 
 /** @throws TextError if the first line of a file is not the header of an export that can be imported */
 export function checkHeader(text: string, line: number): void {

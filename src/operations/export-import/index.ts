@@ -1,6 +1,6 @@
 /** export-import/: exports and imports keys. */
 export { type DecodedLines, exportKeys, type ExportOptions } from './export.ts';
-export { escapeNonAscii, isLockKey } from './format.ts';
+export { escapeUnsafe, isLockKey } from './format.ts';
 export {
   applyImport,
   checkImport,

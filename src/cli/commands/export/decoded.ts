@@ -1,6 +1,6 @@
 import { formatJson } from '../../../base/index.ts';
 import { decoderFor } from '../../../ecosystem/kubernetes/index.ts';
-import { type DecodedLines, escapeNonAscii } from '../../../operations/export-import/index.ts';
+import { type DecodedLines, escapeUnsafe } from '../../../operations/export-import/index.ts';
 import { entryOf, type Members } from '../../printers/decoded/entry.ts';
 import type { DecodedExportJson } from '../../printers/documents/decoded.ts';
 import { readEncryptionConfig } from '../../command-parts/values/encryption-config.ts';
@@ -14,7 +14,7 @@ export async function decodedLines({ encryptionConfig }: ValueOptions): Promise<
     return kvs
       .map(
         (kv) =>
-          `${escapeNonAscii(formatJson({ ...entryOf(kv, decode), ttl: ttlOf(kv.lease) } satisfies Members<DecodedExportJson>))}\n`,
+          `${escapeUnsafe(formatJson({ ...entryOf(kv, decode), ttl: ttlOf(kv.lease) } satisfies Members<DecodedExportJson>))}\n`,
       )
       .join('');
   };

@@ -13,7 +13,7 @@ const header = { cluster_id: 0xabcn, revision: 7n };
 const first = '{"etcdctl":1,"cluster_id":"abc","revision":7,"keys":3}';
 const lines = [
   first,
-  '{"key":"/a","value":"gr\\u00fcn\\r\\n"}',
+  '{"key":"/a","value":"grün\\r\\n"}',
   '{"key":"/b","value64":"/wA=","ttl":30}',
   '{"key64":"/w==","value":""}',
   '{"end":3}',
@@ -77,9 +77,7 @@ describe('export', () => {
     expect(code).toBe(0);
     expect(out.split('\n')).toEqual([
       '{"etcdctl":1,"cluster_id":"abc","revision":7,"keys":2,"decoded":true}',
-      expect.stringMatching(
-        /^{"key":"\/a",.*"mod_revision":3,.*"value_type":"json","value":{"gr\\u00f6\\u00dfe":\[1\]}}$/,
-      ),
+      expect.stringMatching(/^{"key":"\/a",.*"mod_revision":3,.*"value_type":"json","value":{"größe":\[1\]}}$/),
       expect.stringMatching(/^{"key":"\/b",.*"value_type":"kubernetes","value":{.*"name":"db".*},"ttl":30}$/),
       '{"end":2}',
       '',
