@@ -28,9 +28,15 @@ export function quote(value: Uint8Array | string): string {
   const to = Buffer.allocUnsafe(bytes.length * MAX_ESCAPE_BYTES);
   let end = 0;
   for (let at = 0; at < bytes.length; ) {
+    const byte = bytes[at] ?? 0;
+    if (byte >= 0x20 && byte < 0x7f && byte !== 0x22 && byte !== BACKSLASH) {
+      to[end++] = byte;
+      at++;
+      continue;
+    }
     const rune = runeAt(bytes, at);
     const next = at + runeLength(rune);
-    if (rune < 0 || (rune < 0x20 && !named.has(rune))) end = writeHexEscape(to, end, bytes[at] ?? 0);
+    if (rune < 0 || (rune < 0x20 && !named.has(rune))) end = writeHexEscape(to, end, byte);
     else if (rune === 0x22 || rune === BACKSLASH || !isPrint(rune)) end = writeAscii(to, end, escapeRune(rune, '"'));
     else for (; at < next; at += 1) to[end++] = bytes[at] ?? 0;
     at = next;

@@ -1,4 +1,5 @@
-import { formatSize, hexEscape, printable, quote, unprintable, utf8DecodeStrict } from '../../base/index.ts';
+import { isUtf8 } from 'node:buffer';
+import { formatSize, hexEscape, printable, quote, unprintable, utf8Decode } from '../../base/index.ts';
 import type { KeyChange, LiveKey } from '../../offline/snapshot/index.ts';
 import type { Line, View } from './report.ts';
 import type { Rows } from './rows.ts';
@@ -22,8 +23,8 @@ export function keyText(key: Uint8Array, isHex: boolean): string {
 /** Formats a value like a key, but keeps its lines. */
 export function valueText(value: Uint8Array, isHex: boolean): string {
   if (isHex) return hexEscape(value);
-  const text = utf8DecodeStrict(value);
-  if (text === undefined) return quote(value);
+  if (!isUtf8(value)) return quote(value);
+  const text = utf8Decode(value);
   if (!unprintable.test(text)) return text;
   return quote(value).replace(/\\./g, (escape) => (escape === '\\n' ? '\\n\n' : escape));
 }

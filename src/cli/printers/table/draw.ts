@@ -5,14 +5,20 @@ import { type Block, type ColumnWidths, fit, type Placed } from './fit.ts';
 import { displayWidth } from './width.ts';
 import { wrap } from './wrap.ts';
 
+/** A function stands for a text that is costly to make. It is called only if the text can still change the layout. */
+export type Cell = string | (() => string);
+type Rows = Iterable<readonly Cell[]>;
+
+const textOf = (cell: Cell = ''): string => (typeof cell === 'string' ? cell : cell());
+
 /** The contents of a table. */
-export interface Listing {
+export interface Listing<Text extends Cell = string> {
   readonly head: readonly string[];
   /**
    * The rows are iterated several times: once to measure the widths, and once per table. A long list therefore need not
    * be kept in memory as text.
    */
-  readonly rows: Iterable<readonly string[]>;
+  readonly rows: Iterable<readonly Text[]>;
   /** The titles of the columns that hold keys or values. Those columns are left-aligned and keep their spaces. */
   readonly texts?: readonly string[];
 }
@@ -28,23 +34,24 @@ const widestCell = 1000;
  * split into several tables.
  * @param columns the terminal's width; undefined if there is none
  */
-export function* draw(listing: Listing, columns = Infinity): Generator<string> {
+export function* draw(listing: Listing<Cell>, columns = Infinity): Generator<string> {
   const { head, rows, texts = [] } = listing;
   const isText = head.map((title) => texts.includes(title));
   const clean = {
     *[Symbol.iterator]() {
-      for (const row of rows) yield row.map((cell, column) => (isText[column] === true ? cell : tidy(cell)));
+      for (const row of rows) yield row.map((cell, column) => (isText[column] === true ? cell : tidy(textOf(cell))));
     },
   };
   const widths = measure(head, clean);
   for (const block of fit(widths, columns)) yield* drawBlock(tighten(block, widths, head, clean), head, clean, isText);
 }
 
-function measure(head: readonly string[], rows: Iterable<readonly string[]>): ColumnWidths[] {
+function measure(head: readonly string[], rows: Rows): ColumnWidths[] {
   const cells = head.map(() => 0);
   for (const row of rows) {
     row.forEach((cell, column) => {
-      cells[column] = Math.max(cells[column] ?? 0, displayWidth(cell));
+      const widest = cells[column] ?? 0;
+      if (widest < widestCell) cells[column] = Math.max(widest, displayWidth(textOf(cell)));
     });
   }
   return head.map((title, column) => ({
@@ -66,12 +73,7 @@ function tidy(cell: string): string {
 }
 
 /** Shrinks narrowed columns to their longest wrapped line, which is often shorter than the assigned width. */
-function tighten(
-  block: Block,
-  natural: readonly ColumnWidths[],
-  head: readonly string[],
-  rows: Iterable<readonly string[]>,
-): Block {
+function tighten(block: Block, natural: readonly ColumnWidths[], head: readonly string[], rows: Rows): Block {
   const isNarrowed = ({ column, width }: Placed): boolean => {
     const { title = 0, cell = 0 } = natural[column] ?? {};
     return width < Math.max(title, cell);
@@ -80,18 +82,14 @@ function tighten(
   const used = block.map(({ column, width }) => displayWidth(wrap(head[column] ?? '', width).join('\n')));
   for (const row of rows) {
     block.forEach(({ column, width }, index) => {
-      used[index] = Math.max(used[index] ?? 0, displayWidth(wrap(row[column] ?? '', width).join('\n')));
+      if ((used[index] ?? 0) >= width) return;
+      for (const line of wrap(textOf(row[column]), width)) used[index] = Math.max(used[index] ?? 0, displayWidth(line));
     });
   }
   return block.map(({ column, width }, index) => ({ column, width: used[index] ?? width }));
 }
 
-function* drawBlock(
-  block: Block,
-  head: readonly string[],
-  rows: Iterable<readonly string[]>,
-  isText: readonly boolean[],
-): Generator<string> {
+function* drawBlock(block: Block, head: readonly string[], rows: Rows, isText: readonly boolean[]): Generator<string> {
   const { top, middle, bottom } = frame(block, head, isText);
   yield top;
   let between = middle;
@@ -126,8 +124,8 @@ function frame(
   return { top: lines.slice(0, -3).join(''), middle: lines.at(-3) ?? '', bottom: lines.at(-1) ?? '' };
 }
 
-function drawRow(block: Block, row: readonly string[], isText: readonly boolean[]): string {
-  const cells = block.map(({ column, width }) => wrap(row[column] ?? '', width));
+function drawRow(block: Block, row: readonly Cell[], isText: readonly boolean[]): string {
+  const cells = block.map(({ column, width }) => wrap(textOf(row[column]), width));
   const height = cells.reduce((most, { length }) => Math.max(most, length), 1);
   let text = '';
   for (let line = 0; line < height; line++) {

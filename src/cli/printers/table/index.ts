@@ -1,5 +1,6 @@
 /** table/: prints tables with box-drawing characters. On a terminal, tables are fitted to its width. */
 import type { LeaseTimeToLiveResponse } from '../../../protocol/wire/index.ts';
+import { wrappingWidth } from '../../io/audience.ts';
 import type { PrinterOptions } from '../options.ts';
 import type { Printer } from '../printer.ts';
 import { factTable } from '../report.ts';
@@ -19,7 +20,7 @@ export function tablePrinter(options: PrinterOptions): Omit<Printer, `decoded${s
   const { hex } = options;
   const show = showTo(options);
   return {
-    ...kvTables(show, hex),
+    ...kvTables(show, hex, wrappingWidth(options) !== undefined),
     ...leaseTables(show, hex),
     ...clusterTables(show),
     ...authTables(show, hex),

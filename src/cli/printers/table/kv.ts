@@ -1,4 +1,5 @@
-import { printable } from '../../../base/index.ts';
+import { isUtf8 } from 'node:buffer';
+import { formatSize, printable } from '../../../base/index.ts';
 import type {
   DeleteRangeResponse,
   KeyValue,
@@ -10,6 +11,7 @@ import type {
 import type { PrintedUpdate, Printer, RemainingTtls } from '../printer.ts';
 import { keyText, valueText } from '../stored.ts';
 import { eventTypeName, hex16 } from '../text.ts';
+import type { Cell } from './draw.ts';
 import { rowsOf, type Show } from './show.ts';
 
 /** Formats the value of a key for a cell. */
@@ -24,8 +26,22 @@ interface How {
 const details = ['CREATE REVISION', 'MOD REVISION', 'VERSION', 'LEASE'];
 const texts = ['KEY', 'VALUE', 'PREVIOUS VALUE'];
 
-export function kvTables(show: Show, isHex: boolean): Pick<Printer, 'get' | 'put' | 'del' | 'txn' | 'watch'> {
-  const how: How = { isHex, valueOf: ({ value }) => valueText(value, isHex) };
+/** The escapes of a longer binary value would fill the screen, and nobody can read them. */
+const MAX_ESCAPED_BYTES = 64;
+
+const isBinary = (value: Uint8Array): boolean => value.includes(0) || !isUtf8(value);
+
+/** @param isScreen whether the output is a terminal with a size */
+export function kvTables(
+  show: Show,
+  isHex: boolean,
+  isScreen: boolean,
+): Pick<Printer, 'get' | 'put' | 'del' | 'txn' | 'watch'> {
+  const valueOf: ValueText = ({ value }) =>
+    isScreen && !isHex && value.length > MAX_ESCAPED_BYTES && isBinary(value)
+      ? `(binary, ${formatSize(value.length)})`
+      : valueText(value, isHex);
+  const how: How = { isHex, valueOf };
   const showPut = ({ header, prev_kv: before }: PutResponse): void => {
     show({ head: ['RESULT', 'REVISION'], rows: [['OK', revisionOf(header)]] });
     if (before !== undefined) showKeys(show, [before], how, 'PREVIOUS VALUE');
@@ -63,7 +79,7 @@ export const showRange = (show: Show, { kvs }: RangeResponse, how: How, valueTit
 /** @param valueTitle undefined for keys without values */
 function showKeys(show: Show, kvs: readonly KeyValue[], how: How, valueTitle: string | undefined): void {
   const { ttls } = how;
-  const withoutValue = (cells: string[]): string[] => (valueTitle === undefined ? cells.toSpliced(1, 1) : cells);
+  const withoutValue = <Text>(cells: Text[]): Text[] => (valueTitle === undefined ? cells.toSpliced(1, 1) : cells);
   show({
     head: withoutValue(['KEY', valueTitle ?? '', ...details, ...(ttls ? ['TTL'] : [])]),
     rows: rowsOf(kvs, (kv) => withoutValue([...kvCells(kv, how), ...(ttls ? [ttlText(ttls.get(kv.lease))] : [])])),
@@ -74,9 +90,9 @@ function showKeys(show: Show, kvs: readonly KeyValue[], how: How, valueTitle: st
 export const ttlText = (seconds: bigint | undefined): string =>
   seconds === undefined ? '' : seconds < 0n ? 'expired' : `${seconds}s`;
 
-const kvCells = (kv: KeyValue, { isHex, valueOf }: How): string[] => [
+const kvCells = (kv: KeyValue, { isHex, valueOf }: How): Cell[] => [
   keyText(kv.key, isHex),
-  valueOf(kv),
+  () => valueOf(kv),
   String(kv.create_revision),
   String(kv.mod_revision),
   String(kv.version),

@@ -1,11 +1,11 @@
 import type { PrinterOptions } from '../options.ts';
 import type { Sequence } from '../sequence.ts';
 import { printTo } from '../sink.ts';
-import { draw, type Listing } from './draw.ts';
+import { type Cell, draw, type Listing } from './draw.ts';
 import { wrappingWidth } from '../../io/audience.ts';
 
 /** Prints a table. */
-export type Show = (listing: Listing) => void;
+export type Show = (listing: Listing<Cell>) => void;
 
 export function showTo(options: Pick<PrinterOptions, 'out' | 'columns' | 'lacksSize'>): Show {
   const print = printTo(options.out);
@@ -17,10 +17,10 @@ export function showTo(options: Pick<PrinterOptions, 'out' | 'columns' | 'lacksS
 }
 
 /** Creates the row of each item lazily, when it is read. */
-export const rowsOf = <Item>(
+export const rowsOf = <Item, Text extends Cell>(
   items: Sequence<Item>,
-  row: (item: Item) => readonly string[],
-): Iterable<readonly string[]> => ({
+  row: (item: Item) => readonly Text[],
+): Iterable<readonly Text[]> => ({
   *[Symbol.iterator]() {
     for (const item of items) yield row(item);
   },

@@ -5,41 +5,38 @@ import { displayWidth } from './width.ts';
  * otherwise anywhere.
  */
 export function wrap(text: string, width: number): string[] {
-  if (displayWidth(text) <= width) return text.includes('\n') ? text.split('\n') : [text];
-  return text.split('\n').flatMap((line) => wrapLine(line, width));
+  return text.includes('\n') ? text.split('\n').flatMap((line) => wrapLine(line, width)) : wrapLine(text, width);
 }
 
 function wrapLine(line: string, width: number): string[] {
   if (displayWidth(line) <= width) return [line];
-  const characters = Array.from(line);
   const lines: string[] = [];
-  let start = 0;
-  for (;;) {
-    const end = endOfFitting(characters, start, width);
-    if (end >= characters.length) break;
-    const cut = breakBefore(characters, start, end);
-    lines.push(characters.slice(start, cut).join('').trimEnd());
-    start = characters[cut] === ' ' ? cut + 1 : cut;
+  let rest = line;
+  for (let end = fittingLength(rest, width); end < rest.length; end = fittingLength(rest, width)) {
+    const cut = breakBefore(rest, end);
+    lines.push(rest.slice(0, cut).trimEnd());
+    rest = rest.slice(rest[cut] === ' ' ? cut + 1 : cut);
   }
-  return [...lines, characters.slice(start).join('')];
+  return [...lines, rest];
 }
 
-/**
- * Returns the index after the last character that fits. It takes at least one character, so that wrapping always makes
- * progress.
- */
-function endOfFitting(characters: readonly string[], start: number, width: number): number {
-  let end = start;
+/** Returns the length of the start that fits. It takes at least one character, so that wrapping always makes progress. */
+function fittingLength(text: string, width: number): number {
+  let end = 0;
   let used = 0;
-  for (; end < characters.length; end++) {
-    used += displayWidth(characters[end] ?? '');
-    if (used > width) break;
+  while (end < text.length) {
+    const ascii = text.slice(end, end + Math.max(0, width - used)).search(/[^ -~]|$/);
+    const character = ascii > 0 ? '' : String.fromCodePoint(text.codePointAt(end) ?? 0);
+    used += ascii + displayWidth(character);
+    if (used > width && end > 0) break;
+    end += ascii + character.length;
   }
-  return Math.max(end, start + 1);
+  return end;
 }
 
-function breakBefore(characters: readonly string[], start: number, end: number): number {
-  for (let at = end; at > start; at--) if (characters[at] === ' ') return at;
-  for (let at = end - 1; at > start; at--) if (characters[at] === ',') return at + 1;
-  return end;
+function breakBefore(text: string, end: number): number {
+  const space = text.lastIndexOf(' ', end);
+  if (space > 0) return space;
+  const comma = text.lastIndexOf(',', end - 1);
+  return comma > 0 ? comma + 1 : end;
 }

@@ -13,7 +13,7 @@ export interface Rendered {
   readonly writes: number;
 }
 
-export type RenderOptions = Partial<Pick<PrinterOptions, 'hex' | 'columns' | 'paint'>>;
+export type RenderOptions = Partial<Pick<PrinterOptions, 'hex' | 'columns' | 'lacksSize' | 'paint'>>;
 
 export async function render(
   format: Format,

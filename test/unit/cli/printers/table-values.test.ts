@@ -10,6 +10,22 @@ const withValue = (value: string | Uint8Array, options?: RenderOptions): Promise
 };
 
 describe('a table of values', () => {
+  const binary = Buffer.alloc(3000, 'k8s\0');
+
+  it('on a terminal with a size, a table shows the size of a long binary value', async () => {
+    expect(await withValue(binary, { columns: 80 })).toContain('(binary, 3.0 kB)');
+  });
+
+  it.each<[string, Uint8Array | string, RenderOptions]>([
+    ['in a pipe', binary, {}],
+    ['on a terminal without a size', binary, { columns: 80, lacksSize: true }],
+    ['with --hex', binary, { columns: 80, hex: true }],
+    ['if the value is short', binary.subarray(0, 16), { columns: 80 }],
+    ['if the value is text with tabs', 'a\tb\r\n'.repeat(40), { columns: 80 }],
+  ])('a table shows the bytes of a value %s', async (_, value, options) => {
+    expect(await withValue(value, options)).not.toContain('(binary');
+  });
+
   it('a table keeps the line breaks, spaces and wide characters of a value aligned', async () => {
     expect(
       await withValue('{\n  "名": "Zoë"\n}'),
