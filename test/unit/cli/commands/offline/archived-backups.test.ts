@@ -5,6 +5,7 @@ import { gzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
 import { tarOf, zipOf } from '../../../../support/archives.ts';
 import { runOffline } from '../../../../support/cli.ts';
+import { snapshotAfter } from '../../../operations/backup/bench.ts';
 import { databaseOf, someHistory, useScratch, withDigest } from './scratch.ts';
 
 const scratch = useScratch();
@@ -41,6 +42,12 @@ it('a zstd file is no database, although it has the magic number of a database a
   const shifted = Buffer.concat([Buffer.from('502a4d180c000000', 'hex'), snapshot.subarray(8, 20), packed]);
   expect(shifted.toString('hex', 16, 20)).toBe('edda0ced');
   expect(await run('verify', scratch.put('shop.snap.zst', shifted))).toMatchObject({ code: 0 });
+});
+
+it('a copy of a database of etcd 3.6 that ends at its last page is a backup', async () => {
+  scratch.put('copies/etcd.db', snapshotAfter('a=1', { version: '3.6.0' }).subarray(0, -32));
+  utimesSync(scratch.path('copies/etcd.db'), 0, 0);
+  expect(await run('verify', scratch.path('copies'))).toMatchObject({ code: 0 });
 });
 
 describe('an archive of backups', () => {
