@@ -11,6 +11,8 @@ export interface JsonObject {
   [name: string]: JsonValue;
 }
 
+const [SPACE, QUOTE, BACKSLASH] = [0x20, 0x22, 0x5c];
+
 const MAX_DEPTH = 500;
 /** The time to convert an integer can grow with the square of its length. */
 const MAX_DIGITS = 10_000;
@@ -47,9 +49,10 @@ class JsonParser {
 
   value(depth: number): JsonValue {
     if (depth > MAX_DEPTH) throw new JsonLimitError(`the value is nested deeper than ${MAX_DEPTH} levels`);
-    this.#take(/[ \t\r\n]*/y);
-    if (this.#take(/\{/y) !== undefined) return this.#object(depth);
-    if (this.#take(/\[/y) !== undefined) return this.#array(depth);
+    this.#skipSpace();
+    if (this.#text[this.#at] === '"') return this.#string('a value is missing');
+    if (this.#takeSign('{')) return this.#object(depth);
+    if (this.#takeSign('[')) return this.#array(depth);
     const word = this.#take(/true|false|null/y);
     if (word !== undefined) return word === 'null' ? null : word === 'true';
     const number = this.#take(/-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?/y);
@@ -58,36 +61,42 @@ class JsonParser {
   }
 
   end(): void {
-    this.#take(/[ \t\r\n]*/y);
+    this.#skipSpace();
     if (this.#at < this.#text.length) throw this.#fault('unexpected text after the value');
   }
 
   #object(depth: number): JsonObject {
     const object: JsonObject = Object.create(null);
-    if (this.#take(/[ \t\r\n]*\}/y) !== undefined) return object;
+    if (this.#takeSign('}')) return object;
     for (;;) {
-      this.#take(/[ \t\r\n]*/y);
+      this.#skipSpace();
       const name = this.#string('a name is missing');
-      if (this.#take(/[ \t\r\n]*:/y) === undefined) throw this.#fault('a colon is missing');
+      if (!this.#takeSign(':')) throw this.#fault('a colon is missing');
       object[name] = this.value(depth + 1);
-      if (this.#take(/[ \t\r\n]*\}/y) !== undefined) return object;
-      if (this.#take(/[ \t\r\n]*,/y) === undefined) throw this.#fault('a comma or } is missing');
+      if (this.#takeSign('}')) return object;
+      if (!this.#takeSign(',')) throw this.#fault('a comma or } is missing');
     }
   }
 
   #array(depth: number): JsonValue[] {
     const items: JsonValue[] = [];
-    if (this.#take(/[ \t\r\n]*\]/y) !== undefined) return items;
+    if (this.#takeSign(']')) return items;
     for (;;) {
       items.push(this.value(depth + 1));
-      if (this.#take(/[ \t\r\n]*\]/y) !== undefined) return items;
-      if (this.#take(/[ \t\r\n]*,/y) === undefined) throw this.#fault('a comma or ] is missing');
+      if (this.#takeSign(']')) return items;
+      if (!this.#takeSign(',')) throw this.#fault('a comma or ] is missing');
     }
   }
 
   #string(ifAbsent: string): string {
     const start = this.#at;
     if (this.#text[start] !== '"') throw this.#fault(ifAbsent);
+    // Most strings are short and have no escapes.
+    for (let at = start + 1, code; (code = this.#text.charCodeAt(at)) >= SPACE && code !== BACKSLASH; at++) {
+      if (code !== QUOTE) continue;
+      this.#at = at + 1;
+      return this.#text.slice(start + 1, at);
+    }
     this.#at = closingQuote(this.#text, start + 1) + 1;
     try {
       return String(JSON.parse(this.#text.slice(start, this.#at)));
@@ -95,6 +104,19 @@ class JsonParser {
       this.#at = start;
       throw this.#fault('the string is not closed or has a bad character');
     }
+  }
+
+  #skipSpace(): void {
+    if (this.#text.charCodeAt(this.#at) <= SPACE) this.#take(/[ \t\r\n]*/y);
+  }
+
+  /** Consumes a sign and the white space before it. Consumes nothing if something else follows. */
+  #takeSign(sign: string): boolean {
+    const start = this.#at;
+    this.#skipSpace();
+    const isThere = this.#text[this.#at] === sign;
+    this.#at = isThere ? this.#at + 1 : start;
+    return isThere;
   }
 
   /** Consumes and returns the text that a sticky pattern matches at the current position. */

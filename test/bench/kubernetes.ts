@@ -46,7 +46,9 @@ export const podsBench = (report: Report, release: EtcdRelease): Promise<void> =
     for (const flags of ['--manifest', '-w table']) {
       report.section(podsSection(flags));
       const plain = { name: `${goName(release)}, plain`, argv: [release.etcdctl, ...get] as const };
-      report.compare(await inTurn([plain, ...allTools([])([...get, ...flags.split(' ')], { quiet: true })], 2));
+      report.compare(
+        await inTurn([plain, ...allTools([])([...get, ...flags.split(' ')], { quiet: true })], 2, { warmUps: 0 }),
+      );
     }
   });
 
@@ -70,6 +72,7 @@ export async function compressBench(report: Report, release: EtcdRelease): Promi
         await inTurn(
           contenders.map((each) => ({ ...each, quiet: true })),
           2,
+          { warmUps: 0 },
         ),
       );
       const megabytes = (path: string): string => (statSync(path).size / 1e6).toFixed(1);

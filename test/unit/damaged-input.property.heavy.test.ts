@@ -6,7 +6,7 @@ import { FileError, formatJson, InputLimitError, TextError } from '../../src/bas
 import { OperationError } from '../../src/base/operation-error.ts';
 import { entryOf } from '../../src/cli/printers/decoded/entry.ts';
 import { decodedText } from '../../src/cli/printers/decoded/text.ts';
-import { decoderForAny, fieldManagerScript, loadTarget, manifestOf } from '../../src/ecosystem/kubernetes/index.ts';
+import { decoderForAny, fieldManagerCall, loadTarget, manifestOf } from '../../src/ecosystem/kubernetes/index.ts';
 import { readDefinition } from '../../src/host/machine/supervisors/registry.ts';
 import { examine } from '../../src/operations/doctor/engine.ts';
 import { allocatedBy } from '../support/allocation.ts';
@@ -96,7 +96,7 @@ it('a damaged Kubernetes object is printed as text, as JSON and as a manifest, o
     if (decoded.type === 'damaged') expect(decoded.reason).not.toMatch(/call stack|Invalid|Cannot|out of range/);
     if (decoded.type !== 'kubernetes') return;
     const { object } = manifestOf(decoded.value, { target });
-    if (object !== undefined) fieldManagerScript([{ stored: decoded.value, manifest: object }]);
+    if (object !== undefined) fieldManagerCall(decoded.value, object);
   });
   expect([...types].sort()).toEqual(['base64', 'damaged', 'json', 'kubernetes', 'text']);
 });

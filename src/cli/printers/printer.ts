@@ -1,6 +1,5 @@
 import type { PrinterOptions } from './options.ts';
 import type { Facts, Report } from './report.ts';
-import type { JsonObject } from '../../base/parse-json.ts';
 import type { Decoder } from '../../ecosystem/kubernetes/index.ts';
 import type { KeyChange, KvHash, SnapshotStatus } from '../../offline/snapshot/index.ts';
 import type * as pb from '../../protocol/wire/index.ts';
@@ -35,8 +34,8 @@ export interface Printer {
   decodedChanges(update: WatchUpdate, decode: Decoder, now: Date, isFromRead?: boolean): void;
   /** `snapshot diff` with the lines of each value that changed. */
   decodedDiff(changes: readonly KeyChange[], decode: Decoder): void;
-  /** Prints Kubernetes objects as manifests for kubectl. */
-  decodedManifests(objects: readonly JsonObject[]): void;
+  /** Prints Kubernetes objects as manifests for kubectl. `manifestBytes` makes the text of each. */
+  decodedManifests(objects: readonly Uint8Array[]): void;
 
   leaseGrant(response: pb.LeaseGrantResponse): void;
   leaseRevoke(id: bigint, response: pb.LeaseRevokeResponse): void;

@@ -29,6 +29,7 @@ export function textsAt(root: Value, ...path: readonly string[]): string[] {
 
 /** Removes fields from an object and returns them. */
 export function remove(object: JsonObject, ...names: readonly string[]): JsonObject {
+  if (!names.some((name) => Object.hasOwn(object, name))) return {};
   const removed = Object.entries(object).filter(([name]) => names.includes(name));
   for (const name of names) Reflect.deleteProperty(object, name);
   return Object.fromEntries(removed);

@@ -8,7 +8,7 @@ export { differOnlyInBookkeeping, managerOfWrite, withoutBookkeeping } from './c
 export { whyUnreadable } from './unreadable.ts';
 export { type Readability, readabilityChecker } from './readability.ts';
 export { groupKindOf, isTerminating, nameOf, objectsAt, textAt, textsAt } from './fields.ts';
-export { fieldManagerScript, isApplied, RESTORE_MANAGER } from './manifest/field-managers.ts';
+export { fieldManagerCall, fieldManagerScript, isApplied, RESTORE_MANAGER } from './manifest/field-managers.ts';
 export { manifestOf } from './manifest/manifest.ts';
 export { namespaceOmissions, omissionDoubts, whyNotRestorable } from './manifest/omissions.ts';
 export { loadTarget, type Target } from './manifest/target.ts';
@@ -21,7 +21,7 @@ export {
   releaseOfNodes,
   releaseText,
 } from './release.ts';
-export { inCreationOrder } from './manifest/order.ts';
+export { creationRankOf } from './manifest/order.ts';
 export { builtInGroupOf, builtInResources } from './built-in-resources.ts';
 export { namesDefinition, namesResource } from './resource-names.ts';
 export { type EncryptionConfig, parseEncryptionConfig } from './encryption/config.ts';

@@ -1,7 +1,7 @@
 /** objects/: selects Kubernetes objects in a cluster or snapshot, and makes manifests that restore them. Only reads. */
 export { clusterUid } from './cluster-uid.ts';
 export { firstKeysOf, storedRelease } from './release.ts';
-export { buildManifests, manifestRanges, type Manifests } from './manifests.ts';
+export { buildManifests, type Built, manifestRanges, type Manifests } from './manifests.ts';
 export { type DeletedObjects, findDeletedNamespace, findDeletedObjects, orUnreadable } from './deleted.ts';
 export { type ClaimedVolume, claimedVolumeOf } from './volumes.ts';
 export { isSelectedBy, type Selection, selectObjects } from './select.ts';

@@ -1,14 +1,16 @@
+import { setImmediate } from 'node:timers/promises';
 import type { JsonObject } from '../../base/parse-json.ts';
 import { groupBy, type KeyRange, prefixRange, printable, utf8Encode } from '../../base/index.ts';
+import { collectGarbage } from '../../base/process/garbage.ts';
 import { ClientError } from '../../client/index.ts';
 import { StatusCode } from '../../protocol/grpc/index.ts';
 import {
+  creationRankOf,
   decoderFor,
   DEFAULT_ROOT,
   definitionsPath,
   type EncryptionConfig,
   groupKindOf,
-  inCreationOrder,
   type KubernetesRelease,
   loadTarget,
   manifestOf,
@@ -21,6 +23,7 @@ import {
   whyNotRestorable,
 } from '../../ecosystem/kubernetes/index.ts';
 import type { KeyValue } from '../../protocol/wire/index.ts';
+import type { OperationError } from '../../base/operation-error.ts';
 import { keyOf, type KeySource } from '../source/index.ts';
 import { decodeEntries, type Entry, refusal } from './entries.ts';
 import { releaseRanges } from './release.ts';
@@ -34,7 +37,16 @@ interface Dependencies {
   readonly encryption: EncryptionConfig | undefined;
 }
 
-interface Options {
+/** A manifest, the stored object that it was made from, and the release that it is for. */
+export interface Built {
+  readonly manifest: JsonObject;
+  readonly stored: JsonObject;
+  readonly release: KubernetesRelease | undefined;
+}
+
+interface Options<Item> {
+  /** Returns what is kept of an object. A decoded object takes many times the memory of its text. */
+  readonly keep: (built: Built) => Item;
   readonly isWholeNamespace: boolean;
   /** The release that the manifests are for. By default, they are for a current cluster. */
   readonly targetRelease?: KubernetesRelease | undefined;
@@ -48,9 +60,9 @@ interface Omission {
   readonly reason: string;
 }
 
-export interface Manifests {
+export interface Manifests<Item> {
   /** In the order in which they can be created. */
-  readonly objects: readonly { readonly manifest: JsonObject; readonly stored: JsonObject }[];
+  readonly objects: readonly Item[];
   readonly omitted: readonly Omission[];
   /** Each warning stands once, after the keys that it concerns. */
   readonly warnings: readonly string[];
@@ -61,6 +73,12 @@ export interface Manifests {
   /** Names the objects whose manifests lack fields that the decoder does not know. */
   readonly unknownFields: readonly string[];
 }
+
+/** Objects that are decoded together. A larger batch would survive the garbage collection of the young generation. */
+const BATCH_OBJECTS = 10;
+const OBJECTS_PER_TURN = 10 * BATCH_OBJECTS;
+const OBJECTS_PER_COLLECTION = 100 * OBJECTS_PER_TURN;
+const MAX_LISTED_KEYS = 3;
 
 /** The keys that manifests may need besides their own objects: the release, the volumes and the definitions. */
 export function manifestRanges(objects: KeyRange): KeyRange[] {
@@ -74,58 +92,81 @@ export function manifestRanges(objects: KeyRange): KeyRange[] {
  * objects that controllers create.
  * @throws {OperationError} if an object cannot be read or restored safely, so that kubectl gets all objects or none
  */
-export async function buildManifests(
+export async function buildManifests<Item>(
   dependencies: Dependencies,
   kvs: readonly KeyValue[],
-  { isWholeNamespace, targetRelease, mayBeNewer = false }: Options,
-): Promise<Manifests> {
-  const { store, current, encryption } = dependencies;
+  options: Options<Item>,
+): Promise<Manifests<Item>> {
+  const { isWholeNamespace, targetRelease: release, mayBeNewer = false, keep } = options;
+  const target = await loadTarget(release);
+  const keys = new Set(kvs.map(keyOf));
+  const definitions = await readDefinitions(dependencies, [...keys]);
+  const findings: Findings = { omitted: [], warnings: [] };
+  const ranked: { rank: number; item: Item }[] = [];
+  const notices: Warning[] = [];
+  let problem: OperationError | undefined;
+  let rebindsVolumes = false;
+  // The objects of a namespace decide about each other's omission, so they are decoded together.
+  const step = isWholeNamespace ? kvs.length : BATCH_OBJECTS;
+  for (let at = 0; at < kvs.length; at += step) {
+    const { entries, rebound } = await entriesOf(dependencies, kvs.slice(at, at + step), options, findings);
+    for (const { key } of entries) keys.add(key);
+    rebindsVolumes ||= rebound.size > 0;
+    for (const entry of entries) {
+      const { key, object: stored, notice } = entry;
+      const definition = definitions.get(definitionKeyOf(entry));
+      const made = manifestOf(stored, { definition, isCustom: isCustom(entry), rebind: rebound.has(entry), target });
+      if (made.object === undefined) problem ??= refusal(key, made.problem);
+      else ranked.push({ rank: creationRankOf(made.object), item: keep({ manifest: made.object, stored, release }) });
+      for (const text of [...(made.warnings ?? []), dependencyWarning(entry, keys)])
+        if (text !== undefined) findings.warnings.push({ key, text });
+      if (notice) notices.push({ key, text: notice });
+    }
+
+    // Bun frees the memory of dead objects only between turns of the event loop.
+    if (at > 0 && at % OBJECTS_PER_TURN === 0) await setImmediate();
+    if (at > 0 && at % OBJECTS_PER_COLLECTION === 0) collectGarbage();
+    // A stored kind or field proves that the API server has it.
+    const proven = mayBeNewer ? target.provenRelease(entries.map(({ object }) => object)) : undefined;
+    if (release !== undefined && proven !== undefined && proven > release)
+      return buildManifests(dependencies, kvs, { ...options, targetRelease: proven });
+  }
+  const { omitted, warnings } = findings;
+  const [last, lastOmission] = [kvs.at(-1), omitted.at(-1)];
+  if (problem !== undefined) throw problem;
+  if (ranked.length === 0 && last && lastOmission)
+    throw refusal(keyOf(last), `cannot be restored: ${lastOmission.reason}`, 'to view the object, use --decode');
+  const objects = ranked.sort((a, b) => a.rank - b.rank).map(({ item }) => item);
+  return {
+    objects,
+    omitted,
+    warnings: warningLines(warnings),
+    rebindsVolumes,
+    release,
+    unknownFields: warningLines(notices),
+  };
+}
+
+/** Decodes objects, and returns those that get a manifest. `rebound` has the volumes whose binding is reset. */
+async function entriesOf(
+  { store, current, encryption }: Dependencies,
+  kvs: readonly KeyValue[],
+  options: Options<unknown>,
+  findings: Findings,
+): Promise<{ entries: Entry[]; rebound: Set<Entry> }> {
   const stored = await decodeEntries(kvs, encryption);
-  if (isWholeNamespace) refuseTerminating(stored);
-  const { kept, omitted, warnings } = partition(stored, isWholeNamespace, targetRelease);
-  const volumes = isWholeNamespace ? await volumesOf(store, kept, encryption) : [];
+  if (options.isWholeNamespace) refuseTerminating(stored);
+  const kept = withoutOmitted(stored, options, findings);
+  const volumes = options.isWholeNamespace ? await volumesOf(store, kept, encryption) : [];
   const { bound, taken } = await currentBindings(current, [...kept, ...volumes], encryption);
   for (const [key, claim] of taken) {
     const reason = `has been given to the claim ${printable(claim)}`;
     const volume = volumes.find((each) => each.key === key);
     if (volume === undefined) throw refusal(key, `the volume ${reason}`, 'to view the object, use --decode');
-    omitted.push({ kind: 'PersistentVolume', name: nameOf(volume.object), reason });
+    findings.omitted.push({ kind: 'PersistentVolume', name: nameOf(volume.object), reason });
   }
-  const entries = [...kept, ...volumes.filter(({ key }) => !taken.has(key))];
-  const rebound = new Set(volumes.filter(({ key }) => !taken.has(key) && !bound.has(key)));
-  const definitions = await readDefinitions(store, entries, encryption);
-  const keys = new Set(entries.map(({ key }) => key));
-  const target = await loadTarget(targetRelease);
-  const drafts = entries.map((entry) => {
-    const definition = definitions.get(definitionKeyOf(entry));
-    const options = { definition, isCustom: isCustom(entry), rebind: rebound.has(entry) };
-    return { entry, manifest: manifestOf(entry.object, { ...options, target }) };
-  });
-  // A stored kind or field proves that the API server has it.
-  const proven = mayBeNewer ? target.provenRelease(entries.map(({ object }) => object)) : undefined;
-  if (targetRelease !== undefined && proven !== undefined && proven > targetRelease)
-    return buildManifests(dependencies, kvs, { isWholeNamespace, targetRelease: proven, mayBeNewer });
-  const pairs = drafts.map(({ entry, manifest }) => {
-    if (manifest.object === undefined) throw refusal(entry.key, manifest.problem);
-    for (const text of [...manifest.warnings, dependencyWarning(entry, keys)]) {
-      if (text !== undefined) warnings.push({ key: entry.key, text });
-    }
-    return [manifest.object, entry.object] as const;
-  });
-  const storedOf = new Map(pairs);
-  const objects = inCreationOrder([...storedOf.keys()]).map((manifest) => ({
-    manifest,
-    stored: storedOf.get(manifest) ?? {},
-  }));
-  const unknownFields = warningLines(entries.flatMap(({ key, notice }) => (notice ? { key, text: notice } : [])));
-  return {
-    objects,
-    omitted,
-    warnings: warningLines(warnings),
-    rebindsVolumes: rebound.size > 0,
-    release: targetRelease,
-    unknownFields,
-  };
+  const free = volumes.filter(({ key }) => !taken.has(key));
+  return { entries: [...kept, ...free], rebound: new Set(free.filter(({ key }) => !bound.has(key))) };
 }
 
 interface Warning {
@@ -133,10 +174,19 @@ interface Warning {
   readonly text: string;
 }
 
+interface Findings {
+  readonly omitted: Omission[];
+  readonly warnings: Warning[];
+}
+
 const warningLines = (warnings: readonly Warning[]): string[] =>
-  [...groupBy(warnings, ({ text }) => text)].map(
-    ([text, equal]) => `${equal.map(({ key }) => printable(key)).join(', ')}: ${printable(text)}`,
-  );
+  [...groupBy(warnings, ({ text }) => text)].map(([text, equal]) => {
+    const keys = equal
+      .slice(0, MAX_LISTED_KEYS)
+      .map(({ key }) => printable(key))
+      .join(', ');
+    return `${equal.length > MAX_LISTED_KEYS ? `${equal.length} objects, such as ` : ''}${keys}: ${printable(text)}`;
+  });
 
 function refuseTerminating(entries: readonly Entry[]): void {
   const namespace = entries.find(({ object }) => groupKindOf(object) === 'Namespace');
@@ -148,16 +198,14 @@ function refuseTerminating(entries: readonly Entry[]): void {
   );
 }
 
-function partition(
+function withoutOmitted(
   entries: readonly Entry[],
-  isWholeNamespace: boolean,
-  target: KubernetesRelease | undefined,
-): { kept: Entry[]; omitted: Omission[]; warnings: Warning[] } {
+  { isWholeNamespace, targetRelease: target }: Options<unknown>,
+  { omitted, warnings }: Findings,
+): Entry[] {
   const objects = entries.map(({ object }) => object);
   const [whyOmitted, doubtOf] = isWholeNamespace ? [namespaceOmissions(objects, target), omissionDoubts(objects)] : [];
-  const warnings: Warning[] = [];
   const kept: Entry[] = [];
-  const omitted: Omission[] = [];
   for (const entry of entries) {
     const { key, object } = entry;
     const reason = whyNotRestorable(object) ?? whyOmitted?.(object);
@@ -165,13 +213,11 @@ function partition(
     else omitted.push({ kind: printable(textAt(object, 'kind')), name: nameOf(object) || key, reason });
     const doubt = doubtOf?.(object);
     if (doubt !== undefined) warnings.push({ key, text: doubt });
-    if (omitted.length === entries.length)
-      throw refusal(key, `cannot be restored: ${reason}`, 'to view the object, use --decode');
   }
-  return { kept, omitted, warnings };
+  return kept;
 }
 
-function definitionKeyOf({ key }: Entry): string | undefined {
+function definitionKeyOf({ key }: Pick<Entry, 'key'>): string | undefined {
   const resource = parseRegistryKey(key)?.kind;
   return resource?.includes('.') === true ? `${rootOf(key)}${definitionsPath}${resource}` : undefined;
 }
@@ -185,15 +231,14 @@ const isCustom = (entry: Entry): boolean =>
   !/^api(extensions|registration)\.k8s\.io\//.test(textAt(entry.object, 'apiVersion'));
 
 /**
- * Reads the CustomResourceDefinitions of the entries. If a CustomResourceDefinition is missing or unreadable, its
+ * Reads the CustomResourceDefinitions of the objects. If a CustomResourceDefinition is missing or unreadable, its
  * resources keep their stored API version.
  */
 async function readDefinitions(
-  store: KeySource,
-  entries: readonly Entry[],
-  encryption: EncryptionConfig | undefined,
+  { store, encryption }: Dependencies,
+  objectKeys: readonly string[],
 ): Promise<Map<string | undefined, JsonObject>> {
-  const keys = new Set(entries.flatMap((entry) => definitionKeyOf(entry) ?? []));
+  const keys = new Set(objectKeys.flatMap((key) => definitionKeyOf({ key }) ?? []));
   const kvs = await store.get([...keys].map(utf8Encode)).catch((error: unknown) => {
     if (error instanceof ClientError && error.code === StatusCode.PermissionDenied) return [];
     throw error;

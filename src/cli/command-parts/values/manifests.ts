@@ -14,6 +14,7 @@ import {
 import { OperationError } from '../../../base/operation-error.ts';
 import {
   type EncryptionConfig,
+  fieldManagerCall,
   fieldManagerScript,
   isApplied,
   type KubernetesRelease,
@@ -24,6 +25,7 @@ import {
 import { keyOf } from '../../../operations/source/index.ts';
 import {
   buildManifests,
+  type Built,
   claimedVolumeOf,
   clusterUid,
   firstKeysOf,
@@ -39,9 +41,23 @@ import type { PrintRange } from './print.ts';
 import { deletedBeforeWarning, namespaceInHistory, objectsInHistory } from './deleted-objects.ts';
 import { clusterCheck, createCommand, needsOwnManifests, rebindCommand, restoreCommands } from './restore-commands.ts';
 import { isPersonAtShell } from '../../io/audience.ts';
+import { manifestBytes } from '../../printers/decoded/manifests.ts';
 import { safeFor } from '../../io/terminal-text.ts';
 
 const MAX_LISTED_NAMES = 10;
+
+/**
+ * Returns the text of an object, and the facts that the advice needs.
+ * @param format undefined for the script of --field-managers
+ */
+const keptOf = ({ manifest, stored, release }: Built, format: string | undefined) => ({
+  text:
+    format === undefined ? Buffer.from(fieldManagerCall(stored, manifest, release)) : manifestBytes(manifest, format),
+  isApplied: isApplied(stored),
+  isNamespace: manifest['kind'] === 'Namespace',
+  volume: claimedVolumeOf(stored),
+});
+type Kept = ReturnType<typeof keptOf>;
 
 /** Prints the manifests of a response, or the script of --field-managers. */
 export function manifestPrinter(
@@ -68,6 +84,7 @@ export function manifestPrinter(
       throw notFound(selection?.namespace, source, hints);
     }
     const manifests = await buildManifests({ ...source, encryption }, kvs, {
+      keep: (built) => keptOf(built, values.isFieldManagers ? undefined : context.settings.format),
       isWholeNamespace: namespace !== undefined,
       targetRelease: releaseHas(found, 'serverSideApply') ? found : undefined,
       mayBeNewer: givenRelease === undefined,
@@ -85,7 +102,13 @@ export function manifestPrinter(
       source.command({ ...form, ...(!isSimple && { writeOut: 'simple' }) });
     if (values.isFieldManagers)
       return context.io.stdout.write(
-        safeFor(context.io.stdout, fieldManagerScript(manifests.objects, manifests.release)),
+        safeFor(
+          context.io.stdout,
+          fieldManagerScript(
+            manifests.objects.map(({ text }) => text.toString()),
+            manifests.release,
+          ),
+        ),
       );
     const notes = [
       ...manifests.warnings.map((text) => warning`${text}`),
@@ -101,7 +124,7 @@ export function manifestPrinter(
     if (steps.length > 0 && !source.isSnapshot)
       steps.push(...clusterCheck(context, await clusterUid(source.store, encryption)));
     printNotes(context, [...notes, ...steps]);
-    context.print.decodedManifests(manifests.objects.map(({ manifest }) => manifest));
+    context.print.decodedManifests(manifests.objects.map(({ text }) => text));
     if (manifests.unknownFields.length > 0)
       throw commandError('the manifests are incomplete', [
         ...manifests.unknownFields,
@@ -135,15 +158,15 @@ const TWO_STEPS =
   'Restore in these two steps. Without the second step, the next kubectl apply or Helm upgrade may conflict, or keep or remove the wrong fields:';
 
 const indented = (commands: readonly ShellCommand[]): Advice[] => commands.map((line) => advice`  ${line}`);
-const hasApplied = ({ objects }: Manifests): boolean => objects.some(({ stored }) => isApplied(stored));
+const hasApplied = ({ objects }: Manifests<Kept>): boolean => objects.some((each) => each.isApplied);
 
 function objectSteps(
-  manifests: Manifests,
+  manifests: Manifests<Kept>,
   command: ObjectSource['command'],
   release: KubernetesRelease | undefined,
 ): Advice[] {
   const lines = hasApplied(manifests) ? [TWO_STEPS, ...indented(restoreCommands(command, release))] : [];
-  const volumes = manifests.objects.flatMap(({ stored }) => claimedVolumeOf(stored) ?? []);
+  const volumes = manifests.objects.flatMap(({ volume }) => volume ?? []);
   if (volumes.length === 0) return lines;
   return [
     ...lines,
@@ -153,7 +176,7 @@ function objectSteps(
 }
 
 function namespaceSteps(
-  manifests: Manifests,
+  manifests: Manifests<Kept>,
   name: string,
   command: ObjectSource['command'],
   { current }: ObjectSource,
@@ -161,7 +184,7 @@ function namespaceSteps(
 ): Advice[] {
   // The commands in the manual and in the help do not work on an old release.
   if (!manifests.rebindsVolumes && !hasApplied(manifests) && !needsOwnManifests(release)) return [];
-  const isLacking = !manifests.objects.some(({ manifest }) => manifest['kind'] === 'Namespace');
+  const isLacking = !manifests.objects.some(({ isNamespace }) => isNamespace);
   const lines = [
     TWO_STEPS,
     ...indented(restoreCommands(command, release, { name, isLacking })),
@@ -201,7 +224,7 @@ function notFound(namespace: string | undefined, { isSnapshot }: ObjectSource, i
   return new NoSuchKeyError(details, `found no such objects in the namespace ${namespace}`);
 }
 
-function omissionLines({ omitted }: Manifests): string[] {
+function omissionLines({ omitted }: Manifests<Kept>): string[] {
   const groups = new Map<string, string[]>();
   for (const { kind, name, reason } of omitted) {
     const title = `${kind} (${reason})`;

@@ -8,6 +8,7 @@ import { watchHeader } from '../watch-header.ts';
 import { differenceOf, entryOf, type Members } from './entry.ts';
 import { yamlText } from './yaml-text.ts';
 import type { DecodedEvent, DecodedGetJson, DecodedWatchJson } from '../documents/decoded.ts';
+import { writeJoined } from './manifests.ts';
 
 type Methods = 'decodedGet' | 'decodedWatch' | 'decodedDiff' | 'decodedManifests';
 
@@ -22,7 +23,11 @@ export function decodedJsonPrinter({ out }: PrinterOptions): Pick<Printer, Metho
         for (const change of changes) sink.text(`${formatJson(differenceOf(change, decode))}\n`);
       }),
     decodedManifests: (items) =>
-      print((sink) => sink.text(`${formatJson({ apiVersion: 'v1', kind: 'List', items })}\n`)),
+      print((sink) => {
+        sink.text('{"apiVersion":"v1","kind":"List","items":[');
+        writeJoined(sink, items, ',');
+        sink.text(']}\n');
+      }),
   };
 }
 
@@ -48,7 +53,7 @@ export function decodedYamlPrinter(
           sink.text(yamlText(differenceOf(change, decode)));
         }
       }),
-    decodedManifests: (objects) => print((sink) => sink.text(objects.map((object) => yamlText(object)).join('---\n'))),
+    decodedManifests: (objects) => print((sink) => writeJoined(sink, objects, '---\n')),
   };
 }
 

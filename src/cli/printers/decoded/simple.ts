@@ -6,7 +6,7 @@ import { printTo, type Sink } from '../sink.ts';
 import { eventTypeName } from '../text.ts';
 import { changeText, differenceText } from './changes.ts';
 import { decodedText } from './text.ts';
-import { yamlText } from './yaml-text.ts';
+import { writeJoined } from './manifests.ts';
 
 type Methods = 'decodedGet' | 'decodedWatch' | 'decodedChanges' | 'decodedDiff' | 'decodedManifests';
 
@@ -33,7 +33,7 @@ export function decodedSimplePrinter(options: PrinterOptions): Pick<Printer, Met
       print((sink) => {
         for (const change of changes) sink.text(differenceText(change, decode, options));
       }),
-    decodedManifests: (objects) => print((sink) => sink.text(objects.map((object) => yamlText(object)).join('---\n'))),
+    decodedManifests: (objects) => print((sink) => writeJoined(sink, objects, '---\n')),
   };
 }
 

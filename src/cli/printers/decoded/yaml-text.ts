@@ -39,7 +39,8 @@ function block(value: Collection, indent: string, firstIndent = indent): string 
     }
     return text;
   }
-  for (const [name, member] of Object.entries(value)) {
+  for (const name of Object.keys(value)) {
+    const member = value[name];
     if (member === undefined) continue;
     text += `${text === '' ? firstIndent : indent}${nameText(name)}:`;
     text += isBlock(member) ? `\n${block(member, isList(member) ? indent : deeper)}` : ` ${scalar(member, indent)}\n`;
@@ -47,7 +48,17 @@ function block(value: Collection, indent: string, firstIndent = indent): string 
   return text;
 }
 
-const nameText = (name: string): string => (isPlain(name) ? name : quoted(name));
+/** The few names of fields appear in every object. */
+const nameTexts = new Map<string, string>();
+const MAX_KNOWN_NAMES = 2000;
+
+function nameText(name: string): string {
+  const known = nameTexts.get(name);
+  if (known !== undefined) return known;
+  const text = isPlain(name) ? name : quoted(name);
+  if (nameTexts.size < MAX_KNOWN_NAMES) nameTexts.set(name, text);
+  return text;
+}
 
 /** @param indent the indentation of the line on which the value begins */
 function scalar(value: JsonInput, indent: string): string {

@@ -85,27 +85,27 @@ const restoreFunctionForOldKubectl = `restore() {
 
 /**
  * Returns a POSIX shell script that gives restored objects the field ownership records of the stored objects.
+ * @param calls the results of `fieldManagerCall`
  * @param release the release of the cluster, and so of its kubectl
  */
-export function fieldManagerScript(
-  objects: readonly { stored: JsonObject; manifest: JsonObject }[],
-  release?: KubernetesRelease,
-): string {
-  const isCurrent = releaseHas(release, 'kubectlFlags');
-  const calls = objects.map(({ stored, manifest }) => {
-    const [version = '', group = ''] = textAt(manifest, 'apiVersion').split('/').reverse();
-    const words = [
-      `${textAt(manifest, 'kind')}.${version}.${group}/${nameOf(manifest)}`,
-      textAt(manifest, 'metadata', 'namespace'),
-      ...(isCurrent
-        ? [annotationManager(stored), patchOf(stored)]
-        : [annotatedStub(stored, manifest), oldPatchOf(stored, manifest)]),
-    ];
-    // kubectl would take a kind that begins with a dash for a flag.
-    if (!/^[A-Za-z]/.test(words[0] ?? '')) return '';
-    return `restore ${words.map(shellQuote).join(' ')} "$@" || failed=1\n`;
-  });
-  return `${prologue}${isCurrent ? restoreFunction : restoreFunctionForOldKubectl}${calls.join('')}exit $failed\n`;
+export function fieldManagerScript(calls: readonly string[], release?: KubernetesRelease): string {
+  const restore = releaseHas(release, 'kubectlFlags') ? restoreFunction : restoreFunctionForOldKubectl;
+  return `${prologue}${restore}${calls.join('')}exit $failed\n`;
+}
+
+/** Returns the line of that script for one object. */
+export function fieldManagerCall(stored: JsonObject, manifest: JsonObject, release?: KubernetesRelease): string {
+  const [version = '', group = ''] = textAt(manifest, 'apiVersion').split('/').reverse();
+  const words = [
+    `${textAt(manifest, 'kind')}.${version}.${group}/${nameOf(manifest)}`,
+    textAt(manifest, 'metadata', 'namespace'),
+    ...(releaseHas(release, 'kubectlFlags')
+      ? [annotationManager(stored), patchOf(stored)]
+      : [annotatedStub(stored, manifest), oldPatchOf(stored, manifest)]),
+  ];
+  // kubectl would take a kind that begins with a dash for a flag.
+  if (!/^[A-Za-z]/.test(words[0] ?? '')) return '';
+  return `restore ${words.map(shellQuote).join(' ')} "$@" || failed=1\n`;
 }
 
 function patchOf(stored: JsonObject): string {

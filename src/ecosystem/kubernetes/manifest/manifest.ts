@@ -37,15 +37,16 @@ function applyWarnings(object: JsonObject, isCustom: boolean): string[] {
     warnings.add(`kubectl apply --server-side rejects ${what}; restore this object with kubectl create`);
   const visit = (value: JsonValue | undefined): void => {
     if (typeof value === 'string') {
+      if (!/[\u007f-\uffff]/.test(value)) return;
       if (INVALID_IN_YAML.test(value)) rejects('its control characters');
       else if (value.includes(YAML_LINE_BREAK))
         warnings.add('kubectl apply --server-side turns its U+0085 into a space; use kubectl create or replace');
     } else if (Array.isArray(value)) value.forEach(visit);
     else if (isObject(value)) {
-      for (const [name, child] of Object.entries(value)) {
-        if (!isCustom && hasDuplicates(value, name)) rejects(`its duplicates in ${name}`);
+      for (const name of Object.keys(value)) {
+        if (!isCustom && LIST_KEYS.has(name) && hasDuplicates(value, name)) rejects(`its duplicates in ${name}`);
         visit(name);
-        visit(child);
+        visit(value[name]);
       }
     }
   };
@@ -54,8 +55,7 @@ function applyWarnings(object: JsonObject, isCustom: boolean): string[] {
 }
 
 function hasDuplicates(parent: JsonObject, list: string): boolean {
-  const [first, ...others] = LIST_KEYS.get(list) ?? [];
-  if (first === undefined) return false;
+  const [first = '', ...others] = LIST_KEYS.get(list) ?? [];
   const items = objectsAt(parent, list).filter((item) => first in item);
   return (
     new Set(items.map((item) => formatJson([first, ...others].map((key) => item[key] ?? null)))).size < items.length
@@ -85,10 +85,30 @@ const staleFinalizers: ReadonlySet<string> = new Set([
   'batch.kubernetes.io/job-tracking',
 ]);
 
+const without = (object: JsonObject, names: readonly string[]): JsonObject =>
+  Object.fromEntries(Object.entries(object).filter(([name]) => !names.includes(name)));
+
+/** `structuredClone` takes several times as long. */
+const copyOf = (value: JsonValue): JsonValue =>
+  Array.isArray(value) ? value.map(copyOf) : isObject(value) ? copyOfObject(value) : value;
+
+function copyOfObject(object: JsonObject): JsonObject {
+  // Spreading defines the fields, so that a field `__proto__` stays a field.
+  const copy = { ...object };
+  for (const name in copy) if (typeof copy[name] === 'object') copy[name] = copyOf(copy[name]);
+  return copy;
+}
+
 /** Returns a copy of a stored object without the fields that Kubernetes assigned or that refer to a UID. */
 export function manifestOf(stored: JsonObject, options: ManifestOptions): Manifest {
-  const { apiVersion = null, kind = null, metadata, status: _, ...rest } = structuredClone(stored);
-  const object: JsonObject = { apiVersion, kind, ...(metadata !== undefined && { metadata }), ...rest };
+  const { apiVersion = null, kind = null, metadata, status: _, ...rest } = stored;
+  const ownMetadata = isObject(metadata) ? without(metadata, serverMetadata) : metadata;
+  const object = copyOfObject({
+    apiVersion,
+    kind,
+    ...(ownMetadata !== undefined && { metadata: ownMetadata }),
+    ...rest,
+  });
   const draft: Draft = { ...options, stored, object, spec: objectAt(object, 'spec'), warnings: [] };
   const problem = convertToServedVersion(draft);
   if (problem !== undefined) return { problem };
@@ -112,15 +132,15 @@ function removeForeignFields({ object, target, warnings }: Draft): void {
   warnings.push(`the fields ${paths.join(', ')} are left out, because ${which} does not have them`);
 }
 
-function resetMetadata({ object, warnings }: Draft): void {
+function resetMetadata({ stored, object, warnings }: Draft): void {
   const metadata = objectAt(object, 'metadata');
-  if ('deletionTimestamp' in metadata) warnings.push('it was being deleted');
+  if ('deletionTimestamp' in objectAt(stored, 'metadata')) warnings.push('it was being deleted');
   // Drop owner references, because a restored owner has a new UID and the garbage collector would delete this object.
   for (const owner of objectsAt(metadata, 'ownerReferences')) {
     warnings.push(`the reference to its owner ${textAt(owner, 'kind')}/${textAt(owner, 'name')} is removed`);
   }
   const finalizers = textsAt(metadata, 'finalizers').filter((name) => !staleFinalizers.has(name));
-  remove(metadata, ...serverMetadata, 'ownerReferences', 'finalizers');
+  remove(metadata, 'ownerReferences', 'finalizers');
   if (finalizers.length > 0) metadata['finalizers'] = [...new Set(finalizers)];
   if (Object.keys(objectAt(metadata, 'annotations')).length === 0) remove(metadata, 'annotations');
 }

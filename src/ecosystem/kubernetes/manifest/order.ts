@@ -46,14 +46,8 @@ const order: readonly string[] = [
   'ValidatingWebhookConfiguration.admissionregistration.k8s.io',
 ];
 
-function rankOf(object: JsonObject): number {
+/** In the order of their ranks, each object comes after those it depends on. */
+export function creationRankOf(object: JsonObject): number {
   const kind = groupKindOf(object);
   return order.indexOf(order.includes(kind) ? kind : otherKinds);
 }
-
-/** Sorts objects so that each comes after those it depends on. */
-export const inCreationOrder = (objects: readonly JsonObject[]): JsonObject[] =>
-  objects
-    .map((object) => ({ object, rank: rankOf(object) }))
-    .sort((a, b) => a.rank - b.rank)
-    .map(({ object }) => object);

@@ -132,7 +132,7 @@ function resetService(draft: Draft): void {
 }
 
 function lastApplied(object: JsonObject): JsonValue {
-  return attempt(() => parseJson(lastAppliedOf(object))) ?? null;
+  return attempt(() => parseJson(lastAppliedOf(object) || '{}')) ?? null;
 }
 
 function resetClusterRole({ object }: Draft): void {

@@ -25,26 +25,39 @@ export async function loadTarget(release: KubernetesRelease | undefined): Promis
   const includesTarget = ({ first, last }: Releases): boolean => first <= minor && minor <= last;
   let proven = minor;
 
+  const visited = new Map<MessageType, Field[]>();
+
+  /** Most fields are scalars that the target has. */
+  function fieldsToVisit(type: MessageType): Field[] {
+    const fields =
+      visited.get(type) ?? [...type.values()].filter((each) => typeof each.type !== 'string' || !includesTarget(each));
+    visited.set(type, fields);
+    return fields;
+  }
+
   function removeFrom(object: JsonObject, type: MessageType): string[] {
-    const fields = [...type.values()];
-    // A field can come back under another number.
-    const isForeign = (name: string): boolean => !fields.some((each) => each.name === name && includesTarget(each));
-    return fields.flatMap((field) => {
+    const paths: string[] = [];
+    for (const field of fieldsToVisit(type)) {
       const { name, shape } = field;
-      if (shape === 'embedded') return removeBelow(object, field);
-      const value = object[name];
-      if (value === undefined) return [];
-      if (includesTarget(field)) return removeBelow(value, field).map((path) => `${name}.${path}`);
-      if (!isForeign(name)) return [];
-      remove(object, name);
-      if (!isEmpty(value)) proven = Math.max(proven, field.first);
-      return isEmpty(value) ? [] : [name];
-    });
+      const value = shape === 'embedded' ? object : object[name];
+      if (value === undefined) continue;
+      if (shape === 'embedded') paths.push(...removeBelow(value, field));
+      else if (includesTarget(field)) for (const path of removeBelow(value, field)) paths.push(`${name}.${path}`);
+      // A field can come back under another number.
+      else if (![...type.values()].some((each) => each.name === name && includesTarget(each))) {
+        remove(object, name);
+        if (isEmpty(value)) continue;
+        proven = Math.max(proven, field.first);
+        paths.push(name);
+      }
+    }
+    return paths;
   }
 
   function removeBelow(value: JsonValue, { type, shape }: Field): string[] {
     if (typeof type === 'string') return [];
-    const items = Array.isArray(value) ? value : shape === 'map' && isObject(value) ? Object.values(value) : [value];
+    if (shape !== 'map' && isObject(value)) return removeFrom(value, messageType(type.message));
+    const items = Array.isArray(value) ? value : isObject(value) ? Object.values(value) : [];
     return items.filter(isObject).flatMap((item) => removeFrom(item, messageType(type.message)));
   }
 

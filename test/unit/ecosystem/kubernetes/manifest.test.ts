@@ -2,6 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { describe, expect, it } from 'vitest';
 import type { JsonObject } from '../../../../src/base/parse-json.ts';
 import {
+  fieldManagerCall,
   fieldManagerScript,
   manifestOf,
   namespaceOmissions,
@@ -152,7 +153,7 @@ describe('fieldManagerScript', () => {
   /** @param records what `kubectl get` prints */
   const run = (records: string) => {
     const kubectl = `kubectl() { if [ "$2" = get ]; then printf %s '${records}'; else printf '%s\\n' "$1" "$3" "$4"; cat; fi; }\n`;
-    const input = kubectl + fieldManagerScript([{ stored, manifest: stored }]);
+    const input = kubectl + fieldManagerScript([fieldManagerCall(stored, stored)]);
     return spawnSync('sh', ['-s', '--', '--context=prod'], { input, encoding: 'utf8' });
   };
 

@@ -28,6 +28,7 @@ async function build(...objects: JsonObject[]) {
   const store = { get: async () => [] } as unknown as KeySource;
   const built = await buildManifests({ store, current: undefined, encryption: undefined }, kvs, {
     isWholeNamespace: true,
+    keep: (each) => each,
   });
   return { warnings: built.warnings, manifest: built.objects[0]?.manifest };
 }

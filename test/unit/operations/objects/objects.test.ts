@@ -6,7 +6,7 @@ import { StatusCode } from '../../../../src/protocol/grpc/index.ts';
 import {
   buildManifests,
   keyFilterOf,
-  type Manifests,
+  type Built,
   type Selection,
   selectObjects,
 } from '../../../../src/operations/objects/index.ts';
@@ -176,14 +176,14 @@ describe('selectObjects', () => {
   });
 });
 
-const asPrinted = ({ objects, ...rest }: Manifests) => ({ ...rest, objects: objects.map(({ manifest }) => manifest) });
+const keep = ({ manifest }: Built) => manifest;
 
 const build = (values: Values, others: Values = {}, isWholeNamespace = false, now?: Values) =>
   buildManifests(
     { store: storeOf({ ...values, ...others }), current: now && storeOf(now), encryption: undefined },
     pairs(values),
-    { isWholeNamespace },
-  ).then(asPrinted);
+    { isWholeNamespace, keep },
+  );
 const claimObject = object('PersistentVolumeClaim', 'c', {
   metadata: { name: 'c', namespace: 'shop' },
   spec: { volumeName: 'v' },
@@ -262,6 +262,15 @@ describe('buildManifests', () => {
     });
   });
 
+  it('buildManifests orders many objects across its batches, and counts the objects of a warning', async () => {
+    const metadata = (name: string) => ({ metadata: { name, deletionTimestamp: '2027-01-01T00:00:00Z' } });
+    const names = Array.from({ length: 250 }, (_, at) => `p${1000 + at}`);
+    const pods = Object.fromEntries(names.map((name) => [`pods/shop/${name}`, object('Pod', name, metadata(name))]));
+    const { objects, warnings } = await build({ ...pods, 'secrets/shop/s': object('Secret', 's') });
+    expect(objects).toMatchObject(['s', ...names].map((name) => ({ metadata: { name } })));
+    expect(warnings).toEqual([expect.stringMatching(/^250 objects, such as (\S+ ){3}it was being deleted$/)]);
+  });
+
   it('buildManifests refuses a whole namespace that is partly deleted', async () => {
     const values = {
       'events/shop/e': object('Event', 'e'),
@@ -302,7 +311,8 @@ describe('manifests of custom resources', () => {
       const store = sourceOf(() => Promise.reject(new ClientError('config', 'failed', { code })));
       return buildManifests({ store, current: undefined, encryption: undefined }, pairs(mouse), {
         isWholeNamespace: false,
-      }).then(asPrinted);
+        keep,
+      });
     };
     expect((await build(mouse, { [definitionKey]: 'text' })).objects).toEqual(Object.values(mouse));
     expect((await failing(StatusCode.PermissionDenied)).objects).toEqual(Object.values(mouse));
