@@ -12,7 +12,7 @@ it('the tour fits 100 lines of 80 columns, prints only to stdout, finishes succe
   const { status, stdout, stderr } = spawnSync(process.execPath, ['dist/tour.js'], { encoding: 'utf8' });
   expect(stdout).toContain('# The tour is over.');
   expect(stdout).toMatch(/^Snapshot saved at backup\.db$[^]*^members +m\d /m);
-  expect(stdout).toMatch(/^to undo: etcdctl rollback .* --context=tour$/m);
+  expect(stdout).toMatch(/^to undo: command etcdctl rollback .* --context=tour$/m);
   expect([status, stderr]).toEqual([0, '']);
   const lines = stdout.split('\n');
   expect(lines.length).toBeLessThanOrEqual(100);

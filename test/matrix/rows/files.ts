@@ -64,8 +64,9 @@ const sizeOf = (keys: Keys): number => Object.keys(keys).length;
 /** Adds a context named `kept`, and then checks that the command does not lose it. */
 const onContexts = (name: string, goal: (list: string) => void): Row =>
   onFiles(async ({ world }) => {
-    for (const known of ['kept', 'removed'])
-      await world.must(`etcdctl context add ${known} --endpoints=127.0.0.1:1 --yes`);
+    // `context use` refuses a context for another cluster than that of the variables.
+    await world.must(`etcdctl context add kept --endpoints=${world.env['ETCDCTL_ENDPOINTS']} --yes`);
+    await world.must('etcdctl context add removed --endpoints=127.0.0.1:1 --yes');
     const list = async () => (await world.must('etcdctl context ls')).out;
     return {
       args: name,

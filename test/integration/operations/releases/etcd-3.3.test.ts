@@ -42,11 +42,21 @@ describe.skipIf(release === undefined)('an alias on etcd 3.3 with mutual TLS', (
   it('etcdctl refuses the options that etcd 3.3 would silently ignore', async () => {
     const learner = await cluster.ours(`member add m4 --learner --peer-urls=${cluster.peerUrl(4)}`);
     expect(learner).toMatchObject({ code: 1, err: expect.stringContaining('--learner needs etcd 3.4') });
-    const user = await cluster.ours('user add backup --no-password');
-    expect(user).toMatchObject({ code: 1, err: expect.stringContaining('--no-password needs etcd 3.4') });
-    expect((await cluster.theirs('user list')).out).toBe('');
     expect((await cluster.theirs('member list')).out).not.toContain(cluster.peerUrl(4));
     expect(await cluster.ours('auth status')).toMatchObject({ code: 0, out: 'Authentication Status: false\n' });
+  });
+
+  it('on etcd 3.3, user add --no-password stores no empty password', async () => {
+    expect((await cluster.ours('user add backup --no-password')).code).toBe(0);
+    for (const line of ['user add root:secret', 'user grant-role root root', 'auth enable']) await cluster.theirs(line);
+    const login = (name: string, password: string) =>
+      cluster.gateways[0]!.call('auth/authenticate', { name, password }).then(
+        () => 'accepted',
+        () => 'refused',
+      );
+    const logins = [await login('root', 'secret'), await login('backup', '')];
+    expect((await cluster.theirs('auth disable --user=root:secret')).code).toBe(0);
+    expect(logins).toEqual(['accepted', 'refused']);
   });
 
   it('the library works against etcd 3.3', async () => {
