@@ -113,7 +113,7 @@ export async function admitWrites(
 }
 
 /** Returns the function that writes, for a caller that none of the guards concerns. */
-export const exemptWriter = (_: Exemption): typeof writeChanges => writeChanges;
+export const exemptWriter: (exemption: Exemption) => typeof writeChanges = () => writeChanges;
 
 /** Reports what the guards for Kubernetes have found, and returns the place of each key in the order of writing. */
 export function writingOrder(

@@ -50,7 +50,7 @@ it('close waits for the release of a lock whose work has just ended', async () =
   const { etcd: other, access } = await setUp();
   const etcd = await open(access);
   let closed: Promise<void> | undefined;
-  await etcd.withLock('job', async () => void setImmediate(() => (closed = etcd.close())), { ttlSeconds: 600 });
+  await etcd.withLock('job', async () => void setImmediate(() => void (closed = etcd.close())), { ttlSeconds: 600 });
   await closed;
   expect(await all(other.keys({ prefix: 'job/' }))).toEqual([]);
 });

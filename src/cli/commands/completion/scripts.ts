@@ -97,14 +97,9 @@ __${tool}_complete() {
 complete -o default -F __${tool}_complete ${tool}
 `;
 
-const zsh = (tool: string): string => `#compdef ${tool}
-(( $+functions[compdef] )) || { autoload -Uz compinit && compinit -i }
-compdef _${tool} ${tool}
-compdef -p __${tool}_behind_alias '^${tool}'
-
-# zsh completion for ${tool}
-
-# Sets "head" to the words up to the command's name, and "args" to the complete words after it, as they were typed.
+const zshSplit = (
+  tool: string,
+): string => `# Sets "head" to the words up to the command's name, and "args" to the complete words after it, as they were typed.
 # zsh's own "words" has the aliases expanded, and lacks the variables that they set.
 __${tool}_split() {
     local line=$PREBUFFER\${LBUFFER%"$PREFIX"}x opening='([$<>=][(]|\`)' at
@@ -124,7 +119,16 @@ __${tool}_split() {
     ((at > $#args)) && at=\${args[(i)^*=*]} && ((!$+aliases[$args[at]])) && at=0
     head=($args[1,at]) args=($args[at+1,-1])
     ((at > 0)) || head=(:) args=($words[2,CURRENT-1])
-}
+}`;
+
+const zsh = (tool: string): string => `#compdef ${tool}
+(( $+functions[compdef] )) || { autoload -Uz compinit && compinit -i }
+compdef _${tool} ${tool}
+compdef -p __${tool}_behind_alias '^${tool}'
+
+# zsh completion for ${tool}
+
+${zshSplit(tool)}
 
 # With an alias such as "kubectl exec POD -- ${tool}", zsh would complete the line as a line of kubectl.
 __${tool}_behind_alias() {

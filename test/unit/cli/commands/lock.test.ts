@@ -6,7 +6,7 @@ import { runCli, runPatiently } from '../../../support/cli.ts';
 import { fakeClient, stream, type Stubs } from '../../../support/fakes/fake-client.ts';
 import { fakeIo } from '../../../support/fakes/fake-io.ts';
 import { until } from '../../../support/until.ts';
-import { all, setUp } from '../../library/support.ts';
+import { setUp } from '../../library/support.ts';
 import { bytes, firstOf, LEASE, leaseStubs, written } from './sessions.ts';
 
 const key = bytes('jobs/1669a2036add6cf8');
@@ -270,8 +270,10 @@ describe('a waiter whose lease is revoked', () => {
   it.each(['lock', 'elect'])('%s queues again with a new lease', async (name) => {
     const { etcd, cluster } = await setUp();
     const holder = await etcd.lock('jobs');
-    const waiter = async () =>
-      String((await all(etcd.keys({ prefix: 'jobs/' }))).find((each) => each !== holder.key) ?? '');
+    async function waiter(): Promise<string> {
+      for await (const each of etcd.keys({ prefix: 'jobs/' })) if (each !== holder.key) return each;
+      return '';
+    }
     const io = fakeIo({ runChild: ended({ code: 0 }) });
     const running = runPatiently([`--endpoints=${cluster.endpoints.join()}`, name, 'jobs', 'x'], openClient, { io });
     await expect.poll(waiter).not.toBe('');
