@@ -270,20 +270,6 @@ module.exports = {
       to: { path: '^src/host/machine/', pathNot: '^src/host/machine/facts/' },
     },
     {
-      name: 'many-keys-have-one-door',
-      comment: 'Get the function that writes from src/operations/many-keys, which runs the guards',
-      severity: 'error',
-      from: { path: '^src/', pathNot: '^src/operations/(many-keys|guarded-writer|object-guards)/' },
-      to: { path: '^src/operations/(guarded-writer/run|object-guards/guard)\\.ts$' },
-    },
-    {
-      name: 'only-the-mirror-has-its-own-writer',
-      comment: 'The mirror calls admitWrites before its first copy. Others write through src/operations/many-keys',
-      severity: 'error',
-      from: { path: '^src/', pathNot: '^src/operations/mirror/' },
-      to: { path: '^src/operations/mirror/write\\.ts$' },
-    },
-    {
       name: 'supervisor-hides-its-files',
       comment: 'Add what is missing to the interfaces in src/host/machine/supervisors/supervisor.ts',
       severity: 'error',

@@ -26,6 +26,20 @@ const DOWNLOAD = 'Call downloadSnapshot or streamSnapshot of src/operations/back
 const OPEN = 'Call withKeysOf of src/offline/rescue/open-keys.ts';
 
 module.exports = [
+  {
+    name: 'many-keys-have-one-door',
+    comment: 'Get the function that writes from src/operations/many-keys, which runs the guards',
+    severity: 'error',
+    from: { path: '^src/', pathNot: '^src/operations/(many-keys|guarded-writer|object-guards)/' },
+    to: { path: '^src/operations/(guarded-writer/run|object-guards/guard)\\.ts$' },
+  },
+  {
+    name: 'only-the-mirror-has-its-own-writer',
+    comment: 'The mirror calls admitWrites before its first copy. Others write through src/operations/many-keys',
+    severity: 'error',
+    from: { path: '^src/', pathNot: '^src/operations/mirror/' },
+    to: { path: '^src/operations/mirror/write\\.ts$' },
+  },
   callOnlyIn(
     'download-snapshots-with-guards',
     DOWNLOAD,

@@ -49,10 +49,11 @@ export interface DownloadOptions {
   /** The space that must remain free beyond etcd's reserve, as a multiple of the file's size. 0 keeps no reserve. */
   readonly minFree?: number | undefined;
   /**
-   * `go-line`: Go's etcdctl saves one endpoint's data to a file on any disk and without a quorum. Scripts and disaster
-   * recovery rely on that, so only the digest is guarded.
+   * - `go-line`: Go's etcdctl saves one endpoint's data to a file on any disk and without a quorum. Scripts rely on
+   *   that, so only the digest is guarded.
+   * - `named-member`: the user wants the data of this one member, even if it is behind, as in the fixes of `doctor`.
    */
-  readonly exemption?: 'go-line' | undefined;
+  readonly exemption?: 'go-line' | 'named-member' | undefined;
 }
 
 export interface Downloaded extends Pick<CurrentSnapshot, 'version' | 'source' | 'warnings'> {
@@ -93,7 +94,7 @@ export async function downloadSnapshot(
 ): Promise<Downloaded> {
   const { files, disk = localDisk } = dependencies;
   const directory = 'path' in destination ? dirname(destination.path) : destination.directory;
-  const hasReserve = directory !== undefined && options.minFree !== 0 && options.exemption === undefined;
+  const hasReserve = directory !== undefined && options.minFree !== 0 && options.exemption !== 'go-line';
   const reserve: Reserve = (size, writtenBytes) => {
     if (hasReserve) requireReserve({ files, disk, directory, minFree: options.minFree ?? 0 }, size, writtenBytes);
   };

@@ -50,6 +50,7 @@ it('without a quorum, a save with several endpoints keeps the data under its nam
 it.each([
   ['last.db', [ALIAS], 'last-unconfirmed.db'],
   ['last.db.gz', ['--compress'], 'last-unconfirmed.db.gz'],
+  ['last.db', ['--quiet'], 'last-unconfirmed.db'],
   ['last', [ALIAS], 'last-unconfirmed'],
 ])('without a quorum, a save to %s %j leaves that file alone, and names %s', async (name, words, beside) => {
   const path = join(directory, name);
@@ -59,6 +60,13 @@ it.each([
   expect(err).toContain(`${join(directory, beside)} was kept`);
   await save([...words, path], withoutQuorum());
   expect(readdirSync(directory)).toHaveLength(3);
+});
+
+it('without a quorum, the save of one member that --only-endpoints names succeeds, but keeps the reserve', async () => {
+  const words = [ALIAS, '--only-endpoints=127.0.0.1:1', file];
+  expect(await save(words, withoutQuorum())).toMatchObject({ code: 0 });
+  fillDisk();
+  expect(await save(words, withoutQuorum())).toMatchObject(noSpace);
 });
 
 it('without a quorum, a save to stdout writes the whole snapshot, and fails', async () => {
