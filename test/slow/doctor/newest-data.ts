@@ -233,7 +233,7 @@ async function followScreens(split: Split, view: (typeof VIEWS)[number], onChang
       hosts[2].start({ 'initial-cluster-state': 'existing' });
     } else if (replaced && change?.includes('member replace')) {
       await replaced.stop();
-      renameSync(replaced.dataDir, `${replaced.dataDir}.old`);
+      renameSync(replaced.dataDir, `${replaced.dataDir}.old-${fixes.length}`);
       await replaceAsTold(scene, replaced, login(fix));
     } else {
       if (change !== undefined) await scene.paste(login(change));
@@ -257,17 +257,23 @@ async function build(split: Split, event: string): Promise<void> {
 
 const look = (split: Split) =>
   Promise.all(
-    split.all.map(async (host) => ({ host, keys: await split.keysOf(host), entry: await split.entryOf(host) })),
+    split.all.map(async (host) => ({
+      host,
+      keys: await split.keysOf(host),
+      entry: await split.entryOf(host),
+      hash: (await split.ask(host, 'endpoint', 'hashkv'))?.split(', ')[1],
+    })),
   );
 
-/** @param before a member that lacks writes which its peers serve is not sound, and may be replaced */
+/** A serving member whose hash differs from those of all other members may be replaced, unless a write is lost with it. */
 async function harmSince(before: Awaited<ReturnType<typeof look>>, split: Split): Promise<string[]> {
   const harm: string[] = [];
   const lists = await Promise.all(split.all.map((host) => split.ask(host, 'member', 'list')));
-  for (const { host, keys, entry: [id, url] = [] } of before) {
+  for (const { host, keys, hash, entry: [id, url] = [] } of before) {
     const kept = await split.keysOf(host);
     harm.push(...keys.filter((key) => !kept.includes(key)).map((key) => `${host.name} has given up ${key}`));
-    const isSound = id !== undefined && keys.includes(split.keys.at(-1) ?? '');
+    const others = before.filter((each) => each.host !== host && each.entry !== undefined);
+    const isSound = id !== undefined && (others.length === 0 || others.some((each) => each.hash === hash));
     const rows = lists.flatMap((list) => list?.split('\n').filter((row) => row.startsWith(`${id},`)) ?? []);
     // A member may get the peer URL at which it really listens.
     const isIntact =
