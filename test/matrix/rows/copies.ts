@@ -1,5 +1,5 @@
 /** Commands that make copies of a cluster. Each has run once before, while the cluster was healthy. */
-import { mkdirSync, readdirSync } from 'node:fs';
+import { mkdtempSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'vitest';
 import { eventually } from '../../support/until.ts';
@@ -14,8 +14,7 @@ const rotation = (flags: string): Row => ({
   disclaimer,
   choosesMember: true,
   async prepare(world) {
-    const directory = world.path('backups');
-    mkdirSync(directory);
+    const directory = mkdtempSync(world.path('backups-'));
     await eventually(() => world.must(`etcdctl snapshot save ${flags} --dir=${directory}`));
     const saved = await world.store.keys();
     await world.store.put({ '/app/new': 'since the backup' });
