@@ -4,7 +4,21 @@ import { createGzip } from 'node:zlib';
 
 /** On a snapshot of Kubernetes, this level takes a third of gzip's time, for a file 5% larger. Level 3 makes it 26% larger. */
 const LEVEL = 4;
-const CHUNK_BYTES = 256 * 1024;
+const CHUNK_BYTES = 512 * 1024;
+
+/** Each write to zlib is a round trip to another thread, and etcd sends only 32 KiB at a time. */
+async function* joined(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Buffer, undefined> {
+  const held: Uint8Array[] = [];
+  let heldBytes = 0;
+  for await (const chunk of chunks) {
+    held.push(chunk);
+    heldBytes += chunk.length;
+    if (heldBytes < CHUNK_BYTES) continue;
+    yield Buffer.concat(held.splice(0));
+    heldBytes = 0;
+  }
+  yield Buffer.concat(held);
+}
 
 /** Passes the chunks to `write` as a gzip stream. Returns the SHA-256 of that stream, in hexadecimal. */
 export async function compressInto(
@@ -13,7 +27,7 @@ export async function compressInto(
 ): Promise<string> {
   const hash = createHash('sha256');
   await pipeline(
-    chunks,
+    joined(chunks),
     createGzip({ level: LEVEL, chunkSize: CHUNK_BYTES }),
     async (output: AsyncIterable<Buffer>) => {
       for await (const bytes of output) {
