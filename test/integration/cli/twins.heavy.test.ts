@@ -124,7 +124,7 @@ describe('on a terminal', () => {
       '--to-prefix=/copy/',
     ];
     expect((await runPatiently([...line, '--dry-run'], openClient, TERMINAL)).out).toBe(
-      '3 to add, 0 to replace, 0 equal; nothing was written (--dry-run)\n',
+      '+ /copy/db/\n+ /copy/db/host\n+ /copy/db/x/y\n3 to add, 0 to replace, 0 equal; nothing was written (--dry-run)\n',
     );
     expect((await runPatiently(line, openClient, TERMINAL)).out).toBe('3 added, 0 replaced, 0 equal\n');
   });
