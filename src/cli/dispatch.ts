@@ -16,9 +16,12 @@ const V2_CONNECTION = ['ENDPOINT', 'PEERS', 'CA_FILE', 'CERT_FILE', 'KEY_FILE', 
 /** Most command lines have no secret, and need not load the code that masks secrets. Errors are masked in any case. */
 const MAY_BE_SECRET = /user|^-u|password|token|@|BEGIN /m;
 
+/** The login of v3 may be meant for the context. v2 would drop that login, and then use the context all the same. */
+const NO_LOGIN = { ETCDCTL_USER: undefined, ETCDCTL_PASSWORD: undefined };
+
 const hasContext = ({ env, isKubectlPlugin }: Io): boolean =>
   isKubectlPlugin === true ||
-  (!V2_CONNECTION.some((name) => env[`ETCDCTL_${name}`]) && chooseContext(env, new Map()) !== '');
+  (!V2_CONNECTION.some((name) => env[`ETCDCTL_${name}`]) && chooseContext({ ...env, ...NO_LOGIN }, new Map()) !== '');
 
 type Runner = (start: Start) => Promise<number>;
 

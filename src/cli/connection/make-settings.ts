@@ -5,7 +5,7 @@ import { kubeFlags } from './contexts/connection.ts';
 import { readCredentials } from './credentials.ts';
 import type { GlobalValues } from './globals.ts';
 import type { Run } from '../io/run.ts';
-import { imitates } from '../io/release-traits.ts';
+import { hasTrait, imitates } from '../io/release-traits.ts';
 import { formatOf, type Settings, type SettingsSource } from './settings.ts';
 
 /**
@@ -21,7 +21,7 @@ export async function settingsOf(run: Run, source: SettingsSource, contextName?:
   }
   const found = flags.discoverySrv !== '' && flags.onlyEndpoints.length === 0 ? await discovered(run, flags) : [];
   const endpoints = found.length > 0 ? found : flags.endpoints.map(trimSpace);
-  const tls = tlsFiles(run, flags, endpoints);
+  const tls = tlsFiles(run, source, endpoints);
   const hasLogin = flags.user !== '' && flags.authJwtToken === '';
   const user = hasLogin ? await readCredentials(run, flags, 'Password: ', source.beforeLoginPrompt) : undefined;
   const metricsUrls = flags.metricsUrls.map((url) => url.trim()).filter((url) => url !== '');
@@ -76,10 +76,11 @@ function networkVariables(run: Run): Pick<ClientConfig, 'variables'> {
   return Object.keys(variables).length === 0 ? {} : { variables };
 }
 
-function tlsFiles(run: Run, flags: GlobalValues, endpoints: readonly string[]): TlsFiles | undefined {
+function tlsFiles(run: Run, { flags, set }: SettingsSource, endpoints: readonly string[]): TlsFiles | undefined {
+  // An alias has to mean the same for Go's commands and for ours. A context is ours alone, and keeps its TLS.
+  const isAsInGo = set.has('insecureSkipTlsVerify') && hasTrait(run.replaces, 'skipVerifySelectsNoTls');
   const skipSelectsTls =
-    flags.insecureSkipTlsVerify &&
-    (!imitates(run, 'skipVerifySelectsNoTls') || endpoints.some((url) => /^(https|unixs):/.test(url)));
+    flags.insecureSkipTlsVerify && (!isAsInGo || endpoints.some((url) => /^(https|unixs):/.test(url)));
   const serverName = flags.insecureDiscovery ? '' : flags.discoverySrv;
   const isWanted = flags.cert || flags.key || flags.cacert || serverName || skipSelectsTls || !flags.insecureTransport;
   if (!isWanted) return undefined;

@@ -25,7 +25,8 @@ export async function chooseConnection(run: Run, source: SettingsSource, typed: 
   // As a kubectl plugin, etcdctl follows kubectl's current context instead of its own current context.
   const env = io.isKubectlPlugin === true ? { ETCDCTL_CONTEXT: '', ...io.env } : io.env;
   let name = chooseContext(env, typed);
-  if (name === '' && (env['ETCDCTL_PASSWORD'] || env['ETCDCTL_USER']) && mayHaveContexts(env))
+  // v2 has its own users, so its login says nothing about a context.
+  if (name === '' && !source.isV2 && (env['ETCDCTL_PASSWORD'] || env['ETCDCTL_USER']) && mayHaveContexts(env))
     name = (await import('./contexts/login.ts')).contextOfLogin(io, env, typed);
   if (name !== '') return (await import('./contexts/apply.ts')).contextChoice(run, name, source, typed);
   const searches = io.isKubectlPlugin === true && !source.set.has('kubePod');

@@ -31,6 +31,7 @@ export interface CommandLine extends Start {
   readonly parsed: Parsed;
   /** Whether this is a script's line for Go's tool. Only such a line may have the mistakes that Go overlooks. */
   readonly isLenient: boolean;
+  readonly isV2?: boolean;
   /** Only set with `-w prometheus`. */
   readonly metrics?: MetricsRun;
 }

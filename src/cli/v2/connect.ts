@@ -53,7 +53,7 @@ export const connector =
       texts: (key: string) =>
         flags.has(key) ? [formatCsvLine(key === 'endpoints' ? values.endpoints : values.onlyEndpoints)] : [],
     };
-    const line = { ...start, io, selected: TreeCommand.program(start.tool), command };
+    const line = { ...start, io, selected: TreeCommand.program(start.tool), command, isV2: true };
     const invocation = await validate({ ...line, parsed: withChosenEndpoints(io, command, true, parsed) });
     const target = await resolve(invocation);
     onTarget(target);

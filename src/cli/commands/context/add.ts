@@ -13,11 +13,10 @@ import {
   isInCluster,
   kubeFlags,
   localSpecs,
-  readEnvironment,
   targetFlags,
   withoutOverridden,
 } from '../../connection/index.ts';
-import { completed, ContextStore } from '../../connection/contexts/index.ts';
+import { completed, ContextStore, loginOfVariables, readsLocal } from '../../connection/contexts/index.ts';
 import { badArgs } from '../../errors/errors.ts';
 import { bool, type FlagSpecs, type FlagValues, string } from '../../flags/index.ts';
 import { requireLastingPaths } from './lasting-paths.ts';
@@ -171,7 +170,7 @@ async function connectionFrom(
   const isAmendment = protect !== undefined || fetch !== undefined || typed.metricsUrls !== undefined;
   if (from === '' && !isGiven && isAmendment && store.has(name)) return store.read(name).context.connection;
   const { env } = context.io;
-  const isLocal = readsLocal(context.io) && !targetFlags.some((flag) => (typed[flag] ?? variables[flag]) !== undefined);
+  const isLocal = readsLocal(env) && !targetFlags.some((flag) => (typed[flag] ?? variables[flag]) !== undefined);
   if (from === 'flags' || (from === '' && ((isGiven && !isLocal) || fetch !== undefined))) return variables;
   const member = node.member || (env['ETCDCTL_LOCAL_MEMBER'] ?? '');
   const own = from === '' ? variables : {};
@@ -180,13 +179,16 @@ async function connectionFrom(
 }
 
 /** A password in a variable was kept out of files on purpose. The context finds it there again. */
-function withoutExportedPassword(context: Context, connection: Connection, { from, typed }: Options): Connection {
+function withoutExportedPassword(context: Context, connection: Connection, options: Options): Connection {
   const { env } = context.io;
+  const { name, from, typed } = options;
   const { password, ...rest } = connection;
   const isTyped = typed.password !== undefined || typed.user?.includes(':') === true;
-  const exported = { ETCDCTL_PASSWORD: password, ETCDCTL_USER: `${connection.user}:${password}` };
-  const [variable] = Object.entries(exported).find(([name, text]) => env[name] === text) ?? [];
-  if (!password || isTyped || from === 'context' || variable === undefined) return connection;
+  // A typed user has displaced the password of the variables already.
+  const secret = password || loginOfVariables(env, { name, connection })?.password;
+  const exported = { ETCDCTL_PASSWORD: secret, ETCDCTL_USER: `${connection.user}:${secret}` };
+  const [variable] = Object.entries(exported).find(([each, text]) => env[each] === text) ?? [];
+  if (!secret || isTyped || from === 'context' || variable === undefined) return connection;
   context.report(
     `Not stored in the context: the password in ${variable}. The context takes it from there while it is set`,
   );
@@ -210,9 +212,6 @@ function checkEndpoints(context: Context, { endpoints = [] }: Connection): void 
     throw badArgs('the list of endpoints has only empty entries. A variable may be unset');
   context.report(warning`the list of endpoints has an empty entry. A variable may be unset`);
 }
-
-const readsLocal = ({ env }: Context['io']): boolean =>
-  readEnvironment(env, localSpecs, new Map()).values.get('local') === true;
 
 /**
  * Stores kubectl's current context in the connection, and tests that the etcd pod can be reached. An unreachable pod is

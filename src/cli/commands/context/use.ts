@@ -43,7 +43,7 @@ async function refuseOtherCluster(
   // A sandbox's variables end with its shell. The context's own login is no other cluster.
   const isOwn = (variable: string): boolean =>
     Boolean(io.env['SANDBOX_ETCD_ENDPOINTS']) ||
-    (LOGIN_VARIABLES.includes(variable) && !!loginOfVariables(io.env, connection));
+    (LOGIN_VARIABLES.includes(variable) && !!loginOfVariables(io.env, stored));
   const env = Object.fromEntries(Object.entries(io.env).filter(([variable]) => !isOwn(variable)));
   const { values } = readEnvironment(env, globalFlags, new Map([...line.given].map((flag) => [flag, undefined])));
   const flags: GlobalValues = { ...typedFlags, ...Object.fromEntries(values) };

@@ -42,7 +42,11 @@ function applyContext(
   // still applies when a context is used.
   const open = connectionFlags.filter((flag) => !(flag === 'metricsUrls' ? set : typed).has(flag));
   const own = withoutOverridden(context.connection, (flag) => typed.has(flag));
-  const login = typed.has('password') ? undefined : loginOfVariables(io.env, own);
+  // An alias may repeat the context's user.
+  const user = typed.get('user') === context.connection.user ? context.connection.user : own.user;
+  const login = typed.has('password')
+    ? undefined
+    : loginOfVariables(io.env, { name, connection: { ...own, ...(user && { user }) } });
   const connection = { ...own, ...login };
   const isUsed = (variable: string): boolean => login !== undefined && LOGIN_VARIABLES.includes(variable);
   const unused = open.map(variableName).filter((variable) => io.env[variable] && !isUsed(variable));

@@ -1,5 +1,5 @@
 /** contexts/: the stored contexts and their files. */
-export { loginOfVariables } from './login.ts';
+export { loginOfVariables, readsLocal } from './login.ts';
 export { type Destination, outsideOf } from './admit.ts';
 export { declinesContexts, LOGIN_VARIABLES, readingContexts } from './choose.ts';
 export { completed } from './context-file.ts';

@@ -55,6 +55,7 @@ function sourceOf(invocation: Invocation): SettingsSource {
     endpointLists: endpointLists?.lists,
     use: mutation === true ? 'write' : command.purpose === 'save' ? 'save' : 'read',
     mayUseDefault: invocation.isLenient || (NIGHTLY_JOBS.includes(selected.fullName) && !isPersonAtShell(io)),
+    isV2: invocation.isV2,
     examinesStoppedPod: command.diagnoses !== undefined,
     hasMetrics: command.metrics !== undefined,
     beforeLoginPrompt: async () => command.readsBeforeLogin?.(invocation, options),

@@ -132,6 +132,8 @@ describe('a context with a user and no password', () => {
     'ETCDCTL_PASSWORD=secret put k v',
     'ETCDCTL_PASSWORD=secret put k v --context=dev',
     'ETCDCTL_PASSWORD=secret ETCDCTL_CONTEXT=dev put k v',
+    'ETCDCTL_PASSWORD=secret put k v --context=dev --user=ci',
+    'ETCDCTL_REPLACES=3.3 ETCDCTL_PASSWORD=secret get k',
     'ETCDCTL_USER=ci:secret put k v',
     'ETCDCTL_USER=ci ETCDCTL_PASSWORD=secret put k v',
     `ETCDCTL_ENDPOINTS=${OWN} ETCDCTL_PASSWORD=secret put k v --context=dev`,
@@ -143,11 +145,18 @@ describe('a context with a user and no password', () => {
   it.each([
     'ETCDCTL_USER=root ETCDCTL_PASSWORD=secret put k v --context=dev',
     'ETCDCTL_USER=root:secret put k v --context=dev',
+    'ETCDCTL_CONTEXT=prod ETCDCTL_PASSWORD=secret put k v --context=dev',
+    'ETCDCTL_LOCAL=true ETCDCTL_PASSWORD=secret put k v --context=dev',
     `ETCDCTL_ENDPOINTS=${OTHER} ETCDCTL_PASSWORD=secret put k v --context=dev`,
     `ETCDCTL_PASSWORD=secret --endpoints=${OTHER} export /a --compare-context=dev`,
   ])('"%s" does not send the password of the variable to the context', async (line) => {
     const { configs } = await run(line, { secrets: ['typed'] });
     expect(configs.find(({ endpoints }) => endpoints.includes(OWN))?.user).toEqual({ name: 'ci', password: 'typed' });
+  });
+
+  it("v2's login does not select the context", async () => {
+    const { err } = await run('ETCDCTL_REPLACES=3.3 ETCDCTL_CONTEXT=dev ETCDCTL_USERNAME=ci:secret get k');
+    expect(err).toContain('not in the context dev');
   });
 
   it('context use succeeds beside the password of that context', async () =>
@@ -161,6 +170,12 @@ describe('context add', () => {
   ])('with %s, context add stores no password, and says so', async (variables, name) => {
     const { err } = await run(`${variables} context add new --endpoints=${OWN}`);
     expect(err).toContain(`Not stored in the context: the password in ${name}`);
+    expect(home.read('new')).toEqual({ version: 1, endpoints: [OWN], user: 'ci' });
+  });
+
+  it('beside a typed user, context add says too that it stores no password', async () => {
+    const { err } = await run(`ETCDCTL_PASSWORD=secret context add new --endpoints=${OWN} --user=ci`);
+    expect(err).toContain('Not stored in the context: the password in ETCDCTL_PASSWORD');
     expect(home.read('new')).toEqual({ version: 1, endpoints: [OWN], user: 'ci' });
   });
 
@@ -206,6 +221,13 @@ it.each([
   ['ETCDCTL_REPLACES=3.6', OWN, true],
   ['ETCDCTL_REPLACES=', OWN, true],
 ])('with %s and the endpoint %s, --insecure-skip-tls-verify alone selects TLS: %s', async (variable, url, hasTls) => {
-  const { configs } = await run(`${variable} --endpoints=${url} --insecure-skip-tls-verify get k`);
-  expect(configs.map(({ tls }) => tls !== undefined)).toEqual([hasTls]);
+  for (const command of ['get k', 'du']) {
+    const { configs } = await run(`ETCDCTL_API=3 ${variable} --endpoints=${url} --insecure-skip-tls-verify ${command}`);
+    expect(configs.map(({ tls }) => tls !== undefined)).toEqual([hasTls]);
+  }
+});
+
+it('in place of 3.5, a context with only --insecure-skip-tls-verify keeps its TLS', async () => {
+  await run(`context add new --endpoints=${OWN} --insecure-skip-tls-verify`);
+  expect((await run('ETCDCTL_REPLACES=3.5 --context=new get k')).configs[0]?.tls).toBeDefined();
 });
