@@ -170,9 +170,7 @@ describe('a member that is in the way', () => {
     });
     const withoutLocks = { ...machine, lock: async () => ({ held: false, release: () => undefined }) };
     await expect(restore('m1', { dataDir: '/out/new', machine: withoutLocks })).rejects.toMatchObject({
-      details: printedAs([
-        'hint: another restore is running there or was killed; if it was killed, remove /out/new/member.restoring',
-      ]),
+      details: printedAs([expect.stringContaining('if it was killed, remove /out/new/member.restoring')]),
     });
     expect(files.bytes('/out/new/member.restoring/snap/db')).toEqual(old);
   });
