@@ -46,6 +46,8 @@ interface StreamDestination {
 
 export interface DownloadOptions {
   readonly compress?: boolean | undefined;
+  /** Whether later runs take any file of this name for a finished backup, so that doubtful data must not get it. */
+  readonly isNameFinal?: boolean | undefined;
   /** The space that must remain free beyond etcd's reserve, as a multiple of the file's size. 0 keeps no reserve. */
   readonly minFree?: number | undefined;
   /**
@@ -147,9 +149,12 @@ async function toFile(job: Job, { path, nameOf }: FileDestination): Promise<Down
     const guardWrites = () => reserveWhileWriting(job);
     snapshot = await downloadCurrent({ ...job, ...job.limits(), createPart, compressed, guardWrites }, source);
     if (compress) job.reserve(snapshot.part.size, snapshot.part.size);
-    const fails = isOutdated(snapshot) && job.exemption === undefined;
+    // Without room to unpack the file, nothing shows which member has sent it.
+    const isUnchecked = compress === true && nameOf === undefined && snapshot.doubt !== undefined;
+    const fails = (isOutdated(snapshot) || isUnchecked) && job.exemption === undefined;
     const spared = fails && files.stat(path)?.kind === 'file' ? path : undefined;
-    const name = nameOf ? await nameOf(snapshot, copies) : spared ? await nameBeside(files, path) : path;
+    const isAside = spared !== undefined || (fails && job.isNameFinal === true);
+    const name = nameOf ? await nameOf(snapshot, copies) : isAside ? await nameBeside(files, path) : path;
     snapshot.part.rename(name);
     if (fails) throw new OutdatedSnapshotError({ ...snapshot, path: name }, spared);
     return { ...snapshot, path: name };

@@ -1,10 +1,12 @@
 /** The guards of every download of a snapshot, and the lines that have to work in spite of them. */
-import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { beforeEach, expect, it, onTestFinished, vi } from 'vitest';
 import { ClientError } from '../../../../../src/client/index.ts';
 import { localDisk } from '../../../../../src/operations/backup/disk.ts';
+import { TemporaryFileError } from '../../../../../src/base/files/temporary-space.ts';
+import { UnpackedCopies } from '../../../../../src/operations/backup/unpacked-copies.ts';
 import { runCli } from '../../../../support/cli.ts';
 import { fakeClient, stream } from '../../../../support/fakes/fake-client.ts';
 import { fakeIo } from '../../../../support/fakes/fake-io.ts';
@@ -60,6 +62,33 @@ it.each([
   expect(err).toContain(`${join(directory, beside)} was kept`);
   await save([...words, path], withoutQuorum());
   expect(readdirSync(directory)).toHaveLength(3);
+});
+
+it('without a quorum, --skip-existing leaves its name free for the next attempt', async () => {
+  expect(await save([ALIAS, file, '--skip-existing'], withoutQuorum())).toMatchObject(outdated);
+  expect(readdirSync(directory)).toEqual(['last-unconfirmed.db']);
+});
+
+it('a snapshot that may lack writes does not count as a recent backup', async () => {
+  const verify = () => runCli(['snapshot', 'verify', directory, '--max-age=1h'], undefined);
+  await save([ALIAS, file]);
+  expect((await verify()).code).toBe(0);
+  utimesSync(file, 1e9, 1e9);
+  await save([ALIAS, file], withoutQuorum());
+  const { code, out, err } = await verify();
+  expect([code, out + err]).toEqual([1, expect.stringContaining('may lack committed writes')]);
+});
+
+it('behind a balancer, a compressed snapshot replaces no file if there is no room to check it', async () => {
+  let statuses = 0n;
+  const header = () => ({ revision: 2n, member_id: ++statuses });
+  const noRoom = new TemporaryFileError('write', directory, 'ENOSPC', 'too little space is left there');
+  const spy = vi.spyOn(UnpackedCopies.prototype, 'open').mockRejectedValue(noRoom);
+  onTestFinished(() => spy.mockRestore());
+  writeFileSync(file, 'newer');
+  const balancer = member({ range: { header: { revision: 2n } }, status: () => ({ header: header() }) });
+  expect(await save([file, '--compress'], balancer)).toMatchObject(outdated);
+  expect(readFileSync(file, 'utf8')).toBe('newer');
 });
 
 it('without a quorum, the save of one member that --only-endpoints names succeeds, but keeps the reserve', async () => {
