@@ -11,6 +11,8 @@ const MAX_KEYS = 1_000_000;
 export class Ownership implements WriteChecks {
   /** Set during `--resync`, which replaces the keys of other clients. */
   overwrites = false;
+  /** While the mirror follows its source, it may write a key again before the session ends. */
+  isFollowing = false;
   readonly #destination: Side;
   readonly #pending: PendingWrites;
   /** The session has checked the writes up to this revision before it began to write. */
@@ -40,7 +42,7 @@ export class Ownership implements WriteChecks {
 
   wrote(changes: readonly Change[], revision = 0n): void {
     // Once it is full, it stays full until the session ends.
-    if (this.isFull) return;
+    if (this.isFull && !this.isFollowing) return;
     for (const { key, value } of changes) {
       if (value === undefined) this.#revisions.delete(rawText(key));
       else this.#revisions.set(rawText(key), revision);
@@ -56,7 +58,10 @@ export class Ownership implements WriteChecks {
       const [copy] = (await this.#destination.kv((kv, bounds) => kv.range({ key }, bounds))).kvs;
       if (copy === undefined || copy.mod_revision <= this.#revisionOf(key)) continue;
       const losesNothing = (value && equalBytes(value, copy.value)) || this.#pending.isLateWrite(key, copy.value);
-      if (!this.overwrites && !(losesNothing && copy.lease === 0n)) throw foreignWrite(key);
+      if (!this.overwrites && !(losesNothing && copy.lease === 0n)) {
+        this.#pending.noteForeign(key, copy.mod_revision);
+        throw foreignWrite(key);
+      }
       this.#revisions.set(rawText(key), copy.mod_revision);
     }
   }

@@ -20,6 +20,10 @@ const LAST_LINES = 1024;
 const hashOf = (key: Uint8Array, value: Uint8Array): string =>
   createHash('sha256').update(`${key.length}:`).update(key).update(value).digest('hex').slice(0, 16);
 
+/** No put has this hash, because the text for a put begins with a digit. */
+const foreignHashOf = (key: Uint8Array, modRevision: bigint): string =>
+  createHash('sha256').update(`foreign ${modRevision}:`).update(key).digest('hex').slice(0, 16);
+
 export const foreignWrite = (key: Uint8Array): OperationError =>
   historyChanged(
     `another client has written ${quote(key)} at the destination`,
@@ -31,6 +35,7 @@ export class PendingWrites {
   readonly #path: string;
   /** The hashes of puts that may arrive after the checkpoint has moved on. */
   readonly #late = new Set<string>();
+  #foreignLine = '';
   #open: { readonly file: ReturnType<FileSystem['open']>; size: number } | undefined;
 
   constructor(files: FileSystem, checkpointPath: string) {
@@ -40,7 +45,19 @@ export class PendingWrites {
 
   /** The file is not synced. If a power failure loses lines, the next run only refuses to go on. */
   add(changes: readonly Change[]): void {
-    const lines = changes.map(({ key, value }) => (value ? `\n${hashOf(key, value)}` : '')).join('');
+    this.#append(changes.map(({ key, value }) => (value ? `\n${hashOf(key, value)}` : '')).join(''));
+  }
+
+  /**
+   * Notes the foreign write that has stopped the mirror. It may be older than the checkpoint, and after a compaction of
+   * the source, nothing else would show it to the next run.
+   */
+  noteForeign(key: Uint8Array, modRevision: bigint): void {
+    this.#foreignLine = `\n${foreignHashOf(key, modRevision)}`;
+    this.#append(this.#foreignLine);
+  }
+
+  #append(lines: string): void {
     const file = this.#open?.file ?? this.#files.open(this.#path, this.#files.stat(this.#path) ? 'update' : 'create');
     this.#open ??= { file, size: file.size() };
     writeFully(file, Buffer.from(lines), this.#open.size);
@@ -51,6 +68,7 @@ export class PendingWrites {
   clear(): void {
     this.close();
     this.#files.open(this.#path, 'replace').close();
+    if (this.#foreignLine !== '') this.#append(this.#foreignLine);
   }
 
   close(): void {
@@ -85,6 +103,7 @@ export class PendingWrites {
   guard({ revision, destRevision }: Pick<Checkpoint, 'revision' | 'destRevision'>): Guard {
     const isNoted = this.#files.stat(this.#path) && this.#read();
     return ({ key, original, copy }) => {
+      if (copy !== undefined && isNoted?.(foreignHashOf(key, copy.mod_revision))) throw foreignWrite(key);
       if (copy === undefined || destRevision === undefined || copy.mod_revision <= destRevision) return;
       // Earlier releases had no such file. They may have written any key that the source has changed.
       const isOwn = isNoted ? isNoted(hashOf(key, copy.value)) : (original?.mod_revision ?? 0n) > revision;

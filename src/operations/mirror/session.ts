@@ -127,6 +127,7 @@ export class Session {
   async follow(): Promise<void> {
     const mirror = this.#mirror;
     if (this.#ownership.isFull) return;
+    this.#ownership.isFollowing = true;
     const stop = new AbortController();
     const end = (): void => stop.abort();
     // The monitor's error is dropped here. If the problem persists, the next session reports it.

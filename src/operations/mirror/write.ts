@@ -17,13 +17,12 @@ const MAX_COMPARISONS = 20;
 export async function writeChanges(mirror: Mirror, changes: readonly Change[]): Promise<void> {
   const { maxTxnOps, unsettled } = mirror;
   const send = (batch: readonly Change[]): Promise<void> =>
-    writeBatch(mirror, batch).catch((error: unknown) => {
+    writeBatch(mirror, batch).catch(async (error: unknown) => {
       // Unwrap the error, because `sendInBatches` needs the server's own error to recognise an exceeded limit.
       const cause = error instanceof SideError ? error.cause : error;
       // A full etcd 3.3 accepts a deletion only outside a transaction.
-      const [first] = batch;
-      if (!isNoSpace(cause) || !first || first.value || batch.length > 1) throw cause;
-      return writeAlone(mirror, first);
+      if (!isNoSpace(cause) || batch.some(({ value }) => value !== undefined)) throw cause;
+      for (const change of batch) await writeAlone(mirror, change);
     });
   mirror.ownership?.announce(changes);
   for (const { key } of changes) unsettled?.add(rawText(key));

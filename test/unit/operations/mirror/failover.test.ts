@@ -44,6 +44,15 @@ describe('a mirror with a checkpoint', () => {
     },
   );
 
+  it('a restart stops at the same foreign key, even after a compaction of the source', async () => {
+    const { from, to, follow, run } = await afterFirstRun();
+    from.onIdle = [() => (to.put({ 'q/a': 'foreign' }), from.put({ 'p/b': 'new' })), () => from.put({ 'p/a': 'new' })];
+    await follow();
+    from.compact();
+    expect((await refusalOf(run())).slice(0, 2)).toEqual(foreignWrite('q/a'));
+    expect(to.keys()).toMatchObject({ 'q/a': 'foreign' });
+  });
+
   it('a running mirror goes on beside foreign keys that it does not touch', async () => {
     const { from, to, follow } = await afterFirstRun();
     from.onIdle = ['x', 'y'].map((value) => () => (to.put({ 'q/c': value }), from.put({ 'p/a': value })));

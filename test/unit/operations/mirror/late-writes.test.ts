@@ -58,13 +58,14 @@ it('a put that has timed out, and arrives after the mirror has connected again, 
   expect(made.to.keys()).toMatchObject({ 'q/a': 'last' });
 });
 
-it('a mirror deletes a key at a full etcd 3.3, which refuses every transaction', async () => {
+it('a mirror deletes keys at a full etcd 3.3, which refuses every transaction', async () => {
   const { from, to, run } = await afterFirstRun();
   const full = new ClientError('rpc', 'etcdserver: mvcc: database space exceeded');
   to.before = (_, request) => ('compare' in request ? full : undefined);
   from.del('p/a');
+  from.del('p/b');
   await run();
-  expect(Object.keys(to.keys())).toEqual(['q/b', 'q/c']);
+  expect(Object.keys(to.keys())).toEqual(['q/c']);
 });
 
 it("with --resync, a mirror removes the lease of a key that has the source's value", async () => {
