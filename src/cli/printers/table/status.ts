@@ -1,5 +1,6 @@
 /** Prints `endpoint status` as a table. A terminal gets one short table, because all sixteen columns do not fit. */
 import { formatSize, groupBy, printable } from '../../../base/index.ts';
+import { hasReason } from '../../../client/index.ts';
 import type { StatusResponse } from '../../../protocol/wire/index.ts';
 import { answered, type EndpointStatus } from '../endpoints.ts';
 import type { PrinterOptions } from '../options.ts';
@@ -78,7 +79,7 @@ function remarks(list: readonly EndpointStatus[]): string[] {
     const { errors, leader, downgradeInfo } = entry.status;
     const downgrade = downgradeInfo?.enabled ? [`a downgrade to ${downgradeInfo.targetVersion} is under way`] : [];
     // The role shows that a member has no leader.
-    const shown = errors.filter((error) => leader !== 0n || !error.endsWith('no leader'));
+    const shown = errors.filter((error) => leader !== 0n || !hasReason(error, 'no-leader'));
     return [...shown, ...downgrade].map((text) => ({
       text,
       name: nameOf(entry),

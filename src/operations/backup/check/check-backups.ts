@@ -78,7 +78,7 @@ export async function checkBackups(paths: readonly string[], options: CheckOptio
   const newest = backups.find((backup) => clusters.includes(backup));
   // `snapshot save` gives this name to data that it cannot prove to be current, so the file's time says nothing.
   if (options.maxAgeMs !== undefined && newest !== undefined && /-unconfirmed[^/\\]*$/.test(newest.path))
-    problems.push({ code: 'age', message: `the newest backup, ${nameOf(newest)}, may lack committed writes` });
+    problems.push({ code: 'stale', message: `the newest backup, ${nameOf(newest)}, may lack committed writes` });
   const ok = problems.length === 0 && !(options.strict === true && warnings.length > 0);
   const described = backups.map((backup) => (strays.has(backup) ? { ...backup, detail: STRAY_DETAIL } : backup));
   return { ok, nowMs, backups: described, newest, clusters, ignored, problems, warnings };

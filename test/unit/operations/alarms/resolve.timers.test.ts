@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { type ResolveEvent, resolveAlarms } from '../../../../src/operations/alarms/index.ts';
 import { newLockAlarmId } from '../../../../src/operations/cluster/index.ts';
+import { textOf } from '../../../support/advice.ts';
 import { activePeers, denied, finish, SimulatedCluster, STATUS_OF_33 } from '../cluster/simulated-cluster.ts';
 import { resolve, start } from './run-resolve.ts';
 
@@ -54,7 +55,7 @@ describe('resolveAlarms', () => {
       .set({ status: STATUS_OF_33 });
     const advice: unknown[] = [];
     const onProgress = (event: ResolveEvent): void =>
-      void (event.kind === 'warning' && advice.push([event.text, cluster.changes.length]));
+      void (event.kind === 'warning' && advice.push([textOf(event.text), cluster.changes.length]));
     const dependencies = { ...cluster.dependencies(), timeoutMs: undefined, onProgress };
     await finish(resolveAlarms(dependencies, cluster.directory(), { keep: 0n, maxUsage: 80, isDryRun: false }));
     expect(advice).toEqual([[expect.stringContaining('Keep a snapshot'), 0]]);

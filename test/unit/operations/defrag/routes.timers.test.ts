@@ -36,8 +36,8 @@ describe('defrag of etcd 3.3', () => {
     const { report } = await finish(start(cluster, { ...minFree(45), isDryRun: true }, events));
     expect(report.members).toMatchObject([{ result: 'planned', free: undefined }]);
     expect(events).toMatchObject([
-      { kind: 'warning', text: expect.stringContaining('--min-free cannot skip it') },
-      { kind: 'warning', text: expect.stringContaining('etcd 3.3.15 has a known bug') },
+      { kind: 'warning', text: { text: expect.stringContaining('--min-free cannot skip it') } },
+      { kind: 'warning', text: { text: expect.stringContaining('etcd 3.3.15 has a known bug') } },
     ]);
   });
 });
