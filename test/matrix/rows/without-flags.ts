@@ -94,7 +94,7 @@ export const FLAGS_WITHOUT_ROW: Readonly<Record<string, readonly string[]>> = {
     ...of('context show', 'context'),
   ],
   'configures a new cluster of its own': [
-    ...of('sandbox', 'size port data-dir auth tls client-cert-auth'),
+    ...of('sandbox', 'size port data data-dir auth tls client-cert-auth'),
     ...of('sandbox', 'tls-ca tls-cert tls-key tls-client-cert tls-client-key'),
   ],
 };
