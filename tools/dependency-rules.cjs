@@ -151,6 +151,8 @@ const otherEntries = [
   '^src/(offline/snapshot|storage/(bbolt|wal))/errors\\.ts$',
   // `--kube-pod` reads a pod's flags without loading the readers of a node's files.
   '^src/host/machine/pods/container\\.ts$',
+  // The client library streams a snapshot without containing the backups.
+  '^src/operations/backup/stream\\.ts$',
   // An embedded cluster opens clients with internal options.
   '^src/library/open\\.ts$',
   // The code that applies log entries, without the rest of the server.

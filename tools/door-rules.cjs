@@ -22,7 +22,7 @@ const callOnlyIn = (name, comment, call, allowed) => ({
   to: {},
 });
 
-const DOWNLOAD = 'Call downloadSnapshot or streamSnapshot of src/operations/backup/download.ts';
+const DOWNLOAD = 'Call downloadSnapshot or streamSnapshot of src/operations/backup';
 const OPEN = 'Call withKeysOf of src/offline/rescue/open-keys.ts';
 
 module.exports = [
@@ -51,7 +51,7 @@ module.exports = [
     ],
   ),
   callOnlyIn('download-snapshots-with-all-steps', DOWNLOAD, /\bdownloadCurrent\b|\/receive\.ts'/, [
-    'operations/backup/(download|current-snapshot).ts',
+    'operations/backup/(download|current-snapshot|stream).ts',
   ]),
   callOnlyIn(
     'open-keys-with-guards',

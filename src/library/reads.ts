@@ -157,7 +157,7 @@ export async function* readSnapshot(
   connection: Connection,
   options: CallOptions & { readonly signal: AbortSignal },
 ): AsyncGenerator<readonly Uint8Array[], undefined, undefined> {
-  const { streamSnapshot } = await import('../operations/backup/index.ts');
+  const { streamSnapshot } = await import('../operations/backup/stream.ts');
   const chunks = streamSnapshot(connection.client, { bounds: { signal: options.signal } }, 'library-stream');
   for (;;) {
     const chunk = await within(chunks.next(), connection.bounds(options));

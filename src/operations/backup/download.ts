@@ -5,13 +5,13 @@
 import { dirname } from 'node:path';
 import type { TemporarySpace } from '../../base/files/temporary-space.ts';
 import { etcdctl, type FileSystem, hint } from '../../base/index.ts';
-import type { CallBounds, Client } from '../../client/index.ts';
+import type { CallBounds } from '../../client/index.ts';
 import { reachesSeveralMembers, type SourceMember } from '../cluster/index.ts';
 import { type CurrentSnapshot, downloadCurrent } from './current-snapshot.ts';
 import { type Disk, localDisk } from './disk.ts';
 import { BackupError } from './errors.ts';
 import { PartFile } from './part-file.ts';
-import { receive, receiveInto, type ReceiveOptions } from './receive.ts';
+import { receiveInto, type ReceiveOptions } from './receive.ts';
 import { requireReserve } from './reserve.ts';
 import { UnpackedCopies } from './unpacked-copies.ts';
 
@@ -108,17 +108,6 @@ export async function downloadSnapshot(
   const job = { ...dependencies, ...options, pick, reserve };
   return 'path' in destination ? toFile(job, destination) : toStream(job, destination);
 }
-
-/**
- * Yields a snapshot that is not saved as a backup, and checks only its digest.
- * @param _exemption `temporary-copy`: `TemporarySpace` keeps the reserve, and the reader compares the snapshot with the
- * cluster. `library-stream`: the program asks for etcd's own call, and decides where the bytes go.
- */
-export const streamSnapshot = (
-  client: Client,
-  options: ReceiveOptions,
-  _exemption: 'temporary-copy' | 'library-stream',
-): AsyncGenerator<Uint8Array, unknown> => receive(client, options);
 
 type Reserve = (size: number, writtenBytes: number) => void;
 type Job = DownloadDependencies & DownloadOptions & { readonly reserve: Reserve };

@@ -8,7 +8,6 @@ export {
   type DownloadOptions,
   downloadSnapshot,
   OutdatedSnapshotError,
-  streamSnapshot,
 } from './download.ts';
 export { BackupError } from './errors.ts';
 export { type KeptSnapshot, listBackups } from './list.ts';

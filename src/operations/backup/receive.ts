@@ -1,4 +1,4 @@
-/** The call that fetches a snapshot. Other modules reach it only through download.ts, which has the remaining guards. */
+/** The call that fetches a snapshot. Other modules reach it only through download.ts, which has the remaining guards, or stream.ts. */
 import { childController, type Clock, equalBytes, formatMs, systemClock } from '../../base/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import type { CallBounds, Client } from '../../client/index.ts';

@@ -50,7 +50,7 @@ export class TemporarySnapshots {
   /** @throws ClientError, NoRoomError; OperationError `stalled`, `corrupt`; the signal's reason */
   async download({ client, stallMs, signal }: Download): Promise<Database> {
     const { hasRoomForCopy, openDatabase, spool } = await import('../../offline/snapshot/index.ts');
-    const { streamSnapshot } = await import('../backup/index.ts');
+    const { streamSnapshot } = await import('../backup/stream.ts');
     const { space, clock } = this.#options;
     let noRoom: NoRoomError | undefined;
     const onProgress = ({ doneBytes, totalBytes }: { doneBytes: number; totalBytes: number }): void => {

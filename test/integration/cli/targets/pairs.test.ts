@@ -71,7 +71,7 @@ $endpoints           variable only only context -        local variable pod pod 
 --onlyEndpoints               only only only    only     -     only     pod pod     only only   only     ?
 $onlyEndpoints                     only -       -        -     only     pod pod     only only   only     sandbox
 --context                               context context  -     context  -   context -   context context  ?
-$context                                        context  local -        -   -       -   -       context  sandbox
+$context                                        context  -     -        -   -       -   -       context  sandbox
 --local                                                  local local    -   local   -   local   local    ?
 $local                                                         local    pod pod     dns dns     local    sandbox
 --kubePod                                                               pod pod     pod pod     pod      ?

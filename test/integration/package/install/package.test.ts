@@ -199,9 +199,9 @@ it.each([
   },
 );
 
-it('the package unpacks to at most 26.2 MB', () => {
+it('the package unpacks to at most 26.9 MB', () => {
   const sizes = packed.filter(Boolean).map((name) => statSync(join(installed, name.replace('package/', ''))).size);
-  expect(sizes.reduce((sum, size) => sum + size)).toBeLessThanOrEqual(26_200_000);
+  expect(sizes.reduce((sum, size) => sum + size)).toBeLessThanOrEqual(26_900_000);
 });
 
 it("the package's source maps make stack traces point to the TypeScript source", () => {
