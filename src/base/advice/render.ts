@@ -28,8 +28,11 @@ export interface Printing {
   /** Whether this host would send the words after `etcdctl` to the v2 API. */
   readonly getsV2?: ((words: readonly string[]) => boolean) | undefined;
   readonly isAtShell?: () => boolean;
-  /** The command line names a cluster, but has failed before that cluster was known. A whole command would miss it. */
-  readonly lacksTarget?: boolean;
+  /**
+   * The command line names a cluster, but has failed before that cluster was known, so a whole command might miss it.
+   * Flags may come from an alias, with which a whole command gets there. Only a write is too dangerous to try then.
+   */
+  readonly lacksTarget?: 'context' | 'flags' | undefined;
 }
 
 /** A part of printed advice. It has `command` if it is a command, and its `text` may then have backticks. */
@@ -108,7 +111,8 @@ function callLine(call: Call, printing: Printing): string {
 function etcdctlLine({ tokens: own, target, isDirect }: Call, printing: Printing): string {
   const { launcher = [], connection } = printing;
   const isOffline = isAmong(OFFLINE_COMMANDS, own);
-  if (printing.lacksTarget && !isOffline && target === undefined) return format([], own);
+  const mayMiss = printing.lacksTarget === 'context' || (printing.lacksTarget && isAmong(WRITING_COMMANDS, own));
+  if (mayMiss && !isOffline && target === undefined) return format([], own);
   const added = isOffline ? [] : flagTokens(target ?? connection?.flags ?? {});
   const tokens = [...own, ...added.filter((flag) => !isReplaced(flag, own))];
   const words = tokens.map(({ text, isOperand }) => (isOperand ? 'operand' : text));

@@ -60,7 +60,8 @@ function withoutTarget<Step extends Start>(step: Step): Step {
   const { argv, io, tool } = step;
   const names = argv.map((word) => word.replace(/=.*/s, ''));
   const isSet = (flag: string): boolean => names.includes(`--${flagName(flag)}`) || Boolean(io.env[variableName(flag)]);
-  const lacksTarget = tool.readsVariables === true && (CONNECTION_FLAGS.some(isSet) || names.includes('-C'));
+  if (tool.readsVariables !== true || !(CONNECTION_FLAGS.some(isSet) || names.includes('-C'))) return step;
+  const lacksTarget = isSet('context') ? 'context' : 'flags';
   return withAdviser(step, step.adviser.with({ lacksTarget }));
 }
 

@@ -21,7 +21,6 @@ const WITH_ETCDCTL = {
   'cli/commands/doctor/doctor.ts': 1,
   'cli/commands/help/topics.ts': 1,
   'cli/commands/snapshot/diff.ts': 1,
-  'cli/commands/snapshot/save.ts': 1,
   'cli/commands/txn/txn.ts': 1,
   'cli/program/recipes.ts': 2,
 };

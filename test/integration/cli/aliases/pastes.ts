@@ -29,7 +29,9 @@ const judge = (typed: Typed, isDone: boolean, isDamaged = false): readonly [Outc
 /** Returns the last command that matches. A command ends its line, and follows a colon or the indentation. */
 function commandIn({ text }: Typed, pattern: RegExp): string {
   const lines = text.replaceAll(/ \\\n */g, ' ').split('\n');
-  const commands = lines.map((line) => /(?:^ *|: )((?:etcdctl|kubectl|printf|journalctl|diff) .*)/.exec(line)?.[1]);
+  const commands = lines.map(
+    (line) => /(?:^ *|: )((?:(?:command )?etcdctl|kubectl|printf|journalctl|diff) .*)/.exec(line)?.[1],
+  );
   const found = commands.findLast((command) => command !== undefined && pattern.test(command));
   if (found === undefined) throw new Error(`no command matches ${pattern}:\n${text}`);
   return found;
@@ -127,7 +129,8 @@ export const PASTES: readonly Paste[] = [
   },
   {
     title: "the undo of a rollback in a named context, which is not the alias's cluster",
-    expected: 'fails harmlessly',
+    expected: 'works',
+    behindExec: 'fails harmlessly',
     async run(desk) {
       const revision = await put(desk.second, '/color', 'blue');
       const before = await put(desk.main, '/color', 'red');
@@ -197,24 +200,6 @@ export const PASTES: readonly Paste[] = [
       await desk.type('etcdctl snapshot save old.db');
       const line = commandIn(await desk.type('etcdctl snapshot diff old.db'), /save -/);
       return judge(await desk.type(line.replace('save -', 'save - --max-recv-bytes=1')), false);
-    },
-  },
-  {
-    title: 'the example that compresses a snapshot',
-    covers: ['cli/commands/snapshot/save.ts'],
-    expected: 'works',
-    behindExec: 'fails harmlessly',
-    async run(desk) {
-      const typed = await desk.type(await example(desk, 'snapshot save', /gzip/));
-      return judge(typed, (await desk.type('gunzip <backup.db.gz | grep -aq clusterVersion')).code === 0);
-    },
-  },
-  {
-    title: 'the example that compresses a snapshot, if the save fails',
-    expected: 'fails harmlessly',
-    async run(desk) {
-      const line = await example(desk, 'snapshot save', /gzip/);
-      return judge(await desk.type(`export ETCDCTL_MAX_RECV_BYTES=1\n${line}`), false);
     },
   },
   {

@@ -32,13 +32,17 @@ describe('a hint before the target is known', () => {
   it.each([
     ['--context=dev rm /a', 'in v3: del KEY'],
     ['ETCDCTL_CONTEXT=dev rm /a', 'in v3: del KEY'],
-    [`--endpoints=${OTHER} --cacert=ca wait`, 'to wait for a key: watch KEY'],
+    [`--endpoints=${OTHER} --cacert=ca rm /a`, 'in v3: del KEY'],
+    ['--context=dev wait', 'to wait for a key: watch KEY'],
     ['--context=dev put', 'for example: put '],
   ])('"%s" gets only the words to type, because a whole command would miss its cluster', async (line, words) => {
     const { err } = await run(line, { tty: true, columns: 200 });
     expect(err).toContain(words);
     expect(err).not.toMatch(/: etcdctl (del|watch|put)/);
   });
+
+  it('flags may come from an alias, so a command that only reads stays whole', async () =>
+    expect((await run(`--endpoints=${OTHER} grep`)).err).toContain(': etcdctl export PREFIX --decode | grep'));
 
   it('a line that names no cluster gets a whole command, and so do the examples in the help', async () => {
     expect((await run('rm /a --prefix')).err).toContain('in v3: etcdctl del KEY');
