@@ -1,7 +1,6 @@
 /** Opens the context in which a command runs, and guards the cluster while the command runs. */
 import { replacedContext } from '../connection/index.ts';
 import { withAdviser } from '../io/run.ts';
-import { outputUseOf } from './command.ts';
 import type { Invocation } from './invocation.ts';
 import { LiveContext } from './live-context.ts';
 import type { Target } from './target/target.ts';
@@ -12,8 +11,7 @@ import type { Target } from './target/target.ts';
  */
 export async function open(given: Invocation, target: Target): Promise<LiveContext> {
   const invocation = withAdviser(given, target.adviser);
-  const { io, reporter, command, options, mutation } = invocation;
-  await io.useOutput?.({ ...outputUseOf(command, options, mutation), reporter });
+  const { command, options } = invocation;
   if (target.settings === undefined)
     return (await import('./without-cluster.ts')).openWithoutCluster(invocation, target);
   const { createPrinter } = await import('../printers/index.ts');

@@ -10,7 +10,7 @@ const refusal = (problem: string, advice: string): OperationError =>
   new OperationError('invalid-prefix', `${problem}: nothing was changed`, { details: [hint`${advice}`] });
 
 const ofKubernetes = (problem: string): OperationError =>
-  refusal(problem, 'delete the objects of Kubernetes with kubectl, and give --prune a prefix of your own keys');
+  refusal(problem, 'delete the objects of Kubernetes with kubectl, and prune only a prefix of your own keys');
 
 /**
  * Returns the deletions of the keys below a prefix that the input lacks. A key with a lease has an owner, and stays.

@@ -8,6 +8,7 @@ import { commandError } from '../../errors/errors.ts';
 import type { Adviser } from '../../io/adviser.ts';
 import { isPersonAtShell } from '../../io/audience.ts';
 import { hasTrait } from '../../io/release-traits.ts';
+import { outputUseOf } from '../command.ts';
 import type { Invocation } from '../invocation.ts';
 import type { OpenClient } from '../live-context.ts';
 
@@ -23,7 +24,9 @@ export interface Target {
 
 /** Chooses among flags, variables, a context, `--local`, `--kube-pod` and DNS. Sends no request to etcd, and never throws. */
 export async function resolve(invocation: Invocation): Promise<Target> {
-  const { io, command, options, openClient } = invocation;
+  const { io, reporter, command, options, mutation, openClient } = invocation;
+  // Warnings and --debug write from here on, and a blocked reader must not stop a long command.
+  await io.useOutput?.({ ...outputUseOf(command, options, mutation), reporter });
   let { adviser } = invocation;
   if (command.offline || command.needsNoCluster?.(options)) return { adviser, openClient };
   const startMs = performance.now();
