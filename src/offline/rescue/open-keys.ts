@@ -4,7 +4,7 @@
  */
 import { basename } from 'node:path';
 import { nodeFiles } from '../../base/files/node-files.ts';
-import { allKeys, type FileSystem, type KeyRange, statIfPermitted } from '../../base/index.ts';
+import { allKeys, FileError, type FileSystem, type KeyRange, statIfPermitted } from '../../base/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import { dataDirPaths, parseSegmentFileName } from '../../storage/schema/index.ts';
 import type { SnapshotSource } from '../snapshot/index.ts';
@@ -43,6 +43,8 @@ export async function findMember(files: FileSystem, path: string): Promise<Membe
     const { database, ...found } = findSource(files, path, undefined);
     if (database === undefined || !files.stat(database)) return undefined;
     if (database === dataDirPaths(path).database && !isDataDirectory(files, path)) return undefined;
+    // A named pipe in this place would be taken for a stream, and block the reader.
+    if (files.stat(database)?.kind === 'other') throw new FileError('open', database, 'EINVAL', 'not a regular file');
     return { ...found, path, database };
   } catch (error) {
     if (error instanceof OperationError && error.reason === 'no-data-dir') return undefined;
