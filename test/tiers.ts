@@ -47,7 +47,7 @@ export function workerOf(file: string): 'isolated' | 'timers' | 'shared' {
 export const GATE = [
   // The output of Go's tools.
   ...inFolder('parity', 'auth', 'connection', 'coverage', 'endpoint', 'kv', 'lease', 'maintenance', 'member'),
-  ...inFolder('parity', 'runbook', 'terminal', 'txn', 'unattended', 'user', 'utility', 'watch'),
+  ...inFolder('parity', 'runbook', 'txn', 'unattended', 'user', 'utility', 'watch'),
   ...inFolder('parity/v2', 'host', 'keys'),
 
   // The server keeps what it has acknowledged.

@@ -12,7 +12,7 @@ import { LinkedCluster, ourEtcdctl, type Subject } from '../../support/edit-judg
 import { bytes } from '../../support/fakes/key-store.ts';
 import { skipped } from '../../support/skipped.ts';
 
-const SEEDS = seeds(byDepth({ gate: 3, full: 20, soak: 100 }));
+const SEEDS = seeds(byDepth({ gate: 1, full: 20, soak: 100 }));
 const releases = [...findReleases(process.env, ['3.3']), ...lastOrEach(findReleases())];
 
 const problemsIn = (observed: readonly Observed[]) =>

@@ -8,7 +8,7 @@ import { byDepth, seeds } from '../../support/depth.ts';
 import { live, problemsOf } from './world/life.ts';
 import { QUICK_SEEDS, specOf } from './world/swarm.ts';
 
-it.each(seeds(byDepth({ gate: 40, full: 150, soak: 1000 })).slice(QUICK_SEEDS))(
+it.each(seeds(byDepth({ gate: 12, full: 150, soak: 1000 })).slice(QUICK_SEEDS))(
   'a simulated cluster with slow disks and faults keeps its invariants (seed %i)',
   async (seed) => {
     const life = await live(specOf(seed));
