@@ -3,9 +3,10 @@
  * define the flags, and `parseFlags` parses them. This module does not know any command, and neither prints nor exits.
  * usage.ts, empty-warnings.ts and seconds.ts are not exported here, because every command would then load them.
  */
+export { FlagError } from '../../base/go/pflag-error.ts';
 export { formatCsvLine, parseCsvLine } from './csv.ts';
 export { refuseEmptyFlags } from './empty.ts';
-export { FlagError, UnknownCommandError } from './errors.ts';
+export { UnknownCommandError } from './errors.ts';
 export { flagName } from './names.ts';
 export { firstPositional, flagValue, parseFlags, scanFlags, valuesOf } from './parse.ts';
 export {

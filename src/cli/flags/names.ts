@@ -1,3 +1,4 @@
+import type { FlagIndex } from '../../base/go/pflag.ts';
 import { assert } from '../../base/index.ts';
 import type { FlagSpec, FlagSpecs } from './spec.ts';
 
@@ -20,16 +21,11 @@ export interface NamedFlag {
   readonly spec: FlagSpec<unknown>;
 }
 
-export interface FlagIndex {
-  readonly byName: ReadonlyMap<string, NamedFlag>;
-  readonly byShort: ReadonlyMap<string, NamedFlag>;
-}
-
 /**
  * Indexes flags by name and by shorthand. Fails if two flags have the same name or shorthand, which
  * is a bug in the command.
  */
-export function indexFlags(specs: FlagSpecs): FlagIndex {
+export function indexFlags(specs: FlagSpecs): FlagIndex<NamedFlag> {
   const byName = new Map<string, NamedFlag>();
   const byShort = new Map<string, NamedFlag>();
   for (const [key, spec] of Object.entries(specs)) {

@@ -2,6 +2,7 @@
  * v2/: the command line that etcdctl 3.3 has by default, and 3.4 and 3.5 have with ETCDCTL_API=2. It exists for old
  * scripts, and gets no features that Go lacks. ../dispatch.ts loads it only for a v2 command line.
  */
+import { UsageError } from '../../base/go/flag.ts';
 import { globalFlags } from '../connection/index.ts';
 import { CliError } from '../errors/errors.ts';
 import { valuesOf } from '../flags/index.ts';
@@ -18,7 +19,7 @@ import { connector } from './connect.ts';
 import { reportFailure } from './failures.ts';
 import { v2Globals } from './globals.ts';
 import { helpText } from './help.ts';
-import { takeArguments, takeLeadingFlags, type Typed, UsageError } from './parse.ts';
+import { takeArguments, takeLeadingFlags, type Typed } from './parse.ts';
 import { withV3Hint } from './v3-hint.ts';
 
 /** `chooseApi` lets the flags of v3 through only for the commands that take them. */

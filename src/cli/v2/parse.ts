@@ -1,46 +1,42 @@
-/**
- * Reads flags in the syntax of Go's `flag` package, with its error messages. Unlike in v3, one dash and two dashes mean
- * the same, and one-letter flags cannot be combined.
- */
-import { quote } from '../../base/index.ts';
+/** Reads the flags and arguments of the v2 commands, in the syntax of Go's `flag` package. */
+import { type GivenFlag, type GoFlag, invalidValue, isFlagWord, shiftFlag, splitFlag } from '../../base/go/flag.ts';
 import { flagName, type FlagSpec, type FlagSpecs } from '../flags/index.ts';
-
-export class UsageError extends Error {}
 
 /** The flags on a command line by their keys, with their values. */
 export type Typed = Map<string, unknown>;
 
-const isFlag = (word: string | undefined): boolean => word !== undefined && /^-(?!-?$)/.test(word);
-
-function findFlag(specs: FlagSpecs, word: string) {
-  const [, name = '', text] = /^--?([^=]*)(?:=(.*))?$/s.exec(word) ?? [];
-  const found = Object.entries(specs).find(([key, { short }]) => flagName(key) === name || short === name);
-  return { name, text, found };
+interface KnownFlag extends GoFlag {
+  readonly key: string;
+  readonly spec: FlagSpec<unknown>;
 }
 
-function valueOf(name: string, spec: FlagSpec<unknown>, text: string): unknown {
+function findFlag(specs: FlagSpecs, name: string): KnownFlag | undefined {
+  for (const [key, spec] of Object.entries(specs)) {
+    if (flagName(key) === name || spec.short === name) return { key, spec, isBoolean: spec.typeName === 'bool' };
+  }
+  return undefined;
+}
+
+function valueOf(given: GivenFlag<KnownFlag>): unknown {
   try {
-    return spec.parse(text);
+    return given.flag.spec.parse(given.text);
   } catch {
-    const what = spec.typeName === 'bool' ? `boolean value ${quote(text)} for` : `value ${quote(text)} for flag`;
-    throw new UsageError(`invalid ${what} -${name}: parse error`);
+    throw invalidValue(given, 'parse error');
   }
 }
 
 /** Removes the first flag and its value from `words`, and adds them to `typed`. */
 function takeFlag(specs: FlagSpecs, words: string[], typed: Typed): void {
-  const { name, text, found } = findFlag(specs, words.shift() ?? '');
-  if (found === undefined) throw new UsageError(`flag provided but not defined: -${name}`);
-  const [key, spec] = found;
-  const given = text ?? spec.noValueText ?? words.shift();
-  if (given === undefined) throw new UsageError(`flag needs an argument: -${name}`);
-  const value = valueOf(name, spec, given);
-  typed.set(key, spec.join && typed.has(key) ? spec.join(typed.get(key), value) : value);
+  const given = shiftFlag(words, (name) => findFlag(specs, name));
+  const value = valueOf(given);
+  const { key, spec } = given.flag;
+  if (spec.join && typed.has(key)) typed.set(key, spec.join(typed.get(key), value));
+  else typed.set(key, value);
 }
 
 /** Removes the flags before the first argument from `words`, and adds them to `typed`. */
 export function takeLeadingFlags(specs: FlagSpecs, words: string[], typed: Typed): void {
-  while (isFlag(words[0])) takeFlag(specs, words, typed);
+  while (isFlagWord(words[0])) takeFlag(specs, words, typed);
 }
 
 interface Syntax {
@@ -56,10 +52,24 @@ interface Syntax {
  * In `set --ttl 5 KEY WORD`, Go before 3.5 stores the word, whatever it looks like. A script for this program may instead
  * mean a flag, and have the value on stdin, but only if the word is a complete flag that lets the command run.
  */
-function isValue(specs: FlagSpecs, word: string, syntax: Syntax): boolean {
-  const { text, found: [key, spec] = [] } = findFlag(specs, word);
-  if (!syntax.takesValue || syntax.stopsAtFirstArgument || key === 'yes') return false;
-  return syntax.imitates || key === 'help' || (text ?? spec?.noValueText) === undefined;
+function isValue({ key, isBoolean }: KnownFlag, hasText: boolean, syntax: Syntax): boolean {
+  if (!syntax.takesValue || syntax.stopsAtFirstArgument) return false;
+  if (key === 'yes') return false;
+  if (syntax.imitates || key === 'help') return true;
+  const isComplete = hasText || isBoolean;
+  return !isComplete;
+}
+
+/**
+ * Whether a word with a dash is a flag, although Go's parser has stopped looking for flags.
+ * @param mayBeValue whether the word is the last word, and follows a single argument
+ */
+function isLateFlag(specs: FlagSpecs, word: string, mayBeValue: boolean, syntax: Syntax): boolean {
+  const { name, text } = splitFlag(word);
+  const flag = findFlag(specs, name);
+  if (flag === undefined) return false;
+  if (!mayBeValue) return true;
+  return !isValue(flag, text !== undefined, syntax);
 }
 
 /**
@@ -68,19 +78,29 @@ function isValue(specs: FlagSpecs, word: string, syntax: Syntax): boolean {
  */
 export function takeArguments(specs: FlagSpecs, words: string[], typed: Typed, syntax: Syntax) {
   const args: string[] = [];
-  let [mayStop, hasStopped] = [syntax.stopsAtFirstArgument, false];
-  for (let [word] = words; word !== undefined; [word] = words) {
+  let stopsAtNextArgument = syntax.stopsAtFirstArgument;
+  let hasStopped = false;
+
+  const isFlag = (word: string, isLast: boolean): boolean => {
+    if (!isFlagWord(word)) return false;
+    if (!hasStopped) return true;
+    return isLateFlag(specs, word, isLast && args.length === 1, syntax);
+  };
+
+  while (words[0] !== undefined) {
+    const word = words[0];
+    const isLast = words.length === 1;
     // At the end of `set KEY --`, the dashes are the value.
-    if (word === '--' && (words.length > 1 || args.length === 0))
-      return { args: [...args, ...words.slice(1)], argsBeforeDash: args.length };
-    const isLastValue = args.length === 1 && words.length === 1 && isValue(specs, word, syntax);
-    if (isFlag(word) && (!hasStopped || (findFlag(specs, word).found && !isLastValue))) {
+    const dashesAreValue = isLast && args.length > 0;
+    if (word === '--' && !dashesAreValue) return { args: [...args, ...words.slice(1)], argsBeforeDash: args.length };
+    if (isFlag(word, isLast)) {
       takeFlag(specs, words, typed);
-      mayStop = true;
-    } else {
-      args.push(...words.splice(0, 1));
-      hasStopped = mayStop;
+      stopsAtNextArgument = true;
+      continue;
     }
+    words.shift();
+    args.push(word);
+    hasStopped = stopsAtNextArgument;
   }
   return { args, argsBeforeDash: undefined };
 }

@@ -1,5 +1,6 @@
 import { writeSync } from 'node:fs';
 import process from 'node:process';
+import { UsageError } from '../../base/go/flag.ts';
 import { adviceText, messageText } from '../../base/advice/render.ts';
 import {
   advice,
@@ -20,7 +21,7 @@ import { MemberRemovedError, MemberStartError, SERVER_VERSION } from '../member/
 import { SettingsError } from './check-settings.ts';
 import { configure } from './configure.ts';
 import { ClosedSetError, hintOf } from './flags/hints.ts';
-import { FlagError, parseCommandLine } from './flags/command-line.ts';
+import { parseCommandLine } from './flags/command-line.ts';
 import { ConfigFileError } from './flags/config-file.ts';
 import { configText } from './flags/config-text.ts';
 import { EnvironmentError } from './flags/environment.ts';
@@ -113,7 +114,7 @@ function settle(args: readonly string[]): Settled | undefined {
     for (const note of notes) log(note);
     return { settings, log };
   } catch (error) {
-    if (error instanceof FlagError) {
+    if (error instanceof UsageError) {
       const fix = hintOf(error);
       const hints = fix === undefined ? [] : [messageText(hint`${fix}`, {})];
       toStderr([error.message, ...hints, USAGE, ''].join('\n'));

@@ -4,23 +4,16 @@
  */
 import { lookup } from 'node:dns/promises';
 import { createServer, type Server } from 'node:net';
+import { FlagError } from '../../../base/go/pflag-error.ts';
+import { subcommandIndex } from '../../../base/go/pflag.ts';
 import { parseGoUrl } from '../../../base/go/url.ts';
-import {
-  attempt,
-  codeOf,
-  isError,
-  type LogSink,
-  messageOf,
-  parseDuration,
-  systemClock,
-  TextError,
-} from '../../../base/index.ts';
+import { attempt, codeOf, isError, type LogSink, messageOf, parseDuration, systemClock } from '../../../base/index.ts';
 import { splitHostPort } from '../../../base/etcd/peer-urls.ts';
 import { openListener } from '../../api/index.ts';
 import { discoverEndpoints } from './discover.ts';
 import { addressOf, type Endpoint, Endpoints } from './endpoints.ts';
 import { notifyReady } from '../service/notify.ts';
-import { GATEWAY_FLAGS_HELP, type GatewayFlags, parseGatewayFlags } from './flags.ts';
+import { errorWithoutSubcommand, GATEWAY_FLAGS_HELP, type GatewayFlags, parseGatewayFlags } from './flags.ts';
 import { proxy } from './proxy.ts';
 
 const HELP = `gateway related command
@@ -62,15 +55,15 @@ class StartError extends Error {
  * @returns the exit code, or the running server
  */
 export async function runGateway(args: readonly string[], output: GatewayOutput): Promise<number | Server> {
-  const commandAt = indexOfCommand(args);
+  // As in etcd, every flag without `=` is assumed to take a value, because the subcommand's flags are not known yet.
+  const commandAt = subcommandIndex(args, () => false);
   if (args[commandAt] !== 'start') return printHelp(args, output);
   let flags: GatewayFlags;
   try {
     flags = parseGatewayFlags(args.filter((_, at) => at !== commandAt));
   } catch (error) {
-    if (!(error instanceof TextError)) throw error;
-    output.stderr(`Error: ${error.message}\n${START_USAGE}\n${error.message}`);
-    return 1;
+    if (!(error instanceof FlagError)) throw error;
+    return printUsageError(error, START_USAGE, output);
   }
   if (flags.help === 'true') {
     output.stdout(`start the gateway\n\n${START_USAGE}`);
@@ -86,32 +79,17 @@ export async function runGateway(args: readonly string[], output: GatewayOutput)
   }
 }
 
-/**
- * Returns the position of the first argument that is not a flag, or -1. As in etcd, every flag without `=` is assumed
- * to take a value, because the subcommand and its flags are not known yet.
- */
-function indexOfCommand(args: readonly string[]): number {
-  for (let at = 0; at < args.length && args[at] !== '--'; at += 1) {
-    const word = args[at] ?? '';
-    if (word !== '' && !word.startsWith('-')) return at;
-    if (/^(?:--[^=]+|-[^=])$/.test(word)) at += 1;
-  }
-  return -1;
+/** Handles `etcd gateway` without the subcommand `start`. @returns the exit code */
+function printHelp(args: readonly string[], output: GatewayOutput): number {
+  const error = errorWithoutSubcommand(args);
+  if (error !== undefined) return printUsageError(error, HELP.slice(HELP.indexOf('Usage:')), output);
+  output.stdout(HELP);
+  return 0;
 }
 
-/**
- * Handles `etcd gateway` without the subcommand `start`. In that form, the only flag is --help. @returns the exit code
- */
-function printHelp(args: readonly string[], output: GatewayOutput): number {
-  const flag = args.find((word) => /^--?[^-]/.test(word) && !/^(?:-h|--help)(?:=|$)/.test(word));
-  if (flag === undefined) {
-    output.stdout(HELP);
-    return 0;
-  }
-  const message = flag.startsWith('--')
-    ? `unknown flag: ${flag.replace(/=.*/s, '')}`
-    : `unknown shorthand flag: '${flag.charAt(1)}' in ${flag}`;
-  output.stderr(`Error: ${message}\n${HELP.slice(HELP.indexOf('Usage:'))}\n${message}`);
+/** @returns the exit code */
+function printUsageError({ message }: FlagError, usage: string, output: GatewayOutput): number {
+  output.stderr(`Error: ${message}\n${usage}\n${message}`);
   return 1;
 }
 

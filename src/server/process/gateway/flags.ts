@@ -1,4 +1,6 @@
-import { parseBool, parseDuration, quote, TextError } from '../../../base/index.ts';
+import { FlagError } from '../../../base/go/pflag-error.ts';
+import { type FlagIndex, scanPflags } from '../../../base/go/pflag.ts';
+import { parseBool, parseDuration, TextError } from '../../../base/index.ts';
 
 interface Flag {
   readonly type: 'string' | 'strings' | 'duration' | '';
@@ -6,6 +8,9 @@ interface Flag {
   readonly help: string;
   /** The default value as the help shows it. */
   readonly shown?: string;
+  readonly short?: string;
+  /** The value of a flag that is given without one. */
+  readonly noValueText?: string;
 }
 
 /** The flags of `etcd gateway start`, in the order of its help. */
@@ -18,8 +23,8 @@ const FLAGS = {
     help: 'comma separated etcd cluster endpoints',
     shown: '[127.0.0.1:2379]',
   },
-  help: { type: '', initial: 'false', help: 'help for start' },
-  'insecure-discovery': { type: '', initial: 'false', help: 'accept insecure SRV records' },
+  help: { type: '', initial: 'false', help: 'help for start', short: 'h', noValueText: 'true' },
+  'insecure-discovery': { type: '', initial: 'false', help: 'accept insecure SRV records', noValueText: 'true' },
   'listen-addr': { type: 'string', initial: '127.0.0.1:23790', help: 'listen address', shown: '"127.0.0.1:23790"' },
   'retry-delay': {
     type: 'duration',
@@ -37,39 +42,49 @@ const FLAGS = {
 export type GatewayFlag = keyof typeof FLAGS;
 export type GatewayFlags = Readonly<Record<GatewayFlag, string>>;
 
-const isFlag = (name: string): name is GatewayFlag => Object.hasOwn(FLAGS, name);
+interface NamedFlag {
+  readonly name: string;
+  readonly spec: Flag;
+}
+
+function indexFlags(specs: Readonly<Record<string, Flag>>): FlagIndex<NamedFlag> {
+  const byName = new Map<string, NamedFlag>();
+  const byShort = new Map<string, NamedFlag>();
+  for (const [name, spec] of Object.entries(specs)) {
+    byName.set(name, { name, spec });
+    if (spec.short !== undefined) byShort.set(spec.short, { name, spec });
+  }
+  return { byName, byShort };
+}
 
 export const GATEWAY_FLAGS_HELP = Object.entries<Flag>(FLAGS)
-  .map(([name, { type, help, shown }]) => {
-    const left = `${name === 'help' ? '  -h, ' : '      '}--${name}${type === '' ? '' : ` ${type}`}`;
+  .map(([name, { type, help, shown, short }]) => {
+    const shorthand = short === undefined ? '      ' : `  -${short}, `;
+    const left = `${shorthand}--${name}${type === '' ? '' : ` ${type}`}`;
     return `${left.padEnd(36)}${help}${shown === undefined ? '' : ` (default ${shown})`}\n`;
   })
   .join('');
 
+/** Returns the error in the flags of `etcd gateway` without a subcommand. In that form, the only flag is --help. */
+export function errorWithoutSubcommand(args: readonly string[]): FlagError | undefined {
+  const { stop } = scanPflags(indexFlags({ help: FLAGS.help }), args);
+  return stop instanceof FlagError ? stop : undefined;
+}
+
 /**
  * Parses the arguments that follow `etcd gateway start`. Ignores arguments that are not flags.
- * @throws TextError with the message of etcd's flag library
+ * @throws FlagError
  */
 export function parseGatewayFlags(args: readonly string[]): GatewayFlags {
-  const values = new Map<GatewayFlag, string>();
-  for (let at = 0; at < args.length; at += 1) {
-    const word = args[at] ?? '';
-    if (word === '--') break;
-    if (!word.startsWith('-') || word === '-') continue;
-    const [, name = '', given] = /^--([^=]*)(?:=(.*))?$/s.exec(word === '-h' ? '--help' : word) ?? [];
-    if (!word.startsWith('--') && word !== '-h') {
-      throw new TextError(`unknown shorthand flag: ${quote(word.charAt(1)).replaceAll('"', "'")} in ${word}`);
-    }
-    if (name === '') throw new TextError(`bad flag syntax: ${word}`);
-    if (!isFlag(name)) throw new TextError(`unknown flag: --${name}`);
-    let text = given ?? (FLAGS[name].type === '' ? 'true' : undefined);
-    if (text === undefined) text = args[(at += 1)];
-    if (text === undefined) throw new TextError(`flag needs an argument: --${name}`);
-    check(name, text);
-    // Repeated --endpoints are combined. For other flags the last value wins.
-    const before = name === 'endpoints' ? values.get(name) : undefined;
-    values.set(name, before === undefined ? text : `${before},${text}`);
+  const { assignments, stop } = scanPflags(indexFlags(FLAGS), args);
+  const values = new Map<string, string>();
+  for (const { flag, text } of assignments) {
+    check(flag, text);
+    // A repeated list is combined. For other flags the last value wins.
+    const before = flag.spec.type === 'strings' ? values.get(flag.name) : undefined;
+    values.set(flag.name, before === undefined ? text : `${before},${text}`);
   }
+  if (stop instanceof FlagError) throw stop;
   const valueOf = (name: GatewayFlag): string => values.get(name) ?? FLAGS[name].initial;
   return {
     'discovery-srv': valueOf('discovery-srv'),
@@ -83,13 +98,12 @@ export function parseGatewayFlags(args: readonly string[]): GatewayFlags {
   };
 }
 
-function check(name: GatewayFlag, text: string): void {
+function check({ name, spec }: NamedFlag, text: string): void {
   try {
-    if (FLAGS[name].type === 'duration') parseDuration(text);
-    if (FLAGS[name].type === '') parseBool(text);
+    if (spec.type === 'duration') parseDuration(text);
+    if (spec.type === '') parseBool(text);
   } catch (error) {
     if (!(error instanceof TextError)) throw error;
-    const shown = name === 'help' ? '-h, --help' : `--${name}`;
-    throw new TextError(`invalid argument ${quote(text)} for ${quote(shown)} flag: ${error.message}`);
+    throw FlagError.argumentInvalid(name, spec.short, text, error);
   }
 }

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { FlagError, parseCommandLine } from '../../../../src/server/process/flags/command-line.ts';
+import { UsageError } from '../../../../src/base/go/flag.ts';
+import { parseCommandLine } from '../../../../src/server/process/flags/command-line.ts';
 
 const given = (...args: string[]): Record<string, string> => Object.fromEntries(parseCommandLine(args).values);
 
@@ -90,6 +91,6 @@ describe('the command line of the server', () => {
       'invalid value "99999999999999999999" for flag -quota-backend-bytes: value out of range',
     ],
   ])("the server rejects the arguments %j with etcd's message", (args, message) => {
-    expect(() => parseCommandLine(args)).toThrow(new FlagError(message));
+    expect(() => parseCommandLine(args)).toThrow(new UsageError(message));
   });
 });
