@@ -1,7 +1,7 @@
 /** Connects watches and lease renewals to a client. Loaded when the first watch or renewal starts. */
 import { Deadline } from '../base/index.ts';
 import { GrpcError, StatusCode } from '../protocol/grpc/index.ts';
-import type { Init, LeaseKeepAliveResponse, RangeRequest } from '../protocol/wire/index.ts';
+import type { Init, LeaseKeepAliveResponse, RangeRequest, RangeResponse } from '../protocol/wire/index.ts';
 import { supports } from '../protocol/wire/releases.ts';
 import type { CallBounds, KeepAliveBounds, WatchOptions, WatchSpec, WatchUpdate } from './api.ts';
 import type { Callable, Fail } from './callable.ts';
@@ -53,24 +53,16 @@ export class LastingStreams {
   #nextVersionRequest = Deadline.after(0);
 
   constructor(caller: Caller, callable: Callable, fail: Fail, settings: StreamSettings) {
-    const { shareStreams } = settings;
     this.#caller = caller;
     this.#fail = fail;
     this.#settings = settings;
-    const openWatch = async (options: WatchOptions) => {
-      const method = options.packsEvents ? (await import('../protocol/wire/packed-watch.ts')).packedWatch : undefined;
-      return etcd3Streams.watch(callable.forStream(options, NEEDS_LEADER, method));
-    };
-    const openShared = (signal: AbortSignal) =>
-      etcd3Streams.watch(callable.forStream({ signal }, NEEDS_LEADER, skippingLargeResponses()));
-    const openLease = (bounds: CallBounds) =>
-      etcd3Streams.keepAlive(callable.forStream({ ...bounds, keepsConnection: true }, NEEDS_LEADER));
-    this.#watches = shareStreams
-      ? new StreamPool(caller, () => new WatchStream(openShared, (id) => this.#isProgressOrdered(id)))
-      : { open: openWatch };
-    this.#leases = shareStreams
-      ? new StreamPool(caller, () => new LeaseStream((signal) => openLease({ signal })), MAX_OLD_LEASE_STREAMS)
-      : { open: openLease };
+    if (settings.shareStreams) {
+      this.#watches = sharedWatches(caller, callable, (memberId) => this.#isProgressOrdered(memberId));
+      this.#leases = sharedLeases(caller, callable);
+    } else {
+      this.#watches = { open: (options) => openWatch(callable, options) };
+      this.#leases = { open: (bounds) => openLease(callable, bounds) };
+    }
   }
 
   async *keepAlive(id: bigint, bounds: KeepAliveBounds): AsyncIterable<LeaseKeepAliveResponse> {
@@ -81,13 +73,10 @@ export class LastingStreams {
   }
 
   async *watch(spec: WatchSpec, options: WatchOptions): AsyncGenerator<WatchUpdate, undefined, undefined> {
-    const read = async (request: Init<RangeRequest>) =>
-      this.#caller.unary((await import('../protocol/wire/services/kv.ts')).kv.range, request, options);
     const source = {
       ...this.#source(this.#watches, 'watch'),
-      read,
-      keepsDeletions: async (memberId: bigint) =>
-        (await this.#memberSupports(memberId, 'deletionsAtCompaction')) === true,
+      read: (request: Init<RangeRequest>) => this.#read(request, options),
+      keepsDeletions: (memberId: bigint) => this.#keepsDeletions(memberId),
       isProgressOrdered: (memberId: bigint) => this.#isProgressOrdered(memberId),
       hasUser: this.#caller.hasUser,
       creations: this.#creations,
@@ -97,10 +86,7 @@ export class LastingStreams {
     const updates = watcher.updates();
     try {
       if (options.firstUpdateBy !== undefined) {
-        const bounds = { deadline: options.firstUpdateBy };
-        const first = await within(updates.next(), bounds).catch(async (error: unknown) => {
-          throw await this.#fail(error, bounds);
-        });
+        const first = await this.#byDeadline(updates.next(), options.firstUpdateBy);
         if (!first.done) yield first.value;
       }
       for await (const update of updates) {
@@ -120,30 +106,48 @@ export class LastingStreams {
     for (const watcher of this.#watchers) watcher.requestProgress();
   }
 
-  async #isProgressOrdered(memberId: bigint): Promise<boolean> {
-    if (!this.#nextVersionRequest.hasPassed) return false;
-    const isOrdered = await this.#memberSupports(memberId, 'orderedProgress');
-    if (isOrdered === false) this.#nextVersionRequest = Deadline.after(VERSION_INTERVAL_MS);
-    return isOrdered === true;
+  async #byDeadline<Result>(pending: Promise<Result>, deadline: Deadline): Promise<Result> {
+    try {
+      return await within(pending, { deadline });
+    } catch (error) {
+      throw await this.#fail(error, { deadline });
+    }
   }
 
-  /** Returns undefined if it is not known. */
-  async #memberSupports(
+  async #read(request: Init<RangeRequest>, bounds: CallBounds): Promise<RangeResponse> {
+    const { kv } = await import('../protocol/wire/services/kv.ts');
+    return this.#caller.unary(kv.range, request, bounds);
+  }
+
+  async #keepsDeletions(memberId: bigint): Promise<boolean> {
+    const support = await this.#memberSupport(memberId, 'deletionsAtCompaction');
+    return support === 'yes';
+  }
+
+  async #isProgressOrdered(memberId: bigint): Promise<boolean> {
+    if (!this.#nextVersionRequest.hasPassed) return false;
+    const support = await this.#memberSupport(memberId, 'orderedProgress');
+    if (support === 'no') this.#nextVersionRequest = Deadline.after(VERSION_INTERVAL_MS);
+    return support === 'yes';
+  }
+
+  async #memberSupport(
     memberId: bigint,
     feature: 'orderedProgress' | 'deletionsAtCompaction',
-  ): Promise<boolean | undefined> {
+  ): Promise<'yes' | 'no' | 'unknown'> {
     try {
       const { maintenance } = await import('../protocol/wire/services/maintenance.ts');
       const bounds = { deadline: Deadline.after(VERSION_TIMEOUT_MS) };
       const { header, version } = await this.#caller.unary(maintenance.status, {}, bounds);
-      if (!supports(version, feature)) return false;
+      if (!supports(version, feature)) return 'no';
       // Trust the version only if the response has the expected member ID. Behind a load balancer, another member may
       // have answered.
-      return header?.member_id === memberId || undefined;
+      return header?.member_id === memberId ? 'yes' : 'unknown';
     } catch (error) {
       // The version is unknown, because the Status call failed. But only recent etcd releases deny Status to users
       // other than root, and all of those releases have both features.
-      return (error instanceof GrpcError && hasReason(error.details, 'permission-denied')) || undefined;
+      const isDenied = error instanceof GrpcError && hasReason(error.details, 'permission-denied');
+      return isDenied ? 'yes' : 'unknown';
     }
   }
 
@@ -152,28 +156,55 @@ export class LastingStreams {
     const recovery = new StreamRetryPolicy(caller, kind);
     const nodes = new WeakMap<Stream, Node>();
     const nodeOf = (stream: Stream): Node => nodes.get(stream) ?? caller.currentNode;
-    return {
-      open: async (bounds) => {
-        for (;;) {
-          try {
-            const stream = await opener.open(bounds);
-            nodes.set(stream, caller.currentNode);
-            recovery.opened(caller.token);
-            return stream;
-          } catch (error) {
-            // Opening a stream may need a sign-in, which can fail like the stream itself.
-            if (!(error instanceof GrpcError) || isMisconfigured(error)) throw error;
-            await recovery.after(error, bounds);
-          }
+    const open = async (bounds: CallBounds): Promise<Stream> => {
+      for (;;) {
+        try {
+          const stream = await opener.open(bounds);
+          nodes.set(stream, caller.currentNode);
+          recovery.opened(caller.token);
+          return stream;
+        } catch (error) {
+          // Opening a stream may need a sign-in, which can fail like the stream itself.
+          if (!(error instanceof GrpcError) || isMisconfigured(error)) throw error;
+          await recovery.after(error, bounds);
         }
-      },
+      }
+    };
+    const unanswered = (stream: Stream): void => {
+      opener.retire?.(stream);
+      caller.failed(nodeOf(stream), new GrpcError(StatusCode.DeadlineExceeded, 'context deadline exceeded'));
+    };
+    return {
+      open,
       expectResponse: (withinMs, stream) => caller.expectResponse(nodeOf(stream), withinMs),
-      unanswered: (stream) => {
-        opener.retire?.(stream);
-        caller.failed(nodeOf(stream), new GrpcError(StatusCode.DeadlineExceeded, 'context deadline exceeded'));
-      },
+      unanswered,
       recovery,
       fail: this.#fail,
     };
   }
+}
+
+async function openWatch(callable: Callable, options: WatchOptions): Promise<SingleWatchStream> {
+  if (!options.packsEvents) return etcd3Streams.watch(callable.forStream(options, NEEDS_LEADER));
+  const { packedWatch } = await import('../protocol/wire/packed-watch.ts');
+  return etcd3Streams.watch(callable.forStream(options, NEEDS_LEADER, packedWatch));
+}
+
+function openLease(callable: Callable, bounds: CallBounds): Promise<KeepAliveStream> {
+  return etcd3Streams.keepAlive(callable.forStream({ ...bounds, keepsConnection: true }, NEEDS_LEADER));
+}
+
+function sharedWatches(
+  caller: Caller,
+  callable: Callable,
+  isProgressOrdered: (memberId: bigint) => Promise<boolean>,
+): Opener<SingleWatchStream> {
+  const open = (signal: AbortSignal) =>
+    etcd3Streams.watch(callable.forStream({ signal }, NEEDS_LEADER, skippingLargeResponses()));
+  return new StreamPool(caller, () => new WatchStream(open, isProgressOrdered));
+}
+
+function sharedLeases(caller: Caller, callable: Callable): Opener<KeepAliveStream> {
+  const open = (signal: AbortSignal) => openLease(callable, { signal });
+  return new StreamPool(caller, () => new LeaseStream(open), MAX_OLD_LEASE_STREAMS);
 }

@@ -149,20 +149,47 @@ export async function untilDeleted(
 ): Promise<void> {
   const stop = childController(signal);
   const bounds = { signal: stop.signal };
-  const read = () => untilAnswered(() => client.kv.range(withoutValue(key), bounds), bounds);
-  // The watch does not await the reads, so that a stuck read cannot delay the news of a deletion.
-  async function follow(resolve: () => void, reject: (error: unknown) => void): Promise<void> {
-    const spec = { key, filters: [WatchCreateRequest_FilterType.NOPUT] };
-    for await (const update of client.watch.watch(spec, { ...bounds, yieldCreated: true, yieldResumed: true })) {
-      if (update.compactRevision > 0n) return follow(resolve, reject);
-      if (update.canceled) throw cancellationError(update);
-      const hasDeletion = update.events.some(({ type }) => type === Event_EventType.DELETE);
-      if (hasDeletion && trustsEvent) return resolve();
-      if (hasDeletion || update.created) read().then(({ kvs }) => kvs.some(isSame) || resolve(), reject);
-    }
-    throw signal.aborted ? interrupted() : lostWatcher();
+  const isGone = async (): Promise<boolean> => {
+    const { kvs } = await untilAnswered(() => client.kv.range(withoutValue(key), bounds), bounds);
+    return !kvs.some(isSame);
+  };
+  try {
+    await new Promise<void>((resolve, reject) => {
+      const resolveIfGone = async (): Promise<void> => {
+        if (await isGone()) resolve();
+      };
+      // The watch does not await the reads, so that a stuck read cannot delay the news of a deletion.
+      const startRead = (): void => void resolveIfGone().catch(reject);
+      const listener = { onWatching: startRead, onDeletion: trustsEvent ? resolve : startRead };
+      watchDeletions(client, key, stop.signal, listener).catch(reject);
+    });
+  } finally {
+    stop.abort();
   }
-  await new Promise<void>((resolve, reject) => void follow(resolve, reject).catch(reject)).finally(() => stop.abort());
+}
+
+interface DeletionListener {
+  /** The watch has started or resumed. It may have missed an earlier deletion. */
+  onWatching(): void;
+  onDeletion(): void;
+}
+
+/** Watches a key until the signal fires or the watch fails. After a compaction, it starts a new watch. */
+async function watchDeletions(
+  client: ConcurrencyClient,
+  key: Uint8Array,
+  signal: AbortSignal,
+  listener: DeletionListener,
+): Promise<never> {
+  const spec = { key, filters: [WatchCreateRequest_FilterType.NOPUT] };
+  for await (const update of client.watch.watch(spec, { signal, yieldCreated: true, yieldResumed: true })) {
+    if (update.compactRevision > 0n) return watchDeletions(client, key, signal, listener);
+    if (update.canceled) throw cancellationError(update);
+    const hasDeletion = update.events.some(({ type }) => type === Event_EventType.DELETE);
+    if (hasDeletion) listener.onDeletion();
+    else if (update.created) listener.onWatching();
+  }
+  throw signal.aborted ? interrupted() : lostWatcher();
 }
 
 /**
