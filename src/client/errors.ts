@@ -97,7 +97,7 @@ export function explanationLines(explanations: readonly Explanation[]): Detail[]
 }
 
 /** An HTTP request to a member, such as for its metrics, has timed out or has got an unexpected status. */
-export class PageError extends Error {
+export class HttpRequestError extends Error {
   /** The HTTP status, or `timeout` if no complete answer came in time. */
   readonly reason: number | 'timeout';
   /** False if the time ran out before a connection was made, as behind a firewall. */

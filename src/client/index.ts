@@ -23,8 +23,8 @@ export {
   type ClientErrorKind,
   type Explanation,
   explanationLines,
+  HttpRequestError,
   type Obstacle,
-  PageError,
 } from './errors.ts';
 export { type ClientDeps, openClient } from './open.ts';
 export { pause, within } from './pause.ts';

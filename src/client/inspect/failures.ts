@@ -1,6 +1,6 @@
 /** Tells the failures of an HTTP request apart by their codes, so that nothing depends on the wording of a message. */
 import { codeOf } from '../../base/index.ts';
-import { PageError } from '../errors.ts';
+import { HttpRequestError } from '../errors.ts';
 
 /**
  * Why no connection was made.
@@ -21,7 +21,7 @@ const BY_CODE = new Map<unknown, ConnectFailure>([
 
 /** Returns undefined if the error is not a failure to connect. */
 export function connectFailureOf(error: Error): ConnectFailure | undefined {
-  if (error instanceof PageError) return error.reason === 'timeout' ? 'timeout' : undefined;
+  if (error instanceof HttpRequestError) return error.reason === 'timeout' ? 'timeout' : undefined;
   if ('syscall' in error && String(error.syscall).startsWith('getaddrinfo')) return 'unresolved';
   return BY_CODE.get(codeOf(error));
 }

@@ -1,6 +1,6 @@
 import type { Reach } from '../config.ts';
 import { readEndpoints } from '../endpoints/endpoints.ts';
-import { PageError } from '../errors.ts';
+import { HttpRequestError } from '../errors.ts';
 import { type HttpAnswer, httpGet } from './http.ts';
 
 /** One value of a metric: `name{label="value"} 1.5`. */
@@ -26,7 +26,7 @@ export const readMetrics = async (url: string, reach: Reach, timeoutMs: number):
 /** Like `readMetrics`, without parsing them. */
 export async function fetchMetrics(url: string, reach: Reach, timeoutMs: number): Promise<string> {
   const { status, text } = await fetchPage(url, '/metrics', reach, timeoutMs);
-  if (status !== 200) throw new PageError(status);
+  if (status !== 200) throw new HttpRequestError(status);
   return text;
 }
 

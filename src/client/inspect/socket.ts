@@ -6,7 +6,7 @@ import { connectTls, OwnFailureCode, type TlsOptions } from '../../protocol/grpc
 import { openTunnel } from '../../protocol/grpc/tunnel.ts';
 import type { Reach } from '../config.ts';
 import { type Endpoint, readEndpoints } from '../endpoints/endpoints.ts';
-import { PageError } from '../errors.ts';
+import { HttpRequestError } from '../errors.ts';
 import { chooseProxy } from '../endpoints/node-maker.ts';
 import { within } from '../pause.ts';
 import { readTls } from '../tls/tls.ts';
@@ -40,7 +40,7 @@ export async function withSocket<T>(
   } catch (error) {
     const wasConnected = socket?.connecting === false;
     socket?.destroy();
-    if (signal.aborted) throw new PageError('timeout', { cause: error, wasConnected });
+    if (signal.aborted) throw new HttpRequestError('timeout', { cause: error, wasConnected });
     const code = codeOf(error);
     if (reach.tunnel === undefined || (code !== 'ECONNRESET' && code !== OwnFailureCode.Closed)) throw error;
     throw new Error(reach.tunnel.explain(address).cause, { cause: error });

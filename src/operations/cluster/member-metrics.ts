@@ -6,7 +6,7 @@ import { messageOf } from '../../base/index.ts';
 import { withoutPassword } from '../../base/etcd/endpoint-passwords.ts';
 import { formatId } from '../../base/etcd/member-ids.ts';
 import { withoutScheme } from '../../base/etcd/member-urls.ts';
-import { PageError } from '../../client/index.ts';
+import { HttpRequestError } from '../../client/index.ts';
 import type { Sample } from '../../client/inspect/index.ts';
 import type { ClusterAccess } from '../cluster-access.ts';
 import type { Inspector } from './inspector.ts';
@@ -86,11 +86,11 @@ export async function findMetrics(
     };
   const failure = failures.get(endpoint);
   // A gRPC proxy forwards a member's metrics, and answers with status 500 if that member is down.
-  const isPassing = failure instanceof PageError && (failure.reason === 'timeout' || failure.reason === 500);
+  const isPassing = failure instanceof HttpRequestError && (failure.reason === 'timeout' || failure.reason === 500);
   if (isPassing) return { error: messageOf(failure), isRuledOut: false };
   const timedOut = (wasConnected: boolean): string[] =>
     [...failures].flatMap(([url, error]) =>
-      error instanceof PageError && error.reason === 'timeout' && error.wasConnected === wasConnected ? url : [],
+      error instanceof HttpRequestError && error.reason === 'timeout' && error.wasConnected === wasConnected ? url : [],
     );
   const [slow] = timedOut(true);
   if (slow !== undefined) return { error: `${slow}: ${messageOf(failures.get(slow))}`, isRuledOut: false };

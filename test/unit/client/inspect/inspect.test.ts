@@ -12,7 +12,7 @@ import {
   readServedCertificate,
 } from '../../../../src/client/inspect/index.ts';
 import { connectFailureOf } from '../../../../src/client/inspect/failures.ts';
-import { PageError, type TlsFiles } from '../../../../src/client/index.ts';
+import { HttpRequestError, type TlsFiles } from '../../../../src/client/index.ts';
 import {
   type Authority,
   type CertificatePair,
@@ -123,8 +123,8 @@ describe('a peer URL that does not answer', () => {
     ['no-route', Object.assign(new Error('x'), { code: 'ENETUNREACH', syscall: 'connect' })],
     ['unresolved', Object.assign(new Error('x'), { code: 'ENOTFOUND', syscall: 'getaddrinfo' })],
     ['unresolved', Object.assign(new Error('x'), { code: 'EAI_AGAIN', syscall: 'getaddrinfo' })],
-    ['timeout', new PageError('timeout')],
-    [undefined, new PageError(404)],
+    ['timeout', new HttpRequestError('timeout')],
+    [undefined, new HttpRequestError(404)],
     [undefined, new Error('no answer in time')],
   ])('the reason %s of a failed connection comes from the codes of the error', (reason, error) => {
     expect(connectFailureOf(error)).toBe(reason);

@@ -1,6 +1,6 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { Deadline } from '../../../../src/base/index.ts';
-import { type ClientConfig, PageError } from '../../../../src/client/index.ts';
+import { type ClientConfig, HttpRequestError } from '../../../../src/client/index.ts';
 import { parseMetrics } from '../../../../src/client/inspect/index.ts';
 import { createInspector, findMetrics, observePeers } from '../../../../src/operations/cluster/index.ts';
 import type { ClusterAccess } from '../../../../src/operations/index.ts';
@@ -61,9 +61,9 @@ describe('findMetrics', () => {
   });
 
   it.each([
-    [new PageError('timeout'), false],
-    [new PageError(500), false],
-    [new PageError(404), true],
+    [new HttpRequestError('timeout'), false],
+    [new HttpRequestError(500), false],
+    [new HttpRequestError(404), true],
     [new Error('status 500, no answer in time'), true],
   ])('after "%s" at the endpoint, findMetrics rules the metrics out: %s', async (failure, isRuledOut) => {
     const { deps } = network(() => {
@@ -85,7 +85,7 @@ describe('findMetrics', () => {
     ['before a connection is taken for a firewall', false, { isRuledOut: true, blocked: ['https://127.0.9.1:2383'] }],
   ])('a timeout at a usual port %s', async (_, wasConnected, expected) => {
     const { deps } = network((url) => {
-      if (url.endsWith(':2383')) throw new PageError('timeout', { wasConnected });
+      if (url.endsWith(':2383')) throw new HttpRequestError('timeout', { wasConnected });
       return undefined;
     });
     expect(await findMetrics(deps, { endpoint: own, status: { header: { member_id: 1n } } })).toMatchObject(expected);
