@@ -27,8 +27,13 @@ export const LOGIN_VARIABLES = ['ETCDCTL_USER', 'ETCDCTL_PASSWORD'];
  */
 export function chooseContext(env: Environment, typed: ReadonlyMap<string, unknown>): string {
   if (typed.has('context')) return String(typed.get('context'));
-  if (accessFlags.some((flag) => typed.has(flag) || env[variableName(flag)])) return '';
+  if (setsAny(accessFlags, env, typed)) return '';
   return env['ETCDCTL_CONTEXT'] ?? readingContexts(() => currentContext(env));
+}
+
+/** Whether any of the flags is on the command line, or is set by its variable. */
+function setsAny(flags: readonly string[], env: Environment, given: Pick<ReadonlySet<string>, 'has'>): boolean {
+  return flags.some((flag) => given.has(flag) || env[variableName(flag)]);
 }
 
 /**
@@ -50,36 +55,53 @@ export const declinesContexts = (env: Environment, given: ReadonlySet<string>): 
   given.has('context') || env['ETCDCTL_CONTEXT'] === '';
 
 /** Returns the flags on the command line that ask for this node's member. */
-export const localFlagsOf = (typed: ReadonlyMap<string, unknown>): string[] =>
-  typed.get('local') === false ? [] : ['local', 'localMember', 'localRoot'].filter((flag) => typed.get(flag));
+export function localFlagsOf(typed: ReadonlyMap<string, unknown>): string[] {
+  if (typed.get('local') === false) return [];
+  return ['local', 'localMember', 'localRoot'].filter((flag) => typed.get(flag));
+}
 
 /** Whether flags or variables replace the current context although they do not say which cluster to use instead. */
 export function hasOnlyCredentials(env: Environment, given: ReadonlySet<string>): boolean {
-  const isSet = (flag: string): boolean => given.has(flag) || Boolean(env[variableName(flag)]);
-  return !targetFlags.some(isSet) && accessFlags.some(isSet);
+  return setsAny(accessFlags, env, given) && !setsAny(targetFlags, env, given);
 }
 
 /**
  * For a command line that uses no context, returns the name of the context that the user may have expected it to use.
  * Scripts for Go's etcdctl give their own endpoints, and do not expect the current context.
  */
-export function replacedContext(
+export function replacedContext(io: Io, given: ReadonlySet<string>, use: SettingsSource['use']): string | undefined {
+  const { env } = io;
+  if (declinesContexts(env, given)) return undefined;
+  if (env['ETCDCTL_CONTEXT'] !== undefined) return env['ETCDCTL_CONTEXT'];
+  if (!mayExpectCurrentContext(io, given, use)) return undefined;
+  return currentContextIfReadable(env);
+}
+
+function mayExpectCurrentContext(
   { env, stderr, isKubectlPlugin }: Io,
   given: ReadonlySet<string>,
   use: SettingsSource['use'],
-): string | undefined {
-  if (declinesContexts(env, given)) return undefined;
-  if (env['ETCDCTL_CONTEXT'] !== undefined) return env['ETCDCTL_CONTEXT'];
-  if (targetFlags.some((flag) => given.has(flag))) return undefined;
-  if (use !== 'write' && (isKubectlPlugin === true || !hasOnlyCredentials(env, given))) return undefined;
-  if (hasTargetVariable(env) && !stderr.isTty) return undefined;
-  // A command that uses no context does not depend on this file.
-  return attempt(() => currentContext(env)) || undefined;
+): boolean {
+  const hasTargetFlag = targetFlags.some((flag) => given.has(flag));
+  if (hasTargetFlag) return false;
+  const isScriptWithTarget = hasTargetVariable(env) && !stderr.isTty;
+  if (isScriptWithTarget) return false;
+  if (use === 'write') return true;
+  if (isKubectlPlugin === true) return false;
+  return hasOnlyCredentials(env, given);
 }
 
 /** Spares the scripts of Go's etcdctl, which have a login in their variables, the code that reads a context. */
-export const mayHaveContexts = (env: Environment): boolean =>
-  Boolean(env['ETCDCTL_CONTEXT'] ?? attempt(() => currentContext(env)));
+export function mayHaveContexts(env: Environment): boolean {
+  const name = env['ETCDCTL_CONTEXT'] ?? currentContextIfReadable(env);
+  return Boolean(name);
+}
+
+/** For a command that uses no context, and so must not fail if the file is unreadable. */
+function currentContextIfReadable(env: Environment): string | undefined {
+  const name = attempt(() => currentContext(env));
+  return name === '' ? undefined : name;
+}
 
 export const hasTargetVariable = (env: Environment): boolean => targetFlags.some((flag) => env[variableName(flag)]);
 
