@@ -19,6 +19,8 @@ export interface Totals {
   more: boolean;
 }
 
+type KeyTest = (kv: KeyValue) => boolean;
+
 /**
  * Yields the keys of the response. Keys that are equal in the sort target stay in key order.
  * @param keys all keys of the range, in key order
@@ -27,7 +29,7 @@ export async function* selectKeys(
   keys: AsyncIterable<LiveKey>,
   request: Init<RangeRequest>,
   totals: Totals,
-  isCounted?: (kv: KeyValue) => boolean,
+  isCounted?: KeyTest,
 ): AsyncGenerator<LiveKey> {
   const { sort_order: order = NONE, sort_target: target = KEY, limit = 0n } = request;
   const maximum = limit > 0n ? Number(limit) : Infinity;
@@ -38,17 +40,22 @@ export async function* selectKeys(
   const unsorted: { key: LiveKey; by: bigint | Uint8Array }[] = [];
   let matches = 0;
   for await (const key of keys) {
-    if (isCounted?.(key.peek()) !== false) totals.count++;
-    if (matches >= considered || filter?.(key.peek()) === false) continue;
-    totals.more = ++matches > maximum;
+    if (passes(key, isCounted)) totals.count++;
+    if (matches >= considered) continue;
+    if (!passes(key, filter)) continue;
+    matches++;
+    totals.more = matches > maximum;
     if (request.count_only === true) continue;
     if (isSorted) unsorted.push({ key, by: sortField(key, target) });
-    else if (!totals.more) yield key;
+    else if (matches <= maximum) yield key;
   }
   const sign = order === DESCEND ? -1 : 1;
   unsorted.sort((a, b) => sign * compare(a.by, b.by));
   for (const { key } of unsorted.slice(0, maximum)) yield key;
 }
+
+/** Without a test, every key passes and none is decoded. */
+const passes = (key: LiveKey, test: KeyTest | undefined): boolean => test === undefined || test(key.peek());
 
 /** Only a sort by value keeps the values in memory. */
 function sortField(key: LiveKey, target: RangeRequest['sort_target']): KeyValue['version' | 'value'] {

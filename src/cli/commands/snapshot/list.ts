@@ -71,13 +71,23 @@ async function run(context: Context, directory: string): Promise<void> {
   ).finally(() => bar.clear());
   context.print.report(backupsReport(list));
   if (list.length === 0) return checkOthers(context, directory);
+  if (await hasOtherSnapshots(directory, list))
+    context.inform(warning`snapshots with other names were not verified; to check all: ${verifyCommand(directory)}`);
+  const unsound = list.filter(({ problem }) => problem !== '').length;
+  const hasUnchecked = list.some(({ isUnchecked }) => isUnchecked);
+  if (unsound > 0) throw commandError(verdict(unsound, list.length, hasUnchecked));
+}
+
+async function hasOtherSnapshots(directory: string, list: readonly KeptSnapshot[]): Promise<boolean> {
   const { namesSnapshot } = await import('../../../operations/backup/check/index.ts');
   const listed = new Set(list.map(({ path }) => basename(path)));
-  if (nodeFiles.list(directory).some((name) => !listed.has(name) && namesSnapshot(name)))
-    context.inform(warning`snapshots with other names were not verified; to check all: ${verifyCommand(directory)}`);
-  const damaged = list.filter(({ problem }) => problem !== '').length;
-  const state = list.some(({ isUnchecked }) => isUnchecked) ? 'not known to be sound' : 'damaged';
-  if (damaged > 0) throw commandError(`${damaged} of ${list.length} snapshots ${state}`);
+  return nodeFiles.list(directory).some((name) => !listed.has(name) && namesSnapshot(name));
+}
+
+/** @param hasUnchecked whether the check of a snapshot stopped without a result */
+function verdict(unsound: number, total: number, hasUnchecked: boolean): string {
+  const state = hasUnchecked ? 'not known to be sound' : 'damaged';
+  return `${unsound} of ${total} snapshots ${state}`;
 }
 
 const verifyCommand = (directory: string): ShellCommand => etcdutl`snapshot verify ${directory}`;
@@ -104,8 +114,7 @@ async function checkOthers(context: Context, directory: string): Promise<void> {
     ...stopped.map((backup) => `${fileText(backup)}: ${printable(backup.detail)}`),
   ];
   if (details.length === 0) return;
-  const state = stopped.length > 0 ? 'not known to be sound' : 'damaged';
-  throw commandError(`${details.length} of ${backups.length} snapshots ${state}`, details);
+  throw commandError(verdict(details.length, backups.length, stopped.length > 0), details);
 }
 
 export const command = defineCommand({
