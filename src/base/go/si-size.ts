@@ -28,14 +28,14 @@ function roundHalfToEven(value: number): number {
   return value % 1 === 0.5 && whole % 2 === 1 ? whole - 1 : whole;
 }
 
-const unitBytes: Readonly<Record<string, bigint>> = {
+const decimalFactors: Readonly<Record<string, bigint>> = {
   '': 1n,
   k: 1000n,
   m: 1000n ** 2n,
   g: 1000n ** 3n,
   t: 1000n ** 4n,
 };
-const binaryUnitBytes: Readonly<Record<string, bigint>> = { k: 1n << 10n, m: 1n << 20n, g: 1n << 30n, t: 1n << 40n };
+const binaryFactors: Readonly<Record<string, bigint>> = { k: 1n << 10n, m: 1n << 20n, g: 1n << 30n, t: 1n << 40n };
 
 /**
  * Parses a size such as `512`, `100MB`, `100MiB` or Kubernetes' `100Mi` into bytes. Returns undefined if the text is
@@ -43,7 +43,8 @@ const binaryUnitBytes: Readonly<Record<string, bigint>> = { k: 1n << 10n, m: 1n 
  */
 export function parseSize(text: string): bigint | undefined {
   const [, whole, fraction = '', unit = '', binary] = /^(\d+)(?:\.(\d{1,9}))?\s*([kmgt]?)(i?)b?$/i.exec(text) ?? [];
-  const factor = (binary ? binaryUnitBytes : unitBytes)[unit.toLowerCase()];
+  const factors = binary ? binaryFactors : decimalFactors;
+  const factor = factors[unit.toLowerCase()];
   if (whole === undefined || factor === undefined) return undefined;
   return (BigInt(whole + fraction) * factor) / 10n ** BigInt(fraction.length);
 }

@@ -7,12 +7,12 @@ interface Answer {
   readonly header: ResponseHeader | undefined;
 }
 
-/** @param peerUrls the value of `--peer-urls` as it was typed; by default the URLs of the member */
 export function addedLine(response: MemberAddResponse): string {
   const how = response.member?.isLearner === true ? ' as learner' : '';
   return `Member ${wide(response.member?.ID)} added${how} to ${clusterOf(response)}`;
 }
 
+/** @param peerUrls the value of `--peer-urls` as it was typed; by default the URLs of the member */
 export const addedText = (response: MemberAddResponse, name: string, peerUrls?: string): string =>
   `${addedLine(response)}\n\n${startSettings(response, name, peerUrls)}`;
 
