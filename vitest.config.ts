@@ -3,7 +3,7 @@ import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { defineConfig } from 'vitest/config';
 import { DEPTH } from './test/support/depth.ts';
-import { ALONE, GATE, isHeavy, isListed, QUICK, SCENARIOS, workerOf } from './test/tiers.ts';
+import { ALONE, GATE, isHeavy, isListed, QUICK, requireTiers, SCENARIOS, workerOf } from './test/tiers.ts';
 
 const root = import.meta.dirname;
 
@@ -32,6 +32,8 @@ function projectsOf(file: string): string[] {
 const files = readdirSync(join(root, 'test'), { recursive: true, encoding: 'utf8' })
   .filter((name) => name.endsWith('.test.ts'))
   .map((name) => ({ path: `test/${name}`, projects: projectsOf(`test/${name}`) }));
+
+requireTiers(files.map(({ path }) => path));
 
 const filesOf = (name: string): string[] =>
   files.filter(({ projects }) => projects.includes(name)).map(({ path }) => path);

@@ -1,6 +1,6 @@
 /**
  * When each test file runs, and what it may take of the machine. A path that ends with a slash stands for a folder.
- * A file that no tier lists runs only in the full run.
+ * Each file below test/integration needs a tier. Any other file that no tier lists runs only in the full run.
  */
 const inFolder = (folder: string, ...names: string[]): string[] =>
   names.map((name) => `test/${folder}/${name}.test.ts`);
@@ -85,6 +85,132 @@ export const GATE = [
   // Containers, shares and other hosts.
   ...inFolder('integration/package/standalone', 'container', 'hosts'),
 ];
+
+/** The files below test/integration that run only in the full run. A folder is not listed, as it would hide a new file. */
+export const FULL_ONLY = [
+  ...inFolder(
+    'integration/cli',
+    'json-reference',
+    'kubernetes',
+    'new-supervisor',
+    'nohup',
+    'old-layout',
+    'pasted-text',
+    'unfinished',
+  ),
+  ...inFolder('integration/cli/browser', 'browse', 'changes'),
+  ...inFolder('integration/cli/certificates', 'servers', 'verdicts'),
+  ...inFolder(
+    'integration/cli/commands',
+    'check',
+    'completion',
+    'edits',
+    'field-managers',
+    'hints',
+    'limited-user',
+    'lock-process',
+    'lock-timeout',
+    'make-mirror',
+    'mirror-checkpoint',
+    'one-cluster',
+    'printed-hints',
+    'put-ttl',
+    'quiet',
+    'readers',
+    'script-input',
+    'shells',
+    'stdin',
+    'yaml-readers',
+  ),
+  ...inFolder('integration/cli/contexts', 'real', 'wrappers'),
+  ...inFolder('integration/cli/kubectl', 'fetch-certificates', 'route'),
+  ...inFolder('integration/cli/limits', 'inputs', 'lost-backlog', 'small-disk'),
+  ...inFolder('integration/cli/local', 'local', 'real-layouts'),
+  ...inFolder('integration/cli/scripts', 'pipes', 'requested-features'),
+  ...inFolder('integration/client/calls', 'calls', 'concurrency', 'go-concurrency', 'watch'),
+  ...inFolder('integration/client/dialing', 'ways'),
+  ...inFolder('integration/client/library', 'authorities', 'grpc-proxy', 'identity'),
+  ...inFolder('integration/client/streams', 'ends', 'two-holders'),
+  ...inFolder('integration/client/streams/bad-days', 'judge'),
+  ...inFolder(
+    'integration/offline/files',
+    'fuzz',
+    'hashkv',
+    'migrate',
+    'offline-large',
+    'offline-status',
+    'offline',
+    'runbook',
+    'snapshot-matrix',
+  ),
+  ...inFolder('integration/offline/rescue', 'migrated', 'previous-commit', 'unfinished'),
+  ...inFolder('integration/operations/auth', 'lost-password'),
+  ...inFolder('integration/operations/doctor', 'client-needs', 'faults', 'layouts', 'node-files', 'objects'),
+  ...inFolder('integration/operations/doctor/healthy', 'states'),
+  ...inFolder(
+    'integration/operations/doctor/incidents',
+    'capacity',
+    'container',
+    'cpu',
+    'edits',
+    'failures',
+    'file-systems',
+    'gateway',
+    'logged',
+    'membership',
+    'mistakes',
+    'objects',
+    'other-cluster',
+    'other-data',
+    'peer-urls',
+    'resources',
+    'warnings',
+    'whole-way',
+  ),
+  ...inFolder('integration/operations/maintenance', 'alarm-resolve', 'defrag'),
+  ...inFolder('integration/operations/members', 'blocked-change', 'replace'),
+  ...inFolder('integration/operations/past', 'mass-undo', 'restored-source', 'same-answers'),
+  ...inFolder('integration/operations/proxies', 'readers'),
+  ...inFolder('integration/operations/recovery', 'old-data'),
+  ...inFolder('integration/operations/releases', 'dumps', 'v2-keys'),
+  ...inFolder('integration/operations/undo', 'hints', 'model', 'namespace', 'space'),
+  ...inFolder('integration/operations/upgrade', 'certificates', 'rolling', 'settings'),
+  ...inFolder('integration/package', 'debug', 'generated', 'man-pages'),
+  ...inFolder('integration/package/examples', 'project', 'v2-keys'),
+  ...inFolder('integration/package/install', 'git', 'matrix', 'pages'),
+  ...inFolder('integration/package/platforms', 'emulated', 'macos-file'),
+  ...inFolder(
+    'integration/package/standalone',
+    'alone',
+    'bytes.property',
+    'connections',
+    'empty-root-clients',
+    'empty-root',
+    'foreign-roots',
+    'large',
+    'machine',
+    'ordinary-system',
+    'pack',
+    'processors',
+    'release',
+    'runtime-parts',
+    'same-results',
+    'server',
+    'start-code',
+    'work',
+  ),
+  ...inFolder('integration/server/beside-etcd', 'auth', 'gateway', 'members', 'requests', 'zero-flags'),
+  ...inFolder('integration/server/process', 'broken-peers', 'life-cycle', 'metrics', 'removal'),
+];
+
+/** Throws if a file below test/integration has no tier, so that no new file stays out of the gate unnoticed. */
+export function requireTiers(files: readonly string[]): void {
+  const listed = [...QUICK, ...GATE, ...FULL_ONLY];
+  const hasTier = (file: string): boolean => isHeavy(file) || isListed(listed, file);
+  const missing = files.filter((file) => file.startsWith('test/integration/') && !hasTier(file));
+  if (missing.length === 0) return;
+  throw new Error(`no tier for ${missing.join(', ')}. Add each file to QUICK, GATE or FULL_ONLY in test/tiers.ts`);
+}
 
 /** The causes of the incidents that `doctor` has to cure in the gate. */
 export const GATE_INCIDENTS = [
