@@ -4,6 +4,7 @@ import { type Client, ClientError, type WatchUpdate } from '../../../src/client/
 import { OperationError } from '../../../src/base/operation-error.ts';
 import type { ClusterAccess } from '../../../src/operations/index.ts';
 import { DeleteRangeRequest, PutRequest, RangeRequest, TxnRequest } from '../../../src/protocol/wire/gen/rpc/kv.ts';
+import type { Init } from '../../../src/protocol/wire/index.ts';
 import {
   bytes,
   del,
@@ -22,6 +23,10 @@ import { MadeUpMachine } from './temporary-space.ts';
 import { linesOf } from '../advice.ts';
 
 export { bytes, text };
+
+type Method = 'range' | 'put' | 'del' | 'txn' | 'grant' | 'status';
+/** A request has only the fields of its method. */
+type Request = Init<RangeRequest & PutRequest & DeleteRangeRequest & TxnRequest>;
 
 export const rpcError = (message: string, code: number): ClientError => new ClientError('rpc', message, { code });
 export const unavailable = (): ClientError => rpcError('etcdserver: no leader', 14);
@@ -51,7 +56,7 @@ export class KeyStore {
   /** Sizes that the member reports. */
   sizes: { dbSize?: bigint; dbSizeInUse?: bigint; dbSizeQuota?: bigint } = {};
   /** Runs before each request, and may fail it. */
-  before: (method: string, request: object) => Error | void = () => undefined;
+  before: (method: Method, request: Request) => Error | void = () => undefined;
   /**
    * Callbacks that run when a watch has delivered all events. Each may return an update. If it changes nothing, the
    * watch is canceled.
@@ -140,7 +145,7 @@ export class KeyStore {
     return this.#world.store;
   }
 
-  #answer<T extends object>(method: string, request: object, work: () => T) {
+  #answer<T extends object>(method: Method, request: Request, work: () => T) {
     const failure = this.before(method, request);
     if (failure) return failure;
     try {

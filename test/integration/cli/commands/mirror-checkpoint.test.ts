@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { type Client, openClient } from '../../../../src/client/index.ts';
 import { defaultSettings } from '../../../../src/cli/connection/settings.ts';
 import { utf8 } from '../../../support/bytes.ts';
@@ -45,6 +45,22 @@ describeEtcd('make-mirror --once and --checkpoint, on etcd', (release) => {
       ['make-mirror', ...words, '--endpoints', clusters[0]!.endpoints.join(), clusters[1]!.endpoints.join()],
       open,
     );
+  /** Starts a mirror that follows the source. It runs until the returned function is called, or the test ends. */
+  const startMirror = (words: readonly string[]): (() => Promise<void>) => {
+    const clients: Client[] = [];
+    const running = mirror(words, async (config, deps) => {
+      const client = await openClient(config, deps);
+      clients.push(client);
+      return client;
+    });
+    // Only a signal to the whole process would interrupt a mirror, but it also ends when its clients are closed.
+    const stop = async (): Promise<void> => {
+      for (const client of clients) client.close();
+      await running;
+    };
+    onTestFinished(stop);
+    return stop;
+  };
 
   it('make-mirror --once copies the keys, and leaves other keys at the destination alone', async () => {
     for (const key of ['a', 'b', 'c']) await put(`once/${key}`, key);
@@ -89,17 +105,18 @@ describeEtcd('make-mirror --once and --checkpoint, on etcd', (release) => {
       err: 'Warning: the copy is unfinished: this run has copied 50 of 100 keys\nError: killed\n',
     });
     await del('live/0');
-    void mirror(words);
+    const stopFirst = startMirror(words);
     await until(async () => !readFileSync(file, 'utf8').includes('"revision":0}'));
     await put('live/new', 'followed');
     await until(async () => (await pairs(target, 'live/')).includes('new=followed'));
     expect(await pairs(target, 'live/')).toEqual(await pairs(source, 'live/'));
+    await stopFirst();
     // A checkpoint in the past, whose next revision is compacted.
     const past = join(directory, 'past');
     writeFileSync(past, readFileSync(file, 'utf8'));
     const { header } = await put('live/last', 'x');
     await source.kv.compact({ revision: header?.revision ?? 0n });
-    void mirror(['--prefix=live/', `--checkpoint=${past}`]);
+    startMirror(['--prefix=live/', `--checkpoint=${past}`]);
     await until(async () => (await pairs(target, 'live/')).includes('last=x'));
     expect(await pairs(target, 'live/')).toEqual(await pairs(source, 'live/'));
   });

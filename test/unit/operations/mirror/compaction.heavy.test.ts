@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { denied, KeyStore, refusalOf, rpcError, text, unavailable } from '../../../support/fakes/key-store.ts';
+import { bytes, denied, KeyStore, refusalOf, rpcError, text, unavailable } from '../../../support/fakes/key-store.ts';
 import { scene, watchEnded } from './scene.ts';
 
 const plain = { checkpoint: undefined };
@@ -19,8 +19,8 @@ function changeAndCompact(from: KeyStore, round = 0): void {
 /** Compacts the source before each of the first `times` pages that are read at a given revision. */
 function compactDuringReads(from: KeyStore, times: number): void {
   let round = 0;
-  from.before = (_, request) => {
-    const isLaterPage = Reflect.get(request, 'revision') > 0n && Reflect.get(request, 'limit') > 0n;
+  from.before = (_, { revision = 0n, limit = 0n }) => {
+    const isLaterPage = revision > 0n && limit > 0n;
     if (isLaterPage && round < times) changeAndCompact(from, round++);
   };
 }
@@ -54,17 +54,15 @@ describe('a compaction of the source', () => {
   it('a mirror with --once gives a lease to a key that it finds only after a compaction', async () => {
     const { from, to, run } = scene(new KeyStore(many));
     const actions = [() => (from.put({ 'p/100': 'leased' }, from.grant(9n)), from.compact())];
-    from.before = (_, request) => (Reflect.get(request, 'revision') > 0n ? actions.pop()?.() : undefined);
+    from.before = (_, { revision = 0n }) => (revision > 0n ? actions.pop()?.() : undefined);
     await run(plain);
     expect(to.keys()['q/100']).toMatch(/^leased@\d/);
   });
 
   it('a mirror catches up if the changes during its first copy are compacted before it watches them', async () => {
     const { from, to, follow } = scene(new KeyStore(many));
-    to.before = (method, request) =>
-      method === 'put' && text(Object(request).key) === 'q/199' && from.keys()['p/101']
-        ? changeAndCompact(from)
-        : undefined;
+    to.before = (method, { key = bytes('') }) =>
+      method === 'put' && text(key) === 'q/199' && from.keys()['p/101'] ? changeAndCompact(from) : undefined;
     expect(await follow(plain)).toEqual(watchEnded);
     expect(to.keys()).toEqual(asCopied(from));
     expect(to.keys()).not.toHaveProperty('q/101');
@@ -115,8 +113,8 @@ describe('a restore that looks like a compaction', () => {
   /** Runs an action once, when the destination receives the last key of the first copy. */
   function atLastKey(to: KeyStore, action: () => void): void {
     const actions = [action];
-    to.before = (method, request) =>
-      method === 'put' && text(Object(request).key) === 'q/199' ? actions.pop()?.() : undefined;
+    to.before = (method, { key = bytes('') }) =>
+      method === 'put' && text(key) === 'q/199' ? actions.pop()?.() : undefined;
   }
 
   function failStatus(from: KeyStore, failure: () => Error, times = Infinity): void {
@@ -127,7 +125,7 @@ describe('a restore that looks like a compaction', () => {
   it('stops the first copy before it writes a key of the restored source', async () => {
     const { from, to, run } = scene(new KeyStore(many));
     const actions = [() => restore(from, { 'p/198': 'restored' })];
-    from.before = (_, request) => (Reflect.get(request, 'revision') > 0n ? actions.pop()?.() : undefined);
+    from.before = (_, { revision = 0n }) => (revision > 0n ? actions.pop()?.() : undefined);
     expect(await refusalOf(run(plain))).toEqual(message('it has begun a new raft log'));
     expect(to.keys()).toHaveProperty('q/100');
     expect(to.keys()).not.toHaveProperty('q/198');
@@ -163,9 +161,9 @@ describe('a restore that looks like a compaction', () => {
   it('is noticed by a key that was listed at a revision, and is then missing from that revision', async () => {
     const { from, to, follow } = scene(new KeyStore(many));
     atLastKey(to, () => (from.put({ 'p/199': 'new' }), from.compact()));
-    from.before = (method, request) => {
+    from.before = (method, { revision = 0n, range_end }) => {
       if (method === 'status') return denied();
-      const isSingleKey = Reflect.get(request, 'revision') > 0n && !Reflect.has(request, 'range_end');
+      const isSingleKey = revision > 0n && range_end === undefined;
       return isSingleKey ? from.replace({ ...older, a: '', b: '', c: '', d: '', e: '' }) : undefined;
     };
     expect(await follow(plain)).toEqual(message('"p/199" is no longer in revision 104'));
