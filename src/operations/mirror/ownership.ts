@@ -7,6 +7,8 @@ import type { Change, WriteChecks } from './types.ts';
 
 /** After this many keys, the mirror compares both clusters again instead of using more memory. */
 const MAX_KEYS = 1_000_000;
+/** The file of pending writes may have this many outdated revisions, and one more for each key. */
+const SPARE_REVISIONS = 10_000;
 
 export class Ownership implements WriteChecks {
   /** Set during `--resync`, which replaces the keys of other clients. */
@@ -19,6 +21,10 @@ export class Ownership implements WriteChecks {
   readonly #checked: bigint;
   /** The mod revisions of the keys that the mirror has written since. */
   readonly #revisions = new Map<string, bigint>();
+  /** The revisions of the mirror's puts since the last checkpoint, while it follows its source. */
+  readonly #unnoted: bigint[] = [];
+  /** How many more revisions are appended to the file of pending writes before that file is written anew. */
+  #room = -1;
 
   constructor(destination: Side, pending: PendingWrites) {
     this.#destination = destination;
@@ -47,6 +53,19 @@ export class Ownership implements WriteChecks {
       if (value === undefined) this.#revisions.delete(rawText(key));
       else this.#revisions.set(rawText(key), revision);
     }
+    // A deletion of a missing key makes no revision, and its answer may have that of another client.
+    if (this.isFollowing && changes.some(({ value }) => value !== undefined)) this.#unnoted.push(revision);
+  }
+
+  /** Lets the next session tell the mirror's revisions from others. Call this when the checkpoint covers all writes. */
+  settle(): void {
+    const revisions = this.#unnoted.splice(0);
+    this.#room -= revisions.length;
+    if (this.isFollowing && this.#room >= 0) return this.#pending.clear(revisions);
+    // A table that has overflowed lacks some of the mirror's revisions.
+    if (this.isFull && !this.isFollowing) return this.#pending.replace(this.#destination.revision, []);
+    this.#pending.replace(this.#checked, new Set(this.#revisions.values()));
+    this.#room = this.#revisions.size + SPARE_REVISIONS;
   }
 
   /**
@@ -58,10 +77,7 @@ export class Ownership implements WriteChecks {
       const [copy] = (await this.#destination.kv((kv, bounds) => kv.range({ key }, bounds))).kvs;
       if (copy === undefined || copy.mod_revision <= this.#revisionOf(key)) continue;
       const losesNothing = (value && equalBytes(value, copy.value)) || this.#pending.isLateWrite(key, copy.value);
-      if (!this.overwrites && !(losesNothing && copy.lease === 0n)) {
-        this.#pending.noteForeign(key, copy.mod_revision);
-        throw foreignWrite(key);
-      }
+      if (!this.overwrites && !(losesNothing && copy.lease === 0n)) throw foreignWrite(key);
       this.#revisions.set(rawText(key), copy.mod_revision);
     }
   }

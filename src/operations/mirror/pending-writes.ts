@@ -1,6 +1,9 @@
 /**
  * Tells the mirror's own writes from those of other clients. A mirror that is killed has written more than its
  * checkpoint says, so it first notes each put in the file `CHECKPOINT.pending`, as a line with a hash of key and value.
+ *
+ * A running mirror moves its checkpoint past foreign writes that it has not met. So the file begins with the revision up
+ * to which the destination was checked, and has a line for each later revision that the mirror has made itself.
  */
 import { createHash } from 'node:crypto';
 import { replacePrivateText } from '../../base/files/text-files.ts';
@@ -20,9 +23,8 @@ const LAST_LINES = 1024;
 const hashOf = (key: Uint8Array, value: Uint8Array): string =>
   createHash('sha256').update(`${key.length}:`).update(key).update(value).digest('hex').slice(0, 16);
 
-/** No put has this hash, because the text for a put begins with a digit. */
-const foreignHashOf = (key: Uint8Array, modRevision: bigint): string =>
-  createHash('sha256').update(`foreign ${modRevision}:`).update(key).digest('hex').slice(0, 16);
+const lineOf = (revision: bigint): string => revision.toString(16).padStart(16, '0');
+const linesOf = (revisions: Iterable<bigint>): string => Array.from(revisions, (own) => `\n${lineOf(own)}`).join('');
 
 export const foreignWrite = (key: Uint8Array): OperationError =>
   historyChanged(
@@ -35,7 +37,8 @@ export class PendingWrites {
   readonly #path: string;
   /** The hashes of puts that may arrive after the checkpoint has moved on. */
   readonly #late = new Set<string>();
-  #foreignLine = '';
+  /** The length of the part with revisions, which `clear` keeps. */
+  #keptBytes = 0;
   #open: { readonly file: ReturnType<FileSystem['open']>; size: number } | undefined;
 
   constructor(files: FileSystem, checkpointPath: string) {
@@ -48,27 +51,27 @@ export class PendingWrites {
     this.#append(changes.map(({ key, value }) => (value ? `\n${hashOf(key, value)}` : '')).join(''));
   }
 
-  /**
-   * Notes the foreign write that has stopped the mirror. It may be older than the checkpoint, and after a compaction of
-   * the source, nothing else would show it to the next run.
-   */
-  noteForeign(key: Uint8Array, modRevision: bigint): void {
-    this.#foreignLine = `\n${foreignHashOf(key, modRevision)}`;
-    this.#append(this.#foreignLine);
-  }
-
-  #append(lines: string): void {
+  #append(lines: string, at?: number): void {
     const file = this.#open?.file ?? this.#files.open(this.#path, this.#files.stat(this.#path) ? 'update' : 'create');
     this.#open ??= { file, size: file.size() };
-    writeFully(file, Buffer.from(lines), this.#open.size);
-    this.#open.size += lines.length;
+    writeFully(file, Buffer.from(lines), at ?? this.#open.size);
+    this.#open.size = (at ?? this.#open.size) + lines.length;
   }
 
-  /** Call this when the checkpoint covers all writes. */
-  clear(): void {
+  /** Drops the hashes, and adds revisions of the mirror. Call this after `replace`, when the checkpoint covers all writes. */
+  clear(revisions: Iterable<bigint>): void {
+    const lines = linesOf(revisions);
+    this.#append(lines, this.#keptBytes);
+    this.#keptBytes += lines.length;
+    this.#open?.file.truncate(this.#keptBytes);
+  }
+
+  /** Like `clear`, but also drops the revisions that were noted before. */
+  replace(checked: bigint, revisions: Iterable<bigint>): void {
     this.close();
-    this.#files.open(this.#path, 'replace').close();
-    if (this.#foreignLine !== '') this.#append(this.#foreignLine);
+    const text = `${checked}${linesOf(revisions)}`;
+    replacePrivateText(this.#files, this.#path, text, false);
+    this.#keptBytes = text.length;
   }
 
   close(): void {
@@ -91,27 +94,46 @@ export class PendingWrites {
     if (spareLines <= 0 || spareLines <= 2 * Number(await destination.count())) return;
     const isNoted = this.#read();
     const kept: string[] = [];
-    for await (const { key, value } of (await destination.read()).keys) {
-      const hash = hashOf(key, value);
-      if (isNoted(hash)) kept.push(hash);
-    }
+    for await (const { key, value, mod_revision: revision } of (await destination.read()).keys)
+      kept.push(...[hashOf(key, value), lineOf(revision)].filter(isNoted));
     this.close();
-    replacePrivateText(this.#files, this.#path, ['', ...kept, ...this.#lines(LAST_LINES)].join('\n'));
+    replacePrivateText(this.#files, this.#path, [this.#checked(), ...kept, ...this.#lines(LAST_LINES)].join('\n'));
   }
 
-  /** Returns a function that throws if another client has written a key of the destination since the checkpoint. */
+  /** Returns a function that throws if another client has written a key of the destination since it was checked. */
   guard({ revision, destRevision }: Pick<Checkpoint, 'revision' | 'destRevision'>): Guard {
     const isNoted = this.#files.stat(this.#path) && this.#read();
+    // Before the end of a first copy, the revisions in the file are those of an earlier mirror.
+    const checked = isNoted && revision > 0n ? this.#checked() : undefined;
+    const isSettled = (written: bigint) => checked === undefined || written <= checked || isNoted?.(lineOf(written));
     return ({ key, original, copy }) => {
-      if (copy !== undefined && isNoted?.(foreignHashOf(key, copy.mod_revision))) throw foreignWrite(key);
-      if (copy === undefined || destRevision === undefined || copy.mod_revision <= destRevision) return;
+      if (copy === undefined || destRevision === undefined) return;
+      if (copy.mod_revision <= destRevision && isSettled(copy.mod_revision)) return;
       // Earlier releases had no such file. They may have written any key that the source has changed.
       const isOwn = isNoted ? isNoted(hashOf(key, copy.value)) : (original?.mod_revision ?? 0n) > revision;
       if (!(isOwn || this.isLateWrite(key, copy.value)) || copy.lease !== 0n) throw foreignWrite(key);
     };
   }
 
-  /** Returns a test for a hash. A first copy may have more keys than a Set can hold. */
+  /** Returns undefined for a file of an earlier release. */
+  #checked(): bigint | undefined {
+    const digits = /^\d+/.exec(this.#bytes(LINE_BYTES, 0).toString('latin1'))?.[0];
+    return digits === undefined ? undefined : BigInt(digits);
+  }
+
+  /** Reads at most that many bytes, by default the last ones. */
+  #bytes(length: number, at?: number): Buffer {
+    const file = this.#files.open(this.#path, 'read');
+    try {
+      const bytes = Buffer.alloc(Math.min(file.size(), length));
+      readFully(file, bytes, at ?? file.size() - bytes.length);
+      return bytes;
+    } finally {
+      file.close();
+    }
+  }
+
+  /** Returns a test for a line. A first copy may have more keys than a Set can hold. */
   #read(): (hash: string) => boolean {
     const hashes = new BigUint64Array(Math.floor((this.#files.stat(this.#path)?.size ?? 0) / LINE_BYTES));
     let count = 0;
@@ -132,13 +154,7 @@ export class PendingWrites {
   /** Yields the hashes of the last lines, or of all lines. It skips a line that a full disk has cut off. */
   *#lines(last = Number.POSITIVE_INFINITY): Generator<string, undefined> {
     if (this.#files.stat(this.#path) === undefined) return;
-    const file = this.#files.open(this.#path, 'read');
-    const bytes = Buffer.alloc(Math.min(file.size(), last * LINE_BYTES));
-    try {
-      readFully(file, bytes, file.size() - bytes.length);
-    } finally {
-      file.close();
-    }
+    const bytes = this.#bytes(last * LINE_BYTES);
     for (let at = bytes.indexOf('\n'); at >= 0; at = bytes.indexOf('\n', at + 1)) {
       const line = bytes.toString('latin1', at + 1, at + LINE_BYTES);
       if (/^[\da-f]{16}$/.test(line)) yield line;

@@ -179,7 +179,7 @@ export class Session {
   /** Records that the destination is now equal to a revision of the source. */
   #saveEqual(revision: bigint, destRevision = this.#mirror.destination.revision): void {
     this.#save({ revision, destRevision });
-    this.#pending.clear();
+    this.#ownership.settle();
   }
 
   #saveProgress(): void {

@@ -53,6 +53,31 @@ describe('a mirror with a checkpoint', () => {
     expect(to.keys()).toMatchObject({ 'q/a': 'foreign' });
   });
 
+  it.each([
+    ['replaced', 'q/a'],
+    ['created', 'q/new'],
+  ])('after a compaction, a mirror keeps a key that another client has %s before the checkpoint', async (_, key) => {
+    const { from, to, follow, run } = await afterFirstRun();
+    from.onIdle = [() => (to.put({ [key]: 'foreign' }), from.put({ 'p/b': 'new' }))];
+    expect((await follow()).slice(0, 2)).toEqual(watchEnded);
+    from.put({ 'p/a': 'new' });
+    from.compact();
+    expect((await refusalOf(run())).slice(0, 2)).toEqual(foreignWrite(key));
+    expect(to.keys()).toMatchObject({ [key]: 'foreign' });
+    await run({ resync: true });
+    expect(to.keys()).toEqual({ ...copied, 'q/a': 'new', 'q/b': 'new' });
+  });
+
+  it('after a compaction, a mirror replaces what it has written itself before the checkpoint', async () => {
+    const { from, to, follow, run } = await afterFirstRun();
+    from.onIdle = [() => (to.put({ other: 'foreign' }), from.put({ 'p/a': 'old' })), () => from.put({ 'p/b': 'old' })];
+    await follow();
+    from.put({ 'p/a': 'new', 'p/b': 'new' });
+    from.compact();
+    await run();
+    expect(to.keys()).toEqual({ ...copied, 'q/a': 'new', 'q/b': 'new', other: 'foreign' });
+  });
+
   it('a running mirror goes on beside foreign keys that it does not touch', async () => {
     const { from, to, follow } = await afterFirstRun();
     from.onIdle = ['x', 'y'].map((value) => () => (to.put({ 'q/c': value }), from.put({ 'p/a': value })));
