@@ -139,7 +139,7 @@ const otherEntries = [
   '^src/host/machine/(examine|facts)/index\\.ts$',
   '^src/operations/backup/check/index\\.ts$',
   '^src/operations/(alarms|defrag)/report\\.ts$',
-  '^src/(protocol/grpc/tunnel|ecosystem/kubernetes/fields)\\.ts$',
+  '^src/(protocol/grpc/tunnel|ecosystem/kubernetes/(fields|registry-keys))\\.ts$',
   '^src/protocol/grpc/server/index\\.ts$',
   '^src/embed/sandbox/index\\.ts$',
   // The index exports only types and enum values. Codecs, JSON and errors are imported directly where they are used.
@@ -153,6 +153,8 @@ const otherEntries = [
   '^src/host/machine/pods/container\\.ts$',
   // The client library streams a snapshot without containing the backups.
   '^src/operations/backup/stream\\.ts$',
+  // `snapshot save` does not load the readers of a database, which the check of a safety copy needs.
+  '^src/operations/backup/safety-copy\\.ts$',
   // An embedded cluster opens clients with internal options.
   '^src/library/open\\.ts$',
   // The code that applies log entries, without the rest of the server.

@@ -34,17 +34,26 @@ const surroundingsOf = ({ io, replaces }: Run): Surroundings => ({
 const isV2 = (start: Start): boolean =>
   start.tool.name === 'etcdctl' && chooseApi(start.argv, surroundingsOf(start)) === 2;
 
+async function maskOf(argv: readonly string[]) {
+  const { secretMask } = await import('./program/mask-secrets.ts');
+  return secretMask(argv);
+}
+
+const runV2: Runner = async (start) => {
+  const v2 = await import('./v2/main.ts');
+  return v2.runV2(start);
+};
+
 /** The returned function takes a tool's command tree, and the arguments after the tool's name. Tests replace the client. */
 export const withChoiceOfApi =
   (runV3: Runner) =>
   async (tool: CommandNode, argv: readonly string[], io: Io, openClient = openRealClient): Promise<number> => {
-    const mayHaveSecret = MAY_BE_SECRET.test(argv.join('\n'));
-    const mask = mayHaveSecret ? (await import('./program/mask-secrets.ts')).secretMask(argv) : undefined;
+    const mask = MAY_BE_SECRET.test(argv.join('\n')) ? await maskOf(argv) : undefined;
     const first = { ...runOn(io, mask), tool, argv, openClient };
     try {
       const start = withSetting(tool.name === 'etcdctl' ? withoutInvalidApi(first) : first);
       const api = isV2(start) ? 2 : 3;
-      const run = api === 2 ? (await import('./v2/main.ts')).runV2 : runV3;
+      const run = api === 2 ? runV2 : runV3;
       // `kubectl etcdctl` replaces no old program, so v3 is no guess there.
       if (tool.name !== 'etcdctl' || (api === 3 && io.isKubectlPlugin)) return await run(start);
       const guess = guessOf(argv, surroundingsOf(start), api);

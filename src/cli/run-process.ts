@@ -26,7 +26,10 @@ async function runAndExit(tool: CommandNode): Promise<never> {
   keepIgnoringHangup();
   ignoreUnusedSignals();
   endFirstProcessOnSignals();
-  if (process.argv.some(mayStartChild)) (await import('./process/descriptors.ts')).noteInheritedDescriptors();
+  if (process.argv.some(mayStartChild)) {
+    const { noteInheritedDescriptors } = await import('./process/descriptors.ts');
+    noteInheritedDescriptors();
+  }
   process.on('uncaughtException', onCrash);
   // Unlike Node.js, Bun does not turn an unhandled rejection into an uncaught exception.
   process.on('unhandledRejection', onCrash);

@@ -3,14 +3,16 @@ import type { BadEndpoint, Endpoint } from './endpoints/endpoints.ts';
 import { type Explanation, explanationLines } from './errors.ts';
 import type { MemberAccess, SharedDiagnosis, Situation } from './explain/index.ts';
 
+type GrpcAccess = Omit<MemberAccess, 'health' | 'metrics'>;
+
 /** Collects the client's current state, from which explain/ derives the explanations of an error. */
 export class DiagnosticContext {
   readonly #config: ClientConfig;
   readonly #endpoints: readonly (Endpoint | BadEndpoint)[];
-  readonly #access: MemberAccess;
+  readonly #access: GrpcAccess;
   #quorum: SharedDiagnosis<Situation['quorum']> | undefined;
 
-  constructor(config: ClientConfig, endpoints: readonly (Endpoint | BadEndpoint)[], access: MemberAccess) {
+  constructor(config: ClientConfig, endpoints: readonly (Endpoint | BadEndpoint)[], access: GrpcAccess) {
     this.#config = config;
     this.#endpoints = endpoints;
     this.#access = access;
@@ -22,7 +24,11 @@ export class DiagnosticContext {
     const explain = await import('./explain/index.ts');
     // A call that succeeds may mean that the quorum is back.
     this.#quorum ??= new explain.SharedDiagnosis(() => this.#access.successes());
-    return this.#quorum.find(() => explain.askQuorum(this.#access));
+    const overHttp: Pick<MemberAccess, 'health' | 'metrics'> = {
+      health: (endpoint) => explain.fetchHealth(endpoint, this.#config),
+      metrics: (endpoint) => explain.fetchPeerMetrics(endpoint, this.#config),
+    };
+    return this.#quorum.find(() => explain.askQuorum({ ...this.#access, ...overHttp }));
   }
 
   now(): Situation {

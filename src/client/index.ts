@@ -8,10 +8,6 @@ export type {
   AuthApi,
   CallBounds,
   Client,
-  ClusterApi,
-  KvApi,
-  LeaseApi,
-  MaintenanceApi,
   WatchApi,
   WatchOptions,
   WatchSpec,
@@ -20,7 +16,6 @@ export type {
 export type { ClientConfig, ClientTunnel, Credentials, Reach, Redirects, TlsFiles } from './config.ts';
 export {
   ClientError,
-  type ClientErrorKind,
   type Explanation,
   explanationLines,
   HttpRequestError,

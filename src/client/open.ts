@@ -58,7 +58,7 @@ export interface ClientDeps extends StreamSettings {
  * @throws ClientError of kind `config` or `construction`
  */
 export async function openClient(config: ClientConfig, deps: ClientDeps = {}): Promise<Client> {
-  const tls = config.tls && (await (await import('./tls/tls.ts')).readTls(config.tls));
+  const tls = config.tls && (await loadTls(config.tls));
   for (const warning of tls?.warnings ?? []) deps.warn?.(warning);
   const endpoints = readEndpoints(config.endpoints, config.tls !== undefined);
   const makeNodes = nodeMaker(config, tls?.options ?? {}, {
@@ -74,8 +74,6 @@ export async function openClient(config: ClientConfig, deps: ClientDeps = {}): P
     get nodes() {
       return balancer.nodes;
     },
-    health: async (endpoint) => (await import('./explain/index.ts')).fetchHealth(endpoint, config),
-    metrics: async (endpoint) => (await import('./explain/index.ts')).fetchPeerMetrics(endpoint, config),
     successes: () => caller.successes,
     metadata: () => caller.metadata(),
     reach: async (clientUrls) => makeNodes(readEndpoints(clientUrls, config.tls !== undefined)),
@@ -125,6 +123,11 @@ async function firstConnection(balancer: Balancer, bounds: CallBounds): Promise<
   await balancer.ready(bounds).catch((error: unknown) => {
     if (!balancer.nodes.some(isAccepted)) throw error;
   });
+}
+
+async function loadTls(files: NonNullable<ClientConfig['tls']>) {
+  const { readTls } = await import('./tls/tls.ts');
+  return readTls(files);
 }
 
 /** Returns the function that converts the gRPC error of a call to a ClientError with causes and hints. */

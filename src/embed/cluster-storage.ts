@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { nodeFiles } from '../base/files/node-files.ts';
 import { type FileSystem, makeDirectoriesDurably, statIfPermitted } from '../base/index.ts';
+import { findMember } from '../offline/rescue/open-keys.ts';
 import { MemoryFiles } from './files/memory-files.ts';
 import { StartError } from './options.ts';
 import type { Settings } from './settings.ts';
@@ -21,7 +22,6 @@ export interface ClusterStorage {
  * @throws StartError, FileError
  */
 export async function makeClusterDirectory(directory: string): Promise<void> {
-  const { findMember } = await import('../offline/rescue/open-keys.ts');
   const hasLog = statIfPermitted(nodeFiles, join(directory, 'member', 'wal')) !== undefined;
   if (hasLog || (await findMember(nodeFiles, directory))) {
     throw new StartError(

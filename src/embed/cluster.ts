@@ -1,5 +1,6 @@
 import type { Etcd3 } from 'etcd3';
 import { type LogEvent, messageOf } from '../base/index.ts';
+import { openEtcd } from '../library/open.ts';
 import type { Address } from '../protocol/grpc/index.ts';
 import type { Login } from '../library/index.ts';
 import type {
@@ -106,7 +107,6 @@ export class EmbeddedCluster implements Cluster {
     member,
     ...options
   }: ClusterConnectOptions<unknown, Login> = {}) => {
-    const { openEtcd } = await import('../library/open.ts');
     const nodes = member === undefined ? this.members : [this.#nodes.find(member)];
     const { tls, credentials } = this;
     // An explicit `user: undefined` connects without a login, so that tests can check the permissions of an anonymous

@@ -6,7 +6,6 @@ import { ClusterEnvironment } from './cluster-environment.ts';
 import { openClusterStorage } from './cluster-storage.ts';
 import { clusterTls } from './cluster-tls.ts';
 import { EmbeddedCluster, type OpenEtcd3 } from './cluster.ts';
-import { firstKeys } from './data/first-keys.ts';
 import type { Beginning, MemberProcess } from './member-process.ts';
 import type { ClusterNode } from './node.ts';
 import { type ClusterOptions, StartError } from './options.ts';
@@ -74,7 +73,7 @@ export interface LaunchDeps {
  */
 export async function launch(options: ClusterOptions, deps: LaunchDeps): Promise<EmbeddedCluster> {
   const settings = settingsOf(options, randomInt(SEEDS));
-  const entries = options.data === undefined ? [] : await firstKeys(options.data, options);
+  const entries = await keysOfData(options);
   const tls = await clusterTls(options.tls, async () => deps.pki ?? newPki(settings));
   const { isSingleMember = false } = deps;
   const environment = new ClusterEnvironment(settings, await openClusterStorage(settings, isSingleMember), {
@@ -170,4 +169,10 @@ function startDeadline(timeoutMs: number): StartDeadline {
 async function newPki({ listen }: Settings): Promise<EtcdPki> {
   const { issueEtcdPki } = await import('../server/pki/index.ts');
   return issueEtcdPki({ hosts: listen ? [listen.host] : [], nowMs: Date.now() });
+}
+
+async function keysOfData(options: ClusterOptions) {
+  if (options.data === undefined) return [];
+  const { firstKeys } = await import('./data/first-keys.ts');
+  return firstKeys(options.data, options);
 }

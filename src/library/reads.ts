@@ -2,6 +2,7 @@ import { untilAnswered } from '../client/concurrency/index.ts';
 import { within } from '../client/index.ts';
 import { type KeyPages, type PagesRequest, readPages } from '../client/pages/pages.ts';
 import { readAhead } from '../client/pages/read-ahead.ts';
+import { streamSnapshot } from '../operations/backup/stream.ts';
 import {
   type Init,
   type KeyValue,
@@ -157,7 +158,6 @@ export async function* readSnapshot(
   connection: Connection,
   options: CallOptions & { readonly signal: AbortSignal },
 ): AsyncGenerator<readonly Uint8Array[], undefined, undefined> {
-  const { streamSnapshot } = await import('../operations/backup/stream.ts');
   const chunks = streamSnapshot(connection.client, { bounds: { signal: options.signal } }, 'library-stream');
   for (;;) {
     const chunk = await within(chunks.next(), connection.bounds(options));

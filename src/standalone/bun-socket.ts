@@ -74,7 +74,8 @@ export class BunSocket extends EventEmitter implements ClientSocket {
   async #reportLookup(hostname: string): Promise<void> {
     const isWaiting = (): boolean => this.#connecting && !this.#destroyed && this.#other === undefined;
     if (!isWaiting()) return;
-    await (await import('node:dns/promises')).lookup(hostname);
+    const { lookup } = await import('node:dns/promises');
+    await lookup(hostname);
     if (isWaiting()) this.emit('lookup');
   }
 

@@ -10,6 +10,7 @@ import { int64, string } from '../flags/index.ts';
 import type { Io } from '../io/io.ts';
 import type { Run } from '../io/run.ts';
 import { callerFiles } from '../process/sudo.ts';
+import { browse } from './browser.ts';
 import type { Source } from './source.ts';
 
 /** The flags of `browse` and `snapshot browse`. */
@@ -33,7 +34,6 @@ export async function startBrowser(
   options: { readonly prefix: string; readonly encryptionConfig: string },
 ): Promise<number> {
   const encryption = await readEncryptionConfig(options.encryptionConfig);
-  const { browse } = await import('./browser.ts');
   const signal = io.interrupts();
   await browse(source, {
     adviceText: adviser.text,

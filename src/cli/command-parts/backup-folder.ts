@@ -2,6 +2,7 @@
 import { dirname } from 'node:path';
 import { nodeFiles } from '../../base/files/node-files.ts';
 import { etcdutl, formatSize, hint, printable, statIfPermitted, systemClock } from '../../base/index.ts';
+import { findMember } from '../../offline/rescue/open-keys.ts';
 import type { BackupCheck } from '../../operations/backup/check/index.ts';
 import { commandError } from '../errors/errors.ts';
 import { withLongWork } from '../io/long-work.ts';
@@ -67,6 +68,5 @@ export async function chooseBackup(context: Context, path: string): Promise<stri
 /** Whether a path is a directory, but holds no member's files. */
 export async function isBackupFolder(path: string): Promise<boolean> {
   if (path === '-' || statIfPermitted(nodeFiles, path)?.kind !== 'directory') return false;
-  const { findMember } = await import('../../offline/rescue/open-keys.ts');
   return (await findMember(nodeFiles, path)) === undefined;
 }

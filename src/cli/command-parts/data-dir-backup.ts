@@ -1,6 +1,7 @@
 /** The part that `etcdctl backup` and `etcdutl backup` share. */
 import { nodeFiles } from '../../base/files/node-files.ts';
 import { etcdctl, FileError, hint, warning } from '../../base/index.ts';
+import { backUpDataDir, dataDirPaths } from '../../offline/rescue/index.ts';
 import { commandError } from '../errors/errors.ts';
 import { bool, type FlagValues, string } from '../flags/index.ts';
 import type { Run } from '../io/run.ts';
@@ -19,7 +20,6 @@ export async function runBackup(
   { dataDir, walDir, backupDir, backupWalDir, withV3 }: FlagValues<ReturnType<typeof backupFlags>>,
   lockTimeoutMs: number,
 ): Promise<void> {
-  const { backUpDataDir, dataDirPaths } = await import('../../offline/rescue/index.ts');
   const [source, target] = [dataDirPaths(dataDir, walDir), dataDirPaths(backupDir, backupWalDir)];
   const signal = io.interrupts();
   const onWarning = (text: string): void => reporter.report(warning`${text}`);

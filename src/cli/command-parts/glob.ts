@@ -34,8 +34,10 @@ export function hintAtGlobSyntax(context: Context): void {
 }
 
 /** The matcher is loaded only by the command lines that have a pattern. */
-export const loadGlob = async (pattern: string): Promise<Glob> =>
-  (await import('../../operations/glob/index.ts')).parseGlob(pattern);
+export const loadGlob = async (pattern: string): Promise<Glob> => {
+  const { parseGlob } = await import('../../operations/glob/index.ts');
+  return parseGlob(pattern);
+};
 
 /** Yields the items whose keys match. */
 export async function* matching<Item extends { readonly key: Uint8Array }>(

@@ -1,5 +1,5 @@
 import type { FileSystem, KeyRange } from '../../base/index.ts';
-import type { Database } from '../../offline/snapshot/index.ts';
+import { type Database, withDatabase } from '../../offline/snapshot/index.ts';
 import type { Context } from '../program/context.ts';
 import { type SourceOptions, withSource } from './snapshot-source.ts';
 
@@ -20,7 +20,6 @@ export async function withKeys<T>(
   options: KeysOptions,
   work: (database: Database, signal: AbortSignal, files: FileSystem) => Promise<T>,
 ): Promise<T> {
-  const { withDatabase } = await import('../../offline/snapshot/index.ts');
   const exemption = options.skipHashCheck ? 'skip-hash-check' : undefined;
   return withSource(context, { ...options, exemption }, (path, signal, files) =>
     withDatabase(files, path, (database) => work(database, signal, files)),

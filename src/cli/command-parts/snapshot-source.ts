@@ -1,6 +1,7 @@
 import { nodeFiles } from '../../base/files/node-files.ts';
 import { detailsOf, type FileSystem, hint, type Message } from '../../base/index.ts';
-import type { OpenOptions } from '../../offline/rescue/open-keys.ts';
+import { type OpenOptions, withKeysOf } from '../../offline/rescue/open-keys.ts';
+import { damageOf } from '../../offline/snapshot/errors.ts';
 import type { SnapshotSource } from '../../offline/snapshot/index.ts';
 import type { Context } from '../program/context.ts';
 import { badArgs, CliError, withDetails } from '../errors/errors.ts';
@@ -30,7 +31,6 @@ export function snapshotSource({ stdin }: Io, path: SnapshotSource): SnapshotSou
 
 /** The hints for a failure to read the file or data directory at `path`. */
 export async function hintsFor(error: unknown, path: SnapshotSource): Promise<readonly Message[]> {
-  const { damageOf } = await import('../../offline/snapshot/errors.ts');
   const fault = damageOf(error);
   if (fault === undefined || !isStored(path)) return detailsOf(error);
   const { damageHint } = await import('../../offline/snapshot/index.ts');
@@ -48,7 +48,6 @@ export async function withDamageHint<T>(path: SnapshotSource, work: () => Promis
   try {
     return await work();
   } catch (error) {
-    const { damageOf } = await import('../../offline/snapshot/errors.ts');
     if (error instanceof CliError || damageOf(error) === undefined) throw error;
     throw withDetails(error, await hintsFor(error, path));
   }
@@ -69,7 +68,6 @@ export async function withSource<T>(
   }: SourceOptions & Pick<OpenOptions, 'range' | 'revision' | 'exemption'>,
   work: (path: string, signal: AbortSignal, files: FileSystem) => Promise<T>,
 ): Promise<T> {
-  const { withKeysOf } = await import('../../offline/rescue/open-keys.ts');
   const { io } = context;
   const path = await chooseBackup(context, given);
   const signal = io.interrupts('until-output');

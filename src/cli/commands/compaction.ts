@@ -1,4 +1,5 @@
 import { hint, parseInt64 } from '../../base/index.ts';
+import { compactLatest } from '../../operations/cluster/index.ts';
 import { clusterAccess } from '../command-parts/cluster-access.ts';
 import { defineCommand, type Arguments } from '../program/command.ts';
 import type { Context } from '../program/context.ts';
@@ -39,7 +40,6 @@ async function run(context: Context, { revision, keep, physical }: Options): Pro
     context.print.outcome(`compacted revision ${revision}\n`, { compacted_revision: revision });
     return;
   }
-  const { compactLatest } = await import('../../operations/cluster/index.ts');
   const bounds = () => (physical ? context.explicitBounds : context.freshBounds());
   const compacted = await compactLatest(clusterAccess(context), { keep, physical }, bounds);
   const text = compacted === 0n ? 'nothing to compact\n' : `compacted revision ${compacted}\n`;

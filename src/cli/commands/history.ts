@@ -16,7 +16,7 @@ import { Spool } from '../../base/files/spool.ts';
 import { ClientError } from '../../client/index.ts';
 import { type Decoder, decoderFor, type EncryptionConfig, isKubernetes } from '../../ecosystem/kubernetes/index.ts';
 import type { HistoryOptions, KeyHistory } from '../../operations/history/index.ts';
-import type { Selection } from '../../operations/objects/index.ts';
+import { keyFilterOf, type Selection } from '../../operations/objects/index.ts';
 import type { KeySource } from '../../operations/source/index.ts';
 import type { Event, KeyValue } from '../../protocol/wire/index.ts';
 import { hiddenChanges, managerOf, valueLines } from '../printers/decoded/changes.ts';
@@ -172,7 +172,6 @@ async function findHistory(
     const isMissingKey = history.events.length === 0 && range.range_end.length === 0 && options.fromRevision === 0n;
     return { ...history, isOnlyPrefix: isMissingKey && (await hasKeysBelow(source, range.key)), unknownKinds: [] };
   }
-  const { keyFilterOf } = await import('../../operations/objects/index.ts');
   const filter = await keyFilterOf(source, selection, encryption);
   const history = await source.history(filter.range, { ...options, matches: filter.matches });
   return { ...history, isOnlyPrefix: false, unknownKinds: filter.unknownKinds() };

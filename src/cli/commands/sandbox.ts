@@ -55,7 +55,10 @@ interface Options {
 export type StartSandbox = (options: SandboxOptions) => Promise<RunningSandbox>;
 
 // Loaded lazily: the server code is many times larger than the client, and only this command uses it.
-const startReal: StartSandbox = async (options) => (await import('../../embed/sandbox/index.ts')).startSandbox(options);
+const startReal: StartSandbox = async (options) => {
+  const { startSandbox } = await import('../../embed/sandbox/index.ts');
+  return startSandbox(options);
+};
 
 async function run(
   context: Pick<Context, 'io' | 'report' | 'inform'>,

@@ -17,6 +17,7 @@ export async function readCredentials(
   const colon = user.indexOf(':');
   if (colon >= 0) return { name: user.slice(0, colon), password: user.slice(colon + 1) };
   await beforePrompt?.();
-  const line = await (await import('../io/password.ts')).askPassword(prompter, prompt);
+  const { askPassword } = await import('../io/password.ts');
+  const line = await askPassword(prompter, prompt);
   return { name: user, password: trimSpace(line) || line };
 }

@@ -17,7 +17,8 @@ export async function settingsOf(run: Run, source: SettingsSource, contextName?:
   const { flags, set, suggestion } = source;
   if (flags.debug) {
     run.reporter.release();
-    (await import('./print-effective.ts')).printEffective(run.io, flags);
+    const { printEffective } = await import('./print-effective.ts');
+    printEffective(run.io, flags);
   }
   const found = flags.discoverySrv !== '' && flags.onlyEndpoints.length === 0 ? await discovered(run, flags) : [];
   const endpoints = found.length > 0 ? found : flags.endpoints.map(trimSpace);

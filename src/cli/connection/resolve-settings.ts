@@ -21,24 +21,36 @@ export { settingsOf };
 export async function chooseConnection(run: Run, source: SettingsSource, typed: Typed): Promise<Choice> {
   const { io } = run;
   refuseEmptyFlags(connectionSpecs, typed);
-  if (usesLocal(run, source, typed)) return (await import('./local/apply.ts')).localChoice(run, source, typed);
+  if (usesLocal(run, source, typed)) {
+    const { localChoice } = await import('./local/apply.ts');
+    return localChoice(run, source, typed);
+  }
   // As a kubectl plugin, etcdctl follows kubectl's current context instead of its own current context.
   const env = io.isKubectlPlugin === true ? { ETCDCTL_CONTEXT: '', ...io.env } : io.env;
   let name = chooseContext(env, typed);
   // v2 has its own users, so its login says nothing about a context.
-  if (name === '' && !source.isV2 && (env['ETCDCTL_PASSWORD'] || env['ETCDCTL_USER']) && mayHaveContexts(env))
-    name = (await import('./contexts/login.ts')).contextOfLogin(io, env, typed);
-  if (name !== '') return (await import('./contexts/apply.ts')).contextChoice(run, name, source, typed);
+  if (name === '' && !source.isV2 && (env['ETCDCTL_PASSWORD'] || env['ETCDCTL_USER']) && mayHaveContexts(env)) {
+    const { contextOfLogin } = await import('./contexts/login.ts');
+    name = contextOfLogin(io, env, typed);
+  }
+  if (name !== '') {
+    const { contextChoice } = await import('./contexts/apply.ts');
+    return contextChoice(run, name, source, typed);
+  }
   const searches = io.isKubectlPlugin === true && !source.set.has('kubePod');
   const direct = searches ? { ...source, flags: { ...source.flags, kubePod: 'auto' } } : source;
   const given = new Set(typed.keys());
   const replaced = replacedContext(io, given, source.use);
-  if (replaced !== undefined)
-    await (await import('./contexts/admit.ts')).admitTarget(run, replaced, { ...direct, given });
+  if (replaced !== undefined) {
+    const { admitTarget } = await import('./contexts/admit.ts');
+    await admitTarget(run, replaced, { ...direct, given });
+  }
   if (io.env['ETCDCTL_CONTEXT'] && !typed.has('context'))
     run.reporter.inform(warning`ETCDCTL_CONTEXT is ignored: another flag or variable sets the connection`);
-  const suggestion: Settings['suggestion'] = async (_, hasNoListener) =>
-    (await import('./unreached-hint.ts')).unreachedHint(io, source, hasNoListener);
+  const suggestion: Settings['suggestion'] = async (_, hasNoListener) => {
+    const { unreachedHint } = await import('./unreached-hint.ts');
+    return unreachedHint(io, source, hasNoListener);
+  };
   return {
     printed: (settings) => printedConnection(io, settings?.route ? withPod(direct, settings.route) : direct, ''),
     settings: () => settingsOf(run, { ...direct, suggestion }),

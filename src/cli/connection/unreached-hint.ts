@@ -52,5 +52,6 @@ async function localHint({ nodeRoot }: Io, { flags, set }: SettingsSource): Prom
   const endpoints = set.has('endpoints') ? flags.endpoints : undefined;
   const isOwn = endpoints?.every((url) => OWN_MEMBER.test(url));
   if (root === undefined || isOwn === false || (isOwn && flags.cert !== '')) return undefined;
-  return (await import('./local/suggestion.ts')).suggestLocal(root, endpoints);
+  const { suggestLocal } = await import('./local/suggestion.ts');
+  return suggestLocal(root, endpoints);
 }

@@ -40,7 +40,7 @@ export async function createPrinter(
     isLayout33: layout === '3.3',
     isHealthyOnStderr: imitates(run, 'healthyOnStderr'),
     matchedRelease: run.matchedRelease,
-    out: escapes ? (await import('./escaping-writer.ts')).escapingWriter(io.stdout, format) : io.stdout,
+    out: escapes ? await escaping(io.stdout, format) : io.stdout,
     err: io.stderr,
     hex: settings.hex,
     // A getter, because checking for a terminal takes a millisecond and only tables need the width.
@@ -65,6 +65,11 @@ export async function createPrinter(
   return { ...printer, ...oldLayoutPrinter(layout, settings.format, printer, options) };
 }
 
+async function escaping(out: Io['stdout'], format: Format): Promise<PrinterOptions['out']> {
+  const { escapingWriter } = await import('./escaping-writer.ts');
+  return escapingWriter(out, format);
+}
+
 async function formatsFor(wanted: readonly PrinterMethod[], options: PrinterOptions): Promise<string[]> {
   const printers = await Promise.all(formats.map((format) => openFormat(format, options, wanted)));
   return formats.filter((_, at) => wanted.every((method) => printers[at]?.supports(method)));
@@ -87,9 +92,7 @@ export async function openFormat(
     // and yaml printers override one or both methods.
     outcome: (text: string) => options.out.write(text),
     line: (text: string) => options.out.write(`${text}\n`),
-    ...(wanted.includes('report') &&
-      wanted.includes('line') &&
-      (await import('./simple/report.ts')).reportPrinter(options)),
+    ...(wanted.includes('report') && wanted.includes('line') && (await modules.report()).reportPrinter(options)),
     ...(await load(format, wanted))(options),
     ...(isDecoded && (await loadDecoded(format))?.(options)),
   };
@@ -100,31 +103,45 @@ export async function openFormat(
   return { printer: { ...refusingPrinter(refuse), ...own }, supports };
 }
 
+/** A command loads only the printers of its own format. */
+const modules = {
+  report: () => import('./simple/report.ts'),
+  kv: () => import('./simple/kv.ts'),
+  simple: () => import('./simple/index.ts'),
+  json: () => import('./json/index.ts'),
+  fields: () => import('./fields/index.ts'),
+  table: () => import('./table/index.ts'),
+  protobuf: () => import('./protobuf.ts'),
+  yaml: () => import('./yaml.ts'),
+  decoded: () => import('./decoded/index.ts'),
+  decodedTable: () => import('./table/decoded.ts'),
+};
+
 async function load(format: string, wanted: readonly PrinterMethod[]): Promise<PrinterFactory> {
   switch (format) {
     case 'simple':
       // `get` loads only the key-value printer. The other printers would account for a quarter of all modules that
       // `get` loads.
-      if (wanted.join() === 'get') return (await import('./simple/kv.ts')).kvPrinter;
-      return (await import('./simple/index.ts')).simplePrinter;
+      if (wanted.join() === 'get') return (await modules.kv()).kvPrinter;
+      return (await modules.simple()).simplePrinter;
     case 'json':
-      return (await import('./json/index.ts')).jsonPrinter;
+      return (await modules.json()).jsonPrinter;
     case 'fields':
-      return (await import('./fields/index.ts'))[wanted.includes('fields') ? 'fieldsReportPrinter' : 'fieldsPrinter'];
+      return (await modules.fields())[wanted.includes('fields') ? 'fieldsReportPrinter' : 'fieldsPrinter'];
     case 'table':
-      return (await import('./table/index.ts')).tablePrinter;
+      return (await modules.table()).tablePrinter;
     case 'protobuf':
-      return (await import('./protobuf.ts')).protobufPrinter;
+      return (await modules.protobuf()).protobufPrinter;
     case 'yaml':
-      return (await import('./yaml.ts')).yamlPrinter;
+      return (await modules.yaml()).yamlPrinter;
     default:
       throw badFeature('unsupported output format');
   }
 }
 
 async function loadDecoded(format: string): Promise<PrinterFactory | undefined> {
-  if (format === 'table') return (await import('./table/decoded.ts')).decodedTablePrinter;
-  const { decodedJsonPrinter, decodedSimplePrinter } = await import('./decoded/index.ts');
+  if (format === 'table') return (await modules.decodedTable()).decodedTablePrinter;
+  const { decodedJsonPrinter, decodedSimplePrinter } = await modules.decoded();
   return format === 'json' ? decodedJsonPrinter : format === 'simple' ? decodedSimplePrinter : undefined;
 }
 

@@ -53,10 +53,17 @@ function processInput(): Input {
       return isTerminal(0);
     },
     async *[Symbol.asyncIterator]() {
-      yield* (await import('./stdin.ts')).readChunks();
+      const { readChunks } = await import('./stdin.ts');
+      yield* readChunks();
     },
-    readLine: async (limit, waitMs) => (await import('./stdin.ts')).readLine(limit, waitMs),
-    readSecret: async (prompt, output) => (await import('./stdin.ts')).readSecret(prompt, output),
+    readLine: async (limit, waitMs) => {
+      const { readLine } = await import('./stdin.ts');
+      return readLine(limit, waitMs);
+    },
+    readSecret: async (prompt, output) => {
+      const { readSecret } = await import('./stdin.ts');
+      return readSecret(prompt, output);
+    },
   };
 }
 
@@ -112,7 +119,10 @@ async function runChild(command: readonly string[], given: ChildOptions): Promis
   if (isEditing && !ignoresHangup()) process.on('SIGHUP', () => interruption?.abort('SIGHUP'));
   try {
     await outputCaughtUp();
-    if (options.withTools === undefined) return await (await import('./child.ts')).childExit(command, options);
+    if (options.withTools === undefined) {
+      const { childExit } = await import('./child.ts');
+      return await childExit(command, options);
+    }
     const { childExitWithTools } = await import('./own-tools.ts');
     return await childExitWithTools(command, options, options.withTools.onFailure);
   } finally {

@@ -22,7 +22,10 @@ parentPort.once('message', (call) => {
 /** @param avoidsThread on Node.js, the child can be signalled and starts fast, but a real-time signal is not noticed */
 export async function spawnFunction(avoidsThread: boolean): Promise<Spawn> {
   // On Windows, Node starts only .exe files. npm and most scripts are .cmd files, which need cmd.exe and its quoting.
-  if (process.platform === 'win32') return (await import('cross-spawn')).default;
+  if (process.platform === 'win32') {
+    const { default: crossSpawn } = await import('cross-spawn');
+    return crossSpawn;
+  }
   if (process.platform !== 'linux') return spawn;
   const events = new EventEmitter();
   if (typeof Bun !== 'undefined') {

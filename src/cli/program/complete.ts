@@ -1,3 +1,4 @@
+import { ContextStore } from '../connection/contexts/index.ts';
 import type { CommandNode } from './command-node.ts';
 import type { CompletionSource } from './command.ts';
 import type { Candidate, CommandLine } from './complete-names.ts';
@@ -36,8 +37,7 @@ export async function complete(start: Start): Promise<number> {
   const { io, tool } = start;
   const [request, ...words] = start.argv;
   const withAbout = request !== '__completeNoDesc';
-  const text = io.env['COMP_COMMAND_TEXT'];
-  const alias = text ? (await import('./complete-alias.ts')).readAlias(text, io.env) : { args: [], env: io.env };
+  const alias = await aliasOf(io);
   const typedWords = withoutRedirections(words);
   const line = { tool, before: [...alias.args, ...(typedWords ?? []).slice(0, -1)], typed: words.at(-1) ?? '' };
   // A substitution that the script has not expanded may stand for any flag.
@@ -113,15 +113,25 @@ async function candidatesOf(
   const fitting = (words: readonly string[]): Candidate[] =>
     words.filter((word) => word.startsWith(line.typed)).map((word) => ({ word }));
   if (typeof source === 'object') return fitting(source.words);
-  if (source === 'contexts') return fitting(await contextNames(start.io));
-  if (source === 'kinds') return fitting((await import('../../ecosystem/kubernetes/index.ts')).builtInResources());
+  if (source === 'contexts') return fitting(contextNames(start.io));
+  if (source === 'kinds') {
+    const { builtInResources } = await import('../../ecosystem/kubernetes/index.ts');
+    return fitting(builtInResources());
+  }
   if (!isClusterKnown) return [];
-  return (await import('./complete-names.ts')).completeNames(start, source, line);
+  const { completeNames } = await import('./complete-names.ts');
+  return completeNames(start, source, line);
 }
 
-async function contextNames(io: Io): Promise<readonly string[]> {
+async function aliasOf({ env }: Io) {
+  const text = env['COMP_COMMAND_TEXT'];
+  if (!text) return { args: [], env };
+  const { readAlias } = await import('./complete-alias.ts');
+  return readAlias(text, env);
+}
+
+function contextNames(io: Io): readonly string[] {
   try {
-    const { ContextStore } = await import('../connection/contexts/index.ts');
     return new ContextStore(io).names();
   } catch {
     return []; // Without contexts there is nothing to complete.

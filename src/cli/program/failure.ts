@@ -14,6 +14,7 @@ import { askedFormat, type CommandLine, type Start } from './invocation.ts';
 import { argumentCount } from './mistakes.ts';
 import type { TreeCommand } from './program.ts';
 import { reportError } from './report-error.ts';
+import { withUsageHint } from './usage-hint.ts';
 
 /**
  * @param hasOptions whether the command has accepted its arguments
@@ -69,9 +70,12 @@ async function report(start: Start, selected: TreeCommand, error: unknown): Prom
   const { argv } = start;
   start.reporter.showAll();
   const isUnparsed = error instanceof FlagError || error instanceof UnknownCommandError;
-  const explained = isUnparsed ? (await import('./usage-hint.ts')).withUsageHint(error, selected, argv) : error;
+  const explained = isUnparsed ? withUsageHint(error, selected, argv) : error;
   const words = argv.includes('--') ? argv.slice(0, argv.indexOf('--')) : argv;
   const { exitCode, showUsage } = await reportError(start, explained, argv, dashTexts(words, selected.flags));
-  if (showUsage) (await import('./help.ts')).printUsage(start, selected);
+  if (showUsage) {
+    const { printUsage } = await import('./help.ts');
+    printUsage(start, selected);
+  }
   return exitCode;
 }

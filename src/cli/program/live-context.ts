@@ -7,6 +7,7 @@ import type { Reporter } from '../io/reporter.ts';
 import { type Run, withAdviser } from '../io/run.ts';
 import type { Printer } from '../printers/printer.ts';
 import type { Settings } from '../connection/index.ts';
+import { debugLog } from './debug-log.ts';
 
 /** Creates a client. Tests replace it with a fake. */
 export type OpenClient = (config: ClientConfig, notices: ClientNotices) => Promise<Client>;
@@ -23,8 +24,10 @@ export interface ClientNotices {
   readonly suggestion?: NonNullable<ClientDeps['suggestion']>;
 }
 
-export const openRealClient: OpenClient = async (config, notices) =>
-  (await import('../../client/index.ts')).openClient(config, notices);
+export const openRealClient: OpenClient = async (config, notices) => {
+  const { openClient } = await import('../../client/index.ts');
+  return openClient(config, notices);
+};
 
 async function emptyEntryError(): Promise<Error> {
   const { ClientError } = await import('../../client/index.ts');
@@ -96,7 +99,7 @@ export class LiveContext implements Context {
     const notices: ClientNotices = {
       ...(suggestion && isConfigured && { suggestion }),
       warn: (text) => this.inform(warning`${reword(text)}`),
-      ...(this.settings.debug && (await import('./debug-log.ts')).debugLog(this)),
+      ...(this.settings.debug && debugLog(this)),
       ...(this.#waits && {
         onRetry: (explanations) => void this.#reportRetry(explanations, notices, isOneOfSeveral, reword),
       }),

@@ -12,18 +12,21 @@ import type { Target } from './target/target.ts';
 export async function open(given: Invocation, target: Target): Promise<LiveContext> {
   const invocation = withAdviser(given, target.adviser);
   const { command, options } = invocation;
-  if (target.settings === undefined)
-    return (await import('./without-cluster.ts')).openWithoutCluster(invocation, target);
+  if (target.settings === undefined) {
+    const { openWithoutCluster } = await import('./without-cluster.ts');
+    return openWithoutCluster(invocation, target);
+  }
   const { createPrinter } = await import('../printers/index.ts');
   const isDryRun = invocation.parsed.values['dryRun'] === true;
   const print =
     invocation.metrics?.print ?? (await createPrinter(invocation, target.settings, invocation.responses, isDryRun));
   const { endpointLists, typed } = invocation;
   const mayNameSeveral = endpointLists !== undefined || (target.settings.local !== undefined && typed.has('endpoints'));
-  const probe = mayNameSeveral && new LiveContext(invocation, target.settings, print, target.openClient);
-  const settings = probe
-    ? await (await import('./target/check-endpoints.ts')).checkEndpoints(invocation, probe)
-    : target.settings;
+  let { settings } = target;
+  if (mayNameSeveral) {
+    const { checkEndpoints } = await import('./target/check-endpoints.ts');
+    settings = await checkEndpoints(invocation, new LiveContext(invocation, settings, print, target.openClient));
+  }
   const waits = typeof command.waits === 'function' ? command.waits(options, settings) : command.waits;
   return new LiveContext(invocation, settings, print, target.openClient, waits);
 }
@@ -40,10 +43,12 @@ export async function guarded<Result>(
   try {
     const mayLeaveSandbox = mutation !== false && Boolean(io.env['SANDBOX_ETCD_ENDPOINTS']);
     if (!settings.context && !replaced && !mayLeaveSandbox && typeof mutation === 'boolean') return await run();
-    return await (await import('./guard.ts')).runGuarded(context, { mutation, given, replaced }, run);
+    const { runGuarded } = await import('./guard.ts');
+    return await runGuarded(context, { mutation, given, replaced }, run);
   } catch (error) {
     if (!command.takesKey || (settings.client.user ?? settings.client.tls) === undefined) throw error;
-    throw await (await import('./denied-hint.ts')).withAllowedKeys(context, error, mutation === true);
+    const { withAllowedKeys } = await import('./denied-hint.ts');
+    throw await withAllowedKeys(context, error, mutation === true);
   } finally {
     if (io.endsWithCommand !== true) context.close();
   }

@@ -13,18 +13,20 @@ import { withChosenEndpoints } from './target/chosen-endpoints.ts';
 
 /** @returns an exit code if the line has already ended: it is invalid, or it asks for help or for completion */
 export async function parse(given: Start): Promise<Invocation | number> {
-  const { tool, argv, io, adviser } = given;
-  const sudo = io.env['SUDO_COMMAND'] ? await import('../process/sudo.ts') : undefined;
-  const start = sudo ? withAdviser(given, adviser.with({ launcher: sudo.sudoLauncher(io) })) : given;
+  const { tool, argv, io } = given;
+  const start = io.env['SUDO_COMMAND'] ? await withSudo(given) : given;
   const program = TreeCommand.program(tool);
   let line: CommandLine | undefined;
   try {
-    if ((argv[0] === '__complete' || argv[0] === '__completeNoDesc') && argv.length > 1)
-      return await (await import('./complete.ts')).complete(start);
+    if ((argv[0] === '__complete' || argv[0] === '__completeNoDesc') && argv.length > 1) {
+      const { complete } = await import('./complete.ts');
+      return await complete(start);
+    }
     const parsed = await program.select(argv);
     const command = await commandOf(program.selected, parsed);
     if (command === undefined) {
-      (await import('./help.ts')).printHelp(start, program.selected);
+      const { printHelp } = await import('./help.ts');
+      printHelp(start, program.selected);
       return ExitCode.Success;
     }
     line = await lineOf(start, program.selected, command, parsed);
@@ -33,6 +35,11 @@ export async function parse(given: Start): Promise<Invocation | number> {
     const { failCommand, failLine } = await import('./failure.ts');
     return line ? failCommand(line, error, false) : failLine(start, program.selected, error);
   }
+}
+
+async function withSudo(start: Start): Promise<Start> {
+  const { sudoLauncher } = await import('../process/sudo.ts');
+  return withAdviser(start, start.adviser.with({ launcher: sudoLauncher(start.io) }));
 }
 
 /** Returns undefined for help. A parent command prints its help too, unless it was given an unknown subcommand. */
@@ -64,10 +71,14 @@ async function lineOf(start: Start, selected: TreeCommand, command: AnyCommand, 
     command,
     parsed,
   };
-  if (isGoLine && start.replaces !== undefined && tool.name === 'etcdctl')
-    line = (await import('./imitation.ts')).withImitation(line);
+  if (isGoLine && start.replaces !== undefined && tool.name === 'etcdctl') {
+    const { withImitation } = await import('./imitation.ts');
+    line = withImitation(line);
+  }
   if (parsed.values['quiet'] === true) line = await withQuiet(line);
-  return askedFormat(line) === METRICS_FORMAT ? (await import('./metrics-run.ts')).withMetrics(line) : line;
+  if (askedFormat(line) !== METRICS_FORMAT) return line;
+  const { withMetrics } = await import('./metrics-run.ts');
+  return withMetrics(line);
 }
 
 async function withQuiet(line: CommandLine): Promise<CommandLine> {
@@ -75,7 +86,8 @@ async function withQuiet(line: CommandLine): Promise<CommandLine> {
   const hasData =
     (askedFormat(line) || 'simple') !== 'simple' ||
     (command.purpose === 'save' && writesFile(command, await command.options(parsed.values, parsed.invocation)));
-  const { io, endQuiet } = (await import('../io/quiet.ts')).holdOutput(line.io, hasData);
+  const { holdOutput } = await import('../io/quiet.ts');
+  const { io, endQuiet } = holdOutput(line.io, hasData);
   return { ...line, io, reporter: line.reporter.forAudience({ io, isGoLine }, endQuiet) };
 }
 
@@ -86,7 +98,10 @@ const MAY_BE_MISTYPED = /\0-?[^\0!-~]/;
 async function checked(line: CommandLine): Promise<Invocation> {
   const { selected, command, parsed, reporter, isLenient } = line;
   const typed = typedFlags(parsed);
-  if (MAY_BE_MISTYPED.test(`\0${parsed.invocation.args.join('\0')}`)) (await import('./mistakes.ts')).checkDashes(line);
+  if (MAY_BE_MISTYPED.test(`\0${parsed.invocation.args.join('\0')}`)) {
+    const { checkDashes } = await import('./mistakes.ts');
+    checkDashes(line);
+  }
   // As in Go's etcdctl, an empty global flag is refused only when a connection is made.
   refuseEmptyFlags(command.flags, typed);
   if (parsed.hasEmptyText) {
@@ -97,6 +112,9 @@ async function checked(line: CommandLine): Promise<Invocation> {
   if (command.diagnoses) reporter.collect();
   // The command's own error for its arguments comes first, because it is Go's.
   const invocation = await validate(line);
-  if (!isLenient && invocation.args.length > 0) (await import('./mistakes.ts')).checkSurplus(invocation);
+  if (!isLenient && invocation.args.length > 0) {
+    const { checkSurplus } = await import('./mistakes.ts');
+    checkSurplus(invocation);
+  }
   return invocation;
 }

@@ -1,3 +1,4 @@
+import { Resolver } from 'node:dns/promises';
 import type { SrvRecord } from 'node:dns';
 import { lookUpClientRecords, type RecordLookup } from '../../base/etcd/client-records.ts';
 import { codeOf, messageOf } from '../../base/index.ts';
@@ -28,7 +29,7 @@ export interface DiscoveryOptions {
  * @throws ClientError of kind `discovery` when both lookups fail
  */
 export async function discoverEndpoints(options: DiscoveryOptions): Promise<string[]> {
-  const resolver = options.resolver ?? (await systemResolver());
+  const resolver = options.resolver ?? systemResolver();
   const lookups = await lookUpClientRecords(options.domain, options.serviceName, (name) => resolver.resolveSrv(name));
   const [secure, insecure] = [endpointsOf(resolver, lookups[0]), endpointsOf(resolver, lookups[1])];
   if (secure instanceof LookupFailure && insecure instanceof LookupFailure)
@@ -46,8 +47,7 @@ class LookupFailure extends Error {
   override readonly name = 'LookupFailure';
 }
 
-async function systemResolver(): Promise<SrvResolver> {
-  const { Resolver } = await import('node:dns/promises');
+function systemResolver(): SrvResolver {
   const resolver = new Resolver();
   return {
     getServers: () => resolver.getServers(),

@@ -43,8 +43,10 @@ export function nodeMaker(config: ClientConfig, tls: TlsOptions, { trace, ...hoo
         }),
       });
     };
-    const traced = trace && (await import('./traced-link.ts')).tracing(makeLink, hooks.onConnectivity, trace);
-    return usable.map((endpoint) => new Node(endpoint, traced ?? makeLink));
+    if (trace === undefined) return usable.map((endpoint) => new Node(endpoint, makeLink));
+    const { tracing } = await import('./traced-link.ts');
+    const traced = tracing(makeLink, hooks.onConnectivity, trace);
+    return usable.map((endpoint) => new Node(endpoint, traced));
   };
 }
 
@@ -59,9 +61,16 @@ export async function chooseProxy(
   { variables = {}, tunnel, redirects }: Reach,
 ): Promise<ProxyOf | undefined> {
   if (tunnel !== undefined) return () => tunnel;
-  const hasProxy = (variables['HTTPS_PROXY'] ?? variables['https_proxy']) !== undefined;
-  const proxyOf = hasProxy ? (await import('./proxies.ts')).chooseProxies(endpoints, variables) : undefined;
-  return redirects === undefined ? proxyOf : (await import('./redirects.ts')).withRedirects(redirects, proxyOf);
+  const proxyOf = await httpsProxies(endpoints, variables);
+  if (redirects === undefined) return proxyOf;
+  const { withRedirects } = await import('./redirects.ts');
+  return withRedirects(redirects, proxyOf);
+}
+
+async function httpsProxies(endpoints: readonly Endpoint[], variables: NonNullable<Reach['variables']>) {
+  if ((variables['HTTPS_PROXY'] ?? variables['https_proxy']) === undefined) return undefined;
+  const { chooseProxies } = await import('./proxies.ts');
+  return chooseProxies(endpoints, variables);
 }
 
 function commonOptions(config: ClientConfig): ChannelOptions {

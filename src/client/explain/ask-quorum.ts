@@ -2,10 +2,13 @@ import { Deadline, isAggregateError } from '../../base/index.ts';
 import { withoutScheme } from '../../base/etcd/member-urls.ts';
 import { GrpcError, type Metadata, TransportFailure } from '../../protocol/grpc/index.ts';
 import type { Member } from '../../protocol/wire/index.ts';
+import { maintenance } from '../../protocol/wire/services/maintenance.ts';
 import type { Reach } from '../config.ts';
 import type { Endpoint } from '../endpoints/endpoints.ts';
+import { httpGet } from '../inspect/http.ts';
 import type { Sample } from '../inspect/index.ts';
 import type { Node } from '../endpoints/node.ts';
+import { readMetrics } from '../inspect/metrics.ts';
 import { isTimedOut, lacksAgreement } from '../retry.ts';
 import type { Quorum, Voter } from './situation.ts';
 
@@ -116,12 +119,10 @@ async function askHealth(nodes: readonly Node[], access: MemberAccess): Promise<
 
 /** Returns the answer of `/health`, which a member gives over HTTP without authentication. */
 export async function fetchHealth(endpoint: Endpoint, reach: Reach): Promise<string> {
-  const { httpGet } = await import('../inspect/http.ts');
   return (await httpGet(endpoint, reach, { path: '/health', timeoutMs: PATIENCE_MS / 2, maxBytes: 1000 })).text;
 }
 
 export async function fetchPeerMetrics(endpoint: Endpoint, reach: Reach): Promise<readonly Sample[]> {
-  const { readMetrics } = await import('../inspect/metrics.ts');
   return readMetrics(endpoint.text, reach, PATIENCE_MS / 2);
 }
 
@@ -165,7 +166,6 @@ async function askVoter(member: Member, access: MemberAccess, deadline: Deadline
 
 /** Returns the leader that a member reports. Returns 0 if it has no leader or refuses the request. */
 async function askLeader({ link }: Node, id: bigint, deadline: Deadline): Promise<bigint> {
-  const { maintenance } = await import('../../protocol/wire/services/maintenance.ts');
   try {
     const { header, leader } = await link.unary(maintenance.status, {}, { deadline });
     if (header?.member_id === id) return leader;

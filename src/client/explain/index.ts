@@ -20,7 +20,7 @@ export { goMessage } from './message.ts';
 export { withPeerPorts } from './peer-port.ts';
 export { askRevisions } from './revisions.ts';
 export { SharedDiagnosis } from './shared-diagnosis.ts';
-export type { EndpointState, Situation } from './situation.ts';
+export type { Situation } from './situation.ts';
 
 /** Converts the error of a failed call to a ClientError with the message of Go's etcdctl and our explanations. */
 export function explainCall(error: GrpcError, bounds: CallBounds, situation: Situation): ClientError {

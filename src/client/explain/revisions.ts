@@ -1,5 +1,7 @@
 import { Deadline } from '../../base/index.ts';
 import type { GrpcError } from '../../protocol/grpc/index.ts';
+import { maintenance } from '../../protocol/wire/services/maintenance.ts';
+import { watch } from '../../protocol/wire/services/watch.ts';
 import type { Caller } from '../caller.ts';
 import { SharedDiagnosis } from './shared-diagnosis.ts';
 import type { Situation } from './situation.ts';
@@ -32,7 +34,6 @@ export async function askRevisions({ details }: GrpcError, caller: Caller): Prom
 type Bounds = { readonly deadline: Deadline };
 
 async function askCurrent(caller: Caller, bounds: Bounds): Promise<Pick<Situation, 'revision'>> {
-  const { maintenance } = await import('../../protocol/wire/services/maintenance.ts');
   const { header } = await caller.unary(maintenance.status, {}, bounds);
   return header === undefined ? {} : { revision: header.revision };
 }
@@ -42,7 +43,6 @@ async function askCurrent(caller: Caller, bounds: Bounds): Promise<Pick<Situatio
  * Returns nothing if the user may not read the watched key.
  */
 async function askCompacted(caller: Caller, bounds: Bounds): Promise<Pick<Situation, 'compactRevision'>> {
-  const { watch } = await import('../../protocol/wire/services/watch.ts');
   const call = caller.open(await caller.ready(bounds), watch.watch, bounds, {});
   call.write({ create_request: { key: Uint8Array.of(0), start_revision: 1n } }).catch(() => undefined);
   for await (const { compact_revision, canceled } of call) {

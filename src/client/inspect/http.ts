@@ -3,6 +3,7 @@ import type { Socket } from 'node:net';
 import { formatAddress } from '../../protocol/grpc/index.ts';
 import type { Reach } from '../config.ts';
 import type { Endpoint } from '../endpoints/endpoints.ts';
+import { handshake, tlsOptionsOf, withSocket } from './socket.ts';
 
 export interface HttpRequest {
   readonly path: string;
@@ -23,7 +24,6 @@ export interface HttpAnswer {
  * @throws Error if there is no complete answer in time
  */
 export async function httpGet(endpoint: Endpoint, reach: Reach, request: HttpRequest): Promise<HttpAnswer> {
-  const { handshake, tlsOptionsOf, withSocket } = await import('./socket.ts');
   const tls = endpoint.secure ? await tlsOptionsOf(endpoint, reach) : undefined;
   const { address } = endpoint;
   const host = address.kind === 'tcp' ? formatAddress(address) : 'localhost';

@@ -56,9 +56,9 @@ export async function readTls(files: TlsFiles): Promise<CheckedTls> {
 
 async function readFiles(files: TlsFiles): Promise<{ material: TlsMaterial; warnings: readonly string[] }> {
   const material = readPlain(files);
-  return material === undefined
-    ? (await import('./tls-diagnostics.ts')).loadAndDiagnose(files)
-    : { material, warnings: [] };
+  if (material !== undefined) return { material, warnings: [] };
+  const { loadAndDiagnose } = await import('./tls-diagnostics.ts');
+  return loadAndDiagnose(files);
 }
 
 /**

@@ -11,7 +11,7 @@ export { groupKindOf, isTerminating, nameOf, objectsAt, textAt, textsAt } from '
 export { fieldManagerCall, fieldManagerScript, isApplied, RESTORE_MANAGER } from './manifest/field-managers.ts';
 export { manifestOf } from './manifest/manifest.ts';
 export { namespaceOmissions, omissionDoubts, whyNotRestorable } from './manifest/omissions.ts';
-export { loadTarget, type Target } from './manifest/target.ts';
+export { loadTarget } from './manifest/target.ts';
 export {
   type KubernetesRelease,
   parseRelease,
@@ -25,7 +25,7 @@ export { creationRankOf } from './manifest/order.ts';
 export { builtInGroupOf, builtInResources } from './built-in-resources.ts';
 export { namesDefinition, namesResource } from './resource-names.ts';
 export { type EncryptionConfig, parseEncryptionConfig } from './encryption/config.ts';
-export { decryptValue, type Decryption, type EncryptedBy, encryptedBy } from './encryption/decrypt.ts';
+export { decryptValue, encryptedBy } from './encryption/decrypt.ts';
 export {
   DEFAULT_ROOT,
   definitionsPath,

@@ -8,7 +8,8 @@ import type { OpenEtcd3 } from '../cluster.ts';
  */
 export async function loadEtcd3(): Promise<OpenEtcd3> {
   try {
-    return (await import('./open-etcd3.ts')).openEtcd3;
+    const { openEtcd3 } = await import('./open-etcd3.ts');
+    return openEtcd3;
   } catch (cause) {
     return () => {
       const reason = messageOf(cause);

@@ -2,7 +2,9 @@ import { createReadStream } from 'node:fs';
 import { Readable } from 'node:stream';
 import { nodeFiles } from '../../base/files/node-files.ts';
 import { checkLimit, inputLimits, limited, messageOf, peek, quote, utf8Encode } from '../../base/index.ts';
-import type { SnapshotSource } from '../../offline/snapshot/index.ts';
+import { findMember, withKeysOf } from '../../offline/rescue/open-keys.ts';
+import { formatOf, liveKeys, type SnapshotSource, statedSize, withDatabase } from '../../offline/snapshot/index.ts';
+import { childKey, isLockKey, readInput, requireUniqueKeys } from '../../operations/export-import/index.ts';
 import { type ClusterOptions, StartError } from '../options.ts';
 import type { KeyAndValue } from './key-space.ts';
 
@@ -26,15 +28,13 @@ export async function firstKeys(
 ): Promise<readonly KeyAndValue[]> {
   if (data instanceof Uint8Array) return read(Readable.from([data]), undefined, options);
   if (typeof data === 'string') {
-    const { findMember } = await import('../../offline/rescue/open-keys.ts');
     const member = await findMember(nodeFiles, data).catch(() => undefined);
     return read(createReadStream(member?.database ?? data), data, options);
   }
   return options.flatten ? flattened(data) : Object.entries(data).map(entryOf);
 }
 
-async function flattened(data: object): Promise<readonly KeyAndValue[]> {
-  const { childKey, requireUniqueKeys } = await import('../../operations/export-import/index.ts');
+function flattened(data: object): readonly KeyAndValue[] {
   const leavesOf = (parent: string, node: object): (readonly [string, unknown])[] =>
     Object.entries(node).flatMap(([name, value]) =>
       hasMembers(value) ? leavesOf(childKey(parent, name), value) : [[childKey(parent, name), value] as const],
@@ -63,7 +63,6 @@ async function read(input: Readable, path: string | undefined, options: Reading)
   });
   try {
     if (head.length === 0) throw new Error('it is empty');
-    const { formatOf, statedSize } = await import('../../offline/snapshot/index.ts');
     const format = formatOf(head);
     if (isDatabase(head) || statedSize(head) > 0 || format?.reader) {
       if (options.flatten) throw new Error('the keys of a snapshot are not nested, so flatten does not apply');
@@ -85,10 +84,7 @@ async function read(input: Readable, path: string | undefined, options: Reading)
   }
 }
 
-async function keysOfSnapshot(source: SnapshotSource): Promise<readonly KeyAndValue[]> {
-  const { withKeysOf } = await import('../../offline/rescue/open-keys.ts');
-  const { liveKeys, withDatabase } = await import('../../offline/snapshot/index.ts');
-  const { isLockKey } = await import('../../operations/export-import/index.ts');
+function keysOfSnapshot(source: SnapshotSource): Promise<readonly KeyAndValue[]> {
   return withKeysOf(source, { lockTimeoutMs: LOCK_TIMEOUT_MS }, ({ files, path }) =>
     withDatabase(files, path, async (database) => {
       checkLimit(database.file.size(), inputLimits.testSnapshot);
@@ -107,7 +103,6 @@ async function keysOfText(
   fileName = '',
   { flatten, maxRequestBytes = 0 }: Reading,
 ): Promise<readonly KeyAndValue[]> {
-  const { isLockKey, readInput, requireUniqueKeys } = await import('../../operations/export-import/index.ts');
   const entries: KeyAndValue[] = [];
   for await (const batch of readInput(limited(input, inputLimits.testData), { maxRequestBytes, fileName, flatten })) {
     for (const { key, value, lease = 0n, isLock } of batch)

@@ -3,4 +3,3 @@
  * environment variables of etcdctl. Only `etcdctl sandbox` loads this module.
  */
 export { type RunningSandbox, type SandboxOptions, startSandbox } from './start.ts';
-export { StartError } from '../options.ts';

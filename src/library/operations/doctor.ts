@@ -3,7 +3,7 @@ import { messageOf } from '../../base/index.ts';
 import { certificatesOf } from '../../client/tls/certificate-contents.ts';
 import { type ClientConfig, within } from '../../client/index.ts';
 import { createInspector, type FileCertificate } from '../../operations/cluster/index.ts';
-import { checkNames, loadEncryptionConfig, optionalChecks, runDoctor } from '../../operations/doctor/index.ts';
+import { checkNames, optionalChecks, parseEncryptionConfig, runDoctor } from '../../operations/doctor/index.ts';
 import type { CheckName, DoctorReport, OptionalCheckName } from '../../operations/doctor/report.ts';
 import { BOOLEAN, CALL, checkFields, type Rule } from '../check.ts';
 import type { CallOptions, ConnectOptions, Login } from '../options.ts';
@@ -69,7 +69,7 @@ export async function doctor(
   const encryption =
     encryptionConfig === undefined
       ? undefined
-      : await loadEncryptionConfig(Buffer.from(encryptionConfig)).catch((error: unknown) => {
+      : await parseEncryptionConfig(Buffer.from(encryptionConfig)).catch((error: unknown) => {
           throw new TypeError(`options.encryptionConfig is invalid: ${messageOf(error)}`);
         });
   const objects = options.objects === true || encryption !== undefined;

@@ -4,6 +4,8 @@ import { DecodeError } from '../../protocol/wire/key-value-reader.ts';
 import { ANOTHER_COPY, BboltError, SAVE_AND_SALVAGE } from '../../storage/bbolt/errors.ts';
 import { WalError } from '../../storage/wal/errors.ts';
 
+export { BboltError };
+
 /**
  * Why an operation on a snapshot or data directory failed.
  * - `argument`: the options are invalid, whatever the files contain

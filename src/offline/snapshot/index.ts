@@ -4,7 +4,7 @@
  * are SnapshotError, BboltError, FileError, TextError (an invalid URL) or WalError. A failed operation leaves no
  * partial result.
  */
-export { BboltError, type Database, openDatabase } from '../../storage/bbolt/index.ts';
+export { type Database, openDatabase } from '../../storage/bbolt/index.ts';
 export { dataDirPaths } from '../../storage/schema/index.ts';
 export type { Progress } from './restore/copy-snapshot.ts';
 export { defragment, type DefragmentOptions } from './defragment.ts';

@@ -5,7 +5,7 @@
 import { TemporaryFileError } from '../../base/files/temporary-space.ts';
 import { FileError, type FileSystem, messageOf } from '../../base/index.ts';
 import { ClientError } from '../../client/index.ts';
-import type { DatabasePosition } from '../../offline/snapshot/read/position.ts';
+import { type DatabasePosition, positionOf, withDatabase } from '../../offline/snapshot/read/position.ts';
 import { isTransient, requestFailure, type SourceMember } from '../cluster/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import { damagedSnapshot } from './errors.ts';
@@ -125,7 +125,6 @@ async function lagOfFile(
   source: SourceMember,
 ): Promise<Lag> {
   if (!source.isCurrent || source.header === undefined || compressed?.readsRevision === false) return NO_LAG;
-  const { positionOf, withDatabase } = await import('../../offline/snapshot/read/position.ts');
   try {
     const plain = (await compressed?.copies.open(path)) ?? { files, path };
     return lagOf(await withDatabase(plain.files, plain.path, positionOf), source);

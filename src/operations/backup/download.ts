@@ -10,6 +10,7 @@ import { reachesSeveralMembers, type SourceMember } from '../cluster/index.ts';
 import { type CurrentSnapshot, downloadCurrent } from './current-snapshot.ts';
 import { type Disk, localDisk } from './disk.ts';
 import { BackupError } from './errors.ts';
+import { compressInto } from './gzip.ts';
 import { PartFile } from './part-file.ts';
 import { receiveInto, type ReceiveOptions } from './receive.ts';
 import { requireReserve } from './reserve.ts';
@@ -192,7 +193,7 @@ async function throughTemporaryFile(
   const snapshot = await downloadCurrent({ ...job, ...job.limits(), files, createPart }, source);
   const file = files.open(snapshot.partPath, 'read');
   try {
-    if (job.compress) await (await import('./gzip.ts')).compressInto(write, chunksOf(file));
+    if (job.compress) await compressInto(write, chunksOf(file));
     else for await (const chunk of chunksOf(file)) await write(chunk);
     return snapshot;
   } finally {

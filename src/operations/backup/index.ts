@@ -13,4 +13,3 @@ export { BackupError } from './errors.ts';
 export { type KeptSnapshot, listBackups } from './list.ts';
 export { PartFileError } from './part-file.ts';
 export { type BackupOptions, KeptBackupError, saveBackup, type SavedSnapshot } from './save.ts';
-export { firstUnsavedKey, lacksValue, requireSameHistory, savedKeys } from './safety-copy.ts';

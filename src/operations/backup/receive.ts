@@ -4,6 +4,7 @@ import { OperationError } from '../../base/operation-error.ts';
 import type { CallBounds, Client } from '../../client/index.ts';
 import { hasDigest, TrailingDigest } from '../../offline/snapshot/source/digest.ts';
 import { damagedSnapshot } from './errors.ts';
+import { compressInto } from './gzip.ts';
 
 export type OnProgress = (progress: { readonly doneBytes: number; readonly totalBytes: number }) => void;
 
@@ -72,7 +73,7 @@ export async function receiveInto(
     received = yield* receive(client, options);
   }
   if (options.compress) {
-    const sha256 = await (await import('./gzip.ts')).compressInto(write, chunks());
+    const sha256 = await compressInto(write, chunks());
     return { ...received, sha256 };
   }
   for await (const bytes of chunks()) await write(bytes);

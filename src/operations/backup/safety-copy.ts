@@ -5,7 +5,7 @@
 import { allKeys, cause, equalBytes, hint, type KeyRange, printable } from '../../base/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import { eachKey, keyAfter, readPages, usualSize } from '../../client/pages/pages.ts';
-import type { Database } from '../../offline/snapshot/index.ts';
+import { type Database, identityOf, liveKeys } from '../../offline/snapshot/index.ts';
 import type { KeyValue } from '../../protocol/wire/index.ts';
 import type { ClusterAccess } from '../cluster-access.ts';
 import { type Inspector, isProxy, requireSnapshotNames } from '../cluster/index.ts';
@@ -41,7 +41,6 @@ const openReader = ({ access, signal }: Dependencies): Promise<KeyReader> =>
  * @throws OperationError `unfit-snapshot`, `not-current`; ClientError
  */
 export async function requireSameHistory(deps: Dependencies, database: Database): Promise<bigint> {
-  const { identityOf, liveKeys } = await import('../../offline/snapshot/index.ts');
   const { revision, index, memberIds } = identityOf(database);
   const reader = await openReader(deps);
   const { access, inspector } = deps;
@@ -76,7 +75,6 @@ export async function requireSameHistory(deps: Dependencies, database: Database)
  * @throws OperationError `unfit-snapshot`, `not-current`; ClientError
  */
 export async function* savedKeys(deps: Dependencies, database: Database, range: KeyRange): AsyncGenerator<KeyValue> {
-  const { liveKeys } = await import('../../offline/snapshot/index.ts');
   const { pages } = await readPages((await openReader(deps)).range, range);
   for await (const [live, saved] of joinKeys(eachKey(pages), liveKeys(database, { range, signal: deps.signal }))) {
     if (live === undefined) continue;
@@ -96,7 +94,6 @@ export async function firstUnsavedKey(
   changes: Iterable<{ readonly key: Uint8Array; readonly currentValue: Uint8Array | undefined }>,
   signal: AbortSignal,
 ): Promise<Uint8Array | undefined> {
-  const { liveKeys } = await import('../../offline/snapshot/index.ts');
   for await (const [change, saved] of joinKeys(changes[Symbol.iterator](), liveKeys(database, { range, signal }))) {
     if (change?.currentValue && !(saved && equalBytes(saved.peek().value, change.currentValue))) return change.key;
   }

@@ -12,6 +12,6 @@ export {
 export { fixText } from './fix.ts';
 export { readClientNeeds, readRefusal } from './evidence/client-needs.ts';
 export { type DoctorDependencies, gatherFacts } from './evidence/facts.ts';
-export { loadEncryptionConfig } from './load-encryption-config.ts';
+export { parseEncryptionConfig } from '../../ecosystem/kubernetes/index.ts';
 export { checkNames, type DoctorReport, type OptionalCheckName, optionalChecks, requiredChecks } from './report.ts';
 export { checkUpgrade, type UpgradeRequest, upgradeWithoutAnswer } from './upgrade.ts';

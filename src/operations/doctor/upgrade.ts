@@ -19,6 +19,8 @@ import {
   type UpgradeReport,
   type V2Api,
 } from '../../ecosystem/upgrade/index.ts';
+import { auth } from '../../protocol/wire/services/auth.ts';
+import { maintenance } from '../../protocol/wire/services/maintenance.ts';
 import { type AnsweringMember, isAnswering, requestFailure } from '../cluster/index.ts';
 import { examine } from './engine.ts';
 import { certificateFacts } from '../../host/machine/facts/index.ts';
@@ -135,7 +137,6 @@ async function readClusterVersion(cluster: Cluster): Promise<string | Unread> {
 async function askClusterVersion({ access, members }: Cluster): Promise<string | undefined> {
   const state = members.find((member) => supports(member.state.status.version, 'downgrade'))?.state;
   if (state === undefined) return undefined;
-  const { maintenance } = await import('../../protocol/wire/services/maintenance.ts');
   const [major, minor] = state.status.version.split('.');
   // The cluster version is the member's own minor version, or the previous minor version during an upgrade.
   for (const below of [1, 2]) {
@@ -153,7 +154,6 @@ async function askClusterVersion({ access, members }: Cluster): Promise<string |
 async function readAuth({ access, members }: Cluster): Promise<boolean | Unread> {
   const old = members.find(({ state }) => !supports(state.status.version, 'authStatus'));
   if (old === undefined) return false;
-  const { auth } = await import('../../protocol/wire/services/auth.ts');
   const answer = await old.state.client
     .unary(auth.authenticate, { name: '', password: '' }, access.freshBounds())
     .catch(requestFailure);

@@ -5,6 +5,7 @@ import { OperationError } from '../../base/operation-error.ts';
 import type { Client } from '../../client/index.ts';
 import type { Database } from '../../offline/snapshot/index.ts';
 import { TemporaryFileError, type TemporarySpace } from '../../base/files/temporary-space.ts';
+import { streamSnapshot } from '../backup/stream.ts';
 
 interface Options {
   readonly space: TemporarySpace;
@@ -50,7 +51,6 @@ export class TemporarySnapshots {
   /** @throws ClientError, NoRoomError; OperationError `stalled`, `corrupt`; the signal's reason */
   async download({ client, stallMs, signal }: Download): Promise<Database> {
     const { hasRoomForCopy, openDatabase, spool } = await import('../../offline/snapshot/index.ts');
-    const { streamSnapshot } = await import('../backup/stream.ts');
     const { space, clock } = this.#options;
     let noRoom: NoRoomError | undefined;
     const onProgress = ({ doneBytes, totalBytes }: { doneBytes: number; totalBytes: number }): void => {

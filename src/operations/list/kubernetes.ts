@@ -1,5 +1,6 @@
 import { prefixRange } from '../../base/index.ts';
 import { type PageOfKeys, type ReadRange, readPages } from '../../client/pages/pages.ts';
+import { parseRegistryKey } from '../../ecosystem/kubernetes/registry-keys.ts';
 import type { ListEntry } from './list-keys.ts';
 
 /** Lists the namespaces or kinds of Kubernetes' objects, sorted by name. Reads all keys, without their values. */
@@ -8,7 +9,6 @@ export async function* listKubernetes(
   { prefix, revision }: { readonly prefix: Uint8Array; readonly revision: bigint },
   by: 'namespace' | 'kind',
 ): AsyncGenerator<ListEntry, undefined> {
-  const { parseRegistryKey } = await import('../../ecosystem/kubernetes/index.ts');
   const counts = new Map<string, number>();
   const { pages } = await readPages(read, { ...prefixRange(prefix), revision, keys_only: true });
   for await (const kvs of pages) {

@@ -6,7 +6,7 @@ import type { GuardedChange } from '../guarded-writer/index.ts';
 import { writeChanges } from '../guarded-writer/run.ts';
 import type { Store } from '../history/index.ts';
 import type { Renaming } from '../keys/index.ts';
-import type { GuardedObjects } from '../object-guards/guard.ts';
+import { type GuardedObjects, guardObjects, misplacedObjects } from '../object-guards/guard.ts';
 import type { Change, GuardOptions, Origin } from '../object-guards/index.ts';
 
 interface Exemption {
@@ -89,7 +89,6 @@ export async function admitWrites(
   let guarded: GuardedObjects | undefined;
   let changesKeys = false;
   if (!('reason' in objects) && (objects.changes.length > 0 || objects.origin !== undefined)) {
-    const { guardObjects, misplacedObjects } = await import('../object-guards/guard.ts');
     const { changes, origin } = objects;
     guarded = await guardObjects(await objects.store(), changes, options, origin);
     const renaming = 'reason' in names ? undefined : names.renaming;

@@ -1,4 +1,5 @@
 import { compareBytes, type KeyRange, prefixRange, singleKey } from '../../base/index.ts';
+import { parseRegistryKey } from '../../ecosystem/kubernetes/registry-keys.ts';
 import type { Database, LiveKey, LiveKeysOptions, Prefetch } from '../../offline/snapshot/index.ts';
 import type { KeyValue } from '../../protocol/wire/index.ts';
 import { readSnapshotHistory } from '../history/index.ts';
@@ -36,7 +37,6 @@ export function snapshotKeys(
     const { groupKeys, groupKeysBy } = await loadSnapshots();
     const keys = await keysOf(prefixRange(prefix));
     if (by === 'prefix') return yield* groupKeys(keys, { skip: prefix.length, delimiter, depth });
-    const { parseRegistryKey } = await import('../../ecosystem/kubernetes/index.ts');
     return yield* await groupKeysBy(keys, (key) => parseRegistryKey(key.toString('latin1'))?.[by]);
   };
 

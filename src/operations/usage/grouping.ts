@@ -1,3 +1,4 @@
+import { parseRegistryKey } from '../../ecosystem/kubernetes/registry-keys.ts';
 import type { GroupOptions } from '../../offline/snapshot/index.ts';
 
 export type Grouping = 'prefix' | 'namespace' | 'kind';
@@ -9,9 +10,8 @@ export type GroupOf = (key: string) => string | undefined;
 export type Levels = GroupOptions & { readonly all?: boolean | undefined };
 
 /** @param options how deep the prefixes go. It is used only for grouping by prefix. */
-export async function grouperOf(by: Grouping, options: Levels): Promise<GroupOf> {
+export function grouperOf(by: Grouping, options: Levels): GroupOf {
   if (by === 'prefix') return byPrefix(options);
-  const { parseRegistryKey } = await import('../../ecosystem/kubernetes/index.ts');
   return (key) => parseRegistryKey(key)?.[by];
 }
 

@@ -3,6 +3,8 @@ import { isCompacted } from '../../client/pages/pages.ts';
 import type { Database } from '../../offline/snapshot/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import { prefixLength } from '../../offline/snapshot/read/key-groups.ts';
+import { positionOf } from '../../offline/snapshot/read/position.ts';
+import { DOWNLOADS_PER_PICK, lagOf, MAX_DOWNLOADS } from '../backup/index.ts';
 import { type MetricsDependencies, probeNamespace } from '../cluster/index.ts';
 import type { TemporarySnapshots } from '../history/index.ts';
 import { type KeyReader, openKeyReader, type ReadDependencies } from '../keys/index.ts';
@@ -55,7 +57,7 @@ export async function findSharedLevels(source: ScanSource, options: UsageOptions
 async function countKeys(source: ScanSource, options: UsageOptions): Promise<UsageCounter> {
   const { prefix, by, history = false } = options;
   const range = prefixRange(prefix);
-  const counter = new UsageCounter(await grouperOf(by, { ...options, skip: prefix.length }), history);
+  const counter = new UsageCounter(grouperOf(by, { ...options, skip: prefix.length }), history);
   for await (const page of source.scan(range)) for (const key of page) counter.add(key);
   if (history) await source.eachRecord?.(range, (key, valueSize) => counter.addRecord(key, valueSize));
   return counter;
@@ -182,8 +184,6 @@ async function currentSnapshot(
   reader: KeyReader,
   { access, snapshots, signal }: HistoryDependencies,
 ): Promise<Database> {
-  const { positionOf } = await import('../../offline/snapshot/read/position.ts');
-  const { DOWNLOADS_PER_PICK, lagOf, MAX_DOWNLOADS } = await import('../backup/index.ts');
   let { client } = reader.source;
   for (let attempt = 1; ; attempt++) {
     const database = await snapshots.download({ client, stallMs: access.requestTimeoutMs, signal });

@@ -14,13 +14,16 @@ export async function connectToHost<Socket extends ClientSocket>(
   signal: AbortSignal,
   lookedUp: () => void = () => {},
 ): Promise<Socket> {
-  const found = isIpAddress(host)
-    ? [{ address: host }]
-    : await (await import('node:dns/promises')).lookup(host, { all: true, verbatim: true });
+  const addresses = isIpAddress(host) ? [host] : await addressesOf(host);
   signal.throwIfAborted();
   lookedUp();
-  const addresses = found.map(({ address }) => address);
   return connectAny(addresses, connect, signal);
+}
+
+async function addressesOf(host: string): Promise<string[]> {
+  const { lookup } = await import('node:dns/promises');
+  const found = await lookup(host, { all: true, verbatim: true });
+  return found.map(({ address }) => address);
 }
 
 /**

@@ -10,6 +10,7 @@ import {
   ignoreUnusedSignals,
   keepIgnoringHangup,
 } from '../../base/index.ts';
+import { runProxy } from './gateway/main.ts';
 import { postponeOptimizer } from './late-optimizer.ts';
 import { main } from './main.ts';
 
@@ -18,7 +19,7 @@ ignoreUnusedSignals();
 endFirstProcessOnSignals();
 const args = process.argv.slice(2);
 if (args[0] === 'gateway' || args[0] === 'grpc-proxy') {
-  void failUnlessFinished(async () => (await import('./gateway/main.ts')).runProxy(args));
+  void failUnlessFinished(() => runProxy(args));
 } else {
   postponeOptimizer();
   void failUnlessFinished(() => main(args));

@@ -37,7 +37,8 @@ export function hintAtDecode(context: Context, kvs: readonly KeyValue[]): void {
  */
 export async function rangePrinter(context: Context, options: ValueOptions, how: GetPrintOptions): Promise<PrintRange> {
   if (isPlain(context, options.form)) return plainPrinter(context, options.form, how);
-  return (await import('./print.ts')).objectPrinter(context, options, how);
+  const { objectPrinter } = await import('./print.ts');
+  return objectPrinter(context, options, how);
 }
 
 /** Returns the printer method that the output format must support for `watch`. */
@@ -46,5 +47,6 @@ export const watchMethod = ({ form }: ValueOptions): PrinterMethod => (form === 
 /** Returns the printer for the updates of a watch, as `rangePrinter` does for ranges. */
 export async function updatePrinter(context: Context, options: ValueOptions): Promise<UpdatePrinter> {
   if (isPlain(context, options.form)) return { print: (update) => context.print.watch(update), needsPrevious: false };
-  return (await import('./print.ts')).objectUpdatePrinter(context, options);
+  const { objectUpdatePrinter } = await import('./print.ts');
+  return objectUpdatePrinter(context, options);
 }

@@ -1,3 +1,5 @@
+import { measureUsage } from '../../../operations/usage/index.ts';
+import { readDependencies } from '../../command-parts/key-reading.ts';
 import { type AdviceText } from '../../io/adviser.ts';
 import { advice, detailsOf, etcdctl, explained, formatSize, hint, warning } from '../../../base/index.ts';
 import { type ResolveEvent, resolveAlarms } from '../../../operations/alarms/index.ts';
@@ -35,8 +37,6 @@ const KEPT = {
 };
 
 async function largestPrefixes(context: Context): Promise<string[]> {
-  const { measureUsage } = await import('../../../operations/usage/index.ts');
-  const { readDependencies } = await import('../../command-parts/key-reading.ts');
   const everything = {
     prefix: keyBytes(''),
     by: 'prefix',

@@ -1,6 +1,7 @@
 import { type Client, ClientError, failedWith } from '../../../client/index.ts';
 import { StatusCode } from '../../../protocol/grpc/index.ts';
 import type { AuthStatusResponse } from '../../../protocol/wire/index.ts';
+import { auth } from '../../../protocol/wire/services/auth.ts';
 import { defineCommand } from '../../program/command.ts';
 import type { Context } from '../../program/context.ts';
 import { exactly } from '../../command-parts/arguments.ts';
@@ -14,7 +15,6 @@ async function statusByLogin(
   client: Client,
   unimplemented: ClientError,
 ): Promise<AuthStatusResponse> {
-  const { auth } = await import('../../../protocol/wire/services/auth.ts');
   const failure = await client.unary(auth.authenticate, {}, context.bounds).then(
     () => undefined,
     (error: unknown) => error,

@@ -19,8 +19,11 @@ import {
 import { completed, ContextStore, loginOfVariables, readsLocal } from '../../connection/contexts/index.ts';
 import { badArgs } from '../../errors/errors.ts';
 import { bool, type FlagSpecs, type FlagValues, string } from '../../flags/index.ts';
+import { discoverMembers, withOneCluster } from './discover.ts';
+import { fetchCertificates } from './fetch-certificates.ts';
 import { requireLastingPaths } from './lasting-paths.ts';
 import { connectionOfNode, connectionOfText, connectionOfVariables } from './source.ts';
+import { pinned, routeProblem } from './through-kubectl.ts';
 
 /** Returns the same flags, except that each of them refuses an empty value. */
 const refusingEmpty = <Specs extends FlagSpecs>(specs: Specs): Specs => ({
@@ -134,9 +137,7 @@ async function run(context: Context, options: Options): Promise<void> {
   let isProtected: boolean;
   try {
     const lists = options.endpointLists?.lists;
-    const checked = lists
-      ? await (await import('./discover.ts')).withOneCluster(context, connection, lists)
-      : connection;
+    const checked = lists ? await withOneCluster(context, connection, lists) : connection;
     stored = discover ? await withMembers(context, checked) : checked;
     warnOfFiles(context, connection);
     isProtected = await store.write(name, withoutExportedPassword(context, stored, options), protect);
@@ -175,7 +176,7 @@ async function connectionFrom(
   const member = node.member || (env['ETCDCTL_LOCAL_MEMBER'] ?? '');
   const own = from === '' ? variables : {};
   const root = node.root || (env['ETCDCTL_LOCAL_ROOT'] ?? '');
-  return { ...(await connectionOfNode(context, { member, root }, { ...own, ...typed })), ...own };
+  return { ...connectionOfNode(context, { member, root }, { ...own, ...typed }), ...own };
 }
 
 /** A password in a variable was kept out of files on purpose. The context finds it there again. */
@@ -223,10 +224,8 @@ async function withRoute(
   connection: Connection,
   { name, typed, fetch }: Options,
 ): Promise<Connection> {
-  const { pinned, routeProblem } = await import('./through-kubectl.ts');
   const fixed = await pinned(context.io, connection);
   if (fetch !== undefined) {
-    const { fetchCertificates } = await import('./fetch-certificates.ts');
     const contents = await fetchCertificates(context, fixed, { name, typed, isReplaced: store.has(name), ...fetch });
     return { ...fixed, ...store.writeCertificates(name, contents) };
   }
@@ -237,7 +236,6 @@ async function withRoute(
 
 /** Replaces the given endpoints with the endpoints of all members. */
 async function withMembers(context: Context, connection: Connection): Promise<Connection> {
-  const { discoverMembers } = await import('./discover.ts');
   const endpoints = await discoverMembers(context, connection);
   return { ...withoutOverridden(connection, (flag) => flag === 'endpoints'), endpoints };
 }

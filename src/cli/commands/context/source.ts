@@ -8,10 +8,12 @@ import {
   variableName,
 } from '../../connection/index.ts';
 import { recordOf } from '../../../ecosystem/distributions/index.ts';
+import { localMemberOf, rootOf } from '../../connection/local/index.ts';
 import { type PastedText, readPastedText } from '../../connection/pasted/index.ts';
 import type { Context } from '../../program/context.ts';
 import { badArgs, commandError } from '../../errors/errors.ts';
 import { hasRelativeEndpoint } from './pod-host.ts';
+import { throughPod } from './through-kubectl.ts';
 
 /** Returns the connection that the ETCDCTL_* variables describe. */
 export function connectionOfVariables({ env }: Context['io']): Connection {
@@ -26,12 +28,11 @@ export function connectionOfVariables({ env }: Context['io']): Connection {
  * @param node `member` is the member's name, or empty to search for it.
  * @throws {CliError} exit code 1 if the node has no member, or several
  */
-export async function connectionOfNode(
+export function connectionOfNode(
   context: Context,
   node: { member: string; root: string },
   typed: Connection,
-): Promise<Connection> {
-  const { localMemberOf, rootOf } = await import('../../connection/local/index.ts');
+): Connection {
   const search = { root: rootOf(node.root || context.io.nodeRoot), member: node.member, acceptsCertificates: true };
   const { connection, definition, distribution, summary, warnings } = localMemberOf(context.io, search, typed);
   context.inform(summary);
@@ -69,7 +70,7 @@ export async function connectionOfText(
   const routed =
     kubectlExec === undefined || route === 'direct'
       ? undefined
-      : await (await import('./through-kubectl.ts')).throughPod(context, written, kubectlExec, typed, route === 'pod');
+      : await throughPod(context, written, kubectlExec, typed, route === 'pod');
   const connection = routed?.kind === 'pod' ? routed.connection : written;
   const reason = routed?.kind === 'direct' ? ` (${routed.reason})` : '';
   if (Object.keys(connection).length === 0) {

@@ -1,4 +1,11 @@
-import type { DefragOptions } from '../../../operations/defrag/index.ts';
+import {
+  clusterQueue,
+  defragment,
+  type DefragOptions,
+  endpointQueue,
+  findScope,
+  requestBounds,
+} from '../../../operations/defrag/index.ts';
 import { defineCommand } from '../../program/command.ts';
 import type { Context } from '../../program/context.ts';
 import { badArgs } from '../../errors/errors.ts';
@@ -7,6 +14,7 @@ import { minFreeFlag, percentFlag } from './flags.ts';
 import { clusterMembers, endpointsToVisit } from '../../command-parts/endpoint-targets.ts';
 import { lockFlags } from '../../command-parts/lock-flags.ts';
 import { quietFlag } from '../../command-parts/quiet-flag.ts';
+import { defragDependencies, explainFailure } from './output.ts';
 import { defragReport } from './report.ts';
 
 const flags = {
@@ -42,10 +50,6 @@ async function run(context: Context, options: Options): Promise<void> {
 }
 
 async function defragMembers(context: Context, options: Options): Promise<void> {
-  const { clusterQueue, defragment, endpointQueue, findScope, requestBounds } = await import(
-    '../../../operations/defrag/index.ts'
-  );
-  const { defragDependencies, explainFailure } = await import('./output.ts');
   const deps = defragDependencies(context, (line) => context.print.line(line));
   const queue = options.cluster
     ? clusterQueue(deps, await findScope(deps, await clusterMembers(deps.access, () => requestBounds(deps))))

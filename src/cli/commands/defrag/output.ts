@@ -57,8 +57,12 @@ export function defragDependencies(
     signal: io.interrupts(),
     timeoutMs: settings.hasExplicitTimeout ? settings.commandTimeoutMs : undefined,
     onProgress,
-    findStaleCopy: async (ids) =>
-      (dataDir && staleDefragCopy(dataDir)) || (await import('./stale-copy.ts')).findStaleCopyOnHost(io, ids),
+    async findStaleCopy(ids) {
+      const own = dataDir && staleDefragCopy(dataDir);
+      if (own) return own;
+      const { findStaleCopyOnHost } = await import('./stale-copy.ts');
+      return findStaleCopyOnHost(io, ids);
+    },
     clear,
   };
 }

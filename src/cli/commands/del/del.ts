@@ -2,6 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { equalBytes, type KeyRange, prefixEnd, warning } from '../../../base/index.ts';
 import type { Condition } from '../../../operations/key-edits/index.ts';
 import type { DeleteRangeRequest } from '../../../protocol/wire/index.ts';
+import { missingKeyHint } from '../../command-parts/argument-hints.ts';
 import { checkSaveFirst, minFreeFlag } from '../../command-parts/min-free.ts';
 import { defineCommand } from '../../program/command.ts';
 import { canAsk } from '../../io/confirm.ts';
@@ -13,6 +14,9 @@ import { globFlag, patternOf } from '../../command-parts/glob.ts';
 import { typedRange } from '../../command-parts/ranges.ts';
 import type { RangeWords } from '../../command-parts/undo-hint.ts';
 import { showsRemarks } from '../../io/audience.ts';
+import { secretMask } from '../../program/mask-secrets.ts';
+import { confirmRange } from './confirm.ts';
+import { withoutExtraKeys } from './dashed-range-end.ts';
 
 export const delFlags = {
   prefix: bool(false, 'delete all keys that begin with the key'),
@@ -72,7 +76,6 @@ const allFlags = {
 export async function checkedRequest(context: Context, options: DelOptions): Promise<DelOptions['request']> {
   const { request, words, isAnnounced } = options;
   if (words.mistypedEnd === undefined || isAnnounced) return request;
-  const { withoutExtraKeys } = await import('./dashed-range-end.ts');
   return { ...request, ...(await withoutExtraKeys(context, request, words.mistypedEnd, allFlags)) };
 }
 
@@ -85,7 +88,6 @@ const graceMs = 2000;
 export async function warnOfRange(context: Context, options: DelOptions): Promise<void> {
   const { stdin, stderr } = context.io;
   if (options.unannouncedRange === undefined || context.settings.yes || !stderr.isTty) return;
-  const { secretMask } = await import('../../program/mask-secrets.ts');
   const [key = '', rangeEnd = ''] = options.unannouncedRange.map(secretMask(options.unannouncedRange));
   const isWatched = stdin.isTty;
   const advice = isWatched ? ` Please interrupt the command within next ${graceMs / 1000} seconds to cancel.` : '';
@@ -109,8 +111,14 @@ async function run(context: Context, options: Options): Promise<void> {
   const { dryRun, condition, pattern } = options;
   const request = await checkedRequest(context, options);
   const how = { ...options, key: request.key, prevKv: request.prev_kv };
-  if (pattern !== undefined) return (await import('./glob.ts')).deleteMatches(context, pattern, how);
-  if (condition !== undefined) return (await import('./conditional.ts')).deleteIf(context, condition, how);
+  if (pattern !== undefined) {
+    const { deleteMatches } = await import('./glob.ts');
+    return deleteMatches(context, pattern, how);
+  }
+  if (condition !== undefined) {
+    const { deleteIf } = await import('./conditional.ts');
+    return deleteIf(context, condition, how);
+  }
   const { kv } = await context.client();
   if (dryRun) {
     const { prev_kv, ...range } = request;
@@ -121,12 +129,9 @@ async function run(context: Context, options: Options): Promise<void> {
   }
   // Scripts for Go's etcdctl also run on terminals, so only a protected context prompts for confirmation.
   if (context.settings.context?.isProtected !== true || !canAsk(context.io)) await warnOfRange(context, options);
-  else if (!options.isAnnounced) await (await import('./confirm.ts')).confirmRange(context, request);
+  else if (!options.isAnnounced) await confirmRange(context, request);
   const words = wordsOf(request, options);
-  const deleted =
-    options.saveFirst === ''
-      ? await deleteRange(context, request, words)
-      : await (await import('./save-first.ts')).deleteAfterSave(context, request, options, words);
+  const deleted = await deleteRange(context, request, options, words);
   if (deleted === 0n) await hintAtMeaning(context, request);
 }
 
@@ -137,18 +142,29 @@ function wordsOf({ key, range_end }: KeyRange, { request, words }: DelOptions): 
   return { args: words.args.slice(0, 1), prefix, fromKey: false, mistypedEnd: undefined };
 }
 
-async function deleteRange(context: Context, request: DelOptions['request'], words: RangeWords): Promise<bigint> {
+async function deleteRange(
+  context: Context,
+  request: DelOptions['request'],
+  options: Options,
+  words: RangeWords,
+): Promise<bigint> {
+  if (options.saveFirst !== '') {
+    const { deleteAfterSave } = await import('./save-first.ts');
+    return deleteAfterSave(context, request, options, words);
+  }
   const response = await (await context.client()).kv.deleteRange(request, context.freshBounds());
   const { deleted, header } = response;
   context.print.del(response);
-  if (request.range_end.length > 0 && deleted > 0n && header && showsRemarks(context))
-    (await import('../../command-parts/undo-hint.ts')).showUndo(context, [header.revision], words);
+  if (request.range_end.length > 0 && deleted > 0n && header && showsRemarks(context)) {
+    const { showUndo } = await import('../../command-parts/undo-hint.ts');
+    showUndo(context, [header.revision], words);
+  }
   return deleted;
 }
 
 async function hintAtMeaning(context: Context, range: KeyRange): Promise<void> {
   if (!showsRemarks(context)) return;
-  const hint = await (await import('../../command-parts/argument-hints.ts')).missingKeyHint(context, 'del', range);
+  const hint = await missingKeyHint(context, 'del', range);
   if (hint !== undefined) context.report(hint);
 }
 

@@ -1,5 +1,5 @@
 /** `del --save-first`: deletes only the values that a verified snapshot has. */
-import { savedKeys } from '../../../operations/backup/index.ts';
+import { savedKeys } from '../../../operations/backup/safety-copy.ts';
 import { deleteSaved } from '../../../operations/key-edits/index.ts';
 import { formatRevisions, revisionsOf } from '../../../operations/rollback/index.ts';
 import { ConflictError } from '../../../operations/guarded-writer/index.ts';

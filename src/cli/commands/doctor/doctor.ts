@@ -20,6 +20,7 @@ import {
 } from '../../../operations/doctor/index.ts';
 import { clusterAccess } from '../../command-parts/cluster-access.ts';
 import { quietFlag } from '../../command-parts/quiet-flag.ts';
+import { readEncryptionConfig } from '../../command-parts/values/encryption-config.ts';
 import { defineCommand, type Arguments, type TargetFailure } from '../../program/command.ts';
 import type { Context } from '../../program/context.ts';
 import { badArgs, badFeature, CliError } from '../../errors/errors.ts';
@@ -35,6 +36,7 @@ import type { ScreenOptions } from '../../command-parts/doctor/screen/index.ts';
 import { withoutPasswords } from '../../../base/passwords.ts';
 import { withObjectCounts } from '../../command-parts/values/object-counts.ts';
 import { connectionError, namesCause } from './connection-error.ts';
+import { givenRecords } from './given-log.ts';
 import { localDoctorCommand } from './local-hint.ts';
 import { doctorTarget } from './metrics-target.ts';
 import { advice, askedFlags, pipeline, warning } from '../../../base/index.ts';
@@ -128,28 +130,34 @@ const withoutAnswer =
   (own: Report): Report =>
     target === undefined ? own : withUpgrade(own, upgradeWithoutAnswer('no member was asked', target), adviser.text);
 
-function recordsReader({ settings: { local, route } }: Context): DoctorDependencies['records'] {
-  if (local) return async () => [await (await import('../../../host/machine/examine/index.ts')).nodeRecords(local)];
-  return route && (async () => (await import('./pod-records.ts')).podRecords(route.kubectl, route.pods));
+/** Returns what `doctor` can read besides the members' answers: this node with `--local`, or else a pod's records. */
+async function localSources(
+  { settings: { client, local, route } }: Context,
+  requestTimeoutMs: number,
+): Promise<Pick<DoctorDependencies, 'node' | 'host' | 'apiServer' | 'records'>> {
+  if (!local && !route) return {};
+  const { nodeDependencies, nodeRecords, podRecords } = await import('./on-node.ts');
+  if (!local) return { records: route && (() => podRecords(route.kubectl, route.pods)) };
+  return { ...nodeDependencies(local, client, requestTimeoutMs), records: async () => [await nodeRecords(local)] };
 }
 
 /** With `--local`, the log of `--log` takes the place of the log that is found on the node. */
-async function withGivenLog(context: Context, { logs, skip }: Options): Promise<DoctorDependencies['records']> {
-  const found = recordsReader(context);
+async function withGivenLog(
+  context: Context,
+  { logs, skip }: Options,
+  found: DoctorDependencies['records'],
+): Promise<DoctorDependencies['records']> {
   if (found !== undefined && skip?.includes('log')) return async () => [];
   if (logs.length === 0) return found;
-  const given = await (await import('./given-log.ts')).givenRecords(context, logs);
+  const given = await givenRecords(context, logs);
   const { log, sources } = given;
   const isUsable = log !== undefined && log.etcdLineCount > 0 && log.gap === undefined;
   return async () => ((await found?.()) ?? []).flatMap((own) => (isUsable ? { ...own, log, sources } : [own, given]));
 }
 
-const readEncryption = async (path: string) =>
-  (await import('../../command-parts/values/encryption-config.ts')).readEncryptionConfig(path);
-
 async function runOnLog(context: Context, options: Options): Promise<number> {
   const startMs = performance.now();
-  const given = await (await import('./given-log.ts')).givenRecords(context, options.logs);
+  const given = await givenRecords(context, options.logs);
   const deps = {
     print: context.adviser.spans,
     access: clusterAccess(context),
@@ -173,17 +181,16 @@ async function run(context: Context, options: Options): Promise<number> {
   if (context.settings.local && !context.io.stderr.isTty) context.report(context.settings.local.summary);
   const progress = statusLine(context);
   const startMs = performance.now();
-  const { client, local } = context.settings;
+  const { client } = context.settings;
   const access = clusterAccess(context);
+  const sources = await localSources(context, access.requestTimeoutMs);
   const deps = {
     print: context.adviser.spans,
     access,
     inspector: createInspector(client),
-    node: local && (await import('./node-advice.ts')).advisedNode(local, client, access.requestTimeoutMs),
-    host: local && (await import('./local-host.ts')).localHost(local.root, local),
-    apiServer: local && (await import('./api-server.ts')).apiServerTargets(local.root),
-    records: await withGivenLog(context, options),
-    encryption: options.encryptionConfig === '' ? undefined : await readEncryption(options.encryptionConfig),
+    ...sources,
+    records: await withGivenLog(context, options, sources.records),
+    encryption: await readEncryptionConfig(options.encryptionConfig),
   };
   progress.show('checking the members');
   const facts = await gatherFacts(deps);
@@ -254,7 +261,7 @@ async function diagnoses(context: Context, options: Options, failure: TargetFail
   }
   const { error, startMs, flags: globals } = failure;
   if (globals.local || globals.localRoot !== '' || globals.localMember !== '') {
-    const { examineWithoutMember } = await import('./without-member.ts');
+    const { examineWithoutMember } = await import('./on-node.ts');
     const report = await examineWithoutMember(context, options, globals);
     if (report !== undefined) return showBeforeError(report);
   }

@@ -11,8 +11,11 @@ import { bool, duration, string } from '../../flags/index.ts';
 import { hasTrait, imitates } from '../../io/release-traits.ts';
 import { clusterFlag, includesEndpoint, shownEndpoint } from '../../connection/index.ts';
 import { checkEndpoint, type Clients, type Finding } from './check-endpoint.ts';
+import { withGivenEndpoints } from './given-endpoints.ts';
+import { failureCode } from './health-codes.ts';
 import { repeatRounds } from './rounds.ts';
 import type { Round } from './answers.ts';
+import { checkMembers } from './shared-urls.ts';
 import { verdictOf } from './verdict.ts';
 import { clusterMembers, findTargets, type Targets } from '../../command-parts/endpoint-targets.ts';
 
@@ -61,7 +64,6 @@ async function run(context: Context, options: Options): Promise<void> {
     });
   } catch (error) {
     if (!options.hasExitCodes || !(error instanceof ClientError) || error.kind === 'config') throw error;
-    const { failureCode } = await import('./health-codes.ts');
     throw new CliError(await failureCode(error), error.message, { details: error.details, cause: error });
   }
 }
@@ -127,7 +129,6 @@ function asReplacedRelease(context: Context, finding: Finding, options: Options)
 
 async function checkAll(context: Context, access: ClusterAccess, clients: Clients, options: Options): Promise<Round> {
   const asOneCluster = async (directory: MemberDirectory, check: () => Promise<Round>): Promise<Round> => {
-    const { withGivenEndpoints } = await import('./given-endpoints.ts');
     const inspector = createInspector(context.settings.client);
     return withGivenEndpoints({ access, inspector }, directory, clients, check);
   };
@@ -163,7 +164,7 @@ async function checkTargets(
   const { findings, warnings } =
     directory === undefined || isPlain
       ? { findings: await check(targets.endpoints), warnings: [] }
-      : await (await import('./shared-urls.ts')).checkMembers(access, directory, check);
+      : await checkMembers(access, directory, check);
   const missed = targets.missed(findings);
   // Go's etcdctl exits with 0 even if some members were not checked. We do the same for compatibility, unless `--wait`
   // or `--exit-codes` is given.

@@ -15,6 +15,8 @@ import { clusterFlag } from '../../connection/index.ts';
 import type { EndpointStatus } from '../../printers/index.ts';
 import { type StatusColumn, statusColumns } from '../../printers/status-columns.ts';
 import { askEach, findTargets, type Targets } from '../../command-parts/endpoint-targets.ts';
+import { completeStatus } from './complete-status.ts';
+import { showStatusScreen } from './status-screen.ts';
 
 const flags = {
   ...clusterFlag,
@@ -33,9 +35,7 @@ interface Options {
 async function run(context: Context, { wholeCluster, columns }: Options): Promise<void> {
   const targets = await findTargets(context, wholeCluster);
   const isScreen = columns.length === 0 && showsShortTable(context);
-  const list = isScreen
-    ? await (await import('./status-screen.ts')).showStatusScreen(context, targets)
-    : await showColumns(context, targets, columns);
+  const list = isScreen ? await showStatusScreen(context, targets) : await showColumns(context, targets, columns);
   if (list.some(({ failure }) => failure !== undefined)) throw new SilentExit(ExitCode.Error);
 }
 
@@ -51,7 +51,7 @@ async function showColumns(context: Context, targets: Targets, columns: readonly
   const ask = async (client: Client, endpoint: string): Promise<StatusResponse> => {
     const response = await client.maintenance.status(context.freshBounds());
     if (wanted.length === 0 || supports(response.version, 'statusStorage')) return response;
-    return (await import('./complete-status.ts')).completeStatus(context, { client, endpoint, response }, wanted);
+    return completeStatus(context, { client, endpoint, response }, wanted);
   };
   const list = (await askEach(context, targets, 'status', ask)).map(({ endpoint, answer }): EndpointStatus => {
     if (answer instanceof ClientError) {

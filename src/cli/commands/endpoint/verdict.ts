@@ -2,6 +2,8 @@
 import { ExitCode } from '../../errors/exit-codes.ts';
 import type { Clients } from './check-endpoint.ts';
 import type { Round } from './answers.ts';
+import { healthCode } from './health-codes.ts';
+import { describeSplit } from './split.ts';
 
 export interface Verdict extends Round {
   /** `split` means that the hosts do not form one cluster, however healthy the listed members are. */
@@ -10,15 +12,15 @@ export interface Verdict extends Round {
   exitCode(clients: Clients): Promise<number>;
 }
 
-export async function verdictOf(
+export function verdictOf(
   round: Round,
   { needsQuorum, hasExitCodes }: { readonly needsQuorum: boolean; readonly hasExitCodes: boolean },
-): Promise<Verdict> {
+): Verdict {
   const { given, findings } = round;
-  const split = given && (await import('./split.ts')).describeSplit(given, findings);
+  const split = given && describeSplit(given, findings);
   if (split !== undefined) return { ...round, state: 'split', details: split, exitCode: async () => ExitCode.Error };
   if (round.hasEnoughHealthy) return { ...round, state: 'healthy', exitCode: async () => ExitCode.Success };
   const exitCode = async (clients: Clients): Promise<number> =>
-    hasExitCodes ? (await import('./health-codes.ts')).healthCode(findings, clients, needsQuorum) : ExitCode.Error;
+    hasExitCodes ? healthCode(findings, clients, needsQuorum) : ExitCode.Error;
   return { ...round, state: 'unhealthy', exitCode };
 }

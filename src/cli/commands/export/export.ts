@@ -10,7 +10,8 @@ import { prefixArgument, prefixFlag } from '../../command-parts/arguments.ts';
 import { consistencyFlag, readDependencies, readWithProgress } from '../../command-parts/key-reading.ts';
 import { allowsStale, keyBytes } from '../../command-parts/ranges.ts';
 import { valueFlags, type ValueOptions, valueOptions } from '../../command-parts/values/flags.ts';
-import type { OtherCluster } from './compare.ts';
+import { compareWith, type OtherCluster } from './compare.ts';
+import { decodedLines } from './decoded.ts';
 
 type Options = ExportOptions & { readonly values: ValueOptions; readonly other: OtherCluster | undefined };
 
@@ -35,7 +36,7 @@ function otherCluster(flags: FlagValues<typeof compareFlags>, given: ReadonlySet
 }
 
 async function run(context: Context, { values, other, ...options }: Options): Promise<void> {
-  if (other !== undefined) return (await import('./compare.ts')).compareWith(context, other, options.prefix);
+  if (other !== undefined) return compareWith(context, other, options.prefix);
   const { io, settings } = context;
   const { format } = settings;
   if (format !== 'simple' && format !== 'json') {
@@ -44,10 +45,9 @@ async function run(context: Context, { values, other, ...options }: Options): Pr
       validValues(['json', 'simple'], 'formats of this output'),
     );
   }
-  const decodedLines =
-    values.form === 'decoded' ? await (await import('./decoded.ts')).decodedLines(values) : undefined;
+  const lines = values.form === 'decoded' ? await decodedLines(values) : undefined;
   await withSpooledOutput(io, (out) => {
-    const output = { write: out.write, ready: out.ready, spool: spoolOptions(io), decodedLines };
+    const output = { write: out.write, ready: out.ready, spool: spoolOptions(io), decodedLines: lines };
     // Show no progress bar if the keys are printed to the terminal, because the two would be mixed up.
     if (out.isTty) return exportKeys({ ...readDependencies(context), ...output }, options);
     return readWithProgress(context, (dependencies) => exportKeys({ ...dependencies, ...output }, options));

@@ -159,11 +159,14 @@ async function run(context: Context, options: Options): Promise<void> {
             addingLeases(context, options, await rangePrinter(context, options.values, options)),
           );
     if (options.mustExist && !found) throw new NoSuchKeyError();
-    if (!found && showsRemarks(context)) await (await import('./hints.ts')).hintAfterRead(context, options);
+    if (!found && showsRemarks(context)) {
+      const { hintAfterRead } = await import('./hints.ts');
+      await hintAfterRead(context, options);
+    }
   } catch (error) {
-    throw error instanceof NoSuchKeyError
-      ? (await (await import('./hints.ts')).withHint(context, options, error)).withExitCodeFor(options)
-      : error;
+    if (!(error instanceof NoSuchKeyError)) throw error;
+    const { withHint } = await import('./hints.ts');
+    throw (await withHint(context, options, error)).withExitCodeFor(options);
   }
 }
 
@@ -173,15 +176,10 @@ function addingLeases(context: Context, { keysOnly, request, values }: Options, 
   const showsLeases = format === 'table' || (values.form === 'decoded' && format !== 'simple');
   if (!showsLeases) return print;
   return async (stored) => {
-    const response = keysOnly ? await (await import('./leases.ts')).withLeases(context, request, stored) : stored;
-    const { ttlsForTable } = await import('../../command-parts/remaining-ttls.ts');
-    return print(
-      response,
-      await ttlsForTable(
-        context,
-        response.kvs.map(({ lease }) => lease),
-      ),
-    );
+    const { ttlsForTable, withLeases } = await import('./leases.ts');
+    const response = keysOnly ? await withLeases(context, request, stored) : stored;
+    const leases = response.kvs.map(({ lease }) => lease);
+    return print(response, await ttlsForTable(context, leases));
   };
 }
 
@@ -190,8 +188,11 @@ async function getRange(context: Context, options: Options, print: PrintRange): 
     const { getMatches } = await import('./glob.ts');
     return printOne(await getMatches(context, options.pattern, options.request), options.request, { print });
   }
-  const counted = options.countOnly && (await (await import('./count.ts')).countFiltered(context, options.request));
-  if (counted) return printOne(counted, options.request, { print });
+  if (options.countOnly) {
+    const { countFiltered } = await import('./count.ts');
+    const counted = await countFiltered(context, options.request);
+    if (counted) return printOne(counted, options.request, { print });
+  }
   if (options.stream) {
     const { kv } = await context.client();
     const response = await mergeRangeStream(kv.rangeStream(options.request, context.bounds));
@@ -202,15 +203,10 @@ async function getRange(context: Context, options: Options, print: PrintRange): 
 }
 
 async function getObjects(context: Context, options: Options): Promise<boolean> {
-  const { clusterSource, withBackupHint } = await import('./objects.ts');
-  const { printObjects } = await import('../../command-parts/values/objects.ts');
-  const { restarting } = await import('./reading.ts');
-  const limit = options.request.limit ?? 0n;
-  return restarting(options.request, () => {
-    const source = clusterSource(context, options.request, options.typed, (print) => getRange(context, options, print));
-    return printObjects(context, source, { ...options, limit }, (print) => addingLeases(context, options, print));
-  }).catch((error: unknown) => {
-    throw withBackupHint(error, options.typed, options.values);
+  const { printClusterObjects } = await import('./objects.ts');
+  return printClusterObjects(context, options, {
+    readRange: (print) => getRange(context, options, print),
+    addLeases: (print) => addingLeases(context, options, print),
   });
 }
 

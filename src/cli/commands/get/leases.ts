@@ -7,6 +7,8 @@ import type { Init, KeyValue, RangeRequest, RangeResponse } from '../../../proto
 import { supports } from '../../../protocol/wire/releases.ts';
 import type { Context } from '../../program/context.ts';
 
+export { ttlsForTable } from '../../command-parts/remaining-ttls.ts';
+
 /** Up to this many keys are read one by one, because `--limit` or `--kind` may have picked them from a large range. */
 const FEW_KEYS = 100;
 

@@ -5,16 +5,34 @@ import { clusterVersions, connectCurrent, PastReader } from '../../../operations
 import { clusterKeys, type KeySource } from '../../../operations/source/index.ts';
 import type { Init, RangeRequest, ResponseHeader } from '../../../protocol/wire/index.ts';
 import type { PackedKeyValues } from '../../../protocol/wire/packed-range.ts';
+import { printObjects } from '../../command-parts/values/objects.ts';
+import type { PrintRange } from '../../command-parts/values/print.ts';
 import type { Context } from '../../program/context.ts';
 import { withDetails } from '../../errors/errors.ts';
 import { clusterAccess } from '../../command-parts/cluster-access.ts';
 import { withPast } from '../../command-parts/past-reading.ts';
 import type { TypedRead, ValueOptions } from '../../command-parts/values/flags.ts';
-import type { ObjectSource } from '../../command-parts/values/object-source.ts';
-import { pageReader } from './reading.ts';
+import type { ObjectOptions, ObjectSource } from '../../command-parts/values/object-source.ts';
+import { pageReader, restarting } from './reading.ts';
+
+/** Prints the Kubernetes objects that `get` selects. Returns whether it has found any. */
+export function printClusterObjects(
+  context: Context,
+  options: Omit<ObjectOptions, 'limit'> & { readonly request: Init<RangeRequest>; readonly typed: TypedRead },
+  { readRange, addLeases }: Pick<ObjectSource, 'readRange'> & { readonly addLeases: (print: PrintRange) => PrintRange },
+): Promise<boolean> {
+  const { request, typed, values } = options;
+  const print = (): Promise<boolean> => {
+    const source = clusterSource(context, request, typed, readRange);
+    return printObjects(context, source, { ...options, limit: request.limit ?? 0n }, addLeases);
+  };
+  return restarting(request, print).catch((error: unknown) => {
+    throw withBackupHint(error, typed, values);
+  });
+}
 
 /** The cluster as a source of Kubernetes objects, at the revision and with the consistency of `request`. */
-export function clusterSource(
+function clusterSource(
   context: Context,
   { key = new Uint8Array(0), range_end = new Uint8Array(0), revision = 0n, serializable = false }: Init<RangeRequest>,
   { args, flags }: TypedRead,
@@ -53,7 +71,7 @@ export function clusterSource(
  * If `--manifest` asks for a compacted revision, suggests reading a backup. The usual hint to use a newer revision
  * would not help to recover deleted objects.
  */
-export function withBackupHint(error: unknown, { args, flags }: TypedRead, values: ValueOptions): unknown {
+function withBackupHint(error: unknown, { args, flags }: TypedRead, values: ValueOptions): unknown {
   if (values.form !== 'manifest' || !(error instanceof ClientError) || !isCompacted(error)) return error;
   const form = values.isFieldManagers ? { fieldManagers: true } : { manifest: true };
   const command = etcdctl`snapshot get BACKUP ${args} ${{ ...flags, rev: undefined, ...form }}`;

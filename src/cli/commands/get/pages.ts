@@ -55,7 +55,7 @@ export async function printPages(
     return start === 2 ? readAtOnce(context, request) : readPages(pageReader(context, request), request, pageSize);
   };
   const printAll = async (out: SpooledOutput): Promise<KeyValue[] | undefined> => {
-    const printer = plain && (await rangePrinterFor(format, { out, hex }, plain));
+    const printer = plain && rangePrinterFor(format, { out, hex }, plain);
     if (printer === undefined) return undefined;
     const range = await restarting(request, async (start) => holdBack(await open(start)));
     return printParts(request, printer, out, range);

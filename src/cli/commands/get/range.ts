@@ -19,10 +19,13 @@ export async function printRange(context: Context, request: Init<RangeRequest>, 
   } catch (error) {
     const { isTooLarge } = await import('../../../client/pages/pages.ts');
     if (!isTooLarge(error)) throw error;
-    return (await import('./pages.ts')).printPages(context, request, output, { error, limit: firstKeys });
+    const { printPages } = await import('./pages.ts');
+    return printPages(context, request, output, { error, limit: firstKeys });
   }
-  if (response.more || response.kvs.byteLength > smallBytes)
-    return (await import('./pages.ts')).printPages(context, request, output, { response, limit: firstKeys });
+  if (response.more || response.kvs.byteLength > smallBytes) {
+    const { printPages } = await import('./pages.ts');
+    return printPages(context, request, output, { response, limit: firstKeys });
+  }
   return printOne({ ...response, kvs: [...response.kvs] }, request, output);
 }
 

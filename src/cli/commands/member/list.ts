@@ -1,5 +1,6 @@
 import { hint } from '../../../base/index.ts';
 import { ClientError } from '../../../client/index.ts';
+import { isTransient } from '../../../operations/cluster/index.ts';
 import { withDetails } from '../../errors/errors.ts';
 import { imitates } from '../../io/release-traits.ts';
 import { defineCommand } from '../../program/command.ts';
@@ -10,8 +11,7 @@ const flags = {
   consistency: string('l', 'Linearizable(l) or Serializable(s)', { values: ['l', 's'], empty: 'invalid' }),
 } as const;
 
-async function withQuorumHint(error: unknown): Promise<never> {
-  const { isTransient } = await import('../../../operations/cluster/index.ts');
+function withQuorumHint(error: unknown): never {
   if (!(error instanceof ClientError) || error.kind !== 'rpc' || error.obstacle || !isTransient(error)) throw error;
   const details = [...error.details, hint`without a quorum, --consistency=s prints one member's own list`];
   throw withDetails(error, details);

@@ -9,7 +9,12 @@ import {
   readDebugVars,
 } from '../../../operations/cluster/index.ts';
 import type { MemberAddResponse } from '../../../protocol/wire/index.ts';
-import type { LocalMember, MemberSetting } from '../../../host/machine/index.ts';
+import {
+  definitionOfCommandLine,
+  type LocalMember,
+  type MemberSetting,
+  settingKindOf,
+} from '../../../host/machine/index.ts';
 
 export type SettingKind = MemberSetting['kind'];
 
@@ -25,7 +30,6 @@ export async function findSetup(
   old: MemberState | undefined,
   local: LocalMember | undefined,
 ): Promise<{ readonly kind: SettingKind; readonly distribution: Distribution | undefined }> {
-  const { definitionOfCommandLine, settingKindOf } = await import('../../../host/machine/index.ts');
   const asked = [...(old ? [old] : []), ...states].find(isAnswering);
   const words = asked ? (await readDebugVars(deps, asked.endpoint)).commandLine : [];
   const distribution = local?.distribution ?? distributionOfCommandLine(words);

@@ -1,4 +1,5 @@
 import { atLeast, hint, inputLimits, messageOf, parseInt64, readLimited } from '../../../base/index.ts';
+import { ClientError, hasReason } from '../../../client/index.ts';
 import type { Condition } from '../../../operations/key-edits/index.ts';
 import type { Init, PutRequest } from '../../../protocol/wire/index.ts';
 import { defineCommand } from '../../program/command.ts';
@@ -10,6 +11,7 @@ import { decimalIdHint } from '../../command-parts/arguments.ts';
 import { conditionFlags, conditionOf } from '../../command-parts/conditions.ts';
 import { keyBytes } from '../../command-parts/ranges.ts';
 import { showsRemarks } from '../../io/audience.ts';
+import { putWithTtl } from './with-ttl.ts';
 
 export const putFlags = {
   lease: string('0', 'lease ID (in hexadecimal) to attach to the key', { completes: 'leases', empty: 'invalid' }),
@@ -89,20 +91,20 @@ async function run(context: Context, options: Options): Promise<void> {
     await checkObject(context, keyBytes(options.key), value, options.encryptionConfig);
   }
   const request = putRequest(options, value);
-  if (options.condition !== undefined || options.dryRun)
-    return (await import('./conditional.ts')).putAfterReading(context, request, options);
+  if (options.condition !== undefined || options.dryRun) {
+    const { putAfterReading } = await import('./conditional.ts');
+    return putAfterReading(context, request, options);
+  }
   const { kv } = await context.client();
   if (options.ttlSeconds === 0) {
     const written = kv.put(request, context.bounds);
     return context.print.put(await written.catch((error: unknown) => explainLease(error, options.lease)));
   }
-  const { putWithTtl } = await import('./with-ttl.ts');
   await putWithTtl(context, options.ttlSeconds, (lease) => kv.put({ ...request, lease }, context.freshBounds()));
 }
 
 /** The IDs that etcd generates are long, so a short decimal number was probably meant as a time. */
-async function explainLease(error: unknown, lease: bigint): Promise<never> {
-  const { ClientError, hasReason } = await import('../../../client/index.ts');
+function explainLease(error: unknown, lease: bigint): never {
   const typed = lease.toString(16);
   if (!(error instanceof ClientError) || !hasReason(error.message, 'lease-not-found') || !/^\d{1,8}$/.test(typed))
     throw error;

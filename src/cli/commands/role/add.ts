@@ -1,3 +1,4 @@
+import { versionWithout } from '../../command-parts/server-version.ts';
 import { defineCommand } from '../../program/command.ts';
 import { commandError } from '../../errors/errors.ts';
 import { only } from '../../command-parts/arguments.ts';
@@ -11,7 +12,6 @@ export const command = defineCommand({
   options: (_flags, invocation) => only(invocation, 'role add command requires role name as its argument'),
   run: async (context, name) => {
     if (name === '') {
-      const { versionWithout } = await import('../../command-parts/server-version.ts');
       if ((await versionWithout(context, 'roleNameCheck')) !== undefined)
         throw commandError('etcdserver: role name is empty');
     }

@@ -38,7 +38,6 @@ import { printLines } from '../../command-parts/print-lines.ts';
 import { spoolOptions } from '../../io/spooled-output.ts';
 import { withPast } from '../../command-parts/past-reading.ts';
 import { flags, type Options, options } from './options.ts';
-import { withSnapshotPast } from './snapshot-past.ts';
 import { orInterrupted } from '../../command-parts/interruptible.ts';
 import { readEncryptionConfig } from '../../command-parts/values/encryption-config.ts';
 
@@ -69,7 +68,7 @@ async function checkSavedValues(
   saved: Saved,
   signal: AbortSignal,
 ): Promise<string[]> {
-  const { firstUnsavedKey, lacksValue } = await import('../../../operations/backup/index.ts');
+  const { firstUnsavedKey, lacksValue } = await import('../../../operations/backup/safety-copy.ts');
   const key = await firstUnsavedKey(saved.database, options.range, inKeyOrder(plan.changes), signal);
   const skipsForFile =
     !saved.isNew && options.undoRev.length === 0 && plan.skipped.some(({ reason }) => reason === 'modified');
@@ -167,7 +166,9 @@ async function makePlan(context: Context, options: Options, { spool, signal, sav
         { ...common, target: { ...target, snapshot } },
       );
     });
-  return from === '' ? plan() : withSnapshotPast(context, options, signal, plan);
+  if (from === '') return plan();
+  const { withSnapshotPast } = await import('./snapshot-past.ts');
+  return withSnapshotPast(context, options, signal, plan);
 }
 
 function apply(context: Context, plan: RollbackPlan, roomBytes: number, signal: AbortSignal): Promise<RollbackResult> {

@@ -1,6 +1,7 @@
 import { nodeFiles } from '../../../base/files/node-files.ts';
 import { cause, etcdutl, hint, type ShellCommand } from '../../../base/index.ts';
 import { OperationError } from '../../../base/operation-error.ts';
+import { eachRecord, liveKeys, revisionBounds, unusedPath, verifySnapshot } from '../../../offline/snapshot/index.ts';
 import { snapshotVersions } from '../../../operations/history/index.ts';
 import { type Past, spanOf } from '../../../operations/rollback/index.ts';
 import type { Context } from '../../program/context.ts';
@@ -18,9 +19,6 @@ export async function withSnapshotPast<T>(
   work: (past: Past) => Promise<T>,
 ): Promise<T> {
   const { from, skipHashCheck, toRev } = options;
-  const { eachRecord, liveKeys, revisionBounds, unusedPath, verifySnapshot } = await import(
-    '../../../offline/snapshot/index.ts'
-  );
   const salvage = (): ShellCommand =>
     etcdutl`salvage ${isStored(from) ? from : 'FILE'} --output=${unusedPath(nodeFiles, 'salvaged', '.db', [from])}`;
   const file = {

@@ -1,6 +1,9 @@
 import { hint, warning } from '../../../base/advice/message.ts';
 import { etcdctl, etcdutl, type KeyRange, pipeline, prefixRange, printable } from '../../../base/index.ts';
-import type { KeyChange, LiveKey } from '../../../offline/snapshot/index.ts';
+import { decoderFor } from '../../../ecosystem/kubernetes/index.ts';
+import { damageOf } from '../../../offline/snapshot/errors.ts';
+import { diffKeys, hasKeysIn, type KeyChange, type LiveKey } from '../../../offline/snapshot/index.ts';
+import { readEncryptionConfig } from '../../command-parts/values/encryption-config.ts';
 import { writeKv } from '../../printers/fields/kv.ts';
 import type { Report } from '../../printers/report.ts';
 import { jsonObject } from '../../printers/shapes/struct.ts';
@@ -78,8 +81,6 @@ type Print = (changes: readonly KeyChange[]) => void | Promise<void>;
 /** Returns the printer for changes. With --decode it also prints their values. */
 async function printerOf({ print }: Context, { form, encryptionConfig }: ValueOptions): Promise<Print> {
   if (form !== 'decoded') return (changes) => print.report(diffReport(changes));
-  const { decoderFor } = await import('../../../ecosystem/kubernetes/index.ts');
-  const { readEncryptionConfig } = await import('../../command-parts/values/encryption-config.ts');
   const encryption = await readEncryptionConfig(encryptionConfig);
   return async (changes) => {
     const sides = changes.flatMap(({ before, after }) => [before ?? [], after ?? []].flat());
@@ -94,7 +95,6 @@ function* peeked(keys: readonly LiveKey[]): Generator<{ readonly key: Uint8Array
 
 async function run(context: Context, options: Options): Promise<number> {
   const { paths, range, exitCode, values } = options;
-  const { diffKeys, hasKeysIn } = await import('../../../offline/snapshot/index.ts');
   const print = await printerOf(context, values);
   const [first, second] = paths;
   const differences = await withKeys(context, { ...options, path: first }, (before, signal) =>
@@ -123,8 +123,7 @@ async function run(context: Context, options: Options): Promise<number> {
  * The error for a damaged page does not say which of the two snapshots is damaged, so this function adds hints to
  * verify both.
  */
-async function blameEither(error: unknown, paths: readonly string[]): Promise<never> {
-  const { damageOf } = await import('../../../offline/snapshot/errors.ts');
+function blameEither(error: unknown, paths: readonly string[]): never {
   if (damageOf(error) === undefined) throw error;
   const details = paths.map(
     (path) => hint`check whether this file is damaged, and how to salvage it: ${etcdutl`snapshot verify ${path}`}`,

@@ -1,5 +1,13 @@
 import { chain, etcdutl, group, type KeyRange, pipeline, type PrintedFlags } from '../../../base/index.ts';
-import type { Database, Prefetch } from '../../../offline/snapshot/index.ts';
+import {
+  type Database,
+  liveKeys,
+  type Prefetch,
+  revisionBounds,
+  storedPosition,
+} from '../../../offline/snapshot/index.ts';
+import { snapshotVersions } from '../../../operations/history/index.ts';
+import { snapshotKeys } from '../../../operations/source/index.ts';
 import type { KeyValue, ResponseHeader } from '../../../protocol/wire/index.ts';
 import { defineCommand, type Arguments } from '../../program/command.ts';
 import { scanProgress } from '../../io/long-work.ts';
@@ -93,12 +101,10 @@ async function getObjects(
   options: Options,
   signal: AbortSignal,
 ): Promise<boolean> {
-  const { snapshotKeys } = await import('../../../operations/source/index.ts');
-  const { snapshotVersions } = await import('../../../operations/history/index.ts');
   const { printObjects } = await import('../../command-parts/values/objects.ts');
   const { manifestRanges } = await import('../../../operations/objects/index.ts');
   const prefetch = options.values.form === 'manifest' ? { ranges: manifestRanges(options.range) } : undefined;
-  const header = await headerOf(database);
+  const header = headerOf(database);
   const source = {
     store: snapshotKeys(database, signal, options.revision, scanProgress(context), prefetch),
     current: undefined,
@@ -136,8 +142,7 @@ async function print(
   { printRange, isStreamed, prefetch }: Target,
   signal: AbortSignal,
 ): Promise<boolean> {
-  const { liveKeys } = await import('../../../offline/snapshot/index.ts');
-  const header = await headerOf(database);
+  const header = headerOf(database);
   const { revision, request, pattern } = options;
   const glob = pattern === undefined ? undefined : await loadGlob(pattern);
   const keys = liveKeys(database, {
@@ -173,8 +178,7 @@ async function print(
  * Builds the response header. The database contains the revision and the Raft term, but not the
  * cluster and member IDs.
  */
-async function headerOf(database: Database): Promise<ResponseHeader> {
-  const { revisionBounds, storedPosition } = await import('../../../offline/snapshot/index.ts');
+function headerOf(database: Database): ResponseHeader {
   const { revision } = revisionBounds(database, 0n);
   return { cluster_id: 0n, member_id: 0n, revision, raft_term: storedPosition(database).term };
 }

@@ -1,7 +1,14 @@
 import { nodeFiles } from '../../../base/files/node-files.ts';
 import { etcdutl, formatSize, hint, type LogSink, type Message, printable, warning } from '../../../base/index.ts';
 import { ownRestoreSteps } from '../../../ecosystem/distributions/index.ts';
-import type { MemberRestoreOptions, RestoreOptions } from '../../../offline/snapshot/index.ts';
+import { findMember } from '../../../offline/rescue/open-keys.ts';
+import {
+  isPlainSnapshot,
+  type MemberRestoreOptions,
+  restore,
+  restoreMember,
+  type RestoreOptions,
+} from '../../../offline/snapshot/index.ts';
 import { type AnyCommand, defineCommand, type Arguments } from '../../program/command.ts';
 import { consoleLog } from '../../io/console-log.ts';
 import type { Context } from '../../program/context.ts';
@@ -11,10 +18,20 @@ import { progressBar } from '../../io/progress.ts';
 import { chooseBackup } from '../../command-parts/backup-folder.ts';
 import { only } from '../../command-parts/arguments.ts';
 import { accessFlags, type GlobalValues } from '../../connection/index.ts';
-import type { Repeated } from './next-steps.ts';
+import {
+  droppedMembersWarning,
+  nextSteps,
+  releaseNote,
+  type Repeated,
+  replacingCommand,
+  restoreReport,
+} from './next-steps.ts';
+import { oldDataLines } from './old-data.ts';
+import { asOldRestoreFailure } from './old-failures.ts';
 import type { RestoreOnNode, TypedFlags } from './restore-on-node.ts';
 import { orInterrupted } from '../../command-parts/interruptible.ts';
 import { snapshotSource, withDamageHint } from '../../command-parts/snapshot-source.ts';
+import { confirmMismatch, mismatchWarning } from './restore-target.ts';
 
 const flags = {
   dataDir: string('', 'path to the data directory (default: <name>.etcd)', { empty: 'meaningful' }),
@@ -132,7 +149,6 @@ async function nodeOf(
   { path, typed, member, cluster }: Options,
 ): Promise<RestoreOnNode> {
   const { RestoreOnNode } = await import('./restore-on-node.ts');
-  const { replacingCommand } = await import('./next-steps.ts');
   const given: Partial<Omit<MemberRestoreOptions, 'machine'>> = member?.how ?? cluster ?? {};
   const target = { name: member?.how.name, dataDir: given.dataDir || `${given.name}.etcd`, walDir: given.walDir ?? '' };
   return new RestoreOnNode(context, typed, target, (other) => replacingCommand(tool, path, given, other));
@@ -142,14 +158,20 @@ async function nodeOf(
 async function checkTarget(context: Context, { placement }: RestoreOnNode, { member }: Options): Promise<void> {
   const { mismatch, isUnrelated } = placement;
   if (mismatch === undefined) return;
-  const { confirmMismatch, mismatchWarning } = await import('./restore-target.ts');
   if (member === undefined || isUnrelated) context.report(mismatchWarning(mismatch));
   else await confirmMismatch(context, mismatch);
 }
 
+/** Warns if the member that the restore replaces has keys of the v2 API, and returns whether it has any. */
+async function checkV2Keys(context: Context, node: RestoreOnNode, { member }: Options): Promise<boolean> {
+  const oldMember = node.oldMember(member?.how.replace === true);
+  if (oldMember === undefined) return false;
+  const { warnAboutV2Keys } = await import('./v2-keys.ts');
+  return warnAboutV2Keys(context, oldMember);
+}
+
 async function run(tool: string, context: Context, chosen: Options): Promise<void> {
   const { path, member, cluster } = chosen;
-  const { isPlainSnapshot } = await import('../../../offline/snapshot/index.ts');
   const { dataDir = '' } = member?.how ?? cluster ?? {};
   const own = dataDir && ownRestoreSteps(nodeFiles, dataDir, isPlainSnapshot(nodeFiles, path) ? path : undefined);
   if (own) context.report(warning`a distribution manages this directory: ${own.join('\n  ')}`);
@@ -163,12 +185,9 @@ async function run(tool: string, context: Context, chosen: Options): Promise<voi
 async function restoreOn(node: RestoreOnNode, tool: string, context: Context, chosen: Options): Promise<void> {
   const { path, member, cluster, hasDefaultMembers } = chosen;
   const { io, print } = context;
-  const { restore, restoreMember } = await import('../../../offline/snapshot/index.ts');
   const { dataDir = '' } = member?.how ?? cluster ?? {};
   await checkTarget(context, node, chosen);
-  const oldMember = node.oldMember(member?.how.replace === true);
-  const hasV2Keys =
-    oldMember !== undefined && (await (await import('./v2-keys.ts')).warnAboutV2Keys(context, oldMember));
+  const hasV2Keys = await checkV2Keys(context, node, chosen);
   const signal = io.interrupts();
   const bar = progressBar(context, 'restoring', formatSize);
   const log = consoleLog(io.stderr);
@@ -181,8 +200,7 @@ async function restoreOn(node: RestoreOnNode, tool: string, context: Context, ch
   };
   const withHints = <Result>(work: () => Promise<Result>): Promise<Result> =>
     withDamageHint(path, work)
-      .catch(async (error: unknown) => {
-        const { asOldRestoreFailure } = await import('./old-failures.ts');
+      .catch((error: unknown) => {
         throw asOldRestoreFailure(context, node.withStopCommands(error), path);
       })
       .finally(() => bar.clear());
@@ -191,20 +209,16 @@ async function restoreOn(node: RestoreOnNode, tool: string, context: Context, ch
     if (cluster) {
       const restored = await withHints(() => restore({ ...cluster, ...common, log }));
       if (hasDefaultMembers && restored.droppedMembers.length > 0) {
-        const { droppedMembersWarning } = await import('./next-steps.ts');
         warnings.push(droppedMembersWarning(tool, path, cluster, restored));
       }
       if (restored.oldestRelease !== undefined) {
-        const { releaseNote } = await import('./next-steps.ts');
         log({ level: 'info', message: releaseNote(restored.oldestRelease), fields: {} });
       }
       warnings.push(...restored.warnings.map((text) => warning`${text}`));
     }
     if (member) {
       const restored = await withHints(() => restoreMember({ ...member.how, ...common, log: withoutInfoLines(log) }));
-      const { nextSteps, restoreReport } = await import('./next-steps.ts');
       const start = node.start(restored.movedAside.dataDir !== undefined);
-      const { oldDataLines } = await import('./old-data.ts');
       const oldData = oldDataLines(restored, path, dataDir || `${restored.name}.etcd`);
       const steps = nextSteps(tool, { ...restored, hasV2Keys }, { ...member.repeated, path }, start);
       print.report(restoreReport(restored, [...oldData, ...steps].map(context.adviser.text)));
@@ -219,7 +233,6 @@ async function restoreOn(node: RestoreOnNode, tool: string, context: Context, ch
 /** A restore copies one file, so it would lose the last writes of a member, which are only in its log. */
 async function snapshotAt(context: Context, given: string): Promise<string> {
   const path = await chooseBackup(context, given);
-  const { findMember } = await import('../../../offline/rescue/open-keys.ts');
   const member = await findMember(nodeFiles, path);
   if (member === undefined) return path;
   throw commandError(`${printable(path)} has the files of a member, and is no snapshot`, [

@@ -4,7 +4,7 @@ import { volumeOf } from '../../../base/files/volume.ts';
 import { nodeFiles } from '../../../base/files/node-files.ts';
 import { attempt, cause, hint, isPresent, messageOf, printable, warning } from '../../../base/index.ts';
 import { type Database, verifySnapshot, withDatabase } from '../../../offline/snapshot/index.ts';
-import { requireSameHistory } from '../../../operations/backup/index.ts';
+import { requireSameHistory } from '../../../operations/backup/safety-copy.ts';
 import { createInspector } from '../../../operations/cluster/index.ts';
 import { clusterAccess } from '../../command-parts/cluster-access.ts';
 import { parseMinFree, type SaveFirst } from '../../command-parts/min-free.ts';

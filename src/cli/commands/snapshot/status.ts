@@ -1,4 +1,6 @@
 import type { StatusOptions } from '../../../offline/snapshot/index.ts';
+import { snapshotStatus } from '../../../offline/snapshot/read/status.ts';
+import { requireOwnDigest } from '../../../offline/snapshot/verify/verify.ts';
 import { defineCommand } from '../../program/command.ts';
 import type { Context } from '../../program/context.ts';
 import { damageOf } from '../../../offline/snapshot/errors.ts';
@@ -10,8 +12,6 @@ import { type SourceOptions, withSource } from '../../command-parts/snapshot-sou
 import { formatSize, hint } from '../../../base/index.ts';
 
 async function run(context: Context, options: SourceOptions): Promise<void> {
-  const { snapshotStatus } = await import('../../../offline/snapshot/read/status.ts');
-  const { requireOwnDigest } = await import('../../../offline/snapshot/verify/verify.ts');
   const bar = progressBar(context, 'reading', formatSize);
   await withSource(context, { ...options, exemption: 'status' }, async (path, signal, files) => {
     const onProgress: StatusOptions['onProgress'] = ({ doneBytes, totalBytes }) => bar.update(doneBytes, totalBytes);

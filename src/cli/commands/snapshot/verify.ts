@@ -1,7 +1,10 @@
 import { nodeFiles } from '../../../base/files/node-files.ts';
 import { hint, warning } from '../../../base/advice/message.ts';
 import { attempt, etcdutl, type FileSystem, formatSize, isError, printable } from '../../../base/index.ts';
+import { findMember } from '../../../offline/rescue/open-keys.ts';
+import { BboltError } from '../../../offline/snapshot/errors.ts';
 import type { Verification } from '../../../offline/snapshot/index.ts';
+import { laterReleaseNote, newFormatText, verifySnapshot } from '../../../offline/snapshot/verify/verify.ts';
 import { quietFlag } from '../../command-parts/quiet-flag.ts';
 import { METRICS_FORMAT } from '../../printers/printer.ts';
 import { factTable, fieldOf, type Report } from '../../printers/report.ts';
@@ -37,7 +40,6 @@ async function run(context: Context, options: BackupCheckOptions): Promise<void>
     const { noKeysText } = await import('../../../operations/backup/check/index.ts');
     context.report(warning`${noKeysText('the snapshot')}`);
   }
-  const { laterReleaseNote, newFormatText } = await import('../../../offline/snapshot/verify/verify.ts');
   if (result.mayBeNewFormat) throw commandError(`${path} is not known to be sound: ${newFormatText(result)}`);
   if (result.laterRelease !== undefined) context.report(`The database was ${laterReleaseNote(result)}`);
   if (!result.isSound) throw await damaged(path, result);
@@ -49,7 +51,6 @@ async function run(context: Context, options: BackupCheckOptions): Promise<void>
  */
 async function verifyAlone(context: Context, options: SourceOptions): Promise<Verified | undefined> {
   if (await isBackupFolder(options.path)) return undefined;
-  const { verifySnapshot } = await import('../../../offline/snapshot/verify/verify.ts');
   const bar = progressBar(context, 'verifying', formatSize);
   try {
     return await withSource(context, { ...options, exemption: 'verify' }, async (path, signal, files) => {
@@ -82,7 +83,6 @@ async function verifyBackups(context: Context, options: BackupCheckOptions): Pro
   const stream = options.paths.find((path) => path === '-' || isPipe(path));
   if (stream !== undefined) throw badArgs(`${stream} is a stream: verify it alone, and without --max-age`);
   const [path = '', ...others] = options.paths;
-  const { findMember } = await import('../../../offline/rescue/open-keys.ts');
   // The check of backups takes a member's database for a copy, which needs no log. But a log that is there must be sound.
   const walDir = others.length === 0 ? (await findMember(nodeFiles, path))?.walDir : undefined;
   if (walDir !== undefined && nodeFiles.stat(walDir))
@@ -135,7 +135,6 @@ const digestTexts = { matches: 'digest matches', differs: 'digest differs', abse
 const some = (count: number, thing: string): string => `${count} ${thing}${count === 1 ? '' : 's'}`;
 
 async function damaged(path: string, { digest, problemCount }: Verification): Promise<CliError> {
-  const { BboltError } = await import('../../../offline/snapshot/index.ts');
   const what = [
     ...(digest === 'differs' ? ['its digest differs'] : []),
     ...(problemCount > 0 ? [`${problemCount} problem${problemCount > 1 ? 's' : ''} found`] : []),

@@ -49,8 +49,8 @@ are grouped by prefix and by the field manager of Kubernetes' objects, unless --
   async run(context, request) {
     const { path, prefix, by } = request;
     if (path === undefined) hintAtSnapshot(context, prefix, (file) => etcdctl`top ${{ by, snapshot: file }}`);
-    return countsWrites(request)
-      ? (await import('./writes.ts')).printWrites(context, request)
-      : printKeys(context, request);
+    if (!countsWrites(request)) return printKeys(context, request);
+    const { printWrites } = await import('./writes.ts');
+    return printWrites(context, request);
   },
 });

@@ -1,5 +1,6 @@
 import { nodeFiles } from '../../../base/files/node-files.ts';
 import { etcdutl, hint, warning } from '../../../base/index.ts';
+import { findCustomV2Content } from '../../../offline/rescue/index.ts';
 import { commandError } from '../../errors/errors.ts';
 import { string } from '../../flags/index.ts';
 import { defineCommand } from '../../program/command.ts';
@@ -25,7 +26,6 @@ export const command = defineCommand({
     return { dataDir, walDir: walDir || undefined };
   },
   async run(context, { dataDir, walDir }) {
-    const { findCustomV2Content } = await import('../../../offline/rescue/index.ts');
     const found = findCustomV2Content(nodeFiles, dataDir, walDir);
     if (found === undefined) context.report(warning`there is no write-ahead log, so nothing was checked`);
     else if (found.inSnapshot || found.inLog) {

@@ -1,6 +1,7 @@
 import { lockFile } from '../../../base/files/file-lock.ts';
 import { formatSize, parseSize, printable, warning } from '../../../base/index.ts';
-import type { Compacted } from '../../../offline/rescue/index.ts';
+import { compact, type Compacted } from '../../../offline/rescue/index.ts';
+import { thisMachine } from '../../../offline/snapshot/index.ts';
 import { defineCommand } from '../../program/command.ts';
 import { badArgs } from '../../errors/errors.ts';
 import { ExitCode } from '../../errors/exit-codes.ts';
@@ -92,8 +93,6 @@ Use it for a cluster with a single voting member, such as the etcd inside k3s. O
     lockTimeoutMs: lockTimeoutMs(timeout),
   }),
   async run(context, options) {
-    const { compact } = await import('../../../offline/rescue/index.ts');
-    const { thisMachine } = await import('../../../offline/snapshot/index.ts');
     const kind = options.dryRun ? 'shared' : 'exclusive';
     const result = await withProgress(context, (dependencies) =>
       compact(

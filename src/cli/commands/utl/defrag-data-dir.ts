@@ -1,4 +1,5 @@
 import { formatSize, type LogSink, messageOf } from '../../../base/index.ts';
+import { defragment } from '../../../offline/snapshot/index.ts';
 import { consoleLog } from '../../io/console-log.ts';
 import { withLongWork } from '../../io/long-work.ts';
 import type { Context } from '../../program/context.ts';
@@ -16,7 +17,6 @@ export interface DefragOptions {
 /** Defragments the database of a stopped member. If interrupted, it leaves the database unchanged. */
 export async function defragDataDir(context: Context, { dataDir, timeout }: DefragOptions): Promise<void> {
   const { io } = context;
-  const { defragment } = await import('../../../offline/snapshot/index.ts');
   const signal = io.interrupts();
   await orInterrupted(signal, async () => {
     try {

@@ -1,3 +1,4 @@
+import { hashKv } from '../../../offline/snapshot/read/hash-kv.ts';
 import { defineCommand } from '../../program/command.ts';
 import { int64 } from '../../flags/index.ts';
 import { keyFileFlags } from '../../command-parts/lock-flags.ts';
@@ -18,7 +19,6 @@ export const command = defineCommand({
   prints: () => ['offlineHashKv'],
   options: ({ rev, ...file }, invocation) => ({ ...file, path: oneArgument(invocation), revision: rev }),
   run: async (context, options) => {
-    const { hashKv } = await import('../../../offline/snapshot/read/hash-kv.ts');
     await withKeys(context, options, async ({ file }, signal, files) => {
       context.print.offlineHashKv(
         await withLongWork(context, 'hashing', () => hashKv(file.path, options.revision, { files, signal })),

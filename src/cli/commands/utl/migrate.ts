@@ -1,3 +1,4 @@
+import { migrate, parseTargetVersion, SnapshotError } from '../../../offline/snapshot/index.ts';
 import { defineCommand } from '../../program/command.ts';
 import { consoleLog } from '../../io/console-log.ts';
 import { badArgs } from '../../errors/errors.ts';
@@ -21,9 +22,8 @@ export const command = defineCommand({
   offline: true,
   onlyReports: true,
   runsLong: true,
-  options: async ({ dataDir, targetVersion, force, timeout }, invocation) => {
+  options: ({ dataDir, targetVersion, force, timeout }, invocation) => {
     requireFlags(invocation, ['dataDir', 'targetVersion']);
-    const { parseTargetVersion, SnapshotError } = await import('../../../offline/snapshot/index.ts');
     try {
       return { dataDir, target: parseTargetVersion(targetVersion), force, lockTimeoutMs: lockTimeoutMs(timeout) };
     } catch (error) {
@@ -31,7 +31,6 @@ export const command = defineCommand({
     }
   },
   run: async (context, options) => {
-    const { migrate } = await import('../../../offline/snapshot/index.ts');
     await withDamageHint(options.dataDir, () => migrate({ ...options, log: consoleLog(context.io.stderr) }));
   },
 });

@@ -1,4 +1,6 @@
 import { advice, warning } from '../../../base/index.ts';
+import { salvage } from '../../../offline/rescue/index.ts';
+import { withUnpacked } from '../../../offline/snapshot/index.ts';
 import { defineCommand } from '../../program/command.ts';
 import { badArgs } from '../../errors/errors.ts';
 import { ExitCode } from '../../errors/exit-codes.ts';
@@ -54,8 +56,6 @@ Exit codes: 0, the result is exact; 6, nothing is known to be missing, but no ch
     };
   },
   async run(context, options) {
-    const { salvage } = await import('../../../offline/rescue/index.ts');
-    const { withUnpacked } = await import('../../../offline/snapshot/index.ts');
     const result = await withProgress(context, (dependencies) =>
       withUnpacked(
         [options.source, options.base ?? options.source],

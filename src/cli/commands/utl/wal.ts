@@ -1,5 +1,5 @@
 import { prefixRange } from '../../../base/index.ts';
-import type { ListedEntry } from '../../../offline/rescue/index.ts';
+import { type ListedEntry, listEntries } from '../../../offline/rescue/index.ts';
 import { defineCommand } from '../../program/command.ts';
 import { badArgs, commandError } from '../../errors/errors.ts';
 import { bool, string, uint64 } from '../../flags/index.ts';
@@ -42,7 +42,6 @@ Entries are requests, so a listed entry may have been rejected. The exit code is
     };
   },
   async run({ print, settings }, options) {
-    const { listEntries } = await import('../../../offline/rescue/index.ts');
     // A table needs all rows for the widths of its columns.
     const rows: ListedEntry[] | undefined = settings.format === 'table' ? [] : undefined;
     const { damages, fix } = await listEntries(realFiles, options, (entry) => {

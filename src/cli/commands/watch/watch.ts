@@ -5,8 +5,11 @@ import { bool, type FlagValues } from '../../flags/index.ts';
 import { valueFlags, valueOptions, type ValueOptions } from '../../command-parts/values/flags.ts';
 import { updatePrinter, watchMethod } from '../../command-parts/values/printer.ts';
 import { canceledByServer, follow, specFor, watchedBatches, withBacklog } from './follow.ts';
+import { watchInteractively } from './interactive.ts';
 import { awaitsState, checkFlags, ownFlags } from './own-flags.ts';
+import { replicatedBatches } from './replicated.ts';
 import { checkEnvironment, watchFlags, watchOrder } from './request.ts';
+import { watchUntil } from './until.ts';
 
 const flags = {
   interactive: bool(false, 'read watch requests from stdin', { short: 'i' }),
@@ -25,7 +28,6 @@ async function run(context: Context, { flags, invocation, values }: Options): Pr
   checkEnvironment(context.io.env);
   const printer = await updatePrinter(context, values);
   if (flags.interactive) {
-    const { watchInteractively } = await import('./interactive.ts');
     return watchInteractively(context, (await context.client()).watch, printer);
   }
   const order = watchOrder(flags, invocation, context.io.env);
@@ -39,9 +41,9 @@ async function run(context: Context, { flags, invocation, values }: Options): Pr
   }
   const spec = specFor(order.spec, printer);
   const handling = { printer, exec: order.exec, only: flags.only, debounce: flags.debounce };
-  if (flags.until !== '') return (await import('./until.ts')).watchUntil(context, spec, flags, handling);
+  if (flags.until !== '') return watchUntil(context, spec, flags, handling);
   const batches = flags.initial
-    ? (await import('./replicated.ts')).replicatedBatches(context, spec, flags)
+    ? replicatedBatches(context, spec, flags)
     : watchedBatches(context, (await context.client()).watch, spec);
   await follow(context, withBacklog(context, batches, order.exec), handling);
   throw canceledByServer();

@@ -4,25 +4,29 @@
  */
 import type { PrinterOptions } from '../options.ts';
 import type { GetPrintOptions } from '../printer.ts';
+import { packedFields } from './fields.ts';
+import { packedJson } from './json.ts';
+import { packedProtobuf } from './protobuf.ts';
 import type { RangePrinter } from './range-printer.ts';
+import { packedSimple } from './simple.ts';
 
 export type { RangePrinter };
 
 /** Returns undefined if the format needs to know all keys first. */
-export async function rangePrinterFor(
+export function rangePrinterFor(
   format: string,
   options: Pick<PrinterOptions, 'out' | 'hex'>,
   how: GetPrintOptions,
-): Promise<RangePrinter | undefined> {
+): RangePrinter | undefined {
   switch (format) {
     case 'simple':
-      return (await import('./simple.ts')).packedSimple(options, how);
+      return packedSimple(options, how);
     case 'json':
-      return (await import('./json.ts')).packedJson(options);
+      return packedJson(options);
     case 'fields':
-      return (await import('./fields.ts')).packedFields(options);
+      return packedFields(options);
     case 'protobuf':
-      return (await import('./protobuf.ts')).packedProtobuf(options);
+      return packedProtobuf(options);
     default:
       return undefined;
   }

@@ -37,10 +37,11 @@ export async function resolve(invocation: Invocation): Promise<Target> {
     const chosen = await choice.settings();
     adviser = adviser.with({ findConnection: () => choice.printed(chosen) });
     if (io.env['ETCDCTL_ENDPOINT'] || io.env['ETCDCTL_PEERS']) refuseDroppedEndpoint(invocation, chosen);
-    const isHealthCheck = command.purpose === 'health';
-    const settings = isHealthCheck
-      ? (await import('./unchecked-endpoints.ts')).withAllEndpoints(invocation, chosen)
-      : chosen;
+    let settings = chosen;
+    if (command.purpose === 'health') {
+      const { withAllEndpoints } = await import('./unchecked-endpoints.ts');
+      settings = withAllEndpoints(invocation, chosen);
+    }
     return { adviser, settings, openClient: (await settings.route?.clientsFor(command, openClient)) ?? openClient };
   } catch (error) {
     return { adviser, openClient, failure: { error, startMs } };

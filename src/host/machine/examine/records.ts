@@ -31,8 +31,8 @@ export async function nodeRecords(local: LocalMember, tools: SystemTools = syste
     journal: new Journal(root, tools),
     logs: new FoundLogs(),
     bootMs: bootMsOf(root),
-    podContainers: async (folders: readonly string[]) =>
-      (await Promise.all(finders.flatMap((finder) => finder.podContainers?.(root, folders) ?? []))).flat(),
+    podContainers: (folders: readonly string[]) =>
+      finders.flatMap((finder) => finder.podContainers?.(root, folders) ?? []),
   };
   const supervised = await local.supervisor.read(local, search);
   // A second copy of the same lines would count each run twice.

@@ -21,7 +21,7 @@ export interface MemberFinder {
   /** Returns how to stop and start a distribution's own service, which starts etcd or etcd's supervisor. */
   controlOfService?(distribution: Distribution): Control | undefined;
   /** For a container runtime, returns the containers that it keeps for these folders in /var/log/pods. */
-  podContainers?(root: string, logFolders: readonly string[]): Promise<PodContainer[]>;
+  podContainers?(root: string, logFolders: readonly string[]): PodContainer[];
   /** Reads a file that the user has named. Undefined if the text is in none of the supervisor's formats. */
   readonly launchInFile?: LaunchReader;
 }
@@ -160,7 +160,7 @@ export interface PodContainer {
 
 export interface Reading {
   /** Asks the container runtimes that are supervisors too. */
-  podContainers(logFolders: readonly string[]): Promise<PodContainer[]>;
+  podContainers(logFolders: readonly string[]): PodContainer[];
   readonly journal: Journal;
   readonly logs: FoundLogs;
   readonly bootMs: number | undefined;

@@ -1,9 +1,11 @@
 /** The figures and gaps of the checks that read certificates, the node's files, and Kubernetes' objects. */
 import { formatId } from '../../../base/etcd/member-ids.ts';
 import { ClientError } from '../../../client/index.ts';
+import { registryRoots } from '../../../ecosystem/kubernetes/index.ts';
 import { folderDoubt } from '../../../host/machine/facts/index.ts';
 import { onItsHost } from '../advice/reach.ts';
 import { unloadedTitle } from '../causes/certificates/titles.ts';
+import { terminatingNamespaces } from '../causes/objects/namespaces.ts';
 import { lifetimes } from '../evidence/certificates/lifetimes.ts';
 import { certificateFiles } from '../evidence/certificates/local.ts';
 import { type MemberReadings, servedReadings } from '../evidence/certificates/served.ts';
@@ -84,10 +86,8 @@ export const objects: Observer = async (facts) => {
     return [unknown('permission-denied', `not checked: ${survey.message}`, undefined, fix)];
   }
   if (survey === undefined) {
-    const { registryRoots } = await import('../../../ecosystem/kubernetes/index.ts');
     return [skipped('no-objects', `there are no Kubernetes objects under ${registryRoots.join(', ')}`)];
   }
-  const { terminatingNamespaces } = await import('../causes/objects/namespaces.ts');
   const observed = terminatingNamespaces(survey, facts.now)
     .filter(({ isStuck }) => !isStuck)
     .map(({ text, fix }) => skipped('deletion-in-progress', text, undefined, phrase`${MAY_FINISH}, ${fix}`));

@@ -6,6 +6,7 @@ import { isLoopback, hostOf } from '../../../base/etcd/member-urls.ts';
 import { ClientError, failedWith } from '../../../client/index.ts';
 import { isOn, isSet } from '../../../host/machine/facts/index.ts';
 import { supports } from '../../../protocol/wire/releases.ts';
+import { auth } from '../../../protocol/wire/services/auth.ts';
 import { type AnsweringMember, isDenied, requestFailure } from '../../cluster/index.ts';
 import type { ClientNeeds } from '../report.ts';
 import { answeringVoters, type DoctorDependencies, type Facts } from './facts.ts';
@@ -55,7 +56,6 @@ export async function readRefusal({ access }: DoctorDependencies, facts: Facts) 
 /** Returns undefined unless every member is known to have the request. It enters the log, and crashes etcd 3.4. */
 async function isAuthEnabled({ access }: DoctorDependencies, facts: Facts, { client }: AnsweringMember) {
   if (!(await facts.states()).every(({ status }) => status && supports(status.version, 'authStatus'))) return undefined;
-  const { auth } = await import('../../../protocol/wire/services/auth.ts');
   const answer = await client.unary(auth.authStatus, {}, access.freshBounds()).catch(requestFailure);
   return answer instanceof ClientError ? isDenied(answer) || undefined : answer.enabled;
 }

@@ -1,4 +1,5 @@
 /** Reads from the cluster. All other evidence is derived from these facts, so a test can replace them with plain data. */
+import { storedRelease } from '../../objects/index.ts';
 import { type PrintAdvice } from '../fix.ts';
 import { isError, messageOf } from '../../../base/index.ts';
 import { type Client, ClientError } from '../../../client/index.ts';
@@ -35,7 +36,7 @@ import { memoize } from '../memoize.ts';
 import { findDetour } from './detour.ts';
 import { isDefragmenting, type MemberMetrics, readLeaderGauges, readMetricsOfEach } from './metrics.ts';
 import type { LocalNode, MemberRecords } from '../../../host/machine/facts/index.ts';
-import type { Survey } from './objects.ts';
+import { readObjects, type Survey } from './objects.ts';
 import { createProbes, type Probes } from './probes.ts';
 import { findHiddenPeers, type HiddenPeer, surveyBehindProxy } from './proxy.ts';
 import { type KnownMember, withConnections, withDefragmentations } from './reach.ts';
@@ -275,14 +276,13 @@ function collectFacts(deps: DoctorDependencies, directory: MemberDirectory, prox
         answers.push(await answerOf(member, client.maintenance.hashKV({ revision }, access.freshBounds())));
       return answers;
     },
-    objects: memoize(async () => (await import('./objects.ts')).readObjects(access, deps.encryption)),
+    objects: memoize(() => readObjects(access, deps.encryption)),
     kubernetesRelease: memoize(async () => deps.node?.kubernetesRelease?.() ?? releaseAt(deps, await answering())),
   };
 }
 
 async function releaseAt({ access, encryption }: DoctorDependencies, [member]: readonly AnsweringMember[]) {
   if (member === undefined) return undefined;
-  const { storedRelease } = await import('../../objects/index.ts');
   return storedRelease(async (range, limit) => {
     const request = { ...range, limit: BigInt(limit), serializable: true };
     return (await member.client.kv.range(request, access.freshBounds())).kvs;

@@ -37,8 +37,7 @@ export async function* readMapping(
     doubts.add(doubt);
   };
   try {
-    if (syntax === 'JSON') refuseReplacementCharacter(text);
-    const parts = syntax === 'JSON' ? jsonParts(text, warn) : (await import('./yaml.ts')).yamlParts(text, warn);
+    const parts = await partsOf(text, syntax, warn);
     const keys: KeyMaker = flatten ? new LeafKeys() : new MemberKeys();
     const lookalikes = new Lookalikes(syntax === 'JSON' ? 'JSON' : /\.ya?ml$/i.test(fileName) ? 'YAML file' : 'text');
     let batch: Entry[] = [];
@@ -82,4 +81,13 @@ function refuseReplacementCharacter(text: string): void {
   const problem = "it has U+FFFD, which jq's @base64d writes for binary data and for an empty value";
   const hint = 'import the dump itself to keep those values. If you mean that character, write "\\ufffd"';
   throw new MappingError(text.slice(0, at).split('\n').length, problem, hint);
+}
+
+async function partsOf(text: string, syntax: 'JSON' | 'YAML', warn: Warn) {
+  if (syntax === 'JSON') {
+    refuseReplacementCharacter(text);
+    return jsonParts(text, warn);
+  }
+  const { yamlParts } = await import('./yaml.ts');
+  return yamlParts(text, warn);
 }

@@ -1,3 +1,4 @@
+import { lookup } from 'node:dns/promises';
 import { chmodSync, unlinkSync } from 'node:fs';
 import net, { type ListenOptions, type Server, type Socket } from 'node:net';
 import { type Address, formatAddress } from '../../../protocol/grpc/index.ts';
@@ -48,7 +49,7 @@ async function hostsOf(name: string): Promise<[string, string?]> {
   // For Go, this address stands for all addresses of both families.
   if (name === '0.0.0.0') return [name, '::'];
   if (name === '' || net.isIP(name) !== 0) return [name];
-  const found = await (await import('node:dns/promises')).lookup(name, { all: true });
+  const found = await lookup(name, { all: true });
   const ipv4 = found.find(({ family }) => family === 4);
   const ipv6 = found.find(({ address, family }, at) => family === 6 && (at === 0 || address === '::1'));
   return ipv4 && ipv6 ? [ipv4.address, ipv6.address] : [(ipv4 ?? ipv6)?.address ?? name];

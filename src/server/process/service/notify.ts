@@ -1,4 +1,5 @@
 import { type LogSink, messageOf } from '../../../base/index.ts';
+import { send } from './send.ts';
 
 /**
  * Tells the service manager that the server is ready; systemd waits for this if the unit has `Type=notify`. As in etcd,
@@ -8,7 +9,7 @@ export async function notifyReady(log: LogSink, env: NodeJS.ProcessEnv = process
   const { NOTIFY_SOCKET: address = '' } = env;
   log({ level: 'info', message: 'notifying init daemon', fields: {} });
   try {
-    const problem = address === '' ? undefined : await (await import('./send.ts')).send(address, 'READY=1');
+    const problem = address === '' ? undefined : await send(address, 'READY=1');
     if (problem !== undefined) log({ level: 'warn', message: problem, fields: { NOTIFY_SOCKET: address } });
     log({ level: 'info', message: 'successfully notified init daemon', fields: {} });
   } catch (error) {

@@ -51,7 +51,7 @@ it.each([
         const count = BigInt(kvs.length);
         const { printer } = await openFormat(format, { out: whole, err: whole, hex, columns: undefined });
         printer.get({ header: head, kvs, more: false, count }, how);
-        const packed = await rangePrinterFor(format, { out: inParts, hex }, how);
+        const packed = rangePrinterFor(format, { out: inParts, hex }, how);
         packed?.begin(head);
         for (const part of parts) {
           const bytes = packedRange.encodeResponse({ header: undefined, kvs: part, more: true, count });
@@ -66,5 +66,5 @@ it.each([
 );
 
 it.each(['table', 'yaml'])('the %s format cannot print a range page by page', async (format) => {
-  expect(await rangePrinterFor(format, { out: output(), hex: false }, {})).toBeUndefined();
+  expect(rangePrinterFor(format, { out: output(), hex: false }, {})).toBeUndefined();
 });

@@ -2,7 +2,7 @@ import { Readable } from 'node:stream';
 import { describe, expect, it } from 'vitest';
 import { prefixRange } from '../../../../src/base/index.ts';
 import { type Database, withDatabase } from '../../../../src/offline/snapshot/index.ts';
-import { requireSameHistory, savedKeys } from '../../../../src/operations/backup/index.ts';
+import { requireSameHistory, savedKeys } from '../../../../src/operations/backup/safety-copy.ts';
 import { fakeClient } from '../../../support/fakes/fake-client.ts';
 import { bytes, KeyStore, refusalOf } from '../../../support/fakes/key-store.ts';
 import { History } from '../../offline/snapshot/history.ts';

@@ -5,6 +5,7 @@ import type { Container, ContainerRecord, Control, Supervisor } from '../supervi
 import { containerWithId, type DockerContainer, logCommandOf, runSettingsOf, shortId } from './containers.ts';
 import { DockerNetwork, hasOwnNetwork } from './network.ts';
 import { ContainerFiles } from './files.ts';
+import { readContainer } from './records.ts';
 
 /** @param found undefined if Docker's files cannot be read */
 export function describeContainer(id: string, found: DockerContainer | undefined, root: string): Container {
@@ -14,7 +15,6 @@ export function describeContainer(id: string, found: DockerContainer | undefined
     async read(_, reading) {
       const recorded = { logCommand, ownsCgroup: (cgroup: string) => cgroup.includes(id) };
       if (found === undefined) return { ...recorded, supervisor: undefined };
-      const { readContainer } = await import('./records.ts');
       // In a restart loop, the state that the search has read is already several runs old.
       const present = containerWithId(root, id) ?? found;
       return { ...recorded, supervisor: await readContainer(present, root, reading) };

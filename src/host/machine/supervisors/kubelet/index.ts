@@ -2,11 +2,11 @@
 import { logPlaceOf, recordOf } from '../../../../ecosystem/distributions/index.ts';
 import type { Candidate, MemberFinder, Supervisor } from '../supervisor.ts';
 import { staticPods, stoppedPods } from './find.ts';
+import { isCgroupOf, readStaticPod, staticPodOf } from './records.ts';
 
 const supervisor: Supervisor = {
   control: ({ nextStart }) => (nextStart?.kind === 'pod' ? { kind: 'manifest', file: nextStart.source } : undefined),
   async read(member, reading) {
-    const { isCgroupOf, readStaticPod, staticPodOf } = await import('./records.ts');
     const { distribution } = member;
     const unit = recordOf(distribution).serviceLog?.find((place) => place.kind === 'journal')?.unit ?? 'kubelet';
     const usual = { namespace: 'kube-system', container: 'etcd', ...logPlaceOf(distribution, 'pod'), unit };

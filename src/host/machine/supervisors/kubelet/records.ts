@@ -99,11 +99,10 @@ const logFolders = (root: string, pod: StaticPod): { uid: string; path: string }
   });
 
 /** Returns the folders of the pod, with the current folder last. */
-async function podFolders(root: string, pod: StaticPod, cgroups: string, reading: Reading): Promise<PodFolder[]> {
+function podFolders(root: string, pod: StaticPod, cgroups: string, reading: Reading): PodFolder[] {
   const found = logFolders(root, pod);
   // A runtime's logs are read with root's rights, so a user who can edit the manifest must not choose them.
-  const all =
-    pod.files.isRestricted || found.length === 0 ? [] : await reading.podContainers(found.map(({ path }) => path));
+  const all = pod.files.isRestricted || found.length === 0 ? [] : reading.podContainers(found.map(({ path }) => path));
   const folders = found.map(({ uid, path }): PodFolder => {
     const containers = all.filter(({ log }) => dirname(log) === path);
     const names = [...namesIn(below(root, path)), ...containers.map(({ log }) => basename(log))];
@@ -200,7 +199,7 @@ export async function readStaticPod(
   const { root, running } = local;
   let folders: PodFolder[] = [];
   try {
-    folders = await podFolders(root, pod, running ? cgroupsOf(running.source) : '', reading);
+    folders = podFolders(root, pod, running ? cgroupsOf(running.source) : '', reading);
     if (folders.every((folder) => folder.logs.length === 0)) logs.miss(logPattern(root, pod));
   } catch (error) {
     logs.miss(logPattern(root, pod), error);

@@ -16,6 +16,7 @@ import { type SnapshotSource, META_BYTES, statedSize } from '../stream.ts';
 import { type ArchivedFile, chunksOf, filesInTar, filesInZip, gunzip, unpackingError } from './archives.ts';
 import { filesInCutZip } from './cut-zip.ts';
 import { formatOf, startsLikeDatabase } from './formats.ts';
+import { decompressWith } from './program.ts';
 
 export interface UnpackOptions {
   readonly files: FileSystem;
@@ -84,8 +85,10 @@ async function* decompress(
   bytes: AsyncIterable<Uint8Array>,
 ): AsyncGenerator<Uint8Array, undefined> {
   if (reader === 'gzip') yield* gunzip(bytes);
-  else if (reader === 'zstd') yield* (await import('./zstd.ts')).decompressZstd(bytes);
-  else yield* (await import('./program.ts')).decompressWith(reader.program, bytes);
+  else if (reader === 'zstd') {
+    const { decompressZstd } = await import('./zstd.ts');
+    yield* decompressZstd(bytes);
+  } else yield* decompressWith(reader.program, bytes);
 }
 
 class Unpacker {
