@@ -15,6 +15,8 @@ const LEGEND = `"Not in Go" marks the commands and flags that etcd's own tools l
 
 const nameOf = ({ names }: CommandDoc): string => names.join(' ');
 const fileOf = ({ names }: CommandDoc): string => `${names.slice(0, 2).join('/')}.md`;
+const placeOf = (doc: CommandDoc): string =>
+  doc.names.length > 2 ? `${fileOf(doc)}#${anchorOf(nameOf(doc))}` : fileOf(doc);
 const leavesOf = (doc: CommandDoc): CommandDoc[] => withDescendants(doc).filter((each) => each.children.length === 0);
 
 const page = (title: string, ...blocks: string[]): string =>
@@ -26,34 +28,36 @@ export async function commandPages(): Promise<Map<string, string>> {
   const commands = tools.flatMap(({ children }) => children);
   const offline = leavesOf(tools[1]).filter(({ names }) => names[1] === 'snapshot');
   return new Map([
-    ['docs/reference/commands.md', indexPage(...tools)],
+    ['docs/reference/commands.md', indexPage(...tools, offline)],
     ['docs/reference/global-flags.md', globalFlagsPage(tools)],
-    ...commands.map((command) => [`docs/reference/${fileOf(command)}`, commandPage(command, offline)] as const),
+    ...commands.map(
+      (command) => [`docs/reference/${fileOf(command)}`, commandPage(command, offline, tools[0])] as const,
+    ),
   ]);
 }
 
-function indexPage(etcdctl: CommandDoc, etcdutl: CommandDoc): string {
+function indexPage(etcdctl: CommandDoc, etcdutl: CommandDoc, offline: readonly CommandDoc[]): string {
   return page(
     'Commands',
     `\`etcdctl\` works on a running cluster, and \`etcdutl\` on files. Each command also takes the [global flags](global-flags.md).
 A command can be abbreviated as long as it is unambiguous, and \`--version\` is the same as \`version\`.
 ${LEGEND}`,
     '## etcdctl',
-    ...Object.entries(groups).flatMap(([group, title]) => [
-      `### ${title}`,
-      commandTable(etcdctl.children.filter(({ node }) => node.group === group)),
-    ]),
+    'etcdctl also has the `snapshot` commands of [etcdutl](#etcdutl).',
+    ...Object.entries(groups).flatMap(([group, title]) => {
+      const commands = etcdctl.children.filter(({ node }) => node.group === group).flatMap(leavesOf);
+      return [`### ${title}`, commandTable(commands.filter((each) => sameInEtcdutl(each, offline) === undefined))];
+    }),
     '## etcdutl',
-    commandTable(etcdutl.children),
+    commandTable(leavesOf(etcdutl)),
   );
 }
 
 function commandTable(commands: readonly CommandDoc[]): string {
-  const rows = commands.flatMap(leavesOf).map((command) => {
-    const anchor = command.names.length > 2 ? `#${anchorOf(nameOf(command))}` : '';
+  const rows = commands.map((command) => {
     const mark = flagsInGo(nameOf(command)) === undefined ? ` ${NOT_IN_GO}` : '';
     return [
-      `[${code(command.names.slice(1).join(' '))}](${fileOf(command)}${anchor})`,
+      `[${code(command.names.slice(1).join(' '))}](${placeOf(command)})`,
       `${inline(command.node.summary)}.${mark}`,
     ];
   });
@@ -67,35 +71,79 @@ const globalFlagsPage = (tools: readonly CommandDoc[]): string =>
     ...tools.flatMap((tool) => [`## ${nameOf(tool)}`, flagTable(tool)]),
   );
 
-/** Refers to etcdutl's page if a command of etcdctl is among the `offline` commands, which both tools have. */
-function referral({ names, node }: CommandDoc, offline: readonly CommandDoc[]): string[] | undefined {
-  const twin = offline.find((other) => names.join(' ') === nameOf(other).replace('etcdutl', 'etcdctl'));
-  if (twin === undefined) return undefined;
-  const link = `[${code(nameOf(twin))}](../${fileOf(twin)}#${anchorOf(nameOf(twin))})`;
-  return [`${inline(node.summary)}. This is the same command as ${link}.`];
+/** Returns etcdutl's command if a command of etcdctl is among the `offline` commands, which both tools have. */
+function sameInEtcdutl(command: CommandDoc, offline: readonly CommandDoc[]): CommandDoc | undefined {
+  return offline.find((other) => nameOf(command) === nameOf(other).replace('etcdutl', 'etcdctl'));
 }
 
-function commandPage(command: CommandDoc, offline: readonly CommandDoc[]): string {
+/** Refers to etcdutl's page for the commands that both tools have. */
+function referral(commands: readonly CommandDoc[]): string {
+  if (commands.length === 0) return '';
+  const links = commands.map((command) => `[${code(command.node.name)}](../${placeOf(command)})`);
+  return `These subcommands are the same as in etcdutl: ${links.join(', ')}.`;
+}
+
+/** A command whose table of flags describes flags that another command has too. */
+interface Origin {
+  readonly command: CommandDoc;
+  /** The words that lead to that table, as in "these flags of `etcdctl get`". */
+  readonly link: string;
+}
+
+/**
+ * A command for snapshots shares flags with its twin for clusters, `mv` shares flags with `cp`, and a command of
+ * `context` takes global flags.
+ */
+function originOf({ names }: CommandDoc, etcdctl: CommandDoc): Origin | undefined {
+  const flagsOf = (name: string | undefined): Origin | undefined => {
+    const command = etcdctl.children.find(({ node }) => node.name === name);
+    return command && { command, link: `flags of [${code(nameOf(command))}](../${fileOf(command)})` };
+  };
+  const [, first, second] = names;
+  if (first === 'context') return { command: etcdctl, link: '[global flags](../global-flags.md#etcdctl)' };
+  if (first === 'snapshot') return flagsOf(second);
+  if (first === 'mv') return flagsOf('cp');
+  return undefined;
+}
+
+function subcommandBlocks(command: CommandDoc, offline: readonly CommandDoc[], etcdctl: CommandDoc): string[] {
+  const leaves = leavesOf(command);
+  const inEtcdutl = leaves.flatMap((leaf) => sameInEtcdutl(leaf, offline) ?? []);
+  const own = leaves.filter((leaf) => sameInEtcdutl(leaf, offline) === undefined);
+  const sections = own.flatMap((leaf) => [`## ${nameOf(leaf)}`, ...commandBlocks(leaf, originOf(leaf, etcdctl))]);
+  return [referral(inEtcdutl), ...sections];
+}
+
+function commandPage(command: CommandDoc, offline: readonly CommandDoc[], etcdctl: CommandDoc): string {
   const blocks =
     command.children.length === 0
-      ? commandBlocks(command)
-      : leavesOf(command).flatMap((leaf) => [
-          `## ${nameOf(leaf)}`,
-          ...(referral(leaf, offline) ?? commandBlocks(leaf)),
-        ]);
+      ? commandBlocks(command, originOf(command, etcdctl))
+      : subcommandBlocks(command, offline, etcdctl);
   const links = `See also the [global flags](../global-flags.md#${command.names[0]}) and [all commands](../commands.md).`;
   // The index of the commands explains the mark.
   return page(nameOf(command), ...blocks, links).replaceAll(NOT_IN_GO, `[${NOT_IN_GO}](../commands.md)`);
 }
 
-const commandBlocks = (command: CommandDoc): string[] => [
+const commandBlocks = (command: CommandDoc, origin: Origin | undefined): string[] => [
   fenced('text', `${nameOf(command)} ${command.usage}`.trim()),
   flagsInGo(nameOf(command)) === undefined ? NOT_IN_GO : '',
   helpAsMarkdown(command.description),
   command.alias === undefined ? '' : `You can also write ${code(command.alias)} for ${code(command.node.name)}.`,
   `For example:\n\n${fenced('sh', command.examples.join('\n'))}`,
-  flagTable(command),
+  ...(origin === undefined ? [flagTable(command)] : flagBlocks(command, origin)),
 ];
+
+/** Describes a command's own flags, and only names the flags that the table of `origin` describes in the same words. */
+function flagBlocks(command: CommandDoc, origin: Origin): string[] {
+  const described = flagRows(origin.command);
+  const isShared = ({ head, meaning }: FlagRow): boolean =>
+    described.some((other) => other.head === head && other.meaning === meaning);
+  const rows = flagRows(command);
+  const shared = rows.filter(isShared).map(({ name }) => code(`--${name}`));
+  if (shared.length < 2) return [flagTable(command)];
+  const own = rows.filter((row) => !isShared(row));
+  return [flagTable(command, own), `The command also takes these ${origin.link}: ${shared.join(', ')}.`];
+}
 
 const sentence = (text: string): string =>
   text
@@ -103,17 +151,29 @@ const sentence = (text: string): string =>
     .replace(/^(?!etcd|kube)[a-z](?![A-Z])/, (letter) => letter.toUpperCase())
     .replace(/\.?$/, '.');
 
-function flagTable(command: CommandDoc): string {
-  const inGo = flagsInGo(nameOf(command));
+interface FlagRow {
+  readonly name: string;
+  /** The flag with its shorthand and its type. */
+  readonly head: string;
+  readonly meaning: string;
+}
+
+function flagRows(command: CommandDoc): FlagRow[] {
   const specs = Object.entries(command.flags).sort(([a], [b]) => (flagName(a) < flagName(b) ? -1 : 1));
-  const rows = specs.flatMap(([key, spec]) =>
+  return specs.flatMap(([key, spec]) =>
     // The default gets a sentence of its own here.
     flagLines({ [key]: { ...spec, defaultText: '' } }).map(({ name, head, text }) => {
-      const meaning = inline(sentence(text));
-      const mark = inGo === undefined || inGo.includes(name) ? '' : ` ${NOT_IN_GO}`;
       const byDefault = spec.defaultText && ` The default is ${code(spec.defaultText)}.`;
-      return [code(head.trim()), meaning + byDefault + mark];
+      return { name, head: head.trim(), meaning: inline(sentence(text)) + byDefault };
     }),
   );
-  return rows.length === 0 ? '' : table(['flag', 'meaning'], rows);
+}
+
+function flagTable(command: CommandDoc, rows = flagRows(command)): string {
+  const inGo = flagsInGo(nameOf(command));
+  const cells = rows.map(({ name, head, meaning }) => {
+    const mark = inGo === undefined || inGo.includes(name) ? '' : ` ${NOT_IN_GO}`;
+    return [code(head), meaning + mark];
+  });
+  return cells.length === 0 ? '' : table(['flag', 'meaning'], cells);
 }

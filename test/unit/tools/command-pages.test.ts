@@ -39,3 +39,10 @@ it('the reference describes the snapshot commands of both tools only once', () =
   expect(page('etcdctl/snapshot')).not.toContain('--initial-cluster');
   expect(page('etcdctl/snapshot')).toContain('--keep-daily');
 });
+
+it('the reference names a flag that another table describes, and describes the other flags', () => {
+  expect(page('etcdutl/snapshot')).toMatch(/flags of \[`etcdctl get`\]\(\.\.\/etcdctl\/get\.md\): .*`--sort-by`/);
+  expect(page('etcdutl/snapshot')).not.toMatch(/^\| `--sort-by/m);
+  expect(page('etcdctl/context')).toMatch(/these \[global flags\].*`--cacert`/);
+  expect(page('etcdctl/context')).toMatch(/^\| `--protected` /m);
+});
