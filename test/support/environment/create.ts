@@ -10,7 +10,7 @@ import { DIRECTORY_VARIABLES, type Environment, findReleases, SERIES } from '../
 /** This zone is 12:45 hours ahead of UTC, and has its summer time in January. */
 const TIME_ZONE = 'Pacific/Chatham';
 
-/** The only variables of the caller that reach a test unchanged. docs/internals/testing.md describes our own. */
+/** The only variables of the caller that reach a test unchanged. docs/internals/test-runs.md describes our own. */
 const KEPT_VARIABLES = [
   /^(TEST_DEPTH|TEST_SERIES|SEED|JUDGE_SEEDS|MATRIX_MIDWAY|REWRITE_RECORDINGS|INSTALL_FROM|STAGE_RESULTS|PARITY_\w+|\w+_TESTDATA)$/,
   /^(ETCD_BIN_\d+|ETCD_REQUIRED|ETCD_PARITY_SERVER|ETCD(CTL)?_UNDER_TEST|KUBE\d*_BIN|HELM_PROGRAMS)$/,
