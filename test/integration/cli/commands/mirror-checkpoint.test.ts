@@ -131,7 +131,7 @@ describeEtcd('make-mirror --once and --checkpoint, on etcd', (release) => {
     })();
     for (let round = 0; round < 20; round++) {
       // Some runs are killed while they compare the keys, and the others while they follow the changes.
-      const killAt = (await revisionOf()) + BigInt(1 + 5 * round);
+      const killAt = (await revisionOf()) + BigInt(1 + round);
       const argv = ['bin/etcdctl.js', 'make-mirror', ...words, `--endpoints=${from}`, to];
       const child = spawn(process.execPath, argv, { env: PATIENT_ENV, stdio: ['ignore', 'ignore', 'inherit'] });
       const ending = once(child, 'exit');

@@ -89,7 +89,8 @@ const ETCDCTL: Readonly<Record<string, string>> = {
   'auth status': '$E auth status',
   'auth enable': '$E user add root:pw; $E auth enable',
   'auth disable': '$E auth disable --user root:pw',
-  'context add': `${CONTEXTS} etcdctl context add here --from flags --endpoints $EP`,
+  // With a password in a variable, `context add` says that it has not stored the password.
+  'context add': `${CONTEXTS} env -u ETCDCTL_USER etcdctl context add here --from flags --endpoints $EP`,
   'context ls': `${CONTEXTS} etcdctl context ls`,
   'context use': `${CONTEXTS} etcdctl context use here`,
   'context show': `${CONTEXTS} etcdctl context show`,

@@ -214,7 +214,7 @@ describe.each(servers)('users of etcdctl, on $name', ({ backend, release }) => {
     const { out } = await typed('stty cols 80 rows 24; etcdctl endpoint status --cluster -w table');
     const lines = out.split('\r\n');
     expect(Math.max(...lines.map((line) => line.length))).toBeLessThanOrEqual(80);
-    expect(out).toContain('APPLIED');
+    expect(out).toContain('ROLE');
     expect(await ok('etcdctl endpoint status --columns name,leader -w table')).toMatch(/│ NAME │ IS LEADER │/);
   });
 
