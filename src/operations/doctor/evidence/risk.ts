@@ -71,8 +71,9 @@ const isBlank = (side: Side): boolean => 'endpoint' in side && side.revision ===
 /** A cluster that has never had a quorum has data only if it was restored, and a restore leaves its members without names. */
 const isUnused = (cluster: ClusterList): boolean => !hasFormed(cluster) && cluster.members.every(({ name }) => name);
 
-export const holdsNoData = ({ stored, storedList }: Situation): boolean =>
-  stored?.kind === 'empty' ||
+/** A member that serves clients has data, even if its files are hidden from us or were deleted. */
+export const holdsNoData = ({ own, stored, storedList }: Situation): boolean =>
+  (own === undefined && stored?.kind === 'empty') ||
   (stored?.kind === 'member' && stored.restoredAt === undefined && storedList?.isBlank === true);
 
 /** Whether the files of the node's member show that the other members have all of its writes. */

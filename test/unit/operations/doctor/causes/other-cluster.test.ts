@@ -5,6 +5,7 @@ import { describeCause } from './describe-cause.ts';
 import {
   clientUrl,
   cluster,
+  emptyData,
   etcdOf,
   failing,
   fails,
@@ -28,6 +29,10 @@ describeCause('separate-clusters', {
     'a member that is alone, although its peers list it': [
       servingNode(peersList(three, 8n), [up(1)]),
       { ...fails('m1'), check: 'node' },
+    ],
+    'such a member with writes of its own, whose files cannot be seen': [
+      servingNode({ ...peersList(three, 8n), data: emptyData }, [up(1)]),
+      { fix: expect.stringMatching(/^save and compare both sides/) },
     ],
     'a member that is alone, as are the other hosts under the names of its --initial-cluster': [
       servingNode(peersList(three.slice(1, 2), 8n), [up(1)]),
