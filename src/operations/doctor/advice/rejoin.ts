@@ -143,15 +143,16 @@ const hiddenFrom = (urls: readonly string[], members: readonly Member[]): Member
 export function startOrRemove(facts: Facts, proof: MemberCondition & { readonly kind: 'not-started' }): Fix {
   const [{ members }, { member }] = [facts, proof];
   const start = `start etcd there with an empty data directory and ${joinFlags(members, member)}`;
-  // A restore leaves the same entry for a member that it has not reached, and whose data may be the newest.
+  // A restore of a majority leaves the same entry for a member that it has not reached, and whose data may be the newest.
+  const mayBeLeftOut = !member.isLearner && members.filter(hasStarted).length > 1;
   const ifData = phrase`if its host has data, keep it, and run ${inline(etcdctlAt({})`doctor --local`)} there. Otherwise `;
-  const unlessData = member.isLearner ? '' : variant(ifData, 'local', '');
+  const unlessData = mayBeLeftOut ? variant(ifData, 'local', 'unless it has data, ') : '';
   if (proof.hasQuorum)
     return phrase`${unlessData}${start}; or remove it: ${bare(removeCommand(member, proof.endpoints))}`;
   const hidden = hiddenFrom(member.peerURLs, members);
   if (hidden !== undefined)
     return phrase`it cannot join from another host, because the member list has ${printableName(hidden)} at localhost, and cannot be changed without a quorum. To regain the quorum, ${withoutNewMember(members, facts)}`;
-  return phrase`${start}; it cannot be removed without a quorum. If it cannot run at that peer URL, ${withoutNewMember(members, facts)}`;
+  return phrase`${unlessData}${start}; it cannot be removed without a quorum. If it cannot run at that peer URL, ${withoutNewMember(members, facts)}`;
 }
 
 /**

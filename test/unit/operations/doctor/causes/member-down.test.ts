@@ -76,7 +76,13 @@ describeCause('member-unreachable', {
 });
 
 describeCause('member-not-started', {
-  reports: { 'a voter without a client URL': [withThird(neverStarted(3)), fails(peerUrl(3), { id: '3' })] },
+  reports: {
+    'a voter without a client URL': [withThird(neverStarted(3)), fails(peerUrl(3), { id: '3' })],
+    'a voter that a restore may have left out, after the quorum was lost': [
+      cluster([up(1, { leader: 0n }), failing(2), neverStarted(3)]),
+      { fix: expect.stringMatching(/^if its host has data, keep it/) },
+    ],
+  },
   ignores: {
     'a learner without a client URL': withThird(neverStarted(3, true)),
     'a new voter whose peer port answers': withThird(neverStarted(3), thirdRuns()),
