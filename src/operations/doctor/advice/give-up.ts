@@ -7,7 +7,7 @@ import { memberName } from '../../cluster/index.ts';
 import type { Detection } from '../cause.ts';
 import type { Facts } from '../evidence/facts.ts';
 import { movedMembers } from '../evidence/node/moved.ts';
-import { endpointsOf } from '../evidence/node/situation.ts';
+import { endpointsOf, type Situation } from '../evidence/node/situation.ts';
 import { type LocalProof, type Proof, riskOf } from '../evidence/risk.ts';
 import { bare, type Fix, inTurn, phrase, variant } from '../fix.ts';
 import { saveAndCompare } from './two-clusters.ts';
@@ -30,10 +30,15 @@ interface Plan {
 
 type Verdict = Pick<Detection, 'text' | 'retiresHost'> & { readonly fix: Fix };
 
-export const movedAway = ({ entry, url }: { readonly entry: Member; readonly url: string }): Verdict => ({
-  text: `member ${formatId(entry.ID)} answers at ${printable(url)}, so this is not its host any more`,
-  fix: 'keep etcd stopped on this host, also after a reboot',
-});
+/** A host that was set up from a copy of a member's data or settings looks the same, except for its name. */
+export function movedAway({ entry, url, settings }: Situation & { entry: Member; url: string }): Verdict {
+  const name = valueOf(settings, 'name') ?? entry.name;
+  const ifCopied = `. If ${printable(name)} is to run here, give it a peer URL and a data directory of its own, in place of those of ${memberName(entry)}, and run doctor again`;
+  return {
+    text: `member ${formatId(entry.ID)} answers at ${printable(url)}, so this is not its host any more`,
+    fix: `keep etcd stopped on this host, also after a reboot${name === entry.name ? '' : ifCopied}`,
+  };
+}
 
 /** A name proves nothing about a host, and neither does a peer URL that leads to another host's etcd. */
 function possibleSuccessor({ other, entry, node, isRunning }: LocalProof): Fix | undefined {

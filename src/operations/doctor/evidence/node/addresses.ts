@@ -15,7 +15,7 @@ import {
   type PortHolder,
   valueOf,
 } from '../../../../host/machine/facts/index.ts';
-import { type Situation, situations } from './situation.ts';
+import { isOtherAlone, type Situation, situations } from './situation.ts';
 import { blocks, listenUrls, portHolders, rivalsOfFailedUnit } from './ports.ts';
 
 const ADVERTISE_FLAGS = [
@@ -131,9 +131,11 @@ async function deadUrls(situation: Situation, network: NodeNetwork): Promise<Fau
 }
 
 /** The member's entry in the list of its own cluster. */
-function ownEntry({ own, other, stored, storedList }: Situation) {
+function ownEntry(situation: Situation) {
+  const { own, other, stored, storedList } = situation;
   if (own !== undefined) return { entry: own.member, members: own.cluster.members };
-  if (stored?.kind !== 'member' || (other !== undefined && other.clusterId !== stored.clusterId)) return undefined;
+  if (stored?.kind !== 'member' || isOtherAlone(situation)) return undefined;
+  if (other !== undefined && other.clusterId !== stored.clusterId) return undefined;
   const members = other?.members ?? storedList?.members ?? [];
   const entry = members.find(({ ID }) => ID === stored.memberId);
   return entry && { entry, members };

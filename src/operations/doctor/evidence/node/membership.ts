@@ -2,7 +2,7 @@
 import type { Member } from '../../../../protocol/wire/index.ts';
 import { classified, type Facts } from '../facts.ts';
 import { haveSameItems, isLocalhost } from '../urls.ts';
-import { claimedEntry, hasStarted, isOfOtherMember } from './identity.ts';
+import { claimedEntry, hasStarted } from './identity.ts';
 import {
   initialCluster,
   isComplete,
@@ -12,7 +12,14 @@ import {
   type StoredMember,
   valueOf,
 } from '../../../../host/machine/facts/index.ts';
-import { isDataHidden, type OtherCluster, type Situation, situations } from './situation.ts';
+import {
+  hasAddressOfOther,
+  isDataHidden,
+  isOtherAlone,
+  type OtherCluster,
+  type Situation,
+  situations,
+} from './situation.ts';
 import { leadsHere } from './addresses.ts';
 import { hostOf, isWildcard } from '../../../../base/etcd/member-urls.ts';
 
@@ -56,9 +63,8 @@ export interface OwnEntry {
 export const membershipFaults = classified(situations, classify);
 
 async function classify(situation: Situation, facts: Facts): Promise<MembershipFault[]> {
-  const { own, stored, settings, lostPeerUrls } = situation;
-  // The settings would lead to the entry of another member, so the address has to be corrected first.
-  if (lostPeerUrls.some((url) => isOfOtherMember(settings, url))) return [];
+  const { own, stored } = situation;
+  if (hasAddressOfOther(situation)) return [];
   if (own !== undefined) return [...replacedData(situation, own), ...ownCluster(situation, own)];
   if (stored?.kind === 'empty') return isDataHidden(situation) ? [] : withoutData(situation);
   return stored?.kind === 'member' ? withData(situation, stored, facts) : [];
@@ -92,8 +98,7 @@ async function withData(situation: Situation, stored: StoredMember, facts: Facts
   }
   const listed = other.members.find(({ ID }) => ID === stored.memberId);
   if (listed === undefined) return [{ kind: 'removed', stored, entry }];
-  // The only member of that cluster has answered from another host, which merely has the same default IDs.
-  if (other.members.length === 1) return [];
+  if (isOtherAlone(situation)) return [];
   // If its data directory was wiped, etcd derives its old ID again and writes a new log. It then panics when the leader
   // refers to lost entries.
   if (list?.isBlank && hasStarted(listed) && !isRunning) return [{ kind: 'data-lost', other, entry: listed }];

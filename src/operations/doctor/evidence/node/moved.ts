@@ -5,7 +5,7 @@ import { filterAsync } from '../../lists.ts';
 import { classified, type Facts } from '../facts.ts';
 import { leadsHere } from './addresses.ts';
 import { claimedEntry, hasStarted } from './identity.ts';
-import { type Situation, situations } from './situation.ts';
+import { hasAddressOfOther, isOtherAlone, type Situation, situations } from './situation.ts';
 
 /** Has an item, with the member's entry and the URL at which it answers, only on the old host of a moved member. */
 export const movedMembers = classified(situations, async (situation, facts: Facts) => {
@@ -13,7 +13,9 @@ export const movedMembers = classified(situations, async (situation, facts: Fact
   const cluster = other ?? own?.cluster;
   if (cluster === undefined || (own !== undefined && own.endpoint === node.clientUrl)) return [];
   const storedId = stored?.kind === 'member' && stored.clusterId === cluster.clusterId ? stored.memberId : undefined;
-  const entry = cluster.members.find(({ ID }) => ID === storedId) ?? claimedEntry(settings, cluster.members);
+  const byId = cluster.members.find(({ ID }) => ID === storedId);
+  if (byId === undefined ? hasAddressOfOther(situation) : isOtherAlone(situation)) return [];
+  const entry = byId ?? claimedEntry(settings, cluster.members);
   if (entry === undefined || !hasStarted(entry)) return [];
   const isDown = !isRunning || (node.isStopped && node.network !== undefined);
   // A process on this node may be reached through a router, but only at the URLs that it advertises.

@@ -228,6 +228,13 @@ export function endpointsOf({ answering, urls }: OtherCluster): string {
 export const isDataHidden = ({ node, stored, isRunning }: Situation): boolean =>
   stored?.kind === 'empty' && isRunning && node.process === undefined;
 
+/** The settings would lead to the entry of another member, so the address has to be corrected first. */
+export const hasAddressOfOther = ({ settings, lostPeerUrls }: Situation): boolean =>
+  lostPeerUrls.some((url) => isOfOtherMember(settings, url));
+
+/** The only member of the other cluster has answered from another host, which may merely have the same default IDs. */
+export const isOtherAlone = ({ own, other }: Situation): boolean => own === undefined && other?.members.length === 1;
+
 /** Whether the member serves no clients and needs its peers, but none of them answers. */
 export const hearsNoPeer = ({ node, own, other, asked, stored, isRunning }: Situation): boolean =>
   own === undefined &&

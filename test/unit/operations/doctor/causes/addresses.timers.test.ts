@@ -50,7 +50,7 @@ const withAddressOfSecond = stoppedNode({
 });
 
 it("doctor does not take a node with another member's address for that member", async () => {
-  const { findings } = await examine(withAddressOfSecond(), 'node');
+  const { findings } = await examine({ ...withAddressOfSecond(), statusAt: async () => statusOf(2) }, 'node');
   expect(findings.map(({ code }) => code)).toEqual(['address-not-on-node']);
   expect(findings[0]?.fix).toMatch(/^10\.0\.0\.2 belongs to m2/);
 });

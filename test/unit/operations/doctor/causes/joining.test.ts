@@ -128,6 +128,10 @@ describeCause('member-moved', {
       data: emptyData,
     }),
     'a member that answers only at its new peer URL': listedAt(NEW_HOST, undefined, everyPeerAnswers),
+    'a host that was set up from the data of a member with another name': [
+      listedAt(NEW_HOST, 1, { settings: settingsOf({ name: 'm4' }) }),
+      { fix: expect.stringMatching(/^keep etcd stopped.*If m4 is to run here.*those of m1/) },
+    ],
     'an old copy that runs': listedAt(NEW_HOST, 1, { isStopped: false, process: settingsOf() }),
   },
   ignores: {
@@ -145,6 +149,12 @@ it('on the old host of a moved member, doctor says only that', async () => {
   const data = logOf(0n, { lastIndex: 5n });
   const { findings } = await examine(listedAt(NEW_HOST, 1, { data, duplicates: ['etcd.yaml.bak'] })(), 'node');
   expect(findings).toMatchObject([{ code: 'member-moved', fix: expect.stringMatching(/^keep etcd stopped/) }]);
+});
+
+it('doctor does not take a host that runs alone under the same default IDs for the stopped member', async () => {
+  const alone = memberOf(1, { name: 'm2', peerURLs: ['http://localhost:2380'], clientURLs: [clientUrl(2)] });
+  const facts = { ...stoppedNode(peersList([alone]))(), statusAt: async () => statusOf(1) };
+  expect((await examine(facts, 'node')).findings.map(({ code }) => code)).toEqual(['member-stopped']);
 });
 
 describeCause('member-not-added', {
