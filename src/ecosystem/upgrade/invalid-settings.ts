@@ -86,7 +86,9 @@ export function untriedSettings({ to, added, backported }: Step, definition: Def
     const { kind, flag, name, value = '', file } = setting;
     const isNew = names.some((each) => (each.endsWith('*') ? flag.startsWith(each.slice(0, -1)) : flag === each));
     const known = KNOWN_VALUES[flag];
-    if (!isNew || kind === 'flag' || settingIn(definition, flag) !== setting || known?.includes(value)) return [];
+    // Go also accepts the True that Ansible's templates write.
+    const isKnown = known === SWITCH ? /^(true|True|TRUE|false|False|FALSE)$/.test(value) : known?.includes(value);
+    if (!isNew || kind === 'flag' || settingIn(definition, flag) !== setting || isKnown) return [];
     const text = `not checked: ${name}${file === undefined ? '' : ` in ${file}`}, which etcd ${to} reads and the present release may ignore`;
     const fix = `${known ? `set it to ${known.join(' or ')}` : `check that etcd ${to} accepts its value`}, or remove it`;
     // Another value is most likely invalid, and a configuration file takes the place of all settings that were checked.

@@ -162,10 +162,10 @@ export const STEPS: readonly Step[] = [
     rules: { 'auth-enabled': pull(11943) },
     added: named(
       'backend-bbolt-freelist-type client-cert-file client-key-file enable-log-rotation log-rotation-config-json',
-      'peer-client-* raft-* self-signed-cert-validity socket-reuse-* v2-deprecation experimental-bootstrap-*',
+      'peer-client-cert-file peer-client-key-file raft-* self-signed-cert-validity socket-reuse-* v2-deprecation',
       'experimental-compact-hash-* experimental-compaction-sleep-interval experimental-distributed-tracing-*',
       'experimental-downgrade-check-time experimental-enable-distributed-tracing experimental-memory-mlock',
-      'experimental-snapshot-* experimental-stop-grpc-service-on-defrag experimental-txn-*',
+      'experimental-bootstrap-* experimental-snapshot-* experimental-stop-grpc-service-on-defrag experimental-txn-*',
     ),
     backported: {
       until: '3.4.25',
