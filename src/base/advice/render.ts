@@ -54,8 +54,9 @@ export function spansOf(value: Advice, printing: Printing): Span[] {
       return { text: part.form === 'bare' ? line : `\`${line}\``, command: { line, form: part.form } };
     }
     if (context === undefined) return { text: part.text };
-    // `--context` keeps the context in use, and overrides the variables.
-    return { text: `--context=${shellWord(context)} ${part.text.replaceAll(/ \(ETCDCTL_[\w, ]+\)/g, '')}` };
+    // `--context` keeps the context in use, and overrides the variables. Only a missing password comes from there.
+    const flags = part.text.startsWith('--password=') ? part.text : part.text.replaceAll(/ \(ETCDCTL_[\w, ]+\)/g, '');
+    return { text: `--context=${shellWord(context)} ${flags}` };
   });
 }
 

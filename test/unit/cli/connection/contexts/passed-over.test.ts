@@ -87,6 +87,10 @@ it.each([
     advice`give ${askedFlags('--cert=FILE and --key=FILE (ETCDCTL_CERT, ETCDCTL_KEY)')}`,
     'give --context=dev --cert=FILE and --key=FILE',
   ],
+  [
+    advice`add ${askedFlags('--password=PASSWORD (ETCDCTL_PASSWORD)')}`,
+    'add --context=dev --password=PASSWORD (ETCDCTL_PASSWORD)',
+  ],
   ['check --endpoints (ETCDCTL_ENDPOINTS)', 'check --endpoints (ETCDCTL_ENDPOINTS)'],
 ])('a hint that asks for flags keeps the context that is in use (case %#)', async (hint, keeping) => {
   const hintOf = async (line: string, env = {}) =>
