@@ -102,6 +102,18 @@ describeNewestEtcd("through etcd's gRPC proxy", (release) => {
     }
   });
 
+  it.each(['FILE', 'FILE --compress', '-', '--dir=FILE'])(
+    'snapshot save %s through the gRPC proxy succeeds, and has the last write',
+    async (form) => {
+      await put('/saved', form);
+      const folder = mkdtempSync(join(directory, 'proxy-'));
+      const file = form.startsWith('--dir') ? folder : join(folder, 'backup.db');
+      const { io } = await etcdctl(proxy.url, `snapshot save ${form.replace('FILE', file)}`);
+      if (form === '-') writeFileSync(file, io.outBytes());
+      expect((await runOffline('etcdutl', ['snapshot', 'get', file, '/saved'])).out).toBe(`/saved\n${form}\n`);
+    },
+  );
+
   it('history finishes although the gRPC proxy answers no progress request', async () => {
     for (const key of ['a', 'a', 'b']) await put(key, '');
     expect(count((await etcdctl(proxy.url, 'history a')).out, 'PUT')).toBe(2);

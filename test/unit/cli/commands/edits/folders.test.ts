@@ -129,6 +129,21 @@ describe('a single prefix', () => {
     },
   );
 
+  it.each([
+    ['del /pg --prefix --yes', {}],
+    ['mv /pg /main --prefix --yes --allow-partial-names', {}],
+    ['rollback /pg --prefix --to-rev=6 --yes --allow-partial-names', { '/pg/000': 'new', '/pg2/leader': 'new' }],
+  ])('the printed undo of %s works without a further flag for the folders', async (line, writes) => {
+    const cluster = new Cluster(keys);
+    cluster.put(writes);
+    const before = cluster.keys();
+    const { out, err } = await cluster.run(line, { tty: true });
+    expect(cluster.keys()).not.toEqual(before);
+    const undo = printedCommands(out + err).find((command) => command.includes('--undo-rev'));
+    expect(await cluster.run([...printedArguments(undo!), '--yes'])).toMatchObject({ code: 0 });
+    expect(cluster.keys()).toEqual(before);
+  });
+
   it('rollback --to-rev needs no flag if it changes no key beside the folder', async () => {
     const cluster = new Cluster(keys);
     const line = `rollback /pg --prefix --to-rev=${cluster.revision} --yes`;

@@ -197,6 +197,13 @@ describe('make-mirror', () => {
     },
   );
 
+  it("Go's mirror takes its prefixes as they are typed, and has no guards for Kubernetes", async () => {
+    const [cluster, volume] = [new Cluster(), under('/registry/', VOLUME)];
+    await mirror(cluster, KEYS, ['--prefix=/app']);
+    await mirror(cluster, volume, ['--prefix=/registry/persistentvolumes/']);
+    expect(cluster.keys()).toEqual({ ...KEYS, ...volume });
+  });
+
   it('a mirror needs --allow-partial-names only until it has its checkpoint', async () => {
     const cluster = new Cluster();
     const flags = ['--once', '--prefix=/app', `--checkpoint=${temporaryFolder('mirror-')}/app.json`];

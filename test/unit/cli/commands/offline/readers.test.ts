@@ -231,6 +231,20 @@ it.each([
   expect(await keysOfCluster(`${dataDir}/member/snap/db`)).toEqual({ a: 'old' });
 });
 
+it.each([
+  ['is ahead of its database', () => undefined],
+  ['is damaged in its last write', damaging('newest')],
+])('salvage, inspect and wal read a data directory whose log %s', async (_, harm) => {
+  const dataDir = await dataDirWith([put('a', 'old')], [put('a', 'new'), put('b', 'newest')]);
+  harm(WAL.replace('/data', dataDir));
+  expect(await run('etcdutl snapshot get FILE a', dataDir)).toMatchObject({ code: 1 });
+  expect((await run('etcdutl inspect FILE', dataDir)).out).toMatch(/revision +2\b/);
+  expect((await run('etcdutl wal FILE', dataDir)).out).toContain('put key="a" value="new"');
+  const output = `${dataDir}.db`;
+  await run('etcdutl salvage FILE --all-entries', dataDir, `--output=${output}`);
+  expect(await run('etcdutl snapshot get FILE a', output)).toMatchObject({ code: 0, out: 'a\nnew\n' });
+});
+
 it('damage among the applied entries of a log fails the verification, but the keys can be read', async () => {
   const dataDir = await dataDirWith([put('b', 'oldest'), put('a', 'old'), put('c')], []);
   damaging('oldest')(WAL.replace('/data', dataDir));
