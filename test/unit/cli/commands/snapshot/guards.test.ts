@@ -168,6 +168,12 @@ it('a save to stdout leaves the reserve only if stdout is a file', async () => {
   expect(await save(['-'])).toMatchObject({ code: 0 });
 });
 
+it('a save stops if the disk fills after the download has begun', async () => {
+  const sent = () => (fillDisk(), snapshot);
+  expect(await save([ALIAS, file], member({ sent }))).toMatchObject(noSpace);
+  expect(readdirSync(directory)).toEqual([]);
+});
+
 it.each([[['del', 'a']], [['rollback', 'a', '--to-rev=1', '--yes']]])(
   '%j with --save-first leaves the reserve of the disk, unless it gets --min-free=0x',
   async (words) => {
