@@ -13,6 +13,7 @@ import {
   warning,
 } from '../../base/index.ts';
 import type { RunningSandbox, SandboxOptions } from '../../embed/sandbox/index.ts';
+import { chooseBackup } from '../command-parts/backup-folder.ts';
 import { type AnyCommand, defineCommand } from '../program/command.ts';
 import type { Context } from '../program/context.ts';
 import { badArgs, CliError, commandError } from '../errors/errors.ts';
@@ -243,7 +244,10 @@ The shell reads none of your start-up files, runs this etcdctl, and asks before 
         exec: args,
       };
     },
-    run: (context, options) => run(context, options, start),
+    async run(context, { cluster, exec }) {
+      const chosen = typeof cluster.data === 'string' && { data: await chooseBackup(context, cluster.data) };
+      return run(context, { cluster: { ...cluster, ...chosen }, exec }, start);
+    },
   });
 
 export const command = sandboxCommand(startReal);

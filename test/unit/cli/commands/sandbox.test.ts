@@ -1,4 +1,4 @@
-import { writeFileSync } from 'node:fs';
+import { utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { sandboxCommand, type StartSandbox } from '../../../../src/cli/commands/sandbox.ts';
@@ -9,6 +9,7 @@ import { main } from '../../../../src/cli/main.ts';
 import type { RunningSandbox, SandboxOptions } from '../../../../src/embed/sandbox/index.ts';
 import { type FakeIo, fakeIo, type FakeIoOptions } from '../../../support/fakes/fake-io.ts';
 import { temporaryFolder } from '../../../support/temporary-folder.ts';
+import { snapshotAfter } from '../../operations/backup/bench.ts';
 
 interface Run {
   readonly code: number;
@@ -66,6 +67,19 @@ async function runSandbox(argv: readonly string[], doubles: Doubles = {}): Promi
   const code = await main(tree, ['sandbox', ...argv], io);
   return { code, io, events, started, children, childEnv };
 }
+
+it('sandbox --data takes the newest backup of a folder', async () => {
+  const folder = temporaryFolder('backups-');
+  const pathOf = (day: number): string => join(folder, `etcd-2020-01-0${day}.db`);
+  for (const day of [1, 2]) {
+    writeFileSync(pathOf(day), snapshotAfter('a=1'));
+    utimesSync(pathOf(day), new Date(Date.UTC(2020, 0, day)), new Date(Date.UTC(2020, 0, day)));
+  }
+  expect(await runSandbox([`--data=${folder}`, '--', 'true'])).toMatchObject({
+    code: 0,
+    started: [{ data: pathOf(2) }],
+  });
+});
 
 describe('flags', () => {
   it.each([
