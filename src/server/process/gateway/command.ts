@@ -7,7 +7,16 @@ import { createServer, type Server } from 'node:net';
 import { FlagError } from '../../../base/go/pflag-error.ts';
 import { subcommandIndex } from '../../../base/go/pflag.ts';
 import { parseGoUrl } from '../../../base/go/url.ts';
-import { attempt, codeOf, isError, type LogSink, messageOf, parseDuration, systemClock } from '../../../base/index.ts';
+import {
+  attempt,
+  codeOf,
+  isError,
+  type LogSink,
+  messageOf,
+  parseBool,
+  parseDuration,
+  systemClock,
+} from '../../../base/index.ts';
 import { splitHostPort } from '../../../base/etcd/peer-urls.ts';
 import { openListener } from '../../api/index.ts';
 import { discoverEndpoints } from './discover.ts';
@@ -65,7 +74,7 @@ export async function runGateway(args: readonly string[], output: GatewayOutput)
     if (!(error instanceof FlagError)) throw error;
     return printUsageError(error, START_USAGE, output);
   }
-  if (flags.help === 'true') {
+  if (parseBool(flags.help)) {
     output.stdout(`start the gateway\n\n${START_USAGE}`);
     return 0;
   }

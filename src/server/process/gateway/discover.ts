@@ -1,6 +1,6 @@
 import { resolveSrv } from 'node:dns/promises';
 import { lookUpClientRecords } from '../../../base/etcd/client-records.ts';
-import { inputLimits, type LogSink, messageOf, readLimitedFile } from '../../../base/index.ts';
+import { inputLimits, type LogSink, messageOf, parseBool, readLimitedFile } from '../../../base/index.ts';
 import { connectTls } from '../../../protocol/grpc/index.ts';
 import { addressOf, type Endpoint } from './endpoints.ts';
 import type { GatewayFlags } from './flags.ts';
@@ -33,7 +33,7 @@ export async function discoverEndpoints(
   if (errors.length === 2) throw new Error(`dns lookup errors: ${errors.join(' and ')}`);
   const fields = { 'srv-server': domain, endpoints: found.map(urlOf) };
   log({ level: 'info', message: 'discovered cluster from SRV', fields });
-  if (flags['insecure-discovery'] === 'true') return found;
+  if (parseBool(flags['insecure-discovery'])) return found;
   log({ level: 'info', message: 'validating discovered SRV endpoints', fields });
   const caFile = flags['trusted-ca-file'];
   const ca = caFile === '' ? undefined : readLimitedFile(caFile, inputLimits.tlsFile);

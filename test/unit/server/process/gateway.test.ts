@@ -152,11 +152,14 @@ describe('etcd gateway', () => {
     expect(stderr.endsWith(`\n\n${text}`)).toBe(true);
   });
 
-  it.each([[], ['-h'], ['nope'], ['start', '--help']])('etcd gateway prints its help for %j', async (...args) => {
-    const { result, stdout } = await run(...args);
-    expect(result).toBe(0);
-    expect(stdout).toContain('Usage:\n  etcd gateway');
-  });
+  it.each([[], ['-h'], ['nope'], ['start', '--help'], ['start', '--help=1']])(
+    'etcd gateway prints its help for %j',
+    async (...args) => {
+      const { result, stdout } = await run(...args);
+      expect(result).toBe(0);
+      expect(stdout).toContain('Usage:\n  etcd gateway');
+    },
+  );
 });
 
 describe('endpoints of the gateway', () => {
@@ -189,7 +192,7 @@ describe('endpoints of the gateway', () => {
     const log: LogEvent[] = [];
     const find = (...more: string[]) =>
       discoverEndpoints(parseGatewayFlags([...flags, ...more]), (event) => log.push(event), lookUp);
-    expect(await find('--insecure-discovery')).toMatchObject([{ host: 'm1.example.test', port: 2379, weight: 2 }]);
+    expect(await find('--insecure-discovery=1')).toMatchObject([{ host: 'm1.example.test', port: 2379, weight: 2 }]);
     expect(await find()).toEqual([]);
     expect(log.at(-1)?.fields).toMatchObject({ error: '"http://m1.example.test:2379" is insecure' });
     await expect(find('--discovery-srv-name=y')).rejects.toThrow(
