@@ -98,7 +98,7 @@ async function verifyBackups(context: Context, options: BackupCheckOptions): Pro
     !options.acceptEncrypted && check.backups.some((backup) => 'isEncrypted' in backup && backup.isEncrypted);
   const hints = [
     hint`decrypt or unpack each backup, and pipe it into: ${etcdutl`snapshot verify -`}`,
-    ...(isEncrypted ? [hint`to check only the age of encrypted backups, add --accept-encrypted`] : []),
+    ...(isEncrypted ? [hint`to check only the age and size of encrypted backups, add --accept-encrypted`] : []),
   ];
   throw commandError(printable(check.problems.map(({ message }) => message).join('; ')), isUnchecked ? hints : []);
 }
@@ -165,7 +165,7 @@ With -w prometheus, it prints metrics for node_exporter's textfile collector, al
   examples: ['etcdutl snapshot verify backup.db', 'etcdutl snapshot verify /var/backups/etcd --max-age=26h -w json'],
   flags: {
     maxAge: durationWithDays('fail if the newest sound backup is older than this, such as 26h or 7d'),
-    acceptEncrypted: bool(false, 'count encrypted files as backups, and check only their age'),
+    acceptEncrypted: bool(false, 'count encrypted files as backups, and check only their age and size'),
     strict: bool(false, 'check the paths as backups, and fail on warnings too'),
     ...lockFlags,
     ...quietFlag,
