@@ -148,7 +148,9 @@ describe.each(releases)('changes of keys by a user of one prefix, on etcd $versi
     const folder = { XDG_CONFIG_HOME: join(cluster.directory, editor) };
     const add = wordsOf(`context add prod ${flags()} --protected`);
     await run({ argv: [subject('etcdctl'), ...add], env: { ...env, ...folder } });
-    const screen = new Screen(['etcdctl', '--context=prod', 'edit', key], { ...env, ...folder, EDITOR: editor });
+    // The context would take the password from its variable, and ask for none.
+    const { ETCDCTL_PASSWORD: _password, ...others } = env;
+    const screen = new Screen(['etcdctl', '--context=prod', 'edit', key], { ...others, ...folder, EDITOR: editor });
     onTestFinished(() => screen.close());
     await screen.shows('Password:');
     await screen.type(`${ALICE.password}\r`, 'Type prod to go on');
