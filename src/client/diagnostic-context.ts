@@ -24,11 +24,7 @@ export class DiagnosticContext {
     const explain = await import('./explain/index.ts');
     // A call that succeeds may mean that the quorum is back.
     this.#quorum ??= new explain.SharedDiagnosis(() => this.#access.successes());
-    const overHttp: Pick<MemberAccess, 'health' | 'metrics'> = {
-      health: (endpoint) => explain.fetchHealth(endpoint, this.#config),
-      metrics: (endpoint) => explain.fetchPeerMetrics(endpoint, this.#config),
-    };
-    return this.#quorum.find(() => explain.askQuorum({ ...this.#access, ...overHttp }));
+    return this.#quorum.find(() => explain.askQuorum({ ...this.#access, ...explain.overHttp(this.#config) }));
   }
 
   now(): Situation {

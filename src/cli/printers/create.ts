@@ -106,7 +106,6 @@ export async function openFormat(
 /** A command loads only the printers of its own format. */
 const modules = {
   report: () => import('./simple/report.ts'),
-  kv: () => import('./simple/kv.ts'),
   simple: () => import('./simple/index.ts'),
   json: () => import('./json/index.ts'),
   fields: () => import('./fields/index.ts'),
@@ -118,11 +117,13 @@ const modules = {
 };
 
 async function load(format: string, wanted: readonly PrinterMethod[]): Promise<PrinterFactory> {
+  // `get` loads only the key-value printer. The other printers would account for a quarter of all modules that `get` loads.
+  if (format === 'simple' && wanted.join() === 'get') {
+    const { kvPrinter } = await import('./simple/kv.ts');
+    return kvPrinter;
+  }
   switch (format) {
     case 'simple':
-      // `get` loads only the key-value printer. The other printers would account for a quarter of all modules that
-      // `get` loads.
-      if (wanted.join() === 'get') return (await modules.kv()).kvPrinter;
       return (await modules.simple()).simplePrinter;
     case 'json':
       return (await modules.json()).jsonPrinter;

@@ -7,7 +7,6 @@ import type { Reporter } from '../io/reporter.ts';
 import { type Run, withAdviser } from '../io/run.ts';
 import type { Printer } from '../printers/printer.ts';
 import type { Settings } from '../connection/index.ts';
-import { debugLog } from './debug-log.ts';
 
 /** Creates a client. Tests replace it with a fake. */
 export type OpenClient = (config: ClientConfig, notices: ClientNotices) => Promise<Client>;
@@ -99,11 +98,14 @@ export class LiveContext implements Context {
     const notices: ClientNotices = {
       ...(suggestion && isConfigured && { suggestion }),
       warn: (text) => this.inform(warning`${reword(text)}`),
-      ...(this.settings.debug && debugLog(this)),
       ...(this.#waits && {
         onRetry: (explanations) => void this.#reportRetry(explanations, notices, isOneOfSeveral, reword),
       }),
     };
+    if (this.settings.debug) {
+      const { debugLog } = await import('./debug-log.ts');
+      Object.assign(notices, debugLog(this));
+    }
     const client = await this.#openClient(changedConfig(this.settings.client, changes), notices);
     // A mirror opens and closes clients for as long as an outage lasts, so keep them only if `close` will be called.
     if (this.io.endsWithCommand !== true) this.#opened.push(client);

@@ -1,4 +1,4 @@
-import { Channel, type ChannelOptions, type TlsOptions } from '../../protocol/grpc/index.ts';
+import { Channel, type ChannelOptions, type Proxy, type TlsOptions } from '../../protocol/grpc/index.ts';
 import type { ClientConfig, Reach } from '../config.ts';
 import type { BadEndpoint, Endpoint } from './endpoints.ts';
 import { ClientError } from '../errors.ts';
@@ -61,16 +61,14 @@ export async function chooseProxy(
   { variables = {}, tunnel, redirects }: Reach,
 ): Promise<ProxyOf | undefined> {
   if (tunnel !== undefined) return () => tunnel;
-  const proxyOf = await httpsProxies(endpoints, variables);
+  let proxyOf: ((endpoint: Endpoint) => Proxy | undefined) | undefined;
+  if ((variables['HTTPS_PROXY'] ?? variables['https_proxy']) !== undefined) {
+    const { chooseProxies } = await import('./proxies.ts');
+    proxyOf = chooseProxies(endpoints, variables);
+  }
   if (redirects === undefined) return proxyOf;
   const { withRedirects } = await import('./redirects.ts');
   return withRedirects(redirects, proxyOf);
-}
-
-async function httpsProxies(endpoints: readonly Endpoint[], variables: NonNullable<Reach['variables']>) {
-  if ((variables['HTTPS_PROXY'] ?? variables['https_proxy']) === undefined) return undefined;
-  const { chooseProxies } = await import('./proxies.ts');
-  return chooseProxies(endpoints, variables);
 }
 
 function commonOptions(config: ClientConfig): ChannelOptions {

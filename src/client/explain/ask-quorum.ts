@@ -117,14 +117,14 @@ async function askHealth(nodes: readonly Node[], access: MemberAccess): Promise<
   return witness && { witness: witness.endpoint.text };
 }
 
-/** Returns the answer of `/health`, which a member gives over HTTP without authentication. */
-export async function fetchHealth(endpoint: Endpoint, reach: Reach): Promise<string> {
-  return (await httpGet(endpoint, reach, { path: '/health', timeoutMs: PATIENCE_MS / 2, maxBytes: 1000 })).text;
-}
-
-export async function fetchPeerMetrics(endpoint: Endpoint, reach: Reach): Promise<readonly Sample[]> {
-  return readMetrics(endpoint.text, reach, PATIENCE_MS / 2);
-}
+/** The answers that a member gives over HTTP without authentication. */
+export const overHttp = (reach: Reach): Pick<MemberAccess, 'health' | 'metrics'> => ({
+  async health(endpoint) {
+    const { text } = await httpGet(endpoint, reach, { path: '/health', timeoutMs: PATIENCE_MS / 2, maxBytes: 1000 });
+    return text;
+  },
+  metrics: (endpoint) => readMetrics(endpoint.text, reach, PATIENCE_MS / 2),
+});
 
 interface Witness {
   readonly endpoint: Endpoint;

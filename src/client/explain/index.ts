@@ -15,7 +15,7 @@ import { explainQuorum } from './quorum.ts';
 import type { EndpointState, Situation } from './situation.ts';
 import { explainTransport } from './transport.ts';
 
-export { askQuorum, fetchHealth, fetchPeerMetrics, type MemberAccess, mayLackQuorum } from './ask-quorum.ts';
+export { askQuorum, type MemberAccess, mayLackQuorum, overHttp } from './ask-quorum.ts';
 export { goMessage } from './message.ts';
 export { withPeerPorts } from './peer-port.ts';
 export { askRevisions } from './revisions.ts';

@@ -10,6 +10,7 @@ import type { Context } from '../../program/context.ts';
 import { commandError } from '../../errors/errors.ts';
 import { progressBar } from '../../io/progress.ts';
 import { only } from '../../command-parts/arguments.ts';
+import { namesSnapshot } from '../../../operations/backup/check/index.ts';
 import { shortAge, fileText } from './backup-check.ts';
 import { runBackupCheck } from '../../command-parts/backup-folder.ts';
 import { orInterrupted } from '../../command-parts/interruptible.ts';
@@ -71,15 +72,14 @@ async function run(context: Context, directory: string): Promise<void> {
   ).finally(() => bar.clear());
   context.print.report(backupsReport(list));
   if (list.length === 0) return checkOthers(context, directory);
-  if (await hasOtherSnapshots(directory, list))
+  if (hasOtherSnapshots(directory, list))
     context.inform(warning`snapshots with other names were not verified; to check all: ${verifyCommand(directory)}`);
   const unsound = list.filter(({ problem }) => problem !== '').length;
   const hasUnchecked = list.some(({ isUnchecked }) => isUnchecked);
   if (unsound > 0) throw commandError(verdict(unsound, list.length, hasUnchecked));
 }
 
-async function hasOtherSnapshots(directory: string, list: readonly KeptSnapshot[]): Promise<boolean> {
-  const { namesSnapshot } = await import('../../../operations/backup/check/index.ts');
+function hasOtherSnapshots(directory: string, list: readonly KeptSnapshot[]): boolean {
   const listed = new Set(list.map(({ path }) => basename(path)));
   return nodeFiles.list(directory).some((name) => !listed.has(name) && namesSnapshot(name));
 }

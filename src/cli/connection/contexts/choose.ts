@@ -73,7 +73,8 @@ export function replacedContext(io: Io, given: ReadonlySet<string>, use: Setting
   const { env } = io;
   if (declinesContexts(env, given)) return undefined;
   if (env['ETCDCTL_CONTEXT'] !== undefined) return env['ETCDCTL_CONTEXT'];
-  if (!mayExpectCurrentContext(io, given, use)) return undefined;
+  const hasTargetFlag = targetFlags.some((flag) => given.has(flag));
+  if (hasTargetFlag || !mayExpectCurrentContext(io, given, use)) return undefined;
   return currentContextIfReadable(env);
 }
 
@@ -82,8 +83,6 @@ function mayExpectCurrentContext(
   given: ReadonlySet<string>,
   use: SettingsSource['use'],
 ): boolean {
-  const hasTargetFlag = targetFlags.some((flag) => given.has(flag));
-  if (hasTargetFlag) return false;
   const isScriptWithTarget = hasTargetVariable(env) && !stderr.isTty;
   if (isScriptWithTarget) return false;
   if (use === 'write') return true;
