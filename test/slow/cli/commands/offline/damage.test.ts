@@ -1,4 +1,4 @@
-import { mkdirSync, readFileSync } from 'node:fs';
+import { copyFileSync, mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { runOffline } from '../../../../support/cli.ts';
@@ -161,7 +161,9 @@ describe('files that are not databases', () => {
   it.each(readers)('%s %s %s reports a file that is not a database', async (...words) => {
     mkdirSync(scratch.path('directory'), { recursive: true });
     const dataDir = await dataDirectory(scratch, 'member-of-one', databaseOf(keys));
-    const log = join(dataDir, 'member/wal/0000000000000000-0000000000000000.wal');
+    // A file of the log that lies in its data directory stands for that member.
+    const log = scratch.path('copied.wal');
+    copyFileSync(join(dataDir, 'member/wal/0000000000000000-0000000000000000.wal'), log);
     for (const [path, message] of [
       [log, /^Error: invalid database$/],
       [scratch.path('directory'), /^Error: stat .*\/directory\/member\/snap\/db: no such file or directory$/],
