@@ -50,7 +50,7 @@ describe('a person at a shell', () => {
 
   it('a user who may read only the key itself gets no hint and no error', async () => {
     const cluster = new Cluster(keys);
-    cluster.before = (_, request) => ('count_only' in request && request.count_only === true ? denied() : undefined);
+    cluster.before = (_, request) => ('count_only' in request && request.count_only ? denied() : undefined);
     expect(await cluster.run('get /app/', { tty: true })).toMatchObject({ code: 0, err: '' });
   });
 
