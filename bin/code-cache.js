@@ -1,5 +1,5 @@
 // Caches compiled code between runs. The tools' own scripts use the cache implemented here, which also includes lazily
-// compiled functions. npm dependencies use the compile cache of Node.js (22.8 and later). V8 crashes on a cache from
+// compiled functions. npm dependencies use the compile cache of Node.js. V8 crashes on a cache from
 // another build of the same V8 version, so no cache is shipped, and each cache file records which executable wrote it.
 const fs = require('node:fs');
 const path = require('node:path');
@@ -31,10 +31,10 @@ function isOwn(directory) {
   }
 }
 
-/** Turns on the compile cache of Node.js, if this release has one. */
+/** Turns on the compile cache of Node.js. */
 function enableNodeCache(directory = cacheDirectory()) {
   // `module.constructor` has this function only after `node:module` was loaded.
-  if (directory !== undefined) require('node:module').enableCompileCache?.(directory);
+  if (directory !== undefined) require('node:module').enableCompileCache(directory);
 }
 
 /**

@@ -1,7 +1,7 @@
 // `npm run check`: lint, types, format, rules between modules and unused code.
 import { once } from 'node:events';
 import process from 'node:process';
-import spawn from 'cross-spawn';
+import { spawn } from 'cross-spawn';
 
 /** Runs the checks in turn, until one fails. */
 async function pass(...checks: readonly string[]): Promise<boolean> {

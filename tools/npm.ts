@@ -1,5 +1,5 @@
 import type { SpawnSyncOptions } from 'node:child_process';
-import spawn from 'cross-spawn';
+import { spawnSync } from 'cross-spawn';
 
 /**
  * Runs npm, which is a .cmd file on Windows.
@@ -7,7 +7,7 @@ import spawn from 'cross-spawn';
  * @throws Error if it fails
  */
 export function npm(args: readonly string[], options: Pick<SpawnSyncOptions, 'cwd' | 'env'>): string {
-  const { status, stdout, error } = spawn.sync('npm', args, {
+  const { status, stdout, error } = spawnSync('npm', args, {
     ...options,
     encoding: 'utf8',
     stdio: ['ignore', 'pipe', 'inherit'],

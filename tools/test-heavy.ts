@@ -3,7 +3,7 @@
 import { readdirSync } from 'node:fs';
 import { join, resolve, sep } from 'node:path';
 import process from 'node:process';
-import spawn from 'cross-spawn';
+import { spawnSync } from 'cross-spawn';
 import { isHeavy } from '../test/tiers.ts';
 
 const words = process.argv.slice(2);
@@ -20,4 +20,4 @@ const files = (words.length > 0 ? words : ['test']).flatMap((path) => {
   return process.exit(1);
 });
 const args = ['run', '--silent', 'test:without-etcd', '--', ...files, ...flags];
-process.exit(spawn.sync('npm', args, { stdio: 'inherit' }).status ?? 1);
+process.exit(spawnSync('npm', args, { stdio: 'inherit' }).status ?? 1);

@@ -39,7 +39,7 @@ jobs:
     timeout-minutes: ${{ matrix.stage == 'gate' && 60 || 120 }}
     container:
       # .ci/run takes etcd from Debian's archive. The tests of empty roots need mount namespaces.
-      image: node:24-bookworm
+      image: node:26-bookworm
       options: --init --privileged --shm-size=2g
     steps:
       - uses: actions/checkout@v6
@@ -70,7 +70,7 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 120
     container:
-      image: node:24-bookworm
+      image: node:26-bookworm
       options: --init --privileged --shm-size=2g
     steps:
       - uses: actions/checkout@v6
@@ -88,7 +88,7 @@ jobs:
       fail-fast: false
       matrix:
         include:
-          - { node: 20, npm: 10 }
+          - { node: 26, npm: 11 }
           - { node: latest, npm: latest }
     runs-on: ubuntu-latest
     timeout-minutes: 45
@@ -110,7 +110,7 @@ jobs:
       fail-fast: false
       matrix:
         os: [windows-latest, macos-latest]
-        node: [24, 26]
+        node: [26]
     runs-on: ${{ matrix.os }}
     timeout-minutes: 45
     steps:

@@ -18,7 +18,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v6
         with:
-          node-version: 24
+          node-version: 26
       - id: pages
         uses: actions/configure-pages@v6
       - run: npm ci --ignore-scripts

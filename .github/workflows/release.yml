@@ -13,7 +13,7 @@ jobs:
     timeout-minutes: 60
     # The executable for linux-x64 gets a copy of this system's glibc.
     container:
-      image: node:24-bookworm
+      image: node:26-bookworm
       options: --init
     steps:
       - uses: actions/checkout@v6

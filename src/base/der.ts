@@ -12,7 +12,7 @@ export interface DerElement {
  */
 export function parseDer(bytes: Buffer, message: string): DerElement[] {
   const elements: DerElement[] = [];
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const tag = bytes[at] ?? 0;
     const first = bytes[at + 1] ?? 0x80;
     const octets = first < 0x80 ? 0 : first & 0x7f;

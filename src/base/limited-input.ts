@@ -123,7 +123,7 @@ export function readLimitedFile(path: string, limit: InputLimit, descriptor?: nu
   try {
     const chunks: Buffer[] = [];
     const buffer = Buffer.allocUnsafe(64 * KIB);
-    for (let bytes = 0; ; ) {
+    for (let bytes = 0; ;) {
       const length = readSync(file, buffer, 0, buffer.length, null);
       if (length === 0) return Buffer.concat(chunks);
       bytes += length;

@@ -6,9 +6,7 @@ import { setMaxListeners } from 'node:events';
  */
 export function sharedSignal(signal: AbortSignal | undefined): { readonly signal?: AbortSignal } {
   if (signal === undefined) return {};
-  // Use a huge limit instead of 0. Although 0 means "no limit", Node 20 mistakes it for a missing value when it reads
-  // the listener limit.
-  setMaxListeners(Number.MAX_SAFE_INTEGER, signal);
+  setMaxListeners(0, signal);
   return { signal };
 }
 

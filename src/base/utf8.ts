@@ -61,7 +61,7 @@ export function isRune(value: number): boolean {
 
 /** Calls `visit` with each code point and the offset of its first byte; -1 stands for one invalid byte. */
 export function forEachRune(bytes: Uint8Array, visit: (rune: number, at: number) => void): void {
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const rune = runeAt(bytes, at);
     visit(rune, at);
     at += runeLength(rune);

@@ -87,7 +87,7 @@ class ReplicatedMap<Value> extends Map<string, Value> implements OpenedLiveMap<V
     check('revision', revision, REVISION);
     checkFields('options', options, CALL);
     const { deadline } = this.#scope.connection.bounds({ timeoutMs: options.timeoutMs ?? this.#options.timeoutMs });
-    for (let checkMs = FIRST_CHECK_MS; this.#revision < int64(revision); ) {
+    for (let checkMs = FIRST_CHECK_MS; this.#revision < int64(revision);) {
       options.signal?.throwIfAborted();
       if (this.#stop.signal.aborted) throw new EtcdError('unavailable', 'the live map is closed');
       if (deadline.hasPassed)

@@ -16,8 +16,7 @@ export interface ConnectionState {
 
 /** A user to sign in as. The second form is etcd3's form. */
 export type Login =
-  | { readonly name: string; readonly password: string }
-  | { readonly username: string; readonly password: string };
+  { readonly name: string; readonly password: string } | { readonly username: string; readonly password: string };
 
 /** Where `connect` finds the cluster, how it signs in, and the defaults of its requests. */
 export interface ConnectOptions<

@@ -20,7 +20,7 @@ export type ClientEvent =
   | { readonly type: 'watch-connected' | 'watch-disconnected'; readonly key: string }
   | { readonly type: 'lease-renewed'; readonly lease: bigint };
 
-const requests = tracingChannel<unknown, RequestTrace>('etcdctl:request');
+const requests = tracingChannel<RequestTrace>('etcdctl:request');
 const phases = [requests.start, requests.end, requests.asyncStart, requests.asyncEnd, requests.error];
 const events = channel('etcdctl:event');
 

@@ -55,7 +55,7 @@ const file = fc
 
 describeOnNode('environment files', { kind: 'systemd' }, (node) => {
   it(`systemd and our reader give the same variables for ${FILES} generated files`, async () => {
-    const files = fc.sample(file, FILES);
+    const files = await fc.sample(file, { numRuns: FILES });
     const script = `while read -r content; do
         base64 -d <<<"$content" >/run/sample.env
         systemd-run --quiet --pipe --collect --property=EnvironmentFile=-/run/sample.env env -0 </dev/null | base64 -w0

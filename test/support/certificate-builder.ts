@@ -1,5 +1,5 @@
 /** Encodes certificates field by field, including invalid ones that a certificate library would refuse to create. */
-import { constants, generateKeyPairSync, type KeyPairKeyObjectResult, sign } from 'node:crypto';
+import { constants, generateKeyPairSync, type KeyObject, sign } from 'node:crypto';
 
 const DAY_MS = 86_400_000;
 
@@ -41,7 +41,9 @@ export const keyUsage = (bits: number): Buffer => extension('2.5.29.15', der(0x0
 export const commonName = (text: string, tag = 0x0c): Buffer =>
   sequence(der(0x31, sequence(oid('2.5.4.3'), der(tag, text))));
 
-export const ecKeys = (namedCurve = 'P-256'): KeyPairKeyObjectResult => generateKeyPairSync('ec', { namedCurve });
+type KeyPair = Record<'publicKey' | 'privateKey', KeyObject>;
+
+export const ecKeys = (namedCurve = 'P-256'): KeyPair => generateKeyPairSync('ec', { namedCurve });
 
 const SIGNATURES: Readonly<Record<string, string>> = {
   'rsa md5': '1.2.840.113549.1.1.4',
@@ -60,7 +62,7 @@ const SIGNATURES: Readonly<Record<string, string>> = {
 
 export interface Issued {
   readonly subject: Buffer;
-  readonly keys: KeyPairKeyObjectResult;
+  readonly keys: KeyPair;
   readonly der: Buffer;
 }
 
@@ -68,7 +70,7 @@ export interface Fields {
   readonly subject: Buffer;
   /** Self-signed by default. */
   readonly issuer?: Pick<Issued, 'subject' | 'keys'>;
-  readonly keys?: KeyPairKeyObjectResult;
+  readonly keys?: KeyPair;
   /** Without extensions, the certificate has X.509 version 1. */
   readonly extensions: readonly Buffer[];
   /** The start and end of the validity period, in days from today. */

@@ -7,7 +7,7 @@ import { root } from '../../tools/project.ts';
 
 /** Does the same as `npm run build`, which ends at once if the build is current. */
 export function buildForNode(): void {
-  execFileSync(process.execPath, ['--import=tsx', 'tools/build/main.ts'], { cwd: root, stdio: 'inherit' });
+  execFileSync(process.execPath, ['tools/build/main.ts'], { cwd: root, stdio: 'inherit' });
 }
 
 const checked = new Set<string>();

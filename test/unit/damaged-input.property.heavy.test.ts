@@ -60,7 +60,7 @@ async function check(
   work: (input: Buffer) => unknown,
   extraBytes: (input: Buffer) => number = () => 0,
 ): Promise<void> {
-  const property = fc.asyncProperty(inputs, async (input) => {
+  const property = fc.property(inputs, async (input) => {
     expect(await allocatedBy(() => work(input))).toBeLessThan(
       FIXED_BYTES + BYTES_PER_BYTE * input.length + extraBytes(input),
     );

@@ -3,7 +3,7 @@ import { build, type BuildOptions, type Metafile, type OutputFile, type Plugin }
 import { dependencies, root } from '../project.ts';
 import { BUILD_CONSTANTS } from './commit.ts';
 
-export const FOR_NODE = { platform: 'node', target: 'node20', minify: true } as const;
+export const FOR_NODE = { platform: 'node', target: 'node26', minify: true } as const;
 
 /** Keep names and limit line length, because Node.js prints the source line and function names of an uncaught error. */
 export const READABLE = { minify: false, minifyWhitespace: true, minifySyntax: true, lineLimit: 120 };

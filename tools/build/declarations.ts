@@ -26,11 +26,11 @@ function declarationsOf(path: string): ts.SourceFile {
   const { outputText, diagnostics } = ts.transpileDeclaration(readFileSync(path, 'utf8'), {
     fileName: path,
     reportDiagnostics: true,
-    compilerOptions: { isolatedDeclarations: true, declaration: true, target: ts.ScriptTarget.ES2023 },
+    compilerOptions: { isolatedDeclarations: true, declaration: true, target: ts.ScriptTarget.Latest },
   });
   const [problem] = diagnostics ?? [];
   if (problem) throw new Error(`${path}: ${ts.flattenDiagnosticMessageText(problem.messageText, '\n')}`);
-  return ts.createSourceFile(withExtension(path, '.d.ts'), outputText, ts.ScriptTarget.ES2023, true);
+  return ts.createSourceFile(withExtension(path, '.d.ts'), outputText, ts.ScriptTarget.Latest, true);
 }
 
 function mapRelativeImports(file: ts.SourceFile, map: (specifier: string) => string): string {

@@ -1,4 +1,4 @@
-// Prints the summary of a run of .ci/run, and exits with 1 if anything failed: npx tsx tools/ci/summary.ts FOLDER
+// Prints the summary of a run of .ci/run, and exits with 1 if anything failed: node tools/ci/summary.ts FOLDER
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import process from 'node:process';

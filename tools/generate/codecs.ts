@@ -13,7 +13,7 @@ const MAX_DEPTH = 1000;
  * takes as long as the rest of the decoding. And messages may be nested more deeply.
  */
 export function adaptCodec(source: string): string {
-  const file = ts.createSourceFile('codec.ts', source, ts.ScriptTarget.ES2023, true);
+  const file = ts.createSourceFile('codec.ts', source, ts.ScriptTarget.Latest, true);
   const edits: { start: number; end: number; text: string }[] = [];
   const replace = (node: ts.Node, text: string): void =>
     void edits.push({ start: node.getStart(), end: node.end, text });

@@ -61,7 +61,7 @@ await build({
   bundle: true,
   platform: 'node',
   format: 'esm',
-  target: 'node20',
+  target: 'node26',
   banner: { js: `const require = (await import('node:module')).createRequire(import.meta.url);` },
   plugins: [forMocha],
 });

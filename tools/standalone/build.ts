@@ -76,7 +76,7 @@ function bundleGlibc(path: string): string | undefined {
 
 function overwrite(path: string, bytes: Buffer): void {
   const file = openSync(path, 'w');
-  for (let offset = 0; offset < bytes.length; ) {
+  for (let offset = 0; offset < bytes.length;) {
     offset += writeSync(file, bytes, offset, Math.min(WRITE_BYTES, bytes.length - offset));
   }
   closeSync(file);

@@ -1,4 +1,4 @@
-/** The part of Bun's bundler API that compile.ts uses. Bun's own declarations conflict with those of Node.js 20. */
+/** The part of Bun's bundler API that compile.ts uses. Bun's own declarations conflict with those of Node.js. */
 declare module 'bun' {
   export interface BunPlugin {
     readonly name: string;

@@ -230,14 +230,14 @@ export async function readFullyAsync(file: File, into: Uint8Array, position: num
 
 /** Writes all of `bytes`, with as many calls as needed. */
 export function writeFully(file: File, bytes: Uint8Array, position: number): void {
-  for (let done = 0; done < bytes.length; ) {
+  for (let done = 0; done < bytes.length;) {
     done += progress(file, file.writeAt(bytes.subarray(done), position + done));
   }
 }
 
 /** Like `writeFully`, without blocking. */
 export async function writeFullyAsync(file: File, bytes: Uint8Array, position: number): Promise<void> {
-  for (let done = 0; done < bytes.length; ) {
+  for (let done = 0; done < bytes.length;) {
     done += progress(file, await file.writeAtAsync(bytes.subarray(done), position + done));
   }
 }

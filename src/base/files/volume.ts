@@ -1,5 +1,5 @@
 /** The only reader of statfs(2). */
-import { type StatsFs, statfsSync } from 'node:fs';
+import { statfsSync } from 'node:fs';
 
 /** The numbers by which statfs(2) names these file systems. */
 const TYPES = { tmpfs: 0x0102_1994, ramfs: 0x8584_58f6, overlay: 0x794c_7630 };
@@ -18,9 +18,9 @@ export interface Volume {
 
 /** Describes the file system that holds a path. @throws the system's error */
 export function volumeOf(path: string): Volume {
-  const stats: StatsFs & { frsize?: number } = statfsSync(path);
-  // Blocks are counted in `frsize`, which is 256 times smaller than `bsize` on virtiofs. Node.js 20 lacks that field.
-  const blockBytes = stats.frsize || stats.bsize;
+  const stats = statfsSync(path);
+  // Blocks are counted in `frsize`, which is 256 times smaller than `bsize` on virtiofs.
+  const blockBytes = stats.frsize;
   return {
     totalBytes: stats.blocks * blockBytes,
     freeBytes: stats.blocks === 0 ? Infinity : stats.bavail * blockBytes,

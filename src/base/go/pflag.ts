@@ -122,7 +122,7 @@ class Scanner<Flag extends Pflag> {
    * Parses combined one-letter flags such as `-iw`. A flag that takes a value uses the remaining letters as that value.
    */
   #readGroup(letters: string): boolean {
-    for (let group = letters; group !== ''; ) {
+    for (let group = letters; group !== '';) {
       // Like pflag, ignore the `-test.*` flags that `go test` passes to test binaries.
       if (group.startsWith('test.')) return false;
       const flag = this.#flags.byShort.get(group.slice(0, 1));

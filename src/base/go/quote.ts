@@ -27,7 +27,7 @@ export function quote(value: Uint8Array | string): string {
   // and full of escapes.
   const to = Buffer.allocUnsafe(bytes.length * MAX_ESCAPE_BYTES);
   let end = 0;
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const byte = bytes[at] ?? 0;
     if (byte >= 0x20 && byte < 0x7f && byte !== 0x22 && byte !== BACKSLASH) {
       to[end++] = byte;

@@ -26,7 +26,7 @@ export async function findFirstLevel(source: Source, signal: AbortSignal): Promi
   const [only, another] = top.filter(({ isPrefix }) => isPrefix);
   const keysOutside = top.length - 1;
   if (only === undefined || another !== undefined || keysOutside > MAX_KEYS_OUTSIDE) return TOP;
-  for (let prefix = only.name; ; ) {
+  for (let prefix = only.name; ;) {
     const entries = await firstEntries(prefix);
     const [first] = entries;
     // The first screen must show more entries than it hides.

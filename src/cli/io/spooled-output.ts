@@ -70,7 +70,7 @@ export async function withSpooledOutput<T>(
 /** Removes the oldest chunks of a queue until they have the size of a write, and joins them. */
 function takeJoined(queue: Spool): Uint8Array {
   const chunks: Uint8Array[] = [];
-  for (let bytes = 0; bytes < WRITE_BYTES; ) {
+  for (let bytes = 0; bytes < WRITE_BYTES;) {
     const chunk = queue.shift();
     if (chunk === undefined) break;
     chunks.push(chunk);

@@ -32,8 +32,7 @@ export type EndpointStatus =
   | EndpointFailure;
 
 export type EndpointHashKv =
-  | { readonly endpoint: string; readonly hashKv: pb.HashKVResponse; readonly failure?: undefined }
-  | EndpointFailure;
+  { readonly endpoint: string; readonly hashKv: pb.HashKVResponse; readonly failure?: undefined } | EndpointFailure;
 
 /** The entries of the endpoints that answered. */
 export const answered = <Entry extends { readonly failure?: string | undefined }>(

@@ -43,7 +43,7 @@ const send = (pid: number, signal: NodeJS.Signals | 0): boolean => attempt(() =>
 /** Sends SIGTERM, and SIGKILL to the processes that are still running after a few seconds. */
 export async function endTree(child: number): Promise<void> {
   let running = withDescendants([child]).filter((pid) => send(pid, 'SIGTERM'));
-  for (const deadline = Deadline.after(GRACE_MS); running.length > 0 && !deadline.hasPassed; ) {
+  for (const deadline = Deadline.after(GRACE_MS); running.length > 0 && !deadline.hasPassed;) {
     await sleep(POLL_MS);
     const zombies = listProcesses().flatMap(({ pid, isZombie }) => (isZombie ? pid : []));
     running = running.filter((pid) => send(pid, 0) && !zombies.includes(pid));

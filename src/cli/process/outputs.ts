@@ -184,7 +184,7 @@ async function writeAllAsync(descriptor: 1 | 2, bytes: Uint8Array): Promise<void
     new Promise((resolve, reject) => {
       write(descriptor, bytes.subarray(offset), (error, written) => (error ? reject(error) : resolve(written)));
     });
-  for (let offset = 0; offset < bytes.length; ) {
+  for (let offset = 0; offset < bytes.length;) {
     try {
       offset += await writeFrom(offset);
     } catch (error) {

@@ -23,7 +23,7 @@ parentPort.once('message', (call) => {
 export async function spawnFunction(avoidsThread: boolean): Promise<Spawn> {
   // On Windows, Node starts only .exe files. npm and most scripts are .cmd files, which need cmd.exe and its quoting.
   if (process.platform === 'win32') {
-    const { default: crossSpawn } = await import('cross-spawn');
+    const { spawn: crossSpawn } = await import('cross-spawn');
     return crossSpawn;
   }
   if (process.platform !== 'linux') return spawn;

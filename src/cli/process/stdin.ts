@@ -57,7 +57,7 @@ async function readSome(maxBytes: number, waitMs = Infinity): Promise<Buffer> {
 export async function* readChunks(): AsyncGenerator<Uint8Array, undefined> {
   // The stream waits for a pipe without polling. From a file, Bun's stream would ignore the offset.
   if (!isTerminal(0) && !fstatSync(0).isFile()) yield* process.stdin as AsyncIterable<Uint8Array>;
-  else for (let chunk; (chunk = await readSome(CHUNK_BYTES)).length > 0; ) yield chunk;
+  else for (let chunk; (chunk = await readSome(CHUNK_BYTES)).length > 0;) yield chunk;
 }
 
 /** See `Input.readLine`. @param isRaw the terminal leaves the editing of the line to us */

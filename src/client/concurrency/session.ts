@@ -78,7 +78,7 @@ export class Session {
   async renewAfterLoss(): Promise<void> {
     const { signal } = this.#stop;
     try {
-      for (let isOverdue = true; isOverdue && !signal.aborted; ) {
+      for (let isOverdue = true; isOverdue && !signal.aborted;) {
         isOverdue = false;
         await this.#keepAlive({ onOverdue: () => (isOverdue = true) });
       }

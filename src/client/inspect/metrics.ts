@@ -67,7 +67,7 @@ function readLabels(line: string, start: number, labels: Map<string, string>): n
     if (line[at] !== '=' || line[at + 1] !== '"') continue;
     const name = line.slice(nameStart, at).trim();
     const valueStart = at + 2;
-    for (at = valueStart; at < line.length && line[at] !== '"'; ) at += line[at] === '\\' ? 2 : 1;
+    for (at = valueStart; at < line.length && line[at] !== '"';) at += line[at] === '\\' ? 2 : 1;
     labels.set(name, unescapeLabel(line.slice(valueStart, at)));
     nameStart = at + 1;
   }

@@ -32,7 +32,7 @@ export class RangeCollector {
 
   /** Copies the chunk. */
   push(chunk: Uint8Array): void {
-    for (let at = 0; at < chunk.length; ) {
+    for (let at = 0; at < chunk.length;) {
       if (this.#filled === this.#buffer.length) this.#makeRoom();
       const piece = chunk.subarray(at, at + this.#buffer.length - this.#filled);
       this.#buffer.set(piece, this.#filled);

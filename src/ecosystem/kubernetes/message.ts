@@ -29,7 +29,7 @@ export function readMessage(
     } else if (wire === wireOf(field)) {
       readField(field, reader, unknown, into);
     } else if (wire === Wire.Bytes && field.shape === 'list') {
-      for (const packed = reader.message(); !packed.isDone; ) readField(field, packed, unknown, into);
+      for (const packed = reader.message(); !packed.isDone;) readField(field, packed, unknown, into);
     } else {
       throw new DecoderLimitError('field-type', `${field.name} has the wire type ${wire}`);
     }

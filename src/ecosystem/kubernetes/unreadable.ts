@@ -75,7 +75,7 @@ export function isComplete(value: Buffer): boolean {
 
 function isMessage(bytes: Buffer): boolean {
   try {
-    for (const reader = new ProtobufReader(bytes); !reader.isDone; ) reader.skip(reader.tag().wire);
+    for (const reader = new ProtobufReader(bytes); !reader.isDone;) reader.skip(reader.tag().wire);
     return true;
   } catch {
     return false;

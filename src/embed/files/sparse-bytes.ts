@@ -8,7 +8,7 @@ export class SparseBytes {
   /** Reads into `into` from `position`, and returns the number of bytes read. */
   read(into: Uint8Array, position: number): number {
     const length = Math.max(0, Math.min(into.length, this.size - position));
-    for (let done = 0; done < length; ) {
+    for (let done = 0; done < length;) {
       const { index, offset, count } = piece(position + done, length - done);
       const chunk = this.#chunks.get(index);
       if (chunk === undefined) into.fill(0, done, done + count);
@@ -19,7 +19,7 @@ export class SparseBytes {
   }
 
   write(bytes: Uint8Array, position: number): void {
-    for (let done = 0; done < bytes.length; ) {
+    for (let done = 0; done < bytes.length;) {
       const { index, offset, count } = piece(position + done, bytes.length - done);
       let chunk = this.#chunks.get(index);
       if (chunk === undefined) {

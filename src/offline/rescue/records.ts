@@ -188,7 +188,7 @@ export class Records {
   /** The number of rows of a history up to and including a revision. */
   countUpTo(history: readonly Row[], revision: bigint): number {
     let low = 0;
-    for (let high = history.length; low < high; ) {
+    for (let high = history.length; low < high;) {
       const middle = (low + high) >>> 1;
       if (this.main(history[middle] ?? 0) <= revision) low = middle + 1;
       else high = middle;

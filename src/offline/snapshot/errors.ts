@@ -18,15 +18,7 @@ export { BboltError };
  * - `version`: the storage version does not allow the operation
  */
 export type SnapshotFault =
-  | 'argument'
-  | 'exists'
-  | 'digest-missing'
-  | 'digest-wrong'
-  | 'invalid'
-  | 'packed'
-  | 'archive'
-  | 'choice'
-  | 'version';
+  'argument' | 'exists' | 'digest-missing' | 'digest-wrong' | 'invalid' | 'packed' | 'archive' | 'choice' | 'version';
 
 /**
  * The cases within a fault that callers treat differently.

@@ -118,7 +118,7 @@ export class Backlog {
   /** Removes the oldest record, and joins it with as many further records as fit `maxBytes`. @throws TemporaryFileError */
   shiftJoined(maxBytes: number): Uint8Array {
     const records: Uint8Array[] = [];
-    for (let bytes = 0; this.#bytes > 0; ) {
+    for (let bytes = 0; this.#bytes > 0;) {
       bytes += this.#nextLength();
       const record = records.length === 0 || bytes <= maxBytes ? this.shift() : undefined;
       if (record === undefined) break;

@@ -53,7 +53,7 @@ export async function observePeers(
   const startMs = performance.now();
   const history = [first];
   const { signal } = access.freshBounds();
-  for (let elapsedMs = 0; elapsedMs < OBSERVATION_MS && verdicts.size < ids.length; ) {
+  for (let elapsedMs = 0; elapsedMs < OBSERVATION_MS && verdicts.size < ids.length;) {
     await sleep(Math.min(POLL_MS, OBSERVATION_MS - elapsedMs + 1), signal);
     elapsedMs = performance.now() - startMs;
     const now = signal?.aborted ? undefined : await read();

@@ -21,11 +21,7 @@ interface ChangeStep {
 }
 
 export type Step =
-  | ControlStep
-  | EditStep
-  | CommandStep
-  | ChangeStep
-  | { readonly kind: 'restore'; readonly text: Advice };
+  ControlStep | EditStep | CommandStep | ChangeStep | { readonly kind: 'restore'; readonly text: Advice };
 
 /** `screen` is the short report on a terminal. `local` means that doctor has just examined the member's own host. */
 type Occasion = 'screen' | 'local';

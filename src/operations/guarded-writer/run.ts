@@ -93,7 +93,7 @@ class Run<Change extends GuardedChange> {
   }
 
   async write(changes: List<Change>, recover?: Recover<Change>): Promise<undefined> {
-    for (let pending = changes; pending.length > 0; ) {
+    for (let pending = changes; pending.length > 0;) {
       let done = 0;
       let batch: readonly Change[] = [];
       const step = async (next: readonly Change[], send: (leased: readonly Change[]) => Promise<void>) => {

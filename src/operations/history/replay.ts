@@ -93,7 +93,7 @@ class Replay {
 
   async run(signal: AbortSignal | undefined): Promise<bigint | undefined> {
     let { client } = this.#store;
-    for (let stale = 0; ; ) {
+    for (let stale = 0; ;) {
       const end = await this.#watch(client, signal);
       if (typeof end === 'bigint') return end;
       if (end === 'complete') return undefined;

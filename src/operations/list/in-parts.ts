@@ -39,7 +39,7 @@ export async function* listInParts(readRange: ReadRange<PageOfKeys>, options: Li
 
 async function readAhead(part: Pages): Promise<ListPage[]> {
   const pages: ListPage[] = [];
-  for (let entries = 0; pages.length < MAX_AHEAD_PAGES && entries < MAX_AHEAD_ENTRIES; ) {
+  for (let entries = 0; pages.length < MAX_AHEAD_PAGES && entries < MAX_AHEAD_ENTRIES;) {
     const { done, value } = await part.next();
     if (done) break;
     pages.push(value);

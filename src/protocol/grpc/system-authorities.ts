@@ -45,27 +45,19 @@ export function readSystemAuthorities({ file, directories }: AuthorityPaths = {}
   return file === undefined && directories === undefined ? undefined : [];
 }
 
-/** `getCACertificates` exists only in Node.js 22.15 and later. */
-type Tls = typeof builtins.tls & { getCACertificates?: (source?: 'system') => string[] };
-
 /**
  * Windows and macOS need the built-in roots too: Windows downloads most roots on demand, and Node.js omits Apple's
  * roots.
  */
 function storedAuthorities(): string[] {
   if (process.platform !== 'win32' && process.platform !== 'darwin') return [];
-  const tls: Tls = builtins.tls;
-  return [...(tls.getCACertificates?.('system') ?? []), runtimeAuthorities()];
+  return [...builtins.tls.getCACertificates('system'), runtimeAuthorities()];
 }
 
 /** What `node:tls` trusts by default, in PEM: its built-in certificates and those of NODE_EXTRA_CA_CERTS. */
 export function runtimeAuthorities(): string {
   // getCACertificates also reflects --use-system-ca, and certificates that the program has set.
-  const tls: Tls = builtins.tls;
-  if (tls.getCACertificates !== undefined) return tls.getCACertificates().join('\n');
-  const path = process.env['NODE_EXTRA_CA_CERTS'];
-  const extra = path ? attempt(() => readLimitedFile(path, inputLimits.tlsFile).toString('latin1')) : undefined;
-  return [...tls.rootCertificates, ...certificatesOf(extra)].join('\n');
+  return builtins.tls.getCACertificates().join('\n');
 }
 
 /**

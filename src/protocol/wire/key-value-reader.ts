@@ -38,7 +38,7 @@ export class KeyValueReader {
     this.#bytes = bytes;
     this.keyStart = this.keyEnd = this.valueStart = this.valueEnd = start;
     this.#numbers.fill(0);
-    for (let at = start; at < end; ) {
+    for (let at = start; at < end;) {
       // Known tags and most numbers are a single byte, so read that case inline to avoid a function call.
       let tag = bytes[at] ?? 0;
       if (tag < 0x80) at += 1;

@@ -39,7 +39,7 @@ class EventDecoder {
   #decodeUsual(start: number, end: number): Event | undefined {
     const reader = this.#reader;
     const event: Event = { type: Event_EventType.PUT, kv: undefined, prev_kv: undefined };
-    for (reader.pos = start; reader.pos < end; ) {
+    for (reader.pos = start; reader.pos < end;) {
       const tag = this.#message[reader.pos++];
       if (tag === TYPE_TAG && reader.pos < end && this.#message[reader.pos++] === Event_EventType.DELETE) {
         event.type = Event_EventType.DELETE;

@@ -80,10 +80,7 @@ export interface ReadState {
 }
 
 export type ConfChangeType =
-  | 'ConfChangeAddNode'
-  | 'ConfChangeRemoveNode'
-  | 'ConfChangeUpdateNode'
-  | 'ConfChangeAddLearnerNode';
+  'ConfChangeAddNode' | 'ConfChangeRemoveNode' | 'ConfChangeUpdateNode' | 'ConfChangeAddLearnerNode';
 
 /**
  * - `Auto`: a single change is made directly; several changes use a joint configuration that ends automatically.
@@ -91,9 +88,7 @@ export type ConfChangeType =
  * - `JointExplicit`: always uses a joint configuration, which ends when the application proposes an empty change.
  */
 export type ConfChangeTransition =
-  | 'ConfChangeTransitionAuto'
-  | 'ConfChangeTransitionJointImplicit'
-  | 'ConfChangeTransitionJointExplicit';
+  'ConfChangeTransitionAuto' | 'ConfChangeTransitionJointImplicit' | 'ConfChangeTransitionJointExplicit';
 
 export interface ConfChangeSingle {
   readonly type: ConfChangeType;

@@ -93,7 +93,7 @@ export class Checker {
   *#tree(root: TreeRoot, visitor: BucketVisitor | undefined, depth: number): Generator<void> {
     const path = this.#pathAt(depth);
     if (!this.#enter(path, 0, root)) return;
-    for (let level = 0; level >= 0; ) {
+    for (let level = 0; level >= 0;) {
       const page = path.page(level);
       if (page.isLeaf) {
         this.#checkLeaf(path, level);

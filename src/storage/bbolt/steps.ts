@@ -43,7 +43,7 @@ export async function runSteps<T>(steps: Generator<unknown, T>, options: StepOpt
   const { signal, onTurn, clock = systemClock } = options;
   try {
     signal?.throwIfAborted();
-    for (let turnEnds = clock.nowMs() + TURN_MS; ; ) {
+    for (let turnEnds = clock.nowMs() + TURN_MS; ;) {
       const step = steps.next();
       if (step.done) return step.value;
       if (clock.nowMs() < turnEnds) continue;

@@ -67,7 +67,7 @@ export class TreeWalker {
   }
 
   #descend(from: number, choose: (branch: Page) => number): Page {
-    for (let id = from; ; ) {
+    for (let id = from; ;) {
       if (this.#depth >= MAX_DEPTH) throw corruptPage(id, `more than ${MAX_DEPTH} levels deep: its tree has a cycle`);
       if (++this.#loads > this.#reader.pageCount) throw corruptPage(id, 'multiple references');
       const page = this.#page(this.#depth);

@@ -28,10 +28,7 @@ class FieldReader {
     this.#bytes = bytes;
   }
 
-  /**
-   * Returns a signed 64-bit number, which is exact up to 2^53. It is no bigint, because the optimizer of Node.js 20
-   * crashes on the bigint form of this class.
-   */
+  /** Returns a signed 64-bit number, which is exact up to 2^53. */
   varint(): number {
     let value = 0;
     for (let i = 0; i < MAX_VARINT_BYTES; i++) {
@@ -55,7 +52,7 @@ class FieldReader {
   }
 
   #skipGroup(): void {
-    for (let depth = 1; depth > 0 && !this.problem; ) {
+    for (let depth = 1; depth > 0 && !this.problem;) {
       const wire = this.varint() & 7;
       if (wire === Wire.GROUP_START) depth++;
       else if (wire === Wire.GROUP_END) depth--;

@@ -23,7 +23,7 @@ export class PageBuffer {
   }
 
   append(bytes: Uint8Array): void {
-    for (let done = 0; done < bytes.length; ) {
+    for (let done = 0; done < bytes.length;) {
       if (this.#length === BUFFER_BYTES) this.#write(this.#wholePages());
       const room = BUFFER_BYTES - this.#length;
       const piece = done === 0 && bytes.length <= room ? bytes : bytes.subarray(done, done + room);

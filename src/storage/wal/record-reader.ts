@@ -164,7 +164,7 @@ export function decodeRecord(bytes: Uint8Array): DecodedRecord | undefined {
  * that a crash interrupted the write. Other damage does not look like this.
  */
 function hasZeroSector(bytes: Uint8Array, fileOffset: number): boolean {
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const end = Math.min(at + SECTOR_BYTES - ((fileOffset + at) % SECTOR_BYTES), bytes.length);
     if (bytes.subarray(at, end).every((byte) => byte === 0)) return true;
     at = end;

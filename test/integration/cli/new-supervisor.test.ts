@@ -37,7 +37,7 @@ it("a supervisor that is added with one folder and one line gets doctor's report
   const [source, node] = [sourceWithNanny(), nodeWithNanny()];
   const run = (tool: string, ...args: string[]) => {
     const env = { PATH: process.env['PATH'], ETCDCTL_LOCAL_ROOT: node.path };
-    const argv = ['--import=tsx', `src/cli/${tool}.ts`, ...args];
+    const argv = [`src/cli/${tool}.ts`, ...args];
     return spawnSync(process.execPath, argv, { cwd: source.path, env, encoding: 'utf8' });
   };
 

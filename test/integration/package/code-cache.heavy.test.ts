@@ -12,7 +12,6 @@ import {
   utimesSync,
   writeFileSync,
 } from 'node:fs';
-import Module from 'node:module';
 import { join, resolve } from 'node:path';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { run } from '../../support/processes/run.ts';
@@ -83,8 +82,7 @@ describe('the directory of the code cache', () => {
   });
 });
 
-it('npm dependencies are cached in the compile cache of Node.js', async ({ skip }) => {
-  skip(!('enableCompileCache' in Module), 'Node.js has a compile cache from 22.8 on');
+it('npm dependencies are cached in the compile cache of Node.js', async () => {
   await start();
   const folder = readdirSync(at('dist', 'cache')).find((name) => name.startsWith(process.version));
   expect(readdirSync(at('dist', 'cache', String(folder)))).not.toEqual([]);

@@ -16,7 +16,7 @@ function generated(folder: string): ReadonlyMap<string, string> {
 describe('generated codecs', () => {
   it('the committed codecs match the code generated from the .proto files', () => {
     const scratch = temporaryFolder('codecs-');
-    execFileSync(process.execPath, ['--import=tsx', 'tools/generate/main.ts', scratch], { cwd: root });
+    execFileSync(process.execPath, ['tools/generate/main.ts', scratch], { cwd: root });
     expect(generated(scratch)).toEqual(generated(join(root, 'src/protocol/wire/gen')));
   }, 300_000); // The first run installs the generator.
 });

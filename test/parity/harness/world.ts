@@ -201,7 +201,7 @@ export class World {
 
   async #watchers(count: number): Promise<void> {
     let seen = -1;
-    for (const deadline = Date.now() + WATCHERS_TIMEOUT_MS; Date.now() < deadline; ) {
+    for (const deadline = Date.now() + WATCHERS_TIMEOUT_MS; Date.now() < deadline;) {
       seen = await this.#countWatchers();
       if (seen === count) return;
       await sleep(10);

@@ -26,7 +26,7 @@ const command = [process.execPath, faulty] as const;
 // The server is bundled once, because loading its source would cost each case several seconds of CPU time.
 beforeAll(async () => {
   const entryPoints = [fileURLToPath(new URL('faulty-etcd.ts', import.meta.url))];
-  await build({ entryPoints, outfile: faulty, bundle: true, platform: 'node', target: 'node20' });
+  await build({ entryPoints, outfile: faulty, bundle: true, platform: 'node', target: 'node26' });
 });
 
 const FLAGS = ['--snapshot-count=100', '--snapshot-catchup-entries=20'];

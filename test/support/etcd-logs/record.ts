@@ -2,7 +2,7 @@
  * Records the logs of real etcd for the tests of the log's rules. It needs root and strace, and namespaces of its own,
  * because the scenes use fixed ports and mount file systems:
  *
- *     unshare --net --mount sh -c 'ip link set lo up; npx tsx test/support/etcd-logs/record.ts 3.5=FOLDER… [SCENE…]'
+ *     unshare --net --mount sh -c 'ip link set lo up; node test/support/etcd-logs/record.ts 3.5=FOLDER… [SCENE…]'
  *
  * Each folder holds a release's etcd and etcdctl. If scenes are named, the logs of the other scenes are kept.
  */

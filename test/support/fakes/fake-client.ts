@@ -43,9 +43,7 @@ type Stub<Method> = Method extends (...args: infer Args) => infer Result
   : never;
 
 type Once<Args extends unknown[], Result> =
-  | Answer<Result>
-  | Error
-  | ((...args: Args) => Answer<Result> | Error | Promise<Answer<Result> | Error>);
+  Answer<Result> | Error | ((...args: Args) => Answer<Result> | Error | Promise<Answer<Result> | Error>);
 
 type Service = 'kv' | 'lease' | 'watch' | 'cluster' | 'maintenance' | 'auth';
 

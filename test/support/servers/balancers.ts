@@ -98,7 +98,9 @@ export function byRequest(urls: readonly string[], { drops, isRecoding }: ProxyF
     inbound.on('close', () => session.destroy());
     forwardStream(inbound, session.request(headers), isRecoding ? withUnknownStatus : (same) => same);
   };
-  return listen(http2.createServer().on('stream', (inbound, headers) => void pass(inbound, headers)));
+  return listen(
+    http2.createServer().on('stream', (inbound: http2.ServerHttp2Stream, headers) => void pass(inbound, headers)),
+  );
 }
 
 export const recodingProxy: StartBalancer = (urls) => byRequest(urls, { isRecoding: true });

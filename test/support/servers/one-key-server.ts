@@ -1,5 +1,5 @@
 /** A gRPC server that answers every call with the key foo, which has the value bar. */
-import { createSecureServer, createServer, type SecureServerOptions } from 'node:http2';
+import { createSecureServer, createServer, type SecureServerOptions, type ServerHttp2Stream } from 'node:http2';
 import { type AddressInfo, type Server } from 'node:net';
 import { RangeResponse } from '../../../src/protocol/wire/codecs.ts';
 
@@ -26,7 +26,7 @@ export async function startOneKeyServer(tls?: SecureServerOptions, pages = 0): P
     return Buffer.concat([header, message]);
   };
   const server = tls === undefined ? createServer() : createSecureServer(tls);
-  server.on('stream', (stream) => {
+  server.on('stream', (stream: ServerHttp2Stream) => {
     stream.on('wantTrailers', () => stream.sendTrailers({ 'grpc-status': '0' }));
     stream.on('error', () => {}); // a client may exit without closing its connection
     stream.resume();

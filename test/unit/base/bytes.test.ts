@@ -35,9 +35,9 @@ describe('prefixEnd', () => {
     expect(prefix.toString()).toBe('foo');
   });
 
-  it('the range from a prefix to its prefixEnd contains exactly the keys with that prefix', () => {
+  it('the range from a prefix to its prefixEnd contains exactly the keys with that prefix', async () => {
     const prefixes = bytes.filter((prefix) => prefix.some((byte) => byte !== 0xff));
-    fc.assert(
+    await fc.assert(
       fc.property(prefixes, bytes, bytes, (prefix, rest, other) => {
         const end = prefixEnd(prefix);
         for (const key of [concatBytes([prefix, rest]), other]) {
@@ -50,8 +50,8 @@ describe('prefixEnd', () => {
 });
 
 describe('compareBytes', () => {
-  it('compareBytes orders byte arrays as Buffer.compare does', () => {
-    fc.assert(
+  it('compareBytes orders byte arrays as Buffer.compare does', async () => {
+    await fc.assert(
       fc.property(bytes, bytes, (a, b) => {
         expect(Math.sign(compareBytes(a, b))).toBe(Buffer.compare(a, b));
         expect(equalBytes(a, b)).toBe(Buffer.compare(a, b) === 0);

@@ -27,16 +27,16 @@ describe('crc32c', () => {
     expect(crc32c(bytes)).toBe(expected);
   });
 
-  it('crc32c equals the bitwise definition for every length, seed and offset', () => {
-    assert(
+  it('crc32c equals the bitwise definition for every length, seed and offset', async () => {
+    await assert(
       property(uint8Array({ maxLength: 200 }), integer({ min: 0, max: 0xffffffff }), (bytes, seed) => {
         expect(crc32c(bytes, seed)).toBe(bitwise(bytes, seed));
       }),
     );
   });
 
-  it('crc32c can continue from the checksum of the previous piece', () => {
-    assert(
+  it('crc32c can continue from the checksum of the previous piece', async () => {
+    await assert(
       property(uint8Array({ maxLength: 100 }), nat({ max: 100 }), (bytes, at) => {
         const cut = Math.min(at, bytes.length);
         expect(crc32c(bytes.subarray(cut), crc32c(bytes.subarray(0, cut)))).toBe(crc32c(bytes));

@@ -81,9 +81,9 @@ describe('parseJson', () => {
     expect(() => parseJson(`"${long}`)).toThrow('not closed');
   });
 
-  it('parseJson gives the same result as JSON.parse, except that integers are bigints', () => {
-    fc.assert(
-      fc.property(fc.jsonValue({ noUnicodeString: false }), (value) => {
+  it('parseJson gives the same result as JSON.parse, except that integers are bigints', async () => {
+    await fc.assert(
+      fc.property(fc.jsonValue({ stringUnit: 'binary' }), (value) => {
         const widened: unknown = JSON.parse(formatJson(parseJson(JSON.stringify(value))));
         expect(widened).toEqual(JSON.parse(JSON.stringify(value)));
       }),
@@ -91,8 +91,8 @@ describe('parseJson', () => {
     );
   });
 
-  it('parseJson keeps every digit of an integer', () => {
-    fc.assert(
+  it('parseJson keeps every digit of an integer', async () => {
+    await fc.assert(
       fc.property(fc.bigInt(), (value) => {
         expect(parseJson(`{"n":${value}}`)).toEqual({ n: value });
       }),

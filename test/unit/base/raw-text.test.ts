@@ -3,16 +3,16 @@ import { describe, expect, it } from 'vitest';
 import { rawText, rawTextBytes } from '../../../src/base/index.ts';
 
 describe('rawText', () => {
-  it('rawTextBytes reverses rawText for any bytes', () => {
-    fc.assert(
+  it('rawTextBytes reverses rawText for any bytes', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 40 }), (bytes) => {
         expect(Array.from(rawTextBytes(rawText(bytes)))).toEqual(Array.from(bytes));
       }),
     );
   });
 
-  it('rawText decodes valid UTF-8 as usual, and ordinary strings are unchanged', () => {
-    fc.assert(
+  it('rawText decodes valid UTF-8 as usual, and ordinary strings are unchanged', async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: 'binary' }), (text) => {
         expect(rawText(rawTextBytes(text))).toBe(text);
         expect(Buffer.from(rawTextBytes(text))).toEqual(Buffer.from(text));

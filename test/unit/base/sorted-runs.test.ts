@@ -2,9 +2,9 @@ import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { List } from '../../../src/base/list.ts';
 
-it('a list that is sorted in runs keeps the order of equal items, for any length of the runs', () => {
+it('a list that is sorted in runs keeps the order of equal items, for any length of the runs', async () => {
   const ranks = fc.array(fc.constantFrom('', 'a', 'ab', 'b', '\xff'), { maxLength: 60, size: 'max' });
-  fc.assert(
+  await fc.assert(
     fc.property(ranks, fc.integer({ min: 1, max: 70 }), (texts, runItems) => {
       const items = texts.map((rank, at) => ({ rank, at }));
       const sorted = List.of(items)

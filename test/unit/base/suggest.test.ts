@@ -16,9 +16,9 @@ describe('editDistance', () => {
     expect(editDistance(b, a)).toBe(distance);
   });
 
-  it('the edit distance satisfies the axioms of a metric', () => {
+  it('the edit distance satisfies the axioms of a metric', async () => {
     const word = fc.string({ unit: fc.constantFrom('a', 'b', 'c'), maxLength: 8 });
-    fc.assert(
+    await fc.assert(
       fc.property(word, word, word, (a, b, c) => {
         expect(editDistance(a, b) === 0).toBe(a === b);
         expect(editDistance(a, c)).toBeLessThanOrEqual(editDistance(a, b) + editDistance(b, c));

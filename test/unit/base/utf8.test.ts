@@ -26,8 +26,8 @@ describe('utf8Decode', () => {
     expect(utf8Decode(fromHex(hex))).toBe(text);
   });
 
-  it('utf8Decode reverses utf8Encode', () => {
-    fc.assert(
+  it('utf8Decode reverses utf8Encode', async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: 'binary' }), (text) => {
         expect(utf8Decode(utf8Encode(text))).toBe(text);
         expect(utf8DecodeStrict(utf8Encode(text))).toBe(text);
@@ -50,8 +50,8 @@ describe('utf8Encode', () => {
 });
 
 describe('runeAt', () => {
-  it('runeAt rejects exactly the bytes that a strict UTF-8 decoder rejects', () => {
-    fc.assert(
+  it('runeAt rejects exactly the bytes that a strict UTF-8 decoder rejects', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 4, minLength: 1 }), (bytes) => {
         const rune = runeAt(bytes, 0);
         const width = rune < 0 ? 0 : utf8Encode(String.fromCodePoint(rune)).length;

@@ -30,7 +30,7 @@ async function member(
   options: http2.ServerOptions = {},
 ) {
   const methods: string[] = [];
-  const server = http2.createServer(options).on('stream', (stream, headers) => {
+  const server = http2.createServer(options).on('stream', (stream: http2.ServerHttp2Stream, headers) => {
     const method = headers[':path']!.split('/').at(-1)!;
     methods.push(method);
     const chosen = answer(method, stream.on('error', () => {}).resume());

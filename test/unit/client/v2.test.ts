@@ -67,7 +67,7 @@ it('a v2 value that looks like a long index stays as it is', async () => {
   expect((await requestKey(client, 'GET', 'k', {})).node.value).toBe(value);
 });
 
-it('a v2 path is resolved as by posix.normalize', () => {
+it('a v2 path is resolved as by posix.normalize', async () => {
   const paths = fc.array(fc.constantFrom('/', '.', '..', 'a', '\udcff')).map((parts) => parts.join(''));
-  fc.assert(fc.property(paths, (path) => canonicalPath(path) === posix.normalize(`/${path}`)));
+  await fc.assert(fc.property(paths, (path) => canonicalPath(path) === posix.normalize(`/${path}`)));
 });

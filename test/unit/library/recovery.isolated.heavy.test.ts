@@ -79,7 +79,7 @@ it('a persistent error is reported every ten seconds, and the backoff stays belo
   const onError = vi.fn();
   const recovery = new Recovery({ ttlSeconds: 1, onError });
   const waitsMs: number[] = [];
-  for (const startMs = performance.now(); performance.now() - startMs < 25_000; ) {
+  for (const startMs = performance.now(); performance.now() - startMs < 25_000;) {
     const beforeMs = performance.now();
     await Promise.all([recovery.after(new EtcdError('full', 'no space'), {}), vi.runAllTimersAsync()]);
     waitsMs.push(performance.now() - beforeMs);

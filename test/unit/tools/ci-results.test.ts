@@ -27,7 +27,7 @@ async function runStage(source: string): Promise<{ exitCodes: number[]; summary:
     env,
   });
   writeFileSync(join(folder, 'stages'), `server 1 ${tests.exitCode}\n`);
-  const summary = await run({ argv: ['node_modules/.bin/tsx', 'tools/ci/summary.ts', folder], env });
+  const summary = await run({ argv: [process.execPath, 'tools/ci/summary.ts', folder], env });
   return { exitCodes: [tests.exitCode, summary.exitCode], summary: summary.stdout.toString() };
 }
 

@@ -63,8 +63,7 @@ export async function routeProblem(io: Io, connection: Connection, name: string)
 
 /** A connection through the pod, or the reason why a direct connection is used instead. */
 type Route =
-  | { readonly kind: 'pod'; readonly connection: Connection }
-  | { readonly kind: 'direct'; readonly reason: string };
+  { readonly kind: 'pod'; readonly connection: Connection } | { readonly kind: 'direct'; readonly reason: string };
 
 const viaPod = (connection: Connection): Route => ({ kind: 'pod', connection });
 const directly = (reason: string): Route => ({ kind: 'direct', reason });

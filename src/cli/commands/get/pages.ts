@@ -103,7 +103,7 @@ async function readAtOnce(context: Context, request: Init<RangeRequest>): Promis
 async function holdBack(range: Range): Promise<Range> {
   const iterator = range.pages[Symbol.asyncIterator]();
   const held: PackedKeyValues[] = [];
-  for (let bytes = 0; bytes < HELD_BYTES; ) {
+  for (let bytes = 0; bytes < HELD_BYTES;) {
     const next = await iterator.next();
     if (next.done === true) break;
     held.push(next.value);

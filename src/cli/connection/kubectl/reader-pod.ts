@@ -113,7 +113,7 @@ const manifest = (name: string, nodeName: string, image: string, paths: readonly
 
 /** Waits until the container runs. Returns false if its program cannot be started. */
 async function hasStarted(kubectl: Kubectl, name: string, signal: AbortSignal): Promise<boolean> {
-  for (const endMs = performance.now() + START_TIMEOUT_MS; performance.now() < endMs; ) {
+  for (const endMs = performance.now() + START_TIMEOUT_MS; performance.now() < endMs;) {
     signal.throwIfAborted();
     const pod = await getJson(kubectl, 'pod', name);
     const [container] = objectsAt(pod, 'status', 'containerStatuses');

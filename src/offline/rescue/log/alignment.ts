@@ -64,7 +64,7 @@ export function alignRows(records: Records, traces: Traces, live: readonly Row[]
 /** The number of anchors (log entries whose revision is known) before a position in the log. */
 export function countBefore(anchors: readonly Anchor[], { index }: Position): number {
   let low = 0;
-  for (let high = anchors.length; low < high; ) {
+  for (let high = anchors.length; low < high;) {
     const middle = (low + high) >>> 1;
     if ((anchors[middle]?.index ?? 0n) < index) low = middle + 1;
     else high = middle;

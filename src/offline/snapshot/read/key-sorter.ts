@@ -122,7 +122,7 @@ export class KeySorter {
     for (let index = start; index < end; index++) {
       const { buffer, byteOffset, length } = this.#spool.read(index);
       const chunk = Buffer.from(buffer, byteOffset, length);
-      for (let at = 0; at < length; ) {
+      for (let at = 0; at < length;) {
         const next = at + HEAD_BYTES + chunk.readUInt32BE(at + PLACE_BYTES);
         yield entryAt(chunk, at, chunk.toString('latin1', at + HEAD_BYTES, next));
         at = next;

@@ -69,7 +69,7 @@ class TemporaryCopy {
   }
 
   #appendInMemory(bytes: Uint8Array): void {
-    for (let at = 0; at < bytes.length; ) {
+    for (let at = 0; at < bytes.length;) {
       const heldBytes = this.size - this.#fileBytes;
       const offset = heldBytes % BLOCK_BYTES;
       if (offset === 0) {

@@ -134,7 +134,7 @@ export function* checkDigest(file: File, onRead: (bytes: number) => void): Gener
   const hash = createHash('sha256');
   const chunk = Buffer.allocUnsafeSlow(CHUNK_BYTES);
   const end = size - DIGEST_BYTES;
-  for (let position = 0; position < end; ) {
+  for (let position = 0; position < end;) {
     const got = readFully(file, chunk.subarray(0, Math.min(chunk.length, end - position)), position);
     if (got === 0) return 'differs';
     hash.update(chunk.subarray(0, got));

@@ -21,7 +21,7 @@ export function mayHoldSnapshot(head: Buffer, hasHeader: boolean): boolean {
 function headerBytes(bytes: Buffer): number {
   const age = /^age-encryption\.org\/.*?\n--- \S+\n/s.exec(bytes.toString('latin1'));
   if (age) return age[0].length;
-  for (let at = 0; ; ) {
+  for (let at = 0; ;) {
     const [type = 0, first = 0, second = 0] = bytes.subarray(at, at + 3);
     const isNewFormat = type >= 0xc0;
     if (type < 0x80 || !SESSION_KEY_TAGS.includes(isNewFormat ? type & 0x3f : (type >> 2) & 0xf)) return at;

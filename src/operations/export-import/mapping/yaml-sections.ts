@@ -24,7 +24,7 @@ export function* parseSections<Section>(
   const firstKey = keyLineFrom(text, 0);
   let characters = canBeCut(text, firstKey) ? firstKey + SECTION_CHARACTERS : text.length;
   let line = 1;
-  for (let start = 0; start < text.length; ) {
+  for (let start = 0; start < text.length;) {
     const end = keyLineFrom(text, start + characters);
     const section = text.slice(start, end);
     let parsed: Section;

@@ -69,7 +69,7 @@ async function* inBlobs(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8
   let parts: Uint8Array[] = [];
   let bytes = 0;
   for await (const chunk of chunks) {
-    for (let at = 0; at < chunk.byteLength; ) {
+    for (let at = 0; at < chunk.byteLength;) {
       const part = chunk.subarray(at, at + BLOB_BYTES - bytes);
       parts.push(part);
       at += part.byteLength;

@@ -60,7 +60,7 @@ export class EventSource {
     const { revision } = this;
     if (revision - 1n < this.#compactRevision) return undefined;
     const { log } = this.#space;
-    for (let id = this.#segment.previousId(this.#slot); id !== 0; ) {
+    for (let id = this.#segment.previousId(this.#slot); id !== 0;) {
       const segment = log.segmentOf(id);
       const slot = segment?.slotOf(id) ?? -1;
       if (segment === undefined || slot < 0) return undefined;

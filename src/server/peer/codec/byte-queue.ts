@@ -53,7 +53,7 @@ export class ByteQueue {
 
   #gather(count: number): Uint8Array {
     const bytes = new Uint8Array(count);
-    for (let filled = 0; filled < count; ) {
+    for (let filled = 0; filled < count;) {
       const [first] = this.#chunks;
       assert(first !== undefined, 'the chunks are as long as the queue');
       const piece = this.#takeFirst(first, Math.min(count - filled, first.length - this.#taken));

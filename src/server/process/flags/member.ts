@@ -2,7 +2,6 @@ import { flagGroup } from './flag.ts';
 
 const IN_MEMORY = 'this server keeps the whole database in memory';
 const BATCHES = 'changes are written to the log first, and committed to the database every 100ms or 10000 changes';
-const NO_SOCKET_OPTION = 'the runtime does not offer this socket option';
 
 export const memberFlags = flagGroup('Member', [
   ['name', 'text', 'default', 'Human-readable name of this member.'],
@@ -77,7 +76,7 @@ export const memberFlags = flagGroup('Member', [
     'switch',
     'false',
     'Set SO_REUSEPORT on listeners.',
-    { support: { refused: NO_SOCKET_OPTION } },
+    { support: { refused: 'the listeners do not share their ports' } },
   ],
   [
     'socket-reuse-address',

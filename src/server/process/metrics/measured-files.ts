@@ -3,9 +3,7 @@ import type { Metrics } from '../../metrics/index.ts';
 import { isLogFileName } from '../../../storage/schema/index.ts';
 
 type Syncs =
-  | 'etcd_disk_wal_fsync_duration_seconds'
-  | 'etcd_snap_fsync_duration_seconds'
-  | 'etcd_snap_db_fsync_duration_seconds';
+  'etcd_disk_wal_fsync_duration_seconds' | 'etcd_snap_fsync_duration_seconds' | 'etcd_snap_db_fsync_duration_seconds';
 
 /** The temporary file of a database snapshot from another member. */
 const IMAGE = /[/\\]tmp[0-9a-f]+$/;

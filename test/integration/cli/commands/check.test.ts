@@ -104,7 +104,7 @@ async function bundle(outdir: string): Promise<void> {
     bundle: true,
     platform: 'node',
     format: 'cjs',
-    target: 'node20',
+    target: 'node26',
     define: { __VERSION__: '"test"', 'import.meta.filename': '__filename' },
   });
 }

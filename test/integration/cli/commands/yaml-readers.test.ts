@@ -17,14 +17,14 @@ const texts = [
   ...known,
   '',
   '2026-01-15 10:00:00',
-  ...fc.sample(fc.string({ unit: fc.constantFrom(...'0011789__..::-+eExXobT'.split('')), maxLength: 6 }), {
+  ...(await fc.sample(fc.string({ unit: fc.constantFrom(...'0011789__..::-+eExXobT'.split('')), maxLength: 6 }), {
     seed: 1,
     numRuns: 4000,
-  }),
-  ...fc.sample(fc.string({ unit: fc.constantFrom(...'a1 \n\t:#-"\'|\u0085\u2028é'.split('')) }), {
+  })),
+  ...(await fc.sample(fc.string({ unit: fc.constantFrom(...'a1 \n\t:#-"\'|\u0085\u2028é'.split('')) }), {
     seed: 2,
     numRuns: 500,
-  }),
+  })),
 ];
 
 /** An object that kubectl accepts, with each text as a value and as a name. */

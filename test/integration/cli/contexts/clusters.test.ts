@@ -47,7 +47,7 @@ class Cluster {
     const pair = await writePair(home.path, this.name, await authority.issue({ commonName: `client of ${this.name}` }));
     const { cert: cacert } = await writePair(home.path, `${this.name}-ca`, authority);
     this.#server = createSecureServer({ ...own, requestCert: true, rejectUnauthorized: false });
-    this.#server.on('stream', (stream, headers) => void this.#answer(stream, headers));
+    this.#server.on('stream', (stream: ServerHttp2Stream, headers) => void this.#answer(stream, headers));
     this.#server.listen(0, '127.0.0.1');
     await once(this.#server, 'listening');
     const { port } = this.#server.address() as AddressInfo;

@@ -24,7 +24,7 @@ export class FaultyProxy {
   private constructor(upstream: string) {
     this.#upstream = upstream;
     this.#server.on('session', (session) => session.on('error', () => undefined));
-    this.#server.on('stream', (stream, headers) => this.#take(stream, headers));
+    this.#server.on('stream', (stream: http2.ServerHttp2Stream, headers) => this.#take(stream, headers));
   }
 
   /** @param upstream as host:port */

@@ -1,4 +1,4 @@
-import { array, assert, asyncProperty, constantFrom, nat, record } from 'fast-check';
+import { array, assert, property, constantFrom, nat, record } from 'fast-check';
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeAll, expect, it } from 'vitest';
@@ -102,7 +102,7 @@ describeEtcd('damaged files of etcd', (release) => {
       const outcomes = new Outcomes();
       const runs = 150 * FACTOR;
       await assert(
-        asyncProperty(damages(snapshot.length), async (damage) => {
+        property(damages(snapshot.length), async (damage) => {
           const { files, reads } = filesWith('/db', damaged(snapshot, damage));
           await outcomes.of(() => snapshotStatus('/db', { files }));
           await outcomes.of(() => verifySnapshot('/db', { files }));
@@ -129,7 +129,7 @@ describeEtcd('damaged files of etcd', (release) => {
       const runs = 60 * FACTOR;
       const bare = snapshot.subarray(0, -32);
       await assert(
-        asyncProperty(damages(bare.length), async (damage) => {
+        property(damages(bare.length), async (damage) => {
           const { files } = filesWith('/snap.db', damaged(bare, damage));
           const peers = {
             initialCluster: 'a=http://localhost:2380',
@@ -144,7 +144,7 @@ describeEtcd('damaged files of etcd', (release) => {
               throw error;
             }
             const checker = new Checker(openDatabase('/data/member/snap/db', files));
-            for (const steps = checker.run(); !steps.next().done; );
+            for (const steps = checker.run(); !steps.next().done;);
             expect(checker.problems.count).toBe(0);
           });
         }),
@@ -162,7 +162,7 @@ describeEtcd('damaged files of etcd', (release) => {
       const runs = 500 * FACTOR;
       let repaired = 0;
       await assert(
-        asyncProperty(damages(log.bytes.length), async (damage) => {
+        property(damages(log.bytes.length), async (damage) => {
           const bytes = damaged(log.bytes, damage);
           const { files, reads } = filesWith(`/wal/${log.name}`, bytes);
           files.put('/snap/a.snap', damaged(snapFile, { ...damage, cut: Math.min(damage.cut, 1000) }));

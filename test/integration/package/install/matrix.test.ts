@@ -8,7 +8,7 @@ import { BUNDLED_PROGRAM, runBundled } from './bundled.ts';
 import { pack, Project } from './project.ts';
 import { writeCases } from './write-cases.ts';
 
-const RELEASES = ['20.19', '20', '22', '24', 'latest'];
+const RELEASES = ['26.0', 'latest'];
 
 const nodeOf = (release: string): string => `node_modules/node-${release}/bin/node`;
 
@@ -162,7 +162,7 @@ describe('the package', () => {
     300_000,
   );
 
-  for (const release of ['20', 'latest']) {
+  for (const release of RELEASES) {
     it.each([
       ['node:test', ['--test', '--test-timeout=280000', 'cases.mjs']],
       ['vitest', ['node_modules/vitest/vitest.mjs', 'run', '--testTimeout=60000', 'cases.spec.mjs']],
@@ -204,8 +204,7 @@ describe('the package', () => {
     },
   );
 
-  // The runners are the same on all releases of Node 20.
-  for (const release of RELEASES.filter((other) => other !== '20.19')) {
+  for (const release of RELEASES) {
     it.each(Object.entries(runners))(
       `the package works on Node ${release} with %s`,
       (_, args) => {

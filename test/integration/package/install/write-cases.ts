@@ -19,7 +19,7 @@ export async function writeCases(project: Project): Promise<void> {
       bundle: true,
       external: ['etcdctl'],
       platform: 'node',
-      target: 'node20',
+      target: 'node26',
       format,
       banner: { js },
     });

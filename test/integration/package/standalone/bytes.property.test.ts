@@ -58,7 +58,7 @@ function randomBytes(random: Random, size: number, isArgument: boolean): Buffer 
   const bytes = Buffer.alloc(size, 'x');
   const pieces = random.pick([TEXT, [...TEXT, ...INVALID], []]);
   const lowest = isArgument ? 1 : 0;
-  for (let at = 0; at < size - 3; ) {
+  for (let at = 0; at < size - 3;) {
     if (pieces.length === 0) bytes[at++] = lowest + random.below(256 - lowest);
     else for (const byte of random.pick(pieces)) bytes[at++] = byte;
   }

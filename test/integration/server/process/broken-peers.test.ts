@@ -67,7 +67,9 @@ describe.concurrent.each([
     await cluster.end();
   });
 
-  it.sequential('members survive snapshots that are refused, cut short or stalled, and keep no part of them', async () => {
+  it('members survive snapshots that are refused, cut short or stalled, and keep no part of them', {
+    concurrent: false,
+  }, async () => {
     for (const fault of FAULTS.filter(({ stage }) => stage.includes('request'))) {
       toLearner.break(SNAPSHOT, fault);
       toLearner.dropConnections();
@@ -86,15 +88,19 @@ describe.concurrent.each([
     expectBothToRun();
   });
 
-  it.sequential.each(FAULTS)('members replicate again after all their connections were $kind $stage', async (fault) => {
-    const links = [toLeader, toLearner];
-    for (const link of links) {
-      link.break(/./, fault);
-      link.dropConnections();
-    }
-    await Promise.all(links.map(untilBroken));
-    for (const link of links) link.heal();
-    expectBothToRun();
-    await replicate(JSON.stringify(fault));
-  });
+  it.each(FAULTS)(
+    'members replicate again after all their connections were $kind $stage',
+    { concurrent: false },
+    async (fault) => {
+      const links = [toLeader, toLearner];
+      for (const link of links) {
+        link.break(/./, fault);
+        link.dropConnections();
+      }
+      await Promise.all(links.map(untilBroken));
+      for (const link of links) link.heal();
+      expectBothToRun();
+      await replicate(JSON.stringify(fault));
+    },
+  );
 });

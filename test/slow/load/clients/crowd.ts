@@ -83,7 +83,7 @@ class Onlooker {
 
   async begin(): Promise<void> {
     for (const key of this.heard.keys()) await this.#call.write({ create_request: { key: Buffer.from(key) } });
-    for (let created = 0; created < this.heard.size; ) {
+    for (let created = 0; created < this.heard.size;) {
       const { value } = await this.#responses.next();
       if (value?.created !== true) throw new Error('a watcher was not made');
       created += 1;

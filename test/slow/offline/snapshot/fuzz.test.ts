@@ -1,4 +1,4 @@
-import { array, assert, asyncProperty, constantFrom, nat, record } from 'fast-check';
+import { array, assert, property, constantFrom, nat, record } from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { BboltError, openDatabase } from '../../../../src/storage/bbolt/index.ts';
 import { SnapshotError } from '../../../../src/offline/snapshot/errors.ts';
@@ -62,7 +62,7 @@ describe('damaged snapshots', () => {
     const whole = sample();
     const changes = array(record({ at: nat({ max: whole.length - 1 }), byte: nasty }), { minLength: 1, maxLength: 8 });
     await assert(
-      asyncProperty(changes, async (list) => {
+      property(changes, async (list) => {
         const bytes = whole.slice();
         for (const { at, byte } of list) bytes[at] = byte;
         await exercise(bytes);
@@ -81,7 +81,7 @@ describe('damaged snapshots', () => {
       maxLength: 4,
     });
     await assert(
-      asyncProperty(changes, async (list) => {
+      property(changes, async (list) => {
         const bytes = whole.slice();
         for (const { which, offset, byte } of list) bytes[(records[which] ?? 0) - 17 + offset] = byte;
         await exercise(bytes);

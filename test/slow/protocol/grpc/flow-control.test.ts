@@ -32,7 +32,7 @@ function flood(stream: ServerHttp2Stream, count: number, messageBytes: number): 
 
 /** Waits until a number stops growing. */
 async function settled(read: () => number): Promise<number> {
-  for (let last = -1; ; ) {
+  for (let last = -1; ;) {
     const now = read();
     if (now === last) return now;
     last = now;

@@ -29,9 +29,9 @@ describe('spreadExpiries [inv 32]', () => {
     expect(times[9999]).toBeCloseTo(60_000 + (9999 / 750) * 1000, 3);
   });
 
-  it('spreadExpiries never makes a lease expire earlier, keeps the leases in order and respects the rate limit', () => {
+  it('spreadExpiries never makes a lease expire earlier, keeps the leases in order and respects the rate limit', async () => {
     const times = fc.array(fc.integer({ min: 0, max: 3000 }), { maxLength: 3000, size: 'max' });
-    fc.assert(
+    await fc.assert(
       fc.property(times, (given) => {
         const sorted = Float64Array.from(given).sort();
         const spread = sorted.slice();

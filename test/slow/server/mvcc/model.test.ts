@@ -228,8 +228,8 @@ const dump = (records: Iterable<readonly [Uint8Array, Uint8Array]>): string[] =>
   Array.from(records, ([k, v]) => `${text(k)}:${text(v)}`);
 
 describe('the store against a plain model', () => {
-  it('[inv 14] [inv 15] [inv 16] [inv 19] [inv 22] the store gives the same responses and keeps the same history as a reference model', () => {
-    fc.assert(
+  it('[inv 14] [inv 15] [inv 16] [inv 19] [inv 22] the store gives the same responses and keeps the same history as a reference model', async () => {
+    await fc.assert(
       fc.property(fc.array(command, { minLength: 20, maxLength: 60 }), (commands) => {
         const pairing = new Pairing();
         for (const each of commands) pairing.run(each);
@@ -241,8 +241,8 @@ describe('the store against a plain model', () => {
     );
   });
 
-  it('[inv 18] [inv 20] two stores that apply the same requests have the same state and hashes, even if one compacts more slowly', () => {
-    fc.assert(
+  it('[inv 18] [inv 20] two stores that apply the same requests have the same state and hashes, even if one compacts more slowly', async () => {
+    await fc.assert(
       fc.property(fc.array(command, { minLength: 20, maxLength: 50 }), (commands) => {
         const [eager, lazy] = [new Pairing(), new Pairing()];
         for (const each of commands) {

@@ -56,7 +56,7 @@ describe('the list of free pages', () => {
   it('the checker distinguishes free pages from pages that no tree refers to', () => {
     const database = databaseOf(fileWithFree(10));
     const checker = new Checker(database);
-    for (const steps = checker.run(); !steps.next().done; );
+    for (const steps = checker.run(); !steps.next().done;);
     expect([...checker.reachable]).toEqual([0, 1, 2, 14]);
   });
 });

@@ -50,10 +50,10 @@ function exercise(bytes: Uint8Array): { readonly read: number; readonly sound: b
     const database = new Database(files.open(PATH, 'read'));
     survives(() => walk(database.root, 0));
     const checker = new Checker(database);
-    for (const steps = checker.run(); !steps.next().done; );
+    for (const steps = checker.run(); !steps.next().done;);
     sound = checker.problems.count === 0;
     const copied = survives(() => {
-      for (const steps = copyCompacted(database, files.open('/copy', 'replace')); !steps.next().done; );
+      for (const steps = copyCompacted(database, files.open('/copy', 'replace')); !steps.next().done;);
     });
     // A file that passes the check can be copied, unless it has an empty key. bbolt forbids writing an empty key, but
     // its check accepts one.
@@ -84,8 +84,8 @@ const samples: Tree[] = [
 const nasty = constantFrom(0x00, 0x01, 0x02, 0x03, 0x04, 0x10, 0x7f, 0x80, 0xff);
 
 describe('damaged files', () => {
-  it('reading a database with randomly changed bytes either succeeds or throws a BboltError', () => {
-    assert(
+  it('reading a database with randomly changed bytes either succeeds or throws a BboltError', async () => {
+    await assert(
       property(
         nat({ max: 1 }),
         constantFrom('written' as const, 'absent' as const),
@@ -100,8 +100,8 @@ describe('damaged files', () => {
     );
   });
 
-  it('reading a database with damaged page headers and element tables either succeeds or throws a BboltError', () => {
-    assert(
+  it('reading a database with damaged page headers and element tables either succeeds or throws a BboltError', async () => {
+    await assert(
       property(
         nat({ max: 1 }),
         array(tuple(nat({ max: 40 }), nat({ max: 47 }), nasty), { minLength: 1, maxLength: 12 }),
@@ -116,9 +116,9 @@ describe('damaged files', () => {
     );
   });
 
-  it('reading a database whose meta pages have random values but valid checksums either succeeds or throws a BboltError', () => {
+  it('reading a database whose meta pages have random values but valid checksums either succeeds or throws a BboltError', async () => {
     const any = integer({ min: 0, max: 2 ** 31 });
-    assert(
+    await assert(
       property(
         record({
           rootPage: nat({ max: 60 }),
@@ -146,8 +146,8 @@ describe('damaged files', () => {
       expect(exercise(bytes.subarray(0, length)).sound).toBe(false);
   });
 
-  it('reading a damaged database never reads more than a few times the size of the file', () => {
-    assert(
+  it('reading a damaged database never reads more than a few times the size of the file', async () => {
+    await assert(
       property(anyTree, anyOptions, nat(), nasty, (tree, options, at, byte) => {
         const bytes = fileWith(tree, options).bytes(PATH);
         bytes[at % bytes.length] = byte;

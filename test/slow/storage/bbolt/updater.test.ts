@@ -38,8 +38,8 @@ const inOrder = (model: ReadonlyMap<string, string>): Tree =>
   Object.fromEntries([...model].sort(([a], [b]) => (a < b ? -1 : 1)));
 
 describe('an updater', () => {
-  it('after every update, the database file has the expected content and passes the integrity check', () => {
-    assert(
+  it('after every update, the database file has the expected content and passes the integrity check', async () => {
+    await assert(
       property(anyRounds, (rounds) => {
         const files = fileWith({ '6b': {} }, { freelist: 'absent' });
         const updater = Updater.open(files.open(PATH, 'update'));

@@ -1,4 +1,4 @@
-import { assert, asyncProperty, infiniteStream, boolean, nat } from 'fast-check';
+import { assert, property, iterator, boolean, nat } from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { FileError } from '../../../../src/base/index.ts';
 import { EMPTY_SNAPSHOT, LogWriter, logExists, readLog, repairLog } from '../../../../src/storage/wal/index.ts';
@@ -53,7 +53,7 @@ describe('power lost at any call', () => {
   it('a power failure at any file operation loses no acknowledged WAL entry', async () => {
     const calls = await callCount();
     await assert(
-      asyncProperty(nat(calls - 1), infiniteStream(boolean()), async (at, kept) => {
+      property(nat(calls - 1), iterator(boolean()), async (at, kept) => {
         const files = new MemoryFiles();
         // All calls from this call on fail, as if the process had died.
         files.fault = (_operation, _path, call) => (call >= at ? 'EIO' : undefined);

@@ -1,4 +1,4 @@
-import { assert, asyncProperty, nat, property, tuple, array, constantFrom } from 'fast-check';
+import { assert, property, nat, tuple, array, constantFrom } from 'fast-check';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { equalBytes, type File } from '../../../../src/base/index.ts';
 import { EMPTY_SNAPSHOT, type Entry, LogWriter, readLog, repairLog } from '../../../../src/storage/wal/index.ts';
@@ -88,7 +88,7 @@ describe('the last segment cut off anywhere', () => {
 
   it('a repaired WAL accepts new entries', async () => {
     await assert(
-      asyncProperty(nat(contentEnd(last)), async (size) => {
+      property(nat(contentEnd(last)), async (size) => {
         const files = withSegment(last, sample.bytes(last).subarray(0, size));
         repairLog(files, DIRECTORY);
         const count = prefixRead(files);
@@ -160,9 +160,9 @@ describe('a sector of zeros', () => {
 describe('bytes changed anywhere', () => {
   const change = tuple(nat(), nat(), constantFrom(0x00, 0x01, 0x08, 0x7f, 0x80, 0xff));
 
-  it('reading a WAL with changed bytes may fail, but never returns an entry that was not written', () => {
+  it('reading a WAL with changed bytes may fail, but never returns an entry that was not written', async () => {
     let refused = 0;
-    assert(
+    await assert(
       property(array(change, { minLength: 1, maxLength: 4 }), (changes) => {
         const files = new MemoryFiles();
         for (const path of paths) files.put(path, sample.bytes(path));

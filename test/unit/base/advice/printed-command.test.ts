@@ -25,9 +25,9 @@ describe('a printed command', () => {
     );
   });
 
-  it('a suggested command is quoted so that bash passes any bytes in its arguments unchanged', () => {
+  it('a suggested command is quoted so that bash passes any bytes in its arguments unchanged', async () => {
     const bytes = fc.oneof(fc.uint8Array({ min: 1 }), fc.string({ unit: 'grapheme-ascii' }).map(rawTextBytes));
-    const keys = fc.sample(bytes, { seed: 1, numRuns: 200 });
+    const keys = await fc.sample(bytes, { seed: 1, numRuns: 200 });
     const passed = printedArguments(textOf(etcdctl`get ${'-x'} ${keys}`)).slice(3);
     expect(passed.map((key) => [...rawTextBytes(key)])).toEqual(keys.map((key) => [...key]));
   });

@@ -27,7 +27,7 @@ const item = fc
 
 const isKept = ({ rank }: Item): boolean => rank !== 1n;
 
-it('two spooled lists that share one temporary file can be read, sorted and sliced like arrays', () => {
+it('two spooled lists that share one temporary file can be read, sorted and sliced like arrays', async () => {
   const property = fc.property(
     fc.array(item, { maxLength: 60, size: 'max' }),
     fc.constantFrom(0, 100_000, Infinity),
@@ -54,7 +54,7 @@ it('two spooled lists that share one temporary file can be read, sorted and slic
       );
     },
   );
-  fc.assert(property, { seed: 1, numRuns: 40 });
+  await fc.assert(property, { seed: 1, numRuns: 40 });
 });
 
 it('a spooled list writes the items that exceed its memory limit to a file', () => {

@@ -163,7 +163,7 @@ describe('data that finds no room in a file', () => {
     expect(spool.isFull).toBe(false);
   });
 
-  it('a copy of a database continues in memory, and any part of it can be read', () => {
+  it('a copy of a database continues in memory, and any part of it can be read', async () => {
     const data = Buffer.alloc(2.5 * MIB, 'a text whose length is odd.');
     const sizes = fc.integer({ min: 300_000, max: data.length });
     const property = fc.property(fc.nat(3 * MIB), sizes, fc.nat(data.length), (room, chunkBytes, start) => {
@@ -175,7 +175,7 @@ describe('data that finds no room in a file', () => {
       expect(into.subarray(0, readFully(file, into, start)).equals(data.subarray(start))).toBe(true);
       expect(machine.fileBytes()).toBeLessThanOrEqual(room);
     });
-    fc.assert(property, { numRuns: 12 });
+    await fc.assert(property, { numRuns: 12 });
   });
 
   it.each([

@@ -6,9 +6,9 @@ const statfsSync = vi.hoisted(() => vi.fn());
 vi.mock('node:fs', async (original) => ({ ...(await original<object>()), statfsSync }));
 
 it.each([
-  ['a disk', { bsize: 4096, blocks: 10, bavail: 2 }, 8192],
-  ['a full disk', { bsize: 4096, blocks: 10, bavail: 0 }, 0],
-  ['a file system without a size', { bsize: 4096, blocks: 0, bavail: 0 }, Infinity],
+  ['a disk', { frsize: 4096, blocks: 10, bavail: 2 }, 8192],
+  ['a full disk', { frsize: 4096, blocks: 10, bavail: 0 }, 0],
+  ['a file system without a size', { frsize: 4096, blocks: 0, bavail: 0 }, Infinity],
   ['virtiofs', { bsize: 1_048_576, frsize: 4096, blocks: 10, bavail: 2 }, 8192],
 ])('a restore and a backup find the same room on %s', (_, stats, freeBytes) => {
   statfsSync.mockReturnValue(stats);

@@ -40,13 +40,13 @@ describe('formatDuration', () => {
     expect(formatDuration(BigInt(ns))).toBe(text);
   });
 
-  it('parseDuration reverses formatDuration', () => {
-    fc.assert(
+  it('parseDuration reverses formatDuration', async () => {
+    await fc.assert(
       fc.property(fc.bigInt(minInt64, maxInt64), (ns) => {
         expect(parseDuration(formatDuration(ns))).toBe(ns);
       }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.bigInt(-2_000_000_000n, 2_000_000_000n), (ns) => {
         expect(parseDuration(formatDuration(ns))).toBe(ns);
       }),

@@ -15,8 +15,8 @@ describe('quoteJson', () => {
     expect(quoteJson('😀')).toBe('"😀"');
   });
 
-  it('JSON.parse reverses quoteJson', () => {
-    fc.assert(
+  it('JSON.parse reverses quoteJson', async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: 'binary' }), (text) => {
         expect(JSON.parse(quoteJson(text))).toBe(text);
       }),

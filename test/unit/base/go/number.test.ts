@@ -36,8 +36,8 @@ describe('parseInt64 and parseUint64', () => {
     expect(() => parseUint64('1', 37)).toThrow(AssertionFailure);
   });
 
-  it('parseInt64 and parseUint64 accept exactly the integers that fit in 64 bits', () => {
-    fc.assert(
+  it('parseInt64 and parseUint64 accept exactly the integers that fit in 64 bits', async () => {
+    await fc.assert(
       fc.property(fc.bigInt(-(1n << 66n), 1n << 66n), fc.integer({ min: 2, max: 36 }), (value, base) => {
         const text = value.toString(base);
         const isInt64 = value >= minInt64 && value <= maxInt64;

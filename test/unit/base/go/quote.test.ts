@@ -52,16 +52,16 @@ describe('unquote', () => {
     expect(() => unquote('x')).toThrow(TextError);
   });
 
-  it('unquote reverses quote for any bytes', () => {
-    fc.assert(
+  it('unquote reverses quote for any bytes', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 64 }), (bytes) => {
         expect(hexOf(unquote(quote(bytes)))).toBe(hexOf(bytes));
       }),
     );
   });
 
-  it('unquote reverses quote for any text', () => {
-    fc.assert(
+  it('unquote reverses quote for any text', async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: 'binary' }), (text) => {
         expect(hexOf(unquote(quote(text)))).toBe(Buffer.from(text).toString('hex'));
       }),

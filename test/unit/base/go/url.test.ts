@@ -49,8 +49,8 @@ describe('a URL', () => {
     expect(() => parseGoUrl(text)).toThrow(new TextError(message));
   });
 
-  it('a parsed URL is formatted in an equivalent form', () => {
-    assert(
+  it('a parsed URL is formatted in an equivalent form', async () => {
+    await assert(
       property(webUrl({ withFragments: true, withQueryParameters: true }), (text) => {
         const url = parseGoUrl(text);
         expect(parseGoUrl(url.text)).toEqual({ ...url });
@@ -59,8 +59,8 @@ describe('a URL', () => {
     );
   });
 
-  it('parseGoUrl returns a URL or throws a TextError for any text', () => {
-    assert(
+  it('parseGoUrl returns a URL or throws a TextError for any text', async () => {
+    await assert(
       property(string({ unit: 'binary', maxLength: 30 }), (text) => {
         for (const prefix of ['', 'http://', 'unix://', 'http://[']) {
           try {

@@ -23,11 +23,11 @@ describe('parseCsvLine', () => {
     },
   );
 
-  it('parseCsvLine reads back what formatCsvLine writes', () => {
+  it('parseCsvLine reads back what formatCsvLine writes', async () => {
     const field = fc.string({ unit: fc.constantFrom('a', ' ', ',', '"', '\n', 'é', '\\', '.') });
     // A single empty field is excluded: as in Go, it is written as an empty line, which is read as no fields.
     const fields = fc.array(field, { minLength: 1 }).filter((list) => list.join('') !== '' || list.length > 1);
-    fc.assert(
+    await fc.assert(
       fc.property(fields, (list) => {
         expect(parseCsvLine(formatCsvLine(list))).toEqual(list);
       }),

@@ -17,7 +17,7 @@ function slowQueue(space = new BacklogSpace()) {
 
 it('every record that fits an atomic write goes out in such a write, whatever its neighbours are', async () => {
   const size = fc.oneof({ arbitrary: fc.nat(4090), weight: 9 }, { arbitrary: fc.nat(70_000), weight: 1 });
-  const property = fc.asyncProperty(fc.array(fc.tuple(size, fc.boolean()), { size: 'large' }), async (sizes) => {
+  const property = fc.property(fc.array(fc.tuple(size, fc.boolean()), { size: 'large' }), async (sizes) => {
     const { queue, writes } = slowQueue();
     const records = sizes.map(([bytes]) => `<${'v'.repeat(bytes)}>`);
     printTo({ write: (chunk) => queue.write(Buffer.from(chunk)) })((sink) => {

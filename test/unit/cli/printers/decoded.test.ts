@@ -32,7 +32,7 @@ const texts = fc.oneof(
 );
 
 describe('yamlText', () => {
-  it('a YAML parser reads the output of yamlText as the original value', () => {
+  it('a YAML parser reads the output of yamlText as the original value', async () => {
     const { value } = fc.letrec((tie) => ({
       value: fc.oneof(
         { depthSize: 'small' },
@@ -48,7 +48,7 @@ describe('yamlText', () => {
       // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- all that the arbitrary makes is JSON
       expect(load(yamlText(any as string))).toEqual(any);
     });
-    fc.assert(property, { seed: 15, numRuns: 3000 });
+    await fc.assert(property, { seed: 15, numRuns: 3000 });
   });
 
   it('yamlText formats objects as kubectl does', () => {
@@ -114,7 +114,7 @@ describe('diffLines', () => {
     expect(reads).toBeLessThan(10 * text.length);
   });
 
-  it('applying a diff to the first text gives the second text', () => {
+  it('applying a diff to the first text gives the second text', async () => {
     const text = fc.array(fc.constantFrom('a:', '  b: 1', '  c: 2', '- d', ''), { maxLength: 12 });
     const property = fc.property(text, text, (first, second) => {
       const changes = diffLines(first, second);
@@ -123,7 +123,7 @@ describe('diffLines', () => {
       expect([...second, ...removed].sort()).toEqual([...first, ...added].sort());
       if (JSON.stringify(first) === JSON.stringify(second)) expect(changes).toEqual([]);
     });
-    fc.assert(property, { seed: 12 });
+    await fc.assert(property, { seed: 12 });
   });
 });
 

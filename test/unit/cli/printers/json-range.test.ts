@@ -38,8 +38,8 @@ const response: fc.Arbitrary<RangeResponse> = fc.record({
   count: number,
 });
 
-it('the specialised JSON printer for ranges gives the same output as the generic JSON printer', () => {
-  fc.assert(
+it('the specialised JSON printer for ranges gives the same output as the generic JSON printer', async () => {
+  await fc.assert(
     fc.property(response, (range) => {
       expect(written((sink) => writeRange(sink, range))).toBe(written((sink) => writeJson(sink, range)));
     }),

@@ -45,7 +45,7 @@ it.each([
   async (format, how) => {
     const pages = fc.array(fc.array(keyValue, { maxLength: 10 }), { maxLength: 4 });
     await fc.assert(
-      fc.asyncProperty(header, pages, fc.boolean(), async (head, parts, hex) => {
+      fc.property(header, pages, fc.boolean(), async (head, parts, hex) => {
         const [whole, inParts] = [output(), output()];
         const kvs = parts.flat();
         const count = BigInt(kvs.length);

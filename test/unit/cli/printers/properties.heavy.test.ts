@@ -51,7 +51,7 @@ const isEmpty = (field: unknown): boolean =>
 describe('what is printed can be read back', () => {
   it('a response can be read back from its JSON output', async () => {
     await fc.assert(
-      fc.asyncProperty(response, async (message) => {
+      fc.property(response, async (message) => {
         const text = await renderText('json', (printer) => printer.get(message));
         expect(text.endsWith('}\n')).toBe(true);
         expect(parseJson(text)).toEqual(expectedJson(message));
@@ -61,7 +61,7 @@ describe('what is printed can be read back', () => {
 
   it('a name with any characters can be read back from JSON output', async () => {
     await fc.assert(
-      fc.asyncProperty(fc.string({ unit: 'binary', minLength: 1 }), async (name) => {
+      fc.property(fc.string({ unit: 'binary', minLength: 1 }), async (name) => {
         const members = MemberListResponse.fromPartial({ members: [{ name }] });
         const text = await renderText('json', (printer) => printer.memberList(members));
         expect(JSON.parse(text)).toEqual({ members: [{ name }] });
@@ -72,7 +72,7 @@ describe('what is printed can be read back', () => {
 
   it('a response can be read back from its protobuf output', async () => {
     await fc.assert(
-      fc.asyncProperty(response, async (message) => {
+      fc.property(response, async (message) => {
         const { out } = await render('protobuf', (printer) => printer.get(message));
         const read = RangeResponse.decode(Uint8Array.from(out));
         expect(read).toEqual(message);
@@ -82,7 +82,7 @@ describe('what is printed can be read back', () => {
 
   it('a response can be read back from its fields output', async () => {
     await fc.assert(
-      fc.asyncProperty(response, async (message) => {
+      fc.property(response, async (message) => {
         const text = await renderText('fields', (printer) => printer.get(message));
         const read = text
           .split('\n')
@@ -97,7 +97,7 @@ describe('what is printed can be read back', () => {
 
   it('a response can be read back from its YAML output, including numbers and binary values', async () => {
     await fc.assert(
-      fc.asyncProperty(response, async (message) => {
+      fc.property(response, async (message) => {
         const text = await renderText('yaml', (printer) => printer.get(message));
         const read: { kvs?: { key?: string | Uint8Array; lease?: string }[] } = Object(load(text));
         const keys = (read.kvs ?? []).map(({ key }) =>

@@ -45,8 +45,8 @@ describe('Sink', () => {
     someBytes.map((line) => ({ line })),
   );
 
-  it('the output buffer writes everything in order, wherever its chunks end', () => {
-    fc.assert(
+  it('the output buffer writes everything in order, wherever its chunks end', async () => {
+    await fc.assert(
       fc.property(fc.array(piece, { maxLength: 12 }), (pieces) => {
         const { chunks, expected } = gather(pieces);
         expect(Buffer.concat(chunks).equals(expected)).toBe(true);

@@ -41,8 +41,8 @@ describe('wrap', () => {
       expect(wrap(text, width)).toEqual(lines));
   }
 
-  it('wrapping removes only the spaces at which it breaks lines', () => {
-    fc.assert(
+  it('wrapping removes only the spaces at which it breaks lines', async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: 'binary', maxLength: 40 }), fc.integer({ min: 1, max: 12 }), (text, width) => {
         const clean = text.replaceAll('\n', '');
         expect(wrap(clean, width).join('').replaceAll(/\s/g, '')).toBe(clean.replaceAll(/\s/g, ''));
@@ -96,8 +96,8 @@ describe('fit', () => {
     .tuple(fc.integer({ min: 1, max: 30 }), fc.integer({ min: 1, max: 30 }), fc.integer({ min: 0, max: 200 }))
     .map(([title, word, cell]) => ({ title: Math.max(title, word), titleWord: word, cell }));
 
-  it('a fitted table shows every column within the available width', () => {
-    fc.assert(
+  it('a fitted table shows every column within the available width', async () => {
+    await fc.assert(
       fc.property(
         fc.array(column, { minLength: 1, maxLength: 16 }),
         fc.integer({ min: 9, max: 240 }),
@@ -177,12 +177,12 @@ describe('draw', () => {
 `);
   });
 
-  it('a table fits any terminal width, whatever its cells contain', () => {
+  it('a table fits any terminal width, whatever its cells contain', async () => {
     const cell = fc.string({ unit: 'grapheme-ascii', maxLength: 60 });
     const rows = fc
       .array(fc.tuple(cell, cell, cell), { maxLength: 4 })
       .map((tuples) => tuples.map((row) => Array.from(row)));
-    fc.assert(
+    await fc.assert(
       fc.property(rows, fc.integer({ min: 12, max: 120 }), (drawn, columns) => {
         const text = draw({ head: ['FIRST', 'SECOND TITLE', 'THIRD'], rows: drawn }, columns);
         for (const line of text.split('\n')) expect(displayWidth(line)).toBeLessThanOrEqual(columns);

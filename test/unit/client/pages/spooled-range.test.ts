@@ -32,9 +32,9 @@ const receive = (frames: readonly Uint8Array[], maxBytes = Infinity): Promise<Pa
 
 const frameOf = (...sizes: number[]): Uint8Array => encodeFrame(encoded(sizes), Infinity);
 
-it('a spooled response has the same content as the message, wherever its chunks end', () => {
+it('a spooled response has the same content as the message, wherever its chunks end', async () => {
   const sizes = fc.array(fc.nat(300), { maxLength: 30 });
-  fc.assert(
+  await fc.assert(
     fc.property(sizes, fc.integer({ min: 1, max: 400 }), fc.nat(500), fc.boolean(), (values, chunk, memory, more) => {
       const message = encoded(values, more);
       const spool = new Spool(memorySpool(memory));

@@ -11,7 +11,7 @@ it("a process can use TLS after it has read a certificate's common name", async 
     console.log(commonNameOf(certificatesOf(${JSON.stringify(cert)})[0]));
     (await import('node:tls')).createSecureContext();`;
   const { exitCode, stdout } = await run({
-    argv: [process.execPath, '--import', 'tsx', '--input-type=module', '-e', script],
+    argv: [process.execPath, '--input-type=module', '-e', script],
   });
   expect([exitCode, String(stdout)]).toEqual([0, 'first\n']);
 });

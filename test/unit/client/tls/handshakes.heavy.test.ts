@@ -244,7 +244,7 @@ describe('a socket in the file system', () => {
     const server = http2.createSecureServer(pair);
     const path = await listen(server, join(directory, 'localhost:1'));
     const hosts: unknown[] = [];
-    server.on('stream', (stream, headers) => {
+    server.on('stream', (stream: http2.ServerHttp2Stream, headers) => {
       hosts.push(headers[':authority']);
       stream.respond(
         { ':status': 200, 'content-type': 'application/grpc', 'grpc-status': '12', 'grpc-message': 'reached' },
@@ -261,7 +261,7 @@ describe('a socket in the file system', () => {
 it("the client skips verifying the server's certificate if asked to", async () => {
   const pair = await authority.issue({ commonName: 'etcd', hosts: ['etcd.example.com'], expired: true });
   const server = http2.createSecureServer(pair);
-  server.on('stream', (stream) => {
+  server.on('stream', (stream: http2.ServerHttp2Stream) => {
     stream.respond(
       { ':status': 200, 'content-type': 'application/grpc', 'grpc-status': '12', 'grpc-message': 'reached' },
       { endStream: true },

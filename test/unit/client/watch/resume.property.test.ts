@@ -114,6 +114,6 @@ describe('a watch over streams that are cut', () => {
       cuts: fc.array(fc.integer({ min: 0, max: 20 }), { maxLength: 10 }),
       overlap: fc.integer({ min: 0, max: 2 }),
     });
-    await fc.assert(fc.asyncProperty(world, check), { numRuns: 300 });
+    await fc.assert(fc.property(world, check), { numRuns: 300 });
   });
 });

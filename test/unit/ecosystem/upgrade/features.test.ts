@@ -7,9 +7,7 @@ import { type Feature, SINCE } from '../../../../src/protocol/wire/releases.ts';
 
 /** `everyStep` is the code of an obstacle that depends on how a release was built, and so applies to each step. */
 type Handling =
-  | { readonly rule: RuleName }
-  | { readonly everyStep: 'certificate-outdated' }
-  | { readonly none: string };
+  { readonly rule: RuleName } | { readonly everyStep: 'certificate-outdated' } | { readonly none: string };
 
 const ADDED = { none: 'it adds a request, field or flag, which existing clients and definitions do not use' };
 const REPAIRED = { none: 'it repairs a fault, and the advised release of each series has the repair' };

@@ -95,7 +95,7 @@ describe('a disk in memory', () => {
     expect(() => file.size()).toThrow(expect.objectContaining({ code: 'EBADF' }));
   });
 
-  it('after random writes and truncations, an in-memory file has the same content as a plain byte array', () => {
+  it('after random writes and truncations, an in-memory file has the same content as a plain byte array', async () => {
     const step = fc.oneof(
       fc.record({
         kind: fc.constant('write' as const),
@@ -104,7 +104,7 @@ describe('a disk in memory', () => {
       }),
       fc.record({ kind: fc.constant('cut' as const), size: fc.nat(200_000) }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 8 }), (steps) => {
         const file = new MemoryFiles().open('/file', 'create');
         let model = Buffer.alloc(0);

@@ -5,7 +5,7 @@ import { KeyIds } from '../../../../src/offline/rescue/key-ids.ts';
 
 const bytes = fc.uint8Array({ maxLength: 3, max: 3 });
 
-it('KeyIds assigns ids and scans ranges like a sorted list', () => {
+it('KeyIds assigns ids and scans ranges like a sorted list', async () => {
   const property = fc.property(fc.array(fc.tuple(bytes, fc.option(bytes)), { maxLength: 40 }), (steps) => {
     const ids = new KeyIds();
     const known: Buffer[] = [];
@@ -21,7 +21,7 @@ it('KeyIds assigns ids and scans ranges like a sorted list', () => {
       expect(found).toEqual(inRange.sort((a, b) => a.compare(b)).map(idOf));
     }
   });
-  fc.assert(property, { seed: 1 });
+  await fc.assert(property, { seed: 1 });
 });
 
 it('KeyIds keeps its ids and keys while it grows, including a key that is larger than a chunk', () => {

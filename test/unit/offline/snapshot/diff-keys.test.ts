@@ -1,4 +1,4 @@
-import { array, asyncProperty, assert as check, constantFrom, dictionary, nat } from 'fast-check';
+import { array, property, assert as check, constantFrom, dictionary, nat } from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { prefixRange } from '../../../../src/base/index.ts';
 import { openDatabase } from '../../../../src/storage/bbolt/index.ts';
@@ -52,7 +52,7 @@ describe('two databases', () => {
 
   it('a diff of any database with itself is empty', async () => {
     await check(
-      asyncProperty(anyHistory, async (history) => {
+      property(anyHistory, async (history) => {
         expect(await differences(history, history)).toEqual([]);
       }),
       { numRuns: 50 },
@@ -63,7 +63,7 @@ describe('two databases', () => {
     const value = constantFrom('', 'a', 'b');
     const keys = dictionary(nat({ max: 60 }).map(String), value);
     await check(
-      asyncProperty(keys, keys, array(nat({ max: 60 })), async (one, other, deleted) => {
+      property(keys, keys, array(nat({ max: 60 })), async (one, other, deleted) => {
         const [first, second] = [historyOf(one), historyOf(other)];
         for (const key of deleted) second.commit([[String(key), undefined]]);
         const rest: Record<string, string> = { ...other };

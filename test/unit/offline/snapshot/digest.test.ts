@@ -8,8 +8,8 @@ import { matchesInThread } from '../../../../src/offline/snapshot/verify/digest-
 import { temporaryFolder } from '../../../support/temporary-folder.ts';
 
 describe('a trailing digest', () => {
-  it('TrailingDigest separates the last 32 bytes and hashes all earlier bytes, however the input is chunked', () => {
-    assert(
+  it('TrailingDigest separates the last 32 bytes and hashes all earlier bytes, however the input is chunked', async () => {
+    await assert(
       property(array(uint8Array({ maxLength: 100 })), (chunks) => {
         const digest = new TrailingDigest();
         for (const chunk of chunks) digest.update(chunk);

@@ -1,4 +1,4 @@
-import { assert, asyncProperty } from 'fast-check';
+import { assert, property } from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { crc32c } from '../../../../src/base/crc32c.ts';
 import { hashKv } from '../../../../src/offline/snapshot/read/hash-kv.ts';
@@ -12,7 +12,7 @@ const PATH = '/db';
 describe('the hash of a key space', () => {
   it("hashKv matches etcd's definition of the hash at every revision of any history", async () => {
     await assert(
-      asyncProperty(anyHistory, async (history) => {
+      property(anyHistory, async (history) => {
         const files = history.write(PATH);
         const { compactRevision, revision } = history;
         expect(await hashKv(PATH, 0n, { files })).toEqual({

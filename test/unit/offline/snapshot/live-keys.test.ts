@@ -1,4 +1,4 @@
-import { assert, asyncProperty, constantFrom, nat } from 'fast-check';
+import { assert, property, constantFrom, nat } from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { allKeys, type KeyRange, prefixRange } from '../../../../src/base/index.ts';
 import { openDatabase } from '../../../../src/storage/bbolt/index.ts';
@@ -64,7 +64,7 @@ const range = constantFrom<KeyRange>(
 describe('the keys at a revision', () => {
   it('liveKeys returns the newest record of each key in order, for any memory budget', async () => {
     await assert(
-      asyncProperty(
+      property(
         anyHistory,
         range,
         nat({ max: 100 }),

@@ -1,4 +1,4 @@
-import { assert, asyncProperty } from 'fast-check';
+import { assert, property } from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { crc32c } from '../../../../src/base/crc32c.ts';
 import { BulkWriter, openDatabase, runSteps } from '../../../../src/storage/bbolt/index.ts';
@@ -79,7 +79,7 @@ describe('the status of a snapshot', () => {
 
   it('snapshot status counts the same keys as individual lookups do, for any history', async () => {
     await assert(
-      asyncProperty(anyHistory, async (history) => {
+      property(anyHistory, async (history) => {
         const files = history.write(PATH);
         expect((await snapshotStatus(PATH, { files })).liveKeys).toBe(history.liveKeys.length);
         const bucket = openDatabase(PATH, files).bucket('key')!;

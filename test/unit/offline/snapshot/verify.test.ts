@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { assert, asyncProperty, nat } from 'fast-check';
+import { assert, property, nat } from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { verifySnapshot } from '../../../../src/offline/snapshot/verify/verify.ts';
 import type { MemoryFiles } from '../../../support/fakes/memory-files.ts';
@@ -81,7 +81,7 @@ describe('verifying a snapshot', () => {
 
   it('snapshot verify finds no problem in any valid history', async () => {
     await assert(
-      asyncProperty(anyHistory, async (history) => {
+      property(anyHistory, async (history) => {
         const { problems, digest } = await verifySnapshot(PATH, { files: history.write(PATH) });
         expect({ problems, digest }).toEqual({ problems: [], digest: 'absent' });
       }),
@@ -98,7 +98,7 @@ describe('verifying a snapshot', () => {
   it('snapshot verify detects any flipped bit by the digest', async () => {
     const whole = withDigest(sample().write(PATH, sound)).bytes(PATH);
     await assert(
-      asyncProperty(nat({ max: whole.length * 8 - 1 }), async (bit) => {
+      property(nat({ max: whole.length * 8 - 1 }), async (bit) => {
         const files = sample().write(PATH, sound);
         const bytes = whole.slice();
         bytes[bit >> 3] = (bytes[bit >> 3] ?? 0) ^ (1 << (bit & 7));

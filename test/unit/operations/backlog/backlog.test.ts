@@ -15,7 +15,7 @@ function spaceWith(roomBytes = 1e9) {
   return { space: new BacklogSpace(machine.space, limits), open: machine.open, fileBytes, machine };
 }
 
-it('a backlog returns any records in order, and frees all its space when it is cleared', () => {
+it('a backlog returns any records in order, and frees all its space when it is cleared', async () => {
   const steps = fc.array(fc.option(fc.nat(400), { freq: 3 }), { size: 'large' });
   const property = fc.property(steps, (sizes) => {
     const { space, open } = spaceWith();
@@ -28,7 +28,7 @@ it('a backlog returns any records in order, and frees all its space when it is c
     backlog.clear();
     expect([backlog.shift(), space.memoryBytes, space.diskBytes, open.size]).toEqual([undefined, 0, 0, 0]);
   });
-  fc.assert(property, { numRuns: 40 });
+  await fc.assert(property, { numRuns: 40 });
 });
 
 it('the files of a backlog do not grow while its consumer stays behind by the same amount', () => {

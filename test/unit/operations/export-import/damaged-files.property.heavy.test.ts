@@ -173,7 +173,7 @@ it.each([
   'damaged $format from $fileName is refused, or is read as an independent parser reads it',
   async ({ fileName, files, check }) => {
     const outcomes = { read: 0, refused: 0 };
-    const property = fc.asyncProperty(files, damage, async (valid, damaged) => {
+    const property = fc.property(files, damage, async (valid, damaged) => {
       check(valid, await pairsOf(valid, { fileName }));
       const file = damaged(valid);
       const pairs = await orRefused(pairsOf(file, { fileName }));

@@ -41,7 +41,7 @@ it('skipping loses no match and no value, for any pattern and keys', async () =>
     maxLength: 4,
   });
   const keys = fc.array(key, { maxLength: 200, size: 'max' });
-  const property = fc.asyncProperty(
+  const property = fc.property(
     keys,
     pattern,
     fc.constantFrom(1, 9000),

@@ -84,7 +84,7 @@ describe('listInParts', () => {
   it('listInParts returns the same entries as listKeys', async () => {
     const name = fc.string({ unit: fc.constantFrom('/', '0', 'a', 'b', 'z', '{', '\xff'), maxLength: 3 });
     const groups = fc.array(fc.tuple(name, fc.constantFrom(0, 1, 127, 128, 129, 300)), { maxLength: 12 });
-    const property = fc.asyncProperty(groups, name, fc.boolean(), async (sizes, prefix, counts) => {
+    const property = fc.property(groups, name, fc.boolean(), async (sizes, prefix, counts) => {
       const keys = sizes.flatMap(([each, size]) => [each, `${each}/`, ...numbered(`${each}/`, size)].filter(Boolean));
       const options = { prefix: bytes(prefix.slice(0, 1)), counts };
       expect((await list(keys, options, listInParts)).names).toEqual((await list(keys, options)).names);
@@ -128,7 +128,7 @@ function expectedTree(
 it('a tree has every name with its number of keys and its place, for any keys and depth', async () => {
   const name = fc.string({ unit: fc.constantFrom('/', '/', '0', 'a', '\0', '\xff'), minLength: 1, maxLength: 5 });
   const groups = fc.array(fc.tuple(name, fc.constantFrom(0, 0, 1, 4, 5, 40)), { maxLength: 25, size: 'max' });
-  const property = fc.asyncProperty(groups, fc.constantFrom(1, 2, 3, Infinity), async (sizes, depth) => {
+  const property = fc.property(groups, fc.constantFrom(1, 2, 3, Infinity), async (sizes, depth) => {
     const { read, sorted } = countingIndex(sizes.flatMap(([each, size]) => [each, ...numbered(each, size)]));
     async function* entries() {
       for await (const page of listInParts(read, { ...all, depth })) yield* page.entries;

@@ -21,7 +21,7 @@ export async function serveHttp2(behave: Behaviour, options: http2.ServerOptions
   const sessions: ServerHttp2Session[] = [];
   server.on('session', (session) => sessions.push(session));
   server.on('sessionError', () => {});
-  server.on('stream', (stream, headers) => {
+  server.on('stream', (stream: http2.ServerHttp2Stream, headers) => {
     stream.on('error', () => {});
     behave(stream, headers);
   });

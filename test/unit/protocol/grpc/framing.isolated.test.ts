@@ -29,8 +29,8 @@ describe('framing', () => {
     expect([...long.subarray(0, FRAME_HEADER_BYTES)]).toEqual([0, 0, 1, 2, 3]);
   });
 
-  it('the deframer yields the same messages however the bytes are split', () => {
-    fc.assert(
+  it('the deframer yields the same messages however the bytes are split', async () => {
+    await fc.assert(
       fc.property(fc.array(message, { maxLength: 8 }), fc.array(fc.nat(), { maxLength: 30 }), (messages, places) => {
         const bytes = Buffer.concat(messages.map((each) => encodeFrame(each, NO_LIMIT)));
         const { messages: found, deframer } = deframe(cut(bytes, places));
@@ -40,8 +40,8 @@ describe('framing', () => {
     );
   });
 
-  it('the deframer knows whether a truncated stream ended between messages', () => {
-    fc.assert(
+  it('the deframer knows whether a truncated stream ended between messages', async () => {
+    await fc.assert(
       fc.property(fc.array(message, { minLength: 1, maxLength: 5 }), fc.nat(), (messages, place) => {
         const frames = messages.map((each) => encodeFrame(each, NO_LIMIT));
         const bytes = Buffer.concat(frames);

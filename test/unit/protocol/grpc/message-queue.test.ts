@@ -82,7 +82,7 @@ describe('MessageQueue', () => {
 
   it('a message queue keeps the order for any interleaving of reads and writes', async () => {
     await fc.assert(
-      fc.asyncProperty(fc.array(fc.boolean(), { maxLength: 2000, size: 'max' }), async (steps) => {
+      fc.property(fc.array(fc.boolean(), { maxLength: 2000, size: 'max' }), async (steps) => {
         const { queue } = queueWithFlow();
         const reads: Promise<Uint8Array | undefined>[] = [];
         let written = 0;

@@ -74,9 +74,9 @@ describe('received metadata', () => {
     expect(readMetadata({ 'x-bin': text })).toEqual({});
   });
 
-  it('metadata is received exactly as it was sent', () => {
+  it('metadata is received exactly as it was sent', async () => {
     const name = fc.stringMatching(/^x[a-z0-9_.-]{0,10}$/).filter((each) => !each.endsWith('-bin'));
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.dictionary(name, fc.stringMatching(/^[ -~]{0,20}$/)),
         fc.dictionary(name, fc.uint8Array()),

@@ -11,8 +11,8 @@ describe('encodePercent', () => {
     ['\x7f', '%7F'],
   ])('encodePercent encodes %j correctly', (message, encoded) => expect(encodePercent(message)).toBe(encoded));
 
-  it('decodePercent reverses encodePercent for any text', () => {
-    assert(
+  it('decodePercent reverses encodePercent for any text', async () => {
+    await assert(
       property(string({ unit: 'grapheme' }), (message) => {
         expect(encodePercent(message)).toMatch(/^[\x20-\x7e]*$/);
         expect(decodePercent(encodePercent(message))).toBe(message);
@@ -36,8 +36,8 @@ describe('decodePercent', () => {
     expect(decodePercent(text)).toBe(decoded);
   });
 
-  it('decodePercent reverses standard percent-encoding', () => {
-    assert(
+  it('decodePercent reverses standard percent-encoding', async () => {
+    await assert(
       property(string({ unit: 'grapheme' }), (text) => {
         expect(decodePercent(encodeURIComponent(text))).toBe(text);
       }),

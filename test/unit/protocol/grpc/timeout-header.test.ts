@@ -21,9 +21,9 @@ describe('formatTimeout', () => {
     expect(formatTimeout(timeoutMs)).toBe(header);
   });
 
-  it('a grpc-timeout header has at most eight digits and is never shorter than the timeout', () => {
+  it('a grpc-timeout header has at most eight digits and is never shorter than the timeout', async () => {
     const perMs: Record<string, number> = { u: 1000, m: 1, S: 1 / 1000, M: 1 / 60_000, H: 1 / 3_600_000 };
-    assert(
+    await assert(
       property(double({ min: 0, max: 1e13, noNaN: true }), (timeoutMs) => {
         const [, digits, unit] = /^(\d{1,8})([umSMH])$/.exec(formatTimeout(timeoutMs))!;
         expect(Number(digits) / perMs[unit!]!).toBeGreaterThanOrEqual(timeoutMs * (1 - 1e-9));
@@ -51,8 +51,8 @@ describe('parseTimeout', () => {
     (header) => expect(parseTimeout(header)).toBeUndefined(),
   );
 
-  it('converting a timeout to a grpc-timeout header and back never shortens the timeout', () => {
-    assert(
+  it('converting a timeout to a grpc-timeout header and back never shortens the timeout', async () => {
+    await assert(
       property(double({ min: 0, max: 1e12, noNaN: true }), (timeoutMs) => {
         expect(parseTimeout(formatTimeout(timeoutMs))).toBeGreaterThanOrEqual(timeoutMs * (1 - 1e-9));
       }),

@@ -9,7 +9,7 @@ const read = (type: string, text: string): Record<string, unknown> =>
   messageFromJson(`etcdserverpb.${type}`, Buffer.from(text).toString('latin1'));
 
 describe('a message as JSON', () => {
-  it('a message that is written as JSON is read back unchanged', () => {
+  it('a message that is written as JSON is read back unchanged', async () => {
     const int64 = fc.bigInt({ min: -(2n ** 63n), max: 2n ** 63n - 1n });
     const request = fc.record({
       key: fc.uint8Array(),
@@ -21,7 +21,7 @@ describe('a message as JSON', () => {
       serializable: fc.boolean(),
       keys_only: fc.boolean(),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(request, (fields) => {
         const message = RangeRequest.fromPartial(fields);
         const text = messageToJson('etcdserverpb.RangeRequest', message);

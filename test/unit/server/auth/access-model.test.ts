@@ -47,7 +47,7 @@ const step = fc.record({
   requests: fc.array(fc.constantFrom(...REQUESTS), { minLength: 6, maxLength: 6 }),
 });
 
-it('after any grants and revocations, a request is permitted exactly if each of its keys has each access that it needs', () => {
+it('after any grants and revocations, a request is permitted exactly if each of its keys has each access that it needs', async () => {
   const property = fc.property(fc.array(step, { maxLength: 20 }), (steps) => {
     const world = enabledWorld();
     // Each range has a role of its own, so that a second grant for a range always replaces the first grant.
@@ -69,5 +69,5 @@ it('after any grants and revocations, a request is permitted exactly if each of 
       );
     }
   });
-  fc.assert(property, { numRuns: 60 });
+  await fc.assert(property, { numRuns: 60 });
 });

@@ -124,9 +124,9 @@ function restarted(buckets: MemoryBuckets): AuthWorld {
 }
 
 describe('members that apply the same log [inv 39]', () => {
-  it('members that apply the same auth entries reach the same results and state, even after a restart or a snapshot', () => {
+  it('members that apply the same auth entries reach the same results and state, even after a restart or a snapshot', async () => {
     const entries = fc.array(entry, { minLength: 1, maxLength: 60, size: 'max' });
-    fc.assert(
+    await fc.assert(
       fc.property(entries, fc.nat(59), (log, at) => {
         const one = authWorld();
         let [two, three] = [authWorld(), authWorld()];

@@ -97,8 +97,8 @@ describe('KeyRanges [inv 38]', () => {
   const isIn = (text: string, [from, end = '']: Range): boolean =>
     end === '' ? text === from : text >= from && (end === '\0' || text < end);
 
-  it('permissions cover a key range only if every key in the range is granted by some permission', () => {
-    fc.assert(
+  it('permissions cover a key range only if every key in the range is granted by some permission', async () => {
+    await fc.assert(
       fc.property(fc.array(range, { maxLength: 8 }), range, (granted, asked) => {
         fc.pre(asked[1] === undefined || asked[1] === '\0' || asked[0] < asked[1]);
         const all = universe.filter((text) => isIn(text, asked));
@@ -112,8 +112,8 @@ describe('KeyRanges [inv 38]', () => {
     );
   });
 
-  it('the order in which permissions were granted does not affect which key ranges they cover', () => {
-    fc.assert(
+  it('the order in which permissions were granted does not affect which key ranges they cover', async () => {
+    await fc.assert(
       fc.property(fc.array(range, { maxLength: 8 }), range, (granted, [from, end = '']) => {
         const there = ranges(granted).covers(bytes(from), bytes(end));
         expect(ranges(granted.toReversed()).covers(bytes(from), bytes(end))).toBe(there);

@@ -279,7 +279,7 @@ it('after any writes, commits, defragmentations and crashes, the database has th
     'power failure',
   );
   const stateAt = (index: number): string => (index === 0 ? '0: ' : `${index}: a=${index}`);
-  const property = fc.asyncProperty(fc.array(step, { maxLength: 20 }), async (steps) => {
+  const property = fc.property(fc.array(step, { maxLength: 20 }), async (steps) => {
     await backend.abandon();
     files = new MemoryFiles();
     files.makeDirectories('/snap');

@@ -18,11 +18,11 @@ describe('an image', () => {
     const meta: Capture = new Map([['meta', [[Buffer.from('m'), Buffer.from('1')] as const]]]);
     const file = new MemoryFiles().open('/image', 'create');
     let pauses = 0;
-    for (const steps = writeImage(file, [capture(records), meta]); steps.next().done !== true; ) pauses += 1;
+    for (const steps = writeImage(file, [capture(records), meta]); steps.next().done !== true;) pauses += 1;
     expect(pauses).toBe(records.length + 1);
     const database = new Database(file);
     const checker = new Checker(database);
-    for (const steps = checker.run(); steps.next().done !== true; );
+    for (const steps = checker.run(); steps.next().done !== true;);
     expect(checker.problems.messages).toEqual([]);
     for (const bucket of BUCKETS) expect(database.bucket(bucket)).toBeDefined();
     const reader = readDatabase(file);

@@ -50,8 +50,8 @@ describe('DeadlineQueue', () => {
     expect(queue.size).toBe(3);
   });
 
-  it('DeadlineQueue behaves like a sorted list', () => {
-    fc.assert(
+  it('DeadlineQueue behaves like a sorted list', async () => {
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 100 }), (steps) => {
         const queue = new DeadlineQueue();
         const model = new Map<bigint, number>();

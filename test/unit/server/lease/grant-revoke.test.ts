@@ -109,8 +109,8 @@ describe('attach and detach', () => {
     expect(buckets.writes).toBe(before);
   });
 
-  it('a lease distinguishes its keys by their bytes, not by array identity or decoded text', () => {
-    fc.assert(
+  it('a lease distinguishes its keys by their bytes, not by array identity or decoded text', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.uint8Array({ maxLength: 4 })), fc.array(fc.uint8Array({ maxLength: 4 })), (on, off) => {
         const { lessor } = lessorWorld();
         lessor.grant(1n, 60n);

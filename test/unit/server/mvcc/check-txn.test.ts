@@ -86,7 +86,7 @@ describe('overlaps', () => {
     }
   });
 
-  it('[inv 17] operations on the same nesting level conflict exactly when they share a key', () => {
+  it('[inv 17] operations on the same nesting level conflict exactly when they share a key', async () => {
     const key = fc.constantFrom('a', 'b', 'c', 'd');
     const op = fc.oneof(
       key.map((k) => ({ op: P(k), puts: [k], deletes: [] as string[] })),
@@ -96,7 +96,7 @@ describe('overlaps', () => {
         deletes: ['a', 'b', 'c', 'd'].filter((each) => (end === '' ? each === k : each >= k && each < end)),
       })),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(op, { maxLength: 5 }), (ops) => {
         const puts = ops.flatMap((each) => each.puts);
         const deletes = new Set(ops.flatMap((each) => each.deletes));

@@ -55,9 +55,9 @@ const fieldsOf = (kv: KeyValue): Parameters<typeof writeKeyValue>[4] => ({
 });
 
 describe('pairs', () => {
-  it('key-values are encoded to the same bytes as by the generated codec, and decoded again', () => {
+  it('key-values are encoded to the same bytes as by the generated codec, and decoded again', async () => {
     const reader = new KeyValueReader();
-    fc.assert(
+    await fc.assert(
       fc.property(pair, fc.nat(5), (kv, start) => {
         const expected = KeyValue.encode(kv).finish();
         expect(keyValueSize(kv.key, kv.value, fieldsOf(kv))).toBe(expected.length);
@@ -76,8 +76,8 @@ describe('pairs', () => {
     );
   });
 
-  it('eventSize equals the encoded size of an event', () => {
-    fc.assert(
+  it('eventSize equals the encoded size of an event', async () => {
+    await fc.assert(
       fc.property(pair, fc.option(pair, { nil: undefined }), fc.constantFrom(0, 1), (kv, prev_kv, type) => {
         const event = Event.fromPartial({ type, kv, ...(prev_kv ? { prev_kv } : {}) });
         expect(eventSize(event)).toBe(
@@ -115,8 +115,8 @@ describe('ranges of keys', () => {
     .tuple(key, fc.option(key, { nil: undefined }))
     .filter(([start, end]) => end === undefined || start < end);
 
-  it('the interval tree finds a range by any key in it, until the range is deleted', () => {
-    fc.assert(
+  it('the interval tree finds a range by any key in it, until the range is deleted', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.tuple(range, fc.boolean()), { maxLength: 40 }), key, (steps, asked) => {
         const tree = new IntervalTree<string>();
         const map = new Map<string, readonly [string, string | undefined]>();
@@ -151,8 +151,8 @@ describe('ranges of keys', () => {
     expect(found).toHaveLength(1);
   });
 
-  it('an interval set contains a key exactly when one of its ranges does', () => {
-    fc.assert(
+  it('an interval set contains a key exactly when one of its ranges does', async () => {
+    await fc.assert(
       fc.property(
         fc.array(range, { maxLength: 8 }),
         fc.array(range, { maxLength: 3 }),

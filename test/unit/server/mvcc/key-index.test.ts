@@ -71,13 +71,13 @@ it('a scan of the key index stops when the visitor returns false', () => {
   expect(seen).toBe(50);
 });
 
-it('the key index behaves like a sorted map', () => {
+it('the key index behaves like a sorted map', async () => {
   const key = fc.string({ unit: fc.constantFrom('a', 'b', '\0', '\xff'), maxLength: 4 });
   const step = fc.oneof(
     { weight: 3, arbitrary: fc.record({ set: key }) },
     { weight: 1, arbitrary: fc.record({ delete: key }) },
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 400, size: 'max' }), key, fc.option(key), (steps, start, end) => {
       const index = new KeyIndex();
       const map = new Map<string, number>();

@@ -140,8 +140,8 @@ class Run {
 }
 
 describe('watches against all that happened', () => {
-  it('[inv 25] [inv 26] [inv 27] [inv 28] [inv 30] every watcher receives each event once and in order, unless it is canceled by a compaction', () => {
-    fc.assert(
+  it('[inv 25] [inv 26] [inv 27] [inv 28] [inv 30] every watcher receives each event once and in order, unless it is canceled by a compaction', async () => {
+    await fc.assert(
       fc.property(fc.array(step, { minLength: 20, maxLength: 80 }), (steps) => {
         const run = new Run();
         for (const each of steps) run.step(each);

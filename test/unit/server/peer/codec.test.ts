@@ -65,8 +65,8 @@ const feed = (decoder: StreamDecoder, stream: Uint8Array, sizes: readonly number
 const joined = (parts: readonly Uint8Array[]): Uint8Array => new Uint8Array(Buffer.concat(parts));
 
 describe('a message between members', () => {
-  it('a raft message is unchanged after encoding and decoding', () => {
-    fc.assert(
+  it('a raft message is unchanged after encoding and decoding', async () => {
+    await fc.assert(
       fc.property(anyMessage, (m) => {
         expect(plain(decodeMessage(encodeMessage(m)))).toEqual(plain(m));
       }),
@@ -120,8 +120,8 @@ describe('a stream', () => {
     ['of appends', appends, () => new AppendStreamEncoder(), () => new AppendStreamDecoder(7n, 8n)],
   ])(
     'the peer stream %s decodes to the same messages however its bytes are split, and heartbeats are skipped',
-    (_, messages, makeEncoder, makeDecoder) => {
-      fc.assert(
+    async (_, messages, makeEncoder, makeDecoder) => {
+      await fc.assert(
         fc.property(messages, fc.array(fc.integer({ min: 1, max: 60 }), { maxLength: 60 }), (sent, sizes) => {
           const encoder = makeEncoder();
           const stream = joined(sent.flatMap((m) => [...encoder.heartbeat(), ...encoder.encode(m)]));

@@ -111,7 +111,7 @@ describe('a listener that refuses a member', () => {
       await new Promise((resolve) =>
         socket
           .on('error', () => {})
-          .on('data', (chunk) => received.push(chunk))
+          .on('data', (chunk: Buffer) => received.push(chunk))
           .on('close', resolve),
       );
       await listeners.close();

@@ -60,8 +60,8 @@ function walk(
 }
 
 describe('a sequence of changes', () => {
-  it('no membership change lets a majority of the old members and a majority of the new members decide independently', () => {
-    fc.assert(
+  it('no membership change lets a majority of the old members and a majority of the new members decide independently', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.array(single, { maxLength: 4 }), { maxLength: 12 }), (changes) => {
         walk(changes, (from, to) => {
           const everybody = [...new Set([...allVoters(from.config.voters), ...allVoters(to.config.voters)])];
@@ -79,8 +79,8 @@ describe('a sequence of changes', () => {
     );
   });
 
-  it('a membership change does not modify the original membership object', () => {
-    fc.assert(
+  it('a membership change does not modify the original membership object', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.array(single, { maxLength: 4 }), { maxLength: 12 }), (changes) => {
         walk(changes, (from, to) => {
           const text = formatConfig(from.config);
@@ -99,8 +99,8 @@ describe('a sequence of changes', () => {
     );
   });
 
-  it('the membership after any sequence of changes can be restored from its ConfState', () => {
-    fc.assert(
+  it('the membership after any sequence of changes can be restored from its ConfState', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.array(single, { maxLength: 4 }), { maxLength: 12 }), (changes) => {
         walk(changes, (_, { config }) => {
           const record = toConfState(config);
@@ -180,10 +180,10 @@ describe('how a change is made', () => {
 });
 
 describe('the encoding', () => {
-  it('every membership change is unchanged after encoding and decoding', () => {
+  it('every membership change is unchanged after encoding and decoding', async () => {
     const v1 = fc.record({ id: uint64, type, nodeId: uint64, context: bytes });
     const v2 = fc.record({ transition, changes: fc.array(fc.record({ type, nodeId: uint64 })), context: bytes });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.oneof(v1, v2), (change) => {
         expect(decodeConfChange(encodeConfChange(change))).toEqual(change);
       }),
@@ -238,8 +238,8 @@ describe('the encoding', () => {
     expect(decode).toThrow(says);
   });
 
-  it('decodeConfChange either decodes arbitrary bytes or throws a RaftError', () => {
-    fc.assert(
+  it('decodeConfChange either decodes arbitrary bytes or throws a RaftError', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 30 }), fc.boolean(), (data, isV2) => {
         try {
           const change = decodeConfChange({ type: isV2 ? 'EntryConfChangeV2' : 'EntryConfChange', data });

@@ -38,13 +38,13 @@ describe('the window of messages in flight', () => {
     expect(window.count).toBe(0);
   });
 
-  it('the inflight window matches a plain list after any operations', () => {
+  it('the inflight window matches a plain list after any operations', async () => {
     const operation = fc.oneof(
       fc.record({ add: fc.integer({ min: 0, max: 50 }) }),
       fc.record({ free: fc.integer({ min: 0, max: 60 }) }),
       fc.constant({ reset: true }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(operation, { maxLength: 60 }), (operations) => {
         const window = new Inflights({ maxMessages: 7, maxBytes: 120 });
         let model: { last: bigint; bytes: number }[] = [];

@@ -121,12 +121,12 @@ describe('a storage in memory', () => {
     expect(made.initialState().confState.voters).toEqual([1n]);
   });
 
-  it('MemoryStorage matches a plain map of entries after any writes', () => {
+  it('MemoryStorage matches a plain map of entries after any writes', async () => {
     const write = fc.oneof(
       fc.record({ at: fc.integer({ min: 0, max: 4 }), count: fc.integer({ min: 1, max: 5 }) }),
       fc.record({ compact: fc.integer({ min: 1, max: 40 }) }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(write, { maxLength: 40 }), (writes) => {
         const made = new MemoryStorage();
         const model = new Map<number, number>();

@@ -127,7 +127,7 @@ describe('the commit index in messages', () => {
 });
 
 describe('what must always hold', () => {
-  it("a follower's match index stays below its next index and never decreases", () => {
+  it("a follower's match index stays below its next index and never decreases", async () => {
     const index = fc.bigInt({ min: 0n, max: 30n });
     const step = fc.oneof(
       fc.record({ ack: index }),
@@ -136,7 +136,7 @@ describe('what must always hold', () => {
       fc.record({ become: fc.constantFrom('probe' as const, 'replicate' as const) }),
       fc.record({ snapshot: index }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 40 }), (steps) => {
         const pr = progress(0n, 1n);
         for (const s of steps) {

@@ -39,8 +39,8 @@ function ways(voters: MajorityConfig, cast: ReadonlyMap<bigint, boolean>): VoteR
 }
 
 describe('a majority', () => {
-  it('the committed index is the highest index that more than half of the voters have acknowledged', () => {
-    fc.assert(
+  it('the committed index is the highest index that more than half of the voters have acknowledged', async () => {
+    await fc.assert(
       fc.property(config, indexes, (voters, acked) => {
         fc.pre(voters.size > 0);
         expect(majorityCommitted(voters, (id) => acked.get(id))).toBe(committedByCounting(voters, acked));
@@ -48,8 +48,8 @@ describe('a majority', () => {
     );
   });
 
-  it('the committed index never decreases when a voter acknowledges more', () => {
-    fc.assert(
+  it('the committed index never decreases when a voter acknowledges more', async () => {
+    await fc.assert(
       fc.property(config, indexes, fc.bigInt({ min: 1n, max: 12n }), (voters, acked, id) => {
         const more = new Map(acked).set(id, (acked.get(id) ?? 0n) + 5n);
         const before = majorityCommitted(voters, (voter) => acked.get(voter));
@@ -58,8 +58,8 @@ describe('a majority', () => {
     );
   });
 
-  it('a vote is decided as soon as its outcome is certain, and not before', () => {
-    fc.assert(
+  it('a vote is decided as soon as its outcome is certain, and not before', async () => {
+    await fc.assert(
       fc.property(config, votes, (voters, cast) => {
         fc.pre(voters.size > 0);
         expect(majorityVote(voters, cast)).toBe(ways(voters, cast));
@@ -74,8 +74,8 @@ describe('a majority', () => {
 });
 
 describe('a joint quorum', () => {
-  it('a joint quorum commits only the entries that both majorities have acknowledged', () => {
-    fc.assert(
+  it('a joint quorum commits only the entries that both majorities have acknowledged', async () => {
+    await fc.assert(
       fc.property(joint, indexes, (both, acked) => {
         const half = (voters: MajorityConfig) => majorityCommitted(voters, (id) => acked.get(id));
         const [a, b] = [half(both.incoming), half(both.outgoing)];
@@ -84,8 +84,8 @@ describe('a joint quorum', () => {
     );
   });
 
-  it('a joint vote is won if both majorities win, and lost if either loses', () => {
-    fc.assert(
+  it('a joint vote is won if both majorities win, and lost if either loses', async () => {
+    await fc.assert(
       fc.property(joint, votes, (both, cast) => {
         const halves = [majorityVote(both.incoming, cast), majorityVote(both.outgoing, cast)];
         const expected = halves.includes('lost') ? 'lost' : halves.includes('pending') ? 'pending' : 'won';
@@ -94,8 +94,8 @@ describe('a joint quorum', () => {
     );
   });
 
-  it('two candidates cannot both win a joint vote', () => {
-    fc.assert(
+  it('two candidates cannot both win a joint vote', async () => {
+    await fc.assert(
       fc.property(joint, votes, (both: JointConfig, forOne) => {
         fc.pre(allVoters(both).size > 0);
         const forTheOther = new Map([...allVoters(both)].map((id) => [id, forOne.get(id) !== true]));

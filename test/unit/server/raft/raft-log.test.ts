@@ -47,9 +47,9 @@ describe('reading across storage and memory', () => {
     },
   );
 
-  it('a slice of the raft log is limited by size in the same way for stored and unstable entries', () => {
+  it('a slice of the raft log is limited by size in the same way for stored and unstable entries', async () => {
     const sizes = fc.array(fc.integer({ min: 0, max: 40 }), { minLength: 1, maxLength: 12 });
-    fc.assert(
+    await fc.assert(
       fc.property(sizes, fc.nat(12), fc.nat(200), (weights, cut, maxBytes) => {
         const all = weights.map((weight, i) => entry(i + 1, 1, weight));
         const storage = new MemoryStorage();

@@ -36,7 +36,7 @@ function written(sizes: readonly number[]): Uint8Array {
 }
 
 describe('a database that is produced in order', () => {
-  it('a streamed database has the same bytes as a database that is written to a file', () => {
+  it('a streamed database has the same bytes as a database that is written to a file', async () => {
     const hasSameBytes = property(anyTree, (tree) => {
       const plan = new BulkPlan();
       writeTree(plan, tree);
@@ -44,7 +44,7 @@ describe('a database that is produced in order', () => {
       writeTree(stream, tree);
       expect(Buffer.concat([...stream.finish()]).equals(fileWith(tree).bytes(PATH))).toBe(true);
     });
-    assert(hasSameBytes, { numRuns: 100 });
+    await assert(hasSameBytes, { numRuns: 100 });
   });
 
   it.each([

@@ -38,8 +38,8 @@ describe('a file written in one pass', () => {
     expect(bytes.readBigUInt64LE(1024 + 16 + 48)).toBe(1n);
   });
 
-  it('the bulk writer turns any tree of buckets into a database that passes the integrity check', () => {
-    assert(
+  it('the bulk writer turns any tree of buckets into a database that passes the integrity check', async () => {
+    await assert(
       property(anyTree, anyOptions, (tree, options) => {
         const database = databaseOf(fileWith(tree, options));
         expect(problemsOf(database)).toEqual([]);

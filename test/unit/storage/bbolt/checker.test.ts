@@ -206,7 +206,7 @@ describe('the checker', () => {
     file.setMeta({ freelistPage: undefined });
     expect(problemsOf(file.open())).toEqual([]);
     const checker = new Checker(file.open());
-    for (const steps = checker.run(); !steps.next().done; );
+    for (const steps = checker.run(); !steps.next().done;);
     expect([...checker.reachable.missing()]).toEqual([7]);
     expect(checker.pagesSeen).toBe(7);
   });
@@ -221,7 +221,7 @@ describe('the checker', () => {
       bucket: (name: Buffer) => visit(`${path}/${name.toString('hex')}`),
     });
     const checker = new Checker(databaseOf(fileWith(tree, { pageSize: 1024 })));
-    for (const steps = checker.run(visit('')); !steps.next().done; );
+    for (const steps = checker.run(visit('')); !steps.next().done;);
     expect(seen).toEqual([
       ...Object.keys(KEYS)
         .sort()
@@ -239,7 +239,7 @@ describe('the checker', () => {
     );
     for (let id = 2; id < file.meta.pageCount; id++) if (file.page(id).readUInt16LE(8) === 2) scramble(file, id);
     const checker = new Checker(file.open());
-    for (const steps = checker.run(); !steps.next().done; );
+    for (const steps = checker.run(); !steps.next().done;);
     expect(checker.problems.count).toBeGreaterThan(2000);
     expect(checker.problems.messages).toHaveLength(1000);
   });

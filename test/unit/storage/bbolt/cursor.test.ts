@@ -12,8 +12,8 @@ function bucketWith(keys: Tree, options = {}): Bucket {
 const count = (page: number): number => (page === 4 ? 16 : 22);
 
 describe('a cursor', () => {
-  it('seek moves a cursor to the first key that is not less than the given key', () => {
-    assert(
+  it('seek moves a cursor to the first key that is not less than the given key', async () => {
+    await assert(
       property(anyKeys, array(anyKey), anyOptions, (keys, sought, options) => {
         const bucket = bucketWith(keys, options);
         const sorted = Object.keys(keys).sort();

@@ -78,7 +78,7 @@ describe('runSteps', () => {
 
 /** Gives up after 30 seconds, because the test's own timeout cannot fire while the event loop is blocked. */
 function* busyUntil(isDone: () => boolean): Generator<void, string> {
-  for (const until = performance.now() + 30_000; !isDone() && performance.now() < until; ) yield;
+  for (const until = performance.now() + 30_000; !isDone() && performance.now() < until;) yield;
   return isDone() ? 'done' : 'gave up';
 }
 

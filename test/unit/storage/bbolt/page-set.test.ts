@@ -3,8 +3,8 @@ import { describe, expect, it } from 'vitest';
 import { PageSet } from '../../../../src/storage/bbolt/index.ts';
 
 describe('PageSet', () => {
-  it('PageSet behaves like a set of the ids below its limit', () => {
-    assert(
+  it('PageSet behaves like a set of the ids below its limit', async () => {
+    await assert(
       property(nat({ max: 200 }), array(nat({ max: 250 })), (limit, ids) => {
         const set = new PageSet(limit);
         const model = new Set<number>();

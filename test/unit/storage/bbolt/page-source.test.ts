@@ -23,12 +23,12 @@ function pattern(length: number): Buffer {
 }
 
 describe('PageSource', () => {
-  it("PageSource returns the file's bytes, in whatever order they are read", () => {
+  it("PageSource returns the file's bytes, in whatever order they are read", async () => {
     const bytes = pattern(CHUNK * 5 + 1000);
     const { file } = openBytes(bytes);
     const source = new PageSource(file, bytes.length);
     const length = constantFrom(1, 80, 1024, 4096, CHUNK - 1, CHUNK, CHUNK + 1, CHUNK * 2 + 5);
-    assert(
+    await assert(
       property(array(tuple(nat({ max: bytes.length - 1 }), length), { maxLength: 30 }), (reads) => {
         for (const [from, wanted] of reads) {
           const size = Math.min(wanted, bytes.length - from);
@@ -208,7 +208,7 @@ function sparseFile(pages: ReadonlyMap<number, Buffer>, pageSize: number, size: 
     size: () => size,
     readAt: (into: Uint8Array, position: number) => {
       const count = Math.min(into.length, size - position);
-      for (let done = 0; done < count; ) {
+      for (let done = 0; done < count;) {
         const at = position + done;
         const inPage = at % pageSize;
         const piece = pages.get(Math.floor(at / pageSize))?.subarray(inPage, inPage + count - done);

@@ -110,8 +110,8 @@ const failing = (root: WriteBucket): void => {
 };
 
 describe('an update', () => {
-  it('after an update, the database file has the expected content and passes the integrity check', () => {
-    assert(
+  it('after an update, the database file has the expected content and passes the integrity check', async () => {
+    await assert(
       property(
         anyTree,
         anyOptions,

@@ -23,8 +23,8 @@ function read(bytes: Uint8Array): object {
 }
 
 describe('reading mvccpb.KeyValue', () => {
-  it('KeyValueReader returns every field', () => {
-    assert(
+  it('KeyValueReader returns every field', async () => {
+    await assert(
       property(string(), int64, int64, int64, string(), int64, (key, created, main, version, value, lease) => {
         const fields = { key, created, main, version, value, lease };
         expect(read(encodeKeyValue(fields))).toEqual(fields);
@@ -32,8 +32,8 @@ describe('reading mvccpb.KeyValue', () => {
     );
   });
 
-  it('KeyValueReader decodes arbitrary bytes as the generated codec does, or rejects them', () => {
-    assert(
+  it('KeyValueReader decodes arbitrary bytes as the generated codec does, or rejects them', async () => {
+    await assert(
       property(uint8Array({ maxLength: 60 }), (bytes) => {
         let mine: object | undefined;
         try {
@@ -101,9 +101,9 @@ describe('reading mvccpb.KeyValue', () => {
 });
 
 describe('a revision', () => {
-  it('a revision key is decoded and compared with other revisions', () => {
+  it('a revision key is decoded and compared with other revisions', async () => {
     const main = bigInt({ min: 0n, max: 2n ** 63n - 1n });
-    assert(
+    await assert(
       property(main, main, main, (a, sub, b) => {
         const key = new RevisionKey();
         for (const tombstone of [false, true]) {

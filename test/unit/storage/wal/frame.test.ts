@@ -5,8 +5,8 @@ import { frame, readFrameHeader } from '../../../../src/storage/wal/frame.ts';
 const header = (hex: string) => readFrameHeader(Buffer.from(hex.replaceAll(' ', ''), 'hex'));
 
 describe('a frame', () => {
-  it('a WAL frame consists of a length field, the record and zero padding to a multiple of 8', () => {
-    assert(
+  it('a WAL frame consists of a length field, the record and zero padding to a multiple of 8', async () => {
+    await assert(
       property(uint8Array({ maxLength: 5000 }), (record) => {
         const bytes = frame(record);
         expect(bytes.length % 8).toBe(0);

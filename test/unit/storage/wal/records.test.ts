@@ -14,8 +14,8 @@ const entry = fc.record({
   data: size.map((length) => new Uint8Array(length).fill(0xff)),
 });
 
-it("the WAL writer's own entry encoder produces the same bytes as the generated protobuf codecs", () => {
-  fc.assert(
+it("the WAL writer's own entry encoder produces the same bytes as the generated protobuf codecs", async () => {
+  await fc.assert(
     fc.property(fc.array(entry), (entries) => {
       const [inPlace, generated] = [new RecordEncoder(), new RecordEncoder()];
       for (const each of entries) {

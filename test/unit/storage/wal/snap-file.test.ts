@@ -49,8 +49,8 @@ describe('a .snap file', () => {
     data: uint8Array({ maxLength: 300 }),
   });
 
-  it('a .snap file is read back unchanged', () => {
-    assert(
+  it('a .snap file is read back unchanged', async () => {
+    await assert(
       property(anySnapshot, (written) => {
         const files = directory();
         const path = writeSnapFile(files, DIRECTORY, written);
@@ -81,11 +81,11 @@ describe('a .snap file', () => {
     expect(files.list(DIRECTORY)).toEqual([]);
   });
 
-  it('a .snap file with a changed byte or a truncated end is rejected or yields the same snapshot', () => {
+  it('a .snap file with a changed byte or a truncated end is rejected or yields the same snapshot', async () => {
     const files = directory();
     const path = writeSnapFile(files, DIRECTORY, snapshot(7n));
     const whole = files.bytes(path);
-    assert(
+    await assert(
       property(nat(whole.length - 1), nat(255), (at, value) => {
         const changed = whole.slice();
         changed[at] = value;

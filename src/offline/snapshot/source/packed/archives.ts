@@ -19,7 +19,7 @@ export interface ArchivedFile {
 const CHUNK_BYTES = 64 * 1024;
 
 export async function* chunksOf(file: File, start = 0, end = file.size()): AsyncGenerator<Buffer, undefined> {
-  for (let position = start; position < end; ) {
+  for (let position = start; position < end;) {
     const chunk = Buffer.allocUnsafe(Math.min(CHUNK_BYTES, end - position));
     const length = await readFullyAsync(file, chunk, position);
     if (length === 0) return;

@@ -17,7 +17,7 @@ function bytesAt(file: File, position: number, length: number): Buffer {
 
 /** Ends at the first file that cannot be read. Checksums are not compared. */
 export async function* filesInCutZip(file: File): AsyncGenerator<ArchivedFile, undefined> {
-  for (let position = 0; ; ) {
+  for (let position = 0; ;) {
     const gap = bytesAt(file, position, MAX_DESCRIPTOR_BYTES + SIGNATURE.length).indexOf(SIGNATURE);
     if (gap < 0) return;
     const header = bytesAt(file, position + gap, HEADER_BYTES);

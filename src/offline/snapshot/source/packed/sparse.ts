@@ -157,7 +157,7 @@ class ByteReader {
   }
 
   async *stream(length: number): AsyncGenerator<Uint8Array, undefined> {
-    for (let left = length; left > 0; ) {
+    for (let left = length; left > 0;) {
       if (this.#rest.length === 0) {
         const next = await this.#input.next();
         if (next.done === true) return;

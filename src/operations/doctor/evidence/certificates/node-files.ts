@@ -19,8 +19,7 @@ export interface Unloaded {
 }
 
 type Loaded<Value> =
-  | { readonly value: Value; readonly fault?: undefined }
-  | { readonly value?: undefined; readonly fault: Unloaded };
+  { readonly value: Value; readonly fault?: undefined } | { readonly value?: undefined; readonly fault: Unloaded };
 
 function load<Value>(node: LocalNode, path: string, parse: (pem: Uint8Array) => Value, role?: Role): Loaded<Value> {
   try {

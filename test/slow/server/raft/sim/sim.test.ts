@@ -64,9 +64,9 @@ const setting: fc.Arbitrary<Setting> = fc.record({
 });
 
 describe('the life of a cluster', () => {
-  it('[inv 1] [inv 4] [inv 5] [inv 8] a simulated cluster with fixed members violates no raft invariant and recovers when the faults stop', () => {
+  it('[inv 1] [inv 4] [inv 5] [inv 8] a simulated cluster with fixed members violates no raft invariant and recovers when the faults stop', async () => {
     let committed = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(setting, life(everyday), (how, steps) => {
         const world = new World(how);
         world.run(steps);
@@ -79,10 +79,10 @@ describe('the life of a cluster', () => {
     expect(committed / RUNS).toBeGreaterThan(5);
   });
 
-  it('[inv 1] [inv 5] [inv 11] a simulated cluster with membership changes violates no raft invariant', () => {
+  it('[inv 1] [inv 5] [inv 11] a simulated cluster with membership changes violates no raft invariant', async () => {
     let atWork = 0;
     const steps = life([...everyday, step('changeMembers', 15), step('leaveJoint', 3)]);
-    fc.assert(
+    await fc.assert(
       fc.property(setting, steps, (how, taken) => {
         const world = new World(how);
         world.run(taken);

@@ -45,8 +45,8 @@ describe('Latencies', () => {
     });
   });
 
-  it('the running standard deviation equals the textbook formula', () => {
-    fc.assert(
+  it('the running standard deviation equals the textbook formula', async () => {
+    await fc.assert(
       fc.property(times, (all) => {
         expect(deviationMs(gather(all))).toBeCloseTo(plainDeviation(all), 3);
       }),
@@ -55,8 +55,8 @@ describe('Latencies', () => {
 });
 
 describe('merge', () => {
-  it('merging the results of several threads equals measuring all puts in one thread', () => {
-    fc.assert(
+  it('merging the results of several threads equals measuring all puts in one thread', async () => {
+    await fc.assert(
       fc.property(fc.array(times, { minLength: 1, maxLength: 5 }), (parts) => {
         const merged = merge(parts.map((part) => gather(part)));
         const whole = gather(parts.flat());

@@ -19,8 +19,8 @@ const frame = fc.record({
 });
 
 describe('the reader of frames', () => {
-  it('the frame reader yields the same frames however the input is chunked', () => {
-    fc.assert(
+  it('the frame reader yields the same frames however the input is chunked', async () => {
+    await fc.assert(
       fc.property(fc.array(frame, { maxLength: 6 }), fc.array(fc.integer({ min: 1, max: 30 })), (frames, sizes) => {
         const all = Buffer.concat(
           frames.flatMap(({ type, flags, streamId, payload }) => [

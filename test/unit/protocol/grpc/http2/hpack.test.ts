@@ -59,8 +59,8 @@ describe('a header block that is malformed', () => {
     expect(() => new HpackDecoder().decode(bytes(hex))).toThrow(expect.objectContaining({ http2Code: 9 }));
   });
 
-  it('the HPACK decoder decodes any bytes or rejects them with an HTTP/2 error', () => {
-    fc.assert(
+  it('the HPACK decoder decodes any bytes or rejects them with an HTTP/2 error', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 64 }), (block) => {
         try {
           new HpackDecoder().decode(Buffer.from(block));
@@ -77,8 +77,8 @@ describe('what the encoder writes', () => {
   const name = fc.stringMatching(/^[a-z0-9_.-]{1,12}$/);
   const value = fc.stringMatching(/^[\x20-\x7e]{0,200}$/);
 
-  it('the HPACK decoder reverses the encoder over a sequence of header blocks', () => {
-    fc.assert(
+  it('the HPACK decoder reverses the encoder over a sequence of header blocks', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.dictionary(name, value, { maxKeys: 8 }), { maxLength: 12 }), (blocks) => {
         const encoder = new HpackEncoder();
         const decoder = new HpackDecoder();

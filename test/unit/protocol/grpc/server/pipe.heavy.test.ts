@@ -57,7 +57,7 @@ describe('openPipe', () => {
       ${hold}
       process.on('exit', () => console.log('ended'));`;
     const run = (hold: string): string =>
-      execFileSync(process.execPath, ['--import', 'tsx', '--input-type=module', '-e', script(hold)], {
+      execFileSync(process.execPath, ['--input-type=module', '-e', script(hold)], {
         encoding: 'utf8',
         stdio: ['ignore', 'pipe', 'pipe'],
       });

@@ -61,7 +61,7 @@ describe('a server that stops', () => {
     const socket = net.connect(port, '127.0.0.1');
     const frames: Frame[] = [];
     const reader = new FrameReader();
-    socket.on('data', (chunk) =>
+    socket.on('data', (chunk: Buffer) =>
       reader.push(chunk, (one) => frames.push({ ...one, payload: Buffer.from(one.payload) })),
     );
     const ended = new Promise((resolve) => socket.on('end', resolve));

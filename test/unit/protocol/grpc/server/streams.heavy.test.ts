@@ -247,7 +247,7 @@ describe('back-pressure', () => {
 /** Waits until a number has started to grow and then stops growing. */
 async function stands(figure: () => number): Promise<void> {
   await until(() => figure() > 0);
-  for (let before = -1; before !== figure(); ) {
+  for (let before = -1; before !== figure();) {
     before = figure();
     await new Promise((resolve) => setTimeout(resolve, 100));
   }

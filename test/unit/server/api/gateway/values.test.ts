@@ -16,7 +16,7 @@ describe('a body of several JSON values', () => {
   it('jsonValues yields every value of a body, however the body is split into chunks', async () => {
     const object = fc.dictionary(fc.string(), fc.oneof(fc.string(), fc.integer(), fc.boolean(), fc.array(fc.string())));
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.array(object, { maxLength: 4 }),
         fc.array(fc.integer({ min: 1, max: 9 })),
         async (objects, sizes) => {

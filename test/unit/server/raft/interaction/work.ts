@@ -49,7 +49,7 @@ function processWork(env: Env, work: Message[], what: string, perform: (m: Messa
 
 /** Lets the members work, each in turn, until nobody has anything to do. */
 export function stabilize(env: Env, members: readonly Member[]): void {
-  for (let isDone = false; !isDone; ) {
+  for (let isDone = false; !isDone;) {
     isDone = true;
     const work = (member: Member, what: string, perform: () => void): void => {
       isDone = false;

@@ -178,9 +178,9 @@ describe('the election timeout', () => {
     expect([...drawn].sort((a, b) => a - b)).toEqual([10, 11, 12, 13, 14, 15, 16, 17, 18, 19]);
   });
 
-  it('different election timeouts let one server time out first, which resolves split votes', () => {
+  it('different election timeouts let one server time out first, which resolves split votes', async () => {
     const draws = fc.array(fc.integer({ min: 0, max: 9 }), { minLength: 5, maxLength: 5 });
-    fc.assert(
+    await fc.assert(
       fc.property(draws, (offsets) => {
         const earliest = Math.min(...offsets);
         fc.pre(offsets.filter((offset) => offset === earliest).length === 1);
