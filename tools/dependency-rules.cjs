@@ -209,7 +209,6 @@ const packagesOf = {
   re2js: ['operations'],
   yauzl: ['snapshot'],
   'modern-tar': ['snapshot'],
-  zstddec: ['snapshot'],
   bcryptjs: ['auth'],
   jose: ['auth'],
   '@peculiar/x509': ['pki'],

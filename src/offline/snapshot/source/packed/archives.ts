@@ -31,7 +31,7 @@ export async function* chunksOf(file: File, start = 0, end = file.size()): Async
 /** Decompresses a stream with a zlib decompressor, and yields all of its output. */
 export async function* inflate(
   input: AsyncIterable<Uint8Array>,
-  inflater: zlib.Gunzip | zlib.InflateRaw,
+  inflater: zlib.Gunzip | zlib.InflateRaw | zlib.ZstdDecompress,
 ): AsyncGenerator<Buffer, undefined> {
   const source = Readable.from(input, { objectMode: false }).on('error', (error) => inflater.destroy(error));
   // If the input is truncated, zlib fails on its last write and drops that write's output. Send an empty last write, so

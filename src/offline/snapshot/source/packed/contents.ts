@@ -17,6 +17,7 @@ import { type ArchivedFile, chunksOf, filesInTar, filesInZip, gunzip, unpackingE
 import { filesInCutZip } from './cut-zip.ts';
 import { formatOf, startsLikeDatabase } from './formats.ts';
 import { decompressWith } from './program.ts';
+import { decompressZstd } from './zstd.ts';
 
 export interface UnpackOptions {
   readonly files: FileSystem;
@@ -85,10 +86,8 @@ async function* decompress(
   bytes: AsyncIterable<Uint8Array>,
 ): AsyncGenerator<Uint8Array, undefined> {
   if (reader === 'gzip') yield* gunzip(bytes);
-  else if (reader === 'zstd') {
-    const { decompressZstd } = await import('./zstd.ts');
-    yield* decompressZstd(bytes);
-  } else yield* decompressWith(reader.program, bytes);
+  else if (reader === 'zstd') yield* decompressZstd(bytes);
+  else yield* decompressWith(reader.program, bytes);
 }
 
 class Unpacker {

@@ -169,11 +169,11 @@ describe('a packed snapshot', () => {
     ['an encrypted zip archive', () => zipOf({ s: snapshot }, { flags: 1 }), /s in the zip archive is encrypted/],
     ['age inside gzip', () => gzip(begins('age-encryption.org/v1\n')), /the content of .* is encrypted with age/],
     ['a zstd window of 256 MiB', () => Buffer.from('28b52ffd009021000000000000', 'hex'), /window of more than 128 MiB/],
-    ['a zstd block of 2 MiB', () => Buffer.from('28b52ffd0050fbffff00', 'hex'), /invalid zstd data/],
+    ['a zstd block of 2 MiB', () => Buffer.from('28b52ffd0050fbffff00', 'hex'), /is cut short or damaged/],
     [
       'a wrong checksum in zstd',
       () => Buffer.concat([zstdOf(snapshot).fill(4, 4, 5), Buffer.alloc(4)]),
-      /invalid zstd data/,
+      /doesn't match checksum/,
     ],
     ['megabytes of zeros', () => gzip(Buffer.alloc(4_000_000)), /does not start with a valid meta page/],
     ['five layers', () => [1, 2, 3, 4, 5].reduce(gzip, snapshot), /is packed with gzip/],
