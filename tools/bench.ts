@@ -1,5 +1,4 @@
-// Runs the benchmarks. They are bundled like the product, because tsx adds a helper call whenever a function is
-// created, which would cost the clients more CPU time than their requests.
+// Runs the benchmarks. They are bundled like the product, so that the measured clients run the same code.
 import { spawnSync } from 'node:child_process';
 import process from 'node:process';
 import { build } from 'esbuild';

@@ -70,7 +70,7 @@ export async function readLog(
     otherErrors: others.errors,
     distribution: others.distribution,
     gap,
-    ...(hasUnreadTimes ? { hasUnreadTimes } : {}),
+    ...(hasUnreadTimes ? { hasUnreadTimes: true } : {}),
     ...(impossibleTime && { impossibleTime }),
   };
 }

@@ -1,5 +1,5 @@
 /** The filters, order and limit of a range request, applied to the keys of a snapshot as etcd applies them. */
-import { compareBytes } from '../../../base/index.ts';
+import { assert, compareBytes } from '../../../base/index.ts';
 import type { LiveKey } from '../../../offline/snapshot/index.ts';
 import {
   type Init,
@@ -67,5 +67,7 @@ function sortField(key: LiveKey, target: RangeRequest['sort_target']): KeyValue[
 
 function compare(a: bigint | Uint8Array, b: bigint | Uint8Array): number {
   if (typeof a !== 'bigint' && typeof b !== 'bigint') return compareBytes(a, b);
-  return Number(a > b) - Number(a < b);
+  // Both fields belong to the same sort target.
+  assert(typeof a === 'bigint' && typeof b === 'bigint', 'a number is compared with bytes');
+  return Math.sign(Number(a - b));
 }

@@ -108,10 +108,8 @@ describe('the certificate of a member', () => {
 
   it('doctor suggests renewing a certificate with kubeadm only if kubeadm issued it', async () => {
     const own = await issueAuthority('our own', days(-1, 4000));
-    const fixes = await Promise.all([
-      servedFinding(await issue(days(-364, 1)), 'peer'),
-      servedFinding(await issue(days(-364, 1), own), 'peer'),
-    ]);
+    const certificates = [await issue(days(-364, 1)), await issue(days(-364, 1), own)];
+    const fixes = await Promise.all(certificates.map((certificate) => servedFinding(certificate, 'peer')));
     expect(fixes.flat().map(({ fix }) => fix)).toEqual([
       'on its host: kubeadm certs renew etcd-peer',
       'on its host: issue a new certificate for the same names',
