@@ -16,17 +16,29 @@ function isOnlyEsModule(name: string): boolean {
   return file.endsWith('.mjs') || (file.endsWith('.js') && packageTypeIn(dirname(file)) === 'module');
 }
 
+/**
+ * The polyfill that a package needs while it loads. Our own import of the polyfill changes only the globals of Jest's
+ * realm, which a package that Node.js loads does not see.
+ */
+const POLYFILLS = new Map([['@peculiar/x509', 'reflect-metadata']]);
+
+const loadByNode = (name: string): string => `require('node:module')._load(require.resolve('${name}'))`;
+
 /** Bundlers need the plain `require`. Even under Jest, `Module._load` is the real loader of Node.js. */
-const loaderOf = (name: string): string => `
+function loaderOf(name: string): string {
+  const polyfill = POLYFILLS.get(name);
+  return `
 try {
   module.exports = require('${name}');
 } catch {
-  module.exports = require('node:module')._load(require.resolve('${name}'));
+  ${polyfill === undefined ? '' : loadByNode(polyfill)};
+  module.exports = ${loadByNode(name)};
 }`;
+}
 
 /**
  * Lets a CommonJS bundle load the packages that are only ES modules, which Node.js can require but Jest cannot. The
- * plugin examines every import, so a new dependency needs no entry in a list.
+ * plugin examines every import, so a new dependency needs an entry only if it relies on a polyfill.
  */
 export const requireEsModules: Plugin = {
   name: NAMESPACE,

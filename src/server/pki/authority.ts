@@ -36,7 +36,7 @@ export async function issueAuthority(commonName: string, validity: Validity): Pr
   x509.cryptoProvider.set(webcrypto);
   const keys = await newKeys();
   const certificate = await x509.X509CertificateGenerator.createSelfSigned({
-    ...validity,
+    ...forAnyRealm(validity),
     serialNumber: newSerial(),
     name: nameOf(commonName, []),
     keys,
@@ -64,7 +64,7 @@ async function issue(issuer: Issuer, subject: Subject, validity: Validity): Prom
   const keys = await newKeys();
   const usages = subject.usages.map((usage) => x509.ExtendedKeyUsage[`${usage}Auth`]);
   const certificate = await x509.X509CertificateGenerator.create({
-    ...validity,
+    ...forAnyRealm(validity),
     serialNumber: newSerial(),
     subject: nameOf(subject.commonName, subject.organizations ?? []),
     issuer: issuer.certificate.subject,
@@ -80,6 +80,15 @@ async function issue(issuer: Issuer, subject: Subject, validity: Validity): Prom
     ],
   });
   return { cert: certificatePem(certificate), key: await keyPem(keys) };
+}
+
+/**
+ * The package recognises only the dates of its own realm, which under Jest is not ours. It also takes a time as
+ * text, although its types do not say so.
+ */
+function forAnyRealm({ notBefore, notAfter }: Validity): Validity {
+  // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the types of the package are too narrow
+  return { notBefore: notBefore.toISOString(), notAfter: notAfter.toISOString() } as unknown as Validity;
 }
 
 function alternativeNames(hosts: readonly string[]): x509.Extension[] {

@@ -2,10 +2,11 @@ import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { chmodSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { connect, createServer } from 'node:tls';
 import { join } from 'node:path';
+import { runInNewContext } from 'node:vm';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { nodeFiles } from '../../../../src/base/files/node-files.ts';
 import { pkiPaths } from '../../../../src/server/pki/files.ts';
-import { type EtcdPki, issueEtcdPki, readPki, writePki } from '../../../../src/server/pki/index.ts';
+import { type EtcdPki, issueAuthority, issueEtcdPki, readPki, writePki } from '../../../../src/server/pki/index.ts';
 import { temporaryFolder } from '../../../support/temporary-folder.ts';
 
 const DAY_MS = 24 * 60 * 60 * 1000;
@@ -175,4 +176,14 @@ describe('as files', () => {
     writeFileSync(join(directory, 'file'), '');
     expect(() => writePki(nodeFiles, join(directory, 'file'), pki)).toThrow(/mkdir|not a directory/);
   });
+});
+
+it("a certificate gets its validity from the dates of another realm, such as Jest's", async () => {
+  const validity = runInNewContext("({ notBefore: new Date('2020-01-02'), notAfter: new Date('2060-03-04') })");
+  const authority = await issueAuthority('ca', validity);
+  const leaf = await authority.issue({ commonName: 'leaf', usages: ['client'] }, validity);
+  for (const { cert } of [authority, leaf]) {
+    const { validFrom, validTo } = new X509Certificate(cert);
+    expect([validFrom, validTo]).toEqual(['Jan  2 00:00:00 2020 GMT', 'Mar  4 00:00:00 2060 GMT']);
+  }
 });
