@@ -28,3 +28,9 @@ describe('a configuration file', () => {
     expect(() => configText(bytes)).toThrow(message);
   });
 });
+
+it('as in etcd, a list in a configuration file may close its bracket below the key', () => {
+  expect(readConfigFile('log-outputs: [\n  stderr,\n  etcd.log\n]\n').values.get('log-outputs')).toBe(
+    'stderr,etcd.log',
+  );
+});
