@@ -1,5 +1,6 @@
 /** Reads certificates for advice and diagnoses. Connections are verified in protocol/grpc/x509. */
 import { X509Certificate } from 'node:crypto';
+import { builtins } from '../../base/index.ts';
 import { pemBlocks } from '../../protocol/grpc/index.ts';
 
 export type Use = 'serverAuth' | 'clientAuth';
@@ -17,5 +18,8 @@ export const allows = ({ keyUsage }: X509Certificate, use: Use): boolean =>
 
 /** Of several common names, Go uses the last. Undefined if the subject has none. */
 export function commonNameOf(certificate: X509Certificate): string | undefined {
+  // toLegacyObject loads a part of node:tls. If that part comes first, Node.js leaves node:tls without
+  // createSecureContext, and every later TLS connection of the process fails.
+  void builtins.tls;
   return [certificate.toLegacyObject().subject?.CN].flat().at(-1);
 }
