@@ -67,7 +67,7 @@ const project = (name: string) => ({
     execArgv: ['--disable-warning=EtcdError', ...(SHARED_PROJECTS.includes(name) ? ['--max-semi-space-size=64'] : [])],
     // Keeps compiled modules between runs, by their content: `npx vitest --clearCache` removes them.
     // Only the projects have this cache. vitest's main process crashes when it formats a stack with a cached module.
-    experimental: { fsModuleCache: true },
+    fsModuleCache: true,
     globalSetup: name.startsWith('unit') ? [] : ['test/support/build-first.ts'],
     setupFiles: [
       'test/support/environment/each-file.ts',

@@ -25,19 +25,25 @@ export interface Bundle {
 /** Matches an import that names neither a file nor a module of Node.js. */
 export const PACKAGE_IMPORT = /^[\w@][^:]*$/;
 
+/**
+ * commander is only an ES module, and imports node:process. Node.js would then open stdin and stdout at every start, which
+ * takes time, and makes a pipe non-blocking for all processes that share it.
+ */
+export const BUNDLED_PACKAGE = 'commander';
+
 /** Unlike esbuild's `packages: 'external'`, this drops the import of a package that only unused code needs. */
 const installedPackages: Plugin = {
   name: 'installed-packages',
   setup: (bundler) =>
     bundler.onResolve({ filter: PACKAGE_IMPORT }, ({ path, kind }) => {
-      if (kind === 'entry-point') return undefined;
+      if (kind === 'entry-point' || path === BUNDLED_PACKAGE) return undefined;
       const isListed = Object.keys(dependencies).some((name) => `${path}/`.startsWith(`${name}/`));
       if (!isListed) return { errors: [{ text: `${path} is not in the dependencies of package.json` }] };
       return { path, external: true, sideEffects: path === 'reflect-metadata' };
     }),
 };
 
-/** Bundles our own source with esbuild. Packages are loaded from node_modules when the bundle runs. */
+/** Bundles our own source and commander with esbuild. The other packages are loaded from node_modules when the bundle runs. */
 export async function bundle({ plugins = [], ...options }: BuildOptions): Promise<Bundle> {
   const { metafile, outputFiles = [] } = await build({
     ...FOR_NODE,

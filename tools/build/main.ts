@@ -1,8 +1,8 @@
 // `npm run build`: bundles the library, the server and the command-line tools into dist/.
-import { existsSync, mkdirSync, renameSync, rmSync } from 'node:fs';
+import { copyFileSync, existsSync, mkdirSync, renameSync, rmSync } from 'node:fs';
 import process from 'node:process';
 import { root } from '../project.ts';
-import { bundle, COMMON_JS } from './bundle.ts';
+import { bundle, BUNDLED_PACKAGE, COMMON_JS } from './bundle.ts';
 import { buildCommandLines, buildForDebugging } from './command-lines.ts';
 import { BUILD_CONSTANTS } from './commit.ts';
 import { nodeStamp } from './stamps.ts';
@@ -33,6 +33,7 @@ await bundle({
 });
 await buildCommandLines(partial);
 await buildForDebugging(partial);
+copyFileSync(`${root}node_modules/${BUNDLED_PACKAGE}/LICENSE`, `${partial}/${BUNDLED_PACKAGE}.LICENSE`);
 
 if (existsSync(dist)) renameSync(dist, previous);
 renameSync(partial, dist);

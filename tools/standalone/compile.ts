@@ -35,20 +35,21 @@ const aliases: BunPlugin = {
 };
 
 /**
- * Makes commander load node:child_process lazily, because it needs that module only for external subcommands. The
- * package is bundled separately, because Bun lets plugins resolve built-in modules only when the target is Node.js.
+ * Makes commander load node:child_process and node:util lazily, because it needs them only for external subcommands and for
+ * the help. The package is bundled separately, because Bun lets plugins resolve built-in modules only when the target is Node.js.
  */
 async function bundleCommander(): Promise<BunPlugin> {
-  const lazyModule = resolve(root, 'tools/standalone/lazy-child-process.cts');
   const lazy: BunPlugin = {
-    name: 'lazy-child-process',
+    name: 'lazy-builtins',
     setup: (bundler) =>
-      bundler.onResolve({ filter: /^node:child_process$/ }, ({ importer }) =>
-        importer === lazyModule ? undefined : { path: lazyModule },
-      ),
+      bundler.onResolve({ filter: /^node:(child_process|util)$/ }, ({ importer, path }) => {
+        const name = path === 'node:util' ? 'lazy-util' : 'lazy-child-process';
+        const lazyModule = resolve(root, `tools/standalone/${name}.cts`);
+        return importer === lazyModule ? undefined : { path: lazyModule };
+      }),
   };
   const entrypoints = [`${root}node_modules/commander/index.js`];
-  const { outputs } = await build({ root, entrypoints, target: 'node', format: 'cjs', plugins: [lazy] });
+  const { outputs } = await build({ root, entrypoints, target: 'node', format: 'esm', plugins: [lazy] });
   const contents = await outputs[0]!.text();
   return {
     name: 'commander',
