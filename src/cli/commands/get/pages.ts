@@ -20,6 +20,8 @@ import { hintAtDecode } from '../../command-parts/values/printer.ts';
 import type { PrintRange } from '../../command-parts/values/print.ts';
 import { incompleteOutput, pageReader, restarting } from './reading.ts';
 
+export { isTooLarge } from '../../../client/pages/pages.ts';
+
 export interface RangeOutput {
   /** Prints a whole range. */
   readonly print: PrintRange;

@@ -17,9 +17,8 @@ export async function printRange(context: Context, request: Init<RangeRequest>, 
   try {
     response = await kv.packedRange({ ...request, limit: BigInt(firstKeys) }, context.bounds);
   } catch (error) {
-    const { isTooLarge } = await import('../../../client/pages/pages.ts');
+    const { isTooLarge, printPages } = await import('./pages.ts');
     if (!isTooLarge(error)) throw error;
-    const { printPages } = await import('./pages.ts');
     return printPages(context, request, output, { error, limit: firstKeys });
   }
   if (response.more || response.kvs.byteLength > smallBytes) {

@@ -1,5 +1,4 @@
 import { inspectDataDirs } from '../../../offline/rescue/index.ts';
-import { assessInspected } from '../../command-parts/upgrade/facts.ts';
 import { defineCommand } from '../../program/command.ts';
 import { badArgs } from '../../errors/errors.ts';
 import { ExitCode } from '../../errors/exit-codes.ts';
@@ -55,6 +54,7 @@ With --upgrade-to, it is 0 only if the next step of the upgrade has no obstacle 
       print.report(inspectionReport(result, false, adviser.text));
       return result.members.every(({ starts }) => starts === 'yes') ? ExitCode.Success : ExitCode.Error;
     }
+    const { assessInspected } = await import('../../command-parts/upgrade/facts.ts');
     const upgrade = assessInspected(result.members, definitionFiles, target);
     // `nextRelease` is dropped, because the upgrade report lists the same obstacles together with their fixes.
     const members = result.members.map((member) => ({ ...member, nextRelease: undefined }));

@@ -5,7 +5,6 @@ import { bool, type FlagValues } from '../../flags/index.ts';
 import { valueFlags, valueOptions, type ValueOptions } from '../../command-parts/values/flags.ts';
 import { updatePrinter, watchMethod } from '../../command-parts/values/printer.ts';
 import { canceledByServer, follow, specFor, watchedBatches, withBacklog } from './follow.ts';
-import { watchInteractively } from './interactive.ts';
 import { awaitsState, checkFlags, ownFlags } from './own-flags.ts';
 import { replicatedBatches } from './replicated.ts';
 import { checkEnvironment, watchFlags, watchOrder } from './request.ts';
@@ -28,6 +27,7 @@ async function run(context: Context, { flags, invocation, values }: Options): Pr
   checkEnvironment(context.io.env);
   const printer = await updatePrinter(context, values);
   if (flags.interactive) {
+    const { watchInteractively } = await import('./interactive.ts');
     return watchInteractively(context, (await context.client()).watch, printer);
   }
   const order = watchOrder(flags, invocation, context.io.env);
