@@ -67,11 +67,7 @@ interface Run {
 }
 
 /** The contender waits behind another holder, gets its turn, and loses its key twice. */
-async function contend(
-  run: Run,
-  lastRead: string,
-  takeTurns: (work: (held: Held) => Promise<void>) => Promise<unknown>,
-): Promise<void> {
+async function contend(run: Run, takeTurns: (work: (held: Held) => Promise<void>) => Promise<unknown>): Promise<void> {
   const { store } = run;
   let current: Held | undefined;
   const isFirstInQueue = async (): Promise<boolean> =>
@@ -89,7 +85,7 @@ async function contend(
   await run.reach('Watch 2', 'Range 5');
   await store.delete(current!.key);
   await run.until(isFirstInQueue);
-  await run.reach('LeaseKeepAlive 2', 'Watch 3', lastRead);
+  await run.reach('LeaseKeepAlive 2', 'Watch 3', 'Range 8');
   run.heal();
   await store.delete(current!.key);
   await run.until(isFirstInQueue);
@@ -100,15 +96,14 @@ const QUEUE_STEPS = {
   waiting: ['Range 1', 'Watch 1', 'Range 2', 'Range 3', 'Range 4'],
   holding: ['Watch 2', 'Range 5', 'Range 6', 'LeaseRevoke 1'],
 };
-const SECOND_TURN = ['LeaseGrant 2', 'LeaseKeepAlive 2', 'Txn 2', 'Watch 3', 'Range 7'];
+const SECOND_TURN = ['LeaseGrant 2', 'LeaseKeepAlive 2', 'Txn 2', 'Watch 3', 'Range 7', 'Range 8'];
 
 const HELPERS = [
   {
     name: 'lead',
     starting: QUEUE_STEPS.starting,
-    later: [...QUEUE_STEPS.waiting, ...QUEUE_STEPS.holding, ...SECOND_TURN, 'Range 8'],
-    play: (run: Run) =>
-      contend(run, 'Range 8', (work) => run.etcd.lead('job', work, { ttlSeconds, onError: run.onError })),
+    later: [...QUEUE_STEPS.waiting, ...QUEUE_STEPS.holding, ...SECOND_TURN],
+    play: (run: Run) => contend(run, (work) => run.etcd.lead('job', work, { ttlSeconds, onError: run.onError })),
   },
   {
     name: 'withLock',
@@ -116,7 +111,7 @@ const HELPERS = [
     starting: [...QUEUE_STEPS.starting, ...QUEUE_STEPS.holding, ...SECOND_TURN],
     later: QUEUE_STEPS.waiting,
     play: (run: Run) =>
-      contend(run, 'Range 7', async (work) => {
+      contend(run, async (work) => {
         for (;;) {
           let signal: AbortSignal | undefined;
           const job = (held: Held): Promise<void> => ((signal = held.signal), work(held));
