@@ -83,7 +83,9 @@ describe('the directory of the code cache', () => {
 });
 
 it('npm dependencies are cached in the compile cache of Node.js', async () => {
-  await start();
+  for (const name of ['etcdutl-common.cjs', 'etcdutl-more.cjs']) cpSync(join('dist', name), at('dist', name));
+  // The printer of YAML loads js-yaml.
+  await run({ argv: [process.execPath, at('bin', 'etcdutl.js'), 'version', '-w', 'yaml'], env: { HOME: at('home') } });
   const folder = readdirSync(at('dist', 'cache')).find((name) => name.startsWith(process.version));
   expect(readdirSync(at('dist', 'cache', String(folder)))).not.toEqual([]);
 });
