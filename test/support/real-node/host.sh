@@ -10,8 +10,8 @@ here=$(dirname "$(readlink -f "$0")")
 
 cache=${TEST_DOWNLOADS:-${XDG_CACHE_HOME:-$HOME/.cache}/etcdctl-ci}/real-node
 # The cache is found by this name, so change the name whenever you change the packages.
-base=$cache/bookworm-docker-socat
-PACKAGES=systemd,systemd-sysv,dbus,containerd,runc,docker.io,etcd-server,etcd-client,iproute2,procps,jq,util-linux,sudo,strace,less,socat
+base=$cache/bookworm-libatomic
+PACKAGES=systemd,systemd-sysv,dbus,containerd,runc,docker.io,etcd-server,etcd-client,iproute2,procps,jq,util-linux,sudo,strace,less,socat,libatomic1
 NAMESPACES=(--pid --mount --net --uts --ipc --fork --kill-child)
 # The kubelet needs these controllers. The tests of limits need cpu and memory.
 CONTROLLERS=(cpu cpuset memory pids)
