@@ -1,5 +1,5 @@
 import { isBug } from '../../base/bugs.ts';
-import { type Detail, detailsOf, ExplainedError, isError, messageOf } from '../../base/index.ts';
+import { type Detail, detailsOf, ExplainedError, FileError, isError, messageOf } from '../../base/index.ts';
 import { CliError, SilentExit } from '../errors/errors.ts';
 import { ExitCode } from '../errors/exit-codes.ts';
 import { FlagError, UnknownCommandError } from '../flags/index.ts';
@@ -54,7 +54,8 @@ function traceOf(error: unknown, argv: readonly string[], { env }: Io): readonly
   const hasStack = wantsStack(argv, env);
   if (isBug(error)) return bugLines(error, hasStack);
   // An error of no known class may be a bug too, although it is not called one.
-  const isForeseen = error instanceof ExplainedError || error instanceof FlagError;
+  // Only the stack of a file's error shows which step has used the file.
+  const isForeseen = (error instanceof ExplainedError && !(error instanceof FileError)) || error instanceof FlagError;
   return hasStack && !isForeseen ? stackLines(error) : [];
 }
 
