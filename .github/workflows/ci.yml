@@ -88,7 +88,7 @@ jobs:
       fail-fast: false
       matrix:
         include:
-          - { node: 26, npm: 11 }
+          - { node: '26.10', npm: 11 }
           - { node: latest, npm: latest }
     runs-on: ubuntu-latest
     timeout-minutes: 45

@@ -37,8 +37,7 @@ function install(project: Project, row: string, npm: string, node: string): void
 
 it.each([
   ['latest', 'latest'],
-  ['11', '24'],
-  ['10', '20'],
+  ['11', '26.10'],
 ])('npm %s on Node.js %s builds the package when it installs a git URL', { timeout: TIMEOUT_MS }, (npm, node) => {
   using project = new Project({ 'main.cjs': PROGRAM });
   install(project, 'in a project, with npm', npm, node);

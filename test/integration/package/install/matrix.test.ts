@@ -8,7 +8,7 @@ import { BUNDLED_PROGRAM, runBundled } from './bundled.ts';
 import { pack, Project } from './project.ts';
 import { writeCases } from './write-cases.ts';
 
-const RELEASES = ['26.0', 'latest'];
+const RELEASES = ['26.10', 'latest'];
 
 const nodeOf = (release: string): string => `node_modules/node-${release}/bin/node`;
 

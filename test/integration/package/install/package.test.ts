@@ -114,7 +114,9 @@ it.each(['etcd3', 'commander', 'chalk', 'cli-table3', 'js-yaml'])('the package d
   const scripts = ['etcdctl.cjs', 'etcdctl-common.cjs', 'etcdctl-more.cjs'].map((file) =>
     readFileSync(join(installed, 'dist', file), 'utf8'),
   );
-  expect(scripts.some((script) => script.includes(`require("${name}`))).toBe(true);
+  // commander is bundled, and the other packages are loaded.
+  const sign = name === 'commander' ? 'commander.unknownCommand' : `require("${name}`;
+  expect(scripts.some((script) => script.includes(sign))).toBe(true);
 });
 
 it('the package contains all required files and no code cache', () => {

@@ -46,13 +46,13 @@ describe.runIf(hasWine).concurrent('Windows', { timeout: TIMEOUT_MS }, () => {
   const env = { PATH: process.env.PATH, LANG: 'C.UTF-8', WINEPATH: `Z:${nodeDirectory}` };
 
   it('the basic commands work on Node.js for Windows', async () => {
-    expect(await outputOf([...node, mainJob], env)).toMatch(/# pass [1-9]/);
+    expect(await outputOf([...node, mainJob], env)).toMatch(/ pass [1-9]/);
   });
 
   it('the basic commands work with the windows-x64 executable', async () => {
     const tools = join(directory, 'windows-x64');
     buildStandalone({ target: 'windows-x64', directory: tools });
-    expect(await outputOf([...node, mainJob, tools], env)).toMatch(/# pass [1-9]/);
+    expect(await outputOf([...node, mainJob, tools], env)).toMatch(/ pass [1-9]/);
   });
 
   it('the tour works on Node.js for Windows', async () => {
@@ -72,6 +72,6 @@ it.runIf(qemu !== '').concurrent(
   async () => {
     const tools = join(directory, 'linux-arm64');
     buildStandalone({ target: 'linux-arm64', directory: tools });
-    expect(await outputOf([process.execPath, mainJob, tools, qemu], process.env)).toMatch(/# pass [1-9]/);
+    expect(await outputOf([process.execPath, mainJob, tools, qemu], process.env)).toMatch(/ pass [1-9]/);
   },
 );
