@@ -76,6 +76,18 @@ describe('at start', () => {
     async (name) => expect(isAscii(await readFile(`dist/${name}.cjs`))).toBe(true),
   );
 
+  it.each([
+    ['20.20.2', 1],
+    ['26.9.0', 1],
+    ['26.10.0', 0],
+    ['27.0.0', 0],
+  ])('under Node.js %s, a tool exits with %d', async (release, code) => {
+    const pretend = `data:text/javascript,Object.defineProperty(process.versions, 'node', { value: '${release}' })`;
+    const argv = [process.execPath, '--import', pretend, join(directory, 'bin/etcdutl.js'), 'version'];
+    const { exitCode, stderr } = await run({ argv });
+    expect([exitCode, stderr.includes('26.10 or later is needed')]).toEqual([code, code === 1]);
+  });
+
   it('`version` runs without loading etcdctl-more.cjs, the bundle of less common features', async () => {
     expect(await start('etcdutl.js', 'version')).toMatchObject({ exitCode: 0, err: '' });
   });
