@@ -233,7 +233,7 @@ export const hasAddressOfOther = ({ settings, lostPeerUrls }: Situation): boolea
   lostPeerUrls.some((url) => isOfOtherMember(settings, url));
 
 /** The only member of the other cluster has answered from another host, which may merely have the same default IDs. */
-export const isOtherAlone = ({ own, other }: Situation): boolean => own === undefined && other?.members.length === 1;
+export const isOtherAlone = ({ other }: Situation): boolean => other?.members.length === 1;
 
 /** Whether the member serves no clients and needs its peers, but none of them answers. */
 export const hearsNoPeer = ({ node, own, other, asked, stored, isRunning }: Situation): boolean =>
