@@ -109,11 +109,7 @@ describe.each(kinds)('defrag --cluster on $name', (kind) => {
       if (state === 'under NOSPACE') await client.maintenance.alarm({ action: 1, alarm: 1 });
       const before = defragmentations(servers).length;
       const job = (endpoint: string) =>
-        run({
-          argv: [subject('etcdctl'), 'defrag', `--endpoints=${endpoint}`],
-          env: { PATH: process.env['PATH'] },
-          timeoutMs: TEST_MS,
-        });
+        run({ argv: [subject('etcdctl'), 'defrag', `--endpoints=${endpoint}`], timeoutMs: TEST_MS });
       const runs = await Promise.all(servers.endpoints.map(job));
       await client.maintenance.alarm({ action: 2, alarm: 1 });
       expect(runs.map(({ exitCode }) => exitCode)).toEqual([0, 0, 0]);
