@@ -31,9 +31,11 @@ describe('run', () => {
     expect(result).toMatchObject({ timedOut: true, exitCode: 137 });
   });
 
-  it('run() passes only the given variables, and the folders and the time zone of the test', async () => {
+  it('run() passes only the given variables, and the folders, PATH and the time zone of the test', async () => {
     const result = await run({ argv: ['/usr/bin/env'], env: { ONLY: 'this' } });
-    expect(result.stdout.toString()).toMatch(/^HOME=.*\nTMPDIR=.*\nTZ=.*\nTEST_ETCD_HOST_ROOT=.*\nONLY=this\n$/);
+    expect(result.stdout.toString()).toMatch(
+      /^HOME=.*\nPATH=.*\nTMPDIR=.*\nTZ=.*\nTEST_ETCD_HOST_ROOT=.*\nONLY=this\n$/,
+    );
   });
 });
 
