@@ -5,8 +5,8 @@ import { syncBuiltinESMExports } from 'node:module';
 import { createServer, Socket } from 'node:net';
 import { promisify } from 'node:util';
 
-/** Without these variables, a program would fall back on the host's folders, time zone and Node.js. */
-const INHERITED = ['HOME', 'PATH', 'TMPDIR', 'TZ', 'TEST_ETCD_HOST_ROOT'];
+/** Without these variables, a program would fall back on the host's folders and time zone. */
+const INHERITED = ['HOME', 'TMPDIR', 'TZ', 'TEST_ETCD_HOST_ROOT'];
 
 /** The ports of etcd's clients, peers and metrics, and the client port of etcd 2. */
 const ETCD_PORTS = [2379, 2380, 2381, 4001];

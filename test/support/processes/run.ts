@@ -56,7 +56,9 @@ const SIGNAL_NUMBERS: Readonly<Record<string, number>> = {
 export async function run(options: RunOptions): Promise<RunResult> {
   const [file, ...args] = commandLine(options);
   // A process group of its own, so that after a timeout its children end too.
-  const child = spawn(file, args, { cwd: options.cwd, env: { ...options.env }, stdio: 'pipe', detached: true });
+  // Without PATH, a launcher would run on the system's Node.js, which may be too old.
+  const env = { PATH: process.env['PATH'], ...options.env };
+  const child = spawn(file, args, { cwd: options.cwd, env, stdio: 'pipe', detached: true });
   const transcript = new Transcript(child.stdout, child.stderr);
   // Ignore write errors, because the child may exit without reading its input.
   child.stdin.on('error', () => undefined);

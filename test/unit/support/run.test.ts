@@ -34,7 +34,7 @@ describe('run', () => {
   it('run() passes only the given variables, and the folders, PATH and the time zone of the test', async () => {
     const result = await run({ argv: ['/usr/bin/env'], env: { ONLY: 'this' } });
     expect(result.stdout.toString()).toMatch(
-      /^HOME=.*\nPATH=.*\nTMPDIR=.*\nTZ=.*\nTEST_ETCD_HOST_ROOT=.*\nONLY=this\n$/,
+      /^HOME=.*\nTMPDIR=.*\nTZ=.*\nTEST_ETCD_HOST_ROOT=.*\nPATH=.*\nONLY=this\n$/,
     );
   });
 });
