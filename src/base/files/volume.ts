@@ -19,8 +19,9 @@ export interface Volume {
 /** Describes the file system that holds a path. @throws the system's error */
 export function volumeOf(path: string): Volume {
   const stats = statfsSync(path);
-  // Blocks are counted in `frsize`, which is 256 times smaller than `bsize` on virtiofs.
-  const blockBytes = stats.frsize;
+  // Blocks are counted in `frsize`, which is 256 times smaller than `bsize` on virtiofs. Without that field, the
+  // free space would be NaN, and every backup would be refused.
+  const blockBytes = stats.frsize || stats.bsize;
   return {
     totalBytes: stats.blocks * blockBytes,
     freeBytes: stats.blocks === 0 ? Infinity : stats.bavail * blockBytes,
