@@ -1,7 +1,16 @@
 import { createReadStream } from 'node:fs';
 import { Readable } from 'node:stream';
 import { nodeFiles } from '../../base/files/node-files.ts';
-import { checkLimit, inputLimits, limited, messageOf, peek, quote, utf8Encode } from '../../base/index.ts';
+import {
+  checkLimit,
+  inputLimits,
+  limited,
+  messageOf,
+  peek,
+  quote,
+  statIfPermitted,
+  utf8Encode,
+} from '../../base/index.ts';
 import { findMember, withKeysOf } from '../../offline/rescue/open-keys.ts';
 import { formatOf, liveKeys, type SnapshotSource, statedSize, withDatabase } from '../../offline/snapshot/index.ts';
 import { childKey, isLockKey, readInput, requireUniqueKeys } from '../../operations/export-import/index.ts';
@@ -29,6 +38,8 @@ export async function firstKeys(
   if (data instanceof Uint8Array) return read(Readable.from([data]), undefined, options);
   if (typeof data === 'string') {
     const member = await findMember(nodeFiles, data).catch(() => undefined);
+    if (member === undefined && statIfPermitted(nodeFiles, data)?.kind === 'directory')
+      throw new StartError(`data: cannot read ${quote(data)}: it is a folder without a member's database`);
     return read(createReadStream(member?.database ?? data), data, options);
   }
   return options.flatten ? flattened(data) : Object.entries(data).map(entryOf);

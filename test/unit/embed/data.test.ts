@@ -132,6 +132,12 @@ describe('a cluster begins with the keys', () => {
     await expect(begun(fileOf(content))).rejects.toThrow(message);
   });
 
+  it("startCluster's data option rejects a folder that is not a member's data directory", async () => {
+    await expect(begun(directory)).rejects.toThrow(
+      /^data: cannot read ".*": it is a folder without a member's database$/,
+    );
+  });
+
   it("startCluster's data option rejects a missing file, and a value that JSON cannot represent", async () => {
     await expect(begun(join(directory, 'none'))).rejects.toThrow(/^data: ENOENT: no such file/);
     await expect(begun({ a: () => 1 })).rejects.toThrow('data: cannot store "a": a value of type function is not JSON');
