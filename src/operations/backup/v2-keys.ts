@@ -10,8 +10,8 @@ const MAX_DIRECTORIES = 20;
 interface V2Source {
   readonly inspector: Pick<Inspector, 'page'>;
   readonly endpoint: string;
-  /** The member's version of etcd. */
-  readonly version: string;
+  /** The member's version of etcd. Undefined if the user may not read the member's status. */
+  readonly version: string | undefined;
   readonly timeoutMs: number;
 }
 
@@ -23,7 +23,7 @@ const CONSEQUENCE = 'A snapshot has no v2 keys, so a restore loses them';
  */
 export async function v2KeysWarnings(source: V2Source): Promise<string[]> {
   // etcd 3.6 has removed the v2 API.
-  if (!/^3\.[0-5]\./.test(source.version)) return [];
+  if (source.version !== undefined && !/^3\.[0-5]\./.test(source.version)) return [];
   const directories = ['/'];
   for (const [at, directory] of directories.entries()) {
     if (at === MAX_DIRECTORIES) return [warning(`v2 directories, such as ${quote(directory)}`, source)];
@@ -43,7 +43,7 @@ const warning = (what: string, { endpoint }: V2Source): string =>
 
 /** Returns the listing of a directory, undefined if there is none, or the reason why that is not known. */
 async function list(source: V2Source, directory: string): Promise<Exclude<JsonValue, string> | string | undefined> {
-  const { inspector, endpoint, version, timeoutMs } = source;
+  const { inspector, endpoint, version = '', timeoutMs } = source;
   // From etcd 3.4 on, the v2 API is off by default. An endpoint that answers no HTTP then gives no reason for a warning.
   const isExpected = directory !== '/' || /^3\.[0-3]\./.test(version);
   const path = `/v2/keys${directory.split('/').map(encodeURIComponent).join('/')}`;

@@ -3,7 +3,7 @@
  * step, Go's etcdctl tells what is true, and doctor runs once on each kind of evidence.
  */
 import { describe, expect, it, vi } from 'vitest';
-import { endpointsOf } from '../../integration/operations/doctor/incidents/scene.ts';
+import { endpointsOf, Scene } from '../../integration/operations/doctor/incidents/scene.ts';
 import { type EtcdRelease, findReleases, SERIES } from '../../support/servers/binaries.ts';
 import { byDepth, seeds } from '../../support/depth.ts';
 import { type JudgedNode, hear } from '../../support/doctor-judge/hearing.ts';
@@ -148,5 +148,27 @@ else
       test.expect(results.filter(({ harm }) => harm.length > 0)).toEqual([]);
       // Each of these states has a fault, so a judge that has read no fix has judged nothing.
       test.expect(results.flatMap(({ fixes }) => fixes)).not.toEqual([]);
+    });
+  }
+
+if (oldest === undefined) skipped('no fix gives up the keys of the v2 API', 'needs a real etcd 3.3');
+else
+  for (const hasV2Keys of [true, false]) {
+    const title = hasV2Keys
+      ? 'doctor compares two clusters first, although one of them has only keys of the v2 API'
+      : 'doctor does not compare two clusters if one of them has no keys in either API';
+    it.concurrent(title, async (test) => {
+      const scene = new Scene(oldest);
+      test.onTestFinished(() => scene.end());
+      const [first, second] = [await scene.one(), scene.host(2)];
+      second.start();
+      await second.serves();
+      await first.go('put', 'key', 'value');
+      if (hasV2Keys) await fetch(`${second.clientUrl}/v2/keys/service/leader?value=db1`, { method: 'PUT' });
+      const { firstFix = '' } = await scene.doctor(endpointsOf(first, second));
+      const [before = '', ...changes] = firstFix.split('data directory away');
+      test.expect(changes, firstFix).not.toEqual([]);
+      test.expect(/snapshot diff.*keys of the v2 API/.test(before), firstFix).toBe(hasV2Keys);
+      test.expect(before.includes('snapshot diff'), firstFix).toBe(hasV2Keys);
     });
   }

@@ -12,6 +12,12 @@ const saveCommand = (side: Side, at: number): ShellCommand =>
     ? etcdctl`snapshot save ${fileOf(side, at)} ${{ endpoints: side.endpoint }}`
     : etcdutl`salvage ${side.dataDir} ${{ walDir: side.walDir }} --all-entries --output=${fileOf(side, at)}`;
 
+/** Without this remark, two equal snapshots would suggest that either side can be given up. */
+function v2Remark(sides: readonly Side[] | 'each-host'): string {
+  const mayHaveV2Keys = sides !== 'each-host' && sides.some((side) => 'endpoint' in side && side.mayHaveV2Keys);
+  return mayHaveV2Keys ? '. The snapshots lack the keys of the v2 API, so compare those keys too' : '';
+}
+
 /** Only a pair of sides gets commands without placeholders, because more commands would not fit the screen. */
 export function saveAndCompare(sides: readonly Side[] | 'each-host'): Fix {
   const isPair = sides !== 'each-host' && sides.length === 2;
@@ -19,5 +25,5 @@ export function saveAndCompare(sides: readonly Side[] | 'each-host'): Fix {
   const saves = isPair ? sides.map(saveCommand) : [etcdctl`snapshot save FILE --only-endpoints=URL`];
   const diff = etcdutl`snapshot diff ${isPair ? sides.map(fileOf) : ['FILE1', 'FILE2']}`;
   const commands = [...saves, diff].map((each) => command(each));
-  return phrase`save and compare ${isPair ? 'both' : 'all'} sides, because each may have writes of its own${where}: ${joined(', ', commands)}`;
+  return phrase`save and compare ${isPair ? 'both' : 'all'} sides, because each may have writes of its own${where}: ${joined(', ', commands)}${v2Remark(sides)}`;
 }

@@ -6,6 +6,7 @@ import { type Client, ClientError } from '../../../client/index.ts';
 import type { ClockOffset, PeerAnswer, ServedCertificate } from '../../../client/inspect/index.ts';
 import type { EncryptionConfig, KubernetesRelease } from '../../../ecosystem/kubernetes/index.ts';
 import type { HashKVResponse, Member } from '../../../protocol/wire/index.ts';
+import { v2KeysWarnings } from '../../backup/v2-keys.ts';
 import {
   type AnsweringMember,
   connectTo,
@@ -108,6 +109,8 @@ export interface Facts extends Pick<DoctorDependencies, 'print' | 'node' | 'host
   unlisted(): Promise<readonly { readonly endpoint: string; readonly answer: MemberStatus | ClientError }[]>;
   /** The status of whichever server answers at an endpoint. */
   statusAt?(endpoint: string): Promise<MemberStatus | ClientError>;
+  /** Whether the server at an endpoint has v2 keys, or may have them. Neither its revision nor its snapshot shows them. */
+  mayHaveV2Keys?(endpoint: string, version: string | undefined): Promise<boolean>;
   /** The endpoints and members that answer, grouped by the cluster that they belong to. */
   clusters(): Promise<readonly ClusterGroup[]>;
   /** Finds out which server answers at a peer URL. */
@@ -254,6 +257,8 @@ function collectFacts(deps: DoctorDependencies, directory: MemberDirectory, prox
       Promise.all(unlistedEndpoints(access, directory).map((each) => statusAt(access, each))),
     ),
     statusAt: async (endpoint) => (await statusAt(access, endpoint)).answer,
+    mayHaveV2Keys: async (endpoint, version) =>
+      (await v2KeysWarnings({ inspector, endpoint, version, timeoutMs: access.requestTimeoutMs })).length > 0,
     clusters: memoize(() => groupByCluster(deps, survey(), unlistedEndpoints(access, directory))),
     peer: memoize((url: string) => inspector.peer(url, peerTimeoutMs)),
     peerClock: (url) => inspector.peerClock(url, peerTimeoutMs),

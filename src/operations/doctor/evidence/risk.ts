@@ -41,7 +41,7 @@ export type Proof =
 
 /** Where a cluster's data can be read: at a member that serves clients, or else in the files of a stopped member. */
 export type Side =
-  | { readonly endpoint: string; readonly revision?: bigint | undefined }
+  | { readonly endpoint: string; readonly revision?: bigint | undefined; readonly mayHaveV2Keys?: boolean | undefined }
   | { readonly dataDir: string; readonly walDir?: string | undefined };
 
 /** The sides that have to be compared, and the member to be given up, if its data is known to be newer. */
@@ -53,20 +53,24 @@ interface Risk {
 /** A member that serves no clients gives no snapshot. */
 const STOPPED: Side = { dataDir: 'DATA-DIR' };
 
-const sideOf = ({ endpoint, status }: Pick<EndpointView, 'endpoint' | 'status'>): Side => ({
+const sideOf = async (
+  facts: Facts,
+  { endpoint, status }: Pick<EndpointView, 'endpoint' | 'status'>,
+): Promise<Side> => ({
   endpoint,
   revision: status.header?.revision,
+  mayHaveV2Keys: await facts.mayHaveV2Keys?.(endpoint, status.version),
 });
 
 /** @param endpoints a list with commas. A snapshot is taken from one member. */
 async function sideAt(facts: Facts, endpoints: string = 'URL'): Promise<Side> {
   const [endpoint = 'URL'] = endpoints.split(',');
-  const answer = endpoint === 'URL' ? undefined : await facts.statusAt?.(endpoint);
-  return { endpoint, revision: answer instanceof ClientError ? undefined : answer?.header?.revision };
+  const status = endpoint === 'URL' ? undefined : await facts.statusAt?.(endpoint);
+  return status === undefined || status instanceof ClientError ? { endpoint } : sideOf(facts, { endpoint, status });
 }
 
-/** A new cluster begins at revision 1. */
-const isBlank = (side: Side): boolean => 'endpoint' in side && side.revision === 1n;
+/** A new cluster begins at revision 1, and a write through the v2 API does not raise the revision. */
+const isBlank = (side: Side): boolean => 'endpoint' in side && side.revision === 1n && !side.mayHaveV2Keys;
 
 /** A cluster that has never had a quorum has data only if it was restored, and a restore leaves its members without names. */
 const isUnused = (cluster: ClusterList): boolean => !hasFormed(cluster) && cluster.members.every(({ name }) => name);
@@ -90,7 +94,7 @@ function hasNothingNewer(proof: LocalProof): boolean {
 async function riskOnNode(facts: Facts, proof: LocalProof): Promise<Risk | undefined> {
   const { own, other, entry, node } = proof;
   if (hasNothingNewer(proof)) return undefined;
-  const here = own ? sideOf(own) : { dataDir: node.data?.path ?? 'DATA-DIR', walDir: node.data?.walDir };
+  const here = own ? await sideOf(facts, own) : { dataDir: node.data?.path ?? 'DATA-DIR', walDir: node.data?.walDir };
   // --local refuses to save another host that runs alone, because nothing relates that host's cluster to this node.
   if (own !== undefined && other?.members.length === 1) return { sides: 'each-host' };
   // Without an entry, the data of the other hosts is given up too.
@@ -104,10 +108,10 @@ export async function riskOf(facts: Facts, proof: Proof): Promise<Risk | undefin
     const { odd, sound } = proof;
     if (await isNeverAhead(facts, odd, sound)) return undefined;
     const isNewer = await isNeverAhead(facts, sound, odd, 1n);
-    return { sides: [sideOf(odd), sideOf(sound)], newer: isNewer ? odd.member : undefined };
+    return { sides: [await sideOf(facts, odd), await sideOf(facts, sound)], newer: isNewer ? odd.member : undefined };
   }
   if (proof.kind === 'separate') {
-    const sides = proof.groups.map(([view]) => sideOf(view));
+    const sides = await Promise.all(proof.groups.map(([view]) => sideOf(facts, view)));
     return sides.filter((side) => !isBlank(side)).length < 2 ? undefined : { sides };
   }
   if ((proof.kind === 'ids-differ' || proof.kind === 'in-other-cluster') && isUnused(proof.cluster)) return undefined;
@@ -116,5 +120,5 @@ export async function riskOf(facts: Facts, proof: Proof): Promise<Risk | undefin
   if (proof.kind !== 'in-other-cluster' && proof.kind !== 'other-cluster-answers') return undefined;
   const [here] = await answeringStates(facts);
   const there = proof.problem === 'other-cluster' ? await sideAt(facts, proof.endpoint) : STOPPED;
-  return isBlank(there) ? undefined : { sides: [here ? sideOf(here) : { endpoint: 'URL' }, there] };
+  return isBlank(there) ? undefined : { sides: [here ? await sideOf(facts, here) : { endpoint: 'URL' }, there] };
 }

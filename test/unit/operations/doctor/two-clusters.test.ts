@@ -85,6 +85,13 @@ it('if the other side has never taken a write, the screen has the steps that rep
   expect(await screenOf(facts)).toContain('etcdctl member replace 3');
 });
 
+it('if the other side has only keys of the v2 API, the screen has the comparison, and names those keys', async () => {
+  const statusAt = async () => statusOf(3, { header: { revision: 1n } });
+  const screen = await screenOf({ ...revived(), statusAt, mayHaveV2Keys: async () => true });
+  expect(screen).toMatch(/snapshot diff[^]*v2\s+API/);
+  expect(screen).not.toContain('etcdctl member');
+});
+
 /** Each host has started with the defaults, so each is the only member of a cluster with the same IDs. */
 const alone = peersList([memberOf(1, { name: 'm2', peerURLs: ['http://localhost:2380'] })]);
 
