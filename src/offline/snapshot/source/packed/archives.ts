@@ -42,8 +42,7 @@ export async function* inflate(
     yield* output;
   } catch (error) {
     // After an error, the stream's iterator omits the output that is still buffered, so read that output directly.
-    const rest: unknown = inflater.read();
-    if (rest instanceof Buffer) yield rest;
+    for (let rest: unknown = inflater.read(); rest instanceof Buffer; rest = inflater.read()) yield rest;
     throw error;
   } finally {
     source.destroy();
@@ -66,6 +65,39 @@ export function unpackingError(cause: unknown): SnapshotError {
 /** These entries are skipped, because they would look like empty backups. */
 const WITHOUT_CONTENT = new Set<unknown>(['link', 'symlink', 'directory', 'fifo', 'character-device', 'block-device']);
 
+/**
+ * The tar decoder drops the bytes that it has buffered if its input is cut short or fails. `salvage` needs those bytes,
+ * so the end of the input is held back until a read of the decoder finds nothing.
+ */
+class HeldEnd {
+  #end: (() => void) | undefined;
+  #isReading = false;
+  #timer: NodeJS.Immediate | undefined;
+
+  hold(end: () => Promise<void>): void {
+    // The reading side gets the error.
+    this.#end = () => void end().catch(() => undefined);
+    this.#setReading(this.#isReading);
+  }
+
+  async *read<Item>(stream: AsyncIterable<Item>): AsyncGenerator<Item, undefined> {
+    this.#setReading(true);
+    for await (const item of stream) {
+      this.#setReading(false);
+      yield item;
+      this.#setReading(true);
+    }
+    this.#setReading(false);
+  }
+
+  /** The decoder does no I/O, so it answers a read before the next turn of the event loop, or not at all. */
+  #setReading(isReading: boolean): void {
+    this.#isReading = isReading;
+    clearImmediate(this.#timer);
+    if (isReading && this.#end !== undefined) this.#timer = setImmediate(this.#end);
+  }
+}
+
 export async function* filesInTar(input: AsyncIterable<Uint8Array>): AsyncGenerator<ArchivedFile, undefined> {
   const { createTarDecoder } = await import('modern-tar');
   // Without `strict`, a truncated archive would end without an error.
@@ -73,14 +105,17 @@ export async function* filesInTar(input: AsyncIterable<Uint8Array>): AsyncGenera
   const writer = writable.getWriter();
   const write = async (): Promise<void> => {
     for await (const chunk of withoutGnuSparse(input)) await writer.write(chunk);
-    await writer.close();
   };
-  // A write error is passed on to the reading side.
-  write().catch((error: unknown) => writer.abort(error).catch(() => undefined));
-  for await (const { header, body } of readable) {
+  const end = new HeldEnd();
+  write().then(
+    () => end.hold(() => writer.close()),
+    (error: unknown) => end.hold(() => writer.abort(error)),
+  );
+  for await (const { header, body } of end.read(readable)) {
     const { name, size, mtime, type, pax = {} } = header;
+    const chunks = end.read(body);
     if (WITHOUT_CONTENT.has(type)) await body.cancel();
-    else yield { name, size, modifiedMs: mtime?.getTime(), chunks: body, ...paxSparseFile(pax, name, body) };
+    else yield { name, size, modifiedMs: mtime?.getTime(), chunks, ...paxSparseFile(pax, name, chunks) };
   }
 }
 
