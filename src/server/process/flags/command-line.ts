@@ -65,7 +65,9 @@ function asksForHelp(word: string): boolean {
 }
 
 function knownFlag(name: string): KnownFlag | undefined {
-  if (name === 'config-file' || OBSOLETE_FLAGS.has(name)) return { isBoolean: false, definition: undefined };
+  if (name === 'config-file') return { isBoolean: false, definition: undefined };
+  // etcd declares these flags as switches that accept any value, so they never take the next word.
+  if (OBSOLETE_FLAGS.has(name)) return { isBoolean: true, definition: undefined };
   const definition = name === 'version' ? VERSION_FLAG : findFlag(name);
   if (definition === undefined) return undefined;
   return { isBoolean: definition.kind === 'switch', definition };

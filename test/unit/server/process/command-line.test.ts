@@ -17,7 +17,7 @@ describe('the command line of the server', () => {
     [['--heartbeat-interval=0x10'], { 'heartbeat-interval': '0x10' }],
     [['--initial-cluster-state=existing'], { 'initial-cluster-state': 'existing' }],
     [['--listen-metrics-urls='], { 'listen-metrics-urls': '' }],
-    [['--snapshot=x', '-v', '1', '--name=a'], { name: 'a' }],
+    [['--snapshot=x', '-v', '--name=a'], { name: 'a' }],
   ])('the server parses the arguments %j', (args, values) => {
     expect(given(...args)).toEqual(values);
   });
