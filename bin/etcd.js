@@ -1,4 +1,5 @@
 #!/usr/bin/env node
+require('./node-release.js');
 const { existsSync } = require('node:fs');
 const path = require('node:path');
 

@@ -1,6 +1,7 @@
 #!/usr/bin/env node
 // Runs a tool from dist/. Each tool has three scripts with a table of modules each. The second and the third script are
 // loaded on demand.
+require('./node-release.js');
 const { existsSync } = require('node:fs');
 const path = require('node:path');
 const { requireTable } = require('./code-cache.js');
@@ -9,7 +10,6 @@ const dist = path.join(__dirname, '..', 'dist');
 const loaded = new Map();
 
 function launch(tool) {
-  requireRelease();
   const filename = path.join(dist, `${tool}.cjs`);
   // This only chooses between two builds of the same code, so a wrong guess costs nothing but time.
   const isDebug = [...process.argv, `--debug=${process.env.ETCDCTL_DEBUG}`].some((word) =>
@@ -34,14 +34,6 @@ function launch(tool) {
   load.resolve = require.resolve;
   if (isDebug) load('./debug.js')[tool]();
   else load(`./${tool}.js`);
-}
-
-/** npm only warns about `engines`, and the PATH of cron may lead to another Node.js than the one that installed us. */
-function requireRelease() {
-  const [major, minor] = process.versions.node.split('.').map(Number);
-  if (major > 26 || (major === 26 && minor >= 10)) return;
-  process.stderr.write(`Error: Node.js 26.10 or later is needed, but ${process.execPath} is ${process.version}\n`);
-  process.exit(1);
 }
 
 /** Returns the build whose stack traces have the names, files and lines of the source. */

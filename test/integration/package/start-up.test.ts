@@ -83,9 +83,10 @@ describe('at start', () => {
     ['27.0.0', 0],
   ])('under Node.js %s, a tool exits with %d', async (release, code) => {
     const pretend = `data:text/javascript,Object.defineProperty(process.versions, 'node', { value: '${release}' })`;
-    const argv = [process.execPath, '--import', pretend, join(directory, 'bin/etcdutl.js'), 'version'] as const;
-    const { exitCode, stderr } = await run({ argv });
-    expect([exitCode, stderr.includes('26.10 or later is needed')]).toEqual([code, code === 1]);
+    for (const [tool, word] of Object.entries({ etcdutl: 'version', etcd: '--version' })) {
+      const { exitCode, stderr } = await run({ argv: [process.execPath, '--import', pretend, `bin/${tool}.js`, word] });
+      expect([exitCode, stderr.includes('26.10 or later is needed')], tool).toEqual([code, code === 1]);
+    }
   });
 
   it('`version` runs without loading etcdctl-more.cjs, the bundle of less common features', async () => {
