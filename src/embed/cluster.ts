@@ -179,12 +179,12 @@ export class EmbeddedCluster implements Cluster {
   }
 
   /** The last step of the start: enables authentication if there is a password, and writes the initial data. */
-  async populate(rootPassword: string | undefined): Promise<void> {
+  async populate(rootPassword: string | undefined, signal?: AbortSignal): Promise<void> {
     const requests = this.#requests;
     if (rootPassword !== undefined)
       requests.credentials = await requests.askLeader((member) => enableAuth(member, rootPassword));
     if (this.#firstKeys.length > 0)
-      await requests.askLeader(async (member, caller) => [await putKeys(member, this.#firstKeys, caller)]);
+      await requests.askLeader(async (member, caller) => [await putKeys(member, this.#firstKeys, caller, signal)]);
   }
 
   /**

@@ -65,6 +65,8 @@ export interface LaunchDeps {
   readonly pki?: EtcdPki;
   /** The data directory belongs to the only member, instead of containing one directory per member. */
   readonly isSingleMember?: boolean;
+  /** Ends the reading and the writing of `data`, which can take long. */
+  readonly signal?: AbortSignal | undefined;
 }
 
 /**
@@ -72,8 +74,9 @@ export interface LaunchDeps {
  * @throws StartError
  */
 export async function launch(options: ClusterOptions, deps: LaunchDeps): Promise<EmbeddedCluster> {
+  const { signal } = deps;
   const settings = settingsOf(options, randomInt(SEEDS));
-  const entries = await keysOfData(options);
+  const entries = await keysOfData(options, signal);
   const tls = await clusterTls(options.tls, async () => deps.pki ?? newPki(settings));
   const { isSingleMember = false } = deps;
   const environment = new ClusterEnvironment(settings, await openClusterStorage(settings, isSingleMember), {
@@ -87,10 +90,12 @@ export async function launch(options: ClusterOptions, deps: LaunchDeps): Promise
   const nodes = Array.from({ length: settings.size }, () => environment.newNode(undefined, initialMembers));
   const { openEtcd3 } = deps;
   const cluster = new EmbeddedCluster({ environment, nodes, tls: tls?.client, openEtcd3, firstKeys: entries });
-  const deadline = startDeadline(settings.startTimeoutMs);
+  const obstacle = (): string =>
+    cluster.leader !== undefined && entries.length > 0 ? 'the keys of data are not yet written' : 'there is no leader';
+  const deadline = startDeadline(settings.startTimeoutMs, obstacle);
   try {
     await Promise.race([
-      bringUp(cluster, { environment, nodes, settings, isOver: () => deadline.signal.aborted }),
+      bringUp(cluster, { environment, nodes, settings, signal, isOver: () => deadline.signal.aborted }),
       deadline.passed,
     ]);
     return cluster;
@@ -110,11 +115,12 @@ interface Start {
   readonly environment: ClusterEnvironment;
   readonly nodes: readonly ClusterNode[];
   readonly settings: Settings;
+  readonly signal: AbortSignal | undefined;
   readonly isOver: () => boolean;
 }
 
 async function bringUp(cluster: EmbeddedCluster, start: Start): Promise<void> {
-  const { environment, nodes, settings, isOver } = start;
+  const { environment, nodes, settings, signal, isOver } = start;
   const processes = await listenAll(nodes);
   await Promise.all(processes.map(([node, process]) => node.begin(process)));
   await electFirst(nodes, environment, isOver);
@@ -123,7 +129,8 @@ async function bringUp(cluster: EmbeddedCluster, start: Start): Promise<void> {
   while (!isOver() && cluster.leader === undefined) await new Promise((resolve) => setImmediate(resolve));
   await untilAllApplied(nodes, cluster.leader?.running?.appliedIndex ?? 0n, isOver);
   const { rootPassword } = settings;
-  await cluster.populate(rootPassword === '' ? randomBytes(PASSWORD_BYTES).toString('base64url') : rootPassword);
+  const password = rootPassword === '' ? randomBytes(PASSWORD_BYTES).toString('base64url') : rootPassword;
+  await cluster.populate(password, signal);
 }
 
 /**
@@ -153,12 +160,12 @@ interface StartDeadline {
   clear(): void;
 }
 
-function startDeadline(timeoutMs: number): StartDeadline {
+function startDeadline(timeoutMs: number, obstacle: () => string): StartDeadline {
   const controller = new AbortController();
   let timer: NodeJS.Timeout | undefined;
   const passed = new Promise<never>((_, reject) => {
     timer = setTimeout(
-      () => reject(new StartError(`there is no leader after ${timeoutMs} ms`)),
+      () => reject(new StartError(`${obstacle()} after ${timeoutMs} ms`)),
       Math.min(timeoutMs, MAX_TIMER_MS),
     );
   });
@@ -171,8 +178,8 @@ async function newPki({ listen }: Settings): Promise<EtcdPki> {
   return issueEtcdPki({ hosts: listen ? [listen.host] : [], nowMs: Date.now() });
 }
 
-async function keysOfData(options: ClusterOptions) {
+async function keysOfData(options: ClusterOptions, signal: AbortSignal | undefined) {
   if (options.data === undefined) return [];
   const { firstKeys } = await import('./data/first-keys.ts');
-  return firstKeys(options.data, options);
+  return firstKeys(options.data, { ...options, signal });
 }

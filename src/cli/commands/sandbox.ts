@@ -14,10 +14,11 @@ import {
 } from '../../base/index.ts';
 import type { RunningSandbox, SandboxOptions } from '../../embed/sandbox/index.ts';
 import { chooseBackup } from '../command-parts/backup-folder.ts';
+import { orInterrupted } from '../command-parts/interruptible.ts';
 import { type AnyCommand, defineCommand } from '../program/command.ts';
 import type { Context } from '../program/context.ts';
 import { badArgs, CliError, commandError } from '../errors/errors.ts';
-import { ExitCode } from '../errors/exit-codes.ts';
+import { ExitCode, interruptExitCode } from '../errors/exit-codes.ts';
 import { bool, credentialFile, type FlagValues, int, string } from '../flags/index.ts';
 import { exampleText } from '../io/adviser.ts';
 import type { ChildExit, ChildOptions } from '../io/io.ts';
@@ -53,12 +54,12 @@ interface Options {
 }
 
 /** Starts the embedded cluster. Tests replace it with a fake. */
-export type StartSandbox = (options: SandboxOptions) => Promise<RunningSandbox>;
+export type StartSandbox = (options: SandboxOptions, signal: AbortSignal) => Promise<RunningSandbox>;
 
 // Loaded lazily: the server code is many times larger than the client, and only this command uses it.
-const startReal: StartSandbox = async (options) => {
+const startReal: StartSandbox = async (options, signal) => {
   const { startSandbox } = await import('../../embed/sandbox/index.ts');
-  return startSandbox(options);
+  return startSandbox(options, signal);
 };
 
 async function run(
@@ -68,7 +69,7 @@ async function run(
 ): Promise<number> {
   const { io } = context;
   const interrupted = io.interrupts();
-  const sandbox = await started(cluster, start);
+  const sandbox = await orInterrupted(interrupted, () => started(() => start(cluster, interrupted)));
   try {
     for (const problem of sandbox.warnings ?? []) context.report(warning`${problem}`);
     if (exec.length === 0 && io.stdin.isTty) {
@@ -79,7 +80,8 @@ async function run(
     // Without a command, users need this text to find the cluster. A command gets the endpoints from its environment.
     if (exec.length === 0) context.report(text);
     else context.inform(text);
-    if (interrupted.aborted) return ExitCode.Success;
+    // A signal is the normal end only of a sandbox without a command.
+    if (interrupted.aborted) return exec.length > 0 ? interruptExitCode(interrupted) : ExitCode.Success;
     if (exec.length > 0)
       return exitCodeOf(await runInside(context, exec, { env: sandbox.env }, interrupted), shellHint(exec));
     await new Promise((resolve) => interrupted.addEventListener('abort', resolve));
@@ -110,9 +112,9 @@ async function runShell(
   }
 }
 
-async function started(options: SandboxOptions, start: StartSandbox): Promise<RunningSandbox> {
+async function started(start: () => Promise<RunningSandbox>): Promise<RunningSandbox> {
   try {
-    return await start(options);
+    return await start();
   } catch (error) {
     if (!isError(error)) throw error;
     const { logLines = [] }: { logLines?: string[] } = Object(error.cause);

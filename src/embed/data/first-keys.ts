@@ -24,7 +24,7 @@ const LOCK_TIMEOUT_MS = 1000;
 /** A database file begins with 8 zero bytes (the number of its first page). A text file never does. */
 const PAGE_NUMBER_BYTES = 8;
 
-type Reading = Pick<ClusterOptions, 'flatten' | 'maxRequestBytes'>;
+type Reading = Pick<ClusterOptions, 'flatten' | 'maxRequestBytes'> & { readonly signal?: AbortSignal | undefined };
 
 /**
  * Returns the keys of the option `data`. The keys of locks and elections are left out: without their leases, they would
@@ -80,7 +80,7 @@ async function read(input: Readable, path: string | undefined, options: Reading)
       // A pipe cannot be opened a second time.
       const isStored = path !== undefined && nodeFiles.stat(path)?.kind !== 'other';
       if (isStored) input.destroy();
-      return await keysOfSnapshot(isStored ? path : limited(chunks, inputLimits.testSnapshot));
+      return await keysOfSnapshot(isStored ? path : limited(chunks, inputLimits.testSnapshot), options);
     }
     return await keysOfText(chunks, path, options).catch((cause: unknown) => {
       // Report the input as an unsupported archive only after parsing it as text has failed. A valid YAML key may begin
@@ -95,12 +95,12 @@ async function read(input: Readable, path: string | undefined, options: Reading)
   }
 }
 
-function keysOfSnapshot(source: SnapshotSource): Promise<readonly KeyAndValue[]> {
-  return withKeysOf(source, { lockTimeoutMs: LOCK_TIMEOUT_MS }, ({ files, path }) =>
+function keysOfSnapshot(source: SnapshotSource, { signal }: Reading): Promise<readonly KeyAndValue[]> {
+  return withKeysOf(source, { lockTimeoutMs: LOCK_TIMEOUT_MS, signal }, ({ files, path }) =>
     withDatabase(files, path, async (database) => {
       checkLimit(database.file.size(), inputLimits.testSnapshot);
       const entries: KeyAndValue[] = [];
-      for await (const found of liveKeys(database)) {
+      for await (const found of liveKeys(database, { signal })) {
         const { value, lease } = found.read();
         if (!isLockKey(found.key, lease)) entries.push({ key: found.key, value });
       }

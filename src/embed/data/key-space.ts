@@ -12,9 +12,15 @@ export interface KeyAndValue {
 const PUTS_AT_ONCE = 100;
 
 /** Writes the keys in the given order. */
-export async function putKeys({ kv }: MemberApi, entries: readonly KeyAndValue[], caller: Caller): Promise<void> {
+export async function putKeys(
+  { kv }: MemberApi,
+  entries: readonly KeyAndValue[],
+  caller: Caller,
+  signal?: AbortSignal,
+): Promise<void> {
   const rest = { lease: 0n, prev_kv: false, ignore_value: false, ignore_lease: false };
   for (let at = 0; at < entries.length; at += PUTS_AT_ONCE) {
+    signal?.throwIfAborted();
     const some = entries.slice(at, at + PUTS_AT_ONCE);
     await Promise.all(some.map(({ key, value }) => kv.put({ key, value, ...rest }, caller)));
   }

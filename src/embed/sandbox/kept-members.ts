@@ -1,10 +1,20 @@
 import { join } from 'node:path';
+import { replacePrivateText } from '../../base/files/text-files.ts';
 import type { FileSystem } from '../../base/index.ts';
 import { StartError } from '../options.ts';
 
 /** Whether a path is the data directory of one etcd member. A sandbox has such a directory for each of its members. */
 const holdsMember = (files: FileSystem, path: string): boolean =>
   [path, join(path, 'member')].every((each) => files.stat(each)?.kind === 'directory');
+
+/** This file exists until all keys of `--data` are written, so that a part of them is never served as the whole. */
+const LOADING_FILE = 'loading-data';
+
+export function markLoading(files: FileSystem, directory: string, isLoading: boolean): void {
+  const path = join(directory, LOADING_FILE);
+  if (isLoading) replacePrivateText(files, path, '');
+  else if (files.stat(path) !== undefined) files.remove(path);
+}
 
 /**
  * Checks that a data directory has no member data yet, or has data for exactly `size` members. A cluster that restarts
@@ -20,6 +30,8 @@ export function checkKeptMembers(
   const foreign = kept.find((name) => !/^m\d+$/.test(name));
   if (foreign !== undefined)
     throw new StartError(`${join(directory, foreign)} is not a member of a sandbox: use another --data-dir`);
+  if (kept.length > 0 && files.stat(join(directory, LOADING_FILE)) !== undefined)
+    throw new StartError(`${directory} holds only a part of the keys of --data: remove it, or use another --data-dir`);
   if (kept.length > 0 && data !== undefined)
     throw new StartError(
       `${directory} holds a cluster, whose keys --data would overwrite: leave out --data, or use another --data-dir`,

@@ -9,7 +9,7 @@ import type { EtcdPki, PkiPaths } from '../../server/pki/index.ts';
 import { makeClusterDirectory } from '../cluster-storage.ts';
 import { launch } from '../launch.ts';
 import { StartError } from '../options.ts';
-import { checkKeptMembers } from './kept-members.ts';
+import { checkKeptMembers, markLoading } from './kept-members.ts';
 import { type ClientVariables, powerShellLines, shellLines, type TlsPaths, variablesOf } from './variables.ts';
 
 export interface SandboxOptions {
@@ -44,9 +44,10 @@ export interface RunningSandbox {
 
 /**
  * Starts the cluster and writes the files that clients need.
+ * @param signal ends the start
  * @throws StartError, FileError
  */
-export async function startSandbox(options: SandboxOptions): Promise<RunningSandbox> {
+export async function startSandbox(options: SandboxOptions, signal?: AbortSignal): Promise<RunningSandbox> {
   const files = nodeFiles;
   const directory = options.dataDir ?? (await mkdtemp(join(options.tmpDir, 'etcdctl-sandbox-')));
   const discard = (): void => {
@@ -58,6 +59,7 @@ export async function startSandbox(options: SandboxOptions): Promise<RunningSand
     const { certificates, clientCertAuth = true } = options;
     const pki = options.tls && !certificates ? await pkiIn(files, join(directory, 'pki')) : undefined;
     const password = options.auth ? passwordIn(files, join(directory, 'root-password')) : undefined;
+    markLoading(files, directory, options.data !== undefined);
     const cluster = await launch(
       {
         size: options.size,
@@ -67,10 +69,11 @@ export async function startSandbox(options: SandboxOptions): Promise<RunningSand
         tls: options.tls && (certificates ?? (clientCertAuth || { client: false })),
         auth: password === undefined ? false : { rootPassword: password },
         listen: { port: options.port },
-        startTimeoutMs: START_TIMEOUT_MS,
+        startTimeoutMs: options.data === undefined ? START_TIMEOUT_MS : LOAD_TIMEOUT_MS,
       },
-      { openEtcd3: noClient, ...(pki && { pki: pki.issued }) },
+      { openEtcd3: noClient, signal, ...(pki && { pki: pki.issued }) },
     );
+    markLoading(files, directory, false);
     const { endpoints } = cluster;
     const generated = pki && {
       ca: pki.paths.ca.cert,
@@ -107,6 +110,8 @@ function lockWarnings(path: string): string[] {
 }
 
 const START_TIMEOUT_MS = 30_000;
+/** The start includes the writes of `data`, which take minutes for the largest snapshot. */
+const LOAD_TIMEOUT_MS = 30 * 60_000;
 const PASSWORD_BYTES = 18;
 
 const noClient = (): never => {

@@ -1,4 +1,4 @@
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { startSandbox } from '../../../src/embed/sandbox/index.ts';
@@ -64,5 +64,36 @@ describe('a sandbox', () => {
     );
     await first.stop();
     expect(readdirSync(scratch).filter((name) => name !== 'kept')).toEqual([]);
+  });
+});
+
+describe('a sandbox with a data directory and first keys', () => {
+  function withData() {
+    const folder = temporaryFolder('sandbox-data-');
+    const kept = { ...options, dataDir: join(folder, 'kept') };
+    const data = join(folder, 'keys.yaml');
+    writeFileSync(data, 'key: value\n');
+    return { kept, data };
+  }
+  const startAndStop = async (...given: Parameters<typeof startSandbox>) => (await startSandbox(...given)).stop();
+
+  it('a sandbox refuses a data directory whose first keys were not all written', async () => {
+    const { kept, data } = withData();
+    await expect(startSandbox({ ...kept, data }, AbortSignal.abort())).rejects.toThrow('aborted');
+    for (const again of [kept, { ...kept, data }])
+      await expect(startSandbox(again)).rejects.toThrow('holds only a part of the keys of --data');
+  });
+
+  it('a sandbox starts again on a data directory whose first keys were all written', async () => {
+    const { kept, data } = withData();
+    await startAndStop({ ...kept, data });
+    await expect(startAndStop(kept)).resolves.toBeUndefined();
+  });
+
+  it('a sandbox keeps using a data directory after its first keys could not be read', async () => {
+    const { kept, data } = withData();
+    await expect(startSandbox({ ...kept, data: `${data}.missing` })).rejects.toThrow('ENOENT');
+    await startAndStop(kept);
+    await expect(startAndStop(kept)).resolves.toBeUndefined();
   });
 });

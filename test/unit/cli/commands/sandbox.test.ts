@@ -24,6 +24,8 @@ interface Run {
 interface Doubles extends FakeIoOptions {
   readonly exit?: ChildExit;
   readonly start?: StartSandbox;
+  /** Called while the cluster starts. */
+  readonly whileStarting?: (io: FakeIo) => void;
   /** Called while the command runs, or while the sandbox waits if there is no command. */
   readonly meanwhile?: (io: FakeIo, child: ChildOptions | undefined) => void;
 }
@@ -50,10 +52,11 @@ async function runSandbox(argv: readonly string[], doubles: Doubles = {}): Promi
     envFile: '/tmp/sandbox/env',
     stop: async () => void events.push('stop'),
   };
-  const start: StartSandbox = async (options) => {
+  const start: StartSandbox = async (options, signal) => {
     events.push('start');
     started.push(options);
-    if (doubles.start !== undefined) return doubles.start(options);
+    doubles.whileStarting?.(io);
+    if (doubles.start !== undefined) return doubles.start(options, signal);
     if (!argv.slice(0, -1).includes('--') && doubles.tty !== true)
       setImmediate(() => doubles.meanwhile?.(io, undefined));
     return running;
@@ -167,6 +170,17 @@ describe('with a command', () => {
       },
     });
     expect(isAsked).toBe(expected);
+  });
+
+  it.each([
+    ['SIGINT', 130],
+    ['SIGTERM', 143],
+  ] as const)('after %s during the start, sandbox exits with %d and does not run its command', async (signal, code) => {
+    const whileStarting = (io: FakeIo) => io.interrupt(signal);
+    expect(await runSandbox(['--', 'true'], { whileStarting })).toMatchObject({ code, events: ['start', 'stop'] });
+    const start: StartSandbox = (_, { aborted }) => Promise.reject(new Error(aborted ? 'interrupted' : 'no signal'));
+    const ended = await runSandbox(['--', 'true'], { whileStarting, start });
+    expect([ended.code, ended.events, ended.io.err()]).toEqual([code, ['start'], '']);
   });
 });
 
