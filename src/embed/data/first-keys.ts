@@ -12,7 +12,14 @@ import {
   utf8Encode,
 } from '../../base/index.ts';
 import { findMember, withKeysOf } from '../../offline/rescue/open-keys.ts';
-import { formatOf, liveKeys, type SnapshotSource, statedSize, withDatabase } from '../../offline/snapshot/index.ts';
+import {
+  formatOf,
+  liveKeys,
+  type SnapshotSource,
+  statedSize,
+  untilAborted,
+  withDatabase,
+} from '../../offline/snapshot/index.ts';
 import { childKey, isLockKey, readInput, requireUniqueKeys } from '../../operations/export-import/index.ts';
 import { type ClusterOptions, StartError } from '../options.ts';
 import type { KeyAndValue } from './key-space.ts';
@@ -69,7 +76,7 @@ const isDatabase = (bytes: Uint8Array): boolean =>
 
 /** Reads the keys from a snapshot, or from any input of `import`. The first bytes show which format the input has. */
 async function read(input: Readable, path: string | undefined, options: Reading): Promise<readonly KeyAndValue[]> {
-  const { head, chunks } = await peek(input, HEAD_BYTES).catch((cause: unknown) => {
+  const { head, chunks } = await peek(untilAborted(input, options.signal), HEAD_BYTES).catch((cause: unknown) => {
     throw new StartError(`data: ${messageOf(cause)}`, { cause });
   });
   try {

@@ -31,7 +31,9 @@ export function checkKeptMembers(
   if (foreign !== undefined)
     throw new StartError(`${join(directory, foreign)} is not a member of a sandbox: use another --data-dir`);
   if (kept.length > 0 && files.stat(join(directory, LOADING_FILE)) !== undefined)
-    throw new StartError(`${directory} holds only a part of the keys of --data: remove it, or use another --data-dir`);
+    throw new StartError(
+      `${directory} holds only a part of the keys of --data: use another --data-dir, or remove it if no sandbox is still loading those keys`,
+    );
   if (kept.length > 0 && data !== undefined)
     throw new StartError(
       `${directory} holds a cluster, whose keys --data would overwrite: leave out --data, or use another --data-dir`,

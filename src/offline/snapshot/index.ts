@@ -60,3 +60,4 @@ export { formatOf, formatOfFile } from './source/packed/formats.ts';
 export { entryName, isMemberDatabase, seriesOf, snapshotChunks, withUnpacked } from './source/packed/snapshot.ts';
 export { readAlarmTypes, readClusterVersion, readMembers } from './read/small-buckets.ts';
 export { memberStoreJson } from './member-store.ts';
+export { untilAborted } from './until-aborted.ts';

@@ -79,9 +79,21 @@ describe('a sandbox with a data directory and first keys', () => {
 
   it('a sandbox refuses a data directory whose first keys were not all written', async () => {
     const { kept, data } = withData();
-    await expect(startSandbox({ ...kept, data }, AbortSignal.abort())).rejects.toThrow('aborted');
+    // The members' directories appear after the keys are read, and before they are written.
+    const signal = Object.assign(new AbortController().signal, {
+      throwIfAborted() {
+        if (existsSync(join(kept.dataDir, 'm1'))) throw new Error('interrupted');
+      },
+    });
+    await expect(startSandbox({ ...kept, data }, signal)).rejects.toThrow('interrupted');
     for (const again of [kept, { ...kept, data }])
       await expect(startSandbox(again)).rejects.toThrow('holds only a part of the keys of --data');
+  });
+
+  it('a sandbox that is interrupted while it reads its first keys starts no member', async () => {
+    const { kept, data } = withData();
+    await expect(startSandbox({ ...kept, data }, AbortSignal.abort())).rejects.toThrow('aborted');
+    expect(readdirSync(kept.dataDir)).not.toContain('m1');
   });
 
   it('a sandbox starts again on a data directory whose first keys were all written', async () => {
