@@ -47,6 +47,8 @@ export async function firstKeys(
     const member = await findMember(nodeFiles, data).catch(() => undefined);
     if (member === undefined && statIfPermitted(nodeFiles, data)?.kind === 'directory')
       throw new StartError(`data: cannot read ${quote(data)}: it is a folder without a member's database`);
+    // A stream that is never read would have no listener for its error.
+    options.signal?.throwIfAborted();
     return read(createReadStream(member?.database ?? data), data, options);
   }
   return options.flatten ? flattened(data) : Object.entries(data).map(entryOf);
