@@ -4,7 +4,7 @@ import { type Cluster, startCluster } from '../../../src/embed/index.ts';
 import { run } from '../../support/processes/run.ts';
 import { subject } from '../../support/processes/subject.ts';
 
-describe('du of a store of 120 MB', () => {
+describe('du of a store of 360 MB', () => {
   let cluster: Cluster;
   beforeAll(async () => {
     cluster = await startCluster();
@@ -17,12 +17,12 @@ describe('du of a store of 120 MB', () => {
       maxReceiveBytes: 0,
     });
     const value = new Uint8Array(1_200_000);
-    for (let n = 0; n < 100; n++) await client.kv.put({ key: Buffer.from(`big/${1000 + n}`), value });
+    for (let n = 0; n < 300; n++) await client.kv.put({ key: Buffer.from(`big/${1000 + n}`), value });
     client.close();
   });
   afterAll(() => cluster?.stop());
 
-  it('du of a 120 MB store uses much less than 120 MB of memory', async () => {
+  it('du of a 360 MB store uses less than half as much memory', async () => {
     const helper = new URL('../../support/processes/peak-memory.mjs', import.meta.url);
     const tellMemory = `import { peakKib } from '${helper.href}'; process.on('exit', () => console.error(peakKib()));`;
     const peakKb = async (prefix: string): Promise<number> => {
@@ -37,6 +37,7 @@ describe('du of a store of 120 MB', () => {
     };
     const base = await peakKb('nothing/');
     expect(base).toBeGreaterThan(10_000);
-    expect((await peakKb('big/')) - base).toBeLessThan(90_000);
+    // Node.js lets up to 100 MB of used buffers pile up before it frees them, whatever the size of the store.
+    expect((await peakKb('big/')) - base).toBeLessThan(150_000);
   });
 });
