@@ -28,7 +28,7 @@ describeReleases(findReleases(process.env, ['3.3']), 'a host that replaces etcdc
     skip(reason !== undefined, reason);
     const node = await NamespacedNode.start({ '/etc/etcdctl-replaces': '3.3\n' });
     const job = (program: string, script: string) =>
-      node.run(['env', '-i', `PATH=/usr/bin:/bin:${dirname(process.execPath)}`, 'sh', '-c', script, program]);
+      node.run(['env', '-i', `PATH=${dirname(process.execPath)}:/usr/bin:/bin`, 'sh', '-c', script, program]);
     const expectSame = async (script: string, wanted: string): Promise<void> => {
       const { code, out } = await job(release.etcdctl, script);
       expect(out).toContain(wanted);
