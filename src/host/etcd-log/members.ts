@@ -35,7 +35,11 @@ function isRenamed({ runs, memberId }: Group, run: Run): boolean {
   if (previous === undefined || msBetween(previous.last, run.first) < 0) return false;
   if (previous.units.some((unit) => run.units.includes(unit))) return true;
   // Hosts with etcd's default peer URL all have one ID, and another host's start must not hide a failure.
-  return previous.ending.kind === 'signal' && memberId !== undefined && memberId === run.memberId;
+  if (previous.ending.kind !== 'signal') return false;
+  if (memberId !== undefined) return memberId === run.memberId;
+  // The log begins after the lines with the ID.
+  const urls = previous.settings.get('advertise-client-urls');
+  return urls !== undefined && urls === run.settings.get('advertise-client-urls');
 }
 
 export class MemberRuns {

@@ -11,6 +11,7 @@ const SETTING_FIELD =
 const WITH_FIELDS = /^(?:starting an etcd server|configuring \w+ listeners|now serving peer)/;
 const OLD_SETTING =
   /^(?:dedicated )?(name|data dir|WAL dir|initial cluster|advertise client URLs|initial advertise peer URLs) = (\S+)/;
+const PUBLISHED = /^published \{Name:\S+ ClientURLs:\[([^}]+)\]\}/;
 const VARIABLE = /^recognized and used environment variable ETCD_(\w+)=(.*)/;
 const LISTENER = /^(?:listening for|serving(?: insecure)?) (client|peer)(?:s| requests| traffic)(?: on ([^\s,]+))?/;
 
@@ -35,6 +36,9 @@ export class RunSettings {
       'variable-name' in fields ? ` ${fieldText(fields['variable-name'])}=${fieldText(fields['variable-value'])}` : '';
     const [, name, value] = OLD_SETTING.exec(text) ?? VARIABLE.exec(text + assignment) ?? [];
     if (name !== undefined) this.#set(name.toLowerCase().replace(/[ _]/g, '-'), value);
+    // A log that begins in the middle of a start lacks the settings, but may have this line.
+    if (!this.values.has('advertise-client-urls'))
+      this.#set('advertise-client-urls', PUBLISHED.exec(text)?.[1]?.replaceAll(' ', ','));
     const [, side, address = fieldText(fields['address'])] = LISTENER.exec(text) ?? [];
     if ((side === 'client' || side === 'peer') && address !== '' && this.#addresses[side].size < MAX_ADDRESSES)
       this.#addresses[side].add(quoteLine(address));

@@ -46,6 +46,25 @@ describe('the runs of a log', () => {
     });
   });
 
+  it.each([
+    ['the same', 'http://10.0.0.1:2379', ['new']],
+    ['other', 'http://10.0.0.2:2379', ['old', 'new']],
+  ])(
+    'if a log begins after the ID, a new name is the same member only with the same client URLs (%s URLs)',
+    async (_, url, labels) => {
+      const lines = [
+        'I | etcdserver: published {Name:old ClientURLs:[http://10.0.0.1:2379 http://[::1]:2379]} to cluster cc4de68fc4538417',
+        'N | pkg/osutil: received terminated signal, shutting down...',
+        'I | etcdmain: etcd Version: 3.3.15',
+        'I | etcdserver: name = new',
+        `I | etcdserver: advertise client URLs = ${url},http://[::1]:2379`,
+        'I | etcdserver: restarting member 35bdb280cda6a1ff in cluster cc4de68fc4538417 at commit index 28',
+      ];
+      const { members } = await read(lines.map((line, at) => `2030-01-01 00:00:0${at}.000000 ${line}\n`).join(''));
+      expect(members.map(({ label }) => label)).toEqual(labels);
+    },
+  );
+
   it('members whose lines alternate are told apart by their prefixes', async () => {
     const bad = recordedLog('3.5', 'not-added').split('\n');
     const good = recordedLog('3.5', 'healthy/single').split('\n');
