@@ -28,5 +28,7 @@ export function addressOf(url: string): Address | undefined {
 export const hostOf = (url: string): string =>
   addressOf(url.replace(/^(https?:\/\/[^/]*?)(:\d+)?(\/.*)?$/, '$1:0'))?.host ?? '';
 
+export const namesHost = (url: string): boolean => !isLoopback(hostOf(url)) && !isWildcard(hostOf(url));
+
 /** Whether a peer URL is the placeholder of an embedded member, which has no peer port. Its domain never resolves. */
 export const isPlaceholder = (url: string): boolean => hostOf(url).endsWith('.invalid');

@@ -1,4 +1,5 @@
 /** Groups runs by member, so that one member's good start does not hide another member's failure. */
+import { addressOf, namesHost } from '../../base/etcd/member-urls.ts';
 import { mergedEvents, msBetween, ruleOf } from './events.ts';
 import type { LogEvent, MemberLog, Run } from './log.ts';
 
@@ -26,6 +27,9 @@ function heirOf(dropped: Run, next: Run): Run {
   return { ...next, events, defragmented, filled, incidents: mergedEvents([...dropped.incidents, ...next.incidents]) };
 }
 
+/** Members on different hosts can all advertise etcd's default port on a loopback or wildcard address. */
+const identifiesMember = (clientUrl: string): boolean => namesHost(clientUrl) || addressOf(clientUrl)?.port !== '2379';
+
 /**
  * Whether a run with a new name follows the runs of a group as the same member. A unit has one etcd at a time, and the
  * member ID belongs to the data.
@@ -39,7 +43,8 @@ function isRenamed({ runs, memberId }: Group, run: Run): boolean {
   if (memberId !== undefined) return memberId === run.memberId;
   // The log begins after the lines with the ID.
   const urls = previous.settings.get('advertise-client-urls');
-  return urls !== undefined && urls === run.settings.get('advertise-client-urls');
+  if (urls === undefined || urls !== run.settings.get('advertise-client-urls')) return false;
+  return urls.split(',').some(identifiesMember);
 }
 
 export class MemberRuns {

@@ -1,10 +1,10 @@
 /** `endpoint health --cluster` with `--wait` or `--exit-codes`, where several members may advertise the same URL. */
+import { namesHost } from '../../../base/etcd/member-urls.ts';
 import { type MemberDirectory, unlistedEndpoints } from '../../../operations/cluster/index.ts';
 import type { ClusterAccess } from '../../../operations/index.ts';
 import { isFrom } from '../../command-parts/endpoint-coverage.ts';
 import { shownEndpoint } from '../../connection/index.ts';
 import type { Finding } from './check-endpoint.ts';
-import { namesHost } from './split.ts';
 
 /**
  * Checks the URLs of all members. A shared URL leads to only one member, so the given endpoints then count for the

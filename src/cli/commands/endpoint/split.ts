@@ -1,6 +1,6 @@
 /** Finds the signs of several clusters in the answers that a health check has received. It sends no request. */
 import { type Detail, etcdctl, hint } from '../../../base/index.ts';
-import { hostOf, isLoopback, isWildcard } from '../../../base/etcd/member-urls.ts';
+import { namesHost } from '../../../base/etcd/member-urls.ts';
 import { formatId } from '../../../base/etcd/member-ids.ts';
 import { describeGroup, isProxy, memberName, votersOf } from '../../../operations/cluster/index.ts';
 import type { Member } from '../../../protocol/wire/index.ts';
@@ -56,8 +56,6 @@ function foreignVoters(
   if (lines.length === 0) return undefined;
   return [`the hosts of cluster ${formatId(directory.clusterId)} serve separate clusters:`, ...new Set(lines)];
 }
-
-export const namesHost = (url: string): boolean => !isLoopback(hostOf(url)) && !isWildcard(hostOf(url));
 
 /**
  * An etcd that has started without a quorum accepts connections, but does not even name its cluster. A stale endpoint can

@@ -47,13 +47,16 @@ describe('the runs of a log', () => {
   });
 
   it.each([
-    ['the same', 'http://10.0.0.1:2379', ['new']],
-    ['other', 'http://10.0.0.2:2379', ['old', 'new']],
+    ['http://10.0.0.1:2379', 'http://10.0.0.1:2379', ['new']],
+    ['http://127.0.0.1:22379', 'http://127.0.0.1:22379', ['new']],
+    ['http://10.0.0.1:2379', 'http://10.0.0.2:2379', ['old', 'new']],
+    ['http://localhost:2379', 'http://localhost:2379', ['old', 'new']],
+    ['http://0.0.0.0:2379', 'http://0.0.0.0:2379', ['old', 'new']],
   ])(
-    'if a log begins after the ID, a new name is the same member only with the same client URLs (%s URLs)',
-    async (_, url, labels) => {
+    'if a log begins after the ID, a new name is the same member only with the same, own client URLs (%s, then %s)',
+    async (oldUrl, url, labels) => {
       const lines = [
-        'I | etcdserver: published {Name:old ClientURLs:[http://10.0.0.1:2379 http://[::1]:2379]} to cluster cc4de68fc4538417',
+        `I | etcdserver: published {Name:old ClientURLs:[${oldUrl} http://[::1]:2379]} to cluster cc4de68fc4538417`,
         'N | pkg/osutil: received terminated signal, shutting down...',
         'I | etcdmain: etcd Version: 3.3.15',
         'I | etcdserver: name = new',
