@@ -53,7 +53,7 @@ describe('the runs of a log', () => {
     ['http://localhost:2379', 'http://localhost:2379', ['old', 'new']],
     ['http://0.0.0.0:2379', 'http://0.0.0.0:2379', ['old', 'new']],
   ])(
-    'if a log begins after the ID, a new name is the same member only with the same, own client URLs (%s, then %s)',
+    'without an ID, a rename is followed only by client URLs that no other member can have (%s, then %s)',
     async (oldUrl, url, labels) => {
       const lines = [
         `I | etcdserver: published {Name:old ClientURLs:[${oldUrl} http://[::1]:2379]} to cluster cc4de68fc4538417`,
