@@ -143,7 +143,7 @@ export const FULL_ONLY = [
     'runbook',
     'snapshot-matrix',
   ),
-  ...inFolder('integration/offline/rescue', 'migrated', 'previous-commit', 'unfinished'),
+  ...inFolder('integration/offline/rescue', 'database-ahead', 'migrated', 'previous-commit', 'unfinished'),
   ...inFolder('integration/operations/auth', 'lost-password'),
   ...inFolder('integration/operations/doctor', 'client-needs', 'faults', 'layouts', 'node-files', 'objects'),
   ...inFolder('integration/operations/doctor/healthy', 'states'),

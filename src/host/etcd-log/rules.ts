@@ -402,6 +402,11 @@ export const rules = {
     code: 'data-unreadable',
     effect: 'stops',
   },
+  'database-ahead-of-log': {
+    pattern: /adjusted commit index (?:is ahead of|\d+ exceeds) the last WAL entry/,
+    code: 'data-unreadable',
+    effect: 'stops',
+  },
   'database-damaged': {
     pattern:
       /freepages: failed to get all reachable|invalid freelist page|invalid page type|page \d+ already freed|assertion failed: Page expected|(?:failed to|cannot) open database.*(?:invalid database|checksum error|file size too small|version mismatch)|range (?:failed to find revision pair|cannot find rev)/,

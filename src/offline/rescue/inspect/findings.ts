@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { printable } from '../../../base/index.ts';
+import { advice, printable } from '../../../base/index.ts';
 import { formatId } from '../../../base/etcd/member-ids.ts';
 import { AlarmRequest_AlarmAction, AlarmType } from '../../../protocol/wire/index.ts';
 import { BboltError, Checker, Database } from '../../../storage/bbolt/index.ts';
@@ -13,6 +13,8 @@ import {
   type SnapshotMark,
   WalError,
 } from '../../../storage/wal/index.ts';
+import { unusedPath } from '../../snapshot/index.ts';
+import { salvageCommand } from '../advice.ts';
 import { evidenceOf } from '../database/checked.ts';
 import { isIntact, readRemains, type Remains } from '../database/remains.ts';
 import { firstUnknownEntry } from '../later-release.ts';
@@ -20,8 +22,8 @@ import { contradictedKeys } from '../log/evidence.ts';
 import { formerMembers } from '../log/v2-store.ts';
 import { Flag, type Row } from '../records.ts';
 import type { Steps, Workspace } from '../workspace.ts';
-import { type Finding, minorOf, READS_ALL_SEGMENTS, type Subject } from './subject.ts';
-import { checkNewestSnapFile, checkRestore, failedJoin, hasNeverJoined } from './unfinished.ts';
+import { type Finding, minorOf, TRUSTS_SNAP_FILE, type Subject } from './subject.ts';
+import { checkNewestSnapFile, checkRestore, failedJoin, hasNeverJoined, separateLog } from './unfinished.ts';
 
 const finding = (part: Finding['part'], severity: Finding['severity'], message: string): Finding => ({
   part,
@@ -179,7 +181,7 @@ function findStartAfterDamage(
   { work: { files }, paths, database, log, rules }: Subject,
   findings: Finding[],
 ): SnapshotMark | undefined {
-  const patch = READS_ALL_SEGMENTS[minorOf(database)];
+  const patch = TRUSTS_SNAP_FILE[minorOf(database)];
   const name = files.stat(paths.snapDir) && files.list(paths.snapDir).findLast(isSnapFileName);
   if (!patch || !name || log.damages.length === 0) return undefined;
   try {
@@ -190,7 +192,7 @@ function findStartAfterDamage(
     const start = readSnapFile(files, join(paths.snapDir, name));
     readLog(files, paths.walDir, start, undefined, rules);
     findings.push(
-      finding('log', 'unsafe', `an old segment is damaged, so etcd starts only if its release is older than ${patch}`),
+      finding('log', 'unsafe', `an old segment is damaged, so etcd starts only if its release is ${patch} or older`),
     );
     return start;
   }
@@ -259,6 +261,7 @@ function checkPositions(subject: Subject, start: SnapshotMark): Finding[] {
   if (!database) return [finding('database', 'notice', `${state}: etcd rebuilds it from the log`)];
   if (index <= log.lastIndex) return checkMembers(subject, database);
   const behind = `${state}, but the log ends at ${log.lastIndex}`;
+  if (canFollowOthers(subject, database)) return [catchesUp(subject, behind), ...checkMembers(subject, database)];
   if (index > log.lastIndex + STARTUP_ENTRIES)
     return [finding('log', 'unsafe', `${behind}: etcd would skip new writes`)];
   const notice = finding(
@@ -267,6 +270,29 @@ function checkPositions(subject: Subject, start: SnapshotMark): Finding[] {
     `${behind}: the database has the lost entries, and etcd appends as many new entries when it starts`,
   );
   return [notice, ...checkMembers(subject, database)];
+}
+
+/** Whether the other voters have a quorum by themselves, so that they can have committed entries which this log lacks. */
+function canFollowOthers({ log, v2 }: Subject, { buckets, damaged }: Remains): boolean {
+  if (damaged.has('members')) return false;
+  // The lost entries may have changed the members, so another voter counts only if the log knows it too.
+  const voters = buckets.members.filter(({ isLearner }) => !isLearner);
+  const former = formerMembers(voters, v2).map(({ id }) => id);
+  const others = voters.filter(({ id }) => id !== log.owner?.memberId && !former.includes(id));
+  return others.length > voters.length / 2;
+}
+
+/**
+ * A follower applies committed entries while it writes them to its log, so a crash can leave its database ahead. Its
+ * leader sends those entries again, unless the member had acknowledged them. A new leader knows no acknowledgements.
+ */
+function catchesUp({ work, paths }: Subject, behind: string): Finding {
+  const output = unusedPath(work.files, 'salvaged', '.db', [paths.dataDir, paths.walDir]);
+  const salvage = salvageCommand({ source: paths.dataDir, walDir: separateLog(paths), output });
+  return {
+    ...finding('log', 'notice', `${behind}: the member gets the missing entries from its leader`),
+    fix: advice`start etcd while the other members run. If it ends with "tocommit is out of range", let another member become the leader, and start it again. If the other members are lost for good, do not use --force-new-cluster, but restore the snapshot of: ${salvage}`,
+  };
 }
 
 export const isRemoved = ({ log, database, v2 }: Subject): boolean =>

@@ -41,7 +41,7 @@ export const releaseOf = (database: Remains | undefined): string | undefined =>
 export const minorOf = (database: Remains | undefined): number => Number(releaseOf(database)?.split('.')[1] ?? 0);
 
 /**
- * For each minor release of etcd, the first patch release that searches all WAL segments for snapshot records. A data
- * directory does not show which patch release wrote it.
+ * For each minor release of etcd, the last patch release that starts from the newest .snap file, without searching all
+ * WAL segments for snapshot records. A data directory does not show which patch release wrote it.
  */
-export const READS_ALL_SEGMENTS: Readonly<Record<number, string>> = { 3: '3.3.21', 4: '3.4.8' };
+export const TRUSTS_SNAP_FILE: Readonly<Record<number, string>> = { 3: '3.3.20', 4: '3.4.7' };

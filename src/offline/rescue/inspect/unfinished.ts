@@ -5,9 +5,9 @@ import { BboltError } from '../../../storage/bbolt/index.ts';
 import { type DataDirPaths, isSnapFileName, KEY_BUCKET } from '../../../storage/schema/index.ts';
 import { readSnapFile, WalError } from '../../../storage/wal/index.ts';
 import { isRestoreUnfinished, lastMovedMember, readDatabase, unusedPath } from '../../snapshot/index.ts';
-import { type Finding, minorOf, READS_ALL_SEGMENTS, type Subject } from './subject.ts';
+import { type Finding, minorOf, TRUSTS_SNAP_FILE, type Subject } from './subject.ts';
 
-const separateLog = ({ memberDir, walDir }: DataDirPaths): string | undefined =>
+export const separateLog = ({ memberDir, walDir }: DataDirPaths): string | undefined =>
   resolve(walDir) === resolve(memberDir, 'wal') ? undefined : walDir;
 
 export function checkRestore({ work: { files }, paths }: Subject): Finding | undefined {
@@ -80,7 +80,7 @@ export function checkNewestSnapFile(subject: Subject, startIndex: bigint): Findi
   const minor = minorOf(database);
   // If the release is unknown, a stored Raft term rules out the old releases, because only etcd 3.5 and later store it.
   const mayBeOld = minor === 0 && database?.buckets.position.precision !== 'exact';
-  const patch = mayBeOld ? Object.values(READS_ALL_SEGMENTS).join(', ') : READS_ALL_SEGMENTS[minor];
+  const patch = mayBeOld ? Object.values(TRUSTS_SNAP_FILE).join(', ') : TRUSTS_SNAP_FILE[minor];
   const unrecorded = `${path} is for index ${index}, which the log does not record`;
   const isAhead = index > log.commit || index > (database?.buckets.index ?? 0n);
   if (patch === undefined || !isAhead)
@@ -91,7 +91,7 @@ export function checkNewestSnapFile(subject: Subject, startIndex: bigint): Findi
     {
       part: 'snap',
       severity: 'unsafe',
-      message: `${unrecorded}, so etcd starts only if its release is ${patch} or later`,
+      message: `${unrecorded}, so etcd does not start if its release is ${patch} or older`,
       fix: advice`make etcd start from the snapshot that the log records, which loses no entry of the log: ${chain(...moves)}`,
     },
   ];

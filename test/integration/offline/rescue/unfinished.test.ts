@@ -97,7 +97,7 @@ describeReleases(RELEASES, 'etcdutl inspect on the files of etcd', (release) => 
       () => true,
     );
     expect([code, isStopped], out).toEqual(release.version === '3.3.15' ? [1, true] : [code, false]);
-    expect(out).toMatch(code === 0 ? /notice: snap: .*does not record/ : /unsafe: snap: .*3\.3\.21 or later/);
+    expect(out).toMatch(code === 0 ? /notice: snap: .*does not record/ : /unsafe: snap: .*3\.3\.20 or older/);
     if (isStopped) {
       runMove(out);
       await cluster.start();

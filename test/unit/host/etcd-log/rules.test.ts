@@ -22,6 +22,11 @@ const NOT_RECORDED: Partial<Record<RuleName, { reason: string; level: string; ms
     level: 'fatal',
     msg: 'cannot access data directory: directory "/var/lib/etcd","drwxr-xr-x" exist without desired file permission "-rwx------".',
   },
+  'database-ahead-of-log': {
+    reason: 'only 3.5.36, 3.6.17, 3.7.4 and later refuse the start, and they are not among the recorded releases',
+    level: 'fatal',
+    msg: 'discovery failed: adjusted commit index 12 exceeds the last WAL entry index 6',
+  },
   'clock-drift': {
     reason: 'Go reads the clock without the C library, so two processes of one host cannot be given different times',
     level: 'warn',

@@ -200,6 +200,8 @@ export const memberWordings = {
   }),
   'database-behind-snapshot': (words) =>
     damage('its database is missing, or older than its log, as after a power failure or a partial copy', words),
+  'database-ahead-of-log': (words) =>
+    damage('it refuses --force-new-cluster, because its database is ahead of its log, as after a crash', words),
   // On a full disk, etcd 3.3 panics in its database too.
   'database-damaged': (words) => ({
     ...damage('it cannot read its database, which is probably damaged', words),
