@@ -17,18 +17,28 @@ export function compareReleases(a: string, b: string): number {
 /** The column layouts of etcdctl, each named after the first release that has it. */
 type Layout = '3.3' | '3.4' | '3.5' | '3.6' | '3.7';
 
-/**
- * The releases of etcd that we know, the oldest first. docs/internals/releasing.md says how to add a release.
- * - `version`: the patch release that the series stands for if nobody names a patch release
- * - `layout`: the layout of its etcdctl
- */
+interface Series {
+  readonly series: string;
+  /** The patch release whose tools or server we stand in for if nobody names a patch release. */
+  readonly version: string;
+  /** The layout of its etcdctl. */
+  readonly layout: Layout;
+  /** The newest patch release that we have reviewed. Advice names this release. */
+  readonly newest: string;
+  /** The day on which `newest` was released. */
+  readonly date: string;
+  /** Whether the series gets no more fixes. */
+  readonly hasEnded: boolean;
+}
+
+/** The releases of etcd that we know, the oldest first. docs/internals/releasing.md says how to add a release. */
 export const RELEASES = [
-  { series: '3.3', version: '3.3.15', layout: '3.3' },
-  { series: '3.4', version: '3.4.23', layout: '3.4' },
-  { series: '3.5', version: '3.5.16', layout: '3.5' },
-  { series: '3.6', version: '3.6.0', layout: '3.6' },
-  { series: '3.7', version: '3.7.1', layout: '3.7' },
-] as const satisfies readonly { series: string; version: string; layout: Layout }[];
+  { series: '3.3', version: '3.3.15', layout: '3.3', newest: '3.3.27', date: '2021-10-15', hasEnded: true },
+  { series: '3.4', version: '3.4.23', layout: '3.4', newest: '3.4.45', date: '2026-06-01', hasEnded: true },
+  { series: '3.5', version: '3.5.16', layout: '3.5', newest: '3.5.37', date: '2026-12-15', hasEnded: false },
+  { series: '3.6', version: '3.6.0', layout: '3.6', newest: '3.6.18', date: '2026-12-15', hasEnded: false },
+  { series: '3.7', version: '3.7.5', layout: '3.7', newest: '3.7.5', date: '2026-12-15', hasEnded: false },
+] as const satisfies readonly Series[];
 
 type Release = (typeof RELEASES)[number];
 

@@ -9,6 +9,8 @@ import { compareReleases } from '../../base/index.ts';
 interface Tags {
   readonly from?: string;
   readonly until: string;
+  /** The first tag without the trait in each older series that has got the change too. */
+  readonly backports?: readonly string[];
 }
 
 const TRAITS = {
@@ -29,6 +31,8 @@ const TRAITS = {
   memberListNeedsNoQuorum: { until: '3.5.0' },
   /** `lock` exits with 1 instead of the exit code of its failed command. */
   lockHidesExitCode: { until: '3.5.0' },
+  /** `endpoint status -w fields` has RaftTerm after RaftIndex, and not only in the header. */
+  repeatsRaftTerm: { until: '3.7.2', backports: ['3.5.34', '3.6.15'] },
   defragOmitsDuration: { until: '3.6.0' },
 
   /** The JSON of `txn` has `ResponseRange` instead of `response_range`. */
@@ -56,8 +60,10 @@ export type Trait = keyof typeof TRAITS;
 export const isBefore = ({ version }: ReplacedRelease, tag: string): boolean => compareReleases(version, tag) < 0;
 
 export function hasTrait(release: ReplacedRelease | undefined, trait: Trait): boolean {
-  const { from, until }: Tags = TRAITS[trait];
-  return release !== undefined && isBefore(release, until) && (from === undefined || !isBefore(release, from));
+  if (release === undefined) return false;
+  const { from, until, backports }: Tags = TRAITS[trait];
+  const end = backports?.find((tag) => tag.startsWith(`${release.series}.`)) ?? until;
+  return isBefore(release, end) && (from === undefined || !isBefore(release, from));
 }
 
 /** Whether the running command line imitates a release with this trait. */

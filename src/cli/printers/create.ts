@@ -2,7 +2,7 @@ import type { Detail } from '../../base/index.ts';
 import { badFeature, validValues } from '../errors/errors.ts';
 import type { Io } from '../io/io.ts';
 import { styles, wantsColor } from '../io/colors.ts';
-import { imitates } from '../io/release-traits.ts';
+import { hasTrait, imitates } from '../io/release-traits.ts';
 import type { Run } from '../io/run.ts';
 import { isOldLayout, layoutOf, type Paint, type PrinterOptions } from './options.ts';
 import { type Format, formats, type Printer, type PrinterFactory, type PrinterMethod } from './printer.ts';
@@ -38,6 +38,7 @@ export async function createPrinter(
   const options: PrinterOptions = {
     isOldLayout: isOldLayout(layout),
     isLayout33: layout === '3.3',
+    repeatsRaftTerm: hasTrait(run.replaces, 'repeatsRaftTerm'),
     isHealthyOnStderr: imitates(run, 'healthyOnStderr'),
     matchedRelease: run.matchedRelease,
     out: escapes ? await escaping(io.stdout, format) : io.stdout,

@@ -12,6 +12,8 @@ export interface PrinterOptions {
   readonly isOldLayout?: boolean;
   /** Whether the output also omits the fields that etcdctl 3.4 added. */
   readonly isLayout33?: boolean;
+  /** Whether `fields` prints the Raft term of a status twice. */
+  readonly repeatsRaftTerm?: boolean;
   /** Whether `simple` prints healthy endpoints on stderr too. */
   readonly isHealthyOnStderr?: boolean;
   /** The replaced release whose JSON is printed. */

@@ -3,7 +3,7 @@ import { certificateObstacles } from './certificate-obstacles.ts';
 import { isUnread, type MemberFacts, type Obstacle, type UpgradeFacts, type UpgradeReport } from './facts.ts';
 import { untriedSettings } from './invalid-settings.ts';
 import { authObstacles, memberObstacles, needsDataDir } from './obstacles.ts';
-import { advisedRelease, dataFaultsOf, newest } from './releases.ts';
+import { advisedRelease, advisedReleases, mendedFaultsOf, newest, releaseFor } from './releases.ts';
 import { type Step, STEPS } from './rules.ts';
 import { settingObstacles } from './setting-obstacles.ts';
 import { withAdvice } from './settings.ts';
@@ -27,10 +27,10 @@ export function assessUpgrade(facts: UpgradeFacts, target: string): UpgradeRepor
     from,
     to: target,
     verdict: verdictOf(obstacles, next !== undefined),
-    steps: steps.map((step, at) => ({
+    steps: steps.map((step) => ({
       from: step.from,
       to: step.to,
-      advised: newest([advisedRelease(step.to), steps[at + 1]?.leastPatch?.release].flatMap((each) => each ?? [])),
+      advised: advisedRelease(step.to),
       guide: step.guide,
     })),
     obstacles,
@@ -117,11 +117,12 @@ function clusterVersionObstacles({ clusterVersion, members }: UpgradeFacts, to: 
   return [{ level: 'fail', code: 'cluster-version', text, fix, source: step.guide }];
 }
 
+/** The faults that a series has never mended are no obstacle, because an upgrade cannot skip that series. */
 function targetObstacles(target: string): Obstacle[] {
-  const [worst] = target === seriesOf(target) ? [] : dataFaultsOf(target);
+  const [worst] = mendedFaultsOf(releaseFor(seriesOf(target), target));
   if (worst === undefined) return [];
   const text = `${target} has a known data fault: ${worst.effect}`;
-  const fix = `use ${advisedRelease(target)} or later`;
+  const fix = `use ${advisedReleases(target)}`;
   return [{ level: 'warn', code: 'target-data-fault', text, fix, source: worst.source }];
 }
 
@@ -145,7 +146,7 @@ function leastPatch({ from, to, leastPatch: least, guide }: Step, { version, adv
   if (least === undefined || version === undefined) return [];
   if (seriesOf(version) !== from || compareReleases(version, least.release) >= 0) return [];
   const text = `it runs ${version}, and etcd's upgrade guide asks for ${least.release} or later before ${to}`;
-  const fix = withAdvice(`first upgrade each member to the latest ${from}`, advice?.release());
+  const fix = withAdvice(`first upgrade each member to ${advisedRelease(from)}`, advice?.release());
   return [{ level: least.level, code: 'least-patch', text, fix, source: guide }];
 }
 

@@ -175,11 +175,8 @@ export interface RefusedSetting {
 export interface UpgradeStep {
   readonly from: string;
   readonly to: string;
-  /**
-   * The patch release to upgrade to: the oldest release in the series `to` that has no known data fault and allows the
-   * next upgrade step.
-   */
-  readonly advised: string | undefined;
+  /** The patch release to upgrade to: the newest reviewed release of the series `to`. */
+  readonly advised: string;
   readonly guide: string;
 }
 

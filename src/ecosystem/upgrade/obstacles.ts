@@ -1,7 +1,8 @@
 /** Applies each upgrade rule to one member, and describes how to fix the obstacles found. */
 import { advice, compareReleases, etcdctl, shellWord } from '../../base/index.ts';
 import { isUnread, type MemberFacts, type Obstacle, type StoredState, type UpgradeFacts } from './facts.ts';
-import { DEFAULT_MAX_LEARNERS, REPAIRS_MEMBERS, type RuleName, SKIPS_V2_CHECK, type Step } from './rules.ts';
+import { advisedRelease, advisedReleases, releaseFor } from './releases.ts';
+import { DEFAULT_MAX_LEARNERS, type RuleName, SKIPS_V2_CHECK, SKIPS_V2_MEMBER_REQUESTS, type Step } from './rules.ts';
 import { withAdvice, valueIn } from './settings.ts';
 
 type Subject = Omit<MemberFacts, 'stored'> & { readonly stored: StoredState | undefined };
@@ -19,8 +20,12 @@ function snapshotFix({ from }: Step, { advice }: Subject): string {
   return `start it once with etcd ${from} and --snapshot-count=1${how} until it is healthy, then undo that change`;
 }
 
+/** Since 3.5.26, etcd removes former members from its database at startup, and stores its own role in every member's database. */
 const repairFix = ({ advice }: Subject): string =>
-  withAdvice(`restart each member with etcd ${REPAIRS_MEMBERS} or a later 3.5, which repairs this`, advice?.release());
+  withAdvice(
+    `restart each member with etcd ${advisedRelease('3.5')} or a later 3.5, which repairs this`,
+    advice?.release(),
+  );
 
 /**
  * If a running member lists its v2 keys, use that list instead of the keys in its files. The exception is a member
@@ -62,7 +67,7 @@ function v2Api({ v2Api: api, definition, advice }: Subject): Found {
   };
 }
 
-function v2Keys(member: Subject, step: Step, target: string): Found {
+function v2Keys(member: Subject, step: Step, installed: string): Found {
   const { stored, v2Api: api, definition } = member;
   const paths = v2PathsOf(member);
   if (paths.length === 0 && !stored?.v2Paths.inSnapshot.length) return undefined;
@@ -72,13 +77,13 @@ function v2Keys(member: Subject, step: Step, target: string): Found {
     paths.length === 0
       ? 'deleted v2 keys that the last snapshot still has'
       : `the v2 ${keys.length > 0 ? `keys ${listOf(keys)}` : `users and roles ${listOf(paths)}`}`;
-  const isTooOld = target.startsWith(`${step.to}.`) && compareReleases(target, release) < 0;
+  const isTooOld = compareReleases(installed, release) < 0;
   if (valueIn(definition, flag) === value && !isTooOld)
     return { level: 'warn', text: `only ${release} and later start on ${what}, and do not serve them` };
   const text = `etcd 3.6 does not start on ${what}`;
   if (paths.length === 0) return { level: 'fail', text, fix: snapshotFix(step, member) };
   const how = member.advice === undefined ? '' : ` (${member.advice.setFlag(flag, value)})`;
-  const skip = `leave them unused, with ${release} or later and --${flag}=${value}${how}`;
+  const skip = `leave them unused, with ${advisedReleases(release)} and --${flag}=${value}${how}`;
   if (keys.length === 0) return { level: 'fail', text, fix: skip };
   const base = (api?.isOn ? api.url : stored?.clientUrl) ?? 'URL';
   const urls = keys.slice(0, MAX_LISTED).map((key) => `${base}/v2/keys/${encodeURIComponent(key.slice(1))}`);
@@ -99,10 +104,11 @@ function v2Requests(member: Subject, step: Step): Found {
   };
 }
 
-function v2MemberRequests(member: Subject, step: Step): Found {
-  if (!member.stored?.v2MemberRequests) return undefined;
-  const text = 'etcd 3.7 crashes on the v2 requests that etcd 3.5 and older wrote to the log at startup';
-  return { level: 'fail', text, fix: snapshotFix(step, member) };
+function v2MemberRequests(member: Subject, step: Step, installed: string): Found {
+  const { release, crashing } = SKIPS_V2_MEMBER_REQUESTS;
+  if (!member.stored?.v2MemberRequests || compareReleases(installed, release) >= 0) return undefined;
+  const text = `etcd ${crashing} crash on the v2 requests that etcd 3.5 and older wrote to the log at startup`;
+  return { level: 'fail', text, fix: `use ${advisedReleases(release)}; or ${snapshotFix(step, member)}` };
 }
 
 function formerMembers(member: Subject): Found {
@@ -127,7 +133,8 @@ function staleLearners(member: Subject): Found {
 
 interface Detector {
   readonly code: RuleName;
-  readonly find: (member: Subject, step: Step, target: string) => Found;
+  /** @param installed the patch release that the step installs */
+  readonly find: (member: Subject, step: Step, installed: string) => Found;
   /** The name of the check, for a check that needs the data directory. */
   readonly stored?: string;
 }
@@ -155,7 +162,7 @@ export const needsDataDir = (step: Step): string[] => detectorsOf(step).flatMap(
 export function memberObstacles(step: Step, member: MemberFacts, target: string): Obstacle[] {
   const subject = { ...member, stored: isUnread(member.stored) ? undefined : member.stored };
   return detectorsOf(step).flatMap(({ code, source, find }) => {
-    const found = find(subject, step, target);
+    const found = find(subject, step, releaseFor(step.to, target));
     return found === undefined ? [] : { ...found, code, source };
   });
 }

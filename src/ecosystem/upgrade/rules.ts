@@ -3,62 +3,10 @@
  * etcd.io.
  */
 
-const pull = (number: number): string => `https://github.com/etcd-io/etcd/pull/${number}`;
+export const pull = (number: number): string => `https://github.com/etcd-io/etcd/pull/${number}`;
 const file = (tag: string, path: string): string => `https://github.com/etcd-io/etcd/blob/${tag}/${path}`;
 const guide = (series: string): string =>
   `https://etcd.io/docs/v${series}/upgrades/upgrade_${series.replace('.', '_')}/`;
-
-export interface DataFault {
-  readonly effect: string;
-  /** The first release with the fix, in each series that is known to have the fault. */
-  readonly fixedIn: readonly string[];
-  /** The first release with the fault, in each series whose earlier releases did not have it. */
-  readonly since?: readonly string[];
-  /** Whether a defragmentation brings the fault about. */
-  readonly isInDefrag?: true;
-  /** Whether its cause is the `db.tmp` that a killed defragmentation has left. */
-  readonly reusesStaleCopy?: true;
-  readonly source: string;
-}
-
-/** From etcd's changelogs, the worst first. */
-export const DATA_FAULTS: readonly DataFault[] = [
-  { effect: 'a killed member can lose committed writes', fixedIn: ['3.5.3'], source: pull(13908) },
-  {
-    effect: 'defragmentation can corrupt data',
-    fixedIn: ['3.3.19', '3.4.4'],
-    isInDefrag: true,
-    reusesStaleCopy: true,
-    source: pull(11613),
-  },
-  { effect: 'members can differ after a restart', fixedIn: ['3.3.21', '3.4.8'], source: pull(11652) },
-  { effect: 'the log and the snapshot can disagree after a crash', fixedIn: ['3.3.21', '3.4.8'], source: pull(11888) },
-  { effect: 'a single member can lose an acknowledged write', fixedIn: ['3.4.21', '3.5.5'], source: pull(14424) },
-  {
-    effect: 'revisions can differ after a crash during defragmentation',
-    fixedIn: ['3.5.6'],
-    isInDefrag: true,
-    source: pull(14733),
-  },
-  {
-    effect: 'a snapshot that arrives during defragmentation can corrupt data',
-    fixedIn: ['3.4.38', '3.5.23', '3.6.5'],
-    isInDefrag: true,
-    source: pull(20653),
-  },
-  {
-    effect: 'a linearizable read can return stale data after the process has paused',
-    fixedIn: ['3.4.42', '3.5.28', '3.6.9'],
-    since: ['3.4.20'],
-    source: pull(21417),
-  },
-  { effect: 'a watch can miss a deletion', fixedIn: ['3.4.36', '3.5.18'], source: pull(19249) },
-  {
-    effect: 'a watch on a future revision can return older events',
-    fixedIn: ['3.4.38', '3.5.22', '3.6.2'],
-    source: pull(20286),
-  },
-];
 
 export interface RemovedFlag {
   readonly flag: string;
@@ -231,9 +179,9 @@ export const STEPS: readonly Step[] = [
     // Upgrading from a patch release older than this is a failure. etcd's upgrade guide says that older patch releases
     // may be incompatible with 3.7, and no other rule covers that.
     leastPatch: { release: '3.6.11', level: 'fail' },
-    rules: { 'v2-member-requests': file('v3.7.1', 'server/etcdserver/apply/apply.go') },
+    rules: { 'v2-member-requests': pull(22804) },
     added: [],
-    removedSource: file('v3.7.1', 'server/embed/config.go'),
+    removedSource: file('v3.7.5', 'server/embed/config.go'),
     removed: [
       ...gone('discovery', 'discovery-proxy'),
       ...stable('bootstrap-defrag-threshold-megabytes', 'compact-hash-check-time', 'compaction-batch-limit'),
@@ -260,10 +208,8 @@ export const STEPS: readonly Step[] = [
   },
 ];
 
-/**
- * This release removes former members from its database at startup, and stores its own role in every member's database.
- */
-export const REPAIRS_MEMBERS = '3.5.26';
+/** From this etcd release on, 3.7 skips the v2 requests with which 3.5 and older have announced a member. */
+export const SKIPS_V2_MEMBER_REQUESTS = { release: '3.7.4', crashing: '3.7.0 to 3.7.3' } as const;
 
 /** From this etcd release on, a flag lets 3.6 start although v2 keys exist. */
 export const SKIPS_V2_CHECK = { release: '3.6.13', flag: 'v2-deprecation', value: 'write-only-skip-check' } as const;

@@ -1,5 +1,5 @@
 import { advice, etcdctl, hint, printable, warning } from '../../base/index.ts';
-import { advisedRelease, dataFaultsOf } from '../../ecosystem/upgrade/index.ts';
+import { advisedReleases, mendedFaultsOf } from '../../ecosystem/upgrade/index.ts';
 import { quotaOf, sleep, withSizes } from '../cluster/index.ts';
 import type { DefragDependencies } from './dependencies.ts';
 import { refusal } from './gate.ts';
@@ -105,13 +105,13 @@ export async function defragment(
 export type CheckRelease = (member: Pick<Target, 'status' | 'isBalanced'>) => Promise<void>;
 
 /**
- * Returns a function that warns once for each release whose defragmentation is known to be able to damage data. It
- * throws if the cause of that damage is present on this node.
+ * Returns a function that warns once for each release whose defragmentation can damage data, if a later patch release
+ * mends that. It throws if the cause of that damage is present on this node.
  */
 export function releaseChecker({ onProgress, findStaleCopy }: DefragDependencies): CheckRelease {
   const warned = new Set<string>();
   return async ({ status: { version, header }, isBalanced }) => {
-    const fault = dataFaultsOf(version).find(({ isInDefrag }) => isInDefrag);
+    const fault = mendedFaultsOf(version).find(({ isInDefrag }) => isInDefrag);
     const ids = { clusterId: header?.cluster_id ?? 0n, memberId: isBalanced ? undefined : header?.member_id };
     const stale = fault?.reusesStaleCopy && (await findStaleCopy?.(ids));
     if (stale) {
@@ -122,7 +122,7 @@ export function releaseChecker({ onProgress, findStaleCopy }: DefragDependencies
     if (fault === undefined || warned.has(version)) return;
     warned.add(version);
     const check = fault.reusesStaleCopy ? '' : advice`. To compare the members' data: ${etcdctl`doctor --hash`}`;
-    const remedy = advice`Keep a snapshot, and upgrade to ${String(advisedRelease(version))} or later${check}`;
+    const remedy = advice`Keep a snapshot, and upgrade to ${advisedReleases(version)}${check}`;
     onProgress({
       kind: 'warning',
       text: warning`etcd ${printable(version)} has a known bug: ${fault.effect}. ${remedy}`,

@@ -1,5 +1,5 @@
 /**
- * A checklist of all commands, flags and variables of etcdctl and etcdutl 3.7.1, which measures the coverage of the
+ * A checklist of all commands, flags and variables of etcdctl and etcdutl 3.7.5, which measures the coverage of the
  * parity cases. Each item ("bullet") has a stable ID: a letter for its part, and a number.
  */
 import { FORMATS } from '../harness/formats.ts';

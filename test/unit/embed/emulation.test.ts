@@ -13,7 +13,7 @@ it.each([
   { emulatedVersion: '3.4', server: '3.4.0', storage: undefined, lacks: ['auth/status', 'maintenance/downgrade'] },
   { emulatedVersion: '3.5', server: '3.5.0', storage: undefined, lacks: [] },
   { emulatedVersion: '3.6', server: '3.6.0', storage: '3.6.0', lacks: [] },
-  { emulatedVersion: undefined, server: '3.7.1', storage: '3.7.0', lacks: [] },
+  { emulatedVersion: undefined, server: '3.7.5', storage: '3.7.0', lacks: [] },
 ] as const)('an embedded cluster can emulate etcd $server', async ({ emulatedVersion, server, storage, lacks }) => {
   await using cluster = await startCluster(emulatedVersion === undefined ? {} : { emulatedVersion });
   const [endpoint] = cluster.endpoints;

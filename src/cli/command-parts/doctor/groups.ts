@@ -102,6 +102,15 @@ export const certificateNotes = (report: DoctorReport): Note[] =>
     })),
   );
 
+/** Says how old the knowledge is on which the check of the versions rests. */
+export const reviewNotes = (report: DoctorReport): Note[] =>
+  report.results.flatMap(({ check, measured, findings }) => {
+    const day = [...measured, ...findings].find(({ values }) => values?.['reviewed_until'])?.values?.['reviewed_until'];
+    if (day === undefined) return [];
+    const level = passedChecks(report).includes(check) ? 'ok' : 'note';
+    return { check, level, text: `doctor knows etcd's releases and their faults up to ${day}` };
+  });
+
 /** The checks that have passed, except those that say so in a note. */
 export const silentlyPassed = (report: DoctorReport, notes: readonly Note[]): string[] =>
   passedChecks(report).filter((name) => !notes.some(({ check, level }) => check === name && level === 'ok'));

@@ -14,6 +14,7 @@ import {
   type Note,
   notesOf,
   noteText,
+  reviewNotes,
   sentenceOf,
   silentlyPassed,
   summary,
@@ -25,7 +26,11 @@ import { evidenceLines, screenLines, type ScreenOptions } from './screen/index.t
 export function doctorReport(report: DoctorReport, screen: ScreenOptions = {}): Report & { evidence(): string[] } {
   // The report comes masked, but the notices can quote an endpoint.
   const options = withoutPasswords(screen);
-  const notes = [...notesOf(report), ...(screen.listsCertificates ? certificateNotes(report) : [])];
+  const notes = [
+    ...notesOf(report),
+    ...(screen.listsCertificates ? certificateNotes(report) : []),
+    ...(screen.showsAll ? reviewNotes(report) : []),
+  ];
   return {
     lines: (view) => (view.columns === undefined ? pipeLines(report, notes, view) : screenLines(report, view, options)),
     shape: () => doctorShape(report),

@@ -1,6 +1,11 @@
 import { type AdviceText } from '../../io/adviser.ts';
 import { assert, compareReleases, printable } from '../../../base/index.ts';
-import type { Obstacle, UpgradeReport } from '../../../ecosystem/upgrade/index.ts';
+import {
+  advisedReleases,
+  type Obstacle,
+  REVIEWED_UNTIL,
+  type UpgradeReport,
+} from '../../../ecosystem/upgrade/index.ts';
 import type { Report, View } from '../../printers/report.ts';
 import { metricFinding } from '../doctor/metrics.ts';
 import { jsonObject, Struct } from '../../printers/shapes/struct.ts';
@@ -68,7 +73,7 @@ function stepLines(upgrade: UpgradeReport, { paint }: View, print: AdviceText): 
     ]);
   if (upgrade.steps.length === 0) return obstacleLines(0);
   return upgrade.steps.flatMap(({ from, to, advised }, at) => [
-    `${at === 0 ? 'next' : 'then'}: ${from} to ${to}${advised === undefined ? '' : ` (use ${advised} or later)`}`,
+    `${at === 0 ? 'next' : 'then'}: ${from} to ${to} (use ${advisedReleases(advised)})`,
     ...obstacleLines(at),
   ]);
 }
@@ -104,9 +109,8 @@ const upgradeShape = (
     from: from ?? null,
     to,
     verdict,
-    steps: steps.map((step) =>
-      jsonObject({ from: step.from, to: step.to, advised: step.advised ?? null, guide: step.guide }),
-    ),
+    steps: steps.map((step) => jsonObject({ from: step.from, to: step.to, advised: step.advised, guide: step.guide })),
     obstacles: obstacles.map((obstacle) => obstacleShape(obstacle, print)),
     later: later.map((obstacle) => obstacleShape(obstacle, print, obstacle.before)),
+    reviewed_until: REVIEWED_UNTIL,
   });

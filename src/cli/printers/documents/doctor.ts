@@ -243,6 +243,8 @@ export interface UpgradeJson {
   readonly obstacles: readonly ObstacleJson[];
   /** The known obstacles to later steps. They do not affect the verdict. */
   readonly later: readonly ObstacleJson[];
+  /** The day of the latest release of etcd that the rules cover, such as `2026-12-15`. */
+  readonly reviewed_until: string;
 }
 
 export interface UpgradeStepEntry {
@@ -250,8 +252,8 @@ export interface UpgradeStepEntry {
   readonly from: string;
   /** The release after the step. */
   readonly to: string;
-  /** The oldest patch release to use for the step, if there is such advice. */
-  readonly advised: string | null;
+  /** The patch release to use for the step. It is the newest release of its series that this program knows. */
+  readonly advised: string;
   /** The URL of etcd's guide for the step. */
   readonly guide: string;
 }

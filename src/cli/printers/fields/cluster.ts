@@ -96,8 +96,7 @@ function writeStatus(page: Page, entry: EndpointStatus): void {
   page.field('Leader', status.leader);
   if (!page.isLayout33) page.field('IsLearner', status.isLearner);
   page.field('RaftIndex', status.raftIndex);
-  // The header already contains the Raft term, but etcdctl 3.7.1 prints it twice.
-  page.field('RaftTerm', status.raftTerm);
+  if (page.repeatsRaftTerm) page.field('RaftTerm', status.raftTerm);
   if (!page.isLayout33) {
     page.field('RaftAppliedIndex', status.raftAppliedIndex);
     page.field('Errors', `[${status.errors.join(' ')}]`);

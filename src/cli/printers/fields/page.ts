@@ -4,17 +4,21 @@ import type { PrinterOptions } from '../options.ts';
 import { Sink } from '../sink.ts';
 import { hex, hex16 } from '../text.ts';
 
+type PageOptions = Pick<PrinterOptions, 'out' | 'hex' | 'isOldLayout' | 'isLayout33' | 'repeatsRaftTerm'>;
+
 /** Writes the `"Name" : value` lines of a response. */
 export class Page {
   readonly isOldLayout: boolean;
   readonly isLayout33: boolean;
+  readonly repeatsRaftTerm: boolean;
   readonly #sink: Sink;
   readonly #isHex: boolean;
 
-  constructor(options: Pick<PrinterOptions, 'out' | 'hex' | 'isOldLayout' | 'isLayout33'>) {
+  constructor(options: PageOptions) {
     this.#sink = new Sink(options.out);
     this.isOldLayout = options.isOldLayout === true;
     this.isLayout33 = options.isLayout33 === true;
+    this.repeatsRaftTerm = options.repeatsRaftTerm === true;
     this.#isHex = options.hex;
   }
 
@@ -66,9 +70,7 @@ export class Page {
 }
 
 /** Returns a function that prints one response and flushes it. */
-export function printPage(
-  options: Pick<PrinterOptions, 'out' | 'hex' | 'isOldLayout' | 'isLayout33'>,
-): (write: (page: Page) => void) => void {
+export function printPage(options: PageOptions): (write: (page: Page) => void) => void {
   return (write) => {
     const page = new Page(options);
     write(page);

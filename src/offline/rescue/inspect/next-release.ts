@@ -25,7 +25,8 @@ export function nextReleaseOf(
   const release = `3.${minor + 1}`;
   if (!TARGETS.includes(release)) return undefined;
   const member = { name: dataDir, stored: readStoredState(files, dataDir, walDir) };
-  const obstacles = assessFiles([member], [], release).obstacles.flatMap(({ level, text }) =>
+  // The files do not show which patch release was tried, and the first patch release has the most obstacles.
+  const obstacles = assessFiles([member], [], `${release}.0`).obstacles.flatMap(({ level, text }) =>
     level === 'fail' ? text : [],
   );
   const command = etcdutl`inspect ${dataDir} ${{ walDir }} --upgrade-to=${release}`;

@@ -1,6 +1,6 @@
 /** etcd supports members that are one minor version apart, but only during an upgrade or a downgrade. */
 import { etcdctl, seriesOf } from '../../../base/index.ts';
-import { advisedRelease, dataFaultsOf } from '../../../ecosystem/upgrade/index.ts';
+import { advisedRelease, faultReportOf } from '../../../ecosystem/upgrade/index.ts';
 import { advisory, forEach, warning } from '../cause.ts';
 import { answeringStates, type Facts } from '../evidence/facts.ts';
 import { memberName } from '../evidence/subject.ts';
@@ -34,7 +34,7 @@ export const downgradeInProgress = warning('downgrade-in-progress', {
     if (target === undefined) return false;
     // etcd names a target as 3.5.0, which is only the first release of that series.
     const series = seriesOf(target);
-    const advised = `the latest release of etcd ${series}`;
+    const advised = `etcd ${advisedRelease(series)}`;
     const fix = phrase`start all members with ${advised}, or run: ${bare(etcdctl`downgrade cancel`)}`;
     return { text: `a downgrade to ${series} is under way: ${list}`, fix, values: { target_version: target } };
   },
@@ -43,15 +43,5 @@ export const downgradeInProgress = warning('downgrade-in-progress', {
 export const releaseDataFault = advisory('release-data-fault', {
   summary: "A member's release has known bugs that damage data or give wrong results.",
   comesLast: true,
-  versions: forEach(answeringStates, ({ status: { version } }) => {
-    const [worst, ...others] = dataFaultsOf(version);
-    const advised = advisedRelease(version);
-    if (worst === undefined || advised === undefined) return false;
-    const count = others.length === 0 ? 'a known data fault:' : `${others.length + 1} known data faults, such as:`;
-    return {
-      text: `etcd ${version} has ${count} ${worst.effect}`,
-      fix: `upgrade to ${advised} or later`,
-      values: { version, fixed_in: advised, source: worst.source },
-    };
-  }),
+  versions: forEach(answeringStates, ({ status }) => faultReportOf(status.version) ?? false),
 });

@@ -1,6 +1,7 @@
 /** The figures and gaps of the checks that concern the members and their agreement. */
 import { formatId } from '../../../base/etcd/member-ids.ts';
 import { hasReason } from '../../../client/index.ts';
+import { releaseValues } from '../../../ecosystem/upgrade/index.ts';
 import { followsLeader, isAnswering } from '../../cluster/index.ts';
 import { activeAlarms } from '../evidence/databases.ts';
 import { answeringStates, answeringVoters, learnerStates, voterStates } from '../evidence/facts.ts';
@@ -52,7 +53,7 @@ export const alarms: Observer = async (facts) => {
 };
 
 export const versions: Observer = async (facts) =>
-  (await answeringStates(facts)).map(({ member, status }) => measured({ version: status.version }, member));
+  (await answeringStates(facts)).map(({ member, status }) => measured(releaseValues(status.version), member));
 
 export const lag: Observer = async (facts) => {
   const found = await lags(facts);

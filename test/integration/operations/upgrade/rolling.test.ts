@@ -46,7 +46,7 @@ describe.skipIf(!e33 || !e34 || !e35)('a rolling upgrade from 3.3', TIMEOUT, () 
 
   it('doctor warns about the data faults of etcd 3.3.15, but still exits with 0 under --strict', async () => {
     expect(await cluster.must('doctor --strict --only=versions')).toMatch(
-      /^note +versions +m1, m2, m3: etcd 3\.3\.\d+ has 3 known data faults.*\n +upgrade to 3\.3\.21 or later.*\n1 note in /,
+      /^note +versions +m1, m2, m3: etcd 3\.3\.\d+ has 15 known data faults.*\n +upgrade to 3\.3\.27\. etcd 3\.3 gets no more fixes.*\n1 note in /,
     );
   });
 
@@ -195,16 +195,16 @@ describe.skipIf(!e33 || !e34 || !e35)('a rolling upgrade from 3.3', TIMEOUT, () 
   });
 
   it.skipIf(!e36 || !e37)(
-    'inspect finds the flags and the WAL entries of etcd 3.5 with which etcd 3.7 would not start',
+    'inspect finds the flags with which etcd 3.7 would not start, and lets it start on the WAL entries of etcd 3.5',
     async () => {
       if (!e36 || !e37) return;
       const checked = await cluster.inspect(m3, '3.7');
-      expect(checked.summary).toBe('1, fail removed-setting, fail v2-member-requests');
+      expect(checked.summary).toBe('1, fail removed-setting');
+      expect((await cluster.inspect(m3, '3.7.3')).summary).toContain('fail v2-member-requests');
       expect(await cluster.crash(m3, e37)).toContain('not defined: -experimental-corrupt-check-time');
       cluster.editFlags(checked);
-      expect(await cluster.crash(m3, e37)).toContain('unmarshal should never fail');
       for (const member of [m3, m2, m1]) {
-        await cluster.roll([member], e36, flagIn(checked.fix('v2-member-requests'), 'snapshot-count'));
+        await cluster.roll([member], e36);
         expect((await cluster.inspect(member, '3.7')).summary).toBe('0');
         await cluster.roll([member], e37);
       }

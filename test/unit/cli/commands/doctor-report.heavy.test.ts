@@ -2,6 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { doctorReport } from '../../../../src/cli/command-parts/doctor/report.ts';
 import { parseMetrics } from '../../../../src/client/inspect/index.ts';
+import { REVIEWED_UNTIL } from '../../../../src/ecosystem/upgrade/index.ts';
 import { isAnswering } from '../../../../src/operations/cluster/index.ts';
 import { diagnose, type DoctorReport } from '../../../../src/operations/doctor/index.ts';
 import type { Finding } from '../../../../src/operations/doctor/report.ts';
@@ -24,7 +25,7 @@ function freshCluster(version: string): Promise<DoctorReport> {
   return diagnose(factsOf(states, { metrics, statusesWithAlarms }), {}, 0);
 }
 
-describe.each(['3.3.15', '3.7.1'])('a fresh healthy cluster of etcd %s', (version) => {
+describe.each(['3.3.15', '3.7.5'])('a fresh healthy cluster of etcd %s', (version) => {
   it('the report of a fresh healthy cluster takes at most 16 lines of a terminal', async () => {
     const lines = linesOf(await freshCluster(version), 80);
     expect(lines.length, lines.join('\n')).toBeLessThanOrEqual(16);
@@ -34,6 +35,16 @@ describe.each(['3.3.15', '3.7.1'])('a fresh healthy cluster of etcd %s', (versio
   it('the report says that the cluster is healthy, before any advice', async () => {
     const lines = linesOf(await freshCluster(version), 80);
     expect(lines[0]).toMatch(/^the cluster is healthy: 3 of 3/);
+  });
+
+  it('--verbose and the JSON say how old the knowledge of the releases is', async () => {
+    const report = await freshCluster(version);
+    const note = `doctor knows etcd's releases and their faults up to ${REVIEWED_UNTIL}`;
+    for (const columns of [undefined, 80]) {
+      expect(linesOf(report, columns, true).join('\n')).toContain(note);
+      expect(linesOf(report, columns).join('\n')).not.toContain(note);
+    }
+    expect(JSON.stringify(doctorReport(report).shape())).toContain(`["reviewed_until","${REVIEWED_UNTIL}"]`);
   });
 
   it('the checks that lack samples share one line, which has no fix', async () => {

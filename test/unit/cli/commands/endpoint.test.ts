@@ -32,6 +32,27 @@ describe('endpoint status', () => {
     expect(run.err).toBe(`Failed to get the status of endpoint b:1 (context deadline exceeded)\n${why}`);
   });
 
+  it.each([
+    ['', 1],
+    ['3.3', 2],
+    ['3.4.45', 2],
+    ['3.5', 2],
+    ['3.5.33', 2],
+    ['3.5.34', 1],
+    ['3.6.14', 2],
+    ['3.6.15', 1],
+    ['3.7.1', 2],
+    ['3.7.2', 1],
+    ['3.7', 1],
+  ])('with ETCDCTL_REPLACES=%s, endpoint status -w fields has RaftTerm %i times', async (release, count) => {
+    const { out } = await runCli(
+      ['endpoint', 'status', '--endpoints=a:1', '-w', 'fields'],
+      byEndpoint({ 'a:1': { maintenance: { status } } }),
+      { env: { ETCDCTL_REPLACES: release, ETCDCTL_API: '3' } },
+    );
+    expect(out.match(/^"RaftTerm"/gm)).toHaveLength(count);
+  });
+
   it('endpoint status queries every member with --cluster or ETCDCTL_CLUSTER', async () => {
     const members = [{ clientURLs: ['http://m1:1', 'http://m1:2'] }, { clientURLs: ['http://m2:1'] }];
     const clients = byEndpoint({

@@ -133,7 +133,6 @@ const statusFields = `${headerFields}"Version" : "3.7.1"
 "Leader" : 7513118786937086536
 "IsLearner" : false
 "RaftIndex" : 8
-"RaftTerm" : 2
 "RaftAppliedIndex" : 8
 "Errors" : []
 "Endpoint" : "127.0.0.1:43001"

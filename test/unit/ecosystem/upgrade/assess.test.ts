@@ -2,7 +2,6 @@ import { describe, expect, it } from 'vitest';
 import {
   assessFiles,
   assessUpgrade,
-  dataFaultsOf,
   hasPassed,
   type MemberFacts,
   parseTarget,
@@ -108,12 +107,20 @@ describe('the verdict', () => {
       'unsafe, fail stale-learners',
     ],
     ["3.5's own v2 requests before 3.6", '3.6', [withStored({ v2MemberRequests: 1 })], 'safe'],
+    ["3.5's own v2 requests before 3.7", '3.7', [withStored({ v2MemberRequests: 1 }, '3.6.14')], 'safe'],
     [
-      "3.5's own v2 requests before 3.7",
-      '3.7',
+      "3.5's own v2 requests before 3.7.3",
+      '3.7.3',
       [withStored({ v2MemberRequests: 1 }, '3.6.14')],
-      'unsafe, fail v2-member-requests',
+      'unsafe, warn target-data-fault, fail v2-member-requests',
     ],
+    [
+      "3.5's own v2 requests before 3.7.4",
+      '3.7.4',
+      [withStored({ v2MemberRequests: 1 }, '3.6.14')],
+      'safe, warn target-data-fault',
+    ],
+    ['the last release of a series that has ended', '3.4.45', [member('3.3.15')], 'safe'],
   ])('the upgrade check gives the expected verdict with %s', (_, target, members, expected, changes) => {
     const report = assess(target, members, changes);
     expect(summary(report)).toBe(expected);
@@ -124,7 +131,7 @@ describe('the verdict', () => {
   it('for an upgrade across several etcd releases, the verdict covers only the first step, and obstacles to later steps are listed separately', () => {
     const report = assess('3.7', [withStored({ formerMembers: ['a'] }, '3.3.15')]);
     expect(summary(report)).toBe('safe');
-    expect(report.steps.map(({ advised }) => advised)).toEqual(['3.4.42', '3.5.32', '3.6.11', undefined]);
+    expect(report.steps.map(({ advised }) => advised)).toEqual(['3.4.45', '3.5.37', '3.6.18', '3.7.5']);
     expect(report.later).toMatchObject([{ before: '3.6', code: 'former-members', source: expect.any(String) }]);
   });
 
@@ -217,29 +224,8 @@ describe('v2 keys', () => {
     const settings = [{ kind: 'flag', name: `--${flag}`, flag, value: 'write-only-skip-check' } as const];
     const members = [member('3.5.32', { stored, definition: { settings, gaps: [] } })];
     expect(summary(assess('3.6', members))).toBe('safe, warn v2-keys');
-    expect(summary(assess('3.6.12', members))).toBe('unsafe, fail v2-keys');
+    expect(summary(assess('3.6.12', members))).toBe('unsafe, warn target-data-fault, fail v2-keys');
   });
-});
-
-it.each([
-  ['3.3.15', 3],
-  ['3.3.21', 0],
-  ['3.4.19', 4],
-  ['3.4.20', 5],
-  ['3.4.37', 3],
-  ['3.4.38', 1],
-  ['3.4.42', 0],
-  ['3.5.2', 7],
-  ['3.5.22', 2],
-  ['3.5.23', 1],
-  ['3.5.28', 0],
-  ['3.6.0-rc.1', 3],
-  ['3.6.2', 2],
-  ['3.6.9', 0],
-  ['3.7.0', 0],
-  ['', 0],
-])('etcd %j has %i known data faults', (version, count) => {
-  expect(dataFaultsOf(version)).toHaveLength(count);
 });
 
 it('an upgrade target is accepted only if there are rules for that release', () => {

@@ -66,5 +66,5 @@ it('the rule of an entry belongs to the step that brings its behaviour', () => {
 
 it('no step to an advised release loses a repair', () => {
   const repairs = entries.flatMap(({ releases, how }) => (how === REPAIRED ? releases : []));
-  expect(repairs.filter((release) => compareReleases(advisedRelease(release) ?? release, release) < 0)).toEqual([]);
+  expect(repairs.filter((release) => compareReleases(advisedRelease(release), release) < 0)).toEqual([]);
 });

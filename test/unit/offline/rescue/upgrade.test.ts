@@ -99,9 +99,12 @@ describe('inspect without --upgrade-to', () => {
     expect(healthy.out).not.toMatch(/obstacle|next:/);
     updateFile(root.at(DB), (buckets) => buckets.bucket('cluster')?.put('clusterVersion', Buffer.from('3.6.0')));
     const { code, out } = await runOffline('etcdutl', ['inspect', path]);
-    expect([code, out]).toEqual([0, expect.stringContaining('obstacle to etcd 3.7: etcd 3.7 crashes on the v2')]);
+    expect([code, out]).toEqual([
+      0,
+      expect.stringContaining('obstacle to etcd 3.7: etcd 3.7.0 to 3.7.3 crash on the v2'),
+    ]);
     const check = await runOffline('etcdutl', printedArguments(printedCommands(out)[0] ?? ''));
-    expect([check.code, check.out]).toEqual([1, expect.stringContaining('--snapshot-count=1')]);
+    expect([check.code, check.out]).toEqual([1, expect.stringContaining('(use 3.7.5 or later)')]);
     expect(check.out).not.toContain('obstacle to etcd');
     const { members } = JSON.parse((await runOffline('etcdutl', ['inspect', path, '-w', 'json'])).out);
     expect(members).toMatchObject([{ release: '3.6', nextRelease: { release: '3.7' }, needsRoot: false }]);
@@ -111,17 +114,19 @@ describe('inspect without --upgrade-to', () => {
 describe('--upgrade-to', () => {
   it('inspect --upgrade-to prints the upgrade steps and the skipped checks, and fails without any definition', async () => {
     const { root, path } = await dataDir(logOf35());
-    const { code, out } = await runOffline('etcdutl', ['inspect', path, '--upgrade-to=3.7']);
+    const { code, out } = await runOffline('etcdutl', ['inspect', path, '--upgrade-to=3.7.3']);
     expect(code).toBe(1);
     expect(out.replaceAll(path, 'DIR').split('\n\n')[1]).toMatchInlineSnapshot(`
-      "next: 3.5 to 3.6 (use 3.6.11 or later)
+      "next: 3.5 to 3.6 (use 3.6.18 or later)
+        WARN  3.7.3 has a known data fault: a power loss after a defragmentation can bring back the old file, without later writes
+              use 3.7.5 or later
         ?     DIR: not checked without its definition: removed settings
               add --definition=FILE with the member's manifest, unit or configuration file
         skip  not checked: the patch releases and the health of the running members
-              while they run: etcdctl doctor --upgrade-to=3.7
-      then: 3.6 to 3.7
-        FAIL  DIR: etcd 3.7 crashes on the v2 requests that etcd 3.5 and older wrote to the log at startup
-              start it once with etcd 3.6 and --snapshot-count=1 until it is healthy, then undo that change
+              while they run: etcdctl doctor --upgrade-to=3.7.3
+      then: 3.6 to 3.7 (use 3.7.5 or later)
+        FAIL  DIR: etcd 3.7.0 to 3.7.3 crash on the v2 requests that etcd 3.5 and older wrote to the log at startup
+              use 3.7.5 or later; or start it once with etcd 3.6 and --snapshot-count=1 until it is healthy, then undo that change
       it is unknown whether the step to 3.6 is safe
       "
     `);

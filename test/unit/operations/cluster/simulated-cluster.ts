@@ -234,7 +234,7 @@ export class SimulatedCluster {
     return {
       status: () => ({
         leader: member.state === 'cut off' ? 0n : this.leader,
-        version: '3.5.30',
+        version: '3.5.37',
         raftTerm: 2n,
         raftIndex: 9000n,
         raftAppliedIndex: 9000n,

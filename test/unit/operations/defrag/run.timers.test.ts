@@ -18,7 +18,9 @@ describe('defragment', () => {
   });
 
   it.each([
-    ['3.3.15', ['defragmentation can corrupt data. Keep a snapshot, and upgrade to 3.3.21 or later']],
+    ['3.3.27', []],
+    ['3.7.4', []],
+    ['3.3.15', ['defragmentation can corrupt data. Keep a snapshot, and upgrade to 3.3.27']],
     ['3.5.5', ['revisions can differ after a crash during defragmentation']],
     ['3.6.4', ['a snapshot that arrives during defragmentation can corrupt data']],
     ['3.3.19', []],

@@ -149,19 +149,19 @@ describe.each<[CheckName, readonly (readonly [what: string, facts: Facts, found:
     [
       [
         'one apart',
-        factsOf([up(1), up(2, { version: '3.6.9' })]),
-        ['warn the members have different versions: m1 3.7.1, m2 3.6.9'],
+        factsOf([up(1), up(2, { version: '3.6.18' })]),
+        ['warn the members have different versions: m1 3.7.5, m2 3.6.18'],
       ],
       [
         'two apart',
-        factsOf([up(1), up(2, { version: '3.5.30' })]),
-        ['fail the members have different versions: m1 3.7.1, m2 3.5.30'],
+        factsOf([up(1), up(2, { version: '3.5.37' })]),
+        ['fail the members have different versions: m1 3.7.5, m2 3.5.37'],
       ],
-      ['patches', factsOf([up(1), up(2, { version: '3.7.0' })]), []],
+      ['patches', factsOf([up(1), up(2, { version: '3.7.6' })]), []],
       [
         'a downgrade',
-        factsOf([up(1, { downgradeInfo: { enabled: true, targetVersion: '3.6.0' } }), up(2, { version: '3.6.9' })]),
-        ['warn a downgrade to 3.6 is under way: m1 3.7.1, m2 3.6.9'],
+        factsOf([up(1, { downgradeInfo: { enabled: true, targetVersion: '3.6.0' } }), up(2, { version: '3.6.18' })]),
+        ['warn a downgrade to 3.6 is under way: m1 3.7.5, m2 3.6.18'],
       ],
     ],
   ],

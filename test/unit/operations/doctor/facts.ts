@@ -32,7 +32,7 @@ export const statusOf = (id: number, changes: StatusChanges = {}): MemberStatus 
   memberStatus(
     StatusCodec.fromPartial({
       header: { member_id: BigInt(id), revision: 500n },
-      version: '3.7.1',
+      version: '3.7.5',
       leader: 1n,
       raftTerm: 2n,
       raftIndex: 10_000n,

@@ -49,7 +49,7 @@ describe('the fix and the figures', () => {
 
   it('doctor reports an election and a slow member with a fix and the measured values', async () => {
     const cluster = new SimulatedCluster().set(
-      { revision: 49n, status: { leader: 2n, raftTerm: 3n, raftAppliedIndex: 8000n, version: '3.6.14' } },
+      { revision: 49n, status: { leader: 2n, raftTerm: 3n, raftAppliedIndex: 8000n, version: '3.6.18' } },
       2,
     );
     expect(await doctor(cluster)).toEqual([
@@ -58,7 +58,7 @@ describe('the fix and the figures', () => {
       'run doctor again; if the result is the same, some members cannot reach the others',
       'warn terms-differ cluster: the members are in different terms, so an election is under way: m1 2, m2 3, m3 2',
       'run doctor again; if the result is the same, look at the network between the members',
-      'warn versions-differ cluster: the members have different versions: m1 3.5.30, m2 3.6.14, m3 3.5.30',
+      'warn versions-differ cluster: the members have different versions: m1 3.5.37, m2 3.6.18, m3 3.5.37',
       'finish the upgrade',
       'warn member-lagging m2: is 1000 entries behind the leader; at 5000 entries it refuses requests',
       'its disk or processor is too slow, or it has just started: run doctor again in a minute',
@@ -70,7 +70,7 @@ describe('the fix and the figures', () => {
     const cluster = new SimulatedCluster().set({ status: { version: '3.10.0' } }, 2);
     expect(await doctor(cluster, { checks: ['versions'] })).toEqual([
       'not ok',
-      'fail versions-differ cluster: the members have different versions: m1 3.5.30, m2 3.10.0, m3 3.5.30',
+      'fail versions-differ cluster: the members have different versions: m1 3.5.37, m2 3.10.0, m3 3.5.37',
       'bring all members to one minor version: etcd supports a difference of at most one minor version',
     ]);
   });
@@ -81,8 +81,8 @@ describe('the fix and the figures', () => {
     });
     expect(await doctor(cluster, { checks: ['versions'] })).toEqual([
       'ok',
-      'warn downgrade-in-progress cluster: a downgrade to 3.4 is under way: m1 3.5.30',
-      'start all members with the latest release of etcd 3.4, or run: etcdctl downgrade cancel',
+      'warn downgrade-in-progress cluster: a downgrade to 3.4 is under way: m1 3.5.37',
+      'start all members with etcd 3.4.45, or run: etcdctl downgrade cancel',
       'target_version 3.4.0',
     ]);
   });

@@ -146,7 +146,7 @@ describe('a symptom that is a last resort', () => {
 });
 
 it('a detector that throws makes its check unknown, fails the run, and hides no other finding', async () => {
-  const facts = factsOf([up(1), up(2, { version: '3.6.9' })], {
+  const facts = factsOf([up(1), up(2, { version: '3.6.18' })], {
     peer: async () => etcdOf(0n),
     peerClock: () => Promise.reject(new Error('broken')),
   });

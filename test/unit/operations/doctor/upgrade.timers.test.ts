@@ -13,7 +13,7 @@ import { nodeOf, settingsOf } from './node-facts.ts';
 import { doctor } from './run-doctor.ts';
 import { spansOf } from '../../../support/advice.ts';
 
-const VERSION = { '/version': '{"etcdserver":"3.5.30","etcdcluster":"3.5.0"}' };
+const VERSION = { '/version': '{"etcdserver":"3.5.37","etcdcluster":"3.5.0"}' };
 
 async function assess(deps: DoctorDependencies, options: DoctorOptions, request: UpgradeRequest) {
   const facts = await gatherFacts(deps);
@@ -86,6 +86,6 @@ it('doctor warns about a release with data faults, but still passes with --stric
   const cluster = new SimulatedCluster(1).set({ status: { version: '3.5.1' } }, 1);
   expect((await doctor(cluster, { checks: ['versions'], isStrict: true })).slice(0, 2)).toEqual([
     'ok',
-    'warn release-data-fault m1: etcd 3.5.1 has 7 known data faults, such as: a killed member can lose committed writes',
+    'warn release-data-fault m1: etcd 3.5.1 has 14 known data faults, such as: a killed member can lose committed writes',
   ]);
 });

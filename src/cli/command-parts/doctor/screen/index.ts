@@ -10,7 +10,16 @@ import type {
 } from '../../../../operations/doctor/report.ts';
 import { alignColumns, type View } from '../../../printers/report.ts';
 import { displayWidth } from '../../../printers/table/width.ts';
-import { findingGroups, joinUnknown, notesOf, noteText, sentenceOf, silentlyPassed, summary } from '../groups.ts';
+import {
+  findingGroups,
+  joinUnknown,
+  notesOf,
+  noteText,
+  reviewNotes,
+  sentenceOf,
+  silentlyPassed,
+  summary,
+} from '../groups.ts';
 import { evidenceRows } from './evidence.ts';
 import { adviceRows, conclusionOf, isGap, labelOf, opinionRows } from './opinion.ts';
 import { linesOfFix } from './fix-lines.ts';
@@ -189,6 +198,7 @@ export function screenLines(report: DoctorReport, { columns = 0, paint }: View, 
     ...rowIf('this client', refusal, NEED.always),
     ...notices.flatMap((line) => rowIf('note', line, line === options.localSummary ? NEED.low : NEED.high)),
     ...(listsCertificates ? certificateRows(report) : []),
+    ...(showsAll ? reviewNotes(report) : []).flatMap(({ check, text }) => rowIf(check, text, NEED.verbose)),
     ...coverageRows(report, options),
     ...rowIf('clients', clientNeeds && clientNeedsText(clientNeeds), NEED.high),
     ...adviceRows(report, showsAll),

@@ -224,9 +224,13 @@ describeIncidents('a warning', [
       return [endpointsOf(...hosts)];
     },
     cure: async (scene, fix) => {
-      expect(fix).toMatch(/^upgrade to 3\.4\.\d+ or later/);
+      expect(fix).toMatch(/^upgrade to 3\.4\.45\. etcd 3\.4 gets no more fixes, so plan the way to 3\.5\./);
       for (const host of scene.running) host.release = releaseOf('3.5');
       await restartInTurn(scene.running);
+      // Debian's 3.5 is not the newest release of its series, so the next advice is for a patch release.
+      const { findings } = await scene.doctor(endpointsOf(...scene.running), '--only=versions');
+      for (const { fix: next } of findings) expect(next).toMatch(/^upgrade to 3\.5\.\d+ or later$/);
+      scene.judgesRelease = false;
     },
   },
   {

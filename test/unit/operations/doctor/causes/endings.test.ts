@@ -116,7 +116,7 @@ describeCause('member-stopping', {
   reports: {
     'a unit that systemd has begun to stop': under(
       unit([{ startMs: ago(HOUR), end: { kind: 'planned' } }]),
-      '3.5.30',
+      '3.5.37',
       false,
     ),
     "a log alone that ends with systemd's announcement": given(logOf([READY]) + STOPPING),

@@ -73,7 +73,7 @@ export const NO_RECORDS: MemberRecords = {
 
 /** The member m1 has a database of 100 MB. */
 export const under =
-  (supervisor: SupervisorRecords, version = '3.5.30', answers = true) =>
+  (supervisor: SupervisorRecords, version = '3.5.37', answers = true) =>
   (): Facts => {
     const last = supervisor.runs.at(-1);
     const records = {

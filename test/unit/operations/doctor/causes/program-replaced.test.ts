@@ -13,7 +13,7 @@ const runningAs = (link: string) => () => {
   const source = new NodeRoot({ '/proc/7/root/usr/bin/etcd': 'a program' }).at('/proc/7');
   symlinkSync(link, `${source}/exe`);
   const path = replacedProgram({ running: { source } } as LocalMember);
-  return factsOf([up(1, { version: '3.5.1' }), up(2, { version: '3.6.14' })], {
+  return factsOf([up(1, { version: '3.5.1' }), up(2, { version: '3.6.18' })], {
     node: nodeOf({ data: dataOf(0n), replacedProgram: path }),
   });
 };
