@@ -46,6 +46,7 @@ export async function settingsOf(run: Run, source: SettingsSource, contextName?:
     debug: flags.debug,
     commandTimeoutMs: flags.commandTimeout,
     hasExplicitTimeout: set.has('commandTimeout'),
+    ...(flags.onlyEndpoints.length > 0 && { hasOnlyEndpoints: true }),
     yes: flags.yes,
     ...(usesKubectl ? await routed(run, source, client, contextName) : { client, ...(suggestion && { suggestion }) }),
   };

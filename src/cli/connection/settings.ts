@@ -37,6 +37,8 @@ export interface Settings {
   readonly commandTimeoutMs: number;
   /** Whether `--command-timeout` or its variable was set. */
   readonly hasExplicitTimeout: boolean;
+  /** Whether `--only-endpoints` or its variable has chosen the endpoints. */
+  readonly hasOnlyEndpoints?: boolean;
   /** Whether `--yes` answers the questions of `confirm`. */
   readonly yes: boolean;
   readonly client: ClientConfig;

@@ -4,7 +4,7 @@
  */
 import { dirname } from 'node:path';
 import type { TemporarySpace } from '../../base/files/temporary-space.ts';
-import { etcdctl, type FileSystem, hint } from '../../base/index.ts';
+import { attempt, etcdctl, type FileSystem, hint } from '../../base/index.ts';
 import type { CallBounds } from '../../client/index.ts';
 import { reachesSeveralMembers, type SourceMember } from '../cluster/index.ts';
 import { type CurrentSnapshot, downloadCurrent } from './current-snapshot.ts';
@@ -51,13 +51,19 @@ export interface DownloadOptions {
   readonly isNameFinal?: boolean | undefined;
   /** The space that must remain free beyond etcd's reserve, as a multiple of the file's size. 0 keeps no reserve. */
   readonly minFree?: number | undefined;
-  /**
-   * - `go-line`: Go's etcdctl saves one endpoint's data to a file on any disk and without a quorum. Scripts rely on
-   *   that, so only the digest is guarded.
-   * - `named-member`: the user wants the data of this one member, even if it is behind, as in the fixes of `doctor`.
-   */
-  readonly exemption?: 'go-line' | 'named-member' | undefined;
+  readonly exemptions?: readonly Exemption[] | undefined;
 }
+
+/**
+ * Each exemption lifts one guard. Nothing lifts the check of the digest.
+ * - `no-reserve`: the file may fill its disk.
+ * - `unconfirmed-succeeds`: a snapshot that may lack committed writes is no failure, if it gets the name of its destination.
+ * - `unconfirmed-replaces`: such a snapshot may replace a file, which may be newer.
+ */
+export type Exemption = 'no-reserve' | 'unconfirmed-succeeds' | 'unconfirmed-replaces';
+
+const isExempt = ({ exemptions = [] }: DownloadOptions, exemption: Exemption): boolean =>
+  exemptions.includes(exemption);
 
 export interface Downloaded extends Pick<CurrentSnapshot, 'version' | 'source' | 'warnings'> {
   /** Undefined for a stream. */
@@ -83,7 +89,7 @@ export class OutdatedSnapshotError extends BackupError {
 const RESERVE_STEP_BYTES = 4 * 1024 * 1024;
 
 const isOutdated = ({ source, doubt, lacksEntries }: CurrentSnapshot): boolean =>
-  source.mayBeStale === true || (doubt !== undefined && lacksEntries);
+  source.isUnconfirmed === true || (doubt !== undefined && lacksEntries);
 
 /**
  * Downloads a snapshot to a file or a stream. A file gets its name only when it is complete and synced.
@@ -96,8 +102,8 @@ export async function downloadSnapshot(
   options: DownloadOptions,
 ): Promise<Downloaded> {
   const { files, disk = localDisk } = dependencies;
-  const directory = 'path' in destination ? dirname(destination.path) : destination.directory;
-  const hasReserve = directory !== undefined && options.minFree !== 0 && options.exemption !== 'go-line';
+  const directory = 'path' in destination ? dirname(destination.path) : measurable(disk, destination.directory);
+  const hasReserve = directory !== undefined && options.minFree !== 0 && !isExempt(options, 'no-reserve');
   const reserve: Reserve = (size, writtenBytes) => {
     if (hasReserve) requireReserve({ files, disk, directory, minFree: options.minFree ?? 0 }, size, writtenBytes);
   };
@@ -109,6 +115,10 @@ export async function downloadSnapshot(
   const job = { ...dependencies, ...options, pick, reserve };
   return 'path' in destination ? toFile(job, destination) : toStream(job, destination);
 }
+
+/** The shell has opened the file of a redirection, so this process may have no right to its folder, as under `sudo -u`. */
+const measurable = (disk: Disk, directory: string | undefined): string | undefined =>
+  directory !== undefined && attempt(() => disk.volumeOf(directory)) ? directory : undefined;
 
 type Reserve = (size: number, writtenBytes: number) => void;
 type Job = DownloadDependencies & DownloadOptions & { readonly reserve: Reserve };
@@ -141,9 +151,11 @@ async function toFile(job: Job, { path, nameOf }: FileDestination): Promise<Down
     if (compress) job.reserve(snapshot.part.size, snapshot.part.size);
     // Without room to unpack the file, nothing shows which member has sent it.
     const isUnchecked = compress === true && nameOf === undefined && snapshot.doubt !== undefined;
-    const fails = (isOutdated(snapshot) || isUnchecked) && job.exemption === undefined;
-    const spared = fails && files.stat(path)?.kind === 'file' ? path : undefined;
-    const isAside = spared !== undefined || (fails && job.isNameFinal === true);
+    const isUnconfirmed = isOutdated(snapshot) || isUnchecked;
+    const sparesFile = isUnconfirmed && !isExempt(job, 'unconfirmed-replaces');
+    const spared = sparesFile && files.stat(path)?.kind === 'file' ? path : undefined;
+    const isAside = spared !== undefined || (isUnconfirmed && job.isNameFinal === true);
+    const fails = isAside || (isUnconfirmed && !isExempt(job, 'unconfirmed-succeeds'));
     const name = nameOf ? await nameOf(snapshot, copies) : isAside ? await nameBeside(files, path) : path;
     snapshot.part.rename(name);
     if (fails) throw new OutdatedSnapshotError({ ...snapshot, path: name }, spared);
@@ -178,7 +190,7 @@ async function toStream(job: Job, destination: StreamDestination): Promise<Downl
   }
   const { version } = await receiveInto(write, source.client, { ...job, ...job.limits() });
   const downloaded = { path: undefined, version, source, warnings: source.warnings };
-  if (source.mayBeStale) throw new OutdatedSnapshotError(downloaded);
+  if (source.isUnconfirmed) throw new OutdatedSnapshotError(downloaded);
   return downloaded;
 }
 

@@ -7,6 +7,7 @@ export {
   type Downloaded,
   type DownloadOptions,
   downloadSnapshot,
+  type Exemption,
   OutdatedSnapshotError,
 } from './download.ts';
 export { BackupError } from './errors.ts';

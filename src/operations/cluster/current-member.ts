@@ -21,8 +21,8 @@ export interface SourceMember {
    * picked only if no current member was found.
    */
   readonly isCurrent: boolean;
-  /** Whether a fault is the reason why it is not current, such as a lost quorum. */
-  readonly mayBeStale?: boolean;
+  /** Whether a fault, such as a lost quorum or any CORRUPT alarm, leaves unproved that it has all committed writes. */
+  readonly isUnconfirmed?: boolean;
   /**
    * Whether this member is a fallback because all members that serve linearizable reads were rejected, for example for
    * having lost data.
@@ -83,15 +83,15 @@ export async function pickCurrentMember(access: ClusterAccess, options: SourceOp
   if (doubt !== undefined) warnings.push(`${endpoint} may lack recent writes: ${doubt}`);
   else if (isAlone) warnings.push(`only ${endpoint} answered: its data was not compared with another member's`);
   // Warn about any CORRUPT alarm, because the alarm does not always name the member whose data is wrong.
-  if (corruptIds(status).length > 0)
-    warnings.push(`the cluster has a CORRUPT alarm: the data of ${endpoint} may be wrong`);
+  const hasCorruptAlarm = corruptIds(status).length > 0;
+  if (hasCorruptAlarm) warnings.push(`the cluster has a CORRUPT alarm: the data of ${endpoint} may be wrong`);
   const hasRejectedOthers = complete === undefined && current.length > 0;
-  const mayBeStale = doubt !== undefined && !picked.isDoubtUsual;
+  const isUnconfirmed = hasCorruptAlarm || (doubt !== undefined && !picked.isDoubtUsual);
   return {
     endpoint,
     client,
     isCurrent: isCurrent(picked),
-    mayBeStale,
+    isUnconfirmed,
     isAlone,
     hasRejectedOthers,
     header,

@@ -10,6 +10,7 @@ import { UnpackedCopies } from '../../../../../src/operations/backup/unpacked-co
 import { runCli } from '../../../../support/cli.ts';
 import { fakeClient, stream } from '../../../../support/fakes/fake-client.ts';
 import { fakeIo } from '../../../../support/fakes/fake-io.ts';
+import { Home } from '../../../../support/home.ts';
 import { temporaryFolder } from '../../../../support/temporary-folder.ts';
 import { flipped, snapshotAfter } from '../../../operations/backup/bench.ts';
 
@@ -91,24 +92,61 @@ it('behind a balancer, a compressed snapshot replaces no file if there is no roo
   expect(readFileSync(file, 'utf8')).toBe('newer');
 });
 
-it('without a quorum, the save of one member that --only-endpoints names succeeds, but keeps the reserve', async () => {
-  const words = [ALIAS, '--only-endpoints=127.0.0.1:1', file];
-  expect(await save(words, withoutQuorum())).toMatchObject({ code: 0 });
-  fillDisk();
-  expect(await save(words, withoutQuorum())).toMatchObject(noSpace);
+/** Each kind of line with one endpoint, and the guards that do not apply to it. */
+const EXEMPTIONS: [string, string[], Record<string, string>, string[]][] = [
+  ["Go's line", [], {}, ['reserve', 'failure', 'replacing']],
+  ["Go's line with a login", [], { ETCDCTL_USER: 'a:b' }, ['reserve', 'failure', 'replacing']],
+  ['the current context', [], { CURRENT: 'node' }, ['reserve']],
+  ['ETCDCTL_CONTEXT', [], { ETCDCTL_CONTEXT: 'node' }, ['reserve']],
+  ['--context', ['--context=node'], {}, []],
+  ['--only-endpoints', [ALIAS, '--only-endpoints=127.0.0.1:1'], {}, ['failure']],
+  ['ETCDCTL_ONLY_ENDPOINTS', [], { ETCDCTL_ONLY_ENDPOINTS: '127.0.0.1:1' }, ['reserve', 'failure']],
+  ['--min-free=0x', ['--min-free=0x'], {}, ['reserve']],
+];
+
+it.each(EXEMPTIONS)(
+  'a save with %s %j %j is exempt from exactly these guards: %j',
+  async (_, words, variables, lifted) => {
+    const home = new Home();
+    const { CURRENT = '', ...env } = variables;
+    home.write('node', { endpoints: ['127.0.0.1:1'] });
+    home.use(CURRENT);
+    const codeOf = async (client: ReturnType<typeof member>) =>
+      (await save([...words, file], client, { env: { ...home.env, ...env } })).code;
+    const failure = await codeOf(withoutQuorum());
+    expect(readFileSync(file).equals(snapshot)).toBe(true);
+    writeFileSync(file, 'newer');
+    const digest = await codeOf(member({ sent: () => flipped(snapshot) }));
+    const replacing = await codeOf(withoutQuorum());
+    const kept = [readFileSync(file, 'utf8') === 'newer', existsSync(join(directory, 'last-unconfirmed.db'))];
+    expect(kept).toEqual([replacing !== 0, replacing !== 0]);
+    fillDisk();
+    const codes = { reserve: await codeOf(member()), failure, replacing, digest };
+    const passed = Object.fromEntries(lifted.map((guard) => [guard, 0]));
+    expect(codes).toEqual({ reserve: 5, failure: 1, replacing: 1, digest: 5, ...passed });
+  },
+);
+
+it('with --only-endpoints and --skip-existing, unconfirmed data does not get the name that ends later attempts', async () => {
+  expect(await save(['--only-endpoints=127.0.0.1:1', file, '--skip-existing'], withoutQuorum())).toMatchObject(
+    outdated,
+  );
+  expect(readdirSync(directory)).toEqual(['last-unconfirmed.db']);
+});
+
+it.each([0, 9])('a CORRUPT alarm with the member ID %i leaves a snapshot unconfirmed', async (id) => {
+  const errors = [`${id ? `memberID:${id} ` : ''}alarm:CORRUPT `];
+  const alarmed = () => member({ status: () => ({ header: { member_id: 1n }, errors }) });
+  writeFileSync(file, 'newer');
+  expect(await save([ALIAS, file], alarmed())).toMatchObject(outdated);
+  expect(await save(['-'], alarmed())).toMatchObject(outdated);
+  expect(readFileSync(file, 'utf8')).toBe('newer');
 });
 
 it('without a quorum, a save to stdout writes the whole snapshot, and fails', async () => {
   const run = await save(['-'], withoutQuorum());
   expect(run).toMatchObject(outdated);
   expect(run.io.outBytes().equals(snapshot)).toBe(true);
-});
-
-it("Go's line, with one endpoint and a file, replaces that file without a quorum and without a reserve", async () => {
-  fillDisk();
-  writeFileSync(file, 'older');
-  expect(await save([file], withoutQuorum())).toMatchObject({ code: 0 });
-  expect(readFileSync(file).equals(snapshot)).toBe(true);
 });
 
 it.each([[[]], [[ALIAS]], [['--compress']]])('a save %j with a wrong digest replaces no file', async (words) => {
@@ -166,6 +204,13 @@ it('a save to stdout leaves the reserve only if stdout is a file', async () => {
   expect(await save(['-'], member(), redirected)).toMatchObject({ ...noSpace, out: '' });
   expect(await save(['-', '--min-free=0x'], member(), redirected)).toMatchObject({ code: 0 });
   expect(await save(['-'])).toMatchObject({ code: 0 });
+});
+
+it('a disk that cannot be measured stops no save to stdout', async () => {
+  const io = fakeIo();
+  const redirected = { io: { ...io, stdout: { ...io.stdout, redirectedTo: () => join(directory, 'hidden/last.db') } } };
+  expect(await save(['-'], member(), redirected)).toMatchObject({ code: 0, err: '' });
+  expect(io.outBytes().equals(snapshot)).toBe(true);
 });
 
 it('a save stops if the disk fills after the download has begun', async () => {
