@@ -6,6 +6,8 @@
 export { chooseContext, configFolder, hasTargetVariable, replacedContext } from './contexts/choose.ts';
 export {
   accessFlags,
+  type Addressed,
+  addressesOf,
   type Connection,
   connectionFlags,
   type FileContents,

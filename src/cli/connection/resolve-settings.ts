@@ -1,5 +1,5 @@
 import { warning } from '../../base/index.ts';
-import { chooseContext, mayHaveContexts, localFlagsOf, replacedContext } from './contexts/choose.ts';
+import { chooseContext, localFlagsOf, replacedContext } from './contexts/choose.ts';
 import { targetFlags } from './contexts/connection.ts';
 import { badArgs } from '../errors/errors.ts';
 import { connectionSpecs } from './globals.ts';
@@ -29,7 +29,7 @@ export async function chooseConnection(run: Run, source: SettingsSource, typed: 
   const env = io.isKubectlPlugin === true ? { ETCDCTL_CONTEXT: '', ...io.env } : io.env;
   let name = chooseContext(env, typed);
   // v2 has its own users, so its login says nothing about a context.
-  if (name === '' && !source.isV2 && (env['ETCDCTL_PASSWORD'] || env['ETCDCTL_USER']) && mayHaveContexts(env)) {
+  if (name === '' && !source.isV2 && env['ETCDCTL_USER'] && env['ETCDCTL_CONTEXT']) {
     const { contextOfLogin } = await import('./contexts/login.ts');
     name = contextOfLogin(io, env, typed);
   }

@@ -6,6 +6,7 @@ import type { Mutation } from './command.ts';
 import { canAsk, confirm } from '../io/confirm.ts';
 import type { Context } from './context.ts';
 import {
+  addressesOf,
   configFolder,
   hasTargetVariable,
   hostsOf,
@@ -94,8 +95,8 @@ function storedContexts({ io }: Context, onUnreadable?: (name: string) => void):
   });
 }
 
-const foreignEndpoints = ({ connection }: StoredContext, endpoints: readonly string[]): readonly string[] =>
-  endpoints.filter((endpoint) => !includesEndpoint(connection.endpoints ?? [], endpoint));
+const foreignEndpoints = (stored: StoredContext, endpoints: readonly string[]): readonly string[] =>
+  endpoints.filter((endpoint) => !includesEndpoint(addressesOf(stored), endpoint));
 
 const protects = (stored: StoredContext, endpoints: readonly string[]): boolean =>
   stored.isProtected && foreignEndpoints(stored, endpoints).length < endpoints.length;

@@ -5,11 +5,14 @@ import { defineCommand, type Arguments } from '../../program/command.ts';
 import { confirm } from '../../io/confirm.ts';
 import type { Context } from '../../program/context.ts';
 import {
+  type Addressed,
   type Connection,
   connectionFlags,
   connectionSpecs,
+  distinctEndpoints,
   homeDirectory,
   hostsOf,
+  includesEndpoint,
   isInCluster,
   kubeFlags,
   localSpecs,
@@ -119,7 +122,8 @@ async function run(context: Context, options: Options): Promise<void> {
   // Do not prompt here with --fetch-certificates, because the prompt for fetching also asks about replacing the
   // context.
   if (store.has(name) && fetch === undefined) await confirm(io, settings.yes, { text: `Replace the context ${name}?` });
-  const given = await connectionFrom(context, store, options);
+  const amended = amends(context, store, options) ? store.read(name).context : undefined;
+  const given = amended?.connection ?? (await connectionFrom(context, options));
   const whole = {
     ...(fetch && { kubePod: 'auto' }),
     ...withoutOverridden(given, (flag) => typed[flag] !== undefined),
@@ -138,9 +142,12 @@ async function run(context: Context, options: Options): Promise<void> {
   try {
     const lists = options.endpointLists?.lists;
     const checked = lists ? await withOneCluster(context, connection, lists) : connection;
-    stored = discover ? await withMembers(context, checked) : checked;
+    const knownAs = targetFlags.some((flag) => typed[flag] !== undefined) ? undefined : amended?.knownAs;
+    const unchanged = { connection: checked, knownAs };
+    const addressed = discover ? await withMembers(context, unchanged) : unchanged;
     warnOfFiles(context, connection);
-    isProtected = await store.write(name, withoutExportedPassword(context, stored, options), protect);
+    stored = withoutExportedPassword(context, addressed.connection, options);
+    isProtected = await store.write(name, { ...addressed, connection: stored }, protect);
   } finally {
     store.releaseCertificates(previous);
     if (fetch !== undefined) store.releaseCertificates(connection);
@@ -159,17 +166,26 @@ async function run(context: Context, options: Options): Promise<void> {
     context.inform(advice`To make it the current context: ${etcdctl`context use ${name}`}`);
 }
 
+/** Whether flags or variables describe a connection. The URLs of metrics and an exported password alone do not. */
+function describesConnection(variables: Connection, typed: Connection): boolean {
+  const { password: _, ...selecting } = variables;
+  return Object.keys({ ...selecting, ...typed }).some((flag) => flag !== 'metricsUrls');
+}
+
+/** Whether the command changes only the settings that its flags name, and keeps the rest of a stored context. */
+function amends({ io }: Context, store: ContextStore, { name, from, typed, protect, fetch }: Options): boolean {
+  if (from !== '') return from === 'context';
+  const isAmendment = protect !== undefined || fetch !== undefined || typed.metricsUrls !== undefined;
+  return isAmendment && !describesConnection(connectionOfVariables(io), typed) && store.has(name);
+}
+
 async function connectionFrom(
   context: Context,
-  store: ContextStore,
-  { name, from, text, typed, protect, isDirect, fetch, node }: Options,
+  { from, text, typed, isDirect, fetch, node }: Options,
 ): Promise<Connection> {
-  if (from === 'context') return store.read(name).context.connection;
   if (from === 'alias') return connectionOfText(context, text, typed, isDirect ? 'direct' : fetch && 'pod');
   const variables = connectionOfVariables(context.io);
-  const isGiven = Object.keys({ ...variables, ...typed }).some((flag) => flag !== 'metricsUrls');
-  const isAmendment = protect !== undefined || fetch !== undefined || typed.metricsUrls !== undefined;
-  if (from === '' && !isGiven && isAmendment && store.has(name)) return store.read(name).context.connection;
+  const isGiven = describesConnection(variables, typed);
   const { env } = context.io;
   const isLocal = readsLocal(env) && !targetFlags.some((flag) => (typed[flag] ?? variables[flag]) !== undefined);
   if (from === 'flags' || (from === '' && ((isGiven && !isLocal) || fetch !== undefined))) return variables;
@@ -190,9 +206,11 @@ function withoutExportedPassword(context: Context, connection: Connection, optio
   const exported = { ETCDCTL_PASSWORD: secret, ETCDCTL_USER: `${connection.user}:${secret}` };
   const [variable] = Object.entries(exported).find(([each, text]) => env[each] === text) ?? [];
   if (!secret || isTyped || from === 'context' || variable === undefined) return connection;
-  context.report(
-    `Not stored in the context: the password in ${variable}. The context takes it from there while it is set`,
-  );
+  const later =
+    variable === 'ETCDCTL_USER'
+      ? 'Export it as ETCDCTL_PASSWORD, because ETCDCTL_USER turns the current context off'
+      : 'The context takes it from there while it is set';
+  if (connection.user) context.report(`Not stored in the context: the password in ${variable}. ${later}`);
   return rest;
 }
 
@@ -235,9 +253,12 @@ async function withRoute(
 }
 
 /** Replaces the given endpoints with the endpoints of all members. */
-async function withMembers(context: Context, connection: Connection): Promise<Connection> {
-  const endpoints = await discoverMembers(context, connection);
-  return { ...withoutOverridden(connection, (flag) => flag === 'endpoints'), endpoints };
+async function withMembers(context: Context, { connection, knownAs = [] }: Addressed): Promise<Addressed> {
+  const { endpoints, undialed } = await discoverMembers(context, connection);
+  return {
+    connection: { ...withoutOverridden(connection, (flag) => flag === 'endpoints'), endpoints },
+    knownAs: distinctEndpoints([...knownAs, ...undialed]).filter((address) => !includesEndpoint(endpoints, address)),
+  };
 }
 
 /** Missing files are only a warning, because a context may be created before its files exist, or for another user. */

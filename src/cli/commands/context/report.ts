@@ -39,14 +39,15 @@ export const contextReport = (entry: ContextEntry): Report => ({
 });
 
 /** Returns all settings of a context, under the names that its file uses. */
-function contextFields({ name, isCurrent, isProtected, connection }: ContextEntry): [string, unknown][] {
+function contextFields({ name, isCurrent, isProtected, connection, knownAs }: ContextEntry): [string, unknown][] {
   const given = connectionFlags.filter((flag) => connection[flag] !== undefined);
-  return [
+  const fields: [string, unknown][] = [
     ['name', name],
     ['current', isCurrent],
     ['protected', isProtected],
     ...given.map((flag): [string, unknown] => [flagName(flag), connection[flag]]),
   ];
+  return knownAs === undefined ? fields : [...fields, ['known-as', knownAs]];
 }
 
 function contextShape(entry: ContextEntry): Struct<ContextJson> {

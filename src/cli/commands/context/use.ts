@@ -1,11 +1,5 @@
 import { explained, hint, printable, warning } from '../../../base/index.ts';
-import {
-  ContextStore,
-  type Destination,
-  LOGIN_VARIABLES,
-  loginOfVariables,
-  outsideOf,
-} from '../../connection/contexts/index.ts';
+import { ContextStore, type Destination, loginOfVariables, outsideOf } from '../../connection/contexts/index.ts';
 import {
   accessFlags,
   globalFlags,
@@ -40,10 +34,11 @@ async function refuseOtherCluster(
     throw commandError(`commands would still use the context ${printable(named)}: nothing was done`, [
       hint`unset ETCDCTL_CONTEXT`,
     ]);
-  // A sandbox's variables end with its shell. The context's own login is no other cluster.
+  // A sandbox's variables end with its shell. A password selects no cluster, and a named context can have its own login.
   const isOwn = (variable: string): boolean =>
     Boolean(io.env['SANDBOX_ETCD_ENDPOINTS']) ||
-    (LOGIN_VARIABLES.includes(variable) && !!loginOfVariables(io.env, stored));
+    variable === 'ETCDCTL_PASSWORD' ||
+    (variable === 'ETCDCTL_USER' && named === name && loginOfVariables(io.env, stored) !== undefined);
   const env = Object.fromEntries(Object.entries(io.env).filter(([variable]) => !isOwn(variable)));
   const { values } = readEnvironment(env, globalFlags, new Map([...line.given].map((flag) => [flag, undefined])));
   const flags: GlobalValues = { ...typedFlags, ...Object.fromEntries(values) };
@@ -52,7 +47,7 @@ async function refuseOtherCluster(
   const settings = [...accessFlags.filter((flag) => set.has(flag)), ...(isLocal ? ['local'] : [])];
   if (settings.length === 0 || !targetFlags.some((flag) => connection[flag])) return;
   const destination = { flags, given: line.given, set, endpointLists: line.endpointLists?.lists };
-  const outside = await outsideOf(io, connection, { ...destination, ...(isLocal && (await localPart(io, flags))) });
+  const outside = await outsideOf(io, stored, { ...destination, ...(isLocal && (await localPart(io, flags))) });
   if (outside?.isUnrelated !== true) return;
   const variables = settings.filter((flag) => !line.given.has(flag)).map(variableName);
   const source = variables.length === settings.length ? 'variables' : 'flags';

@@ -8,8 +8,16 @@ import { variableName } from '../environment.ts';
 import { globalFlags } from '../globals.ts';
 import { includesEndpoint, shownEndpoint } from '../hosts.ts';
 import type { SettingsSource } from '../settings.ts';
-import { hasOnlyCredentials, readingContexts } from './choose.ts';
-import { accessFlags, type Connection, secretFlags, type StoredContext, targetFlags } from './connection.ts';
+import { hasOnlyCredentials, hasSelectingVariable, readingContexts } from './choose.ts';
+import {
+  accessFlags,
+  type Addressed,
+  addressesOf,
+  type Connection,
+  secretFlags,
+  type StoredContext,
+  targetFlags,
+} from './connection.ts';
 import { ContextStore } from './store.ts';
 
 /** Where a command would connect, after its flags, its variables, a context or `--local` have been merged. */
@@ -33,9 +41,9 @@ export async function admitTarget(run: Run, selected: StoredContext | string, de
   const isNamed = given.has('context') || Boolean(io.env['ETCDCTL_CONTEXT']);
   const context = isUsed ? selected : readReplaced(io, selected, isNamed);
   const hasTarget = targetFlags.some((flag) => context.connection[flag]);
-  const connection = hasTarget ? context.connection : { endpoints: globalFlags.endpoints.default };
+  const expected = hasTarget ? context : { connection: { endpoints: globalFlags.endpoints.default } };
   const cause = causeOf(io, given, isUsed);
-  const outside = await outsideOf(io, connection, destination);
+  const outside = await outsideOf(io, expected, destination);
   if (outside === undefined) {
     if (isUsed && !hasTarget && use === 'write')
       reporter.report(warning`writing to the default endpoint, because the context ${context.name} has no endpoints`);
@@ -89,7 +97,7 @@ function causeOf({ env }: Io, given: ReadonlySet<string>, isUsed: boolean): stri
     const written = flag === 'endpoints' && given.has('onlyEndpoints') ? 'onlyEndpoints' : flag;
     if (written === 'endpoints' && env[variableName('onlyEndpoints')]) return variableName('onlyEndpoints');
     if (given.has(flag)) return `--${flagName(written)}`;
-    return !isUsed && env[variableName(flag)] ? variableName(flag) : [];
+    return !isUsed && hasSelectingVariable(env, flag) ? variableName(flag) : [];
   });
   return names.length === 0 ? "the plugin uses kubectl's context" : `${names.join(', ')} is set`;
 }
@@ -102,7 +110,8 @@ interface Outside {
 }
 
 /** Returns the part of a destination that is not in a context's connection, or undefined if there is no such part. */
-export async function outsideOf(io: Io, context: Connection, destination: Destination): Promise<Outside | undefined> {
+export async function outsideOf(io: Io, stored: Addressed, destination: Destination): Promise<Outside | undefined> {
+  const context = stored.connection;
   const { flags, given, endpointLists = [flags.endpoints], advertisedUrls = [] } = destination;
   if (flags.kubePod !== '' && !(await sharesRoute(io, context, flags)))
     return { place: `the pod ${printable(flags.kubePod)}`, isUnrelated: true };
@@ -114,7 +123,7 @@ export async function outsideOf(io: Io, context: Connection, destination: Destin
   if (flags.kubePod !== '' && (context.endpoints === undefined || !destination.set.has('endpoints'))) return undefined;
 
   // An address behind a pod is not the same address as on this machine.
-  const known = context.kubePod && flags.kubePod === '' ? [] : (context.endpoints ?? []);
+  const known = context.kubePod && flags.kubePod === '' ? [] : addressesOf(stored);
   const isKnown = (endpoint: string): boolean => includesEndpoint(known, endpoint);
   const unknown = flags.endpoints.filter((endpoint) => !isKnown(endpoint));
   if (unknown.length === 0 || advertisedUrls.some(isKnown)) return undefined;

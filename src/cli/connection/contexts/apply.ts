@@ -6,7 +6,7 @@ import { settingsOf } from '../make-settings.ts';
 import { printedConnection } from '../printed-connection.ts';
 import type { Choice, SettingsSource, Typed } from '../settings.ts';
 import { admitTarget } from './admit.ts';
-import { LOGIN_VARIABLES, readingContexts } from './choose.ts';
+import { hasSelectingVariable, readingContexts } from './choose.ts';
 import { accessFlags, withoutOverridden, connectionFlags, fileFlags, type StoredContext } from './connection.ts';
 import { loginOfVariables } from './login.ts';
 import { ContextStore } from './store.ts';
@@ -46,10 +46,10 @@ function applyContext(
   const user = typed.get('user') === context.connection.user ? context.connection.user : own.user;
   const login = typed.has('password')
     ? undefined
-    : loginOfVariables(io.env, { name, connection: { ...own, ...(user && { user }) } });
+    : loginOfVariables(io.env, { ...context, connection: { ...own, ...(user && { user }) } });
   const connection = { ...own, ...login };
-  const isUsed = (variable: string): boolean => login !== undefined && LOGIN_VARIABLES.includes(variable);
-  const unused = open.map(variableName).filter((variable) => io.env[variable] && !isUsed(variable));
+  const isUsed = (flag: string): boolean => flag === 'user' && login !== undefined;
+  const unused = open.filter((flag) => hasSelectingVariable(io.env, flag) && !isUsed(flag)).map(variableName);
   if (unused.length > 0) reporter.inform(warning`--context was given, which overrides ${unused.join(', ')}`);
   // admit.ts judges the flags that select another cluster.
   const overruled = [...fileFlags, 'user' as const].filter(

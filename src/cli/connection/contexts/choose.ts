@@ -17,7 +17,9 @@ import { accessFlags, targetFlags } from './connection.ts';
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
-export const LOGIN_VARIABLES = ['ETCDCTL_USER', 'ETCDCTL_PASSWORD'];
+/** Whether a flag's variable is set, and can turn a context off. A password only completes a login, so it cannot. */
+export const hasSelectingVariable = (env: Environment, flag: string): boolean =>
+  flag !== 'password' && Boolean(env[variableName(flag)]);
 
 /**
  * Returns the name of the context that a command line uses, or an empty string for none. If a connection flag or
@@ -33,7 +35,7 @@ export function chooseContext(env: Environment, typed: ReadonlyMap<string, unkno
 
 /** Whether any of the flags is on the command line, or is set by its variable. */
 function setsAny(flags: readonly string[], env: Environment, given: Pick<ReadonlySet<string>, 'has'>): boolean {
-  return flags.some((flag) => given.has(flag) || env[variableName(flag)]);
+  return flags.some((flag) => given.has(flag) || hasSelectingVariable(env, flag));
 }
 
 /**
@@ -88,12 +90,6 @@ function mayExpectCurrentContext(
   if (use === 'write') return true;
   if (isKubectlPlugin === true) return false;
   return hasOnlyCredentials(env, given);
-}
-
-/** Spares the scripts of Go's etcdctl, which have a login in their variables, the code that reads a context. */
-export function mayHaveContexts(env: Environment): boolean {
-  const name = env['ETCDCTL_CONTEXT'] ?? currentContextIfReadable(env);
-  return Boolean(name);
 }
 
 /** For a command that uses no context, and so must not fail if the file is unreadable. */

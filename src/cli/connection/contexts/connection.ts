@@ -34,7 +34,7 @@ export const switchFlags = ['insecureTransport', 'insecureDiscovery', 'insecureS
 
 /**
  * The flags that select the cluster and the credentials. If one of them is set without `--context`, the current context
- * is not used.
+ * is not used. The only exception is the variable of the password.
  */
 export const accessFlags = ['endpoints', ...textFlags, ...switchFlags] as const;
 
@@ -49,10 +49,24 @@ export type Connection = { readonly [Flag in ConnectionFlag]?: GlobalValues[Flag
 /** A mutable connection, used while it is being built. */
 export type Draft = { -readonly [Flag in ConnectionFlag]?: GlobalValues[Flag] };
 
-/** A named connection, as it is stored. */
-export interface StoredContext {
-  readonly name: string;
+export interface Addressed {
   readonly connection: Connection;
+  /**
+   * Further addresses at which `--discover` has reached the cluster. The context never dials them, because another etcd
+   * may later listen at a tunnel's port. They only let it recognise and protect the endpoints of an alias.
+   */
+  readonly knownAs?: readonly string[] | undefined;
+}
+
+/** Returns all addresses that count as the cluster of a context. */
+export const addressesOf = ({ connection, knownAs = [] }: Addressed): readonly string[] => [
+  ...(connection.endpoints ?? []),
+  ...knownAs,
+];
+
+/** A named connection, as it is stored. */
+export interface StoredContext extends Addressed {
+  readonly name: string;
   /** Whether the user must type the context's name to confirm a command that changes the cluster. */
   readonly isProtected: boolean;
 }

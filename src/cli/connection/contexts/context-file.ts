@@ -24,6 +24,9 @@ const formatVersion = 1;
  * ignore `kube-pod` and connect directly.
  */
 const KUBE_FORMAT_VERSION = 2;
+/** Likewise for a context with `known-as`. Older releases would not protect those addresses. */
+const KNOWN_AS_FORMAT_VERSION = 3;
+const VERSIONS = [formatVersion, KUBE_FORMAT_VERSION, KNOWN_AS_FORMAT_VERSION];
 
 /** A parsed context file, with warnings about its content. */
 export interface ReadContext {
@@ -40,10 +43,10 @@ export function parseContext(name: string, path: string, bytes: Buffer, home: st
   const fields = objectIn(path, bytes);
   const version = fields['version'] ?? formatVersion;
   // The version is converted to a number, because programs that rewrite JSON may write it as 1.0 or "1".
-  if (typeof version === 'object' || ![formatVersion, KUBE_FORMAT_VERSION].includes(Number(version))) {
+  if (typeof version === 'object' || !VERSIONS.includes(Number(version))) {
     throw unusable(
       path,
-      `its version is ${formatJson(version)}, and this etcdctl supports only version ${formatVersion} and ${KUBE_FORMAT_VERSION}`,
+      `its version is ${formatJson(version)}, and this etcdctl supports only the versions ${VERSIONS.join(', ')}`,
     );
   }
   const draft: Draft = {};
@@ -62,23 +65,26 @@ export function parseContext(name: string, path: string, bytes: Buffer, home: st
   }
   const isProtected = booleanField(path, 'protected', fields['protected'] ?? false);
   const connection = completed(draft, dirname(path), home);
-  return { context: { name, connection, isProtected }, warnings: unknownKeys(path, fields) };
+  const known = fields['known-as'];
+  const knownAs = known === undefined ? {} : { knownAs: addressList(path, 'known-as', known).map(withoutPassword) };
+  return { context: { name, connection, isProtected, ...knownAs }, warnings: unknownKeys(path, fields) };
 }
 
-/** Searches a file that cannot be parsed for its endpoints. */
-export function endpointsIn(bytes: Buffer): string[] {
-  const [, list = ''] = /"endpoints"\s*:((?:[\s,[]*"[^"]*"(?!\s*:))*)/.exec(decodeSavedText(bytes)) ?? [];
-  return list.replace(/^\s*\[/, '').match(/[^\s",]+/g) ?? [];
+/** Searches a file that cannot be parsed for the addresses of its cluster. */
+export function addressesIn(bytes: Buffer): string[] {
+  const lists = decodeSavedText(bytes).matchAll(/"(?:endpoints|known-as)"\s*:((?:[\s,[]*"[^"]*"(?!\s*:))*)/g);
+  return [...lists].flatMap(([, list = '']) => list.replace(/^\s*\[/, '').match(/[^\s",]+/g) ?? []);
 }
 
 /** Formats the content of a context's file. */
-export function formatContext({ connection, isProtected }: StoredContext): string {
+export function formatContext({ connection, isProtected, knownAs = [] }: StoredContext): string {
   const given = connectionFlags.flatMap((flag) =>
     connection[flag] === undefined ? [] : [[flagName(flag), connection[flag]] as const],
   );
   const fields = {
-    version: connection.kubePod ? KUBE_FORMAT_VERSION : formatVersion,
+    version: knownAs.length > 0 ? KNOWN_AS_FORMAT_VERSION : connection.kubePod ? KUBE_FORMAT_VERSION : formatVersion,
     ...Object.fromEntries(given),
+    ...(knownAs.length > 0 && { 'known-as': knownAs }),
     ...(isProtected && { protected: true }),
   };
   return `${JSON.stringify(fields, undefined, 2)}\n`;
@@ -126,6 +132,7 @@ function objectIn(path: string, bytes: Buffer): JsonObject {
 
 const listExamples = {
   endpoints: '["10.0.0.1:2379", "10.0.0.2:2379"]',
+  'known-as': '["127.0.0.1:2379"]',
   'metrics-urls': '["http://10.0.0.1:2381"]',
 };
 
@@ -144,7 +151,7 @@ function booleanField(path: string, key: string, value: JsonValue): boolean {
 }
 
 function unknownKeys(path: string, fields: JsonObject): string[] {
-  const known = ['version', 'protected', ...connectionFlags.map(flagName)];
+  const known = ['version', 'protected', 'known-as', ...connectionFlags.map(flagName)];
   return Object.keys(fields)
     .filter((key) => !known.includes(key))
     .map((key) => {

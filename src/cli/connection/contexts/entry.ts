@@ -1,21 +1,19 @@
 import { messageOf } from '../../../base/index.ts';
-import type { Connection } from './connection.ts';
+import type { Addressed } from './connection.ts';
 import type { ContextStore } from './store.ts';
 
-/** A context as `context ls` and `context show` print it. */
-export interface ContextEntry {
+/** A context as `context ls` and `context show` print it. Passwords and tokens are replaced by `***`. */
+export interface ContextEntry extends Addressed {
   readonly name: string;
   readonly isCurrent: boolean;
   readonly isProtected: boolean;
-  /** Passwords and tokens are replaced by `***`. */
-  readonly connection: Connection;
   /** Why the context cannot be used; empty if it can. */
   readonly problem: string;
 }
 
 /** Reads a context for printing. @throws {CliError} if it cannot be used */
 export function readEntry(store: ContextStore, name: string): ContextEntry {
-  const { connection, isProtected } = store.read(name).context;
+  const { connection, knownAs, isProtected } = store.read(name).context;
   const { user, password, authJwtToken } = connection;
   const masked = {
     ...(user && { user: user.replace(/:.*/s, ':***') }),
@@ -27,6 +25,7 @@ export function readEntry(store: ContextStore, name: string): ContextEntry {
     isCurrent: name === store.current,
     isProtected,
     connection: { ...connection, ...masked },
+    knownAs,
     problem: '',
   };
 }

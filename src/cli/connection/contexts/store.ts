@@ -21,8 +21,8 @@ import { badArgs, type CliError, commandError } from '../../errors/errors.ts';
 import type { Io } from '../../io/io.ts';
 import { callerFiles } from '../../process/sudo.ts';
 import { configFolder, currentContext } from './choose.ts';
-import { type Connection, type FileContents, fileFlags, type StoredContext } from './connection.ts';
-import { endpointsIn, formatContext, holdsSecret, parseContext, type ReadContext, unusable } from './context-file.ts';
+import { type Addressed, type Connection, type FileContents, fileFlags, type StoredContext } from './connection.ts';
+import { addressesIn, formatContext, holdsSecret, parseContext, type ReadContext, unusable } from './context-file.ts';
 
 type Owner = Pick<Io, 'env' | 'userId'>;
 
@@ -107,7 +107,7 @@ export class ContextStore {
       const path = this.#path(name);
       const { bytes } = this.#open(name, path);
       const parsed = attempt(() => parseContext(name, path, bytes, homeDirectory(this.#io.env)).context);
-      return parsed ?? { name, isProtected: this.isProtected(name), connection: { endpoints: endpointsIn(bytes) } };
+      return parsed ?? { name, isProtected: this.isProtected(name), connection: { endpoints: addressesIn(bytes) } };
     });
   }
 
@@ -115,7 +115,7 @@ export class ContextStore {
    * Adds or replaces a context, and returns whether it is protected.
    * @param protect undefined keeps the protection of the context that is replaced
    */
-  async write(name: string, connection: Connection, protect: boolean | undefined): Promise<boolean> {
+  async write(name: string, { connection, knownAs }: Addressed, protect: boolean | undefined): Promise<boolean> {
     const path = this.#path(name);
     makeDirectoriesDurably(this.#files, dirname(path));
     // Without the lock, another process could protect the context between the read and the write.
@@ -124,7 +124,7 @@ export class ContextStore {
     if (!lock.held) this.warnings.push(notLocked('the contexts', 'a concurrent change of this context may be lost'));
     try {
       const isProtected = protect ?? this.isProtected(name);
-      replacePrivateText(this.#files, path, formatContext({ name, connection, isProtected }));
+      replacePrivateText(this.#files, path, formatContext({ name, connection, knownAs, isProtected }));
       if (holdsSecret(connection)) this.warnings.push(...exposureWarnings(this.#files, path));
       return isProtected;
     } finally {

@@ -39,6 +39,8 @@ export interface ContextJson {
   readonly insecure_skip_tls_verify?: boolean;
   /** The value of `--metrics-urls`. */
   readonly metrics_urls?: readonly string[];
+  /** The addresses that the context [recognises, but never dials](connection-settings.md#files). */
+  readonly known_as?: readonly string[];
   /** In `context ls`, why the context cannot be used. */
   readonly problem?: string;
 }

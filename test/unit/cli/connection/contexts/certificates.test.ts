@@ -13,7 +13,7 @@ beforeEach(async () => {
   home = new Home();
   store = new ContextStore({ env: home.env, userId: undefined });
   stored = Object(store.writeCertificates('prod', { cacert: 'the CA', cert: 'the certificate', key: 'the key' }));
-  await store.write('prod', stored, undefined);
+  await store.write('prod', { connection: stored }, undefined);
 });
 
 const remaining = (): string[] => Object.entries(stored).flatMap(([flag, path]) => (existsSync(path) ? flag : []));
@@ -57,7 +57,7 @@ it.each([
 ])('a file that the user has put %s is never removed', async (_, name) => {
   const key = join(dirname(stored.key), name);
   writeFileSync(key, 'theirs');
-  await store.write('own', { key }, undefined);
+  await store.write('own', { connection: { key } }, undefined);
   store.remove('own');
   expect(readFileSync(key, 'utf8')).toBe('theirs');
 });

@@ -87,17 +87,12 @@ describe('context add', () => {
       { ID: 4n },
       { ID: 5n, clientURLs: ['http://localhost:2479'] },
     ];
-    const client = fakeClient({ cluster: { memberList: { members } } });
+    const client = fakeClient({ cluster: { memberList: { members } }, maintenance: { status: {} } });
     const argv = ['context', 'add', 'prod', '--discover', '--endpoints=https://127.0.0.1:2379', '--cacert=/dev/null'];
     const { code, configs } = await runCli(argv, client, { env: home.env });
     expect(code).toBe(0);
-    expect(configs).toMatchObject([{ endpoints: ['https://127.0.0.1:2379'], tls: { caFile: '/dev/null' } }]);
-    const endpoints = [
-      'https://10.0.0.1:2379',
-      'https://10.0.0.2:2379',
-      'http://localhost:2479',
-      'https://127.0.0.1:2379',
-    ];
+    expect(configs[0]).toMatchObject({ endpoints: ['https://127.0.0.1:2379'], tls: { caFile: '/dev/null' } });
+    const endpoints = ['https://10.0.0.1:2379', 'https://10.0.0.2:2379', 'http://localhost:2479'];
     expect(home.read('prod')).toMatchObject({ endpoints });
   });
 

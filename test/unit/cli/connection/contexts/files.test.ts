@@ -59,9 +59,9 @@ describe('the file of a context', () => {
     ['{"cacert":["a"]}', '"cacert" must be a string'],
     ['{"protected":"yes"}', '"protected" must be true or false'],
     ['{"insecure-skip-tls-verify":1}', '"insecure-skip-tls-verify" must be true or false'],
-    ['{"version":3}', 'its version is 3, and this etcdctl supports only version 1 and 2'],
+    ['{"version":4}', 'its version is 4, and this etcdctl supports only the versions 1, 2, 3'],
     ['{\n"cacert":"a",\n}', 'invalid JSON in line 3: a name is missing'],
-    ['{"version":"3"}', 'its version is "3", and this etcdctl supports only version 1 and 2'],
+    ['{"version":"4"}', 'its version is "4", and this etcdctl supports only the versions 1, 2, 3'],
   ])('a context file with %j is refused, and no other cluster is contacted', async (content, cause) => {
     const path = home.write('prod', content);
     home.use('prod');

@@ -80,7 +80,6 @@ describe('which connection a command uses', () => {
     ['cert', 'x', { ...nothing, tls: { caFile: '', certFile: 'x', keyFile: '', serverName: '', skipVerify: false } }],
     ['key', 'x', { ...nothing, tls: { caFile: '', certFile: '', keyFile: 'x', serverName: '', skipVerify: false } }],
     ['user', 'x:y', { ...nothing, user: { name: 'x', password: 'y' } }],
-    ['password', 'x', nothing],
     ['auth-jwt-token', 'x', { ...nothing, jwt: 'x' }],
     ['insecure-transport', 'true', nothing],
     ['insecure-discovery', 'true', nothing],

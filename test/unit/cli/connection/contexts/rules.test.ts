@@ -30,16 +30,20 @@ function run(line: string, options: FakeIoOptions = {}, client: Parameters<typeo
 
 describe('a hint before the target is known', () => {
   it.each([
-    ['--context=dev rm /a', 'in v3: del KEY'],
-    ['ETCDCTL_CONTEXT=dev rm /a', 'in v3: del KEY'],
-    [`--endpoints=${OTHER} --cacert=ca rm /a`, 'in v3: del KEY'],
-    ['--context=dev wait', 'to wait for a key: watch KEY'],
-    ['--context=dev put', 'for example: put '],
-  ])('"%s" gets only the words to type, because a whole command would miss its cluster', async (line, words) => {
-    const { err } = await run(line, { tty: true, columns: 200 });
-    expect(err).toContain(words);
-    expect(err).not.toMatch(/: etcdctl (del|watch|put)/);
-  });
+    ['--context=dev rm /a', 'in v3: etcdctl CONNECTION_FLAGS del KEY'],
+    ['ETCDCTL_CONTEXT=dev rm /a', 'in v3: etcdctl CONNECTION_FLAGS del KEY'],
+    [`--endpoints=${OTHER} --cacert=ca rm /a`, 'in v3: etcdctl CONNECTION_FLAGS del KEY'],
+    ['--context=dev wait', 'to wait for a key: etcdctl CONNECTION_FLAGS watch KEY'],
+    ['--context=dev put', 'for example: etcdctl CONNECTION_FLAGS put '],
+    ['--context=dev mv', 'for example: etcdctl CONNECTION_FLAGS mv '],
+  ])(
+    '"%s" gets a placeholder, because a whole command would miss its cluster, and the shell would run the bare words',
+    async (line, words) => {
+      const { err } = await run(line, { tty: true, columns: 200 });
+      expect(err).toContain(words);
+      expect(err).not.toMatch(/: etcdctl (del|watch|put)/);
+    },
+  );
 
   it('flags may come from an alias, so a command that only reads stays whole', async () =>
     expect((await run(`--endpoints=${OTHER} grep`)).err).toContain(': etcdctl export PREFIX --decode | grep'));
@@ -138,8 +142,8 @@ describe('a context with a user and no password', () => {
     'ETCDCTL_PASSWORD=secret ETCDCTL_CONTEXT=dev put k v',
     'ETCDCTL_PASSWORD=secret put k v --context=dev --user=ci',
     'ETCDCTL_REPLACES=3.3 ETCDCTL_PASSWORD=secret get k',
-    'ETCDCTL_USER=ci:secret put k v',
-    'ETCDCTL_USER=ci ETCDCTL_PASSWORD=secret put k v',
+    'ETCDCTL_USER=ci:secret ETCDCTL_CONTEXT=dev put k v',
+    'ETCDCTL_USER=ci ETCDCTL_PASSWORD=secret put k v --context=dev',
     `ETCDCTL_ENDPOINTS=${OWN} ETCDCTL_PASSWORD=secret put k v --context=dev`,
   ])('"%s" takes the password from the variable', async (line) => {
     const { configs } = await run(line);
@@ -165,6 +169,24 @@ describe('a context with a user and no password', () => {
 
   it('context use succeeds beside the password of that context', async () =>
     expect((await run('ETCDCTL_PASSWORD=secret context use dev')).code).toBe(0));
+
+  it('context use succeeds without a word beside the password of another context', async () => {
+    home.write('open', { endpoints: [OTHER] });
+    expect(await run('ETCDCTL_PASSWORD=secret context use open', { tty: true })).toMatchObject({ code: 0, err: '' });
+  });
+
+  it('context use is refused beside ETCDCTL_USER, with which commands would not follow the current context', async () =>
+    expect((await run('ETCDCTL_USER=ci:secret context use dev')).err).toContain('unset ETCDCTL_USER'));
+
+  it('a save with ETCDCTL_USER warns that it does not use the current context', async () => {
+    const { err } = await run('ETCDCTL_USER=ci:secret snapshot save -');
+    expect(err).toContain(`Warning: reading from ${DEFAULT}, which is not in the context dev: ETCDCTL_USER is set`);
+  });
+
+  it('beside an exported password, context add --protected keeps the connection of the context', async () => {
+    await run('ETCDCTL_PASSWORD=secret context add dev --protected');
+    expect(home.read('dev')).toEqual({ version: 1, endpoints: [OWN], user: 'ci', protected: true });
+  });
 });
 
 describe('context add', () => {
@@ -186,15 +208,6 @@ describe('context add', () => {
   it('context add stores a typed password', async () => {
     await run(`ETCDCTL_PASSWORD=secret context add new --endpoints=${OWN} --user=ci --password=secret`);
     expect(home.read('new')).toMatchObject({ user: 'ci', password: 'secret' });
-  });
-
-  it('context add --discover keeps a given endpoint only if that endpoint answers for the cluster', async () => {
-    const members = [{ ID: 1n, clientURLs: [`http://${OWN}`] }];
-    const member = fakeClient({ cluster: { memberList: { header: { cluster_id: 7n }, members } } });
-    await run(`context add new --endpoints=${DEFAULT},${OTHER} --discover`, {}, ({ endpoints }) =>
-      endpoints.includes(DEFAULT) ? member : stop(),
-    );
-    expect(home.read('new')).toMatchObject({ endpoints: [`http://${OWN}`, DEFAULT] });
   });
 
   it.each([

@@ -40,7 +40,7 @@ it('a context file of format 1 is read, and written back with the same bytes', a
     context: { name: 'prod', isProtected: true, connection: stored },
     warnings: [],
   });
-  await open().write('prod', stored, undefined);
+  await open().write('prod', { connection: stored }, undefined);
   expect(readFileSync(path)).toEqual(bytes);
 });
 
@@ -76,7 +76,7 @@ itWith(LOCKS)('the context store holds its lock until the file is replaced', asy
     return lock !== undefined;
   };
   const rename = vi.fn<() => boolean>(isFree);
-  await open({ ...nodeFiles, rename }).write('prod', connection, undefined);
+  await open({ ...nodeFiles, rename }).write('prod', { connection }, undefined);
   expect([rename.mock.results[0]?.value, isFree()]).toEqual([false, true]);
 });
 
@@ -86,7 +86,7 @@ it('the context store syncs the directory after each change', async () => {
   const syncDirectory = (path: string): void =>
     void synced.push(`${basename(path)}: ${nodeFiles.list(path).join(' ')}`);
   const store = open({ ...nodeFiles, syncDirectory });
-  expect(await store.write('prod', connection, undefined)).toBe(false);
+  expect(await store.write('prod', { connection }, undefined)).toBe(false);
   store.use('');
   store.use('prod');
   store.remove('other');
@@ -134,11 +134,11 @@ it('context add reads pasted text that contains an empty line, and lists the par
 it('context add --discover applies the timeouts, and prefers URLs that other machines can use', async () => {
   const clientURLs = ['http://localhost:1', 'http://127.0.0.1:1', 'http://[::1]:1', 'http://a:1'];
   const members = [{ clientURLs }, { clientURLs: ['http://[::1]:2'] }, { clientURLs, isLearner: true }, {}];
-  const client = fakeClient({ cluster: { memberList: { members } } });
+  const client = fakeClient({ cluster: { memberList: { members } }, maintenance: { status: {} } });
   const argv = ['context', 'add', 'prod', '--endpoints=127.0.0.1:1', '--discover', '--dial-timeout=9s'];
-  expect((await runCli(argv, client, home)).configs).toMatchObject([{ ...connection, dialTimeoutMs: 9000 }]);
-  expect(client.requests('cluster.memberList')).toEqual([{ linearizable: true }]);
-  expect(home.read('prod')).toEqual({ version: 1, endpoints: ['http://a:1', 'http://[::1]:2', '127.0.0.1:1'] });
+  expect((await runCli(argv, client, home)).configs[0]).toMatchObject({ ...connection, dialTimeoutMs: 9000 });
+  expect(client.requests('cluster.memberList')[0]).toEqual({ linearizable: true });
+  expect(home.read('prod')).toMatchObject({ endpoints: ['http://a:1', 'http://[::1]:2'] });
 });
 
 it('context show masks tokens and passwords, and accepts --context', async () => {
@@ -159,6 +159,10 @@ it('an unreadable contexts folder is an error, not an empty list', () => {
 });
 
 it("a context is printed without its secrets, also if the password is part of the user's name", async () => {
-  await open().write('prod', { user: 'root:pass:word', password: 'secret', authJwtToken: 'token' }, undefined);
+  await open().write(
+    'prod',
+    { connection: { user: 'root:pass:word', password: 'secret', authJwtToken: 'token' } },
+    undefined,
+  );
   expect(readEntry(open(), 'prod').connection).toEqual({ user: 'root:***', password: '***', authJwtToken: '***' });
 });
