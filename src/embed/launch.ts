@@ -6,6 +6,7 @@ import { ClusterEnvironment } from './cluster-environment.ts';
 import { openClusterStorage } from './cluster-storage.ts';
 import { clusterTls } from './cluster-tls.ts';
 import { EmbeddedCluster, type OpenEtcd3 } from './cluster.ts';
+import type { KeyAndValue } from './data/key-space.ts';
 import type { Beginning, MemberProcess } from './member-process.ts';
 import type { ClusterNode } from './node.ts';
 import { type ClusterOptions, StartError } from './options.ts';
@@ -65,6 +66,8 @@ export interface LaunchDeps {
   readonly pki?: EtcdPki;
   /** The data directory belongs to the only member, instead of containing one directory per member. */
   readonly isSingleMember?: boolean;
+  /** The keys to start with, for a caller that has read its data already. */
+  readonly firstKeys?: readonly KeyAndValue[] | undefined;
   /** Ends the reading and the writing of `data`, which can take long. */
   readonly signal?: AbortSignal | undefined;
 }
@@ -76,7 +79,7 @@ export interface LaunchDeps {
 export async function launch(options: ClusterOptions, deps: LaunchDeps): Promise<EmbeddedCluster> {
   const { signal } = deps;
   const settings = settingsOf(options, randomInt(SEEDS));
-  const entries = await keysOfData(options, signal);
+  const entries = deps.firstKeys ?? (await keysOfData(options, signal));
   const tls = await clusterTls(options.tls, async () => deps.pki ?? newPki(settings));
   const { isSingleMember = false } = deps;
   const environment = new ClusterEnvironment(settings, await openClusterStorage(settings, isSingleMember), {
@@ -181,5 +184,5 @@ async function newPki({ listen }: Settings): Promise<EtcdPki> {
 async function keysOfData(options: ClusterOptions, signal: AbortSignal | undefined) {
   if (options.data === undefined) return [];
   const { firstKeys } = await import('./data/first-keys.ts');
-  return firstKeys(options.data, { ...options, signal });
+  return (await firstKeys(options.data, { ...options, signal })).entries;
 }

@@ -41,8 +41,15 @@ const flags = {
     { empty: 'ignored' },
   ),
   tlsClientKey: credentialFile('the key of --tls-client-cert', { empty: 'ignored' }),
-  auth: bool(false, 'enable authentication, with a user root'),
+  auth: bool(
+    false,
+    'enable authentication, with a user root (the default for the keys of a snapshot or data directory)',
+  ),
 } as const;
+
+const DEFAULT_AUTH = explained('sandbox: the keys are from a real cluster, so clients need the login in ETCDCTL_USER', [
+  hint`for client certificates instead of a login, give --tls. To let every account of this host read the keys, give --auth=false`,
+]);
 
 const LARGEST_SIZE = 9;
 const LARGEST_PORT = 65_535;
@@ -72,6 +79,7 @@ async function run(
   const sandbox = await orInterrupted(interrupted, () => started(() => start(cluster, interrupted)));
   try {
     for (const problem of sandbox.warnings ?? []) context.report(warning`${problem}`);
+    if (sandbox.hasDefaultAuth) context.report(DEFAULT_AUTH);
     if (exec.length === 0 && io.stdin.isTty) {
       if (hasShell(io.env)) return await runShell(context, cluster, sandbox, interrupted);
       context.report(warning`SHELL is not set and /bin/sh does not exist, so the cluster runs without a shell`);
@@ -219,7 +227,7 @@ The command finds etcdctl and etcdutl even if they are not installed; installed 
 The shell reads none of your start-up files, runs this etcdctl, and asks before a change goes to another cluster.`,
     flags,
     offline: true,
-    options: ({ size, port, dataDir, data, auth, ...tls }, { args, argsBeforeDash }): Options => {
+    options: ({ size, port, dataDir, data, auth, ...tls }, { args, argsBeforeDash, given }): Options => {
       if (args.length > 0 && argsBeforeDash !== 0) {
         throw badArgs(
           `sandbox command takes the command to run after --, as in: ${exampleText(etcdctl`sandbox -- npm test`)}`,
@@ -240,7 +248,7 @@ The shell reads none of your start-up files, runs this etcdctl, and asks before 
           dataDir: dataDir || undefined,
           ...(data !== '' && { data }),
           ...tlsOf(tls),
-          auth,
+          ...(given.has('auth') && { auth }),
           tmpDir: tmpdir(),
         },
         exec: args,

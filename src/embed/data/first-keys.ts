@@ -33,15 +33,18 @@ const PAGE_NUMBER_BYTES = 8;
 
 type Reading = Pick<ClusterOptions, 'flatten' | 'maxRequestBytes'> & { readonly signal?: AbortSignal | undefined };
 
+export interface FirstKeys {
+  readonly entries: readonly KeyAndValue[];
+  /** Whether the keys are those of a snapshot or a data directory, and so may be the secrets of a real cluster. */
+  readonly isFromDatabase: boolean;
+}
+
 /**
  * Returns the keys of the option `data`. The keys of locks and elections are left out: without their leases, they would
  * stay held forever.
  * @throws StartError that names the file and what is wrong with it
  */
-export async function firstKeys(
-  data: NonNullable<ClusterOptions['data']>,
-  options: Reading = {},
-): Promise<readonly KeyAndValue[]> {
+export async function firstKeys(data: NonNullable<ClusterOptions['data']>, options: Reading = {}): Promise<FirstKeys> {
   if (data instanceof Uint8Array) return read(Readable.from([data]), undefined, options);
   if (typeof data === 'string') {
     const member = await findMember(nodeFiles, data).catch(() => undefined);
@@ -51,7 +54,7 @@ export async function firstKeys(
     options.signal?.throwIfAborted();
     return read(createReadStream(member?.database ?? data), data, options);
   }
-  return options.flatten ? flattened(data) : Object.entries(data).map(entryOf);
+  return { entries: options.flatten ? flattened(data) : Object.entries(data).map(entryOf), isFromDatabase: false };
 }
 
 function flattened(data: object): readonly KeyAndValue[] {
@@ -77,7 +80,7 @@ const isDatabase = (bytes: Uint8Array): boolean =>
   bytes.length >= PAGE_NUMBER_BYTES && bytes.subarray(0, PAGE_NUMBER_BYTES).every((byte) => !byte);
 
 /** Reads the keys from a snapshot, or from any input of `import`. The first bytes show which format the input has. */
-async function read(input: Readable, path: string | undefined, options: Reading): Promise<readonly KeyAndValue[]> {
+async function read(input: Readable, path: string | undefined, options: Reading): Promise<FirstKeys> {
   const { head, chunks } = await peek(untilAborted(input, options.signal), HEAD_BYTES).catch((cause: unknown) => {
     throw new StartError(`data: ${messageOf(cause)}`, { cause });
   });
@@ -89,13 +92,15 @@ async function read(input: Readable, path: string | undefined, options: Reading)
       // A pipe cannot be opened a second time.
       const isStored = path !== undefined && nodeFiles.stat(path)?.kind !== 'other';
       if (isStored) input.destroy();
-      return await keysOfSnapshot(isStored ? path : limited(chunks, inputLimits.testSnapshot), options);
+      const entries = await keysOfSnapshot(isStored ? path : limited(chunks, inputLimits.testSnapshot), options);
+      return { entries, isFromDatabase: true };
     }
-    return await keysOfText(chunks, path, options).catch((cause: unknown) => {
+    const entries = await keysOfText(chunks, path, options).catch((cause: unknown) => {
       // Report the input as an unsupported archive only after parsing it as text has failed. A valid YAML key may begin
       // with the same bytes as an archive.
       throw format === undefined ? cause : new Error(`it is ${format.name}`, { cause });
     });
+    return { entries, isFromDatabase: false };
   } catch (cause) {
     throw new StartError(
       `data: cannot read ${path === undefined ? 'the snapshot' : quote(path)}: ${messageOf(cause)}`,

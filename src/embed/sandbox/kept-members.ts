@@ -16,6 +16,15 @@ export function markLoading(files: FileSystem, directory: string, isLoading: boo
   else if (files.stat(path) !== undefined) files.remove(path);
 }
 
+/** This file tells every later start that the keys are from a snapshot or a data directory. */
+const PRIVATE_FILE = 'private-data';
+
+export const markPrivate = (files: FileSystem, directory: string): void =>
+  replacePrivateText(files, join(directory, PRIVATE_FILE), '');
+
+export const isPrivate = (files: FileSystem, directory: string): boolean =>
+  files.stat(join(directory, PRIVATE_FILE)) !== undefined;
+
 /**
  * Checks that a data directory has no member data yet, or has data for exactly `size` members. A cluster that restarts
  * from existing data keeps its members, so a different `size` would silently be ignored.

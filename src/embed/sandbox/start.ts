@@ -9,7 +9,7 @@ import type { EtcdPki, PkiPaths } from '../../server/pki/index.ts';
 import { makeClusterDirectory } from '../cluster-storage.ts';
 import { launch } from '../launch.ts';
 import { StartError } from '../options.ts';
-import { checkKeptMembers, markLoading } from './kept-members.ts';
+import { checkKeptMembers, isPrivate, markLoading, markPrivate } from './kept-members.ts';
 import { type ClientVariables, powerShellLines, shellLines, type TlsPaths, variablesOf } from './variables.ts';
 
 export interface SandboxOptions {
@@ -27,7 +27,8 @@ export interface SandboxOptions {
   readonly certificates?: TlsPaths & { readonly cert: string; readonly key: string };
   /** With generated certificates: false lets clients connect without a client certificate. */
   readonly clientCertAuth?: boolean;
-  readonly auth: boolean;
+  /** If undefined, only the keys of a snapshot or a data directory get authentication, and only without client certificates. */
+  readonly auth?: boolean | undefined;
   readonly tmpDir: string;
 }
 
@@ -37,6 +38,8 @@ export interface RunningSandbox {
   readonly env: ClientVariables;
   /** A file with the variables, for other shells. Only its owner can read it. */
   readonly envFile: string;
+  /** Set if authentication was enabled without being asked for. */
+  readonly hasDefaultAuth?: boolean;
   /** Says if other users can read the keys or the password, and if the data cannot be locked. */
   readonly warnings?: readonly string[];
   stop(): Promise<void>;
@@ -58,20 +61,22 @@ export async function startSandbox(options: SandboxOptions, signal?: AbortSignal
     checkKeptMembers(files, directory, options);
     const { certificates, clientCertAuth = true } = options;
     const pki = options.tls && !certificates ? await pkiIn(files, join(directory, 'pki')) : undefined;
-    const password = options.auth ? passwordIn(files, join(directory, 'root-password')) : undefined;
+    const seed = options.data === undefined ? undefined : await readData(options.data, signal);
+    if (seed?.isFromDatabase) markPrivate(files, directory);
+    const hasDefaultAuth = options.auth === undefined && needsAuth(files, directory, options);
+    const password = options.auth || hasDefaultAuth ? passwordIn(files, join(directory, PASSWORD_FILE)) : undefined;
     markLoading(files, directory, options.data !== undefined);
     const cluster = await launch(
       {
         size: options.size,
         storage: options.dataDir === undefined ? 'memory' : 'disk',
         ...(options.dataDir !== undefined && { dataDir: options.dataDir }),
-        data: options.data,
         tls: options.tls && (certificates ?? (clientCertAuth || { client: false })),
         auth: password === undefined ? false : { rootPassword: password },
         listen: { port: options.port },
         startTimeoutMs: options.data === undefined ? START_TIMEOUT_MS : LOAD_TIMEOUT_MS,
       },
-      { openEtcd3: noClient, signal, ...(pki && { pki: pki.issued }) },
+      { openEtcd3: noClient, signal, firstKeys: seed?.entries, ...(pki && { pki: pki.issued }) },
     );
     markLoading(files, directory, false);
     const { endpoints } = cluster;
@@ -86,6 +91,7 @@ export async function startSandbox(options: SandboxOptions, signal?: AbortSignal
       endpoints,
       env,
       envFile,
+      hasDefaultAuth,
       warnings: [
         ...[pki?.paths.ca.key, password && envFile].flatMap((path) => (path ? exposureWarnings(files, path) : [])),
         ...(options.dataDir === undefined ? [] : lockWarnings(envFile)),
@@ -102,6 +108,20 @@ export async function startSandbox(options: SandboxOptions, signal?: AbortSignal
   }
 }
 
+async function readData(path: string, signal: AbortSignal | undefined) {
+  const { firstKeys } = await import('../data/first-keys.ts');
+  return firstKeys(path, { signal });
+}
+
+/** Every account of this host can connect to the sandbox, although it may not read the snapshot that the keys are from. */
+function needsAuth(files: FileSystem, directory: string, options: SandboxOptions): boolean {
+  if (!isPrivate(files, directory)) return false;
+  const { tls, certificates, clientCertAuth = true } = options;
+  const demandsCertificates = tls && (certificates ? certificates.client !== undefined : clientCertAuth);
+  // The kept data of an earlier start still has its authentication.
+  return !demandsCertificates || files.stat(join(directory, PASSWORD_FILE)) !== undefined;
+}
+
 /** The members report a missing lock in their log, which a sandbox does not show. @param path any file beside their data */
 function lockWarnings(path: string): string[] {
   const lock = tryLockFile(path, 'exclusive');
@@ -113,6 +133,7 @@ const START_TIMEOUT_MS = 30_000;
 /** The start includes the writes of `data`, which take minutes for the largest snapshot. */
 const LOAD_TIMEOUT_MS = 30 * 60_000;
 const PASSWORD_BYTES = 18;
+const PASSWORD_FILE = 'root-password';
 
 const noClient = (): never => {
   throw new StartError('a sandbox has no client of its own');

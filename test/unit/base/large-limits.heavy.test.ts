@@ -58,7 +58,7 @@ describe('with a lowered limit', () => {
   it("the size limit for a test cluster's snapshot applies to its unpacked size", async () => {
     const snapshot = withDigest(database);
     lower(inputLimits.testSnapshot, snapshot.length);
-    for (const data of [snapshot, zipOf({ snapshot })]) expect(await firstKeys(data)).toHaveLength(3);
+    for (const data of [snapshot, zipOf({ snapshot })]) expect((await firstKeys(data)).entries).toHaveLength(3);
     for (const data of [
       Buffer.concat([snapshot, Buffer.of(0)]),
       zipOf({ s: withDigest(Buffer.concat([database, database])) }),

@@ -1,8 +1,10 @@
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { startSandbox } from '../../../src/embed/sandbox/index.ts';
-import { StartError } from '../../../src/embed/index.ts';
+import { openClient } from '../../../src/client/index.ts';
+import { type SandboxOptions, startSandbox } from '../../../src/embed/sandbox/index.ts';
+import { startCluster, StartError } from '../../../src/embed/index.ts';
+import { runPatiently } from '../../support/cli.ts';
 import { issueAuthority, writePair } from '../../support/pki.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
@@ -107,5 +109,50 @@ describe('a sandbox with a data directory and first keys', () => {
     await expect(startSandbox({ ...kept, data: `${data}.missing` })).rejects.toThrow('ENOENT');
     await startAndStop(kept);
     await expect(startAndStop(kept)).resolves.toBeUndefined();
+  });
+});
+
+describe('a sandbox with the keys of a snapshot', () => {
+  async function snapshotFile(): Promise<string> {
+    await using cluster = await startCluster({ listen: false, data: { secret: 'hidden' } });
+    const path = join(temporaryFolder('backup-'), 'backup.db');
+    writeFileSync(path, await cluster.snapshot());
+    return path;
+  }
+
+  /** Returns who can read the key: the sandbox's own commands, and a stranger who knows only the endpoint and the CA. */
+  async function readersOf(changes: Partial<SandboxOptions>): Promise<string[]> {
+    const sandbox = await startSandbox({ ...options, auth: undefined, ...changes });
+    const { ETCDCTL_ENDPOINTS, ETCDCTL_CACERT } = sandbox.env;
+    const reads = async (env: typeof sandbox.env, flags: string[] = []) =>
+      (await runPatiently(['get', 'secret', ...flags], openClient, { env })).out.includes('hidden');
+    const own = await reads(sandbox.env);
+    // Without a certificate, a client tries to connect until its timeout.
+    const flags = sandbox.env['ETCDCTL_CERT'] ? ['--command-timeout=300ms'] : [];
+    const stranger = await reads({ ETCDCTL_ENDPOINTS, ETCDCTL_CACERT }, flags);
+    await sandbox.stop();
+    return [...(own ? ['own'] : []), ...(stranger ? ['stranger'] : []), ...(sandbox.hasDefaultAuth ? ['login'] : [])];
+  }
+
+  it.each([
+    [{}, ['own', 'login']],
+    [{ tls: true, clientCertAuth: false }, ['own', 'login']],
+    [{ tls: true }, ['own']],
+    [{ auth: false }, ['own', 'stranger']],
+  ])('with %j, the keys of a snapshot are served like this: %j', async (changes, readers) => {
+    expect(await readersOf({ data: await snapshotFile(), ...changes })).toEqual(readers);
+  });
+
+  it('kept keys of a snapshot get authentication if a later start demands no certificates', async () => {
+    const dataDir = temporaryFolder('kept-');
+    await readersOf({ data: await snapshotFile(), dataDir, tls: true });
+    expect(await readersOf({ dataDir })).toEqual(['own', 'login']);
+    expect(await readersOf({ dataDir, tls: true })).toEqual(['own', 'login']);
+  });
+
+  it('the keys of a seed file get no authentication', async () => {
+    const data = join(temporaryFolder('seed-'), 'seed.yaml');
+    writeFileSync(data, 'secret: hidden\n');
+    expect(await readersOf({ data })).toEqual(['own', 'stranger']);
   });
 });

@@ -86,7 +86,8 @@ it('sandbox --data takes the newest backup of a folder', async () => {
 
 describe('flags', () => {
   it.each([
-    [[], { size: 1, port: 0, dataDir: undefined, tls: false, auth: false }],
+    [[], { size: 1, port: 0, dataDir: undefined, tls: false }],
+    [['--auth=false'], { auth: false }],
     [['--size', '3', '--tls', '--auth'], { size: 3, tls: true, auth: true }],
     [['--port', '2379', '--data-dir', '/data'], { port: 2379, dataDir: '/data' }],
   ] as const)('sandbox %j starts a cluster with the expected options', async (flags, expected) => {
