@@ -4,7 +4,10 @@ import { bool, type FlagValues } from '../flags/index.ts';
 import { valueFlags } from './values/flags.ts';
 
 export const guardFlags = {
-  allowPartialNames: bool(false, 'accept a prefix that ends inside a name, so that /app also matches /app2'),
+  allowPartialNames: bool(
+    false,
+    'accept a prefix that ends inside a name, as /app does in /app2, or that doubles a slash',
+  ),
   allowVolumeDeletion: bool(false, 'continue even if Kubernetes could delete the data of a volume'),
   allowTerminating: bool(
     false,
@@ -14,7 +17,13 @@ export const guardFlags = {
   encryptionConfig: valueFlags.encryptionConfig,
 } as const;
 
-export type GuardFlags = FlagValues<typeof guardFlags>;
+/** The same for the commands that can give a key another name. */
+export const renamingGuardFlags = {
+  ...guardFlags,
+  allowMisplaced: bool(false, 'store Kubernetes objects even under the key of another object'),
+} as const;
+
+export type GuardFlags = FlagValues<typeof guardFlags> & { readonly allowMisplaced?: boolean };
 
 /** Repeats these flags in a suggested command. */
 export function printedGuardFlags(flags: GuardFlags): PrintedFlags {
@@ -24,6 +33,7 @@ export function printedGuardFlags(flags: GuardFlags): PrintedFlags {
     allowVolumeDeletion,
     allowTerminating,
     allowUnreadable,
+    allowMisplaced: flags.allowMisplaced,
     encryptionConfig: encryptionConfig || undefined,
   };
 }

@@ -34,7 +34,7 @@ import { progressBar } from '../io/progress.ts';
 import { spoolOptions } from '../io/spooled-output.ts';
 import { writingAccess } from '../command-parts/writing-access.ts';
 import { userOf } from '../command-parts/user.ts';
-import { type GuardFlags, guardFlags, printedGuardFlags } from '../command-parts/guard-flags.ts';
+import { type GuardFlags, printedGuardFlags, renamingGuardFlags } from '../command-parts/guard-flags.ts';
 import { readEncryptionConfig } from '../command-parts/values/encryption-config.ts';
 import { changeLines, changesJson, MAX_LISTED_CHANGES, requireConfirmable } from '../command-parts/planned-changes.ts';
 import { stopError } from '../command-parts/outcome.ts';
@@ -211,7 +211,7 @@ another client is lost.`,
       { values: leasePolicies, empty: 'invalid' },
     ),
     includeLocks: bool(false, 'also import the keys of locks and elections'),
-    ...guardFlags,
+    ...renamingGuardFlags,
     dryRun: bool(false, 'list the keys that would change, and write nothing'),
     exitCode: bool(false, 'with --dry-run: exit with 1 if keys would change'),
     prune: string('', 'also delete the keys below this prefix that the input lacks, unless they have a lease', {

@@ -41,7 +41,16 @@ export {
   viewEndpoint,
 } from './separate-clusters.ts';
 export { sleep } from './sleep.ts';
-export { type MemberStatus, memberStatus, quotaOf, readStatus, withAlarms, withMetrics, withSizes } from './status.ts';
+export {
+  type MemberStatus,
+  memberStatus,
+  quotaOf,
+  readAlarms,
+  readStatus,
+  withAlarms,
+  withMetrics,
+  withSizes,
+} from './status.ts';
 export { corruptIds, formerMemberFix } from './status-alarms.ts';
 export {
   type AnsweringMember,

@@ -1,4 +1,14 @@
-import { type Advice, assert, equalBytes, hasPrefix, hint, prefixRange, quote, singleKey } from '../../base/index.ts';
+import {
+  type Advice,
+  assert,
+  equalBytes,
+  hasPrefix,
+  hint,
+  latin1,
+  prefixRange,
+  quote,
+  singleKey,
+} from '../../base/index.ts';
 import { List } from '../../base/list.ts';
 import type { Spool } from '../../base/files/spool.ts';
 import { type Packing, SpooledList } from '../../base/files/spooled-list.ts';
@@ -111,7 +121,7 @@ export async function planImport(
   options: ImportOptions,
 ): Promise<ImportPlan> {
   const { access, spool, onWarning, onProgress } = dependencies;
-  const { all, needsLeaseGuards, hasObjects, nested, renaming } = await collect(input, spool, options);
+  const { all, needsLeaseGuards, hasObjects, isWholeRegistry, nested, renaming } = await collect(input, spool, options);
   const [first = prefixRange(options.toPrefix)] = all;
   const opened = await openStore({ access, onWarning }, first.key);
   const store = options.dryRun ? surveyingOnce(dependencies, opened) : opened;
@@ -133,7 +143,7 @@ export async function planImport(
     },
     locks: options.includeLocks ? exempt('--include-locks') : needsLeaseGuards ? planned : [],
   };
-  const admission = await admitWrites(dependencies, writes, options);
+  const admission = await admitWrites(dependencies, writes, { ...options, isWholeRegistry });
   const rankOf = admission.objects && writingOrder(dependencies, admission.objects);
   const puts = rankOf ? planned.sortedByInt64(({ key }) => rankOf(key) ?? 0n) : planned;
   const incompleteness = expired > 0 && options.expiredLeases === 'fail' ? expiredError(expired) : undefined;
@@ -169,11 +179,15 @@ const objectChangeOf = ({ key, value, modRevision, currentValue }: PlannedChange
   currentValue,
 });
 
+/** Every cluster has these two namespaces, so an input with both is taken for a whole registry. */
+const BUILT_IN_NAMESPACE = /\/namespaces\/(default|kube-system)$/;
+
 /** Stores the keys under their new names, and notes which checks they need. */
 async function collect(input: AsyncIterable<readonly Entry[]>, spool: Spool, options: ImportOptions) {
   // The keys are needed several times, and parsing the text costs more than all other steps together.
   const parsed = new SpooledList(entryPacking, spool);
   const found = { needsLeaseGuards: false, hasObjects: false };
+  const namespaces = new Set<string>();
   const nested: NestedValues = { count: 0, examples: [] };
   const renaming = new Renaming(options.fromPrefix, options.toPrefix);
   const hasPrefixes = options.fromPrefix.length > 0 || options.toPrefix.length > 0;
@@ -183,6 +197,8 @@ async function collect(input: AsyncIterable<readonly Entry[]>, spool: Spool, opt
       found.needsLeaseGuards ||= entry.lease !== undefined || entry.isLock === true;
       // Under its old key, an object may belong to an API server with another prefix. Under a new key, it is a copy.
       found.hasObjects ||= isInRegistry(entry.key) || (keepsNames && isApiServerObject(entry.key, entry.value));
+      const namespace = found.hasObjects ? BUILT_IN_NAMESPACE.exec(latin1(entry.key))?.[1] : undefined;
+      if (namespace !== undefined) namespaces.add(namespace);
       if (entry.nested !== undefined && nested.count++ < MAX_EXAMPLES) nested.examples.push(entry);
       parsed.push(entry);
     }
@@ -192,7 +208,7 @@ async function collect(input: AsyncIterable<readonly Entry[]>, spool: Spool, opt
   if (all.length === 0 && options.fromPrefix.length > 0) {
     throw new OperationError('invalid-prefix', `no key of the export begins with ${quote(options.fromPrefix)}`);
   }
-  return { all, nested, renaming, ...found };
+  return { all, nested, renaming, isWholeRegistry: namespaces.size === 2, ...found };
 }
 
 type PlannedChange = GuardedChange & Entry & { readonly currentValue: Uint8Array | undefined };

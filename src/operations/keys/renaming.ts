@@ -27,6 +27,8 @@ interface FolderDoubt {
   readonly lines: readonly string[];
   /** Whether the user has to confirm the renaming. Otherwise a warning is enough. */
   readonly isSerious: boolean;
+  /** What to change, if slashes at the end of both prefixes would not help. */
+  readonly fix?: string;
 }
 
 export class Renaming {
@@ -91,12 +93,15 @@ export class Renaming {
     const onlyAddsFolder = from.length === 0 && slash === undefined;
     const hasUnevenSlash = isFolder(from) !== isFolder(to) && !onlyAddsFolder;
     if (!isGlued && !hasUnevenSlash) return undefined;
+    const doublesSlash = slash !== undefined && isFolder(to) && !isFolder(from);
     const cause =
       isFolder(from) || isFolder(to)
         ? `only ${isFolder(from) ? fromLabel : toLabel} ends with "/"`
         : `${toLabel} does not end with "/"`;
     const examples = Array.from(this.#groups.values(), ({ example }) => this.#describe(example));
-    return { lines: [`${cause}, so ${examples.join(', and ')}`], isSerious: isGlued };
+    const doubt = { lines: [`${cause}, so ${examples.join(', and ')}`], isSerious: isGlued || doublesSlash };
+    if (!doublesSlash || from.length > 0) return doubt;
+    return { ...doubt, fix: `the keys begin with a slash, so leave it out at the end of ${toLabel}` };
   }
 
   #describe(key: Uint8Array, show: (key: Uint8Array) => string = quote): string {

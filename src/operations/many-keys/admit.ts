@@ -1,4 +1,4 @@
-import { type Advice, type Detail, hint, latin1, printable } from '../../base/index.ts';
+import { advice, type Advice, type Detail, hint, latin1, printable } from '../../base/index.ts';
 import type { List } from '../../base/list.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import { isLockKey } from '../export-import/format.ts';
@@ -35,6 +35,7 @@ export interface AdmitDependencies {
 
 export interface AdmitOptions extends GuardOptions {
   readonly allowPartialNames?: boolean;
+  readonly allowMisplaced?: boolean;
   readonly dryRun?: boolean;
 }
 
@@ -52,7 +53,7 @@ interface Objects {
   readonly changes: List<Change>;
   /** The history from which the values come. Each value then returns to its own key. */
   readonly origin?: Origin;
-  /** Set if the caller knows, and has said, that objects get other keys. */
+  /** Set if the caller knows, and has said, that objects are moved, replaced, or copied into Kubernetes' prefix. */
   readonly changesKeys?: boolean;
 }
 
@@ -87,28 +88,35 @@ export async function admitWrites(
       throw new OperationError('lock-key', `${printable(key)} would join the queue of a lock: nothing was changed`);
   }
   let guarded: GuardedObjects | undefined;
-  let changesKeys = false;
+  let movesObjects = false;
+  let misplacesObjects = false;
   if (!('reason' in objects) && (objects.changes.length > 0 || objects.origin !== undefined)) {
     const { changes, origin } = objects;
     guarded = await guardObjects(await objects.store(), changes, options, origin);
     const renaming = 'reason' in names ? undefined : names.renaming;
-    const misplaced = origin || objects.changesKeys ? undefined : await misplacedObjects(changes, renaming, options);
+    const misplaced = origin ? undefined : await misplacedObjects(changes, renaming, options);
     if (misplaced !== undefined) onWarning(misplaced);
-    changesKeys = objects.changesKeys === true || misplaced !== undefined;
+    misplacesObjects = misplaced !== undefined;
+    movesObjects = objects.changesKeys === true;
   }
   async function ask(): Promise<typeof writeChanges> {
     if (asksAboutNames) await user?.ask('Go on with the prefixes as you typed them?');
-    if (!changesKeys || user?.yes) return writeChanges;
-    if (!user?.hasTerminal) {
-      throw new OperationError('misplaced-object', "this would change Kubernetes' objects: nothing was changed", {
-        details: [hint`create the objects under their new names with kubectl, or give --yes to go on`],
-      });
-    }
-    await user.ask("Change the keys of Kubernetes' objects?");
+    if (options.allowMisplaced) return writeChanges;
+    // A protected context demands `--yes` of every script, so that flag does not allow an object under a wrong key.
+    if (misplacesObjects) await confirmOtherKeys(user, '--allow-misplaced');
+    else if (movesObjects && !user?.yes) await confirmOtherKeys(user, '--yes');
     return writeChanges;
   }
   let confirmed: ReturnType<typeof ask> | undefined;
   return { objects: guarded, confirm: () => (confirmed ??= ask()) };
+}
+
+/** A script behind a terminal that gives `--yes` expects no question, and would wait for ever. */
+async function confirmOtherKeys(user: User | undefined, flag: string): Promise<void> {
+  if (user?.isPerson || (user?.hasTerminal && !user.yes)) return user.ask("Change the keys of Kubernetes' objects?");
+  throw new OperationError('misplaced-object', "this would change Kubernetes' objects: nothing was changed", {
+    details: [hint`create the objects under their new names with kubectl, or give ${flag} to go on`],
+  });
 }
 
 /** Returns the function that writes, for a caller that none of the guards concerns. */
@@ -132,7 +140,8 @@ function checkFolders({ user, onWarning }: AdmitDependencies, names: Names, opti
   if (doubt === undefined) return false;
   const { lines } = doubt;
   const isOpen = doubt.isSerious && options.allowPartialNames !== true;
-  const hints = isOpen ? [hint`to treat the prefixes as folders: ${names.withSlashes}`] : [];
+  const fix = doubt.fix ?? advice`to treat the prefixes as folders: ${names.withSlashes}`;
+  const hints = isOpen ? [hint`${fix}`] : [];
   if (isOpen && options.dryRun !== true && user?.isPerson !== true) {
     throw new OperationError('partial-names', `${lines[0]}: nothing was changed`, {
       details: [...lines.slice(1), ...hints, hint`to use the prefixes as you typed them, add --allow-partial-names`],

@@ -4,7 +4,7 @@ import { Spool } from '../../base/files/spool.ts';
 import { SpooledList } from '../../base/files/spooled-list.ts';
 import { isInRegistry } from '../guarded-writer/index.ts';
 import { storeOn } from '../history/index.ts';
-import { asFolder, Renaming } from '../keys/index.ts';
+import { asFolder, isFolder, Renaming } from '../keys/index.ts';
 import { admitWrites, exempt } from '../many-keys/index.ts';
 import { changeOf, changePacking } from '../object-guards/change.ts';
 import { pairs } from './align.ts';
@@ -50,7 +50,9 @@ async function namesOf(side: Side, to: Uint8Array) {
     { ...range, key: folder.range_end },
     ...(prefix.length > 0 ? [singleKey(prefix)] : []),
   ];
-  for (const group of asFolder(prefix) === prefix && asFolder(to) === to ? [] : groups) {
+  // An empty prefix is no folder here: before its keys that begin with a slash, a folder would double that slash.
+  const areFolders = asFolder(to) === to && (isFolder(prefix) || (prefix.length === 0 && to.length === 0));
+  for (const group of areFolders ? [] : groups) {
     const { kvs, count } = await side.kv((kv, bounds) => kv.range({ ...group, limit: 1n, keys_only: true }, bounds));
     for (const { key } of kvs) renaming.add(key, Number(count));
   }

@@ -3,9 +3,10 @@ import type { KeyValue } from '../../protocol/wire/index.ts';
 import { isLockKey } from '../export-import/index.ts';
 import { Tally } from '../guarded-writer/index.ts';
 import { forEachParallel } from '../keys/index.ts';
+import { LeaseCopies } from './leases.ts';
 import type { Rename } from './rename.ts';
 import type { Keys } from './side.ts';
-import type { Change, Mirror } from './types.ts';
+import type { Change, LeasedChange, Mirror } from './types.ts';
 import { writeChanges } from './write.ts';
 
 /** This many parallel writes are enough to hide the network and disk latency of the destination. */
@@ -22,7 +23,7 @@ export interface Pair<Copy = KeyValue> {
 export const hasEqualValues = ({ original, copy }: Pair): boolean =>
   original !== undefined && copy !== undefined && equalBytes(original.value, copy.value);
 
-/** Whether the destination's key needs no write. A copy has no lease, because nobody would renew the lease there. */
+/** Whether the destination has the key as a running mirror writes it: without a lease, which nobody would renew there. */
 export const isCopied = (pair: Pair): boolean => hasEqualValues(pair) && pair.copy?.lease === 0n;
 
 export const isLock = ({ original }: Pair): boolean =>
@@ -41,16 +42,19 @@ export async function* differences(
   originals: Keys,
   guard?: Guard,
   locks?: Tally,
-): AsyncGenerator<Change & { readonly isNew: boolean }, undefined> {
+): AsyncGenerator<LeasedChange & { readonly isNew: boolean }, undefined> {
   for await (const found of pairs(originals, await destination.read(), rename)) {
     const isLeftOut = isOnce && isLock(found);
     if (isLeftOut) locks?.add(found.key);
     if (isLeftOut && found.copy === undefined) continue;
     const pair = isLeftOut ? { ...found, original: undefined } : found;
+    // The source may have renewed the lease, so each single copy writes such a key again.
+    const sourceLease = isOnce ? (pair.original?.lease ?? 0n) : 0n;
+    const isEqual = sourceLease === 0n && isCopied(pair);
     // Only a new write makes the comparison of a late write fail.
-    if (isCopied(pair) && !unsettled?.has(rawText(pair.key))) continue;
-    if (!isCopied(pair)) guard?.(pair);
-    yield { key: pair.key, value: pair.original?.value, isNew: pair.copy === undefined };
+    if (isEqual && !unsettled?.has(rawText(pair.key))) continue;
+    if (!isEqual) guard?.(pair);
+    yield { key: pair.key, value: pair.original?.value, sourceLease, isNew: pair.copy === undefined };
   }
 }
 
@@ -58,8 +62,15 @@ export async function* differences(
 export async function align(mirror: Mirror, originals: Keys, guard?: Guard): Promise<void> {
   const { progress } = mirror;
   const locks = new Tally();
+  const leases = new LeaseCopies(mirror);
+  const write = (change: Change): Promise<void> => writeChanges(mirror, [change]);
   await forEachParallel(differences(mirror, originals, guard, locks), MAX_CONCURRENT_WRITES, async (change) => {
-    await writeChanges(mirror, [change]);
+    const { key, sourceLease } = change;
+    if (sourceLease === 0n) await write(change);
+    else if (!(await leases.write(change, sourceLease, write))) {
+      if (change.isNew) return;
+      await write({ key, value: undefined });
+    }
     if (change.isNew) progress.copied(Number(originals.count));
     else progress.applied(1);
   });

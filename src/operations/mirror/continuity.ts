@@ -119,8 +119,8 @@ const pastValue = (kv: KeyValue | undefined, { revision }: Past): Uint8Array | u
 async function agree({ rename }: Mirror, source: Past, destination: Past): Promise<boolean> {
   let hasCompared = source.isExact && destination.isExact;
   for await (const { key, original, copy } of pairs(source.keys, destination.keys, rename)) {
-    // A run with `--once` has left the locks out.
-    if (isLock({ key, original })) continue;
+    // A run with `--once` has left the locks out, and its copy of another leased key may have expired.
+    if (isLock({ key, original }) || (original?.lease && copy === undefined)) continue;
     const [wasAtSource, wasCopied] = [existed(original, source), existed(copy, destination)];
     if (wasAtSource === undefined || wasCopied === undefined) continue;
     const [value, copied] = [pastValue(original, source), pastValue(copy, destination)];

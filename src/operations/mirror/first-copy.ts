@@ -2,7 +2,6 @@
 import { quote } from '../../base/index.ts';
 import { Spool, type SpoolOptions } from '../../base/files/spool.ts';
 import { type Packing, SpooledList } from '../../base/files/spooled-list.ts';
-import { failedWith } from '../../client/index.ts';
 import { keyAfter } from '../../client/pages/pages.ts';
 import type { KeyValue } from '../../protocol/wire/index.ts';
 import type { MemberStatus } from '../cluster/index.ts';
@@ -11,10 +10,11 @@ import { Tally } from '../guarded-writer/index.ts';
 import { forEachParallel } from '../keys/index.ts';
 import { MAX_CONCURRENT_WRITES, pairs, warnAboutLocks } from './align.ts';
 import { compactedOrRestored, isSourceCompacted, RESYNC_HINT, retryIfCompacted } from './compaction.ts';
+import { LeaseCopies } from './leases.ts';
 import { observe, optionalStatusOf, type Position, positionOf, setback, sourceRestored } from './position.ts';
 import { checkRoom } from './room.ts';
 import { SideError } from './side.ts';
-import type { Change, Mirror } from './types.ts';
+import type { Change, LeasedChange, Mirror } from './types.ts';
 import { writeAlone } from './write.ts';
 
 /** A key of the source, and the version of it that the destination has. */
@@ -25,12 +25,9 @@ const versionPacking: Packing<Version> = {
   unpack: (fields) => ({ key: fields.bytes(), mod_revision: fields.number() }),
 };
 
-/** A change with the ID of its key's lease at the source. */
-type LeasedChange = Change & { readonly lease: bigint };
-
 const changePacking: Packing<LeasedChange> = {
-  pack: ({ key, value, lease }) => ({ bytes: [key, value], numbers: [lease] }),
-  unpack: (fields) => ({ key: fields.bytes(), value: fields.optionalBytes(), lease: fields.number() }),
+  pack: ({ key, value, sourceLease }) => ({ bytes: [key, value], numbers: [sourceLease] }),
+  unpack: (fields) => ({ key: fields.bytes(), value: fields.optionalBytes(), sourceLease: fields.number() }),
 };
 
 const restored = (evidence: string) => sourceRestored(`the cluster was restored or replaced: ${evidence}`);
@@ -52,11 +49,11 @@ export class FirstCopy {
   #start: Position | undefined;
   #total = 0;
   readonly #locks = new Tally();
-  /** For each lease of the source, its counterpart at the destination. */
-  readonly #leases = new Map<bigint, Promise<bigint | undefined>>();
+  readonly #leases: LeaseCopies;
 
   constructor(mirror: Mirror, spool: SpoolOptions) {
     this.#mirror = mirror;
+    this.#leases = new LeaseCopies(mirror);
     this.#spool = new Spool(spool);
     this.#copied = new SpooledList(versionPacking, this.#spool);
   }
@@ -67,7 +64,7 @@ export class FirstCopy {
     // `rename` throws if a key would become empty. That can happen only to the first key, so nothing has been written by
     // then.
     async function* renamed(originals: AsyncIterable<KeyValue>): AsyncGenerator<LeasedChange, undefined> {
-      for await (const { key, value, lease } of originals) yield { key: rename(key), value, lease };
+      for await (const { key, value, lease } of originals) yield { key: rename(key), value, sourceLease: lease };
     }
     // If the source is at fault, the first read reports it.
     this.#status = await optionalStatusOf(source);
@@ -158,7 +155,7 @@ export class FirstCopy {
       for await (const { key, original, copy } of pairs(listed, { keys: copied[Symbol.iterator]() }, (same) => same)) {
         if (original === undefined) {
           missingKey ??= Buffer.from(key);
-          changes.push({ key: rename(key), value: undefined, lease: 0n });
+          changes.push({ key: rename(key), value: undefined, sourceLease: 0n });
           continue;
         }
         versions.push(original);
@@ -170,7 +167,7 @@ export class FirstCopy {
     await forEachParallel(changedKeys(), MAX_CONCURRENT_WRITES, async (key) => {
       const [original] = (await source.kv((kv, bounds) => kv.range({ key, revision: listed.revision }, bounds))).kvs;
       if (original === undefined) throw restored(`${quote(key)} is no longer in revision ${listed.revision}`);
-      changes.push({ key: rename(key), value: original.value, lease: original.lease });
+      changes.push({ key: rename(key), value: original.value, sourceLease: original.lease });
     });
     return { revision: listed.revision, versions, changes, missingKey };
   }
@@ -183,42 +180,20 @@ export class FirstCopy {
    */
   async #checkNotRestored(): Promise<boolean> {
     if (this.#status === undefined) return false;
-    const now = await observe(this.#mirror.source);
+    const now = await observe(this.#mirror.source, this.#start);
     if (now.clusterId !== this.#status.header?.cluster_id) throw restored('it has another cluster ID');
     const problem = setback(this.#start, now);
     if (problem !== undefined) throw restored(`it ${problem}`);
     return now.maxIndexLead !== undefined;
   }
 
-  /**
-   * Returns whether it has written the key. A mirror that goes on deletes a key when its lease ends at the source. After
-   * a single copy, nobody would, so the key needs a lease of its own.
-   */
+  /** Returns whether it has written the key. */
   async #write(change: LeasedChange): Promise<boolean> {
-    const { key, lease } = change;
-    if (lease === 0n || this.#mirror.isPlain) return writeAlone(this.#mirror, change).then(() => true);
-    if (isLockKey(key, lease)) {
-      this.#locks.add(key);
-      return false;
-    }
-    if (!this.#leases.has(lease)) this.#leases.set(lease, this.#grantRemainingTtl(lease));
-    const granted = await this.#leases.get(lease);
-    if (granted === undefined) return false;
-    try {
-      await writeAlone(this.#mirror, change, granted);
-      return true;
-    } catch (error) {
-      // The lease has ended during the copy, and has taken its other keys with it.
-      if (error instanceof SideError && failedWith(error.cause, 'lease-not-found')) return false;
-      throw error;
-    }
-  }
-
-  /** Returns undefined if the source's lease has expired. */
-  async #grantRemainingTtl(ID: bigint): Promise<bigint | undefined> {
-    const { source, destination } = this.#mirror;
-    const { TTL } = await source.call(({ lease }, bounds) => lease.leaseTimeToLive({ ID }, bounds));
-    if (TTL < 0n) return undefined;
-    return (await destination.call(({ lease }, bounds) => lease.leaseGrant({ TTL: TTL || 1n }, bounds))).ID;
+    const { key, sourceLease } = change;
+    const write = (each: Change): Promise<void> => writeAlone(this.#mirror, each);
+    if (sourceLease === 0n || this.#mirror.isPlain) return write(change).then(() => true);
+    if (!isLockKey(key, sourceLease)) return this.#leases.write(change, sourceLease, write);
+    this.#locks.add(key);
+    return false;
   }
 }

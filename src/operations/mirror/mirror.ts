@@ -130,7 +130,7 @@ function lockCheckpoint({ files, tryLock, onWarning }: MirrorDependencies, path:
 }
 
 async function connect(dependencies: MirrorDependencies, options: MirrorOptions): Promise<Mirror> {
-  const { spool, progress, sleep, gatherMs, onWarning } = dependencies;
+  const { spool, progress, sleep, gatherMs, onWarning, forDestination } = dependencies;
   const hasCheckpoint = options.checkpoint !== undefined;
   // As in Go's etcdctl, a mirror without `--once` or a checkpoint uses all endpoints, and each request waits until its
   // cluster can be reached.
@@ -149,5 +149,5 @@ async function connect(dependencies: MirrorDependencies, options: MirrorOptions)
   const quota = { access: dependencies.destination, inspector: dependencies.destinationInspector };
   const kind = { isPlain, isOnce: options.once, maxTxnOps: options.maxTxnOps, gatherMs };
   const backlogSpace = new BacklogSpace(spool.space);
-  return { source, destination, quota, ...kind, ...mapping, backlogSpace, progress, sleep, onWarning };
+  return { source, destination, quota, ...kind, ...mapping, backlogSpace, progress, sleep, onWarning, forDestination };
 }

@@ -76,8 +76,8 @@ export class Ownership implements WriteChecks {
     for (const { key, value } of changes) {
       const [copy] = (await this.#destination.kv((kv, bounds) => kv.range({ key }, bounds))).kvs;
       if (copy === undefined || copy.mod_revision <= this.#revisionOf(key)) continue;
-      const losesNothing = (value && equalBytes(value, copy.value)) || this.#pending.isLateWrite(key, copy.value);
-      if (!this.overwrites && !(losesNothing && copy.lease === 0n)) throw foreignWrite(key);
+      const isEqual = value !== undefined && equalBytes(value, copy.value) && copy.lease === 0n;
+      if (!this.overwrites && !isEqual && !this.#pending.isLateWrite(copy)) throw foreignWrite(key);
       this.#revisions.set(rawText(key), copy.mod_revision);
     }
   }

@@ -1,6 +1,6 @@
 /**
  * Tells the mirror's own writes from those of other clients. A mirror that is killed has written more than its
- * checkpoint says, so it first notes each put in the file `CHECKPOINT.pending`, as a line with a hash of key and value.
+ * checkpoint says, so it first notes each put in the file `CHECKPOINT.pending`, as a line with a hash of key, value and lease.
  *
  * A running mirror moves its checkpoint past foreign writes that it has not met. So the file begins with the revision up
  * to which the destination was checked, and has a line for each later revision that the mirror has made itself.
@@ -9,6 +9,7 @@ import { createHash } from 'node:crypto';
 import { replacePrivateText } from '../../base/files/text-files.ts';
 import { type FileSystem, quote, readFully, writeFully } from '../../base/index.ts';
 import type { OperationError } from '../../base/operation-error.ts';
+import type { KeyValue } from '../../protocol/wire/index.ts';
 import type { Guard } from './align.ts';
 import type { Checkpoint } from './checkpoint.ts';
 import { historyChanged } from './continuity.ts';
@@ -20,8 +21,13 @@ const LINE_BYTES = 17;
 /** The puts that were still under way when a run ended are among this many last lines. */
 const LAST_LINES = 1024;
 
-const hashOf = (key: Uint8Array, value: Uint8Array): string =>
-  createHash('sha256').update(`${key.length}:`).update(key).update(value).digest('hex').slice(0, 16);
+const hashOf = (key: Uint8Array, value: Uint8Array, lease = 0n): string =>
+  createHash('sha256')
+    .update(`${lease === 0n ? '' : `${lease}/`}${key.length}:`)
+    .update(key)
+    .update(value)
+    .digest('hex')
+    .slice(0, 16);
 
 const lineOf = (revision: bigint): string => revision.toString(16).padStart(16, '0');
 const linesOf = (revisions: Iterable<bigint>): string => Array.from(revisions, (own) => `\n${lineOf(own)}`).join('');
@@ -48,7 +54,7 @@ export class PendingWrites {
 
   /** The file is not synced. If a power failure loses lines, the next run only refuses to go on. */
   add(changes: readonly Change[]): void {
-    this.#append(changes.map(({ key, value }) => (value ? `\n${hashOf(key, value)}` : '')).join(''));
+    this.#append(changes.map(({ key, value, lease }) => (value ? `\n${hashOf(key, value, lease)}` : '')).join(''));
   }
 
   #append(lines: string, at?: number): void {
@@ -84,8 +90,8 @@ export class PendingWrites {
     for (const hash of this.#lines(LAST_LINES)) this.#late.add(hash);
   }
 
-  isLateWrite(key: Uint8Array, value: Uint8Array): boolean {
-    return this.#late.has(hashOf(key, value));
+  isLateWrite({ key, value, lease }: KeyValue): boolean {
+    return this.#late.has(hashOf(key, value, lease));
   }
 
   /** Each interrupted run adds lines. Once they far outnumber the keys, this keeps only the lines that a key still has. */
@@ -94,8 +100,8 @@ export class PendingWrites {
     if (spareLines <= 0 || spareLines <= 2 * Number(await destination.count())) return;
     const isNoted = this.#read();
     const kept: string[] = [];
-    for await (const { key, value, mod_revision: revision } of (await destination.read()).keys)
-      kept.push(...[hashOf(key, value), lineOf(revision)].filter(isNoted));
+    for await (const { key, value, lease, mod_revision: revision } of (await destination.read()).keys)
+      kept.push(...[hashOf(key, value, lease), lineOf(revision)].filter(isNoted));
     this.close();
     replacePrivateText(this.#files, this.#path, [this.#checked(), ...kept, ...this.#lines(LAST_LINES)].join('\n'));
   }
@@ -110,8 +116,10 @@ export class PendingWrites {
       if (copy === undefined || destRevision === undefined) return;
       if (copy.mod_revision <= destRevision && isSettled(copy.mod_revision)) return;
       // Earlier releases had no such file. They may have written any key that the source has changed.
-      const isOwn = isNoted ? isNoted(hashOf(key, copy.value)) : (original?.mod_revision ?? 0n) > revision;
-      if (!(isOwn || this.isLateWrite(key, copy.value)) || copy.lease !== 0n) throw foreignWrite(key);
+      const isOwn = isNoted
+        ? isNoted(hashOf(key, copy.value, copy.lease))
+        : (original?.mod_revision ?? 0n) > revision && copy.lease === 0n;
+      if (!isOwn && !this.isLateWrite(copy)) throw foreignWrite(key);
     };
   }
 

@@ -1,7 +1,7 @@
 import { hint } from '../../base/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import { supports } from '../../protocol/wire/releases.ts';
-import { ignoreDenial, type MemberStatus, readStatus } from '../cluster/index.ts';
+import { ignoreDenial, type MemberStatus, readAlarms, readStatus } from '../cluster/index.ts';
 import { type Side, SideError } from './side.ts';
 
 /** Two numbers that describe a cluster's progress. They never decrease, unless the cluster is restored or wiped. */
@@ -20,15 +20,23 @@ export interface Observation extends Position {
   readonly maxIndexLead: bigint | undefined;
 }
 
-/**
- * Reads a cluster's Raft index and revision. They cannot be read atomically, so the index is read both before and after
- * the revision.
- */
-export async function observe(side: Side): Promise<Observation> {
+/** Reads a cluster's position. If it seems to be behind an earlier position, makes sure that the Raft index is current. */
+export async function observe(side: Side, earlier?: Position): Promise<Observation> {
+  const { mayBeOld, ...now } = await readPosition(side);
+  if (!mayBeOld || earlier === undefined || setback(earlier, now) === undefined) return now;
+  // A member of etcd 3.3 that has caught up by a snapshot reports its old index until it applies the next entry. Listing
+  // the alarms makes an entry, and changes nothing.
+  await side.call(readAlarms);
+  return observe(side);
+}
+
+/** The Raft index and the revision cannot be read atomically, so the index is read both before and after the revision. */
+async function readPosition(side: Side): Promise<Observation & { readonly mayBeOld: boolean }> {
   const before = await statusOf(side);
   const { cluster_id: clusterId = 0n, member_id: member, revision = 0n } = (await side.header()) ?? {};
   const index = await raftIndexOf(side, member);
-  return { clusterId, ...positionOf(before, revision), maxIndexLead: index ? index - revision : undefined };
+  const mayBeOld = before !== undefined && !supports(before.version, 'statusAppliedIndex');
+  return { clusterId, ...positionOf(before, revision), maxIndexLead: index ? index - revision : undefined, mayBeOld };
 }
 
 /** @param revision from a linearizable read that was sent after the status was received */

@@ -1,4 +1,4 @@
-import { Deadline, hexOf, hint } from '../../base/index.ts';
+import { Deadline, etcdctl, hexOf, hint, quote, rawText } from '../../base/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import type { ClusterAccess } from '../cluster-access.ts';
 import { PastReader, storeOn } from '../history/index.ts';
@@ -18,6 +18,8 @@ import { applyUpdate, watchSource } from './updates.ts';
 const CHECK_INTERVAL_MS = 2000;
 /** Saving the checkpoint costs more than writing a change, and the pending writes cover the time in between. */
 const SAVE_INTERVAL_MS = 1000;
+
+const SIDES = ['source', 'destination'] as const;
 
 type Observations = Record<SideName, Observation>;
 type Copied = Pick<Checkpoint, 'revision' | 'destRevision'>;
@@ -79,6 +81,8 @@ export class Session {
       this.#saveEqual(checkpoint.revision);
       return true;
     }
+    for (const side of SIDES)
+      if (setback(checkpoint[side], this.#seen[side])) this.#seen[side] = await observe(mirror[side], checkpoint[side]);
     const evidence = findSetback(checkpoint, this.#seen);
     if (isEmpty) {
       if (evidence !== undefined) onWarning(`${evidence}; the destination is empty, so all keys are copied again`);
@@ -103,7 +107,7 @@ export class Session {
     });
   }
 
-  /** Makes the destination equal to the source. */
+  /** Makes the destination equal to the source. @throws OperationError `empty-source` */
   async align(): Promise<void> {
     const { source, destination } = this.#mirror;
     await this.#pending.shorten(destination);
@@ -113,6 +117,7 @@ export class Session {
       for await (const _ of differences(this.#mirror, await source.read(), guard));
     await checkRoom(this.#mirror, async () => differences(this.#mirror, await source.read()));
     const originals = await source.read();
+    if (this.#ownership.overwrites && originals.count === 0n) await refuseEmptying(this.#mirror);
     await this.#checkPositions();
     // Save the checkpoint before copying. It records that copying has begun in case the run is killed, and saving it
     // detects a full disk early.
@@ -168,8 +173,8 @@ export class Session {
 
   /** @throws OperationError `history-changed` if a cluster has gone back to an earlier state during this session */
   async #checkPositions(): Promise<void> {
-    for (const side of ['source', 'destination'] as const) {
-      const now = await observe(this.#mirror[side]);
+    for (const side of SIDES) {
+      const now = await observe(this.#mirror[side], this.#seen[side]);
       const problem = setback(this.#seen[side], now);
       if (problem !== undefined) throw historyChanged(`the ${side} ${problem}`);
       this.#seen[side] = now;
@@ -208,4 +213,21 @@ export class Session {
     const { source, destination } = this.#mirror;
     return { prefix: hexOf(source.range.key), dest_prefix: hexOf(destination.range.key) };
   }
+}
+
+/** A source without keys is more often a wrong prefix, or a wiped cluster, than a wish to delete the only copy. */
+async function refuseEmptying({ source, destination, forDestination }: Mirror): Promise<void> {
+  const count = await destination.count();
+  if (count === 0n) return;
+  const deletion = forDestination(etcdctl`del ${{ prefix: true }} ${rawText(destination.prefix)}`);
+  throw new OperationError(
+    'empty-source',
+    `the source has no key with the prefix ${quote(source.prefix)}: nothing was deleted`,
+    {
+      details: [
+        `--resync would delete all keys of the destination (${count}), which may be their only copy`,
+        hint`check the source and its prefix. If the destination is meant to be empty: ${deletion}`,
+      ],
+    },
+  );
 }

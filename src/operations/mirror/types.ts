@@ -1,4 +1,4 @@
-import type { FileSystem } from '../../base/index.ts';
+import type { Advice, FileSystem } from '../../base/index.ts';
 import type { SpoolOptions } from '../../base/files/spool.ts';
 import type { Compare, Init } from '../../protocol/wire/index.ts';
 import type { BacklogSpace } from '../backlog/backlog.ts';
@@ -36,6 +36,8 @@ export interface MirrorDependencies extends AdmitDependencies {
   readonly destination: ClusterAccess;
   /** Reads the metrics of the destination, in which older releases report their quota. */
   readonly destinationInspector: Inspector;
+  /** Gives a suggested command the connection of the destination. */
+  readonly forDestination: (command: Advice) => Advice;
   readonly files: FileSystem;
   /** Locks an existing file exclusively. Returns undefined if another process holds the lock. */
   readonly tryLock: (path: string) => { readonly held: boolean; release(): void } | undefined;
@@ -52,6 +54,13 @@ export interface Change {
   readonly key: Uint8Array;
   /** Undefined for a key to delete. */
   readonly value: Uint8Array | undefined;
+  /** A lease of the destination. */
+  readonly lease?: bigint;
+}
+
+/** A change with the ID of its key's lease at the source, or 0. */
+export interface LeasedChange extends Change {
+  readonly sourceLease: bigint;
 }
 
 /** The steps around each write of a mirror with a checkpoint. `Ownership` describes them. */
@@ -63,7 +72,9 @@ export interface WriteChecks {
 }
 
 /** A mirror that is connected to both clusters. */
-export interface Mirror extends Mapping, Pick<MirrorDependencies, 'progress' | 'sleep' | 'gatherMs' | 'onWarning'> {
+export interface Mirror
+  extends Mapping,
+    Pick<MirrorDependencies, 'progress' | 'sleep' | 'gatherMs' | 'onWarning' | 'forDestination'> {
   readonly source: Side;
   readonly destination: Side;
   readonly quota: MetricsDependencies;

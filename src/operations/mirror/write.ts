@@ -52,8 +52,8 @@ async function writeBatch({ destination, ownership, ownWrites }: Mirror, batch: 
 }
 
 /** Writes a change without a transaction. @throws SideError */
-export async function writeAlone({ destination, ownership }: Mirror, change: Change, lease?: bigint): Promise<void> {
-  const { key, value } = change;
+export async function writeAlone({ destination, ownership }: Mirror, change: Change): Promise<void> {
+  const { key, value, lease } = change;
   if (ownership) await ownership.check([change]);
   const { header } = await destination.kv<{ header: ResponseHeader | undefined }>((kv, bounds) =>
     value === undefined ? kv.deleteRange({ key }, bounds) : kv.put({ key, value, ...(lease && { lease }) }, bounds),

@@ -16,6 +16,8 @@ import { decodeObject, ownerKeys, Registry, type StoredObject } from './registry
 export interface VolumeOptions {
   /** Report volumes at risk as warnings, instead of refusing the changes. */
   readonly allowVolumeDeletion?: boolean;
+  /** Whether the changes come from a whole registry, which is a state that Kubernetes has been in. */
+  readonly isWholeRegistry?: boolean;
   readonly encryption?: EncryptionConfig | undefined;
 }
 
@@ -37,7 +39,7 @@ export const rootOf = (key: Uint8Array): string | undefined => ROOT.exec(latin1(
 export async function protectVolumes(
   store: Store,
   changes: List<Change>,
-  { allowVolumeDeletion, encryption }: VolumeOptions,
+  { allowVolumeDeletion, isWholeRegistry = false, encryption }: VolumeOptions,
 ): Promise<{ ordered: List<Change>; hasObjects: boolean; warnings: string[] }> {
   const roots = await objectRoots(changes, encryption);
   if (roots.size === 0) return { ordered: writesFirst(changes), hasObjects: false, warnings: [] };
@@ -53,7 +55,7 @@ export async function protectVolumes(
       phases.set(root + key, isDisarmed ? PHASE.disarm : PHASE.volume);
     }
     try {
-      pushAll(risks, await risksIn(registry, root, claims.length > 0));
+      pushAll(risks, await risksIn(registry, root, { changesClaims: claims.length > 0, isWholeRegistry }));
     } catch (error) {
       if (!isDenied(requestFailure(error))) throw error;
       risks.push(printable(`volumes were not checked: this user may not read all objects under ${root}`));
@@ -89,12 +91,18 @@ async function objectRoots(changes: List<Change>, encryption: VolumeOptions['enc
   return roots;
 }
 
-async function risksIn(registry: Registry, root: string, changesClaims: boolean): Promise<string[]> {
+async function risksIn(
+  registry: Registry,
+  root: string,
+  { changesClaims, isWholeRegistry }: Record<'changesClaims' | 'isWholeRegistry', boolean>,
+): Promise<string[]> {
   const risks: string[] = [];
   const volumes = await registry.list('persistentvolumes/');
   if (volumes.length > 0) await registry.list('persistentvolumeclaims/'); // one read instead of one for each claim
   for (const key of volumes) {
     const volume = await registry.after(key);
+    // The source had lost the claim already. A volume that exists here may still be in use, so it is checked.
+    if (isWholeRegistry && registry.change(key)?.modRevision === 0n && isUnbound(volume)) continue;
     const isUnknown = volume === 'unreadable' && (registry.change(key) !== undefined || changesClaims);
     const risk = isUnknown ? 'it cannot be decoded (see --encryption-config)' : await riskOf(registry, key, volume);
     if (risk !== undefined) risks.push(printable(`${root}${key}: ${risk}`));
@@ -103,6 +111,7 @@ async function risksIn(registry: Registry, root: string, changesClaims: boolean)
 }
 
 const claimUid = (volume: StoredObject): string => textAt(volume, 'spec', 'claimRef', 'uid');
+const isUnbound = (volume: StoredObject): boolean => ['Released', 'Failed'].includes(textAt(volume, 'status', 'phase'));
 const isErasable = (volume: StoredObject): boolean =>
   claimUid(volume) !== '' && ['Delete', 'Recycle'].includes(textAt(volume, 'spec', 'persistentVolumeReclaimPolicy'));
 

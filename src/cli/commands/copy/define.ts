@@ -2,7 +2,7 @@
 import { hint } from '../../../base/index.ts';
 import type { CopyOptions } from '../../../operations/key-edits/index.ts';
 import { type AnyCommand, defineCommand } from '../../program/command.ts';
-import { type GuardFlags, guardFlags, printedGuardFlags } from '../../command-parts/guard-flags.ts';
+import { type GuardFlags, printedGuardFlags, renamingGuardFlags } from '../../command-parts/guard-flags.ts';
 import { keyBytes } from '../../command-parts/ranges.ts';
 import { badArgs } from '../../errors/errors.ts';
 import { bool, string } from '../../flags/index.ts';
@@ -25,7 +25,7 @@ export function defineCopy({
         values: policies,
         empty: 'invalid',
       }),
-      ...guardFlags,
+      ...renamingGuardFlags,
       dryRun: bool(false, 'make the checks and print the numbers of keys, but change nothing'),
     },
     mutatesCluster: ({ dryRun }) => !dryRun,

@@ -15,7 +15,7 @@ import type { ConfigChanges, Context } from '../../program/context.ts';
 import { defaultSettings, readCredentials } from '../../connection/index.ts';
 import { only } from '../../command-parts/arguments.ts';
 import { keyBytes } from '../../command-parts/ranges.ts';
-import { type GuardFlags, guardFlags, printedGuardFlags } from '../../command-parts/guard-flags.ts';
+import { type GuardFlags, printedGuardFlags, renamingGuardFlags } from '../../command-parts/guard-flags.ts';
 import { userOf } from '../../command-parts/user.ts';
 import { readEncryptionConfig } from '../../command-parts/values/encryption-config.ts';
 import { writingAccess } from '../../command-parts/writing-access.ts';
@@ -125,7 +125,7 @@ const flags = {
     false,
     'with --checkpoint: make the destination equal to the source, even after a restore or a failover',
   ),
-  ...guardFlags,
+  ...renamingGuardFlags,
   ...destinationFlags,
 } as const;
 
@@ -144,6 +144,7 @@ async function run(context: Context, options: Options): Promise<void> {
     source: writingAccess(context),
     destination: writingAccess(context, config, reword),
     destinationInspector: destinationInspector(context.settings.client, config),
+    forDestination: reword,
     files: callerFiles(context.io),
     tryLock: (path: string) => tryLockFile(path, 'exclusive'),
     spool: spoolOptions(context.io),

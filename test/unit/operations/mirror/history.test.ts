@@ -84,6 +84,8 @@ describe.each([
     const before = [made.to.revision, made.checkpoint()];
     expect(await refusalOf(made.run())).toEqual(refusal);
     expect([made.to.revision, made.checkpoint()]).toEqual(before);
+    // --resync refuses a source without keys.
+    made.from.put({ 'p/z': 'new' });
     await made.run({ resync: true });
     expect(made.to.keys()).toEqual(renamed(made));
   });

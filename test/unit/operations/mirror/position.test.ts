@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { observe } from '../../../../src/operations/mirror/position.ts';
+import { observe, setback } from '../../../../src/operations/mirror/position.ts';
 import { Side } from '../../../../src/operations/mirror/side.ts';
 import { fakeClient } from '../../../support/fakes/fake-client.ts';
 import { bytes, memorySpool } from '../../../support/fakes/key-store.ts';
@@ -17,4 +17,21 @@ it.each([
   const side = new Side('source', { client, prefix: bytes(''), bounds: () => ({}), spool: memorySpool() });
   expect((await observe(side)).maxIndexLead).toBe(lead);
   client.verify();
+});
+
+it.each([
+  ['has caught up by a snapshot', 1200n, undefined],
+  ['was restored', 5n, 'has begun a new raft log'],
+])('a member of 3.3 that %s is judged by its index after the next entry', async (_, nextIndex, verdict) => {
+  let raftIndex = 4n;
+  const client = fakeClient({
+    kv: { range: { header: { member_id: 1n, revision: 1000n } } },
+    maintenance: {
+      status: () => ({ header: { member_id: 1n }, version: '3.3.15', raftIndex }),
+      alarm: () => ((raftIndex = nextIndex), {}),
+    },
+  });
+  const side = new Side('source', { client, prefix: bytes(''), bounds: () => ({}), spool: memorySpool() });
+  const earlier = { revision: 900n, indexLead: 100n };
+  expect(setback(earlier, await observe(side, earlier))).toBe(verdict);
 });

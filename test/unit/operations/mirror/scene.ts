@@ -21,6 +21,7 @@ export function scene(from = new KeyStore(original), to = new KeyStore(), gather
     source: from.access,
     destination: to.access,
     destinationInspector: createInspector(defaultSettings.client),
+    forDestination: (command) => command,
     files,
     tryLock: (path) =>
       locks.has(path) || !files.stat(path)

@@ -83,7 +83,7 @@ describe('keys that nobody else touches', () => {
 
   it.each([
     ['mv /a/ /b- --prefix', 'only the source ends with "/", so "/a/1" becomes "/b-1"'],
-    ['cp /a /b/ --prefix', 'only the target ends with "/", so "/a/1" becomes "/b//1"'],
+    ['cp /a /b/ --prefix --allow-partial-names', 'only the target ends with "/", so "/a/1" becomes "/b//1"'],
   ])('%s warns about the slash', async (line, warning) => {
     expect(await new Cluster(two).run(line)).toMatchObject({ code: 0, err: `Warning: ${warning}\n` });
   });

@@ -79,13 +79,24 @@ const GUARDS: [string, Objects, string][] = [
   ['an unreadable object', { 'secrets/n/s': 'k8s:enc:aescbc:v1:key:short' }, '--allow-unreadable'],
 ];
 
+const ALL_FLAGS = [...GUARDS.map(([, , flag]) => flag), '--allow-partial-names', '--allow-misplaced', '--yes'];
+
+/** Returns every flag of a command that lifts a guard, except one flag. */
+const allBut = (command: string, flag: string): string[] => [
+  ...ALL_FLAGS.filter((each) => each !== flag && (command !== 'rollback' || each !== '--allow-misplaced')),
+  ...(['import', 'rollback'].includes(command) ? ['--include-locks'] : []),
+];
+
 const registryOf = (cluster: Cluster): Objects =>
   Object.fromEntries(Object.entries(cluster.keys()).filter(([key]) => key.startsWith('/registry/')));
 
 describe.each(Object.entries(WRITERS))('%s', (name, write) => {
-  it.each(GUARDS)(`${name} writes %s only with its flag`, async (_, objects, flag) => {
+  it.each(GUARDS)(`${name} writes %s with its flag, and with no other flag`, async (_, objects, flag) => {
     const [refusing, allowing] = [new Cluster(), new Cluster()];
-    expect(await write(refusing, objects, [])).toMatchObject({ code: 1, err: expect.stringContaining(flag) });
+    expect(await write(refusing, objects, allBut(name, flag))).toMatchObject({
+      code: 1,
+      err: expect.stringContaining(flag),
+    });
     expect(registryOf(refusing)).toEqual({});
     expect(await write(allowing, objects, [flag])).toMatchObject({ code: 0 });
     expect(registryOf(allowing)).toEqual(under('/registry/', objects));
@@ -99,6 +110,66 @@ describe.each(Object.entries(WRITERS))('%s', (name, write) => {
     const puts = cluster.writes.flatMap(({ success = [] }) => success.flatMap((op) => op.request_put?.key ?? []));
     const kinds = puts.map((key) => Buffer.from(key).toString().split('/')[2]).filter((kind) => kind !== 'namespaces');
     expect(kinds).toEqual(['statefulsets', 'persistentvolumeclaims', 'persistentvolumes']);
+  });
+});
+
+describe.each(['Failed', 'Released'])('a volume in the phase %s, whose claim was gone at the source', (phase) => {
+  const unbound = { 'persistentvolumes/v': object('PersistentVolume', {}, { spec, status: { phase } }) };
+  const whole = Object.fromEntries(
+    ['default', 'kube-system'].map((name) => [`namespaces/${name}`, object('Namespace', { name })]),
+  );
+  const importing = (objects: Objects, cluster = new Cluster()) =>
+    WRITERS['import']!(cluster, objects, ['--if-exists=replace']);
+  const refusal = { code: 1, err: expect.stringContaining('--allow-volume-deletion') };
+
+  it(`import writes a ${phase} volume with a whole registry, but not alone`, async () => {
+    expect(await importing({ ...whole, ...unbound })).toMatchObject({ code: 0 });
+    expect(await importing(unbound)).toMatchObject(refusal);
+  });
+
+  it(`a whole registry does not make a volume ${phase} that is in use here, and lifts no other guard`, async () => {
+    const inUse = new Cluster(under('/registry/', { ...VOLUME, ...OWNER }));
+    expect(await importing({ ...whole, ...unbound }, inUse)).toMatchObject(refusal);
+    // One terminating object among many is a matter of its own exemption.
+    for (const [, objects, flag] of GUARDS.filter(([, , each]) => each !== '--allow-terminating'))
+      expect(await importing({ ...whole, ...unbound, ...objects })).toMatchObject({
+        err: expect.stringContaining(flag),
+      });
+  });
+});
+
+describe('a slash that the renaming doubles', () => {
+  const KEYS = { '/pg/leader': 'a' };
+  const others = (command: string) => allBut(command, '--allow-partial-names');
+  const doubled = { code: 1, err: expect.stringMatching(/becomes "\/main\/\/.*add --allow-partial-names/s) };
+
+  it.each(['cp', 'mv'])('%s refuses to double a slash, whichever other guards are lifted', async (verb) => {
+    const cluster = new Cluster(KEYS);
+    expect(await cluster.run([verb, '/pg', '/main/', '--prefix', ...others(verb)])).toMatchObject(doubled);
+    expect(cluster.keys()).toEqual(KEYS);
+  });
+
+  it('import --prune refuses to double a slash, deletes nothing, and says which slash to leave out', async () => {
+    const cluster = new Cluster({ '/main/pg/leader': 'a' });
+    const line = ['import', '-', '--prune=/main/', ...others('import')];
+    const refused = await cluster.run([...line, '--to-prefix=/main/'], { stdin: JSON.stringify(KEYS) });
+    expect(refused).toMatchObject(doubled);
+    expect(refused.err).toContain('leave it out at the end of --to-prefix');
+    expect(
+      await cluster.run([...line, '--to-prefix=/main', '--resume'], { stdin: JSON.stringify(KEYS) }),
+    ).toMatchObject({ code: 0 });
+    expect(cluster.keys()).toEqual({ '/main/pg/leader': 'a' });
+  });
+
+  it.each([[['--prefix=/pg']], [[]]])('a single mirror with %j refuses to double a slash', async (prefix) => {
+    expect(await mirror(new Cluster(), KEYS, ['--once', '--dest-prefix=/main/', ...prefix])).toMatchObject(doubled);
+  });
+
+  it('a key that has two slashes at the source is copied, and so are flattened keys', async () => {
+    const cluster = new Cluster({ '/pg//a': '1' });
+    expect(await cluster.run('mv /pg/ /main/ --prefix')).toMatchObject({ code: 0, err: '' });
+    await cluster.run('import - --flatten --to-prefix=/shop/', { stdin: 'db:\n  host: h\n' });
+    expect(cluster.keys()).toEqual({ '/main//a': '1', '/shop/db/host': 'h' });
   });
 });
 
@@ -136,18 +207,42 @@ describe('an object under the key of another object', () => {
     ['a new kind', '/registry/configmaps/shop/', CONFIG, '/registry/secrets/shop/'],
     ['an edited key', '/registry/configmaps/scratch/', CONFIG, '/registry/configmaps/scratch/'],
     ['a new namespace for an encrypted value', '/registry/secrets/shop/', ENCRYPTED, '/registry/secrets/scratch/'],
-  ])('import and a single mirror write %s only with --yes', async (_, from, value, to) => {
+  ])('import and a single mirror write %s only with --allow-misplaced', async (_, from, value, to) => {
     const cluster = new Cluster();
     const [line, flags] = [
       `--from-prefix=${from} --to-prefix=${to}`,
       ['--once', `--prefix=${from}`, `--dest-prefix=${to}`],
     ];
-    const refusal = { code: 1, err: expect.stringContaining("this would change Kubernetes' objects") };
-    expect(await importing(cluster, `${from}c`, value, line)).toMatchObject(refusal);
-    expect(await mirror(cluster, { [`${from}c`]: value }, flags)).toMatchObject(refusal);
+    const refusal = { code: 1, err: expect.stringContaining('give --allow-misplaced') };
+    expect(
+      await importing(cluster, `${from}c`, value, `${line} ${allBut('import', '--allow-misplaced').join(' ')}`),
+    ).toMatchObject(refusal);
+    expect(await mirror(cluster, { [`${from}c`]: value }, [...flags, '--yes'])).toMatchObject(refusal);
     expect(cluster.keys()).toEqual({});
-    expect(await importing(cluster, `${from}c`, value, `${line} --yes`)).toMatchObject({ code: 0 });
-    expect(await mirror(new Cluster(), { [`${from}c`]: value }, [...flags, '--yes'])).toMatchObject({ code: 0 });
+    expect(await importing(cluster, `${from}c`, value, `${line} --allow-misplaced`)).toMatchObject({ code: 0 });
+    const mirrored = await mirror(new Cluster(), { [`${from}c`]: value }, [...flags, '--allow-misplaced']);
+    expect(mirrored).toMatchObject({ code: 0 });
+  });
+
+  it.each(['cp', 'mv'])('%s to another namespace needs --allow-misplaced, or the answer of a person', async (verb) => {
+    const keys = { '/registry/configmaps/shop/c': CONFIG };
+    const run = (flags: string, options = {}) =>
+      new Cluster(keys).run(`${verb} /registry/configmaps/shop/c /registry/configmaps/copy/c ${flags}`, options);
+    const refusal = { code: 1, err: expect.stringContaining('give --allow-misplaced') };
+    expect(await run('--yes')).toMatchObject(refusal);
+    expect(await run('--yes', { tty: true, isBehindExec: true, stdin: 'y\n' })).toMatchObject(refusal);
+    expect(await run('--yes', { tty: true, stdin: 'n\n' })).toMatchObject({ code: 1 });
+    expect(await run('--yes', { tty: true, stdin: 'y\n' })).toMatchObject({ code: 0 });
+    expect(await run('--allow-misplaced')).toMatchObject({ code: 0 });
+  });
+
+  it('--yes confirms the move of an object out of the registry, and back to its own key', async () => {
+    const keys = { '/registry/configmaps/shop/c': CONFIG };
+    const cluster = new Cluster(keys);
+    expect((await cluster.run('mv /registry/configmaps/shop/c /parked')).err).toContain('give --yes');
+    expect(await cluster.run('mv /registry/configmaps/shop/c /parked --yes')).toMatchObject({ code: 0 });
+    expect(await cluster.run('mv /parked /registry/configmaps/shop/c --yes')).toMatchObject({ code: 0 });
+    expect(cluster.keys()).toEqual(keys);
   });
 
   it.each([
@@ -169,7 +264,8 @@ describe('make-mirror', () => {
     const keys = under('/registry/', objects);
     const flags = ['--once', `--prefix=/registry/${Object.keys(objects)[0]!.split('/')[0]}/`];
     const cluster = new Cluster();
-    expect(await mirror(cluster, keys, flags)).toMatchObject({ code: 1, err: expect.stringContaining(flag) });
+    const refused = await mirror(cluster, keys, [...flags, ...allBut('make-mirror', flag)]);
+    expect(refused).toMatchObject({ code: 1, err: expect.stringContaining(flag) });
     expect(cluster.keys()).toEqual({});
     expect(await mirror(cluster, keys, [...flags, flag])).toMatchObject({ code: 0 });
     expect(cluster.keys()).toEqual(keys);
@@ -210,6 +306,16 @@ describe('make-mirror', () => {
     expect(await mirror(cluster, KEYS, flags)).toMatchObject(partial);
     expect(await mirror(cluster, KEYS, [...flags, '--allow-partial-names'])).toMatchObject({ code: 0 });
     expect(await mirror(cluster, KEYS, flags)).toMatchObject({ code: 0, err: '' });
+  });
+
+  it('--resync does not empty the destination from a source without keys, and shows the del that would', async () => {
+    const cluster = new Cluster(KEYS);
+    const flags = ['--once', '--resync', '--prefix=/app/', `--checkpoint=${temporaryFolder('mirror-')}/app.json`];
+    const { code, err } = await mirror(cluster, { '/other': '1' }, [...flags, ...allBut('make-mirror', '')]);
+    expect([code, cluster.keys()]).toEqual([1, KEYS]);
+    expect(err).toMatch(/: etcdctl del --prefix \/app\/ --only-endpoints=dest:1\b/);
+    await cluster.run('del --prefix /app/');
+    expect(await mirror(cluster, { '/other': '1' }, flags)).toMatchObject({ code: 0 });
   });
 
   it("--resync does not delete the keys beside the destination's folder", async () => {
