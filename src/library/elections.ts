@@ -8,7 +8,7 @@ import { EtcdError, isOutage, reportError } from './errors.ts';
 import type { Leadership } from './handles.ts';
 import { iterate } from './iterate.ts';
 import { keyBytes, type WireRange } from './keys.ts';
-import { lossOf, reportLoss } from './losses.ts';
+import { lossOf, lostDuringWork, reportLoss } from './losses.ts';
 import type { CallOptions, LeadOptions } from './options.ts';
 import { rangeRequest, read } from './reads.ts';
 import type { Recovery } from './recovery.ts';
@@ -30,6 +30,7 @@ export async function lead<T>(
   check('work', work, FUNCTION);
   checkFields('options', options, { ...TURN, value: STRING, onLost: FUNCTION });
   const { connection } = scope;
+  const subject = `the leadership of ${JSON.stringify(name)}`;
   const recovery = recoveryOf(options);
   const enter = (session: Session, signal: AbortSignal) => campaign(scope, name, options, recovery, session, signal);
   for (;;) {
@@ -39,7 +40,7 @@ export async function lead<T>(
     let loss: EtcdError | undefined;
     const onLost = (): void => {
       if (connection.closed.aborted) return;
-      loss = lossOf(`the leadership of ${JSON.stringify(name)}`, session, signal.reason.cause);
+      loss = lossOf(subject, session, signal.reason.cause);
       reportLoss(loss, options);
     };
     if (signal.aborted) onLost();
@@ -48,9 +49,22 @@ export async function lead<T>(
     const onRefusal = (error: unknown): void => reportError(error, options.onError);
     const announce: Leadership['proclaim'] = (value, limits = {}) =>
       proclaim(connection, elections, value, limits, lose);
+    let heedsSignal = false;
+    const held = {
+      get signal(): AbortSignal {
+        heedsSignal = true;
+        return signal;
+      },
+      key,
+      revision,
+      proclaim: announce,
+    };
+    let isFinished = false;
     try {
-      const result = await work({ signal, key, revision, proclaim: announce });
-      if (!signal.aborted && !(await finish(onRefusal))) return result;
+      const result = await work(held);
+      // Work that returns because its signal has fired has only stopped, and goes on with the next leadership.
+      isFinished = !(heedsSignal && signal.aborted);
+      if (isFinished && !(await finish(onRefusal))) return result;
     } catch (error) {
       // `work` may have failed because the leadership is lost, before the watch has reported that.
       if (!signal.aborted && (await isGone(connection, elections[0], options.signal))) lose();
@@ -63,6 +77,7 @@ export async function lead<T>(
       await lock.release().catch(onRefusal);
     }
 
+    if (isFinished) throw lostDuringWork(subject, signal);
     const { cause } = signal.reason;
     if (cause === undefined) continue;
     const stop = childController(options.signal, connection.closed);

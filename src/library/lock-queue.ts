@@ -2,7 +2,15 @@
  * The library's side of locks and elections: its errors, its signal for a loss, and how long it waits for a release.
  */
 import { childController, Deadline } from '../base/index.ts';
-import { acquire, isAnyGone, release, type Released, type Session, wasLost } from '../client/concurrency/index.ts';
+import {
+  acquire,
+  type Claim as StoredClaim,
+  isAnyGone,
+  release,
+  type Released,
+  type Session,
+  wasLost,
+} from '../client/concurrency/index.ts';
 import { isTransient } from '../client/outcome.ts';
 import { type CallBounds, pause } from '../client/index.ts';
 import { GrpcError } from '../protocol/grpc/index.ts';
@@ -19,10 +27,8 @@ const TTL_SECONDS = 30;
 
 export const TURN: Rules = { ...CALL, ttlSeconds: TTL, etcd3: BOOLEAN, onError: FUNCTION };
 
-/** A key that represents a held lock or leadership, and is attached to the holder's lease. */
-export interface Claim {
-  readonly key: string;
-  readonly revision: bigint;
+/** A claim that its holder can watch. */
+export interface Claim extends StoredClaim {
   untilGone(signal: AbortSignal): Promise<void>;
 }
 
@@ -105,12 +111,17 @@ export function hold<Value>(scope: Scope<Value>, session: Session, claims: Claim
   const end = async (): Promise<void> => void (await letGo());
   const finish: Turn['finish'] = async (onRefusal) => {
     const refusals: unknown[] = [];
+    const reading = childController(signal, connection.closed);
     const ending = wasLost(session, claims, {
+      bounds: { deadline: connection.bounds().deadline, signal: reading.signal },
       seemedLost: lost.signal.aborted,
-      signals: [signal, connection.closed],
       onRefusal: (error) => refusals.push(toEtcdError(error)),
-      // A later `release()` must not report the refusal again.
-      release: () => (released = letGo().catch((error: unknown): Released => (refusals.push(error), 'unknown'))),
+      release(isOutage) {
+        reading.abort();
+        if (isOutage) connection.noteOutage();
+        // A later `release()` must not report the refusal again.
+        return (released = letGo().catch((error: unknown): Released => (refusals.push(error), 'unknown')));
+      },
     });
     const isLost = (await connection.delayClose(ending)) || isKeyGone;
     if (isLost) lose();
@@ -129,8 +140,9 @@ export function hold<Value>(scope: Scope<Value>, session: Session, claims: Claim
  * breaks the watch but still forwards lease renewals.
  */
 async function untilFoundGone(session: Session, claims: Claims, signal: AbortSignal): Promise<void> {
-  do await pause(session.ttlSeconds * 1000, { signal });
-  while (!(await isAnyGone(session, claims, signal)));
+  const ttlMs = session.ttlSeconds * 1000;
+  do await pause(ttlMs, { signal });
+  while (!(await isAnyGone(session, claims, { signal, deadline: Deadline.after(ttlMs) })));
 }
 
 /**

@@ -8,8 +8,9 @@ import {
   untilDeleted,
 } from '../client/concurrency/index.ts';
 import { check, checkFields, FUNCTION } from './check.ts';
-import { EtcdError, reportError } from './errors.ts';
+import { reportError } from './errors.ts';
 import type { Held, Lock } from './handles.ts';
+import { lostDuringWork } from './losses.ts';
 import type { TurnOptions } from './options.ts';
 import { MisuseError } from './recovery.ts';
 import type { Scope } from './scope.ts';
@@ -35,8 +36,7 @@ export async function withLock<Value, Result>(
     throw error;
   }
   if (!(await finish())) return result;
-  const message = `the lock ${JSON.stringify(name)} was lost during its work, so another holder may have run at the same time`;
-  throw new EtcdError('refused', message, [], signal.reason, { mayHaveBeenApplied: true });
+  throw lostDuringWork(`the lock ${JSON.stringify(name)}`, signal);
 }
 
 /** See Etcd.lock. */
@@ -104,10 +104,10 @@ async function claimKey(
   const { header, succeeded, responses } = await untilAnswered(() => client.kv.txn(request, { signal }), { signal });
   if (!succeeded || session.lost.aborted) throw new ConcurrencyError('mutex: session is expired', { isExpired: true });
   const revision = header?.revision ?? 0n;
-  const owner = responses[1]?.response_range?.kvs[0]?.lease;
+  const { lease: owner, create_revision: created = 0n } = responses[1]?.response_range?.kvs[0] ?? {};
   if (owner === 0n)
     throw new MisuseError('refused', `${JSON.stringify(rawText(key))} is a key without a lease, not a lock of etcd3`);
   if (owner !== lease) return { revision };
   const untilGone = (stop: AbortSignal) => untilDeleted(client, key, (kv) => kv.lease === lease, stop);
-  return { revision, claim: { key: rawText(key), revision, untilGone } };
+  return { revision, claim: { key: rawText(key), revision: created, untilGone } };
 }

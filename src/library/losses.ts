@@ -35,6 +35,12 @@ export function lossOf(subject: string, session: Session, watchFailure?: unknown
   return new EtcdError('refused', `${lost}: ${why}its lease was revoked or has expired`);
 }
 
+/** The error after work that has returned, although its lock or leadership was lost. @param signal the holder's signal */
+export function lostDuringWork(subject: string, signal: AbortSignal): EtcdError {
+  const message = `${subject} was lost during its work, so another holder may have run at the same time`;
+  return new EtcdError('refused', message, [], signal.reason, { mayHaveBeenApplied: true });
+}
+
 /**
  * Passes a loss to `onLost`. A program that has neither callback gets a process warning. A program that has only
  * `onError` gets no warning, because it has chosen to keep the library's reports out of stderr.

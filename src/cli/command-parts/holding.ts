@@ -1,6 +1,13 @@
 import { Deadline, messageOf } from '../../base/index.ts';
-import { type CallBounds, ClientError } from '../../client/index.ts';
-import { acquire, type Owner, release, type Released, type Session } from '../../client/concurrency/index.ts';
+import { type CallBounds, ClientError, within } from '../../client/index.ts';
+import {
+  acquire,
+  type Claim,
+  type Owner,
+  release,
+  type Released,
+  type Session,
+} from '../../client/concurrency/index.ts';
 import { GrpcError } from '../../protocol/grpc/index.ts';
 import type { Context } from '../program/context.ts';
 import { type CliError, commandError, withDetails } from '../errors/errors.ts';
@@ -36,7 +43,10 @@ export function lossError(message: string, session: Session): CliError {
   return commandError(message, cause === undefined ? [] : [cause]);
 }
 
-interface Wait<Claim> {
+/** After the read of its key has waited through an outage in vain, a holder gives the release only this time. */
+const LAST_ATTEMPT_MS = 1000;
+
+interface Wait<Own> {
   /** Names the prize in messages, e.g. `the lock`. */
   readonly what: string;
   readonly ttlSeconds: number;
@@ -44,30 +54,37 @@ interface Wait<Claim> {
   readonly signal: AbortSignal;
   /** Limits the grant of a lease, until the command has joined the queue. */
   readonly grantBounds: () => CallBounds;
+  /** Limits the release of a place in the queue. The default is the timeout of one request. */
+  readonly leaveBounds?: () => CallBounds | undefined;
   /** Waits for the turn of a session, and calls `onQueued` once the session is known to be in the queue. */
-  readonly enter: (session: Session, onQueued: () => void) => Promise<Claim>;
+  readonly enter: (session: Session, onQueued: () => void) => Promise<Own>;
 }
 
-export interface Held<Claim> {
+export interface Held<Own> {
   readonly session: Session;
-  readonly claim: Claim;
+  readonly claim: Own;
+  /** How long the end of the work waits through an outage: `--command-timeout`, or as long as the lease blocks others. */
+  readonly patienceMs: number;
   /**
-   * Releases the lock or leadership, so that other clients can acquire it immediately. Unless `--command-timeout` is
-   * given, it waits through an outage for as long as the lease would block other clients.
+   * Releases the lock or leadership, so that other clients can acquire it immediately.
+   * @param isOutage whether another request has just used up `patienceMs`
    * @throws {CliError} with the cause, and how long other clients may have to wait
    */
-  readonly giveUp: () => Promise<Released>;
+  readonly giveUp: (isOutage?: boolean) => Promise<Released>;
 }
 
 /** Acquires a lock or leadership, and runs `use`. If `use` has not given it up, that is tried once afterwards. */
-export async function holding<Claim extends { readonly key: string }>(
+export async function holding<Own extends Claim>(
   context: Context,
-  { what, ttlSeconds, signal, grantBounds, enter }: Wait<Claim>,
-  use: (held: Held<Claim>) => Promise<void>,
+  { what, ttlSeconds, signal, grantBounds, leaveBounds, enter }: Wait<Own>,
+  use: (held: Held<Own>) => Promise<void>,
 ): Promise<void> {
-  const client = await context.client();
+  const asCommandError = (error: unknown) =>
+    Promise.reject(error instanceof GrpcError ? commandError(error.details) : error);
+  const client = await within(context.client(), { signal }).catch(asCommandError);
   const owner: Owner = { client, abandonedLeases: new Set(), closed: signal, bounds: () => context.freshBounds() };
-  const leave = (session: Session): Promise<unknown> => release(owner, session, []).catch(() => undefined);
+  const leave = (session: Session): Promise<unknown> =>
+    release(owner, session, [], leaveBounds?.()).catch(() => undefined);
   let isQueued = false;
   const [session, claim] = await acquire(owner, {
     ttlSeconds,
@@ -75,14 +92,16 @@ export async function holding<Claim extends { readonly key: string }>(
     grantBounds: () => (isQueued ? {} : grantBounds()),
     enter: (own) => enter(own, () => (isQueued = true)),
     leave,
-  }).catch((error: unknown) => Promise.reject(error instanceof GrpcError ? commandError(error.details) : error));
+    endsIfRemoved: true,
+  }).catch(asCommandError);
 
+  const { commandTimeoutMs, hasExplicitTimeout } = context.settings;
+  const patienceMs = hasExplicitTimeout ? commandTimeoutMs : Math.max(commandTimeoutMs, session.ttlSeconds * 1000);
   let released: Promise<Released> | undefined;
-  async function releaseInTime(): Promise<Released> {
-    const { commandTimeoutMs, hasExplicitTimeout } = context.settings;
-    const timeoutMs = hasExplicitTimeout ? commandTimeoutMs : Math.max(commandTimeoutMs, session.ttlSeconds * 1000);
+  async function releaseInTime(isOutage = false): Promise<Released> {
+    const deadline = Deadline.after(isOutage ? Math.min(patienceMs, LAST_ATTEMPT_MS) : patienceMs);
     try {
-      return await release(owner, session, [claim], { deadline: Deadline.after(timeoutMs) });
+      return await release(owner, session, [claim], { deadline });
     } catch (error) {
       if (!(error instanceof ClientError)) throw error;
       const consequence = `${what} may stay held until its lease expires, ${session.ttlSeconds}s after it was last renewed`;
@@ -90,7 +109,7 @@ export async function holding<Claim extends { readonly key: string }>(
     }
   }
   try {
-    await use({ session, claim, giveUp: () => (released ??= releaseInTime()) });
+    await use({ session, claim, patienceMs, giveUp: (isOutage) => (released ??= releaseInTime(isOutage)) });
   } finally {
     if (released === undefined) await leave(session);
   }

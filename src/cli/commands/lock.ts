@@ -1,14 +1,19 @@
 import {
   childController,
+  Deadline,
   type Detail,
   explained,
   formatMs,
   hint,
   printable,
+  rawText,
   systemClock,
   warning,
 } from '../../base/index.ts';
-import { directoryOf, Mutex, oldest, type Session, wasLost } from '../../client/concurrency/index.ts';
+import { type CallBounds, ClientError, within } from '../../client/index.ts';
+import { isTransient } from '../../client/outcome.ts';
+import type { KeyValue } from '../../protocol/wire/index.ts';
+import { directoryOf, firstAnswer, Mutex, oldest, type Session, wasLost } from '../../client/concurrency/index.ts';
 import { hiddenVariables, imitates } from '../io/release-traits.ts';
 import { defineCommand } from '../program/command.ts';
 import type { Context } from '../program/context.ts';
@@ -41,53 +46,102 @@ interface Options {
   readonly exec: readonly string[];
 }
 
-/** The time limit begins when another client turns out to hold the lock, and counts across all places in the queue. */
+/** `--timeout` ends the command within this much more time, even in an outage. */
+const GRACE_MS = 1700;
+const HEAD_START_MS = 200;
+
+/**
+ * The time limit begins when another client turns out to hold the lock, and counts across all places in the queue. Until
+ * then, a limit of the same length and the grace ends an outage.
+ */
 async function run(context: Context, { name, ttlSeconds, waitMs, exec }: Options): Promise<void> {
   const interrupted = context.io.interrupts();
   const waiting = childController(interrupted);
   let hasWaited = false;
-  let cancelTimer: (() => void) | undefined;
+  let ownKey: string | undefined;
+  /** The bounds of the requests after `--timeout` has ended the wait. */
+  let lastBounds: CallBounds | undefined;
+  let obstacle: Promise<KeyValue | ClientError | undefined> | undefined;
+  function endWait(graceMs?: number): void {
+    lastBounds = graceMs === undefined ? undefined : { deadline: Deadline.after(graceMs) };
+    // The read runs beside the release of our place, so that an outage delays the end only once.
+    obstacle = oldestKey(context, name, lastBounds ?? context.freshBounds());
+    waiting.abort();
+  }
+  let cancelTimer = waitMs ? systemClock.after(waitMs + GRACE_MS, () => endWait(0)) : undefined;
   async function enter(session: Session, onQueued: () => void): Promise<Mutex> {
     if (session.ttlSeconds !== ttlSeconds && !hasWaited)
       context.inform(warning`--ttl must be above zero: using ${session.ttlSeconds} seconds instead`);
     const mutex = new Mutex(session, name);
+    ownKey = mutex.key;
     await mutex.lock(waiting.signal, () => {
       if (hasWaited) return;
       hasWaited = true;
       onQueued();
-      if (waitMs === 0) return waiting.abort();
+      if (waitMs === 0) return endWait();
       if (showsRemarks(context)) context.report(`waiting for the lock ${printable(name)}, which another client holds`);
-      if (waitMs !== undefined) cancelTimer = systemClock.after(waitMs, () => waiting.abort());
+      cancelTimer?.();
+      if (waitMs !== undefined) cancelTimer = systemClock.after(waitMs, () => endWait(GRACE_MS));
     });
     return mutex;
   }
   // A job that limits its wait must not hang if the cluster is down, either.
-  const grantBounds = () => (waitMs === undefined ? context.explicitBounds : context.freshBounds());
+  function grantBounds(): CallBounds {
+    if (!waitMs) return waitMs === undefined ? context.explicitBounds : context.freshBounds();
+    // This deadline comes just before the timer, because the request's own error names the cause of the outage.
+    return { deadline: Deadline.after(Math.min(context.settings.commandTimeoutMs, waitMs + GRACE_MS - HEAD_START_MS)) };
+  }
+  const wait = {
+    what: 'the lock',
+    ttlSeconds,
+    signal: waiting.signal,
+    grantBounds,
+    leaveBounds: () => lastBounds,
+    enter,
+  };
   try {
-    await holding(context, { what: 'the lock', ttlSeconds, signal: waiting.signal, grantBounds, enter }, (held) => {
+    await holding(context, wait, (held) => {
       cancelTimer?.();
       return exec.length > 0 ? runHolding(context, held, exec) : hold(context, held, interrupted);
     });
   } catch (cause) {
     if (interrupted.aborted || !waiting.signal.aborted) throw cause;
+    const found = await obstacle;
     const after = waitMs ? ` after ${formatMs(waitMs)}` : '';
+    if (waitMs && (!hasWaited || isTransient(found))) {
+      const details = found instanceof ClientError ? found.details : [];
+      throw commandError(
+        `gave up on the lock ${printable(name)}${after}, because etcd does not answer`,
+        details,
+        cause,
+      );
+    }
+    const isOther = found !== undefined && !(found instanceof ClientError) && rawText(found.key) !== ownKey;
     throw new CliError(
       ExitCode.LockHeld,
       `another client ${after && 'still '}holds the lock ${printable(name)}${after}`,
-      { details: await obstacleLines(context, name), cause },
+      { details: isOther ? obstacleLines(name, found) : [], cause },
     );
   } finally {
     cancelTimer?.();
   }
 }
 
-/** Names the oldest key below the lock's name. etcd takes that key as the holder, even if it is an ordinary key. */
-async function obstacleLines(context: Context, name: string): Promise<Detail[]> {
-  const { kv } = await context.client();
-  // The lock's own error matters more than a failure of this request.
-  const response = await kv.range(oldest(directoryOf(name)), context.freshBounds()).catch(() => undefined);
-  const { key, lease } = response?.kvs[0] ?? {};
-  if (key === undefined) return [];
+/** Reads the oldest key below the lock's name. etcd takes that key as the holder, even if it is an ordinary key. */
+async function oldestKey(
+  context: Context,
+  name: string,
+  bounds: CallBounds,
+): Promise<KeyValue | ClientError | undefined> {
+  try {
+    const { kv } = await within(context.client(), bounds);
+    return (await firstAnswer((own) => kv.range(oldest(directoryOf(name)), own), GRACE_MS / 1000, bounds)).kvs[0];
+  } catch (error) {
+    return error instanceof ClientError ? error : undefined;
+  }
+}
+
+function obstacleLines(name: string, { key, lease }: KeyValue): Detail[] {
   if (lease) return [`the key in the way is ${printable(key)}, with the lease ${hex16(lease)}`];
   return [
     `the key in the way is ${printable(key)}. It has no lease, so it is no client's lock, and it never expires`,
@@ -116,7 +170,7 @@ async function hold(
  */
 async function runHolding(
   context: Context,
-  { claim: mutex, session, giveUp }: Held<Mutex>,
+  { claim: mutex, session, patienceMs, giveUp }: Held<Mutex>,
   exec: readonly string[],
 ): Promise<void> {
   const onLost = (): void => {
@@ -135,13 +189,13 @@ async function runHolding(
   session.lost.removeEventListener('abort', onLost);
   const failure = failureOf(exit, imitates(context, 'lockHidesExitCode'));
   let releaseFailure: CliError | undefined;
-  const release = () =>
-    giveUp().catch((error: unknown) => {
+  const release = (isOutage: boolean) =>
+    giveUp(isOutage).catch((error: unknown) => {
       if (!(error instanceof CliError)) throw error;
       releaseFailure = error;
       return 'unknown' as const;
     });
-  const isLost = await wasLost(session, [mutex], { release });
+  const isLost = await wasLost(session, [mutex], { bounds: { deadline: Deadline.after(patienceMs) }, release });
   if (releaseFailure !== undefined) {
     context.report(
       explained(warning`the lock could not be released: ${releaseFailure.message}`, releaseFailure.details),

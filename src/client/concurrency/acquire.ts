@@ -24,6 +24,8 @@ export interface Acquisition<Result> {
   readonly enter: (session: Session) => Promise<Result>;
   /** Releases the session of a failed attempt. */
   readonly leave: (session: Session) => Promise<unknown>;
+  /** Whether the wait ends if somebody has revoked the waiter's lease or deleted its key, as in Go's etcdctl. */
+  readonly endsIfRemoved?: boolean;
   /** Resolves if the wait goes on after an error other than an outage. Without it, such an error ends the wait. */
   readonly recover?: ((failure: unknown) => Promise<void>) | undefined;
 }
@@ -35,7 +37,7 @@ export interface Acquisition<Result> {
  */
 export async function acquire<Result>(
   owner: Owner,
-  { ttlSeconds, bounds, grantBounds, enter, leave, recover }: Acquisition<Result>,
+  { ttlSeconds, bounds, grantBounds, enter, leave, endsIfRemoved, recover }: Acquisition<Result>,
 ): Promise<readonly [Session, Result]> {
   for (;;) {
     let session: Session | undefined;
@@ -45,10 +47,13 @@ export async function acquire<Result>(
       await revokeAbandoned(owner, bounds);
       return [session, await within(enter(session), bounds)];
     } catch (error) {
+      const isRemoved = session?.hasLapsed === false;
       // Ignore a failed clean-up: the original error is more useful, and the lease expires anyway.
       if (session !== undefined) await leave(session).catch(() => undefined);
       const failure = isExpired(error) ? session?.lost.reason?.cause : error;
-      if (failure === undefined || isLeaseGone(failure)) await pause(RETRY_MS, bounds);
+      const isGone = failure === undefined || isLeaseGone(failure);
+      if (isGone && isRemoved && endsIfRemoved) throw error;
+      if (isGone) await pause(RETRY_MS, bounds);
       else if (recover === undefined || bounds.deadline?.hasPassed) throw failure;
       else await recover(failure);
     }

@@ -5,6 +5,7 @@ import type { CallBounds } from '../api.ts';
 import { ClientError } from '../errors.ts';
 import { isTransient, mayHaveBeenApplied } from '../outcome.ts';
 import { isLeaseGone } from '../reasons.ts';
+import { isCreatedAt } from './queue.ts';
 import type { ConcurrencyClient, Session } from './session.ts';
 import { firstAnswer } from './until-answered.ts';
 
@@ -19,6 +20,13 @@ export interface Owner {
   bounds(): CallBounds;
 }
 
+/** A key that stands for a held lock or leadership. */
+export interface Claim {
+  readonly key: string;
+  /** The key's create revision, which stays the same if the holder rewrites the key. */
+  readonly revision: bigint;
+}
+
 /**
  * What the release of a lock has found. It is `unknown` if etcd has not answered, or if an earlier attempt of the same
  * release may have removed the lock.
@@ -26,24 +34,28 @@ export interface Owner {
 export type Released = 'held' | 'gone' | 'unknown';
 
 /**
- * Revokes the session's lease, which deletes all its keys. It retries through an outage until the bounds end.
+ * Revokes the session's lease, and deletes its keys. It retries through an outage until the bounds end.
  * @param claims the session's keys, if it holds the lock
  * @throws ClientError if etcd does not answer, or refuses both the revocation and the deletion of the keys
  */
 export async function release(
   owner: Owner,
   session: Session,
-  claims: readonly { readonly key: string }[],
+  claims: readonly Claim[],
   bounds: CallBounds = owner.bounds(),
 ): Promise<Released> {
+  // A job that has rewritten its key has taken it off the lease, and the revocation would leave that key for ever.
+  const detached = Promise.allSettled(claims.map((claim) => deleteOwn(session, claim, 'if-detached', bounds)));
   try {
-    return await revoke(session, bounds).catch(async (error: unknown): Promise<Released> => {
+    const found = await revoke(session, bounds).catch(async (error: unknown): Promise<Released> => {
       // After a failed attempt to lock, a key that may have been created is left to the next acquisition.
       if (isTransient(error) || claims.length === 0) throw error;
       // Somebody has attached a key to the lease that this user may not delete. Delete only our own keys instead.
-      for (const { key } of claims) await deleteOwn(session, rawTextBytes(key), owner.bounds());
+      for (const claim of claims) await deleteOwn(session, claim, 'always', owner.bounds());
       return 'held';
     });
+    await detached;
+    return found;
   } catch (error) {
     owner.abandonedLeases.add(session.lease);
     throw error;
@@ -65,7 +77,15 @@ async function revoke(session: Session, bounds: CallBounds): Promise<Released> {
   }
 }
 
-async function deleteOwn({ client, lease }: Session, key: Uint8Array, bounds: CallBounds): Promise<void> {
-  const compare = [{ key, result: Compare_CompareResult.EQUAL, target: Compare_CompareTarget.LEASE, lease }];
-  await client.kv.txn({ compare, success: [{ request_delete_range: { key } }] }, bounds);
+async function deleteOwn(
+  { client, lease, ttlSeconds }: Session,
+  claim: Claim,
+  when: 'always' | 'if-detached',
+  bounds: CallBounds,
+): Promise<void> {
+  const key = rawTextBytes(claim.key);
+  const isDetached = { key, result: Compare_CompareResult.NOT_EQUAL, target: Compare_CompareTarget.LEASE, lease };
+  const compare = [isCreatedAt(key, claim.revision), ...(when === 'if-detached' ? [isDetached] : [])];
+  const txn = { compare, success: [{ request_delete_range: { key } }] };
+  await firstAnswer((own) => client.kv.txn(txn, own), ttlSeconds, bounds);
 }

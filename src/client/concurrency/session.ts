@@ -23,6 +23,7 @@ export class Session {
   readonly #renewal: Promise<void>;
   #overdueCause: string | undefined;
   #expiry: Deadline;
+  #isRevoked = false;
 
   /** @param expiry when the lease expires without a renewal */
   constructor(client: ConcurrencyClient, lease: bigint, ttlSeconds: number, expiry: Deadline) {
@@ -53,7 +54,12 @@ export class Session {
    * the process was stalled.
    */
   get isCovered(): boolean {
-    return !this.#expiry.hasPassed;
+    return !this.#isRevoked && !this.hasLapsed;
+  }
+
+  /** Whether the renewals went unanswered for a whole TTL. If not, a lease that is gone was revoked by somebody. */
+  get hasLapsed(): boolean {
+    return !this.#isRevoked && this.#expiry.hasPassed;
   }
 
   /** Stops renewing the lease. The lease and its keys remain until the TTL has passed. */
@@ -102,9 +108,15 @@ export class Session {
   async #keepAlive(options: KeepAliveBounds, onRenewal?: () => void): Promise<void> {
     const { signal } = this.#stop;
     const onExtended = (expiry: Deadline): void => void (this.#expiry = expiry);
-    for await (const _ of this.client.lease.keepAlive(this.lease, { ...options, signal, onExtended })) onRenewal?.();
-    // The lease is gone or overdue.
-    if (!signal.aborted) this.#expiry = Deadline.after(0);
+    let isOverdue = false;
+    const onOverdue = (cause: string): void => {
+      isOverdue = true;
+      options.onOverdue?.(cause);
+    };
+    const bounds = { ...options, signal, onExtended, onOverdue };
+    for await (const _ of this.client.lease.keepAlive(this.lease, bounds)) onRenewal?.();
+    if (isOverdue) this.#expiry = Deadline.after(0);
+    else if (!signal.aborted) this.#isRevoked = !this.#expiry.hasPassed;
   }
 }
 

@@ -1,4 +1,5 @@
 /** The library rejects where a result would be wrong: after work without its lock, and for bytes that are no text. */
+import { once } from 'node:events';
 import { describe, expect, it, vi } from 'vitest';
 import { bytes, type Held } from '../../../src/library/index.ts';
 import { all, eventually, linkTo, open, setUp } from './support.ts';
@@ -28,22 +29,39 @@ describe('withLock', () => {
   });
 });
 
-it('lead campaigns again if its key is deleted just before its work ends', async () => {
+it('lead rejects, and does not repeat its work, if its key is deleted just before the work ends', async () => {
   const { cluster, access } = await setUp();
   const { link, endpoints } = await linkTo(cluster);
   const [etcd, other] = [await open({ endpoints }), await open(access)];
   const onLost = vi.fn();
   let terms = 0;
   async function work({ key }: Held): Promise<number> {
-    if (++terms > 1) return terms;
+    terms++;
     // The news of the deletion must not arrive before the work has ended.
     link.silence(() => true);
     await other.delete(key);
     link.heal();
     return terms;
   }
-  expect(await etcd.lead('job', work, { onLost })).toBe(2);
-  expect(onLost).toHaveBeenCalledOnce();
+  await expect(etcd.lead('job', work, { onLost })).rejects.toThrow('"job" was lost during its work');
+  expect([terms, onLost.mock.calls.length]).toEqual([1, 1]);
+});
+
+it('lead repeats only the work that has returned at its signal', async () => {
+  const { etcd } = await setUp();
+  const onLost = vi.fn();
+  const heedless = vi.fn(async ({ key }: Held) => {
+    await etcd.delete(key);
+    await eventually(() => expect(onLost).toHaveBeenCalled());
+  });
+  await expect(etcd.lead('job', heedless, { onLost })).rejects.toThrow('was lost during its work');
+  expect(heedless).toHaveBeenCalledOnce();
+  let terms = 0;
+  async function loop({ key, signal }: Held): Promise<number> {
+    if (++terms === 1) await Promise.all([once(signal, 'abort'), etcd.delete(key)]);
+    return terms;
+  }
+  expect(await etcd.lead('job', loop, { onLost })).toBe(2);
 });
 
 it('close waits for the release of a lock whose work has just ended', async () => {

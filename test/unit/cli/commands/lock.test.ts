@@ -4,7 +4,7 @@ import { StatusCode } from '../../../../src/protocol/grpc/index.ts';
 import type { ChildExit } from '../../../../src/cli/io/io.ts';
 import { runCli, runPatiently } from '../../../support/cli.ts';
 import { fakeClient, stream, type Stubs } from '../../../support/fakes/fake-client.ts';
-import { fakeIo } from '../../../support/fakes/fake-io.ts';
+import { fakeIo, type FakeIoOptions } from '../../../support/fakes/fake-io.ts';
 import { until } from '../../../support/until.ts';
 import { setUp } from '../../library/support.ts';
 import { bytes, firstOf, LEASE, leaseStubs, written } from './sessions.ts';
@@ -58,6 +58,7 @@ describe('lock without a command', () => {
         'lease.keepAlive',
         'kv.txn',
         'kv.range',
+        'kv.txn',
         'lease.leaseRevoke',
       ]);
       expect(client.requests('lease.leaseGrant')).toEqual([{ TTL: 10n }]);
@@ -238,7 +239,7 @@ describe('lock with a command', () => {
           return { code: exit };
         },
       });
-      const run = await runCli(['lock', '--command-timeout=1ms', 'jobs', 'x'], client, { io });
+      const run = await runCli(['lock', '--command-timeout=300ms', 'jobs', 'x'], client, { io });
       expect([run.code, run.err.includes('another holder may have run')]).toEqual([code, code !== 0]);
       expect(run.err.includes('the lock may stay held until its lease expires, 10s after')).toBe(answer === 'nothing');
     },
@@ -267,7 +268,7 @@ describe('lock with a command', () => {
 });
 
 describe('a waiter whose lease is revoked', () => {
-  it.each(['lock', 'elect'])('%s queues again with a new lease', async (name) => {
+  it.each(['lock', 'elect'])("%s exits with 1, as Go's does", async (name) => {
     const { etcd, cluster } = await setUp();
     const holder = await etcd.lock('jobs');
     async function waiter(): Promise<string> {
@@ -280,8 +281,20 @@ describe('a waiter whose lease is revoked', () => {
     const first = await waiter();
     await cluster.client().leaseClient.leaseRevoke({ ID: String((await etcd.get(first))!.lease) });
     await holder.release();
-    if (name === 'elect') await written(io, 'x\n').then(() => io.interrupt('SIGINT'));
-    expect(await running).toMatchObject({ code: 0, out: expect.not.stringContaining(first) });
+    expect(await running).toMatchObject({ code: 1, out: '', err: expect.stringContaining('session is expired') });
+  });
+});
+
+describe('the end of a job', () => {
+  it('lock succeeds after a job that has rewritten its key without the lease, and deletes that key', async () => {
+    const { etcd, cluster } = await setUp();
+    const runChild: FakeIoOptions['runChild'] = async (_, { env }) => {
+      await etcd.put(env!['ETCD_LOCK_KEY']!, 'host-7');
+      return { code: 0 };
+    };
+    const line = [`--endpoints=${cluster.endpoints.join()}`, 'lock', 'jobs', 'x'];
+    expect(await runPatiently(line, openClient, { runChild })).toMatchObject({ code: 0, err: '' });
+    expect(await cluster.dump()).toEqual({});
   });
 });
 
