@@ -109,11 +109,17 @@ function callLine(call: Call, printing: Printing): string {
   return format([...beforeKubectl, 'sh', ...(added.length > 0 ? ['-s', '--'] : [])], added);
 }
 
+/**
+ * Begins a command whose cluster is not known. Pasted as it is, the command fails. The bare words would not do, because the
+ * shell has an `mv` and an `export` of its own.
+ */
+export const WITHOUT_TARGET = ['etcdctl', 'CONNECTION_FLAGS'];
+
 function etcdctlLine({ tokens: own, target, isDirect }: Call, printing: Printing): string {
   const { launcher = [], connection } = printing;
   const isOffline = isAmong(OFFLINE_COMMANDS, own);
   const mayMiss = printing.lacksTarget === 'context' || (printing.lacksTarget && isAmong(WRITING_COMMANDS, own));
-  if (mayMiss && !isOffline && target === undefined) return format([], own);
+  if (mayMiss && !isOffline && target === undefined) return format(WITHOUT_TARGET, own);
   const added = isOffline ? [] : flagTokens(target ?? connection?.flags ?? {});
   const tokens = [...own, ...added.filter((flag) => !isReplaced(flag, own))];
   const words = tokens.map(({ text, isOperand }) => (isOperand ? 'operand' : text));

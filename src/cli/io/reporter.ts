@@ -72,6 +72,11 @@ export class Reporter {
     this.#write(asMessage(detail));
   }
 
+  /** Writes a warning that every run would repeat, such as a fact about etcd's release. It does not end `--quiet`. */
+  remind(detail: Detail): void {
+    new Reporter(this.#adviser, { ...this.#outlet, endQuiet: undefined }, this.#backlog).report(detail);
+  }
+
   /**
    * Writes a message that matters only if the run fails. A person sees it immediately. For a script it is held back
    * until `release`, so that a successful cron job prints nothing. The same message is written only once.

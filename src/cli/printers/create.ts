@@ -193,6 +193,7 @@ function refusingPrinter(refuse: () => never): Printer {
     memberList: refuse,
     endpointHealth: refuse,
     endpointStatus: refuse,
+    shortStatus: refuse,
     endpointColumns: refuse,
     endpointHashKv: refuse,
     moveLeader: refuse,

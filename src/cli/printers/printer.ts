@@ -55,6 +55,8 @@ export interface Printer {
 
   endpointHealth(list: readonly EndpointHealth[]): void;
   endpointStatus(list: readonly EndpointStatus[]): void;
+  /** Prints the short table for a person. Only the format `table` has it. */
+  shortStatus(list: readonly EndpointStatus[]): void;
   /** Prints the selected columns only. */
   endpointColumns(list: readonly EndpointStatus[], columns: readonly StatusColumn[]): void;
   endpointHashKv(list: readonly EndpointHashKv[]): void;

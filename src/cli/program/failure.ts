@@ -6,6 +6,7 @@ import { ExitCode } from '../errors/exit-codes.ts';
 import { FlagError, flagName, UnknownCommandError } from '../flags/index.ts';
 import { dashTexts } from '../flags/typographic-dash.ts';
 import { showsRemarks } from '../io/audience.ts';
+import { WITHOUT_TARGET } from '../../base/advice/render.ts';
 import { exampleText } from '../io/adviser.ts';
 import { withAdviser } from '../io/run.ts';
 import { METRICS_FORMAT } from '../printers/printer.ts';
@@ -36,7 +37,9 @@ function withExample({ adviser, command, parsed }: CommandLine, error: unknown, 
   const [example] = command.examples;
   if (!isMissing || example === undefined) return error;
   const shown =
-    adviser.printing.lacksTarget && !command.offline ? exampleText(example).replace(/^etcdctl /, '') : example;
+    adviser.printing.lacksTarget && !command.offline
+      ? exampleText(example).replace(/\betcdctl(?= )/g, WITHOUT_TARGET.join(' '))
+      : example;
   const details = [...error.details, advice`for example: ${shown}`];
   return new CliError(error.exitCode, error.message, { details, showUsage: error.showUsage, cause: error });
 }
@@ -56,7 +59,7 @@ export const failLine = (start: Start, selected: TreeCommand, error: unknown): P
 /** The flags of v2 count too, because the line may have been meant for v2. */
 const CONNECTION_FLAGS = [...accessFlags, 'context', 'onlyEndpoints', 'local', 'localMember', 'peers', 'endpoint'];
 
-/** If a line names no cluster, a plain command reaches the same cluster. Otherwise a hint names only the words to type. */
+/** If a line names no cluster, a plain command reaches the same cluster. Otherwise a hint has a placeholder for the connection. */
 function withoutTarget<Step extends Start>(step: Step): Step {
   const { argv, io, tool } = step;
   const names = argv.map((word) => word.replace(/=.*/s, ''));

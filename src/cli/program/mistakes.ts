@@ -16,28 +16,41 @@ type Words = Pick<Arguments, 'args' | 'argsBeforeDash'>;
 /** The parts of a usage line that are no arguments: placeholders for flags, a flag with its value, and a remark. */
 const NO_ARGUMENT = /\[(options|connection flags|--)\]|--[\w-]+[ =][<{].*?[>}]|\(.*\)/g;
 
+const argumentNames = (usage: string): readonly string[] =>
+  usage.replace(NO_ARGUMENT, '').match(/\[.*?\]|<.*?>/g) ?? [];
+
 export function argumentCount(usage: string): { readonly least: number; readonly most: number } {
-  const names = usage.replace(NO_ARGUMENT, '').match(/\[.*?\]|<.*?>/g) ?? [];
+  const names = argumentNames(usage);
   return {
     least: names.filter((name) => name.startsWith('<')).length,
     most: /\.\.\.|\[(command|arguments)\]/.test(usage) ? Infinity : names.length,
   };
 }
 
+/** Returns the words without the value that a command stores. With a surplus, it is not certain which word is that value. */
+function withoutValue(usage: string, { args, argsBeforeDash }: Words): readonly string[] {
+  const names = argumentNames(usage);
+  const isValue = (at: number): boolean => args.length <= names.length && /value|proposal/.test(names[at] ?? '');
+  return args.slice(0, argsBeforeDash).filter((_, at) => !isValue(at));
+}
+
+interface Leniency {
+  /** Whether this is a script's line for Go. */
+  readonly isLenient: boolean;
+  readonly isGoFlag: (key: string) => boolean;
+}
+
 /**
- * @param staysLenient whether the line would still be a script's line for Go if the flag with this key were typed correctly
+ * A script's line for Go may store any value, and may have a mistyped flag of Go's. Any other mistyped flag shows that the
+ * line was not written for Go.
  * @throws {CliError} exit code 128
  */
-export function refuseDashes(
-  { args, argsBeforeDash }: Words,
-  specs: FlagSpecs,
-  staysLenient: (key: string) => boolean,
-): void {
-  for (const word of args.slice(0, argsBeforeDash)) {
+export function refuseDashes(usage: string, words: Words, specs: FlagSpecs, { isLenient, isGoFlag }: Leniency): void {
+  for (const word of isLenient ? withoutValue(usage, words) : words.args.slice(0, words.argsBeforeDash)) {
     const flag = mistypedFlag(word);
     // A sentence may begin with a dash and the name of a flag.
     const key = flag && /^(\s*$|=)/.test(word.slice(flag.typed.length)) ? flagKeyOf(flag, specs) : undefined;
-    if (flag && key !== undefined && !staysLenient(key))
+    if (flag && key !== undefined && !(isLenient && isGoFlag(key)))
       throw badArgs('a flag is mistyped: nothing was done', [
         dashText(flag),
         hint`write -- before an argument that is meant as it is`,
@@ -73,9 +86,9 @@ export function refuseSurplus(name: string, usage: string, surplus: readonly str
   ]);
 }
 
-export function checkDashes({ tool, selected, parsed, isLenient }: CommandLine): void {
-  const staysLenient = (key: string): boolean => isLenient && isGoCommandLine(tool.name, selected.fullName, [key]);
-  refuseDashes(parsed.invocation, selected.flags, staysLenient);
+export function checkDashes({ tool, selected, command, parsed, isLenient }: CommandLine): void {
+  const isGoFlag = (key: string): boolean => isGoCommandLine(tool.name, selected.fullName, [key]);
+  refuseDashes(command.usage, parsed.invocation, selected.flags, { isLenient, isGoFlag });
 }
 
 export function checkSurplus(invocation: Invocation): void {

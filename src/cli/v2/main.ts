@@ -88,7 +88,7 @@ async function runCommand(
     return io.stdout.write(helpText(v2Commands, name, adviser.text));
   const isGoFlag = (key: string): boolean => key !== 'yes' && (key in v2Globals || key in command.flags);
   const isLenient = !isPersonAtShell(io) && [...typed.keys()].every(isGoFlag);
-  refuseDashes(positional, { ...v2Globals, ...specs }, (key) => isLenient && isGoFlag(key));
+  refuseDashes(command.usage, positional, { ...v2Globals, ...specs }, { isLenient, isGoFlag });
   // The commands for members, users and roles have Go's own error for a surplus.
   if (!isLenient && !name.includes(' '))
     refuseSurplus(name, command.usage, surplusOf(command.usage, positional), start.argv);

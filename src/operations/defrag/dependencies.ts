@@ -4,7 +4,8 @@ import type { ClusterAccess } from '../cluster-access.ts';
 import type { DefragMember } from './report.ts';
 
 export type DefragEvent =
-  | { readonly kind: 'notice' | 'warning'; readonly text: Detail }
+  /** A `reminder` is a warning about etcd's release, which is the same in every run. */
+  | { readonly kind: 'notice' | 'warning' | 'reminder'; readonly text: Detail }
   /**
    * `defragmented` means that the member's database file has been rewritten. `serving` means that the member has also
    * caught up with the leader.

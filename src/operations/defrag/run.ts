@@ -124,7 +124,7 @@ export function releaseChecker({ onProgress, findStaleCopy }: DefragDependencies
     const check = fault.reusesStaleCopy ? '' : advice`. To compare the members' data: ${etcdctl`doctor --hash`}`;
     const remedy = advice`Keep a snapshot, and upgrade to ${advisedReleases(version)}${check}`;
     onProgress({
-      kind: 'warning',
+      kind: 'reminder',
       text: warning`etcd ${printable(version)} has a known bug: ${fault.effect}. ${remedy}`,
     });
   };

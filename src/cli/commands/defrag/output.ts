@@ -36,6 +36,7 @@ export function defragDependencies(
   };
   const onProgress = (event: DefragEvent): void => {
     clear();
+    if (event.kind === 'reminder') return context.reporter.remind(event.text);
     if ('text' in event) return event.kind === 'warning' ? context.report(event.text) : context.inform(event.text);
     const { endpoint, tookMs = 0, sizeBefore = 0n, sizeAfter = 0n } = event.member;
     const name = memberLabel(event.member);

@@ -1,4 +1,4 @@
-/** `endpoint status -w table` on a terminal, which has the members' names and quotas too. */
+/** `endpoint status -w table` for a person at a shell, which has the members' names and quotas too. */
 import { Deadline, type Detail } from '../../../base/index.ts';
 import { withoutScheme } from '../../../base/etcd/member-urls.ts';
 import { type Client, ClientError, hasReason } from '../../../client/index.ts';
@@ -38,7 +38,7 @@ export async function showStatusScreen(context: Context, targets: Targets): Prom
     const isDown = answer.obstacle ? answer.obstacle === 'connection' : hasReason(answer.message, 'deadline-exceeded');
     return { endpoint, name, failure: answer.summary(), isDown };
   });
-  context.print.endpointStatus(list);
+  context.print.shortStatus(list);
   for (const error of errors) context.report(error);
   return list;
 }

@@ -8,8 +8,7 @@ import type { Context } from '../../program/context.ts';
 import { isOldLayout, layoutOf } from '../../printers/options.ts';
 import { badFeature, SilentExit } from '../../errors/errors.ts';
 import { ExitCode } from '../../errors/exit-codes.ts';
-import { wrappingWidth } from '../../io/audience.ts';
-import { IMITATED } from '../../../base/etcd/releases.ts';
+import { isPersonAtShell, wrappingWidth } from '../../io/audience.ts';
 import { stringSlice } from '../../flags/index.ts';
 import { clusterFlag } from '../../connection/index.ts';
 import type { EndpointStatus } from '../../printers/index.ts';
@@ -39,11 +38,9 @@ async function run(context: Context, { wholeCluster, columns }: Options): Promis
   if (list.some(({ failure }) => failure !== undefined)) throw new SilentExit(ExitCode.Error);
 }
 
-/** The layouts of older releases have their own table on a terminal too. */
-const showsShortTable = (context: Context): boolean =>
-  context.settings.format === 'table' &&
-  wrappingWidth(context.io.stdout) !== undefined &&
-  layoutOf(context) === IMITATED.layout;
+/** A script behind `ssh -t` has a terminal too, and looks for Go's columns. */
+const showsShortTable = ({ settings, io }: Context): boolean =>
+  settings.format === 'table' && wrappingWidth(io.stdout) !== undefined && isPersonAtShell(io);
 
 async function showColumns(context: Context, targets: Targets, columns: readonly StatusColumn[]) {
   const members = columns.includes('name') ? await membersOf(context) : [];

@@ -15,6 +15,8 @@ import type { Context } from '../../program/context.ts';
 import { badArgs, commandError } from '../../errors/errors.ts';
 import { bool, flagName, type FlagValues, string, stringSlice, uint64 } from '../../flags/index.ts';
 import { progressBar } from '../../io/progress.ts';
+import { lockFlags } from '../../command-parts/lock-flags.ts';
+import { withSource } from '../../command-parts/snapshot-source.ts';
 import { chooseBackup } from '../../command-parts/backup-folder.ts';
 import { only } from '../../command-parts/arguments.ts';
 import { accessFlags, type GlobalValues } from '../../connection/index.ts';
@@ -230,14 +232,21 @@ async function restoreOn(node: RestoreOnNode, tool: string, context: Context, ch
   });
 }
 
-/** A restore copies one file, so it would lose the last writes of a member, which are only in its log. */
-async function snapshotAt(context: Context, given: string): Promise<string> {
+/**
+ * A member's database has no digest, so it needs `--skip-hash-check`. A restore copies only that file, so the log must
+ * have no later writes.
+ */
+async function snapshotAt(context: Context, { path: given, cluster, member: as }: Options): Promise<string> {
   const path = await chooseBackup(context, given);
   const member = await findMember(nodeFiles, path);
   if (member === undefined) return path;
+  if ((cluster ?? as?.how)?.skipHashCheck) {
+    const source = { path, timeout: lockFlags.timeout.default, exemption: 'skip-hash-check' } as const;
+    return withSource(context, source, async () => member.database);
+  }
   throw commandError(`${printable(path)} has the files of a member, and is no snapshot`, [
     hint`make a snapshot that has all writes: ${etcdutl`salvage ${path} --all-entries --output=FILE`}`,
-    hint`or restore the older values, by giving the path ${printable(member.database)} and --skip-hash-check`,
+    hint`or restore the member's database, by adding --skip-hash-check`,
   ]);
 }
 
@@ -269,5 +278,5 @@ result, --as asks first, or fails without a terminal. For this node's commands, 
     runsLong: true,
     prints: ({ member }) => (member ? ['report', 'fields'] : []),
     options,
-    run: async (context, given) => run(tool, context, { ...given, path: await snapshotAt(context, given.path) }),
+    run: async (context, given) => run(tool, context, { ...given, path: await snapshotAt(context, given) }),
   });

@@ -83,7 +83,7 @@ const failureShape = ({ endpoint, failure }: EndpointFailure): Shape =>
   structOf({ Endpoint: endpoint, Error: failure });
 
 /** The printer methods that `shapePrinter` leaves out, because json and yaml each handle them in their own way. */
-type Special = 'endpointColumns' | 'outcome' | `decoded${string}`;
+type Special = 'endpointColumns' | 'shortStatus' | 'outcome' | `decoded${string}`;
 
 export { isZero, type Shape, Struct } from './struct.ts';
 

@@ -10,7 +10,9 @@ import { kvPrinter } from './kv.ts';
 import { reportPrinter } from './report.ts';
 import { writeRevokedPermission, writeRole } from './role.ts';
 
-export function simplePrinter(options: PrinterOptions): Omit<Printer, 'outcome' | 'line' | `decoded${string}`> {
+export function simplePrinter(
+  options: PrinterOptions,
+): Omit<Printer, 'outcome' | 'line' | 'shortStatus' | `decoded${string}`> {
   const print = printTo(options.out);
   const say = (text: string): void => options.out.write(`${text}\n`);
   const sayRows = ({ rows }: Rows): void => rows.forEach((row) => say(row.join(', ')));

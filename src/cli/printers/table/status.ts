@@ -1,25 +1,23 @@
-/** Prints `endpoint status` as a table. A terminal gets one short table, because all sixteen columns do not fit. */
+/** The short table of `endpoint status` for a person, because all sixteen columns do not fit a terminal. */
 import { formatSize, groupBy, printable } from '../../../base/index.ts';
 import { hasReason } from '../../../client/index.ts';
 import type { StatusResponse } from '../../../protocol/wire/index.ts';
 import { answered, type EndpointStatus } from '../endpoints.ts';
 import type { PrinterOptions } from '../options.ts';
-import { hasSizeInUse, statusRows } from '../status-columns.ts';
+import { hasSizeInUse } from '../status-columns.ts';
 import { hex } from '../text.ts';
 import { wrapWords } from '../wrap-advice.ts';
 import type { Listing } from './draw.ts';
 import { showTo } from './show.ts';
 import { displayWidth } from './width.ts';
-import { wrappingWidth } from '../../io/audience.ts';
 
 const HEAD = ['MEMBER', 'ROLE', 'VERSION', 'SIZE', 'IN USE', 'OF QUOTA', 'BEHIND'];
 /** A terminal that leaves less room for the names gets several tables. */
 const MIN_NAME_WIDTH = 8;
 
 export function showStatus(options: PrinterOptions, list: readonly EndpointStatus[]): void {
-  const columns = wrappingWidth(options);
-  showTo(options)(columns === undefined ? statusRows(list) : shortTable(list, columns));
-  if (columns === undefined) return;
+  const { columns = Number.POSITIVE_INFINITY } = options;
+  showTo(options)(shortTable(list, columns));
   for (const remark of remarks(list)) options.out.write(`${wrapWords(remark, columns - 2).join('\n  ')}\n`);
 }
 

@@ -47,7 +47,13 @@ const JSON_MEMBER_END = new RegExp(String.raw`^${JSON_WORD}\s*[,}]$`);
 const ENTRY = /^(?:#|-\s|.*:\s)/;
 
 const PEM_LINE = /-----BEGIN [^\r\n-]+-----[ \t]*[\r\n]/;
-const FOLDED_PEM = /-----BEGIN [^\r\n-]+----- +\S/;
+const FOLDED_PEM = /-----BEGIN [^\r\n-]+----- +\S/g;
+
+/** A line of the file may have text after such a header too. It is folded only if the value has more of those lines. */
+function isFolded(value: string, source: () => string): boolean {
+  const count = (text: string): number => text.match(FOLDED_PEM)?.length ?? 0;
+  return count(value) > 0 && PEM_LINE.test(source()) && count(value) > count(source());
+}
 
 /** A comment, an anchor, a tag or the dash of an item. */
 const BETWEEN_ITEMS = /#.*|\S+/g;
@@ -169,7 +175,7 @@ export class YamlChecks {
   #checkString(frame: Frame, text: string, { tag, position }: ParserState): void {
     const { start } = frame;
     if (hasRawBytes(text)) throw loneSurrogate(this.#lineOf(position - 1));
-    if (FOLDED_PEM.test(text) && PEM_LINE.test(this.#text.slice(start, position)))
+    if (isFolded(text, () => this.#text.slice(start, position)))
       throw this.#error(start, 'YAML joins the lines of this certificate or key with spaces', WRITE_BLOCK);
     if (tag === '?') return this.#checkPlain(frame, text);
     if (!this.#matches(/[ \t]*["']/y, start)) return;

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { ClientError } from '../../../../src/client/index.ts';
 import { runCli } from '../../../support/cli.ts';
+import { fakeClient } from '../../../support/fakes/fake-client.ts';
 import { fakeIo } from '../../../support/fakes/fake-io.ts';
 import { connectionLost, ModelCluster, timeout } from './model-cluster.ts';
 
@@ -268,3 +269,16 @@ it.each(['--dry-run', '--cluster', '--min-free=1MB', '--max-usage=1%', '--move-l
     expect({ code, err }).toEqual({ code: 128, err: `Error: ${flag.split('=')[0]} cannot be used with --data-dir\n` });
   },
 );
+
+it('a known bug of the release does not end --quiet, but is shown if something else does', async () => {
+  const maintenance = { status: { header: { member_id: 1n }, leader: 1n, version: '3.3.15' }, alarm: {} };
+  const cluster = { memberList: { members: [{ ID: 1n, name: 'm1', clientURLs: ['http://m1:1'] }] } };
+  const defrag = (defragment: object) =>
+    runCli(
+      ['defrag', '--quiet'],
+      fakeClient({ cluster, kv: { range: {} }, maintenance: { ...maintenance, defragment } }),
+      { env },
+    );
+  expect(await defrag({})).toMatchObject({ code: 0, out: '', err: '' });
+  expect((await defrag(new ClientError('rpc', 'refused'))).err).toContain('etcd 3.3.15 has a known bug');
+});

@@ -154,3 +154,13 @@ it('another user than root may get an empty password, and --no-password sends a 
   expect(root).toMatchObject({ password: expect.stringMatching(/^.{32,}$/), options: { no_password: true } });
   expect(bob?.password).not.toBe(root?.password);
 });
+
+it.each([' --ttl=5', '–ttl=5', '–context=prod'])("Go's put in a script stores the value %j", async (value) => {
+  for (const options of SCRIPTS) {
+    const client = fakeClient({ kv: { put: {} } });
+    expect(await runCli(['put', '/opts', value], client, options)).toMatchObject({ code: 0 });
+    expect(client.requests('kv.put').map((request) => Buffer.from(request.value!).toString())).toEqual([value]);
+  }
+  expect((await runCli(['put', '/opts', value], undefined, SHELL)).err).toMatch(REFUSAL);
+  expect((await runCli(['put', '/opts', value, 'more'], undefined)).err).toMatch(REFUSAL);
+});

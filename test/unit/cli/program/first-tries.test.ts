@@ -36,7 +36,9 @@ it.each([
 ])('put of the value %j fails, and both ways in the hint write it', async (value, error) => {
   const { code, err } = await etcdctl(['put', 'dashed', value]);
   expect([code, err.slice(0, error.length), err.includes('c2VjcmV0')]).toEqual([1, error, false]);
-  expect(hintsIn(err)).toEqual([expect.stringMatching(/write -- before a value.* stdin: put KEY <FILE$/)]);
+  expect(hintsIn(err)).toEqual([
+    expect.stringMatching(/write -- before a value.* stdin: etcdctl CONNECTION_FLAGS put KEY <FILE$/),
+  ]);
   await etcdctl(['put', 'by-stdin'], { stdin: value });
   await etcdctl(['put', 'by-dashes', '--', value]);
   expect((await etcdctl(['get', 'by-', '--prefix', '--print-value-only'])).out).toBe(`${value}\n${value}\n`);

@@ -37,7 +37,7 @@ describe('defrag of etcd 3.3', () => {
     expect(report.members).toMatchObject([{ result: 'planned', free: undefined }]);
     expect(events).toMatchObject([
       { kind: 'warning', text: { text: expect.stringContaining('--min-free cannot skip it') } },
-      { kind: 'warning', text: { text: expect.stringContaining('etcd 3.3.15 has a known bug') } },
+      { kind: 'reminder', text: { text: expect.stringContaining('etcd 3.3.15 has a known bug') } },
     ]);
   });
 });

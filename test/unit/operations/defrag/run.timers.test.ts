@@ -29,7 +29,7 @@ describe('defragment', () => {
     const said = await defrag(new SimulatedCluster().set({ status: { version } }));
     expect(said[1]).toMatch(/^ok, /);
     expect(said.filter((line) => line.includes('known bug'))).toEqual(
-      bugs.map((bug) => expect.stringContaining(`warning: Warning: etcd ${version} has a known bug: ${bug}`)),
+      bugs.map((bug) => expect.stringContaining(`reminder: Warning: etcd ${version} has a known bug: ${bug}`)),
     );
   });
 

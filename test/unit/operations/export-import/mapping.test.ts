@@ -70,6 +70,7 @@ describe('the values of a mapping', () => {
     ['k: &unused "a"', 'a'],
     ['k: &unused\n  a: 1', '{"a":1}'],
     ['k: [&a b, *a]', '["b","b"]'],
+    ['k: |\n  -----BEGIN KEY-----\n  -----BEGIN KEY----- a\n', '-----BEGIN KEY-----\n-----BEGIN KEY----- a\n'],
     ['k: |\n  -----BEGIN KEY----- \n  a\n', '-----BEGIN KEY----- \na\n'],
     ["k: '-----BEGIN KEY-----\n\n  a'", '-----BEGIN KEY-----\na'],
     ['k: red #ff0000', 'red'],

@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { type ClientConfig, ClientError } from '../../../../../src/client/index.ts';
 import { runCli } from '../../../../support/cli.ts';
 import { fakeClient, type Stubs } from '../../../../support/fakes/fake-client.ts';
+import { fakeIo } from '../../../../support/fakes/fake-io.ts';
 
 const refused = new ClientError('rpc', 'context deadline exceeded', {
   explanations: [{ endpoint: 'http://b', cause: 'connection refused' }],
@@ -75,4 +76,23 @@ describe('endpoint status --columns', () => {
     expect(run).toMatchObject({ code: 4, out: '' });
     expect(run.err).toMatch(/^Error: no column "nmae": the columns are endpoint, name, id, /);
   });
+});
+
+describe.each(['', '3.3.15', '3.5', '3.6'])('endpoint status -w table with ETCDCTL_REPLACES=%s', (release) => {
+  async function tableFor(isShellJob: boolean): Promise<string> {
+    const io = fakeIo({ tty: true, columns: 400, env: { ETCDCTL_API: '3', ETCDCTL_REPLACES: release } });
+    const maintenance = {
+      status: { header: { member_id: ID }, leader: ID, version: '3.6.0', dbSizeInUse: 1n, dbSizeQuota: 9n },
+    };
+    const client = fakeClient({ maintenance, cluster: { memberList: {} } });
+    return (
+      await runCli(['endpoint', 'status', '-w', 'table'], client, { io: { ...io, isShellJob: () => isShellJob } })
+    ).out;
+  }
+
+  it(`in place of "${release}", a person at a shell gets the short table`, async () =>
+    expect(await tableFor(true)).toMatch(/BEHIND.* leader /s));
+
+  it(`in place of "${release}", a script behind a terminal with a size gets Go's columns`, async () =>
+    expect(await tableFor(false)).toMatch(/IS LEADER.* true /s));
 });

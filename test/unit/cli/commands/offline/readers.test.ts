@@ -160,6 +160,12 @@ describe('a data directory whose log is longer than its database', () => {
     expect(await get(scratch.path('unmarked'))).toMatchObject(failure('salvage .* --all-entries'));
   });
 
+  it('snapshot status describes the database, and --rev lifts the guard of the log, but not that of the digest', async () => {
+    const dataDir = await dataDirWith([put('a', 'old')], [put('a', 'new')]);
+    expect(await run('etcdutl snapshot status FILE', dataDir)).toMatchObject({ code: 0 });
+    expect(await get(scratch.put('altered.db', altered), '--rev=2')).toMatchObject(failure('digest'));
+  });
+
   it('snapshot get reads the older value from the database file, or with --rev', async () => {
     const dataDir = await dataDirWith([put('a', 'old')], [put('a', 'new')]);
     expect(await get(`${dataDir}/member/snap/db`)).toMatchObject(oldValue);
@@ -191,6 +197,16 @@ describe.each(Object.entries(FORMS))('%s', (name, formOf) => {
     expect(await run('etcdutl snapshot get FILE a', path)).toMatchObject({ code: 0, out: 'a\nold\n', err: '' });
     expect(await run('etcdutl snapshot verify FILE', path)).toMatchObject({ code: 0, err: '' });
     expect(await keysOfCluster(path)).toEqual({ a: 'old' });
+  });
+
+  it(`${name} of a member that was stopped cleanly is restored, but only with --skip-hash-check`, async () => {
+    const path = formOf(await dataDirWith([put('a', 'old')], []));
+    const target = scratch.path(`restored-${folders}`);
+    const restore = (...flags: string[]) =>
+      run('etcdutl snapshot restore FILE', path, `--data-dir=${target}`, ...flags);
+    expect(await restore()).toMatchObject(failure('adding --skip-hash-check'));
+    expect(await restore('--skip-hash-check')).toMatchObject({ code: 0 });
+    expect(await keysOfCluster(target)).toEqual({ a: 'old' });
   });
 
   it(`${name} is verified, but neither read nor restored, if the log has a newer value`, async () => {
