@@ -73,14 +73,17 @@ export interface Held<Own> {
   readonly giveUp: (isOutage?: boolean) => Promise<Released>;
 }
 
+/** The end of a wait is no failed request. */
+function asCommandError(error: unknown): never {
+  throw error instanceof GrpcError ? commandError(error.details) : error;
+}
+
 /** Acquires a lock or leadership, and runs `use`. If `use` has not given it up, that is tried once afterwards. */
 export async function holding<Own extends Claim>(
   context: Context,
   { what, ttlSeconds, signal, grantBounds, leaveBounds, enter }: Wait<Own>,
   use: (held: Held<Own>) => Promise<void>,
 ): Promise<void> {
-  const asCommandError = (error: unknown) =>
-    Promise.reject(error instanceof GrpcError ? commandError(error.details) : error);
   const client = await within(context.client(), { signal }).catch(asCommandError);
   const owner: Owner = { client, abandonedLeases: new Set(), closed: signal, bounds: () => context.freshBounds() };
   const leave = (session: Session): Promise<unknown> =>

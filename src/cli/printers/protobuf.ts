@@ -19,6 +19,7 @@ type Supported = Omit<
   | 'offlineHashKv'
   | 'report'
   | 'outcome'
+  | 'shortStatus'
   | 'line'
   | 'snapshotStatus'
   | `endpoint${string}`

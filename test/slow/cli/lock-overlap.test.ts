@@ -14,7 +14,7 @@ import { until } from '../../support/until.ts';
 
 describeReleases([findRelease('3.3') ?? []].flat(), 'lock under faults, on etcd', (release) => {
   async function setUp() {
-    const cluster = await startCluster({ release, size: 3 });
+    const cluster = await startCluster({ release, members: 3 });
     onTestFinished(() => cluster.stop());
     const { directory, endpoints, members } = cluster;
     const etcdctl = async (program: string, words: string[]) => {

@@ -125,7 +125,7 @@ describe('a sandbox with the keys of a snapshot', () => {
     const sandbox = await startSandbox({ ...options, auth: undefined, ...changes });
     const { ETCDCTL_ENDPOINTS, ETCDCTL_CACERT } = sandbox.env;
     const reads = async (env: typeof sandbox.env, flags: string[] = []) =>
-      (await runPatiently(['get', 'secret', ...flags], openClient, { env })).out.includes('hidden');
+      (await runPatiently(['get', 'secret', ...flags], openClient, { env: Object(env) })).out.includes('hidden');
     const own = await reads(sandbox.env);
     // Without a certificate, a client tries to connect until its timeout.
     const flags = sandbox.env['ETCDCTL_CERT'] ? ['--command-timeout=300ms'] : [];

@@ -49,11 +49,11 @@ const ENTRY = /^(?:#|-\s|.*:\s)/;
 const PEM_LINE = /-----BEGIN [^\r\n-]+-----[ \t]*[\r\n]/;
 const FOLDED_PEM = /-----BEGIN [^\r\n-]+----- +\S/g;
 
+const foldedHeaders = (text: string): number => text.match(FOLDED_PEM)?.length ?? 0;
+
 /** A line of the file may have text after such a header too. It is folded only if the value has more of those lines. */
-function isFolded(value: string, source: () => string): boolean {
-  const count = (text: string): number => text.match(FOLDED_PEM)?.length ?? 0;
-  return count(value) > 0 && PEM_LINE.test(source()) && count(value) > count(source());
-}
+const isFolded = (value: string, source: () => string): boolean =>
+  foldedHeaders(value) > 0 && PEM_LINE.test(source()) && foldedHeaders(value) > foldedHeaders(source());
 
 /** A comment, an anchor, a tag or the dash of an item. */
 const BETWEEN_ITEMS = /#.*|\S+/g;

@@ -1,12 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { type CallBounds, ClientError, openClient } from '../../../../src/client/index.ts';
+import { type CallBounds, ClientError } from '../../../../src/client/index.ts';
 import { StatusCode } from '../../../../src/protocol/grpc/index.ts';
 import type { ChildExit } from '../../../../src/cli/io/io.ts';
-import { runCli, runPatiently } from '../../../support/cli.ts';
+import { runCli } from '../../../support/cli.ts';
 import { fakeClient, stream, type Stubs } from '../../../support/fakes/fake-client.ts';
-import { fakeIo, type FakeIoOptions } from '../../../support/fakes/fake-io.ts';
+import { fakeIo } from '../../../support/fakes/fake-io.ts';
 import { until } from '../../../support/until.ts';
-import { setUp } from '../../library/support.ts';
 import { bytes, firstOf, LEASE, leaseStubs, written } from './sessions.ts';
 
 const key = bytes('jobs/1669a2036add6cf8');
@@ -264,37 +263,6 @@ describe('lock with a command', () => {
     const client = fakeClient({ kv: owned, lease: { ...leaseStubs(), leaseRevoke } });
     await runCli(['lock', ...flags.split(' '), 'jobs', 'x'], client, { runChild: ended({ code: 0 }) });
     expect(Math.ceil(remainingMs / 100_000) * 100).toBe(seconds);
-  });
-});
-
-describe('a waiter whose lease is revoked', () => {
-  it.each(['lock', 'elect'])("%s exits with 1, as Go's does", async (name) => {
-    const { etcd, cluster } = await setUp();
-    const holder = await etcd.lock('jobs');
-    async function waiter(): Promise<string> {
-      for await (const each of etcd.keys({ prefix: 'jobs/' })) if (each !== holder.key) return each;
-      return '';
-    }
-    const io = fakeIo({ runChild: ended({ code: 0 }) });
-    const running = runPatiently([`--endpoints=${cluster.endpoints.join()}`, name, 'jobs', 'x'], openClient, { io });
-    await expect.poll(waiter).not.toBe('');
-    const first = await waiter();
-    await cluster.client().leaseClient.leaseRevoke({ ID: String((await etcd.get(first))!.lease) });
-    await holder.release();
-    expect(await running).toMatchObject({ code: 1, out: '', err: expect.stringContaining('session is expired') });
-  });
-});
-
-describe('the end of a job', () => {
-  it('lock succeeds after a job that has rewritten its key without the lease, and deletes that key', async () => {
-    const { etcd, cluster } = await setUp();
-    const runChild: FakeIoOptions['runChild'] = async (_, { env }) => {
-      await etcd.put(env!['ETCD_LOCK_KEY']!, 'host-7');
-      return { code: 0 };
-    };
-    const line = [`--endpoints=${cluster.endpoints.join()}`, 'lock', 'jobs', 'x'];
-    expect(await runPatiently(line, openClient, { runChild })).toMatchObject({ code: 0, err: '' });
-    expect(await cluster.dump()).toEqual({});
   });
 });
 

@@ -159,7 +159,7 @@ it.each([' --ttl=5', '–ttl=5', '–context=prod'])("Go's put in a script store
   for (const options of SCRIPTS) {
     const client = fakeClient({ kv: { put: {} } });
     expect(await runCli(['put', '/opts', value], client, options)).toMatchObject({ code: 0 });
-    expect(client.requests('kv.put').map((request) => Buffer.from(request.value!).toString())).toEqual([value]);
+    expect(client.requests('kv.put').map((request) => Buffer.from(Object(request).value).toString())).toEqual([value]);
   }
   expect((await runCli(['put', '/opts', value], undefined, SHELL)).err).toMatch(REFUSAL);
   expect((await runCli(['put', '/opts', value, 'more'], undefined)).err).toMatch(REFUSAL);

@@ -48,7 +48,7 @@ it.each([false, true])('the next run goes on after the copy has expired (compact
   await expireCopy();
   if (isCompacted)
     for (const side of [source, destination])
-      await on(side, 'compaction', String(await side.etcd.put('x', '').then(({ revision }) => revision)));
+      expect((await on(side, 'compaction', String(await side.etcd.put('x', '')))).code).toBe(0);
   expect(await mirror()).toBe(10);
 });
 
