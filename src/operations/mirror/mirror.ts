@@ -141,7 +141,7 @@ async function connect(dependencies: MirrorDependencies, options: MirrorOptions)
       name,
       isPlain ? access.client() : connectToCurrent(access, prefixRange(prefix).key, onWarning),
     );
-    return new Side(name, { client, prefix, spool, bounds: () => (isPlain ? {} : access.freshBounds()) });
+    return new Side(name, { access, client, prefix, spool, bounds: () => (isPlain ? {} : access.freshBounds()) });
   };
   const destination = await open('destination', options.destPrefix);
   const source = await open('source', options.prefix);

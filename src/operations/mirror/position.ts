@@ -1,7 +1,8 @@
 import { hint } from '../../base/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
+import { ClientError } from '../../client/index.ts';
 import { supports } from '../../protocol/wire/releases.ts';
-import { ignoreDenial, type MemberStatus, readAlarms, readStatus } from '../cluster/index.ts';
+import { ignoreDenial, type MemberStatus, readAlarms, readStatus, requestFailure } from '../cluster/index.ts';
 import { type Side, SideError } from './side.ts';
 
 /** Two numbers that describe a cluster's progress. They never decrease, unless the cluster is restored or wiped. */
@@ -24,10 +25,23 @@ export interface Observation extends Position {
 export async function observe(side: Side, earlier?: Position): Promise<Observation> {
   const { mayBeOld, ...now } = await readPosition(side);
   if (!mayBeOld || earlier === undefined || setback(earlier, now) === undefined) return now;
-  // A member of etcd 3.3 that has caught up by a snapshot reports its old index until it applies the next entry. Listing
-  // the alarms makes an entry, and changes nothing.
-  await side.call(readAlarms);
+  await applyAnEntry(side);
   return observe(side);
+}
+
+/**
+ * A member of etcd 3.3 that has caught up by a snapshot reports its old index until it applies the next entry. Listing the
+ * alarms makes an entry, and changes nothing. If that member was far behind, it refuses the request, so another member has to take it.
+ * @throws SideError if no entry could be made
+ */
+async function applyAnEntry(side: Side): Promise<void> {
+  if ((await side.call(readAlarms)) !== undefined) return;
+  const { header, members } = await side.call(({ cluster }, bounds) => cluster.memberList({}, bounds));
+  const endpoints = members.filter(({ ID }) => ID !== header?.member_id).flatMap(({ clientURLs }) => clientURLs);
+  const other = await side.access.connect({ endpoints }).catch(requestFailure);
+  if (!(other instanceof ClientError)) await readAlarms(other, side.access.freshBounds());
+  await side.header();
+  await side.call(({ maintenance }, bounds) => maintenance.alarm({}, bounds));
 }
 
 /** The Raft index and the revision cannot be read atomically, so the index is read both before and after the revision. */

@@ -5,6 +5,7 @@ import { eachKey, isCompacted, isLate, type PagesRequest, readPages, retriedPage
 import { readAhead } from '../../client/pages/read-ahead.ts';
 import type { KeyValue, ResponseHeader } from '../../protocol/wire/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
+import type { ClusterAccess } from '../cluster-access.ts';
 
 const MAX_READ_ATTEMPTS = 3;
 
@@ -38,6 +39,7 @@ export interface Keys {
 }
 
 interface SideOptions {
+  readonly access: Pick<ClusterAccess, 'connect' | 'freshBounds'>;
   readonly client: Client;
   readonly prefix: Uint8Array;
   readonly bounds: () => CallBounds;
@@ -47,6 +49,8 @@ interface SideOptions {
 /** The mirror's source or destination: a cluster and the key prefix in it. */
 export class Side {
   readonly name: SideName;
+  /** Reaches the other members. */
+  readonly access: SideOptions['access'];
   readonly client: Client;
   readonly prefix: Uint8Array;
   readonly range: KeyRange;
@@ -56,6 +60,7 @@ export class Side {
 
   constructor(name: SideName, options: SideOptions) {
     this.name = name;
+    this.access = options.access;
     this.client = options.client;
     this.prefix = options.prefix;
     this.range = prefixRange(options.prefix);

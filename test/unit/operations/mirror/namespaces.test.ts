@@ -24,6 +24,7 @@ function check(source: string, destination: string, hasCheckpoint: boolean) {
   const side = (name: SideName, text: string): Side => {
     const [namespace = '', prefix = ''] = text.split(':');
     return new Side(name, {
+      access: store.access,
       client: behind(store, namespace),
       prefix: bytes(prefix),
       spool: memorySpool(),

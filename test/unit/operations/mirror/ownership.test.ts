@@ -10,6 +10,7 @@ const put = (key: string, value = '1') => ({ key: bytes(key), value: bytes(value
 function session() {
   const [to, files] = [new KeyStore(), new MemoryFiles()];
   const side = new Side('destination', {
+    access: to.access,
     client: to.client,
     prefix: bytes(''),
     bounds: () => ({}),

@@ -1,8 +1,14 @@
 import { expect, it } from 'vitest';
+import { type Client, ClientError } from '../../../../src/client/index.ts';
 import { observe, setback } from '../../../../src/operations/mirror/position.ts';
 import { Side } from '../../../../src/operations/mirror/side.ts';
 import { fakeClient } from '../../../support/fakes/fake-client.ts';
 import { bytes, memorySpool } from '../../../support/fakes/key-store.ts';
+
+function sideOf(client: Client, other = client): Side {
+  const access = { connect: async () => other, freshBounds: () => ({}) };
+  return new Side('source', { access, client, prefix: bytes(''), bounds: () => ({}), spool: memorySpool() });
+}
 
 it.each([
   [[3n, 2n], 15n],
@@ -14,24 +20,34 @@ it.each([
     kv: { range: { header: { member_id: 2n, revision: 5n } } },
     maintenance: { status: statuses },
   });
-  const side = new Side('source', { client, prefix: bytes(''), bounds: () => ({}), spool: memorySpool() });
-  expect((await observe(side)).maxIndexLead).toBe(lead);
+  expect((await observe(sideOf(client))).maxIndexLead).toBe(lead);
   client.verify();
 });
 
+const TOO_MANY = new ClientError('rpc', 'etcdserver: too many requests');
+
 it.each([
-  ['has caught up by a snapshot', 1200n, undefined],
-  ['was restored', 5n, 'has begun a new raft log'],
-])('a member of 3.3 that %s is judged by its index after the next entry', async (_, nextIndex, verdict) => {
+  ['has caught up by a snapshot', 'itself', 1200n, undefined],
+  ['has caught up from far behind', 'another member', 1200n, undefined],
+  ['has caught up from far behind', 'nobody', 1200n, 'etcdserver: too many requests'],
+  ['was restored', 'itself', 5n, 'has begun a new raft log'],
+])('a member of 3.3 that %s is judged only after an entry, which %s makes', async (_, maker, nextIndex, verdict) => {
   let raftIndex = 4n;
+  const alarmAt = (member: string) => () =>
+    member === maker || raftIndex === nextIndex ? ((raftIndex = nextIndex), {}) : TOO_MANY;
   const client = fakeClient({
     kv: { range: { header: { member_id: 1n, revision: 1000n } } },
+    cluster: { memberList: { members: [{ ID: 2n, clientURLs: ['http://127.0.0.1:2'] }] } },
     maintenance: {
       status: () => ({ header: { member_id: 1n }, version: '3.3.15', raftIndex }),
-      alarm: () => ((raftIndex = nextIndex), {}),
+      alarm: alarmAt('itself'),
     },
   });
-  const side = new Side('source', { client, prefix: bytes(''), bounds: () => ({}), spool: memorySpool() });
+  const side = sideOf(client, fakeClient({ maintenance: { alarm: alarmAt('another member') } }));
   const earlier = { revision: 900n, indexLead: 100n };
-  expect(setback(earlier, await observe(side, earlier))).toBe(verdict);
+  const found = await observe(side, earlier).then(
+    (now) => setback(earlier, now),
+    (error: Error) => error.message,
+  );
+  expect(found).toBe(verdict);
 });
