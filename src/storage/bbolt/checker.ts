@@ -84,6 +84,7 @@ export class Checker {
         for (const id of ids) {
           if (id < 2 || id >= this.#reader.pageCount) this.problems.add(`page ${id}: freed out of bounds`);
           else if (!this.#freed.add(id)) this.problems.add(`page ${id}: already freed`);
+          else if (id >= page && id <= page + overflow) this.problems.add(`page ${id}: reachable freed`);
         }
       },
       () => [at],
@@ -163,8 +164,8 @@ export class Checker {
    * false.
    */
   #reach(page: Page, path: TreePath, level: number): boolean {
-    if (this.#freed.has(page.id)) this.problems.add(`page ${page.id}: reachable freed`);
     for (let id = page.id; id <= page.id + page.overflow; id++) {
+      if (this.#freed.has(id)) this.problems.add(`page ${id}: reachable freed`);
       if (this.#reachable.add(id)) continue;
       this.problems.add(`page ${id}: multiple references (stack: ${stackText(path.stack(level))})`);
       return false;

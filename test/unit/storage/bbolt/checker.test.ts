@@ -34,6 +34,15 @@ describe('the checker', () => {
     expect(problemsOf(file.open())).toEqual([]);
   });
 
+  it('a free page in the middle of a large value is a problem', () => {
+    const file = new DamagedFile(fileWith({ aa: { '00': 'ee'.repeat(3000) } }, { pageSize: 1024 }));
+    expect([file.page(2).readUInt32LE(12), problemsOf(file.open())]).toEqual([2, []]);
+    const freelist = file.page(file.meta.freelistPage!);
+    freelist.writeUInt16LE(1, 10);
+    freelist.writeBigUInt64LE(3n, 16);
+    expect(problemsOf(file.open())).toEqual(['page 3: reachable freed']);
+  });
+
   it.each<[string, (file: DamagedFile) => void, string[]]>([
     [
       'a page reached twice',
@@ -133,6 +142,7 @@ describe('the checker', () => {
       ['page 4: already freed', 'page 4: reachable freed'],
     ],
     ['a free page beyond the high-water mark', (f) => setFreelist(f, [8]), ['page 8: freed out of bounds']],
+    ['the freelist on itself', (f) => setFreelist(f, [7]), ['page 7: reachable freed']],
     ['a meta page free', (f) => setFreelist(f, [0]), ['page 0: freed out of bounds']],
     [
       'a freelist longer than its page',
