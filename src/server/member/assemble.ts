@@ -74,6 +74,7 @@ export async function assemble(options: MemberOptions): Promise<Parts> {
     late.state = state;
     state.bootstrapMembers = bootstrap?.existing ?? [];
     refuseDowngrade(state.roster.version, limits.version);
+    refuseDatabaseAhead(options, origin, state);
     const isForced = options.forceNewCluster === true && bootstrap === undefined;
     if (isForced) await forceNewCluster(storage.logStore, state, log);
     const node = startNode(options, limits, log, origin, state);
@@ -172,18 +173,22 @@ function stateDeps(
   };
 }
 
+/** This check comes before `forceNewCluster`, whose entries would follow a gap and make the log unreadable. */
+function refuseDatabaseAhead(options: MemberOptions, origin: Origin, { applied }: State): void {
+  const lastIndex = origin.storage.logStore.storage.lastIndex();
+  if (applied.index <= lastIndex) return;
+  const { dataDir, walDir } = options.storage;
+  throw new MemberStartError(
+    `the database has applied entry ${applied.index}, but the log ends at ${lastIndex}: they do not belong ` +
+      `together. Restore the matching database or log. To start from the database alone, move the log away. ` +
+      `To see what can be done: ${adviceText(etcdutl`inspect ${dataDir} ${{ walDir: walDir || undefined }}`, {})}`,
+  );
+}
+
 function startNode(options: MemberOptions, limits: Limits, log: LogSink, origin: Origin, state: State): RaftNode {
   const { storage } = origin.storage.logStore;
   const { hardState } = storage.initialState();
   const { applied } = state;
-  if (applied.index > storage.lastIndex()) {
-    const { dataDir, walDir } = options.storage;
-    throw new MemberStartError(
-      `the database has applied entry ${applied.index}, but the log ends at ${storage.lastIndex()}: they do not belong ` +
-        `together. Restore the matching database or log. To start from the database alone, move the log away. ` +
-        `To see what can be done: ${adviceText(etcdutl`inspect ${dataDir} ${{ walDir: walDir || undefined }}`, {})}`,
-    );
-  }
   // Every applied entry is committed. The stored commit index can be lower if the member crashed before it wrote the
   // HardState.
   if (applied.index > hardState.commit) storage.setHardState({ ...hardState, commit: applied.index });

@@ -36,6 +36,22 @@ it('a member refuses a database that is ahead of its log, and data of a newer re
   await expect(restart(files, { version: '3.6.0' })).rejects.toThrow('invalid downgrade');
 });
 
+it('--force-new-cluster refuses a database that is ahead of its log, and leaves the log as it was', async () => {
+  const files = new MemoryFiles();
+  lab = await Lab.start(1, on(files));
+  // The forced start would append the removal of this learner.
+  await lab.wait(lab.leader.cluster.add({ peerURLs: [peerUrl(1)], isLearner: true }, ANYONE));
+  const older = files.crash();
+  for (const key of ['a', 'b']) await lab.wait(lab.leader.kv.put(put(key, '1'), ANYONE));
+  await lab.wait(lab.leader.stop());
+  older.put(DB, files.bytes(DB));
+  const segment = '/data/member/wal/0000000000000000-0000000000000000.wal';
+  const contents = () => [segment, DB].map((path) => Buffer.from(older.bytes(path)).toString('base64'));
+  const before = contents();
+  await expect(restart(older, { forceNewCluster: true })).rejects.toThrow('they do not belong together');
+  expect(contents()).toEqual(before);
+});
+
 it('a member that crashed before it wrote its first entry starts as a new member', async () => {
   const files = new MemoryFiles();
   let crashed: MemoryFiles | undefined;
