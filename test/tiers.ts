@@ -70,6 +70,7 @@ export const GATE = [
     'releases/etcd-3.3',
   ),
   ...inFolder('integration/operations/undo', 'save-first'),
+  ...inFolder('integration/client/calls', 'txn-revisions'),
   ...inFolder('integration/cli', 'aliases/aliases', 'targets/first-day', 'targets/named', 'targets/pairs'),
   ...inFolder('slow/cli', 'edit-judge'),
 

@@ -38,6 +38,7 @@ export interface KvApi {
   rangeStream(request: Init<pb.RangeRequest>, bounds?: CallBounds): AsyncIterable<pb.RangeStreamResponse>;
   put: Unary<pb.PutRequest, pb.PutResponse>;
   deleteRange: Unary<pb.DeleteRangeRequest, pb.DeleteRangeResponse>;
+  /** If a branch writes and also reads at a given revision, that read is tried first: see checked-txn.ts. */
   txn: Unary<pb.TxnRequest, pb.TxnResponse>;
   compact: Unary<pb.CompactionRequest, pb.CompactionResponse>;
 }

@@ -1,6 +1,7 @@
 import type { Client, KvApi, LeaseApi, MaintenanceApi, WatchApi } from './api.ts';
 import { Callable, type Fail } from './callable.ts';
 import type { Caller } from './caller.ts';
+import { checkedTxn } from './checked-txn.ts';
 import { etcd3Clients, type Etcd3Clients } from './etcd3-clients.ts';
 import type { LastingStreams, StreamSettings } from './lasting-streams.ts';
 import type { StreamParts } from './short-streams.ts';
@@ -39,6 +40,7 @@ const shortStreams = () => import('./short-streams.ts');
 function kvApi(parts: Parts): KvApi {
   return {
     ...parts.etcd3.kv,
+    txn: checkedTxn(parts.etcd3.kv),
     packedRange: async (request, bounds = {}) => {
       const { callPackedRange } = await import('./pages/packed-call.ts');
       return callPackedRange((method) => parts.callable.unary(method, request, bounds));
