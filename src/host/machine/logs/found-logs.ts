@@ -1,7 +1,8 @@
 /** Collects the logs that were found for a member, and the places that had none. */
-import { closeSync, fstatSync, readSync } from 'node:fs';
+import { closeSync, createReadStream, fstatSync, readSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { Readable } from 'node:stream';
+import { createGunzip } from 'node:zlib';
 import { attempt, FileError, inputLimits, messageOf } from '../../../base/index.ts';
 import type { MemberRecords, UnreadPlace } from '../facts/index.ts';
 import { type EtcdLog, readLog } from '../../etcd-log/index.ts';
@@ -63,24 +64,45 @@ export function readEnd(files: NamedFiles, path: string, maxBytes: number = inpu
   }
 }
 
-/** Docker renames a full log to NAME.1, and the kubelet to NAME.DATE-TIME. Only older logs are compressed. */
+/** Like `readEnd`, for a gzip file. */
+async function readCompressedEnd(files: NamedFiles, path: string, maxBytes: number): Promise<Buffer> {
+  const file = createReadStream(path, { fd: files.open(path) });
+  const chunks: AsyncIterable<Buffer> = file.compose(createGunzip());
+  const kept: Buffer[] = [];
+  let size = 0;
+  for await (const chunk of chunks) {
+    kept.push(chunk);
+    size += chunk.length;
+    while (size - (kept[0]?.length ?? 0) > maxBytes) size -= kept.shift()?.length ?? 0;
+  }
+  const end = Buffer.concat(kept).subarray(-maxBytes);
+  return size > maxBytes ? end.subarray(end.indexOf('\n') + 1) : end;
+}
+
+/** Docker renames a full log to NAME.1, and the kubelet to NAME.DATE-TIME. */
 const ROTATED = /^\.(1|\d{8}-\d{6})$/;
+/** With `compress=true`, Docker then makes this file, and removes NAME.1 once it is complete. */
+const COMPRESSED = '.1.gz';
 
 /**
  * Returns the last whole lines of a container's log, including those from before its latest rotation. They are one
  * text, because a run goes on across a rotation.
  * @throws {FileError}
  */
-export function readRotatedEnd(files: NamedFiles, path: string): Buffer {
+export async function readRotatedEnd(files: NamedFiles, path: string): Promise<Buffer> {
   const [folder, name] = [dirname(path), basename(path)];
-  const rotated = attempt(() => namesIn(folder))?.findLast(
-    (each) => each.startsWith(name) && ROTATED.test(each.slice(name.length)),
-  );
+  const names = attempt(() => namesIn(folder)) ?? [];
+  const rotated =
+    names.findLast((each) => each.startsWith(name) && ROTATED.test(each.slice(name.length))) ??
+    names.find((each) => each === name + COMPRESSED);
   if (rotated === undefined) return readEnd(files, path);
   // The new file is created only some time after the rename.
   const size = statOf(path)?.size;
   const newest = size === undefined ? Buffer.alloc(0) : readEnd(files, path);
   const room = inputLimits.logEnd.maxBytes - (size ?? 0);
-  const earlier = room > 0 ? attempt(() => readEnd(files, join(folder, rotated), room)) : undefined;
+  if (room <= 0) return newest;
+  const earlier = rotated.endsWith(COMPRESSED)
+    ? await readCompressedEnd(files, join(folder, rotated), room).catch(() => undefined)
+    : attempt(() => readEnd(files, join(folder, rotated), room));
   return earlier === undefined ? newest : Buffer.concat([earlier, newest]);
 }

@@ -1,4 +1,5 @@
 import { utimesSync } from 'node:fs';
+import { gzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
 import { nodeRecords } from '../../../../src/host/machine/examine/index.ts';
 import { findLocalMember } from '../../../../src/host/machine/index.ts';
@@ -71,6 +72,21 @@ describe("a container's runs", () => {
     expect(supervisor?.runs.at(-1)?.end).toEqual({ kind: 'exited', status: 1 });
   });
 
+  const flagged = { HasBeenManuallyStopped: true };
+  const fatal = line(299, 'C | etcdmain: open wal error: wal: file not found');
+  it.each([
+    ['a container that Docker has found gone', { ExitCode: 255 }, {}, '', { kind: 'reboot' }],
+    ['a power loss after docker kill -s HUP', { ExitCode: 255 }, flagged, '', { kind: 'reboot' }],
+    ['an exit with 255 at once', { ExitCode: 255, FinishedAt: timeAt(201) }, {}, '', { kind: 'exited', status: 255 }],
+    ['an exit with 255 before a restart', { ExitCode: 255, Restarting: true }, {}, '', { kind: 'exited', status: 255 }],
+    ['docker stop', { ExitCode: 0 }, flagged, signal(299), { kind: 'planned' }],
+    ['a crash after docker kill -s HUP', { ExitCode: 2 }, flagged, '', { kind: 'exited', status: 2 }],
+    ['a logged failure after docker kill -s HUP', { ExitCode: 0 }, flagged, fatal, { kind: 'exited', status: 0 }],
+  ])("the last run's end is told from Docker's records of %s", async (_, state, config, lastLine, end) => {
+    const { supervisor } = await recordsOf({ state: { ...ended, ...state }, config }, start(200) + lastLine);
+    expect(supervisor?.runs.at(-1)?.end).toEqual(end);
+  });
+
   const checkedAt = (seconds: number) => ({ Health: { Log: [{ End: timeAt(seconds) }] } });
   it.each([
     ['no other event', {}, 0, true],
@@ -91,11 +107,26 @@ describe("a container's runs", () => {
     },
   );
 
-  it('a run goes on across a rotation of its log', async () => {
-    const { log } = await recordsOf({ state: running }, signal(300), (host, id) =>
-      host.put(`/var/lib/docker/containers/${id}/${id}-json.log.1`, start(200)),
+  const filler = line(100, `I | etcdserver: ${'x'.repeat(1000)}`).repeat(5000);
+  it.each<[string, Record<string, string | Buffer>]>([
+    ['a plain file', { '.1': start(200) }],
+    ['a compressed file', { '.1.gz': gzipSync(start(200)) }],
+    ['a compressed file of which only the end is read', { '.1.gz': gzipSync(start(0) + filler + start(200)) }],
+    ['a file that is being compressed', { '.1': start(200), '.1.gz': gzipSync(start(200)).subarray(0, 20) }],
+  ])('a run goes on across a rotation of its log into %s', async (_, rotated) => {
+    const { log } = await recordsOf({ state: running }, signal(300), (host, id) => {
+      for (const [ending, content] of Object.entries(rotated))
+        host.put(`/var/lib/docker/containers/${id}/${id}-json.log${ending}`, content);
+    });
+    const runs = log?.members.flatMap((member) => member.runs).filter(({ hasStart }) => hasStart);
+    expect(runs).toMatchObject([{ version: '3.3.15', ending: { kind: 'signal' } }]);
+  });
+
+  it('a damaged compressed log does not hide the present log', async () => {
+    const { log } = await recordsOf({ state: running }, start(200), (host, id) =>
+      host.put(`/var/lib/docker/containers/${id}/${id}-json.log.1.gz`, 'no gzip'),
     );
-    expect(log?.members.flatMap(({ runs }) => runs)).toMatchObject([{ version: '3.3.15', ending: { kind: 'signal' } }]);
+    expect(log?.members.flatMap(({ runs }) => runs)).toMatchObject([{ version: '3.3.15' }]);
   });
 
   it("with another logging driver, Docker's count and limit are still known, and so is the command for the log", async () => {

@@ -174,6 +174,18 @@ describe('choosing a container', () => {
     host.put('/etc/docker/daemon.json', '{"data-root": "/mnt/docker/"}');
     expect(find(host).definition?.dataDir).toBe(host.at('/mnt/docker/volumes/mm/_data'));
   });
+
+  it.each(['--config-file=/opt/docker.json', '--config-file\0/opt/docker.json'])(
+    'the settings of a daemon that runs with %j are read from that file',
+    (flag) => {
+      const host = hostWith({ 'milvus-etcd': { ...STOPPED, dataRoot: '/mnt/docker' } });
+      host.put('/etc/docker/daemon.json', '{"data-root": "/mnt/unused"}');
+      host.put('/opt/docker.json', '{"data-root": "/mnt/docker"}');
+      host.put('/run/docker.pid', '77');
+      host.put('/proc/77/cmdline', `/usr/bin/dockerd\0${flag}\0`);
+      expect(find(host).definition?.dataDir).toBe(host.at('/mnt/docker/volumes/mm/_data'));
+    },
+  );
 });
 
 describe("a container's files", () => {

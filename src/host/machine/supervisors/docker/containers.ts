@@ -47,7 +47,8 @@ function dataRoots(root: string): string[] {
   const pid = attempt(() => /^\d+/.exec(readBytes(below(root, '/run/docker.pid')).toString())?.[0]);
   const daemon = pid === undefined ? undefined : below(root, `/proc/${pid}`);
   const words = daemon !== undefined && statOf(daemon)?.uid === 0 ? commandOf(daemon).join('\0') : '';
-  const settings = readJson(below(root, '/etc/docker/daemon.json'));
+  const settingsFile = /\0--config-file[=\0](\/[^\0]*)/.exec(words)?.[1] ?? '/etc/docker/daemon.json';
+  const settings = readJson(below(root, settingsFile));
   const named =
     /\0(?:--data-root|--graph|-g)[=\0](\/[^\0]*)/.exec(words)?.[1] ?? settings['data-root'] ?? settings['graph'];
   // After a move to another disk, the usual folder often still has the old containers.

@@ -170,7 +170,9 @@ function runsOf(container: DockerContainer, logged: readonly Run[], { restartCou
   if (startedMs !== undefined) {
     const startMs = hasLogged ? Math.min(startedMs, startOf(last)) : startedMs;
     const isRecorded = isOver && !recorded['Error'];
-    runs.push(isRecorded ? { startMs, endMs: finishedMs, end: endOf(container) } : { startMs });
+    runs.push(
+      isRecorded ? { startMs, endMs: finishedMs, end: endOf(container, hasLogged ? last : undefined) } : { startMs },
+    );
   }
   if (state !== 'running' && textOf(recorded['Error']) !== '') {
     const error = quoteLine(textOf(recorded['Error']));
@@ -179,15 +181,31 @@ function runsOf(container: DockerContainer, logged: readonly Run[], { restartCou
   return runs;
 }
 
-/** Docker sets `OOMKilled` if the kernel has killed any process of the container, such as that of a `docker exec`. */
-export function recordedEnd({ config }: DockerContainer): SupervisedEnd {
+/** Docker writes this exit code for a container that it finds gone when its daemon starts, as after a power loss. */
+const GONE_STATUS = 255;
+
+export function recordedEnd({ config, state, startedMs = 0, finishedMs = 0 }: DockerContainer): SupervisedEnd {
   const { OOMKilled: hasKill, ExitCode: status } = mappingOf(config['State']);
+  // A program that cannot be executed can give that code too. It fails at once, or Docker is about to start it again.
+  if (status === GONE_STATUS && state !== 'restarting' && finishedMs - startedMs > RECORDING_MS)
+    return { kind: 'reboot' };
+  // Docker sets `OOMKilled` if the kernel has killed any process of the container, such as that of a `docker exec`.
   return containerEnd(Number(status), hasKill === true && status === KILLED_STATUS ? 'OOMKilled' : '', '');
 }
 
-function endOf(container: DockerContainer): SupervisedEnd {
+/** The exit codes of etcd after SIGTERM and SIGINT. As a container's first process, etcd exits with 0. */
+const STOPPED_STATUSES: ReadonlySet<number> = new Set([0, 130, 143]);
+
+/**
+ * Each `docker kill -s SIGNAL` sets `HasBeenManuallyStopped`, also if etcd runs on. So the flag counts only for an end
+ * that a request to stop brings about.
+ * @param logged the run in etcd's log, if it is there
+ */
+function endOf(container: DockerContainer, logged: Run | undefined): SupervisedEnd {
   const { config, state } = container;
   const end = recordedEnd(container);
+  const isBySignal = end.kind === 'killed' || (end.kind === 'exited' && STOPPED_STATUSES.has(end.status));
+  const hasFailed = logged?.ending.kind === 'error' || logged?.ending.kind === 'panic';
   const isRequested = state === 'stopped' && config['HasBeenManuallyStopped'] === true;
-  return isRequested && end.kind !== 'out-of-memory' ? { kind: 'planned' } : end;
+  return isRequested && isBySignal && !hasFailed ? { kind: 'planned' } : end;
 }
