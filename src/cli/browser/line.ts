@@ -18,13 +18,21 @@ const CONTROL = new RegExp(`${unprintable.source}|\\n`, 'gu');
 
 const escapeControls = (text: string): string => text.replaceAll(CONTROL, (character) => quote(character).slice(1, -1));
 
+const graphemes = new Intl.Segmenter();
+
+/** A flag or a joined emoji is one character of several code points. ASCII has none, and segmenting it would be slow. */
+function* charactersOf(text: string): Generator<string> {
+  if (!/[^ -~]/.test(text)) yield* text;
+  else for (const { segment } of graphemes.segment(text)) yield segment;
+}
+
 /** Splits a line into rows of at most `width` columns, with control characters escaped. */
 export function* wrapLine(line: Line, width: number): Generator<Line> {
   let row: Span[] = [];
   let used = 0;
   for (const { text, style } of line) {
     let part = '';
-    for (const character of escapeControls(text)) {
+    for (const character of charactersOf(escapeControls(text))) {
       const columns = displayWidth(character);
       if (used + columns > width && used > 0) {
         yield [...row, span(part, style)];

@@ -36,6 +36,8 @@ export interface TerminalEvents {
 }
 
 function keyName(text: string, { name = '', ctrl }: Key): string {
+  // Node gives an escape sequence that it does not know this text as its name.
+  if (name === 'undefined') return '';
   if (ctrl === true) return `ctrl-${name}`;
   if (name === 'enter') return 'return';
   return /^\P{Cc}$/u.test(text) ? text : name;
@@ -81,19 +83,38 @@ export function openTerminal(hasColor: boolean, events: TerminalEvents): Termina
     events.onResize();
   };
   const onEnd = (): void => events.onEnd();
+  const enter = (): void => {
+    stdout.write(ansi.enterAlternativeScreen + ansi.cursorHide);
+    // The shell resets the mode of a stopped process, and Node sets a mode only if it differs from the last that it set.
+    stdin.setRawMode(false).setRawMode(true);
+  };
+  const leave = (): void => {
+    stdout.write(ansi.cursorShow + ansi.exitAlternativeScreen);
+    stdin.setRawMode(false);
+  };
+  const onStop = (): void => {
+    leave();
+    process.kill(process.pid, 'SIGSTOP');
+  };
+  const onContinue = (): void => {
+    enter();
+    onResize();
+  };
   const close = (): void => {
     process.off('exit', close).off('SIGHUP', onEnd).off('SIGQUIT', onEnd);
-    stdout.off('resize', onResize).write(ansi.cursorShow + ansi.exitAlternativeScreen);
-    stdin.off('keypress', onKey).setRawMode(false).pause();
+    process.off('SIGTSTP', onStop).off('SIGCONT', onContinue);
+    stdout.off('resize', onResize);
+    leave();
+    stdin.off('keypress', onKey).pause();
   };
   process.on('exit', close).on('SIGHUP', onEnd).on('SIGQUIT', onEnd);
-  stdout
-    .on('resize', onResize)
-    .on('error', onEnd)
-    .write(ansi.enterAlternativeScreen + ansi.cursorHide);
+  process.on('SIGTSTP', onStop).on('SIGCONT', onContinue);
+  stdout.on('resize', onResize).on('error', onEnd);
   // The timeout can only be set through a readline interface, so this creates a dummy interface that reads nothing.
   emitKeypressEvents(stdin, createInterface({ input: new PassThrough(), escapeCodeTimeout: ESCAPE_TIMEOUT_MS }));
-  stdin.on('end', onEnd).on('error', onEnd).setRawMode(true).on('keypress', onKey).resume();
+  stdin.on('end', onEnd).on('error', onEnd);
+  enter();
+  stdin.on('keypress', onKey).resume();
   clear();
   return {
     // The last row and column are not used, because log-update keeps the cursor in the last row and erases the last

@@ -1,9 +1,9 @@
 /** The browser in a pseudo-terminal of 80x24, with both builds. */
 import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync, statSync, writeFileSync } from 'node:fs';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { runPrinted } from '../../../support/printed-commands.ts';
-import { run } from '../../../support/processes/run.ts';
+import { run, shellQuote } from '../../../support/processes/run.ts';
 import { Screen } from '../../../support/processes/screen.ts';
 import { builds, commandOn, DOWN, ENTER, ESC, LEFT, SECRET, setUpFor, temporaryFile } from './set-up.ts';
 
@@ -223,6 +223,26 @@ describe.each(builds)('browse, %s', (_build, etcdctl) => {
       /^pid .*\nmodes restored\n/,
     );
     expect(screen.output.lastIndexOf('\x1b[?25h')).toBeGreaterThan(screen.output.lastIndexOf('\x1b[?25l'));
+  });
+
+  it('browse ignores a key that has no name', async () => {
+    const screen = (await setUp()).open(['browse', '/']);
+    await screen.shows('> app/');
+    // Each key clears the notice of the key before it, so only the unknown key can leave a notice.
+    await screen.type('z', 'z does nothing here');
+    expect(await screen.type('\x1b[99~', /^(?![^]*z does nothing)/)).not.toContain('does nothing');
+  });
+
+  it.each(['SIGTSTP', 'SIGSTOP'])('browse reads single keys again after %s and fg', async (signal) => {
+    const screen = new Screen(['bash', '--norc', '-i'], { ...(await setUp()).env, PS1: 'ready> ' });
+    onTestFinished(() => screen.close());
+    await screen.type(`sh -c 'echo "browser $$."; exec "$@"' sh ${shellQuote(etcdctl)} browse /\r`, '> app/');
+    process.kill(Number(/browser (\d+)\./.exec(screen.output)?.[1]), signal);
+    await screen.shows(/Stopped[^]*ready>/);
+    if (signal === 'SIGTSTP') expect(screen.terminal.buffer.active.type).toBe('normal');
+    await screen.type('fg\r', /^(?![^]*Stopped)[^]*> app\//);
+    await screen.type('j', '> big/');
+    await screen.type('q', 'ready>');
   });
 
   it('browse exits when the terminal is closed', async () => {
