@@ -1,8 +1,8 @@
-import { statSync } from 'node:fs';
 import { delimiter } from 'node:path';
-import { attempt, HIDDEN_CONTENT, hint, printable } from '../../../base/index.ts';
+import { HIDDEN_CONTENT, hint, printable } from '../../../base/index.ts';
 import { type Connection, fileFlags } from '../../connection/index.ts';
 import { badArgs } from '../../errors/errors.ts';
+import { isPipe } from '../../process/pipes.ts';
 
 /**
  * Matches paths that disappear after the command: file descriptors from `<(command)`, and the temporary files of zsh's
@@ -10,9 +10,6 @@ import { badArgs } from '../../errors/errors.ts';
  */
 const SHORT_LIVED =
   /^\/dev\/(fd\/|stdin$|tty$)|^\/proc\/((thread-)?self\/|\d+\/(task\/\d+\/)?fd\/)|^\/tmp\/zsh\w{6}$|\/\.psub\.\w+$/;
-
-/** A context may be made before its files are there. */
-const isPipe = (path: string): boolean => attempt(() => statSync(path).isFIFO()) ?? false;
 
 /**
  * Refuses temporary paths, because a context stores the paths of its files for later commands to read.

@@ -34,6 +34,23 @@ it.each([
   expect(out.endsWith(await bash(same))).toBe(true);
 });
 
+it('a named pipe is read to its end, also if its writer comes late or writes nothing', async () => {
+  // A writer can open the pipe only once the command has opened it.
+  const late = await bash('mkfifo late; etcdutl snapshot status late & cat s.db >late; wait $!');
+  expect(late).toBe(await bash('etcdutl snapshot status s.db'));
+  expect(await bash('etcdutl snapshot status late & : >late; wait $!; echo $?')).toBe('1\n');
+});
+
+it.each(['etcdutl snapshot status', 'etcdutl snapshot verify', 'etcdutl snapshot restore --data-dir=stalled'])(
+  'SIGTERM ends `%s` while its named pipe stalls',
+  async (command) => {
+    // The write ends only after the command has read most of it, and the pipe then stays open.
+    const stall = 'exec 3>stalls; cat s.db >&3; head -c 200000 /dev/zero >&3';
+    const line = `rm -f stalls; mkfifo stalls; ${command} stalls & ${stall}; kill $!; wait $!; echo $?`;
+    expect(await bash(line)).toBe('143\n');
+  },
+);
+
 it('snapshot status names the encoding of a base64 snapshot in a pipe', async () => {
   const { code, err } = await place.sh(`exec bash -c 'etcdutl snapshot status <(base64 s.db)'`);
   expect({ code, err }).toEqual({ code: 1, err: expect.stringContaining('encoded with base64') });
