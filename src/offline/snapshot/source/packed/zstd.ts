@@ -6,6 +6,7 @@ import { inflate } from './archives.ts';
 /** A sound file fails with these codes if it was packed with `-D`, or with a large `--long`. */
 const UNSUPPORTED = new Set<unknown>(['ZSTD_error_dictionary_wrong', 'ZSTD_error_frameParameter_windowTooLarge']);
 
+/** Unlike `zstd -d`, zlib ignores the bytes after the last frame. The snapshot's digest shows whether anything is missing. */
 export async function* decompressZstd(input: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, undefined> {
   try {
     yield* inflate(input, zlib.createZstdDecompress());

@@ -79,6 +79,7 @@ const PACKED: Readonly<Record<string, () => Buffer>> = {
   zstd: () => zstdOf(snapshot),
   'zstd in frames, as pzstd writes it': () =>
     Buffer.concat([snapshot.subarray(0, 5000), snapshot.subarray(5000)].flatMap((part) => [SKIPPABLE, zstdOf(part)])),
+  'zstd with other bytes after its last frame': () => Buffer.concat([zstdOf(snapshot), Buffer.from('no frame')]),
   'tar.gz': () => tarOf({ ...others, 'etcd-snapshot.db': snapshot, 'k0s.yaml': 'a: 1' }, '-z'),
   'tar.zst': () => zstdOf(tarOf({ s: snapshot, ...others })),
   'tar with a long name': () => tarOf({ ...others, [long]: snapshot }),
