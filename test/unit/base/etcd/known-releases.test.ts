@@ -19,6 +19,10 @@ it('we know the files of the imitated release, because our server writes them', 
   expect(compareReleases(NEWEST_FILES, IMITATED_SERIES)).toBeGreaterThanOrEqual(0);
 });
 
+it('we imitate the newest reviewed release of the imitated series', () => {
+  expect(IMITATED.version).toBe(IMITATED.newest);
+});
+
 it('src/ecosystem/upgrade/rules.ts has a step to each release after the first', () => {
   expect(TARGETS).toEqual(RELEASES.slice(1).map(({ series }) => series));
 });
