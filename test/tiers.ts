@@ -114,6 +114,7 @@ export const FULL_ONLY = [
     'make-mirror',
     'mirror-checkpoint',
     'one-cluster',
+    'powershell',
     'printed-hints',
     'put-ttl',
     'quiet',

@@ -8,7 +8,7 @@ export const shellQuote = (word: string): string =>
 /** Quotes one word of a printed command. Bytes that are unsafe on a terminal are written as `$'\x1b'`. */
 export function shellWord(word: string | Uint8Array): string {
   const [text, bytes] = typeof word === 'string' ? [word, rawTextBytes(word)] : [rawText(word), word];
-  if (isPowerShell()) return windowsWord(text);
+  if (isPowerShell()) return unchangedByPowerShell(text);
   // zsh replaces =name with the path of a program.
   if (printable(bytes) === text) return /^=[\w./:,@%+=-]+$/.test(text) ? `'${text}'` : shellQuote(text);
   const escaped = Array.from(bytes, (byte) => {
@@ -26,6 +26,17 @@ export const isPowerShell = (): boolean => process.platform === 'win32' && !proc
 
 /** Quotes a string for PowerShell, which also treats typographic quotation marks as quotes. */
 export const powerShellQuote = (text: string): string => `'${text.replaceAll(/['\u2018-\u201b]/g, '$&$&')}'`;
+
+/**
+ * Before 7.3, PowerShell drops an empty word and the quotation marks within a word, and a final backslash joins a word
+ * with spaces to the next word. Such a word is printed as an expression, with which those releases pass the empty word
+ * on, and otherwise run no command.
+ */
+function unchangedByPowerShell(text: string): string {
+  if (!/^$|"/.test(text) && !(text.endsWith('\\') && /\s/.test(text))) return windowsWord(text);
+  const inOldRelease = text === '' ? `'""'` : "throw 'this needs PowerShell 7.3'";
+  return `$(if ($PSNativeCommandArgumentPassing -in 'Standard','Windows') {${windowsWord(text)}} else {${inOldRelease}})`;
+}
 
 /** Quotes a word for PowerShell. Where possible, cmd.exe reads the result in the same way. */
 function windowsWord(text: string): string {

@@ -29,7 +29,11 @@ describe('on Windows', () => {
     ['@key', '"@key"'],
     ['-a.b', '"-a.b"'],
     ["it's; & more", `"it's; & more"`],
-    ['', '""'],
+    ['', `$(if ($PSNativeCommandArgumentPassing -in 'Standard','Windows') {""} else {'""'})`],
+    [
+      'a"b',
+      `$(if ($PSNativeCommandArgumentPassing -in 'Standard','Windows') {'a"b'} else {throw 'this needs PowerShell 7.3'})`,
+    ],
     ["$(it's)", "'$(it''s)'"],
     ['\u2019$a', "'\u2019\u2019$a'"],
     ['a\u201d b', "'a\u201d b'"],

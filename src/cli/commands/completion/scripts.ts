@@ -88,7 +88,8 @@ __${tool}_complete() {
             COMPREPLY+=("$line")
         fi
     done < <(COMP_COMMAND_TEXT=$text COMP_QUOTES_WORDS=1 command "\${words[0]}" __completeNoDesc "\${words[@]:1}" 2>/dev/null)
-    # bash 3.2 has no compopt, so it always falls back to file names.
+    # A user's own "complete -F" may lack "-o default". bash 3.2 has no compopt, so there that option decides.
+    ((directive == 0)) && compopt -o default 2>/dev/null
     ((directive == 4)) && compopt +o default 2>/dev/null
     ((directive == 6)) && compopt -o nospace 2>/dev/null
     return 0
@@ -227,13 +228,47 @@ const powershell = (tool: string): string => `# powershell completion for ${tool
 
 Register-ArgumentCompleter -Native -CommandName '${tool}' -ScriptBlock {
     param($wordToComplete, $commandAst, $cursorPosition)
-    $words = @($commandAst.CommandElements | Select-Object -Skip 1 | ForEach-Object { $_.ToString() })
-    if ($wordToComplete -eq '') { $words += '""' }
-    & '${tool}' __complete @words 2>$null | Where-Object { $_ -notmatch '^:' } | ForEach-Object {
+
+    # Returns an element of the line without its quotes. Nothing is run: a $ stands for a value that is not known.
+    function valueOf($element) {
+        switch ($element.GetType().Name) {
+            'StringConstantExpressionAst' { return $element.Value }
+            'ArrayLiteralAst' { return @($element.Elements | ForEach-Object { valueOf $_ }) -join ',' }
+        }
+        $element.Extent.Text -replace '(?s)^(-[^=]*=)?.*[$(@].*', '$1$$'
+    }
+
+    $elements = @($commandAst.CommandElements | Select-Object -Skip 1 | Where-Object { $_.Extent.StartOffset -lt $cursorPosition })
+    $words = @($elements | ForEach-Object { valueOf $_ })
+    $current = $elements | Where-Object { $_.Extent.EndOffset -ge $cursorPosition }
+    if (-not $current) { $words += '' }
+    $typed = $words[-1]
+    $flag = [regex]::Match($typed, '^-[^=]*=').Value
+    # Of a list without quotes, PowerShell replaces only the last item.
+    $kept = if ($current -and $current.GetType().Name -ne 'StringConstantExpressionAst') { $typed.LastIndexOf(',') + 1 } else { 0 }
+
+    # Before 7.3, PowerShell drops an empty argument, and the quotation marks within an argument.
+    if ("$(Get-Variable PSNativeCommandArgumentPassing -ValueOnly -ErrorAction Ignore)" -notin 'Standard', 'Windows') {
+        $words = @($words -replace '(?s)^(-[^=]*=)?.*".*', '$1$$' -replace '^$', '""')
+    }
+    $lines = @(& '${tool}' __complete @words 2>$null)
+    $results = @($lines | Where-Object { $_ -notmatch '^:' } | ForEach-Object {
         $candidate, $about = $_ -split "\`t", 2
         if (-not $about) { $about = $candidate }
-        if ($candidate -like "$wordToComplete*") {
-            [System.Management.Automation.CompletionResult]::new($candidate, $candidate, 'ParameterValue', $about)
+        if (($flag + $candidate).StartsWith($typed, [StringComparison]::Ordinal)) {
+            $text = ($flag + $candidate).Substring($kept)
+            if ($text -match '^@|[^\\w@%+=./:-]') {
+                $text = "'" + [Management.Automation.Language.CodeGeneration]::EscapeSingleQuotedStringContent($text) + "'"
+            }
+            [Management.Automation.CompletionResult]::new($text, $candidate, 'ParameterValue', $about)
+        }
+    })
+    if ($results) { return $results }
+    # Without a result, PowerShell offers file names, except after a flag's equals sign.
+    if ($lines -contains ':4') { return '' }
+    if ($flag -and -not $kept) {
+        [Management.Automation.CompletionCompleters]::CompleteFilename($typed.Substring($flag.Length)) | ForEach-Object {
+            [Management.Automation.CompletionResult]::new($flag + $_.CompletionText, $_.ListItemText, 'ParameterValue', $_.ToolTip)
         }
     }
 }

@@ -116,6 +116,9 @@ const LINES: readonly (readonly [definition: ByShell<string>, typed: string, com
   ['', 'etcdctl get /k > backu\t', 'etcdctl get /k > backup.db'],
   ['', 'etcdctl endpoint backu\t', 'etcdctl endpoint backu'],
   ['', 'etcdutl snapshot rest\tbacku\t', 'etcdutl snapshot restore backup.db'],
+  [aliasOf('etcdutl snapshot', 'etcdutl'), 'e restore backu\t', 'e restore backup.db'],
+  [aliasOf('etcdctl'), 'e get --cacert=backu\t', 'e get --cacert=backup.db'],
+  [aliasOf('etcdctl'), 'e endpoint backu\t', 'e endpoint backu'],
   ['enable -n compopt', 'etcdutl snapshot restore backu\t', { bash: 'etcdutl snapshot restore backup.db' }],
   ['', 'sudo etcdutl snapshot rest\tbacku\t', 'sudo etcdutl snapshot restore backup.db'],
   [
