@@ -79,7 +79,6 @@ const PACKED: Readonly<Record<string, () => Buffer>> = {
   zstd: () => zstdOf(snapshot),
   'zstd in frames, as pzstd writes it': () =>
     Buffer.concat([snapshot.subarray(0, 5000), snapshot.subarray(5000)].flatMap((part) => [SKIPPABLE, zstdOf(part)])),
-  'zstd with other bytes after its last frame': () => Buffer.concat([zstdOf(snapshot), Buffer.from('no frame')]),
   'tar.gz': () => tarOf({ ...others, 'etcd-snapshot.db': snapshot, 'k0s.yaml': 'a: 1' }, '-z'),
   'tar.zst': () => zstdOf(tarOf({ s: snapshot, ...others })),
   'tar with a long name': () => tarOf({ ...others, [long]: snapshot }),
@@ -158,6 +157,13 @@ describe('a packed snapshot', () => {
     const args = printedArguments(printedCommands(hint)[0] ?? '');
     await utl(args.map((word) => word.replace('salvaged.db', scratch.path('from-cut'))));
     expect((await utl(['snapshot', 'get', scratch.path('from-cut'), 'a/1'])).out).toBe('a/1\nuno\n');
+  });
+
+  it('bytes after the last zstd frame are ignored, and the digest shows if they hide a later frame', async () => {
+    const verify = (...parts: Buffer[]) => utl(['snapshot', 'verify', scratch.put('more.zst', Buffer.concat(parts))]);
+    const other = Buffer.from('no frame');
+    expect((await verify(zstdOf(snapshot), other)).code).toBe(0);
+    expect((await verify(zstdOf(snapshot.subarray(0, -10)), other, zstdOf(snapshot.subarray(-10)))).code).toBe(1);
   });
 
   it('a database without a digest is accepted from an archive if it is the only database there', async () => {
