@@ -225,7 +225,7 @@ describe('etcdutl', () => {
   });
 
   it.each([
-    ['3.3.0', 'starts only if its release is older than 3.3.21'],
+    ['3.3.0', 'starts only if its release is 3.3.20 or older'],
     ['3.5.0', 'will not start'],
   ])(
     'inspect takes the etcd release into account when it predicts whether etcd starts with a damaged old WAL segment (%s)',
