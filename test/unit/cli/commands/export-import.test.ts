@@ -146,11 +146,10 @@ describe('import', () => {
   ])('import --dry-run from %j to %j shows the key %j, and warns of a lone slash', async (from, to, key, flag) => {
     const argv = ['import', '--dry-run', ...(from ? [`--from-prefix=${from}`] : []), `--to-prefix=${to}`];
     const warning = flag && `Warning: only ${flag} ends with "/", so "/app/a" becomes "${key}"\n`;
-    expect(await runCli(argv, new KeyStore().client, { stdin: '/app/a: 1' })).toMatchObject({
-      code: 0,
-      out: `+ ${key}\n+ 1 ~ 0 = 0\n`,
-      err: `${warning}/app/a becomes ${key}\n`,
-    });
+    const { code, out, err } = await runCli(argv, new KeyStore().client, { stdin: '/app/a: 1' });
+    expect({ code, out }).toEqual({ code: 0, out: `+ ${key}\n+ 1 ~ 0 = 0\n` });
+    expect(err.replace(/ {2}hint: .*\n/, '')).toBe(`${warning}/app/a becomes ${key}\n`);
+    expect(err.includes('hint: ')).toBe(key.includes('//'));
   });
 
   it('import --dry-run shows that a nested map becomes one value, without showing the value', async () => {

@@ -38,6 +38,7 @@ const matrix: readonly [readonly PrinterMethod[], readonly Format[]][] = [
   [endpoints, ['protobuf']],
   [['endpointColumns'], ['protobuf']],
   [files, ['protobuf']],
+  [['shortStatus'], ['fields', 'json', 'protobuf', 'simple', 'yaml']],
   [['alarm'], []],
   [['report'], ['fields', 'protobuf']],
   [transitions, ['fields']],

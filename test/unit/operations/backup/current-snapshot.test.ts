@@ -86,7 +86,10 @@ it('snapshot save removes no backup if only one of several endpoints answers', a
 
 it('snapshot save removes no backup during a CORRUPT alarm on etcd 3.3', async () => {
   Object.assign(bench, { version: '3.3.15', alarms: [{ memberID: 9n, alarm: 2 }] });
-  expect(await bench.save('a=1 a=2', 1)).toMatchObject(nothingRemoved('CORRUPT alarm'));
+  await expect(bench.save('a=1 a=2', 1)).rejects.toMatchObject({
+    reason: 'outdated',
+    saved: { removed: [], warnings: [expect.stringContaining('CORRUPT alarm')] },
+  });
 });
 
 it('snapshot save gives no warning if a concurrent run replaces the previous backup while that backup is being read', async () => {

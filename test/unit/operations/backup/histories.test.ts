@@ -159,9 +159,9 @@ it('backup rotation keeps backups that it has no permission to read', async () =
 it('backup rotation removes nothing during a CORRUPT alarm', async () => {
   await bench.save('a=1');
   bench.statusErrors = ['memberID:9 alarm:CORRUPT'];
-  expect(await bench.save('a=1 a=2', 1)).toMatchObject({
-    removed: [],
-    warnings: [expect.stringContaining('CORRUPT alarm'), 'no older snapshot was removed'],
+  await expect(bench.save('a=1 a=2', 1)).rejects.toMatchObject({
+    reason: 'outdated',
+    saved: { removed: [], warnings: [expect.stringContaining('CORRUPT alarm')] },
   });
   expect(bench.names()).toEqual(['r2', 'r3']);
 });
