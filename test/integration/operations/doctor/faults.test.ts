@@ -49,7 +49,8 @@ describe.skipIf(release === undefined)(`beside etcd ${release?.version} with cer
     expect(healthy.exitCode).toBe(0);
     // The certificates of these tests expire in 30 days, but that is their whole lifetime.
     expect(String(healthy.stdout)).not.toMatch(/^WARN/m);
-    expect(String(healthy.stdout)).toContain(allWell);
+    // A release that is not the newest of its series gets advice, and `versions` is then not in the line.
+    expect(String(healthy.stdout).replace(' versions,', '')).toContain(allWell.replace(' versions,', ''));
 
     cluster.members[1]?.pause();
     const hanging = await doctor(...flags);
