@@ -9,12 +9,13 @@
 export { type DataDirPaths, dataDirPaths } from '../../storage/schema/index.ts';
 export { backUpDataDir } from './backup/backup.ts';
 export { compact, type Compacted, type CompactOptions } from './compact/compact.ts';
-export { findDatabaseGap } from './database-gap.ts';
+export { findDatabaseGap, findDatabaseLead } from './database-gap.ts';
 export { type Inspection, inspectDataDirs, type Inspections } from './inspect/inspect.ts';
 export { type ListedEntry, listEntries } from './log/list.ts';
 export { readV2Keys } from './log/v2-store.ts';
 export type { Doubt, Salvaged, SalvageOptions } from './salvage/result.ts';
 export { salvage } from './salvage/salvage.ts';
+export { openStoredHistory } from './stored-history.ts';
 export { readStoredAlarms, readStoredIdentity, readStoredMembers } from './stored-member.ts';
 export { hasStoredKeys, readFoundingTime } from './stored-origin.ts';
 export { readStoredState } from './upgrade/stored-state.ts';

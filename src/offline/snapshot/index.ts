@@ -23,6 +23,7 @@ export { changeAt, eachChange } from './read/each-change.ts';
 export { eachRecord } from './read/each-record.ts';
 export { groupKeys, groupKeysBy, type GroupOptions, type KeyGroup, prefixLength } from './read/key-groups.ts';
 export { canCountersFollow, canFollow, type Lineage, lineage } from './read/lineage.ts';
+export type { KeyState, StoredHistory } from './read/lineage.ts';
 export { readDatabase, withDatabase } from './read/position.ts';
 export { type Identity, identityOf } from './read/identity.ts';
 export { hasLiveKeys } from './read/live-keys.ts';

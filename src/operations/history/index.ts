@@ -3,6 +3,7 @@
  * cluster. `PastReader` chooses how the past of a cluster is read.
  */
 export type { HistoryOptions, KeyHistory } from './collector.ts';
+export { type Containment, measureContainment } from './containment.ts';
 export { extendHistory, readHistory } from './from-cluster.ts';
 export { readSnapshotHistory } from './from-snapshot.ts';
 export { watchRoute } from './watch-route.ts';

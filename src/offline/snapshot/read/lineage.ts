@@ -3,6 +3,7 @@
  * keeps its cluster ID and reuses revisions. So these functions check properties that hold as long as a cluster is
  * neither restored nor wiped.
  */
+import type { KeyValue } from '../../../protocol/wire/index.ts';
 import type { Database } from '../../../storage/bbolt/index.ts';
 import { AUTH, decodeUint64, encodeRevisionKey, KEY_BUCKET, RevisionKey } from '../../../storage/schema/index.ts';
 import { revisionBounds } from '../verify/revision-bounds.ts';
@@ -117,4 +118,30 @@ export async function lineage(older: Database, newer: Database, signal?: AbortSi
     if (survivors.get(live.key.toString('latin1')) === createRevision && --unmatched === 0) return 'same';
   }
   return unmatched === 0 ? 'possible' : 'other';
+}
+
+/** A key at some revision. */
+export interface KeyState {
+  readonly key: Uint8Array;
+  /** Undefined if the key's last change was its deletion. */
+  readonly pair: KeyValue | undefined;
+}
+
+/** The committed history in a member's database and log, for a comparison with a cluster. */
+export interface StoredHistory extends Disposable {
+  /** The last state that can be read. Undefined if the files have neither a database nor the whole log. */
+  readonly position: DatabasePosition | undefined;
+  /** The highest index that the log shows to be committed. A killed leader's later entries may never have been. */
+  readonly commit: bigint;
+  readonly keyCount: number;
+  /** Whether `position` has all committed writes that the files hold, and no damage makes any of them doubtful. */
+  readonly isWhole: boolean;
+  /** Whether the member has data that no sample shows: keys of the v2 API, or users and no keys. */
+  readonly hasOtherData: boolean;
+  /** Why etcd would not start safely on these files, in the words of `inspect`. */
+  readonly damage: string | undefined;
+  /** Returns some permanent keys of all ages, and then the keys of the last writes up to a revision. */
+  sampleAt(revision: bigint): KeyState[];
+  /** Undefined if the key does not exist at `position`. */
+  createRevisionOf(key: Uint8Array): bigint | undefined;
 }

@@ -1,0 +1,97 @@
+/** Whether a cluster contains the history of a member's files. test/slow/doctor/histories asks that on real etcd. */
+import { expect, it } from 'vitest';
+import { openStoredHistory } from '../../../../src/offline/rescue/index.ts';
+import { measureContainment } from '../../../../src/operations/history/index.ts';
+import { dataDirPaths } from '../../../../src/storage/schema/index.ts';
+import type { MemoryFiles } from '../../../support/fakes/memory-files.ts';
+import { DB, dependenciesOf, Log, put } from '../../offline/rescue/fixture.ts';
+import { FakeStore } from './fake-store.ts';
+
+/** The log of one of three members, which has committed /k/a, /k/b and /k/c at index 6 and revision 4. */
+const memberLog = (): Log =>
+  new Log({ members: 3n }).add(put('/k/a', '1'), put('/k/b', '1'), put('/k/c', '1')).commit();
+
+const SHARED = ['/k/a=1', '/k/b=1', '/k/c=1'];
+
+interface Cluster {
+  readonly writes: readonly string[];
+  readonly isCompacted?: boolean;
+  readonly raftIndex?: bigint;
+  readonly raftTerm?: bigint;
+  readonly dbSize?: bigint;
+}
+
+async function measure({ writes, isCompacted, ...status }: Cluster, files: MemoryFiles = memberLog().files()) {
+  const store = new FakeStore().write(...writes);
+  if (isCompacted) store.compacted = store.revision;
+  const maintenance = { status: { version: '3.3.15', raftIndex: 100n, raftTerm: 2n, ...status } };
+  using history = await openStoredHistory(dependenciesOf(files), dataDirPaths('/data'));
+  const { answer, ahead } = await measureContainment(store.access({ maintenance }), ['127.0.0.1:1'], history);
+  return ahead === undefined ? answer : `${answer}, ${ahead} ahead`;
+}
+
+it.each<[string, string, Cluster]>([
+  ['has the same writes', 'contains', { writes: SHARED, raftIndex: 6n }],
+  ['has changed and deleted the keys since', 'contains', { writes: [...SHARED, '/k/a=2', '/k/b /k/c'] }],
+  ['has compacted at the revision of the member', 'contains', { writes: SHARED, isCompacted: true }],
+  ['lacks the last write', 'lacks, member ahead', { writes: SHARED.slice(0, 2) }],
+  ['has no keys', 'lacks, member ahead', { writes: [] }],
+  ['has another value at the same revision', 'lacks', { writes: ['/k/a=1', '/k/b=1', '/k/c=2', '/k/d=1'] }],
+  ['has written the same value later', 'lacks', { writes: ['/k/a=1', '/k/b=1', '/k/d=1', '/k/c=1'] }],
+  ['has all writes, and a new log', 'lacks, cluster ahead', { writes: [...SHARED, '/k/d=1'], raftIndex: 6n }],
+  ['has all writes, and a lower term', 'lacks', { writes: SHARED, raftTerm: 1n }],
+  ['has compacted later', 'not-contradicted', { writes: [...SHARED, '/k/c', '/k/d=1'], isCompacted: true }],
+  ['has compacted, and has none of the keys', 'lacks', { writes: [...SHARED, '/k/a /k/b /k/c'], isCompacted: true }],
+  [
+    'has compacted, and has created a key at another revision',
+    'lacks',
+    { writes: ['/k/a=1', '/k/c=1', '/k/b=1', '/k/d=1'], isCompacted: true },
+  ],
+  [
+    'has compacted, and has an old key that the member lacks',
+    'lacks',
+    { writes: ['/k/a=1', '/k/b=1', '/other=1', '/k/d=1'], isCompacted: true },
+  ],
+  [
+    'is large, has compacted, and has an old key beside the keys of the member',
+    'lacks',
+    { writes: ['/k/a=1', '/k/b=1', '/k/x=1', '/k/d=1'], isCompacted: true, dbSize: 2n ** 31n },
+  ],
+])('the answer for a cluster that %s is "%s"', async (_, expected, cluster) => {
+  expect(await measure(cluster)).toBe(expected);
+});
+
+it('an entry that was never committed does not count', async () => {
+  expect(await measure({ writes: [...SHARED, '/k/e=1'] }, memberLog().add(put('/k/d', '1')).files())).toBe('contains');
+});
+
+it('the writes that are only in the log count', async () => {
+  const log = memberLog();
+  const database = await log.database();
+  const files = log.add(put('/k/d', '1')).commit().files();
+  files.put(DB, database);
+  expect(await measure({ writes: SHARED }, files)).toBe('lacks, member ahead');
+});
+
+it('keys of the v2 API are never known to be contained', async () => {
+  const files = memberLog().addV2({ Method: 'PUT', Path: '/1/key', Val: 'value' }).commit().files();
+  expect(await measure({ writes: SHARED }, files)).toBe('not-contradicted');
+});
+
+it.each([
+  [100n, 'not-contradicted'],
+  [5n, 'lacks'],
+])('if the database is lost, only the index %s of the cluster is compared', async (raftIndex, expected) => {
+  const files = new Log({ members: 3n }).restored().add(put('/k/a'), put('/k/b'), put('/k/c')).commit().files();
+  expect(await measure({ writes: SHARED, raftIndex }, files)).toBe(expected);
+});
+
+it('members that are at different revisions after linearizable reads are no cluster to compare with', async () => {
+  const [ahead, behind] = [new FakeStore().write(...SHARED).access(), new FakeStore().write('/k/a=1').access()];
+  const access = {
+    ...ahead,
+    connect: (changes: { endpoints?: readonly string[] }) => (changes.endpoints?.[0] === 'a' ? ahead : behind).client(),
+  };
+  using history = await openStoredHistory(dependenciesOf(memberLog().files()), dataDirPaths('/data'));
+  await expect(measureContainment(access, ['a', 'b'], history)).rejects.toThrow('different data');
+});
