@@ -6,12 +6,12 @@ import {
   type AnsweringMember,
   isDenied,
   type MetricsDependencies,
-  metricValue,
   requestFailure,
   withMetrics,
 } from '../cluster/index.ts';
 import { isHarmful, mostIn, mostOf } from '../history/watch-cost.ts';
 import { type Compaction, readCompaction } from './compaction.ts';
+import { keysInMetrics, MAX_LISTED_KEYS } from './key-count.ts';
 import { readRecentWrites, type RecentWrites, recordSize } from './recent-writes.ts';
 
 /** Describes which data fills the used part of a database file. */
@@ -40,6 +40,7 @@ const LARGE_SHARE = 1 / 3;
 /**
  * @param state a voting member
  * @param samples the member's metrics, or an empty list if they cannot be read
+ * @param sparesWrites whether to read no keys if that would hold up the writes of other clients
  * @throws ClientError if the member does not answer, or the user may not read the keys
  */
 export async function explainGrowth(
@@ -47,14 +48,18 @@ export async function explainGrowth(
   state: AnsweringMember,
   samples: readonly Sample[],
   now: Date,
+  sparesWrites = false,
 ): Promise<Growth> {
   const { header, dbSize, dbSizeInUse = dbSize } = withMetrics(state.status, samples);
   const inUse = Number(dbSizeInUse);
   const compaction = await readCompaction(deps, state, samples, now);
   // An empty database is at revision 1.
   const revisions = Math.max(0, Number(header?.revision ?? 0n) - Math.max(1, Number(compaction.revision)));
+  const listed = keysInMetrics(samples);
+  if (sparesWrites && listed !== undefined && listed > MAX_LISTED_KEYS)
+    return fromCounters(compaction, revisions, listed);
   const writes = revisions > 0 ? await sampleWrites(deps, state, revisions, inUse) : undefined;
-  const keys = metricValue(samples, 'etcd_debugging_mvcc_keys_total') ?? Number((await readKeys(deps, state, 1)).count);
+  const keys = listed ?? Number((await readKeys(deps, state, 1)).count);
   const facts = { compaction, revisions, keys, busiest: writes?.busiest };
   if ((writes?.historyBytesPerRevision ?? 0) * revisions >= LARGE_SHARE * inUse) return { ...facts, holds: 'history' };
   // The latest writes may not be typical of a long history, so also sample the current keys.
@@ -65,6 +70,13 @@ export async function explainGrowth(
   if (!compaction.isAutomatic && revisions >= 2 * keys) return { ...facts, holds: 'history' };
   // If the sample did not cover all keys, the large keys may be among the rest.
   return { ...facts, holds: kvs.length < keys ? 'keys' : 'freed-pages' };
+}
+
+/** Takes each revision for one write, and all records for equally large. The first write of a key is no history. */
+function fromCounters(compaction: Compaction, revisions: number, keys: number): Growth {
+  const rewrites = compaction.revision > 0n ? revisions : revisions - keys;
+  const holds = rewrites >= LARGE_SHARE * (rewrites + keys) ? 'history' : 'keys';
+  return { holds, compaction, revisions, keys, busiest: undefined };
 }
 
 /**

@@ -2,3 +2,4 @@
 export { compactionFix, writerFix, writerText } from './advice.ts';
 export { explainGrowth, type Growth } from './cause.ts';
 export { isCompactedRegularly, uptimeHours } from './compaction.ts';
+export { countKeys, MAX_LISTED_KEYS } from './key-count.ts';

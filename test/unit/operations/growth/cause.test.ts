@@ -61,7 +61,10 @@ function memberWith(database: Database) {
   } as unknown as MetricsDependencies;
   const { usedBytes = 1_000_000n, fileBytes = usedBytes } = database;
   const state = { ...up(1, { dbSize: fileBytes, dbSizeInUse: usedBytes }), client };
-  return { growth: () => explainGrowth(deps, state, samples, new Date()), outlook: () => findOutlook(deps, [state]) };
+  return {
+    growth: (sparesWrites?: boolean) => explainGrowth(deps, state, samples, new Date(), sparesWrites),
+    outlook: () => findOutlook(deps, [state]),
+  };
 }
 
 const retention = ['--auto-compaction-retention=1h'];
@@ -174,4 +177,10 @@ it('in a large database, the sample of writes meets a burst behind small writes 
   const { busiest } = await memberWith({ write, usedBytes: 30_000_000n }).growth();
   expect(Buffer.from(busiest!).toString()).toBe('burst');
   expect(Math.min(...sampled)).toBeGreaterThan(470 - 15);
+});
+
+it('a store with very many keys is judged by its counters alone if writes are to be spared', async () => {
+  const member = memberWith({ metrics: 'etcd_debugging_mvcc_keys_total 50001' });
+  expect(await member.growth(false)).toMatchObject({ holds: 'history', busiest: Buffer.from('a') });
+  expect(await member.growth(true)).toMatchObject({ holds: 'keys', keys: 50_001, busiest: undefined });
 });
