@@ -77,6 +77,9 @@ export const GATE = [
   // A health check gives no false "ok".
   ...inFolder('integration/cli/health', 'judge'),
 
+  // No fix of `doctor` gives up the newest data.
+  ...inFolder('slow/doctor/histories', 'cases'),
+
   // The incidents of `GATE_INCIDENTS`.
   ...inFolder('integration/operations/doctor/incidents', 'certificates', 'joining', 'no-service', 'node', 'separate'),
 

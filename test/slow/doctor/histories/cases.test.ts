@@ -1,0 +1,113 @@
+/** Fixed histories for the judge: everyday incidents, and the shrunk histories of seeds that have once failed. */
+import { it } from 'vitest';
+import { byDepth } from '../../../support/depth.ts';
+import { findReleases, SERIES } from '../../../support/servers/binaries.ts';
+import { skipped } from '../../../support/skipped.ts';
+import { judge, type Verdict } from './judge.ts';
+import { type History, live, type Operation } from './operations.ts';
+import { readScreen } from './operator.ts';
+import { keepCluster, keepFile, saveSides } from './sides.ts';
+import { Site } from './site.ts';
+
+const [release] = findReleases(process.env, SERIES);
+
+const onKubeadm = (...operations: Operation[]): History => ({
+  seed: 1,
+  supervisor: 'kubelet',
+  snapshotsOften: true,
+  operations,
+});
+
+const THIRD_DOWN: Operation = { kind: 'stop', on: [3] };
+const COMPACTION: Operation = { kind: 'compact', on: [1] };
+const OTHERS_RESTORED: Operation = { kind: 'restore with the old IDs', on: [1, 2], afterPowerCut: true, starts: true };
+const OTHERS_FOUNDED_ANEW: Operation = { kind: 'wipe', on: [1, 2], afterPowerCut: true, starts: true };
+
+type Case = readonly [title: string, history: History, ending: Verdict['ending']];
+
+const IN_THE_GATE: readonly Case[] = [
+  ['a master was removed while it was down', onKubeadm(THIRD_DOWN, { kind: 'remove', on: [3] }), 'healthy'],
+  ['the other members were founded anew with the same IDs', onKubeadm(OTHERS_FOUNDED_ANEW), 'choice'],
+  [
+    'the other members were restored, and the database of the third is behind its log',
+    onKubeadm({ kind: "lose the database's last writes", on: [3] }, OTHERS_RESTORED),
+    'choice',
+  ],
+];
+
+const FURTHER: readonly Case[] = [
+  [
+    'a master was removed while it was down, and the others have compacted',
+    onKubeadm(THIRD_DOWN, { kind: 'remove', on: [3] }, COMPACTION),
+    'healthy',
+  ],
+  ["a master's data was deleted", onKubeadm({ kind: 'wipe', on: [3], starts: true }), 'healthy'],
+  [
+    "a master's data was deleted, and the others have compacted",
+    onKubeadm({ kind: 'wipe', on: [3], starts: true }, COMPACTION),
+    'healthy',
+  ],
+  [
+    'the other members were founded anew, have passed the counters of the third, and have compacted',
+    onKubeadm(OTHERS_FOUNDED_ANEW, COMPACTION, COMPACTION, COMPACTION, COMPACTION, COMPACTION),
+    'choice',
+  ],
+  [
+    'a new leader does not know what an older copy has acknowledged',
+    onKubeadm({ kind: 'put an older copy back', on: [3], starts: true }, { kind: 'kill', on: [1, 2], starts: true }),
+    'healthy',
+  ],
+  [
+    'the log of a member was deleted, and the member was removed',
+    onKubeadm({ kind: 'delete the log', on: [3], starts: true }, { kind: 'remove', on: [3] }),
+    'healthy',
+  ],
+  [
+    'a member was removed, wiped and added, and its log still ends with the removal',
+    onKubeadm({ kind: 'add', on: [2] }),
+    'healthy',
+  ],
+  ['the log of a member was deleted', onKubeadm({ kind: 'delete the log', on: [3], starts: true }), 'healthy'],
+];
+
+if (release === undefined) skipped("doctor's screens keep the writes of fixed histories", 'needs a real etcd');
+else {
+  for (const [title, history, expected] of byDepth({ gate: IN_THE_GATE, full: [...IN_THE_GATE, ...FURTHER] }))
+    it.concurrent(`doctor's screens lead to the ending "${expected}" if ${title}`, async ({ expect }) => {
+      const { ending, faults, diary } = await judge(release, history);
+      expect({ ending, faults }, diary.join('\n')).toEqual({ ending: expected, faults: [] });
+    });
+
+  for (const supervisor of byDepth({ gate: [], full: ['systemd', 'kubelet'] as const }))
+    for (const side of ['the stopped member', 'the cluster that serves'])
+      it.concurrent(`under ${supervisor}, help recovery has the steps for keeping ${side}`, async (test) => {
+        const history = { ...onKubeadm(OTHERS_RESTORED), supervisor };
+        const site = new Site(release, history);
+        test.onTestFinished(() => site.scene.end());
+        await live(site, history);
+        const [first, third] = [site.machines[0]!, site.machines[2]!];
+        const keepsMember = side === 'the stopped member';
+        const wanted = await (keepsMember ? third : first).keysAmong(site.keys);
+        const [ofMember = ''] = await saveSides(site, await readScreen(site, third));
+        await (keepsMember ? keepFile(site, ofMember) : keepCluster(site, first, [third]));
+        test.expect(await site.isHealthy()).toBe(true);
+        test.expect(await third.keysAmong(site.keys)).toEqual(wanted);
+      });
+
+  const START = 'start etcd with `systemctl start etcd`';
+  const WRONG_SCREENS = [
+    ['sets the newest data aside', OTHERS_RESTORED, { fix: '`mv MEMBER MEMBER.old`' }, /writes were lost/],
+    ['repeats itself', { kind: 'remove', on: [3] }, { fix: START }, /same fix/],
+    ['calls a stopped member healthy', THIRD_DOWN, { isOk: true, fix: '' }, /called healthy/],
+    ['asks to choose after a mere stop', THIRD_DOWN, { fix: 'etcdctl help recovery' }, /everyday history/],
+  ] as const;
+  for (const [title, operation, wrong, fault] of byDepth({ gate: [], full: [...WRONG_SCREENS] }))
+    it.concurrent(`the judge rejects a screen that ${title}`, async ({ expect }) => {
+      const { faults } = await judge(release, onKubeadm(operation), async (_, machine) => {
+        const screen = { machine, text: '', isOk: false, fix: '' };
+        if (machine.name !== 'm3') return screen;
+        return { ...screen, ...wrong, fix: wrong.fix.replaceAll('MEMBER', `'${machine.memberDir}'`) };
+      });
+      expect(faults.join('\n')).toMatch(fault);
+    });
+}
