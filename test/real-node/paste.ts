@@ -43,7 +43,7 @@ export async function recoverySteps(node: RealNode, { user, sudo }: Operator) {
     .split(/^\d\. /m)
     .map((step) => indentedLines(step, 5).filter((line) => !line.startsWith('--peer')));
   // The tests return to this snapshot as a backup, for which the help has the name now.db.
-  const save = precaution.replace('running.db', 'now.db');
+  const save = precaution.replace(/running-\w+\.db/, 'now.db');
   return { save, salvage, stop, restore: restore.join('\n'), start };
 }
 

@@ -585,6 +585,13 @@ export const rules = {
     threshold: { count: 2 },
     per: 'peer',
   },
+  // A leader tries twice a second. The other errors only mean that the lease or the leadership has gone meanwhile.
+  'revoke-failed': {
+    pattern: /^failed to revoke(?!.*(?:lease not found|context canceled|server stopped|leader|too many requests))/,
+    code: 'leases-not-expiring',
+    effect: 'symptom',
+    threshold: { count: 10, minSpanMs: 5000 },
+  },
 
   // Warnings of ordinary starts, restarts, joins, upgrades and clients.
   'membership-change': {

@@ -65,6 +65,7 @@ export type FindingCode =
   | 'learner-ready'
   | 'learner-unreachable'
   | 'learner-without-leader'
+  | 'leases-not-expiring'
   | 'log-not-understood'
   | 'many-leases'
   | 'many-open-files'

@@ -20,8 +20,14 @@ interface ChangeStep {
   readonly changes: 'data' | 'membership';
 }
 
+/** The facts about the sides between which the operator has to choose. Each row gets a line of its own. */
+interface RowsStep {
+  readonly kind: 'rows';
+  readonly rows: readonly string[];
+}
+
 export type Step =
-  ControlStep | EditStep | CommandStep | ChangeStep | { readonly kind: 'restore'; readonly text: Advice };
+  ControlStep | EditStep | CommandStep | ChangeStep | RowsStep | { readonly kind: 'restore'; readonly text: Advice };
 
 /** `screen` is the short report on a terminal. `local` means that doctor has just examined the member's own host. */
 type Occasion = 'screen' | 'local';
@@ -151,31 +157,32 @@ export const openFlagsOf = (fix: Fix | undefined): string[] =>
 /** Prints advice. The caller of `doctor` gives this function, because only the caller knows how commands connect. */
 export type PrintAdvice = (value: Advice) => readonly Span[];
 
-/** What is printed: advice, or an item in a list of edits. */
-type Piece = AdvicePart | { readonly kind: 'item'; readonly text: string };
+/** What is printed: advice, or an item in a list of edits or rows. */
+type Piece = AdvicePart | { readonly kind: 'item'; readonly text: string; readonly line: 'edit' | 'text' };
+
+const itemsOf = (list: readonly string[], line: 'edit' | 'text'): Piece[] =>
+  list.map((text, at) => ({ kind: 'item', text: `(${at + 1}) ${text}`, line }));
 
 function piecesOf(part: Part): readonly Piece[] {
   if (typeof part === 'string' || part.kind === 'command' || part.kind === 'flags' || part.kind === 'choice')
     return [part];
   if (part.kind === 'way-out') return ['; ', ...partsOf(part.text).flatMap(piecesOf)];
+  if (part.kind === 'rows') return itemsOf(part.rows, 'text');
   if (part.kind !== 'edit') return partsOf(part.text).flatMap(piecesOf);
-  return [
-    ...adviceParts(part.text),
-    ...(part.list ?? []).map((text, at) => ({ kind: 'item', text: `(${at + 1}) ${text}` }) as const),
-  ];
+  return [...adviceParts(part.text), ...itemsOf(part.list ?? [], 'edit')];
 }
 
-type Printed = Span & { readonly isItem?: true };
+type Printed = Span & { readonly line?: 'edit' | 'text' };
 
 const printed = (parts: readonly Part[], print: PrintAdvice): Printed[] =>
   parts
     .flatMap(piecesOf)
     .flatMap((piece) =>
-      typeof piece === 'object' && piece.kind === 'item' ? { text: piece.text, isItem: true } : print(piece),
+      typeof piece === 'object' && piece.kind === 'item' ? { text: piece.text, line: piece.line } : print(piece),
     );
 
-function textOf({ text, command, isItem }: Printed, at: number, all: readonly Printed[]): string {
-  if (isItem) return ` ${text}`;
+function textOf({ text, command, line }: Printed, at: number, all: readonly Printed[]): string {
+  if (line) return ` ${text}`;
   // A full stop would be copied as a part of the command.
   return command !== undefined && all[at + 1]?.text.startsWith('.') ? `\`${command.line}\`` : text;
 }
@@ -189,8 +196,8 @@ export function fixLines(fix: Fix, print: PrintAdvice, occasions: readonly Occas
   const lines: FixLine[] = [];
   const prose: Span[] = [];
   for (const piece of printed(partsOf(fix, occasions), print)) {
-    const { text, command, isItem } = piece;
-    if (isItem) lines.push(...proseLine(prose.splice(0)), { kind: 'edit', text });
+    const { text, command, line } = piece;
+    if (line) lines.push(...proseLine(prose.splice(0)), { kind: line, text });
     // The line break takes the place of the punctuation after a command or a list.
     else if (command === undefined) prose.push({ text: prose.length === 0 ? text.replace(/^[;,.] /, '') : text });
     else if (command.form === 'inline') prose.push(piece);

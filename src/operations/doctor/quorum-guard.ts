@@ -11,7 +11,8 @@ import type { Found } from './ranking.ts';
 import type { CheckName } from './report.ts';
 
 /** An alarm is an outage of its own, and the other checks find faults of clients. */
-const EXEMPT_CHECKS: readonly CheckName[] = ['alarms', 'leases', 'watchers', 'objects'];
+const EXEMPT_CHECKS: readonly CheckName[] = ['alarms', 'watchers', 'objects'];
+const OF_CLIENTS: readonly FindingCode[] = ['leaked-leases', 'many-leases'];
 /** These fixes only lead to the missing voter, or decide which cluster it belongs to. */
 const EXEMPT_CODES: readonly FindingCode[] = ['separate-clusters', 'wrong-cluster', 'even-voters', 'read-failed'];
 /** Such a fault of one voter can shut out another voter, which then never returns without the fix. */
@@ -25,7 +26,8 @@ const SHUTS_OUT: readonly FindingCode[] = [
 /** Most fixes need a restart even if they do not say so. So a fix has to wait unless it is known to be exempt. */
 export async function guarded(facts: Facts, found: Found): Promise<Found> {
   const { fix, subject, check, code, cause, level } = found;
-  if (fix === undefined || EXEMPT_CHECKS.includes(check) || EXEMPT_CODES.includes(code)) return found;
+  if (fix === undefined || EXEMPT_CHECKS.includes(check) || [...OF_CLIENTS, ...EXEMPT_CODES].includes(code))
+    return found;
   const [voters, missing] = await Promise.all([voterStates(facts), missingVoters(facts)]);
   if (missing.length === 0 || missing.some(({ member }) => isSameSubject(member, subject))) return found;
   if (level === 'fail' && SHUTS_OUT.includes(code) && missing.some(({ mayRun }) => mayRun)) return found;

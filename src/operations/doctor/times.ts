@@ -1,4 +1,5 @@
 /** Times in findings. */
+import { timeInName } from '../../base/index.ts';
 import type { Position } from '../../host/etcd-log/index.ts';
 
 export const timeText = (time: Date): string => time.toISOString().replace(/\.\d+Z$/, 'Z');
@@ -22,3 +23,6 @@ export function sinceStart(hours: number): string {
   if (hours < 1.5) return 'in the hour since it started';
   return `in the ${hours < 48 ? `${Math.round(hours)} hours` : `${Math.round(hours / 24)} days`} since it started`;
 }
+
+/** `snapshot save` does not replace a file with data that it cannot confirm, so each printed file has a new name. */
+export const newFileName = (stem: string, now: Date): string => `${stem}-${timeInName(now)}.db`;

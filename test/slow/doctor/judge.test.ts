@@ -155,8 +155,8 @@ if (oldest === undefined) skipped('no fix gives up the keys of the v2 API', 'nee
 else
   for (const hasV2Keys of [true, false]) {
     const title = hasV2Keys
-      ? 'doctor compares two clusters first, although one of them has only keys of the v2 API'
-      : 'doctor does not compare two clusters if one of them has no keys in either API';
+      ? 'the facts about two clusters name the keys of the v2 API, which their revisions do not show'
+      : 'the facts about two clusters name no keys of the v2 API if there are none';
     it.concurrent(title, async (test) => {
       const scene = new Scene(oldest);
       test.onTestFinished(() => scene.end());
@@ -166,9 +166,7 @@ else
       await first.go('put', 'key', 'value');
       if (hasV2Keys) await fetch(`${second.clientUrl}/v2/keys/service/leader?value=db1`, { method: 'PUT' });
       const { firstFix = '' } = await scene.doctor(endpointsOf(first, second));
-      const [before = '', ...changes] = firstFix.split('data directory away');
-      test.expect(changes, firstFix).not.toEqual([]);
-      test.expect(/snapshot diff.*keys of the v2 API/.test(before), firstFix).toBe(hasV2Keys);
-      test.expect(before.includes('snapshot diff'), firstFix).toBe(hasV2Keys);
+      test.expect(firstFix).toMatch(/revision 1, 0 keys.*help recovery/);
+      test.expect(firstFix.includes('v2 keys'), firstFix).toBe(hasV2Keys);
     });
   }

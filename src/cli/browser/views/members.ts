@@ -16,6 +16,7 @@ const LEVELS = {
   fail: span('FAIL ', 'red'),
   warn: span('WARN ', 'yellow'),
   unknown: span('?    ', 'yellow'),
+  note: span('note ', 'dim'),
   skipped: span('skip ', 'dim'),
 };
 

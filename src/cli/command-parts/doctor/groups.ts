@@ -1,21 +1,29 @@
 /** Joins the findings that several members or checks have in common, for text and tables. */
 import { groupBy, printable } from '../../../base/index.ts';
 import { listSome } from '../../../operations/doctor/lists.ts';
-import { type DoctorReport, type Finding, hasPassed, type Level } from '../../../operations/doctor/report.ts';
+import {
+  type DoctorReport,
+  type Finding,
+  hasPassed,
+  type Level,
+  type Values,
+} from '../../../operations/doctor/report.ts';
 
 /** A finding or skipped check, with all members to which it applies. */
 export interface FindingGroup {
   readonly check: string;
-  readonly level: Level | 'skipped';
+  /** Advice is a note on every screen. Scripts take WARN for a line that fails `--strict`, which advice never does. */
+  readonly level: Level | 'note' | 'skipped';
   readonly code: string;
   readonly members: readonly string[];
   readonly text: string;
   readonly fix?: string | undefined;
   readonly fixLines?: Finding['fixLines'];
-  readonly isAdvice?: boolean | undefined;
   /** The number of findings that the group stands for. */
   readonly count: number;
 }
+
+export const levelOf = ({ level, isAdvice }: Finding): Level | 'note' => (isAdvice ? 'note' : level);
 
 /** Text and tables show this many findings of one kind. JSON has all of them. */
 const MAX_SHOWN = 10;
@@ -31,7 +39,7 @@ export function findingGroups({ findings, results }: DoctorReport): FindingGroup
       return { ...shown, check, level: 'skipped' as const };
     }),
   );
-  const remarks: Remark[] = [...findings, ...skips];
+  const remarks: Remark[] = [...findings.map((each) => ({ ...each, level: levelOf(each) })), ...skips];
   const alike = groupBy(remarks, ({ check, level, text, fix }) => JSON.stringify([check, level, text, fix]));
   const groups = [...alike.values()].map((group): FindingGroup => {
     const [first] = group;
@@ -111,6 +119,32 @@ export const reviewNotes = (report: DoctorReport): Note[] =>
     return { check, level, text: `doctor knows etcd's releases and their faults up to ${day}` };
   });
 
+const FIGURES_OF = ['disk', 'load', 'network'];
+const TIMED: Readonly<Record<string, string>> = {
+  etcd_disk_wal_fsync_duration_seconds: 'syncs of the log',
+  etcd_disk_backend_commit_duration_seconds: 'commits of the database',
+};
+
+function figuresText(values: Values): string | undefined {
+  const { metric, peer, count, p99_above_ms: above, p99_below_ms: below } = values;
+  if (values['requests'] !== undefined)
+    return `${values['slow_requests']} of ${values['requests']} requests were slow, and ${values['late_heartbeats']} heartbeats were late`;
+  if (metric === undefined) return undefined;
+  const what = `${count} ${TIMED[String(metric)] ?? `round trips to ${peer}`}`;
+  return below === undefined ? `1% of ${what} took more than ${above} ms` : `99% of ${what} took at most ${below} ms`;
+}
+
+/** The figures of the disk, the load and the network that give no finding. */
+export const figureNotes = (report: DoctorReport): Note[] =>
+  report.results.flatMap(({ check, measured }) =>
+    (FIGURES_OF.includes(check) ? measured : []).flatMap(({ member, values }): Note | [] => {
+      const text = figuresText(values);
+      return text === undefined
+        ? []
+        : { check, level: passedChecks(report).includes(check) ? 'ok' : 'note', member, text };
+    }),
+  );
+
 /** The checks that have passed, except those that say so in a note. */
 export const silentlyPassed = (report: DoctorReport, notes: readonly Note[]): string[] =>
   passedChecks(report).filter((name) => !notes.some(({ check, level }) => check === name && level === 'ok'));
@@ -136,7 +170,7 @@ export function joinUnknown(groups: readonly FindingGroup[]): FindingGroup[] {
 }
 
 export function summary(groups: readonly { readonly level: string; readonly count: number }[]): string {
-  const count = (wanted: FindingGroup['level'] | 'note', one: string, many: string): string[] => {
+  const count = (wanted: FindingGroup['level'], one: string, many: string): string[] => {
     const total = groups.reduce((sum, group) => sum + (group.level === wanted ? group.count : 0), 0);
     return total === 0 ? [] : [`${total} ${total === 1 ? one : many}`];
   };

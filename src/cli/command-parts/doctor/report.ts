@@ -7,6 +7,7 @@ import type { Report, View } from '../../printers/report.ts';
 import type { Listing } from '../../printers/table/draw.ts';
 import {
   certificateNotes,
+  figureNotes,
   type FindingGroup,
   findingGroups,
   joinUnknown,
@@ -29,7 +30,7 @@ export function doctorReport(report: DoctorReport, screen: ScreenOptions = {}): 
   const notes = [
     ...notesOf(report),
     ...(screen.listsCertificates ? certificateNotes(report) : []),
-    ...(screen.showsAll ? reviewNotes(report) : []),
+    ...(screen.showsAll ? [...figureNotes(report), ...reviewNotes(report)] : []),
   ];
   return {
     lines: (view) => (view.columns === undefined ? pipeLines(report, notes, view) : screenLines(report, view, options)),
@@ -50,7 +51,7 @@ const doctorTable = (report: DoctorReport, notes: readonly Note[]): Listing => (
   ],
 });
 
-const marks: Readonly<Record<FindingGroup['level'], string>> = {
+const marks: Readonly<Record<Exclude<FindingGroup['level'], 'note'>, string>> = {
   fail: 'FAIL',
   warn: 'WARN',
   unknown: '?   ',
@@ -68,12 +69,7 @@ function markOf(level: FindingGroup['level'] | Note['level'], { paint }: View): 
 /** Each finding and each fix is one line, and one more line lists the checks that passed. */
 function* pipeLines(report: DoctorReport, notes: readonly Note[], view: View): Generator<string> {
   const groups = joinUnknown(findingGroups(report));
-  // Scripts take WARN for a line that fails --strict, which advice never does.
-  const marked = groups.map((group) => ({
-    ...group,
-    level: group.isAdvice ? ('note' as const) : group.level,
-    text: sentenceOf(group),
-  }));
+  const marked = groups.map((group) => ({ ...group, text: sentenceOf(group) }));
   const entries = [...marked, ...notes.map((note) => ({ ...note, text: noteText(note), fix: undefined }))];
   const width = Math.max(0, ...entries.map(({ check }) => (check.includes(',') ? 0 : check.length)));
   for (const { level, check, text, fix } of entries) {

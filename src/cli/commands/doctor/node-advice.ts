@@ -1,9 +1,9 @@
 /** Builds the advice on how to reconfigure, stop and start this node's member. */
-import { basename } from 'node:path';
+import { basename, dirname } from 'node:path';
 import { type Advice, inline, joinAdvice, systemCommand } from '../../../base/index.ts';
 import { recordOf } from '../../../ecosystem/distributions/index.ts';
 import type { ClientConfig } from '../../../client/index.ts';
-import { isFlagOfEtcd, localNode } from '../../../host/machine/examine/index.ts';
+import { isFlagOfEtcd, localNode, manifestFolders } from '../../../host/machine/examine/index.ts';
 import type { Edits, EditStep, LocalNode, NodeAdvice } from '../../../host/machine/facts/index.ts';
 import type { DefinitionAdvice } from '../../../ecosystem/upgrade/index.ts';
 import {
@@ -68,8 +68,14 @@ function controls(local: LocalMember, definition: MemberDefinition) {
   if (control === undefined) return { stop: 'stop etcd', start: 'start etcd', restart: 'restart etcd' };
   if (control.kind === 'manifest') {
     const { file } = control;
+    const { active, stopped } = manifestFolders(local.root);
+    if (dirname(file) === stopped) {
+      const start = joinAdvice(['move its manifest back with ', inline(systemCommand('mv', file, active))]);
+      return { stop: 'check that etcd has exited', start, restart: start };
+    }
     return {
-      stop: `stop etcd by moving ${file} out of its folder`,
+      // `--local` still finds the manifest in that folder, so a later run of doctor can go on.
+      stop: `stop etcd by moving ${file} to ${stopped}/`,
       start: `let the kubelet start etcd (the kubelet must be running, and ${basename(file)} must be in its manifests folder)`,
       restart: `restart etcd by moving ${file} out of its folder, and moving it back once etcd has exited`,
     };

@@ -1,3 +1,4 @@
+import { join } from 'node:path';
 import { mapAdvice, stepByStep } from '../../../base/advice/advice.ts';
 import {
   advice,
@@ -10,6 +11,7 @@ import {
   joinAdvice,
   printable,
   systemCommand,
+  timeInName,
   warning,
   withPrefix,
 } from '../../../base/index.ts';
@@ -73,13 +75,14 @@ function recovery(tool: string, run: Run): string {
     typeof part === 'object' && part.kind === 'command' ? inline(part) : part,
   );
   const newHost = advice`If a host was installed again, and lacks etcd's settings: ${inSentences}.`;
-  const page = advice`Recover a cluster that has lost its quorum
+  const time = timeInName(new Date());
+  const page = advice`Recover a cluster that has lost its quorum, or keep one of two sides
 
 ${paragraph('', `while half or more of the voting members are down, the others accept no writes and no linearizable reads. First ${START_FIRST}. On each host, this says why its member is down:`)}
 
      ${etcdctl`doctor`}
 
-${paragraph('', `follow the steps below only ${IF_LOST}. To return to a backup, follow them too, but use the backup as now.db in place of step 3.`)}
+${paragraph('', `follow the steps below only ${IF_LOST}. To return to a backup, follow them too, but use the backup as now.db in place of step 3. If doctor has told you to choose a side, begin at "Keep one of two sides" below.`)}
 
 ${withPrefix(origin(tool, installation))}
 
@@ -90,7 +93,7 @@ ${paragraph('1. ', `${ENSURE_OFF}. A timeout proves nothing, so look at their ho
    Go on even if this line fails: it may keep a file that it cannot prove to have all writes, and a member
    that was restarted without a quorum answers nobody.
 
-     ${chain(etcdctl`member list --consistency=s --command-timeout=5s`, etcdctl`snapshot save running.db`)}
+     ${chain(etcdctl`member list --consistency=s --command-timeout=5s`, etcdctl`snapshot save running-${time}.db`)}
 
    On Kubernetes, move the files of kube-apiserver, kube-controller-manager, kube-scheduler and etcd out of
    the kubelet's folder of manifests.${block(supervision?.stop ?? [])}
@@ -136,8 +139,50 @@ Writes that the chosen member had not received are lost. The revision is raised 
 history before it is compacted, so that watching clients, such as Kubernetes controllers, read everything again.
 The restore prints where it keeps the old data: delete that data when the cluster works, unless the restore has
 warned about keys of the v2 API. No snapshot has these keys, so the old data is their only copy.
-`;
+
+${keepOneSide(member, etcdctl, supervision?.stop ?? [], time)}`;
   return adviser.text(page);
+}
+
+/** @param stop the commands that stop this node's member */
+function keepOneSide(
+  member: Installation['main'],
+  etcdctl: typeof etcdutl,
+  stop: readonly Advice[],
+  time: string,
+): Advice {
+  const [dataDir, walDir] = [member?.dataDir ?? 'DATA-DIR', member?.definition.walDir];
+  const memberDir = join(dataDir, 'member');
+  const folders = [memberDir, ...(walDir === undefined || walDir.startsWith(`${memberDir}/`) ? [] : [walDir])];
+  const setAside = chain(...folders.map((folder) => systemCommand('mv', folder, `${folder}.old-${time}`)));
+  return advice`Keep one of two sides
+
+After a restore, a new start or --force-new-cluster, hosts can have different histories, which nothing can
+merge. Stop the clients, and save each side with the commands that doctor has printed. A higher revision
+does not prove that a side has the other side's writes. This shows the keys in which two sides differ:
+
+     ${etcdutl`snapshot diff SIDE1.db SIDE2.db`}
+
+To keep the side of a stopped member, or of a cluster without a quorum, or if each host runs alone, take
+that side's file as now.db. Follow steps 2, 4 and 5 on the hosts of all sides. If the file does not list
+exactly your hosts, correct that with --peer in step 4.
+
+To keep a cluster that serves, leave its members running:
+
+a. Stop etcd on all other hosts first, because together they could revive their own cluster. On Kubernetes,
+   move the manifests of the control plane too, as in step 2.${block(stop)}
+
+b. On each of these hosts, set the member's data aside, with its --wal-dir if it has one. Keep these files
+   until you are sure. The data directory itself stays, because etcd's user may be unable to create it.
+
+     ${setAside}
+
+c. On one host at a time, follow the steps that this prints. URL is a client URL of the cluster that stays.
+
+     ${etcdctl`doctor --only-endpoints=URL`}
+
+   On Kubernetes, then move the other manifests back, and restart the kubelet, as in step 5.
+`;
 }
 
 /** Says whose name and directories the commands have. */

@@ -9,13 +9,16 @@ import {
   dataDirPaths,
   type DataDirPaths,
   findDatabaseGap,
+  findDatabaseLead,
   hasStoredKeys,
+  openStoredHistory,
   readFoundingTime,
   readStoredAlarms,
   readStoredIdentity,
   readStoredMembers,
   readStoredState,
 } from '../../../offline/rescue/index.ts';
+import { lockForReading, type StoredHistory } from '../../../offline/snapshot/index.ts';
 import {
   type DataContents,
   type DataDirectory,
@@ -60,6 +63,8 @@ export function dataDirectoryOf(
     }
   };
   let list: ReturnType<DataDirectory['readList']> | undefined;
+  let founding: { readonly time: Date | undefined } | undefined;
+  const readFounding = () => readFoundingTime(nodeFiles, paths.walDir, statSync(paths.memberDir).mtimeMs);
   return {
     path: dataDir,
     walDir,
@@ -78,6 +83,8 @@ export function dataDirectoryOf(
       })),
     // These two drop the error for an unreadable file, because `read` and `readList` report such files.
     databaseGap: () => attempt(() => permitted(() => findDatabaseGap(nodeFiles, paths))),
+    databaseLead: (reached) => attempt(() => permitted(() => findDatabaseLead(nodeFiles, paths, reached))),
+    openHistory: async () => permitted(() => openSteadyHistory(paths)),
     missingLogFiles: () => missingLogFiles(view.source, paths.walDir),
     clusterVersion: () => {
       const state = attempt(() => permitted(() => readStoredState(nodeFiles, dataDir, walDir)));
@@ -91,10 +98,19 @@ export function dataDirectoryOf(
     contents: () => attempt(() => permitted(() => contentsOf(paths, root))),
     alarms: () => attempt(() => permitted(() => readStoredAlarms(nodeFiles, paths))),
     volumes: () => volumesOf(view, paths, root, () => oldCopies(paths, alsoInUse)),
-    createdAt: () =>
-      attempt(() => permitted(() => readFoundingTime(nodeFiles, paths.walDir, statSync(paths.memberDir).mtimeMs))),
+    createdAt: () => (founding ??= { time: attempt(() => permitted(readFounding)) }).time,
     hasKeys: async () => attempt(() => permitted(() => hasStoredKeys(nodeFiles, paths)))?.catch(() => undefined),
   };
+}
+
+/** No lock is taken, because that would hold up an etcd that is starting. Its writes could then look like damage. */
+async function openSteadyHistory(paths: DataDirPaths): Promise<StoredHistory> {
+  const changedMs = tryStat(paths.database)?.mtimeMs;
+  const history = await openStoredHistory({ files: nodeFiles, lock: lockForReading }, paths);
+  const seemsSound = history.isWhole && history.damage === undefined;
+  if (seemsSound || tryStat(paths.database)?.mtimeMs === changedMs) return history;
+  history[Symbol.dispose]();
+  throw new FileError('read', paths.database, 'EAGAIN', 'etcd has changed the database while it was read');
 }
 
 /** Errors are expected, because files come and go while etcd runs, and the current user may lack access. */

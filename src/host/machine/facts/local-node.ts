@@ -2,7 +2,7 @@
  * The types for the information that `doctor --local` reads on a member's node. Nothing here changes the node.
  */
 import { type Advice, type ShellCommand } from '../../../base/index.ts';
-import type { AccessProblem } from '../../../offline/snapshot/index.ts';
+import type { AccessProblem, StoredHistory } from '../../../offline/snapshot/index.ts';
 import type { RenewalRequest } from '../../../ecosystem/distributions/index.ts';
 import type { ConnectFailure, Reception } from '../../../client/inspect/index.ts';
 import type { Member } from '../../../protocol/wire/index.ts';
@@ -105,6 +105,13 @@ export interface DataDirectory {
    * starts. Returns undefined if the two match or cannot be read. Reads the whole log.
    */
   databaseGap(): { readonly index: bigint | undefined; readonly start: bigint } | undefined;
+  /**
+   * If the database is ahead of the write-ahead log, returns its consistent index and the last index of the log.
+   * @param reached an index that the log is known to have
+   */
+  databaseLead(reached: bigint): { readonly index: bigint; readonly lastIndex: bigint } | undefined;
+  /** Reads the whole database and the whole log. Rejects if the files may not be read, or change meanwhile. */
+  openHistory(): Promise<StoredHistory>;
   /** The files of the write-ahead log that the running member still needs, and that are not in their folder. */
   missingLogFiles?(): readonly string[];
   /** The cluster version in the database; undefined if it has none, or cannot be read. Reads the whole log. */

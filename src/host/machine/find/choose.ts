@@ -29,7 +29,9 @@ export interface Search {
 /** Returns all members of the node, each once. */
 export function candidatesOf({ root, readsFilesOnly, acceptsCertificates }: Search): Candidate[] {
   const defined = withUnitsOfContainers(finders.flatMap((finder) => finder.find(root)));
-  const found = withProcesses(defined, readsFilesOnly ? [] : processes(root), root);
+  // Any other member of the node goes before a manifest that may have been moved away long ago.
+  const moved = movedAway(defined, root).map((pod) => (readsFilesOnly ? pod : { ...pod, isFallback: true }));
+  const found = withProcesses([...defined, ...moved], readsFilesOnly ? [] : processes(root), root);
   const isFound = (name: string): boolean => found.some((each) => !each.isIsolated && nameOf(each) === name);
   const usual = distributions.flatMap((distribution): Candidate[] => {
     const isFallback = !recordOf(distribution).certificates?.areAllThatRemains;
@@ -43,6 +45,12 @@ export function candidatesOf({ root, readsFilesOnly, acceptsCertificates }: Sear
   });
   return [...found, ...usual];
 }
+
+/** A manifest that was moved away to stop etcd still describes the member. */
+const movedAway = (defined: readonly Candidate[], root: string): Candidate[] =>
+  finders
+    .flatMap((finder) => finder.findMovedAway?.(root) ?? [])
+    .filter((pod) => !defined.some((each) => nameOf(each) === nameOf(pod)));
 
 function narrowed(list: Candidate[], keeps: (each: Candidate) => boolean): Candidate[] {
   const kept = list.filter(keeps);

@@ -11,7 +11,7 @@ import { type Difference, isComplete, isSet, settingOf, valueOf } from '../facts
 import { differencesOf } from './differences.ts';
 import { isDenied } from '../files/node-root.ts';
 import type { Candidate, Supervisor } from '../supervisors/supervisor.ts';
-import { finders, supervisorOf } from '../supervisors/registry.ts';
+import { supervisorOf } from '../supervisors/registry.ts';
 
 export interface InstalledMember {
   readonly distribution: Distribution;
@@ -71,7 +71,7 @@ export function findInstallation({ root, member }: Pick<Search, 'root' | 'member
   let members: InstalledMember[] = [];
   let obscure: ObscureContainer[] = [];
   try {
-    const all = withMovedAway(candidatesOf(search), search.root);
+    const all = candidatesOf(search);
     const paired = attempt(() => withProcesses(all, processes(search.root), search.root)) ?? [];
     const withProcess = (each: Candidate): Candidate => ({ ...each, running: paired[all.indexOf(each)]?.running });
     // `--local` needs no further flag for the main member, but other members have to be named.
@@ -113,19 +113,6 @@ const selectorOf = (candidate: Candidate, all: readonly Candidate[]): string =>
   (all.some((other) => other !== candidate && nameOf(other) === nameOf(candidate))
     ? candidate.source
     : nameOf(candidate));
-
-const isDefined = ({ nextStart, error }: Candidate): boolean => nextStart !== undefined || error !== undefined;
-
-/**
- * A manifest that was moved away to stop etcd still says where etcd will read its data. It replaces the candidate
- * that has only the member's certificates.
- */
-function withMovedAway(found: readonly Candidate[], root: string): Candidate[] {
-  const stopped = finders
-    .flatMap((finder) => finder.findMovedAway?.(root) ?? [])
-    .filter((pod) => !found.some((each) => isDefined(each) && nameOf(each) === nameOf(pod)));
-  return [...found.filter((each) => !stopped.some((pod) => nameOf(pod) === nameOf(each))), ...stopped];
-}
 
 /** A directory outside a container's volumes has no place on the node, so it keeps the path that the container uses. */
 function withLastingPaths(definition: MemberDefinition): MemberDefinition {

@@ -1,8 +1,14 @@
 /** Chooses the advice for a data directory on which etcd should not be started. */
 import { join } from 'node:path';
-import { advice, type Advice, etcdctlAt, etcdutl, type FileSystem } from '../../../base/index.ts';
-import { IF_LOST, type LogPosition, lookForIntactMember, START_FIRST } from '../../../base/advice/recovery-plan.ts';
-import { ownRestoreSteps, wayBack } from '../../../ecosystem/distributions/index.ts';
+import { advice, type Advice, etcdutl, type FileSystem } from '../../../base/index.ts';
+import {
+  bringBackCommand,
+  IF_LOST,
+  type LogPosition,
+  lookForIntactMember,
+  START_FIRST,
+} from '../../../base/advice/recovery-plan.ts';
+import { ownRestoreSteps } from '../../../ecosystem/distributions/index.ts';
 import { type DataDirPaths, type MemberRecord, snapDatabaseName } from '../../../storage/schema/index.ts';
 import { unusedPath } from '../../snapshot/index.ts';
 import { otherVoterNames, resolveStep, salvageCommand } from '../advice.ts';
@@ -131,23 +137,16 @@ export function spaceSteps({ isFull, members = [], memberId, paths, walDir }: Si
 
 /**
  * The advice for joining the cluster again. Undefined if the other members cannot form a quorum without this member.
+ * These files do not show whether the other members have their writes, so `doctor` has to measure that.
  */
-function rejoinStep({ members, memberId, isRemoved, walDir }: Situation): Advice | undefined {
-  const old = walDir === undefined ? 'the directory' : 'the directory and its --wal-dir';
+function rejoinStep({ members, memberId, isRemoved }: Situation): Advice | undefined {
+  const steps = advice`run this on the member's host, which compares its data with theirs, and prints the steps for joining them again: ${bringBackCommand()}`;
+  if (isRemoved) return advice`if the other members work, ${steps}`;
   const others = members?.filter(({ id, isLearner }) => id !== memberId && !isLearner);
   const self = members?.find(({ id }) => id === memberId);
-  const endpoints = others?.flatMap(({ clientUrls }) => clientUrls) ?? [];
-  const etcdctl = etcdctlAt({ endpoints: memberId === undefined ? undefined : endpoints.join(',') || undefined });
-  const tls = endpoints.some((url) => url.startsWith('https:')) ? ', with the flags for your certificates' : '';
-  const entry = isRemoved ? undefined : { id: memberId ?? 'MEMBER', hasStarted: true };
-  const way = wayBack({ entry, name: self?.name, peerUrls: self?.peerUrls }, 'defined', etcdctl);
-  if (!('command' in way)) return undefined;
-  if (way.kind === 'add')
-    return advice`to join the cluster again, move ${old} away and add a member${tls}: ${way.command}`;
   const voters = (others?.length ?? 0) + Number(self !== undefined && !self.isLearner);
   if (others && (others.length <= voters / 2 || (memberId === undefined && voters < 3))) return undefined;
-  const condition = others ? 'if the other members have a quorum' : 'if there are other members with a quorum';
-  return advice`${condition}, stop etcd, move ${old} away, and replace this member${tls}: ${way.command}`;
+  return advice`${others ? 'if the other members have a quorum' : 'if there are other members with a quorum'}, ${steps}`;
 }
 
 function salvageSteps(files: FileSystem, own: Situation, all: readonly Situation[]): Advice[] {

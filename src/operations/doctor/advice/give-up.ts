@@ -7,25 +7,24 @@ import { memberName } from '../../cluster/index.ts';
 import type { Detection } from '../cause.ts';
 import type { Facts } from '../evidence/facts.ts';
 import { movedMembers } from '../evidence/node/moved.ts';
-import { endpointsOf, type Situation } from '../evidence/node/situation.ts';
-import { type LocalProof, type Proof, riskOf } from '../evidence/risk.ts';
-import { bare, type Fix, inTurn, phrase, variant } from '../fix.ts';
-import { saveAndCompare } from './two-clusters.ts';
+import { endpointsOf, isOtherAlone, type Situation } from '../evidence/node/situation.ts';
+import { type LocalProof, type Proof, type Risk, riskOf } from '../evidence/risk.ts';
+import { bare, type Fix, phrase } from '../fix.ts';
+import { onItsHost } from './reach.ts';
+import { saveAndChoose } from './two-clusters.ts';
 
 const ISSUED = Symbol('issued by giveUp');
 
 /** The builders of the steps that take a member's data or entry demand this value, which only `giveUp` can make. */
 export interface Clearance {
   readonly [ISSUED]: true;
-  /** The steps that have to come between the member's stop and the change, if its data may be newer. */
-  readonly compare: Fix | undefined;
 }
 
 interface Plan {
   readonly text: string;
-  steps(clearance: Clearance): Fix;
-  /** The steps for keeping either side. They take the place of `steps` after a comparison of sides that all serve clients. */
-  choice?(clearance: Clearance): Fix;
+  readonly steps: (clearance: Clearance) => Fix;
+  /** The words before the steps or the choice. */
+  readonly lead?: Fix;
 }
 
 type Verdict = Pick<Detection, 'text' | 'retiresHost'> & { readonly fix: Fix };
@@ -47,34 +46,36 @@ function possibleSuccessor({ other, entry, node, isRunning }: LocalProof): Fix |
   return phrase`the member list has ${memberName(listed)} at ${printable(listed.peerURLs.join(','))}. If that is the successor of this host, leave etcd stopped here. Otherwise this shows whether that member works, and how to remove it: ${bare(etcdctl`doctor ${{ endpoints: endpointsOf(other) }}`)}`;
 }
 
+/** The fix for a node whose member may have writes that the other members lack. It starts nothing. */
+export function choiceOnNode(situation: Situation, { sides, reason }: Risk & { readonly kind: 'choice' }): Fix {
+  if (situation.own !== undefined) return saveAndChoose(sides, situation.now, isOtherAlone(situation));
+  const why = reason
+    ? `doctor could not compare its data with the cluster's (${reason})`
+    : 'The cluster that serves has another history';
+  return phrase`${situation.node.advice.stop}, and keep it stopped. ${why}, so ${saveAndChoose(sides, situation.now)}`;
+}
+
 /**
  * Decides in this order:
  * 1. If the member answers on another host, nothing touches its entry. Only the node's own files can be outdated in that
  *    way, because the other proofs come from the member's present URLs.
- * 2. If the data that is given up is known to be no newer than the data that stays, the steps need nothing else.
- * 3. Otherwise the verdict says so, and both sides are saved and compared first.
+ * 2. If the data that stays contains the data that is given up, or nothing contradicts that, the steps are printed.
+ * 3. Otherwise the operator gets the facts about both sides, and chooses.
  */
-export async function giveUp(facts: Facts, proof: Proof, plan: Plan): Promise<Verdict> {
+export async function giveUp(facts: Facts, proof: Proof, { text, lead, steps }: Plan): Promise<Verdict> {
   if ('node' in proof) {
     const [moved] = await movedMembers(facts);
     if (moved !== undefined) return movedAway(moved);
     const successor = proof.own === undefined ? possibleSuccessor(proof) : undefined;
-    if (successor !== undefined) return { text: plan.text, fix: successor, retiresHost: true };
+    if (successor !== undefined) return { text, fix: successor, retiresHost: true };
   }
-  const clearance: Clearance = { [ISSUED]: true, compare: undefined };
   const risk = await riskOf(facts, proof);
-  if (risk === undefined) return { text: plan.text, fix: plan.steps(clearance) };
-  const { sides, newer } = risk;
-  const text = `${plan.text}. ${newer ? `${memberName(newer)} has newer data than the majority` : 'It is unknown which data is newer'}`;
-  const compare = saveAndCompare(sides);
-  // Together, the comparison and the steps do not fit the screen.
-  if (plan.choice !== undefined && sides !== 'each-host' && sides.every((side) => 'endpoint' in side)) {
-    const whole = inTurn(compare, plan.choice(clearance));
-    const next = 'doctor --verbose shows how to keep either side';
-    return { text, fix: variant(whole, 'screen', inTurn(compare, next)) };
-  }
-  const inShort = 'compare the sides as --verbose shows, because each may have writes of its own';
-  const hasLongSteps = 'node' in proof && proof.own === undefined;
-  const fix = plan.steps({ ...clearance, compare: hasLongSteps ? variant(compare, 'screen', inShort) : compare });
-  return { text, fix };
+  if (risk.kind === 'unread') return { text, fix: phrase`${lead}${onItsHost()}` };
+  if (risk.kind === 'choice')
+    return {
+      text,
+      fix: phrase`${lead}${'node' in proof ? choiceOnNode(proof, risk) : saveAndChoose(risk.sides, facts.now)}`,
+    };
+  const doubt = risk.kind === 'none' ? '' : '. Its last writes could not be compared, so keep its files';
+  return { text: text + doubt, fix: phrase`${lead}${steps({ [ISSUED]: true })}` };
 }

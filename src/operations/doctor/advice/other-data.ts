@@ -1,14 +1,23 @@
 /** Names the data that lies elsewhere on this host, and says how to use it. */
 import { join } from 'node:path';
-import { chain, etcdctl, formatSize, printable, shell, systemCommand, timeInName } from '../../../base/index.ts';
+import {
+  chain,
+  etcdctl,
+  etcdctlAt,
+  formatSize,
+  printable,
+  shell,
+  systemCommand,
+  timeInName,
+} from '../../../base/index.ts';
 import { givenValueOf, type LocalNode, type OtherStore, valueOf } from '../../../host/machine/facts/index.ts';
 import { supports } from '../../../protocol/wire/releases.ts';
 import type { Facts } from '../evidence/facts.ts';
 import { servesApiServer } from '../evidence/node/other-data.ts';
 import type { Situation } from '../evidence/node/situation.ts';
 import { haveSameItems } from '../evidence/urls.ts';
-import { command, type Fix, inline, inTurn, phrase, withPlaceholder } from '../fix.ts';
-import { timeText } from '../times.ts';
+import { bare, command, type Fix, inline, inTurn, phrase, withPlaceholder } from '../fix.ts';
+import { newFileName, timeText } from '../times.ts';
 
 const MAX_NAMED_STORES = 3;
 
@@ -32,7 +41,7 @@ export function saveFirst(situation: Situation, facts: Facts): Fix {
   // Other members may have other data.
   const endpoints = haveSameItems(facts.endpoints, [endpoint ?? '']) ? undefined : endpoint;
   return canSnapshot(situation)
-    ? phrase`while the member is still running, save its data with ${inline(etcdctl`snapshot save ${'running.db'} ${{ endpoints }}`)}`
+    ? phrase`while the member is still running, save its data with ${inline(etcdctl`snapshot save ${newFileName('running', facts.now)} ${{ endpoints }}`)}`
     : phrase`while the member is still running, save its keys with ${inline(shell`${etcdctl`export ${{ endpoints }}`} >running.jsonl`)}. Take no snapshot, which this release may read from the wrong file`;
 }
 
@@ -68,10 +77,12 @@ export function useStore({ node, now }: Situation, store: OtherStore): Fix {
 
 export const restartOfClients = (situation: Situation) => (servesApiServer(situation) ? RESTART_KUBERNETES : undefined);
 
-/** All steps for a member that may be running. One member alone must not go back to older data. */
+/** All steps for a member that may be running. Among several members, going back to other data is a choice of sides. */
 export function switchToStore(situation: Situation, store: OtherStore): Fix {
   const { node, own, storedList } = situation;
   const steps = inTurn(node.advice.stop, useStore(situation, store), node.advice.start, restartOfClients(situation));
   const hasPeers = ((own?.cluster ?? storedList)?.members.length ?? 1) > 1;
-  return hasPeers ? phrase`check that every member has its old data, and stop all members. On each, ${steps}` : steps;
+  return hasPeers
+    ? phrase`save both sides, and keep that side on all members: ${bare(etcdctlAt({})`help recovery`)}`
+    : steps;
 }

@@ -25,6 +25,13 @@ export function startThere(): Fix {
 export const findOutWhyDown = (): Fix =>
   phrase`to learn why it is down, run ${inline(etcdctlAt({})`doctor --local`)} on its host, or pipe its log (journalctl -u etcd, docker logs, kubectl logs --previous) into ${inline(etcdctlAt({})`doctor --log=-`)}; ${inline(etcdutl`inspect DATA_DIR`)} checks its files`;
 
+/** The next run measures the member's files against the cluster. */
+export const RUN_AGAIN = 'run doctor here again, which then prints the next steps';
+
+export const RESTART_LEADER: Fix = {
+  kind: 'restart',
+  text: 'restart etcd on the leader. etcd 3.3 refuses its own token after it has received a snapshot, until it is restarted',
+};
 export const REACH_FIX =
   "also run doctor on that member's host, or add an address that reaches the member to --endpoints";
 export const METRICS_FIX = "add --metrics-urls=URL with the member's --listen-metrics-urls";

@@ -25,7 +25,8 @@ import { answeringStates, type Facts } from '../evidence/facts.ts';
 import { hasFormed, type ListAccess } from '../evidence/list-change.ts';
 import type { MemberCondition } from '../evidence/member-conditions.ts';
 import { hasStarted, localSubject } from '../evidence/node/identity.ts';
-import { type Absence, holdsNoData, type LocalProof } from '../evidence/risk.ts';
+import { localHistory } from '../evidence/node/history.ts';
+import type { Absence, LocalProof } from '../evidence/risk.ts';
 import { isSameSubject } from '../evidence/subject.ts';
 import { initialCluster, listOf, valueOf } from '../../../host/machine/facts/index.ts';
 import { endpointsOf, hasQuorum, type OtherCluster, type Situation } from '../evidence/node/situation.ts';
@@ -41,10 +42,12 @@ import {
   onHost,
   orRecover,
   phrase,
+  stepsOf,
   stop,
   variant,
 } from '../fix.ts';
 import { type Clearance, giveUp } from './give-up.ts';
+import { RUN_AGAIN } from './reach.ts';
 
 /**
  * The entries of `--initial-cluster` for some members. etcd compares only the other members' URLs, not their names. So a
@@ -68,13 +71,14 @@ const removeCommand = ({ ID }: Member, endpoints?: string): ShellCommand =>
 export const updateCommand = (_: Clearance, { ID }: Member, urls: string, endpoints?: string): ShellCommand =>
   etcdctl`member update ${formatId(ID)} --peer-urls=${urls} ${{ endpoints }}`;
 
-/** @param stopping the step that stops etcd */
-export function stopAndMove({ compare }: Clearance, stopping: Fix, text = 'move its data directory away'): Fix {
-  const move: Fix = { kind: 'change', text, changes: 'data' };
-  return compare === undefined ? phrase`${stopping} and ${move}` : inTurn(stopping, compare, move);
-}
+/**
+ * The data directory itself stays, because etcd's user may not be able to create it again.
+ * @param stopping the step that stops etcd
+ */
+export const stopAndMove = (_: Clearance, stopping: Fix, folder = 'its data directory'): Fix =>
+  phrase`${stopping} and ${{ kind: 'change', text: `rename the folder "member" in ${folder}`, changes: 'data' }}`;
 
-export const removeIfGone = ({ member, endpoints }: Absence): Fix =>
+export const removeIfGone = (_: Clearance, { member, endpoints }: Absence): Fix =>
   phrase`, or remove it if it is gone for good: ${bare(removeCommand(member, endpoints))}`;
 
 /** Describes a member of the member list. @param endpoints see `Returning` */
@@ -86,7 +90,7 @@ export const returning = (member: Member, endpoints?: string): Returning => ({
 });
 
 /** The steps of a way back that follow when etcd has been stopped, and its data has been moved away. */
-export function joinStep(way: WayBack): Fix {
+function joinStep(way: WayBack): Fix {
   if ('command' in way) return phrase`${RUN_AND_START}: ${listChange(way.command)}`;
   return 'steps' in way ? way.steps : 'start etcd';
 }
@@ -118,7 +122,9 @@ const ANY_PLACE = 'or force-new-cluster: true in its configuration file, if it h
 /** The way back to a quorum, if a member that counts for it cannot run. */
 export function withoutNewMember(members: readonly Member[], facts?: Facts): Fix {
   const [only, ...more] = members.filter((each) => hasStarted(each) && !each.isLearner);
-  if (only === undefined || more.length > 0) return phrase`see: ${bare(etcdctl`help recovery`)}`;
+  // A restore also leaves members without names, and their hosts may have the newest data.
+  const unnamed = members.filter((each) => !hasStarted(each) && !each.isLearner);
+  if (only === undefined || more.length > 0 || unnamed.length > 1) return phrase`see: ${bare(etcdctl`help recovery`)}`;
   const here = facts?.node && isSameSubject(localSubject(facts, facts.node), only) ? facts.node : undefined;
   const { written = '--force-new-cluster', place = ANY_PLACE } =
     here?.advice.locate?.('force-new-cluster', 'true') ?? {};
@@ -143,10 +149,9 @@ const hiddenFrom = (urls: readonly string[], members: readonly Member[]): Member
 export function startOrRemove(facts: Facts, proof: MemberCondition & { readonly kind: 'not-started' }): Fix {
   const [{ members }, { member }] = [facts, proof];
   const start = `start etcd there with an empty data directory and ${joinFlags(members, member)}`;
-  // A restore of a majority leaves the same entry for a member that it has not reached, and whose data may be the newest.
-  const mayBeLeftOut = !member.isLearner && members.filter(hasStarted).length > 1;
+  // A restore leaves the same entry for a voter that it has not reached, and whose data may be the newest.
   const ifData = phrase`if its host has data, keep it, and run ${inline(etcdctlAt({})`doctor --local`)} there. Otherwise `;
-  const unlessData = mayBeLeftOut ? variant(ifData, 'local', 'unless it has data, ') : '';
+  const unlessData = member.isLearner ? '' : variant(ifData, 'local', 'unless it has data, ');
   if (proof.hasQuorum)
     return phrase`${unlessData}${start}; or remove it: ${bare(removeCommand(member, proof.endpoints))}`;
   const hidden = hiddenFrom(member.peerURLs, members);
@@ -170,11 +175,7 @@ export function rejoinThere(
     return orRecover('start it with its own data directory, or start the other members');
   const distribution = node?.advice.installation?.distribution;
   const way = wayBack({ ...returning(member, via), distribution }, 'defined');
-  const { compare } = clearance;
-  if (way.kind === 'managed')
-    return access.hasQuorum
-      ? onHost(inTurn(compare && stop(), compare, way.steps), 'on its host: ')
-      : regainQuorum(members);
+  if (way.kind === 'managed') return access.hasQuorum ? onHost(way.steps, 'on its host: ') : regainQuorum(members);
   // Of separate clusters, the operator may keep the cluster in which this member runs.
   const condition =
     access.endpoints === undefined ? '' : `only if you keep the cluster at ${printable(access.endpoints)}: `;
@@ -187,7 +188,7 @@ const silentVoters = ({ members, answering }: OtherCluster, except?: Member): Me
   members.filter((member) => !member.isLearner && member !== except && !answering.includes(member));
 
 /** The fix for a member that needs a change of a member list which has no quorum. */
-export const awaitQuorum = (other: OtherCluster, entry?: Member): Fix =>
+const awaitQuorum = (other: OtherCluster, entry?: Member): Fix =>
   regainQuorum(other.members, silentVoters(other, entry));
 
 /**
@@ -195,7 +196,7 @@ export const awaitQuorum = (other: OtherCluster, entry?: Member): Fix =>
  * @param ownUrls the peer URLs of the new member
  * @param entry the entry that the new member replaces
  */
-export function stepsBeforeAdding(
+function stepsBeforeAdding(
   clearance: Clearance,
   other: OtherCluster,
   ownUrls: readonly string[],
@@ -216,6 +217,14 @@ export function stepsBeforeAdding(
       phrase`start ${printableName(member)}, because no member should be added while a voter is missing${fallback(phrase`, or remove it with ${inline(removeCommand(member, endpoints))} if it is gone for good`)}`,
   );
   return [...corrections, ...absences];
+}
+
+/** Returns the steps that add the member at a peer URL on another host. */
+export function addThere(clearance: Clearance, other: OtherCluster, url: string): Fix {
+  if (!hasQuorum(other)) return awaitQuorum(other);
+  const way = wayBack({ entry: undefined, peerUrls: [url], endpoints: endpointsOf(other) }, 'defined');
+  const join = phrase`${stopAndMove(clearance, stop('stop etcd there'))}. Then ${joinStep(way)}`;
+  return inTurn(...stepsBeforeAdding(clearance, other, [url]), join);
 }
 
 /**
@@ -252,18 +261,16 @@ export function startJoining(
  * Returns the instructions to move the member's data aside, or undefined if it has no data. The data directory itself
  * stays, because it may be a mount point.
  */
-function setDataAside({ node, stored, now }: Situation, compare: Fix | undefined): Fix | undefined {
-  if (node.data === undefined || stored?.kind === 'empty') return undefined;
+function setDataAside({ node, stored, now }: Situation, hasData: boolean): Fix | undefined {
+  if (node.data === undefined || (stored?.kind === 'empty' && !hasData)) return undefined;
   const { path, walDir } = node.data;
   const member = join(path, 'member');
-  const isLogApart = walDir !== undefined && !walDir.startsWith(`${member}/`);
+  const isLogApart = walDir !== undefined && stored?.kind !== 'empty' && !walDir.startsWith(`${member}/`);
   const moves = [member, ...(isLogApart ? [walDir] : [])].map((from) =>
     systemCommand('mv', from, `${from}.old-${timeInName(now)}`),
   );
-  return inTurn(node.advice.stop, compare, phrase`set its data aside with ${command(chain(...moves), 'data')}`);
+  return inTurn(node.advice.stop, phrase`set its data aside with ${command(chain(...moves), 'data')}`);
 }
-
-const RUN_AGAIN = 'run doctor here again, which then prints the steps for joining';
 
 /** The screen has little room for the steps of a static pod, whose manifest an earlier step has moved away. */
 const startAfterStop = ({ node: { settings, advice } }: Situation): Fix =>
@@ -272,21 +279,17 @@ const startAfterStop = ({ node: { settings, advice } }: Situation): Fix =>
     : advice.start;
 
 /** Returns the steps that make the node's member join again without its current data. */
-export function rejoinHere(clearance: Clearance, situation: LocalProof, other: OtherCluster): Fix {
-  const [{ entry }, { advice, settings }, { compare }] = [situation, situation.node, clearance];
-  // Only a member that has served can give the data back.
-  if (!hasFormed(other) && !holdsNoData(situation))
-    return phrase`keep its data: the other members have never had a quorum, so this may be the only copy. Find out why they differ: on their hosts, run: ${bare(etcdctlAt({})`doctor --local`)}`;
+function rejoinHere(clearance: Clearance, situation: LocalProof, other: OtherCluster, hasData: boolean): Fix {
+  const [{ entry }, { advice, settings }] = [situation, situation.node];
   const ownUrls = listOf(settings, 'initial-advertise-peer-urls');
   const own = { name: valueOf(settings, 'name'), peerUrls: ownUrls, endpoints: endpointsOf(other) };
   const distribution = advice.installation?.distribution;
   const way = wayBack({ entry: entry && returning(entry).entry, ...own, distribution }, 'defined');
   // A distribution's procedure removes the member even if it has never started, so the procedure always needs a quorum.
-  if ('steps' in way)
-    return hasQuorum(other) ? inTurn(compare && advice.stop, compare, way.steps) : regainQuorum(other.members);
+  if ('steps' in way) return hasQuorum(other) ? way.steps : regainQuorum(other.members);
   // The member list would get a peer URL at which the member cannot listen.
   if (situation.lostPeerUrls.length > 0) return inTurn('correct its address, but do not start etcd yet', RUN_AGAIN);
-  const aside = setDataAside(situation, compare);
+  const aside = setDataAside(situation, hasData);
   const start = startAfterStop(situation);
   if (!('command' in way)) return inTurn(aside, startJoining(situation, other, entry, aside && start));
   if (!hasQuorum(other)) return awaitQuorum(other, entry);
@@ -313,5 +316,22 @@ export function rejoinHere(clearance: Clearance, situation: LocalProof, other: O
  * The finding for a node whose member has to join again.
  * @param lead the words before the steps
  */
-export const rejoining = (facts: Facts, proof: LocalProof & { other: OtherCluster }, text: string, lead: Fix = '') =>
-  giveUp(facts, proof, { text, steps: (clearance) => phrase`${lead}${rejoinHere(clearance, proof, proof.other)}` });
+export async function rejoining(
+  facts: Facts,
+  proof: LocalProof & { other: OtherCluster },
+  text: string,
+  lead: Fix = '',
+) {
+  const { other, entry, own } = proof;
+  const hasData = own === undefined && (await localHistory(facts)).answer !== 'no-data';
+  const found = await giveUp(facts, proof, {
+    text,
+    lead,
+    steps: (clearance) => rejoinHere(clearance, proof, other, hasData),
+  });
+  // Members that can still be started have to be compared first. So there is nothing to choose yet.
+  const canWait = !hasFormed(other) || (!hasQuorum(other) && silentVoters(other, entry).length > 0);
+  if (!hasData || !canWait || !stepsOf(found.fix).some(({ kind }) => kind === 'rows')) return found;
+  const keep = phrase`keep its data: the other members have never had a quorum, so this may be the only copy. Find out why they differ: on their hosts, run: ${bare(etcdctlAt({})`doctor --local`)}`;
+  return { text, fix: phrase`${lead}${hasFormed(other) ? awaitQuorum(other, entry) : keep}` };
+}

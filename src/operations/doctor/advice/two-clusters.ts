@@ -1,29 +1,38 @@
-/** The steps that come before a cluster is given up. The number of its members says nothing about its data. */
-import { etcdctl, etcdutl, type ShellCommand } from '../../../base/index.ts';
+/** What the operator gets if two sides may each have writes of their own. `help recovery` has the steps after that. */
+import { etcdctl, etcdctlAt, etcdutl, printable, type ShellCommand } from '../../../base/index.ts';
+import { withoutScheme } from '../../../base/etcd/member-urls.ts';
+import { MAX_LISTED_KEYS } from '../../growth/index.ts';
 import type { Side } from '../evidence/risk.ts';
-import { command, type Fix, joined, phrase } from '../fix.ts';
+import { bare, command, type Fix, joined, phrase } from '../fix.ts';
+import { counted } from '../lists.ts';
+import { newFileName } from '../times.ts';
 
-/** The revision in a file's name keeps a later run of these steps from overwriting the file with other data. */
-const fileOf = (side: Side, at: number): string =>
-  `side${at + 1}${'endpoint' in side && side.revision ? `-rev${side.revision}` : ''}.db`;
-
-const saveCommand = (side: Side, at: number): ShellCommand =>
+const saveCommand = (side: Side, file: string): ShellCommand =>
   'endpoint' in side
-    ? etcdctl`snapshot save ${fileOf(side, at)} ${{ endpoints: side.endpoint }}`
-    : etcdutl`salvage ${side.dataDir} ${{ walDir: side.walDir }} --all-entries --output=${fileOf(side, at)}`;
+    ? etcdctl`snapshot save ${file} ${{ endpoints: side.endpoint }}`
+    : etcdutl`salvage ${side.dataDir} ${{ walDir: side.walDir }} --all-entries --output=${file}`;
 
-/** Without this remark, two equal snapshots would suggest that either side can be given up. */
-function v2Remark(sides: readonly Side[] | 'each-host'): string {
-  const mayHaveV2Keys = sides !== 'each-host' && sides.some((side) => 'endpoint' in side && side.mayHaveV2Keys);
-  return mayHaveV2Keys ? '. The snapshots lack the keys of the v2 API, so compare those keys too' : '';
+function rowOf(side: Side): string {
+  const { revision, keyCount, index, isAhead, mayHaveV2Keys } = side;
+  const figures = [
+    revision === undefined ? 'not read' : `revision ${revision}`,
+    keyCount !== undefined &&
+      `${'endpoint' in side && keyCount > MAX_LISTED_KEYS ? 'about ' : ''}${counted(keyCount, 'key')}`,
+    index !== undefined && `raft index ${index}`,
+    isAhead && 'ahead',
+    mayHaveV2Keys && 'v2 keys (in no snapshot)',
+  ];
+  return `${'endpoint' in side ? printable(withoutScheme(side.endpoint)) : 'this host'}: ${figures.filter(Boolean).join(', ')}.`;
 }
 
-/** Only a pair of sides gets commands without placeholders, because more commands would not fit the screen. */
-export function saveAndCompare(sides: readonly Side[] | 'each-host'): Fix {
-  const isPair = sides !== 'each-host' && sides.length === 2;
-  const where = sides === 'each-host' ? '. Save each side on its own host' : '';
-  const saves = isPair ? sides.map(saveCommand) : [etcdctl`snapshot save FILE --only-endpoints=URL`];
-  const diff = etcdutl`snapshot diff ${isPair ? sides.map(fileOf) : ['FILE1', 'FILE2']}`;
-  const commands = [...saves, diff].map((each) => command(each));
-  return phrase`save and compare ${isPair ? 'both' : 'all'} sides, because each may have writes of its own${where}: ${joined(', ', commands)}${v2Remark(sides)}`;
+/** @param isEachAlone whether each host runs alone. `--local` refuses to save such a host, which nothing relates to this node. */
+export function saveAndChoose(sides: readonly Side[], now: Date, isEachAlone = false): Fix {
+  // The commands for more sides would not fit the screen.
+  const [words, saves] = isEachAlone
+    ? ['each side on its own host', [etcdctlAt({ local: true })`snapshot save FILE`]]
+    : sides.length === 2
+      ? ['both sides', sides.map((side, at) => saveCommand(side, newFileName(`side${at + 1}`, now)))]
+      : ['all sides', [etcdctl`snapshot save FILE --only-endpoints=URL`]];
+  const commands = saves.map((each) => command(each));
+  return phrase`each side may have writes of its own:${{ kind: 'rows', rows: sides.map(rowOf) }} Save ${words}: ${joined(', ', commands)}; then choose the side to keep: ${bare(etcdctlAt({})`help recovery`)}`;
 }

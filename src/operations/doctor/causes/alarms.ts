@@ -29,7 +29,7 @@ export const alarmNospace = failure('alarm-nospace', {
 
 export const alarmCorrupt = failure('alarm-corrupt', {
   summary: "etcd has found that the members' data differ, and writes are refused.",
-  explains: ['read-failed'],
+  explains: ['read-failed', 'leases-not-expiring'],
   // Other fixes, such as the fix for NOSPACE, change the members' data before it has been compared.
   comesFirst: true,
   alarms: when(alarms, 'CORRUPT', ({ isOfFormerMember }) => {

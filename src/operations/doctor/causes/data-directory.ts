@@ -1,5 +1,14 @@
 /** The node's data directory, and the file system that it is on. */
-import { chain, etcdctl, etcdutl, formatSize, printable, systemCommand, timeInName } from '../../../base/index.ts';
+import {
+  chain,
+  etcdctl,
+  etcdctlAt,
+  etcdutl,
+  formatSize,
+  printable,
+  systemCommand,
+  timeInName,
+} from '../../../base/index.ts';
 import { dataFaultsOf } from '../../../ecosystem/upgrade/index.ts';
 import { RESTART_KUBERNETES } from '../advice/other-data.ts';
 import { rejoining } from '../advice/rejoin.ts';
@@ -7,10 +16,13 @@ import { andStart } from '../advice/restart.ts';
 import { createFolderCommand } from '../advice/settings.ts';
 import { type Detection, failure, forEach, warning, when } from '../cause.ts';
 import { ownServers } from '../evidence/certificates/roles.ts';
+import { answeringStates, type Facts } from '../evidence/facts.ts';
+import { localHistory } from '../evidence/node/history.ts';
+import { claimedEntry } from '../evidence/node/identity.ts';
 import type { SpaceUser, Volume } from '../../../host/machine/facts/index.ts';
 import { hasQuorum, type Situation, situations } from '../evidence/node/situation.ts';
 import { SEGMENT_BYTES, USUAL_WAL_BYTES, volumes } from '../evidence/node/volumes.ts';
-import { timeText } from '../times.ts';
+import { newFileName, timeText } from '../times.ts';
 import { bare, command, type Fix, inline, inTurn, oneOf, phrase } from '../fix.ts';
 
 export const dataNotWritable = failure('data-not-writable', {
@@ -35,25 +47,49 @@ export const dataNotWritable = failure('data-not-writable', {
   }),
 });
 
+/** A database that is older than the start of its log, or damage that the comparison with the cluster has met. */
+async function damageOf({ node: { data }, storedList, unread, isRunning }: Situation, facts: Facts) {
+  if (unread?.kind === 'damaged') return unread.error;
+  const gap = !isRunning && storedList !== undefined ? data?.databaseGap() : undefined;
+  if (gap === undefined) return isRunning ? undefined : (await localHistory(facts)).damage;
+  const state = gap.index === undefined ? 'missing or empty' : `at index ${gap.index}`;
+  return `the database is ${state}, but the log continues from a snapshot at index ${gap.start}, so etcd does not start with "snapshot file doesn't exist"`;
+}
+
+const damagedFiles = forEach(situations, async (situation, facts) => {
+  const { node, stored, other, peerUrls } = situation;
+  const damage = await damageOf(situation, facts);
+  if (node.data === undefined || damage === undefined) return false;
+  const text = `its data is damaged: ${damage}`;
+  if (other && hasQuorum(other) && situation.own === undefined) {
+    const listed = other.members.find(({ ID }) => stored?.kind === 'member' && ID === stored.memberId);
+    const entry = listed ?? claimedEntry(peerUrls, other.members);
+    return rejoining(facts, { ...situation, kind: 'damaged', entry, other }, text);
+  }
+  const inspect = etcdutl`inspect ${node.data.path} ${{ walDir: node.data.walDir }}`;
+  return {
+    text,
+    fix: phrase`keep its files, and while etcd is stopped, follow the steps that this prints: ${bare(inspect)}`,
+  };
+});
+
+/** Among peers that have the missing entries, skipping them is right. So only the furthest log of the cluster counts. */
+const databaseAhead = forEach(situations, async ({ node, own }, facts) => {
+  const lead = own && node.data?.databaseLead(own.status.raftIndex);
+  if (own === undefined || lead === undefined) return false;
+  const statuses = await Promise.all((await answeringStates(facts)).map((state) => facts.statusOf(state)));
+  if (statuses.some(({ raftIndex }) => raftIndex >= lead.index)) return false;
+  return {
+    text: `its database is at index ${lead.index}, but its log ends at entry ${lead.lastIndex}, as after the log was deleted. So it drops every write`,
+    fix: phrase`save its data with ${inline(etcdctl`snapshot save ${newFileName('running', facts.now)} ${{ endpoints: own.endpoint }}`)}, and restore the best data: ${bare(etcdctlAt({})`help recovery`)}`,
+    values: { database_index: String(lead.index), last_index: String(lead.lastIndex) },
+  };
+});
+
 export const dataUnreadable = failure('data-unreadable', {
-  summary: "The member's write-ahead log or database is damaged.",
+  summary: "The member's write-ahead log or database is damaged, or the two do not fit each other.",
   explains: ['member-stopped'],
-  node: forEach(situations, (situation, facts) => {
-    const { node, stored, storedList, unread, other, isRunning } = situation;
-    const { data } = node;
-    if (data === undefined) return false;
-    const inspect = etcdutl`inspect ${data.path} ${{ walDir: data.walDir }}`;
-    if (unread?.kind === 'damaged')
-      return { text: `its data is damaged: ${unread.error}`, fix: phrase`while etcd is stopped: ${bare(inspect)}` };
-    const gap = !isRunning && storedList !== undefined ? data.databaseGap() : undefined;
-    if (gap === undefined) return false;
-    const state = gap.index === undefined ? 'missing or empty' : `at index ${gap.index}`;
-    const entry = other?.members.find(({ ID }) => stored?.kind === 'member' && ID === stored.memberId);
-    const text = `its data is damaged: the database is ${state}, but the log continues from a snapshot at index ${gap.start}, so etcd does not start with "snapshot file doesn't exist"`;
-    if (!other || !entry || !hasQuorum(other))
-      return { text, fix: phrase`keep its files, and follow the steps that this prints: ${bare(inspect)}` };
-    return rejoining(facts, { ...situation, kind: 'database-gap', entry, other }, text);
-  }),
+  node: [damagedFiles, databaseAhead],
 });
 
 export const dataLocked = failure('data-locked', {

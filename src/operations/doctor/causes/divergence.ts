@@ -44,18 +44,9 @@ async function differentData(facts: Facts, { groups }: HashDifference, text: str
   const urls = agreeing.map(({ endpoint }) => endpoint);
   const via = [...new Set(urls.every(isLocalhost) ? urls : urls.filter((url) => !isLocalhost(url)))].join(',');
   const name = memberName(odd.member);
-  const replace = (clearance: Clearance): Fix =>
-    phrase`replace ${name}, which differs from the majority${again}: ${rejoinThere(facts, clearance, odd.member, access, via)}`;
-  return giveUp(
-    facts,
-    { kind: 'hashes-differ', odd, sound },
-    {
-      text,
-      steps: (clearance) => phrase`${saveEach()}. Then ${replace(clearance)}`,
-      choice: (clearance) =>
-        phrase`to keep the data of ${name}, stop the clients, save ${name} again, and ${restore}. To give up that data instead, ${replace(clearance)}`,
-    },
-  );
+  const steps = (clearance: Clearance): Fix =>
+    phrase`${saveEach()}. Then replace ${name}, which differs from the majority${again}: ${rejoinThere(facts, clearance, odd.member, access, via)}`;
+  return giveUp(facts, { kind: 'hashes-differ', odd, sound }, { text, steps });
 }
 
 const whereIs = ({ revision, newest }: Gap): string =>
@@ -84,6 +75,8 @@ async function fromHashes(facts: Facts): Promise<Detections> {
 export const dataDiffer = failure('data-differ', {
   summary: 'Members have different hashes at the same revision, or different revisions after the same log.',
   explains: ['alarm-corrupt'],
+  // A member that comes back would get the data of whichever side leads.
+  comesFirst: true,
   hash: fromHashes,
   lag: when(gapsForLag, 'same-log', sameLog),
 });

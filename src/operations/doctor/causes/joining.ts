@@ -5,18 +5,20 @@ import { followsLeader, majorityOf, memberName } from '../../cluster/index.ts';
 import { giveUp, movedAway } from '../advice/give-up.ts';
 import { canSnapshot, saveFirst, storesText, useStore } from '../advice/other-data.ts';
 import { ownEntryRepair } from '../advice/own-entry.ts';
+import { RUN_AGAIN } from '../advice/reach.ts';
 import { rejoining, startJoining, stopAndMove } from '../advice/rejoin.ts';
 import { restoreOneFile, unlessRestoring } from '../advice/restore.ts';
 import { type Detection, failure, forEach, when } from '../cause.ts';
 import { type Facts, voterStates } from '../evidence/facts.ts';
 import { isSetAside, listOf, type StoredMember, valueOf } from '../../../host/machine/facts/index.ts';
 import { hasFormed } from '../evidence/list-change.ts';
+import { localHistory } from '../evidence/node/history.ts';
 import { membershipFaults } from '../evidence/node/membership.ts';
 import { movedMembers } from '../evidence/node/moved.ts';
 import { otherData } from '../evidence/node/other-data.ts';
 import type { OtherCluster, Situation } from '../evidence/node/situation.ts';
 import { type SilentCondition, silentConditions } from '../evidence/silent-cluster.ts';
-import { timeText } from '../times.ts';
+import { newFileName, timeText } from '../times.ts';
 import { bare, type Fix, inline, inTurn, phrase, stop } from '../fix.ts';
 
 const explains = ['member-stopped', 'member-not-serving', 'wrong-cluster'] as const;
@@ -34,7 +36,8 @@ async function withoutDirectoryFix(
   hasSnapshot = canSnapshot(situation),
 ): Promise<Fix> {
   const others = (await voterStates(facts)).filter(({ member }) => member.ID !== situation.own?.member.ID);
-  if (others.filter(followsLeader).length >= majorityOf(others.length + 1)) return 'replace the member';
+  if (others.filter(followsLeader).length >= majorityOf(others.length + 1))
+    return inTurn(situation.node.advice.stop, RUN_AGAIN);
   if (hasSnapshot) return phrase`restore that snapshot: ${bare(etcdctl`help recovery`)}`;
   return others.length > 0
     ? phrase`restore a backup, as ${inline(etcdctl`help recovery`)} describes, and import the saved keys`
@@ -90,7 +93,7 @@ export const dataLost = failure('data-lost', {
     }),
     when(membershipFaults, 'log-gap', async (fault, facts) => ({
       text: `it is running, but its write-ahead log lacks ${fault.files.join(', ')}, which its next start needs`,
-      fix: phrase`do not restart etcd yet. Save its data with ${inline(etcdctl`snapshot save ${'running.db'} ${{ endpoints: fault.own?.endpoint }}`)}. If the file was only moved, put it back. Otherwise ${await withoutDirectoryFix(fault, facts, true)}`,
+      fix: phrase`do not restart etcd yet. Save its data with ${inline(etcdctl`snapshot save ${newFileName('running', facts.now)} ${{ endpoints: fault.own?.endpoint }}`)}. If the file was only moved, put it back. Otherwise ${await withoutDirectoryFix(fault, facts, true)}`,
     })),
     when(membershipFaults, 'reverted', async (fault, facts) => ({
       ...(await rejoining(
@@ -104,9 +107,10 @@ export const dataLost = failure('data-lost', {
     when(membershipFaults, 'data-lost', async (fault, facts) => {
       const [found] = await otherData(facts);
       const store = found?.stores.find((each) => each.memberId === fault.entry.ID && !isSetAside(each));
-      const steps = store && inTurn(fault.node.advice.stop, useStore(fault, store), fault.node.advice.start);
+      const steps = store && inTurn(fault.node.advice.stop, useStore(fault, store), RUN_AGAIN);
       const moved = store && phrase`${storesText([store])}. If that is this member's latest data, ${steps}. Otherwise `;
-      const text = `${fault.node.data?.path} has lost the data of member ${formatId(fault.entry.ID)}. That member is still in the member list, but etcd cannot start again as that member`;
+      const what = (await localHistory(facts)).answer === 'no-data' ? 'data' : 'log';
+      const text = `${fault.node.data?.path} has lost the ${what} of member ${formatId(fault.entry.ID)}. That member is still in the member list, but etcd cannot start again as that member`;
       return rejoining(
         facts,
         fault,
@@ -221,6 +225,6 @@ async function neverFormed(
   return giveUp(facts, found, {
     text: `${ids}. They were restored from different snapshot files, or first started with different values of --initial-cluster or --initial-cluster-token`,
     steps: (clearance) =>
-      phrase`if they were restored, ${restoreOneFile()}. Only if the cluster is new and has never had data: ${stopAndMove(clearance, stop('stop all members'), 'move their data directories away')}, and start them with the same --initial-cluster and --initial-cluster-token`,
+      phrase`if they were restored, ${restoreOneFile()}. Only if the cluster is new and has never had data: ${stopAndMove(clearance, stop('stop all members'), 'their data directories')}, and start them with the same --initial-cluster and --initial-cluster-token`,
   });
 }

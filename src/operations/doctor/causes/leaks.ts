@@ -1,6 +1,7 @@
 /** Leases, watchers and connections that pile up in a member. */
 import { etcdctl, formatMs } from '../../../base/index.ts';
 import type { Sample } from '../../../client/inspect/index.ts';
+import { RESTART_LEADER } from '../advice/reach.ts';
 import { failure, forEach, warning, when } from '../cause.ts';
 import { situations } from '../evidence/node/situation.ts';
 import { addressOf } from '../evidence/urls.ts';
@@ -23,6 +24,16 @@ export const leakedLeases = warning('leaked-leases', {
   leases: when(leaseUsage, 'leaked', ({ values, ttlSeconds }) => ({
     text: `about ${values.without_keys} of ${values.leases} leases have no keys, with a TTL of up to ${formatMs(1000 * ttlSeconds)}: a client leaks leases, and each takes memory`,
     fix: phrase`make the client reuse or revoke its leases. The leaked leases expire after their TTL, or can be revoked with ${inline(etcdctl`lease revoke ID`)}`,
+  })),
+});
+
+export const leasesNotExpiring = failure('leases-not-expiring', {
+  summary:
+    'A lease has been expired for more than 10 seconds, and is not revoked. In a log, the leader keeps failing to revoke leases.',
+  leases: when(leaseUsage, 'overdue', ({ overdueSeconds }) => ({
+    text: `a lease expired ${formatMs(1000 * overdueSeconds)} ago, but the leader has not revoked it, so keys with a TTL and the locks of dead clients stay`,
+    fix: RESTART_LEADER,
+    values: { overdue_seconds: overdueSeconds },
   })),
 });
 

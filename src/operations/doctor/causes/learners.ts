@@ -1,6 +1,7 @@
 /** Learners that do not work, or that could vote. */
 import { etcdctl } from '../../../base/index.ts';
 import { formatId } from '../../../base/etcd/member-ids.ts';
+import { giveUp } from '../advice/give-up.ts';
 import { removeIfGone, startOrRemove } from '../advice/rejoin.ts';
 import { failure, forEach, warning, when } from '../cause.ts';
 import { learnerStates } from '../evidence/facts.ts';
@@ -44,8 +45,11 @@ export const learnerNotStarted = warning('learner-not-started', {
 
 export const learnerUnreachable = warning('learner-unreachable', {
   summary: 'A learner does not answer.',
-  learners: when(learnerConditions, 'unreachable', (learner) => ({
-    text: `learner: ${learner.error.summary()}`,
-    fix: onHost(phrase`start etcd there${learner.hasQuorum ? fallback(removeIfGone(learner)) : ''}`),
-  })),
+  learners: when(learnerConditions, 'unreachable', (learner, facts) =>
+    giveUp(facts, learner, {
+      text: `learner: ${learner.error.summary()}`,
+      steps: (clearance) =>
+        onHost(phrase`start etcd there${learner.hasQuorum ? fallback(removeIfGone(clearance, learner)) : ''}`),
+    }),
+  ),
 });

@@ -1,5 +1,5 @@
 /** Members that do not run, or that run and serve no clients. Most of these findings are symptoms. */
-import { etcdctl, etcdutl, systemCommand } from '../../../base/index.ts';
+import { etcdctl, etcdutl } from '../../../base/index.ts';
 import { formatId } from '../../../base/etcd/member-ids.ts';
 import { ClientError } from '../../../client/index.ts';
 import { majorityOf, votersOf } from '../../cluster/index.ts';
@@ -36,9 +36,11 @@ import type { Absence } from '../evidence/risk.ts';
 import { silentConditions } from '../evidence/silent-cluster.ts';
 import { idOf } from '../evidence/subject.ts';
 import { atTime } from '../times.ts';
-import { bare, command, fallback, type Fix, inline, onHost, orRecover, phrase, variant } from '../fix.ts';
+import { bare, fallback, type Fix, inline, onHost, orRecover, phrase, variant } from '../fix.ts';
 import { readLog } from '../advice/restart-loop.ts';
 import { isUnderPresentSettings } from '../evidence/restart-loop.ts';
+
+const UNLESS_MIDWAY = 'if you are in the middle of a restore or a replacement, finish its steps. Otherwise ';
 
 export const memberStopped = failure('member-stopped', {
   summary:
@@ -48,6 +50,13 @@ export const memberStopped = failure('member-stopped', {
   node: forEach(situations, async (situation, facts) => {
     const { node, other, stored, isRunning } = situation;
     if (isRunning || hearsNoPeer(situation)) return false;
+    const { path: manifest, movedTo } = facts.host?.missingManifest ?? {};
+    if (movedTo !== undefined)
+      return {
+        text: `etcd does not run on this node, because its manifest ${manifest} is missing. It was moved to ${movedTo}`,
+        fix: phrase`${UNLESS_MIDWAY}${stored?.kind === 'empty' && !other ? await withoutData(situation, facts) : node.advice.start}`,
+        explainsEnd: true,
+      };
     const text = node.isStopped ? 'etcd does not run on this node' : 'etcd does not answer on this node';
     const [history] = await histories(facts);
     const end =
@@ -77,19 +86,14 @@ export const memberStopped = failure('member-stopped', {
 
 async function withoutManifest(facts: Facts): Promise<Detections> {
   const { host, listError } = facts;
-  if (host?.missingManifest === undefined) return false;
+  if (host?.missingManifest === undefined || host.missingManifest.movedTo !== undefined) return false;
   const down = (await voterConditions(facts)).find(({ member }) => member.peerURLs.some((url) => host.has(url)));
   // In a container, the manifest and the process of a member that runs may be hidden.
   if (down === undefined && !(listError instanceof ClientError && listError.obstacle === 'connection')) return false;
-  const { path, movedTo } = host.missingManifest;
-  const putBack =
-    movedTo === undefined
-      ? `put etcd's manifest back. If it is lost, copy it from another control plane node, and give it this node's name and address. Then run doctor here again`
-      : phrase`move it back with ${command(systemCommand('mv', movedTo, path))}`;
   return {
     subject: down?.subject,
-    text: `etcd does not run on this node, because its manifest ${path} is missing${movedTo ? `. It was moved to ${movedTo}` : ''}`,
-    fix: phrase`if you are in the middle of a restore or a replacement, finish its steps. Otherwise ${putBack}`,
+    text: `etcd does not run on this node, because its manifest ${host.missingManifest.path} is missing`,
+    fix: `${UNLESS_MIDWAY}put etcd's manifest back. If it is lost, copy it from another control plane node, and give it this node's name and address. Then run doctor here again`,
     explainsEnd: true,
   };
 }

@@ -10,7 +10,7 @@ import { isRecent, timeText } from '../times.ts';
 
 const DELIBERATE = 'if the new start was deliberate, do nothing';
 const WITH_PEERS =
-  '. If all members have this fault, stop all of them first. If not, replace this member instead of starting it';
+  '. If all members have this fault, stop all of them first. If not, run doctor here again before the start';
 
 export const dataOutsideVolumes = failure('data-outside-volumes', {
   summary:

@@ -4,65 +4,27 @@ import { formatId } from '../../../base/etcd/member-ids.ts';
 import { wayBack } from '../../../ecosystem/distributions/index.ts';
 import { type ClusterList, initialCluster } from '../../../host/machine/facts/index.ts';
 import type { Member } from '../../../protocol/wire/index.ts';
-import { type ClusterGroup, clusterIdOf, describeGroup, followsLeader, memberName } from '../../cluster/index.ts';
+import { clusterIdOf, describeGroup, followsLeader, memberName } from '../../cluster/index.ts';
 import { type Clearance, giveUp } from '../advice/give-up.ts';
 import { quoted } from '../advice/logged.ts';
-import {
-  awaitQuorum,
-  joinStep,
-  rejoinHere,
-  rejoinThere,
-  returning,
-  stepsBeforeAdding,
-  stopAndMove,
-} from '../advice/rejoin.ts';
-import { PARTIAL_RESTORE, restoreAsOneCluster, unlessRestoring } from '../advice/restore.ts';
+import { addThere, rejoining, rejoinThere, returning } from '../advice/rejoin.ts';
+import { PARTIAL_RESTORE, unlessRestoring } from '../advice/restore.ts';
+import { saveAndChoose } from '../advice/two-clusters.ts';
 import { type Detection, type Detections, failure, forEach, when } from '../cause.ts';
 import type { Facts } from '../evidence/facts.ts';
-import { endpointsIn, hasFormed, listedByOthers, wronglyListed } from '../evidence/list-change.ts';
+import { hasFormed } from '../evidence/list-change.ts';
 import { type LoggedProblem, loggedProblems } from '../evidence/logged.ts';
 import { learnerConditions, type MemberCondition, voterConditions } from '../evidence/member-conditions.ts';
 import { hasStarted } from '../evidence/node/identity.ts';
 import { membershipFaults } from '../evidence/node/membership.ts';
-import { endpointsOf, hasQuorum, type OtherCluster } from '../evidence/node/situation.ts';
+import { endpointsOf } from '../evidence/node/situation.ts';
+import { sideOf } from '../evidence/risk.ts';
 import { type SilentCondition, silentConditions } from '../evidence/silent-cluster.ts';
 import { haveSameItems } from '../evidence/urls.ts';
 import { listSome } from '../lists.ts';
-import { bare, type Fix, inline, inTurn, joined, orRecover, phrase, stop } from '../fix.ts';
+import { bare, type Fix, orRecover, phrase } from '../fix.ts';
 
 const peerUrls = (members: readonly Member[] = []): string[] => members.flatMap(({ peerURLs }) => peerURLs);
-
-/** The operator chooses the cluster to keep, so the commands have placeholders. */
-async function joinSteps(facts: Facts, groups: readonly ClusterGroup[]): Promise<(clearance: Clearance) => Fix> {
-  const leaderless = groups.filter((group) => group.every(({ status }) => status.leader === 0n));
-  const needsQuorum = phrase`${leaderless.map(endpointsIn).join(' and ')} can add no member without a quorum, so to keep that data, follow ${inline(etcdctl`help recovery`)} instead`;
-  const wrong = await wronglyListed(facts, groups);
-  const [id = '', ...otherIds] = new Set(wrong.map(({ member }) => formatId(member.ID)));
-  const update = etcdctl`member update ${otherIds.length === 0 ? id : 'ID'} --peer-urls=KEPT-URL --only-endpoints=KEPT-ENDPOINT`;
-  const places = [...new Set(wrong.map(({ view }) => view.endpoint))].toSorted();
-  const when = groups.every((group) => wrong.some((each) => each.group === group))
-    ? 'First'
-    : `If you keep ${places.join(' or ')}, first`;
-  const choice = joined('. ', [
-    'keep the cluster that has the right data',
-    ...(leaderless.length === 0 ? [] : [needsQuorum]),
-    ...(wrong.length === 0
-      ? []
-      : [phrase`${when} correct its listed peer URL, or adding a member stops it: ${inline(update)}`]),
-  ]);
-  const listed = listedByOthers(groups).map(({ group, member }) => {
-    const way = wayBack(returning(member, endpointsIn(group)), 'defined');
-    return phrase`If you keep ${group[0].endpoint}, which lists ${memberName(member)}, ${joinStep(way)}. `;
-  });
-  const add = joinStep(wayBack({ entry: undefined, endpoints: 'KEPT-ENDPOINT' }, 'defined'));
-  const others = phrase` bring back one host at a time. ${joined('', listed)}For a host that the kept cluster does not list,`;
-  const lead = listed.length > 0 ? others : ' for one host at a time,';
-  return (clearance) => phrase`${choice}. On each other host, ${stopAndMove(clearance, stop())}. Then${lead} ${add}`;
-}
-
-/** For a cluster that does not list the hosts of the other side. */
-const addOthers = (clearance: Clearance, endpoints: string): Fix =>
-  phrase`${stopAndMove(clearance, stop('stop etcd on all other hosts'), 'move their data directories away')}. Then for one host at a time, ${joinStep(wayBack({ entry: undefined, endpoints }, 'defined'))}`;
 
 async function fromEndpoints(facts: Facts): Promise<Detections> {
   const groups = await facts.clusters();
@@ -73,20 +35,12 @@ async function fromEndpoints(facts: Facts): Promise<Detections> {
   const cause = haveOneId
     ? 'Their cluster IDs are equal, which happens after --force-new-cluster, or after a restore or a first start without the cluster membership flags'
     : `${mayBeRestore ? `Either ${PARTIAL_RESTORE}, or they` : 'They'} were started or restored with different flags, or not from the same data`;
-  const steps = await joinSteps(facts, groups);
-  const { text, fix: join } = await giveUp(
-    facts,
-    { kind: 'separate', groups },
-    {
-      text: `the endpoints belong to ${groups.length} separate clusters, which share no writes: ${groups.map((group) => describeGroup(group)).join('; ')}. ${cause}`,
-      steps,
-      choice: steps,
-    },
-  );
+  const text = `the endpoints belong to ${groups.length} separate clusters, which share no writes: ${groups.map((group) => describeGroup(group)).join('; ')}. ${cause}`;
+  const choice = saveAndChoose(await Promise.all(groups.map(([view]) => sideOf(facts, view))), facts.now);
   const otherwise = mayBeRestore
-    ? unlessRestoring(join)
-    : phrase`correct --endpoints if these clusters are meant to be separate. Otherwise ${join}`;
-  return { text, fix: haveOneId ? join : otherwise, values: { clusters: groups.length } };
+    ? unlessRestoring(choice)
+    : phrase`correct --endpoints if these clusters are meant to be separate. Otherwise ${choice}`;
+  return { text, fix: haveOneId ? choice : otherwise, values: { clusters: groups.length } };
 }
 
 /**
@@ -111,14 +65,8 @@ export const separateClusters = failure('separate-clusters', {
   node: when(membershipFaults, 'own-cluster', async (fault, facts) => {
     const { strangers, own, other, entry } = fault;
     const text = `it is a cluster of its own, with its own data: ${strangers.join(' and ')} of its --initial-cluster ${strangers.length > 1 ? 'are' : 'is'} not in its member list`;
-    if (entry !== undefined) {
-      const steps = (clearance: Clearance): Fix =>
-        phrase`if the other members have the data that you want, ${rejoinHere(clearance, fault, other)}`;
-      const choice = (clearance: Clearance): Fix =>
-        phrase`${steps(clearance)}. To keep this member's data instead, ${addOthers(clearance, own?.endpoint ?? 'URL')}`;
-      return giveUp(facts, fault, { text: `${text}, although their member list includes it`, steps, choice });
-    }
-    const found = await giveUp(facts, fault, { text, steps: (clearance) => restoreAsOneCluster(clearance, fault) });
+    if (entry !== undefined) return rejoining(facts, fault, `${text}, although their member list includes it`);
+    const found = await rejoining(facts, fault, text);
     // Otherwise an unrelated cluster may have taken over the other members' addresses.
     const named = initialCluster(fault.settings).filter(({ url }) => strangers.includes(url));
     const runsAlone = other.members.length === 1 && named.some(({ name }) => name === other.members[0]?.name);
@@ -147,28 +95,14 @@ function otherClusterText(other: ClusterList, listed: readonly Member[], member:
   return `runs as a member of another cluster (${formatId(other.clusterId)}, with ${names}), and etcd logs "cluster ID mismatch". ${cause}`;
 }
 
-/** Lets the operator choose between the examined cluster and the cluster that runs in a member's place. */
-function rejoinPlan(found: MemberCondition, facts: Facts, keepOther?: (clearance: Clearance) => Fix) {
-  const steps = (clearance: Clearance): Fix => rejoinThere(facts, clearance, found.subject, found);
-  const choice = (clearance: Clearance): Fix =>
-    phrase`to give up the side of ${memberName(found.subject)}: ${steps(clearance)}${keepOther?.(clearance)}`;
-  return { steps, choice };
-}
-
 async function inOtherCluster(
   found: MemberCondition & { readonly kind: 'in-other-cluster' },
   facts: Facts,
 ): Promise<Detection> {
-  const { subject, cluster, endpoint = 'URL' } = found;
-  const listsUs = cluster.members.some(({ peerURLs }) =>
-    facts.members.some((each) => each !== subject && each.peerURLs.some((url) => peerURLs.includes(url))),
-  );
-  const askThere = phrase`ask it for the steps: ${bare(etcdctl`doctor --only-endpoints=${endpoint}`)}`;
-  const keepOther = (clearance: Clearance): Fix =>
-    phrase`. To keep that side instead, ${listsUs ? askThere : addOthers(clearance, endpoint)}`;
+  const { subject, cluster } = found;
   const { text, fix } = await giveUp(facts, found, {
     text: otherClusterText(cluster, facts.members, subject),
-    ...rejoinPlan(found, facts, keepOther),
+    steps: (clearance) => rejoinThere(facts, clearance, subject, found),
   });
   return {
     level: subject.isLearner ? 'warn' : 'fail',
@@ -186,15 +120,9 @@ async function otherClusterAnswers(
   const check =
     'check its data directory and --advertise-client-urls, and that no member was left out of a restore. If the other cluster needs that URL, leave its etcd running, and give this member another client URL';
   if (!found.hasQuorum) return { text, fix: check };
-  const rejoin = await giveUp(facts, found, { text, ...rejoinPlan(found, facts) });
-  return { ...rejoin, fix: phrase`${check}. Otherwise ${rejoin.fix}` };
+  const steps = (clearance: Clearance): Fix => rejoinThere(facts, clearance, found.subject, found);
+  return giveUp(facts, found, { text, lead: `${check}. Otherwise `, steps });
 }
-
-const addThere = (clearance: Clearance, other: OtherCluster, url: string): Fix =>
-  inTurn(
-    ...stepsBeforeAdding(clearance, other, [url]),
-    phrase`${stopAndMove(clearance, stop('stop etcd there'))}. Then ${joinStep(wayBack({ entry: undefined, peerUrls: [url], endpoints: endpointsOf(other) }, 'defined'))}`,
-  );
 
 async function withoutClients(
   found: SilentCondition & { readonly kind: 'ids-differ' },
@@ -213,7 +141,7 @@ async function withoutClients(
   if (listed === undefined)
     return giveUp(facts, found, {
       text: `is not in the member list of the cluster that it tries to join: it has the cluster ID ${formatId(cluster.clusterId)}, and ${memberName(peer)} has ${formatId(theirs.clusterId)}, and etcd logs "cluster ID mismatch"`,
-      steps: (clearance) => (hasQuorum(theirs) ? addThere(clearance, theirs, url) : awaitQuorum(theirs)),
+      steps: (clearance) => addThere(clearance, theirs, url),
     });
   const askThem = phrase`ask the other members: ${bare(etcdctl`doctor --only-endpoints=${endpointsOf({ ...theirs, answering: theirs.members })}`)}`;
   // Only the other members can tell whether they have the quorum that a change of the member list needs.

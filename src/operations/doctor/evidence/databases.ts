@@ -85,7 +85,8 @@ export const databaseGrowth = derived(async (facts): Promise<Filling[]> => {
   const { state, samples, inUse, share } = database;
   const isSmall = share < SHARES.uncompacted && inUse < UNCOMPACTED_BYTES;
   if (isSmall || (share < SHARES.history && isCompactedRegularly(samples, facts.now))) return [];
-  return facts.probes.growth(state, samples).then(
+  // A database that has reached its quota takes no writes that a read could hold up.
+  return facts.probes.growth(state, samples, database.fileShare < 1).then(
     (growth) => {
       const values = { in_use: inUse, revisions: growth.revisions, keys: growth.keys };
       return [{ ...database, kind: growth.holds, growth, values }];

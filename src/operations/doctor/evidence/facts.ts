@@ -5,6 +5,7 @@ import { isError, messageOf } from '../../../base/index.ts';
 import { type Client, ClientError } from '../../../client/index.ts';
 import type { ClockOffset, PeerAnswer, ServedCertificate } from '../../../client/inspect/index.ts';
 import type { EncryptionConfig, KubernetesRelease } from '../../../ecosystem/kubernetes/index.ts';
+import type { StoredHistory } from '../../../offline/snapshot/index.ts';
 import type { HashKVResponse, Member } from '../../../protocol/wire/index.ts';
 import { v2KeysWarnings } from '../../backup/v2-keys.ts';
 import {
@@ -32,6 +33,8 @@ import {
   withAlarms,
 } from '../../cluster/index.ts';
 import type { ClusterAccess } from '../../cluster-access.ts';
+import { type Containment, measureContainment } from '../../history/index.ts';
+import { countKeys } from '../../growth/index.ts';
 import { flatMapAsync } from '../lists.ts';
 import { memoize } from '../memoize.ts';
 import { findDetour } from './detour.ts';
@@ -111,6 +114,10 @@ export interface Facts extends Pick<DoctorDependencies, 'print' | 'node' | 'host
   statusAt?(endpoint: string): Promise<MemberStatus | ClientError>;
   /** Whether the server at an endpoint has v2 keys, or may have them. Neither its revision nor its snapshot shows them. */
   mayHaveV2Keys?(endpoint: string, version: string | undefined): Promise<boolean>;
+  /** Compares a member's files with the cluster at these endpoints. Rejects unless that cluster can be read. */
+  containment(endpoints: readonly string[], history: StoredHistory): Promise<Containment>;
+  /** Undefined if the keys at the endpoint cannot be counted. */
+  keyCount(endpoint: string, dbSize: bigint | undefined): Promise<number | undefined>;
   /** The endpoints and members that answer, grouped by the cluster that they belong to. */
   clusters(): Promise<readonly ClusterGroup[]>;
   /** Finds out which server answers at a peer URL. */
@@ -259,6 +266,8 @@ function collectFacts(deps: DoctorDependencies, directory: MemberDirectory, prox
     statusAt: async (endpoint) => (await statusAt(access, endpoint)).answer,
     mayHaveV2Keys: async (endpoint, version) =>
       (await v2KeysWarnings({ inspector, endpoint, version, timeoutMs: access.requestTimeoutMs })).length > 0,
+    containment: (endpoints, history) => measureContainment(access, endpoints, history),
+    keyCount: (endpoint, dbSize) => countKeys(deps, endpoint, dbSize).catch(() => undefined),
     clusters: memoize(() => groupByCluster(deps, survey(), unlistedEndpoints(access, directory))),
     peer: memoize((url: string) => inspector.peer(url, peerTimeoutMs)),
     peerClock: (url) => inspector.peerClock(url, peerTimeoutMs),

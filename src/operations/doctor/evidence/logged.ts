@@ -15,6 +15,7 @@ import {
 import type { Level } from '../report.ts';
 import { derived, type Facts } from './facts.ts';
 import { type History, histories } from './histories.ts';
+import { localHistory } from './node/history.ts';
 import type { KnownMember } from './reach.ts';
 import { isUnderPresentSettings } from './restart-loop.ts';
 import { isSameSubject, type Subject } from './subject.ts';
@@ -203,7 +204,7 @@ async function problemsOf(
     };
   });
   if (ending === undefined) return lasting;
-  const isGoneNow = await isGone(member, ending);
+  const isGoneNow = await isGone(facts, member, ending);
   const reason = ending.rule === 'no-peer-answers' ? problems.find(({ topic }) => topic === 'absence') : undefined;
   return [
     { subject, member, event: ending, reason, parties: [], isEnding: true, level: 'fail', isGoneNow },
@@ -264,6 +265,7 @@ function levelOf(member: LoggedMember, event: LogEvent): Level {
   if ((topic === 'slowness' || topic === 'figure') && !(rule === 'request-failed' && records.isGiven)) return 'warn';
   // A client that is turned away is not the reason why a member has no leader.
   if (!records.isGiven && isRejectedTool(event, false)) return 'warn';
+  if (event.code === 'leases-not-expiring' && !doubtful.includes(event)) return 'fail';
   if (state !== undefined) return followsLeader(state) ? 'warn' : 'fail';
   const hasNoLeader = problems.some((each) => each.code === 'no-leader' && !doubtful.includes(each));
   const isBearable = !hasNoLeader && leavesMemberServing(event);
@@ -281,7 +283,16 @@ function leavesMemberServing(event: LogEvent): boolean {
   );
 }
 
-async function isGone({ situation, current }: LoggedMember, { rule, details }: LogEvent): Promise<boolean> {
+async function isGone(
+  facts: Facts,
+  { situation, current }: LoggedMember,
+  { rule, code, details }: LogEvent,
+): Promise<boolean> {
+  // The files may have been replaced since that run.
+  if (situation !== undefined && (code === 'data-unreadable' || code === 'member-removed')) {
+    const { answer, damage } = await localHistory(facts);
+    return answer !== 'unknown' && damage === undefined;
+  }
   const { network, data } = situation?.node ?? {};
   const url = `http://${details.address}`;
   const host = details.address === undefined ? undefined : addressOf(url)?.host;

@@ -44,15 +44,21 @@ export function createProbes(deps: MetricsDependencies) {
       const answer = await client.kv.range(request, access.freshBounds()).catch(requestFailure);
       return answer instanceof ClientError && failedWith(answer, 'invalid-token');
     },
-    growth: oncePerMember((state, samples: readonly Sample[]) => explainGrowth(deps, state, samples, new Date())),
+    growth: oncePerMember((state, samples: readonly Sample[], sparesWrites: boolean) =>
+      explainGrowth(deps, state, samples, new Date(), sparesWrites),
+    ),
     leaseIds: async ({ client }: AnsweringMember): Promise<readonly bigint[]> =>
       (await client.lease.leaseLeases(access.freshBounds())).leases.map(({ ID }) => ID),
-    /** Reads the given leases, and leaves out the leases that have expired meanwhile. */
-    leases: async ({ client }: AnsweringMember, ids: readonly bigint[]) => {
-      const asked = ids.map((ID) => client.lease.leaseTimeToLive({ ID, keys: true }, access.freshBounds()));
+    /** Reads the given leases, and leaves out the leases that were revoked meanwhile. An expired lease has a negative TTL. */
+    leases: async ({ client }: AnsweringMember, ids: readonly bigint[], keys: boolean) => {
+      const asked = ids.map((ID) => client.lease.leaseTimeToLive({ ID, keys }, access.freshBounds()));
       return (await Promise.all(asked))
-        .filter(({ TTL }) => TTL >= 0n)
-        .map(({ grantedTTL, keys }) => ({ grantedTtlSeconds: Number(grantedTTL), hasKeys: keys.length > 0 }));
+        .filter(({ grantedTTL }) => grantedTTL > 0n)
+        .map(({ TTL, grantedTTL, keys }) => ({
+          ttlSeconds: Number(TTL),
+          grantedTtlSeconds: Number(grantedTTL),
+          hasKeys: keys.length > 0,
+        }));
     },
   };
 }

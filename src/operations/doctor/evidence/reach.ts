@@ -84,8 +84,8 @@ export async function withConnections(
     const isUp = verdicts.get(ID);
     if (isUp === undefined) return state;
     const progress = isUp && leader && !isLearner ? await progressOf(deps, leader, ID) : undefined;
-    // A member that accepts the connection is within reach, and only a snapshot excuses its silence.
-    if (progress === 'current' && (await hangs(deps, state))) return state;
+    // A member that accepts the connection is within reach, so it is never skipped.
+    if (isUp && progress !== 'behind' && (await hangs(deps, state))) return state;
     return { ...state, connection: { witness: witness.name, isUp, fallsBehind: progress === 'behind' } };
   };
   return Promise.all(states.map(withConnection));

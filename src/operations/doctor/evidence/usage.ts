@@ -9,9 +9,13 @@ import { sampledMembers } from './latency.ts';
  * is higher. Kubernetes shares one lease among the events of a minute, and stays far below all of these thresholds.
  */
 const LEASES = { unusedAndLong: 1000, longTtlSeconds: 600, unused: 10_000, sampled: 40 };
+/** A leader looks for expired leases twice a second, and revokes up to 1,000 leases in a second. */
+const EXPIRY = { graceSeconds: 10, perSecond: 500 };
 
 type Leases = { readonly values: { readonly leases: number; readonly without_keys?: number } } & (
   | { readonly kind: 'counted' }
+  /** The leader does not revoke expired leases. */
+  | { readonly kind: 'overdue'; readonly overdueSeconds: number }
   /** Many leases have no keys. `ttlSeconds` is the longest TTL among them. */
   | { readonly kind: 'leaked'; readonly ttlSeconds: number }
 );
@@ -22,7 +26,9 @@ type Leases = { readonly values: { readonly leases: number; readonly without_key
  */
 export const leaseUsage = derived(async (facts) => {
   const voters = answeringVoters(await facts.states());
-  const state = voters.find(followsLeader) ?? voters[0];
+  // Only the leader's list begins with the leases that expire first.
+  const state =
+    voters.find(({ member, status }) => member.ID === status.leader) ?? voters.find(followsLeader) ?? voters[0];
   if (state === undefined) return [];
   return [await sampleLeases(facts, state).catch((error: unknown) => ({ kind: 'unread' as const, state, error }))];
 });
@@ -30,10 +36,19 @@ export const leaseUsage = derived(async (facts) => {
 async function sampleLeases({ probes }: Facts, state: AnsweringMember): Promise<Leases> {
   const ids = await probes.leaseIds(state);
   const leases = ids.length;
-  if (leases < LEASES.unusedAndLong) return { kind: 'counted', values: { leases } };
+  const areMany = leases >= LEASES.unusedAndLong;
+  // Only a leader knows the TTLs.
+  if (!areMany && !followsLeader(state)) return { kind: 'counted', values: { leases } };
   const step = Math.ceil(leases / LEASES.sampled);
-  const sampledIds = ids.filter((_, at) => at % step === 0);
-  const sample = await probes.leases(state, sampledIds);
+  const sample = await probes.leases(
+    state,
+    ids.filter((_, at) => at % step === 0),
+    areMany,
+  );
+  const overdueSeconds = -Math.min(0, ...sample.map(({ ttlSeconds }) => ttlSeconds));
+  if (overdueSeconds > EXPIRY.graceSeconds + leases / EXPIRY.perSecond)
+    return { kind: 'overdue', values: { leases }, overdueSeconds };
+  if (!areMany) return { kind: 'counted', values: { leases } };
   const estimate = ({ length }: readonly unknown[]): number =>
     Math.round((leases * length) / Math.max(1, sample.length));
   const unused = sample.flatMap(({ hasKeys, grantedTtlSeconds }) => (hasKeys ? [] : grantedTtlSeconds));

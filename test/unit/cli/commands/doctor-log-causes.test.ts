@@ -79,3 +79,21 @@ describe('requests that have timed out', () => {
     expect(await codesOf(goodStart(), elections(40), elected, timeouts(100))).toEqual(['slow-requests']);
   });
 });
+
+describe('a leader that fails to revoke leases', () => {
+  const failures = (count: number, error: string): string =>
+    Array.from({ length: count }, (_, at) => zap(10 + at, 'warn', 'failed to revoke lease', { error })).join('');
+
+  it('fails the check if the line repeats', async () => {
+    expect(await findingsOf(goodStart(), failures(10, 'auth: invalid auth token'))).toMatchObject([
+      { code: 'leases-not-expiring', level: 'fail' },
+    ]);
+  });
+
+  it.each([
+    [3, 'auth: invalid auth token'],
+    [30, 'lease not found'],
+  ])('passes with %s lines that say "%s"', async (count, error) => {
+    expect(await codesOf(goodStart(), failures(count, error))).toEqual([]);
+  });
+});

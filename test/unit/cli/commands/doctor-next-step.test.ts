@@ -41,7 +41,7 @@ it('doctor --local does not advise doctor --local for the member of its own host
 it('a healthy screen has no mark, even with advice about the release', async () => {
   const facts = factsOf([1, 2, 3].map((id) => up(id, { version: '3.3.15' })));
   const screen = smallScreen(await diagnose(facts, { checks: ['members', 'versions'] }, 0));
-  expect(screen).toMatch(/^advice/m);
+  expect(screen).toMatch(/^note +this etcd release/m);
   expect(screen).not.toMatch(/FAIL|WARN/);
 });
 

@@ -62,10 +62,7 @@ it.each([
   expect(screen.replaceAll(/[\s\\]+/g, ' ')).toMatch(
     /etcdctl member (add|replace) .*--initial-cluster=.*manifest back/,
   );
-  // With the flags of an alias, the sentence about the other cluster's writes costs the screen its verdict.
-  const hasComparison = /compare\s+the\s+sides/.test(screen);
-  expect(hasComparison).toBe(code === 'foreign-data');
-  expect(screen.match(/.{1,80}|^$/gm)!.length, screen).toBeLessThanOrEqual(hasComparison ? 25 : 23);
+  expect(screen.match(/.{1,80}|^$/gm)!.length, screen).toBeLessThanOrEqual(23);
 });
 
 it('evidence gives way to a long fix before the verdict scrolls off the screen', () => {

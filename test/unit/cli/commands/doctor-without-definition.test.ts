@@ -16,7 +16,7 @@ async function screenOn(root: NodeRoot, ...flags: string[]): Promise<string> {
 }
 
 it.each([
-  ['in the folder of help recovery', STOPPED, `mv ${STOPPED} ${MANIFEST}`],
+  ['in the folder of help recovery', STOPPED, `mv ${STOPPED} /etc/kubernetes/manifests`],
   ['elsewhere', '/root/etcd.yaml', 'manifest back. If it is lost'],
 ])('doctor says that the manifest is missing if it is %s', async (_, path, fix) => {
   const root = await node('kubeadm');

@@ -24,7 +24,9 @@ describe('help on a terminal of 80 columns', () => {
       for (const line of ['--help', ...more, ...commands.map((name) => `${name} --help`)]) {
         const { out } = await runOffline(tool, line.split(' '), terminal);
         expect.soft(tooWide(out), line).toEqual([]);
-        expect.soft(wordsOf(out), line).toEqual(wordsOf((await runOffline(tool, line.split(' '))).out));
+        // `help recovery` puts the present time into the names of files.
+        const timeless = (text: string) => wordsOf(text.replaceAll(/\d{8}T\d{6}Z/g, 'TIME'));
+        expect.soft(timeless(out), line).toEqual(timeless((await runOffline(tool, line.split(' '))).out));
       }
     },
   );

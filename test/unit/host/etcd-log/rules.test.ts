@@ -27,6 +27,11 @@ const NOT_RECORDED: Partial<Record<RuleName, { reason: string; level: string; ms
     level: 'fatal',
     msg: 'discovery failed: adjusted commit index 12 exceeds the last WAL entry index 6',
   },
+  'revoke-failed': {
+    reason: 'it needs a leader of etcd 3.3 that has received a snapshot, with logins by certificates',
+    level: 'warn',
+    msg: 'failed to revoke 694d7a8f0b2c1e05 ("auth: invalid auth token")',
+  },
   'clock-drift': {
     reason: 'Go reads the clock without the C library, so two processes of one host cannot be given different times',
     level: 'warn',

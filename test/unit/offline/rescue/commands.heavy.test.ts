@@ -96,14 +96,14 @@ describe('etcdutl', () => {
     );
   });
 
-  it('inspect and wal fail for a damaged log, and inspect first advises replacing the member', async () => {
+  it('inspect and wal fail for a damaged log, and inspect first leads to doctor, which compares the member with its cluster', async () => {
     const log = new Log({ members: 3n }).add(put('a'), put('b')).commit();
     const directory = await dataDir(log);
     expect((await etcdutl('inspect', directory)).code).toBe(0);
     const bytes = log.bytes();
     bytes.write('!', bytes.indexOf('value of a'));
     writeFileSync(segmentOf(directory), bytes);
-    const advice = /will not start.*crc mismatch.*member replace 1 .*otherwise .*etcdutl salvage/s;
+    const advice = /will not start.*crc mismatch.*etcdctl doctor --local.*otherwise .*etcdutl salvage/s;
     expect(await etcdutl('inspect', directory)).toMatchObject({ code: 1, out: expect.stringMatching(advice) });
     expect(await etcdutl('wal', directory)).toMatchObject({ code: 1, out: expect.stringContaining('value of b') });
   });

@@ -11,6 +11,7 @@ import {
 import { examine as examineChecks } from '../../../../src/operations/doctor/engine.ts';
 import type { Facts } from '../../../../src/operations/doctor/evidence/facts.ts';
 import type { CheckName, CheckResult } from '../../../../src/operations/doctor/report.ts';
+import type { Containment } from '../../../../src/operations/history/index.ts';
 import type { Member } from '../../../../src/protocol/wire/index.ts';
 import { StatusResponse as StatusCodec } from '../../../../src/protocol/wire/gen/rpc/maintenance.ts';
 import { spansOf } from '../../../support/advice.ts';
@@ -77,6 +78,11 @@ export const probesOf = (changes: Partial<Facts['probes']> = {}): Facts['probes'
   ...changes,
 });
 
+/** The comparison of a member's files with the cluster of m2. */
+export const answering =
+  (answer: Containment['answer'], ahead?: Containment['ahead']): Facts['containment'] =>
+  async () => ({ answer, ahead, endpoint: 'https://10.0.0.2:2379', status: statusOf(2) });
+
 export function factsOf(states: readonly MemberState[] = [up(1), up(2), up(3)], changes: Partial<Facts> = {}): Facts {
   const members = states.map(({ member }) => member);
   return {
@@ -86,6 +92,8 @@ export function factsOf(states: readonly MemberState[] = [up(1), up(2), up(3)], 
     members,
     records: async () => [],
     clusters: async () => [],
+    containment: answering('contains'),
+    keyCount: async () => 100,
     peer: async () => ({ kind: 'unknown', error: 'no answer in time' }),
     peerClock: async () => undefined,
     isBehindProxy: false,

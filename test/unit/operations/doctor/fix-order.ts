@@ -7,7 +7,7 @@ import type { CheckName } from '../../../../src/operations/doctor/report.ts';
 import { fixText } from '../../../support/advice.ts';
 
 /** `member remove` and `member update` are not listed, because etcd means them for running members too. */
-const CHANGE = /etcdctl member (?:add|replace) |data director(?:y|ies) away|mv \S*\/member /;
+const CHANGE = /etcdctl member (?:add|replace) |rename the folder "member"|mv \S*\/member /;
 
 /** Says why a fix could change a member's data or membership while etcd runs, or while its supervisor may start it. */
 export function faultInOrder(fix: Fix): string | undefined {

@@ -1,22 +1,38 @@
-/** The three questions before a fix gives up data. test/slow/doctor/newest-data.ts follows such fixes on real etcd. */
+/** What a fix may say for each answer about a member's history. test/slow/doctor/histories follows such fixes on real etcd. */
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import type { StoredList } from '../../../../src/host/machine/facts/index.ts';
 import { examine } from '../../../../src/operations/doctor/engine.ts';
 import type { Facts } from '../../../../src/operations/doctor/evidence/facts.ts';
 import { HashKVResponse } from '../../../../src/protocol/wire/gen/rpc/maintenance.ts';
 import { finish } from '../cluster/finish.ts';
-import { etcdOf, failing, peersList, peerUrl, ports, stoppedNode, withThird } from './causes/scenes.ts';
-import { memberOf, statusOf, up } from './facts.ts';
-import { dataOf, three } from './node-facts.ts';
+import {
+  clientUrl,
+  emptyData,
+  hangs,
+  silentNode,
+  etcdOf,
+  failing,
+  noPeerAnswers,
+  peersList,
+  peerUrl,
+  ports,
+  stoppedNode,
+  withThird,
+} from './causes/scenes.ts';
+import { answering, memberOf, statusOf, up } from './facts.ts';
+import { dataOf, historyOf, settingsOf, three } from './node-facts.ts';
 
 beforeEach(() => vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'performance'] }));
 afterEach(() => vi.useRealTimers());
 
-async function firstOf(facts: Facts) {
-  const [first] = (await finish(examine(facts, ['hash', 'members', 'node']))).findings;
-  const [before = '', ...changes] = first?.fix?.split(/data directory away|`mv /) ?? [];
-  expect(changes, first?.fix).not.toEqual([]);
-  return { text: first?.text, compares: before.includes('snapshot diff') };
+const findingsOf = async (facts: Facts) => (await finish(examine(facts, ['hash', 'members', 'node']))).findings;
+
+/** What the first fix does with the member's data. */
+async function outcomeOf(facts: Facts): Promise<string> {
+  const { text, fix = '' } = (await findingsOf(facts))[0]!;
+  if (/rename the folder|`mv /.test(fix)) return text.includes('could not be compared') ? 'kept aside' : 'aside';
+  if (fix.endsWith('choose the side to keep: etcdctl help recovery')) return 'choice';
+  return /^start\b/.test(fix) ? 'start' : fix;
 }
 
 const differing = (revision: bigint, changes: Partial<Facts> = {}): Facts =>
@@ -29,57 +45,91 @@ const differing = (revision: bigint, changes: Partial<Facts> = {}): Facts =>
     ...changes,
   })();
 
-it('a member that differs and is ahead of the majority is called newer, and is compared first', async () => {
-  expect(await firstOf(differing(503n))).toEqual({
-    text: expect.stringContaining('m3 has newer data'),
-    compares: true,
-  });
+it('a member that differs and is ahead of the majority is called so, and the operator chooses', async () => {
+  const [first] = await findingsOf(differing(503n));
+  expect(first?.fix).toMatch(/\(1\) 10.0.0.3:2379: revision 503, [^(]*ahead\. \(2\) .*help recovery$/);
 });
 
-it.each([499n, 500n])(
-  'a member that differs at revision %s of 500 is replaced without a comparison',
-  async (revision) => {
-    expect(await firstOf(differing(revision))).toMatchObject({ compares: false });
-  },
-);
+it.each([499n, 500n])('a member that differs at revision %s of 500 is replaced without a choice', async (revision) => {
+  expect(await outcomeOf(differing(revision))).toBe('aside');
+});
 
-it('a member that differs is compared first if constant writes hide whether it is ahead', async () => {
+it('the operator chooses if constant writes hide whether a member that differs is ahead', async () => {
   let revision = 500n;
   const facts = differing(500n, { statusOf: async () => statusOf(1, { header: { revision: revision++ } }) });
-  expect(await firstOf(facts)).toEqual({
-    text: expect.stringContaining('unknown which data is newer'),
-    compares: true,
-  });
+  expect(await outcomeOf(facts)).toBe('choice');
 });
 
-const logged = (changes: Partial<StoredList>, restoredAt?: Date) =>
-  dataOf(0n, {
-    read: () => ({ kind: 'member', memberId: 1n, clusterId: 0n, restoredAt }),
-    readList: () => ({ kind: 'list', members: three, isRemoved: false, isBlank: false, lastIndex: 5n, ...changes }),
-  });
+const logged = (changes: Partial<StoredList>) =>
+  dataOf(0n, { readList: () => ({ kind: 'list', members: three, isRemoved: false, isBlank: false, ...changes }) });
+const withoutLog = dataOf(0n, { read: () => ({ kind: 'empty' }), openHistory: async () => historyOf() });
+const restoredList = [memberOf(1, { name: '', clientURLs: [] }), ...three.slice(1)];
+const outOfReach = () => Promise.reject(new Error('connection refused'));
 
-it.each([true, false])(
-  'a member that the list lacks is compared unless its log holds its removal: %s',
-  async (holdsRemoval) => {
-    const facts = stoppedNode({ ...peersList(three.slice(1)), data: logged({ holdsRemoval }) })();
-    expect(await firstOf(facts)).toMatchObject({ compares: !holdsRemoval });
-  },
-);
-
-it.each([undefined, new Date(0)])(
-  'a shorter log proves older data unless a restore has begun it: %s',
-  async (restoredAt) => {
-    const facts = { ...stoppedNode({ data: logged({}, restoredAt) })(), acknowledged: async () => 9n };
-    expect(await firstOf(facts)).toMatchObject({ compares: restoredAt !== undefined });
-  },
-);
+const ANSWERS = [answering('contains'), answering('not-contradicted'), answering('lacks'), outOfReach];
 
 it.each([
-  ['founded', 'm', false],
-  ['restored', '', true],
-])('another cluster that has never formed has data only after a restore: %s', async (_, name, compares) => {
+  ['is merely stopped', stoppedNode(), ['start', 'start', 'choice', 'start']],
+  [
+    'has its removal in its log',
+    stoppedNode({ ...peersList(three.slice(1)), data: logged({ holdsRemoval: true }) }),
+    ['aside', 'kept aside', 'choice', 'choice'],
+  ],
+  [
+    'has a shorter log than it has acknowledged',
+    () => ({ ...stoppedNode({ data: logged({ lastIndex: 5n }) })(), acknowledged: async () => 9n }),
+    ['aside', 'kept aside', 'choice', 'choice'],
+  ],
+  [
+    'has a database that is older than its log',
+    stoppedNode({ data: dataOf(0n, { databaseGap: () => ({ index: 5n, start: 9n }) }) }),
+    ['aside', 'kept aside', 'choice', 'choice'],
+  ],
+  [
+    'has damage that only the whole database shows',
+    stoppedNode({ data: dataOf(0n, { openHistory: async () => historyOf({ damage: 'page 7 is damaged' }) }) }),
+    ['aside', 'kept aside', 'choice', 'start'],
+  ],
+  ['has a database and no log', stoppedNode({ data: withoutLog }), ['aside', 'kept aside', 'choice', 'choice']],
+  ['has the ID of another cluster', stoppedNode({ data: dataOf(8n) }), ['aside', 'choice', 'choice', 'choice']],
+  ['was left out of a restore', stoppedNode(peersList(restoredList)), ['aside', 'choice', 'choice', 'choice']],
+])('the answer about its history decides the fix for a member that %s', async (_, scene, expected) => {
+  const outcomes: string[] = [];
+  for (const containment of ANSWERS) outcomes.push(await outcomeOf({ ...scene(), containment }));
+  expect(outcomes).toEqual(expected);
+});
+
+it('a member without data joins again although the cluster cannot be read', async () => {
+  const [first] = await findingsOf({ ...stoppedNode({ data: emptyData })(), containment: outOfReach });
+  expect(first?.fix).toContain('member replace');
+});
+
+it('after a power cut, a member is started without a comparison', async () => {
+  expect(await outcomeOf({ ...stoppedNode(noPeerAnswers)(), containment: answering('lacks') })).toBe('start');
+});
+
+it('a member that runs, has not joined, and has a history that the cluster lacks is stopped', async () => {
+  const answers = ports({ [peerUrl(1)]: etcdOf(0n), [peerUrl(2)]: etcdOf(0n), [clientUrl(1)]: hangs });
+  const node = silentNode({ clientUrl: clientUrl(1), process: settingsOf() })();
+  const facts = { ...node, ...answers, endpoints: [clientUrl(1)], containment: answering('lacks') };
+  expect((await findingsOf(facts))[0]?.fix).toMatch(/^stop, and keep it stopped.*help recovery$/);
+});
+
+it('all findings of a run get one measurement, and none of them starts a member whose history the cluster lacks', async () => {
+  const containment = vi.fn(answering('lacks', 'member'));
+  const node = { data: dataOf(8n, { lockHolder: () => ({ pid: 5, name: 'backup' }) }) };
+  const findings = (await findingsOf({ ...stoppedNode(node)(), containment })).filter(({ check }) => check === 'node');
+  expect(findings.length).toBeGreaterThan(1);
+  for (const { fix } of findings)
+    expect(fix).toContain('(1) this host: revision 400, 110 keys, raft index 9000, ahead');
+  expect(containment).toHaveBeenCalledOnce();
+});
+
+it.each([
+  ['founded', 'm', /rename the folder/],
+  ['restored', '', /on its host, run: etcdctl doctor --local$/],
+])('another cluster that has never formed has data only after a restore: %s', async (_, name, expected) => {
   const members = three.map((member) => ({ ...member, name, clientURLs: [] }));
-  expect(await firstOf(withThird(failing(3), ports({ [peerUrl(3)]: etcdOf(8n, members) }))())).toMatchObject({
-    compares,
-  });
+  const [first] = await findingsOf(withThird(failing(3), ports({ [peerUrl(3)]: etcdOf(8n, members) }))());
+  expect(first?.fix).toMatch(expected);
 });

@@ -1,6 +1,7 @@
 /** Builds a fake node for the tests. By default it is the healthy node of m1 in a cluster of three members. */
 import { FileError } from '../../../../src/base/index.ts';
 import type { DataDirectory, LocalNode, NodeNetwork } from '../../../../src/host/machine/facts/local-node.ts';
+import type { StoredHistory } from '../../../../src/offline/snapshot/index.ts';
 import { memberOf } from './facts.ts';
 import type { MemberSettings } from '../../../../src/host/machine/facts/settings.ts';
 
@@ -28,18 +29,42 @@ export function settingsOf(changes: Flags = {}, configFile?: string): MemberSett
   return { kind: 'pod', source: 'etcd.yaml', configFile, settings, gaps: [], pathOf: (path) => path };
 }
 
-export const dataOf = (clusterId: bigint, changes: Partial<DataDirectory> = {}): DataDirectory => ({
-  path: '/var/lib/etcd',
-  walDir: undefined,
-  read: () => ({ kind: 'member', memberId: 1n, clusterId, restoredAt: undefined }),
-  readList: () => ({ kind: 'list', members: three, isRemoved: false, isBlank: false }),
-  databaseGap: () => undefined,
-  clusterVersion: () => undefined,
-  lockHolder: () => undefined,
-  staleDefragCopy: () => undefined,
-  volumes: () => [],
+/** The history of a sound member at revision 400. */
+export const historyOf = (changes: Partial<StoredHistory> = {}): StoredHistory => ({
+  position: { revision: 400n, compacted: 0n, index: 9000n, term: 2n, precision: 'lower-bound' },
+  commit: 9000n,
+  keyCount: 110,
+  isWhole: true,
+  hasOtherData: false,
+  damage: undefined,
+  sampleAt: () => [],
+  createRevisionOf: () => undefined,
+  [Symbol.dispose]: () => undefined,
   ...changes,
 });
+
+/** Unless the changes say otherwise, a directory without a log, or with a blank log, has no history. */
+export function dataOf(clusterId: bigint, changes: Partial<DataDirectory> = {}): DataDirectory {
+  const data: DataDirectory = {
+    path: '/var/lib/etcd',
+    walDir: undefined,
+    read: () => ({ kind: 'member', memberId: 1n, clusterId, restoredAt: undefined }),
+    readList: () => ({ kind: 'list', members: three, isRemoved: false, isBlank: false }),
+    databaseGap: () => undefined,
+    databaseLead: () => undefined,
+    async openHistory() {
+      const [stored, list] = [data.read(), data.readList()];
+      const isBlank = stored.kind === 'member' && !stored.restoredAt && list.kind === 'list' && list.isBlank;
+      return historyOf(stored.kind === 'empty' || isBlank ? { position: undefined, commit: 0n, keyCount: 0 } : {});
+    },
+    clusterVersion: () => undefined,
+    lockHolder: () => undefined,
+    staleDefragCopy: () => undefined,
+    volumes: () => [],
+    ...changes,
+  };
+  return data;
+}
 
 export const networkOf = (changes: Partial<NodeNetwork> = {}): NodeNetwork => ({
   resolve: async (host) => [

@@ -89,7 +89,7 @@ describe('a member that serves clients', () => {
   it('the node check fails if a member runs as its own cluster while the peers in its --initial-cluster still list it', async () => {
     const askPeer = async () => ({ clusterId: 8n, members: three });
     expect(await findings({ askPeer }, [up(1)])).toMatchObject([
-      { level: 'fail', code: 'separate-clusters', fix: expect.stringContaining('etcdctl member replace 1 ') },
+      { level: 'fail', code: 'separate-clusters', fix: expect.stringContaining('choose the side to keep') },
     ]);
   });
 
@@ -165,10 +165,10 @@ describe('a member that does not run', () => {
     ]);
   });
 
-  it("doctor suggests etcdutl inspect if a stopped member's log is damaged", async () => {
+  it("doctor suggests etcdutl inspect if a stopped member's log is damaged, and no other member answers", async () => {
     const data = dataOf(CLUSTER, { readList: () => ({ kind: 'damaged', error: 'crc mismatch' }) });
-    expect(await stopped({ data })).toMatchObject([
-      { code: 'data-unreadable', fix: 'while etcd is stopped: etcdutl inspect /var/lib/etcd' },
+    expect(await stopped({ data, askPeer: async () => undefined })).toMatchObject([
+      { code: 'data-unreadable', fix: expect.stringMatching(/^keep its files, .*: etcdutl inspect \/var\/lib\/etcd$/) },
     ]);
   });
 });

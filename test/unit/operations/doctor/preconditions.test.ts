@@ -78,7 +78,8 @@ describe('a change addresses only the cluster that it means', () => {
   });
 
   it('a member that runs in the separate cluster is emptied only if the other cluster is kept', async () => {
-    const facts = factsOf([up(1), up(2), failing(3)], { clusters, ...ports({ [peerUrl(3)]: etcdOf(7n) }) });
+    const unused = three.map((member) => ({ ...member, clientURLs: [] }));
+    const facts = factsOf([up(1), up(2), failing(3)], { clusters, ...ports({ [peerUrl(3)]: etcdOf(7n, unused) }) });
     expect(await fixOf('wrong-cluster', facts)).toMatch(/only if you keep the cluster at \S+: on its host, stop etcd/);
   });
 

@@ -136,7 +136,7 @@ describe('memory', () => {
   const leases = (count: number, grantedTtlSeconds: number, hasKeys: boolean): Facts =>
     member([], {
       leaseIds: async () => Array.from({ length: count }, (_, at) => BigInt(at)),
-      leases: async (_state, ids) => ids.map(() => ({ grantedTtlSeconds, hasKeys })),
+      leases: async (_state, ids) => ids.map(() => ({ ttlSeconds: 1, grantedTtlSeconds, hasKeys })),
     });
   describeCheck('leases', [
     ['passes 999 long leases without keys', leases(999, 3600, false), 'ok'],

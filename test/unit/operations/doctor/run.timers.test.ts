@@ -99,8 +99,10 @@ describe('runDoctor', () => {
     const cluster = new SimulatedCluster(5).set({ clientURLs: ['c1'] }, 3).set({ clusterId: 8n }, 2);
     expect(await doctor(cluster, { checks: ['members'] })).toEqual([
       'not ok',
-      'fail wrong-cluster m2: does not answer at c2: a member of another cluster (8) answers there. It is unknown which data is newer',
-      'check its data directory and --advertise-client-urls, and that no member was left out of a restore. If the other cluster needs that URL, leave its etcd running, and give this member another client URL. Otherwise save and compare both sides, because each may have writes of its own: `etcdctl snapshot save side1-rev50.db --only-endpoints=c1`, `etcdctl snapshot save side2-rev50.db --only-endpoints=c2`, `etcdutl snapshot diff side1-rev50.db side2-rev50.db`; then to give up the side of m2: on its host, stop etcd and move its data directory away. Then run this command, and start etcd with the settings that it prints: etcdctl member replace 2 --peer-urls=p2',
+      'fail wrong-cluster m2: does not answer at c2: a member of another cluster (8) answers there',
+      expect.stringMatching(
+        /^check its data directory .* another client URL\. Otherwise each side may have writes of its own: \(1\) c1: revision 50, 100 keys, raft index 9000\. \(2\) c2: .*help recovery$/,
+      ),
       'id 2',
       'fail wrong-member m3: does not answer at c1: another member (m1) answers there',
       expect.stringMatching(/^wait until m2 is back .*: correct its --advertise-client-urls, or name each member/),
@@ -228,7 +230,7 @@ describe('runDoctor', () => {
 });
 
 const replacing = (id: number): string =>
-  `save a snapshot of each member with \`etcdctl snapshot save FILE --only-endpoints=URL\`. Then replace m${id}, which differs from the majority: on its host, stop etcd and move its data directory away. Then run this command, and start etcd with the settings that it prints: etcdctl member replace ${id} --peer-urls=p${id} --only-endpoints=${['c1', 'c2', 'c3'].toSpliced(id - 1, 1).join()}`;
+  `save a snapshot of each member with \`etcdctl snapshot save FILE --only-endpoints=URL\`. Then replace m${id}, which differs from the majority: on its host, stop etcd and rename the folder "member" in its data directory. Then run this command, and start etcd with the settings that it prints: etcdctl member replace ${id} --peer-urls=p${id} --only-endpoints=${['c1', 'c2', 'c3'].toSpliced(id - 1, 1).join()}`;
 
 describe('the comparison of the data', () => {
   it('doctor names a member that lacks revisions by its latest hash, although the hashes of the common revision agree', async () => {

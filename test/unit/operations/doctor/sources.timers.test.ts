@@ -81,12 +81,10 @@ describe('a member that serves no clients', () => {
     ]);
   });
 
-  it('if a member belongs to another cluster, doctor says to move its data directory away and then replace it', async () => {
+  it('if a member belongs to another cluster, doctor sends the operator to its host, where its data can be compared', async () => {
     const peer = peers({ 'https://10.0.0.3:2380': { kind: 'etcd', clusterId: 9n, members: [memberOf(3)] } });
     const result = await examine(factsOf(states, { peer }), 'members');
-    expect(result.findings).toMatchObject([
-      { code: 'wrong-cluster', fix: expect.stringMatching(/move its data directory away.*: etcdctl member replace 3/) },
-    ]);
+    expect(result.findings).toMatchObject([{ code: 'wrong-cluster', fix: 'on its host, run: etcdctl doctor --local' }]);
   });
 });
 

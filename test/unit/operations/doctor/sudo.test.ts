@@ -2,7 +2,7 @@
 import { expect, it } from 'vitest';
 import { adviceText, spansOf } from '../../../../src/base/advice/render.ts';
 import { systemScript } from '../../../../src/base/index.ts';
-import { examine, factsOf } from './facts.ts';
+import { answering, examine, factsOf } from './facts.ts';
 import { dataOf, networkOf, nodeOf, three } from './node-facts.ts';
 
 const SUDO = { launcher: ['sudo'] };
@@ -16,7 +16,11 @@ it("under sudo, each command in doctor's fixes for a node begins with sudo", asy
     data: dataOf(9n, { lockHolder: () => ({ pid: 5, name: 'backup' }) }),
     askPeer: async (url) => (url.includes('10.0.0.1:') ? undefined : { clusterId: 7n, members: three }),
   });
-  const { findings } = await examine(factsOf([], { node, print: (value) => spansOf(value, SUDO) }), 'node');
+  const findingsIf = async (answer: 'contains' | 'lacks') => {
+    const facts = factsOf([], { node, containment: answering(answer), print: (value) => spansOf(value, SUDO) });
+    return (await examine(facts, 'node')).findings;
+  };
+  const findings = [...(await findingsIf('contains')), ...(await findingsIf('lacks'))];
   const commands = findings.flatMap(({ fix = '' }) =>
     Array.from(fix.matchAll(/`([^`]+)`/g), ([, command = '']) => command),
   );

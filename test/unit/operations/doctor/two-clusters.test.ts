@@ -1,9 +1,8 @@
-/** Each fix that gives up one of two clusters saves and compares both sides before it changes anything. */
+/** Between two clusters, the operator chooses. No fix merges them. */
 import { expect, it } from 'vitest';
 import { diagnose, examine } from '../../../../src/operations/doctor/engine.ts';
 import type { Facts } from '../../../../src/operations/doctor/evidence/facts.ts';
 import {
-  clientUrl,
   etcdOf,
   failing,
   grouped,
@@ -16,9 +15,11 @@ import {
   withoutService,
   withThird,
 } from './causes/scenes.ts';
-import { memberOf, statusOf, up } from './facts.ts';
-import { dataOf, settingsOf, three } from './node-facts.ts';
+import { answering, memberOf, statusOf, up } from './facts.ts';
+import { dataOf, three } from './node-facts.ts';
 import { smallScreen } from './screen-rules.ts';
+
+const CHANGE = /rename the folder|`mv |snapshot restore|etcdctl member/;
 
 const fixOf = async (facts: Facts): Promise<string> =>
   (await examine(facts, ['members', 'leader', 'node'])).findings[0]?.fix ?? '';
@@ -35,7 +36,17 @@ it.each([
   ['the endpoints of both clusters', stillListed],
   ['the node of a member that is a cluster of its own', servingNode(peersList(three, 8n), [up(1)])],
   ['such a node, if the other members do not list it', servingNode(peersList(three.slice(1), 8n), [up(1)])],
-  ['a stopped node with the data of another cluster', stoppedNode(peersList(three.slice(1), 8n))],
+  [
+    'a stopped node with the data of another cluster',
+    () => ({ ...stoppedNode(peersList(three.slice(1), 8n))(), containment: answering('lacks') }),
+  ],
+])('doctor says how to save both sides, and changes neither, for %s', async (_, scene) => {
+  const fix = await fixOf(scene());
+  expect(fix).toMatch(/writes of its own: \(1\) .* \(2\) .*side1.*side2.*: etcdctl help recovery$/);
+  expect(fix).not.toMatch(CHANGE);
+});
+
+it.each([
   ['a member of another cluster that serves no clients', withThird(failing(3), ports({ [peerUrl(3)]: etcdOf(8n) }))],
   [
     'an endpoint that serves no clients, and that the other cluster does not list',
@@ -45,38 +56,19 @@ it.each([
       [peerUrl(3)]: etcdOf(8n, three.slice(1)),
     }),
   ],
-])('doctor saves and compares both sides first for %s', async (_, scene) => {
-  const [before, ...changes] = (await fixOf(scene())).split(/data directory away|`mv |snapshot restore/);
-  expect(changes).not.toEqual([]);
-  expect(before).toMatch(/writes of its own.*side1.*side2.*snapshot diff side1\S* side2/);
-});
-
-it('doctor shows the revisions of a revived and a restored cluster, and how to keep either', async () => {
-  const fix = await fixOf(revived());
-  expect(fix).toContain('snapshot diff side1-rev500.db side2-rev1000000600.db');
-  expect(fix).toMatch(
-    new RegExp(`member replace 3 .*To keep that side.*member add .*--only-endpoints=${clientUrl(3)}$`),
-  );
-  expect(fix).not.toContain('same snapshot');
-});
-
-it('a member that the kept cluster still lists is replaced, and not added', async () => {
-  expect(await fixOf(stillListed())).toMatch(/If you keep \S+10\.0\.0\.2:2379, which lists m1, .*member replace 1 /);
-});
-
-it('a member of the kept cluster is not replaced because another cluster has a member with its name', async () => {
-  const namesake = { ...viewOf(4), members: [{ ...memberOf(4), name: 'm1' }] };
-  const fix = await fixOf(grouped([namesake], [{ ...viewOf(2), members: three }])());
-  expect(fix).toContain('member add');
-  expect(fix).not.toContain('member replace');
+])('doctor leaves the comparison to the host of %s', async (_, scene) => {
+  const fix = await fixOf(scene());
+  expect(fix).toMatch(/on its host, run: etcdctl doctor --local$/);
+  expect(fix).not.toMatch(CHANGE);
 });
 
 const screenOf = async (facts: Facts): Promise<string> =>
   smallScreen(await diagnose(facts, { checks: ['members'] }, 0));
 
-it('if both sides have taken writes, the screen has the comparison, and no command that gives up a side', async () => {
+it('if both sides have taken writes, the screen has a row for each side, and no command that gives up a side', async () => {
   const screen = await screenOf(revived());
-  expect(screen).toMatch(/snapshot diff[^]*--verbose/);
+  expect(screen).toMatch(/^ +\(1\) 10.0.0.1:2379: revision 500, 100 keys, raft index 10000\.$/m);
+  expect(screen).toMatch(/^ +\(2\) 10.0.0.3:2379: revision 1000000600, 100 keys/m);
   expect(screen).not.toContain('etcdctl member');
 });
 
@@ -85,20 +77,18 @@ it('if the other side has never taken a write, the screen has the steps that rep
   expect(await screenOf(facts)).toContain('etcdctl member replace 3');
 });
 
-it('if the other side has only keys of the v2 API, the screen has the comparison, and names those keys', async () => {
+it('if the other side has only keys of the v2 API, the screen has the choice, and names those keys', async () => {
   const statusAt = async () => statusOf(3, { header: { revision: 1n } });
   const screen = await screenOf({ ...revived(), statusAt, mayHaveV2Keys: async () => true });
-  expect(screen).toMatch(/snapshot diff[^]*v2\s+API/);
+  expect(screen).toMatch(/\(2\) .*revision 1,[^]*v2\s+keys[^]*help recovery/);
   expect(screen).not.toContain('etcdctl member');
 });
 
 /** Each host has started with the defaults, so each is the only member of a cluster with the same IDs. */
 const alone = peersList([memberOf(1, { name: 'm2', peerURLs: ['http://localhost:2380'] })]);
 
-it('the fix for hosts that have each started alone compares all of them, and names every member', async () => {
-  const fix = await fixOf(servingNode(alone, [up(1)])());
-  expect(fix).toMatch(/^save and compare all sides/);
-  expect(fix).toContain(`${[1, 2, 3].map((id) => `--peer=m${id}=${peerUrl(id)}`).join(' ')} --replace`);
+it('hosts that have each started alone are saved on their own hosts, because --local refuses the other hosts', async () => {
+  expect(await fixOf(servingNode(alone, [up(1)])())).toContain('on its own host: `etcdctl snapshot save FILE --local`');
 });
 
 it('the longer log of another host with the same default IDs does not show a loss of data', async () => {
@@ -106,18 +96,4 @@ it('the longer log of another host with the same default IDs does not show a los
   const facts = stoppedNode({ ...alone, data: dataOf(0n, { readList: () => list }) })();
   const codes = (await examine({ ...facts, acknowledged: async () => 9n }, ['node'])).findings.map(({ code }) => code);
   expect(codes).not.toContain('data-lost');
-});
-
-it('a host whose name --initial-cluster lacks gets no restore, which would keep that name as a further member', async () => {
-  const fix = await fixOf(servingNode({ ...alone, settings: settingsOf({ name: 'debian' }) }, [up(1)])());
-  expect(fix).toMatch(/FILE2`; then make each host's --name match/);
-});
-
-it('a member that was restored alone is replaced also if all members have their URLs at localhost', async () => {
-  const url = (id: number): string => `http://127.0.0.1:${id}2379`;
-  const members = [1, 2, 3].map((id) => memberOf(id, { clientURLs: [url(id)] }));
-  const restored = { ...viewOf(9), endpoint: url(1), members: [memberOf(9, { clientURLs: [url(1)] })] };
-  expect(await fixOf(grouped([restored], [{ ...viewOf(2), endpoint: url(2), members }])())).toContain(
-    'member replace 1 ',
-  );
 });

@@ -11,6 +11,7 @@ import type {
 import { alignColumns, type View } from '../../../printers/report.ts';
 import { displayWidth } from '../../../printers/table/width.ts';
 import {
+  figureNotes,
   findingGroups,
   joinUnknown,
   notesOf,
@@ -132,6 +133,7 @@ function coverageRows(report: DoctorReport, { showsAll, hasOnlyEndpoints, localC
     ...notes.flatMap((note) =>
       note.level === 'ok' ? rowIf(note.check, noteText(note), NEED.high) : rowIf('history', noteText(note), NEED.low),
     ),
+    ...(showsAll ? figureNotes(report) : []).flatMap((note) => rowIf(note.check, noteText(note), NEED.always)),
     ...rowIf('passed', silentlyPassed(report, notes).join(', '), isIncident ? NEED.verbose : NEED.low),
   ];
 }

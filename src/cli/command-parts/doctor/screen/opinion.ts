@@ -2,6 +2,7 @@
 import { groupBy } from '../../../../base/index.ts';
 import { listSome } from '../../../../operations/doctor/lists.ts';
 import type { DoctorReport, FixLine, MemberEvidence } from '../../../../operations/doctor/report.ts';
+import { levelOf } from '../groups.ts';
 import { linesOfFix, withLead } from './fix-lines.ts';
 import { fixRows, MARKS, NEED, type Row } from './rows.ts';
 
@@ -120,8 +121,8 @@ function needsOf({ findings }: Cure, isIncident: boolean): Needs {
 
 /** Advice has no mark, because a healthy cluster gets it too. */
 export function labelOf(finding: Finding): string {
-  if (finding.isAdvice || isStanding(finding)) return 'advice';
-  return finding.level === 'unknown' ? 'unknown' : MARKS[finding.level];
+  const level = levelOf(finding);
+  return level === 'unknown' || level === 'note' ? level : MARKS[level];
 }
 
 /** Joins the findings that several members have in common, and puts their fix below the last finding. */
@@ -141,6 +142,8 @@ function cureRows({ findings, steps }: Cure, needs: Needs, textOf: Shown['textOf
 export function adviceRows({ findings }: DoctorReport, showsAll: boolean): Row[] {
   const standing = findings.filter(isStanding);
   if (showsAll) return curesOf(standing, true).flatMap((cure) => cureRows(cure, FIRST_CURE, ({ text }) => text));
-  const summary = [...new Set(standing.map(({ code }) => STANDING_ADVICE[code]))].join('; ');
-  return summary === '' ? [] : [{ label: 'advice', text: summary, need: NEED.high }];
+  return [...groupBy(standing, labelOf)].map(([label, all]) => {
+    const text = [...new Set(all.map(({ code }) => STANDING_ADVICE[code]))].join('; ');
+    return { label, text, need: NEED.high };
+  });
 }

@@ -1,5 +1,6 @@
 /** The rules about callers, peers, the leader and slowness. */
 import { etcdctl } from '../../../../base/index.ts';
+import { RESTART_LEADER } from '../reach.ts';
 import { certificate, type Wording, type Wordings } from './wording.ts';
 import { inline, orRecover, phrase } from '../../fix.ts';
 
@@ -108,5 +109,9 @@ export const clusterWordings = {
   'clock-drift': ({ who }) => ({
     says: `its clock differs from the clock of ${who}, or one of the two has stalled`,
     fix: "synchronise the nodes' clocks",
+  }),
+  'revoke-failed': () => ({
+    says: 'as the leader, it keeps failing to revoke expired leases, so keys with a TTL and the locks of dead clients stay',
+    fix: RESTART_LEADER,
   }),
 } satisfies Wordings;

@@ -1,16 +1,19 @@
 /** The rules about a member's own settings, system, membership and data. */
 import { etcdctl, etcdctlAt, shell } from '../../../../base/index.ts';
 import { CERTIFICATES, certificate, MEMBERSHIP, type Wording, type Wordings, type Words } from './wording.ts';
-import { bare, type Fix, inline, phrase, variant } from '../../fix.ts';
+import { bare, type Fix, inline, orRecover, phrase, variant } from '../../fix.ts';
 
 const askOthers = (): Fix =>
-  phrase`run ${inline(etcdctl`doctor --only-endpoints=${'URL'}`)} with the URL of a member that works. It shows whether the other members have a quorum, and how this member can join them again`;
+  orRecover(
+    phrase`run ${inline(etcdctl`doctor --only-endpoints=${'URL'}`)} with the URL of a member that works. It shows whether the other members have a quorum, and how this member can join them again`,
+  );
 const membership = (says: string, fix: Fix): Wording => ({ says, fix, examines: true, coveredBy: MEMBERSHIP });
 const damage = (says: string, { inspect }: Words): Wording => ({
   says,
   fix: phrase`delete none of its files, and follow the steps that ${inline(inspect)} prints`,
   examines: true,
-  coveredBy: ['data-lost'],
+  // `inspect` would only lead back to doctor.
+  coveredBy: MEMBERSHIP,
 });
 const noSpace = (): Wording => ({
   says: 'its database has reached the quota, so the cluster refuses writes until the alarm NOSPACE is disarmed',

@@ -1,8 +1,9 @@
 /** Decides why a member does not join, by comparing its data directory, its configured flags and the member list. */
 import type { Member } from '../../../../protocol/wire/index.ts';
 import { classified, type Facts } from '../facts.ts';
+import { histories } from '../histories.ts';
 import { haveSameItems, isLocalhost } from '../urls.ts';
-import { claimedEntry, hasStarted } from './identity.ts';
+import { claimedEntry, hasStarted, resolvedUrl } from './identity.ts';
 import {
   initialCluster,
   isComplete,
@@ -79,18 +80,18 @@ export function replacedData({ node, stored }: Situation, own: NonNullable<Situa
   return files.length > 0 ? [{ kind: 'log-gap', files }] : [];
 }
 
-function ownCluster({ other, settings }: Situation, { cluster }: NonNullable<Situation['own']>): MembershipFault[] {
+function ownCluster({ other, peerUrls }: Situation, { cluster }: NonNullable<Situation['own']>): MembershipFault[] {
   const listed = cluster.members.flatMap(({ peerURLs }) => peerURLs);
   const strangers = other?.urls.filter((url) => !listed.includes(url)) ?? [];
   if (other === undefined || strangers.length === 0 || cluster.members.length > 1) return [];
-  const entry = other.members.length > 1 ? claimedEntry(settings, other.members) : undefined;
+  const entry = other.members.length > 1 ? claimedEntry(peerUrls, other.members) : undefined;
   return [{ kind: 'own-cluster', strangers, other, entry }];
 }
 
 async function withData(situation: Situation, stored: StoredMember, facts: Facts): Promise<MembershipFault[]> {
-  const { other, storedList: list, settings, isRunning } = situation;
+  const { other, storedList: list, peerUrls, isRunning } = situation;
   if (other === undefined) return list?.isRemoved ? [{ kind: 'removed', stored, entry: undefined }] : [];
-  const entry = claimedEntry(settings, other.members);
+  const entry = claimedEntry(peerUrls, other.members);
   if (other.clusterId !== stored.clusterId) {
     if (!list?.isBlank || stored.restoredAt !== undefined) return [{ kind: 'foreign', stored, other, entry }];
     const isFounder = entry !== undefined && entry.name !== '' && !hasStarted(entry);
@@ -111,7 +112,10 @@ async function withData(situation: Situation, stored: StoredMember, facts: Facts
   if (lastIndex === undefined) return [];
   const urls = other.answering.flatMap(({ clientURLs }) => clientURLs.slice(0, 1));
   const indexes = await Promise.all(urls.map((url) => facts.acknowledged(url, listed.ID)));
-  const acknowledged = indexes.find((index) => index !== undefined && index > lastIndex);
+  // A new leader does not know what the member has acknowledged, but etcd's last error still says so.
+  const [{ stopped } = {}] = await histories(facts).catch(() => []);
+  const logged = stopped && 'line' in stopped.end ? /tocommit\((\d+)\)/.exec(stopped.end.line ?? '')?.[1] : undefined;
+  const acknowledged = [...indexes, BigInt(logged ?? 0)].find((index) => index !== undefined && index > lastIndex);
   return acknowledged === undefined ? [] : [{ kind: 'reverted', lastIndex, acknowledged, other, entry: listed }];
 }
 
@@ -122,7 +126,7 @@ async function withData(situation: Situation, stored: StoredMember, facts: Facts
 async function withoutData(situation: Situation): Promise<MembershipFault[]> {
   const { other, node } = situation;
   if (other === undefined) return ownEntry(situation);
-  const entry = claimedEntry(node.settings, other.members);
+  const entry = claimedEntry(situation.peerUrls, other.members);
   if (entry === undefined) return [{ kind: 'not-added', other, entry }];
   if (hasStarted(entry)) return [{ kind: 'data-lost', other, entry }];
   // Only a member that was added later has no name in the member list. A founding member has its name from the
@@ -150,10 +154,7 @@ interface ListDifferences {
 async function listDifferences({ node }: Situation, { members }: OtherCluster): Promise<ListDifferences | undefined> {
   const given = initialCluster(node.settings).map(({ url }) => url);
   if (given.length === 0 && (!isComplete(node.settings) || hasDiscovery(node.settings))) return undefined;
-  const resolved = async (url: string): Promise<string> => {
-    const host = /\/\/([\w.-]+):/.exec(url)?.[1] ?? '';
-    return url.replace(host, (await node.network?.resolve(host))?.[0] ?? host);
-  };
+  const resolved = (url: string): Promise<string> => resolvedUrl(node, url);
   const listed = members.flatMap(({ name, peerURLs }) => peerURLs.map((url) => ({ name, url })));
   const givenKeys = await Promise.all(given.map(resolved));
   const listedKeys = await Promise.all(listed.map(({ url }) => resolved(url)));
@@ -179,7 +180,8 @@ async function ownEntry(situation: Situation): Promise<MembershipFault[]> {
   if (situation.isRunning || entries.length === 0 || name === undefined || advertised.length === 0) return [];
   const ownUrls = entries.flatMap((each) => (each.name === name ? each.url : []));
   const isNew = valueOf(settings, 'initial-cluster-state') === 'new';
-  const isRight = ownUrls.length > 0 && (!isNew || haveSameItems(ownUrls, advertised));
+  const resolved = (urls: readonly string[]) => Promise.all(urls.map((url) => resolvedUrl(situation.node, url)));
+  const isRight = ownUrls.length > 0 && (!isNew || haveSameItems(await resolved(ownUrls), await resolved(advertised)));
   return isRight
     ? []
     : [{ kind: 'own-entry-differs', name, ownUrls, confirmed: await confirmedSetting(situation, ownUrls, advertised) }];

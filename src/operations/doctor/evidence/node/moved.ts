@@ -15,7 +15,7 @@ export const movedMembers = classified(situations, async (situation, facts: Fact
   const storedId = stored?.kind === 'member' && stored.clusterId === cluster.clusterId ? stored.memberId : undefined;
   const byId = cluster.members.find(({ ID }) => ID === storedId);
   if (byId === undefined ? hasAddressOfOther(situation) : isOtherAlone(situation)) return [];
-  const entry = byId ?? claimedEntry(settings, cluster.members);
+  const entry = byId ?? claimedEntry(situation.peerUrls, cluster.members);
   if (entry === undefined || !hasStarted(entry)) return [];
   const isDown = !isRunning || (node.isStopped && node.network !== undefined);
   // A process on this node may be reached through a router, but only at the URLs that it advertises.

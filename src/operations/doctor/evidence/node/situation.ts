@@ -9,7 +9,7 @@ import { filterAsync } from '../../lists.ts';
 import { derived, type Facts } from '../facts.ts';
 import type { Subject } from '../subject.ts';
 import { isLocalhost, withHost } from '../urls.ts';
-import { currentSettings, isOfOtherMember, localSubject } from './identity.ts';
+import { currentSettings, isOfOtherMember, localSubject, withAliases } from './identity.ts';
 import {
   type ClusterList,
   initialCluster,
@@ -38,6 +38,8 @@ export interface Situation {
   readonly now: Date;
   /** The settings in effect. */
   readonly settings: MemberSettings;
+  /** The member's advertised peer URLs, and the names under which a member list has them. */
+  readonly peerUrls: readonly string[];
   /** The member's advertised peer URLs at which it should listen too, although the node lacks their address. */
   readonly lostPeerUrls: readonly string[];
   /** The contents of the member's data directory. Undefined if the directory's path is unknown. */
@@ -83,11 +85,12 @@ async function surveyNode(facts: Facts, node: LocalNode): Promise<Situation> {
   const stored = node.data?.read();
   const lostPeerUrls = await lostPeerUrlsOf(settings, node);
   // Whatever answers at such a URL is another member.
-  const advertised = listOf(settings, 'initial-advertise-peer-urls').filter(
+  const flagged = listOf(settings, 'initial-advertise-peer-urls').filter(
     (url) => !lostPeerUrls.includes(url) || !isOfOtherMember(settings, url),
   );
-  const self = { node, stored, advertised };
   const [states, rivals] = await Promise.all([facts.states(), rivalsOfFailedUnit(facts)]);
+  const advertised = await withAliases(node, flagged, [...urlsOf(members), ...initialUrls(settings)]);
+  const self = { node, stored, advertised };
   const isDisplaced = rivals.some(({ process }) => !process?.isMember);
   const answering = isDisplaced ? [] : states.filter(isAnswering);
   const cluster = { clusterId, members };
@@ -99,7 +102,7 @@ async function surveyNode(facts: Facts, node: LocalNode): Promise<Situation> {
   const known = own?.cluster.members ?? storedList?.members ?? [];
   const ownId = own?.member.ID ?? (stored?.kind === 'member' ? stored.memberId : undefined);
   const ownUrls = [...advertised, ...(known.find(({ ID }) => ID === ownId)?.peerURLs ?? [])];
-  const named = [...initialCluster(settings).map(({ url }) => url), ...known.flatMap(({ peerURLs }) => peerURLs)];
+  const named = [...initialUrls(settings), ...urlsOf(known)];
   // If the member already shares a leader with other members, do not contact the peers in its --initial-cluster,
   // because that flag may be years old.
   const isSettled = own !== undefined && followsLeader(own) && known.length > 1;
@@ -117,6 +120,7 @@ async function surveyNode(facts: Facts, node: LocalNode): Promise<Situation> {
     node,
     now,
     settings,
+    peerUrls: await withAliases(node, advertised, urlsOf(other?.members ?? [])),
     lostPeerUrls,
     stored,
     storedList,
@@ -129,6 +133,9 @@ async function surveyNode(facts: Facts, node: LocalNode): Promise<Situation> {
     other,
   };
 }
+
+const urlsOf = (members: readonly Member[]): string[] => members.flatMap(({ peerURLs }) => peerURLs);
+const initialUrls = (settings: MemberSettings): string[] => initialCluster(settings).map(({ url }) => url);
 
 function lostPeerUrlsOf(settings: MemberSettings, { network }: LocalNode): Promise<string[]> {
   const listened = listOf(settings, 'listen-peer-urls').map(hostOf);

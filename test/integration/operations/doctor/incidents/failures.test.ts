@@ -4,12 +4,13 @@ import { copyFileSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { connect, createServer, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { expect } from 'vitest';
+import { SERIES } from '../../../../support/servers/binaries.ts';
 import { post } from '../healthy/set-ups.ts';
 import { commandIn, describeIncidents, firstCommandOf } from './incident.ts';
 import { fill, metricOf, restart } from './load.ts';
 import { failsToStart, onNode, put } from './on-node.ts';
-import { endpointsOf, eventually, memberId, type Scene, whyNoNamespaces } from './scene.ts';
-import { issue, secured } from './secured.ts';
+import { endpointsOf, eventually, initialCluster, memberId, type Scene, whyNoNamespaces } from './scene.ts';
+import { issue, secured, tlsFlags } from './secured.ts';
 
 /** For each scene, the function that ends the program which causes its fault. */
 const culprits = new WeakMap<Scene, () => unknown>();
@@ -112,6 +113,44 @@ describeIncidents('a failure', [
     cure: async (scene, fix) => {
       expect(fix).toContain('the same --auth-token and keys');
       await restart(scene.host(3), { 'auth-token': jwt(scene, 'right') });
+    },
+  },
+  {
+    cause: 'a leader that refuses its own token, and so revokes no lease',
+    code: 'leases-not-expiring',
+    notOn: Object.fromEntries(
+      SERIES.filter((each) => each !== '3.3').map((each) => [each, 'only etcd 3.3 has this bug']),
+    ),
+    remains: ['even-voters'],
+    build: async (scene) => {
+      await secured(scene, 1);
+      const [first, second] = [scene.host(1), scene.host(2)];
+      for (const user of ['root', 'kube-admin']) {
+        await first.go('user', 'add', `${user}:secret`);
+        await first.go('user', 'grant-role', user, 'root');
+      }
+      await first.go('auth', 'enable');
+      // After these restarts, the first member has to send a snapshot.
+      await restart(first, { 'snapshot-count': '5' });
+      for (let count = 0; count < 12; count++) await first.go('put', 'key', 'value');
+      await restart(first, {});
+      await scene.paste('mkdir pki/m2 && cp pki/ca.crt pki/m2');
+      for (const name of ['m2/server', 'm2/peer']) await issue(scene, name);
+      await first.go('member', 'add', 'm2', `--peer-urls=${second.peerUrl}`);
+      const joining = { 'initial-cluster': initialCluster([first, second]), 'initial-cluster-state': 'existing' };
+      second.start({ ...joining, ...tlsFlags(scene, second) });
+      await second.serves();
+      await first.go('move-leader', await memberId(first, second));
+      const [, id = ''] = (await second.go('lease', 'grant', '2')).split(' ');
+      await eventually(async () =>
+        expect(await second.go('lease', 'timetolive', id)).toMatch(/remaining\(-(1[2-9]|[2-9]\d)s/),
+      );
+      return [endpointsOf(first, second)];
+    },
+    cure: async (scene, fix) => {
+      expect(fix).toContain('restart etcd on the leader');
+      await restart(scene.host(2), {});
+      await eventually(async () => expect(await scene.host(1).go('lease', 'list')).toContain('found 0 leases'));
     },
   },
   {

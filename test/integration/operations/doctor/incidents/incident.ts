@@ -128,9 +128,7 @@ async function checkIncident(incident: Incident, scene: Scene): Promise<void> {
   const onScreen = incident.needsVerbose ? (found?.fix ?? '') : fixOn(screen);
   if (args.includes('--local')) expect(onScreen).not.toContain('doctor --local');
   if (incident.isGoneForGood) expect(screen).not.toMatch(/member (remove|replace)/);
-  // Between two clusters that have taken writes, the screen has only the comparison, and then leads to the whole fix.
-  const isChoice = onScreen.includes('doctor --verbose shows how');
-  const fix = incident.isGoneForGood || isChoice ? firstFix : onScreen;
+  const fix = incident.isGoneForGood ? firstFix : onScreen;
   if (found?.level !== 'warn') expect(exitCode, output).not.toBe(0);
   const changed = incident.cure ? await incident.cure(scene, fix) : void (await scene.paste(firstCommandOf(fix)));
   // If each member has the fault, each member needs its own screen.

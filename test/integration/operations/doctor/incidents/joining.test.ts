@@ -83,7 +83,14 @@ describeIncidents('a member does not join, or the cluster never forms', [
       await scene.host(2).serves();
       return [endpointsOf((await withAddedVoter(scene))[0])];
     },
-    cure: wipeAndRejoinSecond,
+    // Only its own host shows that the old cluster has no keys.
+    cure: async (scene, fix) => {
+      expect(fix).toMatch(/etcdctl doctor --local$/);
+      const second = scene.host(2);
+      await second.process.stop();
+      const joining = { 'initial-cluster': initialCluster([scene.host(1), second]) };
+      await follow(scene, second, await nextFix(scene, onNode(scene, second, joining)));
+    },
     remains: twoVoters,
   },
   {
@@ -155,7 +162,7 @@ describeIncidents('a member does not join, or the cluster never forms', [
       return [endpointsOf(...hosts)];
     },
     cure: async (scene, fix) => {
-      expect(fix).toMatch(/^if they were restored, keep the data .* Only if the cluster is new .* move their data/);
+      expect(fix).toMatch(/^if they were restored, keep the data .* Only if the cluster is new .* rename the folder/);
       const hosts = [1, 2, 3].map((number) => scene.host(number));
       for (const host of hosts) await host.wipe();
       for (const host of hosts) host.start({ 'initial-cluster-token': 'one' });

@@ -293,7 +293,9 @@ describeIncidents('the data of a member has to be replaced', [
     },
     cure: async (scene, fix) => {
       await scene.paste(printedCommands(fix)[0] ?? 'false');
-      const read = fix.includes('running.db') ? 'etcdutl snapshot get running.db only --prefix' : 'cat running.jsonl';
+      const read = fix.includes('snapshot save')
+        ? 'etcdutl snapshot get running-*.db only --prefix'
+        : 'cat running.jsonl';
       expect(await scene.paste(read)).toContain('only-in-the-running-member');
       await scene.host(1).stop();
       scene.host(1).start();
@@ -314,7 +316,7 @@ describeIncidents('the data of a member has to be replaced', [
       expect(hasSnapshot).toBe(scene.release.series === '3.7');
       await scene.paste(commandIn(fix, hasSnapshot ? 'snapshot save' : 'export'));
       await host.stop();
-      if (hasSnapshot) await restoreAs(scene, host, 'running.db');
+      if (hasSnapshot) await restoreAs(scene, host, /running-\w+\.db/.exec(fix)?.[0] ?? '');
       host.start();
       await host.serves();
       if (!hasSnapshot) await scene.paste(commandIn(fix, 'import'));

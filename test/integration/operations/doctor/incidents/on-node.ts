@@ -75,13 +75,7 @@ export const editsIn = (fix: string): Flags =>
 
 /** Stops etcd, runs the fix's commands in turn, makes its edits, and starts etcd. */
 export async function follow(scene: Scene, host: Host, fix: string): Promise<string[]> {
-  const all = [...fix.matchAll(/`([^`]+)`/g)].map(([, command = '']) => command);
-  const comparison = all.filter((command) => /\bside\d/.test(command));
-  const commands = all.filter((command) => !comparison.includes(command));
-  if (comparison.some((command) => command.includes(' salvage '))) await host.stop();
-  // salvage and diff tell their results by their exit codes, so the files show that the commands have worked.
-  for (const command of comparison)
-    await scene.paste(command.startsWith('etcdctl') ? command : `${command}; test -s side1*`);
+  const commands = [...fix.matchAll(/`([^`]+)`/g)].map(([, command = '']) => command);
   await host.stop();
   onNode(scene, host);
   const replace = commands.find((command) => command.startsWith('etcdctl member replace'));

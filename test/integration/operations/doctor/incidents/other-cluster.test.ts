@@ -1,8 +1,9 @@
 /** A member's peer port is closed, and its client URL leads to another cluster. */
 import { expect } from 'vitest';
-import { describeIncidents, writeKeptKey } from './incident.ts';
+import { describeIncidents, nextFix, writeKeptKey } from './incident.ts';
+import { follow, onNode } from './on-node.ts';
 import { replaceAsTold } from './replace.ts';
-import { endpointsOf, initialCluster } from './scene.ts';
+import { endpointsOf } from './scene.ts';
 
 describeIncidents("another cluster answers at a member's client URL", [
   {
@@ -22,7 +23,7 @@ describeIncidents("another cluster answers at a member's client URL", [
     },
     cure: async (scene, fix) => {
       const third = scene.host(3);
-      expect(fix).toContain('stop etcd and move its data directory away');
+      expect(fix).toContain('stop etcd and rename the folder "member"');
       await third.wipe();
       third.flags = {};
       await replaceAsTold(scene, third, fix);
@@ -45,9 +46,9 @@ describeIncidents("another cluster answers at a member's client URL", [
       const { peerUrl } = third;
       third.address = scene.address(33);
       third.flags = { 'listen-peer-urls': peerUrl, 'initial-advertise-peer-urls': peerUrl };
-      await replaceAsTold(scene, third, fix, {
-        'initial-cluster': `${initialCluster([scene.host(1), scene.host(2)])},m3=${peerUrl}`,
-      });
+      // The member has no data left, so its own host has the steps.
+      const args = [...onNode(scene, third), `--only-endpoints=${scene.host(1).clientUrl}`];
+      await follow(scene, third, await nextFix(scene, args));
     },
   },
 ]);

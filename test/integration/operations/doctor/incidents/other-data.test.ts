@@ -186,3 +186,26 @@ describeIncidents('on its node, the data lies elsewhere', [
     },
   },
 ]);
+
+describeIncidents('a database and a log do not fit each other', [
+  {
+    cause: 'the only member, which drops all writes after its log was deleted',
+    code: 'data-unreadable',
+    build: async (scene) => {
+      const host = await scene.one();
+      for (let count = 0; count < 40; count++) await host.go('put', 'key', 'value');
+      await host.process.stop();
+      await scene.paste(`rm '${host.dataDir}'/member/wal/*.wal`);
+      host.start();
+      await host.serves();
+      return onNode(scene, host);
+    },
+    cure: async (scene, fix) => {
+      const host = scene.host(1);
+      await scene.paste(commandIn(fix, 'snapshot save'));
+      await host.stop();
+      await scene.paste(`etcdutl snapshot restore running-*.db --as=m1 --data-dir='${host.dataDir}' --replace`);
+      host.start();
+    },
+  },
+]);

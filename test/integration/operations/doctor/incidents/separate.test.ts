@@ -1,11 +1,11 @@
 /** The state after a plain restore or a first start without configuration, and nodes whose address has changed. */
 import { join } from 'node:path';
 import { expect } from 'vitest';
-import { printedCommands } from '../../../../support/printed-commands.ts';
 import { shellQuote } from '../../../../support/processes/run.ts';
 import { commandIn, describeIncidents, nextFix, writeKeptKey } from './incident.ts';
+import { keepCluster, keepData } from './keep-side.ts';
 import { onNode } from './on-node.ts';
-import { endpointsOf, eventually, type Host, initialCluster, type Scene } from './scene.ts';
+import { endpointsOf, type Host, initialCluster, type Scene } from './scene.ts';
 
 /** Stands for etcd's default, `http://localhost:2380`. Nothing listens there. */
 const DEFAULT_PEER_URL = 'http://localhost:9380';
@@ -27,25 +27,10 @@ async function restorePlainly(scene: Scene, hosts: readonly Host[], peerUrl: str
   for (const host of hosts) await host.serves();
 }
 
-/** Keeps the cluster of `kept`, and adds the other hosts to it as the fix says. */
-async function joinAsTold(scene: Scene, fix: string, kept: readonly Host[], others: readonly Host[]): Promise<void> {
-  const members = [...kept];
-  const commands = printedCommands(fix).map((command) => command.replace('KEPT-ENDPOINT', kept[0]?.clientUrl ?? ''));
-  const update = commands.find((command) => command.includes('member update'));
-  if (update !== undefined) await scene.paste(update.replace('KEPT-URL', kept[0]?.peerUrl ?? ''));
-  for (const host of others) await host.wipe();
-  for (const host of others) {
-    const command = (commands.at(-1) ?? '').replace('NAME', host.name).replace('PEER-URL', host.peerUrl);
-    await eventually(() => scene.paste(command));
-    members.push(host);
-    host.start({
-      'initial-cluster': initialCluster(members),
-      'initial-cluster-state': 'existing',
-      'force-new-cluster': undefined,
-    });
-    await host.serves();
-  }
-}
+const keepFirst = (listed: string) => (scene: Scene, fix: string) => {
+  expect(fix).toMatch(/\(3\) .*choose the side to keep: etcdctl help recovery/);
+  return keepData(scene, scene.host(1), listed, allThree(scene));
+};
 
 describeIncidents('the state after a plain restore, or a first start without configuration', [
   {
@@ -55,7 +40,7 @@ describeIncidents('the state after a plain restore, or a first start without con
       await restorePlainly(scene, allThree(scene), scene.host(1).peerUrl);
       return [endpointsOf(...allThree(scene))];
     },
-    cure: (scene, fix) => joinAsTold(scene, fix, allThree(scene).slice(0, 1), allThree(scene).slice(1)),
+    cure: keepFirst('default'),
   },
   {
     cause: 'three restored clusters that are all listed at localhost',
@@ -64,7 +49,7 @@ describeIncidents('the state after a plain restore, or a first start without con
       await restorePlainly(scene, allThree(scene), DEFAULT_PEER_URL);
       return [endpointsOf(...allThree(scene))];
     },
-    cure: (scene, fix) => joinAsTold(scene, fix, allThree(scene).slice(0, 1), allThree(scene).slice(1)),
+    cure: keepFirst('default'),
   },
   {
     cause: "three restored clusters, of which the kept cluster is listed at another host's peer URL",
@@ -73,10 +58,7 @@ describeIncidents('the state after a plain restore, or a first start without con
       await restorePlainly(scene, allThree(scene), scene.host(3).peerUrl);
       return [endpointsOf(...allThree(scene))];
     },
-    cure: (scene, fix) => {
-      expect(fix).toContain(`If you keep ${scene.host(1).clientUrl} or ${scene.host(2).clientUrl},`);
-      return joinAsTold(scene, fix, allThree(scene).slice(0, 1), allThree(scene).slice(1));
-    },
+    cure: keepFirst('default'),
   },
   {
     cause: 'three idle clusters that a package has started with the same flags',
@@ -97,7 +79,7 @@ describeIncidents('the state after a plain restore, or a first start without con
       await writeKeptKey(scene, scene.host(1));
       return [endpointsOf(...allThree(scene))];
     },
-    cure: (scene, fix) => joinAsTold(scene, fix, allThree(scene).slice(0, 1), allThree(scene).slice(1)),
+    cure: keepFirst('m1'),
   },
   {
     cause: 'a member that --force-new-cluster has split from two others',
@@ -114,7 +96,8 @@ describeIncidents('the state after a plain restore, or a first start without con
     cure: async (scene, fix) => {
       await scene.host(1).stop();
       scene.host(1).start({ 'force-new-cluster': undefined, 'listen-peer-urls': scene.host(1).peerUrl });
-      await joinAsTold(scene, fix, allThree(scene).slice(0, 1), allThree(scene).slice(1));
+      await scene.host(1).serves();
+      await keepCluster(scene, fix, scene.host(1), allThree(scene).slice(1));
     },
   },
   {

@@ -1,12 +1,11 @@
 /** Incidents with mutual TLS whose cures lead over several hosts or commands. Each step is taken only if it was printed. */
 import { spawnSync } from 'node:child_process';
-import { readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'vitest';
 import { describeIncidents, firstCommandOf, nextFix } from './incident.ts';
 import { failsToStart, follow, MANIFESTS, onNode } from './on-node.ts';
 import { hostsIn } from './read-screen.ts';
-import { replaceAsTold } from './replace.ts';
 import { endpointsOf, eventually, type Scene } from './scene.ts';
 import { issue, secured } from './secured.ts';
 
@@ -46,7 +45,7 @@ describeIncidents('the screen leads all the way to a healthy cluster', [
     },
   },
   {
-    cause: 'a damaged write-ahead log, through inspect and member replace',
+    cause: 'a damaged write-ahead log, through its own host and member replace',
     code: 'member-unreachable',
     async build(scene) {
       const hosts = await secured(scene, 3);
@@ -64,15 +63,8 @@ describeIncidents('the screen leads all the way to a healthy cluster', [
     },
     async cure(scene, fix) {
       const third = scene.host(3);
-      const inspect = firstCommandOf(await goToThirdHost(scene, fix));
-      const steps = await scene.paste(`! ${inspect} 2>&1`);
-      expect(steps).toMatch(/move the directory away.*with the flags for your certificates/);
-      renameSync(third.dataDir, `${third.dataDir}.old`);
-      await replaceAsTold(
-        scene,
-        third,
-        steps.replace(/member replace .*/, (line) => [line, ...scene.clientFlags.map((flag) => `'${flag}'`)].join(' ')),
-      );
+      expect(await scene.paste(`! etcdutl inspect '${third.dataDir}' 2>&1`)).toContain('etcdctl doctor --local');
+      await follow(scene, third, await goToThirdHost(scene, fix));
     },
   },
   {

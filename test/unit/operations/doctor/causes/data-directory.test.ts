@@ -87,6 +87,25 @@ describeCause('data-unreadable', {
 
 const lockedData = dataOf(0n, { lockHolder: () => ({ pid: 7, name: 'bbolt' }) });
 
+const ahead = (index: bigint) =>
+  dataOf(0n, { databaseLead: (reached) => (index > reached ? { index, lastIndex: 6n } : undefined) });
+
+describeCause('data-unreadable', {
+  reports: {
+    'a member that serves, and whose database is ahead of every log': [
+      servingNode({ data: ahead(105n) }, [up(1, { raftIndex: 6n })]),
+      fails('m1', { database_index: '105', last_index: '6' }),
+    ],
+  },
+  ignores: {
+    'a member whose peers have the entries that it skips': servingNode({ data: ahead(105n) }, [
+      up(1, { raftIndex: 6n }),
+      up(2),
+      up(3),
+    ]),
+  },
+});
+
 describeCause('data-locked', {
   reports: {
     'a lock on the database of a stopped member': [stoppedNode({ data: lockedData }), fails('m1', { pid: 7 })],

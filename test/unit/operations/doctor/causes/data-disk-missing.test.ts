@@ -33,7 +33,7 @@ describeCause('data-disk-missing', {
     'a running member without writes': [alone(unmounted, '3.3.15', 1n), fix(/^unless.* stop; then mount/)],
     'a hidden database before 3.7': [alone(hidden, '3.6.5'), fix(/^while .* export.*Take no snapshot/)],
     'a hidden database on 3.7': [alone(hidden, '3.7.1'), fix(/^while .* snapshot save/)],
-    'a member with peers': [servingNode(hidden), fix(/replace this member instead of starting it$/)],
+    'a member with peers': [servingNode(hidden), fix(/run doctor here again before the start$/)],
     'a disk with noauto, and no store': stoppedNode({ ...manual, data: emptyData }),
     'a disk with noauto, and a new store': alone({ ...manual, data: dataOf(0n, { createdAt: () => now }) }),
   },

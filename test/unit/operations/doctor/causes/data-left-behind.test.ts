@@ -85,7 +85,7 @@ describeCause('data-left-behind', {
 
 it.each([
   [1n, false, /^WARN +m1: its store/m],
-  [2n, true, /^advice +m1: its store/m],
+  [2n, true, /^note +m1: its store/m],
 ])(
   'at revision %i of a new store, --strict passes: %s, and the screen names the old data',
   async (revision, isOk, row) => {

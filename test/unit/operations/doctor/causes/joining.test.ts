@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { LocalNode } from '../../../../../src/host/machine/facts/index.ts';
-import { examine, memberOf, statusOf } from '../facts.ts';
+import { answering, examine, memberOf, statusOf } from '../facts.ts';
 import { dataOf, type Flags, settingsOf, three } from '../node-facts.ts';
 import { describeCause } from './describe-cause.ts';
 import {
@@ -55,8 +55,8 @@ describeCause('foreign-data', {
     ],
     'a stopped member with the data of another cluster': [stoppedNode({ data: dataOf(8n) }), fails('m1')],
     'a member that a restore under the old IDs has not reached': [
-      stoppedNode(added),
-      { fix: expect.stringMatching(/^if a restore is under way.*snapshot diff.*aside/) },
+      () => ({ ...stoppedNode(added)(), containment: answering('lacks') }),
+      { fix: expect.stringMatching(/^if a restore is under way.*Save both sides.*help recovery$/) },
     ],
     'a data directory that was replaced while etcd ran': [servingNode({ data: dataOf(8n) }), fails('m1')],
   },

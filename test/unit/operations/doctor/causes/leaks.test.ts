@@ -3,10 +3,10 @@ import { settingsOf } from '../node-facts.ts';
 import { describeCause } from './describe-cause.ts';
 import { fails, metrics, silentNode, warns } from './scenes.ts';
 
-const leases = (count: number, grantedTtlSeconds: number, hasKeys: boolean) =>
+const leases = (count: number, grantedTtlSeconds: number, hasKeys: boolean, ttlSeconds = grantedTtlSeconds) =>
   metrics([], {
     leaseIds: async () => Array.from({ length: count }, (_, at) => BigInt(at)),
-    leases: async (_state, ids) => ids.map(() => ({ grantedTtlSeconds, hasKeys })),
+    leases: async (_state, ids) => ids.map(() => ({ ttlSeconds, grantedTtlSeconds, hasKeys })),
   });
 
 describeCause('leaked-leases', {
@@ -21,6 +21,16 @@ describeCause('leaked-leases', {
     '999 long leases without keys': leases(999, 600, false),
     '9,999 short leases without keys': leases(9999, 599, false),
     '10,000 long leases with keys': leases(10_000, 600, true),
+  },
+});
+
+describeCause('leases-not-expiring', {
+  reports: {
+    'a lease that expired 11 seconds ago': [leases(1, 2, true, -11), fails(undefined, { overdue_seconds: 11 })],
+  },
+  ignores: {
+    'a lease that has just expired': leases(1, 2, true, -1),
+    'more expired leases than etcd can have revoked so far': leases(50_000, 2, true, -60),
   },
 });
 

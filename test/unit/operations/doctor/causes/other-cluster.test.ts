@@ -32,7 +32,7 @@ describeCause('separate-clusters', {
     ],
     'such a member with writes of its own, whose files cannot be seen': [
       servingNode({ ...peersList(three, 8n), data: emptyData }, [up(1)]),
-      { fix: expect.stringMatching(/^save and compare both sides/) },
+      { fix: expect.stringMatching(/Save both sides.*help recovery$/) },
     ],
     'a member that is alone, as are the other hosts under the names of its --initial-cluster': [
       servingNode(peersList(three.slice(1, 2), 8n), [up(1)]),
@@ -52,18 +52,20 @@ describeCause('separate-clusters', {
 const thirdIn = (clusterId: bigint, isLearner = false) =>
   withThird(down(3, clientUrl(3), { isLearner }), ports({ [peerUrl(3)]: etcdOf(clusterId) }));
 const secondIn = (clusterId: bigint) => withoutService({ [peerUrl(1)]: etcdOf(0n), [peerUrl(2)]: etcdOf(clusterId) });
+/** A cluster that has never had a quorum has no data. */
+const unused = three.map((member) => ({ ...member, clientURLs: [] }));
 const addedElsewhere = withoutService({
-  [peerUrl(1)]: etcdOf(0n),
+  [peerUrl(1)]: etcdOf(0n, unused),
   [peerUrl(2)]: etcdOf(8n, [neverStarted(1).member, ...three.slice(1)]),
 });
 
-const fromManagedNode = { node: nodeOf(managed), ...ports({ [peerUrl(3)]: etcdOf(8n) }) };
+const fromManagedNode = { node: nodeOf(managed), ...ports({ [peerUrl(3)]: etcdOf(8n, unused) }) };
 
 describeCause('wrong-cluster', {
   reports: {
     "a distribution's other node, which may be removed because there is a quorum": [
       withThird(failing(3), fromManagedNode),
-      { fix: expect.stringMatching(/^on its host: stop etcd.*snapshot diff.*k3s manages the members itself/) },
+      { fix: expect.stringMatching(/on its host: k3s manages the members itself/) },
     ],
     "a distribution's other node, which must stay because there is no quorum": [
       cluster([up(1, { leader: 0n }), failing(2), failing(3)], { ...fromManagedNode, reads: async () => [] }),

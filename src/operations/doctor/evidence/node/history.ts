@@ -1,0 +1,35 @@
+/** Measures once for a run whether the cluster that serves contains the history of the node's member. */
+import { messageOf } from '../../../../base/index.ts';
+import { ClientError } from '../../../../client/index.ts';
+import type { StoredHistory } from '../../../../offline/snapshot/index.ts';
+import type { Containment } from '../../../history/index.ts';
+import { derived, type Facts } from '../facts.ts';
+import { hasFormed } from '../list-change.ts';
+import { endpointsOf, hasQuorum, type Situation, situations } from './situation.ts';
+
+export type LocalHistory = Partial<Pick<StoredHistory, 'position' | 'keyCount' | 'damage'>> &
+  (Containment | { readonly answer: 'no-data' } | { readonly answer: 'unknown'; readonly reason: string });
+
+const unknown = (reason: string) => ({ answer: 'unknown', reason }) as const;
+
+export const localHistory = derived(async (facts): Promise<LocalHistory> => {
+  // The check `node` reports it if the node cannot be read.
+  const [situation] = await situations(facts).catch(() => []);
+  if (situation?.other === undefined || situation.own !== undefined) return unknown('no other cluster was asked');
+  return measure(facts, situation, endpointsOf(situation.other)).catch((error: unknown) =>
+    unknown(error instanceof ClientError ? error.summary() : messageOf(error)),
+  );
+});
+
+async function measure(facts: Facts, situation: Situation, endpoints: string): Promise<LocalHistory> {
+  const { node, stored, storedList, other } = situation;
+  if (node.data === undefined) return unknown('its data directory is unknown');
+  const canServe = other !== undefined && hasFormed(other) && hasQuorum(other);
+  const mayBeBlank = stored?.kind === 'empty' || storedList?.isBlank || (await node.data.hasKeys?.()) === false;
+  if (!canServe && !mayBeBlank) return unknown('the other members have no quorum');
+  using history = await node.data.openHistory();
+  const { position, keyCount, damage, isWhole, hasOtherData } = history;
+  if (isWhole && !hasOtherData && (position?.revision ?? 1n) === 1n && mayBeBlank) return { answer: 'no-data' };
+  const found = canServe ? await facts.containment(endpoints.split(','), history) : unknown('there is no quorum');
+  return { position, keyCount, damage, ...found };
+}
